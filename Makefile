@@ -87,7 +87,7 @@ help:
 #: make golden        rewrite golden digests and data files: then read the diff
 #: make histories     judge what others recorded, beside the verdicts and times of HISTORIES=DIR/expected.tsv
 #: make mutants       makes small mistakes in protocol/, and counts how many zksim finds (SEED=1 COUNT=100)
-#: make coverage      which share of protocol/ chaos and the scenarios reach (SEEDS=100)
+#: make coverage      which share of protocol/ chaos, the scenarios and the explorations reach
 #: make bench         how fast it is
 #: make bench-store    how fast the explorer's store is
 #: make bench-judge    how fast others' histories are judged
@@ -402,10 +402,8 @@ mutants: setup
 	@tests/mutants.py --seed $(SEED) --count $(COUNT) $(JOBS)
 
 .PHONY: coverage
-SEEDS ?= 100
 coverage: setup
-	@$(MAKE) -s --no-print-directory $(JOBS) MODE=coverage build/coverage/zksim
-	@tests/coverage.py build/coverage $(SEEDS)
+	@tests/coverage.py $(JOBS)
 
 bench-store: setup
 	@$(MAKE) -s --no-print-directory $(JOBS) $(B)/bench-store

@@ -1,80 +1,67 @@
 #!/usr/bin/python3
-"""tests/coverage.py BUILD [SEEDS]: which share of protocol/'s lines chaos and the scenarios reach, folder by folder.
+"""tests/coverage.py [--lines] [-j N] [FOLDER...]: which share of protocol/'s lines the judges of tests/mutants.py reach, folder by folder.
 
-BUILD is a folder that was built with MODE=coverage.  Files count if tests/mutants.py makes mistakes in them.  A line that chaos never reaches can hide any mistake from it: the lowest number is the next
-hole to close.
+Files and functions count if tests/mutants.py makes mistakes in them.  A line that no judge reaches can hide any mistake: the lowest number is the
+next hole to close.
 """
+import argparse
 import collections
 import concurrent.futures
-import json
-import os
-import pathlib
-import subprocess
-import sys
 
-from chaos import SEEDS
-from mutants import may_slip
-
-ROOT = pathlib.Path(__file__).resolve().parent.parent
+from mutant_builds import TREE, build_counting, build_right, counts_in, lines_of
+from mutant_judges import NAMES, make_batches
+from slips import judged_lines, may_slip
 
 
-def run(command):
-    done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
-    if done.returncode != 0:
-        sys.exit(f"{' '.join(map(str, command))}: status {done.returncode}\n{(done.stdout + done.stderr)[-2000:]}")
-    return done.stdout
+def count_lines(batches, jobs):
+    """The counts of each judge go into a folder of its name."""
+    program = build_counting(jobs)
+    with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
+        list(pool.map(lambda batch: batch.count_lines(program, TREE / "counts" / batch.judge), batches))
 
 
-def scenarios():
-    """Those that `zksim sweep scenarios` runs."""
-    return sorted(path for path in (ROOT / "scenarios").rglob("*.scn") if not {"explore", "protocols", "labs"} & set(path.parts))
+def reached(file, judges):
+    """{line: whether one of the judges reaches it}."""
+    counts = [counts_in(TREE / "counts" / judge, file) for judge in judges]
+    return {number + 1: any(count[number + 1] for count in counts) for number, _ in judged_lines(lines_of(file)) if number + 1 in counts[0]}
 
 
-def lines_of(notes):
-    """{(file, line): times reached} of one object.  gcov prints it; without --stdout it would leave files in this folder."""
-    text = run(["gcov", "--json-format", "--stdout", notes])
-    return {(file["file"], line["line_number"]): line["count"] for file in json.loads(text)["files"] for line in file["lines"]}
+def print_unreached(files, judges):
+    for file in files:
+        lines = lines_of(file)
+        for number, is_reached in reached(file, judges).items():
+            if not is_reached:
+                print(f"{file}:{number}: {lines[number - 1].strip()}")
 
 
-def reached(build, commands):
-    """(lines reached, lines) by folder of protocol/, and under '' of all."""
-    for file in build.rglob("*.gcda"):
-        file.unlink()
-    counts = collections.Counter()
-    with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-        list(pool.map(run, commands))
-        for lines in pool.map(lines_of, sorted((build / "protocol").rglob("*.gcno"))):
-            counts.update(lines)
-    folders = collections.defaultdict(lambda: [0, 0])
-    for (file, _), count in counts.items():
-        path = os.path.relpath(file, ROOT if os.path.isabs(file) else ".")
-        parts = path.split("/")
-        if may_slip(path):
-            for folder in (parts[1] if len(parts) > 2 else "(top)", ""):
-                folders[folder][0] += count > 0
-                folders[folder][1] += 1
-    return folders
+def print_table(files, judges):
+    columns = {judges[0]: judges[:1], "all judges": judges}
+    folders = collections.defaultdict(list)
+    for file in files:
+        parts = file.split("/")
+        folders[parts[1] if len(parts) > 2 else "(top)"].append(file)
+    print(f"| folder | lines | {' | '.join(columns)} |\n|---|---:|{'---:|' * len(columns)}")
+    for folder, its_files in [*sorted(folders.items()), ("all", files)]:
+        results = [[line for file in its_files for line in reached(file, names).values()] for names in columns.values()]
+        shares = [f"{100 * sum(result) // max(len(result), 1)} %" for result in results]
+        print(f"| {folder} | {len(results[0])} | {' | '.join(shares)} |")
 
 
 def main():
-    build = pathlib.Path(sys.argv[1]).resolve()
-    seeds = int(sys.argv[2]) if len(sys.argv) > 2 else 100
-    zksim = build / "zksim"
-    # By `run`: what `sweep` does happens in helpers, which end before they could write down what they reached.
-    columns = {
-        f"{seeds} seeds of each chaos": [[zksim, "run", path, f"--seed={seed}"] for path in SEEDS for seed in range(1, seeds + 1)],
-        "all scenarios": [[zksim, "run", path] for path in scenarios()],
-    }
-    results = {name: reached(build, commands) for name, commands in columns.items()}
-    for name, result in results.items():
-        if result["server"][0] == 0:
-            sys.exit(f"{name}: no server reached a single line, so nothing was counted")
-    folders = sorted(set().union(*results.values()) - {""})
-    print(f"| folder | lines | {' | '.join(columns)} |\n|---|---:|{'---:|' * len(columns)}")
-    for folder in [*folders, ""]:
-        total = max(result[folder][1] for result in results.values())
-        shares = [f"{100 * result[folder][0] // max(total, 1)} %" for result in results.values()]
-        print(f"| {folder or 'all'} | {total} | {' | '.join(shares)} |")
+    parser = argparse.ArgumentParser(description="Which lines of protocol/ do the judges of tests/mutants.py reach?")
+    parser.add_argument("folders", nargs="*", default=["protocol"], metavar="FOLDER")
+    parser.add_argument("--lines", action="store_true", help="also list the lines that none reaches")
+    parser.add_argument("--judges", default=",".join(NAMES), help="only these (default: %(default)s)")
+    parser.add_argument("-j", type=int, default=1, dest="jobs")
+    options = parser.parse_args()
+    judges = [name for name in NAMES if name in options.judges.split(",")] or parser.error(f"the judges are {', '.join(NAMES)}")
+    build_right(options.jobs)
+    count_lines(make_batches(judges, 1000), options.jobs)
+    files = sorted(str(path.relative_to(TREE)) for folder in options.folders for path in (TREE / folder).rglob("*.c"))
+    files = [file for file in files if may_slip(file)]
+    if options.lines:
+        print_unreached(files, judges)
+    print_table(files, judges)
 
 
 if __name__ == "__main__":
