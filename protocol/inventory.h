@@ -67,6 +67,10 @@ int64_t server_saved_config(const struct node *node);
 /* The memory that belongs to nothing; false: a server that does not serve, or has flaws, is not asked.  The node is of no use any more. */
 bool server_leftover(struct node *node, struct outputs *outputs, struct observation *leftover);
 
+/* Ensures that what it keeps about its znodes, sessions, watches and clients adds up; the work grows with server_book_entries(). */
+void server_check_books(const struct node *node);
+uint64_t server_book_entries(const struct node *node);
+
 /* What can wake the recipe on a client; false: none runs there, or it has no connection. */
 bool client_inventory(const struct node *node, struct observation *inventory);
 

@@ -44,10 +44,9 @@ static bool has_ended(const struct outputs *outputs)
     return false;
 }
 
-/* A node that ended in the middle of a step owes nobody a tidy state. */
-static void check(const struct node *node, const struct outputs *outputs)
+void node_check(const struct node *node)
 {
-    if (node->behaviour->check != NULL && !has_ended(outputs)) {
+    if (node->behaviour->check != NULL) {
         node->behaviour->check(node);
     }
 }
@@ -60,8 +59,9 @@ void node_step(struct node *node, const struct input *input, struct outputs *out
         return;
     }
     node->behaviour->step(node, input, outputs);
-    if (CHECKS_STEPS) {
-        check(node, outputs);
+    /* A node that ended in the middle of a step owes nobody a tidy state. */
+    if (CHECKS_STEPS && !has_ended(outputs)) {
+        node_check(node);
     }
 }
 

@@ -214,6 +214,9 @@ struct node; /* lives at the start of its arena */
  * OBSERVE_CAPACITY and exits instead of stepping. */
 void node_step(struct node *node, const struct input *input, struct outputs *outputs);
 
+/* Ensures what holds between two steps of a live node. */
+void node_check(const struct node *node);
+
 enum node_kind node_kind(const struct node *node);
 
 /* Bit t is set when TASK t may be stepped. */

@@ -8,7 +8,7 @@
  * (or its forks).  Programs place their code at different addresses, so no digest may cover them.
  *
  * Checking: built with ZKSIM_CHECK_STEPS, node_step() checks each node after its step.  Debug builds and the tests of every build
- * do so; the released program leaves it out, for speed.
+ * do so; the released program checks only now and then (sim/run/checkup.h).
  */
 #ifndef PROTOCOL_NODE_INTERNAL_H
 #define PROTOCOL_NODE_INTERNAL_H

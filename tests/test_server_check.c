@@ -1,5 +1,6 @@
 /* The check of a server notices a broken state in each of its parts. */
 #include "protocol/base/ensure.h"
+#include "protocol/inventory.h"
 #include "protocol/server/server_state.h"
 #include "tests/busy_leader.h"
 #include "tests/lone_server.h"
@@ -81,10 +82,37 @@ static void a_broken_election_is_noticed(void)
     lone_server_free(host);
 }
 
+static void check_books(const void *node)
+{
+    server_check_books(node);
+}
+
+static void books_that_do_not_add_up_are_noticed(void)
+{
+    struct cluster *cluster;
+    struct server *server = server_of(busy_leader_new(&cluster));
+    uint64_t *const counts[] = {
+        &server->tree->node_count,      &server->tree->data_size,
+        &server->tree->ephemeral_count, &server->tree->session_count,
+        &server->tree->quota_count,     &server->tree->txn_digest,
+        &server->tree->digest,          &server->tree->open_acl->uses,
+        &server->watches->count,        &server->watches->recursive_count,
+        &server->containers.check_at,
+    };
+    for (size_t i = 0; i < ARRAY_LENGTH(counts); i++) {
+        CHECK(broken_invariant(check_books, &server->node) == NULL);
+        *counts[i] ^= 1;
+        CHECK(broken_invariant(check_books, &server->node) != NULL);
+        *counts[i] ^= 1;
+    }
+    busy_leader_free(cluster);
+}
+
 static const struct test_case cases[] = {
     {"a broken leader is noticed", a_broken_leader_is_noticed},
     {"a broken learner is noticed", a_broken_learner_is_noticed},
     {"a broken election is noticed", a_broken_election_is_noticed},
+    {"books that do not add up are noticed", books_that_do_not_add_up_are_noticed},
     {NULL, NULL},
 };
 

@@ -113,6 +113,9 @@ struct txn_result {
     struct zk_stat stat; /* of create2, createContainer, createTTL, setData, reconfig, setACL; else zeros */
 };
 
+/* Changes and results for which room is kept for the next transaction; larger ones give their room back. */
+#define TREE_KEPT_RESULTS 16U
+
 struct tree {
     struct arena *arena;
     struct flaws flaws; /* none, unless whoever makes or loads the tree sets them */
@@ -228,6 +231,9 @@ const struct session *session_next(const struct session *session);
 
 /* The lowest id above `after` that owns ephemerals and has no session; 0: there is none. */
 session_id_t tree_next_orphan(const struct tree *tree, session_id_t after);
+
+/* Ensures that all counts, sums and orders are right (tree_check.c).  Visits every znode. */
+void tree_check(const struct tree *tree);
 
 /* Of everything logical: digest, sessions, zxid, the configuration's mtime.  For node_digest(). */
 uint64_t tree_digest(const struct tree *tree);

@@ -2,20 +2,17 @@
 #include "protocol/tree/quota.h"
 #include "protocol/tree/tree_parts.h"
 
-/* What is kept for the next transaction; larger ones give their room back. */
-#define KEPT_CAPACITY 16U
-
 void tree_forget_changes(struct tree *tree)
 {
     tree->change_count = 0;
     tree->result_count = 0;
     tree_free_graves(tree);
-    if (tree->change_capacity > KEPT_CAPACITY) {
+    if (tree->change_capacity > TREE_KEPT_RESULTS) {
         arena_free(tree->arena, tree->changes, tree->change_capacity * sizeof *tree->changes);
         tree->changes = NULL;
         tree->change_capacity = 0;
     }
-    if (tree->result_capacity > KEPT_CAPACITY) {
+    if (tree->result_capacity > TREE_KEPT_RESULTS) {
         arena_free(tree->arena, tree->results, tree->result_capacity * sizeof *tree->results);
         tree->results = NULL;
         tree->result_capacity = 0;

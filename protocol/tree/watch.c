@@ -524,6 +524,42 @@ struct watches_summary watches_summary(const struct watches *watches)
     return counting.summary;
 }
 
+uint64_t watches_count_of(const struct watches *watches, conn_id conn)
+{
+    const struct watching_connection *connection;
+    HASH_FIND(hh, watches->connections, &conn, sizeof conn, connection);
+    uint64_t count = 0;
+    const struct watch *watch = connection == NULL ? NULL : TAILQ_FIRST(&connection->list);
+    for (; watch != NULL; watch = TAILQ_NEXT(watch, of_connection)) {
+        count++;
+    }
+    return count;
+}
+
+static void check_lists(const struct watches *watches)
+{
+    for (unsigned table = WATCH_DATA; table <= WATCH_CHILD; table++) {
+        for (const struct watched_path *on = watches->paths[table]; on != NULL; on = on->hh.next) {
+            ensure(on->table == table && !TAILQ_EMPTY(&on->list));
+        }
+    }
+    for (const struct watching_connection *of = watches->connections; of != NULL; of = of->hh.next) {
+        ensure(!TAILQ_EMPTY(&of->list));
+    }
+}
+
+void watches_check(const struct watches *watches)
+{
+    uint64_t recursive = 0;
+    for (const struct watch *watch = watches->all; watch != NULL; watch = watch->hh.next) {
+        ensure(watch->modes != 0 && watch->key.conn == watch->connection->conn);
+        recursive += (watch->modes & WATCH_RECURSIVE) != 0;
+    }
+    ensure(HASH_COUNT(watches->all) == watches->count && recursive == watches->recursive_count);
+    ensure(watches->event_capacity <= KEPT_CAPACITY || watches->event_count > KEPT_CAPACITY);
+    check_lists(watches);
+}
+
 uint64_t watches_digest(const struct watches *watches)
 {
     uint64_t sum = 0;

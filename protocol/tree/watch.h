@@ -102,6 +102,12 @@ typedef void watch_visit(void *context, struct bytes path, conn_id conn);
 void watches_visit_by_path(const struct watches *watches, watch_visit *visit, void *context);
 void watches_visit_by_connection(const struct watches *watches, watch_visit *visit, void *context);
 
+/* Registrations of one connection. */
+uint64_t watches_count_of(const struct watches *watches, conn_id conn);
+
+/* Ensures that all counts and lists are right.  Visits every registration. */
+void watches_check(const struct watches *watches);
+
 /* Of all registrations; the order of connections on one path counts. */
 uint64_t watches_digest(const struct watches *watches);
 

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "protocol/inventory.h"
+#include "sim/run/checkup.h"
 #include "sim/run/operator.h"
 #include "sim/run/recovery.h"
 #include "sim/run/simulation_internal.h"
@@ -105,11 +106,13 @@ bool simulation_flush(struct simulation *simulation, uint64_t rows, GError **err
 
 static bool run_to_end(struct simulation *simulation, GError **error)
 {
+    struct checkup checkup = {0};
     while (simulation->world->now < simulation->end) {
         clockwork_run_until(simulation->ensemble->clockwork, next_stop(simulation));
         if (ensemble_note_livelock(simulation->ensemble, simulation->record)) {
             return true;
         }
+        checkup_if_due(&checkup, simulation->world);
         simulation_schedule_triggered(simulation);
         perform_due(simulation);
         if (simulation->options->progress != NULL) {
@@ -397,6 +400,7 @@ bool simulation_run(const struct scenario *scenario, const struct simulation_opt
     bool ok = simulation_flush(simulation, 0, error) && run_to_end(simulation, error) &&
               simulation_dump_disks(simulation, error);
     if (ok) {
+        checkup_now(simulation->world);
         operator_looks(simulation->ensemble, record);
         operator_asks(simulation->ensemble, record);
         record_inventories(simulation->ensemble, record);
