@@ -15,43 +15,41 @@ static void paths_are_valid_or_not(void)
 {
     static const struct {
         const char *path;
-        bool is_valid, is_valid_sequential;
+        bool is_valid;
     } rows[] = {
-        {"/", true, true},
-        {"/a", true, true},
-        {"/a/b", true, true},
-        {"", false, false},
-        {"a", false, false},
-        {"a/b", false, false},
-        {"/a/", false, true},
-        {"//", false, false},
-        {"/a//b", false, false},
-        {"/.", false, true},
-        {"/..", false, true},
-        {"/a/./b", false, false},
-        {"/a/../b", false, false},
-        {"/a/.b", true, true},
-        {"/...", true, true},
-        {"/a\x1f", false, false},
-        {"/a ", true, true},
-        {"/a\x7f", false, false},
-        {"/\xc2\x9f", false, false},
-        {"/\xc2\xa0", true, true},
-        {"/\xc3\xa9\xe4\xb8\xad", true, true},
-        {"/\xed\xa0\x80", false, false} /* U+D800 */,
-        {"/\xee\x80\x80", false, false} /* U+E000 */,
-        {"/\xef\xa3\xbf", false, false} /* U+F8FF */,
-        {"/\xef\xa4\x80", true, true} /* U+F900 */,
-        {"/\xef\xbf\xb0", false, false} /* U+FFF0 */,
-        {"/\xf0\x9f\x98\x80", false, false} /* U+1F600 */,
-        {"/\xff", false, false},
-        {"/\xc0\xaf", false, false},
-        {"/\xe4\xb8", false, false},
+        {"/", true},
+        {"/a", true},
+        {"/a/b", true},
+        {"", false},
+        {"a", false},
+        {"a/b", false},
+        {"/a/", false},
+        {"//", false},
+        {"/a//b", false},
+        {"/.", false},
+        {"/..", false},
+        {"/a/./b", false},
+        {"/a/../b", false},
+        {"/a/.b", true},
+        {"/...", true},
+        {"/a\x1f", false},
+        {"/a ", true},
+        {"/a\x7f", false},
+        {"/\xc2\x9f", false},
+        {"/\xc2\xa0", true},
+        {"/\xc3\xa9\xe4\xb8\xad", true},
+        {"/\xed\xa0\x80", false} /* U+D800 */,
+        {"/\xee\x80\x80", false} /* U+E000 */,
+        {"/\xef\xa3\xbf", false} /* U+F8FF */,
+        {"/\xef\xa4\x80", true} /* U+F900 */,
+        {"/\xef\xbf\xb0", false} /* U+FFF0 */,
+        {"/\xf0\x9f\x98\x80", false} /* U+1F600 */,
+        {"/\xff", false},
+        {"/\xc0\xaf", false},
+        {"/\xe4\xb8", false},
     };
     for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
         check_int_equal(path_is_valid(bytes_of(rows[i].path)), rows[i].is_valid, rows[i].path, __FILE__, __LINE__);
-        check_int_equal(path_is_valid_sequential(bytes_of(rows[i].path)), rows[i].is_valid_sequential, rows[i].path,
-                        __FILE__, __LINE__);
     }
     CHECK(!path_is_valid(bytes_null()));
     CHECK(!path_is_splittable(bytes_of("a")));
@@ -59,8 +57,6 @@ static void paths_are_valid_or_not(void)
     CHECK(!path_is_splittable((struct bytes){(const uint8_t *)"/a\0b", 4}));
     CHECK(path_is_special(bytes_of("/zookeeper/config")));
     CHECK(!path_is_special(bytes_of("/zookeeper/x")));
-    CHECK(path_is_within(bytes_of("/a/b"), bytes_of("/a")));
-    CHECK(!path_is_within(bytes_of("/ab"), bytes_of("/a")));
 }
 
 static void sequential_suffixes_have_ten_places(void)

@@ -262,7 +262,7 @@ char *fixture_write_tree(const struct tree *tree, bool with_config)
 GByteArray *fixture_write_snapshot(struct tree *tree, enum snapshot_form form)
 {
     GByteArray *file = g_byte_array_new();
-    g_byte_array_set_size(file, (guint)tree_snapshot_size_max(tree));
+    g_byte_array_set_size(file, (guint)tree->arena->live); /* everything takes less room in a snapshot */
     struct jute_writer writer = jute_writer_of(file->data, file->len);
     tree_write_snapshot(tree, form, &writer);
     ensure(!writer.failed);

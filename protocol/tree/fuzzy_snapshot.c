@@ -165,17 +165,3 @@ void tree_write_snapshot(struct tree *tree, enum snapshot_form form, struct jute
     }
     write_end(tree, &snapshot, writer);
 }
-
-uint64_t tree_snapshot_head_size(const struct tree *tree)
-{
-    uint64_t size = SNAPSHOT_HEADER_LENGTH + 4 + 4 + tree->session_count * 12;
-    for (const struct shared_acl *acl = tree->acls; acl != NULL; acl = acl->hh.next) {
-        size += 12 + bytes_size(acl->acl.encoded);
-    }
-    return size;
-}
-
-uint64_t tree_snapshot_size_max(const struct tree *tree)
-{
-    return tree_snapshot_head_size(tree) + tree->node_count * NODE_OVERHEAD + tree->data_size + END_LENGTH;
-}

@@ -26,7 +26,7 @@ struct fuzzy_snapshot {
     bool is_finished; /* end written */
 };
 
-/* Writes what comes before the znodes; needs tree_snapshot_head_size() octets of room. */
+/* Writes what comes before the znodes, all at once: header, sessions and ACLs. */
 void fuzzy_snapshot_begin(struct fuzzy_snapshot *snapshot, struct tree *tree, enum snapshot_form form,
                           struct jute_writer *writer);
 
@@ -43,14 +43,8 @@ void fuzzy_snapshot_skip(struct tree *tree, const struct znode *node);
 /* How far it is and what it wrote, for node_digest(). */
 uint64_t fuzzy_snapshot_digest(const struct fuzzy_snapshot *snapshot);
 
-/* Octets of header, sessions and ACLs. */
-uint64_t tree_snapshot_head_size(const struct tree *tree);
-
 /* The whole tree at once: a file (saved under tree->last_processed) or the body after a SNAP packet, trailer included.
  * May happen while a fuzzy one is under way. */
 void tree_write_snapshot(struct tree *tree, enum snapshot_form form, struct jute_writer *writer);
-
-/* Room that tree_write_snapshot needs at most. */
-uint64_t tree_snapshot_size_max(const struct tree *tree);
 
 #endif

@@ -36,8 +36,8 @@ static bool is_dots(const uint8_t *name, int32_t length)
     return (length == 1 && name[0] == '.') || (length == 2 && name[0] == '.' && name[1] == '.');
 }
 
-/* The components of a path that starts with "/"; an empty last one is allowed if `is_open_ended`. */
-static bool has_valid_components(struct bytes path, bool is_open_ended)
+/* The components of a path that starts with "/". */
+static bool has_valid_components(struct bytes path)
 {
     int32_t start = 1;
     for (int32_t at = 1; at < path.length;) {
@@ -54,7 +54,7 @@ static bool has_valid_components(struct bytes path, bool is_open_ended)
         }
         at += length;
     }
-    return is_open_ended || (start < path.length && !is_dots(path.data + start, path.length - start));
+    return start < path.length && !is_dots(path.data + start, path.length - start);
 }
 
 bool path_is_valid(struct bytes path)
@@ -62,12 +62,7 @@ bool path_is_valid(struct bytes path)
     if (path.length <= 0 || path.data[0] != '/') {
         return false;
     }
-    return path.length == 1 || has_valid_components(path, false);
-}
-
-bool path_is_valid_sequential(struct bytes path)
-{
-    return path.length > 0 && path.data[0] == '/' && has_valid_components(path, true);
+    return path.length == 1 || has_valid_components(path);
 }
 
 bool path_has_nul(struct bytes path)
@@ -143,15 +138,6 @@ int path_compare(struct bytes a, struct bytes b)
         return order;
     }
     return (a.length > b.length) - (a.length < b.length);
-}
-
-bool path_is_within(struct bytes path, struct bytes ancestor)
-{
-    if (ancestor.length <= 1) {
-        return true;
-    }
-    return path.length >= ancestor.length && memcmp(path.data, ancestor.data, bytes_size(ancestor)) == 0 &&
-           (path.length == ancestor.length || path.data[ancestor.length] == '/');
 }
 
 int64_t path_characters(struct bytes path)

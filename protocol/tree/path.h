@@ -24,9 +24,6 @@
 /* Fully valid.  A null or empty path is not. */
 bool path_is_valid(struct bytes path);
 
-/* As a sequential create is validated: the path with a digit behind it ("/t/" is fine). */
-bool path_is_valid_sequential(struct bytes path);
-
 /* The weak check: contains "/" and no NUL. */
 bool path_is_splittable(struct bytes path);
 
@@ -51,8 +48,5 @@ int path_compare(struct bytes a, struct bytes b);
 
 /* Its length for Java, in characters. */
 int64_t path_characters(struct bytes path);
-
-/* `path` is `ancestor` or below it. */
-bool path_is_within(struct bytes path, struct bytes ancestor);
 
 #endif
