@@ -234,7 +234,7 @@ static void vote_begin(struct recipe_step *step)
         routine_enter(step, PHASE_FIND);
     } else if (vote->begun) {
         routine_enter(step, PHASE_MAKE);
-    } else if (!recipe_timer_is_set(step, TIMER_BEGIN)) {
+    } else {
         recipe_set_timer(step, TIMER_BEGIN, (duration_ns)step->setting->parameter[RECIPE_DELAY]);
     }
 }
@@ -255,9 +255,11 @@ static void vote_timer(struct recipe_step *step, uint32_t timer)
     }
 }
 
-/* Its watches are gone with it.  A decision needs no session. */
+/* Its watches are gone with it.  A decision needs no session.  A coordinator that began now would leave the pause after which it opens the next
+ * one, and stay without. */
 static void vote_ended(struct recipe_step *step)
 {
+    recipe_stop_timer(step, TIMER_BEGIN);
     recipe_stop_timer(step, TIMER_SILENCE);
 }
 

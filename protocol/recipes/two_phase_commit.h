@@ -4,7 +4,7 @@
  *   ROOT/tx/s-K    of site K = number + 1, made empty by the coordinator; its first and only setData (version 0) is the vote of
  *                  that site: "commit" or "abort"
  *
- *   coordinator    begins RECIPE_DELAY after its start: MAKE, MAKE_SITE for each, then as everybody
+ *   coordinator    begins RECIPE_DELAY after it has a session: MAKE, MAKE_SITE for each, then as everybody
  *   everybody      FIND one's own znode (or wait for it) -> VOTE -> LOOK at all, with watches -> WAIT for a change -> LOOK ...
  *                  all "commit": commit; one "abort": abort.  Nobody else decides anything, the coordinator neither.
  *   silence        RECIPE_HOLD after one's own vote: ABORT_FOR a site that has not voted, by the setData it could have made itself.
