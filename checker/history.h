@@ -286,8 +286,10 @@ void pass_lifetimes(struct history *history); /* session-lifetime */
 void pass_commit(struct history *history);    /* the guarantees of atomic commit */
 void pass_recipes(
     struct history *history); /* what applications believe: locks, leaders, tasks, barriers, queues, counters, reads */
-void pass_herd(struct history *history);    /* no-herd */
-void pass_members(struct history *history); /* group-membership */
-void pass_rules(struct history *history);   /* no-crash, rules */
+void pass_conduct(struct history *history);  /* whether each client follows its recipe: applications/conduct/actor.h */
+void pass_missteps(struct history *history); /* what the referee saw: available-after-heal, ac-non-blocking */
+void pass_herd(struct history *history);     /* no-herd */
+void pass_members(struct history *history);  /* group-membership */
+void pass_rules(struct history *history);    /* no-crash, rules */
 
 #endif

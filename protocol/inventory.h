@@ -78,7 +78,8 @@ static inline bool observation_is_inventory(const struct observation *observatio
 {
     return (observation->type >= OBSERVE_INVENTORY && observation->type <= OBSERVE_PATIENCE) ||
            observation->type == OBSERVE_LEFTOVER || observation->type == OBSERVE_PACE ||
-           observation->type == OBSERVE_THROTTLED || observation->type == OBSERVE_RELEASE;
+           observation->type == OBSERVE_THROTTLED || observation->type == OBSERVE_RELEASE ||
+           observation->type == OBSERVE_RECIPE || observation->type == OBSERVE_RECIPE_PACE;
 }
 
 #endif

@@ -134,7 +134,12 @@
     /* which ZooKeeper such a server behaves like */                                                                   \
     X(OBSERVE_RELEASE, "release", "8: 3.8, 9: 3.9, 1 if znodes may have a time to live")                               \
     /* the world noticed that a crash would take the configuration in force from a server, which writes none */        \
-    X(OBSERVE_CONFIG_UNSAVED, "config-unsaved", "version, newest on its disk")
+    X(OBSERVE_CONFIG_UNSAVED, "config-unsaved", "version, newest on its disk")                                         \
+    /* in the end, of a client that follows a recipe: what the scenario made of it (sim/record/recipe_kind.h) */       \
+    X(OBSERVE_RECIPE, "recipe", "group, kind, variant, place, clients, depth of its root")                             \
+    X(OBSERVE_RECIPE_PACE, "recipe-pace", "hold in ns, think in ns, delay in ns, size, rounds, read in ppm")           \
+    /* the referee saw a client or a site break a rule of sim/record/misstep.h */                                      \
+    X(OBSERVE_MISSTEP, "misstep", "rule")
 
 #define MEMBER(member, ...) member,
 enum observation_type { OBSERVATIONS(MEMBER) };

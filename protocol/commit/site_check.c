@@ -20,6 +20,11 @@ static void check_decided(const struct participant *self)
     ensure(!self->leading);
     ensure(!self->recovering);
     ensure(self->answered == 0);
+    ensure(self->electorate == 0);
+    ensure(self->answer_recovering == 0);
+    for (uint32_t state = 0; state < COMMIT_STATE_COUNT; state++) {
+        ensure(self->by_state[state] == 0);
+    }
     ensure(self->ordered_by == 0);
     ensure(self->blocked_on == 0);
 }

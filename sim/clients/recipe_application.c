@@ -1,6 +1,10 @@
 #include "sim/clients/recipe_application.h"
 
+#include <string.h>
+
+#include "protocol/client/client.h"
 #include "sim/clients/operation.h"
+#include "sim/record/recipe_kind.h"
 
 struct recorder {
     struct operations operations;
@@ -55,6 +59,29 @@ static void on_wake_up(struct world *world, uint32_t client, void *state, uint64
     (void)client;
     (void)state;
     (void)tag;
+}
+
+void recipe_application_introduce(const struct world *world, uint32_t client, struct record *record)
+{
+    if (world_recipe(world, client) == NULL) {
+        return;
+    }
+    const struct recipe_setting *setting = &world_client_config(world, client)->recipe;
+    const int64_t *value = setting->parameter;
+    int64_t kind = 0, depth = 0;
+    while (kind < RECIPE_KIND_COUNT && strcmp(recipe_kind_name((enum recipe_kind)kind), setting->recipe->name) != 0) {
+        kind++;
+    }
+    for (const char *letter = setting->path; *letter != '\0'; letter++) {
+        depth += *letter == '/';
+    }
+    struct observation who = {OBSERVE_RECIPE,
+                              {setting->group, kind, setting->variant, setting->number, setting->count, depth}};
+    struct observation pace = {OBSERVE_RECIPE_PACE,
+                               {value[RECIPE_HOLD], value[RECIPE_THINK], value[RECIPE_DELAY], value[RECIPE_SIZE],
+                                value[RECIPE_ROUNDS], value[RECIPE_READ]}};
+    record_observe(record, client, (int64_t)world->now, &who);
+    record_observe(record, client, (int64_t)world->now, &pace);
 }
 
 const struct application_calls recipe_application = {

@@ -6,8 +6,12 @@
 #ifndef SIM_CLIENTS_RECIPE_APPLICATION_H
 #define SIM_CLIENTS_RECIPE_APPLICATION_H
 
+#include "sim/record/record.h"
 #include "sim/world/application.h"
 
 extern const struct application_calls recipe_application;
+
+/* Records which recipe the node follows, if any, so that the checker can hold it to that. */
+void recipe_application_introduce(const struct world *world, uint32_t client, struct record *record);
 
 #endif

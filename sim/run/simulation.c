@@ -1,4 +1,6 @@
 #include "sim/run/simulation.h"
+#include "sim/clients/recipe_application.h"
+#include "sim/referee/referee.h"
 
 #include <string.h>
 
@@ -386,6 +388,7 @@ static void record_inventories(const struct ensemble *ensemble, struct record *r
         for (uint32_t k = 0; k < count; k++) {
             record_observe(record, i, (int64_t)world->now, &inventory[k]);
         }
+        recipe_application_introduce(world, i, record);
     }
 }
 
@@ -397,8 +400,10 @@ bool simulation_run(const struct scenario *scenario, const struct simulation_opt
     if (simulation == NULL) {
         return false;
     }
+    struct referee *referee = referee_new(simulation->ensemble->world);
     bool ok = simulation_flush(simulation, 0, error) && run_to_end(simulation, error) &&
               simulation_dump_disks(simulation, error);
+    referee_free(referee);
     if (ok) {
         checkup_now(simulation->world);
         operator_looks(simulation->ensemble, record);

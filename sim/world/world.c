@@ -207,6 +207,12 @@ void world_set_censor(struct world *world, world_censor *censor, void *self)
     world->censor_self = self;
 }
 
+void world_set_step_watcher(struct world *world, world_step_watcher *watcher, void *self)
+{
+    world->step_watcher = watcher;
+    world->step_watcher_self = self;
+}
+
 void world_set_gate(struct world *world, world_gate *gate, void *self)
 {
     world->gate = gate;

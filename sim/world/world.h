@@ -208,6 +208,9 @@ typedef const char *(world_inspector)(const struct world *world);
 
 typedef void(world_message_watcher)(void *self, struct world *world, const struct world_message *message);
 
+/* Called after each step of a node that is no server, before its outputs are carried out. */
+typedef void(world_step_watcher)(void *self, const struct world *world, uint32_t node, const struct input *input);
+
 /* Called before each event with what is about to happen, and with NULL before the world goes.  A look at it changes nothing. */
 typedef void(world_gate)(void *self, struct world *world, const struct world_event *event);
 
@@ -248,6 +251,8 @@ struct world {
     void *watcher_self;
     world_message_watcher *message_watcher; /* NULL: nobody watches */
     void *message_watcher_self;
+    world_step_watcher *step_watcher; /* NULL: nobody watches */
+    void *step_watcher_self;
     world_inspector *inspector; /* NULL: nobody looks */
     world_gate *gate;           /* NULL: none */
     void *gate_self;
@@ -276,6 +281,7 @@ void world_set_recipe(struct world *world, uint32_t client, const struct recipe_
 
 /* That the client runs; NULL: its application is the host's. */
 const struct recipe *world_recipe(const struct world *world, uint32_t client);
+const struct client_config *world_client_config(const struct world *world, uint32_t client); /* NULL: it is none */
 
 /* Puts a primary (number 0) or its backup in the place of the client. */
 void world_set_strawman(struct world *world, uint32_t client, const struct recipe_setting *setting);
@@ -288,6 +294,7 @@ void world_set_application(struct world *world, uint32_t client, const struct ap
 void world_set_record(struct world *world, struct record *record, int level);
 void world_set_watcher(struct world *world, world_watcher *watcher, void *self);
 void world_set_message_watcher(struct world *world, world_message_watcher *watcher, void *self);
+void world_set_step_watcher(struct world *world, world_step_watcher *watcher, void *self);
 
 void world_set_gate(struct world *world, world_gate *gate, void *self);
 

@@ -63,10 +63,16 @@ void world_set_recipe(struct world *world, uint32_t client, const struct recipe_
     ((struct client_config *)node->config)->recipe = *setting;
 }
 
-const struct recipe *world_recipe(const struct world *world, uint32_t client)
+const struct client_config *world_client_config(const struct world *world, uint32_t client)
 {
     const struct world_node *node = &world->nodes[client];
-    return node->create == make_client ? ((const struct client_config *)node->config)->recipe.recipe : NULL;
+    return node->create == make_client ? node->config : NULL;
+}
+
+const struct recipe *world_recipe(const struct world *world, uint32_t client)
+{
+    const struct client_config *config = world_client_config(world, client);
+    return config == NULL ? NULL : config->recipe.recipe;
 }
 
 static struct node *make_strawman(struct arena *arena, const void *config)

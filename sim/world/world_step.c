@@ -28,6 +28,9 @@ void world_step_node(struct world *world, uint32_t index, struct input *input)
     input->wall_ahead_ns = node->clock.wall_ahead_ns;
     outputs_clear(world->outputs);
     node_step(node->node, input, world->outputs);
+    if (node->kind != NODE_SERVER && world->step_watcher != NULL) {
+        world->step_watcher(world->step_watcher_self, world, index, input);
+    }
     world_carry_out(world, index);
     if (world->inspector != NULL && node->kind == NODE_GUEST && node->life == LIFE_UP && !world->network_is_elsewhere) {
         inspect(world, index);
