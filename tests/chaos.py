@@ -4,6 +4,8 @@ SEEDS = {
     "scenarios/chaos.scn": 120,
     "scenarios/chaos-everything.scn": 120,
     "scenarios/chaos-recipes.scn": 100,
+    "scenarios/chaos-conduct.scn": 50,
+    "scenarios/chaos-restarts.scn": 50,
     "scenarios/chaos-access.scn": 40,
     "scenarios/chaos-reconfig.scn": 100,
     "scenarios/chaos-commit.scn": 100,
