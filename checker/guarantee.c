@@ -220,8 +220,8 @@ static void run_passes(struct history *history, unsigned subjects)
         {pass_staleness, OF_CLIENTS}, {pass_lifetimes, OF_CLIENTS}, {pass_commit, OF_CLIENTS},
         {pass_recipes, OF_CLIENTS},   {pass_herd, OF_CLIENTS},      {pass_members, OF_CLIENTS},
         {pass_rules, OF_CLIENTS},     {pass_acls, OF_CLIENTS},      {pass_answers, OF_CLIENTS},
-        {pass_votes, OF_SERVERS},     {pass_ensembles, OF_CLIENTS}, {pass_conduct, OF_CLIENTS},
-        {pass_missteps, OF_CLIENTS},
+        {pass_votes, OF_SERVERS},     {pass_ensembles, OF_CLIENTS}, {pass_customs, OF_SERVERS},
+        {pass_conduct, OF_CLIENTS},   {pass_missteps, OF_CLIENTS},
     };
     for (size_t i = 0; i < ARRAY_LENGTH(passes); i++) {
         if ((passes[i].subject & subjects) != 0) {

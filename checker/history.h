@@ -267,6 +267,7 @@ void pass_replay(
     struct history *history); /* linearizable-writes, ephemeral-lifetime, contents of reads; fills touches */
 void pass_claims(struct history *history);    /* the same where servers are silent */
 void pass_acls(struct history *history);      /* which ACLs servers take: linearizable-writes */
+void pass_customs(struct history *history);   /* what visitors found: replica-agreement */
 void pass_ensembles(struct history *history); /* what reconfigurations make: linearizable-writes */
 void pass_answers(struct history *history);   /* whether they can be read: linearizable-writes */
 void pass_times(struct history *history);     /* the times in answers: linearizable-writes */

@@ -139,7 +139,9 @@
     X(OBSERVE_RECIPE, "recipe", "group, kind, variant, place, clients, depth of its root")                             \
     X(OBSERVE_RECIPE_PACE, "recipe-pace", "hold in ns, think in ns, delay in ns, size, rounds, read in ppm")           \
     /* the referee saw a client or a site break a rule of sim/record/misstep.h */                                      \
-    X(OBSERVE_MISSTEP, "misstep", "rule")
+    X(OBSERVE_MISSTEP, "misstep", "rule")                                                                              \
+    /* of a visitor's own server (sim/record/custom.h): the first case that went wrong, or else the last */            \
+    X(OBSERVE_VISITED, "visited", "custom, cases, case, expected, seen")
 
 #define MEMBER(member, ...) member,
 enum observation_type { OBSERVATIONS(MEMBER) };

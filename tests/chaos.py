@@ -1,6 +1,7 @@
 """The scenarios that draw their faults, and by how many seeds of each a mutant is judged: together they take about as long as everything else."""
 
 SEEDS = {
+    "scenarios/visitors.scn": 50,
     "scenarios/chaos.scn": 120,
     "scenarios/chaos-everything.scn": 120,
     "scenarios/chaos-recipes.scn": 100,

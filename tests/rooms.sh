@@ -10,10 +10,10 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
         may["sim/world"] = "sim/words sim/record"
         may["sim/guest"] = "sim/guest/inside"
         may["sim/guest/inside"] = ""
-        may["sim/referee"] = may["sim/time"] = may["sim/store"] = may["sim/clients"] = sim
+        may["sim/referee"] = may["sim/time"] = may["sim/visits"] = may["sim/store"] = may["sim/clients"] = sim
         may["sim/chaos"] = sim " sim/time"
         may["sim/scenario"] = sim " sim/guest sim/guest/inside sim/time sim/clients sim/chaos"
-        may["sim/run"] = may["sim/scenario"] " sim/scenario sim/store sim/referee"
+        may["sim/run"] = may["sim/scenario"] " sim/scenario sim/store sim/visits sim/referee"
         may["sim/live"] = may["sim/run"] " sim/run"
         may["sim/proxy"] = may["sim/store"] " sim/store sim/live"
         may["checker"] = "sim/record sim/world"

@@ -260,6 +260,7 @@ static int plain_numbers(const struct observation *observation)
         return 4;
     case OBSERVE_TRAFFIC:
     case OBSERVE_THROTTLED:
+    case OBSERVE_VISITED:
         return 5;
     case OBSERVE_PATIENCE:
     case OBSERVE_WORDS:
@@ -371,6 +372,7 @@ static bool start_server_line(struct draft *draft, struct observation *observati
         {"words", OBSERVE_WORDS},
         {"release", OBSERVE_RELEASE},
         {"config-unsaved", OBSERVE_CONFIG_UNSAVED},
+        {"visited", OBSERVE_VISITED},
     };
     for (size_t i = 0; i < ARRAY_LENGTH(known); i++) {
         if (strcmp(known[i].name, word) == 0) {

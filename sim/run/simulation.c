@@ -10,6 +10,7 @@
 #include "sim/run/recovery.h"
 #include "sim/run/simulation_internal.h"
 #include "sim/store/data_directory.h"
+#include "sim/visits/visits.h"
 #include "sim/world/external.h"
 
 G_DEFINE_QUARK(zksim - simulation - error, simulation_error)
@@ -392,6 +393,13 @@ static void record_inventories(const struct ensemble *ensemble, struct record *r
     }
 }
 
+static void receive_visitors(const struct ensemble *ensemble, struct record *record)
+{
+    if (ensemble->server_count > 0) {
+        visits_pay(ensemble->world, (uint32_t)ensemble->settings.value[SETTING_VISITS], ensemble->servers[0], record);
+    }
+}
+
 bool simulation_run(const struct scenario *scenario, const struct simulation_options *options, struct record *record,
                     GError **error)
 {
@@ -406,6 +414,7 @@ bool simulation_run(const struct scenario *scenario, const struct simulation_opt
     referee_free(referee);
     if (ok) {
         checkup_now(simulation->world);
+        receive_visitors(simulation->ensemble, record);
         operator_looks(simulation->ensemble, record);
         operator_asks(simulation->ensemble, record);
         record_inventories(simulation->ensemble, record);

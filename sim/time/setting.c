@@ -146,6 +146,10 @@ static const struct setting_info infos[SETTING_COUNT] = {
                             "how many messages arrive in pieces, cut at any octet, as TCP may deliver them; the end of "
                             "one can come together with the next",
                             NUMBER(QUANTITY_PERCENT, 0, 1000000, 0)},
+    [SETTING_VISITS] = {"visits",
+                        "how often, when the run ends, visitors try on a server of their own what only real clients, "
+                        "operators and other releases do",
+                        NUMBER(QUANTITY_COUNT, 0, 10000, 0)},
 };
 
 static const struct disk_preset disks[] = {

@@ -70,8 +70,9 @@ enum setting {
     SETTING_OBSERVER_MASTERS,
     SETTING_AUTH_PROVIDERS,
     SETTING_TCP_PIECES,
+    SETTING_VISITS,
 };
-#define SETTING_COUNT 57
+#define SETTING_COUNT 58
 
 enum setting_type {
     SETTING_IS_QUANTITY,
