@@ -1,4 +1,4 @@
-/* misstep.h -- The rules that a client or a site of an atomic commit can be seen to break in a single step (OBSERVE_MISSTEP, sim/referee/). */
+/* misstep.h -- The rules that a client, a server or a site of an atomic commit can be seen to break in a single step (OBSERVE_MISSTEP, sim/referee/). */
 #ifndef SIM_RECORD_MISSTEP_H
 #define SIM_RECORD_MISSTEP_H
 
@@ -23,7 +23,19 @@
     X(MISSTEP_CONCLUSION,                                                                                              \
       "a site goes on as soon as votes, states, acknowledgements or silence allow, in the way of its protocol")        \
     X(MISSTEP_TELLING, "a site that leads, and no other, tells the others its orders and its decision")                \
-    X(MISSTEP_ELECTION, "of the sites that ask for states, the lowest one that has not failed goes on")
+    X(MISSTEP_ELECTION, "of the sites that ask for states, the lowest one that has not failed goes on")                \
+    X(MISSTEP_VOTING,                                                                                                  \
+      "a server votes again after pauses that double, ends an election after finalizeWait, and dials for 5 s")         \
+    X(MISSTEP_GATHERING,                                                                                               \
+      "a new leader waits for each quorum for initLimit, and has no doubts for maxTimeToWaitForEpoch")                 \
+    X(MISSTEP_LEADING,                                                                                                 \
+      "a leader pings each learner twice a tick, and gives it syncLimit to answer and to acknowledge")                 \
+    X(MISSTEP_JOINING,                                                                                                 \
+      "a learner dials five times, 100 ms apart, and waits for initLimit, and for syncLimit once it is synchronised")  \
+    X(MISSTEP_MEANS,                                                                                                   \
+      "a leader sends a learner what it lacks of the last commitLogCount transactions, and no snapshot")               \
+    X(MISSTEP_CREDULITY,                                                                                               \
+      "it refuses a message or a log that makes no sense; this one was only tried, and is not in the run")
 
 #define MEMBER(misstep, ...) misstep,
 enum misstep { MISSTEP_NONE, MISSTEPS(MEMBER) MISSTEP_COUNT };

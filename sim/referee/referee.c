@@ -3,11 +3,18 @@
 #include "protocol/outputs.h"
 #include "sim/record/record.h"
 #include "sim/referee/client_rules.h"
+#include "sim/referee/server_rules.h"
 #include "sim/referee/site_rules.h"
+#include "sim/referee/trials.h"
+#include "sim/world/external.h"
+
+#define RUNS_PER_LOOK 4U /* at servers, and with trials: in every run they would cost too much */
+#define PATIENCE_MAX 7U
 
 enum subject {
     SUBJECT_NONE,
     SUBJECT_CLIENT,
+    SUBJECT_SERVER,
     SUBJECT_SITE,
 };
 
@@ -15,6 +22,7 @@ struct sheet {
     enum subject subject;
     union {
         struct client_sheet client;
+        struct server_sheet server;
         struct site_sheet site;
     };
 };
@@ -22,16 +30,48 @@ struct sheet {
 struct referee {
     struct world *world;
     struct sheet *sheets; /* by node */
+    struct trials trials;
+    zxid_t logged[UINT8_MAX + 1];
 };
 
-static void begin_sheet(struct sheet *sheet, const struct world *world, uint32_t index)
+static bool looks_closely(const struct world *world)
 {
+    return world->seed % RUNS_PER_LOOK == 1;
+}
+
+/* A flaw of a server breaks rules on purpose. */
+static void begin_sheet(struct referee *referee, uint32_t index)
+{
+    const struct world *world = referee->world;
+    struct sheet *sheet = &referee->sheets[index];
     const struct world_node *node = &world->nodes[index];
     const struct client_config *client = world_client_config(world, index);
+    const struct server_config *server =
+        node->kind == NODE_SERVER && !world_is_foreign(world, index) ? node->config : NULL;
     if (client != NULL) {
         *sheet = (struct sheet){SUBJECT_CLIENT, .client = {.config = client, .octets_at_start = node->region->live}};
+    } else if (server != NULL && looks_closely(world) && flaws_are_off(&server->flaws)) {
+        *sheet = (struct sheet){SUBJECT_SERVER, .server = {.config = server, .logged = referee->logged}};
     } else if (node->kind == NODE_PARTICIPANT) {
         *sheet = (struct sheet){SUBJECT_SITE, .site = {.config = node->config}};
+    }
+}
+
+static enum misstep judge(struct sheet *sheet, const struct seen_step *step)
+{
+    if (sheet->subject == SUBJECT_SERVER) {
+        return server_rules_judge(&sheet->server, step);
+    }
+    return sheet->subject == SUBJECT_CLIENT ? client_rules_judge(&sheet->client, step)
+                                            : site_rules_judge(&sheet->site, step);
+}
+
+static void note(struct referee *referee, uint32_t index, enum misstep misstep)
+{
+    if (misstep != MISSTEP_NONE) {
+        struct observation observation = {OBSERVE_MISSTEP, {misstep}};
+        referee->sheets[index].subject = SUBJECT_NONE;
+        record_observe(referee->world->record, index, (int64_t)referee->world->now, &observation);
     }
 }
 
@@ -40,7 +80,7 @@ static void look_at_step(void *self, const struct world *world, uint32_t index, 
     struct sheet *sheet = &((struct referee *)self)->sheets[index];
     const struct world_node *node = &world->nodes[index];
     if (input->type == INPUT_BOOT) {
-        begin_sheet(sheet, world, index);
+        begin_sheet(self, index);
     }
     if (sheet->subject == SUBJECT_NONE) {
         return;
@@ -50,25 +90,41 @@ static void look_at_step(void *self, const struct world *world, uint32_t index, 
     if (step.count > 0 && step.outputs[step.count - 1].type == OUTPUT_EXIT) {
         return;
     }
-    enum misstep misstep = sheet->subject == SUBJECT_CLIENT ? client_rules_judge(&sheet->client, &step)
-                                                            : site_rules_judge(&sheet->site, &step);
-    if (misstep != MISSTEP_NONE) {
-        sheet->subject = SUBJECT_NONE;
-        record_observe(world->record, index, (int64_t)world->now, &(struct observation){OBSERVE_MISSTEP, {misstep}});
+    note(self, index, judge(sheet, &step));
+}
+
+static void look_before_step(void *self, const struct world *world, uint32_t index, const struct input *input)
+{
+    struct referee *referee = self;
+    const struct sheet *sheet = &referee->sheets[index];
+    if (input->type == INPUT_BOOT && world->nodes[index].kind == NODE_PARTICIPANT) {
+        note(referee, index, trials_of_site_log(world, index, input));
+    }
+    if (input->type != INPUT_RECEIVED) {
+        return;
+    }
+    if (sheet->subject == SUBJECT_SERVER) {
+        note(referee, index, trials_of_server(&referee->trials, world, index, input));
+    } else if (sheet->subject == SUBJECT_CLIENT) {
+        note(referee, index, trials_of_client(&referee->trials, world, index, input, &sheet->client));
+    } else if (sheet->subject == SUBJECT_SITE) {
+        note(referee, index, trials_of_site(&referee->trials, world, index, input));
     }
 }
 
-struct referee *referee_new(struct world *world)
+struct referee *referee_new(struct world *world, bool are_messages_whole)
 {
     struct referee *referee = g_new(struct referee, 1);
-    *referee = (struct referee){world, g_new0(struct sheet, world->node_count)};
-    world_set_step_watcher(world, look_at_step, referee);
+    *referee = (struct referee){.world = world, .sheets = g_new0(struct sheet, world->node_count)};
+    bool makes_trials = are_messages_whole && looks_closely(world);
+    referee->trials.patience = (uint8_t)(world->seed / RUNS_PER_LOOK % PATIENCE_MAX);
+    world_set_step_watchers(world, makes_trials ? look_before_step : NULL, look_at_step, referee);
     return referee;
 }
 
 void referee_free(struct referee *referee)
 {
-    world_set_step_watcher(referee->world, NULL, NULL);
+    world_set_step_watchers(referee->world, NULL, NULL, NULL);
     g_free(referee->sheets);
     g_free(referee);
 }

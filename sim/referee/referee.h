@@ -1,4 +1,4 @@
-/* referee.h -- Looks at each step of clients and of the sites of an atomic commit: at what goes in and what comes out.
+/* referee.h -- Looks at each step of clients, of servers and of the sites of an atomic commit: at what goes in and what comes out.
  *
  * The record has neither pings nor attempts to connect nor timers, and a client that pings too often or a site that waits where it could decide
  * breaks no guarantee before the run ends.  So these rules (sim/record/misstep.h) are judged while it lasts, by the node's own clock.  The first one
@@ -11,8 +11,10 @@
 
 struct referee;
 
-/* Of a world that has a record, and is never put back to an earlier state.  A node is judged from its next start on. */
-struct referee *referee_new(struct world *world);
+/* Of a world that has a record, and is never put back to an earlier state.  A node is judged from its next start on.
+ * Servers are judged in one run of four,
+ * which also has trials (trials.h) unless messages arrive in pieces. */
+struct referee *referee_new(struct world *world, bool are_messages_whole);
 void referee_free(struct referee *referee);
 
 #endif

@@ -408,7 +408,8 @@ bool simulation_run(const struct scenario *scenario, const struct simulation_opt
     if (simulation == NULL) {
         return false;
     }
-    struct referee *referee = referee_new(simulation->ensemble->world);
+    const struct ensemble *ensemble = simulation->ensemble;
+    struct referee *referee = referee_new(ensemble->world, ensemble->settings.value[SETTING_TCP_PIECES] == 0);
     bool ok = simulation_flush(simulation, 0, error) && run_to_end(simulation, error) &&
               simulation_dump_disks(simulation, error);
     referee_free(referee);

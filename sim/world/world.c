@@ -207,9 +207,10 @@ void world_set_censor(struct world *world, world_censor *censor, void *self)
     world->censor_self = self;
 }
 
-void world_set_step_watcher(struct world *world, world_step_watcher *watcher, void *self)
+void world_set_step_watchers(struct world *world, world_step_watcher *before, world_step_watcher *after, void *self)
 {
-    world->step_watcher = watcher;
+    world->before_step = before;
+    world->after_step = after;
     world->step_watcher_self = self;
 }
 

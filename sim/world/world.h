@@ -208,7 +208,7 @@ typedef const char *(world_inspector)(const struct world *world);
 
 typedef void(world_message_watcher)(void *self, struct world *world, const struct world_message *message);
 
-/* Called after each step of a node that is no server, before its outputs are carried out. */
+/* Called before each step of a node, or after it and before its outputs are carried out. */
 typedef void(world_step_watcher)(void *self, const struct world *world, uint32_t node, const struct input *input);
 
 /* Called before each event with what is about to happen, and with NULL before the world goes.  A look at it changes nothing. */
@@ -251,7 +251,7 @@ struct world {
     void *watcher_self;
     world_message_watcher *message_watcher; /* NULL: nobody watches */
     void *message_watcher_self;
-    world_step_watcher *step_watcher; /* NULL: nobody watches */
+    world_step_watcher *before_step, *after_step; /* NULL: nobody watches */
     void *step_watcher_self;
     world_inspector *inspector; /* NULL: nobody looks */
     world_gate *gate;           /* NULL: none */
@@ -294,7 +294,7 @@ void world_set_application(struct world *world, uint32_t client, const struct ap
 void world_set_record(struct world *world, struct record *record, int level);
 void world_set_watcher(struct world *world, world_watcher *watcher, void *self);
 void world_set_message_watcher(struct world *world, world_message_watcher *watcher, void *self);
-void world_set_step_watcher(struct world *world, world_step_watcher *watcher, void *self);
+void world_set_step_watchers(struct world *world, world_step_watcher *before, world_step_watcher *after, void *self);
 
 void world_set_gate(struct world *world, world_gate *gate, void *self);
 

@@ -26,10 +26,13 @@ void world_step_node(struct world *world, uint32_t index, struct input *input)
     ensure(node->life == LIFE_UP);
     input->now = clock_read(&node->clock, world->now);
     input->wall_ahead_ns = node->clock.wall_ahead_ns;
+    if (world->before_step != NULL) {
+        world->before_step(world->step_watcher_self, world, index, input);
+    }
     outputs_clear(world->outputs);
     node_step(node->node, input, world->outputs);
-    if (node->kind != NODE_SERVER && world->step_watcher != NULL) {
-        world->step_watcher(world->step_watcher_self, world, index, input);
+    if (world->after_step != NULL) {
+        world->after_step(world->step_watcher_self, world, index, input);
     }
     world_carry_out(world, index);
     if (world->inspector != NULL && node->kind == NODE_GUEST && node->life == LIFE_UP && !world->network_is_elsewhere) {

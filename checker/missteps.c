@@ -1,5 +1,5 @@
-/* available-after-heal, ac-non-blocking: what the referee (sim/referee/referee.h) saw a client or a site do wrong in one step.  Each of its rules
- * is there so that they get on: to a server, or to a decision. */
+/* available-after-heal, ac-non-blocking: what the referee (sim/referee/referee.h) saw a client, a server or a site do wrong in one step.  Each of its rules
+ * is there so that they get on: to a server, to a leader, or to a decision. */
 #include "checker/explain.h"
 #include "sim/record/misstep.h"
 
@@ -10,7 +10,11 @@ static void tell(struct history *history, const struct observation_row *row)
     struct report *report = &history->reports[is_site ? GUARANTEE_AC_NON_BLOCKING : GUARANTEE_AVAILABLE_AFTER_HEAL];
     report->checked++;
     if (report_violation(report)) {
-        g_string_append_printf(report->story, "A %s did not follow its protocol.\n", is_site ? "site" : "client");
+        g_string_append_printf(report->story, "A %s did not follow its protocol.\n",
+                               is_site                    ? "site"
+                               : misstep < MISSTEP_REPLY  ? "client"
+                               : misstep <= MISSTEP_MEANS ? "server"
+                                                          : "node");
         explain_moment(report->story, history, row);
         g_string_append_printf(report->story, "broke a rule\n  allowed: %s\n", misstep_rule(misstep));
     }
