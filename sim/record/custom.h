@@ -33,7 +33,7 @@ enum custom_value {
     X(CUSTOM_ADMISSION, ERROR, "lets in those whom an ACL means, and the super user")                                  \
     X(CUSTOM_PERMISSION, ERROR, "asks for each operation the permission that belongs to it")                           \
     X(CUSTOM_ACL_SHOWN, DIGEST, "shows an ACL without duplicates, and hides its hashes from who may not change it")    \
-    X(CUSTOM_ADDRESS, ERROR, "takes the addresses in an ACL that its release can read, and no others")                 \
+    X(CUSTOM_ADDRESS, ERROR, "takes the addresses and names in an ACL that its release can read, and no others")       \
     X(CUSTOM_EVENTS, DIGEST, "sends a client the events that its watches ask for, if it may read the znode")           \
     X(CUSTOM_WATCH_TYPE, ERROR, "finds and removes watches by their type")                                             \
     X(CUSTOM_WATCH_COUNT, NUMBER, "tells its watches in wchs, wchc, wchp and mntr")                                    \
@@ -56,7 +56,8 @@ enum custom_value {
     X(CUSTOM_CONFIG_TEXT, DIGEST, "shows and stores a configuration in Apache's form")                                 \
     X(CUSTOM_READ_ONLY, ERROR, "serves without a quorum only reads, of sessions that were opened there")               \
     X(CUSTOM_LOCAL_SESSION, ERROR, "keeps a local session to itself until it may create an ephemeral")                 \
-    X(CUSTOM_VOTE, NUMBER, "understands the greetings and votes of older releases, and no malformed ones")
+    X(CUSTOM_VOTE, NUMBER, "understands the greetings and votes of older releases, and no malformed ones")             \
+    X(CUSTOM_DURABLE, TRUTH, "makes its last two logs durable when it starts")
 
 #define MEMBER(custom, value, sentence) custom,
 enum custom { CUSTOMS(MEMBER) CUSTOM_COUNT };

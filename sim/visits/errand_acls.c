@@ -1,6 +1,7 @@
 /* Whom ACLs mean, what they allow, and how they are shown (IPAuthenticationProvider, ZooKeeperServer.checkACL, fixupACL). */
 #include <string.h>
 
+#include "protocol/pipeline/scheme.h"
 #include "sim/visits/errands.h"
 
 static struct request_body create_with(struct visit *visit, struct bytes path, int32_t perms, const char *scheme,
@@ -127,6 +128,40 @@ void errand_addresses(struct visit *visit)
         int32_t error =
             caller_ask(caller, create_with(visit, visit_text(visit, "/%zu", i), ACL_ALL, "ip", bytes_of(id)));
         visit_expect(visit, CUSTOM_ADDRESS, (int64_t)i, is_good ? ZOK : ZINVALIDACL, error);
+    }
+}
+
+/* ---- names in certificates ------------------------------------------------------------------------------------------ */
+
+/* At the edges of what X500Principal reads. */
+void errand_subjects(struct visit *visit)
+{
+    static const char *const good[] = {"",
+                                       "CN \n= \nann",
+                                       "surname=z,dnQualifier=a",
+                                       "0.39=a",
+                                       "1.39=a",
+                                       "2.40=a",
+                                       "2.99999.0.9=a",
+                                       "oid.1.2=a",
+                                       "1.2.840.113549.1=a",
+                                       "1.2.840.113549.1.9=a",
+                                       "CN=#0c0109",
+                                       "CN=#0c0a00112233445566778899",
+                                       "CN=\"a\" \n;O=b",
+                                       "CN=\\fF\\0a"};
+    static const char *const bad[] = {
+        "0.40=a", "1.40=a",    "3.0=a",      "2=a",          "2.=a",      ".2=a",    "2./=a",
+        "2.:=a",  "2.5x4=a",   "xid.1.2=a",  "oix.1.2=a",    "oidx1.2=a", "CN",      "CN=a,",
+        "CN=#0c", "CN=#0c010", "CN=#0c7f00", "CN=#0c0109 x", "CN=\\4g",   "CN=\\g4", "serialnumberserial=a"};
+    visit->config.schemes |= SCHEME_X509;
+    visit_start(visit);
+    struct caller *caller = caller_open(visit);
+    for (size_t i = 0; i < ARRAY_LENGTH(good) + ARRAY_LENGTH(bad); i++) {
+        const char *id = i < ARRAY_LENGTH(good) ? good[i] : bad[i - ARRAY_LENGTH(good)];
+        int32_t error =
+            caller_ask(caller, create_with(visit, visit_text(visit, "/%zu", i), ACL_ALL, "x509", bytes_of(id)));
+        visit_expect(visit, CUSTOM_ADDRESS, 100 + (int64_t)i, i < ARRAY_LENGTH(good) ? ZOK : ZINVALIDACL, error);
     }
 }
 

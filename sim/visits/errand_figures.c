@@ -226,4 +226,7 @@ void errand_masks(struct visit *visit)
     visit_expect_text(visit, CUSTOM_WORD, 3, bytes_of("stmk is not executed because it is not in the whitelist.\n"),
                       bytes_of(visit_say(visit, bytes_of("stmk"))));
     visit_expect_text(visit, CUSTOM_WORD, 4, bytes_of("imok"), bytes_of(visit_say(visit, bytes_of("ruok"))));
+    visit->config.words[0] = '\0'; /* then a word is the length of a frame, and too much */
+    visit_start(visit);
+    visit_expect_text(visit, CUSTOM_WORD, 5, bytes_of(""), bytes_of(visit_say(visit, bytes_of("srvr"))));
 }

@@ -194,7 +194,8 @@ static bool may_be_in_path(gunichar character)
 
 static void try_characters(struct visit *visit, struct caller *caller)
 {
-    static const gunichar edges[] = {0x20, 0x7f, 0x80, 0xa0, 0x800, 0xd800, 0xe000, 0xf900, 0xfff0, 0x10000};
+    static const gunichar edges[] = {0x20,   0x7f,   0x80,   0xa0,   0x400,  0x800,
+                                     0x8000, 0xd800, 0xe000, 0xf900, 0xfff0, 0x10000};
     for (size_t i = 0; i < 2 * ARRAY_LENGTH(edges); i++) {
         char octets[8] = "";
         gunichar character = edges[i / 2] - (gunichar)(i % 2);
@@ -234,6 +235,50 @@ void errand_odd_paths(struct visit *visit)
         {with_flags(OP_CREATE, "/a/", MODE_PERSISTENT_SEQUENTIAL), ZOK},
     };
     try_all(caller, 500, rows, ARRAY_LENGTH(rows));
+}
+
+/* ---- short requests for very much ----------------------------------------------------------------------------------- */
+
+#define MEBIBYTE (1024 * 1024)
+
+/* Limits of ours: a multiRead gives at most 8 MiB, and nothing if it would be more. */
+static void read_much(struct visit *visit, struct caller *caller)
+{
+    struct request_body parts[16];
+    int32_t more = (int32_t)visit_draw(visit, 2), around = MULTI_END_OCTETS + 4 + 68; /* header, length, Stat */
+    struct bytes data = {visit_room(visit, MEBIBYTE / 2), MEBIBYTE / 2 - around + more};
+    caller_do(caller, request_set(bytes_of("/a"), data));
+    for (size_t i = 0; i < ARRAY_LENGTH(parts); i++) {
+        parts[i] = request_on(OP_GET_DATA, bytes_of("/a"));
+    }
+    int32_t error = caller_ask(caller, request_many(visit, OP_MULTI_READ, parts, ARRAY_LENGTH(parts)));
+    visit_expect(visit, CUSTOM_ODD_REQUEST, 700, more == 0 ? ZOK : ZMARSHALLINGERROR, error);
+    visit_expect(visit, CUSTOM_FORM, 700, true,
+                 caller->rest.length == (more == 0 ? 8 * MEBIBYTE : 0) + MULTI_END_OCTETS);
+}
+
+/* `auth` stands for a long name in each part: a multi fails as a whole if learners could not read its transaction. */
+static void write_much(struct visit *visit, struct caller *caller)
+{
+    struct request_body parts[8];
+    size_t count = visit_tosses(visit) ? 7 : 8;
+    caller_do(caller, (struct request_body){
+                          .opcode = OP_AUTH, .path = bytes_of("digest"), .data = visit_text(visit, "%0900d:x", 0)});
+    for (size_t i = 0; i < count; i++) {
+        parts[i] = create_for(visit, bytes_of("auth"), bytes_of(""));
+        parts[i].path = visit_text(visit, "/%zu", i);
+    }
+    int32_t error = caller_ask(caller, request_many(visit, OP_MULTI, parts, count));
+    visit_expect(visit, CUSTOM_ODD_REQUEST, 701, count == 7 ? ZOK : ZMARSHALLINGERROR, error);
+    visit_expect(visit, CUSTOM_ODD_REQUEST, 702, count == 7 ? ZOK : ZNONODE,
+                 caller_ask(caller, request_on(OP_EXISTS, bytes_of("/0"))));
+}
+
+void errand_large_requests(struct visit *visit)
+{
+    bool reads = visit_draw(visit, 16) == 0; /* which takes long */
+    visit->config.packet_octets_max = reads ? JUTE_MAX_BUFFER : 4096;
+    (reads ? read_much : write_much)(visit, start_with_znodes(visit));
 }
 
 /* ---- what ends the connection --------------------------------------------------------------------------------------- */

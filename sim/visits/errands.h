@@ -17,6 +17,7 @@ void errand_local_sessions(struct visit *visit);
 void errand_cut_requests(struct visit *visit);
 void errand_odd_requests(struct visit *visit);
 void errand_odd_paths(struct visit *visit);
+void errand_large_requests(struct visit *visit);
 void errand_unknown_requests(struct visit *visit);
 
 /* errand_proofs.c */
@@ -27,6 +28,7 @@ void errand_certificates(struct visit *visit);
 /* errand_acls.c */
 void errand_networks(struct visit *visit);
 void errand_addresses(struct visit *visit);
+void errand_subjects(struct visit *visit);
 void errand_permissions(struct visit *visit);
 void errand_acls_shown(struct visit *visit);
 

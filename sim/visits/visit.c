@@ -159,6 +159,9 @@ static void stop(struct visit *visit)
     for (conn_id conn = 1; conn < visit->ends->len; conn++) {
         end_of(visit, conn)->is_open = false;
     }
+    for (guint i = 0; i < visit->files->len; i++) {
+        visit_file_at(visit, i)->is_synced = false; /* the next one cannot know */
+    }
     visit->node = NULL;
 }
 
@@ -194,6 +197,7 @@ enum exit_reason visit_try_start(struct visit *visit)
     visit->exit = EXIT_NONE;
     if (visit->node != NULL) {
         server_check_books(visit->node);
+        visit_expect(visit, CUSTOM_DURABLE, 0, true, visit_logs_are_synced(visit));
     }
     return refusal;
 }

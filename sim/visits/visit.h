@@ -32,6 +32,7 @@ struct wire_end {
 struct visit_file {
     struct file_name name;
     GByteArray *octets;
+    bool is_synced; /* since its last append, by the server that runs now */
 };
 
 struct visit {
@@ -97,6 +98,8 @@ void visit_delete(struct visit *visit, struct file_name name);
 /* The files of a kind stand together: how many there are, and the index of the first. */
 guint visit_count_files(const struct visit *visit, enum file_kind kind, guint *first);
 struct disk_image visit_image(struct visit *visit);
+/* The last two logs are durable: only these can have appends that are not. */
+bool visit_logs_are_synced(const struct visit *visit);
 /* Does what an output asks of the disk. */
 void visit_disk_perform(struct visit *visit, const struct output *output);
 

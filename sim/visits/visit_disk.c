@@ -21,7 +21,7 @@ GByteArray *visit_file(struct visit *visit, struct file_name name)
     bool is_there;
     guint at = place_of(visit, name, &is_there);
     if (!is_there) {
-        struct visit_file file = {name, g_byte_array_new()};
+        struct visit_file file = {name, g_byte_array_new(), false};
         g_array_insert_val(visit->files, at, file);
     }
     return visit_file_at(visit, at)->octets;
@@ -60,12 +60,33 @@ struct disk_image visit_image(struct visit *visit)
     return (struct disk_image){files, visit->files->len};
 }
 
+bool visit_logs_are_synced(const struct visit *visit)
+{
+    guint first, count = visit_count_files(visit, FILE_LOG, &first);
+    for (guint i = count - MIN(count, 2); i < count; i++) {
+        if (!visit_file_at(visit, first + i)->is_synced) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static void set_synced(struct visit *visit, struct file_name name, bool is_synced)
+{
+    bool is_there;
+    guint at = place_of(visit, name, &is_there);
+    if (is_there) {
+        visit_file_at(visit, at)->is_synced = is_synced;
+    }
+}
+
 void visit_disk_perform(struct visit *visit, const struct output *output)
 {
     struct bytes octets = output->disk.octets;
     switch ((int)output->type) {
     case OUTPUT_APPEND:
         g_byte_array_append(visit_file(visit, output->disk.file), octets.data, (guint)bytes_size(octets));
+        set_synced(visit, output->disk.file, false);
         return;
     case OUTPUT_DELETE:
         visit_delete(visit, output->disk.file);
@@ -81,5 +102,6 @@ void visit_disk_perform(struct visit *visit, const struct output *output)
     default: /* a server that nobody leads reads its disk only at the start */
         return;
     }
+    set_synced(visit, output->disk.file, true);
     g_array_append_val(visit->completions, output->disk.op);
 }
