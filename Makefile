@@ -177,7 +177,7 @@ $(FUZZ_OBJECTS)/%.o: %.c
 
 build/fuzz/fuzz_foreign: $(call fuzz_objects,$(FUZZED_READERS))
 build/fuzz/fuzz_text: $(call fuzz_objects,$(wildcard sim/words/*.c) protocol/base/random.c)
-build/fuzz/fuzz_jaas: $(call fuzz_objects,sim/live/live_jaas.c protocol/pipeline/scheme.c protocol/pipeline/subject.c protocol/base/random.c $(wildcard sim/words/*.c protocol/wire/jute.c))
+build/fuzz/fuzz_jaas: $(call fuzz_objects,sim/live/live_jaas.c protocol/pipeline/scheme.c protocol/pipeline/subject.c protocol/base/number.c protocol/base/random.c $(wildcard sim/words/*.c protocol/wire/jute.c))
 build/fuzz/fuzz_subject: $(call fuzz_objects,protocol/pipeline/subject.c)
 build/fuzz/fuzz_wire: $(call fuzz_objects,$(PROTOCOL))
 build/fuzz/fuzz_scenario build/fuzz/fuzz_schedule build/fuzz/fuzz_server build/fuzz/fuzz_live_tap: $(call fuzz_objects,$(SIM) $(PROTOCOL))

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "protocol/base/number.h"
 #include "protocol/pipeline/subject.h"
 
 /* ---- texts ---- */
@@ -31,37 +32,6 @@ static int32_t count(struct bytes text, uint8_t octet)
 
 /* ---- addresses ---- */
 
-static int digit_value(uint8_t digit)
-{
-    if (digit >= '0' && digit <= '9') {
-        return digit - '0';
-    }
-    uint8_t lower = digit | 0x20;
-    return lower >= 'a' && lower <= 'f' ? lower - 'a' + 10 : 16;
-}
-
-/* Integer.parseInt: a sign, then digits. */
-static bool parse_int(struct bytes text, int base, int32_t *value)
-{
-    size_t at = 0, size = bytes_size(text);
-    bool negative = size > 0 && text.data[0] == '-';
-    int64_t sum = 0;
-    at += negative || (size > 0 && text.data[0] == '+');
-    if (at == size) {
-        return false;
-    }
-    for (; at < size; at++) {
-        int digit = digit_value(text.data[at]);
-        if (digit >= base || sum > INT32_MAX) {
-            return false;
-        }
-        sum = sum * base + digit;
-    }
-    sum = negative ? -sum : sum;
-    *value = (int32_t)sum;
-    return sum >= INT32_MIN && sum <= INT32_MAX;
-}
-
 #define IPV4_OCTETS 4
 #define IPV6_OCTETS 16
 #define IPV6_GROUP_DIGITS 4
@@ -75,8 +45,8 @@ static bool parse_ipv4(struct bytes text, struct address *address)
 {
     address->length = IPV4_OCTETS;
     for (int part = 0; part < IPV4_OCTETS; part++) {
-        int32_t value;
-        if (bytes_is_null(text) || !parse_int(cut(&text, '.'), 10, &value) || value < 0 || value > 255) {
+        int64_t value;
+        if (bytes_is_null(text) || !number_parse(cut(&text, '.'), 10, &value) || value < 0 || value > 255) {
             return false;
         }
         address->octets[part] = (uint8_t)value;
@@ -90,8 +60,8 @@ static int32_t parse_groups(struct bytes text, uint8_t octets[IPV6_OCTETS])
     int32_t length = 0;
     while (!bytes_is_null(text)) {
         struct bytes group = cut(&text, ':');
-        int32_t value;
-        if (length == IPV6_OCTETS || group.length > IPV6_GROUP_DIGITS || !parse_int(group, 16, &value)) {
+        int64_t value;
+        if (length == IPV6_OCTETS || group.length > IPV6_GROUP_DIGITS || !number_parse(group, 16, &value)) {
             return -1;
         }
         octets[length++] = (uint8_t)((uint32_t)value >> 8);
@@ -136,19 +106,19 @@ static bool parse_address(struct bytes text, struct address *address)
 }
 
 /* ADDR or ADDR/BITS. */
-static bool parse_network(struct bytes text, struct address *address, int32_t *bits)
+static bool parse_network(struct bytes text, struct address *address, int64_t *bits)
 {
     if (!parse_address(cut(&text, '/'), address)) {
         return false;
     }
     *bits = 8 * address->length;
-    return bytes_is_null(text) || (parse_int(text, 10, bits) && *bits >= 0 && *bits <= 8 * address->length);
+    return bytes_is_null(text) || (number_parse(text, 10, bits) && *bits >= 0 && *bits <= 8 * address->length);
 }
 
 static bool is_in_network(struct bytes network, struct bytes id)
 {
     struct address of_id, of_network;
-    int32_t bits;
+    int64_t bits;
     if (!parse_network(network, &of_network, &bits) || !parse_address(id, &of_id) ||
         of_id.length != of_network.length) {
         return false;
@@ -162,7 +132,7 @@ static bool is_in_network(struct bytes network, struct bytes id)
 static bool is_network(struct bytes text, enum zookeeper_version version)
 {
     struct address address;
-    int32_t bits;
+    int64_t bits;
     return parse_network(text, &address, &bits) && (address.length == IPV4_OCTETS || version != ZOOKEEPER_3_8);
 }
 

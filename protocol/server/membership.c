@@ -2,8 +2,9 @@
 
 #include <string.h>
 
+#include "protocol/base/number.h"
+
 #define PORT_MAX 65535U
-#define DECIMAL_MAX (INT64_MAX / 10 - 1)
 
 /* ---- pieces of text ---- */
 
@@ -39,21 +40,6 @@ static bool take_part(struct bytes *rest, uint8_t separator, struct bytes *part)
     return true;
 }
 
-/* As Long.parseLong: with a sign if need be. */
-static bool read_decimal(struct bytes text, int64_t *value)
-{
-    int32_t digits = text.length > 0 && (text.data[0] == '-' || text.data[0] == '+') ? 1 : 0;
-    *value = 0;
-    for (int32_t i = digits; i < text.length; i++) {
-        if (text.data[i] < '0' || text.data[i] > '9' || *value > DECIMAL_MAX) {
-            return false;
-        }
-        *value = *value * 10 + (text.data[i] - '0');
-    }
-    *value = digits == 1 && text.data[0] == '-' ? -*value : *value;
-    return text.length > digits;
-}
-
 static bool read_hex(struct bytes text, int64_t *value)
 {
     uint64_t sum = 0;
@@ -72,7 +58,7 @@ static bool read_hex(struct bytes text, int64_t *value)
 static int32_t read_port(struct bytes text, uint32_t *port)
 {
     int64_t value;
-    if (!read_decimal(text, &value) || value > INT32_MAX || value < INT32_MIN) {
+    if (!number_parse(text, 10, &value) || value > INT32_MAX || value < INT32_MIN) {
         return ZBADARGUMENTS;
     }
     *port = (uint32_t)value;
@@ -273,7 +259,7 @@ static int32_t read_group(struct membership *membership, int64_t group, struct b
     empty_group(membership, group);
     do {
         server_id_t id;
-        if (!take_part(&servers, ':', &part) || !read_decimal(part, &id)) {
+        if (!take_part(&servers, ':', &part) || !number_parse(part, 10, &id)) {
             return ZMARSHALLINGERROR;
         }
         struct config_seat *seat = take_seat(membership, id);
@@ -289,7 +275,7 @@ static int32_t read_group(struct membership *membership, int64_t group, struct b
 static int32_t read_weight(struct membership *membership, server_id_t id, struct bytes text)
 {
     int64_t weight;
-    if (!read_decimal(text, &weight)) {
+    if (!number_parse(text, 10, &weight)) {
         return ZMARSHALLINGERROR;
     }
     struct config_seat *seat = take_seat(membership, id);
@@ -310,7 +296,7 @@ static int32_t read_seats(struct membership *membership, struct bytes key, struc
         dot++;
     }
     membership->is_hierarchical = true;
-    if (dot == key.length || !read_decimal(slice(key, dot + 1, key.length), &number)) {
+    if (dot == key.length || !number_parse(slice(key, dot + 1, key.length), 10, &number)) {
         return ZMARSHALLINGERROR;
     }
     return key.data[0] == 'g' ? read_group(membership, number, value) : read_weight(membership, number, value);
@@ -418,7 +404,7 @@ static int32_t read_line(struct membership *membership, struct bytes line)
     if (!starts_with(key, "server.")) {
         return ZBADARGUMENTS;
     }
-    if (!read_decimal(slice(key, 7, key.length), &server.id)) {
+    if (!number_parse(slice(key, 7, key.length), 10, &server.id)) {
         return ZMARSHALLINGERROR;
     }
     int32_t error = read_server(line, &server);
@@ -508,7 +494,7 @@ static int32_t leave(struct membership *membership, struct bytes ids)
         if (part.length == 0) {
             continue;
         }
-        if (!read_decimal(part, &id)) {
+        if (!number_parse(part, 10, &id)) {
             return ZMARSHALLINGERROR;
         }
         drop_server(membership, id);
@@ -528,7 +514,7 @@ static int32_t join_one(struct membership *membership, struct bytes text)
     while (dot > 0 && key.data[dot - 1] != '.') {
         dot--;
     }
-    if (!read_decimal(slice(key, dot, key.length), &server.id)) {
+    if (!number_parse(slice(key, dot, key.length), 10, &server.id)) {
         return ZMARSHALLINGERROR;
     }
     int32_t error = read_server(spec, &server);

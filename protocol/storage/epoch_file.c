@@ -1,13 +1,10 @@
 #include "protocol/storage/epoch_file.h"
 
+#include "protocol/base/number.h"
+
 static bool is_space(uint8_t octet)
 {
     return octet <= ' ';
-}
-
-static bool is_digit(uint8_t octet)
-{
-    return octet >= '0' && octet <= '9';
 }
 
 bool epoch_parse(const uint8_t *octets, uint64_t length, epoch_t *epoch)
@@ -20,22 +17,7 @@ bool epoch_parse(const uint8_t *octets, uint64_t length, epoch_t *epoch)
     while (at < end && is_space(end[-1])) {
         end--;
     }
-    bool is_negative = at < end && *at == '-';
-    if (at < end && (*at == '-' || *at == '+')) {
-        at++;
-    }
-    uint64_t value = 0;
-    if (at == end) {
-        return false;
-    }
-    for (; at < end; at++) {
-        if (!is_digit(*at) || value > (uint64_t)(INT64_MAX - 9) / 10) {
-            return false;
-        }
-        value = value * 10 + (uint64_t)(*at - '0');
-    }
-    *epoch = is_negative ? -(epoch_t)value : (epoch_t)value;
-    return true;
+    return number_parse((struct bytes){at, (int32_t)(end - at)}, 10, epoch);
 }
 
 void epoch_write(struct jute_writer *writer, epoch_t epoch)

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "protocol/base/number.h"
 #include "protocol/base/text.h"
 #include "protocol/tree/path.h"
 #include "protocol/tree/tree_parts.h"
@@ -18,26 +19,6 @@ struct amounts {
     int64_t count_hard, octets_hard; /* -1: not said, or said so */
     bool has_count_hard, has_octets_hard;
 };
-
-/* As Long.parseLong: every number that has 64 bits. */
-static bool parse_number(struct bytes text, int64_t *number)
-{
-    bool negative = text.length > 0 && text.data[0] == '-';
-    int32_t at = negative || (text.length > 0 && text.data[0] == '+') ? 1 : 0;
-    uint64_t sum = 0, most = (uint64_t)INT64_MAX + negative;
-    if (at == text.length) {
-        return false;
-    }
-    for (; at < text.length; at++) {
-        uint64_t digit = (uint64_t)text.data[at] - '0';
-        if (digit > 9 || sum > (most - digit) / 10) {
-            return false;
-        }
-        sum = sum * 10 + digit;
-    }
-    *number = (int64_t)(negative ? 0 - sum : sum);
-    return true;
-}
 
 static int32_t find(struct bytes text, int32_t from, const char *any)
 {
@@ -56,7 +37,7 @@ static void read_pair(struct bytes pair, struct amounts *amounts)
     struct bytes key = {pair.data, equals};
     struct bytes value = {pair.data + equals + 1, find(pair, equals + 1, "=") - equals - 1};
     int64_t number;
-    if (!parse_number(value, &number)) {
+    if (!number_parse(value, 10, &number)) {
         return;
     }
     if (bytes_equal(key, bytes_of("count"))) {
