@@ -334,32 +334,6 @@ void tree_destroy(struct tree *tree)
     arena_free(arena, tree, sizeof *tree);
 }
 
-static struct session *find_orphaning_session(struct session *from)
-{
-    while (from != NULL && from->is_open) {
-        from = from->hh.next;
-    }
-    return from;
-}
-
-void tree_kill_orphans(struct tree *tree)
-{
-    struct session *session = find_orphaning_session(tree->sessions);
-    while (session != NULL) {
-        struct session *next = session->hh.next;
-        struct znode *node = TAILQ_FIRST(&session->ephemerals);
-        bool is_last = TAILQ_NEXT(node, owned) == NULL; /* then the entry goes with it */
-        bool takes_others = node->child_count > 0;      /* then any entry may go */
-        struct stat_persisted *stat = &node->parent->stat;
-        stat->pzxid = tree->last_processed > stat->pzxid ? tree->last_processed : stat->pzxid;
-        znode_renew(tree, node->parent);
-        tree_unlink(tree, node);
-        quota_deleted(tree, node);
-        session = find_orphaning_session(takes_others ? tree->sessions : is_last ? next : session);
-    }
-    tree_free_graves(tree);
-}
-
 /* ---- looking ---- */
 
 void znode_stat(const struct znode *node, struct zk_stat *stat)

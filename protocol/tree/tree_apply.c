@@ -314,6 +314,15 @@ void tree_apply(struct tree *tree, const struct txn *txn)
     txn_digest_compare(tree, txn);
 }
 
+void tree_kill_orphans(struct tree *tree)
+{
+    struct txn_header header = {.zxid = tree->last_processed};
+    while ((header.session = tree_next_orphan(tree, header.session)) != 0) {
+        apply_close_session(tree, &header, &(struct txn_body){.short_form = true});
+    }
+    tree_forget_changes(tree);
+}
+
 /* ---- FLAW_ZK_3127 ---- */
 
 void tree_apply_first_part(struct tree *tree, const struct txn *txn)
