@@ -65,6 +65,27 @@ static void check_idle_leader(const struct server *server)
     }
 }
 
+/* Only while a transaction is prepared may it be taken back. */
+static void check_pending_view(const struct prep *prep)
+{
+    const struct change_record *record;
+    uint64_t digest_change = 0;
+    TAILQ_FOREACH(record, &prep->records, next)
+    {
+        ensure(record->shadowed == NULL && record->zxid <= prep->last_zxid);
+        digest_change += record->digest_change;
+    }
+    ensure(digest_change == prep->digest_change);
+}
+
+/* The seats of a group stand together. */
+static void check_hierarchy(const struct hierarchy *hierarchy)
+{
+    for (uint32_t i = 1; hierarchy != NULL && i < hierarchy->count; i++) {
+        ensure(hierarchy->seats[i - 1].group <= hierarchy->seats[i].group);
+    }
+}
+
 static void check_leadership(const struct server *server)
 {
     bool sweeps = server->containers.check_at != INSTANT_NEVER;
@@ -90,6 +111,9 @@ void server_check_books(const struct node *node)
     check_tracker(&server->local);
     check_clients(server);
     check_leadership(server);
+    check_pending_view(&server->prep);
+    check_hierarchy(server->verifier.quorum.hierarchy);
+    check_hierarchy(server->last_seen.quorum.hierarchy);
 }
 
 uint64_t server_book_entries(const struct node *node)

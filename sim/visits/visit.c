@@ -10,6 +10,7 @@
 #define SERVER_OCTETS (UINT64_C(1) << 28)
 #define WALL_AHEAD_NS (INT64_C(1700000000) * (int64_t)NS_PER_SECOND)
 #define ELECTION_NS NS_PER_SECOND
+#define BOOKS_ONE_IN 16U   /* steps, after which its books are checked */
 #define STEPS_MAX 1000000U /* without a visitor's doing: more is a livelock */
 
 static struct wire_end *end_of(const struct visit *visit, conn_id conn)
@@ -51,6 +52,9 @@ static void step(struct visit *visit, struct input input)
     }
     if (visit->node != NULL) {
         node_check(visit->node);
+    }
+    if (visit->node != NULL && visit_draw(visit, BOOKS_ONE_IN) == 0) {
+        server_check_books(visit->node);
     }
 }
 
