@@ -141,10 +141,14 @@ void log_stage_snapshot_replaced(struct server *server, zxid_t zxid)
     while (!TAILQ_EMPTY(&log->logs)) {
         delete_first(server, &log->logs);
     }
-    while (!TAILQ_EMPTY(&log->snapshots) && TAILQ_FIRST(&log->snapshots)->name.zxid != zxid) {
-        delete_first(server, &log->snapshots);
+    while (!TAILQ_EMPTY(&log->snapshots)) {
+        struct known_file *first = TAILQ_FIRST(&log->snapshots);
+        if (first->name.zxid == zxid) {
+            unknow(server, &log->snapshots, first); /* the new one has taken its place */
+        } else {
+            delete_first(server, &log->snapshots);
+        }
     }
-    unknow_all(server, &log->snapshots);
     know(server, &log->snapshots, (struct file_name){FILE_SNAPSHOT, zxid});
     log->last_appended = zxid;
     log->last_synced = zxid;
