@@ -265,17 +265,20 @@ int64_t progress_bound_ns(const struct history *history);
 /* The passes, in the order in which check_all() runs them. */
 void pass_replay(
     struct history *history); /* linearizable-writes, ephemeral-lifetime, contents of reads; fills touches */
-void pass_claims(struct history *history);    /* the same where servers are silent */
-void pass_acls(struct history *history);      /* which ACLs servers take: linearizable-writes */
-void pass_customs(struct history *history);   /* what visitors found: replica-agreement */
-void pass_ensembles(struct history *history); /* what reconfigurations make: linearizable-writes */
-void pass_answers(struct history *history);   /* whether they can be read: linearizable-writes */
-void pass_times(struct history *history);     /* the times in answers: linearizable-writes */
-void pass_sessions(struct history *history);  /* fifo-client-order, monotonic-reads, read-your-writes */
-void pass_watches(struct history *history);   /* watch-before-state, watch-exactly-once, no-lost-watch */
+void pass_claims(struct history *history);     /* the same where servers are silent */
+void pass_acls(struct history *history);       /* which ACLs servers take: linearizable-writes */
+void pass_customs(struct history *history);    /* what visitors found: replica-agreement */
+void pass_ensembles(struct history *history);  /* what reconfigurations make: linearizable-writes */
+void pass_answers(struct history *history);    /* whether they can be read: linearizable-writes */
+void pass_times(struct history *history);      /* the times in answers: linearizable-writes */
+void pass_sessions(struct history *history);   /* fifo-client-order, monotonic-reads, read-your-writes */
+void pass_watches(struct history *history);    /* watch-before-state, watch-exactly-once, no-lost-watch */
+void pass_handshakes(struct history *history); /* monotonic-reads, of clients that move */
 void pass_zab(struct history *history); /* total-order, agreement, integrity, replica-agreement, leaders, durability */
 void pass_primaries(struct history *history); /* local-primary-order, global-primary-order, primary-integrity */
 void pass_promises(struct history *history);  /* one-leader-per-epoch, of promises and votes */
+void pass_epochs(struct history *history);    /* the same, of the quorums that a new leader needs */
+void pass_disks(struct history *history);     /* replica-agreement, of what servers would recover */
 void pass_progress(struct history *history);  /* available-after-heal, of clients */
 void pass_livelock(struct history *history);  /* available-after-heal, of a run that came to no end */
 void pass_exits(struct history *history);     /* available-after-heal, of servers that end themselves */

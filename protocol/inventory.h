@@ -13,6 +13,8 @@
 #include "protocol/base/hash.h"
 #include "protocol/observation.h"
 
+struct arena;
+struct disk_image;
 struct node;
 struct outputs;
 
@@ -63,6 +65,10 @@ uint32_t server_inventory(struct node *node, struct observation inventory[INVENT
 
 /* The version of the configuration in force, which is on its disk by now; 0: there is none, or it is being written. */
 int64_t server_saved_config(const struct node *node);
+
+/* Whether recovery from `disk` gives another tree than the server has (OBSERVE_DISK_DIFFERS).  That tree is left in `scratch`. */
+bool server_disk_differs(const struct node *node, const struct disk_image *disk, struct arena *scratch,
+                         struct observation *difference);
 
 /* The memory that belongs to nothing; false: a server that does not serve, or has flaws, is not asked.  The node is of no use any more. */
 bool server_leftover(struct node *node, struct outputs *outputs, struct observation *leftover);

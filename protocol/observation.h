@@ -141,7 +141,15 @@
     /* the referee saw a client or a site break a rule of sim/record/misstep.h */                                      \
     X(OBSERVE_MISSTEP, "misstep", "rule")                                                                              \
     /* of a visitor's own server (sim/record/custom.h): the first case that went wrong, or else the last */            \
-    X(OBSERVE_VISITED, "visited", "custom, cases, case, expected, seen")
+    X(OBSERVE_VISITED, "visited", "custom, cases, case, expected, seen")                                               \
+    /* the world noticed that it asks again, although it heard a leader and these servers say that they follow it */   \
+    X(OBSERVE_UNCONVINCED, "unconvinced", "leader, servers (mask)")                                                    \
+    /* the world read the disk of a learner that acknowledged NEWLEADER; -1: the server could not start from it */     \
+    X(OBSERVE_DISK_DIFFERS, "disk-differs", "last zxid, that of its disk, tree digest, that of its disk")              \
+    /* the world noticed that it began a snapshot with the name of a transaction that it had not delivered */          \
+    X(OBSERVE_SNAPSHOT_EARLY, "snapshot-early", "zxid, last one delivered")                                            \
+    /* the world noticed that a client told a server of an older state than its application had seen */                \
+    X(OBSERVE_UNDERSTATED, "understated", "zxid seen, zxid told")
 
 #define MEMBER(member, ...) member,
 enum observation_type { OBSERVATIONS(MEMBER) };

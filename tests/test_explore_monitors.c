@@ -181,7 +181,8 @@ static bool is_explorable(const char *name, const char *text)
                                         "multiRead",     "quotas ",       "served ",       "tree-size ",
                                         "traffic ",      "latency ",      "leftover ",     "pace ",
                                         "throttled ",    "words ",        "release ",      "config-unsaved ",
-                                        "visited ",      "recipe ",       "misstep "};
+                                        "visited ",      "recipe ",       "misstep ",      " tells ",
+                                        "understated "};
     bool is_known = true;
     for (size_t i = 0; i < ARRAY_LENGTH(words); i++) {
         is_known = is_known && strstr(text, words[i]) == NULL;

@@ -88,14 +88,23 @@ static void read_event(struct draft *draft, int32_t client, int64_t number)
     draft_remember_moment(draft, draft->record->events, sizeof row, offsetof(struct event_row, seq), row.time_ns);
 }
 
+static bool find_observation(const char *name, enum observation_type *type)
+{
+    for (int i = 0; i < OBSERVATION_COUNT; i++) {
+        if (strcmp(observation_name((enum observation_type)i), name) == 0) {
+            *type = (enum observation_type)i;
+            return true;
+        }
+    }
+    return false;
+}
+
 /* "client 1 acquired 0 7 1": an observation of a recipe and its values. */
 static bool read_belief(struct draft *draft, int32_t client, const char *word)
 {
     struct observation observation = {OBSERVE_ACQUIRED, {0}};
-    while (strcmp(observation_name(observation.type), word) != 0) {
-        if ((int)++observation.type == OBSERVATION_COUNT) {
-            return false;
-        }
+    if (!find_observation(word, &observation.type) || observation.type < OBSERVE_ACQUIRED) {
+        return false;
     }
     int64_t ns = draft_line_time(draft);
     for (size_t i = 0; words_more(&draft->words);) {
@@ -384,6 +393,18 @@ static bool start_server_line(struct draft *draft, struct observation *observati
     return false;
 }
 
+/* "tells elected 1 3 1.5 1": any observation, with its values in order. */
+static void read_saying(struct words *words, struct observation *observation)
+{
+    const char *name = words_next(words);
+    if (!find_observation(name, &observation->type)) {
+        words_fail(words, "no observation is called", name);
+    }
+    for (size_t i = 0; i < ARRAY_LENGTH(observation->value) && words_more(words); i++) {
+        observation->value[i] = words_zxid(words, words_next(words));
+    }
+}
+
 enum server_line_kind {
     LINE_MENTIONS,
     LINE_OBSERVER,
@@ -408,7 +429,9 @@ static enum server_line_kind read_server_kind(struct draft *draft, struct server
     if (line->fault != FAULT_NONE) {
         return LINE_FAULT;
     }
-    if (!start_server_line(draft, &line->observation, word)) {
+    if (strcmp(word, "tells") == 0) {
+        read_saying(&draft->words, &line->observation);
+    } else if (!start_server_line(draft, &line->observation, word)) {
         words_fail(&draft->words, "a server does not", word);
     }
     return LINE_OBSERVATION;

@@ -20,15 +20,19 @@ zxid_t server_last_logged(const struct server *server)
     return server->tree->last_processed;
 }
 
-int64_t server_tree_digest(const struct server *server)
+int64_t server_digest_of(const struct server *server, const struct tree *tree)
 {
-    if (server->tree->check.fuzzy_until != 0) {
+    if (tree->check.fuzzy_until != 0) {
         return 0; /* not told: it is the tree of no single moment */
     }
-    uint64_t digest = tree_agreed_digest(server->tree);
-    const struct znode *config =
-        server->config.reconfig_enabled ? tree_find(server->tree, bytes_of(PATH_CONFIG)) : NULL;
+    uint64_t digest = tree_agreed_digest(tree);
+    const struct znode *config = server->config.reconfig_enabled ? tree_find(tree, bytes_of(PATH_CONFIG)) : NULL;
     return (int64_t)(config == NULL ? digest : digest - config->digest);
+}
+
+int64_t server_tree_digest(const struct server *server)
+{
+    return server_digest_of(server, server->tree);
 }
 
 void server_exit(struct server *server, enum exit_reason reason)

@@ -225,6 +225,7 @@ zxid_t server_last_logged(const struct server *server);
 /* Of what all servers agree on at the same zxid.  With reconfigEnabled the configuration is none of it, as in Apache's digests: it also changes
  * without a transaction. */
 int64_t server_tree_digest(const struct server *server);
+int64_t server_digest_of(const struct server *server, const struct tree *tree); /* the same of another tree */
 
 /* ---- disk (disk.c) ---- */
 void server_fsync(struct server *server, struct file_name file, enum disk_op op);

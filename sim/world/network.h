@@ -73,6 +73,7 @@ struct connection_end {
 struct connection {
     uint64_t serial; /* from 1, in the order of dialing; 0: a free slot */
     enum channel channel;
+    bool is_greeted; /* the dialer has sent a message */
     struct connection_end ends[2];
     struct link links[2];
     struct remote_address from; /* of the dialing end, if it is somewhere */

@@ -18,7 +18,7 @@
 
 #include "protocol/base/arena.h"
 
-/* Addresses of the host's, in which regions lie one after the other.  NULL: wherever there is place. */
+/* Addresses of the host's, in which regions lie one after the other.  A base of NULL: wherever there is place. */
 struct region_place {
     uint8_t *base;
     uint64_t octets;

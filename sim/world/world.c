@@ -297,7 +297,9 @@ void world_boot(struct world *world, uint32_t index)
     node->starting = false;
     node->exited = false;
     node->boots++;
-    node->looks_in = 0;
+    node->hearsay = (struct hearsay){0};
+    node->replica = (struct replica_notes){.applied = INT64_MAX};
+    node->client = (struct client_notes){0};
     world->counts.restarts += node->boots > 1;
     node->node = node->create(region_renew(node->region), node->config);
     world_announce(world, FRESH_LIFE, index);

@@ -102,6 +102,26 @@ struct node_work {
     uint64_t answers;      /* packets to clients */
 };
 
+/* What the world knows of a server's election (world_elections.c). */
+struct hearsay {
+    int64_t round;               /* in which it looks for a leader; 0: it does not */
+    int64_t leader, epoch, zxid; /* the vote of those who last told it whom they follow */
+    uint64_t tellers;            /* who did so since it last asked; bit k is server k */
+};
+
+/* Of a server's tree and files (world_disks.c). */
+struct replica_notes {
+    zxid_t applied;    /* INT64_MAX: it does not tell */
+    bool has_new_tree; /* since it last acknowledged NEWLEADER */
+    bool is_in_doubt;  /* its disk is read when it next does */
+};
+
+/* Of what a client told its application (world_clients.c). */
+struct client_notes {
+    session_id_t session; /* at servers with a quorum; 0: it has none */
+    zxid_t seen;          /* the latest of its answers and events */
+};
+
 /* What each event needs comes first: among ten thousand nodes no cache has any of it. */
 struct world_node {
     struct node *node; /* in its region; NULL unless LIFE_UP */
@@ -121,6 +141,7 @@ struct world_node {
     uint32_t request_count, request_capacity;
     struct wake_up *wake_ups; /* in the order they were asked for */
     uint32_t wake_up_count, wake_up_capacity;
+    struct client_notes client;
     struct node_work work;
     uint64_t
         deeds; /* what it wrote, delivered, heard from its leader or learners, or sent to clients so far: a count, no state */
@@ -131,7 +152,8 @@ struct world_node {
     uint32_t boots;            /* starts so far */
     server_id_t server;
     struct node_work before; /* it began to serve clients */
-    int64_t looks_in;        /* this round of an election; 0: it does not look for a leader */
+    struct hearsay hearsay;
+    struct replica_notes replica;
     struct arena *region;
     node_creator *create;
     void *config;

@@ -1,18 +1,42 @@
-/* Whether servers in an election answer each other.  Who looks for a leader tells whoever lags behind in which round it is, at once (FastLeaderElection's
- * WorkerReceiver).  If it does not, the other one asks again, and all that is lost is time. */
+/* Whether servers in an election answer and heed each other.  If they do not, they ask again, and all that is lost is time.
+ *
+ * Who looks for a leader tells whoever lags behind in which round it is, at once (FastLeaderElection's WorkerReceiver).  And it follows a leader as
+ * soon as that one and a quorum have said that they are an ensemble, in whichever rounds they became one (lookForLeader(), outofelection).
+ */
 #include "protocol/wire/frame.h"
 #include "protocol/wire/notification.h"
 #include "sim/world/world_internal.h"
 
-bool world_owes_vote(const struct world *world, uint32_t node, struct bytes message)
+static uint64_t bit_of(server_id_t server)
+{
+    return server > 0 && server < 64 ? UINT64_C(1) << server : 0;
+}
+
+static void hear_settled(struct hearsay *hearsay, server_id_t sender, const struct notification *vote)
+{
+    if (vote->leader != hearsay->leader || vote->peer_epoch != hearsay->epoch || vote->zxid != hearsay->zxid) {
+        *hearsay = (struct hearsay){hearsay->round, vote->leader, vote->peer_epoch, vote->zxid, 0};
+    }
+    hearsay->tellers |= bit_of(sender);
+}
+
+bool world_hear_vote(struct world *world, uint32_t node, uint32_t sender, struct bytes message)
 {
     struct bytes frame;
     size_t consumed = 0;
-    struct notification asked;
-    int64_t round = world->nodes[node].looks_in;
-    return round > 0 && !world->nodes[node].is_observer &&
-           frame_find(message.data, bytes_size(message), ELECTION_FRAME_MAX, &frame, &consumed) == DECODE_COMPLETE &&
-           notification_read(frame, &asked) && asked.state == SERVER_LOOKING && asked.election_epoch < round;
+    struct notification vote;
+    struct hearsay *hearsay = &world->nodes[node].hearsay;
+    if (hearsay->round == 0 ||
+        frame_find(message.data, bytes_size(message), ELECTION_FRAME_MAX, &frame, &consumed) != DECODE_COMPLETE ||
+        !notification_read(frame, &vote)) {
+        return false;
+    }
+    if (vote.state == SERVER_FOLLOWING || vote.state == SERVER_LEADING) {
+        hear_settled(hearsay, world->nodes[sender].server, &vote);
+    } else {
+        hearsay->tellers = 0; /* this may end its wait for a better vote, during which it has heeded no worse one */
+    }
+    return !world->nodes[node].is_observer && vote.state == SERVER_LOOKING && vote.election_epoch < hearsay->round;
 }
 
 void world_check_vote(struct world *world, uint32_t node, uint32_t asker)
@@ -23,6 +47,22 @@ void world_check_vote(struct world *world, uint32_t node, uint32_t asker)
             return;
         }
     }
-    world_observe(world, node,
-                  &(struct observation){OBSERVE_IGNORED, {world->nodes[asker].server, world->nodes[node].looks_in}});
+    world_observe(
+        world, node,
+        &(struct observation){OBSERVE_IGNORED, {world->nodes[asker].server, world->nodes[node].hearsay.round}});
+}
+
+void world_note_election(struct world *world, uint32_t node, const struct observation *observation)
+{
+    struct hearsay *hearsay = &world->nodes[node].hearsay;
+    if (observation->type == OBSERVE_ELECTED) {
+        *hearsay = (struct hearsay){0};
+    } else if (observation->type == OBSERVE_LOOKING) {
+        uint64_t leader = bit_of(hearsay->leader);
+        if ((hearsay->tellers & leader) != 0 && hearsay->tellers != leader) {
+            world_observe(world, node,
+                          &(struct observation){OBSERVE_UNCONVINCED, {hearsay->leader, (int64_t)hearsay->tellers}});
+        }
+        *hearsay = (struct hearsay){.round = observation->value[0]};
+    }
 }

@@ -1,5 +1,6 @@
 /* world_internal.h -- What the files of the world share: world.c (making, life and death), world_step.c (events), world_outputs.c (what a
- * step brings about), world_enabled.c (what could happen), world_image.c (saving), world_elections.c (votes that are owed).
+ * step brings about), world_enabled.c (what could happen), world_image.c (saving).
+ * Three more notice mistakes that nodes do not tell of: world_elections.c, world_disks.c, world_clients.c.
  */
 #ifndef SIM_WORLD_WORLD_INTERNAL_H
 #define SIM_WORLD_WORLD_INTERNAL_H
@@ -12,10 +13,21 @@ void world_carry_out(struct world *world, uint32_t node);
 /* Records what a node said of itself, or what the world noticed about it. */
 void world_observe(struct world *world, uint32_t node, const struct observation *observation);
 
-/* Whether this message of an election, about to reach the server, asks for its vote from an earlier round than that in which it looks for a leader;
- * and, after its step, notes it if nobody was answered. */
-bool world_owes_vote(const struct world *world, uint32_t node, struct bytes message);
+/* A message of an election is about to reach the server.  True: it asks for its vote from an earlier round than that in which the server looks for a
+ * leader.  After the step, world_check_vote() notes it if nobody was answered. */
+bool world_hear_vote(struct world *world, uint32_t node, uint32_t sender, struct bytes message);
 void world_check_vote(struct world *world, uint32_t node, uint32_t asker);
+
+/* Follows what a server says of its election. */
+void world_note_election(struct world *world, uint32_t node, const struct observation *observation);
+
+/* Follows what a server says of its tree; and sees what it appends to a file, before that happens. */
+void world_note_replica(struct world *world, uint32_t node, const struct observation *observation);
+void world_note_append(struct world *world, uint32_t node, struct file_name file);
+
+/* Follows what a client tells its application; and sees its first message to a server. */
+void world_note_told(struct world *world, uint32_t node, const struct output *output);
+void world_note_greeting(struct world *world, uint32_t node, struct bytes message);
 
 /* What a process of that node reads from its disk; valid until the next call or change. */
 struct disk_image world_read_disk(struct world *world, uint32_t node);

@@ -195,6 +195,10 @@ static void send_message(struct world *world, uint32_t index, const struct outpu
     world->nodes[index].deeds += is_for_client;
     world->nodes[index].work.messages += !is_for_client;
     world->nodes[index].work.answers += is_for_client;
+    if (is_for_client && end == 0 && !world->network.connections[connection].is_greeted) {
+        world->network.connections[connection].is_greeted = true;
+        world_note_greeting(world, index, output->send.octets);
+    }
     /* Whatever goes to an end that is closed already is lost, like what a reset answers. */
     if (world->network.connections[connection].ends[1 - end].state == END_CLOSED) {
         return;
@@ -221,15 +225,6 @@ static bool begins_to_serve(const struct observation *observation)
 {
     return observation->type == OBSERVE_ESTABLISHED || observation->type == OBSERVE_FOLLOWING ||
            observation->type == OBSERVE_SERVES_ALONE;
-}
-
-static void note_election(struct world_node *node, const struct observation *observation)
-{
-    if (observation->type == OBSERVE_LOOKING) {
-        node->looks_in = observation->value[0];
-    } else if (observation->type == OBSERVE_ELECTED) {
-        node->looks_in = 0;
-    }
 }
 
 void world_observe(struct world *world, uint32_t index, const struct observation *observation)
@@ -328,6 +323,9 @@ void world_set_record(struct world *world, struct record *record, int level)
 static void write_disk(struct world *world, uint32_t index, const struct output *output)
 {
     world->nodes[index].deeds++;
+    if (output->type == OUTPUT_APPEND) {
+        world_note_append(world, index, output->disk.file);
+    }
     if (disk_carry_out(&world->nodes[index].disk, output, world->now)) {
         world_announce(world, FRESH_DISK, index);
     } else {
@@ -339,6 +337,7 @@ static void tell_application(struct world *world, uint32_t index, const struct o
 {
     const struct world_node *node = &world->nodes[index];
     world->counts.answers += output->type == OUTPUT_ANSWER;
+    world_note_told(world, index, output);
     if (node->calls == NULL) {
         return;
     }
@@ -453,8 +452,9 @@ static void carry_out(struct world *world, uint32_t index, const struct output *
         tell_application(world, index, output);
         break;
     case OUTPUT_OBSERVE:
-        note_election(&world->nodes[index], &output->observation);
+        world_note_election(world, index, &output->observation);
         world_observe(world, index, &output->observation);
+        world_note_replica(world, index, &output->observation);
         break;
     case OUTPUT_EXIT:
         world_exit(world, index, output);

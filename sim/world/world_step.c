@@ -110,7 +110,7 @@ static bool count_message(struct world *world, uint32_t connection, unsigned to,
     if (world->message_watcher != NULL) {
         world_show_message(world, link_of(connection, 1 - to), true, message);
     }
-    return of->channel == CHANNEL_ELECTION && world_owes_vote(world, of->ends[to].node, message);
+    return of->channel == CHANNEL_ELECTION && world_hear_vote(world, of->ends[to].node, of->ends[1 - to].node, message);
 }
 
 static void deliver_octets(struct world *world, uint32_t connection, unsigned to, struct bytes octets, bool owes_vote)

@@ -1,0 +1,22 @@
+/* What a server would come back with if it had to read its disk now. */
+#include "protocol/inventory.h"
+#include "protocol/server/replica.h"
+#include "protocol/server/server_state.h"
+#include "protocol/storage/recovery.h"
+
+bool server_disk_differs(const struct node *node, const struct disk_image *disk, struct arena *scratch,
+                         struct observation *difference)
+{
+    const struct server *server = (const struct server *)node;
+    struct recovery recovery;
+    recovery_begin(&recovery, scratch, *disk);
+    recovery.txn_max = server_packet_octets_max(server);
+    replica_configure(server, recovery.tree);
+    zxid_t held = server->tree->last_processed;
+    zxid_t read = recovery_run(&recovery) == RECOVERY_OK ? recovery.tree->last_processed : -1;
+    int64_t held_digest = server_tree_digest(server), read_digest = server_digest_of(server, recovery.tree);
+    *difference = (struct observation){OBSERVE_DISK_DIFFERS, {held, read, held_digest, read_digest}};
+    /* The beginning of an epoch is no transaction, and so in no log. */
+    bool is_behind = read < held && zxid_counter(held) != 0;
+    return read < 0 || read > held || is_behind || (held_digest != 0 && read_digest != 0 && held_digest != read_digest);
+}

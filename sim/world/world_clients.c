@@ -1,0 +1,37 @@
+/* Whether a client that takes its session to a server tells it of the latest state that its application has seen.  If it does not, that shows only
+ * when the server is behind in just that moment. */
+#include "protocol/wire/frame.h"
+#include "protocol/wire/record.h"
+#include "sim/world/world_internal.h"
+
+void world_note_told(struct world *world, uint32_t index, const struct output *output)
+{
+    struct client_notes *notes = &world->nodes[index].client;
+    if (output->type == OUTPUT_ANSWER && output->answer.zxid > notes->seen) {
+        notes->seen = output->answer.zxid;
+    } else if (output->type == OUTPUT_EVENT && output->event.zxid > notes->seen) {
+        notes->seen = output->event.zxid;
+    } else if (output->type == OUTPUT_SESSION && output->session.state != SESSION_CONNECTING &&
+               output->session.state != SESSION_DISCONNECTED) {
+        bool goes_on = output->session.state == SESSION_CONNECTED && output->session.session == notes->session;
+        notes->seen = goes_on ? notes->seen : 0;
+        notes->session = output->session.state == SESSION_CONNECTED ? output->session.session : 0;
+    }
+}
+
+void world_note_greeting(struct world *world, uint32_t index, struct bytes message)
+{
+    const struct client_notes *notes = &world->nodes[index].client;
+    struct bytes frame;
+    size_t consumed = 0;
+    if (world->nodes[index].kind != NODE_CLIENT || notes->session == 0 ||
+        frame_find(message.data, bytes_size(message), JUTE_MAX_LENGTH, &frame, &consumed) != DECODE_COMPLETE) {
+        return;
+    }
+    struct connect_request request;
+    struct jute_reader reader = jute_reader_of_bytes(frame);
+    connect_request_read(&reader, &request);
+    if (!reader.failed && request.session == notes->session && request.last_zxid_seen < notes->seen) {
+        world_observe(world, index, &(struct observation){OBSERVE_UNDERSTATED, {notes->seen, request.last_zxid_seen}});
+    }
+}
