@@ -96,6 +96,20 @@ static void go_to_happening(struct talk *talk, guint index)
     print_last(talk);
 }
 
+/* A run stops only between events, so a fault that comes right behind one has happened by then.  It is told next, and not as the place. */
+static void stay_before_faults(struct talk *talk, int64_t since_ns)
+{
+    guint at = talk->at;
+    while (at > 0 && happening_at(talk, at - 1)->kind == HAPPENING_FAULT) {
+        at--;
+    }
+    if (at > 0 && at < talk->at) {
+        int64_t event_ns = happening_time(talk->record, happening_at(talk, at - 1));
+        bool is_later = happening_time(talk->record, happening_at(talk, at)) > event_ns;
+        talk->at = is_later && event_ns >= since_ns ? at : talk->at;
+    }
+}
+
 static void go_to_violation(struct talk *talk)
 {
     int64_t opens_ns;
@@ -105,6 +119,7 @@ static void go_to_violation(struct talk *talk)
     }
     g_array_free(page_moments(talk->record, &opens_ns), TRUE);
     go(talk, GOAL_TIME, (uint64_t)opens_ns + 1000); /* it is told in microseconds */
+    stay_before_faults(talk, opens_ns - 1000);
     print_last(talk);
 }
 
