@@ -41,7 +41,7 @@ def test_violation(_):
     said, why, log, tree = debug(FLAWED, "why", "log server 1", "tree /mixed/counter on server 2", "quit")[:4]
     truncated = re.search(r"(server-\d) truncated (0x\w+)", said)
     check(truncated, said)
-    check(f"{truncated[1]} gets NEWLEADER zxid=0x400000000 from server-1" in why.splitlines()[-1], why)
+    check(f"{truncated[1]} gets NEWLEADER zxid=0x600000000 from server-1" in why.splitlines()[-1], why)
     check(f"zxid={truncated[2]}" in log.splitlines()[-1], log)
     check(re.search(r'^/mixed/counter/count = "\d+", version \d+', tree, re.MULTILINE), tree)
 

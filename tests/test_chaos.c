@@ -19,6 +19,14 @@ static struct chaos *storm(uint64_t seed)
     return chaos_new(seed, &knobs, FROM, UNTIL);
 }
 
+static struct chaos *storm_with_traps(uint64_t seed, uint32_t traps)
+{
+    struct chaos_knobs knobs;
+    chaos_draw_knobs(seed, &knobs);
+    knobs.traps = traps;
+    return chaos_new(seed, &knobs, FROM, UNTIL);
+}
+
 static const struct chaos_step *step_at(const struct chaos *chaos, guint index)
 {
     return &g_array_index(chaos->steps, struct chaos_step, index);
@@ -107,7 +115,7 @@ static uint64_t allowed_kinds(const struct chaos *chaos, const struct chaos_step
 static void check_only_what_the_knobs_allow(void)
 {
     for (uint64_t seed = 1; seed <= SEEDS; seed++) {
-        struct chaos *chaos = storm(seed);
+        struct chaos *chaos = storm_with_traps(seed, 0);
         uint64_t strange = 0;
         for (guint i = 0; i < chaos->steps->len; i++) {
             const struct chaos_step *step = step_at(chaos, i);
@@ -240,7 +248,7 @@ static void check_ambushes_wait_for_their_moment(void)
     world_add_server(world, "server-1", &server);
     world_start(world);
     for (uint64_t seed = 1; seed <= SEEDS; seed++) {
-        struct chaos *chaos = storm(seed);
+        struct chaos *chaos = storm_with_traps(seed, 0);
         uint32_t waiting = 0;
         for (guint i = 0; i < chaos->steps->len; i++) {
             waiting += step_at(chaos, i)->is_ambush ? 1 : 0;
@@ -307,6 +315,26 @@ static void check_disks_keep_up_with_what_clients_ask_for(void)
     CHECK(busy > 20);
 }
 
+static void check_traps_spring_at_once(void)
+{
+    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+        struct chaos *without = storm_with_traps(seed, 0), *with = storm_with_traps(seed, TRAP_BIT(TRAP_TRUNCATION));
+        guint traps = 0;
+        for (guint i = 0; i < with->steps->len; i++) {
+            const struct chaos_step *step = step_at(with, i);
+            if (step->is_ambush && step->ambush.delay == CHAOS_TRAP_DELAY_NS && step->ambush.from == FROM) {
+                traps++;
+                CHECK_TEXT(chaos_moment_name(step->ambush.moment), "truncated");
+                CHECK(step->kind == FAULT_FSYNC_FAIL);
+            }
+        }
+        CHECK_INT(traps, 3);
+        CHECK_INT(with->steps->len, without->steps->len + 2 * traps); /* each with its restart, and nothing else */
+        chaos_free(without);
+        chaos_free(with);
+    }
+}
+
 static const struct test_case cases[] = {
     {"the same seed draws the same knobs and the same schedule", check_same_seed_same_storm},
     {"another seed draws another schedule", check_other_seed_other_storm},
@@ -316,6 +344,7 @@ static const struct test_case cases[] = {
     {"steps come in the order of time, and what lasts ends before the quiet phase", check_what_lasts_ends_in_time},
     {"durable octets change only on a minority that can bear it", check_durable_data_of_a_majority_is_safe},
     {"ambushes get their times, and their ends, when their moment comes", check_ambushes_wait_for_their_moment},
+    {"traps wait from the start, and spring at once", check_traps_spring_at_once},
     {"disks write more than clients ask for, but sometimes not twice as much",
      check_disks_keep_up_with_what_clients_ask_for},
     {"an average seed has more than twenty crashes and twenty cuts", check_there_is_enough_of_it},

@@ -678,14 +678,17 @@ struct chaos *chaos_new(uint64_t seed, const struct chaos_knobs *knobs, instant_
     add_weather(&planner, FAULT_SLOW_CPU, knobs->slow_cpu_percent, from + 1);
     add_weather(&planner, FAULT_SLOW_LINK, knobs->slow_line_percent, from + 2);
     add_restlessness(&planner, from + 3);
+    chaos_stream(seed, "chaos traps", &planner.random);
+    chaos_plan_traps(&planner, from);
     if (finale > 0) {
         chaos_stream(seed, "chaos last shift", &planner.random);
         planner.last = planner.until = until;
         chaos_plan_finale(&planner, chaos->until);
     }
-    for (size_t i = 0; i < ARRAY_LENGTH(moments); i++) {
-        if ((knobs->moments >> i & 1U) != 0) {
-            observation_set_add(&chaos->heard, (int32_t)moments[i].type);
+    for (guint i = 0; i < chaos->steps->len; i++) {
+        const struct chaos_step *step = &g_array_index(chaos->steps, struct chaos_step, i);
+        if (step->is_ambush) {
+            observation_set_add(&chaos->heard, (int32_t)moments[step->ambush.moment].type);
         }
     }
     sort_steps(chaos);

@@ -8,6 +8,7 @@
  * Ambush:   a step that lies in wait: not for a time but for a moment in the life of a server (it was elected, is sent what it lacks, has
  *           truncated its log), drawn like everything else; from then on a drawn while passes.  Windows that are too short to be
  *           hit by the clock are hit this way, by any fault, whoever's moment it is.
+ * Traps:    ambushes for what is too rare and too short for a drawn moment and a drawn while (chaos_trap.c).
  * Shifts:   the servers take turns at being there: a drawn set of them is up and connected, the others are down or cut off, and then it
  *           is another set's turn, whose members may know different things (chaos_shift.c).  Often no client is heard meanwhile, so that
  *           epochs pass without a transaction.  With a cold start some have not run before when their turn comes.
@@ -35,6 +36,17 @@
 #include "sim/world/fault.h"
 
 #define CHAOS_SERVERS_MAX 9
+
+/* What chaos_trap.c sets. */
+enum chaos_trap {
+    TRAP_TRUNCATION, /* the disk fails while a log is truncated */
+    TRAP_NEW_TREE,   /* a learner loses its leader between loading a tree and saving it */
+    TRAP_LONE_VOTE,  /* an election has ended for one server, and all others start again */
+    TRAP_LONE_WRITE, /* a proposal reaches nobody, its leader is elected again, and goes down */
+    TRAP_SESSION,    /* all disks hang while a session is opened, for longer than it lasts */
+};
+#define TRAP_BIT(trap) (1U << (trap))
+#define CHAOS_TRAP_DELAY_NS 1
 
 struct chaos_knobs {
     uint32_t participants, observers, clients;
@@ -64,6 +76,7 @@ struct chaos_knobs {
     duration_ns shift_ns;                                   /* mean length of a shift; 0: there are none */
     uint64_t absences;                                      /* bit per enum fault_kind that ends a server's shift */
     bool starts_cold;                                       /* the first shift begins with the chaos */
+    uint32_t traps;                                         /* bit per enum chaos_trap */
     uint32_t slow_cpu_percent, slow_line_percent;           /* the weather; 0: fair */
     uint32_t flaky_clients_ppm; /* of the lines between clients and servers; 0: they are fair */
     uint32_t stall_factor;      /* how much longer disks stall; 1: not */
@@ -99,8 +112,9 @@ enum chaos_target {
     TARGET_HERE_FROM_LEADER,       /* the one | the other */
     TARGET_HERE_FROM_SERVERS,      /* the server | the other servers */
     TARGET_ITS_LEADER_FROM_VOTERS, /* the one | the other voters; observers reach both */
+    TARGET_OTHERS,                 /* all servers but the one whose moment it was */
 };
-#define CHAOS_TARGET_COUNT 23
+#define CHAOS_TARGET_COUNT 24
 #define CHAOS_CLIENTS UINT32_MAX
 
 struct chaos_ambush {

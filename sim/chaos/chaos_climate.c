@@ -114,6 +114,16 @@ static void press_sessions(struct random *random, struct chaos_knobs *knobs)
     knobs->kinds |= FAULT_BIT(FAULT_DISK_STALL);
     knobs->burst_max = PICK(random, 4, 30);
     knobs->other_gap_ns = PICK(random, 200, 500, 1000) * MS;
+    if (random_chance(random, 5, 6)) {
+        knobs->traps |= TRAP_BIT(TRAP_SESSION);
+        knobs->tick_ms = PICK(random, 50, 100);
+        knobs->max_session_timeout_ms = least;
+        knobs->clients = 8;
+        knobs->shift_ns = 0; /* the ensemble has to serve most of the time */
+        knobs->crash_gap_ns = knobs->network_gap_ns = 6 * NS_PER_SECOND;
+        knobs->ambush_gap_ns *= 8;
+        knobs->other_gap_ns *= 4;
+    }
 }
 
 /* Servers that are slow to do what has been decided, and connections that break all the time. */
@@ -280,6 +290,16 @@ static void draw_pressure(struct random *random, struct chaos_knobs *knobs)
     }
 }
 
+static void draw_traps(struct random *random, struct chaos_knobs *knobs)
+{
+    for (uint32_t trap = 0; trap < TRAP_SESSION; trap++) {
+        knobs->traps |= random_chance(random, 3, 4) ? TRAP_BIT(trap) : 0;
+    }
+    if (knobs->finale_ns > 0 && !knobs->finale_is_return) {
+        knobs->traps &= ~TRAP_BIT(TRAP_TRUNCATION); /* an fsync may fail long after its fault */
+    }
+}
+
 static void at_least(uint32_t *knob, uint32_t least)
 {
     *knob = *knob > least ? *knob : least;
@@ -355,6 +375,17 @@ static void soften_sessions(struct chaos_knobs *knobs)
     }
 }
 
+/* Disks may hang for so long that a session ends before it is written.  Leaders wait for that, and so do clients, who ask for a much longer timeout
+ * than they get. */
+static void wait_for_hangs(struct chaos_knobs *knobs)
+{
+    if ((knobs->traps & TRAP_BIT(TRAP_SESSION)) != 0) {
+        uint32_t session_ms = knobs->max_session_timeout_ms;
+        at_least(&knobs->sync_limit_ticks, ticks_of(knobs, 4 * session_ms));
+        at_least(&knobs->session_timeout_ms, 3 * session_ms * (knobs->participants + knobs->observers));
+    }
+}
+
 /* On a distant network, one message in a million takes over half a second.  Nobody may give another one up for that: a client
  * does when it has heard nothing for a third of its timeout after a ping, a leader after syncLimit. */
 static void soften_distance(struct chaos_knobs *knobs)
@@ -398,11 +429,14 @@ void chaos_draw_knobs(uint64_t seed, struct chaos_knobs *knobs)
     chaos_stream(seed, "chaos log", &random);
     static const int32_t factors[] = {-1000, 330, 0};
     knobs->snapshot_size_factor = factors[random_below(&random, ARRAY_LENGTH(factors))];
+    chaos_stream(seed, "chaos kinds of traps", &random);
+    draw_traps(&random, knobs);
     soften_load(knobs);
     soften_rollover(knobs);
     soften_sync_limit(knobs);
     soften_silence(knobs);
     soften_sessions(knobs);
+    wait_for_hangs(knobs);
     soften_distance(knobs);
 }
 
@@ -412,6 +446,7 @@ void chaos_keep_kinds(struct chaos_knobs *knobs, uint64_t kinds)
     knobs->kinds = kinds;
     knobs->surprises &= kinds;
     knobs->ambush_gap_ns = knobs->shift_ns = 0;
+    knobs->traps = 0;
     knobs->burst_max = 1;
     knobs->slow_cpu_percent = knobs->slow_line_percent = 0;
     knobs->flaky_clients_ppm *= (kinds & FAULT_BIT(FAULT_FLAKY)) != 0;

@@ -153,6 +153,10 @@ static bool choose_named(const struct world *world, const uint32_t *servers, con
     case TARGET_HERE:
         fault->a = only(servers[step->subject]);
         break;
+    case TARGET_OTHERS:
+        fault->a = running(world, &all_servers);
+        node_set_remove(&fault->a, servers[step->subject]);
+        break;
     case TARGET_ITS_LEADER:
         fault->a = only(servers[step->other]);
         break;
@@ -384,6 +388,7 @@ static const char *const target_names[CHAOS_TARGET_COUNT] = {
     [TARGET_HERE_FROM_LEADER] = "that server | its leader",
     [TARGET_HERE_FROM_SERVERS] = "that server | the other servers",
     [TARGET_ITS_LEADER_FROM_VOTERS] = "its leader | the other voters",
+    [TARGET_OTHERS] = "all other servers",
 };
 
 void chaos_print_step(const struct chaos *chaos, uint32_t index, GString *text)

@@ -59,6 +59,9 @@ duration_ns chaos_draw_while(struct random *random);
 /* Draws from planner->random. */
 void chaos_plan_shifts(struct planner *planner, instant_ns from);
 
+/* Draws from planner->random. */
+void chaos_plan_traps(struct planner *planner, instant_ns from);
+
 /* Draws from planner->random; from then on nothing else happens. */
 void chaos_plan_finale(struct planner *planner, instant_ns from);
 

@@ -130,6 +130,7 @@ static void aim_at_guests(const struct scenario *scenario, struct chaos_knobs *k
     knobs->participants = has_others ? knobs->participants + knobs->observers : 0;
     knobs->victims = has_others ? knobs->victims : 0;
     knobs->observers = 0;
+    knobs->traps = 0; /* they are set for moments in the life of a ZooKeeper server */
     for (uint32_t i = 0; i < scenario->guests.roster.count; i++) {
         knobs->participants += scenario_guest_serves(&scenario->guests, i);
     }

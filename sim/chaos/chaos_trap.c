@@ -1,0 +1,113 @@
+/* Traps: ambushes that spring at once.
+ *
+ * Some moments come less than once in a run, and what they begin is over within microseconds.  An ambush that waits a few seconds for any moment, and
+ * then a drawn while, hardly ever meets that.  And some states, such as logs that differ, come about so seldom that little else can meet them.
+ */
+#include "sim/chaos/chaos_plan.h"
+
+#define MS NS_PER_MS
+
+static struct chaos_step new_trap(enum observation_type moment, enum fault_kind kind, enum chaos_target target)
+{
+    return (struct chaos_step){
+        .at = INSTANT_NEVER,
+        .kind = kind,
+        .target = target,
+        .begins = -1,
+        .is_ambush = true,
+        .ambush = {.moment = (uint32_t)__builtin_ctz(chaos_moments_of(moment)), .delay = CHAOS_TRAP_DELAY_NS},
+    };
+}
+
+static int32_t set_between(struct planner *planner, struct chaos_step trap, instant_ns from, instant_ns until)
+{
+    trap.ambush.from = from;
+    trap.ambush.until = until;
+    return chaos_add_step(planner, &trap);
+}
+
+/* For the first such moment of the run, and for some later ones.  Whoever goes down by it is back at once. */
+static void set_often(struct planner *planner, struct chaos_step trap, instant_ns from, uint32_t count)
+{
+    for (uint32_t i = 0; i < count; i++) {
+        int32_t begun = set_between(planner, trap, from, planner->last);
+        if (trap.kind != FAULT_RESET) {
+            chaos_add_end(planner, begun, FAULT_RESTART, chaos_draw_about(&planner->random, 20 * MS));
+        }
+        trap.ambush.skip += 1 + i * (uint32_t)random_below(&planner->random, 3);
+    }
+}
+
+static void trap_truncations(struct planner *planner, instant_ns from)
+{
+    struct chaos_step trap = new_trap(OBSERVE_TRUNCATED, FAULT_FSYNC_FAIL, TARGET_HERE);
+    trap.value = 1;
+    trap.ambush.skip = PICK(&planner->random, 0, 0, 1);
+    set_often(planner, trap, from, 3);
+}
+
+static void trap_new_trees(struct planner *planner, instant_ns from)
+{
+    struct chaos_step trap = new_trap(OBSERVE_SNAPSHOT_LOADED, FAULT_RESET, TARGET_HERE_FROM_LEADER);
+    trap.ambush.skip = PICK(&planner->random, 0, 1, 2, 4);
+    set_often(planner, trap, from, 2);
+}
+
+/* The others count their rounds from one again, so the ensemble that follows has votes from different rounds. */
+static void trap_lone_votes(struct planner *planner, instant_ns from)
+{
+    set_often(planner, new_trap(OBSERVE_ELECTED, FAULT_CRASH, TARGET_OTHERS), from, 8);
+}
+
+/* The others go on without what only the leader has logged.  No client is heard meanwhile: once the next epoch has a transaction, the old leader is
+ * sent a snapshot and has nothing to truncate. */
+static void trap_lone_write(struct planner *planner, instant_ns at)
+{
+    struct random *random = &planner->random;
+    const struct chaos_knobs *knobs = &planner->chaos->knobs;
+    const duration_ns wait = 200 * MS, election = (knobs->boot_ms + knobs->tick_ms + knobs->finalize_wait_ms) * MS;
+    const duration_ns absence = election + random_between(random, 500, 900) * MS;
+    const instant_ns ends = at + wait + 2 * election + absence + 500 * MS;
+    if (ends >= planner->last) {
+        return;
+    }
+    int32_t others = set_between(planner, new_trap(OBSERVE_PROPOSED, FAULT_CRASH, TARGET_OTHERS), at, at + wait);
+    chaos_add_end(planner, others, FAULT_RESTART, wait + knobs->tick_ms * MS);
+    /* A leader is the first to promise its epoch. */
+    int32_t leader = set_between(planner, new_trap(OBSERVE_EPOCH_ACCEPTED, FAULT_CRASH, TARGET_HERE), at, ends);
+    chaos_add_end(planner, leader, FAULT_RESTART, absence);
+    struct chaos_step lull = {
+        .at = at + wait, .kind = FAULT_PARTITION, .target = TARGET_CLIENTS_FROM_SERVERS, .begins = -1};
+    chaos_add_end(planner, chaos_add_step(planner, &lull), FAULT_HEAL, ends - lull.at);
+}
+
+static void trap_lone_writes(struct planner *planner, instant_ns from)
+{
+    duration_ns half = (planner->last - from) / 2;
+    for (uint32_t i = 0; i < 2 && half > 0; i++) {
+        trap_lone_write(planner, from + i * half + random_below(&planner->random, half));
+    }
+}
+
+static void trap_sessions(struct planner *planner, instant_ns from)
+{
+    duration_ns session = (duration_ns)planner->chaos->knobs.max_session_timeout_ms * MS, period = 5 * session;
+    for (instant_ns at = from; period > 0 && at + 2 * period < planner->last; at += period) {
+        struct chaos_step trap = new_trap(OBSERVE_SESSION_OPENED, FAULT_DISK_STALL, TARGET_ALL);
+        trap.value = (int64_t)random_between(&planner->random, session, 5 * session / 2);
+        set_between(planner, trap, at, at + period);
+    }
+}
+
+void chaos_plan_traps(struct planner *planner, instant_ns from)
+{
+    static void (*const setters[])(struct planner * planner, instant_ns from) = {
+        [TRAP_TRUNCATION] = trap_truncations, [TRAP_NEW_TREE] = trap_new_trees, [TRAP_LONE_VOTE] = trap_lone_votes,
+        [TRAP_LONE_WRITE] = trap_lone_writes, [TRAP_SESSION] = trap_sessions,
+    };
+    for (uint32_t trap = 0; trap < ARRAY_LENGTH(setters); trap++) {
+        if ((planner->chaos->knobs.traps & TRAP_BIT(trap)) != 0) {
+            setters[trap](planner, from);
+        }
+    }
+}
