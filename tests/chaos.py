@@ -1,4 +1,4 @@
-"""The scenarios that draw their faults, and by how many seeds of each a mutant is judged: together they take about as long as everything else."""
+"""The scenarios that draw their faults, and by how many seeds of each a mutant is judged."""
 
 SEEDS = {
     "scenarios/visitors.scn": 50,

@@ -77,9 +77,8 @@ def in_batches(judge, commands, size):
     return [Batch(judge, commands[first : first + size]) for first in range(0, len(commands), size)]
 
 
-def chaos(first_seed):
+def chaos(first_seed, shares):
     """A few seeds of each scenario, then more of each: most slips show at once in the scenario that suits them."""
-    shares = [0, 0.04, 0.12, 0.25, 0.5, 0.75, 1]
     for begin, end in zip(shares, shares[1:]):
         for path, count in SEEDS.items():
             first, last = first_seed + round(begin * count), first_seed + round(end * count) - 1
@@ -129,5 +128,12 @@ def explored_pairs():
 
 
 def make_batches(names, first_seed):
-    makers = {"chaos": lambda: chaos(first_seed), "scenarios": scenarios, "explorations": explorations, "pairs": explored_pairs}
-    return [batch for name in NAMES if name in names for batch in makers[name]()]
+    """Half of the seeds come last: where the time is up, another kind of judge was worth more than they are."""
+    makers = [
+        ("chaos", lambda: chaos(first_seed, [0, 0.04, 0.12, 0.25, 0.5])),
+        ("scenarios", scenarios),
+        ("explorations", explorations),
+        ("pairs", explored_pairs),
+        ("chaos", lambda: chaos(first_seed, [0.5, 0.75, 1])),
+    ]
+    return [batch for name, make in makers if name in names for batch in make()]

@@ -50,6 +50,9 @@ def draw(options):
 def count_lines(batches, pool, jobs):
     program = build_counting(jobs)
     list(pool.map(lambda number: batches[number].count_lines(program, TREE / f"counts/{number}"), range(len(batches))))
+    for name in NAMES:
+        seconds = [each for batch in batches if batch.judge == name for each in batch.seconds.values()]
+        print(f"{name}: {len(seconds)} commands, {sum(seconds):.0f} CPU seconds while their lines are counted", flush=True)
 
 
 def judge_program(program, slip, batches):
