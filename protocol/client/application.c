@@ -233,7 +233,7 @@ void recipe_observe(struct recipe_step *step, enum observation_type type, int64_
     outputs_observe(step->outputs, observation);
 }
 
-static uint64_t add_setting(uint64_t hash, const struct recipe_setting *setting)
+static uint64_t digest_setting(uint64_t hash, const struct recipe_setting *setting)
 {
     hash = hash_octets(hash, setting->recipe->name, strlen(setting->recipe->name));
     hash = hash_octets(hash, setting->path, strlen(setting->path));
@@ -258,7 +258,7 @@ uint64_t application_tag_worth(const struct client *client, uint64_t tag)
 uint64_t application_digest(const struct client *client)
 {
     const struct application *application = &client->application;
-    uint64_t hash = add_setting(HASH_START, &client->config.recipe);
+    uint64_t hash = digest_setting(HASH_START, &client->config.recipe);
     for (const struct recipe_field *field = recipe_of(client)->fields; field != NULL && field->name != NULL; field++) {
         hash = hash_octets(hash, (const uint8_t *)application->state + field->offset, field->size);
     }

@@ -167,6 +167,13 @@ static void disk_done(struct participant_step *step, const struct input *input)
     work_off_inbox(step);
 }
 
+static void disconnected(struct participant *self, conn_id conn)
+{
+    for (uint32_t site = 1; site <= self->config.sites; site++) {
+        self->conns[site] = self->conns[site] == conn ? CONN_NONE : self->conns[site];
+    }
+}
+
 static void received(struct participant_step *step, conn_id conn, struct bytes octets)
 {
     struct participant *self = step->self;
@@ -174,9 +181,7 @@ static void received(struct participant_step *step, conn_id conn, struct bytes o
     if (!commit_message_read(octets, &message) || message.sender > self->config.sites ||
         message.sender == self->config.site || message.transaction != self->config.transaction) {
         outputs_close(step->outputs, conn);
-        for (uint32_t site = 1; site <= self->config.sites; site++) {
-            self->conns[site] = self->conns[site] == conn ? CONN_NONE : self->conns[site];
-        }
+        disconnected(self, conn);
         return;
     }
     if (self->conns[message.sender] == CONN_NONE) {
@@ -187,13 +192,6 @@ static void received(struct participant_step *step, conn_id conn, struct bytes o
         work_off_inbox(step);
     } else {
         participant_defer(self, &message);
-    }
-}
-
-static void disconnected(struct participant *self, conn_id conn)
-{
-    for (uint32_t site = 1; site <= self->config.sites; site++) {
-        self->conns[site] = self->conns[site] == conn ? CONN_NONE : self->conns[site];
     }
 }
 
@@ -268,7 +266,7 @@ static size_t participant_deadlines(const struct node *node, struct deadline *de
 
 /* ---- its digest, the sites having their own numbers or others -------------------------------------------------- */
 
-static uint32_t rename_set(uint32_t set, const uint8_t *renamed)
+static uint32_t set_to_digest(uint32_t set, const uint8_t *renamed)
 {
     uint32_t result = 0;
     for (; set != 0; set &= set - 1) {
@@ -277,7 +275,7 @@ static uint32_t rename_set(uint32_t set, const uint8_t *renamed)
     return result;
 }
 
-static uint64_t add_config(uint64_t hash, const struct participant_config *config, const uint8_t *renamed)
+static uint64_t digest_config(uint64_t hash, const struct participant_config *config, const uint8_t *renamed)
 {
     hash = hash_mix(hash, (uint64_t)renamed[config->site] << 32 | config->sites);
     hash = hash_mix(hash, (uint64_t)config->transaction);
@@ -286,7 +284,7 @@ static uint64_t add_config(uint64_t hash, const struct participant_config *confi
     return hash_mix(hash_mix(hash, config->begin_ms), (uint64_t)config->timeout_ms << 32 | config->retry_ms);
 }
 
-static uint64_t add_message(uint64_t hash, const struct commit_message *message, const uint8_t *renamed)
+static uint64_t digest_message(uint64_t hash, const struct commit_message *message, const uint8_t *renamed)
 {
     hash = hash_mix(hash, (uint64_t)message->transaction);
     hash = hash_mix(hash, (uint64_t)message->type << 32 | renamed[message->sender]);
@@ -295,7 +293,7 @@ static uint64_t add_message(uint64_t hash, const struct commit_message *message,
 }
 
 /* What it dialed is called by the number of whom it dialed, what it accepted is not. */
-static uint64_t add_connections(uint64_t hash, const struct participant *self, const uint8_t *renamed)
+static uint64_t digest_connections(uint64_t hash, const struct participant *self, const uint8_t *renamed)
 {
     conn_id conns[COMMIT_SITES_MAX + 1];
     for (uint32_t site = 1; site <= self->config.sites; site++) {
@@ -312,20 +310,20 @@ static uint64_t add_connections(uint64_t hash, const struct participant *self, c
 uint64_t participant_digest_renamed(const struct node *node, const uint8_t *renamed)
 {
     const struct participant *self = participant_of(node);
-    uint64_t hash = add_config(HASH_START, &self->config, renamed);
+    uint64_t hash = digest_config(HASH_START, &self->config, renamed);
     hash = hash_mix(hash, (uint64_t)self->booted << 2 | (uint64_t)self->recovering << 1 | self->leading);
     hash = hash_mix(hash, (uint64_t)self->state << 16 | (uint64_t)self->target << 8 | (uint64_t)self->activity);
-    hash = hash_mix(hash, (uint64_t)self->round << 32 | rename_set(self->answered, renamed));
-    hash = hash_mix(hash, (uint64_t)rename_set(self->electorate, renamed) << 32 |
-                              rename_set(self->answer_recovering, renamed));
+    hash = hash_mix(hash, (uint64_t)self->round << 32 | set_to_digest(self->answered, renamed));
+    hash = hash_mix(hash, (uint64_t)set_to_digest(self->electorate, renamed) << 32 |
+                              set_to_digest(self->answer_recovering, renamed));
     for (uint32_t state = 0; state < COMMIT_STATE_COUNT; state++) {
-        hash = hash_mix(hash, rename_set(self->by_state[state], renamed));
+        hash = hash_mix(hash, set_to_digest(self->by_state[state], renamed));
     }
-    hash = hash_mix(hash, (uint64_t)renamed[self->ordered_by] << 32 | rename_set(self->blocked_on, renamed));
+    hash = hash_mix(hash, (uint64_t)renamed[self->ordered_by] << 32 | set_to_digest(self->blocked_on, renamed));
     hash = hash_mix(hash, (uint64_t)self->timer);
-    hash = add_connections(hash, self, renamed);
+    hash = digest_connections(hash, self, renamed);
     for (uint32_t i = 0; i < self->inbox_count; i++) {
-        hash = add_message(hash, &self->inbox[i], renamed);
+        hash = digest_message(hash, &self->inbox[i], renamed);
     }
     return hash_finish(hash_mix(hash, self->inbox_count));
 }
@@ -344,7 +342,7 @@ static void participant_check(const struct node *node)
     site_check(participant_of(node));
 }
 
-static void participant_describe(const struct node *node, struct text_builder *text)
+static void describe_participant(const struct node *node, struct text_builder *text)
 {
     const struct participant *self = participant_of(node);
     text_add(text, commit_state_name((uint32_t)self->state));
@@ -362,7 +360,7 @@ static const struct node_behaviour participant_behaviour = {
     .deadlines = participant_deadlines,
     .digest = participant_digest,
     .check = participant_check,
-    .describe = participant_describe,
+    .describe = describe_participant,
 };
 
 struct node *participant_create(struct arena *arena, const struct participant_config *config)

@@ -126,7 +126,7 @@ static void group_enter(struct recipe_step *step, uint8_t phase)
 /* Whether a create that is in doubt took effect is looked for; all else may simply be done again. */
 static uint8_t group_doubt(struct recipe_step *step, uint8_t phase)
 {
-    bool looks = phase == PHASE_CREATE || phase == PHASE_SYNC || phase == PHASE_FIND;
+    bool looks = phase == PHASE_CREATE || phase == PHASE_FIND;
     return looks && !is_variant(step, VARIANT_UNPROTECTED) ? PHASE_SYNC : phase;
 }
 

@@ -153,7 +153,7 @@ static void line_enter(struct recipe_step *step, uint8_t phase)
 /* Whether a create that is in doubt took effect is looked for; all else may simply be done again. */
 static uint8_t line_doubt(struct recipe_step *step, uint8_t phase)
 {
-    bool looks = style_of(step)->has_guid && (phase == PHASE_CREATE || phase == PHASE_SYNC || phase == PHASE_FIND);
+    bool looks = style_of(step)->has_guid && (phase == PHASE_CREATE || phase == PHASE_FIND);
     return looks ? PHASE_SYNC : phase;
 }
 
@@ -193,7 +193,6 @@ static bool is_listed(struct string_list children, const char *own)
 static void begin_again(struct recipe_step *step, struct line *line)
 {
     memset(line->own, 0, sizeof line->own);
-    memset(line->guid, 0, sizeof line->guid);
     recipe_draw_guid(step, line->guid);
     routine_enter(step, PHASE_CREATE);
 }
