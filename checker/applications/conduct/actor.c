@@ -212,12 +212,21 @@ static void judge_moment_of_request(struct actor *actor, const struct deed *deed
     }
 }
 
+static bool has_just_made(const struct actor *actor, const struct operation_row *row)
+{
+    const struct operation_row *last = actor->is.last == NO_INDEX ? NULL : operation_at(actor->history, actor->is.last);
+    return last != NULL && last->opcode == OP_CREATE && last->outcome == OUTCOME_OK &&
+           last->path.length == row->path.length;
+}
+
 void actor_on_request(struct actor *actor, int32_t operation)
 {
     struct deed deed;
     bool is_of_recipe = read_deed(actor, operation, &deed);
     bool came_together = actor->is.heard_ns == actor->now_ns;
+    bool makes_again = !is_of_recipe && has_just_made(actor, deed.row);
     actor->is.last = operation;
+    actor_must(actor, !makes_again, "it makes its root once");
     judge_moment_of_request(actor, &deed);
     take_any_pause(actor);
     actor->is.is_asking = true;

@@ -15,7 +15,8 @@ struct holder {
     bool may_let_go; /* before its time */
     bool has_synced; /* since a create is in doubt */
     bool is_in_doubt;
-    bool was_woken; /* by a deletion, and has not asked for anything since */
+    bool may_ask_again; /* for the same name: it has not had that znode */
+    bool was_woken;     /* by a deletion, and has not asked for anything since */
     int64_t rounds, readings;
     int64_t token, since_ns;
     char asked[ACTOR_NAME_MAX]; /* the name of its znode without the number */
@@ -186,9 +187,12 @@ static void joins_line(struct actor *actor, const struct deed *deed)
     bool is_again = strcmp(deed->name, holder->asked) == 0;
     actor_must(actor, holder->own[0] == '\0' && !holder->is_in_doubt,
                "it has one znode, and looks for one that is in doubt");
-    actor_must(actor, has_guid(actor) == (strlen(deed->name) > GUID_LENGTH),
+    actor_must(actor, strlen(deed->name) == (has_guid(actor) ? GUID_LENGTH + 1 : 0) + strlen("w-"),
                "its znode bears a GUID, as its variant says");
     actor_must(actor, is_shared(actor) || !is_reader(deed->name), "only shared locks have readers");
+    actor_must(actor, !has_guid(actor) || holder->may_ask_again || strncmp(deed->name, holder->asked, GUID_LENGTH) != 0,
+               "each new znode has a new GUID");
+    holder->may_ask_again = true;
     holder->readings += is_reader(deed->name) && !is_again;
     bool is_due = is_shared(actor) && actor->part.read_ppm >= 500000 && holder->rounds > ROUNDS_ENOUGH;
     actor_must(actor, !is_due || holder->readings > 0, "it is a reader in `read` of its rounds");
@@ -232,6 +236,7 @@ static void finds_place(struct actor *actor, char **siblings)
     struct holder *holder = actor->memory;
     const char *nearest = NULL;
     int64_t ahead = 0;
+    holder->may_ask_again = false;
     for (char **name = siblings; *name != NULL; name++) {
         if (name_number(*name) < name_number(holder->own) && !(is_reader(holder->own) && is_reader(*name))) {
             ahead++;

@@ -5,9 +5,11 @@
 
 struct site {
     bool has_proposed, has_voted;
-    bool has_changed; /* since this look began */
-    bool is_patient;  /* since `waits_from_ns`, in this session */
-    bool has_waited;  /* in any */
+    bool has_changed;      /* since this look began */
+    bool may_have_changed; /* an event came just when it began, or before it had to ask again */
+    bool is_asking_again;
+    bool is_patient; /* since `waits_from_ns`, in this session */
+    bool has_waited; /* in any */
     int64_t first_wait_ns, waits_from_ns;
     int64_t yes, no; /* votes that this look has found */
 };
@@ -33,8 +35,22 @@ static void site_asks(struct actor *actor, const struct deed *deed)
                    "it aborts for another site after `timeout` of silence");
     } else if (deed_is(deed, OP_GET_DATA, "tx/s-1")) {
         site->yes = site->no = 0;
+        site->may_have_changed = actor->is.heard_ns == actor->now_ns ||
+                                 (site->is_asking_again && (site->has_changed || site->may_have_changed));
         site->has_changed = false;
     }
+}
+
+/* The silence is counted from the first look that left nothing to look at again, anew in each session. */
+static void waits(struct actor *actor)
+{
+    struct site *site = actor->memory;
+    site->waits_from_ns = site->is_patient ? site->waits_from_ns : actor->now_ns;
+    site->first_wait_ns = site->has_waited ? site->first_wait_ns : actor->now_ns;
+    site->is_patient = site->is_patient || !site->may_have_changed;
+    site->has_waited = true;
+    int64_t least_ns = site->may_have_changed ? 0 : site->first_wait_ns + actor->part.hold_ns - actor->now_ns;
+    actor_pauses(actor, least_ns, MAX(site->waits_from_ns + actor->part.hold_ns - actor->now_ns, 0));
 }
 
 static void concludes(struct actor *actor)
@@ -45,10 +61,7 @@ static void concludes(struct actor *actor)
     } else if (site->has_changed) {
         actor_hurries(actor);
     } else {
-        site->waits_from_ns = site->is_patient ? site->waits_from_ns : actor->now_ns;
-        site->first_wait_ns = site->has_waited ? site->first_wait_ns : actor->now_ns;
-        site->is_patient = site->has_waited = true;
-        actor_pauses(actor, 0, MAX(site->waits_from_ns + actor->part.hold_ns - actor->now_ns, 0));
+        waits(actor);
     }
 }
 
@@ -56,6 +69,7 @@ static void site_learns(struct actor *actor, const struct deed *deed)
 {
     struct site *site = actor->memory;
     int64_t number = name_number(deed->name);
+    site->is_asking_again = false;
     site->yes += deed->opcode == OP_GET_DATA && data_is(deed->found, "commit");
     site->no += deed->opcode == OP_GET_DATA && data_is(deed->found, "abort");
     actor_hurries(actor);
@@ -70,12 +84,20 @@ static void site_learns(struct actor *actor, const struct deed *deed)
     }
 }
 
+static void site_doubts(struct actor *actor, const struct deed *deed)
+{
+    struct site *site = actor->memory;
+    (void)deed;
+    site->is_asking_again = true;
+}
+
 static void site_hears(struct actor *actor, int32_t event, const char *name)
 {
     struct site *site = actor->memory;
     (void)event;
     (void)name;
     site->has_changed = true;
+    actor->is.earliest_ns = 0;
     actor->is.latest_ns = MIN(actor->is.latest_ns, actor->now_ns + ACTOR_RETRY_NS);
 }
 
@@ -107,6 +129,7 @@ const struct conduct conduct_votes = {
     .any_event_wakes = true,
     .asks = site_asks,
     .learns = site_learns,
+    .doubts = site_doubts,
     .hears = site_hears,
     .says = site_says,
     .moves = site_moves,
