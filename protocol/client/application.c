@@ -27,15 +27,6 @@ static struct recipe_step recipe_step_of(struct client *client, const struct cli
 
 /* ---- what it is told ---- */
 
-void application_start(struct client *client, const struct client_step *step)
-{
-    random_seed(&client->application.random, random_next(&client->order));
-    if (recipe_of(client)->start != NULL) {
-        struct recipe_step call = recipe_step_of(client, step);
-        recipe_of(client)->start(&call);
-    }
-}
-
 void application_timer(struct client *client, uint32_t timer, const struct client_step *step)
 {
     ensure(timer < RECIPE_TIMERS_MAX && client->application.timers[timer].is_set);

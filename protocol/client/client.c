@@ -167,7 +167,7 @@ static void boot(struct client *client, uint64_t seed, const struct client_step 
     random_seed(&client->order, seed);
     random_seed(&client->pauses, random_next(&client->order));
     if (client->config.recipe.recipe != NULL) {
-        application_start(client, step);
+        random_seed(&client->application.random, random_next(&client->order));
     }
     if (client->config.connect_at_boot) {
         open_session(client, step);

@@ -140,7 +140,6 @@ void client_answer(struct client *client, const struct call *call, const struct 
 void client_request(struct client *client, const struct input *input, const struct client_step *step);
 
 /* application.c: the recipe on top */
-void application_start(struct client *client, const struct client_step *step);
 void application_timer(struct client *client, uint32_t timer, const struct client_step *step);
 void application_command(struct client *client, const struct input *input, const struct client_step *step);
 void application_listen(struct client *client, const struct client_step *step); /* tells it the outputs of the step */

@@ -108,8 +108,7 @@ struct recipe {
     const char *name;
     const char *const *variants; /* names, NULL after the last; the first is the default */
     size_t state_octets;
-    const struct recipe_field *fields;       /* of the state, ascending; the one without a name ends them */
-    void (*start)(struct recipe_step *step); /* the process starts; the session is not open yet */
+    const struct recipe_field *fields; /* of the state, ascending; the one without a name ends them */
     void (*answer)(struct recipe_step *step, const struct recipe_answer *answer);
     void (*event)(struct recipe_step *step, int32_t type, struct bytes path); /* a watch fired */
     void (*session)(struct recipe_step *step, enum session_state state);

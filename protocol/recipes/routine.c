@@ -75,11 +75,6 @@ void routine_pause(struct recipe_step *step, uint8_t next)
 
 /* ---- what the client tells ---- */
 
-void routine_start(struct recipe_step *step)
-{
-    routine_of(step)->phase = ROUTINE_IDLE;
-}
-
 static void root_made(struct recipe_step *step, const struct recipe_answer *answer)
 {
     if (answer->error == ZOK || answer->error == ZNODEEXISTS) {

@@ -62,7 +62,6 @@ static inline bool routine_is_in(const struct recipe_step *step, uint8_t phase)
 }
 
 /* The calls of struct recipe. */
-void routine_start(struct recipe_step *step);
 void routine_answer(struct recipe_step *step, const struct recipe_answer *answer);
 void routine_event(struct recipe_step *step, int32_t type, struct bytes path);
 void routine_session(struct recipe_step *step, enum session_state state);
@@ -71,8 +70,8 @@ void routine_command(struct recipe_step *step, int32_t command, struct bytes bod
 uint32_t routine_awaits(const void *state, uint16_t purpose);
 
 #define ROUTINE_RECIPE_CALLS                                                                                           \
-    .start = routine_start, .answer = routine_answer, .event = routine_event, .session = routine_session,              \
-    .timer = routine_timer, .command = routine_command, .awaits = routine_awaits
+    .answer = routine_answer, .event = routine_event, .session = routine_session, .timer = routine_timer,              \
+    .command = routine_command, .awaits = routine_awaits
 
 /* Of the state `type`; all but the serial number. */
 #define ROUTINE_FIELDS(type)                                                                                           \
