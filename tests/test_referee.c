@@ -7,7 +7,7 @@
 #include "tests/test.h"
 
 #define ENSEMBLE                                                                                                       \
-    "clients 2\nset sessionTimeout 4s\nworkload register rate=20/s\nat 3s crash leader for 1s\nat 6s reset clients | " \
+    "clients 2\nset sessionTimeout 4s\nworkload watch rate=20/s\nat 3s crash leader for 1s\nat 6s reset clients | "    \
     "servers\nrun for 10s\n"
 #define COMMIT                                                                                                         \
     "atomic-commit 3pc coordinator=coordinator participants=A,B\nwhen coordinator sends precommit crash "              \
@@ -18,6 +18,7 @@ enum lie {
     LIE_CLOCK,  /* the step was a millisecond later */
     LIE_SILENT, /* it sent nothing */
     LIE_MUTE,   /* it told its application nothing of sessions */
+    LIE_BLIND,  /* nor of events */
     LIE_DEAF,   /* in a trial it does nothing at all */
 };
 
@@ -56,7 +57,10 @@ static void relabel(struct outputs *outputs, enum output_type from, enum output_
 static void lie_after(void *self, const struct world *world, uint32_t index, const struct input *input)
 {
     enum lie lie = world->nodes[index].kind == liar.kind ? liar.lie : LIE_NONE;
-    enum output_type hidden = lie == LIE_SILENT ? OUTPUT_SEND : lie == LIE_MUTE ? OUTPUT_SESSION : OUTPUT_LOG;
+    enum output_type hidden = lie == LIE_SILENT  ? OUTPUT_SEND
+                              : lie == LIE_MUTE  ? OUTPUT_SESSION
+                              : lie == LIE_BLIND ? OUTPUT_EVENT
+                                                 : OUTPUT_LOG;
     struct input shown = *input;
     shown.now += lie == LIE_CLOCK ? NS_PER_MS : 0;
     relabel(world->outputs, hidden, OUTPUT_LOG);
@@ -109,6 +113,7 @@ static void a_timer_that_is_a_millisecond_off_is_noticed(void)
 static void what_is_left_unsaid_is_noticed(void)
 {
     CU_ASSERT_NOT_EQUAL(misstep_with(ENSEMBLE, NODE_CLIENT, LIE_MUTE), MISSTEP_NONE);
+    CU_ASSERT_EQUAL(misstep_with(ENSEMBLE, NODE_CLIENT, LIE_BLIND), MISSTEP_WATCHES);
     CU_ASSERT_EQUAL(misstep_with(ENSEMBLE, NODE_CLIENT, LIE_SILENT), MISSTEP_TIMER);
     CU_ASSERT_EQUAL(misstep_with(COMMIT, NODE_PARTICIPANT, LIE_SILENT), MISSTEP_CONCLUSION);
 }

@@ -35,7 +35,9 @@
     X(MISSTEP_MEANS,                                                                                                   \
       "a leader sends a learner what it lacks of the last commitLogCount transactions, and no snapshot")               \
     X(MISSTEP_CREDULITY,                                                                                               \
-      "it refuses a message or a log that makes no sense; this one was only tried, and is not in the run")
+      "it refuses a message or a log that makes no sense; this one was only tried, and is not in the run")             \
+    X(MISSTEP_WATCHES,                                                                                                 \
+      "a client holds a watch from its answer until it fires or is removed, and tells of those that it removes")
 
 #define MEMBER(misstep, ...) misstep,
 enum misstep { MISSTEP_NONE, MISSTEPS(MEMBER) MISSTEP_COUNT };

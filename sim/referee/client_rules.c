@@ -315,6 +315,8 @@ enum misstep client_rules_judge(struct client_sheet *sheet, const struct seen_st
         see(&turn, &step->outputs[i]);
     }
     if (turn.has_changed || ++sheet->steps % STEPS_PER_LOOK == 0) {
+        bool is_wanted = step->input->type == INPUT_BOOT && sheet->config->connect_at_boot;
+        require(&turn, !is_wanted || sheet->line == LINE_DIALED, MISSTEP_TURN);
         require(&turn, !turn.owes_news, MISSTEP_NEWS);
         require(&turn, !turn.has_lost || sheet->unanswered <= turn.submitted, MISSTEP_UNANSWERED);
         require(&turn, !turn.has_ended || step->memory->live == sheet->octets_at_start, MISSTEP_MEMORY);

@@ -6,9 +6,10 @@
 #include "sim/referee/server_rules.h"
 #include "sim/referee/site_rules.h"
 #include "sim/referee/trials.h"
+#include "sim/referee/watch_rules.h"
 #include "sim/world/external.h"
 
-#define RUNS_PER_LOOK 4U /* at servers, and with trials: in every run they would cost too much */
+#define RUNS_PER_LOOK 4U /* at servers and watches, and with trials: in every run they would cost too much */
 #define PATIENCE_MAX 7U
 
 enum subject {
@@ -20,6 +21,7 @@ enum subject {
 
 struct sheet {
     enum subject subject;
+    struct watch_sheet *watches; /* of a client; NULL: nobody looks */
     union {
         struct client_sheet client;
         struct server_sheet server;
@@ -49,7 +51,9 @@ static void begin_sheet(struct referee *referee, uint32_t index)
     const struct server_config *server =
         node->kind == NODE_SERVER && !world_is_foreign(world, index) ? node->config : NULL;
     if (client != NULL) {
+        watch_sheet_free(sheet->watches);
         *sheet = (struct sheet){SUBJECT_CLIENT, .client = {.config = client, .octets_at_start = node->region->live}};
+        sheet->watches = looks_closely(world) ? watch_sheet_new() : NULL;
     } else if (server != NULL && looks_closely(world) && flaws_are_off(&server->flaws)) {
         *sheet = (struct sheet){SUBJECT_SERVER, .server = {.config = server, .logged = referee->logged}};
     } else if (node->kind == NODE_PARTICIPANT) {
@@ -62,8 +66,11 @@ static enum misstep judge(struct sheet *sheet, const struct seen_step *step)
     if (sheet->subject == SUBJECT_SERVER) {
         return server_rules_judge(&sheet->server, step);
     }
-    return sheet->subject == SUBJECT_CLIENT ? client_rules_judge(&sheet->client, step)
-                                            : site_rules_judge(&sheet->site, step);
+    if (sheet->subject == SUBJECT_SITE) {
+        return site_rules_judge(&sheet->site, step);
+    }
+    enum misstep misstep = client_rules_judge(&sheet->client, step);
+    return misstep != MISSTEP_NONE || sheet->watches == NULL ? misstep : watch_rules_judge(sheet->watches, step);
 }
 
 static void note(struct referee *referee, uint32_t index, enum misstep misstep)
@@ -125,6 +132,9 @@ struct referee *referee_new(struct world *world, bool are_messages_whole)
 void referee_free(struct referee *referee)
 {
     world_set_step_watchers(referee->world, NULL, NULL, NULL);
+    for (uint32_t i = 0; i < referee->world->node_count; i++) {
+        watch_sheet_free(referee->sheets[i].watches);
+    }
     g_free(referee->sheets);
     g_free(referee);
 }
