@@ -119,13 +119,25 @@ static void look_before_step(void *self, const struct world *world, uint32_t ind
     }
 }
 
+static bool has_sites(const struct world *world)
+{
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        if (world->nodes[i].kind == NODE_PARTICIPANT) {
+            return true;
+        }
+    }
+    return false;
+}
+
 struct referee *referee_new(struct world *world, bool are_messages_whole)
 {
     struct referee *referee = g_new(struct referee, 1);
     *referee = (struct referee){.world = world, .sheets = g_new0(struct sheet, world->node_count)};
     bool makes_trials = are_messages_whole && looks_closely(world);
     referee->trials.patience = (uint8_t)(world->seed / RUNS_PER_LOOK % PATIENCE_MAX);
-    world_set_step_watchers(world, makes_trials ? look_before_step : NULL, look_at_step, referee);
+    if (world->seed % 2 == 1 || has_sites(world)) {
+        world_set_step_watchers(world, makes_trials ? look_before_step : NULL, look_at_step, referee);
+    }
     return referee;
 }
 

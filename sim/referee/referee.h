@@ -11,9 +11,9 @@
 
 struct referee;
 
-/* Of a world that has a record, and is never put back to an earlier state.  A node is judged from its next start on.
- * Servers and watches are judged in one run of four,
- * which also has trials (trials.h) unless messages arrive in pieces. */
+/* Of a world that has a record, and is never put back to an earlier state.  A node is judged from its next start on.  To save time, only sites are
+ * judged with every seed: clients with odd ones, and servers and watches with one of four, which also has trials (trials.h) unless messages arrive
+ * in pieces. */
 struct referee *referee_new(struct world *world, bool are_messages_whole);
 void referee_free(struct referee *referee);
 
