@@ -79,6 +79,7 @@ const struct conduct conduct_barrier = {
     .memory_octets = sizeof(struct gate),
     .guarantee = GUARANTEE_BARRIER_ORDER,
     .owed = {OBSERVE_BARRIER_ENTERED},
+    .any_event_wakes = true,
     .asks = gate_asks,
     .learns = gate_learns,
     .says = gate_says,
