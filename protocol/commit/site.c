@@ -213,7 +213,6 @@ static void entered_decision(struct participant_step *step, enum commit_state fr
     memset(self->by_state, 0, sizeof self->by_state);
     self->ordered_by = 0;
     self->blocked_on = 0;
-    self->activity = ACTIVITY_IDLE;
 }
 
 void site_entered(struct participant_step *step, enum commit_state from)
@@ -269,7 +268,6 @@ static void recover(struct participant_step *step)
 void site_begin_life(struct participant_step *step)
 {
     struct participant *self = step->self;
-    self->activity = ACTIVITY_IDLE;
     if (self->state != COMMIT_INITIAL) {
         recover(step);
     } else if (is_coordinator(self)) {
