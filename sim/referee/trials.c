@@ -85,7 +85,7 @@ static enum misstep try_message(struct trial trial, struct bytes message)
 
 enum spoiling {
     SPOIL_ALL,        /* it is no packet */
-    SPOIL_TYPE,       /* that of a packet which only the other side sends */
+    SPOIL_TYPE,       /* that of a packet which cannot come now */
     SPOIL_DATA,       /* too short */
     SPOIL_ZXID,       /* of another epoch */
     SPOIL_TWICE,      /* it comes again */
@@ -114,6 +114,7 @@ static const struct packet_trial {
     {TO_LEADER, PACKET_REVALIDATE, SPOIL_DATA},
     {TO_LEARNER, PACKET_LEADERINFO, SPOIL_TYPE},
     {TO_LEARNER, PACKET_DIFF, SPOIL_TYPE},
+    {TO_LEARNER, PACKET_NEWLEADER, SPOIL_TYPE},
     {TO_LEARNER, PACKET_NEWLEADER, SPOIL_ZXID},
     {TO_LEARNER, PACKET_NEWLEADER, SPOIL_ACTIVATION},
     {TO_LEARNER, PACKET_UPTODATE, SPOIL_COMMIT},
@@ -145,7 +146,7 @@ static void spoil(struct jute_writer *writer, const struct packet_trial *trial, 
         jute_write_raw(writer, (struct bytes){noise, sizeof noise});
         return;
     case SPOIL_TYPE:
-        packet.type = trial->addressee == TO_LEADER ? PACKET_LEADERINFO : PACKET_ACKEPOCH;
+        packet.type = trial->addressee == TO_LEADER ? PACKET_LEADERINFO : PACKET_UPTODATE;
         break;
     case SPOIL_DATA:
         packet.data = (struct bytes){noise, 1};
