@@ -10,6 +10,8 @@
 #define SLOTS 4096U
 #define SLOT_NS (UINT64_C(1) << 20)
 
+#define SOON_NS (UINT64_C(1) << 20)
+
 __extension__ typedef unsigned __int128 wide;
 
 static wide order_of(const struct event_entry *entry)
@@ -235,18 +237,23 @@ static void part(struct event_queue *queue)
     tidy(queue);
 }
 
-void event_queue_set(struct event_queue *queue, uint32_t source, instant_ns at)
+/* Of equal times the new one comes last, for it has the highest sequence. */
+static void put_soon(struct event_queue *queue, struct event_entry entry)
 {
-    if (source >= queue->source_capacity) {
-        reserve_source(queue, source);
+    uint32_t place = queue->soon_count++;
+    for (; place > 0 && queue->soon[place - 1].at <= entry.at; place--) {
+        queue->soon[place].at = queue->soon[place - 1].at;
+        queue->soon[place].key = queue->soon[place - 1].key;
     }
-    queue->live_count += queue->live[source] == 0;
-    struct event_entry entry = {++queue->sequence << EVENT_SOURCE_BITS | source, at};
-    queue->live[source] = entry.key;
+    queue->soon[place] = entry;
+}
+
+static void put_later(struct event_queue *queue, struct event_entry entry)
+{
     if (queue->near.count >= CROWD && queue->near_until == INSTANT_NEVER) {
         part(queue);
     }
-    if (at > queue->near_until) {
+    if (entry.at > queue->near_until) {
         put_far(queue, entry);
         if (queue->far_count > queue->live_count * 4 + SLOTS) {
             fill_vacancy(queue);
@@ -257,6 +264,21 @@ void event_queue_set(struct event_queue *queue, uint32_t source, instant_ns at)
         sink(&queue->near, entry);
     } else {
         push(queue, entry);
+    }
+}
+
+void event_queue_set(struct event_queue *queue, uint32_t source, instant_ns at)
+{
+    if (source >= queue->source_capacity) {
+        reserve_source(queue, source);
+    }
+    queue->live_count += queue->live[source] == 0;
+    struct event_entry entry = {++queue->sequence << EVENT_SOURCE_BITS | source, at};
+    queue->live[source] = entry.key;
+    if (at - queue->last < SOON_NS && queue->soon_count < EVENT_SOON_MAX) {
+        put_soon(queue, entry);
+    } else {
+        put_later(queue, entry);
     }
 }
 
@@ -273,8 +295,8 @@ bool event_queue_is_set(const struct event_queue *queue, uint32_t source)
     return source < queue->source_capacity && queue->live[source] != 0;
 }
 
-/* False if there is none. */
-static bool find_next(struct event_queue *queue)
+/* Brings the next one that is not in `soon` to the top of the heap; false if there is none. */
+static bool find_later(struct event_queue *queue)
 {
     fill_vacancy(queue);
     for (;;) {
@@ -288,20 +310,45 @@ static bool find_next(struct event_queue *queue)
     }
 }
 
+static bool is_before_heap(const struct event_queue *queue, const struct event_entry *entry)
+{
+    return order_of(entry) < order_of(&queue->near.entries[0]);
+}
+
+/* NULL if there is none. */
+static const struct event_entry *find_next(struct event_queue *queue)
+{
+    while (queue->soon_count > 0 && !is_live(queue, &queue->soon[queue->soon_count - 1])) {
+        queue->soon_count--;
+    }
+    if (queue->soon_count == 0) {
+        return find_later(queue) ? &queue->near.entries[0] : NULL;
+    }
+    const struct event_entry *soon = &queue->soon[queue->soon_count - 1];
+    bool is_certain = !queue->vacant && queue->near.count > 0 && is_before_heap(queue, soon); /* live or not */
+    return is_certain || !find_later(queue) || is_before_heap(queue, soon) ? soon : &queue->near.entries[0];
+}
+
 instant_ns event_queue_next_time(struct event_queue *queue)
 {
-    return find_next(queue) ? queue->near.entries[0].at : INSTANT_NEVER;
+    const struct event_entry *next = find_next(queue);
+    return next == NULL ? INSTANT_NEVER : next->at;
 }
 
 uint32_t event_queue_pop(struct event_queue *queue, instant_ns until, instant_ns *at)
 {
-    if (!find_next(queue) || queue->near.entries[0].at > until) {
+    const struct event_entry *next = find_next(queue);
+    if (next == NULL || next->at > until) {
         return EVENT_SOURCE_NONE;
     }
-    uint32_t source = event_entry_source(&queue->near.entries[0]);
-    *at = queue->near.entries[0].at;
+    uint32_t source = event_entry_source(next);
+    *at = queue->last = next->at;
     queue->live[source] = 0;
     queue->live_count--;
-    queue->vacant = true;
+    if (next == queue->near.entries) {
+        queue->vacant = true;
+    } else {
+        queue->soon_count--;
+    }
     return source;
 }

@@ -7,6 +7,7 @@
  *         numbers and the order is total.  A replaced or cancelled entry stays in the heap, recognised by its sequence, and is dropped when it
  *         comes up, or all at once when the stale outnumber the live.
  *         A pop leaves the top vacant, and the next setting sinks from there: what happens mostly makes something else happen soon.
+ *         Most of what is set is due within microseconds, before all timers.  It waits in a short sorted list, and leaves the heap alone.
  *         With thousands of entries, most are for the far future, such as the next ping of every client.  They wait in the slots of a
  *         wheel, one a millisecond, in no order, and come into the heap when it is their turn.  So the heap stays small and in the processor's cache.
  * Memory: the arena given at the start; grows with the sources and with the entries.
@@ -48,8 +49,12 @@ struct event_slot {
     uint32_t count;             /* in the newest */
 };
 
+#define EVENT_SOON_MAX 16U
+
 struct event_queue {
     struct arena *arena;
+    instant_ns last; /* the time of what was popped last */
+    uint32_t soon_count;
     struct event_heap near;
     instant_ns near_until;    /* the end of a slot: what comes later is in the wheel; INSTANT_NEVER: nothing is */
     struct event_slot *wheel; /* NULL until there is a crowd; a slot also holds what is due whole turns later */
@@ -59,7 +64,8 @@ struct event_queue {
     uint64_t *live;  /* per source the key of its entry that counts, or 0 */
     size_t source_capacity;
     size_t live_count;
-    uint64_t sequence; /* last one given out */
+    uint64_t sequence;                       /* last one given out */
+    struct event_entry soon[EVENT_SOON_MAX]; /* the next one last */
 };
 
 void event_queue_init(struct event_queue *queue, struct arena *arena);
