@@ -18,7 +18,7 @@ static bool changes_role(enum observation_type type)
 static struct last_words last_words_of(const struct history *history, int32_t node, int64_t time_ns)
 {
     struct last_words last = {NULL, NULL};
-    for (guint i = 0; i < history->record->observations->len; i++) {
+    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
         const struct observation_row *row = observation_at(history, i);
         if (row->time_ns <= time_ns && row->node == node && changes_role(row->observation.type)) {
             last.observation = row;

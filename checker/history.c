@@ -558,10 +558,23 @@ static void build_proofs(struct history *history)
     }
 }
 
+static guint *link_news(const GArray *observations)
+{
+    guint *next = g_new(guint, observations->len + 1);
+    guint news = observations->len;
+    for (guint i = observations->len; i-- > 0;) {
+        enum observation_type type = g_array_index(observations, struct observation_row, i).observation.type;
+        next[i] = news;
+        news = type >= OBSERVE_PROPOSED && type <= OBSERVE_DELIVERED ? news : i;
+    }
+    return next;
+}
+
 struct history *history_new(const struct record *record)
 {
     struct history *history = g_new0(struct history, 1);
     history->record = record;
+    history->next_news = link_news(record->observations);
     history->is_silent = is_silent(record);
     history->spec = spec_new();
     history_begin_spec(history);
@@ -594,6 +607,7 @@ void history_free(struct history *history)
     for (size_t i = 0; i < GUARANTEE_COUNT; i++) {
         g_string_free(history->reports[i].story, TRUE);
     }
+    g_free(history->next_news);
     spec_free(history->spec);
     g_array_free(history->changes, TRUE);
     g_array_free(history->proposals, TRUE);

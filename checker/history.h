@@ -91,6 +91,7 @@ struct history {
     bool orphan_inherited; /* a znode from before the run has no parent */
 
     GArray *changes;        /* struct change, by zxid; of equal zxids the first delivered first */
+    guint *next_news;       /* by observation: see history_next_news() */
     int32_t *change_of;     /* observation -> change, for OBSERVE_DELIVERED */
     int32_t *change_made;   /* operation -> the change it became, or NO_INDEX */
     GArray *too_long;       /* guint, see too_long.h */
@@ -202,6 +203,13 @@ static inline const struct operation_row *operation_at(const struct history *his
 static inline const struct observation_row *observation_at(const struct history *history, int64_t index)
 {
     return &g_array_index(history->record->observations, struct observation_row, index);
+}
+
+/* The index of the next observation that does not say of a transaction that it was proposed, logged, committed or delivered; after the last one, their
+ * number.  Those are nine of ten in a busy run, and most checks have no use for them. */
+static inline guint history_next_news(const struct history *history, guint index)
+{
+    return history->next_news[index];
 }
 
 static inline const struct change *change_at(const struct history *history, size_t index)

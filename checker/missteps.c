@@ -22,7 +22,7 @@ static void tell(struct history *history, const struct observation_row *row)
 
 void pass_missteps(struct history *history)
 {
-    for (guint i = 0; i < history->record->observations->len; i++) {
+    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
         const struct observation *said = &observation_at(history, i)->observation;
         if (said->type == OBSERVE_MISSTEP && said->value[0] > MISSTEP_NONE && said->value[0] < MISSTEP_COUNT) {
             tell(history, observation_at(history, i));

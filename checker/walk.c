@@ -30,7 +30,8 @@ void history_walk(const struct history *history, const struct walk *walk, void *
 {
     const struct record *record = history->record;
     guint fault = 0, session = 0;
-    for (guint i = 0; i < record->observations->len; i++) {
+    for (guint i = 0; i < record->observations->len;
+         i = walk->wants_news_only ? history_next_news(history, i) : i + 1) {
         const struct observation_row *row = observation_at(history, i);
         fault = walk_faults(record, walk, context, fault, row->seq);
         session = walk_sessions(record, walk, context, session, row->seq);

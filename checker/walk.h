@@ -13,6 +13,7 @@ struct walk {
     void (*observation)(void *context, const struct observation_row *row);
     void (*session)(void *context, const struct session_row *row);
     void (*fault)(void *context, const struct fault_row *row);
+    bool wants_news_only; /* it may be spared what history_next_news() leaves out */
 };
 
 void history_walk(const struct history *history, const struct walk *walk, void *context);

@@ -421,7 +421,7 @@ void pass_commit(struct history *history)
         .transactions = g_array_new(FALSE, FALSE, sizeof(struct transaction)),
         .ended = g_new0(uint64_t, history->record->nodes->len + 1),
     };
-    for (guint i = 0; i < history->record->observations->len; i++) {
+    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
         if (concerns_commit(observation_at(history, i)->observation.type)) {
             note(&check, (int32_t)i);
         }

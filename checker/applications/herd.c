@@ -49,7 +49,7 @@ static void count_woken(const struct history *history, struct herd *herd)
     const struct record *record = history->record;
     int32_t *last = index_array(record->nodes->len);
     guint event = 0;
-    for (guint i = 0; i < record->observations->len; i++) {
+    for (guint i = 0; i < record->observations->len; i = history_next_news(history, i)) {
         const struct observation_row *row = observation_at(history, i);
         if (row->observation.type != OBSERVE_NOTIFIED) {
             continue;

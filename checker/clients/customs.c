@@ -47,7 +47,7 @@ static void tell(GString *story, const int64_t *value)
 void pass_customs(struct history *history)
 {
     struct report *report = &history->reports[GUARANTEE_REPLICA_AGREEMENT];
-    for (guint i = 0; i < history->record->observations->len; i++) {
+    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
         const struct observation *visited = &observation_at(history, i)->observation;
         if (visited->type != OBSERVE_VISITED || visited->value[0] < 0 || visited->value[0] >= CUSTOM_COUNT) {
             continue;

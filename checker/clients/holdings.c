@@ -247,7 +247,7 @@ void holdings_check_memory(const struct holdings *holdings)
 void holdings_check_configurations(struct history *history)
 {
     struct report *report = &history->reports[GUARANTEE_REPLICA_AGREEMENT];
-    for (guint i = 0; i < history->record->observations->len; i++) {
+    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
         const struct observation_row *row = observation_at(history, i);
         if (row->observation.type == OBSERVE_CONFIG_UNSAVED && report_violation(report)) {
             g_string_append(report->story, "A server did not write down the configuration that was in force.\n");

@@ -42,7 +42,7 @@ static void add_moment(struct staleness *staleness, int32_t index, int64_t epoch
 static void find_moments(struct staleness *staleness)
 {
     struct history *history = staleness->history;
-    for (guint i = 0; i < history->record->observations->len; i++) {
+    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
         const struct observation *observation = &observation_at(history, i)->observation;
         switch ((int)observation->type) {
         case OBSERVE_FOLLOWING:

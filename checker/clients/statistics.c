@@ -71,7 +71,7 @@ static struct service *services_of(const struct history *history)
 {
     const struct record *record = history->record;
     struct service *services = g_new0(struct service, record->nodes->len + 1);
-    for (guint i = 0; i < record->observations->len; i++) {
+    for (guint i = 0; i < record->observations->len; i = history_next_news(history, i)) {
         const struct observation_row *row = observation_at(history, i);
         enum observation_type type = row->observation.type;
         if (type == OBSERVE_ESTABLISHED || type == OBSERVE_FOLLOWING || type == OBSERVE_SERVES_ALONE) {

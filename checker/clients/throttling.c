@@ -80,7 +80,7 @@ static void judge(struct history *history, const struct observation_row *row, co
 void throttling_check(struct history *history)
 {
     struct voters *voters = voters_of(history->record);
-    for (guint i = 0; i < history->record->observations->len; i++) {
+    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
         const struct observation_row *row = observation_at(history, i);
         if (row->observation.type == OBSERVE_THROTTLED) {
             judge(history, row, &voters[row->node]);

@@ -103,7 +103,7 @@ struct server_known {
 void words_check(struct history *history)
 {
     struct server_known *known = g_new0(struct server_known, history->record->nodes->len + 1);
-    for (guint i = 0; i < history->record->observations->len; i++) {
+    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
         const struct observation_row *row = observation_at(history, i);
         if (row->observation.type == OBSERVE_WORDS) {
             judge(history, row, known[row->node].mode);

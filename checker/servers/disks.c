@@ -64,7 +64,7 @@ static void strike(void *context, const struct fault_row *row)
 
 void pass_disks(struct history *history)
 {
-    static const struct walk walk = {.observation = observe, .fault = strike};
+    static const struct walk walk = {.observation = observe, .fault = strike, .wants_news_only = true};
     struct disks disks = {history, g_new0(bool, history->record->nodes->len + 1)};
     history_walk(history, &walk, &disks);
     g_free(disks.is_damaged);

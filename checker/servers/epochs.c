@@ -186,7 +186,7 @@ static void observe(void *context, const struct observation_row *row)
 
 void pass_epochs(struct history *history)
 {
-    static const struct walk walk = {.observation = observe};
+    static const struct walk walk = {.observation = observe, .wants_news_only = true};
     if (history->has_foreign) {
         return;
     }

@@ -82,7 +82,7 @@ static enum exit_reason reason_of(const struct history *history, const struct fa
 /* A server that has never read its disk was given one that somebody else wrote. */
 static bool has_started(const struct history *history, const struct fault_row *exit)
 {
-    for (guint i = 0; i < history->record->observations->len; i++) {
+    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
         const struct observation_row *row = observation_at(history, i);
         if (row->seq > exit->seq) {
             return false;

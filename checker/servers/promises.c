@@ -103,7 +103,7 @@ static void observe(void *context, const struct observation_row *row)
 
 void pass_promises(struct history *history)
 {
-    static const struct walk walk = {.observation = observe};
+    static const struct walk walk = {.observation = observe, .wants_news_only = true};
     guint nodes = history->record->nodes->len + 1;
     struct promises promises = {.history = history,
                                 .last = g_new0(const struct observation_row *, nodes),

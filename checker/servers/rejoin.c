@@ -231,7 +231,7 @@ static void suffer(void *context, const struct fault_row *row)
 
 void pass_rejoin(struct history *history)
 {
-    static const struct walk walk = {.observation = hear, .fault = suffer};
+    static const struct walk walk = {.observation = hear, .fault = suffer, .wants_news_only = true};
     const struct record *record = history->record;
     if (record->run.quiet_from_ns == RECORD_NEVER) {
         return;

@@ -54,7 +54,7 @@ void pass_votes(struct history *history)
     }
     struct electorate electorate;
     electorate_init(&electorate, history->record);
-    for (guint i = 0; i < history->record->observations->len; i++) {
+    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
         const struct observation_row *row = observation_at(history, i);
         const struct observation *said = &row->observation;
         if (said->type == OBSERVE_IGNORED) {
