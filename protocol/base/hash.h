@@ -29,6 +29,23 @@ static inline uint64_t hash_word(const uint8_t *data)
     return word;
 }
 
+static inline uint64_t hash_half_word(const uint8_t *data)
+{
+    return (uint32_t)data[0] | (uint32_t)data[1] << 8 | (uint32_t)data[2] << 16 | (uint32_t)data[3] << 24;
+}
+
+/* Fewer than eight octets as a word.  Two loads that may overlap: copying them into a word first would make the processor wait for its own stores. */
+static inline uint64_t hash_short_word(const uint8_t *data, size_t length)
+{
+    if (length >= 4) {
+        return hash_half_word(data) | hash_half_word(data + length - 4) << 8 * (length - 4);
+    }
+    if (length == 0) {
+        return 0;
+    }
+    return data[0] | (uint64_t)data[length / 2] << 8 * (length / 2) | (uint64_t)data[length - 1] << 8 * (length - 1);
+}
+
 /* Octets without their number. */
 static inline uint64_t hash_words(uint64_t hash, const void *octets, size_t length)
 {
@@ -36,12 +53,7 @@ static inline uint64_t hash_words(uint64_t hash, const void *octets, size_t leng
     for (; length >= 8; data += 8, length -= 8) {
         hash = hash_mix(hash, hash_word(data));
     }
-    if (length > 0) {
-        uint8_t tail[8] = {0};
-        memcpy(tail, data, length);
-        hash = hash_mix(hash, hash_word(tail));
-    }
-    return hash;
+    return length > 0 ? hash_mix(hash, hash_short_word(data, length)) : hash;
 }
 
 static inline uint64_t hash_octets(uint64_t hash, const void *octets, size_t length)

@@ -39,9 +39,9 @@ uint64_t random_below(struct random *random, uint64_t bound)
     if ((bound & (bound - 1)) == 0) {
         return random_next(random) & (bound - 1);
     }
-    uint64_t limit = UINT64_MAX - UINT64_MAX % bound;
     uint64_t draw = random_next(random);
-    while (draw >= limit) {
+    /* The first test spares nearly all draws a division. */
+    while (draw > UINT64_MAX - bound && draw >= UINT64_MAX - UINT64_MAX % bound) {
         draw = random_next(random);
     }
     return draw % bound;

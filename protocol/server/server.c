@@ -369,7 +369,8 @@ static void collect_all(struct collector *collector, const struct server *server
     collect_queue(collector, &server->idle, TIMER_CONNECTION);
 }
 
-static struct deadline next_deadline(const struct node *node)
+/* Hosts ask after every step.  With all calls inlined the collector stays in registers. */
+__attribute__((flatten)) static struct deadline next_deadline(const struct node *node)
 {
     struct deadline earliest = {INSTANT_NEVER, TIMER_NONE, 0};
     struct collector collector = {&earliest, 0, 1, true};
@@ -386,7 +387,7 @@ static size_t deadlines(const struct node *node, struct deadline *deadlines, siz
 
 /* ---- tasks ---- */
 
-static uint32_t tasks(const struct node *node)
+__attribute__((flatten)) static uint32_t tasks(const struct node *node)
 {
     const struct server *server = const_server_of(node);
     uint32_t runnable = 0;

@@ -244,6 +244,9 @@ static void assign(struct workload_plan *plan, uint32_t workload, uint32_t clien
     }
     assignment->runs[assignment->count].workload = workload;
     assignment->runs[assignment->count].ordinal = ordinal;
+    uint32_t begin = assignment->count == 0 ? 0 : assignment->runs[assignment->count - 1].state_end;
+    size_t octets = workload_calls_of(plan->settings[workload].kind)->state_octets;
+    assignment->runs[assignment->count].state_end = begin + (uint32_t)(octets + 7) / 8 * 8;
     assignment->count++;
 }
 

@@ -113,8 +113,9 @@ struct workload_assignment {
     const struct workload_plan *plan;
     uint32_t count;
     struct {
-        uint32_t workload; /* index into the plan */
-        uint32_t ordinal;  /* the client's place among those that run it */
+        uint32_t workload;  /* index into the plan */
+        uint32_t ordinal;   /* the client's place among those that run it */
+        uint32_t state_end; /* octets of its state and of those before it */
     } runs[WORKLOADS_PER_CLIENT_MAX];
 };
 

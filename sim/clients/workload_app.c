@@ -43,12 +43,7 @@ struct workload_app {
 /* Where the state of that workload begins, behind the slots. */
 static size_t state_begin(const struct workload_assignment *assignment, uint32_t index)
 {
-    size_t begin = 0;
-    for (uint32_t i = 0; i < index; i++) {
-        enum workload_kind kind = assignment->plan->settings[assignment->runs[i].workload].kind;
-        begin += (workload_calls_of(kind)->state_octets + 7) / 8 * 8;
-    }
-    return begin;
+    return index == 0 ? 0 : assignment->runs[index - 1].state_end;
 }
 
 static size_t octets(const void *setting)

@@ -22,11 +22,8 @@ static inline uint64_t trace_octets(uint64_t trace, struct bytes octets)
     for (; length >= 16; data += 16, length -= 16) {
         trace = trace_mix(trace, hash_word(data), hash_word(data + 8));
     }
-    uint8_t tail[16] = {0};
-    if (length > 0) {
-        memcpy(tail, data, length);
-    }
-    trace = trace_mix(trace, hash_word(tail), hash_word(tail + 8));
+    trace = length < 8 ? trace_mix(trace, hash_short_word(data, length), 0)
+                       : trace_mix(trace, hash_word(data), hash_short_word(data + 8, length - 8));
     return trace_mix(trace, (uint64_t)octets.length, 0);
 }
 

@@ -27,7 +27,7 @@ uint32_t node_set_count(const struct node_set *set)
 {
     uint32_t count = 0;
     for (size_t i = 0; i < ARRAY_LENGTH(set->bits); i++) {
-        count += (uint32_t)__builtin_popcountll(set->bits[i]);
+        count += set->bits[i] == 0 ? 0 : (uint32_t)__builtin_popcountll(set->bits[i]); /* most are empty */
     }
     return count;
 }
