@@ -32,7 +32,11 @@ LINK := -no-pie
 # The program, but not the tests, is optimised across files: a step crosses many of them.
 ifeq ($(MODE)-$(CC),release-gcc)
 LTO := -flto=auto
-OPTIMISE += $(LTO) -ffat-lto-objects
+# Vectors only make loads wait for the stores before them, and `rep stos` takes longer to start than clearing a small struct does.
+SMALL_STRUCTS := vector_loop:256:noalign,libcall:-1:noalign
+TUNING_x86_64 := -mmemset-strategy=$(SMALL_STRUCTS) -mmemcpy-strategy=$(SMALL_STRUCTS)
+TUNING := -O3 -fno-tree-vectorize --param inline-unit-growth=100 $(TUNING_$(firstword $(subst -, ,$(shell gcc -dumpmachine 2> /dev/null))))
+OPTIMISE += $(if $(LTO),$(LTO) -ffat-lto-objects $(TUNING))
 AR := gcc-ar
 endif
 
