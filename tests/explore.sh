@@ -25,11 +25,12 @@ scenario() {
     { echo "title $1"; cat; echo 'run for 10s'; } > "$scratch/$1.scn"
 }
 
-# breaks NAME GUARANTEE OPTIONS...: explore finds it, with one worker and two as early; the schedule shows the same in the simulator.
+# breaks NAME GUARANTEE OPTIONS...: explore finds it, without reductions with one worker and two as early; the schedule shows the same in the simulator.
 breaks() {
     local name=$1 guarantee=$2 depth=
     shift 2
-    for jobs in 1 2; do
+    for jobs in '1 --no-reduction' '2 --no-reduction' 1 2; do
+        # shellcheck disable=SC2086
         "$zksim" explore "$scratch/$name.scn" "$@" -j $jobs -o "$scratch/$name.$jobs" --format json > "$scratch/$name.json"
         check "$name breaks $guarantee, -j $jobs" grep -q "\"guarantee\": \"$guarantee\", \"verdict\": \"violated\"" "$scratch/$name.json"
         check "$name: the schedule of -j $jobs shows it" grep -qE "^shows +$guarantee" "$scratch/$name.$jobs"
@@ -40,6 +41,7 @@ breaks() {
     # shellcheck disable=SC2086
     set -- $depth
     check "$name: one worker and two find it at the same depth" [ "$2" = "$4" ]
+    check "$name: reductions find no shorter way" [ "$2" -le "$6" ]
 }
 
 # ends NAME 'TEXT' OPTIONS...: explore says so, and that nothing holds of which it does not know.
@@ -108,6 +110,8 @@ explore from established
 explore prompt election,connect,close,requests,boot
 END
 breaks hasty-read read-your-writes
+ends hasty-read 'This path to the violation, which cannot be shortened'
+ends hasty-read 'The shortest path to the violation' --no-reduction
 
 scenario sound << 'END'
 servers 2
@@ -122,6 +126,17 @@ ends sound 'complete: every order'
 "$zksim" explore "$scratch/sound.scn" --run-every-step --format json | grep -o '"distinct": [0-9]*, "transitions": [0-9]*' > "$scratch/every"
 "$zksim" explore "$scratch/sound.scn" -j 2 --format json | grep -o '"distinct": [0-9]*, "transitions": [0-9]*' > "$scratch/remembered"
 check 'remembering steps changes nothing' cmp "$scratch/every" "$scratch/remembered"
+ends sound 'complete: every order' --reductions deliveries,partitions
+check 'reductions are told' grep -qF 'put off until they make a difference: deliveries, partitions' "$scratch/sound.out"
+ends sound "unknown reduction 'delivery'" --reductions delivery
+ends sound 'contradict each other' --reductions deliveries --no-reduction
+ends sound '--reductions works with breadth' --reductions deliveries --order depth
+ends sound '--no-reduction works with breadth and depth' --no-reduction --order walk
+ends sound 'limit of states' --states 300 --checkpoint "$scratch/reduced"
+ends sound "that was 'reductions local-steps deliveries partitions', and this is 'no reductions'" --resume "$scratch/reduced" --no-reduction
+ends sound 'up to 9 choices, and some longer' --resume "$scratch/reduced" --depth 9
+ends sound 'complete: every order' --resume "$scratch/reduced"
+check 'a checkpoint changes nothing' grep -qF "states   $(grep -o '[0-9]*' "$scratch/every" | head -1) distinct" "$scratch/sound.out"
 ends sound 'uses one process; -j works with breadth' --order depth -j 2
 ends sound 'uses one process; -j works with breadth' --order guided -j 2
 ends sound 'cannot continue from a checkpoint' --order depth --checkpoint "$scratch/none"
@@ -138,8 +153,8 @@ for order in depth walk pct guided; do
 done
 ends sound 'not complete: the search reached its depth limit; it tried every order of up to 5 choices, and none longer' --depth 5
 ends sound 'not complete: the search reached its limit of states' --states 300
-ends sound 'not complete: the search reached its memory limit' --memory 6MiB
-ends sound 'not complete: the search reached its memory limit' --memory 6MiB -j 2
+ends sound 'not complete: the search reached its memory limit' --memory 7MiB
+ends sound 'not complete: the search reached its memory limit' --memory 7MiB -j 2
 ends sound 'the memory limit is too low to begin' --memory 1MiB
 
 scenario begun << 'END'
@@ -194,7 +209,7 @@ done
 
 # Closures that never rest: of messages alone, and with pauses that an observer draws.
 circles=scenarios/explore/zab-observer-counts.scn
-for options in '-j 1' '-j 2' '--order depth'; do
+for options in '-j 1 --no-reduction' '-j 2 --no-reduction' '--order depth'; do
     # shellcheck disable=SC2086
     "$zksim" explore "$circles" $options --format json > "$scratch/circles.json"
     check "circles are left, $options" grep -q '"complete": true' "$scratch/circles.json"

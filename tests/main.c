@@ -36,6 +36,7 @@ extern const struct test_suite test_suite_explore;
 extern const struct test_suite test_suite_explore_checkpoint;
 extern const struct test_suite test_suite_explore_store;
 extern const struct test_suite test_suite_explore_orders;
+extern const struct test_suite test_suite_explore_reductions;
 extern const struct test_suite test_suite_explore_plan;
 extern const struct test_suite test_suite_explore_symmetry;
 extern const struct test_suite test_suite_failed_write;
@@ -108,7 +109,7 @@ static const struct test_suite *const suites[] = {
     &test_suite_explore_limits,
     &test_suite_explore_lockstep,
     &test_suite_explore_monitors,
-    &test_suite_event_queue,   &test_suite_exports, &test_suite_explore, &test_suite_explore_store, &test_suite_explore_orders, &test_suite_explore_plan, &test_suite_explore_symmetry, &test_suite_fault,         &test_suite_flaw,     &test_suite_guarantees,
+    &test_suite_event_queue,   &test_suite_exports, &test_suite_explore, &test_suite_explore_store, &test_suite_explore_orders, &test_suite_explore_plan, &test_suite_explore_reductions, &test_suite_explore_symmetry, &test_suite_fault,         &test_suite_flaw,     &test_suite_guarantees,
     &test_suite_failed_write,
     &test_suite_forgetful,
     &test_suite_recovery,

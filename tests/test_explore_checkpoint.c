@@ -103,6 +103,7 @@ static void begin(struct pieces *pieces, const char *text)
 {
     *pieces = (struct pieces){.scenario = parse(text), .search = {.jobs = 1, .level_for_jobs = 8}};
     pieces->search.symmetry = SYMMETRY_WHERE_SOUND;
+    pieces->search.reductions = REDUCTIONS_ALL;
     pieces->directory = g_dir_make_tmp("zksim-resume-XXXXXX", NULL);
     pieces->file = g_build_filename(pieces->directory, "checkpoint", NULL);
     pieces->plan = pieces->scenario->explore;

@@ -1,4 +1,4 @@
-/* Every order of events of a scenario: the shortest counterexample, or how far the search came. */
+/* Every order of events of a scenario: a counterexample, or how far the search came. */
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -221,8 +221,9 @@ static char *end_text(const struct found *found)
     if (found->explorer->end != SEARCH_DEPTH || found->options->order != ORDER_BREADTH) {
         return g_strdup(text);
     }
-    return g_strdup_printf("%s; it tried every order of up to %u choices, and none longer", text,
-                           found->explorer->plan.depth);
+    return g_strdup_printf("%s; it tried every order of up to %u choices, and %s longer", text,
+                           found->explorer->plan.depth,
+                           search_counts_choices(found->explorer->search) ? "none" : "some");
 }
 
 static void print_text(GString *out, const struct found *found)
@@ -256,7 +257,7 @@ static void print_text(GString *out, const struct found *found)
     g_string_append_c(out, '\n');
     print_verdicts(out, explorer, found->record);
     if (violation != NULL) {
-        bool is_shortest = found->options->order == ORDER_BREADTH;
+        bool is_shortest = search_counts_choices(explorer->search);
         g_string_append_printf(out, "\n%s has %u choices, or %u moves including prompt ones",
                                is_shortest
                                    ? "The shortest path to the violation"

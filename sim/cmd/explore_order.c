@@ -12,7 +12,7 @@ void order_entries(struct order_options *options, GOptionEntry *entries)
 {
     const GOptionEntry all[ORDER_ENTRIES] = {
         {"order", 0, 0, G_OPTION_ARG_STRING, &options->order,
-         "breadth finds the shortest counterexample (default); depth visits the same states with fewer transitions; "
+         "breadth tries the nearest states first (default); depth tries the same orders, deepest first; "
          "walk, pct and guided take random walks, which prove nothing",
          "breadth|depth|walk|pct|guided"},
         {"walks", 0, 0, G_OPTION_ARG_STRING, &options->walks,
@@ -20,7 +20,13 @@ void order_entries(struct order_options *options, GOptionEntry *entries)
         {"pct-depth", 0, 0, G_OPTION_ARG_STRING, &options->pct_depth,
          "For pct: how many events must happen in a certain order to show the bug (default 3)", "N"},
         {"no-reduction", 0, 0, G_OPTION_ARG_NONE, &options->no_reduction,
-         "For depth: try every event in every state, even if the order makes no difference", NULL},
+         "For breadth and depth: try every event in every state, even if the order makes no difference; breadth then "
+         "finds the shortest counterexample",
+         NULL},
+        {"reductions", 0, 0, G_OPTION_ARG_STRING, &options->reductions,
+         "For breadth: which of local-steps, deliveries and partitions are put off until they make a difference "
+         "(default: all, where that is sound)",
+         "NAME,..."},
         {"symmetry", 0, 0, G_OPTION_ARG_STRING, &options->symmetry,
          "For breadth: treat states that differ only in the names of identical participants as one (default: on where "
          "that is sound; 'on' fails where it is not)",
@@ -37,6 +43,7 @@ void order_free(struct order_options *options)
     g_free(options->walks);
     g_free(options->pct_depth);
     g_free(options->symmetry);
+    g_free(options->reductions);
 }
 
 static bool is_of_walks(enum search_order order)
@@ -53,8 +60,10 @@ static bool goes_together(const struct order_options *options, const struct sear
         wrong = "takes no walks; --walks works with walk, pct and guided";
     } else if (options->pct_depth != NULL && search->order != ORDER_PCT) {
         wrong = "has no priorities; --pct-depth works with pct";
-    } else if (options->no_reduction && search->order != ORDER_DEPTH) {
-        wrong = "has no reduction; --no-reduction works with depth";
+    } else if (options->no_reduction && is_of_walks(search->order)) {
+        wrong = "has no reduction; --no-reduction works with breadth and depth";
+    } else if (options->reductions != NULL && search->order != ORDER_BREADTH) {
+        wrong = "puts nothing off; --reductions works with breadth";
     } else if (search->symmetry == SYMMETRY_ON && search->order != ORDER_BREADTH) {
         wrong = "has no symmetry; --symmetry works with breadth";
     }
@@ -68,6 +77,33 @@ static const char *order_names(const void *self, size_t index)
 {
     (void)self;
     return index < SEARCH_ORDER_COUNT ? search_order_name((enum search_order)index) : NULL;
+}
+
+static const char *reduction_names(const void *self, size_t index)
+{
+    (void)self;
+    return index < REDUCTION_COUNT ? reduction_name((enum reduction)index) : NULL;
+}
+
+static bool read_reductions(const struct order_options *options, struct search_options *search, GError **error)
+{
+    if (options->reductions == NULL) {
+        search->reductions = options->no_reduction || search->order != ORDER_BREADTH ? 0 : REDUCTIONS_ALL;
+        return true;
+    }
+    if (options->no_reduction) {
+        g_set_error(error, COMMAND_ERROR, 0, "--reductions and --no-reduction contradict each other; give one of them");
+        return false;
+    }
+    bool ok = true;
+    char **names = g_strsplit(options->reductions, ",", -1);
+    for (char **name = names; ok && *name != NULL; name++) {
+        size_t index = 0;
+        ok = choice_find("reduction", *name, reduction_names, NULL, &index, error);
+        search->reductions |= 1U << index;
+    }
+    g_strfreev(names);
+    return ok;
 }
 
 bool order_check(const struct order_options *options, struct search_options *search, GError **error)
@@ -95,7 +131,7 @@ bool order_check(const struct order_options *options, struct search_options *sea
     search->walks = (uint32_t)walks;
     search->pct_depth = (uint32_t)pct_depth;
     search->no_reduction = options->no_reduction;
-    return goes_together(options, search, error);
+    return read_reductions(options, search, error) && goes_together(options, search, error);
 }
 
 /* ---- the report -------------------------------------------------------------------------------------------------- */
@@ -126,6 +162,14 @@ static void print_guarantee(const struct search_tour *tour, uint32_t pct_depth, 
         pct_depth, pct_depth - 1, chance, tour->threads, tour->steps, -expm1((double)tour->walks * log1p(-chance)));
 }
 
+static void print_reductions(const struct search *search, const char *quote, GString *out)
+{
+    for (uint32_t rest = search_reductions(search); rest != 0; rest &= rest - 1) {
+        g_string_append_printf(out, "%s%s%s%s", rest == search_reductions(search) ? "" : ", ", quote,
+                               reduction_name((enum reduction)__builtin_ctz(rest)), quote);
+    }
+}
+
 void order_print(const struct search *search, const struct search_options *options, GString *out)
 {
     struct search_tour tour;
@@ -136,6 +180,10 @@ void order_print(const struct search *search, const struct search_options *optio
         if (search_permutations(search) > 1) {
             g_string_append_printf(out, "; each state stands for %u permutations of the participants",
                                    search_permutations(search));
+        }
+        if (!search_counts_choices(search)) {
+            g_string_append(out, "; put off until they make a difference: ");
+            print_reductions(search, "", out);
         }
         break;
     case ORDER_DEPTH:
@@ -162,6 +210,9 @@ void order_print_json(const struct search *search, const struct search_options *
     search_tour(search, &tour);
     g_string_append_printf(out, ", \"order\": \"%s\", \"permutations\": %u", search_order_name(options->order),
                            search_permutations(search));
+    g_string_append(out, ", \"reductions\": [");
+    print_reductions(search, "\"", out);
+    g_string_append_c(out, ']');
     if (is_of_walks(options->order)) {
         g_string_append_printf(out,
                                ", \"walks\": %" G_GUINT64_FORMAT ", \"choices\": %" G_GUINT64_FORMAT

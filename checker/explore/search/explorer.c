@@ -110,7 +110,13 @@ static GString *describe(const struct explorer *explorer)
     schedule_free(schedule);
     explore_plan_print(&plan, text);
     g_string_append(text, explorer->may_fold ? "symmetry where sound\n" : "");
-    g_string_append_printf(text, "watched %" G_GINT64_MODIFIER "x%s\n", explorer->watched,
+    g_string_append(text, explorer->reductions == 0 ? "no reductions" : "reductions");
+    for (unsigned i = 0; i < REDUCTION_COUNT; i++) {
+        if ((explorer->reductions >> i & 1U) != 0) {
+            g_string_append_printf(text, " %s", reduction_name((enum reduction)i));
+        }
+    }
+    g_string_append_printf(text, "\nwatched %" G_GINT64_MODIFIER "x%s\n", explorer->watched,
                            explorer->watches_recovery ? " and recovery" : "");
     return text;
 }
@@ -360,6 +366,7 @@ struct explorer *explorer_open(const struct scenario *scenario, const struct sim
     uint64_t wanted = search->guarantees == 0 ? ~monitor_covered_if_asked() : search->guarantees;
     explorer->watched = search->unwatched ? 0 : wanted;
     explorer->watches_recovery = search->recovery;
+    explorer->reductions = search->reductions;
     explorer->may_fold = search->symmetry != SYMMETRY_OFF;
     if (can_be_explored(scenario, options->settings, error) && make_memory(explorer, files, search->jobs > 1, error) &&
         make_world(explorer, error) && make_search(explorer, search, error)) {
@@ -451,6 +458,7 @@ static void keep_move(void *self, const struct space *space, const uint32_t *vec
 GArray *explorer_path(struct explorer *explorer, const struct search_violation *violation, uint32_t *quiet)
 {
     GArray *moves = g_array_new(FALSE, FALSE, sizeof(struct move));
+    search_trace_back(explorer->search);
     space_listen(explorer->space, keep_move, moves);
     *quiet = search_path(explorer->search, violation);
     space_listen(explorer->space, NULL, NULL);

@@ -29,6 +29,7 @@ struct explorer {
     uint64_t watched; /* of the guarantees: those asked for */
     bool watches_recovery;
     bool may_fold, folds; /* names may be exchanged where that is sound; and are */
+    uint32_t reductions;  /* that were asked for */
     GArray *start;        /* struct explore_start: what happens before the first state */
     struct space *space;
     struct symmetry *symmetry; /* or NULL */

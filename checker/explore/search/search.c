@@ -25,6 +25,13 @@ static uint64_t now_ns(void)
     return (uint64_t)now.tv_sec * NS_PER_SECOND + (uint64_t)now.tv_nsec;
 }
 
+static bool may_put_off(const struct space *space, const struct explore_plan *plan,
+                        const struct search_options *options)
+{
+    return options->reductions != 0 && options->order == ORDER_BREADTH && !options->recovery && plan->fair == 0 &&
+           postpone_is_sound(space);
+}
+
 struct search *search_new(struct shared *shared, struct space *space, const struct explore_plan *plan,
                           const struct search_options *options, struct symmetry *symmetry)
 {
@@ -37,6 +44,11 @@ struct search *search_new(struct shared *shared, struct space *space, const stru
     if (states == NULL || common == NULL || (symmetry != NULL && orbits == NULL)) {
         return NULL;
     }
+    bool is_reduced = symmetry == NULL && may_put_off(space, plan, options);
+    struct postpone *postpone = is_reduced ? postpone_new(shared, space, options->reductions) : NULL;
+    if (is_reduced && postpone == NULL) {
+        return NULL;
+    }
     struct search *search = calloc(1, sizeof *search);
     ensure(search != NULL);
     *search = (struct search){
@@ -47,6 +59,7 @@ struct search *search_new(struct shared *shared, struct space *space, const stru
         .states = states,
         .symmetry = symmetry,
         .orbits = orbits,
+        .postpone = postpone,
         .common = common,
         .root = STATES_NONE,
     };
@@ -59,6 +72,9 @@ void search_free(struct search *search)
 {
     if (search->progress != NULL) {
         progress_free(search->progress);
+    }
+    if (search->postpone != NULL) {
+        postpone_free(search->postpone);
     }
     free(search->path);
     free(search);
@@ -173,6 +189,11 @@ void search_judge(struct search *search, const uint32_t *vector, const struct sp
 
 /* The successors of a state: all are on their way into the set, their places being fetched, before the first of them is looked up. */
 struct brood {
+    struct search *search;
+    struct search_counts *counts;
+    uint32_t parent;
+    struct states_tree tree; /* of the parent */
+    uint32_t transitions;
     uint32_t count;
     bool fits;
     struct {
@@ -208,6 +229,7 @@ static void let_in(struct search *search, uint32_t parent, struct brood *brood)
         enum states_result result = states_finish(search->states, &brood->children[i].pending, origin, &id);
         brood->fits = brood->fits && result != STATES_FULL;
     }
+    brood->count = 0;
     if (!brood->fits) {
         stop_for_room(search);
     }
@@ -240,34 +262,59 @@ static void let_in_orbit(struct search *search, const struct states_tree *tree, 
     }
 }
 
+static void add_child(void *self, const uint32_t *to, const struct space_sight *sight)
+{
+    struct brood *brood = self;
+    struct search *search = brood->search;
+    uint32_t number = brood->transitions++;
+    note_sight(search, brood->counts, sight, brood->parent, number);
+    brood->fits = brood->fits && !sight->exhausted;
+    if (search_may_follow(sight) && search->symmetry != NULL) {
+        let_in_orbit(search, &brood->tree, to, (struct states_origin){brood->parent, number}, brood);
+    } else if (search_may_follow(sight)) {
+        send_in(search, &brood->tree, to, number, brood);
+    }
+    if (brood->count == SPACE_EVENTS_MAX) {
+        let_in(search, brood->parent, brood);
+    }
+}
+
+/* Returns how many of the events were put off. */
+static uint32_t add_children(struct brood *brood, const struct space_event *events, uint32_t count)
+{
+    struct search *search = brood->search;
+    if (search->common->puts_off) {
+        return postpone_successors(search->postpone, brood->tree.vector, events, count, add_child, brood);
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        struct space_sight sight;
+        uint32_t next[SPACE_WIDTH_MAX];
+        space_sight_clear(&sight);
+        memcpy(next, brood->tree.vector, space_width(search->space) * sizeof *next);
+        space_apply(search->space, next, &events[i], &sight);
+        add_child(brood, next, &sight);
+    }
+    return 0;
+}
+
 /* False when something did not fit: it is to be expanded again, and only what may be said twice was counted. */
 static bool expand(struct search *search, struct search_counts *counts, uint32_t state)
 {
     static struct brood brood; /* too large for the stack; a worker expands one at a time */
     const uint64_t steps_before = counts->steps;
     struct space_sight sight;
-    struct states_tree tree;
     struct space_event events[SPACE_EVENTS_MAX];
-    uint32_t next[SPACE_WIDTH_MAX];
-    brood.count = 0;
+    brood.search = search;
+    brood.counts = counts;
+    brood.parent = state;
+    brood.transitions = 0;
     brood.fits = true;
-    states_unfold(search->states, state, &tree);
-    uint32_t count = space_events(search->space, tree.vector, events);
-    for (uint32_t i = 0; i < count; i++) {
-        space_sight_clear(&sight);
-        memcpy(next, tree.vector, space_width(search->space) * sizeof *next);
-        space_apply(search->space, next, &events[i], &sight);
-        note_sight(search, counts, &sight, state, i);
-        brood.fits = brood.fits && !sight.exhausted;
-        if (search_may_follow(&sight) && search->symmetry != NULL) {
-            let_in_orbit(search, &tree, next, (struct states_origin){state, i}, &brood);
-        } else if (search_may_follow(&sight)) {
-            send_in(search, &tree, next, i, &brood);
-        }
-    }
+    states_unfold(search->states, state, &brood.tree);
+    uint32_t count = space_events(search->space, brood.tree.vector, events);
+    counts->has_put_off = add_children(&brood, events, count) > 0 || counts->has_put_off;
     let_in(search, state, &brood);
     space_sight_clear(&sight);
-    search_judge(search, tree.vector, events, count, &sight);
+    search_judge(search, brood.tree.vector, events, count, &sight);
     note_sight(search, counts, &sight, state, UINT32_MAX);
     if (!brood.fits || sight.exhausted) {
         counts->steps = steps_before;
@@ -275,7 +322,7 @@ static bool expand(struct search *search, struct search_counts *counts, uint32_t
     }
     counts->terminal += count == 0;
     counts->expanded++;
-    counts->transitions += count;
+    counts->transitions += brood.transitions;
     return true;
 }
 
@@ -489,6 +536,7 @@ static void take_place(struct search *search)
     if (!place->begun) {
         *place = (struct search_place){.begun = true, .level_end = states_count(search->states)};
         atomic_store(&search->common->next, 0);
+        search->common->puts_off = search->postpone != NULL && search->plan.depth == 0;
     }
     search->level_first = place->level_first;
     search->level_end = place->level_end;
@@ -614,6 +662,18 @@ uint32_t search_permutations(const struct search *search)
     return search->symmetry == NULL ? 1 : symmetry_order(search->symmetry);
 }
 
+uint32_t search_reductions(const struct search *search)
+{
+    return search->common->puts_off ? search->options.reductions : 0;
+}
+
+bool search_counts_choices(const struct search *search)
+{
+    struct search_counts counts;
+    search_counts(search, &counts);
+    return search->options.order == ORDER_BREADTH && !counts.has_put_off;
+}
+
 uint32_t search_states(const struct search *search)
 {
     return states_count(search->states);
@@ -668,6 +728,7 @@ void search_counts(const struct search *search, struct search_counts *counts)
         counts->transitions += one->transitions;
         counts->steps += one->steps;
         counts->terminal += one->terminal;
+        counts->has_put_off = counts->has_put_off || one->has_put_off;
         counts->coverage |= one->coverage;
         counts->broken |= one->broken;
         counts->overflow = counts->overflow || one->overflow;
@@ -712,6 +773,27 @@ uint32_t *search_events_to(const struct search *search, const struct search_viol
         events[--length] = states_origin(search->states, at).event;
     }
     return events;
+}
+
+void search_trace_back(struct search *search)
+{
+    if (!search->common->puts_off || search_counts_choices(search) || search->path != NULL) {
+        return;
+    }
+    uint32_t vector[SPACE_WIDTH_MAX], count;
+    uint32_t *successors = search_events_to(search, &search->common->violation, &count);
+    GArray *numbers = g_array_new(FALSE, FALSE, sizeof(uint32_t));
+    search_load_root(search, vector);
+    for (uint32_t i = 0; i < count; i++) {
+        postpone_way(search->postpone, vector, successors[i], numbers);
+    }
+    uint32_t *events = realloc(successors, (numbers->len + 1) * sizeof *events);
+    ensure(events != NULL);
+    for (guint i = 0; i < numbers->len; i++) {
+        events[i] = g_array_index(numbers, uint32_t, i);
+    }
+    search_shorten(search, events, numbers->len);
+    g_array_free(numbers, TRUE);
 }
 
 uint32_t search_longest_recovery(const struct search *search)

@@ -7,12 +7,16 @@
  * Model:   states are numbered in the order of their discovery; a level of the search is a range of numbers.  A state is expanded once:
  *          every event of space_events() is applied to it.  With several workers a level is divided among processes forked for it; the sets
  *          of states, the counts and the depth of the first violation do not depend on how many.
+ * Fewer:   with reductions a state stands for more worlds than itself (postpone.h), and a level is one choice or several, so that the first
+ *          violation need not be the nearest.  They are left off where that would be unsound or change what was asked: where recovery is checked, which is
+ *          said of every single world; within a depth, which counts choices; and beside symmetry.
  * Verdict: `complete` only when every state was expanded and no limit was met; whatever cut the search short is named.
  * Path:    a violation is told by the numbers of the events that lead to it from the initial state; search_path() runs them again.
  */
 #ifndef CHECKER_EXPLORE_SEARCH_SEARCH_H
 #define CHECKER_EXPLORE_SEARCH_SEARCH_H
 
+#include "checker/explore/space/postpone.h"
 #include "checker/explore/space/space.h"
 #include "checker/explore/space/symmetry.h"
 #include "checker/explore/store/states.h"
@@ -72,6 +76,7 @@ struct search_options {
     const struct explore_start *start; /* before the first state; they outlive the search */
     uint32_t start_count;
     uint64_t pause_ns;          /* breadth: search_run() returns SEARCH_PAUSED so often; 0: never */
+    uint32_t reductions;        /* breadth: mask of enum reduction, those that may be used */
     enum symmetry_use symmetry; /* breadth; whoever makes the search decides, and gives it what it is to use */
 };
 
@@ -92,6 +97,7 @@ struct search_counts {
     uint64_t coverage;
     uint64_t broken; /* every guarantee seen broken */
     bool overflow;
+    bool has_put_off; /* some event, by a reduction */
 };
 
 /* What the walks were like. */
@@ -125,6 +131,10 @@ const char *search_death(const struct search *search);
 uint32_t search_depth(const struct search *search); /* levels completed */
 /* How many permutations of nodes; 1: every world stands for itself. */
 uint32_t search_permutations(const struct search *search);
+/* Mask of enum reduction: those in use, after search_begin(). */
+uint32_t search_reductions(const struct search *search);
+/* Whether each level is one choice: the search goes by breadth, and nothing was put off. */
+bool search_counts_choices(const struct search *search);
 uint32_t search_states(const struct search *search);
 uint32_t search_frontier(const struct search *search); /* states or walks that wait */
 uint64_t search_memory(const struct search *search);   /* octets */
@@ -136,6 +146,9 @@ const struct search_violation *search_violation(const struct search *search); /*
 struct states *search_visited(const struct search *search);
 /* What its states need, and the keys of their orbits with them. */
 struct states_size search_size(const struct search *search);
+
+/* Where events were put off: finds those that lead to the violation, and leaves out what is not needed.  The search cannot go on after it. */
+void search_trace_back(struct search *search);
 
 /* Applies the events that lead to the violation, after search_begin()'s state was loaded; the space's listener hears every one.  If what breaks is
  * that a fair continuation does not recover, that follows; returns how many single events come before it, or 0. */

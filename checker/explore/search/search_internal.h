@@ -45,6 +45,7 @@ struct search_common {
     _Atomic uint32_t lock;
     struct search_violation violation;
     struct search_place place;
+    bool puts_off; /* decided by the first run: states mean something else then */
     struct search_rest rests[SEARCH_JOBS_MAX];
     struct search_homeless homeless[SEARCH_JOBS_MAX];
     struct search_counts counts[SEARCH_JOBS_MAX];
@@ -60,6 +61,7 @@ struct search {
     struct states *states;
     struct symmetry *symmetry; /* or NULL */
     struct states *orbits;     /* their keys, with it */
+    struct postpone *postpone; /* NULL: no reduction may be used */
     struct progress *progress; /* NULL: not asked for */
     struct search_common *common;
     uint32_t level_first, level_end; /* breadth first: the states of the present level */

@@ -47,6 +47,7 @@ static inline void space_sight_clear(struct space_sight *sight)
     memset(sight, 0, offsetof(struct space_sight, explanation));
 }
 
+/* Without padding: it is compared and interned. */
 struct space_event {
     uint8_t kind;        /* enum move_kind */
     uint8_t event_class; /* enum move_class */
@@ -56,6 +57,7 @@ struct space_event {
     uint8_t position, link; /* of deliveries, dial timeouts and resets: in the pair */
     uint8_t pair;           /* its entry in the vector */
     uint32_t input;         /* interned, of events of a node alone */
+    uint32_t unused;
     uint64_t subject;
 };
 

@@ -74,16 +74,8 @@ static void offer_locals(struct listing *list, uint32_t node)
         if (!is_listed(list, local->move_class)) {
             continue;
         }
-        offer(list, &(struct space_event){
-                        .kind = local->kind,
-                        .event_class = local->move_class,
-                        .budget = local->budget,
-                        .node = (uint8_t)node,
-                        .timer = local->timer,
-                        .pair = NO_ENTRY,
-                        .input = local->input,
-                        .subject = local->subject,
-                    });
+        struct space_event event = space_local(node, local);
+        offer(list, &event);
     }
 }
 
@@ -100,15 +92,8 @@ static void offer_deliveries(struct listing *list, uint32_t entry, const struct 
     for (uint32_t i = 0; i < record->arrival_count && !list->is_done; i++) {
         const struct pair_arrival *next = &record->arrivals[i];
         if (is_listed(list, next->move_class) && reaches(list, entry, next->arrival.to)) {
-            offer(list, &(struct space_event){
-                            .kind = MOVE_DELIVER,
-                            .event_class = next->move_class,
-                            .budget = BUDGET_NONE,
-                            .node = list->space->pair_sides[entry][next->arrival.to],
-                            .position = next->arrival.position,
-                            .link = next->arrival.link,
-                            .pair = (uint8_t)entry,
-                        });
+            struct space_event event = space_delivery(list->space, entry, next);
+            offer(list, &event);
         }
     }
 }
@@ -147,14 +132,8 @@ static void offer_fault(struct listing *list, enum move_kind kind, enum explore_
                         uint64_t subject)
 {
     if (may(list, budget)) {
-        offer(list, &(struct space_event){
-                        .kind = (uint8_t)kind,
-                        .event_class = CLASS_FAULT,
-                        .budget = (uint8_t)budget,
-                        .node = (uint8_t)node,
-                        .pair = NO_ENTRY,
-                        .subject = subject,
-                    });
+        struct space_event event = space_fault(kind, budget, node, subject);
+        offer(list, &event);
     }
 }
 

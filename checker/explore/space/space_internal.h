@@ -44,6 +44,21 @@ struct space_desk {
     struct pair shown; /* by space_connection(), until its next call */
 };
 
+#define DIARY_NOTES_MAX 1024U
+
+/* What an event and its closure did to sites and pairs, in order (silent.h). */
+struct diary {
+    uint32_t count;
+    bool is_incomplete; /* too long for it, or for a closure in which nobody looks for circles; or it rests in one */
+    uint64_t delivered; /* pairs on which something arrived, a bit for each entry */
+    struct diary_note {
+        uint32_t entry;
+        uint32_t operand; /* the input of a site, deeds on a pair */
+        uint32_t before, after;
+        const struct site_step *step; /* NULL: of a pair */
+    } notes[DIARY_NOTES_MAX];
+};
+
 #define SPACE_KNOWN_GOOD 16384U
 
 struct space {
@@ -69,6 +84,7 @@ struct space {
     void *listener_self;
     struct space_desk *desk;
     struct trail *trail; /* where what is done is written down, or NULL */
+    struct diary *diary; /* the same */
 };
 
 /* The pair of that id. */
@@ -86,6 +102,55 @@ static inline bool space_is_cut(const struct budgets *budgets, uint32_t a, uint3
 {
     return ((budgets->partition >> a ^ budgets->partition >> b) & 1U) != 0;
 }
+
+static inline struct space_event space_local(uint32_t node, const struct site_local *local)
+{
+    return (struct space_event){
+        .kind = local->kind,
+        .event_class = local->move_class,
+        .budget = local->budget,
+        .node = (uint8_t)node,
+        .timer = local->timer,
+        .pair = NO_ENTRY,
+        .input = local->input,
+        .subject = local->subject,
+    };
+}
+
+static inline struct space_event space_delivery(const struct space *space, uint32_t entry,
+                                                const struct pair_arrival *next)
+{
+    return (struct space_event){
+        .kind = MOVE_DELIVER,
+        .event_class = next->move_class,
+        .budget = BUDGET_NONE,
+        .node = space->pair_sides[entry][next->arrival.to],
+        .position = next->arrival.position,
+        .link = next->arrival.link,
+        .pair = (uint8_t)entry,
+    };
+}
+
+static inline struct space_event space_fault(enum move_kind kind, enum explore_budget budget, uint32_t node,
+                                             uint64_t subject)
+{
+    return (struct space_event){
+        .kind = (uint8_t)kind,
+        .event_class = CLASS_FAULT,
+        .budget = (uint8_t)budget,
+        .node = (uint8_t)node,
+        .pair = NO_ENTRY,
+        .subject = subject,
+    };
+}
+
+static inline bool space_is_same_event(const struct space_event *a, const struct space_event *b)
+{
+    return memcmp(a, b, sizeof *a) == 0;
+}
+
+/* From now on what is done is written there, from its beginning; NULL: no more. */
+void space_keep_diary(struct space *space, struct diary *diary);
 
 /* Sets entry 0 of the vector. */
 void space_intern_budgets(struct space *space, uint32_t *vector, const struct budgets *budgets,

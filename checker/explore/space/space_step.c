@@ -60,6 +60,24 @@ static void trace_event(const struct space *space, const struct space_event *eve
     }
 }
 
+void space_keep_diary(struct space *space, struct diary *diary)
+{
+    space->diary = diary;
+    if (diary != NULL) {
+        memset(diary, 0, offsetof(struct diary, notes));
+    }
+}
+
+static void write_down(const struct space *space, struct diary_note note)
+{
+    struct diary *diary = space->diary;
+    if (diary != NULL && diary->count == DIARY_NOTES_MAX) {
+        diary->is_incomplete = true;
+    } else if (diary != NULL) {
+        diary->notes[diary->count++] = note;
+    }
+}
+
 /* ---- monitors ---------------------------------------------------------------------------------------------------- */
 
 static size_t read_happenings(const struct space *space, const struct monitor *monitor, uint32_t happenings,
@@ -163,7 +181,9 @@ static void tell_monitors(struct space *space, uint32_t *vector, uint32_t happen
 static void do_deeds(struct space *space, uint32_t *vector, uint32_t entry, uint32_t deeds, struct space_sight *sight)
 {
     trace(space, entry, deeds);
-    vector[entry] = space_change_pair(space, vector[entry], deeds, sight);
+    uint32_t after = space_change_pair(space, vector[entry], deeds, sight);
+    write_down(space, (struct diary_note){entry, deeds, vector[entry], after, NULL});
+    vector[entry] = after;
 }
 
 static void end_connections(struct space *space, uint32_t *vector, uint32_t node, uint8_t how,
@@ -201,7 +221,9 @@ static void step_site(struct space *space, uint32_t *vector, uint32_t node, uint
             trace_life(space, node);
         }
     }
-    vector[space->first_site + node] = step->site;
+    uint32_t own = space->first_site + node;
+    write_down(space, (struct diary_note){own, input, vector[own], step->site, step});
+    vector[own] = step->site;
     sight->coverage |= step->coverage;
     sight->observed |= step->observed;
     for (uint32_t i = 0; i < step->effect_count; i++) {
@@ -261,6 +283,9 @@ static const struct pair_arrival *find_arrival(const struct space *space, const 
 static void deliver(struct space *space, uint32_t *vector, const struct space_event *event, struct space_sight *sight)
 {
     const struct pair_arrival *next = find_arrival(space, vector, event);
+    if (space->diary != NULL) {
+        space->diary->delivered |= UINT64_C(1) << event->pair;
+    }
     if (next->arrival.kind == ARRIVAL_OPEN) {
         open_arrives(space, vector, event, &next->arrival, sight);
         return;
@@ -463,8 +488,11 @@ void space_settle(struct space *space, uint32_t *vector, struct space_sight *sig
         if (space->trail != NULL && event.kind == MOVE_DEADLINE) {
             space->trail->is_wild |= ++space->trail->deadlines > 1;
         }
-        if (is_circle(&seen, space, vector, &event, steps) || sight->broken != 0 || sight->exhausted ||
-            sight->overflow) {
+        bool rests = is_circle(&seen, space, vector, &event, steps);
+        if (space->diary != NULL && (rests || steps >= CLOSURE_STEPS_PLAIN)) {
+            space->diary->is_incomplete = true;
+        }
+        if (rests || sight->broken != 0 || sight->exhausted || sight->overflow) {
             return;
         }
         if (steps == CLOSURE_STEPS_MAX) {

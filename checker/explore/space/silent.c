@@ -1,0 +1,499 @@
+/* Which steps are silent, and the cones that they make. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "checker/explore/space/silent_internal.h"
+#include "protocol/base/ensure.h"
+
+#define POST_EVENTS_MAX 48U
+#define CONE_EVENTS_MAX (CONE_MEMBERS_MAX * POST_EVENTS_MAX)
+#define NO_CONE UINT32_MAX
+
+/* A cone while it is made. */
+struct draft {
+    struct cone head;
+    uint32_t posts[CONE_MEMBERS_MAX][SPACE_NODES_MAX];
+    uint64_t next[CONE_MEMBERS_MAX], below[CONE_MEMBERS_MAX]; /* members after one silent step, and after any number */
+    struct space_event loud[CONE_MEMBERS_MAX][POST_EVENTS_MAX];
+    uint32_t loud_count[CONE_MEMBERS_MAX];
+    struct cone_event events[CONE_EVENTS_MAX];
+};
+
+struct silent *silent_new(struct shared *shared, struct space *space, bool locals, bool deliveries)
+{
+    struct intern *posts = intern_new(shared);
+    struct intern *cones = intern_new(shared);
+    struct memo *known = memo_new(shared);
+    if (posts == NULL || cones == NULL || known == NULL) {
+        return NULL;
+    }
+    struct silent *silent = g_new(struct silent, 1);
+    *silent = (struct silent){space, locals, deliveries, false, posts, cones, known, g_new0(struct draft, 1)};
+    return silent;
+}
+
+void silent_free(struct silent *silent)
+{
+    g_free(silent->draft);
+    g_free(silent);
+}
+
+bool silent_was_exhausted(struct silent *silent)
+{
+    bool was = silent->is_exhausted;
+    silent->is_exhausted = false;
+    return was;
+}
+
+/* ---- what a closure sees ---- */
+
+static bool is_prompt(const struct silent *silent, uint8_t class)
+{
+    return explore_is_prompt(&silent->space->plan, (enum move_class) class);
+}
+
+static bool have_same_prompt_locals(const struct silent *silent, const struct site *a, const struct site *b)
+{
+    for (uint32_t i = 0, k = 0;; i++, k++) {
+        while (i < a->local_count && !is_prompt(silent, a->locals[i].move_class)) {
+            i++;
+        }
+        while (k < b->local_count && !is_prompt(silent, b->locals[k].move_class)) {
+            k++;
+        }
+        if (i == a->local_count || k == b->local_count) {
+            return i == a->local_count && k == b->local_count;
+        }
+        if (memcmp(&a->locals[i], &b->locals[k], sizeof a->locals[i]) != 0) {
+            return false;
+        }
+    }
+}
+
+bool silent_sites_look_alike(const struct silent *silent, uint32_t a, uint32_t b)
+{
+    const struct site *x = sites_at(silent->space->sites, a), *y = sites_at(silent->space->sites, b);
+    bool has_prompt = ((x->classes | y->classes) & silent->space->plan.prompt) != 0;
+    return x->life == y->life && x->paused == y->paused && x->disk_fails == y->disk_fails &&
+           x->accepted_next == y->accepted_next && (!has_prompt || have_same_prompt_locals(silent, x, y));
+}
+
+static bool have_same_prompt_arrivals(const struct silent *silent, const struct pair_record *a,
+                                      const struct pair_record *b)
+{
+    for (uint32_t i = 0, k = 0;; i++, k++) {
+        while (i < a->arrival_count && !is_prompt(silent, a->arrivals[i].move_class)) {
+            i++;
+        }
+        while (k < b->arrival_count && !is_prompt(silent, b->arrivals[k].move_class)) {
+            k++;
+        }
+        if (i == a->arrival_count || k == b->arrival_count) {
+            return i == a->arrival_count && k == b->arrival_count;
+        }
+        if (memcmp(&a->arrivals[i], &b->arrivals[k], sizeof a->arrivals[i]) != 0) {
+            return false;
+        }
+    }
+}
+
+bool silent_pairs_look_alike(const struct silent *silent, uint32_t a, uint32_t b)
+{
+    const struct pair_record *x = space_pair_record(silent->space, a), *y = space_pair_record(silent->space, b);
+    bool has_prompt = ((x->classes | y->classes) & silent->space->plan.prompt) != 0;
+    return x->connection_count == y->connection_count && (!has_prompt || have_same_prompt_arrivals(silent, x, y));
+}
+
+/* ---- posts ---- */
+
+static bool is_choice_of(const struct silent *silent, const struct pair_arrival *next, uint32_t node, uint32_t peer)
+{
+    return next->arrival.to == (node > peer) && !is_prompt(silent, next->move_class);
+}
+
+static bool has_message_for(const struct silent *silent, uint32_t pair, uint32_t node, uint32_t peer)
+{
+    const struct pair_record *record = space_pair_record(silent->space, pair);
+    for (uint32_t i = 0; i < record->arrival_count; i++) {
+        if (record->arrivals[i].arrival.kind == ARRIVAL_OCTETS &&
+            is_choice_of(silent, &record->arrivals[i], node, peer)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool silent_post(const struct silent *silent, const uint32_t *vector, uint32_t node, uint32_t *post)
+{
+    const struct space *space = silent->space;
+    const struct budgets *budgets = space_budgets(space, vector);
+    bool has_pairs = false;
+    for (uint32_t peer = 0; peer < space->node_count; peer++) {
+        uint8_t entry = space->pair_entry[node][peer];
+        bool is_in = silent->deliveries && entry != NO_ENTRY && !space_is_cut(budgets, node, peer) &&
+                     has_message_for(silent, vector[entry], node, peer);
+        post[peer] = is_in ? vector[entry] : NOT_IN_POST;
+        has_pairs = has_pairs || is_in;
+    }
+    post[node] = vector[space->first_site + node];
+    return has_pairs;
+}
+
+static uint32_t sender_of(const struct silent *silent, const struct space_event *delivery)
+{
+    const uint8_t *sides = silent->space->pair_sides[delivery->pair];
+    return sides[0] == delivery->node ? sides[1] : sides[0];
+}
+
+static const struct pair_arrival *arrival_of(const struct silent *silent, uint32_t pair,
+                                             const struct space_event *event)
+{
+    const struct pair_record *record = space_pair_record(silent->space, pair);
+    for (uint32_t i = 0; i < record->arrival_count; i++) {
+        const struct arrival *arrival = &record->arrivals[i].arrival;
+        if (arrival->position == event->position && arrival->link == event->link) {
+            return &record->arrivals[i];
+        }
+    }
+    return NULL;
+}
+
+static bool is_local(const struct space_event *event)
+{
+    return event->pair == NO_ENTRY && event->event_class != CLASS_FAULT;
+}
+
+static bool has_local(const struct site *site, const struct space_event *event)
+{
+    for (uint32_t i = 0; i < site->local_count; i++) {
+        if (site->locals[i].input == event->input && site->locals[i].move_class == event->event_class) {
+            return true;
+        }
+    }
+    return false;
+}
+
+uint32_t silent_offer(const struct silent *silent, uint32_t node, const uint32_t *post, const struct space_event *event)
+{
+    if (event->node != node) {
+        return 0;
+    }
+    if (event->kind == MOVE_DELIVER && post[sender_of(silent, event)] != NOT_IN_POST) {
+        const struct pair_arrival *next = arrival_of(silent, post[sender_of(silent, event)], event);
+        return next == NULL ? NOT_OFFERED : next->input;
+    }
+    if (event->kind == MOVE_CRASH && event->subject != 0) {
+        return sites_at(silent->space->sites, post[node])->disk_is_busy ? 0 : NOT_OFFERED;
+    }
+    return !is_local(event) || has_local(sites_at(silent->space->sites, post[node]), event) ? 0 : NOT_OFFERED;
+}
+
+/* ---- silent steps ---- */
+
+const struct site_step *silent_run(struct silent *silent, uint32_t site, uint32_t input)
+{
+    uint32_t number = sites_step(silent->space->sites, site, input);
+    if (number == INTERN_NONE) {
+        silent->is_exhausted = true;
+        return NULL;
+    }
+    const struct site_step *step = sites_step_at(silent->space->sites, number);
+    return step->failed ? NULL : step;
+}
+
+uint32_t silent_change_pair(struct silent *silent, uint32_t pair, uint32_t deeds)
+{
+    struct space_sight sight;
+    space_sight_clear(&sight);
+    uint32_t changed = space_change_pair(silent->space, pair, deeds, &sight);
+    silent->is_exhausted = silent->is_exhausted || sight.exhausted;
+    return sight.exhausted || sight.overflow ? INTERN_NONE : changed;
+}
+
+static bool step_silently(struct silent *silent, uint32_t *site, uint32_t input)
+{
+    const struct site_step *step = silent_run(silent, *site, input);
+    if (step == NULL || step->effect_count != 0 || step->happenings != 0 || step->ended != 0 || step->coverage != 0 ||
+        !silent_sites_look_alike(silent, *site, step->site)) {
+        return false;
+    }
+    *site = step->site;
+    return true;
+}
+
+static bool take_silently(struct silent *silent, uint32_t *site, uint32_t *pair, const struct space_event *event)
+{
+    const struct pair_arrival *next = arrival_of(silent, *pair, event);
+    if (next->arrival.kind != ARRIVAL_OCTETS || !step_silently(silent, site, next->input)) {
+        return false;
+    }
+    uint32_t before = *pair;
+    *pair = silent_change_pair(silent, before, next->deeds);
+    return *pair != INTERN_NONE && silent_pairs_look_alike(silent, before, *pair);
+}
+
+bool silent_step(struct silent *silent, uint32_t node, const uint32_t *post, const struct space_event *event,
+                 uint32_t *next)
+{
+    if (event->node != node || event->budget != BUDGET_NONE) {
+        return false;
+    }
+    memcpy(next, post, silent->space->node_count * sizeof *post);
+    if (event->kind == MOVE_DELIVER) {
+        uint32_t *pair = &next[sender_of(silent, event)];
+        return *pair != NOT_IN_POST && take_silently(silent, &next[node], pair, event);
+    }
+    return silent->locals && is_local(event) && step_silently(silent, &next[node], event->input);
+}
+
+/* ---- what a post offers ---- */
+
+/* `count` goes on where `all` is full. */
+struct offers {
+    uint32_t count;
+    struct space_event all[POST_EVENTS_MAX];
+};
+
+static void add_offer(struct offers *offers, struct space_event event)
+{
+    if (offers->count < POST_EVENTS_MAX) {
+        offers->all[offers->count] = event;
+    }
+    offers->count++;
+}
+
+static void list_deliveries(const struct silent *silent, uint32_t node, uint32_t peer, uint32_t pair,
+                            struct offers *offers)
+{
+    const struct pair_record *record = space_pair_record(silent->space, pair);
+    for (uint32_t i = 0; i < record->arrival_count; i++) {
+        if (is_choice_of(silent, &record->arrivals[i], node, peer)) {
+            add_offer(offers,
+                      space_delivery(silent->space, silent->space->pair_entry[node][peer], &record->arrivals[i]));
+        }
+    }
+}
+
+/* Whatever the budgets are: all events that one member may offer and another not. */
+static void list_offers(const struct silent *silent, uint32_t node, const uint32_t *post, struct offers *offers)
+{
+    const struct site *site = sites_at(silent->space->sites, post[node]);
+    offers->count = 0;
+    for (uint32_t peer = 0; peer < silent->space->node_count; peer++) {
+        if (peer != node && post[peer] != NOT_IN_POST) {
+            list_deliveries(silent, node, peer, post[peer], offers);
+        }
+    }
+    for (uint32_t i = 0; i < site->local_count; i++) {
+        if (!is_prompt(silent, site->locals[i].move_class)) {
+            add_offer(offers, space_local(node, &site->locals[i]));
+        }
+    }
+    if (site->disk_is_busy && site->kind != NODE_CLIENT) {
+        add_offer(offers, space_fault(MOVE_CRASH, BUDGET_CRASHES, node, 1));
+    }
+}
+
+/* ---- making a cone ---- */
+
+/* CONE_MEMBERS_MAX: there is no room for it. */
+static uint32_t draft_member(const struct silent *silent, const uint32_t *post)
+{
+    struct draft *draft = silent->draft;
+    uint32_t member = 0;
+    while (member < draft->head.count && !silent_is_same_post(silent, draft->posts[member], post)) {
+        member++;
+    }
+    if (member == draft->head.count && member < CONE_MEMBERS_MAX) {
+        memcpy(draft->posts[draft->head.count++], post, silent->space->node_count * sizeof *post);
+    }
+    return member;
+}
+
+/* False: too much. */
+static bool draft_steps(struct silent *silent, uint32_t member)
+{
+    struct draft *draft = silent->draft;
+    struct offers offers;
+    bool is_idle = true;
+    list_offers(silent, draft->head.node, draft->posts[member], &offers);
+    draft->next[member] = draft->loud_count[member] = 0;
+    for (uint32_t i = 0; i < offers.count && offers.count <= POST_EVENTS_MAX; i++) {
+        uint32_t post[SPACE_NODES_MAX];
+        is_idle = is_idle && offers.all[i].budget != BUDGET_NONE;
+        if (!silent_step(silent, draft->head.node, draft->posts[member], &offers.all[i], post)) {
+            draft->loud[member][draft->loud_count[member]++] = offers.all[i];
+            continue;
+        }
+        uint32_t next = draft_member(silent, post);
+        if (next == CONE_MEMBERS_MAX) {
+            return false;
+        }
+        draft->next[member] |= UINT64_C(1) << next;
+    }
+    draft->head.idle |= (uint64_t)is_idle << member;
+    return offers.count <= POST_EVENTS_MAX;
+}
+
+/* Warshall's closure.  False: there is a circle. */
+static bool draft_below(struct draft *draft)
+{
+    uint64_t circling = 0;
+    memcpy(draft->below, draft->next, draft->head.count * sizeof draft->below[0]);
+    for (uint32_t over = 0; over < draft->head.count; over++) {
+        for (uint32_t member = 0; member < draft->head.count; member++) {
+            draft->below[member] |= (draft->below[member] >> over & 1U) != 0 ? draft->below[over] : 0;
+            circling |= draft->below[member] >> member & 1U;
+        }
+    }
+    return circling == 0;
+}
+
+static bool is_loud_at(const struct draft *draft, uint32_t member, const struct space_event *event)
+{
+    for (uint32_t i = 0; i < draft->loud_count[member]; i++) {
+        if (space_is_same_event(&draft->loud[member][i], event)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_offered_before(const struct silent *silent, uint32_t member, const struct space_event *event)
+{
+    const struct draft *draft = silent->draft;
+    uint32_t offer = silent_offer(silent, draft->head.node, draft->posts[member], event);
+    for (uint32_t before = 0; before < draft->head.count; before++) {
+        if ((draft->next[before] >> member & 1U) != 0 && is_loud_at(draft, before, event) &&
+            silent_offer(silent, draft->head.node, draft->posts[before], event) == offer) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void draft_events(const struct silent *silent)
+{
+    struct draft *draft = silent->draft;
+    for (uint32_t member = 1; member < draft->head.count; member++) {
+        for (uint32_t i = 0; i < draft->loud_count[member]; i++) {
+            const struct space_event *event = &draft->loud[member][i];
+            bool is_planned = event->budget == BUDGET_NONE || silent->space->plan.budget[event->budget] != 0;
+            if (is_planned && !is_offered_before(silent, member, event)) {
+                draft->events[draft->head.event_count++] = (struct cone_event){*event, member};
+            }
+        }
+    }
+}
+
+static uint32_t intern_draft(struct silent *silent)
+{
+    const struct draft *draft = silent->draft;
+    GByteArray *octets = g_byte_array_sized_new(1024);
+    g_byte_array_append(octets, (const guint8 *)&draft->head, sizeof draft->head);
+    g_byte_array_append(octets, (const guint8 *)draft->below, (guint)(draft->head.count * sizeof draft->below[0]));
+    g_byte_array_append(octets, (const guint8 *)draft->events,
+                        (guint)(draft->head.event_count * sizeof draft->events[0]));
+    for (uint32_t member = 0; member < draft->head.count; member++) {
+        g_byte_array_append(octets, (const guint8 *)draft->posts[member],
+                            (guint)(silent->space->node_count * sizeof(uint32_t)));
+    }
+    uint32_t id;
+    bool is_in = intern_add(silent->cones, octets->data, octets->len, &id) != INTERN_FULL;
+    g_byte_array_free(octets, TRUE);
+    silent->is_exhausted = silent->is_exhausted || !is_in;
+    return is_in ? id : NO_CONE;
+}
+
+static uint32_t make_cone(struct silent *silent, uint32_t node, const uint32_t *post)
+{
+    struct draft *draft = silent->draft;
+    const struct site *site = sites_at(silent->space->sites, post[node]);
+    if (site->life != LIFE_UP || site->paused) {
+        return NO_CONE;
+    }
+    draft->head = (struct cone){.node = node};
+    draft_member(silent, post);
+    for (uint32_t member = 0; member < draft->head.count; member++) {
+        if (!draft_steps(silent, member)) {
+            return NO_CONE;
+        }
+    }
+    if (draft->head.count == 1 || !draft_below(draft)) {
+        return NO_CONE;
+    }
+    draft_events(silent);
+    return intern_draft(silent);
+}
+
+/* ---- using one ---- */
+
+const struct cone *silent_cone(struct silent *silent, const uint32_t *vector, uint32_t node)
+{
+    uint32_t post[SPACE_NODES_MAX];
+    bool has_pairs = silent_post(silent, vector, node, post);
+    uint32_t name = post[node], octets = silent->space->node_count * (uint32_t)sizeof *post;
+    if (has_pairs && intern_add(silent->posts, post, octets, &name) == INTERN_FULL) {
+        silent->is_exhausted = true;
+        return NULL;
+    }
+    uint32_t kind_of_name = has_pairs ? 1 + node : 0;
+    uint64_t known = memo_find(silent->known, name, kind_of_name);
+    if (known == MEMO_MISS) {
+        known = make_cone(silent, node, post);
+        if (!silent->is_exhausted) {
+            memo_insert(silent->known, name, kind_of_name, known);
+        }
+    }
+    return known == NO_CONE ? NULL : intern_get(silent->cones, (uint32_t)known).data;
+}
+
+const struct cone_event *cone_events(const struct cone *cone)
+{
+    return (const struct cone_event *)(cone_below(cone) + cone->count);
+}
+
+uint32_t silent_find(const struct silent *silent, const struct cone *cone, const uint32_t *post)
+{
+    uint32_t member = 0;
+    while (member < cone->count && (cone_post(silent, cone, member)[cone->node] != post[cone->node] ||
+                                    !silent_is_same_post(silent, cone_post(silent, cone, member), post))) {
+        member++;
+    }
+    return member;
+}
+
+bool silent_is_in(struct silent *silent, const struct cone *cone, const struct space_event *event)
+{
+    uint32_t next[SPACE_NODES_MAX];
+    return silent_step(silent, cone->node, cone_post(silent, cone, 0), event, next);
+}
+
+void silent_advance(const struct silent *silent, const struct cone *cone, uint32_t member, uint32_t *vector)
+{
+    const struct space *space = silent->space;
+    const uint32_t *post = cone_post(silent, cone, member);
+    for (uint32_t peer = 0; peer < space->node_count; peer++) {
+        if (post[peer] != NOT_IN_POST) {
+            vector[peer == cone->node ? space->first_site + peer : space->pair_entry[cone->node][peer]] = post[peer];
+        }
+    }
+}
+
+struct space_event silent_step_towards(struct silent *silent, const struct cone *cone, uint32_t *at, uint32_t member)
+{
+    struct offers offers;
+    uint32_t post[SPACE_NODES_MAX];
+    list_offers(silent, cone->node, cone_post(silent, cone, *at), &offers);
+    for (uint32_t i = 0;; i++) {
+        ensure(i < offers.count);
+        if (!silent_step(silent, cone->node, cone_post(silent, cone, *at), &offers.all[i], post)) {
+            continue;
+        }
+        uint32_t next = silent_find(silent, cone, post);
+        if (next == member || (cone_below(cone)[next] >> member & 1U) != 0) {
+            *at = next;
+            return offers.all[i];
+        }
+    }
+}

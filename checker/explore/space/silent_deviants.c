@@ -1,0 +1,145 @@
+/* Which members of a cone would have made an event come out otherwise (silent.h). */
+#include <string.h>
+
+#include "checker/explore/space/silent_internal.h"
+
+/* One event, as one node had part in it. */
+struct trial {
+    struct silent *silent;
+    const struct cone *cone;
+    const uint32_t *to;
+    const struct cone *cone_after; /* or NULL */
+    uint32_t post_after[SPACE_NODES_MAX];
+    uint32_t count;
+    struct {
+        const struct diary_note *note;
+        uint32_t word; /* of the post */
+    } parts[DIARY_NOTES_MAX];
+};
+
+/* The word of the post that an entry of the vector is, or SPACE_NODES_MAX. */
+static uint32_t word_of(const struct trial *trial, uint32_t entry)
+{
+    const struct space *space = trial->silent->space;
+    uint32_t node = trial->cone->node;
+    if (entry < space->first_pair) {
+        return entry == space->first_site + node ? node : SPACE_NODES_MAX;
+    }
+    const uint8_t *sides = space->pair_sides[entry];
+    uint32_t peer = sides[0] == node ? sides[1] : sides[0];
+    bool is_in =
+        (sides[0] == node || sides[1] == node) && cone_post(trial->silent, trial->cone, 0)[peer] != NOT_IN_POST;
+    return is_in ? peer : SPACE_NODES_MAX;
+}
+
+static void find_parts(struct trial *trial, const struct diary *diary)
+{
+    trial->count = 0;
+    for (uint32_t i = 0; i < diary->count; i++) {
+        uint32_t word = word_of(trial, diary->notes[i].entry);
+        if (word != SPACE_NODES_MAX) {
+            trial->parts[trial->count].note = &diary->notes[i];
+            trial->parts[trial->count++].word = word;
+        }
+    }
+}
+
+static bool do_the_same(const struct site_step *a, const struct site_step *b)
+{
+    return a->happenings == b->happenings && a->ended == b->ended && a->coverage == b->coverage &&
+           a->effect_count == b->effect_count &&
+           (a->effect_count == 0 || memcmp(a->effects, b->effects, a->effect_count * sizeof a->effects[0]) == 0);
+}
+
+static bool site_goes_along(struct silent *silent, const struct diary_note *note, uint32_t *site)
+{
+    const struct site_step *step = silent_run(silent, *site, note->operand);
+    if (step == NULL || !do_the_same(step, note->step)) {
+        return false;
+    }
+    *site = step->site;
+    return *site == note->after || silent_sites_look_alike(silent, *site, note->after);
+}
+
+static bool pair_goes_along(struct silent *silent, const struct diary_note *note, uint32_t *pair)
+{
+    *pair = silent_change_pair(silent, *pair, note->operand);
+    return *pair == note->after || (*pair != INTERN_NONE && silent_pairs_look_alike(silent, *pair, note->after));
+}
+
+/* The post after the event may have other pairs than the one before it; of one that it has not, the member must have taken no more. */
+static bool ends_in_cone(const struct trial *trial, uint32_t *post)
+{
+    const struct space *space = trial->silent->space;
+    for (uint32_t peer = 0; peer < space->node_count; peer++) {
+        if (post[peer] == NOT_IN_POST) {
+            post[peer] = trial->post_after[peer];
+        } else if (trial->post_after[peer] == NOT_IN_POST) {
+            if (post[peer] != trial->to[space->pair_entry[trial->cone->node][peer]]) {
+                return false;
+            }
+            post[peer] = NOT_IN_POST;
+        }
+    }
+    if (trial->cone_after == NULL) {
+        return silent_is_same_post(trial->silent, post, trial->post_after);
+    }
+    return silent_find(trial->silent, trial->cone_after, post) < trial->cone_after->count;
+}
+
+static bool goes_along(const struct trial *trial, uint32_t member)
+{
+    uint32_t post[SPACE_NODES_MAX];
+    memcpy(post, cone_post(trial->silent, trial->cone, member), trial->silent->space->node_count * sizeof *post);
+    for (uint32_t i = 0; i < trial->count; i++) {
+        const struct diary_note *note = trial->parts[i].note;
+        uint32_t *word = &post[trial->parts[i].word];
+        if (*word == note->before) {
+            *word = note->after;
+        } else if (!(note->step != NULL ? site_goes_along : pair_goes_along)(trial->silent, note, word)) {
+            return false;
+        }
+    }
+    return trial->to == NULL || ends_in_cone(trial, post);
+}
+
+/* False: the node is as it was, and so is its cone. */
+static bool prepare(struct trial *trial, const struct diary *diary)
+{
+    struct silent *silent = trial->silent;
+    find_parts(trial, diary);
+    if (trial->to == NULL) {
+        return trial->count > 0;
+    }
+    silent_post(silent, trial->to, trial->cone->node, trial->post_after);
+    if (trial->count == 0 && silent_is_same_post(silent, trial->post_after, cone_post(silent, trial->cone, 0))) {
+        return false;
+    }
+    trial->cone_after = silent_cone(silent, trial->to, trial->cone->node);
+    return true;
+}
+
+uint64_t silent_deviants(struct silent *silent, const struct cone *cone, const struct space_event *event,
+                         const struct diary *diary, const uint32_t *to)
+{
+    static struct trial trial; /* too large for the stack; a worker makes one at a time */
+    trial.silent = silent;
+    trial.cone = cone;
+    trial.to = to;
+    if (diary != NULL && !prepare(&trial, diary)) {
+        return 0;
+    }
+    const uint32_t offer = silent_offer(silent, cone->node, cone_post(silent, cone, 0), event);
+    uint64_t deviants = 0, below = 0;
+    for (uint32_t member = 1; member < cone->count; member++) {
+        const uint32_t *post = cone_post(silent, cone, member);
+        uint32_t next[SPACE_NODES_MAX];
+        if ((below >> member & 1U) != 0 || silent_offer(silent, cone->node, post, event) != offer ||
+            (diary != NULL && goes_along(&trial, member)) || silent_step(silent, cone->node, post, event, next)) {
+            continue;
+        }
+        deviants |= UINT64_C(1) << member;
+        below |= cone_below(cone)[member];
+    }
+    return deviants & ~below;
+}
