@@ -192,13 +192,9 @@ uint32_t silent_offer(const struct silent *silent, uint32_t node, const uint32_t
 
 const struct site_step *silent_run(struct silent *silent, uint32_t site, uint32_t input)
 {
-    uint32_t number = sites_step(silent->space->sites, site, input);
-    if (number == INTERN_NONE) {
-        silent->is_exhausted = true;
-        return NULL;
-    }
-    const struct site_step *step = sites_step_at(silent->space->sites, number);
-    return step->failed ? NULL : step;
+    const struct site_step *step = sites_step(silent->space->sites, site, input);
+    silent->is_exhausted = silent->is_exhausted || step == NULL;
+    return step == NULL || step->failed ? NULL : step;
 }
 
 uint32_t silent_change_pair(struct silent *silent, uint32_t pair, uint32_t deeds)

@@ -31,6 +31,8 @@ struct sites *sites_new(struct shared *shared, struct world *world, happening_fi
         .loaded = malloc(world->node_count * sizeof(uint32_t)),
         .peers = malloc(world->node_count * sizeof(struct peers)),
         .lasting = malloc(world->node_count * sizeof(struct world_node)),
+        .last_images = g_new0(struct last_image, world->node_count),
+        .node_count = world->node_count,
         .scratch = malloc(SITE_IMAGE_OCTETS_MAX),
         .running = calloc(1, sizeof(struct running)),
         .image_octets_max = SITE_IMAGE_OCTETS_MAX,
@@ -58,6 +60,10 @@ void sites_free(struct sites *sites)
     free(sites->loaded);
     free(sites->peers);
     free(sites->lasting);
+    for (uint32_t i = 0; i < sites->node_count; i++) {
+        g_free(sites->last_images[i].octets);
+    }
+    g_free(sites->last_images);
     free(sites->scratch);
     free(sites->running);
     free(sites->twins);
@@ -69,9 +75,9 @@ const struct site *sites_at(const struct sites *sites, uint32_t id)
     return intern_get(sites->sites, id).data;
 }
 
-const struct site_step *sites_step_at(const struct sites *sites, uint32_t step)
+void sites_prefetch(const struct sites *sites, uint32_t site)
 {
-    return intern_get(sites->steps, step).data;
+    intern_prefetch(sites->sites, &site, 1);
 }
 
 static struct bytes bytes_at(const struct intern *intern, uint32_t id)
@@ -141,20 +147,20 @@ uint32_t sites_initial(struct sites *sites, uint32_t node)
     return sites_of_world(sites, node);
 }
 
-uint32_t sites_step(struct sites *sites, uint32_t site, uint32_t input)
+const struct site_step *sites_step(struct sites *sites, uint32_t site, uint32_t input)
 {
     uint64_t known = memo_find(sites->memo, site, input);
     if (known != MEMO_MISS && sites->remember) {
         sites->remembered++;
-        return (uint32_t)known;
+        return (const struct site_step *)(uintptr_t)known; /* NOLINT(performance-no-int-to-ptr) */
     }
     sites_load(sites, site);
-    uint32_t step = sites_run(sites, sites_at(sites, site)->node, sites_input_at(sites, input));
+    const struct site_step *step = sites_run(sites, sites_at(sites, site)->node, sites_input_at(sites, input));
     sites->run++;
     if (known != MEMO_MISS) {
-        ensure(step == (uint32_t)known || step == INTERN_NONE);
-    } else if (step != INTERN_NONE) {
-        memo_insert(sites->memo, site, input, step);
+        ensure((uintptr_t)step == known || step == NULL);
+    } else if (step != NULL) {
+        memo_insert(sites->memo, site, input, (uintptr_t)step);
     }
     return step;
 }

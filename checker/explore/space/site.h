@@ -122,9 +122,11 @@ const struct site *sites_at(const struct sites *sites, uint32_t id);
 
 uint32_t sites_input(struct sites *sites, const struct site_input *input);
 
-/* Remembered or run.  Returns the number of a struct site_step; INTERN_NONE when memory is exhausted. */
-uint32_t sites_step(struct sites *sites, uint32_t site, uint32_t input);
-const struct site_step *sites_step_at(const struct sites *sites, uint32_t step);
+/* Remembered or run.  Equal steps have one address; NULL when memory is exhausted. */
+const struct site_step *sites_step(struct sites *sites, uint32_t site, uint32_t input);
+
+/* It will be looked at soon. */
+void sites_prefetch(const struct sites *sites, uint32_t site);
 
 /* Puts the node into the world as this site is, for whoever wants to look at it.  Valid until the next step. */
 const struct world_node *sites_load(struct sites *sites, uint32_t site);

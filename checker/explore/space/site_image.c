@@ -15,6 +15,44 @@ static size_t padded(size_t octets)
     return (octets + CHUNK_OCTETS - 1) / CHUNK_OCTETS * CHUNK_OCTETS;
 }
 
+/* What it holds stays. */
+static void make_room(struct last_image *last, size_t octets)
+{
+    if (octets > last->room) {
+        last->octets = g_realloc(last->octets, octets);
+        last->room = octets;
+    }
+}
+
+static uint32_t store_scratch(struct sites *sites, struct last_image *last, uint32_t octets)
+{
+    uint32_t handle;
+    struct chunks_old old = {.handle = last->handle, .image = last->octets};
+    enum intern_result result = last->room == 0
+                                    ? chunks_store(sites->images, sites->scratch, octets, &handle)
+                                    : chunks_store_over(sites->images, old, sites->scratch, octets, &handle);
+    if (result == INTERN_FULL) {
+        return INTERN_NONE;
+    }
+    make_room(last, octets);
+    memcpy(last->octets, sites->scratch, octets);
+    last->handle = handle;
+    return handle;
+}
+
+static const uint8_t *load(struct sites *sites, struct last_image *last, uint32_t handle)
+{
+    bool is_first = last->room == 0;
+    make_room(last, chunks_length(sites->images, handle));
+    if (is_first) {
+        chunks_load(sites->images, handle, last->octets);
+    } else {
+        chunks_load_over(sites->images, last->handle, handle, last->octets);
+    }
+    last->handle = handle;
+    return last->octets;
+}
+
 uint32_t sites_store_image(struct sites *sites, uint32_t node)
 {
     const struct world_node *of = &sites->world->nodes[node];
@@ -36,14 +74,13 @@ uint32_t sites_store_image(struct sites *sites, uint32_t node)
     next += padded(head->machine_octets);
     memcpy(next, region, head->region_octets);
     memset(next + head->region_octets, 0, padded(head->region_octets) - head->region_octets);
-    uint32_t handle;
-    return chunks_store(sites->images, sites->scratch, (uint32_t)total, &handle) == INTERN_FULL ? INTERN_NONE : handle;
+    return store_scratch(sites, &sites->last_images[node], (uint32_t)total);
 }
 
 void sites_load_image(struct sites *sites, uint32_t node, uint32_t image)
 {
-    chunks_load(sites->images, image, sites->scratch);
-    const struct image_head *head = (const struct image_head *)(const void *)sites->scratch;
+    const uint8_t *octets = load(sites, &sites->last_images[node], image);
+    const struct image_head *head = (const struct image_head *)(const void *)octets;
     const struct world_node *lasting = &sites->lasting[node];
     struct world_node *of = &sites->world->nodes[node];
     *of = head->node;
@@ -53,7 +90,7 @@ void sites_load_image(struct sites *sites, uint32_t node, uint32_t image)
     of->calls = lasting->calls;
     of->setting = lasting->setting;
     sites->peers[node] = head->peers;
-    const uint8_t *next = sites->scratch + padded(sizeof *head);
+    const uint8_t *next = octets + padded(sizeof *head);
     region_copy(of->machine, next, head->machine_octets);
     next += padded(head->machine_octets);
     region_copy(of->region, next, head->region_octets);

@@ -23,6 +23,13 @@ struct twin {
     uint32_t site, image;
 };
 
+/* The image of a node that was stored or loaded last.  The next one is much like it, and only what differs is looked up. */
+struct last_image {
+    uint32_t handle;
+    size_t room; /* 0: there is none yet */
+    uint8_t *octets;
+};
+
 /* In the region. */
 struct sites_tally {
     _Atomic uint64_t remembered, run;
@@ -44,7 +51,7 @@ struct sites {
     struct world *world;
     struct intern *sites, *inputs, *messages, *deeds, *happenings, *steps;
     struct chunks *images;
-    struct memo *memo;
+    struct memo *memo; /* the addresses of steps: their numbers would cost one more cache miss */
     happening_filter *wanted;
     void *wanted_self;
     bool remember;
@@ -56,7 +63,9 @@ struct sites {
     struct peers *peers;
     struct twin *twins;
     uint32_t twin_count, twin_capacity;
-    struct world_node *lasting; /* what a node keeps for the world's life */
+    struct world_node *lasting;     /* what a node keeps for the world's life */
+    struct last_image *last_images; /* by node */
+    uint32_t node_count;
     uint8_t *scratch;
     struct running *running;
     struct sites_tally *tally;
@@ -90,7 +99,7 @@ size_t sites_describe(struct sites *sites, uint32_t node, union made_site *made)
 uint32_t sites_of_world(struct sites *sites, uint32_t node);
 
 /* Runs a step of the node that the world holds.  Returns as sites_step(). */
-uint32_t sites_run(struct sites *sites, uint32_t node, const struct site_input *input);
+const struct site_step *sites_run(struct sites *sites, uint32_t node, const struct site_input *input);
 
 /* The node that the world holds has the digest of that site: its image is kept if twins are wanted. */
 void sites_keep_twin(struct sites *sites, uint32_t node, uint32_t id);

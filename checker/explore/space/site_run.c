@@ -190,7 +190,7 @@ static uint8_t perform(struct running *running, const struct site_input *input)
     return world->nodes[node].life == LIFE_UP ? 0 : PAIR_CRASH;
 }
 
-static uint32_t intern_step(struct running *running, uint8_t ended)
+static const struct site_step *intern_step(struct running *running, uint8_t ended)
 {
     struct sites *sites = running->sites;
     union {
@@ -218,11 +218,12 @@ static uint32_t intern_step(struct running *running, uint8_t ended)
     step->coverage = running->coverage;
     step->observed = running->observed;
     bool fits = !sites->out_of_memory && step->happenings != INTERN_NONE && step->site != INTERN_NONE;
-    return !fits ? INTERN_NONE
-                 : sites_intern(sites->steps, step, sizeof *step + step->effect_count * sizeof step->effects[0]);
+    size_t octets = sizeof *step + step->effect_count * sizeof step->effects[0];
+    uint32_t number = fits ? sites_intern(sites->steps, step, octets) : INTERN_NONE;
+    return number == INTERN_NONE ? NULL : intern_get(sites->steps, number).data;
 }
 
-uint32_t sites_run(struct sites *sites, uint32_t node, const struct site_input *input)
+const struct site_step *sites_run(struct sites *sites, uint32_t node, const struct site_input *input)
 {
     struct running *running = sites->running;
     running->sites = sites;

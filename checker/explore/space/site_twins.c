@@ -53,7 +53,7 @@ uint64_t sites_compare_twins(struct sites *sites, struct sites_twin *differs)
             }
             sites_load_image(sites, node, twin->image);
             differs->input = input;
-            if (sites_run(sites, node, intern_get(sites->inputs, input).data) != (uint32_t)known) {
+            if ((uintptr_t)sites_run(sites, node, intern_get(sites->inputs, input).data) != known) {
                 return 0;
             }
             compared++;

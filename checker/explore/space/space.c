@@ -239,6 +239,7 @@ struct space *space_new(struct shared *shared, struct world *world, const struct
     ensure(space != NULL);
     space->desk = calloc(1, sizeof *space->desk);
     ensure(space->desk != NULL);
+    space->concerned = g_array_new(FALSE, TRUE, sizeof(uint32_t));
     space->shared = shared;
     space->plan = *plan;
     space->monitors_config = *monitors;
@@ -274,6 +275,7 @@ void space_free(struct space *space)
         sites_free(space->sites);
     }
     g_free(space->known_good);
+    g_array_free(space->concerned, TRUE);
     free(space->desk);
     free(space);
 }

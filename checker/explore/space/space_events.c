@@ -13,7 +13,7 @@ struct listing {
     const struct space *space;
     const uint32_t *vector;
     const struct budgets *budgets;
-    const struct site *sites[SPACE_NODES_MAX]; /* by node */
+    uint64_t entries; /* of the vector, as bits: all others have nothing of `classes` */
     enum listed listed;
     uint32_t classes; /* mask of enum move_class: all others need not be looked at */
     struct space_event *events;
@@ -22,6 +22,11 @@ struct listing {
     bool is_crowded;
     bool is_done; /* LIST_PROMPT: what was found comes first */
 };
+
+static const struct site *site_of(const struct listing *list, uint32_t node)
+{
+    return space_site(list->space, list->vector, node);
+}
 
 static bool may(const struct listing *list, unsigned budget)
 {
@@ -66,15 +71,14 @@ static void offer(struct listing *list, const struct space_event *event)
     list->events[list->count++] = *event;
 }
 
-static void offer_locals(struct listing *list, uint32_t node)
+static void offer_locals(struct listing *list, const struct site *site)
 {
-    const struct site *site = list->sites[node];
     for (uint32_t i = 0; i < site->local_count && !list->is_done; i++) {
         const struct site_local *local = &site->locals[i];
         if (!is_listed(list, local->move_class)) {
             continue;
         }
-        struct space_event event = space_local(node, local);
+        struct space_event event = space_local(site->node, local);
         offer(list, &event);
     }
 }
@@ -83,7 +87,7 @@ static void offer_locals(struct listing *list, uint32_t node)
 static bool reaches(const struct listing *list, uint32_t entry, unsigned to)
 {
     const uint8_t *sides = list->space->pair_sides[entry];
-    const struct site *receiver = list->sites[sides[to]];
+    const struct site *receiver = site_of(list, sides[to]);
     return !space_is_cut(list->budgets, sides[0], sides[1]) && receiver->life != LIFE_OFF && !receiver->paused;
 }
 
@@ -115,7 +119,7 @@ static void offer_dial_timeouts(struct listing *list, uint32_t entry, const stru
     for (uint32_t i = 0; i < record->dialing_count && is_listed(list, CLASS_TIMEOUT); i++) {
         const struct pair_connection *of = space_connection(list->space, list->vector[entry], record->dialing[i]);
         uint8_t node = list->space->pair_sides[entry][of->dialer];
-        if (!list->sites[node]->paused && !gets_on(list, entry, record, record->dialing[i])) {
+        if (!site_of(list, node)->paused && !gets_on(list, entry, record, record->dialing[i])) {
             offer(list, &(struct space_event){
                             .kind = MOVE_CONNECT_TIMEOUT,
                             .event_class = CLASS_TIMEOUT,
@@ -139,7 +143,7 @@ static void offer_fault(struct listing *list, enum move_kind kind, enum explore_
 
 static void offer_node_faults(struct listing *list, uint32_t node)
 {
-    const struct site *site = list->sites[node];
+    const struct site *site = site_of(list, node);
     if (site->life == LIFE_UP && site->kind != NODE_CLIENT) {
         offer_fault(list, MOVE_CRASH, BUDGET_CRASHES, node, 0);
         if (site->disk_is_busy) {
@@ -190,24 +194,50 @@ static void offer_partitions(struct listing *list)
     }
 }
 
-static void list_ordinary(struct listing *list)
+/* Those from `first` up to, but without, `end`. */
+static uint64_t entries_between(const struct listing *list, uint32_t first, uint32_t end)
+{
+    return first == end ? 0 : list->entries & (UINT64_MAX >> (64 - (end - first)) << first);
+}
+
+static void list_pairs(struct listing *list)
 {
     const struct space *space = list->space;
-    for (uint32_t entry = space->first_pair; entry < space->width && !list->is_done; entry++) {
+    for (uint64_t rest = entries_between(list, space->first_pair, space->width); rest != 0 && !list->is_done;
+         rest &= rest - 1) {
+        uint32_t entry = (uint32_t)__builtin_ctzll(rest);
         const struct pair_record *record = space_pair_record(space, list->vector[entry]);
         if ((record->classes & list->classes) != 0) {
             offer_deliveries(list, entry, record);
             offer_dial_timeouts(list, entry, record);
-        }
-    }
-    for (uint32_t node = 0; node < space->node_count && !list->is_done; node++) {
-        if (!list->sites[node]->paused && (list->sites[node]->classes & list->classes) != 0) {
-            offer_locals(list, node);
+        } else {
+            list->entries &= ~(UINT64_C(1) << entry);
         }
     }
 }
 
-/* Without those whose budget is used up. */
+static void list_sites(struct listing *list)
+{
+    const struct space *space = list->space;
+    for (uint64_t rest = entries_between(list, space->first_site, space->first_pair); rest != 0 && !list->is_done;
+         rest &= rest - 1) {
+        uint32_t entry = (uint32_t)__builtin_ctzll(rest);
+        const struct site *site = site_of(list, entry - space->first_site);
+        if (!site->paused && (site->classes & list->classes) != 0) {
+            offer_locals(list, site);
+        } else {
+            list->entries &= ~(UINT64_C(1) << entry);
+        }
+    }
+}
+
+static void list_ordinary(struct listing *list)
+{
+    list_pairs(list);
+    list_sites(list);
+}
+
+/* Without those whose budget is used up; none of these can be prompt. */
 static uint32_t classes_of(const struct listing *list)
 {
     static const struct {
@@ -215,7 +245,7 @@ static uint32_t classes_of(const struct listing *list)
         enum explore_budget budget;
     } bounded[] = {{CLASS_TIMEOUT, BUDGET_TIMEOUTS}, {CLASS_PING, BUDGET_PINGS}, {CLASS_RESTART, BUDGET_RESTARTS}};
     uint32_t classes = list->listed == LIST_PROMPT ? list->space->plan.prompt : UINT32_MAX;
-    for (uint32_t i = 0; i < ARRAY_LENGTH(bounded) && list->listed != LIST_ORDINARY; i++) {
+    for (uint32_t i = 0; i < ARRAY_LENGTH(bounded) && list->listed == LIST_FREE; i++) {
         classes &= may(list, bounded[i].budget) ? UINT32_MAX : ~(UINT32_C(1) << bounded[i].class);
     }
     return classes;
@@ -233,9 +263,7 @@ static struct listing listing_of(const struct space *space, const uint32_t *vect
     list.count = 0;
     list.goes_on = list.is_done = list.is_crowded = false;
     list.classes = classes_of(&list);
-    for (uint32_t node = 0; node < space->node_count; node++) {
-        list.sites[node] = space_site(space, vector, node);
-    }
+    list.entries = UINT64_MAX;
     return list;
 }
 
@@ -276,9 +304,18 @@ uint32_t space_ordinary_events(struct space *space, const uint32_t *vector, stru
     return list.count;
 }
 
-bool space_prompt_event(const struct space *space, const uint32_t *vector, struct space_event *event)
+bool space_prompt_event_among(const struct space *space, const uint32_t *vector, uint64_t *entries,
+                              struct space_event *event)
 {
     struct listing list = listing_of(space, vector, LIST_PROMPT, event);
+    list.entries = *entries;
     list_ordinary(&list);
+    *entries = list.entries;
     return list.count > 0;
+}
+
+bool space_prompt_event(const struct space *space, const uint32_t *vector, struct space_event *event)
+{
+    uint64_t entries = UINT64_MAX;
+    return space_prompt_event_among(space, vector, &entries, event);
 }

@@ -35,15 +35,6 @@ struct pair_record {
     } arrivals[];
 };
 
-/* Where a step lays out what is too large for the stack.  No function keeps anything here for longer than its own call. */
-struct space_desk {
-    struct pair pair, other;
-    struct monitor_state monitor;
-    struct happening concerning[HAPPENINGS_MAX];
-    struct happenings happenings;
-    struct pair shown; /* by space_connection(), until its next call */
-};
-
 #define DIARY_NOTES_MAX 1024U
 
 /* What an event and its closure did to sites and pairs, in order (silent.h). */
@@ -57,6 +48,15 @@ struct diary {
         uint32_t before, after;
         const struct site_step *step; /* NULL: of a pair */
     } notes[DIARY_NOTES_MAX];
+};
+
+/* Where a step lays out what is too large for the stack.  No function keeps anything here for longer than its own call. */
+struct space_desk {
+    struct pair pair, other;
+    struct monitor_state monitor;
+    struct happening concerning[HAPPENINGS_MAX];
+    struct happenings happenings;
+    struct pair shown; /* by space_connection(), until its next call */
 };
 
 #define SPACE_KNOWN_GOOD 16384U
@@ -85,6 +85,9 @@ struct space {
     struct space_desk *desk;
     struct trail *trail; /* where what is done is written down, or NULL */
     struct diary *diary; /* the same */
+    uint64_t stirred;    /* in a closure: the entries that may have something prompt */
+    GArray *
+        concerned; /* uint32_t, by happenings: the monitors that look at them, and the bit MONITORS_MAX; 0: not known */
 };
 
 /* The pair of that id. */
@@ -168,6 +171,10 @@ const struct pair_connection *space_connection(const struct space *space, uint32
 
 /* The first of what the plan does at once, timers last; false if there is nothing. */
 bool space_prompt_event(const struct space *space, const uint32_t *vector, struct space_event *event);
+
+/* The same where only these entries of the vector, as bits, may have something prompt; takes out those that are found to have nothing. */
+bool space_prompt_event_among(const struct space *space, const uint32_t *vector, uint64_t *entries,
+                              struct space_event *event);
 
 /* What a pair becomes by interned deeds; the state of a monitor by interned happenings. */
 uint32_t space_change_pair(struct space *space, uint32_t id, uint32_t deeds, struct space_sight *sight);

@@ -10,8 +10,7 @@
 
 #define CLOSURE_STEPS_MAX 100000U
 #define CLOSURE_TIMERS_MAX 256U
-#define CLOSURE_STEPS_PLAIN 256U    /* a power of two; hardly any closure is longer */
-#define CONCERNED (UINT32_MAX - 1U) /* in the monitors' memo: which of them look at these happenings */
+#define CLOSURE_STEPS_PLAIN 256U /* a power of two; hardly any closure is longer */
 
 /* ---- what is done, written down ---------------------------------------------------------------------------------- */
 
@@ -68,9 +67,10 @@ void space_keep_diary(struct space *space, struct diary *diary)
     }
 }
 
-static void write_down(const struct space *space, struct diary_note note)
+static void write_down(struct space *space, struct diary_note note)
 {
     struct diary *diary = space->diary;
+    space->stirred |= UINT64_C(1) << note.entry;
     if (diary != NULL && diary->count == DIARY_NOTES_MAX) {
         diary->is_incomplete = true;
     } else if (diary != NULL) {
@@ -144,23 +144,21 @@ uint32_t space_tell_monitor(struct space *space, uint32_t monitor, uint32_t stat
     return next;
 }
 
-static void trace_happenings(struct space *space, uint32_t happenings)
+/* Most monitors look at few happenings, and asking their memo about the others would be a cache miss each. */
+static uint32_t concerned_by(struct space *space, uint32_t happenings)
 {
-    struct happening *list = space->desk->concerning;
-    uint64_t concerned = memo_find(space->monitor_memo, CONCERNED, happenings);
-    if (concerned == MEMO_MISS) {
-        concerned = 0;
+    if (happenings >= space->concerned->len) {
+        g_array_set_size(space->concerned, happenings + 1);
+    }
+    uint32_t *concerned = &g_array_index(space->concerned, uint32_t, happenings);
+    if (*concerned == 0) {
+        *concerned = 1U << MONITORS_MAX;
         for (uint32_t i = 0; i < space->monitor_count; i++) {
-            bool concerns = read_happenings(space, space->monitors[i], happenings, list) > 0;
-            concerned |= (uint64_t)concerns << i;
-        }
-        memo_insert(space->monitor_memo, CONCERNED, happenings, concerned);
-    }
-    for (uint32_t i = 0; i < space->monitor_count; i++) {
-        if ((concerned >> i & 1U) != 0) {
-            trace(space, 1 + i, happenings);
+            *concerned |=
+                read_happenings(space, space->monitors[i], happenings, space->desk->concerning) > 0 ? 1U << i : 0;
         }
     }
+    return *concerned & ~(1U << MONITORS_MAX);
 }
 
 static void tell_monitors(struct space *space, uint32_t *vector, uint32_t happenings, struct space_sight *sight)
@@ -168,10 +166,9 @@ static void tell_monitors(struct space *space, uint32_t *vector, uint32_t happen
     if (space->monitors_ignored) {
         return;
     }
-    if (space->trail != NULL) {
-        trace_happenings(space, happenings);
-    }
-    for (uint32_t i = 0; i < space->monitor_count; i++) {
+    for (uint32_t rest = concerned_by(space, happenings); rest != 0; rest &= rest - 1) {
+        uint32_t i = (uint32_t)__builtin_ctz(rest);
+        trace(space, 1 + i, happenings);
         vector[1 + i] = space_tell_monitor(space, i, vector[1 + i], happenings, sight);
     }
 }
@@ -204,13 +201,12 @@ static void end_connections(struct space *space, uint32_t *vector, uint32_t node
 
 static void step_site(struct space *space, uint32_t *vector, uint32_t node, uint32_t input, struct space_sight *sight)
 {
-    uint32_t number =
-        input == INTERN_NONE ? INTERN_NONE : sites_step(space->sites, vector[space->first_site + node], input);
-    if (number == INTERN_NONE) {
+    const uint32_t own = space->first_site + node;
+    const struct site_step *step = input == INTERN_NONE ? NULL : sites_step(space->sites, vector[own], input);
+    if (step == NULL) {
         sight->exhausted = true;
         return;
     }
-    const struct site_step *step = sites_step_at(space->sites, number);
     if (step->failed) {
         sight->overflow = true;
         return;
@@ -221,7 +217,7 @@ static void step_site(struct space *space, uint32_t *vector, uint32_t node, uint
             trace_life(space, node);
         }
     }
-    uint32_t own = space->first_site + node;
+    sites_prefetch(space->sites, step->site);
     write_down(space, (struct diary_note){own, input, vector[own], step->site, step});
     vector[own] = step->site;
     sight->coverage |= step->coverage;
@@ -482,9 +478,13 @@ static bool is_circle(struct seen *seen, struct space *space, const uint32_t *ve
 
 void space_settle(struct space *space, uint32_t *vector, struct space_sight *sight)
 {
-    struct seen seen = {.count = 0};
+    struct seen seen;
+    seen.count = 0; /* not all of it: most closures are shorter than clearing it takes */
+    seen.mark = 0;
     struct space_event event;
-    for (uint32_t steps = 0; space->plan.prompt != 0 && space_prompt_event(space, vector, &event); steps++) {
+    space->stirred = UINT64_MAX;
+    for (uint32_t steps = 0;
+         space->plan.prompt != 0 && space_prompt_event_among(space, vector, &space->stirred, &event); steps++) {
         if (space->trail != NULL && event.kind == MOVE_DEADLINE) {
             space->trail->is_wild |= ++space->trail->deadlines > 1;
         }
