@@ -29,15 +29,21 @@ static const struct {
     {"servers 1\nclients 2\nscript client 1: create /a, set /a 2\nscript client 2: exists /a watch\nrun for 1s\n"
      "explore from established\nexplore resets 1\n",
      false, 59},
-    /* the observer's closures turn in circles */
-    {"servers 3\nobservers 1\n" ONE_WRITE AS_PUBLISHED_AND(",fsyncs,apply") "explore crashes 2\nexplore pings 1\n",
-     false, 62},
+    /* a server is refused by the leader that it elects, and closures turn in circles */
+    {"servers 3\nobservers 1\n" ONE_WRITE "explore start pause client-1\n"
+     "explore start prompt boot,election,connect,close,zab,client,disk,tasks\n"
+     "explore start crash server-1\nexplore start crash server-2\nexplore start crash server-3\n"
+     "explore start boot server-1\nexplore start boot server-2\nexplore start deliver server-1 -> server-2 quorum\n"
+     "explore start crash server-1\nexplore start crash server-2\nexplore start boot server-1\n"
+     "explore start boot server-2\nexplore start fire observer-4 election-notify\nexplore start crash server-1\n"
+     "explore crashes 2\nexplore restarts 3\nexplore prompt boot,election,connect,close,quorum,client,disk,log,sync\n",
+     false, 60},
     /* who dials behind a partition gives up; it is the end of a path that breaks something */
     {"atomic-commit 2pc coordinator=C participants=A\n" COMMIT
      "explore prompt boot\nexplore partitions 1\nexplore timeouts 2\nexplore kills 1\n",
-     true, 100},
+     true, 70},
     {"atomic-commit 2pc coordinator=C participants=A,B\n" COMMIT "explore prompt boot,connect\nexplore crashes 1\n",
-     false, 100},
+     false, 63},
 };
 
 static struct explorer *start(const struct scenario *scenario, const struct search_options *search)
@@ -135,6 +141,8 @@ static void check_worlds(struct explorer *whole, const struct search *reduced)
 static uint32_t compare(struct explorer *whole, uint32_t reductions)
 {
     struct search_options options = {.jobs = 1, .keep_going = true, .reductions = reductions};
+    options.start = (const struct explore_start *)(void *)whole->start->data;
+    options.start_count = whole->start->len;
     struct search *reduced = search_new(whole->shared, whole->space, &whole->plan, &options, NULL);
     struct search_counts plain, counts;
     CU_ASSERT_PTR_NOT_NULL_FATAL(reduced);
