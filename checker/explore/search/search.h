@@ -1,6 +1,6 @@
-/* search.h -- Trying orders of events: the shortest counterexample, or the whole space, or how far it came.
+/* search.h -- Trying orders of events: a counterexample, or the whole space, or how far it came.
  *
- * Orders:  breadth  every event of every state, nearest states first: shortest counterexamples; below is about this one
+ * Orders:  breadth  every event of every state, nearest states first; below is about this one
  *          depth    the same states depth first, without trying twice what commutes (search_depth.c)
  *          walk, pct, guided   walks at random through spaces too large (search_walk.c, search_guided.c): they find, they never prove
  *

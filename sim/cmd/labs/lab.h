@@ -87,7 +87,7 @@ bool lab_scenario_fits(const struct lab_test *test, const struct scenario *scena
 bool lab_tell(const struct scenario *scenario, uint64_t seed, const char *repeat, struct lab_result *result,
               GError **error);
 
-/* Searches for an order of events that breaks a guarantee, and tells the shortest as lab_tell() does.  False with an error when it could not
+/* Searches for an order of events that breaks a guarantee, and tells it as lab_tell() does.  False with an error when it could not
  * search. */
 bool lab_search(const struct lab_test *test, struct lab_result *result, GError **error);
 
