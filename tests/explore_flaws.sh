@@ -2,6 +2,8 @@
 # tests/explore_flaws.sh ZKSIM [short] [FLAW...]: the explorer finds each flaw with the scenario of its row, its schedule replays to the same
 # violation, and the same exploration without the flaw, to its end, finds nothing.  Prints a Markdown table.
 #
+# Each flaw is looked for twice: with the reductions, and without them for the shortest way, whose choices and steps the table shows.
+#
 # `short`: those of a second, and what is complete without a flaw (for make test).
 # Steps are counted as the published specifications count them (tests/steps.awk); `published` is the length of their counterexample, `TLC`
 # the CPU seconds it took on the specification.
@@ -85,6 +87,10 @@ number_of() { # KEY FILE: a number in the explorer's JSON
     grep -o "\"$1\": [0-9.]*" "$2" | head -1 | grep -o '[0-9.]*$'
 }
 
+violated_in() { # FILE: the guarantees, a line each
+    grep -o '"guarantee": "[a-z-]*", "verdict": "violated"' "$1" | cut -d'"' -f4
+}
+
 fail() {
     echo "FAILED: $*" >&2
     bad=1
@@ -102,31 +108,41 @@ clean() { # SCENARIO CHOICES
     elif [ -z "$so_far" ] || [ "$(number_of depth "$scratch/clean")" -lt $((2 * $2)) ]; then
         fail "$1 without a flaw is not explored to the end: $(grep -o '"end": "[^"]*"' "$scratch/clean")"
     fi
-    printf '| none | `%s` | all hold, %s | | | | %d | %d | %.1f | %d | |\n' "$1" "$so_far" \
+    printf '| none | `%s` | all hold, %s | | | | | %d | %d | %.1f | %d | |\n' "$1" "$so_far" \
         "$(number_of distinct "$scratch/clean")" "$(number_of transitions "$scratch/clean")" \
         "$(number_of cpu_seconds "$scratch/clean")" "$(($(number_of memory "$scratch/clean") >> 20))"
 }
 
-find() { # FLAW SCENARIO GUARANTEE PUBLISHED GRAIN TLC
-    local check=() flaws=() broken steps=
-    IFS=+ read -ra flaws <<< "$1"
-    [ "$3" = - ] || check=(--check "$3")
-    rm -f "$scratch/found.sched"
-    timeout 3600 nice "$zksim" explore "scenarios/explore/$2.scn" "${flaws[@]/#/--flaw=}" "${check[@]}" --states 4000000 -o "$scratch/found.sched" \
-        --format json > "$scratch/found" 2> "$scratch/errors"
-    broken=$(grep -o '"guarantee": "[a-z-]*", "verdict": "violated"' "$scratch/found" | cut -d'"' -f4 | tail -1)
-    if [ -z "$broken" ] || [ ! -s "$scratch/found.sched" ]; then
-        fail "$1: $2 finds nothing $(cat "$scratch/errors")"
-        return
+# Leaves NAME and NAME.sched in the scratch directory, and the guarantee in `broken`.
+search() { # NAME FLAW SCENARIO GUARANTEE [OPTION]
+    local check=() flaws=() found=$scratch/$1
+    IFS=+ read -ra flaws <<< "$2"
+    [ "$4" = - ] || check=(--check "$4")
+    rm -f "$found.sched"
+    timeout 3600 nice "$zksim" explore "scenarios/explore/$3.scn" "${flaws[@]/#/--flaw=}" "${check[@]}" "${@:5}" --states 4000000 \
+        -o "$found.sched" --format json > "$found" 2> "$scratch/errors"
+    if [ -z "$(violated_in "$found")" ] || [ ! -s "$found.sched" ]; then
+        fail "$2: $3 finds nothing ${*:5} $(cat "$scratch/errors")"
+        return 1
     fi
-    "$zksim" replay "$scratch/found.sched" --format json > "$scratch/replay" 2>&1
-    grep -q "\"guarantee\": \"$broken\", \"verdict\": \"violated\"" "$scratch/replay" || fail "$1: the replay does not break $broken"
-    [ "$4" = - ] || steps=$(awk -v threads=$([ "$5" = threads ] && echo 1 || echo 0) -f tests/steps.awk "$scratch/found.sched")
-    printf '| `%s` | `%s` | `%s` | %d | %s | %s | %d | %d | %.1f | %d | %s |\n' "$1" "$2" "$broken" \
-        "$(number_of depth "$scratch/found")" "$steps" "${4/-/}" \
+    "$zksim" replay "$found.sched" --format json > "$scratch/replay" 2>&1
+    # The search names what any path of its last level breaks, and the schedule is one of these paths.
+    broken=$(violated_in "$found" | grep -Fx -f <(violated_in "$scratch/replay") | tail -1)
+    [ -n "$broken" ] || fail "$2: the replay does not break $(violated_in "$found" | xargs) ${*:5}"
+}
+
+find() { # FLAW SCENARIO GUARANTEE PUBLISHED GRAIN TLC
+    local broken choices steps= longer=
+    search found "$1" "$2" "$3" || return
+    search shortest "$1" "$2" "$3" --no-reduction || return
+    choices=$(number_of depth "$scratch/shortest")
+    [ "$(number_of depth "$scratch/found")" = "$choices" ] || longer=" ($(number_of depth "$scratch/found"))"
+    [ "$4" = - ] || steps=$(awk -v threads=$([ "$5" = threads ] && echo 1 || echo 0) -f tests/steps.awk "$scratch/shortest.sched")
+    printf '| `%s` | `%s` | `%s` | %s | %s | %s | %d | %d | %d | %.1f | %d | %s |\n' "$1" "$2" "$broken" \
+        "$choices$longer" "$steps" "${4/-/}" "$(number_of distinct "$scratch/shortest")" \
         "$(number_of distinct "$scratch/found")" "$(number_of transitions "$scratch/found")" \
         "$(number_of cpu_seconds "$scratch/found")" "$(($(number_of memory "$scratch/found") >> 20))" "${6/-/}"
-    [ "$(number_of depth "$scratch/found")" -gt "${most[$2]:--1}" ] && most[$2]=$(number_of depth "$scratch/found")
+    [ "$choices" -gt "${most[$2]:--1}" ] && most[$2]=$choices
 }
 
 for flaw in $only; do
@@ -134,8 +150,8 @@ for flaw in $only; do
 done
 [ "$bad" = 0 ] || exit 2
 declare -A most # choices, by scenario
-echo '| flaw | scenario | breaks | choices | steps | published | states | transitions | CPU s | MiB | TLC CPU s |'
-echo '|---|---|---|---|---|---|---|---|---|---|---|'
+echo '| flaw | scenario | breaks | choices | steps | published | states without reductions | states | transitions | CPU s | MiB | TLC CPU s |'
+echo '|---|---|---|---|---|---|---|---|---|---|---|---|'
 while read -r flaw scenario guarantee published grain tlc class; do
     if [ "$only" != "  " ]; then
         [[ "$only" == *" $flaw "* ]] || continue
