@@ -93,6 +93,7 @@ help:
 #: make mutants       makes small mistakes in protocol/, and counts how many zksim finds (SEED=1 COUNT=100)
 #: make coverage      which share of protocol/ chaos, the scenarios and the explorations reach
 #: make bench         how fast it is
+#: make bench-beside  events, seeds and explorations beside libraft, and beside BEFORE=PROGRAM, in turns
 #: make bench-store    how fast the explorer's store is
 #: make bench-judge    how fast others' histories are judged
 #: make flaws-seen     which known mistakes clients can see: the table of checker/judge/flaws.md
@@ -139,6 +140,9 @@ $(B)/run-tests: $(call objects,$(TESTS)) $(B)/checked/node.o $(LIBRARIES)
 
 $(B)/load: $(B)/tests/bench/load.o
 	$(CC) $(OPTIMISE) $(LINK) -fno-lto $^ -o $@
+
+$(B)/bench-libraft: $(B)/tests/bench/libraft.o
+	$(CC) $(OPTIMISE) $(LINK) -fno-lto $^ -o $@ -lraft
 
 $(B)/mt_client: $(B)/tests/apache/mt_client.o
 	$(CC) $(OPTIMISE) $(LINK) -fno-lto $^ -o $@ -lzookeeper_mt -lpthread
@@ -233,7 +237,7 @@ endef
 setup:
 	@mkdir -p build
 	$(call install,$(PACKAGES))
-setup-lint: setup
+setup-lint: setup setup-libraft
 	$(call install,$(LINT_PACKAGES))
 setup-slow: setup
 	$(call install,$(SLOW_PACKAGES))
@@ -368,6 +372,11 @@ check-install: package
 bench: setup
 	@$(MAKE) -s --no-print-directory $(JOBS) all
 	@build/zksim bench
+
+.PHONY: bench-beside
+bench-beside: setup-libraft
+	@$(MAKE) -s --no-print-directory $(JOBS) all $(B)/bench-libraft
+	@tests/bench/beside.py $(B)/bench-libraft build/zksim $(BEFORE)
 
 .PHONY: flaws-seen
 flaws-seen: setup
