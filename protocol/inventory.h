@@ -66,6 +66,9 @@ uint32_t server_inventory(struct node *node, struct observation inventory[INVENT
 /* The version of the configuration in force, which is on its disk by now; 0: there is none, or it is being written. */
 int64_t server_saved_config(const struct node *node);
 
+/* The last zxid that recovery from `disk` gives; -1: the server would refuse to start. */
+zxid_t server_would_recover(const struct node *node, const struct disk_image *disk, struct arena *scratch);
+
 /* Whether recovery from `disk` gives another tree than the server has (OBSERVE_DISK_DIFFERS).  That tree is left in `scratch`. */
 bool server_disk_differs(const struct node *node, const struct disk_image *disk, struct arena *scratch,
                          struct observation *difference);

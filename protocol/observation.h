@@ -144,12 +144,14 @@
     X(OBSERVE_VISITED, "visited", "custom, cases, case, expected, seen")                                               \
     /* the world noticed that it asks again, although it heard a leader and these servers say that they follow it */   \
     X(OBSERVE_UNCONVINCED, "unconvinced", "leader, servers (mask)")                                                    \
-    /* the world read the disk of a learner that acknowledged NEWLEADER; -1: the server could not start from it */     \
+    /* the world read the disk of a learner that acknowledged something; -1: the server could not start from it */     \
     X(OBSERVE_DISK_DIFFERS, "disk-differs", "last zxid, that of its disk, tree digest, that of its disk")              \
     /* the world noticed that it began a snapshot with the name of a transaction that it had not delivered */          \
     X(OBSERVE_SNAPSHOT_EARLY, "snapshot-early", "zxid, last one delivered")                                            \
     /* the world noticed that a client told a server of an older state than its application had seen */                \
-    X(OBSERVE_UNDERSTATED, "understated", "zxid seen, zxid told")
+    X(OBSERVE_UNDERSTATED, "understated", "zxid seen, zxid told")                                                      \
+    /* the world noticed that a server went on with the handshake of a client that had seen more */                    \
+    X(OBSERVE_ADMITTED, "admitted", "zxid seen, last one delivered")
 
 #define MEMBER(member, ...) member,
 enum observation_type { OBSERVATIONS(MEMBER) };

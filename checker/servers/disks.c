@@ -18,10 +18,9 @@ static void explain_difference(GString *story, const struct history *history, co
     const int64_t *value = row->observation.value;
     g_string_append(story, "A learner acknowledged a history that its disk does not have.\n");
     explain_moment(story, history, row);
-    g_string_append_printf(story,
-                           "acknowledged NEWLEADER\n  allowed: after a crash it has the same tree, that of 0x%" PRIx64
-                           "\n  seen:    ",
-                           (uint64_t)value[0]);
+    g_string_append_printf(
+        story, "sent its ACK\n  allowed: after a crash it has the same history, up to 0x%" PRIx64 "\n  seen:    ",
+        (uint64_t)value[0]);
     if (value[1] < 0) {
         g_string_append(story, "it could not start from its files\n");
     } else {

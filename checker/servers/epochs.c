@@ -4,6 +4,9 @@
  *   it enters the epoch     when a quorum has promised this epoch to it
  *   it is established       when a quorum has acknowledged its NEWLEADER
  *
+ * And before that last step the epoch is nobody's history: a learner enters it only with its leader's log on its disk, and no server votes with a
+ * zxid of it.
+ *
  * A leader that skips one of them seldom does harm at once: that takes two or three more failures in the right order.  The skipped step shows
  * in every run in which it happens.
  *
@@ -23,10 +26,13 @@
 struct standing {
     int64_t accepted; /* the last epoch that it promised */
     int64_t leader;   /* whom it has elected; 0: it looks for one, or has just started */
+    zxid_t logged;    /* the most that it has said to have on its disk since it started */
     /* as a leader: */
+    zxid_t history;                       /* its last zxid when it last looked for one */
     int64_t told[SERVERS];                /* what each server had promised when it last elected this one */
     int64_t least[SERVERS];               /* the least that each may have told since this one was elected */
     const struct observation_row *choice; /* of its epoch; NULL: not yet */
+    zxid_t inherited;                     /* its history then */
     uint64_t promised, synchronised;
 };
 
@@ -98,6 +104,7 @@ static void choose(struct epochs *epochs, int64_t id, const struct observation_r
     }
     need_quorum(epochs, row, earlier, &step);
     self->choice = row;
+    self->inherited = self->history;
     self->promised = self->synchronised = bit_of(id);
 }
 
@@ -119,6 +126,51 @@ static void promise(struct epochs *epochs, int64_t id, const struct observation_
     }
 }
 
+static void need_history(struct epochs *epochs, const struct observation_row *row, zxid_t logged, zxid_t history)
+{
+    struct report *report = &epochs->history->reports[GUARANTEE_ONE_LEADER_PER_EPOCH];
+    if (logged >= history || zxid_counter(history) == 0 || !report_violation(report)) {
+        return;
+    }
+    g_string_append(report->story, "A learner entered an epoch before it had its leader's history on its disk.\n");
+    explain_moment(report->story, epochs->history, row);
+    g_string_append_printf(report->story,
+                           "entered epoch %" PRId64 "\n  allowed: only with 0x%" PRIx64
+                           " logged, because that epoch lets it win elections\n  seen:    it had 0x%" PRIx64 "\n",
+                           row->observation.value[0], (uint64_t)history, (uint64_t)logged);
+}
+
+/* Whether that is the beginning of the epoch that it last chose, and was never established in. */
+static bool was_abandoned(const struct epochs *epochs, const struct standing *self, zxid_t zxid)
+{
+    const GArray *establishments = epochs->history->establishments;
+    bool is_own = self->choice != NULL && zxid == zxid_make((epoch_t)self->choice->observation.value[0], 0);
+    for (guint i = establishments->len; is_own && i > 0; i--) {
+        if (g_array_index(establishments, struct establishment, i - 1).epoch == zxid_epoch(zxid)) {
+            return false;
+        }
+    }
+    return is_own;
+}
+
+static void look(struct epochs *epochs, struct standing *self, const struct observation_row *row)
+{
+    struct report *report = &epochs->history->reports[GUARANTEE_ONE_LEADER_PER_EPOCH];
+    zxid_t last = row->observation.value[4];
+    bool is_news = last != self->history;
+    self->leader = 0;
+    self->history = last;
+    self->logged = MAX(self->logged, last);
+    if (is_news && was_abandoned(epochs, self, last) && report_violation(report)) {
+        g_string_append(report->story, "A server votes with a zxid of an epoch that never began.\n");
+        explain_moment(report->story, epochs->history, row);
+        g_string_append_printf(report->story,
+                               "looked for a leader with 0x%" PRIx64
+                               "\n  allowed: the last zxid of its history, because no quorum followed it\n",
+                               (uint64_t)last);
+    }
+}
+
 static void go_on(struct epochs *epochs, int64_t id, const struct observation_row *row)
 {
     static const struct step entering = {"A leader entered an epoch that no quorum had promised it.", "entered",
@@ -136,6 +188,8 @@ static void go_on(struct epochs *epochs, int64_t id, const struct observation_ro
         need_quorum(epochs, row, leader->promised, &entering);
     } else if (leads) {
         need_quorum(epochs, row, leader->synchronised, &serving);
+    } else if (row->observation.type == OBSERVE_EPOCH_CURRENT) {
+        need_history(epochs, row, epochs->servers[id].logged, leader->inherited);
     }
 }
 
@@ -159,10 +213,15 @@ static void observe(void *context, const struct observation_row *row)
     switch ((int)row->observation.type) {
     case OBSERVE_RECOVERED:
         epochs->servers[id].accepted = row->observation.value[1];
+        epochs->servers[id].logged = row->observation.value[0];
         epochs->servers[id].leader = 0;
         break;
+    case OBSERVE_LOGGED:
+    case OBSERVE_SNAPSHOT_TAKEN:
+        epochs->servers[id].logged = MAX(epochs->servers[id].logged, row->observation.value[0]);
+        break;
     case OBSERVE_LOOKING:
-        epochs->servers[id].leader = 0;
+        look(epochs, &epochs->servers[id], row);
         break;
     case OBSERVE_ELECTED:
         elect(epochs, id, row->observation.value[1]);
@@ -186,7 +245,7 @@ static void observe(void *context, const struct observation_row *row)
 
 void pass_epochs(struct history *history)
 {
-    static const struct walk walk = {.observation = observe, .wants_news_only = true};
+    static const struct walk walk = {.observation = observe};
     if (history->has_foreign) {
         return;
     }

@@ -1,13 +1,14 @@
 /* one-leader-per-epoch, of what makes it so: a server promises an epoch to one leader only, and whoever leads has a vote.
  *
- * A promise is that the server's acceptedEpoch says so (ACKEPOCH, ZAB 1.0 phase 1): each is higher than the one before.  What its disk says when it
- * starts counts, and not what it said earlier: a disk may have been damaged.
+ * A promise is that the server's acceptedEpoch says so (ACKEPOCH, ZAB 1.0 phase 1): each is higher than the one before.  It still says so
+ * after a crash, unless its disk was damaged; then what the disk says counts.
  */
 #include <inttypes.h>
 
 #include "checker/explain.h"
 #include "checker/servers/electorate.h"
 #include "checker/walk.h"
+#include "sim/world/fault.h"
 
 /* Of the configurations in force at one server. */
 struct in_force {
@@ -21,6 +22,7 @@ struct promises {
     struct electorate electorate;
     const struct observation_row **last; /* by node: its last promise, or start; NULL: none */
     struct in_force *in_force;           /* by node */
+    bool *is_damaged;                    /* by node */
 };
 
 static int64_t accepted_in(const struct observation_row *row)
@@ -42,6 +44,29 @@ static void promise(struct promises *promises, const struct observation_row *row
                         "  allowed: only a later one, so that no two leaders get a quorum for one epoch\n");
     }
     promises->last[row->node] = row;
+}
+
+static void recover(struct promises *promises, const struct observation_row *row)
+{
+    struct report *report = &promises->history->reports[GUARANTEE_ONE_LEADER_PER_EPOCH];
+    const struct observation_row *last = promises->last[row->node];
+    if (accepted_in(row) < accepted_in(last) && !promises->is_damaged[row->node] && report_violation(report)) {
+        g_string_append(report->story, "A server forgot that it had promised an epoch.\n");
+        explain_moment(report->story, promises->history, last);
+        g_string_append_printf(report->story, "had accepted epoch %" PRId64 "\n", accepted_in(last));
+        explain_moment(report->story, promises->history, row);
+        g_string_append_printf(report->story, "read epoch %" PRId64 " from its disk\n", accepted_in(row));
+        g_string_append(report->story, "  allowed: no earlier one, or it would promise that epoch again\n");
+    }
+    promises->last[row->node] = row;
+}
+
+static void strike(void *context, const struct fault_row *row)
+{
+    const struct promises *promises = context;
+    if (row->kind == FAULT_FLIP_BIT && row->node >= 0) {
+        promises->is_damaged[row->node] = true;
+    }
 }
 
 static void hear(struct promises *promises, const struct observation_row *row)
@@ -84,7 +109,7 @@ static void observe(void *context, const struct observation_row *row)
     struct promises *promises = context;
     switch ((int)row->observation.type) {
     case OBSERVE_RECOVERED:
-        promises->last[row->node] = row;
+        recover(promises, row);
         break;
     case OBSERVE_EPOCH_ACCEPTED:
         promise(promises, row);
@@ -103,13 +128,15 @@ static void observe(void *context, const struct observation_row *row)
 
 void pass_promises(struct history *history)
 {
-    static const struct walk walk = {.observation = observe, .wants_news_only = true};
+    static const struct walk walk = {.observation = observe, .fault = strike, .wants_news_only = true};
     guint nodes = history->record->nodes->len + 1;
     struct promises promises = {.history = history,
                                 .last = g_new0(const struct observation_row *, nodes),
-                                .in_force = g_new0(struct in_force, nodes)};
+                                .in_force = g_new0(struct in_force, nodes),
+                                .is_damaged = g_new0(bool, nodes)};
     electorate_init(&promises.electorate, history->record);
     history_walk(history, &walk, &promises);
+    g_free(promises.is_damaged);
     g_free(promises.last);
     g_free(promises.in_force);
 }

@@ -4,16 +4,28 @@
 #include "protocol/server/server_state.h"
 #include "protocol/storage/recovery.h"
 
+/* Its last zxid; -1: the server would refuse to start. */
+static zxid_t recover(const struct server *server, struct recovery *recovery, struct arena *scratch,
+                      const struct disk_image *disk)
+{
+    recovery_begin(recovery, scratch, *disk);
+    recovery->txn_max = server_packet_octets_max(server);
+    replica_configure(server, recovery->tree);
+    return recovery_run(recovery) == RECOVERY_OK ? recovery->tree->last_processed : -1;
+}
+
+zxid_t server_would_recover(const struct node *node, const struct disk_image *disk, struct arena *scratch)
+{
+    struct recovery recovery;
+    return recover((const struct server *)node, &recovery, scratch, disk);
+}
+
 bool server_disk_differs(const struct node *node, const struct disk_image *disk, struct arena *scratch,
                          struct observation *difference)
 {
     const struct server *server = (const struct server *)node;
     struct recovery recovery;
-    recovery_begin(&recovery, scratch, *disk);
-    recovery.txn_max = server_packet_octets_max(server);
-    replica_configure(server, recovery.tree);
-    zxid_t held = server->tree->last_processed;
-    zxid_t read = recovery_run(&recovery) == RECOVERY_OK ? recovery.tree->last_processed : -1;
+    zxid_t held = server->tree->last_processed, read = recover(server, &recovery, scratch, disk);
     int64_t held_digest = server_tree_digest(server), read_digest = server_digest_of(server, recovery.tree);
     *difference = (struct observation){OBSERVE_DISK_DIFFERS, {held, read, held_digest, read_digest}};
     /* The beginning of an epoch is no transaction, and so in no log. */

@@ -111,9 +111,10 @@ struct hearsay {
 
 /* Of a server's tree and files (world_disks.c). */
 struct replica_notes {
-    zxid_t applied;    /* INT64_MAX: it does not tell */
-    bool has_new_tree; /* since it last acknowledged NEWLEADER */
-    bool is_in_doubt;  /* its disk is read when it next does */
+    zxid_t applied;       /* INT64_MAX: it does not tell */
+    bool has_new_tree;    /* since it last acknowledged NEWLEADER */
+    bool is_in_doubt;     /* its disk is read when it next does */
+    bool log_is_in_doubt; /* and again when it has logged something */
 };
 
 /* Of what a client told its application (world_clients.c). */

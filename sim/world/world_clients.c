@@ -1,5 +1,5 @@
-/* Whether a client that takes its session to a server tells it of the latest state that its application has seen.  If it does not, that shows only
- * when the server is behind in just that moment. */
+/* Whether a client that takes its session to a server tells it of the latest state that its application has seen, and whether a server that is behind
+ * turns it away.  If not, that shows only when the server is still behind at the first read. */
 #include "protocol/wire/frame.h"
 #include "protocol/wire/record.h"
 #include "sim/world/world_internal.h"
@@ -19,8 +19,9 @@ void world_note_told(struct world *world, uint32_t index, const struct output *o
     }
 }
 
-void world_note_greeting(struct world *world, uint32_t index, struct bytes message)
+void world_note_greeting(struct world *world, struct connection *connection, struct bytes message)
 {
+    uint32_t index = connection->ends[0].node;
     const struct client_notes *notes = &world->nodes[index].client;
     struct bytes frame;
     size_t consumed = 0;
@@ -31,7 +32,25 @@ void world_note_greeting(struct world *world, uint32_t index, struct bytes messa
     struct connect_request request;
     struct jute_reader reader = jute_reader_of_bytes(frame);
     connect_request_read(&reader, &request);
+    connection->claimed = reader.failed ? 0 : request.last_zxid_seen;
     if (!reader.failed && request.session == notes->session && request.last_zxid_seen < notes->seen) {
         world_observe(world, index, &(struct observation){OBSERVE_UNDERSTATED, {notes->seen, request.last_zxid_seen}});
+    }
+}
+
+/* A server that sends nothing has not read the handshake yet. */
+void world_check_admission(struct world *world, uint32_t index, conn_id conn, zxid_t claimed)
+{
+    bool goes_on = false;
+    for (size_t i = 0; i < world->outputs->count; i++) {
+        const struct output *output = &world->outputs->items[i];
+        if (output->type == OUTPUT_CLOSE && output->close.conn == conn) {
+            return;
+        }
+        goes_on |= output->type == OUTPUT_SEND;
+    }
+    zxid_t applied = world->nodes[index].replica.applied;
+    if (goes_on && claimed > applied) {
+        world_observe(world, index, &(struct observation){OBSERVE_ADMITTED, {claimed, applied}});
     }
 }

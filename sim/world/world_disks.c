@@ -3,21 +3,26 @@
  *
  * A snapshot is named after a transaction that was wholly applied when it began, because recovery replays only later ones.
  * A learner that acknowledges NEWLEADER has on its disk what it holds.  Reading a disk takes long, so that is tried only where the learner's files were
- * not simply added to or replaced: after a truncation, and after a snapshot that it had loaded in vain.
+ * not simply added to or replaced: after a truncation, and after a snapshot that it had loaded in vain.  There its next
+ * record has to be found again, too.
  */
 #include "protocol/base/ensure.h"
 #include "protocol/inventory.h"
 #include "sim/world/region.h"
 #include "sim/world/world_internal.h"
 
-static void read_disk(struct world *world, uint32_t index)
+/* `logged`: it has to reach that far; 0: it has to give the tree that the server holds. */
+static void read_disk(struct world *world, uint32_t index, zxid_t logged)
 {
     const struct world_node *node = &world->nodes[index];
     struct arena *scratch = region_new_small(node->region->capacity);
     ensure_memory(scratch);
     struct disk_image disk = world_read_disk(world, index);
-    struct observation difference;
-    if (server_disk_differs(node->node, &disk, scratch, &difference)) {
+    struct observation difference = {OBSERVE_DISK_DIFFERS, {logged}};
+    if (logged != 0) {
+        difference.value[1] = server_would_recover(node->node, &disk, scratch);
+    }
+    if (logged != 0 ? difference.value[1] < logged : server_disk_differs(node->node, &disk, scratch, &difference)) {
         world_observe(world, index, &difference);
     }
     region_free(scratch);
@@ -51,10 +56,17 @@ void world_note_replica(struct world *world, uint32_t index, const struct observ
         notes->is_in_doubt = true;
         break;
     case OBSERVE_NEWLEADER_ACKED:
-        if (notes->is_in_doubt && world->record != NULL && !world->live) {
-            read_disk(world, index);
+        notes->log_is_in_doubt = notes->is_in_doubt && world->record != NULL && !world->live;
+        if (notes->log_is_in_doubt) {
+            read_disk(world, index, 0);
         }
         notes->has_new_tree = notes->is_in_doubt = false;
+        break;
+    case OBSERVE_LOGGED:
+        if (notes->log_is_in_doubt && !notes->has_new_tree) {
+            read_disk(world, index, observation->value[0]);
+        }
+        notes->log_is_in_doubt = false;
         break;
     default:
         break;

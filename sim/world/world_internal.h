@@ -27,7 +27,10 @@ void world_note_append(struct world *world, uint32_t node, struct file_name file
 
 /* Follows what a client tells its application; and sees its first message to a server. */
 void world_note_told(struct world *world, uint32_t node, const struct output *output);
-void world_note_greeting(struct world *world, uint32_t node, struct bytes message);
+void world_note_greeting(struct world *world, struct connection *connection, struct bytes message);
+
+/* A server has made its step with such a first message, in which the client claimed to have seen that zxid. */
+void world_check_admission(struct world *world, uint32_t node, conn_id conn, zxid_t claimed);
 
 /* What a process of that node reads from its disk; valid until the next call or change. */
 struct disk_image world_read_disk(struct world *world, uint32_t node);

@@ -197,7 +197,7 @@ static void send_message(struct world *world, uint32_t index, const struct outpu
     world->nodes[index].work.answers += is_for_client;
     if (is_for_client && end == 0 && !world->network.connections[connection].is_greeted) {
         world->network.connections[connection].is_greeted = true;
-        world_note_greeting(world, index, output->send.octets);
+        world_note_greeting(world, &world->network.connections[connection], output->send.octets);
     }
     /* Whatever goes to an end that is closed already is lost, like what a reset answers. */
     if (world->network.connections[connection].ends[1 - end].state == END_CLOSED) {

@@ -115,14 +115,19 @@ static bool count_message(struct world *world, uint32_t connection, unsigned to,
 
 static void deliver_octets(struct world *world, uint32_t connection, unsigned to, struct bytes octets, bool owes_vote)
 {
-    const struct connection *of = &world->network.connections[connection];
+    struct connection *of = &world->network.connections[connection];
     uint32_t node = of->ends[to].node, sender = of->ends[1 - to].node;
+    zxid_t claimed = to == 1 ? of->claimed : 0;
+    of->claimed -= claimed;
     struct input input = {.type = INPUT_RECEIVED};
     input.received.conn = of->ends[to].conn;
     input.received.octets = octets;
     world_step_node(world, node, &input);
     if (owes_vote) {
         world_check_vote(world, node, sender);
+    }
+    if (claimed != 0) {
+        world_check_admission(world, node, input.received.conn, claimed);
     }
 }
 
