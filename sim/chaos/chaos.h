@@ -43,6 +43,7 @@ enum chaos_trap {
     TRAP_NEW_TREE,   /* a learner loses its leader between loading a tree and saving it */
     TRAP_LONE_VOTE,  /* an election has ended for one server, and all others start again */
     TRAP_LONE_WRITE, /* a proposal reaches nobody, its leader is elected again, and goes down */
+    TRAP_LAGGARD,    /* a server hears nothing of its leader for a moment, and all clients move */
     TRAP_SESSION,    /* all disks hang while a session is opened, for longer than it lasts */
 };
 #define TRAP_BIT(trap) (1U << (trap))

@@ -89,6 +89,23 @@ static void trap_lone_writes(struct planner *planner, instant_ns from)
     }
 }
 
+/* Some of them come to the one that is behind.  In the end it loses its leader, and joins an ensemble that is at work. */
+static void trap_laggards(struct planner *planner, instant_ns from)
+{
+    const duration_ns lag = 600 * MS, part = (planner->last - from) / 4;
+    for (instant_ns at = from; part > 0 && at + part <= planner->last; at += part) {
+        struct chaos_step clog = new_trap(OBSERVE_DELIVERED, FAULT_CLOG, TARGET_HERE_FROM_LEADER);
+        struct chaos_step move = new_trap(OBSERVE_DELIVERED, FAULT_RESET, TARGET_CLIENTS_FROM_SERVERS);
+        clog.ambush.skip = move.ambush.skip =
+            (uint32_t)random_between(&planner->random, 100, 400); /* when it is busy */
+        move.ambush.delay = lag / 6;
+        int32_t begun = set_between(planner, clog, at, at + part);
+        chaos_add_end(planner, begun, FAULT_UNCLOG, lag);
+        chaos_add_end(planner, begun, FAULT_RESET, lag + 1);
+        set_between(planner, move, at, at + part);
+    }
+}
+
 static void trap_sessions(struct planner *planner, instant_ns from)
 {
     duration_ns session = (duration_ns)planner->chaos->knobs.max_session_timeout_ms * MS, period = 5 * session;
@@ -103,7 +120,7 @@ void chaos_plan_traps(struct planner *planner, instant_ns from)
 {
     static void (*const setters[])(struct planner * planner, instant_ns from) = {
         [TRAP_TRUNCATION] = trap_truncations, [TRAP_NEW_TREE] = trap_new_trees, [TRAP_LONE_VOTE] = trap_lone_votes,
-        [TRAP_LONE_WRITE] = trap_lone_writes, [TRAP_SESSION] = trap_sessions,
+        [TRAP_LONE_WRITE] = trap_lone_writes, [TRAP_LAGGARD] = trap_laggards,   [TRAP_SESSION] = trap_sessions,
     };
     for (uint32_t trap = 0; trap < ARRAY_LENGTH(setters); trap++) {
         if ((planner->chaos->knobs.traps & TRAP_BIT(trap)) != 0) {
