@@ -16,13 +16,15 @@ struct disks {
 static void explain_difference(GString *story, const struct history *history, const struct observation_row *row)
 {
     const int64_t *value = row->observation.value;
-    g_string_append(story, "A learner acknowledged a history that its disk does not have.\n");
+    g_string_append(story, "A server relied on a history that its disk does not have.\n");
     explain_moment(story, history, row);
     g_string_append_printf(
-        story, "sent its ACK\n  allowed: after a crash it has the same history, up to 0x%" PRIx64 "\n  seen:    ",
+        story,
+        "acknowledged it, or ended a snapshot\n  allowed: after a crash it has the same history, up to 0x%" PRIx64
+        "\n  seen:    ",
         (uint64_t)value[0]);
     if (value[1] < 0) {
-        g_string_append(story, "it could not start from its files\n");
+        g_string_append(story, "it could not start from its files, or they contradict their digests\n");
     } else {
         g_string_append_printf(story, "its files make another tree, and end at 0x%" PRIx64 "\n", (uint64_t)value[1]);
     }

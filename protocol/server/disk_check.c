@@ -17,7 +17,8 @@ static zxid_t recover(const struct server *server, struct recovery *recovery, st
 zxid_t server_would_recover(const struct node *node, const struct disk_image *disk, struct arena *scratch)
 {
     struct recovery recovery;
-    return recover((const struct server *)node, &recovery, scratch, disk);
+    zxid_t read = recover((const struct server *)node, &recovery, scratch, disk);
+    return recovery.tree->check.mismatches > 0 ? -1 : read;
 }
 
 bool server_disk_differs(const struct node *node, const struct disk_image *disk, struct arena *scratch,

@@ -4,12 +4,15 @@
  * A snapshot is named after a transaction that was wholly applied when it began, because recovery replays only later ones.
  * A learner that acknowledges NEWLEADER has on its disk what it holds.  Reading a disk takes long, so that is tried only where the learner's files were
  * not simply added to or replaced: after a truncation, and after a snapshot that it had loaded in vain.  There its next
- * record has to be found again, too.
+ * record has to be found again, too.  And now and then a snapshot that was written while the tree changed has to agree with the digests in the log.
  */
 #include "protocol/base/ensure.h"
+#include "protocol/base/hash.h"
 #include "protocol/inventory.h"
 #include "sim/world/region.h"
 #include "sim/world/world_internal.h"
+
+#define SNAPSHOTS_PER_LOOK 8U
 
 /* `logged`: it has to reach that far; 0: it has to give the tree that the server holds. */
 static void read_disk(struct world *world, uint32_t index, zxid_t logged)
@@ -26,6 +29,11 @@ static void read_disk(struct world *world, uint32_t index, zxid_t logged)
         world_observe(world, index, &difference);
     }
     region_free(scratch);
+}
+
+static bool is_chosen(const struct world *world, zxid_t snapshot)
+{
+    return hash_finish(hash_mix(world->now, (uint64_t)snapshot)) % SNAPSHOTS_PER_LOOK == 0;
 }
 
 void world_note_replica(struct world *world, uint32_t index, const struct observation *observation)
@@ -67,6 +75,11 @@ void world_note_replica(struct world *world, uint32_t index, const struct observ
             read_disk(world, index, observation->value[0]);
         }
         notes->log_is_in_doubt = false;
+        break;
+    case OBSERVE_SNAPSHOT_TAKEN:
+        if (!notes->has_new_tree && world->record != NULL && !world->live && is_chosen(world, observation->value[0])) {
+            read_disk(world, index, observation->value[0]);
+        }
         break;
     default:
         break;
