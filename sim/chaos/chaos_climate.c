@@ -396,6 +396,15 @@ static void soften_distance(struct chaos_knobs *knobs)
     }
 }
 
+/* Among more than three distant voters, votes may cross and elect two leaders, who both wait for initLimit in vain.  The election before and the one
+ * after that take two seconds each, and all of it has to fit into the ten that scenarios grant. */
+static void soften_split_votes(struct chaos_knobs *knobs)
+{
+    if (strcmp(knobs->network, "wan") == 0 && knobs->participants > 3) {
+        knobs->init_limit_ticks = MIN(knobs->init_limit_ticks, ticks_of(knobs, 3000));
+    }
+}
+
 void chaos_draw_knobs(uint64_t seed, struct chaos_knobs *knobs)
 {
     struct random random;
@@ -434,6 +443,7 @@ void chaos_draw_knobs(uint64_t seed, struct chaos_knobs *knobs)
     soften_load(knobs);
     soften_rollover(knobs);
     soften_sync_limit(knobs);
+    soften_split_votes(knobs);
     soften_silence(knobs);
     soften_sessions(knobs);
     wait_for_hangs(knobs);
