@@ -90,7 +90,7 @@ help:
 #: make determinism   the golden digests with gcc and clang, -O0 and -O2, with and without sanitizers
 #: make golden        rewrite golden digests and data files: then read the diff
 #: make histories     judge what others recorded, beside the verdicts and times of HISTORIES=DIR/expected.tsv
-#: make mutants       makes small mistakes in protocol/, and counts how many zksim finds (SEED=1 COUNT=100)
+#: make mutants       makes small mistakes in protocol/, and counts how many zksim finds (SEED=1 COUNT=230)
 #: make coverage      which share of protocol/ chaos, the scenarios and the explorations reach
 #: make bench         how fast it is
 #: make bench-beside  events, seeds and explorations beside libraft, and beside BEFORE=PROGRAM, in turns
@@ -410,7 +410,7 @@ bench-growth: setup
 
 .PHONY: mutants
 SEED ?= 1
-COUNT ?= 100
+COUNT ?= 230
 mutants: setup
 	@tests/mutants.py --seed $(SEED) --count $(COUNT) $(JOBS)
 

@@ -114,7 +114,7 @@ def parse_options():
     parser = argparse.ArgumentParser(description="Which small mistakes in protocol/ does zksim notice?")
     parser.add_argument("places", nargs="*", default=["protocol"], metavar="PLACE", help="only slips there: a folder, or FILE[:LINE[:KIND]]")
     parser.add_argument("--seed", type=int, default=1, help="draws another sample, and other seeds of chaos")
-    parser.add_argument("--count", type=int, default=100)
+    parser.add_argument("--count", type=int, default=230)
     parser.add_argument("--judges", default=",".join(NAMES), help="only these (default: %(default)s)")
     parser.add_argument("-j", type=int, default=1, dest="jobs")
     options = parser.parse_args()
