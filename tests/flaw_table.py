@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
 """How fast undirected chaos finds each flaw, and how small that becomes: a Markdown table.
 
-    tests/flaw_table.py ZKSIM [-d FOLDER] [-j JOBS] [-r RANGES] [-c CAP] [FLAW...]
+    tests/flaw_table.py ZKSIM [-d FOLDER] [-j JOBS] [-r RANGES] [-c CAP] [--shrink] [FLAW...]
 
 Range k (from 0) begins at seed k*CAP+1 and goes upward until some guarantee breaks, CAP seeds at most (250 if not given).  A row says the median over the
 ranges of the seeds needed (least and most behind it) and of the processor seconds (checks included), in how many ranges
-the first seed that broke anything also broke the guarantee that the flaw's entry in the catalogue names, and how large the first of
+the first seed that broke anything also broke the guarantee that the flaw's entry in the catalogue names, and with --shrink how large the first of
 these failures is when `zksim shrink` is done with it: servers (with observers), faults, processor seconds of the shrinking.  Where no
 range's first failure broke the named guarantee, the first failure of all is shrunk, and the row names what broke.
 
@@ -79,7 +79,7 @@ class Flaw:
     def is_to_shrink(self):
         """The first failure is known: no later range changes it."""
         first = self.first_failure()
-        if first is None or not (first["named"] or self.is_measured()):
+        if not self.options.shrink or first is None or not (first["named"] or self.is_measured()):
             return False
         return self.done["shrunk"] is None or self.done["shrunk"]["from_seed"] != first["seed"]
 
@@ -145,7 +145,7 @@ class Flaw:
     def row(self):
         ranges, found, cap = self.ranges(), self.found(), self.options.cap
         if not ranges:
-            return f"| {self.name} | {self.guarantee} | not measured | | | | |"
+            return f"| {self.name} | {self.guarantee} | not measured | | | |" + " |" * self.options.shrink
         given_up = sum(one["given_up"] for one in ranges)
         where = f"{len(found)} of {len(ranges)}" + (f", {given_up} runs given up" if given_up else "")
         seeds = sorted(one["runs"] if one["seed"] else cap + 1 for one in ranges)
@@ -154,7 +154,7 @@ class Flaw:
         seconds = statistics.median(one["seconds"] for one in ranges)
         named = sum(one["named"] for one in ranges)
         return (f"| {self.name} | {self.guarantee} | {where} | {needed} | {seconds:.2f} | "
-                f"{f'{named} of {len(found)}' if found else '-'} | {self.shrunk_cell()} |")
+                f"{f'{named} of {len(found)}' if found else '-'} |" + f" {self.shrunk_cell()} |" * self.options.shrink)
 
     def shrunk_cell(self):
         small = self.done["shrunk"]
@@ -227,6 +227,7 @@ def main():
     parser.add_argument("-j", dest="jobs", type=int, default=1)
     parser.add_argument("-r", dest="ranges", type=int, default=20)
     parser.add_argument("-c", dest="cap", type=int, default=250)
+    parser.add_argument("--shrink", action="store_true", help="also shrink the first failure of each flaw, which takes longer than all the rest")
     options = parser.parse_intermixed_args()
     options.zksim = os.path.abspath(options.zksim)
     options.folder = os.path.abspath(options.folder)
@@ -243,14 +244,14 @@ def main():
     flaws = [Flaw(name, guarantees[name], options, folder) for name in options.flaws or guarantees]
     measure(flaws, options.jobs)
 
-    print("| flaw | guarantee | found in | seeds: median (least to most) | CPU seconds: median | that guarantee first "
-          "| shrunk: servers / faults / CPU seconds |")
-    print("|---|---|---|---|---|---|---|")
+    print("| flaw | guarantee | found in | seeds: median (least to most) | CPU seconds: median | that guarantee first |"
+          + " shrunk: servers / faults / CPU seconds |" * options.shrink)
+    print("|---" * (6 + options.shrink) + "|")
     for flaw in flaws:
         print(flaw.row())
     if STOPPED.is_set():
         sys.exit(130)
-    sys.exit(not all(flaw.is_finished() and flaw.found() and flaw.done["shrunk"]["repeats"] for flaw in flaws))
+    sys.exit(not all(flaw.is_finished() and flaw.found() and (not options.shrink or flaw.done["shrunk"]["repeats"]) for flaw in flaws))
 
 
 if __name__ == "__main__":

@@ -38,7 +38,7 @@ static inline uint64_t hash_half_word(const uint8_t *data)
 static inline uint64_t hash_short_word(const uint8_t *data, size_t length)
 {
     if (length >= 4) {
-        return hash_half_word(data) | hash_half_word(data + length - 4) << 8 * (length - 4);
+        return hash_half_word(data) | hash_half_word(data + (length - 4)) << 8 * (length - 4);
     }
     if (length == 0) {
         return 0;
