@@ -217,5 +217,8 @@ for options in '-j 1 --no-reduction' '-j 2 --no-reduction' '--order depth'; do
 done
 check 'and all come to the same' [ "$(sort -u "$scratch/circles" | wc -l)" = 1 ]
 
+"$zksim" explore explore/zab --flaw zk-2355 -o "$scratch/two.schedule" > "$scratch/two" 2>&1
+check 'what breaks on another way does not get the story of this one' grep -q '^  agreement .*on another way' "$scratch/two"
+
 [ "$failures" = 0 ] || { echo "tests/explore.sh: $failures of $checks checks failed" >&2; exit 1; }
 echo "explore: $checks checks"

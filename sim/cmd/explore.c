@@ -70,12 +70,13 @@ static enum verdict verdict_of(const struct explorer *explorer, uint64_t broken,
     return explorer->end == SEARCH_COMPLETE ? VERDICT_HOLDS : VERDICT_UNKNOWN;
 }
 
-static const char *explanation_of(const struct explorer *explorer, enum verdict verdict)
+static const char *explanation_of(const struct explorer *explorer, enum verdict verdict, unsigned id)
 {
     const struct search_violation *violation = search_violation(explorer->search);
     switch (verdict) {
     case VERDICT_VIOLATED:
-        return violation->explanation;
+        return (violation->broken >> id & 1U) != 0 ? violation->explanation
+                                                   : "it breaks on another way, which --check with its name shows";
     case VERDICT_UNKNOWN:
         return explorer->end == SEARCH_VIOLATION ? "the search stopped at the first violation"
                                                  : search_end_text(explorer->end);
@@ -99,7 +100,7 @@ static void fill_record(const struct explorer *explorer, struct record *record)
             .guarantee = record_string(record, guarantee_info((enum guarantee_id)id)->name),
             .verdict = verdict,
             .checked = (int64_t)counts.transitions,
-            .explanation = record_string(record, explanation_of(explorer, verdict)),
+            .explanation = record_string(record, explanation_of(explorer, verdict, id)),
         };
         g_array_append_val(record->verdicts, row);
     }
