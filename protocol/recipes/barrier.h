@@ -2,7 +2,8 @@
  *
  * barrier:        client 0 puts ROOT/gate-R up, keeps it for `hold`, takes it away and, `think` later, puts up that of the next round; the
  *                 others wait for each gate to have been there and to go.  They never take an absent gate for an open one: it may
- *                 not be up yet.  naive: they do.
+ *                 not be up yet.  naive: they do.  So who is away for all of a gate's life, and looks again while the next one is not up
+ *                 either, waits for ever.
  * double-barrier: each of the clients makes ROOT/round-R/p-N; the one that finds size= of them makes ROOT/round-R/ready, which all
  *                 watch; then `hold` inside; then all leave: the lowest waits for the highest to go, all others
  *                 delete theirs and wait for the lowest to go.  naive: the znodes of the first round are used again, and
