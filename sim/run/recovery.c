@@ -5,14 +5,14 @@
  *     initLimit      it may have elected somebody who does not lead, and waits in vain
  *     syncLimit      it may still follow somebody who has ceased to lead
  *     5 x session    all clients want sessions at once, and whoever gives up a busy server before it answers has to try the next
+ *     2 s            a client pauses for up to a second when it has lost its server, and for another after it has tried them all
  *     1 s            for disks, processors and networks, the slowest that chaos draws
- *
- * In 1,000 climates of chaos.scn the longest wait was 82 % of this sum.
  */
 #include "sim/run/recovery.h"
 
 #define TICKS_MAX 20 /* of a session, unless maxSessionTimeout says otherwise */
 #define ATTEMPTS 5
+#define PAUSES_NS (2 * (int64_t)NS_PER_SECOND)
 #define MACHINES_NS ((int64_t)NS_PER_SECOND)
 
 static int64_t need_ns(const struct settings *settings)
@@ -22,7 +22,7 @@ static int64_t need_ns(const struct settings *settings)
     int64_t longest = value[SETTING_MAX_SESSION_TIMEOUT] > 0 ? value[SETTING_MAX_SESSION_TIMEOUT] : TICKS_MAX * tick;
     return value[SETTING_NOTIFY_MAX] + value[SETTING_FINALIZE_WAIT] +
            (value[SETTING_INIT_LIMIT] + value[SETTING_SYNC_LIMIT]) * tick +
-           ATTEMPTS * MIN(value[SETTING_SESSION_TIMEOUT], longest) + MACHINES_NS;
+           ATTEMPTS * MIN(value[SETTING_SESSION_TIMEOUT], longest) + PAUSES_NS + MACHINES_NS;
 }
 
 int64_t recovery_limit_ns(const struct scenario *scenario, const struct settings *settings)
