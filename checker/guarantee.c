@@ -213,16 +213,16 @@ static void run_passes(struct history *history, unsigned subjects)
         void (*pass)(struct history *history);
         enum subject subject;
     } passes[] = {
-        {pass_times, OF_CLIENTS},     {pass_contents, OF_CLIENTS},   {pass_sessions, OF_CLIENTS},
-        {pass_watches, OF_CLIENTS},   {pass_zab, OF_SERVERS},        {pass_promises, OF_SERVERS},
-        {pass_primaries, OF_SERVERS}, {pass_livelock, OF_SERVERS},   {pass_progress, OF_CLIENTS},
-        {pass_exits, OF_SERVERS},     {pass_causes, OF_SERVERS},     {pass_rejoin, OF_SERVERS},
-        {pass_staleness, OF_CLIENTS}, {pass_lifetimes, OF_CLIENTS},  {pass_commit, OF_CLIENTS},
-        {pass_recipes, OF_CLIENTS},   {pass_herd, OF_CLIENTS},       {pass_members, OF_CLIENTS},
-        {pass_rules, OF_CLIENTS},     {pass_acls, OF_CLIENTS},       {pass_answers, OF_CLIENTS},
-        {pass_votes, OF_SERVERS},     {pass_ensembles, OF_CLIENTS},  {pass_customs, OF_SERVERS},
-        {pass_conduct, OF_CLIENTS},   {pass_missteps, OF_CLIENTS},   {pass_epochs, OF_SERVERS},
-        {pass_disks, OF_SERVERS},     {pass_handshakes, OF_CLIENTS},
+        {pass_times, OF_CLIENTS},     {pass_contents, OF_CLIENTS},    {pass_sessions, OF_CLIENTS},
+        {pass_watches, OF_CLIENTS},   {pass_zab, OF_SERVERS},         {pass_promises, OF_SERVERS},
+        {pass_primaries, OF_SERVERS}, {pass_livelock, OF_SERVERS},    {pass_progress, OF_CLIENTS},
+        {pass_exits, OF_SERVERS},     {pass_causes, OF_SERVERS},      {pass_rejoin, OF_SERVERS},
+        {pass_staleness, OF_CLIENTS}, {pass_lifetimes, OF_CLIENTS},   {pass_commit, OF_CLIENTS},
+        {pass_recipes, OF_CLIENTS},   {pass_herd, OF_CLIENTS},        {pass_members, OF_CLIENTS},
+        {pass_rules, OF_CLIENTS},     {pass_acls, OF_CLIENTS},        {pass_answers, OF_CLIENTS},
+        {pass_votes, OF_SERVERS},     {pass_ensembles, OF_CLIENTS},   {pass_customs, OF_SERVERS},
+        {pass_conduct, OF_CLIENTS},   {pass_missteps, OF_CLIENTS},    {pass_epochs, OF_SERVERS},
+        {pass_disks, OF_SERVERS},     {pass_truncations, OF_SERVERS}, {pass_handshakes, OF_CLIENTS},
     };
     for (size_t i = 0; i < ARRAY_LENGTH(passes); i++) {
         if ((passes[i].subject & subjects) != 0) {

@@ -283,19 +283,20 @@ void pass_sessions(struct history *history);   /* fifo-client-order, monotonic-r
 void pass_watches(struct history *history);    /* watch-before-state, watch-exactly-once, no-lost-watch */
 void pass_handshakes(struct history *history); /* monotonic-reads, of clients that move */
 void pass_zab(struct history *history); /* total-order, agreement, integrity, replica-agreement, leaders, durability */
-void pass_primaries(struct history *history); /* local-primary-order, global-primary-order, primary-integrity */
-void pass_promises(struct history *history);  /* one-leader-per-epoch, of promises and votes */
-void pass_epochs(struct history *history);    /* the same, of the quorums that a new leader needs */
-void pass_disks(struct history *history);     /* replica-agreement, of what servers would recover */
-void pass_progress(struct history *history);  /* available-after-heal, of clients */
-void pass_livelock(struct history *history);  /* available-after-heal, of a run that came to no end */
-void pass_exits(struct history *history);     /* available-after-heal, of servers that end themselves */
-void pass_causes(struct history *history);    /* available-after-heal, of those who are thrown out */
-void pass_rejoin(struct history *history);    /* available-after-heal, of servers */
-void pass_votes(struct history *history);     /* available-after-heal, of elections */
-void pass_staleness(struct history *history); /* bounded-staleness */
-void pass_lifetimes(struct history *history); /* session-lifetime */
-void pass_commit(struct history *history);    /* the guarantees of atomic commit */
+void pass_primaries(struct history *history);   /* local-primary-order, global-primary-order, primary-integrity */
+void pass_promises(struct history *history);    /* one-leader-per-epoch, of promises and votes */
+void pass_epochs(struct history *history);      /* the same, of the quorums that a new leader needs */
+void pass_disks(struct history *history);       /* replica-agreement, of what servers would recover */
+void pass_truncations(struct history *history); /* committed-never-truncated, of what leaders ask for */
+void pass_progress(struct history *history);    /* available-after-heal, of clients */
+void pass_livelock(struct history *history);    /* available-after-heal, of a run that came to no end */
+void pass_exits(struct history *history);       /* available-after-heal, of servers that end themselves */
+void pass_causes(struct history *history);      /* available-after-heal, of those who are thrown out */
+void pass_rejoin(struct history *history);      /* available-after-heal, of servers */
+void pass_votes(struct history *history);       /* available-after-heal, of elections */
+void pass_staleness(struct history *history);   /* bounded-staleness */
+void pass_lifetimes(struct history *history);   /* session-lifetime */
+void pass_commit(struct history *history);      /* the guarantees of atomic commit */
 void pass_recipes(
     struct history *history); /* what applications believe: locks, leaders, tasks, barriers, queues, counters, reads */
 void pass_conduct(struct history *history);  /* whether each client follows its recipe: applications/conduct/actor.h */
