@@ -258,6 +258,20 @@ static void forget_inventories(struct record *record)
     }
 }
 
+/* No monitor judges the steps by which an epoch begins. */
+static void forget_promises(struct record *record)
+{
+    GArray *rows = record->observations;
+    guint kept = 0;
+    for (guint i = 0; i < rows->len; i++) {
+        struct observation_row row = g_array_index(rows, struct observation_row, i);
+        if (row.observation.type != OBSERVE_EPOCH_ACCEPTED) {
+            g_array_index(rows, struct observation_row, kept++) = row;
+        }
+    }
+    g_array_set_size(rows, kept);
+}
+
 /* A path, or the text of a scenario. */
 static struct record *simulate(const char *path, uint64_t seed, bool with_flaws)
 {
@@ -276,6 +290,7 @@ static struct record *simulate(const char *path, uint64_t seed, bool with_flaws)
     struct simulation_options options = {.seed = seed, .level = RECORD_OPS};
     CU_ASSERT_FATAL(simulation_run(scenario, &options, record, &error));
     forget_inventories(record);
+    forget_promises(record);
     scenario_free(scenario);
     return record;
 }

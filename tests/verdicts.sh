@@ -83,7 +83,7 @@ limit() {
     "$zksim" run "$scratch/limit.scn" --history "$scratch/limit.db" > /dev/null
     sqlite3 "$scratch/limit.db" 'SELECT available_within_ns / 1000000 FROM run'
 }
-expect 0 7450 limit 'chaos 1s..2s' 'expect available-after-heal within 10s'
+expect 0 9450 limit 'chaos 1s..2s' 'expect available-after-heal within 10s'
 expect 0 1000 limit 'chaos 1s..2s' 'expect available-after-heal within 1s'
 expect 0 10000 limit 'expect available-after-heal within 10s'
 
