@@ -13,7 +13,7 @@ import sys
 import tempfile
 import time
 
-from serve import PATIENCE, SYNC, ZKSIM, Client, Ensemble, check, main, text
+from serve import PATIENCE, SYNC, ZKSIM, Client, Ensemble, Gone, check, main, text
 
 FAST = "--set", "tickTime=200ms"
 
@@ -35,6 +35,18 @@ class Half(Ensemble):
         raise AssertionError("server-%d never %s:\n%s" % (number, role, self.ctl("state")))
 
 
+def let_in(address):
+    """A server has its role before it serves, and on a busy machine it may lose its leader for a moment."""
+    end = time.monotonic() + PATIENCE
+    while True:
+        try:
+            return Client(address)
+        except (Gone, ConnectionError):
+            if time.monotonic() > end:
+                raise
+            time.sleep(0.05)
+
+
 def written(client, path, data):
     """It may take some time until there is a leader."""
     check(client.create(path, data) == 0, "create %s" % path)
@@ -52,16 +64,16 @@ def test_two_processes_are_one_ensemble():
         one = Half("1,2", two.port)
         two.await_role(3, "follows")
         one.await_role(3, "follows")
-        written(Client(two.addresses[0]), "/a", b"1")
-        check(read(Client(one.addresses[2]), "/a") == b"1", "it was synchronised")
+        written(let_in(two.addresses[0]), "/a", b"1")
+        check(read(let_in(one.addresses[2]), "/a") == b"1", "it was synchronised")
         check("nothing changed" in two.ctl("crash server 3"), "its process is out of reach")
         two.ctl("isolate server 2")
         one.await_role(3, "leads")
         two.await_role(3, "leads")
-        written(Client(one.addresses[2]), "/b", b"2")
+        written(let_in(one.addresses[2]), "/b", b"2")
         two.ctl("heal")
         two.await_role(2, "follows")
-        check(read(Client(two.addresses[1]), "/b") == b"2", "who comes back gets what it lacks")
+        check(read(let_in(two.addresses[1]), "/b") == b"2", "who comes back gets what it lacks")
         out, _ = one.end()
         check("as expected" in out, out)
         out, _ = two.end()
@@ -86,7 +98,7 @@ def test_who_may_connect():
                 check(connection.recv(1) == b"", "and closes")
             except ConnectionResetError:
                 pass
-    written(Client(ensemble.addresses[0]), "/a", b"1")
+    written(let_in(ensemble.addresses[0]), "/a", b"1")
     ensemble.end()
 
 
@@ -94,8 +106,8 @@ def test_observers_listen_to_simulated_followers():
     ensemble = Half("3", "0", "--set", "observers=1", "--set", "observerMasters=1")
     ensemble.await_role(1, "follows")
     ensemble.ctl("partition server 4 | leader")
-    written(Client(ensemble.addresses[3]), "/a", b"1")
-    check(read(Client(ensemble.addresses[0]), "/a") == b"1", "the follower has passed it on")
+    written(let_in(ensemble.addresses[3]), "/a", b"1")
+    check(read(let_in(ensemble.addresses[0]), "/a") == b"1", "the follower has passed it on")
     ensemble.end()
 
 
