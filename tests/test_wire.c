@@ -412,21 +412,34 @@ static void preface_forms(void)
 
 /* ---- files ---- */
 
-static void adler32(void)
+static uint32_t adler32_by_definition(const uint8_t *octets, size_t length)
 {
-    CHECK_INT(adler32_add(ADLER32_START, (const uint8_t *)"", 0), 1);
-    CHECK_INT(adler32_add(ADLER32_START, (const uint8_t *)"Wikipedia", 9), 0x11e60398);
-    enum { LENGTH = 100000 };
-    uint8_t *octets = malloc(LENGTH);
-    memset(octets, 0xff, LENGTH);
     uint32_t a = 1;
     uint32_t b = 0;
-    for (size_t i = 0; i < LENGTH; i++) {
+    for (size_t i = 0; i < length; i++) {
         a = (a + octets[i]) % 65521;
         b = (b + a) % 65521;
     }
-    CHECK_INT(adler32_add(ADLER32_START, octets, LENGTH), b << 16 | a);
-    CHECK_INT(adler32_add(adler32_add(ADLER32_START, octets, 7), octets, LENGTH - 7), b << 16 | a);
+    return b << 16 | a;
+}
+
+/* The highest octets come nearest to an overflow; mixed ones show a wrong weight. */
+static void adler32(void)
+{
+    CHECK_INT(adler32_add(ADLER32_START, (const uint8_t *)"Wikipedia", 9), 0x11e60398);
+    enum { LENGTH = 3000000 };
+    uint8_t *octets = malloc(LENGTH);
+    for (unsigned is_mixed = 0; is_mixed < 2; is_mixed++) {
+        for (size_t i = 0; i < LENGTH; i++) {
+            octets[i] = is_mixed == 1 ? (uint8_t)(i * i / 7) : 0xff;
+        }
+        for (size_t length = 0; length < 400; length++) {
+            CHECK_INT(adler32_add(ADLER32_START, octets, length), adler32_by_definition(octets, length));
+        }
+        uint32_t whole = adler32_by_definition(octets, LENGTH);
+        CHECK_INT(adler32_add(ADLER32_START, octets, LENGTH), whole);
+        CHECK_INT(adler32_add(adler32_add(ADLER32_START, octets, 7), octets + 7, LENGTH - 7), whole);
+    }
     free(octets);
 }
 

@@ -4,44 +4,62 @@
 
 #define ADLER_MODULUS 65521U
 
-/* The most octets after which the second sum, kept in 32 bits, cannot have overflowed (as in RFC 1950). */
-#define ADLER_RUN 5552U
+/* After so many words the sums of sums, kept in lanes of 16 bits, cannot have overflowed: 510 * 15 * 16 / 2 < 2^16. */
+#define RUN_WORDS 16U
+
+/* So many runs fit into sums of 64 bits, with room to spare. */
+#define STRETCH_OCTETS ((size_t)1 << 20)
 
 #define EVEN_OCTETS UINT64_C(0x00ff00ff00ff00ff)
-#define LANES(w3, w2, w1, w0) ((uint64_t)(w3) << 48 | (uint64_t)(w2) << 32 | (uint64_t)(w1) << 16 | (uint64_t)(w0))
+#define EVEN_LANES UINT64_C(0x0000ffff0000ffff)
 
-/* Eight octets at once, x0 to x7: the first sum grows by x0 + ... + x7, the second by 8 times the first and by
- * 8 x0 + 7 x1 + ... + x7.  Four lanes of 16 bits, none of which overflows: the highest of a product is the sum of the
- * lanes, each times its weight. */
-static void add_eight(uint32_t *a, uint32_t *b, const uint8_t *octets)
+struct sums {
+    uint64_t a, b;
+};
+
+/* Four lanes of 16 bits, the lowest first, each times its weight.  Two lanes at a time lie 32 bits apart, so that no product runs into another. */
+static uint64_t weigh(uint64_t lanes, uint64_t w0, uint64_t w1, uint64_t w2, uint64_t w3)
 {
-    uint64_t word = hash_word(octets);
-    uint64_t even = word & EVEN_OCTETS;
-    uint64_t odd = word >> 8 & EVEN_OCTETS;
-    *b += 8 * *a + (uint32_t)((even * LANES(8, 6, 4, 2) >> 48) + (odd * LANES(7, 5, 3, 1) >> 48));
-    *a += (uint32_t)((even + odd) * LANES(1, 1, 1, 1) >> 48);
+    return ((lanes & EVEN_LANES) * (w0 << 32 | w2) + (lanes >> 16 & EVEN_LANES) * (w1 << 32 | w3)) >> 32;
+}
+
+/* A word's octets x0 to x7 add their sum to `a`; to `b` they add 8 x0 + 7 x1 + ... + x7, and eight times their sum for each word behind them.
+ * Lanes add up the words first, and are weighed once. */
+static void add_run(struct sums *sums, const uint8_t *octets, size_t words)
+{
+    uint64_t both = 0, odd = 0, behind = 0;
+    for (size_t i = 0; i < words; i++) {
+        uint64_t word = hash_word(octets + 8 * i);
+        behind += both;
+        odd += word >> 8 & EVEN_OCTETS;
+        both += (word >> 8 & EVEN_OCTETS) + (word & EVEN_OCTETS);
+    }
+    sums->b += 8 * words * sums->a + weigh(behind, 8, 8, 8, 8) + weigh(both, 8, 6, 4, 2) - weigh(odd, 1, 1, 1, 1);
+    sums->a += weigh(both, 1, 1, 1, 1);
+}
+
+static uint32_t add_stretch(uint32_t sum, const uint8_t *octets, size_t length)
+{
+    struct sums sums = {sum & 0xffffU, sum >> 16};
+    while (length >= 8) {
+        size_t words = length / 8 < RUN_WORDS ? length / 8 : RUN_WORDS;
+        add_run(&sums, octets, words);
+        octets += 8 * words;
+        length -= 8 * words;
+    }
+    for (size_t i = 0; i < length; i++) {
+        sums.a += octets[i];
+        sums.b += sums.a;
+    }
+    return (uint32_t)(sums.b % ADLER_MODULUS << 16 | sums.a % ADLER_MODULUS);
 }
 
 uint32_t adler32_add(uint32_t sum, const uint8_t *octets, size_t length)
 {
-    uint32_t a = sum & 0xffffU;
-    uint32_t b = sum >> 16;
-    while (length > 0) {
-        size_t run = length < ADLER_RUN ? length : ADLER_RUN;
-        size_t i = 0;
-        for (; i + 8 <= run; i += 8) {
-            add_eight(&a, &b, octets + i);
-        }
-        for (; i < run; i++) {
-            a += octets[i];
-            b += a;
-        }
-        a %= ADLER_MODULUS;
-        b %= ADLER_MODULUS;
-        octets += run;
-        length -= run;
+    for (; length > STRETCH_OCTETS; octets += STRETCH_OCTETS, length -= STRETCH_OCTETS) {
+        sum = add_stretch(sum, octets, STRETCH_OCTETS);
     }
-    return b << 16 | a;
+    return add_stretch(sum, octets, length);
 }
 
 /* ---- CRC-32 ---- */
@@ -75,15 +93,18 @@ static const uint32_t crc_rows[8][256] = {
     ROW(0xccaa009eU, 0x4225077dU, 0x844a0efaU, 0xd3e51bb5U, 0x7cbb312bU, 0xf9766256U, 0x299dc2edU, 0x533b85daU),
 };
 
-/* Eight octets at once. */
+/* Four octets, the first of them lowest, with so many others behind them. */
+static uint32_t crc_of_four(uint32_t octets, unsigned behind)
+{
+    return crc_rows[behind + 3][octets & 0xffU] ^ crc_rows[behind + 2][octets >> 8 & 0xffU] ^
+           crc_rows[behind + 1][octets >> 16 & 0xffU] ^ crc_rows[behind][octets >> 24];
+}
+
+/* The last four do not wait for the remainder. */
 static uint32_t crc_eight(uint32_t crc, const uint8_t *octets)
 {
-    uint64_t word = hash_word(octets) ^ crc;
-    crc = 0;
-    for (unsigned i = 0; i < 8; i++) {
-        crc ^= crc_rows[7 - i][word >> 8 * i & 0xffU];
-    }
-    return crc;
+    return crc_of_four((uint32_t)hash_half_word(octets) ^ crc, 4) ^ crc_rows[3][octets[4]] ^ crc_rows[2][octets[5]] ^
+           crc_rows[1][octets[6]] ^ crc_rows[0][octets[7]];
 }
 
 uint32_t crc32_add(uint32_t crc, const uint8_t *octets, size_t length)
@@ -91,6 +112,11 @@ uint32_t crc32_add(uint32_t crc, const uint8_t *octets, size_t length)
     crc = ~crc;
     for (; length >= 8; octets += 8, length -= 8) {
         crc = crc_eight(crc, octets);
+    }
+    if (length >= 4) {
+        crc = crc_of_four((uint32_t)hash_half_word(octets) ^ crc, 0);
+        octets += 4;
+        length -= 4;
     }
     for (; length > 0; octets++, length--) {
         crc = crc >> 8 ^ crc_rows[0][(crc ^ *octets) & 0xffU];

@@ -18,29 +18,6 @@ static const uint8_t nobodys_acl[] = {
 };
 /* clang-format on */
 
-void jute_fail(struct jute_reader *reader, bool malformed)
-{
-    if (!reader->failed) {
-        reader->malformed = malformed;
-    }
-    reader->failed = true;
-    reader->at = reader->end;
-}
-
-struct bytes jute_read_bytes(struct jute_reader *reader)
-{
-    int32_t length = jute_read_int32(reader);
-    if (reader->failed || length == -1) {
-        return bytes_null();
-    }
-    if (length < 0 || length > reader->length_max) {
-        jute_fail(reader, true);
-        return bytes_null();
-    }
-    const uint8_t *octets = jute_take(reader, (size_t)length);
-    return octets == NULL ? bytes_null() : (struct bytes){octets, length};
-}
-
 int32_t jute_read_count(struct jute_reader *reader)
 {
     int32_t count = jute_read_int32(reader);

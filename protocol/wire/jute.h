@@ -102,18 +102,37 @@ static inline bool jute_is_done(const struct jute_reader *reader)
     return !reader->failed && reader->at == reader->end;
 }
 
-void jute_fail(struct jute_reader *reader, bool malformed);
+static inline void jute_fail(struct jute_reader *reader, bool malformed)
+{
+    if (!reader->failed) {
+        reader->malformed = malformed;
+    }
+    reader->failed = true;
+    reader->at = reader->end;
+}
+
+/* Whether so many octets are left; if not, it fails.  A reader that has failed has none. */
+static inline bool jute_has(struct jute_reader *reader, size_t length)
+{
+    if (__builtin_expect(jute_left(reader) < length, 0)) {
+        jute_fail(reader, false);
+        return false;
+    }
+    return true;
+}
+
+/* Moves on by octets that jute_has() has vouched for, and returns where they begin. */
+static inline const uint8_t *jute_pass(struct jute_reader *reader, size_t length)
+{
+    const uint8_t *octets = reader->at;
+    reader->at += length;
+    return octets;
+}
 
 /* Moves on by `length` octets and returns where they begin, or NULL (failed). */
 static inline const uint8_t *jute_take(struct jute_reader *reader, size_t length)
 {
-    if (__builtin_expect(jute_left(reader) < length || reader->failed, 0)) {
-        jute_fail(reader, false);
-        return NULL;
-    }
-    const uint8_t *octets = reader->at;
-    reader->at += length;
-    return octets;
+    return jute_has(reader, length) && !reader->failed ? jute_pass(reader, length) : NULL;
 }
 
 static inline uint32_t jute_load32(const uint8_t *octets)
@@ -128,8 +147,7 @@ static inline uint64_t jute_load64(const uint8_t *octets)
 
 static inline uint8_t jute_read_byte(struct jute_reader *reader)
 {
-    const uint8_t *octets = jute_take(reader, 1);
-    return octets == NULL ? 0 : octets[0];
+    return jute_has(reader, 1) ? *jute_pass(reader, 1) : 0;
 }
 
 static inline bool jute_read_bool(struct jute_reader *reader)
@@ -139,18 +157,27 @@ static inline bool jute_read_bool(struct jute_reader *reader)
 
 static inline int32_t jute_read_int32(struct jute_reader *reader)
 {
-    const uint8_t *octets = jute_take(reader, 4);
-    return octets == NULL ? 0 : (int32_t)jute_load32(octets);
+    return jute_has(reader, 4) ? (int32_t)jute_load32(jute_pass(reader, 4)) : 0;
 }
 
 static inline int64_t jute_read_int64(struct jute_reader *reader)
 {
-    const uint8_t *octets = jute_take(reader, 8);
-    return octets == NULL ? 0 : (int64_t)jute_load64(octets);
+    return jute_has(reader, 8) ? (int64_t)jute_load64(jute_pass(reader, 8)) : 0;
 }
 
 /* A ustring or a buffer. */
-struct bytes jute_read_bytes(struct jute_reader *reader);
+static inline struct bytes jute_read_bytes(struct jute_reader *reader)
+{
+    int32_t length = jute_has(reader, 4) ? (int32_t)jute_load32(jute_pass(reader, 4)) : -1;
+    if (length == -1) {
+        return bytes_null();
+    }
+    if (__builtin_expect(length < 0 || length > reader->length_max, 0)) {
+        jute_fail(reader, true);
+        return bytes_null();
+    }
+    return jute_has(reader, (size_t)length) ? (struct bytes){jute_pass(reader, (size_t)length), length} : bytes_null();
+}
 
 /* The count of a vector: -1 (null) or more. */
 int32_t jute_read_count(struct jute_reader *reader);

@@ -64,17 +64,22 @@ void reply_header_write(struct jute_writer *writer, struct reply_header header)
 
 void zk_stat_read(struct jute_reader *reader, struct zk_stat *stat)
 {
-    stat->czxid = jute_read_int64(reader);
-    stat->mzxid = jute_read_int64(reader);
-    stat->ctime_ms = jute_read_int64(reader);
-    stat->mtime_ms = jute_read_int64(reader);
-    stat->version = jute_read_int32(reader);
-    stat->cversion = jute_read_int32(reader);
-    stat->aversion = jute_read_int32(reader);
-    stat->ephemeral_owner = jute_read_int64(reader);
-    stat->data_length = jute_read_int32(reader);
-    stat->num_children = jute_read_int32(reader);
-    stat->pzxid = jute_read_int64(reader);
+    if (!jute_has(reader, STAT_LENGTH)) {
+        *stat = (struct zk_stat){0};
+        return;
+    }
+    const uint8_t *octets = jute_pass(reader, STAT_LENGTH);
+    stat->czxid = (int64_t)jute_load64(octets);
+    stat->mzxid = (int64_t)jute_load64(octets + 8);
+    stat->ctime_ms = (int64_t)jute_load64(octets + 16);
+    stat->mtime_ms = (int64_t)jute_load64(octets + 24);
+    stat->version = (int32_t)jute_load32(octets + 32);
+    stat->cversion = (int32_t)jute_load32(octets + 36);
+    stat->aversion = (int32_t)jute_load32(octets + 40);
+    stat->ephemeral_owner = (int64_t)jute_load64(octets + 44);
+    stat->data_length = (int32_t)jute_load32(octets + 52);
+    stat->num_children = (int32_t)jute_load32(octets + 56);
+    stat->pzxid = (int64_t)jute_load64(octets + 60);
 }
 
 void zk_stat_write(struct jute_writer *writer, const struct zk_stat *stat)

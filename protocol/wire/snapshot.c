@@ -76,15 +76,19 @@ void snapshot_write_acl(struct snapshot_writer *snapshot, struct jute_writer *wr
 
 static void write_stat(struct jute_writer *writer, const struct stat_persisted *stat)
 {
-    jute_write_int64(writer, stat->czxid);
-    jute_write_int64(writer, stat->mzxid);
-    jute_write_int64(writer, stat->ctime_ms);
-    jute_write_int64(writer, stat->mtime_ms);
-    jute_write_int32(writer, stat->version);
-    jute_write_int32(writer, stat->cversion);
-    jute_write_int32(writer, stat->aversion);
-    jute_write_int64(writer, stat->ephemeral_owner);
-    jute_write_int64(writer, stat->pzxid);
+    uint8_t *octets = jute_reserve(writer, STAT_PERSISTED_LENGTH);
+    if (octets == NULL) {
+        return;
+    }
+    jute_store64(octets, (uint64_t)stat->czxid);
+    jute_store64(octets + 8, (uint64_t)stat->mzxid);
+    jute_store64(octets + 16, (uint64_t)stat->ctime_ms);
+    jute_store64(octets + 24, (uint64_t)stat->mtime_ms);
+    jute_store32(octets + 32, (uint32_t)stat->version);
+    jute_store32(octets + 36, (uint32_t)stat->cversion);
+    jute_store32(octets + 40, (uint32_t)stat->aversion);
+    jute_store64(octets + 44, (uint64_t)stat->ephemeral_owner);
+    jute_store64(octets + 52, (uint64_t)stat->pzxid);
 }
 
 void snapshot_write_node(struct snapshot_writer *snapshot, struct jute_writer *writer, const struct snapshot_node *node)

@@ -4,11 +4,16 @@
 
 static void read_header(struct jute_reader *reader, struct txn_header *header)
 {
-    header->session = jute_read_int64(reader);
-    header->cxid = jute_read_int32(reader);
-    header->zxid = jute_read_int64(reader);
-    header->time_ms = jute_read_int64(reader);
-    header->type = jute_read_int32(reader);
+    if (!jute_has(reader, TXN_HEADER_LENGTH)) {
+        *header = (struct txn_header){0};
+        return;
+    }
+    const uint8_t *octets = jute_pass(reader, TXN_HEADER_LENGTH);
+    header->session = (int64_t)jute_load64(octets);
+    header->cxid = (int32_t)jute_load32(octets + 8);
+    header->zxid = (int64_t)jute_load64(octets + 12);
+    header->time_ms = (int64_t)jute_load64(octets + 20);
+    header->type = (int32_t)jute_load32(octets + 28);
 }
 
 static void read_body(struct jute_reader *reader, int32_t type, bool inside_multi, struct txn_body *body);
@@ -160,11 +165,15 @@ bool txn_header_read(struct bytes octets, struct txn_header *header)
 
 void txn_header_write(struct jute_writer *writer, const struct txn_header *header)
 {
-    jute_write_int64(writer, header->session);
-    jute_write_int32(writer, header->cxid);
-    jute_write_int64(writer, header->zxid);
-    jute_write_int64(writer, header->time_ms);
-    jute_write_int32(writer, header->type);
+    uint8_t *octets = jute_reserve(writer, TXN_HEADER_LENGTH);
+    if (octets == NULL) {
+        return;
+    }
+    jute_store64(octets, (uint64_t)header->session);
+    jute_store32(octets + 8, (uint32_t)header->cxid);
+    jute_store64(octets + 12, (uint64_t)header->zxid);
+    jute_store64(octets + 20, (uint64_t)header->time_ms);
+    jute_store32(octets + 28, (uint32_t)header->type);
 }
 
 static void write_create(struct jute_writer *writer, const struct txn_body *body)
