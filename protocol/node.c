@@ -80,6 +80,14 @@ struct deadline node_next_deadline(const struct node *node)
     return node->behaviour->next_deadline(node);
 }
 
+struct node_outlook node_outlook(const struct node *node)
+{
+    if (node->behaviour->outlook != NULL) {
+        return node->behaviour->outlook(node);
+    }
+    return (struct node_outlook){node_next_deadline(node).at, node_tasks(node)};
+}
+
 size_t node_deadlines(const struct node *node, struct deadline *deadlines, size_t capacity)
 {
     return node->behaviour->deadlines(node, deadlines, capacity);

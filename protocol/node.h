@@ -225,6 +225,13 @@ uint32_t node_tasks(const struct node *node);
 /* The earliest armed deadline; TIMER_NONE at INSTANT_NEVER when none is armed. */
 struct deadline node_next_deadline(const struct node *node);
 
+/* What a host with time asks after every step: node_tasks(), and when node_next_deadline() is. */
+struct node_outlook {
+    instant_ns deadline;
+    uint32_t tasks;
+};
+struct node_outlook node_outlook(const struct node *node);
+
 /* All armed deadlines, in a fixed order; returns how many, writes at most `capacity`. */
 size_t node_deadlines(const struct node *node, struct deadline *deadlines, size_t capacity);
 

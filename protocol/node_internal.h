@@ -15,12 +15,13 @@
 
 #include "protocol/node.h"
 
-/* As the functions of node.h without "node_"; only check, leads, describe and foresee may be NULL. */
+/* As the functions of node.h without "node_"; only outlook, check, leads, describe and foresee may be NULL. */
 struct node_behaviour {
     enum node_kind kind;
     void (*step)(struct node *node, const struct input *input, struct outputs *outputs);
     uint32_t (*tasks)(const struct node *node);
     struct deadline (*next_deadline)(const struct node *node);
+    struct node_outlook (*outlook)(const struct node *node);
     size_t (*deadlines)(const struct node *node, struct deadline *deadlines, size_t capacity);
     uint64_t (*digest)(const struct node *node);
     void (*check)(const struct node *node); /* ensures what holds between two steps, in every state */

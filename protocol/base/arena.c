@@ -17,9 +17,12 @@ struct size_class {
 /* Above SMALL_MAX: 384, 512, 768, 1024, ... so that at most a third of a block is waste. */
 static struct size_class class_of(uint64_t size)
 {
-    if (size <= SMALL_MAX) {
-        uint64_t steps = size == 0 ? 1 : (size + SMALL_STEP - 1) / SMALL_STEP;
-        return (struct size_class){(unsigned)steps - 1, steps * SMALL_STEP};
+    if (size - 1 < SMALL_MAX) {
+        uint64_t index = (size - 1) / SMALL_STEP;
+        return (struct size_class){(unsigned)index, (index + 1) * SMALL_STEP};
+    }
+    if (size == 0) {
+        return (struct size_class){0, SMALL_STEP};
     }
     unsigned log = 63U - (unsigned)__builtin_clzll(size - 1);
     uint64_t half = UINT64_C(3) << (log - 1);
@@ -65,21 +68,26 @@ static uint8_t *next_block(struct arena *arena, uint64_t size)
     return (uint8_t *)arena + arena->used + backing->shift;
 }
 
+__attribute__((noinline)) static void *take_fresh(struct arena *arena, uint64_t size)
+{
+    ensure(size <= arena->capacity - arena->used);
+    void *block = next_block(arena, size);
+    arena->used += size;
+    return block;
+}
+
 void *arena_alloc_raw(struct arena *arena, size_t size)
 {
     struct size_class class = class_of(size);
     ensure(class.index < ARENA_CLASS_COUNT);
     arena->live += class.size;
     struct arena_free_block *reused = arena->free[class.index];
-    if (reused != NULL) {
-        arena->free[class.index] = reused->next;
-        __builtin_prefetch(reused->next, 1); /* in large runs no cache has it any more */
-        return reused;
+    if (reused == NULL) {
+        return take_fresh(arena, class.size);
     }
-    ensure(class.size <= arena->capacity - arena->used);
-    void *block = next_block(arena, class.size);
-    arena->used += class.size;
-    return block;
+    arena->free[class.index] = reused->next;
+    __builtin_prefetch(reused->next, 1); /* in large runs no cache has it any more */
+    return reused;
 }
 
 size_t arena_size(size_t size)

@@ -8,7 +8,7 @@
 
 /* Supplied by the host, never returns: the simulator prints the seed and aborts, the explorer jumps back to its
  * search and reports the path. */
-_Noreturn void ensure_failed(const char *condition, const char *file, int line);
+__attribute__((cold)) _Noreturn void ensure_failed(const char *condition, const char *file, int line);
 
 #define ensure(condition) ((condition) ? (void)0 : ensure_failed(#condition, __FILE__, __LINE__))
 

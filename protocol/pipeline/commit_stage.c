@@ -293,7 +293,7 @@ uint64_t commit_stage_digest(const struct commit_stage *commit, const struct con
     const struct commit_entry *entry;
     STAILQ_FOREACH(entry, &commit->committed, next)
     {
-        hash = hash_mix(hash, entry->proposal->digest);
+        hash = hash_mix(hash, proposal_digest(entry->proposal));
     }
     return hash_finish(hash);
 }

@@ -410,7 +410,7 @@ static uint64_t queue_digest(uint64_t hash, const struct log_queue *queue)
     const struct log_entry *entry;
     STAILQ_FOREACH(entry, queue, next)
     {
-        hash = hash_mix(hash, entry->proposal->digest);
+        hash = hash_mix(hash, proposal_digest(entry->proposal));
     }
     return hash_mix(hash, 0);
 }

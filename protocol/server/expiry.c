@@ -33,12 +33,12 @@ static struct expiry_bucket *bucket_at(struct expiry_queue *queue, instant_ns at
 
 void expiry_touch(struct expiry_queue *queue, struct expiry_entry *entry, instant_ns now, duration_ns timeout_ns)
 {
-    instant_ns at = ((now + timeout_ns) / queue->tick_ns + 1) * queue->tick_ns;
-    if (entry->bucket != NULL && entry->bucket->at == at) {
+    instant_ns due = now + timeout_ns;
+    if (entry->bucket != NULL && due < entry->bucket->at && entry->bucket->at - due <= queue->tick_ns) {
         return;
     }
     expiry_remove(queue, entry);
-    entry->bucket = bucket_at(queue, at);
+    entry->bucket = bucket_at(queue, (due / queue->tick_ns + 1) * queue->tick_ns);
     TAILQ_INSERT_TAIL(&entry->bucket->entries, entry, in_bucket);
 }
 
@@ -54,10 +54,4 @@ void expiry_remove(struct expiry_queue *queue, struct expiry_entry *entry)
         TAILQ_REMOVE(&queue->buckets, bucket, in_queue);
         arena_free(queue->arena, bucket, sizeof *bucket);
     }
-}
-
-struct expiry_entry *expiry_first(const struct expiry_queue *queue)
-{
-    const struct expiry_bucket *bucket = TAILQ_FIRST(&queue->buckets);
-    return bucket == NULL ? NULL : TAILQ_FIRST(&bucket->entries);
 }

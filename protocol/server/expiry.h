@@ -45,7 +45,4 @@ void expiry_touch(struct expiry_queue *queue, struct expiry_entry *entry, instan
 /* The entry waits no longer; no effect if it did not. */
 void expiry_remove(struct expiry_queue *queue, struct expiry_entry *entry);
 
-/* The first to end, or NULL. */
-struct expiry_entry *expiry_first(const struct expiry_queue *queue);
-
 #endif

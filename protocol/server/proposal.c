@@ -15,9 +15,13 @@ struct proposal *proposal_create(struct arena *arena, struct bytes octets)
     proposal->header = header;
     proposal->references = 1;
     proposal->length = (uint32_t)octets.length;
-    proposal->digest = hash_finish(hash_octets(HASH_START, octets.data, bytes_size(octets)));
     memcpy(proposal->octets, octets.data, bytes_size(octets));
     return proposal;
+}
+
+uint64_t proposal_digest(const struct proposal *proposal)
+{
+    return hash_finish(hash_octets(HASH_START, proposal->octets, proposal->length));
 }
 
 struct proposal *proposal_hold(struct proposal *proposal)

@@ -13,7 +13,6 @@ struct proposal {
     struct txn_header header;
     uint32_t references;
     uint32_t length;
-    uint64_t digest; /* of the octets, for observations */
     uint8_t octets[];
 };
 
@@ -21,6 +20,9 @@ struct proposal {
 struct proposal *proposal_create(struct arena *arena, struct bytes octets);
 struct proposal *proposal_hold(struct proposal *proposal);
 void proposal_release(struct arena *arena, struct proposal *proposal); /* NULL is allowed */
+
+/* Of the octets.  It is not kept: nobody asks for that of most transactions, which a server reads from its log when it starts. */
+uint64_t proposal_digest(const struct proposal *proposal);
 
 static inline struct bytes proposal_octets(const struct proposal *proposal)
 {

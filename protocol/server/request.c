@@ -64,7 +64,7 @@ uint64_t request_digest(const struct request *request, const struct connections 
     hash = hash_mix(hash, (uint32_t)request->error);
     hash = hash_mix(hash, connections_worth(connections, request->conn, request->conn_serial));
     hash = hash_mix(hash, request->owner);
-    hash = hash_mix(hash, request->proposal == NULL ? 0 : request->proposal->digest);
+    hash = hash_mix(hash, request->proposal == NULL ? 0 : proposal_digest(request->proposal));
     hash = request->prepared == 0 ? hash : hash_mix(hash, (uint64_t)request->prepared);
     hash = request->is_local ? hash_mix(hash, 1) : hash;
     hash = hash_bytes(identity_digest(hash, request->identity), request->ready);

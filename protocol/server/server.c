@@ -122,6 +122,7 @@ static struct bytes make_config_text(struct arena *arena, const struct server_co
 static void step(struct node *node, const struct input *input, struct outputs *outputs);
 static uint32_t tasks(const struct node *node);
 static struct deadline next_deadline(const struct node *node);
+static struct node_outlook outlook(const struct node *node);
 static size_t deadlines(const struct node *node, struct deadline *deadlines, size_t capacity);
 static uint64_t digest(const struct node *node);
 static void check(const struct node *node);
@@ -131,6 +132,7 @@ static const struct node_behaviour behaviour = {
     .step = step,
     .tasks = tasks,
     .next_deadline = next_deadline,
+    .outlook = outlook,
     .deadlines = deadlines,
     .digest = digest,
     .check = check,
@@ -263,14 +265,14 @@ struct collector {
 
 static void collect(struct collector *collector, instant_ns at, enum timer timer, uint64_t subject)
 {
-    if (at == INSTANT_NEVER) {
-        return;
-    }
     struct deadline deadline = {at, timer, subject};
     if (collector->earliest_only) {
         if (at < collector->deadlines[0].at) {
             collector->deadlines[0] = deadline;
         }
+        return;
+    }
+    if (at == INSTANT_NEVER) {
         return;
     }
     if (collector->count < collector->capacity) {
@@ -284,9 +286,9 @@ static void collect_queue(struct collector *collector, const struct expiry_queue
     const struct expiry_bucket *bucket;
     const struct expiry_entry *entry;
     if (collector->earliest_only) {
-        entry = expiry_first(queue);
-        if (entry != NULL) {
-            collect(collector, entry->bucket->at, timer, entry->subject);
+        bucket = TAILQ_FIRST(&queue->buckets);
+        if (bucket != NULL) {
+            collect(collector, bucket->at, timer, TAILQ_FIRST(&bucket->entries)->subject);
         }
         return;
     }
@@ -369,8 +371,7 @@ static void collect_all(struct collector *collector, const struct server *server
     collect_queue(collector, &server->idle, TIMER_CONNECTION);
 }
 
-/* Hosts ask after every step.  With all calls inlined the collector stays in registers. */
-__attribute__((flatten)) static struct deadline next_deadline(const struct node *node)
+static struct deadline next_deadline(const struct node *node)
 {
     struct deadline earliest = {INSTANT_NEVER, TIMER_NONE, 0};
     struct collector collector = {&earliest, 0, 1, true};
@@ -387,7 +388,7 @@ static size_t deadlines(const struct node *node, struct deadline *deadlines, siz
 
 /* ---- tasks ---- */
 
-__attribute__((flatten)) static uint32_t tasks(const struct node *node)
+static uint32_t tasks(const struct node *node)
 {
     const struct server *server = const_server_of(node);
     uint32_t runnable = 0;
@@ -400,6 +401,12 @@ __attribute__((flatten)) static uint32_t tasks(const struct node *node)
     runnable |= (uint32_t)!STAILQ_EMPTY(&server->leader.to_sync) << TASK_SYNC;
     runnable |= (uint32_t)snapshot_stage_is_runnable(server) << TASK_SNAPSHOT;
     return runnable;
+}
+
+/* Hosts ask after every step.  With all calls inlined, only the times of the deadlines are read. */
+__attribute__((flatten)) static struct node_outlook outlook(const struct node *node)
+{
+    return (struct node_outlook){next_deadline(node).at, tasks(node)};
 }
 
 static void run_task(struct server *server, enum task task)
@@ -521,7 +528,7 @@ static uint64_t digest_with(const struct server *server, const struct random *ra
     hash = hash_mix(hash, (uint64_t)server->committed.stray);
     hash = hash_mix(hash, session_tracker_digest(&server->local));
     for (uint32_t i = 0; i < server->committed.count; i++) {
-        hash = hash_mix(hash, committed_log_at(&server->committed, i)->digest);
+        hash = hash_mix(hash, proposal_digest(committed_log_at(&server->committed, i)));
     }
     return hash_finish(hash);
 }

@@ -3,12 +3,20 @@
 #include <string.h>
 
 #include "protocol/base/ensure.h"
+#include "protocol/base/fetch.h"
 
 void committed_log_init(struct committed_log *log, struct arena *arena, uint32_t capacity)
 {
     memset(log, 0, sizeof *log);
     log->arena = arena;
     log->capacity = capacity;
+}
+
+/* Of the ring, for an index up to its size.  A division would take longer than the rest of adding a proposal. */
+static uint32_t place_of(const struct committed_log *log, uint32_t index)
+{
+    uint32_t place = log->first + index;
+    return place < log->allocated ? place : place - log->allocated;
 }
 
 static void grow(struct committed_log *log)
@@ -35,11 +43,11 @@ void committed_log_add(struct committed_log *log, struct proposal *proposal)
     }
     if (log->count == log->capacity) {
         proposal_release(log->arena, log->ring[log->first]);
-        log->first = (log->first + 1) % log->allocated;
+        log->first = place_of(log, 1);
         log->count--;
-        __builtin_prefetch(log->ring[log->first], 1); /* the next to go is too old to be in a cache */
+        fetch(log->ring[log->first], 2 * CACHE_LINE); /* the next to go is too old to be in a cache */
     }
-    log->ring[(log->first + log->count) % log->allocated] = proposal_hold(proposal);
+    log->ring[place_of(log, log->count)] = proposal_hold(proposal);
     log->count++;
     log->stray = 0;
 }
@@ -56,7 +64,7 @@ void committed_log_clear(struct committed_log *log)
 struct proposal *committed_log_at(const struct committed_log *log, uint32_t index)
 {
     ensure(index < log->count);
-    return log->ring[(log->first + index) % log->allocated];
+    return log->ring[place_of(log, index)];
 }
 
 uint32_t committed_log_lower_bound(const struct committed_log *log, zxid_t zxid)

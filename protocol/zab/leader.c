@@ -348,7 +348,7 @@ void leader_propose(struct server *server, struct proposal *proposal)
     statistics_proposed(server, bytes_size(proposal_octets(proposal)));
     server_observe(server, (struct observation){OBSERVE_PROPOSED,
                                                 {zxid, proposal->header.session, proposal->header.cxid,
-                                                 proposal->header.type, (int64_t)proposal->digest}});
+                                                 proposal->header.type, (int64_t)proposal_digest(proposal)}});
     struct handler *handler;
     TAILQ_FOREACH(handler, &leader->handlers, in_leader)
     {
@@ -635,7 +635,7 @@ uint64_t leader_digest(const struct leader *leader, const struct connections *co
     const struct outstanding *outstanding;
     TAILQ_FOREACH(outstanding, &leader->outstanding, next)
     {
-        hash = hash_mix(hash, outstanding->proposal->digest);
+        hash = hash_mix(hash, proposal_digest(outstanding->proposal));
         hash = hash_mix(hash, outstanding->acks);
         hash = quorums_needed_digest(hash, outstanding);
         const struct waiting_sync *sync;
@@ -647,7 +647,7 @@ uint64_t leader_digest(const struct leader *leader, const struct connections *co
     const struct unapplied *unapplied;
     STAILQ_FOREACH(unapplied, &leader->unapplied, next)
     {
-        hash = hash_mix(hash, unapplied->proposal->digest);
+        hash = hash_mix(hash, proposal_digest(unapplied->proposal));
     }
     return hash_finish(hash);
 }

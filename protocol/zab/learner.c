@@ -565,7 +565,7 @@ static uint64_t pending_digest(uint64_t hash, const struct pending_queue *queue)
     const struct pending *pending;
     STAILQ_FOREACH(pending, queue, next)
     {
-        hash = hash_mix(hash, pending->proposal->digest);
+        hash = hash_mix(hash, proposal_digest(pending->proposal));
     }
     return hash_mix(hash, 0);
 }
