@@ -108,6 +108,7 @@ static void add_row(struct world *world, uint32_t client, const struct operation
         .stat = -1,
     };
     g_array_append_val(record->operations, row);
+    record_foresee(record->operations, sizeof row);
     record_acl(record, operation);
 }
 
@@ -124,9 +125,9 @@ int64_t operation_record(struct world *world, uint32_t client, const struct oper
     return row;
 }
 
-static struct request_body request_body_of(const struct operation *operation)
+static void fill_body(const struct operation *operation, struct request_body *body)
 {
-    struct request_body body = {
+    *body = (struct request_body){
         .opcode = operation->opcode,
         .version = operation->version,
         .flags = operation->flags,
@@ -135,17 +136,16 @@ static struct request_body request_body_of(const struct operation *operation)
         .data = given(operation->data),
     };
     if (opcode_is_create(operation->opcode) || operation->opcode == OP_SET_ACL) {
-        body.acl = operation->acl.encoded.data == NULL ? acl_list_open() : operation->acl;
+        body->acl = operation->acl.encoded.data == NULL ? acl_list_open() : operation->acl;
     }
     if (operation->opcode == OP_CREATE_TTL) {
-        body.ttl_ms = operation->ttl_ms;
+        body->ttl_ms = operation->ttl_ms;
     } else if (operation->opcode == OP_RECONFIG) {
-        body.reconfig.joining = given(operation->joining);
-        body.reconfig.leaving = given(operation->leaving);
-        body.reconfig.new_members = given(operation->members);
-        body.reconfig.config_id = operation->version;
+        body->reconfig.joining = given(operation->joining);
+        body->reconfig.leaving = given(operation->leaving);
+        body->reconfig.new_members = given(operation->members);
+        body->reconfig.config_id = operation->version;
     }
-    return body;
 }
 
 static size_t octets_needed(const struct operation *operation)
@@ -162,12 +162,14 @@ static size_t octets_needed(const struct operation *operation)
 static void encode(struct jute_writer *writer, const struct operation *operation)
 {
     if (operation->opcode != OP_MULTI && operation->opcode != OP_MULTI_READ) {
-        struct request_body body = request_body_of(operation);
+        struct request_body body;
+        fill_body(operation, &body);
         request_body_write(writer, &body);
         return;
     }
     for (uint32_t i = 0; i < operation->part_count; i++) {
-        struct request_body part = request_body_of(&operation->parts[i]);
+        struct request_body part;
+        fill_body(&operation->parts[i], &part);
         multi_write_operation(writer, &part);
     }
     multi_write_end(writer);

@@ -10,6 +10,11 @@
 #define SHARED_TEXTS 1024U
 #define SHARED_LENGTH 64 /* from which on a text is worth looking for */
 
+struct shared_text {
+    uint64_t digest;
+    struct pool_text text;
+};
+
 struct record *record_new(void)
 {
     struct record *record = g_new0(struct record, 1);
@@ -29,7 +34,7 @@ struct record *record_new(void)
     record->warnings = g_array_new(FALSE, FALSE, sizeof(struct warning_row));
     record->words = g_array_new(FALSE, FALSE, sizeof(struct word_row));
     record->pool = g_byte_array_new();
-    record->shared = g_new(struct pool_text, SHARED_TEXTS);
+    record->shared = g_new(struct shared_text, SHARED_TEXTS);
     record_reset(record);
     return record;
 }
@@ -77,9 +82,7 @@ void record_reset(struct record *record)
     g_array_set_size(record->warnings, 0);
     g_array_set_size(record->words, 0);
     g_byte_array_set_size(record->pool, 0);
-    for (guint i = 0; i < SHARED_TEXTS; i++) {
-        record->shared[i] = (struct pool_text){0, -1};
-    }
+    memset(record->shared, 0, SHARED_TEXTS * sizeof record->shared[0]);
     struct pool_text none = record_string(record, NULL);
     record->run = (struct run_info){
         .scenario = none,
@@ -97,6 +100,7 @@ static struct pool_text add_text(struct record *record, struct bytes octets)
     struct pool_text text = {record->pool->len, octets.length};
     if (octets.length > 0) {
         g_byte_array_append(record->pool, octets.data, (guint)octets.length);
+        fetch(record->pool->data + record->pool->len + 2 * CACHE_LINE, CACHE_LINE);
     }
     return text;
 }
@@ -109,12 +113,13 @@ struct pool_text record_text(struct record *record, struct bytes octets)
     if (octets.length < SHARED_LENGTH) {
         return add_text(record, octets);
     }
-    struct pool_text *shared = &record->shared[hash_finish(trace_octets(HASH_START, octets)) % SHARED_TEXTS];
-    struct bytes known = record_octets(record, *shared);
-    if (known.length != octets.length || memcmp(known.data, octets.data, bytes_size(octets)) != 0) {
-        *shared = add_text(record, octets);
+    uint64_t digest = trace_octets(HASH_START, octets);
+    struct shared_text *shared = &record->shared[digest % SHARED_TEXTS];
+    if (shared->digest != digest || shared->text.length != octets.length ||
+        memcmp(record_octets(record, shared->text).data, octets.data, bytes_size(octets)) != 0) {
+        *shared = (struct shared_text){digest, add_text(record, octets)};
     }
-    return *shared;
+    return shared->text;
 }
 
 struct pool_text record_string(struct record *record, const char *string)
@@ -184,4 +189,5 @@ void record_observe(struct record *record, uint32_t node, int64_t time_ns, const
         .seq = record_next_seq(record),
     };
     g_array_append_val(record->observations, row);
+    record_foresee(record->observations, sizeof row);
 }

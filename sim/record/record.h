@@ -10,13 +10,14 @@
 
 #include <glib.h>
 
+#include "protocol/base/fetch.h"
 #include "protocol/base/types.h"
 #include "protocol/observation.h"
 
 #define RECORD_NEVER INT64_MAX /* time of what has not happened by the end of the run */
 
 struct pool_text {
-    uint64_t offset; /* into record->pool */
+    uint32_t offset; /* into record->pool, which GLib limits to 4 GiB */
     int32_t length;  /* octets; -1 is null */
 };
 
@@ -46,10 +47,10 @@ enum outcome {
 /* One operation of one client; its id is its index + 1.  The parts of a multi follow it as rows of their own whose parent is the multi's id. */
 struct operation_row {
     int32_t client;  /* node id */
-    int64_t parent;  /* id of the multi, or 0 */
     int32_t opcode;  /* protocol/wire/op.h */
-    int32_t xid;     /* cxid of the transaction it became; 0 before it was sent */
+    int64_t parent;  /* id of the multi, or 0 */
     int64_t session; /* it was sent on; 0 if none */
+    int32_t xid;     /* cxid of the transaction it became; 0 before it was sent */
     int32_t server;  /* node id of the server that answered, or -1 */
     enum outcome outcome;
     int32_t error;   /* of the answer; for parts of a multi its own */
@@ -232,8 +233,8 @@ struct record {
     GArray *warnings;
     GArray *words;
     GByteArray *pool;
-    struct pool_text *shared; /* long texts that were recorded lately, by their digest */
-    uint64_t seq;             /* last one given out */
+    struct shared_text *shared; /* long texts that were recorded lately, by their digest */
+    uint64_t seq;               /* last one given out */
 };
 
 struct record *record_new(void);
@@ -262,6 +263,12 @@ char *record_meaning(const struct record *record, int32_t observation);
 static inline uint64_t record_next_seq(struct record *record)
 {
     return ++record->seq;
+}
+
+/* A table grows into memory that no cache has: asks for that of the rows after the next, so that adding them need not wait. */
+static inline void record_foresee(const GArray *table, size_t row_octets)
+{
+    fetch(table->data + (table->len + 2) * row_octets, row_octets);
 }
 
 /* Adds what a node said of itself, or somebody noticed of it, at that time. */

@@ -28,6 +28,7 @@ static int64_t record_stat(struct record *record, const struct zk_stat *stat)
         .pzxid = stat->pzxid,
     };
     g_array_append_val(record->stats, row);
+    record_foresee(record->stats, sizeof row);
     return (int64_t)record->stats->len - 1;
 }
 
@@ -53,7 +54,7 @@ static struct pool_text record_children(struct record *record, struct string_lis
         ensure(string_list_next(&walk, &names[i]));
     }
     qsort(names, count, sizeof names[0], compare_bytes);
-    uint64_t offset = record->pool->len;
+    guint offset = record->pool->len;
     for (size_t i = 0; i < count; i++) {
         if (i > 0) {
             g_byte_array_append(record->pool, (const guint8 *)"\n", 1);

@@ -135,6 +135,7 @@ static void record_message(struct world *world, uint32_t connection, unsigned en
         .octets = keep_octets(world, of, end, octets),
     };
     g_array_append_val(world->record->messages, row);
+    record_foresee(world->record->messages, sizeof row);
     const struct link *link = &of->links[end];
     link_segment(link, link->count - 1)->row = (int64_t)world->record->messages->len - 1;
 }
@@ -248,6 +249,7 @@ static void append_disk_row(struct world *world, struct disk_row *row)
         row->finished_ns = (int64_t)world->now;
         row->seq = record_next_seq(world->record);
         g_array_append_val(world->record->disks, *row);
+        record_foresee(world->record->disks, sizeof *row);
     }
 }
 
