@@ -82,21 +82,48 @@ static bool may_have_happened(const struct operation_row *operation)
            operation->outcome != OUTCOME_NOT_SENT && !refused;
 }
 
+static void sort_out_operations(struct history *history)
+{
+    history->writes = g_array_new(FALSE, FALSE, sizeof(guint));
+    history->unanswered = g_array_new(FALSE, FALSE, sizeof(guint));
+    history->watching = g_array_new(FALSE, FALSE, sizeof(guint));
+    for (guint i = 0; i < history->record->operations->len; i++) {
+        const struct operation_row *operation = operation_at(history, i);
+        if (may_have_happened(operation)) {
+            g_array_append_val(history->writes, i);
+        }
+        if (!operation_is_answered(operation)) {
+            g_array_append_val(history->unanswered, i);
+        }
+        if (operation->watch || operation->opcode == OP_ADD_WATCH) {
+            g_array_append_val(history->watching, i);
+        }
+    }
+}
+
+/* The row of the k-th write; those of the next ones are on their way. */
+static const struct operation_row *write_at(const struct history *history, guint k)
+{
+    if (k + HISTORY_FORESIGHT < history->writes->len) {
+        fetch(operation_at(history, g_array_index(history->writes, guint, k + HISTORY_FORESIGHT)), 2 * CACHE_LINE);
+    }
+    return operation_at(history, g_array_index(history->writes, guint, k));
+}
+
 static struct write_table index_writes(const struct history *history)
 {
     struct write_table table = {.count = 16};
-    while (table.count < 2 * (size_t)history->record->operations->len) {
+    while (table.count < 4 * (size_t)history->writes->len) {
         table.count *= 2;
     }
     table.slots = index_array(table.count);
     table.older = index_array(history->record->operations->len);
-    for (guint i = 0; i < history->record->operations->len; i++) {
-        const struct operation_row *operation = operation_at(history, i);
-        if (may_have_happened(operation)) {
-            size_t slot = write_slot(history, &table, operation->session, operation->xid);
-            table.older[i] = table.slots[slot];
-            table.slots[slot] = (int32_t)i;
-        }
+    for (guint k = 0; k < history->writes->len; k++) {
+        guint i = g_array_index(history->writes, guint, k);
+        const struct operation_row *operation = write_at(history, k);
+        size_t slot = write_slot(history, &table, operation->session, operation->xid);
+        table.older[i] = table.slots[slot];
+        table.slots[slot] = (int32_t)i;
     }
     return table;
 }
@@ -118,10 +145,9 @@ bool history_is_acknowledged(const struct history *history, const struct operati
 static void gather_claims(struct history *history, GArray *more)
 {
     size_t hint = 0;
-    for (guint i = 0; i < history->record->operations->len; i++) {
-        const struct operation_row *operation = operation_at(history, i);
-        if (!may_have_happened(operation) || !operation_is_answered(operation) || operation->zxid <= 0 ||
-            ends_alone(history, operation)) {
+    for (guint k = 0; k < history->writes->len; k++) {
+        const struct operation_row *operation = write_at(history, k);
+        if (!operation_is_answered(operation) || operation->zxid <= 0 || ends_alone(history, operation)) {
             continue;
         }
         hint = history_position(history, operation->zxid, hint);
@@ -186,9 +212,10 @@ static void match_changes(struct history *history, const struct write_table *tab
 
 static void find_taken(struct history *history)
 {
-    for (guint i = 0; i < history->record->operations->len; i++) {
-        const struct operation_row *operation = operation_at(history, i);
-        if (!may_have_happened(operation) || !operation_is_answered(operation) || operation->zxid <= 0) {
+    for (guint k = 0; k < history->writes->len; k++) {
+        guint i = g_array_index(history->writes, guint, k);
+        const struct operation_row *operation = write_at(history, k);
+        if (!operation_is_answered(operation) || operation->zxid <= 0) {
             continue;
         }
         int32_t made = history->change_made[i];
@@ -320,7 +347,7 @@ static size_t fill_replies(struct history *history, const struct session_index *
     size_t count = 0;
     bool sorted = true;
     for (size_t i = session->operation_start; i < session->operation_end; i++) {
-        const struct operation_row *row = operation_at(history, history->session_operations[i]);
+        const struct operation_row *row = operation_at(history, history_session_operation(history, session, i));
         if (!operation_is_answered(row)) {
             continue;
         }
@@ -453,8 +480,8 @@ static void intern_made_paths(struct history *history)
 {
     const struct record *record = history->record;
     bool recursive = false;
-    for (guint i = 0; i < record->operations->len && !recursive; i++) {
-        recursive = operation_at(history, i)->opcode == OP_ADD_WATCH;
+    for (guint k = 0; k < history->watching->len && !recursive; k++) {
+        recursive = operation_at(history, g_array_index(history->watching, guint, k))->opcode == OP_ADD_WATCH;
     }
     for (guint i = 0; i < record->operations->len && recursive; i++) {
         struct bytes made = record_octets(record, operation_at(history, i)->result_path);
@@ -558,23 +585,11 @@ static void build_proofs(struct history *history)
     }
 }
 
-static guint *link_news(const GArray *observations)
-{
-    guint *next = g_new(guint, observations->len + 1);
-    guint news = observations->len;
-    for (guint i = observations->len; i-- > 0;) {
-        enum observation_type type = g_array_index(observations, struct observation_row, i).observation.type;
-        next[i] = news;
-        news = type >= OBSERVE_PROPOSED && type <= OBSERVE_DELIVERED ? news : i;
-    }
-    return next;
-}
-
 struct history *history_new(const struct record *record)
 {
     struct history *history = g_new0(struct history, 1);
     history->record = record;
-    history->next_news = link_news(record->observations);
+    sort_out_operations(history);
     history->is_silent = is_silent(record);
     history->spec = spec_new();
     history_begin_spec(history);
@@ -607,6 +622,9 @@ void history_free(struct history *history)
     for (size_t i = 0; i < GUARANTEE_COUNT; i++) {
         g_string_free(history->reports[i].story, TRUE);
     }
+    g_array_free(history->writes, TRUE);
+    g_array_free(history->unanswered, TRUE);
+    g_array_free(history->watching, TRUE);
     g_free(history->next_news);
     spec_free(history->spec);
     g_array_free(history->changes, TRUE);

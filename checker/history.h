@@ -16,6 +16,7 @@
 
 #include "checker/guarantee.h"
 #include "checker/spec.h"
+#include "protocol/base/fetch.h"
 
 #define NO_INDEX (-1)
 
@@ -90,6 +91,11 @@ struct history {
     GArray **proofs;       /* by node: guint, indices of the identities that it proved, in order of time */
     bool orphan_inherited; /* a znode from before the run has no parent */
 
+    /* Indices of operations (guint), in order: who looks for one of these kinds need not read all rows. */
+    GArray *writes;     /* that may have happened */
+    GArray *unanswered; /* pending, indeterminate or not sent */
+    GArray *watching;   /* that ask for a watch, one-shot or standing */
+
     GArray *changes;        /* struct change, by zxid; of equal zxids the first delivered first */
     guint *next_news;       /* by observation: see history_next_news() */
     int32_t *change_of;     /* observation -> change, for OBSERVE_DELIVERED */
@@ -137,7 +143,7 @@ static inline bool history_is_inherited(const struct history *history, zxid_t zx
     return zxid <= history->record->run.inherited_zxid;
 }
 
-/* Fills changes, proposals, establishments and sweeps from what was observed. */
+/* Fills changes, proposals, establishments, sweeps and next_news from what was observed. */
 void history_gather_changes(struct history *history);
 
 /* Sorts and joins `more` into the changes.  Of the same transaction the first observation stays. */
@@ -198,6 +204,18 @@ static inline bool history_is_read_only(const struct history *history, int64_t s
 static inline const struct operation_row *operation_at(const struct history *history, int64_t index)
 {
     return &g_array_index(history->record->operations, struct operation_row, index);
+}
+
+/* A session's rows lie far apart, so whoever goes through them asks memory for one that comes later. */
+#define HISTORY_FORESIGHT 8U
+
+static inline int32_t history_session_operation(const struct history *history, const struct session_index *session,
+                                                size_t place)
+{
+    if (place + HISTORY_FORESIGHT < session->operation_end) {
+        fetch(operation_at(history, history->session_operations[place + HISTORY_FORESIGHT]), 2 * CACHE_LINE);
+    }
+    return history->session_operations[place];
 }
 
 static inline const struct observation_row *observation_at(const struct history *history, int64_t index)

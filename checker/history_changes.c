@@ -7,8 +7,8 @@
 
 /* ---- positions in a sorted array of changes --------------------------------------------------------------------- */
 
-/* How many of `changes` have a zxid <= `zxid`: gallops from `hint`, because rows come nearly in order. */
-static size_t position_in(const GArray *changes, zxid_t zxid, size_t hint)
+/* Gallops from `hint`, because rows come nearly in order. */
+static size_t search_position(const GArray *changes, zxid_t zxid, size_t hint)
 {
     const struct change *all = (const struct change *)(const void *)changes->data;
     size_t low = 0;
@@ -48,6 +48,17 @@ static size_t position_in(const GArray *changes, zxid_t zxid, size_t hint)
     return low;
 }
 
+/* How many of `changes` have a zxid <= `zxid`.  Within an epoch zxids count on one by one, so a neighbour mostly tells where it stands. */
+static size_t position_in(const GArray *changes, zxid_t zxid, size_t hint)
+{
+    const struct change *all = (const struct change *)(const void *)changes->data;
+    size_t near = hint == 0 || hint > changes->len ? changes->len : hint;
+    size_t guess = near == 0 ? 0 : near + ((size_t)zxid - (size_t)all[near - 1].zxid);
+    bool is_right = guess > 0 && guess <= changes->len && all[guess - 1].zxid == zxid &&
+                    (guess == changes->len || all[guess].zxid > zxid);
+    return is_right ? guess : search_position(changes, zxid, hint);
+}
+
 size_t history_position(const struct history *history, zxid_t zxid, size_t hint)
 {
     return position_in(history->changes, zxid, hint);
@@ -64,6 +75,7 @@ struct gathering {
     zxid_t *applied; /* per node: last zxid that its tree has for sure */
     GArray *reached; /* zxid_t: logs of which everything took effect */
     size_t *hints;   /* per node */
+    guint linked;    /* so many observations know their next news */
     bool unsorted_proposals;
 };
 
@@ -300,6 +312,18 @@ static void gather_recovered(struct history *history, GArray *more)
     }
 }
 
+static bool is_news(const struct observation_row *row)
+{
+    return row->observation.type < OBSERVE_PROPOSED || row->observation.type > OBSERVE_DELIVERED;
+}
+
+static void link_to_news(struct gathering *gathering, guint news)
+{
+    for (; gathering->linked < news; gathering->linked++) {
+        gathering->history->next_news[gathering->linked] = news;
+    }
+}
+
 void history_gather_changes(struct history *history)
 {
     const struct record *record = history->record;
@@ -313,9 +337,14 @@ void history_gather_changes(struct history *history)
         .reached = g_array_new(FALSE, FALSE, sizeof(zxid_t)),
         .hints = g_new0(size_t, nodes),
     };
+    history->next_news = g_new(guint, record->observations->len + 1);
     for (guint i = 0; i < record->observations->len; i++) {
         gather(&gathering, observation_at(history, i), i);
+        if (is_news(observation_at(history, i))) {
+            link_to_news(&gathering, i);
+        }
     }
+    link_to_news(&gathering, record->observations->len);
     if (gathering.unsorted_proposals) {
         qsort(history->proposals->data, history->proposals->len, sizeof(struct change), compare_changes);
     }

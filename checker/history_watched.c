@@ -30,7 +30,8 @@ GArray *history_paths_below(const struct history *history, path_id root)
 static void mark_standing(struct history *history)
 {
     GHashTable *roots = g_hash_table_new(NULL, NULL);
-    for (guint i = 0; i < history->record->operations->len; i++) {
+    for (guint k = 0; k < history->watching->len; k++) {
+        guint i = g_array_index(history->watching, guint, k);
         const struct operation_row *row = operation_at(history, i);
         path_id root = history->paths[i];
         if (row->opcode != OP_ADD_WATCH || root == PATH_NONE || root >= history->watched_count) {
@@ -39,8 +40,8 @@ static void mark_standing(struct history *history)
         history->watched[root] = 1;
         if (row->flags == ADD_WATCH_PERSISTENT_RECURSIVE && g_hash_table_add(roots, GINT_TO_POINTER(root))) {
             GArray *paths = history_paths_below(history, root);
-            for (guint k = 0; k < paths->len; k++) {
-                history->watched[g_array_index(paths, path_id, k)] = 1;
+            for (guint n = 0; n < paths->len; n++) {
+                history->watched[g_array_index(paths, path_id, n)] = 1;
             }
             g_array_unref(paths);
         }
@@ -69,7 +70,8 @@ void history_note_touch(struct history *history, zxid_t zxid, const struct spec_
 
 void history_mark_watched(struct history *history)
 {
-    for (guint i = 0; i < history->record->operations->len; i++) {
+    for (guint k = 0; k < history->watching->len; k++) {
+        guint i = g_array_index(history->watching, guint, k);
         if (operation_at(history, i)->watch && history->paths[i] != PATH_NONE) {
             history->watched[history->paths[i]] = 1;
         }

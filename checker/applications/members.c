@@ -231,7 +231,7 @@ static bool find_members(struct scan *scan)
 {
     const struct record *record = scan->history->record;
     bool found = false;
-    for (guint i = 0; i < record->observations->len; i++) {
+    for (guint i = 0; i < record->observations->len; i = history_next_news(scan->history, i)) {
         const struct observation_row *row = observation_at(scan->history, i);
         if (row->observation.type == OBSERVE_GROUP_JOINED && row->observation.value[1] >= 0 &&
             row->observation.value[1] < MEMBERS_MAX) {
@@ -296,7 +296,7 @@ static void walk(struct scan *scan)
 {
     const struct record *record = scan->history->record;
     guint fault = 0;
-    for (guint i = 0; i < record->observations->len; i++) {
+    for (guint i = 0; i < record->observations->len; i = history_next_news(scan->history, i)) {
         const struct observation_row *row = observation_at(scan->history, i);
         if (!is_about_groups(row)) {
             continue;

@@ -191,7 +191,7 @@ static void walk(struct scan *scan)
 {
     const struct record *record = scan->history->record;
     guint fault = 0;
-    for (guint i = 0; i < record->observations->len; i++) {
+    for (guint i = 0; i < record->observations->len; i = history_next_news(scan->history, i)) {
         const struct observation_row *row = row_at(scan, i);
         if (row->observation.type < OBSERVE_ACQUIRED && row->observation.type != OBSERVE_SESSION_EXPIRED) {
             continue;

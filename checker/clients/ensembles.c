@@ -173,7 +173,7 @@ static int32_t operation_of_proposal(const struct history *history, zxid_t zxid)
 /* A leader writes down what it proposes.  If it comes back without the transaction and leads again, it puts that into force all the same. */
 static void gather_taken_over(const struct history *history, GArray *reconfigurations)
 {
-    for (guint i = 0; i < history->record->observations->len; i++) {
+    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
         const struct observation *observation = &observation_at(history, i)->observation;
         zxid_t version = observation->value[0];
         if (observation->type == OBSERVE_MEMBERSHIP && zxid_counter(version) != 0 &&

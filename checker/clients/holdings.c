@@ -10,9 +10,12 @@
 
 struct holdings holdings_of(struct history *history)
 {
-    struct holdings holdings = {.history = history, .first = history->record->observations->len};
+    struct holdings holdings = {.history = history, .first = history->record->observations->len, .least = INT64_MAX};
     while (holdings.first > 0 && observation_is_inventory(&observation_at(history, holdings.first - 1)->observation)) {
-        holdings.first--;
+        const struct observation *said = &observation_at(history, --holdings.first)->observation;
+        bool is_compared =
+            said->type == OBSERVE_INVENTORY || said->type == OBSERVE_QUOTAS || said->type == OBSERVE_TREE_SIZE;
+        holdings.least = is_compared ? MIN(holdings.least, said->value[0]) : holdings.least;
     }
     return holdings;
 }
@@ -95,6 +98,9 @@ void holdings_compare(const struct holdings *holdings, size_t position)
     struct history *history = holdings->history;
     struct spec_size size;
     bool is_measured = false;
+    if (position < history->changes->len && change_at(history, position)->zxid <= holdings->least) {
+        return;
+    }
     for (guint i = holdings->first; i < history->record->observations->len && !holdings->is_elsewhere; i++) {
         const struct observation_row *row = observation_at(history, i);
         zxid_t zxid = row->observation.value[0];

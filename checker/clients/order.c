@@ -147,7 +147,7 @@ void pass_sessions(struct history *history)
         struct walk walk = {
             .history = history, .write = NO_INDEX, .own = NO_INDEX, .read = NO_INDEX, .answered = NO_INDEX};
         for (size_t i = session->operation_start; i < session->operation_end; i++) {
-            walk_operation(&walk, history->session_operations[i]);
+            walk_operation(&walk, history_session_operation(history, session, i));
         }
     }
     check_opened_once(history);

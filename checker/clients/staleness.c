@@ -171,7 +171,7 @@ static void check_session(struct staleness *staleness, const struct session_inde
     int32_t sync = NO_INDEX;
     int32_t promised = NO_INDEX;
     for (size_t i = session->operation_start; i < session->operation_end; i++) {
-        int32_t index = history->session_operations[i];
+        int32_t index = history_session_operation(history, session, i);
         const struct operation_row *row = operation_at(history, index);
         if (row->opcode == OP_SYNC && row->outcome == OUTCOME_OK && row->server >= 0) {
             sync = index;

@@ -45,8 +45,8 @@ static void count_connections(const struct history *history, struct service *ser
     for (guint i = 0; i < record->sessions->len; i++) {
         last[g_array_index(record->sessions, struct session_row, i).client] = (int32_t)i;
     }
-    for (guint i = 0; i < record->operations->len; i++) {
-        const struct operation_row *row = operation_at(history, i);
+    for (guint k = 0; k < history->unanswered->len; k++) {
+        const struct operation_row *row = operation_at(history, g_array_index(history->unanswered, guint, k));
         if (row->opcode == OP_CLOSE_SESSION && row->outcome == OUTCOME_PENDING) {
             last[row->client] = NO_INDEX; /* nobody knows how far that is */
         }

@@ -254,6 +254,9 @@ static void follow_reply(struct follower *follower, size_t number)
 {
     const struct reply *reply = &follower->replies[number];
     const struct operation_row *row = operation_at(follower->history, reply->operation);
+    if (number + HISTORY_FORESIGHT < follower->reply_count) {
+        fetch(operation_at(follower->history, reply[HISTORY_FORESIGHT].operation), CACHE_LINE);
+    }
     judge_read(follower, reply, row);
     if ((row->opcode == OP_REMOVE_WATCHES || row->opcode == OP_CHECK_WATCHES) && row->outcome == OUTCOME_OK) {
         remove_watches(follower, row, follower->history->paths[reply->operation], number);
@@ -419,6 +422,9 @@ static void follow_session(struct follower *follower)
 
 void pass_watches(struct history *history)
 {
+    if (history->watching->len == 0 && history->record->events->len == 0) {
+        return;
+    }
     history_note_idle_clients(history);
     struct follower follower = {
         .history = history,

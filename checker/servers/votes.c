@@ -11,7 +11,7 @@
 
 static bool is_reconfigured(const struct history *history)
 {
-    for (guint i = 0; i < history->record->observations->len; i++) {
+    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
         if (observation_at(history, i)->observation.type == OBSERVE_MEMBERSHIP) {
             return true;
         }
