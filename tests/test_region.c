@@ -102,7 +102,40 @@ static void a_renewed_region_is_filled_as_before(void)
     }
 }
 
+/* Some larger than what stays mapped, and some where another one's middle was. */
+static void fill_regions(struct random *random, const uint64_t capacities[3], struct arena *arenas[3])
+{
+    for (size_t i = 0; i < 3; i++) {
+        arenas[i] = region_new(&(struct region_place){NULL, 0}, capacities[i]);
+        CU_ASSERT_FATAL(arenas[i] != NULL);
+        arena_alloc(arenas[i], (size_t)random_below(random, capacities[i] / 2));
+    }
+    for (size_t i = 0; i < 3; i++) {
+        region_free(arenas[i]);
+    }
+}
+
+/* Somebody's protocol may order things by their addresses, and a seed of a sweep must come out as it does alone. */
+static void regions_lie_where_they_would_if_none_had_been_before(void)
+{
+    static const uint64_t usual[3] = {16 * MIB, MIB, 8 * MIB};
+    struct random random;
+    struct arena *first[3], *later[3];
+    random_seed(&random, 4);
+    fill_regions(&random, usual, first);
+    for (unsigned round = 0; round < 30; round++) {
+        uint64_t others[3];
+        for (size_t i = 0; i < 3; i++) {
+            others[i] = random_between(&random, MIB / 16, 12 * MIB);
+        }
+        fill_regions(&random, others, later);
+        fill_regions(&random, usual, later);
+        CHECK(memcmp(first, later, sizeof first) == 0);
+    }
+}
+
 static const struct test_case cases[] = {
+    {"regions lie where they would if none had been before", regions_lie_where_they_would_if_none_had_been_before},
     {"blocks keep what they hold", blocks_keep_what_they_hold},
     {"a copy brings everything back", a_copy_brings_everything_back},
     {"a renewed region is filled as before", a_renewed_region_is_filled_as_before},

@@ -13,7 +13,11 @@
 #include "protocol/base/ensure.h"
 #include "sim/cmd/command.h"
 
-#define HUGE_FROM ((size_t)4 << 20)
+#define HUGE_PAGE ((size_t)2 << 20)
+#define TABLE_FROM (HUGE_PAGE / 4)
+#define MAPPED_FROM (2 * HUGE_PAGE)
+#define HEAP_STEP (4 * HUGE_PAGE)
+#define BLOCK_HEAD 32U /* at least what glibc puts before a block of its own mapping */
 
 /* NOLINTBEGIN(readability-identifier-naming): glibc's names */
 void *__libc_malloc(size_t octets);
@@ -29,20 +33,38 @@ static void *given(void *region)
     return region;
 }
 
-/* What grows this large is a table of the record, and is written from its beginning to its end.  A page fault for each 4 KiB of it would take a
- * tenth of a long run. */
-static void *in_huge_pages(void *region, size_t octets)
+/* ---- huge pages: a page fault for each 4 KiB of the record and of the checks' tables would take a tenth of a long run ---- */
+
+/* What is smaller comes from the heap, which grows in large steps and is kept for the next run of a sweep.  What is larger is a mapping of its own, and
+ * grows without being copied. */
+__attribute__((constructor)) static void shape_heap(void)
 {
-    if (octets >= HUGE_FROM) {
-        size_t before = (uintptr_t)region % (size_t)sysconf(_SC_PAGESIZE);
-        (void)madvise((char *)region - before, before + malloc_usable_size(region), MADV_HUGEPAGE);
+    mallopt(M_MMAP_THRESHOLD, (int)MAPPED_FROM);
+    mallopt(M_TOP_PAD, (int)HEAP_STEP);
+    mallopt(M_TRIM_THRESHOLD, (int)(8 * HEAP_STEP));
+}
+
+/* Linux begins a mapping at a huge page if it is as long as a number of them. */
+static size_t whole_pages(size_t octets)
+{
+    bool is_mapped = octets >= MAPPED_FROM && octets < SIZE_MAX / 2;
+    return is_mapped ? (octets + BLOCK_HEAD + HUGE_PAGE - 1) / HUGE_PAGE * HUGE_PAGE - BLOCK_HEAD : octets;
+}
+
+/* Of a block in the heap, all of the heap behind it, too.  A command that never asks for much keeps its small pages. */
+static void *in_huge_pages(char *block, size_t octets)
+{
+    if (octets >= TABLE_FROM) {
+        char *page = block - (uintptr_t)block % (size_t)sysconf(_SC_PAGESIZE), *heap_end = sbrk(0);
+        char *end = (uintptr_t)block < (uintptr_t)heap_end ? heap_end : block + malloc_usable_size(block);
+        (void)madvise(page, (size_t)(end - page), MADV_HUGEPAGE);
     }
-    return region;
+    return block;
 }
 
 void *malloc(size_t octets)
 {
-    return given(__libc_malloc(octets));
+    return in_huge_pages(given(__libc_malloc(whole_pages(octets))), octets);
 }
 
 void *calloc(size_t count, size_t octets)
@@ -53,7 +75,7 @@ void *calloc(size_t count, size_t octets)
 /* Of no octets it is free(), which gives nothing. */
 void *realloc(void *old, size_t octets)
 {
-    void *region = __libc_realloc(old, octets);
+    void *region = __libc_realloc(old, whole_pages(octets));
     return octets == 0 ? region : in_huge_pages(given(region), octets);
 }
 

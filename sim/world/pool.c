@@ -4,6 +4,9 @@
 
 #define CHUNK_OCTETS (UINT64_C(2) << 20) /* a huge page */
 
+/* Between two pieces, so that they begin at different places in their pages: a cache has room for only a few lines at the same one. */
+#define GAP_OCTETS 192U
+
 struct free_piece {
     struct free_piece *next;
 };
@@ -57,12 +60,12 @@ void *pool_take(uint64_t octets)
         *list = piece->next;
         return piece;
     }
-    if (fresh_octets < octets && !add_chunk()) {
+    if (fresh_octets < octets + GAP_OCTETS && !add_chunk()) {
         return NULL;
     }
     uint8_t *taken = fresh;
-    fresh += octets;
-    fresh_octets -= octets;
+    fresh += octets + GAP_OCTETS;
+    fresh_octets -= octets + GAP_OCTETS;
     return taken;
 }
 

@@ -9,7 +9,7 @@
  * Small regions, of which there may be thousands, begin with pieces of the pool (pool.h) that lie anywhere; only what outgrows them
  * gets addresses of its own.
  *
- * Pages:    what a region takes beyond a few MiB is in huge pages, where the machine has them.
+ * Content:  a new region may hold what an old one left (mapping.h).
  *
  * Errors:   when the machine gives no more, the allocation ends the program by "out of memory".
  */

@@ -1,0 +1,189 @@
+#include "sim/world/mapping.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+
+/* A mapping begins so far before a huge page. */
+#define HUGE_FROM (UINT64_C(1) << 20)
+#define HUGE_PAGE (UINT64_C(2) << 20)
+
+/* Between what the explorer's memory takes (checker/explore/store/shared.c) and the libraries; sanitizers leave it free, too. */
+#define ZONE_BEGIN (UINT64_C(0x640000000000) + HUGE_PAGE - HUGE_FROM)
+#define ZONE_END UINT64_C(0x7e0000000000)
+#define SPANS_MAX 32768U
+
+#define SPARES_MAX 32U
+#define SPARE_OCTETS_MAX (HUGE_FROM + HUGE_PAGE)
+
+static uint64_t round_up(uint64_t octets, uint64_t unit)
+{
+    return (octets + unit - 1) / unit * unit;
+}
+
+/* ---- addresses ---- */
+
+struct span {
+    uint64_t begin, end;
+};
+
+static struct span spans[SPANS_MAX]; /* taken, in the order of their addresses */
+static uint32_t span_count;
+static uint32_t packed; /* so many of the first lie side by side, without a gap */
+
+static uint64_t end_before(uint32_t at)
+{
+    return at == 0 ? ZONE_BEGIN : spans[at - 1].end;
+}
+
+/* The first gap that is large enough; 0: there is none. */
+static uint64_t take_span(uint64_t octets)
+{
+    uint32_t at = packed;
+    uint64_t begin = end_before(at);
+    while (at < span_count && spans[at].begin - begin < octets) {
+        begin = spans[at++].end;
+    }
+    if (span_count == SPANS_MAX || ZONE_END - begin < octets) {
+        return 0;
+    }
+    memmove(&spans[at + 1], &spans[at], (span_count - at) * sizeof spans[0]);
+    spans[at] = (struct span){begin, begin + octets};
+    span_count++;
+    while (packed < span_count && spans[packed].begin == end_before(packed)) {
+        packed++;
+    }
+    return begin;
+}
+
+static int compare_begins(const void *a, const void *b)
+{
+    uint64_t left = ((const struct span *)a)->begin, right = ((const struct span *)b)->begin;
+    return (left > right) - (left < right);
+}
+
+static void give_span_back(uint64_t begin)
+{
+    const struct span wanted = {.begin = begin};
+    struct span *span = bsearch(&wanted, spans, span_count, sizeof wanted, compare_begins);
+    if (span != NULL) {
+        uint32_t at = (uint32_t)(span - spans);
+        span_count--;
+        packed = packed < at ? packed : at;
+        memmove(span, span + 1, (span_count - at) * sizeof wanted);
+    }
+}
+
+/* ---- what stays mapped ---- */
+
+static struct mapping spares[SPARES_MAX];
+static uint32_t spare_count;
+
+/* How much is still mapped at the beginning of these addresses.  Other spares among them go. */
+static uint64_t take_spare(const uint8_t *begin, uint64_t span)
+{
+    uint64_t mapped = 0;
+    for (uint32_t i = spare_count; i-- > 0;) {
+        struct mapping spare = spares[i];
+        if (spare.begin + spare.mapped <= begin || spare.begin >= begin + span) {
+            continue;
+        }
+        spares[i] = spares[--spare_count];
+        if (spare.begin == begin && spare.mapped <= span) {
+            mapped = spare.mapped;
+        } else {
+            munmap(spare.begin, spare.mapped);
+        }
+    }
+    return mapped;
+}
+
+/* How much of it stays. */
+static uint64_t keep_spare(struct mapping mapping)
+{
+    if (spare_count == SPARES_MAX || (uintptr_t)mapping.begin < ZONE_BEGIN) {
+        return 0;
+    }
+    mapping.mapped = mapping.mapped < SPARE_OCTETS_MAX ? mapping.mapped : SPARE_OCTETS_MAX;
+    spares[spare_count++] = mapping;
+    return mapping.mapped;
+}
+
+/* ---- memory ---- */
+
+static bool map(uint8_t *wanted, uint64_t octets)
+{
+    void *got = mmap(wanted, octets, PROT_READ | PROT_WRITE,
+                     MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE | MAP_FIXED_NOREPLACE, -1, 0);
+    if (got != MAP_FAILED && got != wanted) { /* kernels before 4.17 take the address for a hint */
+        munmap(got, octets);
+        errno = EEXIST;
+        return false;
+    }
+    return got == wanted;
+}
+
+struct mapping mapping_new_at(uint8_t *begin, uint64_t span)
+{
+    return map(begin, MAPPING_LEAST) ? (struct mapping){begin, MAPPING_LEAST, span} : (struct mapping){0};
+}
+
+/* Where something of others lies already, a place is given up for good. */
+struct mapping mapping_new(uint64_t span)
+{
+    for (;;) {
+        uint64_t place = take_span(round_up(span, HUGE_PAGE));
+        if (place == 0) {
+            return (struct mapping){0};
+        }
+        uint8_t *begin = (uint8_t *)(uintptr_t)place; /* NOLINT(performance-no-int-to-ptr): the address is the point */
+        uint64_t spare = take_spare(begin, span);
+        struct mapping mapping = spare > 0 ? (struct mapping){begin, spare, span} : mapping_new_at(begin, span);
+        if (mapping.begin != NULL) {
+            return mapping;
+        }
+        if (errno != EEXIST) {
+            give_span_back(place);
+            return mapping;
+        }
+    }
+}
+
+/* Twice as much as before, up to the end of a huge page. */
+static uint64_t generous_size(const struct mapping *mapping, uint64_t least)
+{
+    uint64_t wanted = least < 2 * mapping->mapped ? 2 * mapping->mapped : least;
+    wanted = wanted > HUGE_FROM ? HUGE_FROM + round_up(wanted - HUGE_FROM, HUGE_PAGE) : wanted;
+    return wanted < mapping->span ? wanted : mapping->span;
+}
+
+static bool map_until(struct mapping *mapping, uint64_t octets)
+{
+    if (!map(mapping->begin + mapping->mapped, octets - mapping->mapped)) {
+        return false;
+    }
+    if (octets > HUGE_FROM) {
+        (void)madvise(mapping->begin + HUGE_FROM, octets - HUGE_FROM, MADV_HUGEPAGE);
+    }
+    mapping->mapped = octets;
+    return true;
+}
+
+bool mapping_reach(struct mapping *mapping, uint64_t octets)
+{
+    if (octets <= mapping->mapped || octets > mapping->span) {
+        return octets <= mapping->mapped;
+    }
+    uint64_t least = round_up(octets, MAPPING_UNIT);
+    return map_until(mapping, generous_size(mapping, least)) || map_until(mapping, least);
+}
+
+void mapping_free(struct mapping mapping)
+{
+    uint64_t kept = keep_spare(mapping);
+    if (kept < mapping.mapped) {
+        munmap(mapping.begin + kept, mapping.mapped - kept);
+    }
+    give_span_back((uint64_t)(uintptr_t)mapping.begin);
+}
