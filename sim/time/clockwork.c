@@ -46,6 +46,7 @@ struct clockwork *clockwork_new(struct world *world, const struct clockwork_conf
     uint32_t count = world->node_count;
     clockwork->world = world;
     clockwork->config = *config;
+    clockwork->has_limited_processor = processor_is_limited(&config->processor);
     clockwork->node_count = count;
     clockwork->livelock.node = NODE_NONE;
     clockwork->connection_base = count * NODE_SOURCES;
@@ -76,7 +77,7 @@ static void forget_node(struct clockwork *clockwork, uint32_t index)
     for (unsigned i = 0; i < NODE_SOURCES; i++) {
         event_queue_clear(&clockwork->queue, node_source(index, i));
     }
-    schedule->tasks = 0;
+    schedule->tasks = schedule->runnable = 0;
     schedule->waiting_bits = 0;
     schedule->wake_local = INSTANT_NEVER;
     schedule->busy_until = clockwork->world->now;
@@ -135,13 +136,20 @@ static void take_up(struct clockwork *clockwork, struct fresh fresh)
     }
 }
 
-void clockwork_refresh(struct clockwork *clockwork)
+__attribute__((noinline)) static void take_up_all(struct clockwork *clockwork)
 {
     struct world *world = clockwork->world;
     for (uint32_t i = 0; i < world->fresh_count; i++) {
         take_up(clockwork, world->fresh[i]); /* may add to the list */
     }
     world_clear_fresh(world);
+}
+
+void clockwork_refresh(struct clockwork *clockwork)
+{
+    if (clockwork->world->fresh_count > 0) {
+        take_up_all(clockwork);
+    }
 }
 
 /* ---- what is due ---- */
@@ -160,19 +168,14 @@ bool clockwork_perform_source(struct clockwork *clockwork, uint32_t index, uint3
                                                 : clockwork_perform_connection_source(clockwork, index, source);
 }
 
-static bool dispatch(struct clockwork *clockwork, uint32_t source)
+static uint32_t node_of(const struct clockwork *clockwork, uint32_t source)
 {
     if (source_is_of_node(clockwork, source)) {
-        uint32_t index = source / NODE_SOURCES;
-        if (source % NODE_SOURCES == SOURCE_CPU) {
-            return clockwork_work_off(clockwork, index);
-        }
-        return clockwork_arrive(clockwork, index, source);
+        return source / NODE_SOURCES;
     }
     const struct connection *of = &clockwork->world->network.connections[connection_of_source(clockwork, source)];
     uint32_t kind = connection_source_kind(clockwork, source);
-    uint32_t receiver = kind == SOURCE_CONNECT_TIMEOUT ? of->ends[0].node : of->ends[1 - kind].node;
-    return clockwork_arrive(clockwork, receiver, source);
+    return kind == SOURCE_CONNECT_TIMEOUT ? of->ends[0].node : of->ends[1 - kind].node;
 }
 
 instant_ns clockwork_next_time(struct clockwork *clockwork)
@@ -181,30 +184,36 @@ instant_ns clockwork_next_time(struct clockwork *clockwork)
     return event_queue_next_time(&clockwork->queue);
 }
 
-bool clockwork_step(struct clockwork *clockwork, instant_ns until)
+/* Up to an interruption, or only the next event.  False: nothing more is due until then. */
+static bool run(struct clockwork *clockwork, instant_ns until, bool goes_on)
 {
     struct world *world = clockwork->world;
-    if (world->fresh_count > 0) {
-        clockwork_refresh(clockwork);
-    }
     uint32_t source;
+    clockwork_refresh(clockwork);
     while ((source = event_queue_pop(&clockwork->queue, until, &world->now)) != EVENT_SOURCE_NONE) {
         clockwork_foresee(clockwork);
-        if (dispatch(clockwork, source)) {
+        if (!clockwork_attend(clockwork, node_of(clockwork, source), source)) {
+            continue;
+        }
+        if (!goes_on || world->interrupted) {
             return true;
         }
+        clockwork_refresh(clockwork);
     }
     world->now = later(world->now, until);
     return false;
 }
 
+bool clockwork_step(struct clockwork *clockwork, instant_ns until)
+{
+    return run(clockwork, until, false);
+}
+
 bool clockwork_run_until(struct clockwork *clockwork, instant_ns until)
 {
     struct world *world = clockwork->world;
-    while (!world->interrupted) {
-        if (!clockwork_step(clockwork, until)) {
-            return true;
-        }
+    if (!world->interrupted && !run(clockwork, until, true)) {
+        return true;
     }
     world->interrupted = false;
     return false;

@@ -59,21 +59,13 @@ void clockwork_schedule_cpu(struct clockwork *clockwork, uint32_t index)
 
 /* ---- being busy ---- */
 
-/* How long the step that the node has just made keeps it busy. */
-static duration_ns service_time(struct clockwork *clockwork, uint32_t index)
+/* How long the step that a server has just made keeps its limited processor busy. */
+static duration_ns processor_service(struct clockwork *clockwork, uint32_t index)
 {
     struct node_schedule *schedule = &clockwork->nodes[index];
-    const struct world_node *node = &clockwork->world->nodes[index];
-    const struct clockwork_config *config = &clockwork->config;
-    if (node->kind != NODE_SERVER) {
-        return distribution_draw(&config->client_service, &schedule->service);
-    }
-    if (!processor_is_limited(&config->processor)) {
-        return distribution_draw(&config->server_service, &schedule->service);
-    }
     struct node_work paid = schedule->paid;
-    schedule->paid = node->work;
-    return processor_time(&config->processor, &paid, &node->work);
+    schedule->paid = clockwork->world->nodes[index].work;
+    return processor_time(&clockwork->config.processor, &paid, &schedule->paid);
 }
 
 static void note_rest(struct node_schedule *schedule, instant_ns now, duration_ns service)
@@ -88,18 +80,22 @@ static void keep_busy(struct clockwork *clockwork, uint32_t index)
 {
     struct node_schedule *schedule = &clockwork->nodes[index];
     const struct world_node *node = &clockwork->world->nodes[index];
-    if (clockwork->config.real_steps && node->slow_percent <= 100) {
+    const struct clockwork_config *config = &clockwork->config;
+    if (config->real_steps && node->slow_percent <= 100) {
         return;
     }
-    duration_ns service = service_time(clockwork, index);
+    bool is_server = node->kind == NODE_SERVER, is_limited = clockwork->has_limited_processor && is_server;
+    const struct distribution *usual = is_server ? &config->server_service : &config->client_service;
+    duration_ns service =
+        is_limited ? processor_service(clockwork, index) : distribution_draw(usual, &schedule->service);
     if (node->slow_percent != 100) {
         service = service * node->slow_percent / 100;
     }
-    if (node->kind == NODE_SERVER && processor_is_limited(&clockwork->config.processor)) {
+    if (is_limited) {
         note_rest(schedule, clockwork->world->now, service);
     }
     schedule->busy_until = clockwork->world->now + service;
-    if (node->kind == NODE_SERVER) {
+    if (is_server) {
         schedule->use.processor += service;
     }
 }
@@ -138,40 +134,36 @@ struct livelock clockwork_livelock(const struct clockwork *clockwork)
 
 /* ---- turning to what is due ---- */
 
-bool clockwork_work_off(struct clockwork *clockwork, uint32_t index)
+static bool must_wait(const struct clockwork *clockwork, uint32_t index)
 {
-    struct node_schedule *schedule = &clockwork->nodes[index];
-    bool performed = false;
-    if (clockwork->world->nodes[index].paused) {
-        return false; /* resuming looks again */
-    }
-    while (!performed && schedule->waiting.count > 0) {
-        performed = clockwork_perform_source(clockwork, index, take_waiting(clockwork, index));
-    }
-    if (performed) {
-        count_vain_step(clockwork, index, true);
-        keep_busy(clockwork, index);
-        clockwork_schedule_cpu(clockwork, index);
-    }
-    return performed;
+    const struct node_schedule *schedule = &clockwork->nodes[index];
+    return clockwork->world->nodes[index].paused || schedule->busy_until > clockwork->world->now ||
+           schedule->waiting.count > 0;
 }
 
-bool clockwork_arrive(struct clockwork *clockwork, uint32_t index, uint32_t source)
+bool clockwork_attend(struct clockwork *clockwork, uint32_t index, uint32_t source)
 {
     const struct world_node *node = &clockwork->world->nodes[index];
-    struct node_schedule *schedule = &clockwork->nodes[index];
-    if (node->life != LIFE_UP) {
-        return clockwork_perform_source(clockwork, index, source);
-    }
-    if (node->paused || schedule->busy_until > clockwork->world->now || schedule->waiting.count > 0) {
+    const bool works_off = source == node_source(index, SOURCE_CPU), has_attention = works_off || node->life == LIFE_UP;
+    if (has_attention && !works_off && must_wait(clockwork, index)) {
         queue_up(clockwork, index, source);
         clockwork_schedule_cpu(clockwork, index);
         return false;
     }
-    bool performed = clockwork_perform_source(clockwork, index, source);
-    if (performed) {
-        count_vain_step(clockwork, index, false);
+    if (works_off && node->paused) {
+        return false; /* resuming looks again */
+    }
+    bool performed = false;
+    for (bool has_more = !works_off || clockwork->nodes[index].waiting.count > 0; has_more;) {
+        performed = clockwork_perform_source(clockwork, index, works_off ? take_waiting(clockwork, index) : source);
+        has_more = works_off && !performed && clockwork->nodes[index].waiting.count > 0;
+    }
+    if (performed && has_attention) {
+        count_vain_step(clockwork, index, works_off);
         keep_busy(clockwork, index);
+    }
+    if (performed && works_off) {
+        clockwork_schedule_cpu(clockwork, index);
     }
     return performed;
 }

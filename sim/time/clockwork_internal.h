@@ -40,7 +40,9 @@ struct node_schedule {
     struct random service;
     instant_ns wake_local; /* the deadline its queued wake-up is for, on its own clock; INSTANT_NEVER: none */
     uint32_t tasks;        /* queued or waiting */
+    uint32_t runnable;     /* its tasks after its last step */
     uint32_t waiting_bits; /* by enum node_source */
+    uint32_t wake_up;      /* the position of its earliest, if SOURCE_WAKE_UP was set for that; else UINT32_MAX */
     struct random disk, task;
     /* of servers */
     uint64_t vain_steps; /* in a row, without a rest and without a deed */
@@ -59,6 +61,7 @@ struct clockwork {
     struct node_schedule *nodes;
     uint64_t ns_per_kib;  /* of a line */
     struct random *lines; /* by pair of the network: what its latencies are drawn from */
+    bool has_limited_processor;
     uint32_t node_count;
     uint32_t connection_base;
     struct random boot;
@@ -138,13 +141,11 @@ void clockwork_foresee(struct clockwork *clockwork);
 
 /* ---- clockwork_attention.c ---- */
 
-/* Something has become due for the node: it happens now if the node is free, else it waits.  True if it happened. */
-bool clockwork_arrive(struct clockwork *clockwork, uint32_t node, uint32_t source);
+/* Something has become due for the node: it happens now if the node is free, else it waits.  SOURCE_CPU: the node is free for the first of what
+ * waits.  True if something happened. */
+bool clockwork_attend(struct clockwork *clockwork, uint32_t node, uint32_t source);
 
-/* The node is free for the first of what waits. */
-bool clockwork_work_off(struct clockwork *clockwork, uint32_t node);
-
-/* When it will be, if something waits. */
+/* When the node will be free, if something waits. */
 void clockwork_schedule_cpu(struct clockwork *clockwork, uint32_t node);
 
 #endif

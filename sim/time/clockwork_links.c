@@ -199,7 +199,7 @@ static void deliver(struct clockwork *clockwork, uint32_t index, uint32_t to)
     }
     clockwork_refresh(clockwork);
     clockwork_schedule_node(clockwork, to);
-    if (world->network.connections[index / 2].serial == serial) {
+    if (network_link(&world->network, index)->count > 0 && world->network.connections[index / 2].serial == serial) {
         clockwork_schedule_link(clockwork, index);
     }
 }

@@ -4,10 +4,11 @@
 
 /* ---- tasks and deadlines ---- */
 
-static void schedule_tasks(struct clockwork *clockwork, uint32_t index)
+static void schedule_tasks(struct clockwork *clockwork, uint32_t index, uint32_t runnable)
 {
     struct node_schedule *schedule = &clockwork->nodes[index];
-    uint32_t tasks = node_tasks(clockwork->world->nodes[index].node) & ~schedule->tasks;
+    schedule->runnable = runnable;
+    uint32_t tasks = runnable & ~schedule->tasks;
     schedule->tasks |= tasks;
     while (tasks != 0) {
         unsigned task = (unsigned)__builtin_ctz(tasks);
@@ -18,11 +19,10 @@ static void schedule_tasks(struct clockwork *clockwork, uint32_t index)
 }
 
 /* Only an earlier deadline moves the wake-up; a later one is found when it comes up. */
-static void schedule_deadline(struct clockwork *clockwork, uint32_t index)
+static void schedule_deadline(struct clockwork *clockwork, uint32_t index, instant_ns at)
 {
     struct node_schedule *schedule = &clockwork->nodes[index];
     const struct world_node *node = &clockwork->world->nodes[index];
-    instant_ns at = node_next_deadline(node->node).at;
     if (at < schedule->wake_local) {
         schedule->wake_local = at;
         instant_ns when = later(clock_when(&node->clock, at), clockwork->world->now);
@@ -33,8 +33,9 @@ static void schedule_deadline(struct clockwork *clockwork, uint32_t index)
 void clockwork_schedule_node(struct clockwork *clockwork, uint32_t index)
 {
     if (clockwork->world->nodes[index].life == LIFE_UP) {
-        schedule_tasks(clockwork, index);
-        schedule_deadline(clockwork, index);
+        struct node_outlook outlook = node_outlook(clockwork->world->nodes[index].node);
+        schedule_tasks(clockwork, index, outlook.tasks);
+        schedule_deadline(clockwork, index, outlook.deadline);
     }
 }
 
@@ -42,7 +43,7 @@ void clockwork_clock_changed(struct clockwork *clockwork, uint32_t index)
 {
     if (clockwork->world->nodes[index].life == LIFE_UP) {
         clockwork->nodes[index].wake_local = INSTANT_NEVER;
-        schedule_deadline(clockwork, index);
+        schedule_deadline(clockwork, index, node_next_deadline(clockwork->world->nodes[index].node).at);
     }
 }
 
@@ -52,7 +53,7 @@ static bool perform_deadline(struct clockwork *clockwork, uint32_t index)
     struct deadline deadline = node_next_deadline(node->node);
     clockwork->nodes[index].wake_local = INSTANT_NEVER;
     if (deadline.at > clock_read(&node->clock, clockwork->world->now)) {
-        schedule_deadline(clockwork, index);
+        schedule_deadline(clockwork, index, deadline.at);
         return false;
     }
     return clockwork_perform(clockwork,
@@ -62,7 +63,7 @@ static bool perform_deadline(struct clockwork *clockwork, uint32_t index)
 static bool perform_task(struct clockwork *clockwork, uint32_t index, uint32_t task)
 {
     clockwork->nodes[index].tasks &= ~(1U << task);
-    if ((node_tasks(clockwork->world->nodes[index].node) >> task & 1U) == 0) {
+    if ((clockwork->nodes[index].runnable >> task & 1U) == 0) {
         return false; /* another input emptied the queue meanwhile */
     }
     return clockwork_perform(clockwork, &(struct world_event){.kind = EVENT_TASK, .node = index, .subject = task});
@@ -148,10 +149,10 @@ static bool perform_request(struct clockwork *clockwork, uint32_t index)
 static uint32_t earliest_wake_up(const struct world_node *node)
 {
     uint32_t earliest = 0;
+    instant_ns at = node->wake_ups[0].at;
     for (uint32_t i = 1; i < node->wake_up_count; i++) {
-        if (node->wake_ups[i].at < node->wake_ups[earliest].at) {
-            earliest = i;
-        }
+        earliest = node->wake_ups[i].at < at ? i : earliest;
+        at = node->wake_ups[i].at < at ? node->wake_ups[i].at : at;
     }
     return earliest;
 }
@@ -160,11 +161,13 @@ void clockwork_schedule_wake_up(struct clockwork *clockwork, uint32_t index)
 {
     const struct world_node *node = &clockwork->world->nodes[index];
     uint32_t source = node_source(index, SOURCE_WAKE_UP);
+    struct node_schedule *schedule = &clockwork->nodes[index];
+    schedule->wake_up = UINT32_MAX;
     if (node->wake_up_count == 0) {
         event_queue_clear(&clockwork->queue, source);
-    } else if ((clockwork->nodes[index].waiting_bits >> SOURCE_WAKE_UP & 1U) == 0) {
-        instant_ns at = node->wake_ups[earliest_wake_up(node)].at;
-        event_queue_set(&clockwork->queue, source, later(at, clockwork->world->now));
+    } else if ((schedule->waiting_bits >> SOURCE_WAKE_UP & 1U) == 0) {
+        schedule->wake_up = earliest_wake_up(node);
+        event_queue_set(&clockwork->queue, source, later(node->wake_ups[schedule->wake_up].at, clockwork->world->now));
     }
 }
 
@@ -174,7 +177,8 @@ static bool perform_wake_up(struct clockwork *clockwork, uint32_t index)
     if (node->wake_up_count == 0) {
         return false;
     }
-    uint32_t position = earliest_wake_up(node);
+    uint32_t known = clockwork->nodes[index].wake_up;
+    uint32_t position = known == UINT32_MAX ? earliest_wake_up(node) : known;
     bool is_due = node->wake_ups[position].at <= clockwork->world->now;
     if (is_due) {
         uint32_t *waiting_bits = &clockwork->nodes[index].waiting_bits;

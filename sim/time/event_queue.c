@@ -11,6 +11,7 @@
 #define SLOT_NS (UINT64_C(1) << 20)
 
 #define SOON_NS (UINT64_C(1) << 20)
+#define FAIRLY_SOON_NS (UINT64_C(1) << 28)
 
 __extension__ typedef unsigned __int128 wide;
 
@@ -29,7 +30,7 @@ void event_queue_init(struct event_queue *queue, struct arena *arena)
     *queue = (struct event_queue){.arena = arena, .near_until = INSTANT_NEVER};
 }
 
-static void reserve_source(struct event_queue *queue, uint32_t source)
+__attribute__((noinline)) static void reserve_source(struct event_queue *queue, uint32_t source)
 {
     ensure(source < EVENT_SOURCES_MAX);
     size_t wanted = queue->source_capacity == 0 ? FIRST_CAPACITY : queue->source_capacity;
@@ -202,6 +203,7 @@ static void tidy_wheel(struct event_queue *queue)
     for (uint32_t i = 0; i < SLOTS; i++) {
         empty_slot(queue, &queue->wheel[i]);
     }
+    queue->far_tidied = queue->far_count;
 }
 
 /* Nothing near is left: the wheel turns to the next slot that has something.  If a whole turn brings nothing, all that is left comes near. */
@@ -235,27 +237,29 @@ static void part(struct event_queue *queue)
     }
     queue->near_until = queue->near.entries[0].at | (SLOT_NS - 1);
     tidy(queue);
+    queue->far_tidied = queue->far_count;
 }
 
 /* Of equal times the new one comes last, for it has the highest sequence. */
 static void put_soon(struct event_queue *queue, struct event_entry entry)
 {
-    uint32_t place = queue->soon_count++;
-    for (; place > 0 && queue->soon[place - 1].at <= entry.at; place--) {
-        queue->soon[place].at = queue->soon[place - 1].at;
-        queue->soon[place].key = queue->soon[place - 1].key;
+    struct event_entry *place = &queue->soon[queue->soon_count++];
+    for (; place > queue->soon && place[-1].at <= entry.at; place--) {
+        place[0].at = place[-1].at;
+        place[0].key = place[-1].key;
     }
-    queue->soon[place] = entry;
+    *place = entry;
 }
 
-static void put_later(struct event_queue *queue, struct event_entry entry)
+__attribute__((noinline)) static void put_later(struct event_queue *queue, struct event_entry entry)
 {
+    queue->horizon = entry.at < queue->horizon ? entry.at : queue->horizon;
     if (queue->near.count >= CROWD && queue->near_until == INSTANT_NEVER) {
         part(queue);
     }
     if (entry.at > queue->near_until) {
         put_far(queue, entry);
-        if (queue->far_count > queue->live_count * 4 + SLOTS) {
+        if (queue->far_count > queue->far_tidied * 4 + SLOTS) {
             fill_vacancy(queue);
             tidy_wheel(queue);
         }
@@ -267,15 +271,20 @@ static void put_later(struct event_queue *queue, struct event_entry entry)
     }
 }
 
+static bool belongs_in_soon(const struct event_queue *queue, instant_ns at)
+{
+    return queue->soon_count < EVENT_SOON_MAX / 2 ? at - queue->last < FAIRLY_SOON_NS
+                                                  : at - queue->last < SOON_NS && queue->soon_count < EVENT_SOON_MAX;
+}
+
 void event_queue_set(struct event_queue *queue, uint32_t source, instant_ns at)
 {
     if (source >= queue->source_capacity) {
         reserve_source(queue, source);
     }
-    queue->live_count += queue->live[source] == 0;
     struct event_entry entry = {++queue->sequence << EVENT_SOURCE_BITS | source, at};
     queue->live[source] = entry.key;
-    if (at - queue->last < SOON_NS && queue->soon_count < EVENT_SOON_MAX) {
+    if (belongs_in_soon(queue, at)) {
         put_soon(queue, entry);
     } else {
         put_later(queue, entry);
@@ -286,7 +295,6 @@ void event_queue_clear(struct event_queue *queue, uint32_t source)
 {
     if (event_queue_is_set(queue, source)) {
         queue->live[source] = 0;
-        queue->live_count--;
     }
 }
 
@@ -310,23 +318,27 @@ static bool find_later(struct event_queue *queue)
     }
 }
 
-static bool is_before_heap(const struct event_queue *queue, const struct event_entry *entry)
-{
-    return order_of(entry) < order_of(&queue->near.entries[0]);
-}
-
 /* NULL if there is none. */
-static const struct event_entry *find_next(struct event_queue *queue)
+__attribute__((noinline)) static const struct event_entry *search_next(struct event_queue *queue)
 {
     while (queue->soon_count > 0 && !is_live(queue, &queue->soon[queue->soon_count - 1])) {
         queue->soon_count--;
     }
-    if (queue->soon_count == 0) {
-        return find_later(queue) ? &queue->near.entries[0] : NULL;
-    }
-    const struct event_entry *soon = &queue->soon[queue->soon_count - 1];
-    bool is_certain = !queue->vacant && queue->near.count > 0 && is_before_heap(queue, soon); /* live or not */
-    return is_certain || !find_later(queue) || is_before_heap(queue, soon) ? soon : &queue->near.entries[0];
+    const struct event_entry *soon = queue->soon_count == 0 ? NULL : &queue->soon[queue->soon_count - 1];
+    const struct event_entry *other = find_later(queue) ? &queue->near.entries[0] : NULL;
+    queue->horizon = other == NULL ? INSTANT_NEVER : other->at;
+    return soon != NULL && (other == NULL || order_of(soon) < order_of(other)) ? soon : other;
+}
+
+static bool is_last_of_soon_next(const struct event_queue *queue)
+{
+    return queue->soon_count > 0 && queue->soon[queue->soon_count - 1].at < queue->horizon &&
+           is_live(queue, &queue->soon[queue->soon_count - 1]);
+}
+
+static const struct event_entry *find_next(struct event_queue *queue)
+{
+    return is_last_of_soon_next(queue) ? &queue->soon[queue->soon_count - 1] : search_next(queue);
 }
 
 instant_ns event_queue_next_time(struct event_queue *queue)
@@ -344,7 +356,6 @@ uint32_t event_queue_pop(struct event_queue *queue, instant_ns until, instant_ns
     uint32_t source = event_entry_source(next);
     *at = queue->last = next->at;
     queue->live[source] = 0;
-    queue->live_count--;
     if (next == queue->near.entries) {
         queue->vacant = true;
     } else {

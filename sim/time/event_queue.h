@@ -7,7 +7,8 @@
  *         numbers and the order is total.  A replaced or cancelled entry stays in the heap, recognised by its sequence, and is dropped when it
  *         comes up, or all at once when the stale outnumber the live.
  *         A pop leaves the top vacant, and the next setting sinks from there: what happens mostly makes something else happen soon.
- *         Most of what is set is due within microseconds, before all timers.  It waits in a short sorted list, and leaves the heap alone.
+ *         Most of what is set is due within microseconds, before all timers.  It waits in a short sorted list, and leaves the heap alone;
+ *         while the list is half empty, so do the next turns of applications.
  *         With thousands of entries, most are for the far future, such as the next ping of every client.  They wait in the slots of a
  *         wheel, one a millisecond, in no order, and come into the heap when it is their turn.  So the heap stays small and in the processor's cache.
  * Memory: the arena given at the start; grows with the sources and with the entries.
@@ -49,21 +50,21 @@ struct event_slot {
     uint32_t count;             /* in the newest */
 };
 
-#define EVENT_SOON_MAX 16U
+#define EVENT_SOON_MAX 48U
 
 struct event_queue {
     struct arena *arena;
-    instant_ns last; /* the time of what was popped last */
+    instant_ns last;    /* the time of what was popped last */
+    instant_ns horizon; /* nothing that is not in `soon` comes before it */
     uint32_t soon_count;
     struct event_heap near;
-    instant_ns near_until;    /* the end of a slot: what comes later is in the wheel; INSTANT_NEVER: nothing is */
-    struct event_slot *wheel; /* NULL until there is a crowd; a slot also holds what is due whole turns later */
-    size_t far_count;
-    bool has_turned; /* what is in `near` has just come there; who asks sets it back */
-    bool vacant;     /* the top of `near` was popped and not yet replaced; it still counts */
-    uint64_t *live;  /* per source the key of its entry that counts, or 0 */
+    instant_ns near_until;        /* the end of a slot: what comes later is in the wheel; INSTANT_NEVER: nothing is */
+    struct event_slot *wheel;     /* NULL until there is a crowd; a slot also holds what is due whole turns later */
+    size_t far_count, far_tidied; /* entries in it: now, and when the stale ones last went */
+    bool has_turned;              /* what is in `near` has just come there; who asks sets it back */
+    bool vacant;                  /* the top of `near` was popped and not yet replaced; it still counts */
+    uint64_t *live;               /* per source the key of its entry that counts, or 0 */
     size_t source_capacity;
-    size_t live_count;
     uint64_t sequence;                       /* last one given out */
     struct event_entry soon[EVENT_SOON_MAX]; /* the next one last */
 };

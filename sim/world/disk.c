@@ -39,6 +39,9 @@ static uint32_t position_of(const struct disk *disk, struct file_name name)
 
 struct file *disk_find(const struct disk *disk, struct file_name name)
 {
+    if (disk->appended < disk->file_count && compare_names(disk->files[disk->appended].name, name) == 0) {
+        return &disk->files[disk->appended];
+    }
     uint32_t position = position_of(disk, name);
     if (position == disk->file_count || compare_names(disk->files[position].name, name) != 0) {
         return NULL;
@@ -94,6 +97,7 @@ static struct file *find_or_create(struct disk *disk, struct file_name name)
 void disk_append(struct disk *disk, struct file_name name, struct bytes octets)
 {
     struct file *file = find_or_create(disk, name);
+    disk->appended = (uint32_t)(file - disk->files);
     if (file->incomplete) {
         return;
     }
@@ -123,7 +127,10 @@ void disk_delete(struct disk *disk, struct file_name name)
 
 void disk_start(struct disk *disk, const struct output *output, instant_ns now)
 {
-    struct disk_operation operation = {
+    disk->operations = grow_for_one(disk->arena, disk->operations, disk->operation_count, &disk->operation_capacity,
+                                    sizeof(struct disk_operation));
+    struct disk_operation *operation = &disk->operations[disk->operation_count++];
+    *operation = (struct disk_operation){
         .type = output->type,
         .file = output->disk.file,
         .op = output->disk.op,
@@ -132,13 +139,10 @@ void disk_start(struct disk *disk, const struct output *output, instant_ns now)
         .started_ns = now,
     };
     if (output->type == OUTPUT_FSYNC) {
-        operation.length = find_or_create(disk, output->disk.file)->length;
+        operation->length = find_or_create(disk, output->disk.file)->length;
     } else if (output->type == OUTPUT_SAVE) {
-        operation.octets = arena_copy_bytes(disk->arena, output->disk.octets);
+        operation->octets = arena_copy_bytes(disk->arena, output->disk.octets);
     }
-    disk->operations = grow_for_one(disk->arena, disk->operations, disk->operation_count, &disk->operation_capacity,
-                                    sizeof(struct disk_operation));
-    disk->operations[disk->operation_count++] = operation;
 }
 
 bool disk_carry_out(struct disk *disk, const struct output *output, instant_ns now)

@@ -35,6 +35,7 @@ struct disk {
     struct arena *arena;
     struct file *files; /* ascending (kind, zxid) */
     uint32_t file_count, file_capacity;
+    uint32_t appended;    /* where the file stood that was last appended to: a hint, no state */
     struct file *deleted; /* not yet durably so; no octets appended since */
     uint32_t deleted_count, deleted_capacity;
     struct disk_operation *operations; /* oldest first */

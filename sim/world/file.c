@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "protocol/base/fetch.h"
 #include "protocol/base/hash.h"
 #include "sim/world/grow.h"
 
@@ -56,12 +57,15 @@ void file_append(struct arena *arena, struct file *file, struct bytes octets)
 {
     uint64_t left = bytes_size(octets);
     const uint8_t *from = octets.data;
-    reserve_octets(arena, file, file->length + left);
+    if (file->length + left > file->capacity + (uint64_t)file->extent_count * FILE_EXTENT_OCTETS) {
+        reserve_octets(arena, file, file->length + left);
+    }
     while (left > 0) {
         uint64_t room;
         uint8_t *place = place_of(file, file->length, &room);
         uint64_t count = left < room ? left : room;
         memcpy(place, from, count);
+        fetch(place + count + CACHE_LINE, 2 * CACHE_LINE); /* no cache has the room for the next record */
         file->length += count;
         from += count;
         left -= count;

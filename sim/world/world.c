@@ -23,11 +23,18 @@
 #define OUTPUT_OCTETS_LEAST (GIB / 16)
 #define OUTPUT_PART 8U /* of what there is, where that is less */
 
+/* Few worlds have more nodes than the first word holds. */
+static size_t words_in_use(const struct node_set *set)
+{
+    static const struct node_set none;
+    return memcmp(set->bits + 1, none.bits, sizeof none - sizeof none.bits[0]) == 0 ? 1 : ARRAY_LENGTH(set->bits);
+}
+
 uint32_t node_set_count(const struct node_set *set)
 {
     uint32_t count = 0;
-    for (size_t i = 0; i < ARRAY_LENGTH(set->bits); i++) {
-        count += set->bits[i] == 0 ? 0 : (uint32_t)__builtin_popcountll(set->bits[i]); /* most are empty */
+    for (size_t i = words_in_use(set); i-- > 0;) {
+        count += set->bits[i] == 0 ? 0 : (uint32_t)__builtin_popcountll(set->bits[i]);
     }
     return count;
 }
@@ -38,6 +45,9 @@ uint32_t node_set_next(const struct node_set *set, uint32_t from)
     for (uint32_t i = from / 64; i < ARRAY_LENGTH(set->bits); i++) {
         if (word != 0) {
             return i * 64 + (uint32_t)__builtin_ctzll(word);
+        }
+        if (i == 0 && words_in_use(set) == 1) {
+            break;
         }
         word = i + 1 < ARRAY_LENGTH(set->bits) ? set->bits[i + 1] : 0;
     }
@@ -461,18 +471,25 @@ void world_request(struct world *world, uint32_t client, uint64_t tag, int32_t o
     world_announce(world, FRESH_REQUEST, client);
 }
 
+void world_take_wake_up(struct world_node *node, uint32_t position)
+{
+    ensure(position < node->wake_up_count);
+    node->wake_up_count--;
+    if (position < node->wake_up_count) {
+        memmove(node->wake_ups + position, node->wake_ups + position + 1,
+                (node->wake_up_count - position) * sizeof(struct wake_up));
+    }
+}
+
 void world_forget_wake_up(struct world *world, uint32_t client, uint64_t tag)
 {
     struct world_node *node = &world->nodes[client];
-    uint32_t kept = 0;
     for (uint32_t i = 0; i < node->wake_up_count; i++) {
-        if (node->wake_ups[i].tag != tag) {
-            node->wake_ups[kept++] = node->wake_ups[i];
+        if (node->wake_ups[i].tag == tag) {
+            world_take_wake_up(node, i);
+            world_announce(world, FRESH_WAKE_UP, client);
+            return;
         }
-    }
-    if (kept != node->wake_up_count) {
-        node->wake_up_count = kept;
-        world_announce(world, FRESH_WAKE_UP, client);
     }
 }
 

@@ -41,6 +41,9 @@ void world_close_end(struct world *world, uint32_t connection, unsigned end);
 /* Appends to a link and announces it. */
 void world_send(struct world *world, uint32_t link, enum segment_kind kind, struct bytes octets);
 
+/* Takes it off the list; the others keep their order. */
+void world_take_wake_up(struct world_node *node, uint32_t position);
+
 /* Tells the watcher of messages. */
 void world_show_message(struct world *world, uint32_t link, bool delivered, struct bytes octets);
 

@@ -233,7 +233,9 @@ static void submit_request(struct world *world, uint32_t index)
     ensure(node->request_count > 0);
     struct request request = node->requests[0];
     node->request_count--;
-    memmove(node->requests, node->requests + 1, node->request_count * sizeof(struct request));
+    if (node->request_count > 0) {
+        memmove(node->requests, node->requests + 1, node->request_count * sizeof(struct request));
+    }
     struct input input = {.type = INPUT_REQUEST};
     input.request.tag = request.tag;
     input.request.opcode = request.opcode;
@@ -247,9 +249,7 @@ static void wake_application(struct world *world, uint32_t index, uint32_t posit
     struct world_node *node = &world->nodes[index];
     ensure(position < node->wake_up_count);
     uint64_t tag = node->wake_ups[position].tag;
-    node->wake_up_count--;
-    memmove(node->wake_ups + position, node->wake_ups + position + 1,
-            (node->wake_up_count - position) * sizeof(struct wake_up));
+    world_take_wake_up(node, position);
     outputs_clear(world->outputs);
     node->calls->on_wake_up(world, index, node->application, tag);
 }
@@ -275,7 +275,6 @@ void world_perform(struct world *world, const struct world_event *event)
     }
     world->counts.events++;
     trace_event(world, event);
-    struct input input = {.type = INPUT_DEADLINE};
     switch (event->kind) {
     case EVENT_DELIVER:
         deliver(world, event->subject, event->more);
@@ -284,16 +283,13 @@ void world_perform(struct world *world, const struct world_event *event)
         give_up_dialing(world, event->subject);
         break;
     case EVENT_DEADLINE:
-        input.deadline = event->deadline;
-        world_step_node(world, event->node, &input);
+        world_step_node(world, event->node, &(struct input){.type = INPUT_DEADLINE, .deadline = event->deadline});
         break;
     case EVENT_DISK:
         finish_disk_operation(world, event->node, event->subject);
         break;
     case EVENT_TASK:
-        input.type = INPUT_TASK;
-        input.task = (enum task)event->subject;
-        world_step_node(world, event->node, &input);
+        world_step_node(world, event->node, &(struct input){.type = INPUT_TASK, .task = (enum task)event->subject});
         break;
     case EVENT_REQUEST:
         submit_request(world, event->node);
