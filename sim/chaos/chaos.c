@@ -658,7 +658,8 @@ struct chaos *chaos_new(uint64_t seed, const struct chaos_knobs *knobs, instant_
     duration_ns finale = until - from > knobs->finale_ns ? knobs->finale_ns : 0;
     chaos->until = until - finale;
     chaos->steps = g_array_new(FALSE, TRUE, sizeof(struct chaos_step));
-    chaos->chosen = g_array_new(FALSE, TRUE, sizeof(struct fault));
+    chaos->chosen = g_array_new(FALSE, TRUE, sizeof(uint64_t));
+    chaos->alert = g_array_new(FALSE, FALSE, sizeof(guint));
     static const char *const purposes[FAMILY_COUNT] = {"chaos crashes", "chaos cuts", "chaos others"};
     const duration_ns gaps[FAMILY_COUNT] = {knobs->crash_gap_ns, knobs->network_gap_ns, knobs->other_gap_ns};
     for (int family = 0; family < FAMILY_COUNT; family++) {
@@ -685,14 +686,7 @@ struct chaos *chaos_new(uint64_t seed, const struct chaos_knobs *knobs, instant_
         planner.last = planner.until = until;
         chaos_plan_finale(&planner, chaos->until);
     }
-    for (guint i = 0; i < chaos->steps->len; i++) {
-        const struct chaos_step *step = &g_array_index(chaos->steps, struct chaos_step, i);
-        if (step->is_ambush) {
-            observation_set_add(&chaos->heard, (int32_t)moments[step->ambush.moment].type);
-        }
-    }
     sort_steps(chaos);
-    g_array_set_size(chaos->chosen, chaos->steps->len);
     return chaos;
 }
 
@@ -728,23 +722,79 @@ static uint32_t index_of(const struct chaos *chaos, const uint32_t *servers, uin
 static bool is_waited_for(const struct chaos_step *step, const struct observation *observation, instant_ns now)
 {
     const struct moment_info *moment = &moments[step->ambush.moment];
-    return step->is_ambush && moment->type == observation->type && step->ambush.from <= now &&
-           now <= step->ambush.until && (moment->packet == 0 || moment->packet == observation->value[1]);
+    return moment->type == observation->type && now <= step->ambush.until &&
+           (moment->packet == 0 || moment->packet == observation->value[1]);
+}
+
+/* How many of the first steps, which are in order, come until then. */
+static guint count_timed(const struct chaos *chaos, guint end, instant_ns until)
+{
+    guint low = 0;
+    while (low < end) {
+        guint middle = low + (end - low) / 2;
+        if (g_array_index(chaos->steps, struct chaos_step, middle).at <= until) {
+            low = middle + 1;
+        } else {
+            end = middle;
+        }
+    }
+    return low;
+}
+
+/* A step that has got its time goes behind those that come no later; all before it are in order. */
+static void move_forward(struct chaos *chaos, guint from)
+{
+    struct chaos_step *steps = &g_array_index(chaos->steps, struct chaos_step, 0), moved = steps[from];
+    guint to = count_timed(chaos, from, moved.at);
+    memmove(&steps[to + 1], &steps[to], (from - to) * sizeof moved);
+    steps[to] = moved;
+    for (guint i = 0; i < chaos->steps->len; i++) {
+        int32_t begins = steps[i].begins;
+        if (begins >= (int32_t)to && begins <= (int32_t)from) {
+            steps[i].begins = begins == (int32_t)from ? (int32_t)to : begins + 1;
+        }
+    }
+}
+
+static void sort_in_sprung(struct chaos *chaos, guint first)
+{
+    for (guint i = first; i < chaos->steps->len; i++) {
+        if (g_array_index(chaos->steps, struct chaos_step, i).at != INSTANT_NEVER) {
+            move_forward(chaos, i);
+        }
+    }
+}
+
+static void find_alert(struct chaos *chaos, instant_ns now)
+{
+    g_array_set_size(chaos->alert, 0);
+    chaos->alert_until = INSTANT_NEVER;
+    chaos->heard = (struct observation_set){{0}};
+    for (guint i = chaos->steps->len, timed = count_timed(chaos, i, INSTANT_NEVER - 1); i-- > timed;) {
+        const struct chaos_step *step = &g_array_index(chaos->steps, struct chaos_step, i);
+        if (step->is_ambush && now < step->ambush.from) {
+            chaos->alert_until = MIN(chaos->alert_until, step->ambush.from);
+        } else if (step->is_ambush && now <= step->ambush.until) {
+            g_array_append_val(chaos->alert, i);
+            observation_set_add(&chaos->heard, (int32_t)moments[step->ambush.moment].type);
+        }
+    }
 }
 
 bool chaos_notice(struct chaos *chaos, const struct world *world, const uint32_t *servers, uint32_t node,
                   const struct observation *observation)
 {
+    if (world->now >= chaos->alert_until) {
+        find_alert(chaos, world->now);
+    }
     if (!observation_set_has(&chaos->heard, (int32_t)observation->type) || world->now >= chaos->until) {
         return false;
     }
     bool sprang = false;
     uint32_t here = index_of(chaos, servers, node);
-    for (guint i = chaos->steps->len; i > 0 && here != UINT32_MAX; i--) {
-        struct chaos_step *step = &g_array_index(chaos->steps, struct chaos_step, i - 1);
-        if (step->at != INSTANT_NEVER) {
-            break; /* those without a time come last */
-        }
+    for (guint k = 0; k < chaos->alert->len && here != UINT32_MAX; k++) {
+        guint i = g_array_index(chaos->alert, guint, k);
+        struct chaos_step *step = &g_array_index(chaos->steps, struct chaos_step, i);
         if (!is_waited_for(step, observation, world->now)) {
             continue;
         }
@@ -757,14 +807,15 @@ bool chaos_notice(struct chaos *chaos, const struct world *world, const uint32_t
             step->subject = here;
             step->other = leader == 0 ? here : (uint32_t)leader - 1;
         }
-        spring(chaos, i - 1, world->now);
+        spring(chaos, i, world->now);
         sprang = true;
         if (chaos->knobs.parts_voters) {
             break; /* the end of one cut would be the end of the others, too */
         }
     }
     if (sprang) {
-        sort_steps(chaos);
+        sort_in_sprung(chaos, g_array_index(chaos->alert, guint, chaos->alert->len - 1));
+        chaos->alert_until = 0;
     }
     return sprang;
 }
@@ -792,7 +843,7 @@ void chaos_replace_rest(struct chaos *chaos, guint *next, const struct chaos *ot
         }
     }
     sort_steps(chaos); /* what has begun stays in front: it is earlier, and the sort is stable */
-    g_array_set_size(chaos->chosen, chaos->steps->len);
+    chaos->alert_until = 0;
     g_array_free(ends, TRUE);
     g_free(place);
 }
@@ -802,6 +853,7 @@ void chaos_free(struct chaos *chaos)
     if (chaos != NULL) {
         g_array_free(chaos->steps, TRUE);
         g_array_free(chaos->chosen, TRUE);
+        g_array_free(chaos->alert, TRUE);
         g_free(chaos);
     }
 }

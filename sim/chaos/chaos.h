@@ -141,11 +141,13 @@ struct chaos_step {
 
 struct chaos {
     struct chaos_knobs knobs;
-    GArray *steps;    /* struct chaos_step, by time */
-    GArray *chosen;   /* per step the fault applied, for the steps that end it; FAULT_NONE: it concerned nobody */
-    instant_ns until; /* of all but the finale */
-    uint32_t turns;   /* given out */
-    struct observation_set heard; /* those that a moment may be */
+    GArray *steps;                /* struct chaos_step, by time */
+    GArray *chosen;               /* whom each step concerned, for the steps that end it (chaos_perform.c) */
+    instant_ns until;             /* of all but the finale */
+    uint32_t turns;               /* given out */
+    GArray *alert;                /* guint: the ambushes that wait for their moment now, the last first */
+    instant_ns alert_until;       /* when another one begins to wait; 0: `alert` is out of date */
+    struct observation_set heard; /* what they wait for */
 };
 
 void chaos_draw_knobs(uint64_t seed, struct chaos_knobs *knobs);
@@ -164,8 +166,8 @@ void chaos_free(struct chaos *chaos);
 void chaos_replace_rest(struct chaos *chaos, guint *next, const struct chaos *other, instant_ns now);
 
 /* Carries out step `index`, at the world's present; `servers` are the node indices in the ensemble's order.  The caller calls
- * clockwork_refresh().  Returns what fault_apply() did. */
-uint32_t chaos_perform(struct chaos *chaos, struct world *world, const uint32_t *servers, uint32_t index);
+ * clockwork_refresh().  Returns what was applied; FAULT_NONE: it concerned nobody. */
+struct fault chaos_perform(struct chaos *chaos, struct world *world, const uint32_t *servers, uint32_t index);
 
 /* The moments of a server's life that an ambush may wait for, by number; NULL after the last. */
 const char *chaos_moment_name(uint32_t moment);

@@ -39,7 +39,7 @@ static struct node_set one_running(const struct world *world, const struct node_
 
 static bool is_empty(const struct node_set *set)
 {
-    return node_set_count(set) == 0;
+    return node_set_next(set, 0) == NODE_NONE;
 }
 
 static struct node_set any_server(const struct world *world, struct random *random)
@@ -268,18 +268,50 @@ static bool is_for_nobody(const struct fault *fault)
     return is_empty(&fault->a) || (needs_peer && is_empty(&fault->b));
 }
 
-uint32_t chaos_perform(struct chaos *chaos, struct world *world, const uint32_t *servers, uint32_t index)
+/* Of a fault its kind and its two sets are kept, and of a set only the words in which this world has nodes: a whole fault is kilobytes. */
+static size_t words_of_set(const struct world *world)
+{
+    return (world->node_count + 63) / 64;
+}
+
+static uint64_t *chosen_by(struct chaos *chaos, const struct world *world, uint32_t step)
+{
+    size_t row = 1 + 2 * words_of_set(world);
+    g_array_set_size(chaos->chosen, (guint)MAX(chaos->chosen->len, (step + 1) * row));
+    return &g_array_index(chaos->chosen, uint64_t, step * row);
+}
+
+static void keep_chosen(struct chaos *chaos, const struct world *world, uint32_t step, const struct fault *fault)
+{
+    uint64_t *kept = chosen_by(chaos, world, step);
+    size_t words = words_of_set(world);
+    kept[0] = (uint64_t)fault->kind;
+    memcpy(kept + 1, fault->a.bits, words * sizeof *kept);
+    memcpy(kept + 1 + words, fault->b.bits, words * sizeof *kept);
+}
+
+static void choose_as_begun(struct chaos *chaos, const struct world *world, const struct chaos_step *step,
+                            struct fault *fault)
+{
+    const uint64_t *kept = chosen_by(chaos, world, (uint32_t)step->begins);
+    size_t words = words_of_set(world);
+    memcpy(fault->a.bits, kept + 1, words * sizeof *kept);
+    memcpy(fault->b.bits, kept + 1 + words, words * sizeof *kept);
+    if (step->is_one) {
+        fault->a = one_that_is_down(world, &fault->a, step->draw);
+    }
+    if (kept[0] == FAULT_ISOLATE) {
+        fault->b = role_all(world); /* also from each other */
+    }
+}
+
+struct fault chaos_perform(struct chaos *chaos, struct world *world, const uint32_t *servers, uint32_t index)
 {
     ensure(index < chaos->steps->len);
     const struct chaos_step *step = &g_array_index(chaos->steps, struct chaos_step, index);
     struct fault fault = {.kind = step->kind, .value = step->value};
     if (step->begins >= 0 && step->target != TARGET_SET) {
-        const struct fault *begun = &g_array_index(chaos->chosen, struct fault, (guint)step->begins);
-        fault.a = step->is_one ? one_that_is_down(world, &begun->a, step->draw) : begun->a;
-        fault.b = begun->b;
-        if (begun->kind == FAULT_ISOLATE) {
-            fault.b = role_all(world); /* also from each other */
-        }
+        choose_as_begun(chaos, world, step, &fault);
     } else {
         choose(world, servers, step, &fault);
     }
@@ -288,8 +320,11 @@ uint32_t chaos_perform(struct chaos *chaos, struct world *world, const uint32_t 
     } else {
         soften_clock(world, &fault);
     }
-    g_array_index(chaos->chosen, struct fault, index) = fault;
-    return fault.kind == FAULT_NONE ? 0 : fault_apply(world, &fault, NULL);
+    keep_chosen(chaos, world, index, &fault);
+    if (fault.kind != FAULT_NONE) {
+        fault_apply(world, &fault, NULL);
+    }
+    return fault;
 }
 
 /* ---- the end ---- */

@@ -98,10 +98,9 @@ void simulation_perform_action(struct simulation *simulation, const struct actio
 void simulation_perform_chaos(struct simulation *simulation)
 {
     guint index = simulation->chaos_next++;
-    chaos_perform(simulation->chaos, simulation->world, simulation->ensemble->struck, index);
-    const struct fault *fault = &g_array_index(simulation->chaos->chosen, struct fault, index);
-    if (fault->kind != FAULT_NONE) {
-        simulation_remember(simulation, fault, false);
+    struct fault fault = chaos_perform(simulation->chaos, simulation->world, simulation->ensemble->struck, index);
+    if (fault.kind != FAULT_NONE) {
+        simulation_remember(simulation, &fault, false);
     }
 }
 
