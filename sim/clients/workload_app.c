@@ -16,13 +16,14 @@
 
 #define PAUSE_NS_MIN (20 * NS_PER_MS) /* after trouble, before the next try */
 #define PAUSE_NS_MAX (120 * NS_PER_MS)
+#define ALL_MADE UINT32_MAX
 #define MILLI 1000
 #define VALUES_PER_START 1000000
 
 struct workload_slot {
     struct random random;
     uint32_t under_way;
-    uint32_t made;    /* znodes of the set-up: the path's own, then the workload's */
+    uint32_t made;    /* znodes of the set-up: the path's own, then the workload's; or ALL_MADE */
     bool in_trouble;  /* the last answer was no answer */
     bool is_waiting;  /* a wake-up for the next act is set */
     uint64_t written; /* values drawn */
@@ -261,8 +262,7 @@ static uint32_t depth(const char *path)
     return count;
 }
 
-/* The next znode that has to be there; false when all are. */
-static bool next_setup(struct workload_turn *turn, struct operation *create, char path[TURN_PATH_MAX])
+static bool find_setup(struct workload_turn *turn, struct operation *create, char path[TURN_PATH_MAX])
 {
     uint32_t made = slot_of(turn)->made;
     *create = (struct operation){.opcode = OP_CREATE, .data = {(const uint8_t *)"", 0}};
@@ -271,6 +271,20 @@ static bool next_setup(struct workload_turn *turn, struct operation *create, cha
     }
     const struct workload_calls *calls = calls_of(turn);
     return calls->setup != NULL && calls->setup(turn, made - depth(turn->setting->path), create, path);
+}
+
+/* The next znode that has to be there; false when all are.  A workload that draws a value for each is asked every time, for its later values count on
+ * from there. */
+static bool next_setup(struct workload_turn *turn, struct operation *create, char path[TURN_PATH_MAX])
+{
+    struct workload_slot *slot = slot_of(turn);
+    uint64_t written = slot->written;
+    if (slot->made == ALL_MADE) {
+        return false;
+    }
+    bool is_missing = find_setup(turn, create, path);
+    slot->made = is_missing || slot->written != written ? slot->made : ALL_MADE;
+    return is_missing;
 }
 
 /* At a server that serves reads only, what is there is there; the rest is made when there is another one. */

@@ -191,6 +191,20 @@ static bool is_addressee(const struct world_node *node, conn_id conn, enum addre
            (is_fixed && (addressee == TO_FIXED || (addressee == TO_FOLLOWER && !node->is_observer)));
 }
 
+/* Most packets are of a type that has no trial, or no more: those need not be read. */
+static bool is_spent(struct trials *trials, struct bytes octets)
+{
+    uint32_t type = bytes_size(octets) < sizeof type ? 0 : jute_load32(octets.data);
+    uint32_t bit = type < 32 ? UINT32_C(1) << type : 1;
+    for (size_t i = 0; i < G_N_ELEMENTS(packet_trials) && (trials->spent_packets & bit) == 0; i++) {
+        if ((uint32_t)packet_trials[i].type == type && trials->chances[i] <= trials->patience) {
+            return false;
+        }
+    }
+    trials->spent_packets |= bit;
+    return true;
+}
+
 static enum misstep try_packet(struct trials *trials, struct trial trial)
 {
     const struct world_node *node = &trial.world->nodes[trial.index];
@@ -243,14 +257,14 @@ static enum misstep try_election(struct trials *trials, struct trial trial)
 enum misstep trials_of_server(struct trials *trials, const struct world *world, uint32_t index,
                               const struct input *input)
 {
-    struct trial trial = {.world = world, .index = index, .input = *input};
     uint32_t connection = network_find(&world->network, index, input->received.conn);
     enum channel channel =
         connection == CONNECTION_NONE ? CHANNEL_CLIENT : world->network.connections[connection].channel;
-    if (channel == CHANNEL_QUORUM) {
-        return try_packet(trials, trial);
+    if (channel != CHANNEL_ELECTION && (channel != CHANNEL_QUORUM || is_spent(trials, input->received.octets))) {
+        return MISSTEP_NONE;
     }
-    return channel == CHANNEL_ELECTION ? try_election(trials, trial) : MISSTEP_NONE;
+    struct trial trial = {.world = world, .index = index, .input = *input};
+    return channel == CHANNEL_ELECTION ? try_election(trials, trial) : try_packet(trials, trial);
 }
 
 /* ---- to a client ---- */

@@ -14,6 +14,7 @@
 struct trials {
     uint8_t chances[TRIALS_MAX]; /* that it has had */
     uint8_t patience;            /* it lets so many go by */
+    uint32_t spent_packets;      /* types, as bits, of which no trial is left */
 };
 
 /* Of a whole message that arrives by itself. */
