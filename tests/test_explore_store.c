@@ -12,6 +12,7 @@
 #include "checker/explore/store/chunks.h"
 #include "checker/explore/store/memo.h"
 #include "checker/explore/store/octets.h"
+#include "checker/explore/store/rows.h"
 #include "checker/explore/store/states.h"
 #include "protocol/base/types.h"
 #include "tests/test.h"
@@ -232,6 +233,44 @@ static void a_full_memo_forgets_and_the_search_goes_on(void)
     shared_free(shared);
 }
 
+/* Rows that are empty, short and too long; and first ids, second ids and values that fit into none. */
+static void rows_remember_what_a_memo_does(void)
+{
+    static const uint32_t odd[] = {(1U << 20) - 2, (1U << 20) - 1, 1U << 28, UINT32_MAX - 1};
+    struct shared *shared = new_region(256 * MIB, false);
+    struct memo *memo = memo_new(shared);
+    struct rows *rows = rows_new(shared);
+    uint64_t random = 1;
+    for (uint32_t i = 0; i < STRINGS; i++) {
+        bool is_late = i > STRINGS / 2;
+        uint32_t a = is_late && i % 101 == 0 ? odd[i % 4] : (uint32_t)(next_random(&random) % (STRINGS / 8));
+        uint32_t b = is_late && i % 7 == 0 ? odd[i % 4] : (uint32_t)(next_random(&random) % 8);
+        uint64_t value = hash_finish(hash_mix(a, b)) >> (is_late && a % 5 == 0 ? 1 : 20);
+        uint64_t known = memo_find(memo, a, b);
+        CU_ASSERT_FATAL(rows_find(rows, a, b) == known);
+        value = known == MEMO_MISS ? value : known;
+        CU_ASSERT_FATAL(rows_insert(rows, a, b, value) && memo_insert(memo, a, b, value));
+        CU_ASSERT_FATAL(rows_find(rows, a, b) == value);
+    }
+    CHECK_INT(rows_count(rows), memo_count(memo));
+    shared_free(shared);
+}
+
+static void full_rows_forget_and_the_search_goes_on(void)
+{
+    struct shared *shared = new_region(4 * MIB, false);
+    struct rows *rows = rows_new(shared);
+    uint32_t i = 0;
+    while (i < 1000000 && rows_insert(rows, i, 1, i)) {
+        i++;
+    }
+    CHECK(i > 50000 && i < 1000000);
+    CHECK(rows_find(rows, i - 1, 1) == i - 1);
+    CHECK(rows_find(rows, i, 1) == MEMO_MISS);
+    CHECK(!shared_exhausted(shared));
+    shared_free(shared);
+}
+
 /* ---- the visited set --------------------------------------------------------------------------------------------- */
 
 /* A walk over vectors: some earlier one with one or two entries changed, so that some vectors come again. */
@@ -307,6 +346,41 @@ static void check_walk(uint32_t width, uint32_t steps)
     CHECK_INT(states_count(states), g_hash_table_size(members));
     g_hash_table_destroy(members);
     shared_free(shared);
+}
+
+static void check_batches(uint32_t width)
+{
+    static struct states_batch batch;
+    struct shared *shared = new_region(256 * MIB, false);
+    struct states *one_by_one = states_new(shared, width), *batched = states_new(shared, width);
+    struct walk walk = {.width = width, .random = width};
+    uint32_t vector[STATES_WIDTH_MAX] = {0}, id;
+    states_insert(one_by_one, vector, (struct states_origin){STATES_NONE, 0}, &id);
+    states_insert(batched, vector, (struct states_origin){STATES_NONE, 0}, &id);
+    for (uint32_t step = 1; step <= 5000; step++) {
+        struct states_tree tree;
+        struct states_origin origin = {walk_on(&walk, states_count(batched)), step};
+        states_unfold(one_by_one, origin.parent, &tree);
+        states_insert_changed(one_by_one, &tree, walk.change, walk.changes, origin, &id);
+        states_unfold(batched, origin.parent, &tree);
+        CU_ASSERT_FATAL(states_add_to_batch(batched, &batch, &tree, walk.change, walk.changes, origin));
+    }
+    CHECK(states_flush(batched, &batch));
+    CU_ASSERT_FATAL(states_count(batched) == states_count(one_by_one));
+    for (id = 0; id < states_count(batched); id++) {
+        states_load(one_by_one, id, vector);
+        CU_ASSERT_FATAL(states_find(batched, vector) == id);
+        CU_ASSERT_FATAL(states_origin(batched, id).event == states_origin(one_by_one, id).event);
+    }
+    shared_free(shared);
+}
+
+static void a_batch_gets_the_ids_that_its_states_would_get_one_by_one(void)
+{
+    static const uint32_t widths[] = {2, 3, 7, 16, 17, 33, STATES_WIDTH_MAX};
+    for (size_t i = 0; i < ARRAY_LENGTH(widths); i++) {
+        check_batches(widths[i]);
+    }
 }
 
 static void the_set_agrees_with_a_plain_hash_table(void)
@@ -716,6 +790,10 @@ static const struct test_case cases[] = {
     {"similar images take a small part of their size", similar_images_take_a_small_part_of_their_size},
     {"what was computed is remembered", what_was_computed_is_remembered},
     {"a full memo forgets, and the search goes on", a_full_memo_forgets_and_the_search_goes_on},
+    {"rows remember what a memo does", rows_remember_what_a_memo_does},
+    {"full rows forget, and the search goes on", full_rows_forget_and_the_search_goes_on},
+    {"a batch gets the ids that its states would get one by one",
+     a_batch_gets_the_ids_that_its_states_would_get_one_by_one},
     {"the set agrees with a plain hash table", the_set_agrees_with_a_plain_hash_table},
     {"arranged states keep their ids and share more", arranged_states_keep_their_ids_and_share_more},
     {"a set that reaches the limit says so and keeps what it has",

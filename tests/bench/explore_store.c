@@ -81,22 +81,15 @@ static void change_to(struct states_change *change, uint32_t process, uint32_t s
     change[2] = (struct states_change){(4 * process + 7) % WIDTH, step * 7 % 23};
 }
 
-static void expand(struct search *search, uint32_t id)
+static void expand(struct search *search, uint32_t id, struct states_batch *batch)
 {
     struct states_tree tree;
-    struct states_change change[PROCESSES][3];
-    struct states_pending pending[PROCESSES];
     states_unfold(search->states, id, &tree);
-    const uint32_t *vector = tree.vector;
     for (uint32_t process = 0; process < PROCESSES; process++) {
-        uint32_t step = vector[4 * process] / 10;
-        change_to(change[process], process, step + 1 < search->steps ? step + 1 : step);
-        ensure(states_begin(search->states, &tree, change[process], 3, &pending[process]));
-    }
-    for (uint32_t process = 0; process < PROCESSES; process++) {
-        uint32_t child;
-        struct states_origin origin = {id, process};
-        ensure(states_finish(search->states, &pending[process], origin, &child) != STATES_FULL);
+        struct states_change change[3];
+        uint32_t step = tree.vector[4 * process] / 10;
+        change_to(change, process, step + 1 < search->steps ? step + 1 : step);
+        ensure(states_add_to_batch(search->states, batch, &tree, change, 3, (struct states_origin){id, process}));
     }
 }
 
@@ -111,6 +104,7 @@ static void next_level(void *context)
 
 static void work(struct search *search)
 {
+    static struct states_batch batch;
     while (!search->done) {
         for (;;) {
             uint32_t from = atomic_fetch_add(&search->next, BATCH);
@@ -119,8 +113,9 @@ static void work(struct search *search)
             }
             uint32_t to = from + BATCH < search->level_end ? from + BATCH : search->level_end;
             for (uint32_t id = from; id < to; id++) {
-                expand(search, id);
+                expand(search, id, &batch);
             }
+            ensure(states_flush(search->states, &batch));
         }
         shared_barrier(search->shared, next_level, search);
     }

@@ -14,6 +14,7 @@
 #include "protocol/base/ensure.h"
 
 #define CHUNK_STATES 64U
+#define BROOD_STATES 16U
 #define LEVEL_STATES_FOR_JOBS 4096U
 #define NAP_LEAST_NS 100000
 #define NAP_MOST_NS 10000000
@@ -153,9 +154,8 @@ static uint32_t find_changes(const struct states_tree *tree, const uint32_t *to,
 {
     uint32_t count = 0;
     for (uint32_t i = 0; i < width; i++) {
-        if (tree->vector[i] != to[i]) {
-            changes[count++] = (struct states_change){i, to[i]};
-        }
+        changes[count] = (struct states_change){i, to[i]};
+        count += tree->vector[i] != to[i];
     }
     return count;
 }
@@ -187,51 +187,24 @@ void search_judge(struct search *search, const uint32_t *vector, const struct sp
     }
 }
 
-/* The successors of a state: all are on their way into the set, their places being fetched, before the first of them is looked up. */
+/* The successors of a few states, which go into the set together. */
 struct brood {
     struct search *search;
     struct search_counts *counts;
     uint32_t parent;
     struct states_tree tree; /* of the parent */
-    uint32_t transitions;
-    uint32_t count;
+    uint32_t transitions;    /* of the parent */
     bool fits;
-    struct {
-        struct states_pending pending;
-        uint32_t event;
-    } children[SPACE_EVENTS_MAX];
+    struct states_batch batch;
 };
 
-static void send_in(struct search *search, struct states_tree *tree, const uint32_t *to, uint32_t event,
-                    struct brood *brood)
+static void send_in(struct brood *brood, const uint32_t *to, struct states_origin origin)
 {
+    struct search *search = brood->search;
     struct states_change changes[SPACE_WIDTH_MAX];
-    uint32_t count = find_changes(tree, to, space_width(search->space), changes);
-    if (count == 0) {
-        return; /* the state itself */
-    }
-    brood->children[brood->count].event = event;
-    if (states_begin(search->states, tree, changes, count, &brood->children[brood->count].pending)) {
-        brood->count++;
-    } else {
+    uint32_t count = find_changes(&brood->tree, to, space_width(search->space), changes);
+    if (count > 0 && !states_add_to_batch(search->states, &brood->batch, &brood->tree, changes, count, origin)) {
         brood->fits = false;
-    }
-}
-
-static void let_in(struct search *search, uint32_t parent, struct brood *brood)
-{
-    for (uint32_t i = 0; i < brood->count; i++) {
-        states_approach(search->states, &brood->children[i].pending);
-    }
-    for (uint32_t i = 0; i < brood->count; i++) {
-        uint32_t id;
-        struct states_origin origin = {parent, brood->children[i].event};
-        enum states_result result = states_finish(search->states, &brood->children[i].pending, origin, &id);
-        brood->fits = brood->fits && result != STATES_FULL;
-    }
-    brood->count = 0;
-    if (!brood->fits) {
-        stop_for_room(search);
     }
 }
 
@@ -272,10 +245,7 @@ static void add_child(void *self, const uint32_t *to, const struct space_sight *
     if (search_may_follow(sight) && search->symmetry != NULL) {
         let_in_orbit(search, &brood->tree, to, (struct states_origin){brood->parent, number}, brood);
     } else if (search_may_follow(sight)) {
-        send_in(search, &brood->tree, to, number, brood);
-    }
-    if (brood->count == SPACE_EVENTS_MAX) {
-        let_in(search, brood->parent, brood);
+        send_in(brood, to, (struct states_origin){brood->parent, number});
     }
 }
 
@@ -297,33 +267,46 @@ static uint32_t add_children(struct brood *brood, const struct space_event *even
     return 0;
 }
 
-/* False when something did not fit: it is to be expanded again, and only what may be said twice was counted. */
-static bool expand(struct search *search, struct search_counts *counts, uint32_t state)
+static void expand(struct brood *brood, uint32_t state)
 {
-    static struct brood brood; /* too large for the stack; a worker expands one at a time */
-    const uint64_t steps_before = counts->steps;
+    struct search *search = brood->search;
+    struct search_counts *counts = brood->counts;
     struct space_sight sight;
     struct space_event events[SPACE_EVENTS_MAX];
-    brood.search = search;
-    brood.counts = counts;
-    brood.parent = state;
-    brood.transitions = 0;
-    brood.fits = true;
-    states_unfold(search->states, state, &brood.tree);
-    uint32_t count = space_events(search->space, brood.tree.vector, events);
-    counts->has_put_off = add_children(&brood, events, count) > 0 || counts->has_put_off;
-    let_in(search, state, &brood);
+    brood->parent = state;
+    brood->transitions = 0;
+    states_unfold(search->states, state, &brood->tree);
+    uint32_t count = space_events(search->space, brood->tree.vector, events);
+    counts->has_put_off = add_children(brood, events, count) > 0 || counts->has_put_off;
     space_sight_clear(&sight);
-    search_judge(search, brood.tree.vector, events, count, &sight);
+    search_judge(search, brood->tree.vector, events, count, &sight);
     note_sight(search, counts, &sight, state, UINT32_MAX);
-    if (!brood.fits || sight.exhausted) {
-        counts->steps = steps_before;
-        return false;
-    }
+    brood->fits = brood->fits && !sight.exhausted;
     counts->terminal += count == 0;
     counts->expanded++;
-    counts->transitions += brood.transitions;
-    return true;
+    counts->transitions += brood->transitions;
+}
+
+/* False when something did not fit: all of them are to be expanded again, and only what may be said twice was counted. */
+static bool expand_together(struct search *search, struct search_counts *counts, struct search_rest states)
+{
+    static struct brood brood; /* too large for the stack; a worker has one at a time */
+    const struct search_counts before = *counts;
+    brood.search = search;
+    brood.counts = counts;
+    brood.fits = true;
+    for (uint32_t state = states.first; state < states.end && brood.fits; state++) {
+        expand(&brood, state);
+    }
+    if (states_flush(search->states, &brood.batch) && brood.fits) {
+        return true;
+    }
+    stop_for_room(search);
+    counts->steps = before.steps;
+    counts->terminal = before.terminal;
+    counts->expanded = before.expanded;
+    counts->transitions = before.transitions;
+    return false;
 }
 
 void search_check_limits(struct search *search)
@@ -360,9 +343,9 @@ static void expand_range(struct search *search, uint32_t worker, struct search_r
 {
     struct search_common *common = search->common;
     struct search_counts counts = common->counts[worker]; /* those of several workers share cache lines */
-    while (range.first < range.end && atomic_load_explicit(&common->stop, memory_order_relaxed) == 0 &&
-           expand(search, &counts, range.first)) {
-        range.first++;
+    while (range.first < range.end && !search_is_stopped(search)) {
+        uint32_t end = range.end - range.first < BROOD_STATES ? range.end : range.first + BROOD_STATES;
+        range.first = expand_together(search, &counts, (struct search_rest){range.first, end}) ? end : range.first;
     }
     common->counts[worker] = counts;
     common->rests[worker] = range;

@@ -25,7 +25,7 @@ struct sites *sites_new(struct shared *shared, struct world *world, happening_fi
         .happenings = intern_new(shared),
         .steps = intern_new(shared),
         .images = chunks_new(shared),
-        .memo = memo_new(shared),
+        .memo = rows_new(shared),
         .tally = shared_make(shared, sizeof(struct sites_tally), &is_old),
         .remember = true,
         .loaded = malloc(world->node_count * sizeof(uint32_t)),
@@ -77,6 +77,7 @@ const struct site *sites_at(const struct sites *sites, uint32_t id)
 
 void sites_prefetch(const struct sites *sites, uint32_t site)
 {
+    rows_prefetch(sites->memo, site);
     intern_prefetch(sites->sites, &site, 1);
 }
 
@@ -149,18 +150,18 @@ uint32_t sites_initial(struct sites *sites, uint32_t node)
 
 const struct site_step *sites_step(struct sites *sites, uint32_t site, uint32_t input)
 {
-    uint64_t known = memo_find(sites->memo, site, input);
+    uint64_t known = rows_find(sites->memo, site, input);
     if (known != MEMO_MISS && sites->remember) {
         sites->remembered++;
-        return (const struct site_step *)(uintptr_t)known; /* NOLINT(performance-no-int-to-ptr) */
+        return (const struct site_step *)(uintptr_t)(known * STEP_ALIGNMENT); /* NOLINT(performance-no-int-to-ptr) */
     }
     sites_load(sites, site);
     const struct site_step *step = sites_run(sites, sites_at(sites, site)->node, sites_input_at(sites, input));
     sites->run++;
     if (known != MEMO_MISS) {
-        ensure((uintptr_t)step == known || step == NULL);
+        ensure((uintptr_t)step == known * STEP_ALIGNMENT || step == NULL);
     } else if (step != NULL) {
-        memo_insert(sites->memo, site, input, (uintptr_t)step);
+        rows_insert(sites->memo, site, input, (uintptr_t)step / STEP_ALIGNMENT);
     }
     return step;
 }
@@ -193,7 +194,7 @@ void sites_counts(const struct sites *sites, struct sites_counts *counts)
     *counts = (struct sites_counts){
         .sites = intern_count(sites->sites),
         .messages = intern_count(sites->messages),
-        .steps = memo_count(sites->memo),
+        .steps = rows_count(sites->memo),
         .remembered = atomic_load(&sites->tally->remembered) + sites->remembered,
         .run = atomic_load(&sites->tally->run) + sites->run,
         .image_octets = chunks_octets(sites->images),

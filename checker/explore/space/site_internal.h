@@ -6,7 +6,7 @@
 #include "checker/explore/monitors/happenings.h"
 #include "checker/explore/space/site.h"
 #include "checker/explore/store/chunks.h"
-#include "checker/explore/store/memo.h"
+#include "checker/explore/store/rows.h"
 
 #define LOCALS_MAX 256U
 #define DEEDS_MAX 256U
@@ -16,6 +16,7 @@ struct peers {
     uint8_t dialed[SITE_CONNECTIONS_MAX];
     uint8_t accepted[SITE_CONNECTIONS_MAX]; /* from 1 */
 };
+#define STEP_ALIGNMENT 16U /* of all that is interned; without its zeros an address fits into a row of the memo */
 #define NO_PEER UINT8_MAX
 
 /* Another image of a node with the same digest. */
@@ -51,7 +52,7 @@ struct sites {
     struct world *world;
     struct intern *sites, *inputs, *messages, *deeds, *happenings, *steps;
     struct chunks *images;
-    struct memo *memo; /* the addresses of steps: their numbers would cost one more cache miss */
+    struct rows *memo; /* the addresses of steps: their numbers would cost one more cache miss */
     happening_filter *wanted;
     void *wanted_self;
     bool remember;

@@ -47,13 +47,13 @@ uint64_t sites_compare_twins(struct sites *sites, struct sites_twin *differs)
             return 0;
         }
         for (uint32_t input = 0; input < inputs; input++) {
-            uint64_t known = memo_find(sites->memo, twin->site, input);
+            uint64_t known = rows_find(sites->memo, twin->site, input);
             if (known == MEMO_MISS) {
                 continue;
             }
             sites_load_image(sites, node, twin->image);
             differs->input = input;
-            if ((uintptr_t)sites_run(sites, node, intern_get(sites->inputs, input).data) != known) {
+            if ((uintptr_t)sites_run(sites, node, intern_get(sites->inputs, input).data) != known * STEP_ALIGNMENT) {
                 return 0;
             }
             compared++;

@@ -24,8 +24,7 @@ uint32_t space_intern_monitor(struct space *space, const struct monitor_state *s
 {
     uint32_t id;
     enum intern_result result = intern_add(space->monitor_states, state->octets, state->length, &id);
-    return result == INTERN_FULL || id > UINT32_MAX / MONITORS_MAX - 1 ? INTERN_NONE
-                                                                       : id; /* space_tell_monitor() packs it */
+    return result == INTERN_FULL ? INTERN_NONE : id;
 }
 
 bool space_wants(void *self, const struct happening *happening)
@@ -125,7 +124,7 @@ uint32_t space_change_pair(struct space *space, uint32_t id, uint32_t deeds, str
         sight->exhausted = true;
         return id;
     }
-    uint64_t known = memo_find(space->pair_memo, id, deeds);
+    uint64_t known = rows_find(space->pair_memo, id, deeds);
     if (known != MEMO_MISS) {
         return (uint32_t)known;
     }
@@ -145,7 +144,7 @@ uint32_t space_change_pair(struct space *space, uint32_t id, uint32_t deeds, str
         sight->exhausted = true;
         return id;
     }
-    memo_insert(space->pair_memo, id, deeds, changed);
+    rows_insert(space->pair_memo, id, deeds, changed);
     return changed;
 }
 
@@ -254,8 +253,8 @@ struct space *space_new(struct shared *shared, struct world *world, const struct
     space->budgets = intern_new(shared);
     space->pairs = intern_new(shared);
     space->monitor_states = intern_new(shared);
-    space->pair_memo = memo_new(shared);
-    space->monitor_memo = memo_new(shared);
+    space->pair_memo = rows_new(shared);
+    space->monitor_memo = rows_new(shared);
     bool fits = space->sites != NULL && space->budgets != NULL && space->pairs != NULL &&
                 space->monitor_states != NULL && space->pair_memo != NULL && space->monitor_memo != NULL;
     if (fits) {

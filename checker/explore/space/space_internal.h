@@ -6,7 +6,7 @@
 #include "checker/explore/monitors/happenings.h"
 #include "checker/explore/space/commute.h"
 #include "checker/explore/store/intern.h"
-#include "checker/explore/store/memo.h"
+#include "checker/explore/store/rows.h"
 
 #define NO_ENTRY UINT8_MAX
 
@@ -69,7 +69,7 @@ struct space {
     const struct monitor *monitors[MONITORS_MAX];
     uint32_t monitor_count;
     struct intern *budgets, *pairs, *monitor_states;
-    struct memo *pair_memo, *monitor_memo;
+    struct rows *pair_memo, *monitor_memo;
     uint32_t node_count;
     uint32_t first_site, first_pair, width;
     uint8_t pair_entry[SPACE_NODES_MAX][SPACE_NODES_MAX]; /* both ways; NO_ENTRY between clients */

@@ -125,15 +125,16 @@ static uint32_t step_monitor(struct space *space, uint32_t number, uint32_t stat
 uint32_t space_tell_monitor(struct space *space, uint32_t monitor, uint32_t state, uint32_t happenings,
                             struct space_sight *sight)
 {
-    uint32_t key = state * MONITORS_MAX + monitor;
-    uint64_t known = memo_find(space->monitor_memo, key, happenings);
+    ensure(happenings < UINT32_MAX / MONITORS_MAX);
+    uint32_t key = happenings * MONITORS_MAX + monitor;
+    uint64_t known = rows_find(space->monitor_memo, state, key);
     if (known != MEMO_MISS) {
         return (uint32_t)known;
     }
     struct space_sight now = {0};
     uint32_t next = step_monitor(space, monitor, state, happenings, &now);
     if (now.broken == 0 && !now.overflow && !now.exhausted) {
-        memo_insert(space->monitor_memo, key, happenings, next);
+        rows_insert(space->monitor_memo, state, key, next);
     }
     if (now.broken != 0 && sight->broken == 0) {
         memcpy(sight->explanation, now.explanation, sizeof sight->explanation);
@@ -170,6 +171,7 @@ static void tell_monitors(struct space *space, uint32_t *vector, uint32_t happen
         uint32_t i = (uint32_t)__builtin_ctz(rest);
         trace(space, 1 + i, happenings);
         vector[1 + i] = space_tell_monitor(space, i, vector[1 + i], happenings, sight);
+        rows_prefetch(space->monitor_memo, vector[1 + i]);
     }
 }
 
@@ -179,6 +181,8 @@ static void do_deeds(struct space *space, uint32_t *vector, uint32_t entry, uint
 {
     trace(space, entry, deeds);
     uint32_t after = space_change_pair(space, vector[entry], deeds, sight);
+    rows_prefetch(space->pair_memo, after);
+    intern_prefetch(space->pairs, &after, 1);
     write_down(space, (struct diary_note){entry, deeds, vector[entry], after, NULL});
     vector[entry] = after;
 }

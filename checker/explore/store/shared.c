@@ -13,6 +13,11 @@
 #include "protocol/base/ensure.h"
 
 /* Far from where programs, libraries, stacks and sanitizers live on 64-bit Linux. */
+/* Linux has it since 6.1, and refuses it before; the C library names it since 2.37. */
+#ifndef MADV_COLLAPSE
+#define MADV_COLLAPSE 25
+#endif
+
 #define REGION_BASE UINT64_C(0x200000000000)
 #define REGION_OCTETS (UINT64_C(8) << 40)
 #define REGIONS_MAX 8U
@@ -21,6 +26,7 @@
 #define AREAS_LIKELY 72U
 #define AREAS_OCTETS (UINT64_C(3) << 40) /* what these take if each has all it could ever fill */
 #define AREAS_OCTETS_LEAST (UINT64_C(192) << 20)
+#define ROOMY (UINT64_C(1) << 30) /* a limit beside which a huge page more for each area is nothing */
 #define STEP_LEAST (UINT64_C(64) << 10)
 #define STEP_MOST (UINT64_C(64) << 20)
 #define MAGIC UINT64_C(0x7a6b73696d736861)
@@ -264,13 +270,32 @@ static bool provide(struct shared *shared, struct shared_area *area, uint64_t fr
 }
 
 /* Where they are filled: a small area would be rounded up to one. */
-static void advise_huge(const struct shared_area *area, uint64_t from, uint64_t to)
+static void advise_huge(const struct shared *shared, const struct shared_area *area, uint64_t from, uint64_t to)
 {
-    from = from / UNIT * UNIT;
-    to = to / UNIT * UNIT;
-    if (from < to && area->file < 0) {
-        madvise(area->base + from, to - from, MADV_HUGEPAGE);
+    uint64_t first = from / UNIT * UNIT, end = to / UNIT * UNIT;
+    if (first >= end || area->file >= 0) {
+        return;
     }
+    madvise(area->base + first, end - first, MADV_HUGEPAGE);
+    if (!shared->many_processes) {
+        madvise(area->base + first, from > first ? UNIT : 0, MADV_COLLAPSE); /* it has small pages already */
+        return;
+    }
+    /* Shared memory is given huge pages only in this way, and only where it has a small one. */
+    for (uint64_t at = first; at < end; at += UNIT) {
+        madvise(area->base + at, 1, MADV_POPULATE_WRITE);
+        madvise(area->base + at, UNIT, MADV_COLLAPSE);
+    }
+}
+
+/* Only a huge page that is committed whole is one, and with small pages every look-up would wait for the page table, too. */
+static uint64_t next_size(const struct shared *shared, const struct shared_area *area, uint64_t committed,
+                          uint64_t least)
+{
+    uint64_t step = committed / 8 < STEP_LEAST ? STEP_LEAST : committed / 8 > STEP_MOST ? STEP_MOST : committed / 8;
+    uint64_t wanted = committed + step < least ? least : committed + step;
+    wanted = round_up(wanted, wanted > UNIT / 4 && shared->limit >= ROOMY && area->file < 0 ? UNIT : STEP_LEAST);
+    return wanted < area->room ? wanted : area->room;
 }
 
 bool shared_commit(struct shared *shared, struct shared_area *area, uint64_t octets)
@@ -282,17 +307,15 @@ bool shared_commit(struct shared *shared, struct shared_area *area, uint64_t oct
     uint64_t committed = atomic_load(&area->committed);
     bool ok = octets <= committed;
     if (!ok && octets <= area->room) {
-        uint64_t step = committed / 8 < STEP_LEAST ? STEP_LEAST : committed / 8 > STEP_MOST ? STEP_MOST : committed / 8;
         uint64_t least = round_up(octets, STEP_LEAST);
-        uint64_t wanted = round_up(committed + step, STEP_LEAST);
-        wanted = wanted < least ? least : wanted > area->room ? area->room : wanted;
+        uint64_t wanted = next_size(shared, area, committed, least);
         ok = provide(shared, area, committed, wanted, wanted - committed);
         if (!ok && least < wanted) {
             wanted = least;
             ok = provide(shared, area, committed, wanted, wanted - committed);
         }
         if (ok) {
-            advise_huge(area, committed, wanted);
+            advise_huge(shared, area, committed, wanted);
             atomic_store_explicit(&area->committed, wanted, memory_order_release);
         }
     }
@@ -307,7 +330,7 @@ bool shared_move_begin(struct shared *shared, struct shared_area *from, struct s
     ensure(octets >= old && atomic_load(&to->committed) == 0);
     bool ok = octets <= to->room && provide(shared, to, 0, octets, octets - old);
     if (ok) {
-        advise_huge(to, 0, octets);
+        advise_huge(shared, to, 0, octets);
         atomic_store(&to->committed, octets);
         atomic_store(&from->committed, 0);
         from->emptied = 0;

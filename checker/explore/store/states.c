@@ -20,6 +20,12 @@ struct pairs {
     _Atomic uint32_t room;
 };
 
+/* A pair on its way in. */
+struct states_pending {
+    uint64_t pair;
+    uint64_t hash;
+};
+
 struct states {
     struct shared *shared;
     uint32_t width;
@@ -27,6 +33,7 @@ struct states {
     uint32_t arranged;                  /* how many states there were when it was last asked how to arrange them */
     uint8_t entry_at[STATES_WIDTH_MAX]; /* by leaf */
     uint8_t leaf_of[STATES_WIDTH_MAX];  /* its inverse: by entry, the node */
+    uint64_t above[STATES_WIDTH_MAX];   /* by inner node: it and those above it, as bits */
     struct shared_area *origin_area;
     struct states_origin *origins;
     struct pairs branches;
@@ -177,6 +184,9 @@ struct states *states_new(struct shared *shared, uint32_t width)
         order[i] = (uint8_t)i;
     }
     set_order(states, order);
+    for (uint32_t at = 1; at < width; at++) {
+        states->above[at] = states->above[at / 2] | UINT64_C(1) << at;
+    }
     states->origin_area = shared_reserve(shared, sizeof(struct states_origin) << 32, true);
     states->origins = (struct states_origin *)(void *)states->origin_area->base;
     if (!pairs_init(&states->branches, shared, false) || !pairs_init(&states->roots, shared, true) ||
@@ -207,7 +217,7 @@ enum states_result states_insert(struct states *states, const uint32_t *vector, 
         return STATES_FULL;
     }
     struct states_pending root = pair_of(node[2], node[3]);
-    return states_finish(states, &root, origin, id);
+    return put_pair(states, &states->roots, &root, &origin, id);
 }
 
 uint32_t states_find(struct states *states, const uint32_t *vector)
@@ -254,107 +264,128 @@ void states_load(const struct states *states, uint32_t id, uint32_t *vector)
 
 /* ---- successors -------------------------------------------------------------------------------------------------- */
 
-/* What was in the tree before, newest last. */
-struct undo {
-    uint32_t count;
-    struct {
-        uint32_t at;
-        uint32_t was;
-    } steps[2 * STATES_WIDTH_MAX];
-};
-
-static inline void set_node(uint32_t *node, uint32_t at, uint32_t value, struct undo *undo)
+static void make_draft(const struct states *states, const struct states_tree *tree, const struct states_change *changes,
+                       uint32_t count, struct states_draft *draft)
 {
-    undo->steps[undo->count].at = at;
-    undo->steps[undo->count++].was = node[at];
-    node[at] = value;
-}
-
-bool states_begin(struct states *states, struct states_tree *tree, const struct states_change *changes, uint32_t count,
-                  struct states_pending *pending)
-{
-    uint32_t *node = tree->node;
-    struct undo undo;
-    uint64_t stale = 0; /* inner nodes, as bits: they are below STATES_WIDTH_MAX */
-    bool ok = true;
-    undo.count = 0;
+    uint64_t stale = UINT64_C(1) << 1;
+    memcpy(draft->node, tree->node, 2 * states->width * sizeof draft->node[0]);
     for (uint32_t i = 0; i < count; i++) {
-        uint32_t at = states->leaf_of[changes[i].position];
-        if (node[at] != changes[i].value) {
-            set_node(node, at, changes[i].value, &undo);
-            stale |= UINT64_C(1) << at / 2;
-        }
+        uint32_t leaf = states->leaf_of[changes[i].position];
+        draft->node[leaf] = changes[i].value;
+        stale |= states->above[leaf / 2];
     }
-    while (ok && stale > 2) { /* children before parents, the root left out */
-        uint32_t at = 63U - (uint32_t)__builtin_clzll(stale);
-        stale &= ~(UINT64_C(1) << at);
-        struct states_pending branch = pair_of(node[2 * at], node[2 * at + 1]);
-        uint32_t id;
-        ok = put_pair(states, &states->branches, &branch, NULL, &id) != STATES_FULL;
-        if (ok && id != node[at]) {
-            set_node(node, at, id, &undo);
-            stale |= UINT64_C(1) << at / 2;
-        }
-    }
-    *pending = pair_of(node[2], node[3]);
-    table_prefetch(&states->roots.table, pending->hash);
-    while (undo.count > 0) {
-        undo.count--;
-        node[undo.steps[undo.count].at] = undo.steps[undo.count].was;
-    }
-    return ok;
+    draft->stale = stale;
 }
 
-void states_approach(const struct states *states, const struct states_pending *pending)
-{
-    uint32_t id = table_glance(&states->roots.table, pending->hash);
-    if (id != TABLE_NONE) {
-        __builtin_prefetch(&states->roots.words[id]);
-    }
-}
-
-enum states_result states_finish(struct states *states, const struct states_pending *pending,
-                                 struct states_origin origin, uint32_t *id)
-{
-    return put_pair(states, &states->roots, pending, &origin, id);
-}
-
-enum states_result states_insert_changed(struct states *states, struct states_tree *tree,
+enum states_result states_insert_changed(struct states *states, const struct states_tree *tree,
                                          const struct states_change *changes, uint32_t count,
                                          struct states_origin origin, uint32_t *id)
 {
-    struct states_pending pending;
-    if (!states_begin(states, tree, changes, count, &pending)) {
-        return STATES_FULL;
+    struct states_draft draft;
+    make_draft(states, tree, changes, count, &draft);
+    for (uint64_t rest = draft.stale; rest > 2;) { /* children before parents, the root left out */
+        uint32_t at = 63U - (uint32_t)__builtin_clzll(rest);
+        struct states_pending branch = pair_of(draft.node[2 * at], draft.node[2 * at + 1]);
+        if (put_pair(states, &states->branches, &branch, NULL, &draft.node[at]) == STATES_FULL) {
+            return STATES_FULL;
+        }
+        rest &= ~(UINT64_C(1) << at);
     }
-    return states_finish(states, &pending, origin, id);
+    struct states_pending root = pair_of(draft.node[2], draft.node[3]);
+    return put_pair(states, &states->roots, &root, &origin, id);
+}
+
+/* The stale nodes of one layer of all trees of a batch. */
+struct layer {
+    uint32_t count;
+    struct {
+        struct states_pending pending;
+        struct states_draft *draft;
+        uint32_t at;
+    } nodes[STATES_BATCH_MAX * STATES_WIDTH_MAX / 2];
+};
+
+/* That from node `first` to twice as far; asks memory for the places of its pairs, and then for what they will be compared with. */
+static void gather_layer(const struct pairs *pairs, struct states_batch *batch, uint32_t first, struct layer *layer)
+{
+    const uint64_t members = ((UINT64_C(1) << first) - 1) << first;
+    layer->count = 0;
+    for (struct states_draft *draft = batch->drafts; draft < batch->drafts + batch->count; draft++) {
+        for (uint64_t rest = draft->stale & members; rest != 0; rest &= rest - 1) {
+            uint32_t at = (uint32_t)__builtin_ctzll(rest), number = layer->count++;
+            layer->nodes[number].pending = pair_of(draft->node[2 * at], draft->node[2 * at + 1]);
+            layer->nodes[number].draft = draft;
+            layer->nodes[number].at = at;
+            table_prefetch(&pairs->table, layer->nodes[number].pending.hash);
+        }
+    }
+    for (uint32_t i = 0; i < layer->count; i++) {
+        uint32_t id = table_glance(&pairs->table, layer->nodes[i].pending.hash);
+        __builtin_prefetch(&pairs->words[id == TABLE_NONE ? 0 : id]);
+    }
+}
+
+static bool put_layer(struct states *states, struct states_batch *batch, uint32_t first)
+{
+    static struct layer layer; /* too large for the stack; a worker has one at a time */
+    struct pairs *pairs = first == 1 ? &states->roots : &states->branches;
+    shared_enter(states->shared);
+    gather_layer(pairs, batch, first, &layer);
+    for (uint32_t i = 0; i < layer.count; i++) {
+        struct states_draft *draft = layer.nodes[i].draft;
+        const struct states_origin *origin = first == 1 ? &draft->origin : NULL;
+        if (put_pair(states, pairs, &layer.nodes[i].pending, origin, &draft->node[layer.nodes[i].at]) == STATES_FULL) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool states_flush(struct states *states, struct states_batch *batch)
+{
+    bool fits = true;
+    for (uint32_t first = STATES_WIDTH_MAX / 2; first > 0 && fits; first /= 2) {
+        fits = first >= states->width || put_layer(states, batch, first);
+    }
+    batch->count = 0;
+    return fits;
+}
+
+bool states_add_to_batch(struct states *states, struct states_batch *batch, const struct states_tree *tree,
+                         const struct states_change *changes, uint32_t count, struct states_origin origin)
+{
+    struct states_draft *draft = &batch->drafts[batch->count++];
+    make_draft(states, tree, changes, count, draft);
+    draft->origin = origin;
+    return batch->count < STATES_BATCH_MAX || states_flush(states, batch);
 }
 
 /* ---- arranging --------------------------------------------------------------------------------------------------- */
 
 #define ARRANGE_STATES (UINT32_C(1) << 14) /* the first time */
 #define ARRANGE_GROWTH 16U                 /* then when there are so many times more */
-#define ARRANGE_ROWS 8192U                 /* states looked at */
-#define ARRANGE_BLOCK 1024U                /* so many neighbours each: those differ as states do that meet in a node */
-#define ARRANGE_GAIN 4U                    /* an inner pair less for so many states is worth the work */
+#define ARRANGE_BLOCKS 8U   /* of neighbours are looked at: those differ as states do that meet in a node */
+#define ARRANGE_BLOCK 1024U /* so many each; in a small set a quarter, for it must pay off soon */
+#define ARRANGE_SMALL (UINT32_C(1) << 20)
+#define ARRANGE_GAIN 4U /* an inner pair less for so many states is worth the work */
 
 /* Read off blocks from the whole set; false if it is not worth the work. */
 static bool find_order(const struct states *states, uint8_t *order)
 {
     uint32_t count = states_count(states);
-    uint32_t *entries = malloc(ARRANGE_ROWS * states->width * sizeof *entries);
+    uint32_t block = count < ARRANGE_SMALL ? ARRANGE_BLOCK / 4 : ARRANGE_BLOCK;
+    uint32_t *entries = malloc(ARRANGE_BLOCKS * block * states->width * sizeof *entries);
     ensure(entries != NULL);
-    struct arrange_rows rows = {entries, ARRANGE_ROWS, states->width};
-    for (uint32_t i = 0; i < ARRANGE_ROWS; i++) {
-        uint64_t block = i / ARRANGE_BLOCK + 1, blocks = ARRANGE_ROWS / ARRANGE_BLOCK;
-        uint64_t first = (count - ARRANGE_BLOCK) * block / blocks;
-        states_load(states, (uint32_t)first + i % ARRANGE_BLOCK, entries + (uint64_t)i * states->width);
+    struct arrange_rows rows = {entries, ARRANGE_BLOCKS * block, states->width};
+    for (uint32_t i = 0; i < rows.count; i++) {
+        uint64_t first = (uint64_t)(count - block) * (i / block + 1) / ARRANGE_BLOCKS;
+        states_load(states, (uint32_t)first + i % block, entries + (uint64_t)i * states->width);
     }
     uint64_t now = arrange_count(&rows, order);
     arrange(&rows, order);
     uint64_t then = arrange_count(&rows, order);
     free(entries);
-    return then + ARRANGE_ROWS / ARRANGE_GAIN <= now;
+    return then + rows.count / ARRANGE_GAIN <= now;
 }
 
 /* The tree of a state with its leaves in that order; false: memory is exhausted. */

@@ -52,16 +52,24 @@ struct states_change {
     uint32_t value;
 };
 
-/* A state on its way in: its root pair. */
-struct states_pending {
-    uint64_t pair;
-    uint64_t hash;
-};
-
 /* How a state was reached by whoever was first. */
 struct states_origin {
     uint32_t parent; /* STATES_NONE for an initial state */
     uint32_t event;  /* the caller's own */
+};
+
+/* A state on its way in: the tree of another one, of which some leaves have changed. */
+struct states_draft {
+    uint64_t stale; /* the inner nodes above them, as bits */
+    struct states_origin origin;
+    uint32_t node[2 * STATES_WIDTH_MAX];
+};
+
+#define STATES_BATCH_MAX 48U
+
+struct states_batch {
+    uint32_t count;
+    struct states_draft drafts[STATES_BATCH_MAX];
 };
 
 /* 2 <= width <= STATES_WIDTH_MAX.  NULL when memory is exhausted. */
@@ -78,20 +86,16 @@ void states_load(const struct states *states, uint32_t id, uint32_t *vector);
 /* All nodes of a state, and its vector. */
 void states_unfold(const struct states *states, uint32_t id, struct states_tree *tree);
 
-/* The state like `tree` but for the changes (positions differ from each other): finds the inner nodes and starts
- * fetching the place of the root, so that work done before states_finish() is for free. The tree is as before
- * afterwards. False: memory is exhausted. */
-bool states_begin(struct states *states, struct states_tree *tree, const struct states_change *changes, uint32_t count,
-                  struct states_pending *pending);
-/* Fetches what it will be compared with, if anything: between the two, when the place has had time to come. */
-void states_approach(const struct states *states, const struct states_pending *pending);
-enum states_result states_finish(struct states *states, const struct states_pending *pending,
-                                 struct states_origin origin, uint32_t *id);
-
-/* Both at once. */
-enum states_result states_insert_changed(struct states *states, struct states_tree *tree,
+/* The state like `tree` but for the changes, whose positions differ from each other. */
+enum states_result states_insert_changed(struct states *states, const struct states_tree *tree,
                                          const struct states_change *changes, uint32_t count,
                                          struct states_origin origin, uint32_t *id);
+
+/* The same for many.  One state waits for memory at each layer of its tree; a batch waits once a layer for all of its states.  They get their
+ * ids in the order in which they were added, when the batch is full or flushed.  False: memory is exhausted, and some were lost. */
+bool states_add_to_batch(struct states *states, struct states_batch *batch, const struct states_tree *tree,
+                         const struct states_change *changes, uint32_t count, struct states_origin origin);
+bool states_flush(struct states *states, struct states_batch *batch);
 
 /* Looks a vector up without inserting the state: STATES_NONE if it was never inserted. */
 uint32_t states_find(struct states *states, const uint32_t *vector);
