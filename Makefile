@@ -29,16 +29,17 @@ OPTIMISE_coverage := -O0 -g --coverage
 # At fixed addresses: the explorer's checkpoints hold addresses of code (checker/explore/store/checkpoint.h), and calls cost less.
 OPTIMISE := $(OPTIMISE_$(MODE)) -fno-pie
 LINK := -no-pie
-# The program, but not the tests, is optimised across files: a step crosses many of them.
+# What runs for every event is optimised across files, and by counts of what it does (see "a trained build" below); `make LTO=` does without both.
 ifeq ($(MODE)-$(CC),release-gcc)
 LTO := -flto=auto
 # Vectors only make loads wait for the stores before them, and `rep stos` takes longer to start than clearing a small struct does.
 SMALL_STRUCTS := vector_loop:256:noalign,libcall:-1:noalign
 TUNING_x86_64 := -mmemset-strategy=$(SMALL_STRUCTS) -mmemcpy-strategy=$(SMALL_STRUCTS)
-TUNING := -O3 -fno-tree-vectorize --param inline-unit-growth=100 $(TUNING_$(firstword $(subst -, ,$(shell gcc -dumpmachine 2> /dev/null))))
-OPTIMISE += $(if $(LTO),$(LTO) -ffat-lto-objects $(TUNING))
+TUNING := -fno-plt -fno-tree-vectorize $(TUNING_$(firstword $(subst -, ,$(shell gcc -dumpmachine 2> /dev/null))))
+INLINING := --param max-inline-insns-auto=250 --param max-inline-insns-single=400 --param inline-unit-growth=200
 AR := gcc-ar
 endif
+ACROSS_FILES := $(if $(LTO),$(LTO) $(TUNING) $(INLINING),-fno-lto)
 
 B := build/$(MODE)$(if $(filter clang,$(CC)),-clang)
 
@@ -58,10 +59,9 @@ CFLAGS = -std=c11 $(OPTIMISE) $(WARNINGS) -I. -MMD -MP $(EXTRA_CFLAGS)
 $(B)/sim/%.o $(B)/checker/%.o $(B)/tests/%.o: CFLAGS += -D_DEFAULT_SOURCE $(HOST_CFLAGS)
 $(B)/sim/cmd/main.o: CFLAGS += -DZKSIM_VERSION='"$(VERSION)"'
 $(B)/sim/cmd/main.o: build/version
-# Holds these files as texts; which the optimiser across files would lose.
+# These hold other files as texts.
 $(B)/sim/guest/compile.o: $(wildcard sim/guest/inside/*)
 $(B)/sim/cmd/new.o: scenarios/protocols/echo.c scenarios/protocols/echo.scn
-$(B)/sim/guest/compile.o $(B)/sim/cmd/new.o: CFLAGS += -fno-lto
 
 PROTOCOL := $(shell find protocol -name '*.c' | sort)
 SIM := $(shell find sim -name '*.c' -not -path 'sim/cmd/*' -not -path 'sim/guest/inside/*' | sort)
@@ -128,7 +128,7 @@ $(PAGE_PARTS): %.o: %
 	cd $(B) && ld -r -b binary -z noexecstack $(notdir $<) -o $(notdir $@)
 
 $(B)/zksim: $(call objects,$(COMMANDS)) $(PAGE_PARTS) $(LIBRARIES)
-	$(CC) $(OPTIMISE) $(LINK) $(if $(LTO),,-fno-lto) $^ -o $@ $(HOST_LDLIBS)
+	$(CC) $(OPTIMISE) $(LINK) $(ACROSS_FILES) $^ -o $@ $(HOST_LDLIBS)
 
 # The tests check each node after each step in every build: with a node.o of their own, which comes before the library's.
 $(B)/checked/node.o: protocol/node.c
@@ -148,13 +148,13 @@ $(B)/mt_client: $(B)/tests/apache/mt_client.o
 	$(CC) $(OPTIMISE) $(LINK) -fno-lto $^ -o $@ -lzookeeper_mt -lpthread
 
 $(B)/bench-store: $(B)/tests/bench/explore_store.o $(B)/libchecker.a $(B)/libprotocol.a
-	$(CC) $(OPTIMISE) $(LINK) $^ -o $@
+	$(CC) $(OPTIMISE) $(LINK) $(ACROSS_FILES) $^ -o $@
 
 $(B)/bench-judge: $(B)/tests/bench/judge.o $(B)/tests/foreign_clients.o $(B)/libchecker.a $(B)/libsim.a $(B)/libprotocol.a
-	$(CC) $(OPTIMISE) $(LINK) $^ -o $@ $(HOST_LDLIBS)
+	$(CC) $(OPTIMISE) $(LINK) $(ACROSS_FILES) $^ -o $@ $(HOST_LDLIBS)
 
 $(B)/flaws-seen: $(B)/tests/bench/flaws_seen.o $(LIBRARIES)
-	$(CC) $(OPTIMISE) $(LINK) $^ -o $@ $(HOST_LDLIBS)
+	$(CC) $(OPTIMISE) $(LINK) $(ACROSS_FILES) $^ -o $@ $(HOST_LDLIBS)
 
 # What is linked into a compiled protocol of one's own (zksim.h): with the options that compile.c uses.
 $(B)/sim/guest/inside/inside.o: sim/guest/inside/inside.c $(wildcard sim/guest/inside/*.h)
@@ -172,6 +172,31 @@ $(B)/lib%.a:
 $(B)/%.o: %.c
 	@mkdir -p $(@D)
 	$(CC) $(CFLAGS) -c $< -o $@
+
+# ---- a trained build: a first program counts which branches a few runs take, and gcc lays the real one out by these counts -------------
+# The counts change no result, only the speed.  They are made once: a function that is changed afterwards does without, until `make clean`.
+TRAINED := $(filter-out protocol/commit/% protocol/recipes/%,$(PROTOCOL)) $(wildcard checker/*.c checker/clients/*.c checker/servers/*.c) \
+	$(wildcard $(patsubst %,sim/%/*.c,time world record clients referee) $(patsubst %,checker/explore/%/*.c,store space search))
+COUNTING := $(TRAINED:%.c=$(B)/counting/%.o)
+# The tests are linked without waiting for the optimiser, from the same objects.
+FAT := -ffat-lto-objects
+BY_COUNTS := -fbranch-probabilities -fprofile-partial-training -Wno-missing-profile -Wno-coverage-mismatch
+ifneq ($(LTO),)
+$(call objects,$(TRAINED)): private CFLAGS += $(ACROSS_FILES) $(FAT) $(BY_COUNTS)
+$(call objects,$(TRAINED)): | $(B)/counts
+endif
+
+$(B)/counting/sim/%.o $(B)/counting/checker/%.o: CFLAGS += -D_DEFAULT_SOURCE $(HOST_CFLAGS)
+$(B)/counting/%.o: %.c
+	@mkdir -p $(@D) $(B)/$(*D)
+	$(CC) $(filter-out -g,$(CFLAGS)) $(TUNING) $(INLINING) -fprofile-arcs -dumpbase $(B)/$* -c $< -o $@
+
+$(B)/counting/zksim: $(COUNTING) $(call objects,$(COMMANDS) $(filter-out $(TRAINED),$(PROTOCOL) $(SIM) $(CHECKER))) $(PAGE_PARTS)
+	$(CC) $(LINK) -fprofile-arcs $^ -o $@ $(HOST_LDLIBS)
+
+$(B)/counts: $(if $(wildcard $(B)/counts),,$(B)/counting/zksim)
+	@sim/cmd/package/train.sh $(B)/counting/zksim > $@.log 2>&1
+	@touch $@
 
 # Fuzz targets: libFuzzer, its own main; `build/fuzz/fuzz_wire -max_total_time=60` fuzzes for a minute.
 FUZZ_CFLAGS := -std=c11 -O1 -g -DZKSIM_CHECK_STEPS -D_DEFAULT_SOURCE -fno-sanitize-recover=all
