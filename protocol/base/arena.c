@@ -86,7 +86,7 @@ void *arena_alloc_raw(struct arena *arena, size_t size)
         return take_fresh(arena, class.size);
     }
     arena->free[class.index] = reused->next;
-    __builtin_prefetch(reused->next, 1); /* in large runs no cache has it any more */
+    fetch_line(reused->next); /* in large runs no cache has it any more */
     return reused;
 }
 

@@ -10,10 +10,17 @@
 
 #define CACHE_LINE 64U
 
+/* gcc takes a function that only prefetches for one without an effect, and drops its calls: the empty statement is an effect. */
+static inline void fetch_line(const void *at)
+{
+    __builtin_prefetch(at);
+    __asm__ volatile("");
+}
+
 static inline void fetch(const void *from, size_t octets)
 {
     for (size_t i = 0; i < octets; i += CACHE_LINE) {
-        __builtin_prefetch((const uint8_t *)from + i);
+        fetch_line((const uint8_t *)from + i);
     }
 }
 

@@ -24,6 +24,7 @@
 
 #include "protocol/base/arena.h"
 #include "protocol/base/ensure.h"
+#include "protocol/base/fetch.h"
 #include "protocol/base/hash.h"
 
 #define uthash_malloc(size) arena_alloc_raw(arena, (size))
@@ -54,15 +55,15 @@ static inline unsigned table_bucket_most(const UT_hash_table *table)
 /* Ask memory early for what a search for a key will read: first its bucket; later, when that has come, the bucket's first element. */
 static inline void table_fetch_bucket(const UT_hash_table *table, unsigned hash)
 {
-    __builtin_prefetch(&table->buckets[hash & (table->num_buckets - 1)]);
+    fetch_line(&table->buckets[hash & (table->num_buckets - 1)]);
 }
 
 static inline void table_fetch_element(const UT_hash_table *table, unsigned hash)
 {
     const struct UT_hash_handle *first = table->buckets[hash & (table->num_buckets - 1)].hh_head;
     if (first != NULL) {
-        __builtin_prefetch(&first->keylen);
-        __builtin_prefetch(first + 1); /* the key, if it stands there */
+        fetch_line(&first->keylen);
+        fetch_line(first + 1); /* the key, if it stands there */
     }
 }
 

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "protocol/base/ensure.h"
+#include "protocol/base/fetch.h"
 #include "protocol/base/hash.h"
 
 #define INBOUND_CAPACITY_MIN 64U
@@ -80,7 +81,7 @@ struct connection *connections_dial(struct connections *connections, enum channe
 
 void connections_fetch(const struct connections *connections, conn_id id)
 {
-    __builtin_prefetch(slot_of(connections, id));
+    fetch_line(slot_of(connections, id));
 }
 
 struct connection *connections_find(const struct connections *connections, conn_id id)

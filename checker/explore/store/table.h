@@ -21,6 +21,7 @@
 #include <sched.h>
 
 #include "checker/explore/store/shared.h"
+#include "protocol/base/fetch.h"
 
 #define TABLE_PART_BITS 6U
 #define TABLE_BITS_MIN 15U
@@ -79,7 +80,7 @@ static inline uint64_t table_place(const struct table *table, uint32_t tag)
 
 static inline void table_prefetch(const struct table *table, uint64_t hash)
 {
-    __builtin_prefetch(&table->slots[table_part(table, hash) + table_place(table, table_tag(hash))]);
+    fetch_line(&table->slots[table_part(table, hash) + table_place(table, table_tag(hash))]);
 }
 
 /* Of the first few slots, the id of one that may be it; or TABLE_NONE.  Only good for fetching: a table that grows meanwhile moves. */

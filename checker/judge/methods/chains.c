@@ -15,6 +15,7 @@
 #include <stdlib.h>
 
 #include "checker/judge/methods/method.h"
+#include "protocol/base/fetch.h"
 
 #define NOBODY UINT32_MAX
 #define BEGINNING (UINT32_MAX - 1) /* "writer" of the initial value */
@@ -122,7 +123,7 @@ static bool add_writer(struct chains *chains, value_t value, uint32_t operation)
 static const struct foreign_operation *operation_in_turn(const struct chains *chains, uint32_t index)
 {
     uint32_t later = index + FETCHED_AHEAD;
-    __builtin_prefetch(operation_at(chains, later < chains->part->count ? later : index));
+    fetch_line(operation_at(chains, later < chains->part->count ? later : index));
     return operation_at(chains, index);
 }
 
