@@ -243,8 +243,8 @@ static void rows_remember_what_a_memo_does(void)
     uint64_t random = 1;
     for (uint32_t i = 0; i < STRINGS; i++) {
         bool is_late = i > STRINGS / 2;
-        uint32_t a = is_late && i % 101 == 0 ? odd[i % 4] : (uint32_t)(next_random(&random) % (STRINGS / 8));
-        uint32_t b = is_late && i % 7 == 0 ? odd[i % 4] : (uint32_t)(next_random(&random) % 8);
+        uint32_t a = is_late && i % 101 == 0 ? odd[i % 4] : (uint32_t)(next_random(&random) % (STRINGS / 16));
+        uint32_t b = is_late && i % 7 == 0 ? odd[i % 4] : (uint32_t)(next_random(&random) % 16);
         uint64_t value = hash_finish(hash_mix(a, b)) >> (is_late && a % 5 == 0 ? 1 : 20);
         uint64_t known = memo_find(memo, a, b);
         CU_ASSERT_FATAL(rows_find(rows, a, b) == known);
@@ -264,7 +264,7 @@ static void full_rows_forget_and_the_search_goes_on(void)
     while (i < 1000000 && rows_insert(rows, i, 1, i)) {
         i++;
     }
-    CHECK(i > 50000 && i < 1000000);
+    CHECK(i > 25000 && i < 1000000);
     CHECK(rows_find(rows, i - 1, 1) == i - 1);
     CHECK(rows_find(rows, i, 1) == MEMO_MISS);
     CHECK(!shared_exhausted(shared));

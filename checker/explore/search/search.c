@@ -192,8 +192,9 @@ struct brood {
     struct search *search;
     struct search_counts *counts;
     uint32_t parent;
-    struct states_tree tree; /* of the parent */
-    uint32_t transitions;    /* of the parent */
+    const struct states_tree *tree; /* of the parent */
+    uint32_t transitions;           /* of the parent */
+    struct states_tree trees[BROOD_STATES];
     bool fits;
     struct states_batch batch;
 };
@@ -202,8 +203,8 @@ static void send_in(struct brood *brood, const uint32_t *to, struct states_origi
 {
     struct search *search = brood->search;
     struct states_change changes[SPACE_WIDTH_MAX];
-    uint32_t count = find_changes(&brood->tree, to, space_width(search->space), changes);
-    if (count > 0 && !states_add_to_batch(search->states, &brood->batch, &brood->tree, changes, count, origin)) {
+    uint32_t count = find_changes(brood->tree, to, space_width(search->space), changes);
+    if (count > 0 && !states_add_to_batch(search->states, &brood->batch, brood->tree, changes, count, origin)) {
         brood->fits = false;
     }
 }
@@ -243,7 +244,7 @@ static void add_child(void *self, const uint32_t *to, const struct space_sight *
     note_sight(search, brood->counts, sight, brood->parent, number);
     brood->fits = brood->fits && !sight->exhausted;
     if (search_may_follow(sight) && search->symmetry != NULL) {
-        let_in_orbit(search, &brood->tree, to, (struct states_origin){brood->parent, number}, brood);
+        let_in_orbit(search, brood->tree, to, (struct states_origin){brood->parent, number}, brood);
     } else if (search_may_follow(sight)) {
         send_in(brood, to, (struct states_origin){brood->parent, number});
     }
@@ -254,13 +255,13 @@ static uint32_t add_children(struct brood *brood, const struct space_event *even
 {
     struct search *search = brood->search;
     if (search->common->puts_off) {
-        return postpone_successors(search->postpone, brood->tree.vector, events, count, add_child, brood);
+        return postpone_successors(search->postpone, brood->tree->vector, events, count, add_child, brood);
     }
     for (uint32_t i = 0; i < count; i++) {
         struct space_sight sight;
         uint32_t next[SPACE_WIDTH_MAX];
         space_sight_clear(&sight);
-        memcpy(next, brood->tree.vector, space_width(search->space) * sizeof *next);
+        memcpy(next, brood->tree->vector, space_width(search->space) * sizeof *next);
         space_apply(search->space, next, &events[i], &sight);
         add_child(brood, next, &sight);
     }
@@ -275,16 +276,26 @@ static void expand(struct brood *brood, uint32_t state)
     struct space_event events[SPACE_EVENTS_MAX];
     brood->parent = state;
     brood->transitions = 0;
-    states_unfold(search->states, state, &brood->tree);
-    uint32_t count = space_events(search->space, brood->tree.vector, events);
+    uint32_t count = space_events(search->space, brood->tree->vector, events);
     counts->has_put_off = add_children(brood, events, count) > 0 || counts->has_put_off;
     space_sight_clear(&sight);
-    search_judge(search, brood->tree.vector, events, count, &sight);
+    search_judge(search, brood->tree->vector, events, count, &sight);
     note_sight(search, counts, &sight, state, UINT32_MAX);
     brood->fits = brood->fits && !sight.exhausted;
     counts->terminal += count == 0;
     counts->expanded++;
     counts->transitions += brood->transitions;
+}
+
+static void unfold_parents(struct brood *brood, struct search_rest states)
+{
+    const uint32_t *vectors[BROOD_STATES];
+    uint32_t count = states.end - states.first;
+    states_unfold_all(brood->search->states, states.first, count, brood->trees);
+    for (uint32_t i = 0; i < count; i++) {
+        vectors[i] = brood->trees[i].vector;
+    }
+    space_prefetch(brood->search->space, vectors, count);
 }
 
 /* False when something did not fit: all of them are to be expanded again, and only what may be said twice was counted. */
@@ -295,7 +306,9 @@ static bool expand_together(struct search *search, struct search_counts *counts,
     brood.search = search;
     brood.counts = counts;
     brood.fits = true;
+    unfold_parents(&brood, states);
     for (uint32_t state = states.first; state < states.end && brood.fits; state++) {
+        brood.tree = &brood.trees[state - states.first];
         expand(&brood, state);
     }
     if (states_flush(search->states, &brood.batch) && brood.fits) {

@@ -6,6 +6,7 @@
 
 #include "checker/explore/space/site_internal.h"
 #include "protocol/base/ensure.h"
+#include "protocol/base/fetch.h"
 
 struct sites *sites_new(struct shared *shared, struct world *world, happening_filter *wanted, void *self)
 {
@@ -33,12 +34,10 @@ struct sites *sites_new(struct shared *shared, struct world *world, happening_fi
         .lasting = malloc(world->node_count * sizeof(struct world_node)),
         .last_images = g_new0(struct last_image, world->node_count),
         .node_count = world->node_count,
-        .scratch = malloc(SITE_IMAGE_OCTETS_MAX),
         .running = calloc(1, sizeof(struct running)),
         .image_octets_max = SITE_IMAGE_OCTETS_MAX,
     };
-    ensure(sites->loaded != NULL && sites->peers != NULL && sites->lasting != NULL && sites->scratch != NULL);
-    ensure(sites->running != NULL);
+    ensure(sites->loaded != NULL && sites->peers != NULL && sites->lasting != NULL && sites->running != NULL);
     for (uint32_t i = 0; i < world->node_count; i++) {
         sites->loaded[i] = INTERN_NONE;
         memset(&sites->peers[i], NO_PEER, sizeof sites->peers[i]);
@@ -64,10 +63,15 @@ void sites_free(struct sites *sites)
         g_free(sites->last_images[i].octets);
     }
     g_free(sites->last_images);
-    free(sites->scratch);
+    g_free(sites->scratch.octets);
     free(sites->running);
     free(sites->twins);
     free(sites);
+}
+
+static const struct site_step *step_at(uint64_t known)
+{
+    return (const struct site_step *)(uintptr_t)(known * STEP_ALIGNMENT); /* NOLINT(performance-no-int-to-ptr) */
 }
 
 const struct site *sites_at(const struct sites *sites, uint32_t id)
@@ -75,10 +79,24 @@ const struct site *sites_at(const struct sites *sites, uint32_t id)
     return intern_get(sites->sites, id).data;
 }
 
-void sites_prefetch(const struct sites *sites, uint32_t site)
+/* The row of the site before it has come by now, and tells where its likeliest step lies. */
+void sites_prefetch(struct sites *sites, uint32_t site)
 {
+    uint64_t step = rows_first(sites->memo, sites->prefetched);
+    if (step != MEMO_MISS) {
+        fetch(step_at(step), 2 * CACHE_LINE);
+    }
+    sites->prefetched = site;
     rows_prefetch(sites->memo, site);
     intern_prefetch(sites->sites, &site, 1);
+}
+
+void sites_prefetch_all(const struct sites *sites, const uint32_t *all, uint32_t count)
+{
+    for (uint32_t i = 0; i < count; i++) {
+        rows_prefetch(sites->memo, all[i]);
+    }
+    intern_prefetch(sites->sites, all, count);
 }
 
 static struct bytes bytes_at(const struct intern *intern, uint32_t id)
@@ -153,13 +171,13 @@ const struct site_step *sites_step(struct sites *sites, uint32_t site, uint32_t 
     uint64_t known = rows_find(sites->memo, site, input);
     if (known != MEMO_MISS && sites->remember) {
         sites->remembered++;
-        return (const struct site_step *)(uintptr_t)(known * STEP_ALIGNMENT); /* NOLINT(performance-no-int-to-ptr) */
+        return step_at(known);
     }
     sites_load(sites, site);
     const struct site_step *step = sites_run(sites, sites_at(sites, site)->node, sites_input_at(sites, input));
     sites->run++;
     if (known != MEMO_MISS) {
-        ensure((uintptr_t)step == known * STEP_ALIGNMENT || step == NULL);
+        ensure(step == step_at(known) || step == NULL);
     } else if (step != NULL) {
         rows_insert(sites->memo, site, input, (uintptr_t)step / STEP_ALIGNMENT);
     }

@@ -126,7 +126,8 @@ uint32_t sites_input(struct sites *sites, const struct site_input *input);
 const struct site_step *sites_step(struct sites *sites, uint32_t site, uint32_t input);
 
 /* It will be looked at soon. */
-void sites_prefetch(const struct sites *sites, uint32_t site);
+void sites_prefetch(struct sites *sites, uint32_t site);
+void sites_prefetch_all(const struct sites *sites, const uint32_t *all, uint32_t count);
 
 /* Puts the node into the world as this site is, for whoever wants to look at it.  Valid until the next step. */
 const struct world_node *sites_load(struct sites *sites, uint32_t site);

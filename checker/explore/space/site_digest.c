@@ -15,12 +15,12 @@ struct named {
 };
 
 static uint64_t add_all(const struct sites *sites, const struct world_node *of, const struct named *named,
-                        uint64_t start)
+                        uint64_t disk, uint64_t start)
 {
     uint64_t flags = (uint64_t)of->life << 4 | (uint64_t)of->paused << 2 | (uint64_t)of->exited << 1;
     uint64_t hash = hash_mix(start, (uint64_t)named->node << 8 | flags);
     hash = hash_mix(hash, named->process);
-    hash = hash_mix(hash, disk_digest(&of->disk));
+    hash = hash_mix(hash, disk);
     for (uint32_t i = 0; i < of->request_count; i++) {
         hash = hash_mix(hash, of->requests[i].tag);
         hash = hash_mix(hash, (uint64_t)of->requests[i].opcode);
@@ -41,7 +41,9 @@ static uint64_t add_all(const struct sites *sites, const struct world_node *of, 
 
 static struct intern_digest digest_as(const struct sites *sites, const struct world_node *of, const struct named *named)
 {
-    return (struct intern_digest){add_all(sites, of, named, HASH_START), add_all(sites, of, named, ~HASH_START)};
+    uint64_t disk = disk_digest(&of->disk);
+    return (struct intern_digest){add_all(sites, of, named, disk, HASH_START),
+                                  add_all(sites, of, named, disk, ~HASH_START)};
 }
 
 struct intern_digest sites_digest(const struct sites *sites, uint32_t node)
@@ -58,7 +60,7 @@ uint64_t sites_digest_undrawn(struct sites *sites, uint32_t site)
     const struct world_node *of = &sites->world->nodes[node];
     ensure(of->kind == NODE_SERVER);
     struct named named = {node, of->life == LIFE_UP ? server_digest_undrawn(of->node) : 0, &sites->peers[node]};
-    return add_all(sites, of, &named, HASH_START);
+    return add_all(sites, of, &named, disk_digest(&of->disk), HASH_START);
 }
 
 /* ---- under other names ---- */

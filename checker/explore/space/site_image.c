@@ -24,20 +24,20 @@ static void make_room(struct last_image *last, size_t octets)
     }
 }
 
+/* The new image becomes the node's last one, and the room of that the next scratch. */
 static uint32_t store_scratch(struct sites *sites, struct last_image *last, uint32_t octets)
 {
-    uint32_t handle;
+    struct last_image made = sites->scratch;
     struct chunks_old old = {.handle = last->handle, .image = last->octets};
     enum intern_result result = last->room == 0
-                                    ? chunks_store(sites->images, sites->scratch, octets, &handle)
-                                    : chunks_store_over(sites->images, old, sites->scratch, octets, &handle);
+                                    ? chunks_store(sites->images, made.octets, octets, &made.handle)
+                                    : chunks_store_over(sites->images, old, made.octets, octets, &made.handle);
     if (result == INTERN_FULL) {
         return INTERN_NONE;
     }
-    make_room(last, octets);
-    memcpy(last->octets, sites->scratch, octets);
-    last->handle = handle;
-    return handle;
+    sites->scratch = *last;
+    *last = made;
+    return made.handle;
 }
 
 static const uint8_t *load(struct sites *sites, struct last_image *last, uint32_t handle)
@@ -57,18 +57,20 @@ uint32_t sites_store_image(struct sites *sites, uint32_t node)
 {
     const struct world_node *of = &sites->world->nodes[node];
     const struct arena *region = of->region;
-    struct image_head *head = (struct image_head *)(void *)sites->scratch;
-    memset(head, 0, padded(sizeof *head));
-    head->node = *of;
-    head->peers = sites->peers[node];
-    head->machine_octets = of->machine->used;
-    head->region_octets = of->life == LIFE_UP ? region->used : 0;
-    size_t total = padded(sizeof *head) + padded(head->machine_octets) + padded(head->region_octets);
+    uint64_t region_octets = of->life == LIFE_UP ? region->used : 0;
+    size_t total = padded(sizeof(struct image_head)) + padded(of->machine->used) + padded(region_octets);
     if (total > sites->image_octets_max) {
         sites->is_too_large = true;
         return INTERN_NONE;
     }
-    uint8_t *next = sites->scratch + padded(sizeof *head);
+    make_room(&sites->scratch, total);
+    struct image_head *head = (struct image_head *)(void *)sites->scratch.octets;
+    memset(head, 0, padded(sizeof *head));
+    head->node = *of;
+    head->peers = sites->peers[node];
+    head->machine_octets = of->machine->used;
+    head->region_octets = region_octets;
+    uint8_t *next = sites->scratch.octets + padded(sizeof *head);
     memcpy(next, of->machine, head->machine_octets);
     memset(next + head->machine_octets, 0, padded(head->machine_octets) - head->machine_octets);
     next += padded(head->machine_octets);

@@ -52,7 +52,8 @@ struct sites {
     struct world *world;
     struct intern *sites, *inputs, *messages, *deeds, *happenings, *steps;
     struct chunks *images;
-    struct rows *memo; /* the addresses of steps: their numbers would cost one more cache miss */
+    struct rows *memo;   /* the addresses of steps: their numbers would cost one more cache miss */
+    uint32_t prefetched; /* the last site that was */
     happening_filter *wanted;
     void *wanted_self;
     bool remember;
@@ -67,7 +68,7 @@ struct sites {
     struct world_node *lasting;     /* what a node keeps for the world's life */
     struct last_image *last_images; /* by node */
     uint32_t node_count;
-    uint8_t *scratch;
+    struct last_image scratch; /* room for the next image that is made */
     struct running *running;
     struct sites_tally *tally;
     uint64_t remembered, run;

@@ -7,6 +7,8 @@
 #include "protocol/base/ensure.h"
 #include "protocol/server/server.h"
 
+#define PREFETCHED_MAX 128U
+
 /* ---- what is interned -------------------------------------------------------------------------------------------- */
 
 void space_intern_budgets(struct space *space, uint32_t *vector, const struct budgets *budgets,
@@ -299,6 +301,33 @@ void space_initial(struct space *space, uint32_t *vector, struct space_sight *si
 {
     memcpy(vector, space->initial, space->width * sizeof *vector);
     sight->exhausted = sight->exhausted || shared_exhausted(space->shared);
+}
+
+/* Gathers those entries that differ from the world before, for neighbours share most. */
+static uint32_t gather(const uint32_t *const *vectors, uint32_t count, uint32_t first, uint32_t end, uint32_t *ids)
+{
+    uint32_t found = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        for (uint32_t entry = first; entry < end && found < PREFETCHED_MAX; entry++) {
+            ids[found] = vectors[i][entry];
+            found += i == 0 || vectors[i][entry] != vectors[i - 1][entry];
+        }
+    }
+    return found;
+}
+
+void space_prefetch(const struct space *space, const uint32_t *const *vectors, uint32_t count)
+{
+    uint32_t ids[PREFETCHED_MAX];
+    sites_prefetch_all(space->sites, ids, gather(vectors, count, space->first_site, space->first_pair, ids));
+    uint32_t pairs = gather(vectors, count, space->first_pair, space->width, ids);
+    for (uint32_t i = 0; i < pairs; i++) {
+        rows_prefetch(space->pair_memo, ids[i]);
+    }
+    intern_prefetch(space->pairs, ids, pairs);
+    for (uint32_t i = gather(vectors, count, 1, space->first_site, ids); i-- > 0;) {
+        rows_prefetch(space->monitor_memo, ids[i]);
+    }
 }
 
 /* ---- names and questions ----------------------------------------------------------------------------------------- */

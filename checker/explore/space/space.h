@@ -92,6 +92,9 @@ uint32_t space_events(struct space *space, const uint32_t *vector, struct space_
 /* Whether more than SPACE_EVENTS_MAX could happen in some state of which this process asked; some was left out then. */
 bool space_is_crowded(const struct space *space);
 
+/* These worlds will soon be asked what can happen in them. */
+void space_prefetch(const struct space *space, const uint32_t *const *vectors, uint32_t count);
+
 /* Everything the world itself could do, whatever the plan says; no faults but restarts. */
 uint32_t space_ordinary_events(struct space *space, const uint32_t *vector, struct space_event *events);
 

@@ -5,7 +5,6 @@
 
 enum listed {
     LIST_FREE,     /* what the plan interleaves */
-    LIST_PROMPT,   /* what it does at once: the first of it */
     LIST_ORDINARY, /* what the world can do, whatever the plan says */
 };
 
@@ -13,14 +12,12 @@ struct listing {
     const struct space *space;
     const uint32_t *vector;
     const struct budgets *budgets;
-    uint64_t entries; /* of the vector, as bits: all others have nothing of `classes` */
     enum listed listed;
     uint32_t classes; /* mask of enum move_class: all others need not be looked at */
     struct space_event *events;
     uint32_t count;
     bool goes_on; /* something besides timeouts, pings and faults can happen */
     bool is_crowded;
-    bool is_done; /* LIST_PROMPT: what was found comes first */
 };
 
 static const struct site *site_of(const struct listing *list, uint32_t node)
@@ -38,16 +35,6 @@ static bool is_listed(const struct listing *list, unsigned class)
     return (list->classes >> class & 1U) != 0;
 }
 
-/* Timers come last, in the order of enum timer: an election ends before somebody dials its winner, servers get on before clients. */
-static void offer_prompt(struct listing *list, const struct space_event *event)
-{
-    if (event->kind != MOVE_DEADLINE || list->count == 0 || event->timer < list->events[0].timer) {
-        list->events[0] = *event;
-        list->count = 1;
-    }
-    list->is_done = event->kind != MOVE_DEADLINE;
-}
-
 static void offer(struct listing *list, const struct space_event *event)
 {
     enum move_class class = (enum move_class)event->event_class;
@@ -56,13 +43,9 @@ static void offer(struct listing *list, const struct space_event *event)
             return;
         }
         list->goes_on = list->goes_on || class < MOVE_CLASS_PROMPT_COUNT;
-        if (explore_is_prompt(&list->space->plan, class) != (list->listed == LIST_PROMPT)) {
+        if (explore_is_prompt(&list->space->plan, class)) {
             return;
         }
-    }
-    if (list->listed == LIST_PROMPT) {
-        offer_prompt(list, event);
-        return;
     }
     if (list->count == SPACE_EVENTS_MAX) {
         list->is_crowded = true;
@@ -73,7 +56,7 @@ static void offer(struct listing *list, const struct space_event *event)
 
 static void offer_locals(struct listing *list, const struct site *site)
 {
-    for (uint32_t i = 0; i < site->local_count && !list->is_done; i++) {
+    for (uint32_t i = 0; i < site->local_count; i++) {
         const struct site_local *local = &site->locals[i];
         if (!is_listed(list, local->move_class)) {
             continue;
@@ -83,19 +66,11 @@ static void offer_locals(struct listing *list, const struct site *site)
     }
 }
 
-/* Whether what is under way to that side gets there. */
-static bool reaches(const struct listing *list, uint32_t entry, unsigned to)
-{
-    const uint8_t *sides = list->space->pair_sides[entry];
-    const struct site *receiver = site_of(list, sides[to]);
-    return !space_is_cut(list->budgets, sides[0], sides[1]) && receiver->life != LIFE_OFF && !receiver->paused;
-}
-
 static void offer_deliveries(struct listing *list, uint32_t entry, const struct pair_record *record)
 {
-    for (uint32_t i = 0; i < record->arrival_count && !list->is_done; i++) {
+    for (uint32_t i = 0; i < record->arrival_count; i++) {
         const struct pair_arrival *next = &record->arrivals[i];
-        if (is_listed(list, next->move_class) && reaches(list, entry, next->arrival.to)) {
+        if (is_listed(list, next->move_class) && space_reaches(list->space, list->vector, entry, next->arrival.to)) {
             struct space_event event = space_delivery(list->space, entry, next);
             offer(list, &event);
         }
@@ -107,7 +82,7 @@ static bool gets_on(const struct listing *list, uint32_t entry, const struct pai
     for (uint32_t i = 0; i < record->arrival_count; i++) {
         const struct arrival *arrival = &record->arrivals[i].arrival;
         bool carries = arrival->position == position && (arrival->link == 1 || arrival->kind == ARRIVAL_OPEN);
-        if (carries && reaches(list, entry, arrival->to)) {
+        if (carries && space_reaches(list->space, list->vector, entry, arrival->to)) {
             return true;
         }
     }
@@ -194,57 +169,32 @@ static void offer_partitions(struct listing *list)
     }
 }
 
-/* Those from `first` up to, but without, `end`. */
-static uint64_t entries_between(const struct listing *list, uint32_t first, uint32_t end)
-{
-    return first == end ? 0 : list->entries & (UINT64_MAX >> (64 - (end - first)) << first);
-}
-
-static void list_pairs(struct listing *list)
+static void list_ordinary(struct listing *list)
 {
     const struct space *space = list->space;
-    for (uint64_t rest = entries_between(list, space->first_pair, space->width); rest != 0 && !list->is_done;
-         rest &= rest - 1) {
-        uint32_t entry = (uint32_t)__builtin_ctzll(rest);
+    for (uint32_t entry = space->first_pair; entry < space->width; entry++) {
         const struct pair_record *record = space_pair_record(space, list->vector[entry]);
         if ((record->classes & list->classes) != 0) {
             offer_deliveries(list, entry, record);
             offer_dial_timeouts(list, entry, record);
-        } else {
-            list->entries &= ~(UINT64_C(1) << entry);
         }
     }
-}
-
-static void list_sites(struct listing *list)
-{
-    const struct space *space = list->space;
-    for (uint64_t rest = entries_between(list, space->first_site, space->first_pair); rest != 0 && !list->is_done;
-         rest &= rest - 1) {
-        uint32_t entry = (uint32_t)__builtin_ctzll(rest);
-        const struct site *site = site_of(list, entry - space->first_site);
+    for (uint32_t node = 0; node < space->node_count; node++) {
+        const struct site *site = site_of(list, node);
         if (!site->paused && (site->classes & list->classes) != 0) {
             offer_locals(list, site);
-        } else {
-            list->entries &= ~(UINT64_C(1) << entry);
         }
     }
 }
 
-static void list_ordinary(struct listing *list)
-{
-    list_pairs(list);
-    list_sites(list);
-}
-
-/* Without those whose budget is used up; none of these can be prompt. */
+/* Without those whose budget is used up. */
 static uint32_t classes_of(const struct listing *list)
 {
     static const struct {
         enum move_class class;
         enum explore_budget budget;
     } bounded[] = {{CLASS_TIMEOUT, BUDGET_TIMEOUTS}, {CLASS_PING, BUDGET_PINGS}, {CLASS_RESTART, BUDGET_RESTARTS}};
-    uint32_t classes = list->listed == LIST_PROMPT ? list->space->plan.prompt : UINT32_MAX;
+    uint32_t classes = UINT32_MAX;
     for (uint32_t i = 0; i < ARRAY_LENGTH(bounded) && list->listed == LIST_FREE; i++) {
         classes &= may(list, bounded[i].budget) ? UINT32_MAX : ~(UINT32_C(1) << bounded[i].class);
     }
@@ -261,9 +211,8 @@ static struct listing listing_of(const struct space *space, const uint32_t *vect
     list.listed = listed;
     list.events = events;
     list.count = 0;
-    list.goes_on = list.is_done = list.is_crowded = false;
+    list.goes_on = list.is_crowded = false;
     list.classes = classes_of(&list);
-    list.entries = UINT64_MAX;
     return list;
 }
 
@@ -302,20 +251,4 @@ uint32_t space_ordinary_events(struct space *space, const uint32_t *vector, stru
     list_ordinary(&list);
     space->is_crowded |= list.is_crowded;
     return list.count;
-}
-
-bool space_prompt_event_among(const struct space *space, const uint32_t *vector, uint64_t *entries,
-                              struct space_event *event)
-{
-    struct listing list = listing_of(space, vector, LIST_PROMPT, event);
-    list.entries = *entries;
-    list_ordinary(&list);
-    *entries = list.entries;
-    return list.count > 0;
-}
-
-bool space_prompt_event(const struct space *space, const uint32_t *vector, struct space_event *event)
-{
-    uint64_t entries = UINT64_MAX;
-    return space_prompt_event_among(space, vector, &entries, event);
 }

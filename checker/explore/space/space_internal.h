@@ -1,5 +1,5 @@
 /* space_internal.h -- How a space is kept: shared by space.c (making it, questions), space_events.c (what can happen),
- * space_step.c (making it happen) and those who must look inside (commute.c). */
+ * space_prompt.c (what happens at once), space_step.c (making it happen) and those who must look inside (commute.c). */
 #ifndef CHECKER_EXPLORE_SPACE_SPACE_INTERNAL_H
 #define CHECKER_EXPLORE_SPACE_SPACE_INTERNAL_H
 
@@ -104,6 +104,15 @@ static inline const struct budgets *space_budgets(const struct space *space, con
 static inline bool space_is_cut(const struct budgets *budgets, uint32_t a, uint32_t b)
 {
     return ((budgets->partition >> a ^ budgets->partition >> b) & 1U) != 0;
+}
+
+/* Whether what is under way to that side of a pair gets there. */
+static inline bool space_reaches(const struct space *space, const uint32_t *vector, uint32_t entry, unsigned to)
+{
+    const uint8_t *sides = space->pair_sides[entry];
+    const struct site *receiver = space_site(space, vector, sides[to]);
+    return !space_is_cut(space_budgets(space, vector), sides[0], sides[1]) && receiver->life != LIFE_OFF &&
+           !receiver->paused;
 }
 
 static inline struct space_event space_local(uint32_t node, const struct site_local *local)

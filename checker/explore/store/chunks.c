@@ -76,18 +76,51 @@ static uint32_t add_piece(struct storing *storing, const void *data, uint32_t le
     return id;
 }
 
-/* The chunk at `at`; `old` is the one at the same place in the old image. */
-static uint32_t store_chunk(struct storing *storing, uint32_t at, uint32_t old)
+static uint32_t chunk_length(uint32_t image_length, uint32_t at)
 {
-    uint32_t octets = storing->length - at < CHUNK_OCTETS ? storing->length - at : CHUNK_OCTETS;
-    if (old != INTERN_NONE) {
-        uint32_t left = storing->old_length - at;
-        uint32_t old_octets = left < CHUNK_OCTETS ? left : CHUNK_OCTETS;
-        if (octets == old_octets && memcmp(storing->image + at, storing->old_image + at, octets) == 0) {
-            return old;
-        }
+    return image_length - at < CHUNK_OCTETS ? image_length - at : CHUNK_OCTETS;
+}
+
+static bool is_as_before(const struct storing *storing, uint32_t at)
+{
+    uint32_t octets = chunk_length(storing->length, at);
+    return octets == chunk_length(storing->old_length, at) &&
+           memcmp(storing->image + at, storing->old_image + at, octets) == 0;
+}
+
+/* Of so many chunks from `at` on, those that the old image has not at the same place, as bits.  Most blocks have none. */
+static uint32_t find_changed(const struct storing *storing, uint32_t at, uint32_t count, const uint32_t *old_ids)
+{
+    uint32_t changed = 0, end = at + count * CHUNK_OCTETS;
+    bool is_in_both = old_ids[count - 1] != INTERN_NONE && end <= storing->length && end <= storing->old_length;
+    if (is_in_both && memcmp(storing->image + at, storing->old_image + at, end - at) == 0) {
+        return 0;
     }
-    return add_piece(storing, storing->image + at, octets);
+    for (uint32_t i = 0; i < count; i++, at += CHUNK_OCTETS) {
+        bool is_same = is_in_both ? memcmp(storing->image + at, storing->old_image + at, CHUNK_OCTETS) == 0
+                                  : old_ids[i] != INTERN_NONE && is_as_before(storing, at);
+        changed |= (uint32_t)!is_same << i;
+    }
+    return changed;
+}
+
+/* So many chunks from `at` on; `ids` holds those at the same places in the old image.  The places of all new ones are fetched before the first is
+ * looked up. */
+static void store_chunks(struct storing *storing, uint32_t at, uint32_t count, uint32_t *ids)
+{
+    struct intern *pieces = storing->chunks->pieces;
+    const uint32_t changed = find_changed(storing, at, count, ids);
+    uint64_t hashes[BLOCK_IDS];
+    for (uint32_t rest = changed; rest != 0; rest &= rest - 1) {
+        uint32_t i = (uint32_t)__builtin_ctz(rest), from = at + i * CHUNK_OCTETS;
+        hashes[i] = octets_hash(storing->image + from, chunk_length(storing->length, from));
+        intern_prefetch_place(pieces, hashes[i]);
+    }
+    for (uint32_t rest = changed; rest != 0; rest &= rest - 1) {
+        uint32_t i = (uint32_t)__builtin_ctz(rest), from = at + i * CHUNK_OCTETS;
+        uint32_t octets = chunk_length(storing->length, from);
+        storing->is_full |= intern_add_hashed(pieces, storing->image + from, octets, hashes[i], &ids[i]) == INTERN_FULL;
+    }
 }
 
 /* The octets from `at` on below a block at `height`; `old` is the block at the same place in the old image.
@@ -96,22 +129,26 @@ static uint32_t store_piece(struct storing *storing, uint32_t height, uint32_t a
                             uint32_t old) /* NOLINT(misc-no-recursion) */
 {
     if (height == 0) {
-        return store_chunk(storing, at, old);
+        store_chunks(storing, at, 1, &old);
+        return old;
     }
     struct intern_item item =
         old == INTERN_NONE ? (struct intern_item){NULL, 0} : intern_get(storing->chunks->pieces, old);
     const uint32_t *old_ids = item.data;
-    uint32_t old_count = item.length / (uint32_t)sizeof *old_ids;
     uint32_t span = span_of(height - 1);
     uint32_t ids[BLOCK_IDS];
     uint32_t count = 0;
-    bool is_same = true;
-    for (; count < BLOCK_IDS && at < storing->length; at += span, count++) {
-        uint32_t old_id = count < old_count ? old_ids[count] : INTERN_NONE;
-        ids[count] = store_piece(storing, height - 1, at, old_id);
-        is_same = is_same && ids[count] == old_id;
+    for (; count < BLOCK_IDS && at + count * span < storing->length; count++) {
+        uint32_t old_id = count < item.length / sizeof *old_ids ? old_ids[count] : INTERN_NONE;
+        ids[count] = height == 1 ? old_id : store_piece(storing, height - 1, at + count * span, old_id);
     }
-    return is_same && count == old_count ? old : add_piece(storing, ids, count * (uint32_t)sizeof ids[0]);
+    if (height == 1) {
+        store_chunks(storing, at, count, ids);
+    }
+    uint32_t octets = count * (uint32_t)sizeof ids[0];
+    return old_ids != NULL && octets == item.length && memcmp(ids, old_ids, octets) == 0
+               ? old
+               : add_piece(storing, ids, octets);
 }
 
 static enum intern_result store(struct storing *storing, uint32_t old_root, uint32_t *handle)
@@ -168,9 +205,12 @@ static void load_piece(const struct chunks *chunks, uint32_t height, uint32_t ha
     uint32_t count = piece.length / (uint32_t)sizeof *ids;
     uint32_t old_count = old.length / (uint32_t)sizeof *ids;
     uint32_t span = span_of(height - 1);
-    if (have == INTERN_NONE) {
-        intern_prefetch(chunks->pieces, ids, count);
+    uint32_t others[BLOCK_IDS], other_count = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        others[other_count] = ids[i];
+        other_count += i >= old_count || ids[i] != old_ids[i];
     }
+    intern_prefetch(chunks->pieces, others, other_count);
     for (uint32_t i = 0; i < count; i++) {
         uint32_t old_id = i < old_count ? old_ids[i] : INTERN_NONE;
         if (ids[i] != old_id) {

@@ -5,6 +5,7 @@
 #include "checker/explore/store/octets.h"
 #include "checker/explore/store/table.h"
 #include "protocol/base/ensure.h"
+#include "protocol/base/fetch.h"
 
 #define ENTRIES_MAX (UINT32_C(1) << 30)
 #define BITS_MAX 31U
@@ -165,6 +166,11 @@ enum intern_result intern_add(struct intern *intern, const void *data, uint32_t 
     return intern_add_hashed(intern, data, length, octets_hash(data, length), id);
 }
 
+void intern_prefetch_place(const struct intern *intern, uint64_t hash)
+{
+    table_prefetch(&intern->table, hash);
+}
+
 uint32_t intern_find(struct intern *intern, const void *data, uint32_t length)
 {
     struct octets_key key = {data, length};
@@ -240,12 +246,12 @@ struct intern_item intern_get(const struct intern *intern, uint32_t id)
 void intern_prefetch(const struct intern *intern, const uint32_t *ids, uint32_t count)
 {
     for (uint32_t i = 0; i < count; i++) {
-        __builtin_prefetch(&intern->entries[ids[i]]);
+        fetch_line(&intern->entries[ids[i]]);
     }
     for (uint32_t i = 0; i < count; i++) {
         const uint8_t *data = intern->entries[ids[i]].data;
-        __builtin_prefetch(data);
-        __builtin_prefetch(data + 64);
+        fetch_line(data);
+        fetch_line(data + 64);
     }
 }
 

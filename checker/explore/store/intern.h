@@ -46,6 +46,8 @@ struct intern *intern_new_by_digest(struct shared *shared);
 enum intern_result intern_add(struct intern *intern, const void *data, uint32_t length, uint32_t *id);
 enum intern_result intern_add_hashed(struct intern *intern, const void *data, uint32_t length, uint64_t hash,
                                      uint32_t *id);
+/* Octets with this hash will soon be added. */
+void intern_prefetch_place(const struct intern *intern, uint64_t hash);
 /* INTERN_NONE if it is not there. */
 uint32_t intern_find(struct intern *intern, const void *data, uint32_t length);
 

@@ -1,8 +1,9 @@
 #include "checker/explore/store/rows.h"
 
 #include "protocol/base/ensure.h"
+#include "protocol/base/fetch.h"
 
-#define ROW_SLOTS 4U
+#define ROW_SLOTS 8U /* a line of the cache */
 #define ROWS_MAX (UINT32_C(1) << 28)
 
 /* A slot is the second id + 1 above the value, or 0.  What does not fit into one goes into the hash table. */
@@ -43,6 +44,11 @@ static uint64_t end_of_row(uint32_t a)
     return ((uint64_t)a + 1) * sizeof(struct row);
 }
 
+static bool has_row(const struct rows *rows, uint32_t a)
+{
+    return end_of_row(a) <= atomic_load_explicit(&rows->area->committed, memory_order_acquire);
+}
+
 static uint64_t value_of(uint64_t slot)
 {
     return slot & ((UINT64_C(1) << VALUE_BITS) - 1);
@@ -56,7 +62,7 @@ static uint64_t find_stray(struct rows *rows, uint32_t a, uint32_t b)
 uint64_t rows_find(struct rows *rows, uint32_t a, uint32_t b)
 {
     shared_enter(rows->shared);
-    if (end_of_row(a) > atomic_load_explicit(&rows->area->committed, memory_order_acquire)) {
+    if (!has_row(rows, a)) {
         return find_stray(rows, a, b);
     }
     for (unsigned i = 0; i < ROW_SLOTS; i++) {
@@ -103,7 +109,13 @@ bool rows_insert(struct rows *rows, uint32_t a, uint32_t b, uint64_t value)
 
 void rows_prefetch(const struct rows *rows, uint32_t a)
 {
-    __builtin_prefetch(&rows->all[a % ROWS_MAX]);
+    fetch_line(&rows->all[a % ROWS_MAX]);
+}
+
+uint64_t rows_first(const struct rows *rows, uint32_t a)
+{
+    uint64_t slot = has_row(rows, a) ? atomic_load_explicit(&rows->all[a].slots[0], memory_order_relaxed) : 0;
+    return slot == 0 ? MEMO_MISS : value_of(slot);
 }
 
 uint64_t rows_count(const struct rows *rows)

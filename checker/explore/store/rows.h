@@ -3,7 +3,7 @@
  * The first few entries of an id stand together in an array, and only the others in a hash table.  So their place is known, and can be fetched,
  * before the second id is; and ids that were made one after the other, as those of an election are, are neighbours in memory.
  *
- * Memory: 32 octets for each first id.  When it is exhausted nothing is inserted any more, as in memo.h.
+ * Memory: 64 octets for each first id.  When it is exhausted nothing is inserted any more, as in memo.h.
  */
 #ifndef CHECKER_EXPLORE_STORE_ROWS_H
 #define CHECKER_EXPLORE_STORE_ROWS_H
@@ -23,6 +23,9 @@ bool rows_insert(struct rows *rows, uint32_t a, uint32_t b, uint64_t value);
 
 /* Something will soon be looked up for this first id. */
 void rows_prefetch(const struct rows *rows, uint32_t a);
+
+/* The value that was inserted first for it, or MEMO_MISS: the likeliest to be asked for again. */
+uint64_t rows_first(const struct rows *rows, uint32_t a);
 
 uint64_t rows_count(const struct rows *rows);
 

@@ -6,6 +6,7 @@
 #include "checker/explore/store/arrange.h"
 #include "checker/explore/store/table.h"
 #include "protocol/base/ensure.h"
+#include "protocol/base/fetch.h"
 
 #define IDS_MAX (UINT32_MAX - 1024U)
 #define BITS_MAX 33U
@@ -236,30 +237,34 @@ uint32_t states_find(struct states *states, const uint32_t *vector)
     return node[1];
 }
 
-static void unfold(const struct states *states, uint32_t id, uint32_t node[2 * STATES_WIDTH_MAX])
+void states_unfold_all(const struct states *states, uint32_t first, uint32_t count, struct states_tree *trees)
 {
-    uint64_t pair = get_pair(&states->roots, id);
-    node[1] = id;
-    node[2] = (uint32_t)(pair >> 32);
-    node[3] = (uint32_t)pair;
-    for (uint32_t at = 2; at < states->width; at++) {
-        pair = get_pair(&states->branches, node[at]);
-        node[2 * at] = (uint32_t)(pair >> 32);
-        node[2 * at + 1] = (uint32_t)pair;
+    for (uint32_t i = 0; i < count; i++) {
+        trees[i].node[1] = first + i;
+    }
+    for (uint32_t at = 1; at < states->width; at++) {
+        const struct pairs *pairs = at == 1 ? &states->roots : &states->branches;
+        for (struct states_tree *tree = trees; tree < trees + count; tree++) {
+            uint64_t pair = get_pair(pairs, tree->node[at]);
+            tree->node[2 * at] = (uint32_t)(pair >> 32);
+            tree->node[2 * at + 1] = (uint32_t)pair;
+        }
+    }
+    for (struct states_tree *tree = trees; tree < trees + count; tree++) {
+        read_leaves(states->entry_at, states->width, tree->node + states->width, tree->vector);
     }
 }
 
 void states_unfold(const struct states *states, uint32_t id, struct states_tree *tree)
 {
-    unfold(states, id, tree->node);
-    read_leaves(states->entry_at, states->width, tree->node + states->width, tree->vector);
+    states_unfold_all(states, id, 1, tree);
 }
 
 void states_load(const struct states *states, uint32_t id, uint32_t *vector)
 {
-    uint32_t node[2 * STATES_WIDTH_MAX];
-    unfold(states, id, node);
-    read_leaves(states->entry_at, states->width, node + states->width, vector);
+    struct states_tree tree;
+    states_unfold(states, id, &tree);
+    memcpy(vector, tree.vector, states->width * sizeof *vector);
 }
 
 /* ---- successors -------------------------------------------------------------------------------------------------- */
@@ -321,7 +326,7 @@ static void gather_layer(const struct pairs *pairs, struct states_batch *batch, 
     }
     for (uint32_t i = 0; i < layer->count; i++) {
         uint32_t id = table_glance(&pairs->table, layer->nodes[i].pending.hash);
-        __builtin_prefetch(&pairs->words[id == TABLE_NONE ? 0 : id]);
+        fetch_line(&pairs->words[id == TABLE_NONE ? 0 : id]);
     }
 }
 
@@ -366,7 +371,7 @@ bool states_add_to_batch(struct states *states, struct states_batch *batch, cons
 #define ARRANGE_GROWTH 16U                 /* then when there are so many times more */
 #define ARRANGE_BLOCKS 8U   /* of neighbours are looked at: those differ as states do that meet in a node */
 #define ARRANGE_BLOCK 1024U /* so many each; in a small set a quarter, for it must pay off soon */
-#define ARRANGE_SMALL (UINT32_C(1) << 20)
+#define ARRANGE_SMALL (UINT32_C(1) << 17)
 #define ARRANGE_GAIN 4U /* an inner pair less for so many states is worth the work */
 
 /* Read off blocks from the whole set; false if it is not worth the work. */

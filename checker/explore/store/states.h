@@ -86,6 +86,9 @@ void states_load(const struct states *states, uint32_t id, uint32_t *vector);
 /* All nodes of a state, and its vector. */
 void states_unfold(const struct states *states, uint32_t id, struct states_tree *tree);
 
+/* The same for so many states from `first` on, which wait for memory together. */
+void states_unfold_all(const struct states *states, uint32_t first, uint32_t count, struct states_tree *trees);
+
 /* The state like `tree` but for the changes, whose positions differ from each other. */
 enum states_result states_insert_changed(struct states *states, const struct states_tree *tree,
                                          const struct states_change *changes, uint32_t count,
