@@ -12,9 +12,6 @@
 
 #define MS NS_PER_MS
 
-/* The last microsecond of the schedule: what would end later ends then, a nanosecond apart. */
-#define TURNS_NS 1000U
-
 enum family {
     FAMILY_CRASH,
     FAMILY_NETWORK, /* cuts */
@@ -106,6 +103,17 @@ static const struct moment_info moments[] = {
 const char *chaos_moment_name(uint32_t moment)
 {
     return moment < ARRAY_LENGTH(moments) ? moments[moment].name : NULL;
+}
+
+enum observation_type chaos_moment_type(uint32_t moment)
+{
+    return moments[moment].type;
+}
+
+bool chaos_is_moment(uint32_t moment, const struct observation *observation)
+{
+    const struct moment_info *info = &moments[moment];
+    return info->type == observation->type && (info->packet == 0 || info->packet == observation->value[1]);
 }
 
 uint32_t chaos_moments_of(enum observation_type type)
@@ -318,9 +326,9 @@ duration_ns chaos_draw_about(struct random *random, duration_ns mean)
 }
 
 /* Several at once would happen in an order that nobody could write down. */
-static instant_ns no_later_in_turn(instant_ns at, instant_ns until, uint32_t turn)
+instant_ns chaos_no_later_in_turn(instant_ns at, instant_ns until, uint32_t turn)
 {
-    instant_ns last = until - (turn < TURNS_NS ? turn : TURNS_NS);
+    instant_ns last = until - (turn < CHAOS_TURNS_NS ? turn : CHAOS_TURNS_NS);
     return at < last ? at : last;
 }
 
@@ -328,7 +336,7 @@ void chaos_add_end(struct planner *planner, int32_t begun, enum fault_kind kind,
 {
     struct chaos_step step = g_array_index(planner->chaos->steps, struct chaos_step, (guint)begun);
     step.turn = ++planner->chaos->turns;
-    step.at = step.is_ambush ? INSTANT_NEVER : no_later_in_turn(step.at + after, planner->until, step.turn);
+    step.at = step.is_ambush ? INSTANT_NEVER : chaos_no_later_in_turn(step.at + after, planner->until, step.turn);
     step.ambush.lasts = after;
     step.is_ambush = false;
     step.kind = kind;
@@ -688,136 +696,6 @@ struct chaos *chaos_new(uint64_t seed, const struct chaos_knobs *knobs, instant_
     }
     sort_steps(chaos);
     return chaos;
-}
-
-/* ---- moments ---- */
-
-/* The ambush has its time, and so have the steps that end it. */
-static void spring(struct chaos *chaos, guint index, instant_ns now)
-{
-    struct chaos_step *step = &g_array_index(chaos->steps, struct chaos_step, index);
-    step->is_ambush = false;
-    if (now + step->ambush.delay + TURNS_NS >= chaos->until) {
-        return; /* too late */
-    }
-    step->at = now + step->ambush.delay;
-    for (guint i = index + 1; i < chaos->steps->len; i++) {
-        struct chaos_step *end = &g_array_index(chaos->steps, struct chaos_step, i);
-        if (end->begins == (int32_t)index) {
-            end->at = no_later_in_turn(step->at + end->ambush.lasts, chaos->until, end->turn);
-        }
-    }
-}
-
-static uint32_t index_of(const struct chaos *chaos, const uint32_t *servers, uint32_t node)
-{
-    uint32_t count = chaos->knobs.participants + chaos->knobs.observers;
-    uint32_t index = 0;
-    while (index < count && servers[index] != node) {
-        index++;
-    }
-    return index < count ? index : UINT32_MAX;
-}
-
-static bool is_waited_for(const struct chaos_step *step, const struct observation *observation, instant_ns now)
-{
-    const struct moment_info *moment = &moments[step->ambush.moment];
-    return moment->type == observation->type && now <= step->ambush.until &&
-           (moment->packet == 0 || moment->packet == observation->value[1]);
-}
-
-/* How many of the first steps, which are in order, come until then. */
-static guint count_timed(const struct chaos *chaos, guint end, instant_ns until)
-{
-    guint low = 0;
-    while (low < end) {
-        guint middle = low + (end - low) / 2;
-        if (g_array_index(chaos->steps, struct chaos_step, middle).at <= until) {
-            low = middle + 1;
-        } else {
-            end = middle;
-        }
-    }
-    return low;
-}
-
-/* A step that has got its time goes behind those that come no later; all before it are in order. */
-static void move_forward(struct chaos *chaos, guint from)
-{
-    struct chaos_step *steps = &g_array_index(chaos->steps, struct chaos_step, 0), moved = steps[from];
-    guint to = count_timed(chaos, from, moved.at);
-    memmove(&steps[to + 1], &steps[to], (from - to) * sizeof moved);
-    steps[to] = moved;
-    for (guint i = 0; i < chaos->steps->len; i++) {
-        int32_t begins = steps[i].begins;
-        if (begins >= (int32_t)to && begins <= (int32_t)from) {
-            steps[i].begins = begins == (int32_t)from ? (int32_t)to : begins + 1;
-        }
-    }
-}
-
-static void sort_in_sprung(struct chaos *chaos, guint first)
-{
-    for (guint i = first; i < chaos->steps->len; i++) {
-        if (g_array_index(chaos->steps, struct chaos_step, i).at != INSTANT_NEVER) {
-            move_forward(chaos, i);
-        }
-    }
-}
-
-static void find_alert(struct chaos *chaos, instant_ns now)
-{
-    g_array_set_size(chaos->alert, 0);
-    chaos->alert_until = INSTANT_NEVER;
-    chaos->heard = (struct observation_set){{0}};
-    for (guint i = chaos->steps->len, timed = count_timed(chaos, i, INSTANT_NEVER - 1); i-- > timed;) {
-        const struct chaos_step *step = &g_array_index(chaos->steps, struct chaos_step, i);
-        if (step->is_ambush && now < step->ambush.from) {
-            chaos->alert_until = MIN(chaos->alert_until, step->ambush.from);
-        } else if (step->is_ambush && now <= step->ambush.until) {
-            g_array_append_val(chaos->alert, i);
-            observation_set_add(&chaos->heard, (int32_t)moments[step->ambush.moment].type);
-        }
-    }
-}
-
-bool chaos_notice(struct chaos *chaos, const struct world *world, const uint32_t *servers, uint32_t node,
-                  const struct observation *observation)
-{
-    if (world->now >= chaos->alert_until) {
-        find_alert(chaos, world->now);
-    }
-    if (!observation_set_has(&chaos->heard, (int32_t)observation->type) || world->now >= chaos->until) {
-        return false;
-    }
-    bool sprang = false;
-    uint32_t here = index_of(chaos, servers, node);
-    for (guint k = 0; k < chaos->alert->len && here != UINT32_MAX; k++) {
-        guint i = g_array_index(chaos->alert, guint, k);
-        struct chaos_step *step = &g_array_index(chaos->steps, struct chaos_step, i);
-        if (!is_waited_for(step, observation, world->now)) {
-            continue;
-        }
-        if (step->ambush.skip > 0) {
-            step->ambush.skip--;
-            continue;
-        }
-        server_id_t leader = role_leader_of(world, node); /* ids count from 1, in the ensemble's order */
-        if (step->target != TARGET_SET) {
-            step->subject = here;
-            step->other = leader == 0 ? here : (uint32_t)leader - 1;
-        }
-        spring(chaos, i, world->now);
-        sprang = true;
-        if (chaos->knobs.parts_voters) {
-            break; /* the end of one cut would be the end of the others, too */
-        }
-    }
-    if (sprang) {
-        sort_in_sprung(chaos, g_array_index(chaos->alert, guint, chaos->alert->len - 1));
-        chaos->alert_until = 0;
-    }
-    return sprang;
 }
 
 void chaos_replace_rest(struct chaos *chaos, guint *next, const struct chaos *other, instant_ns now)

@@ -1,4 +1,4 @@
-/* chaos_plan.h -- What the parts of the chaos generator share while they draw a schedule; nobody else's business.
+/* chaos_plan.h -- What the parts of the chaos generator share while they draw a schedule and complete it; nobody else's business.
  *
  * A planner draws from one stream of its own, so that one part's draws leave the others as they were.
  */
@@ -34,6 +34,14 @@ void chaos_draw_moments(struct random *random, struct chaos_knobs *knobs);
 
 /* All moments at which a server says that. */
 uint32_t chaos_moments_of(enum observation_type type);
+
+/* What a server says at that moment, and whether this is it. */
+enum observation_type chaos_moment_type(uint32_t moment);
+bool chaos_is_moment(uint32_t moment, const struct observation *observation);
+
+/* The last microsecond of the schedule: what would end later ends then, a nanosecond apart. */
+#define CHAOS_TURNS_NS 1000U
+instant_ns chaos_no_later_in_turn(instant_ns at, instant_ns until, uint32_t turn);
 
 /* Returns the step's index. */
 int32_t chaos_add_step(struct planner *planner, const struct chaos_step *step);
