@@ -37,9 +37,8 @@ SMALL_STRUCTS := vector_loop:256:noalign,libcall:-1:noalign
 TUNING_x86_64 := -mmemset-strategy=$(SMALL_STRUCTS) -mmemcpy-strategy=$(SMALL_STRUCTS)
 TUNING := -fno-plt -fno-tree-vectorize $(TUNING_$(firstword $(subst -, ,$(shell gcc -dumpmachine 2> /dev/null))))
 INLINING := --param max-inline-insns-auto=250 --param max-inline-insns-single=400 --param inline-unit-growth=200
-AR := gcc-ar
 endif
-ACROSS_FILES := $(if $(LTO),$(LTO) $(TUNING) $(INLINING),-fno-lto)
+ACROSS_FILES := $(if $(LTO),$(LTO) $(TUNING) $(INLINING))
 
 B := build/$(MODE)$(if $(filter clang,$(CC)),-clang)
 
@@ -72,6 +71,12 @@ TESTS := $(shell find tests -name '*.c' -not -path 'tests/data/*' -not -path 'te
 objects = $(1:%.c=$(B)/%.o)
 LIBRARIES := $(B)/libchecker.a $(B)/libsim.a $(B)/libprotocol.a
 
+# The program has what runs for every event from a trained build.  The tests link the libraries, and wait for no optimiser.
+TRAINED := $(if $(LTO),$(filter-out protocol/commit/% protocol/recipes/%,$(PROTOCOL)) $(sort $(wildcard checker/*.c \
+	$(patsubst %,checker/%/*.c,clients servers explore/store explore/space explore/search) $(patsubst %,sim/%/*.c,time world record clients referee))))
+UNTRAINED := $(filter-out $(TRAINED),$(PROTOCOL) $(SIM) $(CHECKER))
+PRODUCT := $(call objects,$(TRAINED:%=trained/%) $(UNTRAINED))
+
 .DEFAULT_GOAL := all
 .PHONY: all help clean FORCE
 all: build/zksim
@@ -93,7 +98,7 @@ help:
 #: make mutants       makes small mistakes in protocol/, and counts how many zksim finds (SEED=1 COUNT=230)
 #: make coverage      which share of protocol/ chaos, the scenarios and the explorations reach
 #: make bench         how fast it is
-#: make bench-beside  events, seeds and explorations beside libraft, and beside BEFORE=PROGRAM, in turns
+#: make bench-beside  events, seeds and explorations in turns with libraft, with BEFORE=PROGRAM and with PAN=VERIFIER
 #: make bench-store    how fast the explorer's store is
 #: make bench-judge    how fast others' histories are judged
 #: make flaws-seen     which known mistakes clients can see: the table of checker/judge/flaws.md
@@ -127,7 +132,7 @@ $(B)/page.js $(B)/page.css:
 $(PAGE_PARTS): %.o: %
 	cd $(B) && ld -r -b binary -z noexecstack $(notdir $<) -o $(notdir $@)
 
-$(B)/zksim: $(call objects,$(COMMANDS)) $(PAGE_PARTS) $(LIBRARIES)
+$(B)/zksim: $(call objects,$(COMMANDS)) $(PAGE_PARTS) $(PRODUCT)
 	$(CC) $(OPTIMISE) $(LINK) $(ACROSS_FILES) $^ -o $@ $(HOST_LDLIBS)
 
 # The tests check each node after each step in every build: with a node.o of their own, which comes before the library's.
@@ -136,25 +141,25 @@ $(B)/checked/node.o: protocol/node.c
 	$(CC) $(CFLAGS) -DZKSIM_CHECK_STEPS -c $< -o $@
 
 $(B)/run-tests: $(call objects,$(TESTS)) $(B)/checked/node.o $(LIBRARIES)
-	$(CC) $(OPTIMISE) $(LINK) -fno-lto $^ -o $@ $(HOST_LDLIBS) -lcunit
+	$(CC) $(OPTIMISE) $(LINK) $^ -o $@ $(HOST_LDLIBS) -lcunit
 
 $(B)/load: $(B)/tests/bench/load.o
-	$(CC) $(OPTIMISE) $(LINK) -fno-lto $^ -o $@
+	$(CC) $(OPTIMISE) $(LINK) $^ -o $@
 
 $(B)/bench-libraft: $(B)/tests/bench/libraft.o
-	$(CC) $(OPTIMISE) $(LINK) -fno-lto $^ -o $@ -lraft
+	$(CC) $(OPTIMISE) $(LINK) $^ -o $@ -lraft
 
 $(B)/mt_client: $(B)/tests/apache/mt_client.o
-	$(CC) $(OPTIMISE) $(LINK) -fno-lto $^ -o $@ -lzookeeper_mt -lpthread
+	$(CC) $(OPTIMISE) $(LINK) $^ -o $@ -lzookeeper_mt -lpthread
 
 $(B)/bench-store: $(B)/tests/bench/explore_store.o $(B)/libchecker.a $(B)/libprotocol.a
-	$(CC) $(OPTIMISE) $(LINK) $(ACROSS_FILES) $^ -o $@
+	$(CC) $(OPTIMISE) $(LINK) $^ -o $@
 
-$(B)/bench-judge: $(B)/tests/bench/judge.o $(B)/tests/foreign_clients.o $(B)/libchecker.a $(B)/libsim.a $(B)/libprotocol.a
-	$(CC) $(OPTIMISE) $(LINK) $(ACROSS_FILES) $^ -o $@ $(HOST_LDLIBS)
+$(B)/bench-judge: $(B)/tests/bench/judge.o $(B)/tests/foreign_clients.o $(LIBRARIES)
+	$(CC) $(OPTIMISE) $(LINK) $^ -o $@ $(HOST_LDLIBS)
 
 $(B)/flaws-seen: $(B)/tests/bench/flaws_seen.o $(LIBRARIES)
-	$(CC) $(OPTIMISE) $(LINK) $(ACROSS_FILES) $^ -o $@ $(HOST_LDLIBS)
+	$(CC) $(OPTIMISE) $(LINK) $^ -o $@ $(HOST_LDLIBS)
 
 # What is linked into a compiled protocol of one's own (zksim.h): with the options that compile.c uses.
 $(B)/sim/guest/inside/inside.o: sim/guest/inside/inside.c $(wildcard sim/guest/inside/*.h)
@@ -175,28 +180,23 @@ $(B)/%.o: %.c
 
 # ---- a trained build: a first program counts which branches a few runs take, and gcc lays the real one out by these counts -------------
 # The counts change no result, only the speed.  They are made once: a function that is changed afterwards does without, until `make clean`.
-TRAINED := $(filter-out protocol/commit/% protocol/recipes/%,$(PROTOCOL)) $(wildcard checker/*.c checker/clients/*.c checker/servers/*.c) \
-	$(wildcard $(patsubst %,sim/%/*.c,time world record clients referee) $(patsubst %,checker/explore/%/*.c,store space search))
-COUNTING := $(TRAINED:%.c=$(B)/counting/%.o)
-# The tests are linked without waiting for the optimiser, from the same objects.
-FAT := -ffat-lto-objects
-BY_COUNTS := -fbranch-probabilities -fprofile-partial-training -Wno-missing-profile -Wno-coverage-mismatch
-ifneq ($(LTO),)
-$(call objects,$(TRAINED)): private CFLAGS += $(ACROSS_FILES) $(FAT) $(BY_COUNTS)
-$(call objects,$(TRAINED)): | $(B)/counts
-endif
+BY_COUNTS := -fbranch-probabilities -fprofile-correction -fprofile-partial-training -Wno-missing-profile -Wno-coverage-mismatch
+$(foreach folder,sim checker,$(B)/counting/$(folder)/%.o $(B)/trained/$(folder)/%.o): private CFLAGS += -D_DEFAULT_SOURCE $(HOST_CFLAGS)
 
-$(B)/counting/sim/%.o $(B)/counting/checker/%.o: CFLAGS += -D_DEFAULT_SOURCE $(HOST_CFLAGS)
 $(B)/counting/%.o: %.c
-	@mkdir -p $(@D) $(B)/$(*D)
-	$(CC) $(filter-out -g,$(CFLAGS)) $(TUNING) $(INLINING) -fprofile-arcs -dumpbase $(B)/$* -c $< -o $@
+	@mkdir -p $(@D) $(B)/trained/$(*D)
+	$(CC) $(filter-out -g,$(CFLAGS)) $(TUNING) -fprofile-arcs -dumpbase $(B)/trained/$* -c $< -o $@
 
-$(B)/counting/zksim: $(COUNTING) $(call objects,$(COMMANDS) $(filter-out $(TRAINED),$(PROTOCOL) $(SIM) $(CHECKER))) $(PAGE_PARTS)
+$(B)/counting/zksim: $(call objects,$(TRAINED:%=counting/%) $(UNTRAINED) $(COMMANDS)) $(PAGE_PARTS)
 	$(CC) $(LINK) -fprofile-arcs $^ -o $@ $(HOST_LDLIBS)
 
 $(B)/counts: $(if $(wildcard $(B)/counts),,$(B)/counting/zksim)
 	@sim/cmd/package/train.sh $(B)/counting/zksim > $@.log 2>&1
 	@touch $@
+
+$(B)/trained/%.o: %.c | $(B)/counts
+	@mkdir -p $(@D)
+	$(CC) $(CFLAGS) $(ACROSS_FILES) $(BY_COUNTS) -c $< -o $@
 
 # Fuzz targets: libFuzzer, its own main; `build/fuzz/fuzz_wire -max_total_time=60` fuzzes for a minute.
 FUZZ_CFLAGS := -std=c11 -O1 -g -DZKSIM_CHECK_STEPS -D_DEFAULT_SOURCE -fno-sanitize-recover=all
@@ -401,7 +401,7 @@ bench: setup
 .PHONY: bench-beside
 bench-beside: setup-libraft
 	@$(MAKE) -s --no-print-directory $(JOBS) all $(B)/bench-libraft
-	@tests/bench/beside.py $(B)/bench-libraft build/zksim $(BEFORE)
+	@tests/bench/beside.py $(B)/bench-libraft $(if $(PAN),--spin $(PAN)) build/zksim $(BEFORE)
 
 .PHONY: flaws-seen
 flaws-seen: setup

@@ -39,7 +39,8 @@ def link(program, *first):
 
 
 def build_right(jobs):
-    must(["make", "-s", f"-j{jobs}", "LTO=", "B=build/fast", "build/fast/zksim"], ROOT)
+    parts = [f"build/fast/{name}" for name in ("zksim", "libchecker.a", "libsim.a", "libprotocol.a")]
+    must(["make", "-s", f"-j{jobs}", "LTO=", "B=build/fast", *parts], ROOT)
     shutil.rmtree(TREE, ignore_errors=True)
     for folder in ("protocol", "scenarios"):
         shutil.copytree(ROOT / folder, TREE / folder)

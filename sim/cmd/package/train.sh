@@ -10,6 +10,6 @@ rm "$busy"
 for seed in $(seq 9001 9016); do
     $zksim run scenarios/chaos.scn --seed "$seed"
 done
-$zksim explore scenarios/explore/zab.scn --states 40000
-$zksim explore scenarios/explore/zab.scn --states 40000 --no-reduction
+$zksim explore scenarios/explore/zab.scn --states 80000
+$zksim explore scenarios/explore/zab.scn --states 160000 --no-reduction
 exit 0
