@@ -1,63 +1,118 @@
 #!/usr/bin/python3
-"""tests/bench/beside.py LIBRAFT ZKSIM [OTHER_ZKSIM...]: events, seeds and explorations per CPU second, of each build in turns.
+"""tests/bench/beside.py LIBRAFT [--spin PAN] ZKSIM...: events, seeds and explorations of each build, and of the peers, in turns.
 
-LIBRAFT is the program made of libraft.c.  A machine's own speed varies by a third, so only figures of one call compare.
+LIBRAFT is the program made of libraft.c, PAN a verifier that SPIN has made.  A machine's own speed varies by a third from one minute to the
+next, so a ratio is taken within each round, and only figures of one call compare.
 """
+import argparse
+import collections
 import os
 import re
 import statistics
 import subprocess
 import sys
 import tempfile
+import time
 
 ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..")
-ROUNDS = 5
 SEEDS = 40
+ZAB = "scenarios/explore/zab.scn"
 # As in `zksim bench`.
-BUSY = "title busy\nservers 5\nclients 10\nnetwork lan\nworkload register rate=4000/s read=70% keys=16 window=16\nrun for 30s\n"
+BUSY = "title busy\nservers 5\nclients 10\nnetwork lan\nworkload register rate=4000/s read=70% keys=16 window=16\nrun for 60s\n"
+
+Run = collections.namedtuple("Run", "text cpu wall")
 
 
-def run(command):
-    """What it prints, and the CPU seconds of it and its children."""
+def run(*command):
+    """The CPU seconds are those of its children, too."""
+    began = time.monotonic()
     with subprocess.Popen(command, cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True) as process:
         text = process.stdout.read()
         _, status, usage = os.wait4(process.pid, 0)
         process.returncode = os.waitstatus_to_exitcode(status)
     if process.returncode != 0:
         sys.exit(f"{' '.join(command)}: status {process.returncode}")
-    return text, usage.ru_utime + usage.ru_stime
+    return Run(text, usage.ru_utime + usage.ru_stime, time.monotonic() - began)
 
 
-def million_events(command):
-    text, seconds = run(command)
-    return int(re.search(r"(\d+) events", text)[1]) / seconds / 1e6
-
-
-def measure(zksim, busy):
-    return {
-        "million events, level `ops`": million_events([zksim, "run", busy]),
-        "million events, level `messages`": million_events([zksim, "run", busy, "--record", "messages"]),
-        "seeds of `chaos`": SEEDS / run([zksim, "sweep", "scenarios/chaos.scn", f"--seeds=1..{SEEDS}"])[1],
-        "whole explorations of `zab`": 1 / run([zksim, "explore", "scenarios/explore/zab.scn"])[1],
-    }
+def rate(done, pattern, unit):
+    return int(re.search(pattern, done.text)[1]) / done.cpu / unit
 
 
 def spread(values):
     return f"{statistics.median(values):.3g} ({min(values):.3g} to {max(values):.3g})"
 
 
+def compare(measure, names, rounds):
+    """`measure(round)` gives rows: a title, a figure of each build, and the peer's name and figure or None."""
+    for rows in zip(*(measure(number) for number in range(rounds))):
+        title, _, peer = rows[0]
+        columns = list(zip(*(figures for _, figures, _ in rows)))
+        others = [(name, column) for name, column in zip(names[1:], columns[1:])]
+        if peer is not None:
+            others.append((peer[0], [theirs for _, _, (_, theirs) in rows]))
+        ratios = [f"{name} {spread(theirs)}: {spread([a / b for a, b in zip(columns[0], theirs)])} times" for name, theirs in others]
+        print(f"{title}, {rounds} rounds: {spread(columns[0])}", *ratios, sep="\n    beside ", flush=True)
+
+
+def events(builds, libraft, busy):
+    """Each round has its seed, for the referee looks closer at some."""
+
+    def measure(number):
+        peer = ("libraft", rate(run(libraft), r"(\d+) events", 1e6))
+        return [
+            (f"million events a CPU second at level {level}",
+             [rate(run(zksim, "run", busy, "--seed", str(1 + number), "--record", level), r"(\d+) events", 1e6) for zksim in builds], peer)
+            for level in ("ops", "messages")
+        ]
+
+    return measure
+
+
+def seeds(builds):
+    def measure(number):
+        numbers = f"--seeds={1 + number * SEEDS}..{(number + 1) * SEEDS}"
+        return [("seeds of chaos a CPU second", [SEEDS / run(zksim, "sweep", "scenarios/chaos.scn", numbers).cpu for zksim in builds], None)]
+
+    return measure
+
+
+def unreduced(zksim):
+    return ["--no-reduction"] if "--reductions" in run(zksim, "explore", "--help").text else []
+
+
+def explorations(builds, pan):
+    def measure(_):
+        spin = None if pan is None else run(pan, "-m100000", "-w24")
+        whole = [run(zksim, "explore", ZAB, *unreduced(zksim)) for zksim in builds]
+        usual = [run(zksim, "explore", ZAB) for zksim in builds]
+        two = [run(zksim, "explore", ZAB, "-j", "2") for zksim in builds]
+        counted = (("transitions", r"(\d+) transitions", r"(\d+) transitions"), ("new states", r"(\d+) distinct", r"(\d+) states, stored"))
+        return [
+            (f"thousand {what} a CPU second, zab {how}", [rate(done, ours, 1e3) for done in runs], spin and ("SPIN", rate(spin, theirs, 1e3)))
+            for how, runs in (("without reductions", whole), ("as it comes", usual))
+            for what, ours, theirs in counted
+        ] + [
+            ("whole explorations of zab a CPU second", [1 / done.cpu for done in usual], None),
+            ("times as fast by the clock with -j 2", [one.wall / both.wall for one, both in zip(usual, two)], None),
+        ]
+
+    return measure
+
+
 def main():
-    if len(sys.argv) < 3:
-        sys.exit(__doc__)
-    libraft, *builds = map(os.path.abspath, sys.argv[1:])
+    parser = argparse.ArgumentParser(usage=__doc__)
+    parser.add_argument("libraft", type=os.path.abspath)
+    parser.add_argument("--spin", type=os.path.abspath)
+    parser.add_argument("builds", nargs="+")
+    options = parser.parse_intermixed_args()
+    builds = [os.path.abspath(build) for build in options.builds]
     with tempfile.NamedTemporaryFile("w", suffix=".scn") as busy:
         busy.write(BUSY)
         busy.flush()
-        rounds = [(million_events([libraft]), [measure(zksim, busy.name) for zksim in builds]) for _ in range(ROUNDS)]
-    print(f"| per CPU second | {' | '.join(sys.argv[2:])} |\n|---|{'---|' * len(builds)}")
-    for what in rounds[0][1][0]:
-        print(f"| {what} | {' | '.join(spread([ours[i][what] for _, ours in rounds]) for i in range(len(builds)))} |")
-    print(f"\nlibraft: {spread([peer for peer, _ in rounds])} million events")
+        compare(events(builds, options.libraft, busy.name), options.builds, 8)
+    compare(seeds(builds), options.builds, 5)
+    compare(explorations(builds, options.spin), options.builds, 3)
 
 
 if __name__ == "__main__":
