@@ -293,7 +293,7 @@ test: setup-libraft
 
 # Side by side, the longest first.  CUnit's summary is shown at the end.
 TRIES := run-tests explore_flaws readme classics.sh digests.sh serve.py authentication.py quorum.py explore.sh compat/check.sh sweeps.sh cli.sh record.py \
-    pairs.py verdicts.sh guests.sh libraft.sh foreign.sh labs.sh page.py debug.py figures.py ci.py throughput.sh files.sh loaded.sh memory.sh names.sh \
+    pairs.py verdicts.sh settled.sh guests.sh libraft.sh foreign.sh labs.sh page.py debug.py figures.py ci.py throughput.sh files.sh loaded.sh memory.sh names.sh \
     installed.sh completion.sh version.sh
 .PHONY: $(TRIES:%=try-%)
 $(filter %.sh %.py,$(TRIES:%=try-%)): try-%:

@@ -19,6 +19,7 @@ extern const struct test_suite test_suite_capture_quorum;
 extern const struct test_suite test_suite_capture_replay;
 extern const struct test_suite test_suite_captures;
 extern const struct test_suite test_suite_chaos;
+extern const struct test_suite test_suite_settling;
 extern const struct test_suite test_suite_client;
 extern const struct test_suite test_suite_client_scenarios;
 extern const struct test_suite test_suite_client_port;
@@ -96,6 +97,7 @@ static const struct test_suite *const suites[] = {
     &test_suite_jaas,
     &test_suite_authenticate,
     &test_suite_subject,
+    &test_suite_settling,
     &test_suite_acl,
     &test_suite_activation,
     &test_suite_capture_quorum,

@@ -8,6 +8,7 @@
 #include "sim/run/checkup.h"
 #include "sim/run/operator.h"
 #include "sim/run/recovery.h"
+#include "sim/run/settling.h"
 #include "sim/run/simulation_internal.h"
 #include "sim/store/data_directory.h"
 #include "sim/visits/visits.h"
@@ -107,11 +108,12 @@ bool simulation_flush(struct simulation *simulation, uint64_t rows, GError **err
     return store_flush(store, simulation->record, error);
 }
 
-static bool run_to_end(struct simulation *simulation, GError **error)
+static bool run_to_end(struct simulation *simulation, struct settling *settling, GError **error)
 {
     struct checkup checkup = {0};
-    while (simulation->world->now < simulation->end) {
-        clockwork_run_until(simulation->ensemble->clockwork, next_stop(simulation));
+    while (simulation->world->now < simulation->end && !settling_is_done(settling)) {
+        clockwork_run_until(simulation->ensemble->clockwork,
+                            earliest(next_stop(simulation), settling_next_look(settling)));
         if (ensemble_note_livelock(simulation->ensemble, simulation->record)) {
             return true;
         }
@@ -410,8 +412,10 @@ bool simulation_run(const struct scenario *scenario, const struct simulation_opt
     }
     const struct ensemble *ensemble = simulation->ensemble;
     struct referee *referee = referee_new(ensemble->world, ensemble->settings.value[SETTING_TCP_PIECES] == 0);
-    bool ok = simulation_flush(simulation, 0, error) && run_to_end(simulation, error) &&
+    struct settling *settling = settling_new(ensemble, record, simulation->quiet_from);
+    bool ok = simulation_flush(simulation, 0, error) && run_to_end(simulation, settling, error) &&
               simulation_dump_disks(simulation, error);
+    settling_free(settling);
     referee_free(referee);
     if (ok) {
         checkup_now(simulation->world);

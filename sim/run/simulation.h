@@ -1,7 +1,7 @@
 /* simulation.h -- One run: from a scenario and a seed to a record.
  *
  * Builds the ensemble, the clients and their applications, boots everything at virtual time 0, carries out the scenario's faults and chaos when
- * they are due, and stops at the scenario's end.  The record is complete but for its verdicts, which the checker adds.
+ * they are due, and stops at the scenario's end, or when all is settled (settling.h).  The record is complete but for its verdicts, which the checker adds.
  *
  * Order:   what is due at the same instant happens in the order of the scenario's lines, before any event of that instant
  *          that was not performed yet; the quiet phase begins last and ends everything.

@@ -150,6 +150,10 @@ static const struct setting_info infos[SETTING_COUNT] = {
                         "how often, when the run ends, visitors try on a server of their own what only real clients, "
                         "operators and other releases do",
                         NUMBER(QUANTITY_COUNT, 0, 10000, 0)},
+    [SETTING_END_WHEN_SETTLED] = {"endWhenSettled",
+                                  "the run ends early when all servers and clients have worked without trouble for so "
+                                  "long in the quiet phase; 0: it goes on to its end",
+                                  NUMBER(QUANTITY_DURATION, 0, 3600 * SECOND, 0)},
 };
 
 static const struct disk_preset disks[] = {

@@ -71,8 +71,9 @@ enum setting {
     SETTING_AUTH_PROVIDERS,
     SETTING_TCP_PIECES,
     SETTING_VISITS,
+    SETTING_END_WHEN_SETTLED,
 };
-#define SETTING_COUNT 58
+#define SETTING_COUNT 59
 
 enum setting_type {
     SETTING_IS_QUANTITY,

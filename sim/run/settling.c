@@ -1,0 +1,165 @@
+#include "sim/run/settling.h"
+
+#include "sim/world/fault.h"
+#include "sim/world/role.h"
+
+#define BETWEEN_LOOKS_NS (100 * NS_PER_MS)
+#define PATIENCE_NS ((int64_t)NS_PER_SECOND)
+
+struct process {
+    uint64_t ended_seq; /* what it had asked before is waited for by nobody */
+    bool seeks;         /* it is a client without a server */
+    int64_t seeks_from_ns;
+};
+
+struct settling {
+    const struct world *world;
+    const struct record *record;
+    duration_ns span;
+    instant_ns next_look, last_trouble;
+    guint faults, sessions, observations, operations; /* rows that need no further look */
+    struct process *processes;                        /* by node */
+};
+
+static bool has_workloads_only(const struct ensemble *ensemble)
+{
+    for (uint32_t i = 0; i < ensemble->client_count; i++) {
+        if (world_recipe(ensemble->world, ensemble->clients[i]) != NULL) {
+            return false;
+        }
+    }
+    return ensemble->scripts->len == 0 && ensemble->site_count == 0 && ensemble->guest_count == 0;
+}
+
+static instant_ns first_look(const struct ensemble *ensemble, struct record *record, instant_ns quiet_from)
+{
+    if (quiet_from == INSTANT_NEVER) {
+        record_warn(record, "endWhenSettled has no effect without `quiet from`");
+    } else if (!has_workloads_only(ensemble)) {
+        record_warn(record, "endWhenSettled has no effect with scripts, recipes, commits or a protocol of your own");
+        return INSTANT_NEVER;
+    }
+    return quiet_from;
+}
+
+struct settling *settling_new(const struct ensemble *ensemble, struct record *record, instant_ns quiet_from)
+{
+    duration_ns span = (duration_ns)ensemble->settings.value[SETTING_END_WHEN_SETTLED];
+    struct settling *settling = g_new(struct settling, 1);
+    *settling = (struct settling){
+        .world = ensemble->world,
+        .record = record,
+        .span = span,
+        .next_look = span == 0 ? INSTANT_NEVER : first_look(ensemble, record, quiet_from),
+        .last_trouble = quiet_from,
+        .processes = g_new0(struct process, ensemble->world->node_count),
+    };
+    return settling;
+}
+
+void settling_free(struct settling *settling)
+{
+    g_free(settling->processes);
+    g_free(settling);
+}
+
+/* ---- what has happened since the last look: true if there was trouble ---- */
+
+static bool read_faults(struct settling *settling)
+{
+    const GArray *rows = settling->record->faults;
+    bool any = settling->faults < rows->len;
+    for (; settling->faults < rows->len; settling->faults++) {
+        const struct fault_row *row = &g_array_index(rows, struct fault_row, settling->faults);
+        if (row->node >= 0 && fault_ends_process(row->kind)) {
+            settling->processes[row->node].ended_seq = row->seq;
+        }
+    }
+    return any;
+}
+
+static bool read_sessions(struct settling *settling)
+{
+    const GArray *rows = settling->record->sessions;
+    bool any = false;
+    for (; settling->sessions < rows->len; settling->sessions++) {
+        const struct session_row *row = &g_array_index(rows, struct session_row, settling->sessions);
+        struct process *process = &settling->processes[row->client];
+        process->seeks =
+            row->state != SESSION_CONNECTED && row->state != SESSION_CLOSED && row->state != SESSION_AUTH_FAILED;
+        process->seeks_from_ns = row->time_ns;
+        any = any || row->state == SESSION_DISCONNECTED || row->state == SESSION_EXPIRED;
+    }
+    return any;
+}
+
+/* From the newest backwards, so that the first look need not read the whole run. */
+static bool read_observations(struct settling *settling)
+{
+    const GArray *rows = settling->record->observations;
+    bool any = false;
+    for (guint i = rows->len; i > settling->observations && !any; i--) {
+        any = g_array_index(rows, struct observation_row, i - 1).observation.type == OBSERVE_STEPPED_DOWN;
+    }
+    settling->observations = rows->len;
+    return any;
+}
+
+/* ---- how it stands ---- */
+
+static bool is_long_ago(const struct settling *settling, int64_t time_ns)
+{
+    return (int64_t)settling->world->now - time_ns > PATIENCE_NS;
+}
+
+static bool is_overdue(struct settling *settling)
+{
+    const GArray *rows = settling->record->operations;
+    for (; settling->operations < rows->len; settling->operations++) {
+        const struct operation_row *row = &g_array_index(rows, struct operation_row, settling->operations);
+        bool is_open = row->parent == 0 && row->outcome == OUTCOME_PENDING;
+        if (is_open && row->invoked_seq > settling->processes[row->client].ended_seq) {
+            return is_long_ago(settling, row->invoked_ns);
+        }
+    }
+    return false;
+}
+
+static bool is_anybody_missing(const struct settling *settling)
+{
+    for (uint32_t i = 0; i < settling->world->node_count; i++) {
+        const struct world_node *node = &settling->world->nodes[i];
+        const struct process *process = &settling->processes[i];
+        bool is_cut_off = process->seeks && is_long_ago(settling, process->seeks_from_ns);
+        if (node->life == LIFE_UP ? is_cut_off : node->kind == NODE_SERVER) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool finds_trouble(struct settling *settling)
+{
+    bool has_happened = read_faults(settling);
+    has_happened |= read_sessions(settling);
+    has_happened |= read_observations(settling);
+    return has_happened || is_overdue(settling) || is_anybody_missing(settling) || !role_is_available(settling->world);
+}
+
+instant_ns settling_next_look(const struct settling *settling)
+{
+    return settling->next_look;
+}
+
+bool settling_is_done(struct settling *settling)
+{
+    instant_ns now = settling->world->now;
+    if (now < settling->next_look) {
+        return false;
+    }
+    settling->next_look += BETWEEN_LOOKS_NS;
+    if (finds_trouble(settling)) {
+        settling->last_trouble = now;
+    }
+    return now - settling->last_trouble >= settling->span;
+}
