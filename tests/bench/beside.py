@@ -16,6 +16,7 @@ import time
 
 ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..")
 SEEDS = 40
+SETTLED = "--set=endWhenSettled=3s"
 ZAB = "scenarios/explore/zab.scn"
 # As in `zksim bench`.
 BUSY = "title busy\nservers 5\nclients 10\nnetwork lan\nworkload register rate=4000/s read=70% keys=16 window=16\nrun for 60s\n"
@@ -71,8 +72,10 @@ def events(builds, libraft, busy):
 
 def seeds(builds):
     def measure(number):
-        numbers = f"--seeds={1 + number * SEEDS}..{(number + 1) * SEEDS}"
-        return [("seeds of chaos a CPU second", [SEEDS / run(zksim, "sweep", "scenarios/chaos.scn", numbers).cpu for zksim in builds], None)]
+        sweep = ["sweep", "scenarios/chaos.scn", f"--seeds={1 + number * SEEDS}..{(number + 1) * SEEDS}"]
+        early = SEEDS / run(builds[0], *sweep, SETTLED).cpu
+        whole = [SEEDS / run(zksim, *sweep).cpu for zksim in builds]
+        return [("seeds of chaos a CPU second", whole, None), (f"the same, the first build with {SETTLED}", [early, *whole[1:]], None)]
 
     return measure
 
@@ -110,9 +113,9 @@ def main():
     with tempfile.NamedTemporaryFile("w", suffix=".scn") as busy:
         busy.write(BUSY)
         busy.flush()
-        compare(events(builds, options.libraft, busy.name), options.builds, 8)
-    compare(seeds(builds), options.builds, 5)
-    compare(explorations(builds, options.spin), options.builds, 3)
+        compare(events(builds, options.libraft, busy.name), options.builds, 16)
+    compare(seeds(builds), options.builds, 12)
+    compare(explorations(builds, options.spin), options.builds, 5)
 
 
 if __name__ == "__main__":
