@@ -2,12 +2,15 @@
  *
  * GLib would end it too, but needs memory to say so: it asks again and again until the stack is full.  So the program brings its own malloc(), as
  * glibc's manual ("Replacing malloc") allows: glibc's, which ends the process instead of returning nothing.  Sanitizers bring theirs. */
+#include "sim/cmd/allocation.h"
+
 #include <stdlib.h>
 
 #if defined __GLIBC__ && !defined __SANITIZE_ADDRESS__
 
 #include <malloc.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <unistd.h>
 
 #include "protocol/base/ensure.h"
@@ -17,7 +20,8 @@
 #define TABLE_FROM (HUGE_PAGE / 4)
 #define MAPPED_FROM (2 * HUGE_PAGE)
 #define HEAP_STEP (4 * HUGE_PAGE)
-#define BLOCK_HEAD 32U /* at least what glibc puts before a block of its own mapping */
+#define FRUGAL_STEP (128 << 10) /* what glibc begins with */
+#define BLOCK_HEAD 32U          /* at least what glibc puts before a block of its own mapping */
 
 /* NOLINTBEGIN(readability-identifier-naming): glibc's names */
 void *__libc_malloc(size_t octets);
@@ -42,6 +46,14 @@ __attribute__((constructor)) static void shape_heap(void)
     mallopt(M_MMAP_THRESHOLD, (int)MAPPED_FROM);
     mallopt(M_TOP_PAD, (int)HEAP_STEP);
     mallopt(M_TRIM_THRESHOLD, (int)(8 * HEAP_STEP));
+}
+
+void allocation_be_frugal(void)
+{
+    prctl(PR_SET_THP_DISABLE, 1UL, 0UL, 0UL, 0UL);
+    mallopt(M_MMAP_THRESHOLD, FRUGAL_STEP);
+    mallopt(M_TOP_PAD, FRUGAL_STEP);
+    mallopt(M_TRIM_THRESHOLD, FRUGAL_STEP);
 }
 
 /* Linux begins a mapping at a huge page if it is as long as a number of them. */
@@ -77,6 +89,12 @@ void *realloc(void *old, size_t octets)
 {
     void *region = __libc_realloc(old, whole_pages(octets));
     return octets == 0 ? region : in_huge_pages(given(region), octets);
+}
+
+#else
+
+void allocation_be_frugal(void)
+{
 }
 
 #endif

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sim/cmd/allocation.h"
 #include "sim/cmd/choice.h"
 #include "sim/cmd/ci.h"
 #include "sim/cmd/command.h"
@@ -251,6 +252,9 @@ static bool parse_options(const struct foreign_options *typed, struct judge_opti
     }
     options->time_us = (int64_t)seconds * G_USEC_PER_SEC;
     options->octets = megabytes << 20;
+    if (megabytes < MEMORY_LIMIT_MB) {
+        allocation_be_frugal();
+    }
     return true;
 }
 
