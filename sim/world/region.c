@@ -110,7 +110,10 @@ static struct mapping map_at(struct region_place *place, uint64_t span)
     if (place->base == NULL) {
         return mapping_new(span);
     }
-    struct mapping mapping = span > place->octets ? (struct mapping){0} : mapping_new_at(place->base, span);
+    struct mapping mapping = {0};
+    if (span <= place->octets) {
+        mapping = mapping_new_at(place->base, span);
+    }
     place->base += mapping.span;
     place->octets -= mapping.span;
     return mapping;
