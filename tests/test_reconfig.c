@@ -87,7 +87,7 @@ static void call_as(struct game *game, enum packet_type role, server_id_t server
     struct jute_writer writer = jute_writer_of(octets, sizeof octets);
     learner_info_write(&writer, &(struct learner_info){server, LEARNER_PROTOCOL_VERSION, version});
     game->lines[server] = lone_server_open_port(game->host, CHANNEL_QUORUM);
-    peers_say(game->host, game->lines[server], role, 0, jute_written(&writer, 0));
+    peers_say(game->host, game->lines[server], (int32_t)role, 0, jute_written(&writer, 0));
 }
 
 static void call(struct game *game, server_id_t server, int64_t version)

@@ -160,7 +160,7 @@ static struct service *services_of(const struct record *record, int64_t *seekers
         if (at[row->client] != NO_INDEX) {
             services[at[row->client]].left_ns = row->time_ns;
         }
-        at[row->client] = session_state_is_connected(row->state) ? row->server : NO_INDEX;
+        at[row->client] = session_state_is_connected((enum session_state)row->state) ? row->server : NO_INDEX;
     }
     *seekers = 0;
     for (guint i = 0; i < record->nodes->len; i++) {

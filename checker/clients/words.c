@@ -37,7 +37,7 @@ static void add_words(GString *story, int64_t words)
 {
     for (int word = 0; word < WORD_COUNT; word++) {
         if ((words & BIT(word)) != 0) {
-            g_string_append_printf(story, " %s", word_name(word));
+            g_string_append_printf(story, " %s", word_name((enum four_letter_word)word));
         }
     }
 }

@@ -354,7 +354,7 @@ void election_receive(struct server *server, server_id_t from, const struct noti
     }
     if (!server_may_vote(server, from)) {
         if (!looking) {
-            answer_outsider(server, peer, vote.state);
+            answer_outsider(server, peer, (enum server_state)vote.state);
         } else if (!has_said(server, peer, last_result(server))) {
             send_vote(server, peer, last_result(server));
         }

@@ -264,7 +264,7 @@ static int plot_why(const struct record *record, const char *output)
 static bool has_answers(const struct record *record)
 {
     for (guint i = 0; i < record->operations->len; i++) {
-        int32_t outcome = g_array_index(record->operations, struct operation_row, i).outcome;
+        enum outcome outcome = g_array_index(record->operations, struct operation_row, i).outcome;
         if (outcome == OUTCOME_OK || outcome == OUTCOME_FAILED) {
             return true;
         }
