@@ -125,7 +125,10 @@ static uint32_t step_monitor(struct space *space, uint32_t number, uint32_t stat
 uint32_t space_tell_monitor(struct space *space, uint32_t monitor, uint32_t state, uint32_t happenings,
                             struct space_sight *sight)
 {
-    ensure(happenings < UINT32_MAX / MONITORS_MAX);
+    if (happenings >= UINT32_MAX / MONITORS_MAX) {
+        sight->exhausted = true; /* the key has no room for it */
+        return state;
+    }
     uint32_t key = happenings * MONITORS_MAX + monitor;
     uint64_t known = rows_find(space->monitor_memo, state, key);
     if (known != MEMO_MISS) {
