@@ -21,7 +21,7 @@ struct proposal *proposal_create(struct arena *arena, struct bytes octets);
 struct proposal *proposal_hold(struct proposal *proposal);
 void proposal_release(struct arena *arena, struct proposal *proposal); /* NULL is allowed */
 
-/* Of the octets.  It is not kept: nobody asks for that of most transactions, which a server reads from its log when it starts. */
+/* Hashes the octets.  The result is not kept, because most transactions are only read from a log, and nobody asks for theirs. */
 uint64_t proposal_digest(const struct proposal *proposal);
 
 static inline struct bytes proposal_octets(const struct proposal *proposal)

@@ -12,7 +12,7 @@ void committed_log_init(struct committed_log *log, struct arena *arena, uint32_t
     log->capacity = capacity;
 }
 
-/* Of the ring, for an index up to its size.  A division would take longer than the rest of adding a proposal. */
+/* The index is at most the size of the ring.  A division would take longer than the rest of adding a proposal. */
 static uint32_t place_of(const struct committed_log *log, uint32_t index)
 {
     uint32_t place = log->first + index;

@@ -63,7 +63,7 @@ static size_t whole_pages(size_t octets)
     return is_mapped ? (octets + BLOCK_HEAD + HUGE_PAGE - 1) / HUGE_PAGE * HUGE_PAGE - BLOCK_HEAD : octets;
 }
 
-/* Of a block in the heap, all of the heap behind it, too.  A command that never asks for much keeps its small pages. */
+/* A large block gets huge pages, and so does the heap behind it.  A command that never asks for much keeps its small pages. */
 static void *in_huge_pages(char *block, size_t octets)
 {
     if (octets >= TABLE_FROM) {

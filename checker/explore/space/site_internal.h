@@ -53,7 +53,7 @@ struct sites {
     struct intern *sites, *inputs, *messages, *deeds, *happenings, *steps;
     struct chunks *images;
     struct rows *memo;   /* the addresses of steps: their numbers would cost one more cache miss */
-    uint32_t prefetched; /* the last site that was */
+    uint32_t prefetched; /* the site that sites_prefetch() was last given */
     happening_filter *wanted;
     void *wanted_self;
     bool remember;

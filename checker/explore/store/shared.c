@@ -12,12 +12,12 @@
 #include "checker/explore/store/table.h"
 #include "protocol/base/ensure.h"
 
-/* Far from where programs, libraries, stacks and sanitizers live on 64-bit Linux. */
 /* Linux has it since 6.1, and refuses it before; the C library names it since 2.37. */
 #ifndef MADV_COLLAPSE
 #define MADV_COLLAPSE 25
 #endif
 
+/* Far from where programs, libraries, stacks and sanitizers live on 64-bit Linux. */
 #define REGION_BASE UINT64_C(0x200000000000)
 #define REGION_OCTETS (UINT64_C(8) << 40)
 #define REGIONS_MAX 8U
