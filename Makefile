@@ -1,23 +1,35 @@
 # zksim: `make demo` shows it, `make test` proves it, `make help` lists the rest.
 
 # ---- what this machine must have: Debian packages, named here and nowhere else -------------------------------
-PACKAGES := python3 python3-yaml openssl gcc libc6-dev make patch pkg-config libglib2.0-dev glib-networking libgsasl-dev libgnutls28-dev libsqlite3-dev sqlite3 uthash-dev libcunit1-dev gnuplot-nox clang parallel help2man gdb
-LINT_PACKAGES := clang-format clang-tidy cppcheck mypy node-typescript
-# sanitizers of gcc (with gcc itself), libFuzzer and sanitizers of clang
-SLOW_PACKAGES := libclang-rt-14-dev
+# DEBIAN,FEDORA,ARCH,OPENSUSE,PROOF: a package's names, and the library (.pc), header (.h) or command that shows it is there.
+BUILD_PACKAGES := gcc,gcc,gcc,gcc,cc libc6-dev,glibc-devel,glibc,glibc-devel,stdio.h \
+    pkgconf,pkgconf-pkg-config,pkgconf,pkgconf-pkg-config,pkg-config \
+    libglib2.0-dev,glib2-devel,glib2,glib2-devel,gio-unix-2.0.pc \
+    libgnutls28-dev,gnutls-devel,gnutls,libgnutls-devel,gnutls.pc \
+    libgsasl-dev,libgsasl-devel,gsasl,libgsasl-devel,libgsasl.pc \
+    libsqlite3-dev,sqlite-devel,sqlite,sqlite3-devel,sqlite3.pc \
+    uthash-dev,uthash-devel,uthash,uthash-devel,uthash.h
+PLOT_PACKAGES := gnuplot-nox,gnuplot,gnuplot,gnuplot,gnuplot sqlite3,sqlite,sqlite,sqlite3,sqlite3
+# manual pages, and lab 9
+INSTALL_PACKAGES := help2man,help2man,help2man,help2man,help2man patch,patch,patch,patch,patch
+TEST_PACKAGES := libcunit1-dev,CUnit-devel,cunit,cunit-devel,CUnit/CUnit.h python3 python3-yaml openssl glib-networking clang parallel gdb
+LINT_PACKAGES := clang-format clang-tidy cppcheck mypy flake8 shellcheck eslint node-typescript
+# libFuzzer and the sanitizers of clang (those of gcc come with gcc); a bare Debian
+SLOW_PACKAGES := libclang-rt-dev debootstrap
 # the page of a failure, in a browser
 BROWSER_PACKAGES := chromium chromium-driver
 # somebody else's library, which runs inside a node
 LIBRAFT_PACKAGES := libraft-dev
 # what Debian's packages are made with, checked with and tried in
-PACKAGE_PACKAGES := debhelper lintian debootstrap zsh
+PACKAGE_PACKAGES := debhelper lintian zsh
 # the real ZooKeeper and a client of it, to compare with
-APACHE_PACKAGES := zookeeper python3-kazoo python3-pytest libzookeeper-mt-dev libcurator-recipes-java openjdk-17-jdk-headless
+APACHE_PACKAGES := zookeeper python3-kazoo python3-pytest libzookeeper-mt-dev libcurator-recipes-java default-jdk-headless
 
 # ---- how to build --------------------------------------------------------------------------------------------
-# MODE: release (default), debug, asan (address and undefined-behaviour sanitizers), coverage (counts lines)
+# MODE: release (default), debug, asan (address and undefined-behaviour sanitizers), coverage (counts lines), fuzz (libFuzzer)
 MODE ?= release
-CC := gcc
+CC := $(if $(filter fuzz,$(MODE)),clang,gcc)
+PKG_CONFIG ?= pkg-config
 DESTDIR ?=
 PREFIX ?= /usr/local
 
@@ -26,31 +38,24 @@ OPTIMISE_release := -O2 -g
 OPTIMISE_debug := -O0 -g -DZKSIM_CHECK_STEPS
 OPTIMISE_asan := -O1 -g -DZKSIM_CHECK_STEPS -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer
 OPTIMISE_coverage := -O0 -g --coverage
+OPTIMISE_fuzz := $(OPTIMISE_asan) -fsanitize=fuzzer-no-link
 # At fixed addresses: the explorer's checkpoints hold addresses of code (checker/explore/store/checkpoint.h), and calls cost less.
 OPTIMISE := $(OPTIMISE_$(MODE)) -fno-pie
-LINK := -no-pie
-# What runs for every event is optimised across files, and by counts of what it does (see "a trained build" below); `make LTO=` does without both.
-ifeq ($(MODE)-$(CC),release-gcc)
-LTO := -flto=auto
-# Vectors only make loads wait for the stores before them, and `rep stos` takes longer to start than clearing a small struct does.
-SMALL_STRUCTS := vector_loop:256:noalign,libcall:-1:noalign
-TUNING_x86_64 := -mmemset-strategy=$(SMALL_STRUCTS) -mmemcpy-strategy=$(SMALL_STRUCTS)
-TUNING := -fno-plt -fno-tree-vectorize $(TUNING_$(firstword $(subst -, ,$(shell gcc -dumpmachine 2> /dev/null))))
-INLINING := --param max-inline-insns-auto=250 --param max-inline-insns-single=400 --param inline-unit-growth=200
-endif
-ACROSS_FILES := $(if $(LTO),$(LTO) $(TUNING) $(INLINING))
+LINK := -no-pie $(LDFLAGS)
 
-B := build/$(MODE)$(if $(filter clang,$(CC)),-clang)
+B := build/$(MODE)$(if $(filter gcc,$(CC))$(filter fuzz,$(MODE)),,-$(notdir $(lastword $(CC))))
 
+# A newer compiler may warn of more, and that must not stop a user.  CI sets WERROR=1.
 WARNINGS := -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wcast-qual -Wswitch-enum -Wundef -Wvla \
-	-Wstrict-prototypes -Wmissing-prototypes -Wwrite-strings -Wformat=2 -Wredundant-decls -Werror
-ifneq ($(CC),clang)
+	-Wstrict-prototypes -Wmissing-prototypes -Wwrite-strings -Wformat=2 -Wredundant-decls $(if $(filter 1,$(WERROR)),-Werror)
+ifeq ($(findstring clang,$(shell $(CC) --version 2> /dev/null)),)
 WARNINGS += -Wcast-align=strict -Wlogical-op -Wduplicated-cond -Wduplicated-branches
 endif
 
 HOST_LIBRARIES := gio-2.0 gio-unix-2.0 gnutls libgsasl sqlite3
-HOST_CFLAGS = $(patsubst -I%,-isystem %,$(shell pkg-config --cflags $(HOST_LIBRARIES)))
-HOST_LDLIBS = $(shell pkg-config --libs $(HOST_LIBRARIES)) -lm
+# Each is asked for once, when it is first needed: set-up may still have to install pkg-config.
+HOST_CFLAGS = $(eval HOST_CFLAGS := $$(patsubst -I%,-isystem %,$$(shell $$(PKG_CONFIG) --cflags $$(HOST_LIBRARIES))))$(HOST_CFLAGS)
+HOST_LDLIBS = $(eval HOST_LDLIBS := $$(shell $$(PKG_CONFIG) --libs $$(HOST_LIBRARIES)) -lm)$(HOST_LDLIBS)
 
 VERSION := $(shell sim/cmd/package/version.sh)
 
@@ -61,21 +66,16 @@ $(B)/sim/cmd/main.o: build/version
 # These hold other files as texts.
 $(B)/sim/guest/compile.o: $(wildcard sim/guest/inside/*)
 $(B)/sim/cmd/new.o: scenarios/protocols/echo.c scenarios/protocols/echo.scn
+$(B)/sim/cmd/page/page.o: $(wildcard plots/page*)
 
 PROTOCOL := $(shell find protocol -name '*.c' | sort)
 SIM := $(shell find sim -name '*.c' -not -path 'sim/cmd/*' -not -path 'sim/guest/inside/*' | sort)
 CHECKER := $(shell find checker -name '*.c' | sort)
 COMMANDS := $(shell find sim/cmd -name '*.c' | sort)
-TESTS := $(shell find tests -name '*.c' -not -path 'tests/data/*' -not -path 'tests/fuzz/*' -not -path 'tests/bench/*' -not -path 'tests/apache/*' | sort)
+TESTS := $(shell find tests -name '*.c' -not -path 'tests/data/*' -not -path 'tests/compat/*' -not -path 'tests/fuzz/*' -not -path 'tests/bench/*' -not -path 'tests/apache/*' | sort)
 
 objects = $(1:%.c=$(B)/%.o)
 LIBRARIES := $(B)/libchecker.a $(B)/libsim.a $(B)/libprotocol.a
-
-# The program has what runs for every event from a trained build.  The tests link the libraries, and wait for no optimiser.
-TRAINED := $(if $(LTO),$(filter-out protocol/commit/% protocol/recipes/%,$(PROTOCOL)) $(sort $(wildcard checker/*.c \
-	$(patsubst %,checker/%/*.c,clients servers explore/store explore/space explore/search) $(patsubst %,sim/%/*.c,time world record clients referee))))
-UNTRAINED := $(filter-out $(TRAINED),$(PROTOCOL) $(SIM) $(CHECKER))
-PRODUCT := $(call objects,$(TRAINED:%=trained/%) $(UNTRAINED))
 
 .DEFAULT_GOAL := all
 .PHONY: all help clean FORCE
@@ -84,34 +84,43 @@ all: build/zksim
 help:
 	@awk '/^#: /{print substr($$0, 4)}' $(firstword $(MAKEFILE_LIST))
 
-#: make               build build/zksim
-#: make demo          set up, build, and show a run, a caught flaw, a query and a figure
-#: make test          set up, build, and run every quick test
-#: make check-slow    the tests that take minutes: sanitizers, flaws, many seeds, fuzzing, determinism
-#: make check-install the package in a bare Debian, and a clone: each installed, and tried from another folder
-#: make check-report  the pages of some failures, opened and used in Chromium
-#: make kazoo         kazoo's own tests against zksim serve
-#: make apache        beside Apache ZooKeeper: the same disks, the same answers
-#: make determinism   the golden digests with gcc and clang, -O0 and -O2, with and without sanitizers
-#: make golden        rewrite golden digests and data files: then read the diff
-#: make histories     judge what others recorded, beside the verdicts and times of HISTORIES=DIR/expected.tsv
-#: make mutants       makes small mistakes in protocol/, and counts how many zksim finds (SEED=1 COUNT=230)
-#: make coverage      which share of protocol/ chaos, the scenarios and the explorations reach
-#: make bench         how fast it is
-#: make bench-beside  events, seeds and explorations in turns with libraft, with BEFORE=PROGRAM and with PAN=VERIFIER
-#: make bench-store    how fast the explorer's store is
-#: make bench-judge    how fast others' histories are judged
-#: make flaws-seen     which known mistakes clients can see: the table of checker/judge/flaws.md
-#: make bench-apache   throughput and latency beside Apache ZooKeeper
-#: make bench-record   what `zksim record` costs
-#: make purity        protocol/ uses no clock, I/O, heap, thread, global or floating-point number
-#: make lint          who may include whom, names in headers, format, clang-tidy, cppcheck
-#: make setup         install missing Debian packages (asks nothing; needs root or sudo)
-#: make install       into $(DESTDIR)$(PREFIX), /usr/local by default
-#: make package       the same files as a Debian package, in build/package/
-#: make clean         remove build/
+#: make                 build build/zksim
+#: make demo            set up, build, and show a run, a caught flaw, a query and a figure
+#: make test            set up, build, and run every quick test
+#: make install         the trained build into $(DESTDIR)$(PREFIX), /usr/local by default
+#: make package         the same files as a Debian package, in build/package/
+#: make setup           install the Debian packages that the quick tests need (as root or with sudo)
+#: make clean           remove build/
 #:
-#: MODE=debug or MODE=asan builds into build/MODE instead; CC=clang into build/MODE-clang.
+#: make lint            who may include whom, links, format, and the linters of C, Python, shell and JavaScript
+#: make check-long      every other deterministic check; CI runs it.  Its parts:
+#:   make long-tests      the long parts of the tests, every flaw, and the library with several seeds
+#:   make determinism     the golden digests with gcc and clang, -O0 and -O2, plain and trained
+#:   make sanitized       the tests under the address and undefined-behaviour sanitizers
+#:   make fuzz            each fuzz target for FUZZ_RUNS runs from FUZZ_SEED, or for FUZZ_SECONDS
+#:   make check-container the steps of .devcontainer/ in a bare Debian 13, then the golden digests and a lab
+#: make check-slow      check-long, and what depends on real time or on other programs:
+#:   make apache          beside Apache ZooKeeper: the same disks, the same answers
+#:   make kazoo           kazoo's own tests against zksim serve
+#:   make check-report    the pages of some failures, opened and used in Chromium
+#:   make check-install   the package in a bare Debian, and a clone: each installed, and tried from another folder
+#: make check-warnings  compile everything with each of COMPILERS, fortified, with warnings as errors
+#: make purity          protocol/ uses no clock, I/O, heap, thread, global or floating-point number
+#: make golden          rewrite golden digests and data files: then read the diff
+#: make histories       judge what others recorded, beside the verdicts and times of HISTORIES=DIR/expected.tsv
+#: make mutants         make small mistakes in protocol/, and count how many zksim finds (SEED=1 COUNT=230)
+#: make coverage        which share of protocol/ chaos, the scenarios and the explorations reach
+#: make flaws-seen      which known mistakes clients can see
+#:
+#: make bench           how fast it is
+#: make bench-beside    events, seeds and explorations in turns with libraft, with BEFORE=PROGRAM and with PAN=VERIFIER
+#: make bench-growth    how time and memory grow with the size of a run
+#: make bench-store     how fast the explorer's store is
+#: make bench-judge     how fast others' histories are judged
+#: make bench-apache    throughput and latency beside Apache ZooKeeper
+#: make bench-record    what `zksim record` costs
+#:
+#: MODE=debug or MODE=asan builds into build/MODE instead; CC=clang into build/MODE-clang.  WERROR=1 makes warnings errors.
 
 # The program of the last mode that was made.
 build/zksim: $(B)/zksim FORCE
@@ -121,19 +130,8 @@ build/version: FORCE
 	@mkdir -p $(@D)
 	@echo '$(VERSION)' | cmp -s - $@ || echo '$(VERSION)' > $@
 
-# What pages carry with them (sim/cmd/page/): _binary_page_js_start and the like.
-PAGE_SCRIPTS := plots/page_data.js plots/page_diagram.js plots/page_beliefs.js plots/page.js
-PAGE_PARTS := $(B)/page.js.o $(B)/page.css.o
-$(B)/page.js: $(PAGE_SCRIPTS)
-$(B)/page.css: plots/page.css
-$(B)/page.js $(B)/page.css:
-	@mkdir -p $(@D)
-	cat $^ > $@
-$(PAGE_PARTS): %.o: %
-	cd $(B) && ld -r -b binary -z noexecstack $(notdir $<) -o $(notdir $@)
-
-$(B)/zksim: $(call objects,$(COMMANDS)) $(PAGE_PARTS) $(PRODUCT)
-	$(CC) $(OPTIMISE) $(LINK) $(ACROSS_FILES) $^ -o $@ $(HOST_LDLIBS)
+$(B)/zksim: $(call objects,$(COMMANDS) $(PROTOCOL) $(SIM) $(CHECKER))
+	$(CC) $(OPTIMISE) $(LINK) $^ -o $@ $(HOST_LDLIBS)
 
 # The tests check each node after each step in every build: with a node.o of their own, which comes before the library's.
 $(B)/checked/node.o: protocol/node.c
@@ -178,45 +176,53 @@ $(B)/%.o: %.c
 	@mkdir -p $(@D)
 	$(CC) $(CFLAGS) -c $< -o $@
 
-# ---- a trained build: a first program counts which branches a few runs take, and gcc lays the real one out by these counts -------------
-# The counts change no result, only the speed.  They are made once: a function that is changed afterwards does without, until `make clean`.
+$(B)/fuzz_%: $(B)/tests/fuzz/fuzz_%.o $(LIBRARIES)
+	$(CC) $(OPTIMISE) -fsanitize=fuzzer $(LINK) $^ -o $@ $(HOST_LDLIBS)
+.PRECIOUS: $(B)/%.o
+ifneq ($(MODE),fuzz)
+build/fuzz/fuzz_%: FORCE
+	@$(SUBMAKE) MODE=fuzz $@
+endif
+
+# ---- the trained build, for install, package and the benchmarks ----------------------------------------------------
+# A first program counts which branches a few runs take.  gcc then optimises what runs for every event by these counts, and across files.
+# That changes no result.  The counts are made once: a changed function is built without them until `make clean`.
+# `make install LTO=` takes the plain build instead, as other compilers and modes do.
+ifeq ($(MODE)-$(CC),release-gcc)
+LTO := -flto=auto
+endif
+T := $(B)-trained
+FASTEST := $(if $(LTO),$(T),$(B))/zksim
+
+# Vectors only make loads wait for the stores before them, and `rep stos` takes longer to start than clearing a small struct does.
+SMALL_STRUCTS := vector_loop:256:noalign,libcall:-1:noalign
+TUNING_x86_64 := -mmemset-strategy=$(SMALL_STRUCTS) -mmemcpy-strategy=$(SMALL_STRUCTS)
+TUNING := -fno-plt -fno-tree-vectorize $(TUNING_$(firstword $(subst -, ,$(shell $(CC) -dumpmachine 2> /dev/null))))
+ACROSS_FILES := $(LTO) $(TUNING) --param max-inline-insns-auto=250 --param max-inline-insns-single=400 --param inline-unit-growth=200
 BY_COUNTS := -fbranch-probabilities -fprofile-correction -fprofile-partial-training -Wno-missing-profile -Wno-coverage-mismatch
-$(foreach folder,sim checker,$(B)/counting/$(folder)/%.o $(B)/trained/$(folder)/%.o): private CFLAGS += -D_DEFAULT_SOURCE $(HOST_CFLAGS)
 
-$(B)/counting/%.o: %.c
-	@mkdir -p $(@D) $(B)/trained/$(*D)
-	$(CC) $(filter-out -g,$(CFLAGS)) $(TUNING) -fprofile-arcs -dumpbase $(B)/trained/$* -c $< -o $@
+TRAINED := $(filter-out protocol/commit/% protocol/recipes/%,$(PROTOCOL)) $(sort $(wildcard checker/*.c \
+	$(patsubst %,checker/%/*.c,clients servers explore/store explore/space explore/search) $(patsubst %,sim/%/*.c,time world record clients referee)))
+UNTRAINED := $(call objects,$(COMMANDS) $(filter-out $(TRAINED),$(PROTOCOL) $(SIM) $(CHECKER)))
+$(foreach folder,sim checker,$(T)/counting/$(folder)/%.o $(T)/$(folder)/%.o): private CFLAGS += -D_DEFAULT_SOURCE $(HOST_CFLAGS)
 
-$(B)/counting/zksim: $(call objects,$(TRAINED:%=counting/%) $(UNTRAINED) $(COMMANDS)) $(PAGE_PARTS)
+$(T)/counting/%.o: %.c
+	@mkdir -p $(@D) $(T)/$(*D)
+	$(CC) $(filter-out -g,$(CFLAGS)) $(TUNING) -fprofile-arcs -dumpbase $(T)/$* -c $< -o $@
+
+$(T)/counting/zksim: $(TRAINED:%.c=$(T)/counting/%.o) $(UNTRAINED)
 	$(CC) $(LINK) -fprofile-arcs $^ -o $@ $(HOST_LDLIBS)
 
-$(B)/counts: $(if $(wildcard $(B)/counts),,$(B)/counting/zksim)
-	@sim/cmd/package/train.sh $(B)/counting/zksim > $@.log 2>&1
+$(T)/counts: $(if $(wildcard $(T)/counts),,$(T)/counting/zksim)
+	@sim/cmd/package/train.sh $(T)/counting/zksim > $@.log 2>&1
 	@touch $@
 
-$(B)/trained/%.o: %.c | $(B)/counts
+$(T)/%.o: %.c | $(T)/counts
 	@mkdir -p $(@D)
 	$(CC) $(CFLAGS) $(ACROSS_FILES) $(BY_COUNTS) -c $< -o $@
 
-# Fuzz targets: libFuzzer, its own main; `build/fuzz/fuzz_wire -max_total_time=60` fuzzes for a minute.
-FUZZ_CFLAGS := -std=c11 -O1 -g -DZKSIM_CHECK_STEPS -D_DEFAULT_SOURCE -fno-sanitize-recover=all
-FUZZ_OBJECTS := build/fuzz/objects
-fuzz_objects = $(patsubst %.c,$(FUZZ_OBJECTS)/%.o,$(1))
-FUZZED_READERS := $(shell find checker/judge sim/words -name "*.c") $(wildcard checker/history*.c protocol/base/*.c) checker/pending.c $(wildcard checker/spec*.c) protocol/wire/op.c
-
-$(FUZZ_OBJECTS)/%.o: %.c
-	@mkdir -p $(@D)
-	clang $(FUZZ_CFLAGS) -fsanitize=fuzzer-no-link,address,undefined -I. -MMD -MP $(HOST_CFLAGS) -c $< -o $@
-
-build/fuzz/fuzz_foreign: $(call fuzz_objects,$(FUZZED_READERS))
-build/fuzz/fuzz_text: $(call fuzz_objects,$(wildcard sim/words/*.c) protocol/base/random.c)
-build/fuzz/fuzz_jaas: $(call fuzz_objects,sim/live/live_jaas.c protocol/pipeline/scheme.c protocol/pipeline/subject.c protocol/base/number.c protocol/base/random.c $(wildcard sim/words/*.c protocol/wire/jute.c))
-build/fuzz/fuzz_subject: $(call fuzz_objects,protocol/pipeline/subject.c)
-build/fuzz/fuzz_wire: $(call fuzz_objects,$(PROTOCOL))
-build/fuzz/fuzz_scenario build/fuzz/fuzz_schedule build/fuzz/fuzz_server build/fuzz/fuzz_live_tap: $(call fuzz_objects,$(SIM) $(PROTOCOL))
-build/fuzz/fuzz_live_cutter: $(call fuzz_objects,sim/live/live_cutter.c sim/live/live_greeting.c $(PROTOCOL))
-build/fuzz/fuzz_%: $(FUZZ_OBJECTS)/tests/fuzz/fuzz_%.o
-	clang -fsanitize=fuzzer,address,undefined $^ -o $@ $(HOST_LDLIBS)
+$(T)/zksim: $(TRAINED:%.c=$(T)/%.o) $(UNTRAINED)
+	$(CC) $(OPTIMISE) $(LINK) $(ACROSS_FILES) $^ -o $@ $(HOST_LDLIBS)
 
 # ---- purity: protocol/ knows no clock, I/O, heap, thread, global or floating-point number -------------------------
 # Built once more without floating-point registers and without position-independence (so that const tables of pointers are read-only
@@ -243,52 +249,40 @@ build/purity/%.o: %.c
 # ---- set-up --------------------------------------------------------------------------------------------------------
 SUDO := $(if $(filter 0,$(shell id -u)),,sudo)
 
-# $(call install,PACKAGES): those of them that are missing; elsewhere than on Debian their names are all there is to say
-define install
-	@command -v dpkg-query > /dev/null || { echo "not a Debian: these packages, or what is like them, are needed: $(1)"; exit 0; }; \
-	missing=; for package in $(1); do \
-	    dpkg-query -W -f '$${Status}' $$package 2>/dev/null | grep -q 'ok installed' || missing="$$missing $$package"; \
-	done; \
-	if [ -n "$$missing" ]; then \
-	    echo "installing:$$missing"; \
-	    export DEBIAN_FRONTEND=noninteractive; \
-	    $(SUDO) apt-get update -qq && \
-	    $(SUDO) apt-get install -y -qq --no-install-recommends $$missing > build/setup.log 2>&1 || \
-	    { tail -5 build/setup.log >&2; exit 1; }; \
-	fi
-endef
+SETUP := sim/cmd/package/setup.sh
 
-.PHONY: setup setup-lint setup-slow setup-browser setup-package setup-apache setup-libraft
+.PHONY: setup setup-demo setup-lint setup-slow setup-browser setup-package setup-apache setup-libraft
+setup-demo:
+	@$(SETUP) $(BUILD_PACKAGES) $(PLOT_PACKAGES)
 setup:
-	@mkdir -p build
-	$(call install,$(PACKAGES))
-setup-lint: setup setup-libraft
-	$(call install,$(LINT_PACKAGES))
-setup-slow: setup
-	$(call install,$(SLOW_PACKAGES))
+	@$(SETUP) $(BUILD_PACKAGES) $(PLOT_PACKAGES) $(INSTALL_PACKAGES) $(TEST_PACKAGES)
+setup-lint: setup-libraft
+	@$(SETUP) $(LINT_PACKAGES)
+setup-slow: setup-libraft
+	@$(SETUP) $(SLOW_PACKAGES)
 setup-browser: setup
-	$(call install,$(BROWSER_PACKAGES))
-setup-package: setup
-	$(call install,$(PACKAGE_PACKAGES))
+	@$(SETUP) $(BROWSER_PACKAGES)
+setup-package: setup-slow
+	@$(SETUP) $(PACKAGE_PACKAGES)
 setup-apache: setup
-	$(call install,$(APACHE_PACKAGES))
+	@$(SETUP) $(APACHE_PACKAGES)
 setup-libraft: setup
-	$(call install,$(LIBRAFT_PACKAGES))
+	@$(SETUP) $(LIBRAFT_PACKAGES)
 
 # ---- to show and to prove ------------------------------------------------------------------------------------------
-# Recursive, because flags are asked from pkg-config, which set-up installs.
 JOBS := -j$(shell nproc 2>/dev/null || echo 1)
+SUBMAKE = $(MAKE) -s --no-print-directory $(JOBS)
 
 .PHONY: demo test golden check-slow check-install determinism sanitized fuzz apache kazoo bench bench-store bench-apache lint format install install-files package
-demo: setup
-	@$(MAKE) -s --no-print-directory $(JOBS) all
+demo: setup-demo
+	@$(SUBMAKE) all
 	@build/zksim demo build/demo
 
 test: setup-libraft
-	@$(MAKE) -s --no-print-directory $(JOBS) all $(B)/run-tests purity
+	@$(SUBMAKE) all $(B)/run-tests purity
 	@tests/protocol.sh build/zksim
-	@rm -rf build/installed && $(MAKE) -s --no-print-directory install DESTDIR=build/installed PREFIX=/usr
-	@$(MAKE) -s --no-print-directory $(JOBS) -Otarget $(TRIES:%=try-%)
+	@rm -rf build/installed && $(MAKE) -s --no-print-directory install LTO= DESTDIR=build/installed PREFIX=/usr
+	@$(SUBMAKE) -Otarget $(TRIES:%=try-%)
 	@cat build/run-tests.log
 
 # Side by side, the longest first.  CUnit's summary is shown at the end.
@@ -306,40 +300,56 @@ try-readme:
 	@tests/readme.sh
 
 golden: setup
-	@$(MAKE) -s --no-print-directory $(JOBS) all $(B)/run-tests
+	@$(SUBMAKE) all $(B)/run-tests
 	@ZKSIM_REWRITE=1 $(B)/run-tests > build/golden.log || true
 	@tests/digests.sh build/zksim rewrite
 	@tests/readme.sh --rewrite
 	@git diff --stat
 
+# The build with sanitizers is held to the digests by `make sanitized`.
 determinism: setup-slow
-	@for variant in "MODE=release CC=gcc" "MODE=debug CC=gcc" "MODE=release CC=clang" "MODE=debug CC=clang" "MODE=asan CC=gcc"; do \
-	    echo "== $$variant"; \
-	    $(MAKE) -s --no-print-directory $(JOBS) $$variant all && tests/digests.sh build/zksim || exit 1; \
-	done; $(MAKE) -s --no-print-directory all
+	@$(SUBMAKE) $(FASTEST)
+	@echo '== trained'; tests/digests.sh $(FASTEST)
+	@for variant in "MODE=debug CC=gcc" "MODE=release CC=clang" "MODE=debug CC=clang" "MODE=release CC=gcc"; do \
+	    echo "== $$variant"; $(SUBMAKE) $$variant all && tests/digests.sh build/zksim || exit 1; \
+	done
+
+COMPILERS ?= gcc clang
+.PHONY: check-warnings all-objects
+check-warnings: setup-libraft
+	@for compiler in $(COMPILERS); do \
+	    $$compiler --version | head -1; \
+	    $(SUBMAKE) -k CC=$$compiler B=build/warnings-$$(basename $$compiler) WERROR=1 OPTIMISE='-O2 -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3' \
+	        all-objects || exit 1; \
+	done
+all-objects: $(call objects,$(COMMANDS) $(PROTOCOL) $(SIM) $(CHECKER) $(TESTS) $(wildcard tests/bench/*.c tests/fuzz/*.c))
 
 sanitized: setup-slow
-	@$(MAKE) -s --no-print-directory $(JOBS) MODE=asan all build/asan/run-tests
+	@$(SUBMAKE) MODE=asan all build/asan/run-tests
 	@tests/cli.sh build/asan/zksim
 	@tests/sweeps.sh build/asan/zksim
 	@tests/serve.py build/asan/zksim
 	@tests/record.py build/asan/zksim
 	@build/asan/run-tests
 	@build/asan/zksim sweep scenarios/chaos*.scn --seeds 1..20 $(JOBS)
-	@$(MAKE) -s --no-print-directory all
+	@$(SUBMAKE) all
 
-FUZZ_SECONDS ?= 30
+# A fixed number of runs from a fixed seed and an empty corpus; with FUZZ_SECONDS, for so long from the corpus of the calls before.
+FUZZ_RUNS ?= 20000
+FUZZ_SEED ?= 1
 FUZZERS := $(notdir $(basename $(wildcard tests/fuzz/*.c)))
-fuzz: setup-slow $(FUZZERS:%=build/fuzz/%)
-	@for target in $(FUZZERS); do \
-	    echo "== $$target, $(FUZZ_SECONDS) s"; mkdir -p build/fuzz/corpus-$$target; \
-	    build/fuzz/$$target -max_total_time=$(FUZZ_SECONDS) -artifact_prefix=build/fuzz/ build/fuzz/corpus-$$target \
-	        > build/fuzz/$$target.log 2>&1 || { tail -20 build/fuzz/$$target.log; exit 1; }; \
-	done
+fuzz: setup-slow
+	@$(SUBMAKE) MODE=fuzz $(FUZZERS:%=run-%)
+run-fuzz_%: $(B)/fuzz_%
+	@mkdir -p $(B)/corpus-$*
+	@$< -artifact_prefix=$(B)/ $(if $(FUZZ_SECONDS),-max_total_time=$(FUZZ_SECONDS) $(B)/corpus-$*,-seed=$(FUZZ_SEED) -runs=$(FUZZ_RUNS)) \
+	    > $<.log 2>&1 || { tail -40 $<.log; exit 1; }
+	@echo "fuzz_$*: $$(grep '^Done' $<.log)"
+.PRECIOUS: $(B)/fuzz_%
 
 # Beside Apache ZooKeeper, on loopback.
 apache: setup-apache
-	@$(MAKE) -s --no-print-directory $(JOBS) all $(B)/mt_client
+	@$(SUBMAKE) all $(B)/mt_client
 	@tests/apache/disks.py build/zksim
 	@tests/apache/zkcli.py build/zksim
 	@tests/apache/sasl.py build/zksim
@@ -367,7 +377,7 @@ apache: setup-apache
 KAZOO_LEFT_OUT := TestReadOnlyMode
 KAZOO_TESTS := client watchers lock barrier queue counter party partitioner election lease cache connection
 kazoo: setup-apache
-	@$(MAKE) -s --no-print-directory $(JOBS) all
+	@$(SUBMAKE) all
 	@PYTHONPATH=sim/live ZKSIM=$(CURDIR)/build/zksim /usr/bin/python3 -m pytest -q -p no:cacheprovider tests/kazoo/test_zksim.py
 	@PYTHONPATH=tests/kazoo ZKSIM=build/zksim ZKSIM_REPORT=build/kazoo-verdicts.txt timeout 600 /usr/bin/python3 -m pytest -q \
 	    -p zksim_kazoo -p no:cacheprovider -k 'not ($(KAZOO_LEFT_OUT))' --pyargs $(KAZOO_TESTS:%=kazoo.tests.test_%) > build/kazoo.log 2>&1 || \
@@ -387,7 +397,7 @@ check-slow: sanitized determinism fuzz apache kazoo check-report check-install
 
 .PHONY: check-report
 check-report: setup-browser
-	@$(MAKE) -s --no-print-directory $(JOBS) all
+	@$(SUBMAKE) all
 	@tests/browser.py build/zksim build/pages
 
 check-install: package
@@ -395,43 +405,43 @@ check-install: package
 	@tests/clone.sh
 
 bench: setup
-	@$(MAKE) -s --no-print-directory $(JOBS) all
-	@build/zksim bench
+	@$(SUBMAKE) $(FASTEST)
+	@$(FASTEST) bench
 
 .PHONY: bench-beside
 bench-beside: setup-libraft
-	@$(MAKE) -s --no-print-directory $(JOBS) all $(B)/bench-libraft
-	@tests/bench/beside.py $(B)/bench-libraft $(if $(PAN),--spin $(PAN)) build/zksim $(BEFORE)
+	@$(SUBMAKE) $(FASTEST) $(B)/bench-libraft
+	@tests/bench/beside.py $(B)/bench-libraft $(if $(PAN),--spin $(PAN)) $(FASTEST) $(BEFORE)
 
 .PHONY: flaws-seen
 flaws-seen: setup
-	@$(MAKE) -s --no-print-directory $(JOBS) $(B)/flaws-seen
+	@$(SUBMAKE) $(B)/flaws-seen
 	@$(B)/flaws-seen
 
 .PHONY: bench-judge
 bench-judge: setup
-	@$(MAKE) -s --no-print-directory $(JOBS) $(B)/bench-judge
+	@$(SUBMAKE) $(B)/bench-judge
 	@$(B)/bench-judge
 
 HISTORIES ?= tests/data/foreign
 .PHONY: histories
 histories: setup
-	@$(MAKE) -s --no-print-directory $(JOBS) all
+	@$(SUBMAKE) all
 	@tests/histories.py build/zksim "$(HISTORIES)"
 
 bench-apache: setup-apache
-	@$(MAKE) -s --no-print-directory $(JOBS) all $(B)/load
-	@tests/bench/apache.py build/zksim $(B)/load
+	@$(SUBMAKE) $(FASTEST) $(B)/load
+	@tests/bench/apache.py $(FASTEST) $(B)/load
 
 .PHONY: bench-record
 bench-record: setup-apache
-	@$(MAKE) -s --no-print-directory $(JOBS) all $(B)/load
-	@tests/bench/record.py build/zksim $(B)/load
+	@$(SUBMAKE) $(FASTEST) $(B)/load
+	@tests/bench/record.py $(FASTEST) $(B)/load
 
 .PHONY: bench-growth
 bench-growth: setup
-	@$(MAKE) -s --no-print-directory $(JOBS) all
-	@tests/bench/growth.py build/zksim
+	@$(SUBMAKE) $(FASTEST)
+	@tests/bench/growth.py $(FASTEST)
 
 .PHONY: mutants
 SEED ?= 1
@@ -444,10 +454,10 @@ coverage: setup
 	@tests/coverage.py $(JOBS)
 
 bench-store: setup
-	@$(MAKE) -s --no-print-directory $(JOBS) $(B)/bench-store
+	@$(SUBMAKE) $(B)/bench-store
 	@$(B)/bench-store
 
-C_FILES = $(shell find protocol sim checker tests -name '*.[ch]' -not -path 'tests/data/*' | sort)
+C_FILES = $(shell find protocol sim checker tests -name '*.[ch]' -not -path 'tests/data/*' -not -path 'tests/compat/*' | sort)
 format: setup-lint
 	@clang-format -i $(C_FILES)
 
@@ -473,19 +483,21 @@ lint: setup-lint
 ZSH_COMPLETIONS ?= share/zsh/site-functions
 SHARED := $(DESTDIR)$(PREFIX)/share
 
-build/man/zksim.1: $(B)/zksim sim/cmd/package/man.sh
+build/man/zksim.1: $(FASTEST) sim/cmd/package/man.sh
 	@sim/cmd/package/man.sh $< $(@D)
 
-# By sudo only where this user may not write.
-install: setup
-	@$(MAKE) -s --no-print-directory $(JOBS) all $(B)/libzksim.a build/man/zksim.1
+# sudo is called only where this user may not write, or for a package without which zksim cannot be built.
+install:
 	@there='$(DESTDIR)$(PREFIX)'; while [ ! -e "$$there" ]; do there=$$(dirname "$$there"); done; \
-	$$([ -w "$$there" ] || echo $(SUDO)) $(MAKE) -s --no-print-directory install-files DESTDIR='$(DESTDIR)' PREFIX='$(PREFIX)' \
-	    ZSH_COMPLETIONS='$(ZSH_COMPLETIONS)' MODE=$(MODE) CC=$(CC)
+	sudo=$$([ -w "$$there" ] || echo $(SUDO)); \
+	$(SETUP) $(BUILD_PACKAGES) $$([ -n "$$sudo" ] || echo --optional) $(PLOT_PACKAGES) $(INSTALL_PACKAGES) && \
+	$(SUBMAKE) $(FASTEST) $(B)/libzksim.a $$(command -v help2man > /dev/null && echo build/man/zksim.1) && \
+	$$sudo $(MAKE) -s --no-print-directory install-files DESTDIR='$(DESTDIR)' PREFIX='$(PREFIX)' \
+	    ZSH_COMPLETIONS='$(ZSH_COMPLETIONS)' B='$(B)' FASTEST='$(FASTEST)'
 	@echo "installed: $(DESTDIR)$(PREFIX)/bin/zksim"
 
 install-files:
-	@install -D $(B)/zksim $(DESTDIR)$(PREFIX)/bin/zksim
+	@install -D $(FASTEST) $(DESTDIR)$(PREFIX)/bin/zksim
 	@install -D -m 644 -t $(SHARED)/zksim/plots plots/*.gp
 	@install -D -m 644 -t $(SHARED)/zksim/python sim/live/zksim.py
 	@install -D -m 644 sim/guest/inside/zksim.h $(DESTDIR)$(PREFIX)/include/zksim.h
@@ -495,7 +507,8 @@ install-files:
 	    'Libs: -L$${prefix}/lib -lzksim -Wl,-Bsymbolic,-z,now' > $(SHARED)/pkgconfig/zksim.pc
 	@cd scenarios && find . -name '*.scn' -o -name '*.md' -o -name '*.[ch]' -o -name 'lab.ini' -o -name '*.patch' | xargs -I {} install -D -m 644 {} $(abspath $(SHARED))/zksim/scenarios/{}
 	@install -D -t $(SHARED)/zksim/scenarios scenarios/demo.sh
-	@install -D -m 644 -t $(SHARED)/man/man1 build/man/*.1
+	@if [ -e build/man/zksim.1 ]; then install -D -m 644 -t $(SHARED)/man/man1 build/man/*.1; \
+	else echo 'the manual pages are left out: making them needs help2man' >&2; fi
 	@install -D -m 644 sim/cmd/package/completion.bash $(SHARED)/bash-completion/completions/zksim
 	@install -D -m 644 sim/cmd/package/completion.zsh $(DESTDIR)$(PREFIX)/$(ZSH_COMPLETIONS)/_zksim
 
@@ -511,7 +524,7 @@ package: setup-package
 	@lintian --allow-root --fail-on error,warning build/package/*.deb
 	@ls build/package/*.deb
 
--include $(shell find build -name '*.d' 2>/dev/null)
+-include $(shell find $(B) $(T) build/purity -name '*.d' 2>/dev/null)
 
 clean:
 	rm -rf build

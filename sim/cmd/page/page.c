@@ -4,11 +4,14 @@
 
 #include "sim/cmd/page/page_data.h"
 #include "sim/cmd/page/page_words.h"
+#include "sim/guest/embed.h"
 #include "sim/words/printable.h"
 
-/* The scripts and the style sheet in plots/, by the names that the linker gives them. */
-extern const char script_start[] __asm__("_binary_page_js_start"), script_end[] __asm__("_binary_page_js_end");
-extern const char style_start[] __asm__("_binary_page_css_start"), style_end[] __asm__("_binary_page_css_end");
+EMBED(page_data_script, "plots/page_data.js");
+EMBED(page_diagram_script, "plots/page_diagram.js");
+EMBED(page_beliefs_script, "plots/page_beliefs.js");
+EMBED(page_main_script, "plots/page.js");
+EMBED(page_style_sheet, "plots/page.css");
 
 bool page_is_meant(const char *path)
 {
@@ -24,12 +27,6 @@ static void add_title(GString *out, const struct record *record)
     g_free(title);
 }
 
-/* To C the two are different objects, so their addresses are subtracted as numbers. */
-static void add_part(GString *out, const char *start, const char *end)
-{
-    g_string_append_len(out, start, (gssize)((uintptr_t)end - (uintptr_t)start));
-}
-
 /* The policy keeps the page from ever asking the network for anything, whatever stands in it. */
 void page_add(GString *out, const struct record *record, const char *repeat)
 {
@@ -43,14 +40,15 @@ void page_add(GString *out, const struct record *record, const char *repeat)
                          "<meta name=\"viewport\" content=\"width=device-width\">\n");
     add_title(out, record);
     g_string_append(out, "<style>\n");
-    add_part(out, style_start, style_end);
+    g_string_append(out, page_style_sheet);
     g_string_append(out, "</style>\n</head>\n<body>\n<main id=\"words\">\n");
     page_add_words(out, record, repeat);
     g_string_append(out, "</main>\n<noscript><p>The diagram below these words needs JavaScript.</p></noscript>\n"
                          "<div id=\"live\"></div>\n<script type=\"application/json\" id=\"data\">");
     g_string_append(out, json);
     g_string_append(out, "</script>\n<script>\n");
-    add_part(out, script_start, script_end);
+    g_string_append_printf(out, "%s%s%s%s", page_data_script, page_diagram_script, page_beliefs_script,
+                           page_main_script);
     g_string_append(out, "</script>\n</body>\n</html>\n");
     g_free(json);
     g_array_free(moments, TRUE);
