@@ -436,7 +436,8 @@ static void start(void)
     for (int i = 0; i < CHUNKS; i++) {
         size_t size;
         const struct copy *kept = zksim_read(i, &size);
-        replicas[i].now = replicas[i].saved = kept == NULL ? (struct copy){0} : *kept;
+        const struct copy none = {0};
+        replicas[i].now = replicas[i].saved = kept == NULL ? none : *kept;
     }
     beat();
 }

@@ -166,6 +166,7 @@ static unsigned servers_of(int name, int count)
             bool is_nearer = nearest < 0 || distance(name, server) < distance(name, nearest);
             nearest = (chosen & bit(server)) == 0 && is_nearer ? server : nearest;
         }
+        assert(nearest >= 0);
         chosen |= bit(nearest);
     }
     return chosen;

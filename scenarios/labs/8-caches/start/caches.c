@@ -148,8 +148,8 @@ static int all_reads;
 /* What a lot of users ask for has to come from the members' own memory. */
 static void count_reads(void)
 {
-    bool half_of_the_reads_went_to_ZooKeeper = ++all_reads > 300 && (int)next_read > all_reads / 2;
-    assert(zksim_setting(MANY_READS) == 0 || !half_of_the_reads_went_to_ZooKeeper);
+    bool half_of_the_reads_went_to_zookeeper = ++all_reads > 300 && (int)next_read > all_reads / 2;
+    assert(zksim_setting(MANY_READS) == 0 || !half_of_the_reads_went_to_zookeeper);
 }
 
 static void lead(bool leads)
