@@ -288,7 +288,7 @@ test: setup-libraft
 # Side by side, the longest first.  CUnit's summary is shown at the end.
 TRIES := run-tests explore_flaws readme classics.sh digests.sh serve.py authentication.py quorum.py explore.sh compat/check.sh sweeps.sh cli.sh record.py \
     pairs.py verdicts.sh settled.sh guests.sh libraft.sh foreign.sh labs.sh page.py debug.py figures.py ci.py throughput.sh files.sh loaded.sh memory.sh names.sh \
-    installed.sh completion.sh version.sh
+    installed.sh completion.sh version.sh setup.sh
 .PHONY: $(TRIES:%=try-%)
 $(filter %.sh %.py,$(TRIES:%=try-%)): try-%:
 	@env -u MAKEFLAGS -u MAKELEVEL tests/$* $(if $(filter installed.sh completion.sh,$*),build/installed/usr,build/zksim)
@@ -400,8 +400,13 @@ check-report: setup-browser
 	@$(SUBMAKE) all
 	@tests/browser.py build/zksim build/pages
 
+.PHONY: check-container
+check-container: setup-slow
+	@tests/container.sh
+
 check-install: package
 	@tests/package.sh build/package/*.deb
+	@tests/package.sh build/package/*.deb trixie
 	@tests/clone.sh
 
 bench: setup
@@ -459,24 +464,41 @@ bench-store: setup
 
 C_FILES = $(shell find protocol sim checker tests -name '*.[ch]' -not -path 'tests/data/*' -not -path 'tests/compat/*' | sort)
 format: setup-lint
-	@clang-format -i $(C_FILES)
+	@clang-format -i $(C_FILES) $(SCENARIO_C)
 
 # tests/apache needs the headers of Apache's client, and is left to the compiler.
 # What cppcheck does not understand: macros of uthash, queue.h and GLib, ensure(!"text"), pointers inside structs given by value.
 CPPCHECK_MISTAKEN := uninitvar ctuuninitvar incorrectStringBooleanError syntaxError unknownMacro returnDanglingLifetime \
 	nullPointerArithmetic
+CPPCHECK := cppcheck --quiet --std=c11 --enable=warning,portability --error-exitcode=1 $(CPPCHECK_MISTAKEN:%=--suppress=%)
+# $(call tidy,FILES,OPTIONS)
+tidy = printf '%s\n' $(1) | xargs -P $(shell nproc) -n 8 sh -c 'clang-tidy --quiet "$$@" -- $(2) 2> /dev/null' lint
+SCENARIO_C = $(shell find scenarios -name '*.[ch]' | sort)
+
+LINTS := lint-cppcheck lint-tidy lint-format lint-scenarios lint-scripts lint-structure
+.PHONY: $(LINTS)
 lint: setup-lint
+	@$(SUBMAKE) -k $(LINTS)
+lint-structure:
 	@tests/rooms.sh
 	@tests/links.sh
 	@tests/header_names.sh
+lint-format:
+	@clang-format --dry-run -Werror $(C_FILES) $(SCENARIO_C)
+lint-cppcheck:
+	@$(CPPCHECK) -I. '-DG_DEFINE_QUARK(a,b)=' -itests/compat protocol sim checker tests
+lint-tidy:
+	@$(call tidy,$(filter-out tests/apache/%,$(filter %.c,$(C_FILES))),-std=c11 -I. -D_DEFAULT_SOURCE "-DZKSIM_VERSION=\"\"" $(HOST_CFLAGS))
+# cppcheck takes `.number = ++number` in an initialiser for two changes of one variable.
+lint-scenarios:
+	@$(CPPCHECK) --suppress=unknownEvaluationOrder -Isim/guest/inside scenarios
+	@$(call tidy,$(filter %.c,$(SCENARIO_C)),-std=gnu11 -Isim/guest/inside)
+# NODE_PATH: a Node.js that is not Debian's does not look where Debian keeps eslint's modules.
+lint-scripts:
+	@tests/lint/scripts.sh
+	@mypy --no-error-summary --cache-dir=build/mypy --strict --ignore-missing-imports sim/live/zksim.py
+	@NODE_PATH=/usr/share/nodejs eslint --format unix plots/*.js
 	@tsc --checkJs --noEmit --strict --target es2021 --lib es2021,dom,dom.iterable plots/*.js
-	@clang-format --dry-run -Werror $(C_FILES)
-	@MYPYPATH=sim/live mypy --no-error-summary --cache-dir=build/mypy --strict --ignore-missing-imports sim/live/zksim.py
-	@MYPYPATH=sim/live mypy --no-error-summary --cache-dir=build/mypy --strict --ignore-missing-imports --allow-untyped-decorators tests/kazoo/test_zksim.py
-	@cppcheck --quiet --std=c11 --enable=warning,portability --error-exitcode=1 -I. '-DG_DEFINE_QUARK(a,b)=' \
-	    $(CPPCHECK_MISTAKEN:%=--suppress=%) protocol sim checker tests
-	@printf '%s\n' $(filter-out tests/apache/%,$(filter %.c,$(C_FILES))) | xargs -P $(shell nproc) -n 8 sh -c \
-	    'clang-tidy --quiet "$$@" -- -std=c11 -I. -D_DEFAULT_SOURCE "-DZKSIM_VERSION=\"\"" $(HOST_CFLAGS) 2> /dev/null' lint
 
 # ---- to install, and to pack what is installed ---------------------------------------------------------------------
 # Where zsh looks, below PREFIX; Debian has another folder for packages.
