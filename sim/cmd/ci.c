@@ -1,3 +1,4 @@
+#define _GNU_SOURCE /* fopencookie() */ /* NOLINT(bugprone-reserved-identifier,readability-identifier-naming) */
 #include "sim/cmd/ci.h"
 
 #include <errno.h>
@@ -6,11 +7,72 @@
 #include <time.h>
 
 #include "sim/cmd/choice.h"
+#include "sim/words/printable.h"
 
 #define ANNOTATIONS_MAX 10U /* of a step: GitHub drops the others */
 #define ROWS_MAX 100U       /* GitHub refuses a page of more than 1 MiB */
 
 const char ci_format_help[] = "text (default), json, junit, or github or gitlab for the log of a CI job";
+
+/* ---- what GitHub takes for a command ----------------------------------------------------------------------------------- */
+
+#define BREAKER '_'
+
+struct log_line {
+    unsigned visible; /* characters so far, up to two */
+    char last[2];
+};
+
+/* Whether `next` would complete :: at the start of a line, or the older ##[ anywhere.  The runner skips all of Unicode's white space before ::,
+ * so only ASCII counts as visible. */
+static bool completes_mark(struct log_line *line, char next)
+{
+    bool completes = (next == ':' && line->last[1] == ':' && line->visible == 1) ||
+                     (next == '[' && line->last[0] == '#' && line->last[1] == '#');
+    if (next == '\n' || next == '\r') {
+        line->visible = 0;
+    } else if (g_ascii_isgraph(next) && line->visible < 2) {
+        line->visible++;
+    }
+    line->last[0] = line->last[1];
+    line->last[1] = next;
+    return completes;
+}
+
+struct guarded_file {
+    FILE *file;
+    struct log_line line;
+};
+
+/* Takes no memory: it may have to say that there is none. */
+static ssize_t write_guarded(void *cookie, const char *octets, size_t length)
+{
+    struct guarded_file *guarded = cookie;
+    size_t written = 0;
+    for (size_t at = 0; at < length; at++) {
+        if (completes_mark(&guarded->line, octets[at])) {
+            fwrite(octets + written, 1, at - written, guarded->file);
+            fputc(BREAKER, guarded->file);
+            written = at;
+        }
+    }
+    return (ssize_t)(written + fwrite(octets + written, 1, length - written, guarded->file));
+}
+
+/* The runner obeys stderr too, where messages quote names of files, scenarios and compilers.  zksim puts no command there. */
+static void guard_stderr(void)
+{
+    static struct guarded_file guarded;
+    FILE *guard =
+        guarded.file != NULL ? NULL : fopencookie(&guarded, "w", (cookie_io_functions_t){.write = write_guarded});
+    if (guard != NULL) {
+        setvbuf(guard, NULL, _IONBF, 0);
+        guarded.file = stderr;
+        stderr = guard;
+    }
+}
+
+/* ---- the format -------------------------------------------------------------------------------------------------------- */
 
 bool ci_take_format(char **format_text, enum ci_service *service, GError **error)
 {
@@ -25,6 +87,9 @@ bool ci_take_format(char **format_text, enum ci_service *service, GError **error
         g_free(*format_text);
         *format_text = NULL;
     }
+    if (*service == CI_GITHUB || g_strcmp0(g_getenv("GITHUB_ACTIONS"), "true") == 0) {
+        guard_stderr();
+    }
     return true;
 }
 
@@ -32,10 +97,23 @@ bool ci_take_format(char **format_text, enum ci_service *service, GError **error
 
 void ci_disarm(enum ci_service service, GString *text)
 {
-    if (service == CI_GITHUB) {
-        g_string_replace(text, "##[", "#_[", 0); /* an older form of its commands, which counts anywhere in a line */
-        g_string_replace(text, "\n::", "\n_::", 0);
+    if (service == CI_NONE) {
+        return;
     }
+    char *shown = printable_text(text->str, text->len); /* GitLab's marks begin with an escape code */
+    if (service == CI_GITHUB) {
+        struct log_line line = {0};
+        g_string_truncate(text, 0);
+        for (const char *at = shown; *at != '\0'; at++) {
+            if (completes_mark(&line, *at)) {
+                g_string_append_c(text, BREAKER);
+            }
+            g_string_append_c(text, *at);
+        }
+    } else {
+        g_string_assign(text, shown);
+    }
+    g_free(shown);
 }
 
 static void add_folded(enum ci_service service, const char *section, const char *heading, const GString *text,
@@ -57,7 +135,7 @@ static void add_folded(enum ci_service service, const char *section, const char 
     }
 }
 
-void ci_add_tables(enum ci_service service, const struct sweep_summary *summary, GString *out)
+static void add_tables(enum ci_service service, const struct sweep_summary *summary, GString *out)
 {
     GString *table = g_string_new(NULL);
     sweep_summary_table(summary, table);
@@ -65,6 +143,7 @@ void ci_add_tables(enum ci_service service, const struct sweep_summary *summary,
     if (summary->coverage != NULL) {
         g_string_truncate(table, 0);
         coverage_text(summary->coverage, table);
+        ci_disarm(service, table);
         add_folded(service, "zksim_coverage", "What servers went through", table, out);
     }
     g_string_free(table, TRUE);
@@ -151,8 +230,8 @@ static void annotate_failure(const struct failure *failure, const struct run_opt
     g_free(repeat);
 }
 
-void ci_add_annotations(enum ci_service service, const struct sweep_summary *summary, const struct run_options *options,
-                        GString *out)
+static void add_annotations(enum ci_service service, const struct sweep_summary *summary,
+                            const struct run_options *options, GString *out)
 {
     if (service != CI_GITHUB) {
         return;
@@ -163,6 +242,21 @@ void ci_add_annotations(enum ci_service service, const struct sweep_summary *sum
     for (guint i = 0; i < summary->differences->len && i < ANNOTATIONS_MAX; i++) {
         annotate_failure(summary->differences->pdata[i], options, out);
     }
+}
+
+void ci_add_summary(enum ci_service service, const struct sweep_summary *summary, const struct run_options *options,
+                    GString *out)
+{
+    GString *text = g_string_new(NULL);
+    failures_text(summary->differences, options, text);
+    ci_disarm(service, text);
+    g_string_append(out, text->str);
+    add_tables(service, summary, out);
+    sweep_summary_counts(summary, g_string_truncate(text, 0));
+    ci_disarm(service, text);
+    g_string_append(out, text->str);
+    add_annotations(service, summary, options, out);
+    g_string_free(text, TRUE);
 }
 
 /* ---- the page of the job ----------------------------------------------------------------------------------------------- */

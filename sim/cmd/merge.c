@@ -350,11 +350,7 @@ static int print_merged(struct merge *merge)
     if (merge->format == FORMAT_JSON) {
         sweep_summary_json(&merge->summary, out);
     } else {
-        failures_text(merge->summary.differences, NULL, out);
-        ci_disarm(merge->ci, out);
-        ci_add_tables(merge->ci, &merge->summary, out);
-        sweep_summary_counts(&merge->summary, out);
-        ci_add_annotations(merge->ci, &merge->summary, NULL, out);
+        ci_add_summary(merge->ci, &merge->summary, NULL, out);
     }
     fwrite(out->str, 1, out->len, stdout);
     if (merge->format == FORMAT_JSON && merge->summary.incomplete != NULL) {

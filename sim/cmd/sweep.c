@@ -220,21 +220,12 @@ static void run_tasks(struct sweep *sweep, struct sweep_team *team)
 
 /* ---- what came of them ------------------------------------------------------------------------------------------------- */
 
-static void add_text(const struct sweep *sweep, GString *out)
-{
-    failures_text(sweep->summary.differences, sweep->job.options, out);
-    ci_disarm(sweep->ci, out);
-    ci_add_tables(sweep->ci, &sweep->summary, out);
-    sweep_summary_counts(&sweep->summary, out);
-    ci_add_annotations(sweep->ci, &sweep->summary, sweep->job.options, out);
-}
-
 static void print_summary(struct sweep *sweep)
 {
     GString *out = g_string_new(NULL);
     switch (sweep->job.options->format) {
     case FORMAT_TEXT:
-        add_text(sweep, out);
+        ci_add_summary(sweep->ci, &sweep->summary, sweep->job.options, out);
         break;
     case FORMAT_JSON:
         sweep_summary_json(&sweep->summary, out);
