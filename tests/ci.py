@@ -1,8 +1,11 @@
 #!/usr/bin/python3
 """tests/ci.py ZKSIM: what continuous integration is shown, read as the services read it, and the documented jobs, run here."""
+import glob
 import html
+import json
 import os
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -122,6 +125,51 @@ def test_other_commands(folder):
     check(done.returncode == 1 and [name for name, _, _ in commands_in(done.stdout)] == ["group", "endgroup", "error"], done)
 
 
+def write(folder, name, text):
+    with open(os.path.join(folder, name), "w", encoding="utf-8") as file:
+        file.write(text)
+
+
+def test_no_commands_of_users(folder):
+    """GitHub's runner reads stdout and stderr, ends a line at CR too, and skips Unicode's white space at its beginning."""
+    obeyed = []
+
+    def look(*arguments, status, **environment):
+        done = subprocess.run([ZKSIM, *arguments], cwd=folder, env={**os.environ, **environment}, capture_output=True, check=False)
+        log = (done.stdout if "github" in arguments else b"").decode() + done.stderr.decode()
+        check(done.returncode == status and "planted" in log, done)
+        if re.search(r"(^|[\r\n])\s*::warning|^(?!::error ).*##\[warning", log, re.MULTILINE):
+            obeyed.append(arguments)
+
+    github = ["--format", "github"]
+    command = "::warning::planted"
+    for number, title in enumerate([command, "\u00a0" + command, "\u3000\t " + command, "\u2028" + command]):
+        write(folder, f"{number}.scn", f"title {title}\nservers 3\nclients 1\nrun for 1s\n")
+        look("run", f"{number}.scn", "--history", f"{number}.db", *github, status=0)
+        look("check", f"{number}.db", *github, status=0)
+
+    shard = sweep(folder, "plain.scn", "--seeds", "1..1", *FLAWED, "--format", "json").stdout.splitlines()
+    for name in command, f"a\n  {command}", f"a\r{command}", "a ###[warning]planted":
+        look("run", name, *github, status=2)
+        look("merge", name, *github, status=2)
+        write(folder, name, "0\t:invoke\t:read\tnil\n0\t:ok\t:read\t5\n")
+        look("check", name, *github, status=1)
+        write(folder, name, SCENARIO)
+        look("sweep", name, "--seeds", "1..1", *FLAWED, *github, status=1)
+        look("sweep", name, "--seeds", "1..1", *FLAWED, "--format", "json", status=1, GITHUB_ACTIONS="true")
+        summary = json.loads(shard[-1])
+        summary["different_failures"][0]["signature"] = name
+        write(folder, name, f"{shard[0]}\n{json.dumps(summary)}\n")
+        look("merge", name, *github, status=1)
+        look("merge", name, name, *github, status=1)
+
+    # The compiler quotes the source.
+    write(folder, "own.c", "#error ##[warning]planted\n")
+    write(folder, "own.scn", "protocol own.c\nservers 3\nrun for 1s\n")
+    look("run", "own.scn", *github, status=2)
+    check(not obeyed, obeyed)
+
+
 def test_results_elsewhere(folder):
     """The log of a job is not mute when its results go into a file."""
     for kind in "junit", "json":
@@ -170,6 +218,32 @@ def test_documentation(folder):
         done = run_step(folder, script, CI_NODE_INDEX="2", CI_NODE_TOTAL="4")
         check(done.returncode == 0 and "2 runs, 0 not as expected" in done.stdout, done)
     check(xml.parse(os.path.join(folder, report)).getroot().get("tests") == "2", "GitLab's report")
+
+
+def find_actionlint(folder):
+    """Debian 12 has no package of it; conda-forge has."""
+    if shutil.which("actionlint") is None and shutil.which("micromamba") is not None:
+        subprocess.run(["micromamba", "create", "-q", "-y", "-p", f"{folder}/conda", "-c", "conda-forge", "actionlint"], capture_output=True, check=False)
+    return shutil.which("actionlint") or shutil.which(f"{folder}/conda/bin/actionlint")
+
+
+def test_workflows(folder):
+    """The project's own, and those that its pages print."""
+    workflows = glob.glob(os.path.join(TOP, ".github/workflows/*.yml"))
+    for top in "*.md", "checker/**/*.md", "protocol/**/*.md", "scenarios/**/*.md", "sim/**/*.md", "tests/**/*.md":
+        for page in glob.glob(top, root_dir=TOP, recursive=True):
+            with open(os.path.join(TOP, page), encoding="utf-8") as file:
+                blocks = re.findall(r"^```ya?ml\n(.*?)^```", file.read(), re.DOTALL | re.MULTILINE)
+            for number, block in enumerate(block for block in blocks if "runs-on:" in block):
+                workflows.append(os.path.join(folder, f"{page.replace('/', '-')}-{number}.yml"))
+                write(folder, workflows[-1], block)
+    check(len(workflows) >= 3, workflows)
+    actionlint = find_actionlint(folder)
+    if actionlint is None:
+        print("ci: SKIPPED actionlint: it is not on PATH, and micromamba is missing or could not install it", file=sys.stderr)
+        return
+    done = subprocess.run([actionlint, *workflows], cwd=folder, capture_output=True, text=True, check=False)
+    check(done.returncode == 0, done.stdout + done.stderr)
 
 
 def main():
