@@ -9,6 +9,7 @@ import sys
 import tempfile
 import time
 
+import loopback
 from ensembles import CLASS_PATH, free_ports
 
 SUPER_DIGEST = "super:D/InIHSb7yEEbrWz8b9l71RjZJU="  # of super:test
@@ -116,7 +117,7 @@ class Service:
 
     def spawn(self, server, command):
         with open(os.path.join(self.directory, "output-%d" % server), "a") as output:
-            self.processes[server] = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=output, stderr=output)
+            self.processes[server] = loopback.start(command, stdin=subprocess.PIPE, stdout=output, stderr=output)
 
     def await_all(self, patience=60):
         """All of them serve; then the roles are known."""

@@ -6,6 +6,8 @@ import signal
 import socket
 import subprocess
 
+import loopback
+
 CLASS_PATH = "/etc/zookeeper/conf:/usr/share/java/zookeeper.jar"
 
 
@@ -39,7 +41,8 @@ class Apache:
         self.processes, self.commands = [], []
         atexit.register(self.kill)  # also when a comparison fails
         servers = "".join(
-            f"server.{i + 1}=127.0.0.1:{ports[count + i]}:{ports[2 * count + i]}{roles[i]}{f';{ports[i]}' if tells_ports else ''}\n" for i in range(count))
+            f"server.{i + 1}=127.0.0.1:{ports[count + i]}:{ports[2 * count + i]}{roles[i]}{f';{self.hosts[i]}' if tells_ports else ''}\n"
+            for i in range(count))
         for i in range(count):
             folder = os.path.join(root, f"server-{i + 1}")
             os.makedirs(folder, exist_ok=True)
@@ -47,7 +50,7 @@ class Apache:
                 myid.write(f"{i + 1}\n")
             path = os.path.join(folder, "zoo.cfg")
             with open(path, "w", encoding="ascii") as out:
-                out.write(f"tickTime=1000\ninitLimit=20\nsyncLimit=10\ndataDir={folder}\nclientPort={ports[i]}\n"
+                out.write(f"tickTime=1000\ninitLimit=20\nsyncLimit=10\ndataDir={folder}\nclientPort={ports[i]}\nclientPortAddress=127.0.0.1\n"
                           f"maxClientCnxns=0\nadmin.enableServer=false\n{config}{servers if count > 1 else ''}"
                           f"{'peerType=observer' if roles[i] else ''}\n{own(i, ports[count:2 * count], ports[2 * count:])}")
             self.commands.append(["java", "-Xmx1g", "-Dzookeeper.extendedTypesEnabled=true", *java, "-cp", class_path,
@@ -57,7 +60,7 @@ class Apache:
     def start(self, index):
         command = self.commands[index]
         with open(os.path.join(os.path.dirname(command[-1]), "server.log"), "ab") as log:
-            return subprocess.Popen(command, stdout=log, stderr=log)
+            return loopback.start(command, stdout=log, stderr=log)
 
     def restart(self, index):
         """As after a power failure."""

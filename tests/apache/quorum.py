@@ -4,7 +4,8 @@
     tests/apache/quorum.py build/zksim [--minutes M] [--seed N] [--keep]
 
 Two simulated servers with one of Apache's, then one with two.  Clients of kazoo write all the while; the leader moves from the one kind to the other and
-back.  In between links are cut, delayed and reset, and processes are killed on either side.  At the end all servers must have the same tree, and zksim must have found nothing violated.
+back.  In between links are cut, delayed and reset, and processes are killed on either side.
+At the end all servers must have the same tree, and zksim must have found nothing violated.
 Needs the Debian packages zookeeper and python3-kazoo.  M is the time for both, 1.5 by default.
 """
 import argparse
@@ -26,6 +27,7 @@ from kazoo.client import KazooClient
 from kazoo.exceptions import KazooException
 from kazoo.retry import KazooRetry
 
+import loopback
 from apache import LOGGERS, LOGGING, word
 from ensembles import CLASS_PATH
 
@@ -60,8 +62,9 @@ class Foreign:
         with open(logging_path, "w", encoding="ascii") as settings:
             settings.write(LOGGING.format(directory=self.folder, server=self.number))
         with open(os.path.join(self.folder, "server.log"), "ab") as log:
-            self.process = subprocess.Popen(["java", "-Xmx256m", "-Dzookeeper.extendedTypesEnabled=true", "-Dlog4j.configuration=file:" + logging_path, "-cp", CLASS_PATH + LOGGERS,
-                                             "org.apache.zookeeper.server.quorum.QuorumPeerMain", self.config], stdout=log, stderr=log)
+            self.process = loopback.start(["java", "-Xmx256m", "-Dzookeeper.extendedTypesEnabled=true", "-Dlog4j.configuration=file:" + logging_path,
+                                           "-cp", CLASS_PATH + LOGGERS,
+                                           "org.apache.zookeeper.server.quorum.QuorumPeerMain", self.config], stdout=log, stderr=log)
 
     def kill(self):
         self.process.kill()
@@ -416,7 +419,8 @@ def main():
     parser.add_argument("zksim")
     parser.add_argument("--minutes", type=float, default=1.5)
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--foreign", type=lambda text: [int(number) for number in text.split(",")], action="append", help="only with these of the three servers")
+    parser.add_argument("--foreign", type=lambda text: [int(number) for number in text.split(",")], action="append",
+                        help="only with these of the three servers")
     parser.add_argument("--keep", action="store_true", help="keep the logs and the history")
     arguments = parser.parse_args()
     kinds = arguments.foreign or ([3], [1, 3])

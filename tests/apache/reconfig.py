@@ -13,7 +13,6 @@ import logging
 import os
 import re
 import shutil
-import subprocess
 import sys
 import tempfile
 import time
@@ -21,6 +20,7 @@ import time
 from kazoo.exceptions import KazooException, ConnectionLoss, SessionExpiredError
 
 import clients
+import loopback
 from apache import SUPER_DIGEST, word
 from ensembles import CLASS_PATH, Simulated, free_ports, require_same
 
@@ -53,7 +53,7 @@ class ApacheServers:
                           "maxClientCnxns=0\nadmin.enableServer=false\n4lw.commands.whitelist=*\n" +
                           "".join(self.spec(other, "participant") + "\n" for other in known))
             with open(os.path.join(folder, "server.log"), "wb") as log:
-                self.processes.append(subprocess.Popen(
+                self.processes.append(loopback.start(
                     ["java", "-Xmx256m", f"-Dzookeeper.DigestAuthenticationProvider.superDigest={SUPER_DIGEST}",
                      "-cp", CLASS_PATH, "org.apache.zookeeper.server.quorum.QuorumPeerMain", path],
                     stdout=log, stderr=log))
@@ -67,7 +67,7 @@ class ApacheServers:
         return address in [self.address(server, True) for server in self.others]
 
     def spec(self, server, role, moves=False):
-        return f"server.{server}={self.address(server, moves)}:{role};{self.client.get(server, 40000 + server)}"
+        return f"server.{server}={self.address(server, moves)}:{role};127.0.0.1:{self.client.get(server, 40000 + server)}"
 
     def stop(self):
         for process in self.processes:

@@ -24,6 +24,7 @@ import sys
 import tempfile
 import time
 
+import loopback
 from apache import SUPER_DIGEST, mode
 from clients import connect
 from disks import compare, tree_of, write_all_kinds
@@ -74,7 +75,7 @@ class Apaches:
                 out.write(f"tickTime=1000\ninitLimit=30\nsyncLimit=30\ndataDir={folder}\nreconfigEnabled=true\nmaxClientCnxns=0\n"
                           "admin.enableServer=false\n4lw.commands.whitelist=*\n" + self.members(folder, server, places))
             with open(os.path.join(folder, "server.log"), "wb") as log:
-                self.processes[server] = subprocess.Popen(
+                self.processes[server] = loopback.start(
                     ["java", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dzookeeper.extendedTypesEnabled=true",
                      f"-Dzookeeper.DigestAuthenticationProvider.superDigest={SUPER_DIGEST}",
                      "-cp", CLASS_PATH, "org.apache.zookeeper.server.quorum.QuorumPeerMain", path], stdout=log, stderr=log)

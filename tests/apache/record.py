@@ -3,7 +3,8 @@
 
     tests/apache/record.py build/zksim
 
-Clients share a lock and a counter, and say when they hold the lock.  The server that most of them use is killed on the way and comes back; each client goes on elsewhere with the same session.
+Clients share a lock and a counter, and say when they hold the lock.
+The server that most of them use is killed on the way and comes back; each client goes on elsewhere with the same session.
 Then one client writes at one server and another reads at the next, until a read is old: ZooKeeper allows that, and the report says so.
 Needs the Debian packages zookeeper and python3-kazoo.  Takes half a minute.
 """

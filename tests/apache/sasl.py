@@ -251,7 +251,8 @@ def main():
                 theirs = said_to_all(apache.hosts[0], scratch, users)
             finally:
                 apache.kill()
-            simulated = Simulated(sys.argv[1], "--servers", "1", "--set", "standalone=1", "--set", "version=3.8", "--jaas", jaas, "--sasl-super", "root", *options)
+            simulated = Simulated(sys.argv[1], "--servers", "1", "--set", "standalone=1", "--set", "version=3.8",
+                                  "--jaas", jaas, "--sasl-super", "root", *options)
             try:
                 ours = said_to_all(simulated.hosts[0], scratch, users)
                 simulated.stop()

@@ -29,7 +29,8 @@ SUBJECTS = [
     "/CN=日本 😀",
     "/CN=" + "long" * 16 + "/" + "/".join("OU=unit %d of many" % i for i in range(30)),
 ]
-NAMES = ["", "ann", "CN=ann", "cn = ann , o = x", "CN=a,", "CN=a;O=b", "XX=a", "1.2.3=a", "3.2=a", 'CN="a,b"', 'CN=a"b', "CN=\\zz", "CN=\\41", "CN=#0401", "CN=<", None]
+NAMES = ["", "ann", "CN=ann", "cn = ann , o = x", "CN=a,", "CN=a;O=b", "XX=a", "1.2.3=a", "3.2=a",
+         'CN="a,b"', 'CN=a"b', "CN=\\zz", "CN=\\41", "CN=#0401", "CN=<", None]
 PROPERTIES = ("-Dzookeeper.serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory",
               "-Dzookeeper.authProvider.x509=org.apache.zookeeper.server.auth.X509AuthenticationProvider")
 
@@ -85,7 +86,8 @@ def said_of(host, folder):
 
 def said_of_apache(scratch, folder):
     port = free_ports(1)[0]
-    config = (f"secureClientPort={port}\nssl.keyStore.location={folder}/0.pem\nssl.keyStore.type=PEM\nssl.trustStore.location={folder}/ca.pem\n"
+    config = (f"secureClientPort={port}\nsecureClientPortAddress=127.0.0.1\n"
+              f"ssl.keyStore.location={folder}/0.pem\nssl.keyStore.type=PEM\nssl.trustStore.location={folder}/ca.pem\n"
               "ssl.trustStore.type=PEM\nssl.clientAuth=need\n")
     apache = Apache(os.path.join(scratch, "apache"), 1, config, PROPERTIES, class_path=CLASS_PATH + NETTY)
     try:
