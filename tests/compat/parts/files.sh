@@ -1,0 +1,58 @@
+#!/usr/bin/env bash
+# Histories, schedules, checkpoints, failures, shards and disks of earlier releases still open.
+# shellcheck source-path=SCRIPTDIR source=../common.sh
+. "$(dirname "$0")/../common.sh"
+cd "$scratch/samples" || exit 2
+
+# histories: the same verdicts, counts and digest as when they were written
+want 0 'digest a747f67e4aa5b1d5' zksim check history-ops.db
+also 'durable-acknowledged-writes is violated'
+want 0 'digest 85c095349e9c4894' zksim check history-messages.db
+want 0 'NEWLEADER' zksim show history-messages.db
+want 0 'established' zksim show --timeline history-messages.db
+want 0 '' zksim show --svg messages.svg history-messages.db
+want 0 '</svg>' cat messages.svg
+want 0 '' zksim plot latency history-ops.db -o latency.svg
+want 0 '</svg>' cat latency.svg
+want 0 'ac-agreement is violated' zksim check history-replayed.db
+want 0 'as expected' zksim check history-recipe.db
+want 0 'as expected' zksim check history-inherited.db
+want 0 'as expected' zksim check history-served.db
+want 1 '2.243 s simulated, 229 events, 1 crashes, 1 faults, 1 leaders, 7 operations, 3 acknowledged writes' zksim check history-killed.db
+want 0 'digest 7c769bea02d977a8' zksim check history-1.0.db
+want 1 'digest 258f7359b13d8e77' zksim check history-own.db
+also 'rules is violated'
+want 0 'keeper-1' zksim show history-own.db
+also 'hello'
+want 0 '' zksim report history-own.db -o own.html
+want 0 '</html>' cat own.html
+want 0 'as expected' zksim check history-register.db
+
+# schedules: the same guarantee breaks, or the same moves are made
+want 0 'ac-agreement is violated' zksim replay found.schedule
+also 'digest 5b76016474c3537d'
+want 1 '8 events' zksim replay walked.schedule
+want 0 'no-lost-watch is violated' zksim replay watch.schedule
+sed -i "s|@SAMPLES@|$PWD|" mine.schedule # it names its protocol by an absolute path
+want 0 '9 events' zksim replay mine.schedule
+
+# a checkpoint: goes on, or is refused because another build wrote it; nothing else
+want '0|2|3' '' zksim explore ../scn/explored.scn --resume search.checkpoint
+[[ $said = *'a guarantee breaks'* || $said = *'another program'* ]] || fail 'search.checkpoint is neither resumed nor refused for its build' "$said"
+
+# a shrunk scenario, and what a sweep leaves of a failure
+want 0 'committed-never-truncated is violated' zksim run shrunk.scn
+want 0 'is violated' zksim run failures/blackout-4-linearizable-writes/shrunk.scn
+want 1 'linearizable-writes is violated' zksim check failures/blackout-4-linearizable-writes/history.db
+want 1 'linearizable-writes is violated' bash failures/blackout-4-linearizable-writes/command.txt
+
+# shards
+want 1 '8 runs, 6 not as expected, 40 s simulated, 38849 events' zksim merge shard-1.json shard-2.json
+want 1 '4 runs, 3 not as expected, 20 s simulated, 21598 events' zksim merge shard-1.0-1.json shard-1.0-2.json
+also 'digest 24eb60eaa72ebacc'
+
+# disks
+want 0 'as expected' zksim run ../scn/small.scn --seed 3 --load-disks disks
+want 0 'digest b9d466b6d78f7fcd' zksim run ../scn/small.scn --seed 3 --load-disks disks --set version=3.8
+want 0 'digest c1c19a2fd8220eb0' zksim run ../scn/small.scn --seed 3 --load-disks disks --set version=3.8 --set digestEnabled=0 # as 27c9a80 ran it
+want 0 'as expected' zksim run ../scn/brief.scn --load-disks disks-1.0

@@ -1,0 +1,20 @@
+#!/usr/bin/env bash
+# Submissions for a lab of an earlier release get the same grades.
+# shellcheck source-path=SCRIPTDIR source=../common.sh
+. "$(dirname "$0")/../common.sh"
+cd "$scratch/samples" || exit 2
+
+keep lab-grade.json 0 zksim lab grade class --out grades -j2 --time-limit 600 --format json
+want 0 '' python3 -c '
+import csv, sys
+old, new = (list(csv.DictReader(open(path))) for path in sys.argv[1:])
+if [{key: row.get(key) for key in old[0]} for row in new] != old:
+    sys.exit(f"the grades were {old}, and are {new}")' grades.csv grades/grades.csv
+want 0 '' test -s grades/ann.txt -a -s grades/bob.txt -a -s grades/bob.html
+keep lab-check.json 1 zksim lab check class/bob/1-exactly-once --report bob.html --format json
+want 0 '</html>' cat bob.html
+mkdir -p absent/eve
+keep lab-grade.xml 0 zksim lab grade absent --jobs 1 --format junit
+want 0 '' zksim lab start 9 ninth --student 7
+want 0 '' test -s ninth/register.c -a -s ninth/found.scn
+want 0 '' zksim lab hint 1 1

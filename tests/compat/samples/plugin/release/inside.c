@@ -1,0 +1,480 @@
+/* inside.c -- The part of zksim that is linked into a guest's object: it leads the functions of zksim.h to the program, and keeps the C library's
+ * memory, output and clocks away from the guest.
+ *
+ * Includes no header of the C library, because it defines functions of it with other types.  Built with -fno-builtin, or a compiler
+ * would make calloc() of malloc() and memset(), and call itself.  All but zksim_attach() is seen in the object only.
+ */
+/* NOLINTBEGIN(readability-identifier-naming): the C library's names */
+#include <stdarg.h>
+
+#pragma GCC visibility push(hidden)
+#include "host.h"
+
+#define LINE_OCTETS 512
+
+static const struct zksim_host *host;
+static uint64_t no_hurry = UINT64_MAX; /* for what runs while the object is loaded */
+static uint64_t *patience = &no_hurry;
+
+#pragma GCC visibility pop
+/* The C library's, as they are. */
+int snprintf(char *buffer, size_t size, const char *format, ...);
+int vsnprintf(char *buffer, size_t size, const char *format, va_list arguments);
+size_t strlen(const char *text);
+void *memcpy(void *to, const void *from, size_t size);
+
+void zksim_attach(const struct zksim_host *given)
+{
+    host = given;
+    patience = given->patience;
+}
+#pragma GCC visibility push(hidden)
+
+/* ---- zksim.h ---- */
+
+int zksim_self(void)
+{
+    return host->self();
+}
+
+int zksim_role(int node)
+{
+    return host->role(node);
+}
+
+int zksim_count(int role)
+{
+    return host->count(role);
+}
+
+int zksim_node(int role, int index)
+{
+    return host->node(role, index);
+}
+
+const char *zksim_name(int node)
+{
+    return host->name(node);
+}
+
+int zksim_find(const char *name)
+{
+    return host->find(name);
+}
+
+bool zksim_has_mistake(int mistake)
+{
+    return host->has_mistake(mistake);
+}
+
+void zksim_send(int to, int message, const void *data, size_t size)
+{
+    host->send(to, message, data, size);
+}
+
+void zksim_send_all(int role, int message, const void *data, size_t size)
+{
+    host->send_all(role, message, data, size);
+}
+
+void zksim_arm(int timer, uint64_t milliseconds)
+{
+    host->arm(timer, milliseconds);
+}
+
+void zksim_disarm(int timer)
+{
+    host->disarm(timer);
+}
+
+bool zksim_is_armed(int timer)
+{
+    return host->is_armed(timer);
+}
+
+uint64_t zksim_now(void)
+{
+    return host->now();
+}
+
+uint64_t zksim_monotonic(void)
+{
+    return host->monotonic();
+}
+
+uint64_t zksim_random(uint64_t below)
+{
+    return host->random(below);
+}
+
+void zksim_answer(uint64_t request, enum zksim_result result, const char *value)
+{
+    host->answer(request, result, value);
+}
+
+void zksim_append(int file, const void *data, size_t size)
+{
+    host->append(file, data, size);
+}
+
+void zksim_sync(int file)
+{
+    host->sync(file);
+}
+
+void zksim_replace(int file, const void *data, size_t size)
+{
+    host->replace(file, data, size);
+}
+
+const void *zksim_read(int file, size_t *size)
+{
+    return host->read(file, size);
+}
+
+void zksim_observe_values(const int64_t *values)
+{
+    host->observe_values(values);
+}
+
+void zksim_become(int state)
+{
+    host->become(state);
+}
+
+int64_t zksim_setting(int setting)
+{
+    return host->setting(setting);
+}
+
+/* ---- ZooKeeper ---- */
+
+void zksim_zk_open(zksim_zk_function *session)
+{
+    host->zk_open(session);
+}
+
+void zksim_zk_close(void)
+{
+    host->zk_close();
+}
+
+void zksim_zk_create(const char *path, const void *data, size_t size, int flags, zksim_zk_function *then)
+{
+    host->zk_ask(&(struct zksim_zk_request){ZK_CREATE, flags, path, data, size, then, 0});
+}
+
+void zksim_zk_delete(const char *path, int version, zksim_zk_function *then)
+{
+    host->zk_ask(&(struct zksim_zk_request){ZK_DELETE, version, path, 0, 0, then, 0});
+}
+
+void zksim_zk_set(const char *path, const void *data, size_t size, int version, zksim_zk_function *then)
+{
+    host->zk_ask(&(struct zksim_zk_request){ZK_SET, version, path, data, size, then, 0});
+}
+
+void zksim_zk_get(const char *path, zksim_zk_function *then, zksim_zk_function *watch)
+{
+    host->zk_ask(&(struct zksim_zk_request){ZK_GET, 0, path, 0, 0, then, watch});
+}
+
+void zksim_zk_exists(const char *path, zksim_zk_function *then, zksim_zk_function *watch)
+{
+    host->zk_ask(&(struct zksim_zk_request){ZK_EXISTS, 0, path, 0, 0, then, watch});
+}
+
+void zksim_zk_children(const char *path, zksim_zk_function *then, zksim_zk_function *watch)
+{
+    host->zk_ask(&(struct zksim_zk_request){ZK_CHILDREN, 0, path, 0, 0, then, watch});
+}
+
+void zksim_zk_sync(const char *path, zksim_zk_function *then)
+{
+    host->zk_ask(&(struct zksim_zk_request){ZK_SYNC, 0, path, 0, 0, then, 0});
+}
+
+bool zksim_visit(int node)
+{
+    return host->visit(node);
+}
+
+void zksim_broken(const char *format, ...)
+{
+    char line[LINE_OCTETS];
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(line, sizeof line, format, arguments);
+    va_end(arguments);
+    host->fail(line, __builtin_return_address(0));
+}
+
+/* ---- lines of text ---- */
+
+static int log_arguments(const char *format, va_list arguments)
+{
+    char line[LINE_OCTETS];
+    int length = vsnprintf(line, sizeof line, format, arguments);
+    host->log(line);
+    return length;
+}
+
+void zksim_log(const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    log_arguments(format, arguments);
+    va_end(arguments);
+}
+
+int printf(const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    int length = log_arguments(format, arguments);
+    va_end(arguments);
+    return length;
+}
+
+int fprintf(void *file, const char *format, ...)
+{
+    va_list arguments;
+    (void)file;
+    va_start(arguments, format);
+    int length = log_arguments(format, arguments);
+    va_end(arguments);
+    return length;
+}
+
+int vprintf(const char *format, va_list arguments)
+{
+    return log_arguments(format, arguments);
+}
+
+int vfprintf(void *file, const char *format, va_list arguments)
+{
+    (void)file;
+    return log_arguments(format, arguments);
+}
+
+int puts(const char *text)
+{
+    host->log(text);
+    return 0;
+}
+
+int fputs(const char *text, void *file)
+{
+    (void)file;
+    host->log(text);
+    return 0;
+}
+
+int putchar(int character)
+{
+    const char text[2] = {(char)character, '\0'};
+    host->log(text);
+    return character;
+}
+
+int fputc(int character, void *file)
+{
+    (void)file;
+    return putchar(character);
+}
+
+size_t fwrite(const void *data, size_t size, size_t count, void *file)
+{
+    char line[LINE_OCTETS];
+    size_t length = size * count < sizeof line ? size * count : sizeof line - 1;
+    (void)file;
+    memcpy(line, data, length);
+    line[length] = '\0';
+    host->log(line);
+    return count;
+}
+
+int fflush(void *file)
+{
+    (void)file;
+    return 0;
+}
+
+/* Files are never looked into here.  Libraries that were not compiled for shared objects can only reach them if they are defined here, too. */
+static const char no_file;
+const void *const stdin = &no_file;
+const void *const stdout = &no_file;
+const void *const stderr = &no_file;
+
+/* What a library calls that was compiled with _FORTIFY_SOURCE, as those of distributions are. */
+int __printf_chk(int flag, const char *format, ...)
+{
+    va_list arguments;
+    (void)flag;
+    va_start(arguments, format);
+    int length = log_arguments(format, arguments);
+    va_end(arguments);
+    return length;
+}
+
+int __fprintf_chk(void *file, int flag, const char *format, ...)
+{
+    va_list arguments;
+    (void)file;
+    (void)flag;
+    va_start(arguments, format);
+    int length = log_arguments(format, arguments);
+    va_end(arguments);
+    return length;
+}
+
+int __vprintf_chk(int flag, const char *format, va_list arguments)
+{
+    (void)flag;
+    return log_arguments(format, arguments);
+}
+
+int __vfprintf_chk(void *file, int flag, const char *format, va_list arguments)
+{
+    (void)file;
+    (void)flag;
+    return log_arguments(format, arguments);
+}
+
+/* ---- the environment ---- */
+
+/* A node has none.  Libraries ask for it when they start, so that is no reason to end the node. */
+char *getenv(const char *name)
+{
+    (void)name;
+    return 0;
+}
+
+char *secure_getenv(const char *name)
+{
+    (void)name;
+    return 0;
+}
+
+/* ---- memory ---- */
+
+void *malloc(size_t size)
+{
+    return host == 0 ? 0 : host->allocate(size);
+}
+
+void *calloc(size_t count, size_t size)
+{
+    size_t octets;
+    return __builtin_mul_overflow(count, size, &octets) ? 0 : malloc(octets); /* which is zeroed */
+}
+
+void *realloc(void *block, size_t size)
+{
+    return host->reallocate(block, size);
+}
+
+void free(void *block)
+{
+    host->release(block);
+}
+
+void *aligned_alloc(size_t alignment, size_t size)
+{
+    if (alignment > 16) {
+        host->fail("asks for memory that is aligned to more than 16 bytes, which zksim does not support",
+                   __builtin_return_address(0));
+    }
+    return malloc(size);
+}
+
+int posix_memalign(void **block, size_t alignment, size_t size)
+{
+    *block = aligned_alloc(alignment, size);
+    return 0;
+}
+
+static char *copy(const char *text, size_t length)
+{
+    char *made = malloc(length + 1);
+    memcpy(made, text, length);
+    return made;
+}
+
+char *strdup(const char *text)
+{
+    return copy(text, strlen(text));
+}
+
+char *__strdup(const char *text) /* NOLINT(readability-identifier-naming): glibc's name */
+{
+    return copy(text, strlen(text));
+}
+
+char *strndup(const char *text, size_t most)
+{
+    size_t length = 0;
+    while (length < most && text[length] != '\0') {
+        length++;
+    }
+    return copy(text, length);
+}
+
+int vasprintf(char **made, const char *format, va_list arguments)
+{
+    va_list again;
+    va_copy(again, arguments);
+    int length = vsnprintf(0, 0, format, again);
+    va_end(again);
+    *made = malloc((size_t)length + 1);
+    return vsnprintf(*made, (size_t)length + 1, format, arguments);
+}
+
+int asprintf(char **made, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    int length = vasprintf(made, format, arguments);
+    va_end(arguments);
+    return length;
+}
+
+/* ---- the end of a node ---- */
+
+/* NOLINTNEXTLINE(readability-identifier-naming): glibc's name */
+void __assert_fail(const char *condition, const char *file, unsigned line, const char *function)
+{
+    char why[LINE_OCTETS];
+    const char *name = file;
+    for (const char *at = file; *at != '\0'; at++) {
+        name = *at == '/' ? at + 1 : name;
+    }
+    (void)function;
+    snprintf(why, sizeof why, "%s:%u: '%s' does not hold", name, line, condition);
+    host->fail(why, 0);
+}
+
+void abort(void)
+{
+    host->fail("calls abort()", __builtin_return_address(0));
+}
+
+/* What the compiler calls in each block of code (-fsanitize-coverage=trace-pc). */
+void __sanitizer_cov_trace_pc(void) /* NOLINT(readability-identifier-naming): the compiler's name */
+{
+    if (__builtin_expect(--*patience == 0, 0)) {
+        host->lose_patience(__builtin_return_address(0));
+    }
+}
+
+#define REFUSED(function, instead)                                                                                     \
+    void function(void) __attribute__((weak)); /* unless the user has one that is called so */                         \
+    void function(void)                                                                                                \
+    {                                                                                                                  \
+        host->fail("calls " #function "(), which does not work in a node of zksim: " instead,                          \
+                   __builtin_return_address(0));                                                                       \
+    }
+#define REFUSED_HERE(function, instead)
+#define REFUSED_THERE REFUSED
+#include "refused.h"
+/* NOLINTEND(readability-identifier-naming) */
