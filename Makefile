@@ -53,8 +53,10 @@ WARNINGS += -Wcast-align=strict -Wlogical-op -Wduplicated-cond -Wduplicated-bran
 endif
 
 HOST_LIBRARIES := gio-2.0 gio-unix-2.0 gnutls libgsasl sqlite3
+# The oldest GLib that will do.  What a later one adds is a warning, and what it deprecates is none.
+GLIB_API := -DGLIB_VERSION_MIN_REQUIRED=GLIB_VERSION_2_70 -DGLIB_VERSION_MAX_ALLOWED=GLIB_VERSION_2_70
 # Each is asked for once, when it is first needed: set-up may still have to install pkg-config.
-HOST_CFLAGS = $(eval HOST_CFLAGS := $$(patsubst -I%,-isystem %,$$(shell $$(PKG_CONFIG) --cflags $$(HOST_LIBRARIES))))$(HOST_CFLAGS)
+HOST_CFLAGS = $(eval HOST_CFLAGS := $(GLIB_API) $$(patsubst -I%,-isystem %,$$(shell $$(PKG_CONFIG) --cflags $$(HOST_LIBRARIES))))$(HOST_CFLAGS)
 HOST_LDLIBS = $(eval HOST_LDLIBS := $$(shell $$(PKG_CONFIG) --libs $$(HOST_LIBRARIES)) -lm)$(HOST_LDLIBS)
 
 VERSION := $(shell sim/cmd/package/version.sh)

@@ -590,6 +590,7 @@ static void a_multi_read_of_too_much_is_refused(void)
     struct request_body body = {.opcode = OP_CREATE, .path = bytes_of("/a"), .acl = acl_list_open()};
     body.data = (struct bytes){octets, DATA};
     uint8_t *message = g_malloc(ROOM);
+    g_assert(message != NULL); /* or gcc 14 warns of a write to NULL */
     struct jute_writer writer = jute_writer_of(message, ROOM);
     size_t mark = frame_begin(&writer);
     request_header_write(&writer, (struct request_header){1, OP_CREATE});

@@ -221,7 +221,7 @@ static void change_words(uint8_t *image, uint32_t octets, unsigned changes, uint
 
 static void run_images(uint32_t octets, unsigned changes)
 {
-    enum { IMAGES = 10000 };
+#define IMAGES 10000
     struct shared *shared = new_region(false);
     struct chunks *chunks = chunks_new(shared);
     uint8_t *image = calloc(2, octets);

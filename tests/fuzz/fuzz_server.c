@@ -538,7 +538,7 @@ static void boot(struct host *host, uint8_t who)
     static uint8_t *region, *disk_region;
     struct server_config config;
     server_config_default(&config);
-    config.member_count = who % 3 * 2 + 1;
+    config.member_count = who % 3U * 2 + 1;
     config.id = who / 4 % (uint8_t)config.member_count + 1;
     config.snap_count = 4;
     config.commit_log_count = 3;

@@ -266,8 +266,8 @@ static void print_elements(const struct values *values, value_t value, const cha
 {
     size_t count;
     const value_t *elements = value_elements(values, value, &count);
-    g_string_append(text, marks[0] == '#' ? "#{" : "");
-    g_string_append(text, marks[0] == '#' ? "" : (char[]){marks[0], '\0'});
+    g_string_append_c(text, marks[0]);
+    g_string_append(text, marks[0] == '#' ? "{" : "");
     for (size_t i = 0; i < count; i++) {
         g_string_append(text, i > 0 ? " " : "");
         print(values, elements[i], text, depth + 1);

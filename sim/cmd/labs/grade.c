@@ -88,7 +88,8 @@ static void add_cell(GString *out, const char *text)
         g_string_append_c(out, '\'');
     }
     for (; *text != '\0'; text++) {
-        g_string_append(out, *text == '"' ? "\"\"" : (const char[]){*text, '\0'});
+        g_string_append(out, *text == '"' ? "\"" : "");
+        g_string_append_c(out, *text);
     }
     g_string_append_c(out, '"');
 }
