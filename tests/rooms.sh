@@ -6,9 +6,9 @@ cd "$(dirname "$0")/.."
 git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[ch]' | xargs grep -Ho '^#include "[^"]*"' | awk -F'[:"]' '
     BEGIN {
         sim = "sim/words sim/record sim/world"
-        may["sim/words"] = may["sim/record"] = ""
-        may["sim/world"] = "sim/words sim/record"
-        may["sim/guest"] = "sim/guest/inside"
+        may["sim/addresses"] = may["sim/words"] = may["sim/record"] = ""
+        may["sim/world"] = "sim/addresses sim/words sim/record"
+        may["sim/guest"] = "sim/addresses sim/guest/inside"
         may["sim/guest/inside"] = ""
         may["sim/referee"] = may["sim/time"] = may["sim/visits"] = may["sim/store"] = may["sim/clients"] = sim
         may["sim/chaos"] = sim " sim/time"
@@ -25,7 +25,7 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
         may["checker/judge"] = may["checker/judge/formats"] " " may["checker/judge/methods"] " checker/judge/formats checker/judge/methods checker sim/record"
         may["checker/rules"] = "checker checker/judge checker/judge/history checker/judge/models sim/record sim/words sim/world"
         may["checker/shrink"] = may["sim/live"]
-        may["checker/explore/store"] = ""
+        may["checker/explore/store"] = "sim/addresses"
         may["checker/explore/monitors"] = "checker checker/rules sim/record"
         may["checker/explore/space"] = may["sim/live"] " checker/explore/store checker/explore/monitors"
         may["checker/explore/search"] = may["checker/explore/space"] " checker/explore/space checker/rules"

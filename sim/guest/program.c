@@ -5,15 +5,13 @@
 #include <link.h>
 #include <string.h>
 
+#include "sim/addresses/addresses.h"
 #include "sim/guest/calls.h"
 #include "sim/guest/compile.h"
 
 G_DEFINE_QUARK(zksim - program - error, program_error)
 
 #define PROGRAMS_MAX 16U
-/* Where objects are loaded, one behind the other: far from where the system puts things by itself. */
-#define ADDRESS_FIRST UINT64_C(0x300000000000)
-#define ADDRESS_STEP UINT64_C(0x10000000000)
 
 /* In static storage, for images of nodes lead here, also from one process to the next. */
 static struct guest_program programs[PROGRAMS_MAX];
@@ -253,8 +251,9 @@ const struct guest_program *program_load(const char *path, GError **error)
     struct guest_program *program = &programs[program_count];
     bool is_object = g_str_has_suffix(path, ".so");
     bool has_libraries = false;
-    char *object = is_object ? g_canonicalize_filename(path, NULL)
-                             : compile_guest(path, ADDRESS_FIRST + program_count * ADDRESS_STEP, &has_libraries, error);
+    uint64_t address = addresses()->guests + program_count * addresses()->guest_step;
+    char *object =
+        is_object ? g_canonicalize_filename(path, NULL) : compile_guest(path, address, &has_libraries, error);
     if (object == NULL) {
         return NULL;
     }

@@ -5,13 +5,14 @@
 #include <string.h>
 #include <sys/mman.h>
 
+#include "sim/addresses/addresses.h"
+
 /* A mapping begins so far before a huge page. */
 #define HUGE_FROM (UINT64_C(1) << 20)
 #define HUGE_PAGE (UINT64_C(2) << 20)
 
-/* Between what the explorer's memory takes (checker/explore/store/shared.c) and the libraries; sanitizers leave it free, too. */
-#define ZONE_BEGIN (UINT64_C(0x640000000000) + HUGE_PAGE - HUGE_FROM)
-#define ZONE_END UINT64_C(0x7e0000000000)
+#define ZONE_BEGIN (addresses()->worlds + HUGE_PAGE - HUGE_FROM)
+#define ZONE_END (addresses()->worlds_end)
 #define SPANS_MAX 32768U
 
 #define SPARES_MAX 32U
@@ -55,6 +56,14 @@ static uint64_t take_span(uint64_t octets)
         packed++;
     }
     return begin;
+}
+
+/* Where addresses are few, each span gets less than the one before: 4 GiB, 3 GiB, the hundredth 120 MiB.  Nobody knows how many will follow, and
+ * in this way there is room for thousands. */
+static uint64_t affordable(uint64_t span)
+{
+    uint64_t most = round_up(12 * ADDRESSES_GIB / (span_count + 3), HUGE_PAGE);
+    return addresses()->are_few && span > most ? most : span;
 }
 
 static int compare_begins(const void *a, const void *b)
@@ -102,7 +111,8 @@ static uint64_t take_spare(const uint8_t *begin, uint64_t span)
 /* How much of it stays. */
 static uint64_t keep_spare(struct mapping mapping)
 {
-    if (spare_count == SPARES_MAX || (uintptr_t)mapping.begin < ZONE_BEGIN) {
+    uintptr_t begin = (uintptr_t)mapping.begin;
+    if (spare_count == SPARES_MAX || begin < ZONE_BEGIN || begin >= ZONE_END) {
         return 0;
     }
     mapping.mapped = mapping.mapped < SPARE_OCTETS_MAX ? mapping.mapped : SPARE_OCTETS_MAX;
@@ -132,6 +142,7 @@ struct mapping mapping_new_at(uint8_t *begin, uint64_t span)
 /* Where something of others lies already, a place is given up for good. */
 struct mapping mapping_new(uint64_t span)
 {
+    span = affordable(span);
     for (;;) {
         uint64_t place = take_span(round_up(span, HUGE_PAGE));
         if (place == 0) {

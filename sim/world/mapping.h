@@ -18,7 +18,8 @@ struct mapping {
     uint64_t mapped, span; /* octets: that can be used, and of addresses */
 };
 
-/* `span` is a multiple of MAPPING_UNIT, at least MAPPING_LEAST.  Its begin is NULL when there is no memory or no place. */
+/* `span` is a multiple of MAPPING_UNIT, at least MAPPING_LEAST; a machine with few addresses may give less.  Its begin is NULL when there is no memory or
+ * no place. */
 struct mapping mapping_new(uint64_t span);
 
 /* The same at addresses that the caller has. */

@@ -5,10 +5,12 @@
 #include "protocol/base/ensure.h"
 #include "protocol/base/fetch.h"
 #include "protocol/base/hash.h"
+#include "sim/addresses/addresses.h"
 #include "sim/world/mapping.h"
 #include "sim/world/pool.h"
 
 #define PAGE_OCTETS 4096U
+#define PLACE_PART 32U /* of what is left of a place, for each region, where addresses are few */
 
 /* A small region is, in this order, PIECES pieces of the pool and then the part that grows:
  *
@@ -110,6 +112,8 @@ static struct mapping map_at(struct region_place *place, uint64_t span)
     if (place->base == NULL) {
         return mapping_new(span);
     }
+    uint64_t part = span_for(place->octets / PLACE_PART);
+    span = addresses()->are_few && span > part ? part : span;
     struct mapping mapping = {0};
     if (span <= place->octets) {
         mapping = mapping_new_at(place->base, span);

@@ -11,7 +11,7 @@
  *
  * Content:  a new region may hold what an old one left (mapping.h).
  *
- * Errors:   when the machine gives no more, the allocation ends the program by "out of memory".
+ * Errors:   when the machine gives no more memory or addresses, the allocation ends the program by "out of memory".
  */
 #ifndef SIM_WORLD_REGION_H
 #define SIM_WORLD_REGION_H

@@ -14,8 +14,8 @@
 
 #define MEMORY_DEFAULT (UINT64_C(8) << 30)
 #define NOT_ENOUGH_TO_BEGIN "the memory limit is too low to begin; raise it with --memory"
-#define PARTITION_NODES_MAX 9U           /* 255 ways to cut them in two, half of SPACE_EVENTS_MAX */
-#define WORLD_OCTETS (UINT64_C(4) << 40) /* of address space */
+#define PARTITION_NODES_MAX 9U /* 255 ways to cut them in two, half of SPACE_EVENTS_MAX */
+#define WORLD_OCTETS shared_addresses_for(UINT64_C(4) << 40)
 
 struct explorer_root {
     double seconds, cpu_seconds;

@@ -11,20 +11,18 @@
 
 #include "checker/explore/store/table.h"
 #include "protocol/base/ensure.h"
+#include "sim/addresses/addresses.h"
 
 /* Linux has it since 6.1, and refuses it before; the C library names it since 2.37. */
 #ifndef MADV_COLLAPSE
 #define MADV_COLLAPSE 25
 #endif
 
-/* Far from where programs, libraries, stacks and sanitizers live on 64-bit Linux. */
-#define REGION_BASE UINT64_C(0x200000000000)
-#define REGION_OCTETS (UINT64_C(8) << 40)
-#define REGIONS_MAX 8U
+#define REGION_OCTETS shared_addresses_for(UINT64_C(8) << 40)
 #define UNIT (UINT64_C(2) << 20) /* a huge page */
 #define HEAP_OCTETS (UINT64_C(1) << 40)
 #define AREAS_LIKELY 72U
-#define AREAS_OCTETS (UINT64_C(3) << 40) /* what these take if each has all it could ever fill */
+#define AREAS_OCTETS shared_addresses_for(UINT64_C(3) << 40) /* what these take if each has all it could ever fill */
 #define AREAS_OCTETS_LEAST (UINT64_C(192) << 20)
 #define ROOMY (UINT64_C(1) << 30) /* a limit beside which a huge page more for each area is nothing */
 #define STEP_LEAST (UINT64_C(64) << 10)
@@ -37,6 +35,11 @@ static uint64_t round_up(uint64_t octets, uint64_t unit)
 }
 
 /* ---- the region -------------------------------------------------------------------------------------------------- */
+
+uint64_t shared_addresses_for(uint64_t octets)
+{
+    return round_up(octets >> addresses()->explorer_shift, UNIT);
+}
 
 static void init_locks(struct shared *shared)
 {
@@ -140,8 +143,8 @@ struct shared *shared_new(const struct shared_options *options, char *error, siz
         return NULL;
     }
     struct shared *shared = NULL;
-    for (unsigned i = 0; shared == NULL && i < REGIONS_MAX; i++) {
-        shared = shared_new_at(REGION_BASE + i * REGION_OCTETS, options, error, octets);
+    for (unsigned i = 0; shared == NULL && i < addresses()->explorer_regions; i++) {
+        shared = shared_new_at(addresses()->explorer + i * REGION_OCTETS, options, error, octets);
     }
     if (shared != NULL) {
         shared_reserve(shared, HEAP_OCTETS, false);
@@ -227,7 +230,7 @@ uint8_t *shared_set_aside(struct shared *shared, uint64_t octets)
 
 struct shared_area *shared_reserve(struct shared *shared, uint64_t octets, bool spills)
 {
-    octets = round_up(octets, UNIT);
+    octets = shared_addresses_for(octets);
     ensure(shared->area_count < SHARED_AREAS_MAX);
     struct shared_area *area = &shared->areas[shared->area_count++];
     area->base = shared_set_aside(shared, octets);

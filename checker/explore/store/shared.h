@@ -99,7 +99,7 @@ struct shared {
     pthread_cond_t go;
 };
 
-/* NULL with the reason in `error` (octets: size of it).  Several regions can exist at a time in a process (up to 8). */
+/* NULL with the reason in `error` (octets: size of it).  Several regions can exist at a time in a process (addresses.h). */
 struct shared *shared_new(const struct shared_options *options, char *error, size_t octets);
 void shared_free(struct shared *shared);
 
@@ -119,10 +119,13 @@ void shared_find_again(struct shared *shared);
 /* Whether that run asked for the same things. */
 bool shared_found_all(const struct shared *shared);
 
+/* How many addresses there are for what could fill `octets`: fewer on a machine that has few. */
+uint64_t shared_addresses_for(uint64_t octets);
+
 /* Addresses for `octets` of the caller's own, who maps them. */
 uint8_t *shared_set_aside(struct shared *shared, uint64_t octets);
 
-/* Address space for `octets`, 2 MiB-aligned; zeroed when committed.  Before the workers are forked. */
+/* Address space for shared_addresses_for(`octets`), 2 MiB-aligned; zeroed when committed.  Before the workers are forked. */
 struct shared_area *shared_reserve(struct shared *shared, uint64_t octets, bool spills);
 
 /* The first `octets` of the area may be used from now on. */
