@@ -25,11 +25,14 @@ static const struct embedded {
     {"guard.h", guest_text_guard}, {"inside.c", guest_text_inside},
 };
 
-/* What makes two compilers and two levels of optimisation agree: variables without a value have the value 0, also in the gaps of structs,
- * which are sent; no two operations on floating-point numbers become one. */
-#define OPTIONS_ALL "-std=gnu11 -O2 -fPIC -U_FORTIFY_SOURCE -ffp-contract=off -fno-strict-aliasing"
+/* What makes two compilers, two levels of optimisation and two processors agree: variables without a value have the value 0, also in the gaps of
+ * structs, which are sent; no two operations on floating-point numbers become one; char has a sign; integers wrap around.  Divisions and conversions
+ * without a result, which each processor treats in its own way, end the node (inside.c).  zksim.pc.in has the same for compiled plug-ins. */
+#define OPTIONS_ALL                                                                                                    \
+    "-std=gnu11 -O2 -fPIC -U_FORTIFY_SOURCE -ffp-contract=off -fno-strict-aliasing -fsigned-char -fwrapv"
 #define OPTIONS_GUEST                                                                                                  \
-    "-g -Wall -include guard.h -ftrivial-auto-var-init=zero -fsanitize-coverage=trace-pc -fno-omit-frame-pointer"
+    "-g -Wall -include guard.h -ftrivial-auto-var-init=zero -fsanitize-coverage=trace-pc -fno-omit-frame-pointer "     \
+    "-fsanitize=integer-divide-by-zero,signed-integer-overflow,float-cast-overflow"
 #define OPTIONS_INSIDE "-g -w -fno-builtin"
 #define OPTIONS_LINK "-shared -Wl,-z,now,-z,relro,-Bsymbolic"
 #define OPTION_OLD_CLANG "-enable-trivial-auto-var-init-zero-knowing-it-will-be-removed-from-clang"

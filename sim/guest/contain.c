@@ -137,7 +137,8 @@ static const char *what_happened(int number, const siginfo_t *info, const void *
     case SIGFPE:
         return "divides by zero";
     case SIGILL:
-        return "executes memory that holds no code";
+    case SIGTRAP: /* __builtin_trap() is the one on x86-64 and the other on arm64 */
+        return "executes a trap, or memory that holds no code";
     case SIGABRT:
         return "calls abort()";
     default:
@@ -222,7 +223,7 @@ static void prepare(void)
     ensure_memory(stack == MAP_FAILED ? NULL : stack);
     const stack_t own = {.ss_sp = stack, .ss_size = STACK_OCTETS};
     sigaltstack(&own, NULL);
-    static const int numbers[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT};
+    static const int numbers[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGTRAP, SIGABRT};
     for (size_t i = 0; i < ARRAY_LENGTH(numbers); i++) {
         catch_signal(numbers[i], on_signal);
     }
@@ -283,6 +284,9 @@ static const char *explanation(const struct guest_program *program)
 {
     static char text[2 * WHY_OCTETS];
     const char *line = line_of(program);
+    if (strncmp(contained.why, line, strcspn(line, ":") + 1) == 0) { /* assert() has told the file and line itself */
+        line = "";
+    }
     g_snprintf(text, sizeof text, "%s%s%s", line, line[0] == '\0' ? "" : ": ", contained.why);
     return text;
 }

@@ -1,6 +1,6 @@
 /* contain.h -- Calls into code that may do anything, from which we come back.
  *
- * Caught:   signals that end a process (SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT), contain_fail(), and calls that do not return.
+ * Caught:   signals that end a process (SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGTRAP, SIGABRT), contain_fail(), and calls that do not return.
  * Endless:  code compiled by zksim counts its blocks, and PATIENCE_BLOCKS of them in one call are too many, on every machine.  A library that does
  *           not count gets PATIENCE_SECONDS of processor time.  An instruction that jumps to itself is seen at once.
  * Not seen: a write to memory that belongs to somebody else in this process.

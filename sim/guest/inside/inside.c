@@ -305,6 +305,8 @@ static const char no_file;
 const void *const stdin = &no_file;
 const void *const stdout = &no_file;
 const void *const stderr = &no_file;
+/* The same holds for the name of the program, which libraft 0.22 reads. */
+__attribute__((weak)) const char *const __progname = "zksim";
 
 /* What a library calls that was compiled with _FORTIFY_SOURCE, as those of distributions are. */
 int __printf_chk(int flag, const char *format, ...)
@@ -441,16 +443,21 @@ int asprintf(char **made, const char *format, ...)
 
 /* ---- the end of a node ---- */
 
-/* NOLINTNEXTLINE(readability-identifier-naming): glibc's name */
-void __assert_fail(const char *condition, const char *file, unsigned line, const char *function)
+static const char *base_name(const char *file)
 {
-    char why[LINE_OCTETS];
     const char *name = file;
     for (const char *at = file; *at != '\0'; at++) {
         name = *at == '/' ? at + 1 : name;
     }
+    return name;
+}
+
+/* NOLINTNEXTLINE(readability-identifier-naming): glibc's name */
+void __assert_fail(const char *condition, const char *file, unsigned line, const char *function)
+{
+    char why[LINE_OCTETS];
     (void)function;
-    snprintf(why, sizeof why, "%s:%u: '%s' does not hold", name, line, condition);
+    snprintf(why, sizeof why, "%s:%u: '%s' does not hold", base_name(file), line, condition);
     host->fail(why, 0);
 }
 
@@ -466,6 +473,47 @@ void __sanitizer_cov_trace_pc(void) /* NOLINT(readability-identifier-naming): th
         host->lose_patience(__builtin_return_address(0));
     }
 }
+
+/* What the compiler calls before a division or conversion that has no result (-fsanitize=...).  x86-64 would trap or make up one value, and arm64
+ * another. */
+struct check {
+    const char *file;
+    uint32_t line, column;
+    const struct {
+        uint16_t kind, twice_log_bits; /* the lowest bit: it has a sign */
+    } * type;
+};
+
+static void fail_check(const struct check *check, const char *what)
+{
+    char why[LINE_OCTETS];
+    snprintf(why, sizeof why, "%s:%u: %s", base_name(check->file), check->line, what);
+    host->fail(why, 0);
+}
+
+/* A divisor of up to 64 bits comes as it is, a wider one by its address. */
+void __ubsan_handle_divrem_overflow(const struct check *check, const void *dividend, const uint64_t *divisor)
+{
+    bool is_wide = check->type->twice_log_bits / 2 > 6;
+    bool is_zero = is_wide ? divisor[0] == 0 : divisor == 0;
+    (void)dividend;
+    fail_check(check, is_zero ? "divides by zero" : "divides the most negative number by -1");
+}
+
+void __ubsan_handle_float_cast_overflow(const struct check *check)
+{
+    fail_check(check, "converts a floating-point number to an integer type that cannot hold it");
+}
+
+/* The check of divisions comes with these, in later versions of clang in spite of -fwrapv.  The result wraps around. */
+#define WRAPS(operation)                                                                                               \
+    void __ubsan_handle_##operation##_overflow(void)                                                                   \
+    {                                                                                                                  \
+    }
+WRAPS(add)
+WRAPS(sub)
+WRAPS(mul)
+WRAPS(negate)
 
 #define REFUSED(function, instead)                                                                                     \
     void function(void) __attribute__((weak)); /* unless the user has one that is called so */                         \
