@@ -9,6 +9,16 @@
 #define SERVERS 5U
 #define EVENTS 3000000U
 
+#ifdef RAFT_VERSION_NUMBER
+/* In 0.22 the fixture prints every event. */
+static void say_nothing(struct raft_tracer *tracer, int type, const void *info)
+{
+    (void)tracer;
+    (void)type;
+    (void)info;
+}
+#endif
+
 static bool start(struct raft_fixture *cluster, struct raft_fsm *machines)
 {
     struct raft_configuration configuration;
@@ -16,6 +26,11 @@ static bool start(struct raft_fixture *cluster, struct raft_fsm *machines)
     for (unsigned i = 0; ok && i < SERVERS; i++) {
         machines[i].version = 1;
         ok = raft_fixture_grow(cluster, &machines[i]) == 0;
+#ifdef RAFT_VERSION_NUMBER
+        if (ok) {
+            raft_fixture_get(cluster, i)->tracer->emit = say_nothing;
+        }
+#endif
     }
     if (!ok || raft_fixture_configuration(cluster, SERVERS, &configuration) != 0) {
         return false;

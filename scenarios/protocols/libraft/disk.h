@@ -3,12 +3,20 @@
  * vote  the term, and whom the server voted for in it.  The library wants both durable when io_set_term() and io_set_vote() return.  A node of zksim
  *       does not wait; instead nothing leaves it until then, neither to the network nor to the log.  Nobody else can see the difference.
  * log   a snapshot and the entries behind it.  `image` and `entries` are what it holds once all writes are through.  There is one write at a time;
- *       if one fails, so do those that wait behind it, and the next one writes everything that remains.
+ *       if one fails, so do those that wait behind it, and the next one writes everything that remains.  Version 0.22 must not be told
+ *       of a failure: as with its own struct raft_io, the write is tried again.
  */
 #include <raft.h>
 #include <stdlib.h>
 #include <string.h>
 #include <zksim.h>
+
+/* This is written for 0.15, which does not tell its version, and for 0.22. */
+#ifdef RAFT_VERSION_NUMBER
+#define IS_LIBRAFT_22 1
+#else
+#define IS_LIBRAFT_22 0
+#endif
 
 enum { VOTE, LOG };
 
@@ -207,7 +215,9 @@ static int io_append(struct raft_io *io, struct raft_io_append *request, const s
 
 static int io_truncate(struct raft_io *io, raft_index index)
 {
-    drop_from(index);
+    if (index < image.first + count_entries()) { /* 0.22 asks before every append */
+        drop_from(index);
+    }
     return 0;
 }
 
@@ -260,6 +270,9 @@ static void log_stored(bool ok)
     has_log = has_log || ok;
     is_new = is_new || !ok;
     is_disk_resting = is_disk_resting || !ok;
+    if (!ok && IS_LIBRAFT_22) {
+        return;
+    }
     for (struct write *write = writes; write != NULL && !ok; write = write->next) {
         drop_from(write->index);
         write->is_under_way = true; /* and has failed */

@@ -14,7 +14,7 @@
 ZKSIM_LIBRARY("raft");
 
 enum { SERVER, CLIENT };
-enum { REQUEST, REPLY = RAFT_IO_TIMEOUT_NOW + 1 }; /* between them what the library sends */
+enum { REQUEST, REPLY = RAFT_TIMEOUT_NOW + 1 }; /* between them what the library sends */
 enum { WRITE, READ, CHANGE };
 enum { LEADS, APPLIED };
 enum { ELECTION, SNAPSHOT, TRAILING };
@@ -164,6 +164,9 @@ static void start_server(void)
     raft_set_election_timeout(&raft, zksim_setting(ELECTION));
     raft_set_snapshot_threshold(&raft, zksim_setting(SNAPSHOT));
     raft_set_snapshot_trailing(&raft, zksim_setting(TRAILING));
+#if IS_LIBRAFT_22
+    raft_set_capacity_threshold(&raft, 0); /* a node does not know how much room its disk has */
+#endif
     if (!has_log) {
         struct raft_configuration members;
         raft_configuration_init(&members);
@@ -177,10 +180,33 @@ static void start_server(void)
     assert(raft_start(&raft) == 0);
 }
 
+#if IS_LIBRAFT_22
+/* It calls back for finished requests only when its struct raft_io asks for that, with a function that raft.h does not declare. */
+void LegacyFireCompletedRequests(struct raft *raft); /* NOLINT(readability-identifier-naming): the library's name */
+
+/* Its copies of messages hold whatever lay on the stack, which would make equal states differ.  The letters have all that matters. */
+static void forget_messages(void)
+{
+    for (struct letter *letter = letters; letter != NULL; letter = letter->next) {
+        if (letter->send != NULL) {
+            letter->send->cb(letter->send, 0);
+            letter->send = NULL;
+        }
+    }
+    if (raft.messages != NULL) {
+        memset(raft.messages, 0, raft.n_messages_cap * sizeof *raft.messages);
+    }
+}
+#endif
+
 /* After each call of the library: what it left to be done, and what it has become. */
 static void settle(void)
 {
     static int known;
+#if IS_LIBRAFT_22
+    LegacyFireCompletedRequests(&raft);
+    forget_messages();
+#endif
     int state = raft_state(&raft);
     assert(state != RAFT_UNAVAILABLE); /* the library has given up */
     zksim_become(state - RAFT_FOLLOWER);

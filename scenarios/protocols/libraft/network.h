@@ -3,6 +3,15 @@
 
 #include "disk.h"
 
+#if !IS_LIBRAFT_22
+#define RAFT_APPEND_ENTRIES RAFT_IO_APPEND_ENTRIES
+#define RAFT_APPEND_ENTRIES_RESULT RAFT_IO_APPEND_ENTRIES_RESULT
+#define RAFT_REQUEST_VOTE RAFT_IO_REQUEST_VOTE
+#define RAFT_REQUEST_VOTE_RESULT RAFT_IO_REQUEST_VOTE_RESULT
+#define RAFT_INSTALL_SNAPSHOT RAFT_IO_INSTALL_SNAPSHOT
+#define RAFT_TIMEOUT_NOW RAFT_IO_TIMEOUT_NOW
+#endif
+
 enum { TICK, RETRY };
 
 /* ---- the network ---- */
@@ -62,20 +71,20 @@ static int io_send(struct raft_io *io, struct raft_io_send *request, const struc
 {
     struct octets text = {0};
     assert(message->server_id != 0); /* the library's own struct raft_io would read the address, which is NULL */
-    if (message->type == RAFT_IO_APPEND_ENTRIES) {
+    if (message->type == RAFT_APPEND_ENTRIES) {
         const struct raft_append_entries *of = &message->append_entries;
         ADD(&text, of->term, of->prev_log_index, of->prev_log_term, of->leader_commit);
         add_entries(&text, of->entries, of->n_entries);
-    } else if (message->type == RAFT_IO_APPEND_ENTRIES_RESULT) {
+    } else if (message->type == RAFT_APPEND_ENTRIES_RESULT) {
         const struct raft_append_entries_result *of = &message->append_entries_result;
         ADD(&text, of->term, of->rejected, of->last_log_index);
-    } else if (message->type == RAFT_IO_REQUEST_VOTE) {
+    } else if (message->type == RAFT_REQUEST_VOTE) {
         const struct raft_request_vote *of = &message->request_vote;
         ADD(&text, of->term, of->candidate_id, of->last_log_index, of->last_log_term, of->disrupt_leader, of->pre_vote);
-    } else if (message->type == RAFT_IO_REQUEST_VOTE_RESULT) {
+    } else if (message->type == RAFT_REQUEST_VOTE_RESULT) {
         const struct raft_request_vote_result *of = &message->request_vote_result;
         ADD(&text, of->term, of->vote_granted, of->pre_vote);
-    } else if (message->type == RAFT_IO_INSTALL_SNAPSHOT) {
+    } else if (message->type == RAFT_INSTALL_SNAPSHOT) {
         const struct raft_install_snapshot *of = &message->install_snapshot;
         struct snapshot kept = keep_snapshot(of->last_index, of->last_term, of->conf_index, &of->conf, &of->data);
         ADD(&text, of->term);
@@ -98,23 +107,30 @@ static void take_message(int from, int type, const void *data, size_t size)
 {
     const int *field = data;
     struct octets rest = {(uint8_t *)data + sizeof(int[FIELDS]), size - sizeof(int[FIELDS])};
+    /* The fields are filled from the term on: in 0.22 a version comes first, and 0 means a message without the later additions. */
     struct raft_message message = {.type = type, .server_id = from + 1, .server_address = zksim_name(from)};
-    if (type == RAFT_IO_APPEND_ENTRIES) {
+    if (type == RAFT_APPEND_ENTRIES) {
         size_t count;
         struct raft_entry *taken = take_entries(rest, &count);
-        message.append_entries = (struct raft_append_entries){field[0], field[1], field[2], field[3], taken, count};
-    } else if (type == RAFT_IO_APPEND_ENTRIES_RESULT) {
-        message.append_entries_result = (struct raft_append_entries_result){field[0], field[1], field[2]};
-    } else if (type == RAFT_IO_REQUEST_VOTE) {
-        message.request_vote = (struct raft_request_vote){field[0], field[1], field[2], field[3], field[4], field[5]};
-    } else if (type == RAFT_IO_REQUEST_VOTE_RESULT) {
-        message.request_vote_result = (struct raft_request_vote_result){field[0], field[1], field[2]};
-    } else if (type == RAFT_IO_INSTALL_SNAPSHOT) {
+        message.append_entries =
+            (struct raft_append_entries){.term = field[0], field[1], field[2], field[3], taken, count};
+    } else if (type == RAFT_APPEND_ENTRIES_RESULT) {
+        message.append_entries_result = (struct raft_append_entries_result){.term = field[0], field[1], field[2]};
+    } else if (type == RAFT_REQUEST_VOTE) {
+        message.request_vote =
+            (struct raft_request_vote){.term = field[0], field[1], field[2], field[3], field[4], field[5]};
+    } else if (type == RAFT_REQUEST_VOTE_RESULT) {
+        message.request_vote_result = (struct raft_request_vote_result){.term = field[0], field[1], field[2]};
+    } else if (type == RAFT_INSTALL_SNAPSHOT) {
         const struct snapshot *kept = (const struct snapshot *)rest.data;
-        message.install_snapshot = (struct raft_install_snapshot){
-            field[0], kept->index, kept->term, take_members(kept->members), kept->members_index, take_value(kept)};
+        message.install_snapshot = (struct raft_install_snapshot){.term = field[0],
+                                                                  kept->index,
+                                                                  kept->term,
+                                                                  take_members(kept->members),
+                                                                  kept->members_index,
+                                                                  take_value(kept)};
     } else {
-        message.timeout_now = (struct raft_timeout_now){field[0], field[1], field[2]};
+        message.timeout_now = (struct raft_timeout_now){.term = field[0], field[1], field[2]};
     }
     receive(started, &message);
 }
