@@ -12,10 +12,13 @@ BUILD_PACKAGES := gcc,gcc,gcc,gcc,cc libc6-dev,glibc-devel,glibc,glibc-devel,std
 PLOT_PACKAGES := gnuplot-nox,gnuplot,gnuplot,gnuplot,gnuplot sqlite3,sqlite,sqlite,sqlite3,sqlite3
 # manual pages, and lab 9
 INSTALL_PACKAGES := help2man,help2man,help2man,help2man,help2man patch,patch,patch,patch,patch
-TEST_PACKAGES := libcunit1-dev,CUnit-devel,cunit,cunit-devel,CUnit/CUnit.h python3 python3-yaml openssl glib-networking clang parallel gdb
+TEST_PACKAGES := libcunit1-dev,CUnit-devel,cunit,cunit-devel,CUnit/CUnit.h python3 python3-yaml openssl glib-networking clang parallel gdb procps
 LINT_PACKAGES := clang-format clang-tidy cppcheck mypy flake8 shellcheck eslint node-typescript
 # libFuzzer and the sanitizers of clang (those of gcc come with gcc); a bare Debian
 SLOW_PACKAGES := libclang-rt-dev debootstrap
+ARM64_PACKAGES := gcc-aarch64-linux-gnu libc6-dev-arm64-cross
+# Debian starts an sshd when this is installed; the test starts its own, on loopback.
+CLUSTER_PACKAGES := openssh-server openssh-client munge slurmctld slurmd slurm-client
 # the page of a failure, in a browser
 BROWSER_PACKAGES := chromium chromium-driver
 # somebody else's library, which runs inside a node
@@ -61,7 +64,8 @@ HOST_LDLIBS = $(eval HOST_LDLIBS := $$(shell $$(PKG_CONFIG) --libs $$(HOST_LIBRA
 
 VERSION := $(shell sim/cmd/package/version.sh)
 
-CFLAGS = -std=c11 $(OPTIMISE) $(WARNINGS) -I. -MMD -MP $(EXTRA_CFLAGS)
+# char and floating point as on x86-64, wherever it is built.
+CFLAGS = -std=c11 -fsigned-char -ffp-contract=off $(OPTIMISE) $(WARNINGS) -I. -MMD -MP $(EXTRA_CFLAGS)
 $(B)/sim/%.o $(B)/checker/%.o $(B)/tests/%.o: CFLAGS += -D_DEFAULT_SOURCE $(HOST_CFLAGS)
 $(B)/sim/cmd/main.o: CFLAGS += -DZKSIM_VERSION='"$(VERSION)"'
 $(B)/sim/cmd/main.o: build/version
@@ -101,10 +105,12 @@ help:
 #:   make sanitized       the tests under the address and undefined-behaviour sanitizers
 #:   make fuzz            each fuzz target for FUZZ_RUNS runs from FUZZ_SEED, or for FUZZ_SECONDS
 #:   make check-container the steps of .devcontainer/ in a bare Debian 13, then the golden digests and a lab
+#:   make check-arm64     cross-built and run under qemu, with 48 and 39 address bits
 #: make check-slow      check-long, and what depends on real time or on other programs:
 #:   make apache          beside Apache ZooKeeper: the same disks, the same answers
 #:   make kazoo           kazoo's own tests against zksim serve
 #:   make check-report    the pages of some failures, opened and used in Chromium
+#:   make check-clusters  the recipes for GNU parallel and Slurm, on loopback (installs an sshd, which Debian starts)
 #:   make check-install   the package in a bare Debian, and a clone: each installed, and tried from another folder
 #: make check-warnings  compile everything with each of COMPILERS, fortified, with warnings as errors
 #: make purity          protocol/ uses no clock, I/O, heap, thread, global or floating-point number
@@ -290,7 +296,7 @@ test: setup-libraft
 # Side by side, the longest first.  CUnit's summary is shown at the end.
 TRIES := run-tests explore_flaws readme classics.sh digests.sh serve.py authentication.py quorum.py explore.sh compat/check.sh sweeps.sh cli.sh record.py \
     pairs.py verdicts.sh settled.sh guests.sh libraft.sh foreign.sh labs.sh page.py debug.py figures.py ci.py throughput.sh files.sh loaded.sh memory.sh names.sh \
-    installed.sh completion.sh version.sh setup.sh
+    installed.sh completion.sh version.sh setup.sh plugin_cases.sh
 .PHONY: $(TRIES:%=try-%)
 $(filter %.sh %.py,$(TRIES:%=try-%)): try-%:
 	@env -u MAKEFLAGS -u MAKELEVEL tests/$* $(if $(filter installed.sh completion.sh,$*),build/installed/usr,build/zksim)
@@ -361,6 +367,7 @@ apache: setup-apache
 	@tests/apache/mt_client.py build/zksim $(B)/mt_client
 	@tests/apache/curator.py build/zksim
 	@tests/apache/record.py build/zksim
+	@tests/apache/ci_job.py build/zksim
 	@tests/apache/quorum.py build/zksim
 	@tests/apache/forgets.py build/zksim
 	@tests/apache/interrupted_trunc.py build/zksim
@@ -402,13 +409,23 @@ check-report: setup-browser
 	@$(SUBMAKE) all
 	@tests/browser.py build/zksim build/pages
 
-.PHONY: check-container
+.PHONY: check-arm64 check-clusters check-container
+check-arm64: setup
+	@$(SETUP) $(ARM64_PACKAGES)
+	@$(SUBMAKE) all
+	@tests/arm64.sh build/zksim
+
+check-clusters: setup
+	@$(SETUP) $(CLUSTER_PACKAGES)
+	@$(SUBMAKE) all
+	@$(SUDO) tests/clusters.py build/zksim
+
 check-container: setup-slow
-	@tests/container.sh
+	@$(SUDO) env WERROR=$(WERROR) tests/container.sh
 
 check-install: package
-	@tests/package.sh build/package/*.deb
-	@tests/package.sh build/package/*.deb trixie
+	@$(SUDO) tests/package.sh build/package/*.deb
+	@$(SUDO) tests/package.sh build/package/*.deb trixie
 	@tests/clone.sh
 
 bench: setup
@@ -527,8 +544,7 @@ install-files:
 	@install -D -m 644 sim/guest/inside/zksim.h $(DESTDIR)$(PREFIX)/include/zksim.h
 	@install -D -m 644 $(B)/libzksim.a $(DESTDIR)$(PREFIX)/lib/libzksim.a
 	@mkdir -p $(SHARED)/pkgconfig
-	@printf '%s\n' 'prefix=$(PREFIX)' 'Name: zksim' 'Description: Protocols of your own, simulated' 'Version: $(VERSION)' 'Cflags: -I$${prefix}/include' \
-	    'Libs: -L$${prefix}/lib -lzksim -Wl,-Bsymbolic,-z,now' > $(SHARED)/pkgconfig/zksim.pc
+	@sed 's|@PREFIX@|$(PREFIX)|; s|@VERSION@|$(VERSION)|' sim/guest/zksim.pc.in > $(SHARED)/pkgconfig/zksim.pc
 	@cd scenarios && find . -name '*.scn' -o -name '*.md' -o -name '*.[ch]' -o -name 'lab.ini' -o -name '*.patch' | xargs -I {} install -D -m 644 {} $(abspath $(SHARED))/zksim/scenarios/{}
 	@install -D -t $(SHARED)/zksim/scenarios scenarios/demo.sh
 	@if [ -e build/man/zksim.1 ]; then install -D -m 644 -t $(SHARED)/man/man1 build/man/*.1; \
