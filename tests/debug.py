@@ -47,7 +47,8 @@ def test_violation(_):
 
 
 def test_search(_):
-    answers = debug(["3pc-partition"], "goto start", "next fault", 'next "do commit"', "next", 'back to "can-commit"', "next nobody says this", "why B", "in flight")
+    answers = debug(["3pc-partition"], "goto start", "next fault", 'next "do commit"', "next", 'back to "can-commit"', "next nobody says this",
+                    "why B", "in flight")
     check("fault: partition coordinator A | B C D" in answers[2], answers[2])
     check("sends do-commit tx=1 from=1 to A" in answers[3] and "do-commit" in answers[4] and answers[3] != answers[4], f"{answers[3:5]}")
     check("can-commit" in answers[5] and "no later nobody says this" in answers[6], f"{answers[5:7]}")
@@ -70,7 +71,8 @@ def test_sources(folder):
 
 
 def test_mistakes(_):
-    answers = debug(["calm"], "goto 2s", "fly", "goto tomorrow", "show server 9", "tree /x", "tree /nothing on server 1", "log client 1", "step -1", "goto start", "back")
+    answers = debug(["calm"], "goto 2s", "fly", "goto tomorrow", "show server 9", "tree /x", "tree /nothing on server 1", "log client 1",
+                    "step -1", "goto start", "back")
     for answer, want in zip(answers[2:], ("no command", "goto needs", "there is no 'server-9'; there are: server-1", "say whose", "has no /nothing",
                                           "client-1 is no server", "a number of events", "beginning", "beginning")):
         check(want in answer, f"want '{want}', got '{answer}'")

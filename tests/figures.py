@@ -174,7 +174,8 @@ def test_chart(folder):
         drawn = [int(one) for one in re.search(rf"\n    {form} \[(.*)\]\n", text)[1].split(", ")]
         counted = [0] * 40
         with contextlib.closing(sqlite3.connect(path)) as store:
-            query = f"SELECT cast(returned_ms / 1000 AS INTEGER), count(*) FROM v_operations WHERE outcome IN {outcomes} AND parent IS NULL AND returned_ms < 40000 GROUP BY 1"
+            query = ("SELECT cast(returned_ms / 1000 AS INTEGER), count(*) FROM v_operations "
+                     f"WHERE outcome IN {outcomes} AND parent IS NULL AND returned_ms < 40000 GROUP BY 1")
             for second, count in store.execute(query):
                 counted[second] = count
         check(drawn == counted and sum(drawn) > 0, f"{form}: {drawn} instead of {counted}")
@@ -215,7 +216,8 @@ def test_plots(folder):
     for name, text in ((".gnuplot", "set terminal dumb\nset title 'mine'\nset datafile separator ';'\n"), (".sqliterc", ".headers on\n.mode box\n")):
         with open(os.path.join(home, name), "w", encoding="utf-8") as file:
             file.write(text)
-    wanted = {"latency": "reads", "throughput": "99 of 100 are faster", "availability": "longest time without any answer", "leaders": "elections, the longest took",
+    wanted = {"latency": "reads", "throughput": "99 of 100 are faster", "availability": "longest time without any answer",
+              "leaders": "elections, the longest took",
               "messages": "PROPOSAL", "clocks": "server-1"}
     kinds = [line.split()[0] for line in zksim("list", "plots").splitlines()]
     check(sorted(kinds) == sorted([*wanted, "why"]), f"{kinds}")
@@ -234,7 +236,8 @@ def test_mistakes(folder):
 
 
 def main():
-    tests = [test_partition, test_blocked, test_long_names, test_values, test_guests_text, test_long, test_events, test_mermaid, test_chart, test_shiviz, test_plots, test_mistakes]
+    tests = [test_partition, test_blocked, test_long_names, test_values, test_guests_text, test_long, test_events, test_mermaid,
+             test_chart, test_shiviz, test_plots, test_mistakes]
     with tempfile.TemporaryDirectory() as folder:
         for test in tests:
             test(folder)

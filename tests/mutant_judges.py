@@ -74,7 +74,7 @@ class Batch:
 
 
 def in_batches(judge, commands, size):
-    return [Batch(judge, commands[first : first + size]) for first in range(0, len(commands), size)]
+    return [Batch(judge, commands[first:first + size]) for first in range(0, len(commands), size)]
 
 
 def chaos(first_seed, shares):
@@ -94,7 +94,7 @@ def scenario_files():
 
 def scenarios():
     files = scenario_files()
-    return [Batch("scenarios", [["sweep", "--until-violated", "--strict", "--seeds=1..1", *files[first : first + 8]]]) for first in range(0, len(files), 8)]
+    return [Batch("scenarios", [["sweep", "--until-violated", "--strict", "--seeds=1..1", *files[first:first + 8]]]) for first in range(0, len(files), 8)]
 
 
 def only_short(commands):

@@ -2,7 +2,7 @@
 # tests/protocol.sh ZKSIM: ten seconds that say whether the protocol still keeps its promises: a few seeds of chaos, a few explorations.
 # The first line of a failure names what broke, the next one the command that shows it.
 set -uo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/.." || exit 1
 zksim=$1
 out=$(mktemp)
 trap 'rm -f "$out"' EXIT

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # tests/settled.sh ZKSIM: runs that end when all is settled, and the trouble that keeps them going.
 set -uo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/.." || exit 1
 zksim=$(realpath "$1")
 source tests/expect.sh
 
@@ -33,7 +33,8 @@ expect 0 "\"digest\": \"$want\"" "$zksim" sweep "$scratch/healed.scn" $early --s
 expect 1 'endWhenSettled=2s' "$zksim" sweep scenarios/chaos.scn $early --seeds 1..2 --flaw partial-multi
 
 # ---- trouble that lasts is judged at the end ----
-for known in $(grep -lE '^expect +violated available-after-heal' scenarios/bugs/*.scn scenarios/flaws/*.scn); do
+for known in scenarios/bugs/*.scn scenarios/flaws/*.scn; do
+    grep -qE '^expect +violated available-after-heal' "$known" || continue
     case $known in *-1277.scn | *-4858.scn) continue ;; esac # their trouble only begins after a long calm
     expect 0 'as expected' "$zksim" run "$known" $early
 done
@@ -44,6 +45,6 @@ expect 0 'endWhenSettled has no effect with scripts, recipes' "$zksim" run scena
 scenario scripted 'script client 1: create /a 1'
 expect 0 '30.000 s simulated' "$zksim" run "$scratch/scripted.scn" $early
 grep -v '^quiet' "$scratch/calm.scn" > "$scratch/loud.scn"
-expect 0 'endWhenSettled has no effect without `quiet from`' "$zksim" run "$scratch/loud.scn" $early
+expect 0 "endWhenSettled has no effect without \`quiet from\`" "$zksim" run "$scratch/loud.scn" $early
 
 conclude settled

@@ -8,7 +8,8 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 EQUIVALENT = ROOT / "tests/mutants/equivalent.tsv"
 # No behaviour of a server or a client: what checks and hashes a node for the simulator, asks for memory early, names things for people, and the
 # mistakes of the catalogue.
-NOT_JUDGED = re.compile(r"(_check|_digest|_foresee|_text|_symmetry|_words|belief|flaws?|/observation|/ensure|/text|describe|/language|/message|/vocabulary)\.c$")
+NOT_JUDGED = re.compile(r"(_check|_digest|_foresee|_text|_symmetry|_words|belief|flaws?"
+                        r"|/observation|/ensure|/text|describe|/language|/message|/vocabulary)\.c$")
 # The same in other files: a function that hashes, checks or describes a node.  What servers send and store as a digest has other forms.
 NOT_JUDGED_FUNCTION = re.compile(r"(static )?(uint\d\d_t \w*(digest|worth|awaits)\w*\(|void (\w+_check|check_\w+)\(const |void describe\w*\()")
 
@@ -26,11 +27,11 @@ Slip = collections.namedtuple("Slip", "file line kind before after")
 def slips_in_line(text):
     """(kind, changed line) for each slip that a line allows.  clang-format has put spaces around each operator and each statement on its own line."""
     for match in re.finditer(r" (<|<=|>|>=|==|!=) ", text):
-        yield "relation", text[: match.start(1)] + RELATIONS[match[1]] + text[match.end(1) :]
+        yield "relation", text[:match.start(1)] + RELATIONS[match[1]] + text[match.end(1):]
     for match in re.finditer(r" (&&|\|\|) ", text):
-        yield "logic", text[: match.start(1)] + {"&&": "||", "||": "&&"}[match[1]] + text[match.end(1) :]
+        yield "logic", text[:match.start(1)] + {"&&": "||", "||": "&&"}[match[1]] + text[match.end(1):]
     for match in re.finditer(r" [+-] 1\b(?!\.)", text):
-        yield "boundary", text[: match.start()] + text[match.end() :]
+        yield "boundary", text[:match.start()] + text[match.end():]
     if match := re.fullmatch(r"(\s+)if \((.*)\) \{", text):
         yield "condition", f"{match[1]}if (!({match[2]})) {{"
         yield "guard", f"{match[1]}if (false && ({match[2]})) {{"
@@ -39,7 +40,7 @@ def slips_in_line(text):
     if re.fullmatch(r"\s+(?!ensure|return|free)\w+\(.*\);", text):
         yield "call", re.sub(r"\S.*", ";", text)
         for match in re.finditer(rf"(?<=[(,])( ?)({SIMPLE}), ({SIMPLE})(?=[,)])", text):
-            yield "arguments", text[: match.start()] + f"{match[1]}{match[3]}, {match[2]}" + text[match.end() :]
+            yield "arguments", text[:match.start()] + f"{match[1]}{match[3]}, {match[2]}" + text[match.end():]
 
 
 def is_code(text):

@@ -3,8 +3,8 @@
 
     tests/bench/record.py build/zksim build/release/load [--seconds 3] [--rounds 5]
 
-One server with forceSync=no on a file system in memory; 1 KiB znodes, 70 % reads.  A round measures both ways, one after the other, so that what else the machine
-does hurts both alike.  A line gives the medians of the rounds, and in brackets least and most.
+One server with forceSync=no on a file system in memory; 1 KiB znodes, 70 % reads.  A round measures both ways, one after the other, so that what else
+the machine does hurts both alike.  A line gives the medians of the rounds, and in brackets least and most.
 """
 import argparse
 import os
