@@ -42,7 +42,7 @@ END
 zmodload zsh/zpty
 zpty shell zsh -d -i
 zpty -n -w shell $'zksim swe\t--see\t\C-k'
-for i in {1..600}; do [[ -s typed ]] && break; sleep 0.1; done
+for i in {1..3000}; do [[ -s typed ]] && break; sleep 0.1; done
 cat typed
 END
     folder=$(dirname "$(find "$prefix/share/zsh" -name _zksim)")

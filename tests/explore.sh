@@ -3,10 +3,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/.."
 zksim=$1
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
-checks=0
-failures=0
+source tests/expect.sh
 
 # check 'WHAT' COMMAND...: it succeeds.
 check() {
@@ -187,7 +184,10 @@ explore timeouts 9
 END
 ends endless 'not complete: the search reached its time limit' --time 1s
 for jobs in 1 2; do
-    timeout --foreground --signal=INT 2 "$zksim" explore "$scratch/endless.scn" -j $jobs > "$scratch/endless.out" 2>&1
+    env --default-signal=INT "$zksim" explore "$scratch/endless.scn" -j $jobs > "$scratch/endless.out" 2>&1 &
+    await has_worked $! 100
+    kill -INT $!
+    wait $!
     check "an interrupt tells what was covered, -j $jobs" grep -qE 'not complete: interrupted' "$scratch/endless.out"
     check "and how much that was, -j $jobs" grep -qE 'states +[1-9][0-9]* distinct' "$scratch/endless.out"
 done

@@ -219,7 +219,7 @@ queue() {
         for (p = 5; p >= 0 && r >= 20; p--) print "0\t:invoke\t:dequeue\tnil\n0\t:ok\t:dequeue\t" 6 * (r - 20) + p } }'
 }
 queue 200 > "$scratch/queue.txt"
-expect 0 'linearizable: holds' "$zksim" check --time-limit 10 "$scratch/queue.txt"
+expect 0 'linearizable: holds' prlimit --cpu=10 "$zksim" check --time-limit 600 "$scratch/queue.txt"
 queue 4 | sed 's/:dequeue\t11$/:dequeue\t5/; t; s/:dequeue\t5$/:dequeue\t11/' > "$scratch/wrong-queue.txt"
 expect 1 'linearizable: violated' "$zksim" check "$scratch/wrong-queue.txt"
 

@@ -13,9 +13,10 @@ import sys
 import tempfile
 import time
 
-from serve import PATIENCE, SYNC, ZKSIM, Client, Ensemble, Gone, check, main, text
+from serve import PATIENCE, SYNC, ZKSIM, Ensemble, check, let_in, main, text
 
-FAST = "--set", "tickTime=200ms"
+# Short ticks for quick elections, but many of them before a server gives up on another one, which may only be waiting for the processor.
+FAST = "--set", "tickTime=200ms", "--set", "initLimit=50", "--set", "syncLimit=25", "--set", "maxSessionTimeout=1h"
 
 
 class Half(Ensemble):
@@ -33,18 +34,6 @@ class Half(Ensemble):
                 return
             time.sleep(0.05)
         raise AssertionError("server-%d never %s:\n%s" % (number, role, self.ctl("state")))
-
-
-def let_in(address):
-    """A server has its role before it serves, and on a busy machine it may lose its leader for a moment."""
-    end = time.monotonic() + PATIENCE
-    while True:
-        try:
-            return Client(address)
-        except (Gone, ConnectionError):
-            if time.monotonic() > end:
-                raise
-            time.sleep(0.05)
 
 
 def written(client, path, data):
@@ -115,7 +104,8 @@ def test_what_cannot_be():
     ensemble = Half("3", "0")
     for arguments, answer in (["--quorum", "--quorum-port", ensemble.port], "port %s" % ensemble.port), (["--foreign", "2"], "need --quorum"), \
             (["--quorum", "--foreign", "9"], "only 3 servers"), (["--quorum", "--foreign", "1,2,3"], "none is left"), \
-            (["--quorum", "--foreign", "x"], "--foreign"), (["--quorum", "--set", "reconfigEnabled=1"], "cannot be reconfigured"), (["--quorum", "--speed", "2"], "leave --speed out"), \
+            (["--quorum", "--foreign", "x"], "--foreign"), (["--quorum", "--set", "reconfigEnabled=1"], "cannot be reconfigured"), \
+            (["--quorum", "--speed", "2"], "leave --speed out"), \
             (["--quorum", "--bind", "0.0.0.0"], "name one address"), (["--quorum", "--servers", "1"], "none is left"):
         done = subprocess.run([ZKSIM, "serve", "--port", "0", *arguments], capture_output=True, text=True, stdin=subprocess.DEVNULL, check=False)
         check(done.returncode == 2 and answer in done.stderr and len(done.stderr.splitlines()) == 1, "%s: %s" % (arguments, done.stderr))

@@ -118,6 +118,7 @@ def test_tls_passes_and_is_counted():
         server = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         server.load_cert_chain(certificate, key)
         trusting = ssl.create_default_context(cafile=certificate)
+        trusting.verify_flags |= ssl.VERIFY_X509_STRICT  # the default since Python 3.13
     listener = socket.create_server(("127.0.0.1", 0))
     record = Record(["127.0.0.1:%d" % listener.getsockname()[1], *ensemble.addresses[:1]])
 

@@ -15,8 +15,9 @@ import tempfile
 import time
 
 ZKSIM = os.path.abspath(sys.argv[1])
-PATIENCE = 60  # seconds, for an answer that has to come
-TEST_SECONDS = 300  # for a test, whatever it waits for
+PATIENCE = 120  # seconds, for an answer that has to come
+TEST_SECONDS = 600  # for a test, whatever it waits for
+LONG_SESSIONS = "--set", "maxSessionTimeout=1h"  # clients here send no pings, and with --speed twenty ticks are soon over
 
 CREATE, DELETE, EXISTS, GET, SET, CHILDREN, SYNC, PING, CLOSE = 1, 2, 3, 4, 5, 8, 9, 11, -11
 EPHEMERAL = 1
@@ -26,6 +27,13 @@ NONODE = -101
 def check(condition, what):
     if not condition:
         raise AssertionError(what)
+
+
+def wait_until(condition, what):
+    end = time.monotonic() + PATIENCE
+    while not condition():
+        check(time.monotonic() < end, "waited in vain until " + what)
+        time.sleep(0.05)
 
 
 def text(value):
@@ -45,9 +53,9 @@ class Gone(Exception):
 
 
 class Client:
-    """A session, as a client library would have it, but without its threads."""
+    """A session, as a client library would have it, but without its threads.  It sends no pings, so it asks for as long a timeout as it can get."""
 
-    def __init__(self, address, timeout=10000, session=0, password=bytes(16), last_zxid=0, tls=None):
+    def __init__(self, address, timeout=3600000, session=0, password=bytes(16), last_zxid=0, tls=None):
         self.socket = dial(address) if tls is None else tls.wrap_socket(dial(address), server_hostname="localhost")
         self.xid = 0
         self.events = []
@@ -60,7 +68,7 @@ class Client:
         self.socket.sendall(frame(octets))
 
     def read(self, length):
-        octets = b""
+        octets = bytearray()
         while len(octets) < length:
             try:
                 more = self.socket.recv(length - len(octets))
@@ -69,7 +77,7 @@ class Client:
             if not more:
                 raise Gone()
             octets += more
-        return octets
+        return bytes(octets)
 
     def receive(self):
         return self.read(struct.unpack(">i", self.read(4))[0])
@@ -122,6 +130,18 @@ class Client:
 def dial(address):
     host, port = address.rsplit(":", 1)
     return socket.create_connection((host, int(port)), timeout=PATIENCE)
+
+
+def let_in(address, **session):
+    """A client, as soon as the server takes one."""
+    end = time.monotonic() + PATIENCE
+    while True:
+        try:
+            return Client(address, **session)
+        except (Gone, ConnectionError):
+            if time.monotonic() > end:
+                raise
+            time.sleep(0.05)
 
 
 class Ensemble:
@@ -260,7 +280,7 @@ def test_a_crash_resets_and_refuses():
 
 
 def test_the_leader_is_cut_off():
-    ensemble = Ensemble("--speed", "10")
+    ensemble = Ensemble("--speed", "10", *LONG_SESSIONS)
     old = ensemble.leader
     client = Client(ensemble.follower()[0])
     check(client.create("/a") == 0, "create")
@@ -277,8 +297,8 @@ def test_the_leader_is_cut_off():
 
 def test_leaders_that_are_lost_without_a_fault():
     """The end of a session with more ephemerals than fit into a packet: no follower can read it (ZOOKEEPER-4306)."""
-    ensemble = Ensemble("--set", "packetMax=1KiB", "--speed", "20")
-    client = Client(ensemble.addresses[0], timeout=4000)
+    ensemble = Ensemble("--set", "packetMax=1KiB", "--speed", "10")
+    client = Client(ensemble.addresses[0], timeout=40000)
     for number in range(64):
         check(client.create("/%s%d" % ("x" * 90, number), flags=EPHEMERAL) == 0, "an ephemeral")
     client.socket.close()
@@ -296,10 +316,7 @@ def test_a_scenario_reconfigures():
         ensemble = Ensemble(scenario.name)
         client = Client(ensemble.addresses[0])
         port = re.search(r"^spare-4 +port (\d+)", ensemble.ctl("state"), re.M).group(1)
-        for _ in range(100):
-            if b"server.4" in client.get("/zookeeper/config"):
-                break
-            time.sleep(0.1)
+        wait_until(lambda: b"server.4" in client.get("/zookeeper/config"), "server 4 has joined")
         told = client.get("/zookeeper/config").decode()
         check("server.4=10.0.0.4:2888:3888:participant;127.0.0.1:%s\n" % port in told, told)
         ensemble.end()
@@ -379,18 +396,13 @@ def test_the_network_between_clients_and_a_server():
     except (Gone, ConnectionError):
         pass
     ensemble.ctl("restart clients")
-    while True:  # it boots for a while
-        try:
-            check(Client(address).get("/") == b"", "and there are again")
-            break
-        except (Gone, ConnectionError):
-            pass
+    check(let_in(address).get("/") == b"", "and there are again")  # it boots for a while
     ensemble.end()
 
 
 def test_one_client_is_cut_off():
-    ensemble = Ensemble("--speed", "10")
-    one, other = Client(ensemble.addresses[0], timeout=40000), Client(ensemble.addresses[0], timeout=40000)
+    ensemble = Ensemble("--speed", "10", *LONG_SESSIONS)
+    one, other = Client(ensemble.addresses[0], timeout=100000), Client(ensemble.addresses[0])
     address = "%s:%d" % one.socket.getsockname()
     name = re.search(address + ".*named (client-[0-9]+)", ensemble.ctl("state")).group(1)
     for who in address, name, "session 0x%x" % one.session:
@@ -411,9 +423,8 @@ def test_one_client_is_cut_off():
     check(one.get("/e") == b"", "a delay passes by itself")
     ensemble.ctl("partition " + name)
     again = dial(ensemble.addresses[1])  # it tries another server
-    again.sendall(frame(struct.pack(">iqiq", 0, 0, 40000, one.session) + text(one.password) + b"\0"))
-    while other.get("/e") != NONODE:
-        pass
+    again.sendall(frame(struct.pack(">iqiq", 0, 0, one.timeout, one.session) + text(one.password) + b"\0"))
+    wait_until(lambda: other.get("/e") == NONODE, "its session has expired")
     check(ensemble.ctl("heal") == "heal\n" and "nothing changed" in ensemble.ctl("heal"), "it tells whether it changed anything")
     check(again.recv(1) == b"" and one.is_gone(), "nobody had heard of it there either")
     check(come_back(one, ensemble.addresses[1]).timeout == 0, "it learns that its session is over")
@@ -521,8 +532,8 @@ def test_who_lets_go_after_the_session():
 
 
 def test_a_check_holds_up_nobody():
-    ensemble = Ensemble()
-    client, other = Client(ensemble.addresses[0], timeout=40000), Client(ensemble.addresses[1], timeout=40000)
+    ensemble = Ensemble(*LONG_SESSIONS)
+    client, other = Client(ensemble.addresses[0]), Client(ensemble.addresses[1])
     for _ in range(20):
         for _ in range(1000):
             client.ask(SET, text("/") + text("") + struct.pack(">i", -1))
@@ -600,11 +611,12 @@ def test_clients_may_leave_when_all_is_quiet():
         path = os.path.join(folder, "s.scn")
         with open(path, "w") as file:
             file.write("servers 3\nclients 0\nquiet from 1s\nexpect all guarantees\nexpect available-after-heal within 5s\n")
-        ensemble = Ensemble(path, "--speed", "10")
+        ensemble = Ensemble(path, "--speed", "2")
 
         def await_time(seconds):
             while float(ensemble.ctl("state").split("s,")[0]) < seconds:
                 client.get("/")
+                time.sleep(0.2)
 
         client = Client(ensemble.addresses[0], timeout=10000)
         await_time(13)
@@ -621,8 +633,8 @@ def test_clients_may_leave_when_all_is_quiet():
 # ---- clients that misbehave -------------------------------------------------------------------------------------
 
 def test_garbage():
-    ensemble = Ensemble("--speed", "20")
-    good = Client(ensemble.addresses[0], timeout=40000)
+    ensemble = Ensemble("--speed", "20", *LONG_SESSIONS)
+    good = let_in(ensemble.addresses[0])
     for octets in (b"GET / HTTP/1.1\r\nHost: localhost\r\n\r\n", b"\xff" * 100, b"\0\0\0\0", frame(b"\0" * 3),
                    b"\0\0\0\x2d" + bytes(5), frame(bytes(range(200, 244))), b"\x7f\xff\xff\xff" + bytes(1000)):
         bad = dial(ensemble.addresses[0])
@@ -632,10 +644,10 @@ def test_garbage():
                 pass
         except ConnectionError:
             pass
-    bad = Client(ensemble.addresses[0])
+    bad = let_in(ensemble.addresses[0])
     bad.ask(4711, b"what?")
     check(bad.is_gone(), "an unknown request ends the connection")
-    bad = Client(ensemble.addresses[0])
+    bad = let_in(ensemble.addresses[0])
     bad.ask(CREATE, b"\0\0\xff\xff/a")
     bad.socket.close()
     check(good.get("/") == b"", "others do not notice")
@@ -648,7 +660,7 @@ def test_half_open_connections_are_ended():
     partial.sendall(b"\0\0\0\x2d\0\0")
     for connection in silent, partial:
         check(connection.recv(1) == b"", "the server gives up waiting for a handshake")
-    client = Client(ensemble.addresses[0])  # and never a ping
+    client = let_in(ensemble.addresses[0])  # and never a ping
     check(client.is_gone(), "a session without a sign of life loses its connection")
     ensemble.end()
 
@@ -728,8 +740,8 @@ def test_who_reads_gets_all_he_asked_for():
 
 
 def test_who_reads_nothing_holds_up_nobody():
-    ensemble = Ensemble()
-    silent, other = (Client(address, timeout=40000) for address in ensemble.addresses[:2])
+    ensemble = Ensemble(*LONG_SESSIONS)
+    silent, other = (Client(address) for address in ensemble.addresses[:2])
     silent.socket.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 65536)  # else the system may take more and more for it
     check(silent.create("/big", bytes(900000)) == 0, "a large znode")
     request = frame(struct.pack(">ii", 1, GET) + text("/big") + b"\0")
@@ -795,7 +807,8 @@ def make_certificates(folder, **subjects):
     """An authority, and what it signed for the servers, for a client and for others with these subjects; each file has its private key, too."""
     def openssl(*arguments):
         subprocess.run(["openssl", *arguments], cwd=folder, check=True, capture_output=True)
-    openssl("req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=authority", "-keyout", "ca.key", "-out", "ca.pem")
+    openssl("req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=authority", "-addext", "keyUsage=critical,keyCertSign",
+            "-keyout", "ca.key", "-out", "ca.pem")
     for name, subject in {"localhost": "/CN=localhost", "client": "/CN=client", **subjects}.items():
         openssl("req", "-newkey", "rsa:2048", "-nodes", "-utf8", "-subj", subject, "-addext", "subjectAltName=DNS:" + name,
                 "-keyout", name + ".key", "-out", name + ".csr")
@@ -806,6 +819,7 @@ def make_certificates(folder, **subjects):
 
 def client_side(folder, certificate=None):
     tls = ssl.create_default_context(cafile=os.path.join(folder, "ca.pem"))
+    tls.verify_flags |= ssl.VERIFY_X509_STRICT  # the default since Python 3.13
     if certificate is not None:
         tls.load_cert_chain(os.path.join(folder, certificate))
     return tls

@@ -27,7 +27,7 @@ for command in --help --version "list words" "run --help" \
     expect 3 "$lost" sh -c "'$zksim' $command >&-"
 done
 # Whoever reads has gone, and the signal that would tell is ignored.
-(trap '' PIPE; sleep 0.2; "$zksim" list words 2> "$scratch/err"; echo $? > "$scratch/status") | :
+(trap '' PIPE; while echo 2> /dev/null; do sleep 0.05; done; "$zksim" list words 2> "$scratch/err"; echo $? > "$scratch/status") | :
 expect 0 3 cat "$scratch/status"
 # A standard file that is closed is not taken for another that is opened.
 expect 3 "$lost" sh -c "'$zksim' run '$short' --history '$scratch/closed.db' >&-"
@@ -127,14 +127,12 @@ clients  2
 workload watch rate=50/s
 run for  3s
 SCENARIO
+has_failures() { [ "$(cat "$scratch/$1.out" "$scratch/$1.err" | grep -c FAILED)" -ge 3 ]; }
 # start NAME OPTION...: a sweep without end; returns when it has found failures.  $sweep is its process.
 start() {
     env --default-signal=INT,HUP,TERM "$zksim" sweep "$scratch/faulty.scn" --seeds 1..1000000 $flawed -j2 "${@:2}" > "$scratch/$1.out" 2> "$scratch/$1.err" &
     sweep=$!
-    for _ in $(seq 300); do
-        [ "$(cat "$scratch/$1.out" "$scratch/$1.err" | grep -c FAILED)" -lt 3 ] || return
-        sleep 0.1
-    done
+    await has_failures "$1"
 }
 # ended STATUS SIGNAL [PROCESS...]: what $sweep ends with after that signal to it, or to these; none of its workers may live on.
 ended() {
@@ -144,8 +142,10 @@ ended() {
     kill -"$2" ${3:-$sweep}
     wait "$sweep" 2> /dev/null || got=$?
     expect 0 '' test "$got" = "$1"
-    sleep 0.1
-    for worker in $workers; do expect 0 '' test "$(ps -o stat= "$worker" | grep -vc Z)" = 0; done
+    for worker in $workers; do
+        await has_worked "$worker" $(($(cpu_ticks "$worker") + 10))
+        expect 0 '' has_ended "$worker"
+    done
 }
 start text --out "$scratch/kept"
 ended 1 TERM
@@ -165,7 +165,7 @@ ended 137 KILL
 # The results are there before failures are shrunk, which takes long.
 "$zksim" sweep scenarios/chaos.scn --seeds 1..4 $flawed --out "$scratch/late" > "$scratch/late.out" 2> "$scratch/late.err" &
 sweep=$!
-for _ in $(seq 600); do ls "$scratch"/late/*/report.txt > /dev/null 2>&1 && break; sleep 0.1; done
+await compgen -G "$scratch/late/*/report.txt"
 ended 1 TERM
 expect 0 'digest' cat "$scratch/late.out"
 expect 0 'some failures in --out lack a history or a shrunk scenario' cat "$scratch/late.err"
@@ -177,7 +177,7 @@ expect 0 'its process was killed (signal 9)' cat "$scratch/worker.out"
 export ASAN_OPTIONS=handle_segv=0
 start crashed --format json --out "$scratch/crashed"
 kill -SEGV "$(ps -o pid= --ppid "$sweep" | head -1)"
-for _ in $(seq 100); do grep -q 'zksim died' "$scratch/crashed.err" && break; sleep 0.1; done
+await grep -q 'zksim died' "$scratch/crashed.err"
 ended 1 TERM
 expect 0 '"error": "zksim died: ' cat "$scratch/crashed.out"
 expect 1 '(1 of them crashed zksim itself)' "$zksim" merge "$scratch/crashed.out"

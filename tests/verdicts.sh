@@ -176,7 +176,14 @@ expect 2 'frobnicate' "$zksim" replay "$scratch/wrong.schedule" --regression
 
 # A live run, too, says which of its scenario's faults came to nothing.
 scenario nobody 'at 1s kill server 9' 'at 1s heal' 'run for 2s'
-expect 0 'names server 9, which does not exist' timeout --preserve-status -s INT 2 "$zksim" serve "$scratch/nobody.scn" --port 0
+is_past_its_faults() { "$zksim" ctl --socket "$scratch/socket" state | awk 'NR == 1 { seconds = $1 + 0 } END { exit seconds < 1.5 }'; }
+serve_until_interrupted() {
+    "$zksim" serve "$scratch/nobody.scn" --port 0 --socket "$scratch/socket" &
+    await is_past_its_faults
+    kill -INT $!
+    wait $!
+}
+expect 0 'names server 9, which does not exist' serve_until_interrupted
 
 # Nobody can set the monotonic clock: one leader, and no session expires.
 "$zksim" run scenarios/clock-jump.scn > "$scratch/jumps"
