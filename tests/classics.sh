@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# tests/classics.sh ZKSIM [slow]: explorations of atomic commit, recipes and sessions come out as expected, and every counterexample, replayed
-# in the simulator, breaks the same guarantee by the offline checker's judgement.  Without `slow` those that take a second or less.
+# tests/classics.sh ZKSIM: explorations of atomic commit, recipes and sessions come out as expected, and every counterexample, replayed
+# in the simulator, breaks the same guarantee by the offline checker's judgement.  Without ZKSIM_SLOW=1 those that take a second or less.
 set -uo pipefail
 cd "$(dirname "$0")/.."
 zksim=$1
@@ -12,11 +12,10 @@ quick="3pc-crash 3pc-power-loss 3pc-elected 3pc-lost-message 3pc-asynchrony 2pc-
     tasks tasks-forget-watches sync-alone sync-read"
 slow="3pc-partition 3pc-restart 2pc-blocks quorum-partition lock-paused-ensemble lock-reset barrier-gate barrier-double
     session-accept-future"
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
+source tests/expect.sh
 bad=0
 count=0
-for name in $quick $([ "${2:-}" = slow ] && echo "$slow"); do
+for name in $quick $(by_tier '' "$slow"); do
     file=scenarios/explore/$name.scn
     count=$((count + 1))
     # The lock that is fenced is held by two; which is seen elsewhere.

@@ -95,8 +95,8 @@ expect 2 'the explorer does not support localSessionsEnabled' "$zksim" explore "
 expect 2 '--crashes takes N' "$zksim" explore "$scratch/walk.scn" --crashes many
 
 # The output of a sweep does not depend on how many processes work.
-"$zksim" sweep scenarios/chaos.scn --seeds 1..12 --format json -j1 > "$scratch/one" 2> /dev/null
-"$zksim" sweep scenarios/chaos.scn --seeds 1..12 --format json -j4 > "$scratch/four" 2> /dev/null
+"$zksim" sweep scenarios/chaos.scn --seeds "1..$(by_tier 5 12)" --format json -j1 > "$scratch/one" 2> /dev/null
+"$zksim" sweep scenarios/chaos.scn --seeds "1..$(by_tier 5 12)" --format json -j4 > "$scratch/four" 2> /dev/null
 expect 0 '' cmp "$scratch/one" "$scratch/four"
 
 # Every query of sim/store/README.md has an answer.
@@ -134,10 +134,11 @@ expect 1 'never observed truncated' "$zksim" run "$scratch/never.scn"
 
 # ---- from a failing seed to a bug report ----
 flawed="--flaw notify-after-reply"
-expect 0 'tries' "$zksim" shrink scenarios/calm.scn --seed 2 $flawed --guarantee watch-before-state -j2 -o "$scratch/small.scn"
+effort=--effort=$(by_tier 1 100)
+expect 0 'tries' "$zksim" shrink scenarios/calm.scn --seed 2 $flawed --guarantee watch-before-state "$effort" -j2 -o "$scratch/small.scn"
 expect 0 'expect   violated watch-before-state' cat "$scratch/small.scn"
 expect 0 '"signature": "watch-before-state: ' "$zksim" shrink \
-    scenarios/calm.scn --seed 2 $flawed --guarantee watch-before-state -j1 --format json -o "$scratch/small-1.scn"
+    scenarios/calm.scn --seed 2 $flawed --guarantee watch-before-state "$effort" -j1 --format json -o "$scratch/small-1.scn"
 expect 0 '' cmp "$scratch/small.scn" "$scratch/small-1.scn"
 expect 0 'used up its effort' "$zksim" shrink scenarios/chaos.scn --seed 1 $flawed --effort 1 -o "$scratch/large.scn"
 expect 0 'WARNING: the time limit --budget' "$zksim" shrink scenarios/chaos.scn --seed 1 $flawed --budget 1ms -o "$scratch/large.scn"
@@ -187,7 +188,7 @@ expect 2 'expected one SCENARIO' "$zksim" shrink
 expect 1 'nothing to shrink: with this seed' "$zksim" shrink scenarios/calm.scn
 printf '%s\n' 'workload mixed rate=100/s' 'every 3s kill leader for 1s' 'run for 12s' 'seeds 7' 'expect violated committed-never-truncated' \
     > "$scratch/seven.scn"
-expect 0 'committed-never-truncated breaks' "$zksim" shrink "$scratch/seven.scn" --flaw elect-older-zxid --effort 5
+expect 0 'committed-never-truncated breaks' "$zksim" shrink "$scratch/seven.scn" --flaw elect-older-zxid --effort "$(by_tier 1 5)"
 expect 0 'committed-never-truncated' "$zksim" why "$scratch/seven.scn" --flaw elect-older-zxid --steps 2 --samples 2
 expect 1 'committed-never-truncated: ' "$zksim" sweep scenarios/chaos.scn --seeds 2..2 --flaw elect-older-zxid
 expect 2 "unknown guarantee 'x'" "$zksim" shrink scenarios/calm.scn --seed 1 --guarantee x
@@ -283,7 +284,7 @@ for disks in dump load; do
 done
 
 # Whatever chaos left on the disks, the next run goes on from there.
-for seed in $(seq 5 11); do
+for seed in $(seq 5 "$(by_tier 6 11)"); do
     rm -rf "$scratch/left"
     "$zksim" run scenarios/chaos.scn --seed "$seed" --dump-disks "$scratch/left" > /dev/null
     sed "s/^servers.*/servers $(ls "$scratch/left" | wc -l)/; s/^run for.*/run for 5s/" scenarios/calm.scn > "$scratch/next.scn"
@@ -310,10 +311,8 @@ fi
 sed 's/^run .*/run for 30min/; /^quiet/d; /^expect/d' scenarios/calm.scn > "$scratch/long.scn"
 "$zksim" run "$scratch/long.scn" --record messages --history "$scratch/killed.db" > /dev/null 2>&1 &
 run=$!
-for _ in $(seq 100); do
-    sleep 0.1
-    [ "$(stat -c %s "$scratch/killed.db" 2> /dev/null || echo 0)" -gt 20000000 ] && break
-done
+is_large() { [ "$(stat -c %s "$1")" -gt 20000000 ]; }
+await is_large "$scratch/killed.db"
 kill -9 $run
 wait $run 2> /dev/null
 expect 1 'stopped half way' "$zksim" check "$scratch/killed.db"

@@ -1,21 +1,20 @@
 #!/usr/bin/env bash
-# tests/explore_flaws.sh ZKSIM [short] [FLAW...]: the explorer finds each flaw with the scenario of its row, its schedule replays to the same
+# tests/explore_flaws.sh ZKSIM [FLAW...]: the explorer finds each flaw with the scenario of its row, its schedule replays to the same
 # violation, and the same exploration without the flaw, to its end, finds nothing.  Prints a Markdown table.
 #
 # Each flaw is looked for twice: with the reductions, and without them for the shortest way, whose choices and steps the table shows.
 #
-# `short`: those of a second, and what is complete without a flaw (for make test).
+# Without ZKSIM_SLOW=1 or a FLAW: those of a second, and what is complete without a flaw (for make test).
 # Steps are counted as the published specifications count them (tests/steps.awk); `published` is the length of their counterexample, `TLC`
 # the CPU seconds it took on the specification.
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit 1
 zksim=$1
 shift
+source tests/expect.sh
 short=
-[ "${1:-}" = short ] && { short=1; shift; }
+is_slow || [ $# -gt 0 ] || short=1
 only=" $* "
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
 bad=0
 
 # flaw (joined by + where one needs what another leaves behind), scenario, guarantee (-: whichever breaks first), published steps, whether these have threads, TLC's CPU seconds, short or long
@@ -23,15 +22,15 @@ rows() {
     cat << 'ROWS'
 truncate-unapplied     truncate-unapplied - - atomic - short
 zk-4712                zab - 13 threads 36.9 short
-zk-2845                zab - 10 atomic - short
+zk-2845                zab - 10 atomic - long
 zk-3023                zab-cut-off agreement 13 threads 34.1 long
-zk-4785                zab - - threads - short
+zk-4785                zab - - threads - long
 zk-1208                pipeline-close - - threads - short
 zk-1412                pipeline-watch - - threads - short
 zk-4537                pipeline-sleep available-after-heal - threads - short
 zk-4921                session-first available-after-heal - threads - short
-zk-3145                snapshot-ephemeral - - threads - short
-zk-4837                zab-elections - - atomic - short
+zk-3145                snapshot-ephemeral - - threads - long
+zk-4837                zab-elections - - atomic - long
 zk-4646                zab committed-never-truncated 21 threads 105.9 long
 zk-3911                zab committed-never-truncated 16 atomic - long
 zk-4643                zab committed-never-truncated 21 atomic 40.5 long
@@ -53,13 +52,13 @@ zk-5010+zk-1208        zab-orphan replica-agreement - threads - long
 zk-4689                snapshot-acl - - threads - short
 zk-3526                zab-read-only - - atomic - short
 forget-moves           zab-session-moves - - atomic - short
-forget-events          session-forget-events - - threads - short
+forget-events          session-forget-events - - threads - long
 zk-2926                zab-session-joins - - atomic - short
 zk-1367                zab-session-away - - atomic - long
 zk-1549                zab-write-alone - - atomic - long
 zk-790                 zab-led-in-vain - - atomic - long
 zk-3701                zab-disk-fails - - atomic - long
-zk-4882                zab-half-record - - atomic - short
+zk-4882                zab-half-record - - atomic - long
 zk-1192                zab-epoch-alone - - atomic - long
 zk-2959                zab-observer-counts - - atomic - long
 zk-1496                session-expires-early - - threads - short
@@ -99,7 +98,7 @@ fail() {
 # Without a flaw, to the end of the same budgets.  Where the depth is one of them, the flaw was found in half as many choices.
 clean() { # SCENARIO CHOICES
     local so_far
-    timeout 3600 nice "$zksim" explore "scenarios/explore/$1.scn" --memory 4GiB --format json > "$scratch/clean" 2> "$scratch/errors"
+    timeout 3600 "$zksim" explore "scenarios/explore/$1.scn" --memory 4GiB --format json > "$scratch/clean" 2> "$scratch/errors"
     grep -q '"verdict": "violated"' "$scratch/clean" && fail "$1 without a flaw: $(grep -o '"guarantee": "[a-z-]*", "verdict": "violated"' "$scratch/clean")"
     [ -s "$scratch/clean" ] || fail "$1: $(cat "$scratch/errors")"
     so_far=$(grep -o 'every order of up to [0-9]* choices' "$scratch/clean" | head -1)
@@ -119,7 +118,7 @@ search() { # NAME FLAW SCENARIO GUARANTEE [OPTION]
     IFS=+ read -ra flaws <<< "$2"
     [ "$4" = - ] || check=(--check "$4")
     rm -f "$found.sched"
-    timeout 3600 nice "$zksim" explore "scenarios/explore/$3.scn" "${flaws[@]/#/--flaw=}" "${check[@]}" "${@:5}" --states 4000000 \
+    timeout 3600 "$zksim" explore "scenarios/explore/$3.scn" "${flaws[@]/#/--flaw=}" "${check[@]}" "${@:5}" --states 4000000 \
         -o "$found.sched" --format json > "$found" 2> "$scratch/errors"
     if [ -z "$(violated_in "$found")" ] || [ ! -s "$found.sched" ]; then
         fail "$2: $3 finds nothing ${*:5} $(cat "$scratch/errors")"

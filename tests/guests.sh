@@ -2,7 +2,7 @@
 # tests/guests.sh ZKSIM: protocols that others write, in one file of C.  Those that come with zksim keep what they promise; the same file and seed give
 # the same run whatever compiles it; and what is wrong with a file, or with what it does, is said in one line.
 set -uo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/.." || exit 1
 zksim=$(realpath "$1")
 source tests/expect.sh
 export XDG_CACHE_HOME=$scratch/cache
@@ -13,7 +13,14 @@ fail() {
     echo "$0: $*" >&2
 }
 
-expect 0 ' 0 not as expected' "$zksim" sweep scenarios/protocols/*.scn --seeds 1..4
+compile_with() { # 'VARIABLE=VALUE...'
+    local assignment
+    for assignment in $1; do export "${assignment?}"; done
+}
+
+effort=--effort=$(by_tier 1 100)
+
+expect 0 ' 0 not as expected' "$zksim" sweep scenarios/protocols/*.scn --seeds "1..$(by_tier 1 4)"
 
 # The first protocol of one's own notices when it no longer does what its title says.
 (cd "$scratch" && "$zksim" new mine && sed -i 's/^ *zksim_arm(.*//' mine/mine.c) > /dev/null
@@ -23,12 +30,13 @@ expect 2 "does not support your own protocols yet" "$zksim" serve scenarios/prot
 
 # ---- a failure made small, explored, replayed and drawn, in the protocol's own words ----
 lease=$PWD/scenarios/protocols/lease.c
-expect 0 'became 1 faults' "$zksim" shrink scenarios/protocols/lease-paused.scn --seed 1 -o "$scratch/small.scn"
+expect 0 'became 1 faults' "$zksim" shrink scenarios/protocols/lease-paused.scn --seed 1 "$effort" -o "$scratch/small.scn"
 expect 0 'rules is violated' "$zksim" run "$scratch/small.scn"
 expect 0 'never rises' "$zksim" why scenarios/protocols/lease-paused.scn --seed 1 --steps 2 --samples 2
 printf '%s\n' "protocol $lease" 'nodes 1 server' 'nodes 2 client' 'ask clients: acquire, release' 'always acquired excludes others until released' \
     'run for 10s' 'explore timeouts 3' 'expect violated rules' > "$scratch/lease.scn"
 for order in breadth depth walk 'breadth -j2'; do
+    # shellcheck disable=SC2086 # words
     expect 0 'always acquired excludes others until released: client-' "$zksim" explore "$scratch/lease.scn" --order $order -o "$scratch/lease.schedule"
     expect 0 'rules is violated' "$zksim" replay "$scratch/lease.schedule" --history "$scratch/lease.db" --record messages
 done
@@ -46,7 +54,7 @@ expect 0 'counts-earlier-terms' "$zksim" list flaws scenarios/protocols/raft.scn
 expect 1 'flaws: forgets-numbers' "$zksim" run scenarios/protocols/once.scn --flaw forgets-numbers --history "$scratch/once.db"
 expect 1 'rules is violated' "$zksim" check "$scratch/once.db"
 expect 1 ' 3 not as expected' "$zksim" sweep scenarios/protocols/once.scn --seeds 1..3 --flaw forgets-numbers
-expect 0 'flaw     forgets-numbers' sh -c "'$zksim' shrink scenarios/protocols/once.scn --seed 1 --flaw forgets-numbers -o '$scratch/once.scn' && cat '$scratch/once.scn'"
+expect 0 'flaw     forgets-numbers' sh -c "'$zksim' shrink scenarios/protocols/once.scn --seed 1 --flaw forgets-numbers $effort -o '$scratch/once.scn' && cat '$scratch/once.scn'"
 expect 1 'rules ' "$zksim" explore scenarios/protocols/explore/raft.scn --flaw forgets-vote -o "$scratch/votes.schedule"
 expect 1 'rules is violated' "$zksim" replay "$scratch/votes.schedule" --history "$scratch/votes.db" --record messages
 expect 0 '- vote -' "$zksim" show "$scratch/votes.db" # which is chatter only between our own servers
@@ -74,27 +82,29 @@ done
 # ---- one file, one digest; also when what has no value has other octets ----
 unset_differs="CC=clang CFLAGS=-ftrivial-auto-var-init=pattern"
 digest() { "$zksim" run "scenarios/protocols/$1.scn" --seed 3 "${@:2}" | sed -n 's/^digest //p'; }
-for name in echo once backup lease raft chunks dynamo; do
-    want=$(digest $name)
+for name in lease $(by_tier '' 'echo once backup raft chunks dynamo'); do
+    want=$(digest "$name")
     [ -n "$want" ] || fail "$name: no digest"
-    [ "$(digest $name --record messages)" = "$want" ] || fail "$name: another digest when messages are recorded"
+    [ "$(digest "$name" --record messages)" = "$want" ] || fail "$name: another digest when messages are recorded"
     for compiler in "CFLAGS=-O0" "CC=clang" "CC=clang CFLAGS=-O0" "$unset_differs"; do
-        [ "$(export $compiler; digest $name)" = "$want" ] || fail "$name: another digest with $compiler"
+        [ "$(compile_with "$compiler"; digest "$name")" = "$want" ] || fail "$name: another digest with $compiler"
     done
 done
 
 # A gap in a struct that is sent shows, however the struct is made.
 gap() { env "$@" "$zksim" run tests/data/guests/gap.scn | sed -n 's/^digest //p'; }
-for made in 0 1 2; do
-    [ "$(gap CFLAGS=-DMADE=$made)" != "$(gap CC=clang "CFLAGS=-DMADE=$made -ftrivial-auto-var-init=pattern")" ] ||
+for made in 0 $(by_tier '' '1 2'); do
+    [ "$(gap "CFLAGS=-DMADE=$made")" != "$(gap CC=clang "CFLAGS=-DMADE=$made -ftrivial-auto-var-init=pattern")" ] ||
         fail "a gap does not show: MADE=$made"
 done
 
 # ---- ordinary C: what it keeps on the heap is saved and restored with the world ----
 keeps=tests/data/guests/keeps.scn
 want=$("$zksim" run $keeps | sed -n 's/^digest //p')
-for compiler in "CFLAGS=-O0" "CC=clang" "CC=clang CFLAGS=-O0"; do
-    [ "$(export $compiler; "$zksim" run $keeps | sed -n 's/^digest //p')" = "$want" ] || fail "keeps: another digest with $compiler"
+compilers=("CC=clang CFLAGS=-O0")
+if is_slow; then compilers+=("CFLAGS=-O0" "CC=clang"); fi
+for compiler in "${compilers[@]}"; do
+    [ "$(compile_with "$compiler"; "$zksim" run $keeps | sed -n 's/^digest //p')" = "$want" ] || fail "keeps: another digest with $compiler"
 done
 states=$("$zksim" explore $keeps | sed -n 's/^  states  *\([0-9]* distinct, [0-9]* transitions\).*/\1/p')
 expect 1 "${states:-nothing}" "$zksim" explore $keeps --run-every-step
@@ -172,8 +182,8 @@ unset LIBRARY_PATH
 # ---- nodes that are clients of ZooKeeper's servers in the same world ----
 asks=tests/data/guests/asks-zookeeper.scn
 want=$("$zksim" run $asks | sed -n 's/^digest //p')
-for compiler in "CFLAGS=-O0" "CC=clang" "CC=clang CFLAGS=-O0"; do
-    [ "$(export $compiler; "$zksim" run $asks | sed -n 's/^digest //p')" = "$want" ] || fail "asks-zookeeper: another digest with $compiler"
+for compiler in "${compilers[@]}"; do
+    [ "$(compile_with "$compiler"; "$zksim" run $asks | sed -n 's/^digest //p')" = "$want" ] || fail "asks-zookeeper: another digest with $compiler"
 done
 expect 0 "$want" "$zksim" run $asks --history "$scratch/asks.db" --record messages
 expect 0 'getChildren2' "$zksim" show "$scratch/asks.db" --until 2s
@@ -184,11 +194,11 @@ expect 0 '' "$zksim" report "$scratch/asks.db" -o "$scratch/asks.html"
 printf '%s\n' "protocol $PWD/${asks%.scn}.c" 'servers 3' 'nodes 3 member' 'always at most 1 leads per number' \
     'when established after 10ms crash leader for 1s' 'when member 1 sends getData pause member 2 for 100ms' \
     'chaos 1s..15s' 'quiet from 15s' 'run for 25s' 'expect all guarantees' > "$scratch/asks.scn"
-expect 0 ' 0 not as expected' "$zksim" sweep "$scratch/asks.scn" --seeds 1..30
+expect 0 ' 0 not as expected' "$zksim" sweep "$scratch/asks.scn" --seeds "1..$(by_tier 5 30)"
 [ "$("$zksim" sweep "$scratch/asks.scn" --seeds 1..6 -j2 2> /dev/null | sed -n 's/^digest //p')" = "$("$zksim" sweep "$scratch/asks.scn" --seeds 1..6 -j1 2> /dev/null | sed -n 's/^digest //p')" ] ||
     fail "asks-zookeeper: another digest with -j2"
 printf '%s\n' "protocol $PWD/${asks%.scn}.c" 'servers 5' 'nodes 3 member' 'always same all in turns per own' 'chaos 1s..5s' 'run for 8s' > "$scratch/wrong-rule.scn"
-expect 0 '3 servers, 2 nodes' "$zksim" shrink "$scratch/wrong-rule.scn" --seed 1 -o "$scratch/less.scn"
+expect 0 "3 servers, $(by_tier '' '2 nodes')" "$zksim" shrink "$scratch/wrong-rule.scn" --seed 1 "$effort" -o "$scratch/less.scn"
 expect 0 'rules is violated' "$zksim" run "$scratch/less.scn"
 expect 0 'as expected' "$zksim" run tests/data/guests/opens-again.scn --history "$scratch/opens.db"
 expect 0 '5 -4 -112 -4 5 0 5 6 -112 5' sqlite3 "$scratch/opens.db" "SELECT group_concat(value0, ' ') FROM (SELECT value0 FROM observations o JOIN observation_types t ON t.code = o.type WHERE t.name = 'heard' ORDER BY seq)"
@@ -202,8 +212,9 @@ expect 0 'as expected' "$zksim" run $agree
 expect 1 'agree.c:31: one-1 has -3' "$zksim" run $agree --flaw forgets
 "$zksim" run $agree --flaw forgets --record messages --history "$scratch/agree.db" > "$scratch/out"
 expect 0 '[agree.c:31: one-1 has -3]' "$zksim" show "$scratch/agree.db" --violation
-expect 0 'rules breaks:' sh -c "'$zksim' shrink $agree --flaw forgets --seed 1 -o '$scratch/agree.scn' && cat '$scratch/agree.scn'"
+expect 0 'rules breaks:' sh -c "'$zksim' shrink $agree --flaw forgets --seed 1 $effort -o '$scratch/agree.scn' && cat '$scratch/agree.scn'"
 for order in breadth depth 'breadth -j2'; do
+    # shellcheck disable=SC2086 # words
     expect 1 'agree.c:31: one-1 has -3' "$zksim" explore $agree --flaw forgets --order $order -o "$scratch/agree.schedule"
     expect 1 'agree.c:31: one-1 has -3' "$zksim" replay "$scratch/agree.schedule"
 done

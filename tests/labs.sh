@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# tests/labs.sh ZKSIM: every lab's solution gets all points, its beginning does not, and the typical mistakes of lab 1 fail the tests that their
+# tests/labs.sh ZKSIM: a lab's solution gets all points, its beginning does not, and its typical mistakes fail the tests that their
 # patches name, and no other.  Then a small class is graded, with submissions that loop, use up memory, do not compile, and are missing.
-# tests/labs.sh ZKSIM SEEDS: the typical mistakes of all labs, and the solutions pass the scenarios of all tests with so many seeds.
+# That is tried for two labs and the mistakes of the first; with ZKSIM_SLOW=1 for all, whose solutions also pass every scenario with 200 seeds.
 # What it tries lies in build/labs/LAB/ afterwards: the solution, and each mistake made by its patch.
 set -uo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/.." || exit 1
 zksim=$(realpath "$1")
 source tests/expect.sh
 export XDG_CACHE_HOME=$scratch/cache
@@ -31,27 +31,30 @@ failed_tests() { # FOLDER LAB: prints <the groups of lab.ini whose tests fail, i
         paste -d ' ' - <(sed -n 's/^\[\(.*\)\]$/\1/p' "$2/lab.ini" | grep -v '^lab$') | sed -n 's/^0 //p' | paste -sd ' ' | sed 's/.*/<&>/'
 }
 
-try_mistakes() { # LAB, names of its patches on stdin
-    local name wanted
-    while read -r name; do
-        wanted=$(sed -n 's/^Fails: //p' "$1/mistakes/$name")
-        expect 0 "<$wanted>" failed_tests "$built/${1##*/}/${name%.patch}" "$1"
+try_mistakes() { # LAB
+    local patch
+    for patch in "$1"/mistakes/*.patch; do
+        expect 0 "<$(sed -n 's/^Fails: //p' "$patch")>" failed_tests "$built/${1##*/}/$(basename "$patch" .patch)" "$1"
     done
+}
+
+try_seeds() { # LAB
+    local scenario own
+    cd "$built/${1##*/}/solution" || exit
+    own=(./*.scn)
+    ! grep -q '^mistaken=' "$1/lab.ini" || own=() # they show the mistakes, not the solution
+    for scenario in "$1"/*.scn "${own[@]}"; do
+        [ ! -e "$scenario" ] || expect 0 "" "$zksim" sweep "$scenario" --strict --seeds 1..200 "-j$(nproc)"
+    done
+    cd "$OLDPWD" || exit
 }
 
 for lab in "$labs"/[0-9]*; do
     name=$(basename "$lab")
     build_submissions "$lab"
-    if [ $# = 2 ]; then
-        try_mistakes "$lab" < <(ls "$lab/mistakes" | grep "patch$")
-        cd "$built/$name/solution" || exit
-        grep -q '^mistaken=' "$lab/lab.ini" && rm ./*.scn # they show the mistakes, not the solution
-        for scenario in "$lab"/*.scn ./*.scn; do
-            [ ! -e "$scenario" ] || expect 0 "" "$zksim" sweep "$scenario" --strict --seeds "1..$2" "-j$(nproc)"
-        done
-        continue
-    fi
-    [ "$lab" != "$labs/1-exactly-once" ] || try_mistakes "$lab" < <(ls "$lab/mistakes")
+    is_slow || [[ $name = [14]-* ]] || continue
+    if is_slow || [[ $name = 1-* ]]; then try_mistakes "$lab"; fi
+    if is_slow; then try_seeds "$lab"; fi
     expect 0 "100 of 100 points" "$zksim" lab check "$built/$name/solution"
     expect 0 "which you complete" "$zksim" lab start "${name%%-*}" "$scratch/$name"
     expect 1 ": fails with seed 1" "$zksim" lab check "$scratch/$name"
@@ -75,7 +78,7 @@ expect 1 "The timer 'again' was never armed." "$zksim" lab check "$forgetful/lab
 given=$labs/9-find-the-flaw
 number=0
 for mistake in "$given"/mistakes/*.patch; do
-    [ $# = 2 ] || [ $number -lt 1 ] || break
+    is_slow || [ $number -lt 1 ] || break
     expect 0 "register.c, which has a mistake" "$zksim" lab start 9 "$scratch/given-$number" --student "$((number + 800))"
     sed '/^$/,$d' "$given/start/found.scn" | cat - "${mistake%.patch}.faults" > "$scratch/given-$number/found.scn"
     expect 0 mended failed_tests "$scratch/given-$number" "$given"
@@ -83,11 +86,6 @@ for mistake in "$given"/mistakes/*.patch; do
 done
 sed -i 's/Your number/My number/' "$scratch/given-0/register.c"
 expect 1 "put that line back" "$zksim" lab check "$scratch/given-0"
-
-if [ $# = 2 ]; then
-    conclude "labs with $2 seeds"
-    exit
-fi
 
 # ---- a class ----
 class=$scratch/class
@@ -108,7 +106,10 @@ mkdir -p "$class/hugo"/{__MACOSX,1-exactly-once}
 cp "$labs/1-exactly-once/solution/exactly-once.c" "$class/hugo/1-exactly-once"
 cp "$labs/1-exactly-once/solution/exactly-once.c" "$class/ines.c"
 sed 's/^    zksim_send(zksim_node(SERVER.*/&\n    for (;;) { }/' "$labs/1-exactly-once/start/exactly-once.c" > "$class/gina/exactly-once.c"
-expect 0 "   100  anna (lab 1)" "$zksim" lab grade "$class" -j2 --out "$scratch/grades"
+is_slow || rm -r "${class:?}"/{cleo,gina}
+# The limit is one of wall time, which a busy machine can use up.
+grade() { "$zksim" lab grade "$class" --time-limit 900 "$@"; }
+expect 0 "   100  anna (lab 1)" grade -j2 --out "$scratch/grades"
 mv "$scratch/err" "$scratch/said"
 expect 0 "ines.c is not graded: put it into a folder with the student's name" cat "$scratch/said"
 expect 0 '"fred",100,100,"",9' cat "$scratch/grades/grades.csv"
@@ -118,14 +119,17 @@ expect 0 "\"'=sum\",10,100,\"\",1" cat "$scratch/grades/grades.csv"
 expect 0 '<!DOCTYPE html>' cat "$scratch/grades/=sum.html"
 expect 0 'exactly-once.c:4: does not return' cat "$scratch/grades/bert.txt"
 expect 0 'and nothing is lost: not run to its end, because a function does not return' cat "$scratch/grades/bert.txt"
-expect 0 'does not return' cat "$scratch/grades/gina.txt"
-expect 0 'holds more than 256 MiB of memory' cat "$scratch/grades/cleo.txt"
+if is_slow; then
+    expect 0 'does not return' cat "$scratch/grades/gina.txt"
+    expect 0 'holds more than 256 MiB of memory' cat "$scratch/grades/cleo.txt"
+fi
 expect 0 'does not compile' cat "$scratch/grades/dora.txt"
 expect 0 'use zksim_append()' cat "$scratch/grades/emil.txt"
 expect 0 'this folder has no file of a lab' cat "$scratch/grades/nobody.txt"
-rm -r "$class"/{bert,cleo,gina} # they take seconds
-expect 0 '"student": "nobody", "points": 0, "most": 0, "checked": false' "$zksim" lab grade "$class" --format json
-expect 0 '<testsuite name="zksim" tests="' "$zksim" lab grade "$class" --format junit
+rm -rf "${class:?}"/{bert,cleo,gina} # they take seconds
+is_slow || rm -r "${class:?}"/{fred,hugo}
+expect 0 '"student": "nobody", "points": 0, "most": 0, "checked": false' grade --format json
+expect 0 '<testsuite name="zksim" tests="' grade --format junit
 mv "$scratch/out" "$scratch/junit.xml"
 expect 0 '<failure message="Every request is answered, though connections break">rules is violated' cat "$scratch/junit.xml"
 expect 0 '<testcase classname="anna" name="Requests are answered while nothing goes wrong"/>' cat "$scratch/junit.xml"

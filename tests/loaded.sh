@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # tests/loaded.sh ZKSIM: a run that goes on from the disks of an earlier one is judged fairly, whatever its clients do.
 set -uo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/.." || exit 1
 zksim=$(realpath "$1")
 source tests/expect.sh
 
@@ -17,11 +17,11 @@ inherit() {
     local status=$1 text=$2 scn
     shift 2
     scn=$(scenario "$@")
-    for seconds in 2 5 7; do
+    for seconds in 2 $(by_tier '' '5 7'); do
         rm -rf "$scratch/disks"
         sed "s/run for.*/run for ${seconds}s/; /^expect\|^quiet/d" "$scn" > "$scratch/first.scn"
-        "$zksim" run "$scratch/first.scn" --seed $seconds --dump-disks "$scratch/disks" > /dev/null
-        expect "$status" "$text" "$zksim" run "$scn" --seed 1$seconds --load-disks "$scratch/disks"
+        "$zksim" run "$scratch/first.scn" --seed "$seconds" --dump-disks "$scratch/disks" > /dev/null
+        expect "$status" "$text" "$zksim" run "$scn" --seed "1$seconds" --load-disks "$scratch/disks"
     done
 }
 

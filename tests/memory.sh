@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # tests/memory.sh ZKSIM: when memory runs out, each command ends with one line and status 3.
 set -uo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/.." || exit 1
 zksim=$(realpath "$1")
 source tests/expect.sh
 
@@ -17,14 +17,11 @@ sed 's/^run for.*/run for 2s/' "$scratch/long.scn" > "$scratch/short.scn"
 
 # cut PROCESS: from now on it gets no more memory than it has.
 cut() { prlimit --pid "$1" --as="$(awk '/^VmSize/ {print $2 * 1024}' "/proc/$1/status")"; }
-# started COMMAND...: runs it for a while; it is $process.
+is_large() { has_ended "$1" || [ "$(awk '/^VmRSS/ {print $2}' "/proc/$1/status")" -ge 30000 ]; }
+# started COMMAND...: it is $process.
 started() {
     "$zksim" "$@" > "$scratch/$1.out" 2> "$scratch/$1.err" < /dev/null &
     process=$!
-    for _ in $(seq 100); do
-        [ "$(awk '/^VmRSS/ {print $2}' "/proc/$process/status")" -lt 30000 ] || break
-        sleep 0.1
-    done
 }
 ended() { # STATUS
     local got=0
@@ -35,6 +32,7 @@ ended() { # STATUS
 for command in run "run --record messages --format json" "run --history $scratch/cut.db"; do
     # shellcheck disable=SC2086 # words
     started $command "$scratch/long.scn"
+    await is_large "$process"
     cut "$process"
     ended 3
     expect 0 '' diff <(echo 'zksim: out of memory') "$scratch/run.err"
@@ -42,9 +40,10 @@ done
 
 # A worker of a sweep: the sweep ends, and says with which run.
 started sweep "$scratch/long.scn" --seeds 5..9 -j1
-for _ in $(seq 100); do worker=$(ps -o pid= --ppid "$process"); [ -n "$worker" ] && break; sleep 0.1; done
-sleep 1
-cut $worker
+await ps --ppid "$process"
+read -r worker < <(ps -o pid= --ppid "$process")
+await is_large "$worker"
+cut "$worker"
 ended 3
 expect 0 'long.scn seed 5: out of memory' cat "$scratch/sweep.out"
 expect 0 'incomplete, 0 of 5 runs: ' cat "$scratch/sweep.out"
@@ -52,12 +51,13 @@ expect 0 'incomplete, 0 of 5 runs: ' cat "$scratch/sweep.out"
 # Protocols of one's own are compiled anew, and compilers need memory, too.
 export XDG_CACHE_HOME=$scratch/cache
 # From the start: either there is enough, or it is said that there is not; never a mistake in zksim, never a crash.
-for limit in 40000 100000 400000 1600000 6400000; do
+for limit in 40000 100000 400000 $(by_tier '' '1600000 6400000'); do
     for command in "run $scratch/short.scn" "sweep $scratch/short.scn --seeds 1..2 -j2" "check $scratch/h.db" "show $scratch/h.db" \
         "replay tests/compat/samples/found.schedule" "explore scenarios/explore/3pc-lost-message.scn -j2" "list scenarios" \
         "shrink scenarios/calm.scn --seed 2 --flaw notify-after-reply --effort 1 -o $scratch/shrunk.scn" \
         "why scenarios/calm.scn --seed 2 --flaw notify-after-reply --samples 2 --steps 2"; do
         checks=$((checks + 1))
+        # shellcheck disable=SC2086 # words
         status=$( (ulimit -v $limit; exec "$zksim" $command > "$scratch/out" 2> "$scratch/err" < /dev/null); echo $?)
         if [ "$status" != 0 ] && ! { [ "$status" = 3 ] && grep -qhE 'memory|address space|start a process' "$scratch/err" "$scratch/out"; }; then
             failures=$((failures + 1))
@@ -68,8 +68,8 @@ done
 
 # What is reserved is what is needed: under a limit everything is as without one.
 within() { (ulimit -v "$1"; shift; exec "$zksim" "$@" 2>&1 < /dev/null); }
-most=$(grep -lE '^clients +[2-9][0-9]$' scenarios/*.scn | head -3)
-for scenario in scenarios/calm.scn $most $(find scenarios -name '*.scn' | sort | sed -n '7~40p'); do
+most=$(grep -lE '^clients +[2-9][0-9]$' scenarios/*.scn | head -"$(by_tier 1 3)")
+for scenario in scenarios/calm.scn $most $(find scenarios -name '*.scn' | sort | sed -n "7~$(by_tier 120 40)p"); do
     expect 0 '' diff <("$zksim" run "$scenario" --seed 3 2>&1) <(within 4000000 run "$scenario" --seed 3)
 done
 expect 0 '' diff <("$zksim" run scenarios/calm.scn) <(within 300000 run scenarios/calm.scn)
@@ -89,12 +89,12 @@ expect 0 '' test -z "$(within 4000000 explore "$space" --memory 1GiB | grep inst
 # A checkpoint goes on under another limit, lower or higher; or is refused.
 space=scenarios/explore/2pc-restart.scn
 "$zksim" explore "$space" | counts > "$scratch/whole"
-for jobs in 1 2; do
-    "$zksim" explore "$space" -j $jobs --states 20000 --checkpoint "$scratch/free.point" > /dev/null
-    within 4000000 explore "$space" -j $jobs --states 20000 --checkpoint "$scratch/bound.point" > /dev/null
-    expect 3 'ulimit -v' within 150000 explore "$space" -j $jobs --resume "$scratch/free.point"
-    expect 0 '' diff "$scratch/whole" <(within 2000000 explore "$space" -j $jobs --resume "$scratch/free.point" | counts)
-    expect 0 '' diff "$scratch/whole" <("$zksim" explore "$space" -j $jobs --resume "$scratch/bound.point" | counts)
+for jobs in $(by_tier 2 '1 2'); do
+    "$zksim" explore "$space" -j "$jobs" --states 20000 --checkpoint "$scratch/free.point" > /dev/null
+    within 4000000 explore "$space" -j "$jobs" --states 20000 --checkpoint "$scratch/bound.point" > /dev/null
+    expect 3 'ulimit -v' within 150000 explore "$space" -j "$jobs" --resume "$scratch/free.point"
+    expect 0 '' diff "$scratch/whole" <(within 2000000 explore "$space" -j "$jobs" --resume "$scratch/free.point" | counts)
+    expect 0 '' diff "$scratch/whole" <("$zksim" explore "$space" -j "$jobs" --resume "$scratch/bound.point" | counts)
 done
 
 conclude memory

@@ -1,8 +1,9 @@
 #!/usr/bin/python3
-"""tests/pairs.py ZKSIM [slow]: explores each operation of one client beside each operation of another, in every order of events.
+"""tests/pairs.py ZKSIM: explores each operation of one client beside each operation of another, in every order of events.
 
 Nobody has to think of the pair that goes wrong.  A server crashes or loses a connection at any point; three servers lag behind each
-other, and in the slow run a connection breaks there, too.  Every guarantee must hold, and every search must come to its end.
+other, and with ZKSIM_SLOW=1 a connection breaks there, too.  Every guarantee must hold, and every search must come to its end.
+Without ZKSIM_SLOW=1 it takes a sample, in which each client does each operation in each world.
 """
 import concurrent.futures
 import os
@@ -45,6 +46,15 @@ def scenarios(worlds):
                 yield f"{world}: {one} | {two}", "\n".join(text)
 
 
+def sample():
+    """Client 2 is ahead of client 1 in the list of operations, by another distance in each world."""
+    count = len(OPERATIONS)
+    for number, pair in enumerate(scenarios(WORLDS)):
+        world, one, two = number // count**2, number // count % count, number % count
+        if two == (one + 2 * world + 1) % count:
+            yield pair
+
+
 def explore(job):
     zksim, folder, number, (name, text) = job
     path = os.path.join(folder, f"{number}.scn")
@@ -56,10 +66,8 @@ def explore(job):
 
 
 def main():
-    zksim, worlds = os.path.abspath(sys.argv[1]), dict(WORLDS)
-    if "slow" in sys.argv[2:]:
-        worlds.update(SLOW)
-    pairs = list(scenarios(worlds))
+    zksim = os.path.abspath(sys.argv[1])
+    pairs = list(scenarios(WORLDS | SLOW) if os.environ.get("ZKSIM_SLOW") == "1" else sample())
     with tempfile.TemporaryDirectory() as folder, concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         failures = [failure for failure in pool.map(explore, ((zksim, folder, number, pair) for number, pair in enumerate(pairs))) if failure is not None]
     print("\n".join(failures), end="\n" if failures else "")

@@ -4,20 +4,20 @@
 #   - a comment `<!-- $ COMMAND -->` before a fenced block of mermaid is run the same way and draws the picture;
 #   - a fenced block of sql is asked of h.db, which a session before it made, and the fenced block behind it is the answer.
 #
-#   tests/readme.sh [FILE...]           compares; without a file, every page that has a session or a query
+#   tests/readme.sh [FILE...]           compares; without a file, every page that has a session or a query (the long ones with ZKSIM_SLOW=1)
 #   tests/readme.sh --rewrite [FILE...] puts in what they print today: then read the diff
 set -uo pipefail
 cd "$(dirname "$0")/.."
+source tests/expect.sh
 root=$PWD
 rewrite=no
 [ "${1:-}" = --rewrite ] && rewrite=yes && shift
-[ $# -gt 0 ] || mapfile -t pages < <(grep -rlE '^(\$ |```sql)' --include='*.md' --exclude-dir=build . | sort)
+long=(--exclude=throughput.md --exclude=failures.md)
+if is_slow || [ $rewrite = yes ]; then long=(); fi
+[ $# -gt 0 ] || mapfile -t pages < <(grep -rlE '^(\$ |```sql)' --include='*.md' "${long[@]}" --exclude-dir=build . | sort)
 [ $# -gt 0 ] || set -- "${pages[@]#./}"
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
 mkdir "$scratch/here"
 ln -s "$root"/* "$scratch/here"
-failures=0
 
 run() {
     echo . >> "$scratch/commands"

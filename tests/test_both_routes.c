@@ -9,6 +9,7 @@
 #include "checker/judge/judge.h"
 #include "sim/run/simulation.h"
 #include "tests/test.h"
+#include "tests/tier.h"
 
 #define SECONDS_MAX 60 /* for what clients saw in one run: a hundred times what it takes, as the machine may be busy */
 
@@ -69,7 +70,7 @@ static void judge_seed(uint64_t seed, struct tally *tally)
 
 static void clients_contradict_no_server(void)
 {
-    uint64_t from = 1, to = 10;
+    uint64_t from = 1, to = tier_is_slow() ? 10 : 2;
     const char *range = getenv("ZKSIM_SEEDS");
     if (range != NULL) {
         CU_ASSERT_FATAL(sscanf(range, "%" SCNu64 "..%" SCNu64, &from, &to) == 2);

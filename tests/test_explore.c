@@ -5,6 +5,7 @@
 #include "checker/explore/search/explorer.h"
 #include "tests/flat_explorer.h"
 #include "tests/test.h"
+#include "tests/tier.h"
 
 static struct scenario *parse(const char *text)
 {
@@ -151,18 +152,26 @@ static const struct {
     {"every step run again", {.jobs = 1, .unwatched = true, .run_every_step = true}},
 };
 
+/* The quick tier holds every space to its size, and compares the ways to explore on the small ones. */
+static bool is_compared(const struct size *size)
+{
+    return tier_is_slow() || size->states < 2500;
+}
+
 static void explore_alone(const struct scenario *scenario, const char *text, GString *out)
 {
     struct size plain = explore(scenario, &(struct search_options){.jobs = 1, .unwatched = true});
-    for (size_t i = 0; i < ARRAY_LENGTH(ways); i++) {
-        struct size size = explore(scenario, &ways[i].options);
-        CHECK(agree(text, ways[i].name, &size, &plain));
+    if (is_compared(&plain)) {
+        for (size_t i = 0; i < ARRAY_LENGTH(ways); i++) {
+            struct size size = explore(scenario, &ways[i].options);
+            CHECK(agree(text, ways[i].name, &size, &plain));
+        }
+        struct size flat = explore_flat(scenario);
+        if (flat.end != SEARCH_COMPLETE) {
+            flat.terminal = plain.terminal; /* it looks at states beyond the depth, too */
+        }
+        CHECK(agree(text, "the flat explorer", &flat, &plain));
     }
-    struct size flat = explore_flat(scenario);
-    if (flat.end != SEARCH_COMPLETE) {
-        flat.terminal = plain.terminal; /* it looks at states beyond the depth, too */
-    }
-    CHECK(agree(text, "the flat explorer", &flat, &plain));
     g_string_append(out, "= alone   ");
     add_size(out, &plain);
     g_string_append_c(out, '\n');
@@ -171,8 +180,10 @@ static void explore_alone(const struct scenario *scenario, const char *text, GSt
 static void explore_watched(const struct scenario *scenario, const char *text, GString *out)
 {
     struct size plain = explore(scenario, &(struct search_options){.jobs = 1});
-    struct size three = explore(scenario, &(struct search_options){.jobs = 3, .level_for_jobs = 32});
-    CHECK(agree(text, "three workers", &three, &plain));
+    if (is_compared(&plain)) {
+        struct size three = explore(scenario, &(struct search_options){.jobs = 3, .level_for_jobs = 32});
+        CHECK(agree(text, "three workers", &three, &plain));
+    }
     g_string_append(out, "= watched ");
     add_size(out, &plain);
     g_string_append_c(out, '\n');
@@ -257,7 +268,7 @@ static void equal_digests_have_equal_futures(void)
     for (size_t i = 0; i < ARRAY_LENGTH(twin_plans); i++) {
         struct scenario *scenario = parse(twin_plans[i]);
         struct search_options search = {.jobs = 1, .unwatched = true};
-        bool is_slow = getenv("ZKSIM_SLOW") != NULL;
+        bool is_slow = tier_is_slow();
         struct explore_plan plan = scenario->explore;
         plan.states = is_slow ? 500000 : 20000;
         struct explorer *explorer = make(scenario, &plan, &search);
@@ -311,7 +322,8 @@ static void too_little_memory_is_said_to_be_the_limit(void)
 {
     struct scenario *scenario = parse(limited);
     struct size all = explore(scenario, &(struct search_options){.jobs = 1});
-    for (uint64_t octets = UINT64_C(2) << 20; octets < UINT64_C(8) << 20; octets += UINT64_C(96) << 10) {
+    uint64_t step = (tier_is_slow() ? UINT64_C(96) : UINT64_C(480)) << 10;
+    for (uint64_t octets = UINT64_C(2) << 20; octets < UINT64_C(8) << 20; octets += step) {
         explore_in(scenario, octets, 1, &all);
         explore_in(scenario, octets, 2, &all);
     }

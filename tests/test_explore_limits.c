@@ -6,6 +6,7 @@
 
 #include "checker/explore/search/explorer.h"
 #include "tests/test.h"
+#include "tests/tier.h"
 
 #define MIB (UINT64_C(1) << 20)
 
@@ -315,7 +316,7 @@ static void memory_stays_within_its_limit(void)
     struct scenario *scenario = parse(large);
     char *directory = g_dir_make_tmp("zksim-limits-XXXXXX", NULL);
     CU_ASSERT_PTR_NOT_NULL_FATAL(directory);
-    for (uint64_t limit = 12 * MIB; limit <= 24 * MIB; limit *= 2) {
+    for (uint64_t limit = 12 * MIB; limit <= (tier_is_slow() ? 24 : 12) * MIB; limit *= 2) {
         uint32_t plain = check_memory(scenario, limit, 1, NULL);
         uint32_t spilled = check_memory(scenario, limit, 1, directory);
         check_memory(scenario, limit, 2, NULL);

@@ -7,6 +7,7 @@
 #include "sim/run/stage.h"
 #include "tests/flat_explorer.h"
 #include "tests/test.h"
+#include "tests/tier.h"
 
 #define MOVES_MAX SPACE_EVENTS_MAX
 
@@ -556,7 +557,7 @@ static const char *const configurations[] = {
 static void the_explorer_walks_as_the_world_does(void)
 {
     for (size_t i = 0; i < ARRAY_LENGTH(configurations); i++) {
-        walk_many(configurations[i], getenv("ZKSIM_SLOW") == NULL ? 8 : 400, STEPS_MAX);
+        walk_many(configurations[i], tier_is_slow() ? 400 : 4, STEPS_MAX);
     }
 }
 
@@ -576,7 +577,7 @@ static const char *const prompt_plans[] = {
 static void prompt_moves_follow_in_the_same_order(void)
 {
     for (size_t i = 0; i < ARRAY_LENGTH(prompt_plans); i++) {
-        walk_promptly(prompt_plans[i], getenv("ZKSIM_SLOW") == NULL ? 60 : 2000);
+        walk_promptly(prompt_plans[i], tier_is_slow() ? 2000 : 30);
     }
 }
 

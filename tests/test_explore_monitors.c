@@ -10,6 +10,7 @@
 #include "sim/run/simulation.h"
 #include "tests/happenings.h"
 #include "tests/test.h"
+#include "tests/tier.h"
 
 #define FOLDER "tests/data/histories"
 #define ALL_MONITORS 0xffU
@@ -414,7 +415,15 @@ static void monitors_judge_flaws_as_the_offline_checker_does(void)
 
 static void monitors_judge_recipes_and_commits_as_the_offline_checker_does(void)
 {
-    CHECK(check_folder("scenarios/recipes", 1, false) >= 3);
+    if (tier_is_slow()) {
+        CHECK(check_folder("scenarios/recipes", 1, false) >= 3);
+    } else {
+        CHECK(check_run("scenarios/recipes/paused-holder.scn", 1, true) != 0);
+        check_run("scenarios/recipes/barrier-naive.scn", 1, true);
+        check_run("scenarios/recipes/counter-naive.scn", 1, true);
+        check_run("scenarios/recipes/group-once.scn", 1, true);
+        check_run("scenarios/recipes/task-twice.scn", 1, true);
+    }
     check_run("scenarios/2pc-coordinator-crash.scn", 1, true);
     check_run("scenarios/3pc-late-message.scn", 1, true);
     check_run("scenarios/3pc-partition.scn", 1, true);
@@ -573,7 +582,7 @@ static void a_step_is_a_pure_function_and_forgets_the_order_that_does_not_matter
 static void a_step_is_a_pure_function_whatever_is_watched(void)
 {
     unsigned swaps = 0;
-    for (unsigned id = 0; id < GUARANTEE_COUNT; id++) {
+    for (unsigned id = 0; id < GUARANTEE_COUNT; id += tier_is_slow() ? 1 : 5) {
         check_purity("title T\nservers 3\nclients 2\nworkload mixed rate=4/s\nchaos 1s..3s\nrun for 4s\n", 1,
                      UINT64_C(1) << id, &swaps);
     }

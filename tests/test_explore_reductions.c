@@ -6,6 +6,7 @@
 #include "checker/explore/store/states.h"
 #include "protocol/base/ensure.h"
 #include "tests/test.h"
+#include "tests/tier.h"
 
 #define ONE_WRITE "clients 1\nscript client 1: create /a 1\nrun for 1s\nexplore from established\n"
 #define AS_PUBLISHED_AND(more) "explore prompt boot,election,connect,close,discovery,client,files,requests" more "\n"
@@ -177,7 +178,7 @@ static uint32_t compare_space(size_t number, uint32_t reductions)
 
 static void every_world_is_in_the_shadow_of_a_state(void)
 {
-    for (size_t i = 0; i < ARRAY_LENGTH(spaces); i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(spaces); i += tier_is_slow() ? 1 : 3) {
         CHECK(compare_space(i, REDUCTIONS_ALL) <= spaces[i].percent);
     }
 }

@@ -16,6 +16,7 @@
 #include "checker/explore/store/states.h"
 #include "protocol/base/types.h"
 #include "tests/test.h"
+#include "tests/tier.h"
 
 #define MIB (UINT64_C(1) << 20)
 #define WORKERS 3U
@@ -387,9 +388,9 @@ static void the_set_agrees_with_a_plain_hash_table(void)
 {
     check_walk(2, 1000);
     check_walk(3, 20000);
-    check_walk(5, 60000);
-    check_walk(17, 60000);
-    check_walk(64, 60000);
+    check_walk(5, tier_is_slow() ? 60000 : 10000);
+    check_walk(17, tier_is_slow() ? 60000 : 10000);
+    check_walk(64, tier_is_slow() ? 60000 : 10000);
 }
 
 /* Eight digits, each of them twice, far apart: number `i` to base 4. */

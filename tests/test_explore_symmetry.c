@@ -8,6 +8,7 @@
 #include "protocol/base/random.h"
 #include "protocol/client/client.h"
 #include "tests/test.h"
+#include "tests/tier.h"
 
 static struct scenario *parse(const char *text)
 {
@@ -179,7 +180,7 @@ static void check_images(const char *text, uint32_t permutations)
 {
     struct scenario *scenario = parse(text);
     struct explorer *explorer = open_explorer(scenario, &(struct search_options){.jobs = 1, .symmetry = SYMMETRY_ON});
-    uint64_t steps = 0, wanted = getenv("ZKSIM_SLOW") != NULL ? 100000 : 3000;
+    uint64_t steps = 0, wanted = tier_is_slow() ? 100000 : 3000;
     struct random random;
     bool differs = false;
     random_seed(&random, 1);
@@ -299,7 +300,7 @@ static void a_folded_space_has_a_state_for_each_orbit(void)
 
 static void any_number_of_workers_finds_the_same_orbits(void)
 {
-    for (size_t i = 0; i < ARRAY_LENGTH(whole); i++) {
+    for (size_t i = 0; i < (tier_is_slow() ? ARRAY_LENGTH(whole) : 2); i++) {
         struct scenario *scenario = parse(whole[i].text);
         struct search_options search = {.jobs = 1, .symmetry = SYMMETRY_ON, .level_for_jobs = 4};
         struct result one = explore(scenario, &search);

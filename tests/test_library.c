@@ -6,6 +6,7 @@
 #include "sim/run/simulation.h"
 #include "sim/scenario/scenario.h"
 #include "tests/test.h"
+#include "tests/tier.h"
 
 #define FLAW_SEEDS 10 /* within so many a flaw has to be caught */
 
@@ -50,6 +51,22 @@ static GPtrArray *names_in(const char *folder)
 }
 
 /* ---- running ---- */
+
+/* The quick tier runs a sample of each folder. */
+static guint stride(void)
+{
+    return tier_is_slow() ? 1 : 5;
+}
+
+/* Scenarios with a crowd of clients take seconds each. */
+static bool is_long(const char *path)
+{
+    struct scenario *scenario = load(path, 42);
+    CU_ASSERT_FATAL(scenario != NULL);
+    bool has_crowd = scenario->settings.value[SETTING_CLIENTS] > 20;
+    scenario_free(scenario);
+    return has_crowd;
+}
 
 static struct record *run(const struct scenario *scenario, uint64_t seed)
 {
@@ -130,13 +147,15 @@ static void all_are_as_they_expect(const char *folder)
 {
     GPtrArray *names = names_in(folder);
     CHECK(names->len >= 15);
-    for (guint i = 0; i < names->len; i++) {
+    for (guint i = 0; i < names->len; i += stride()) {
         char *path = g_strdup_printf("%s/%s", folder, (const char *)names->pdata[i]);
-        bool passed = passes(path, 42);
-        if (!passed) {
-            fprintf(stderr, "\nnot as expected: zksim run %s --seed 42\n", path);
+        if (tier_is_slow() || !is_long(path)) {
+            bool passed = passes(path, 42);
+            if (!passed) {
+                fprintf(stderr, "\nnot as expected: zksim run %s --seed 42\n", path);
+            }
+            CHECK(passed);
         }
-        CHECK(passed);
         g_free(path);
     }
     g_ptr_array_free(names, TRUE);
@@ -187,7 +206,7 @@ static bool holds_without_flaws(const char *path, uint64_t seed)
 static void every_bug_is_its_flaws(void)
 {
     GPtrArray *names = names_in("scenarios/bugs");
-    for (guint i = 0; i < names->len; i++) {
+    for (guint i = 0; i < names->len; i += stride()) {
         char *path = g_strdup_printf("scenarios/bugs/%s", (const char *)names->pdata[i]);
         bool holds = holds_without_flaws(path, 1);
         if (!holds) {
@@ -217,7 +236,7 @@ static bool is_needed(const char *path, enum flaw flaw)
 
 static void every_flaw_is_caught(void)
 {
-    for (int i = 0; i < FLAW_COUNT; i++) {
+    for (guint i = 0; i < FLAW_COUNT; i += stride()) {
         const struct flaw_info *info = flaw_info((enum flaw)i);
         char *path = path_of_flaw(info->name);
         struct scenario *scenario = load(path, 1);
@@ -385,10 +404,10 @@ static void servers_that_wait_or_serve_are_in_no_livelock(void)
 
 static const struct test_case cases[] = {
     {"every scenario has a title, a story and a line in the README", the_listing_is_what_there_is},
-    {"every scenario is as it expects", every_scenario_is_as_it_expects},
-    {"every recipe is as its scenario expects, with its mistake and without", every_recipe_is_as_its_scenario_expects},
-    {"every flaw has a scenario that catches it by the guarantee it breaks", every_flaw_is_caught},
-    {"every bug of ZooKeeper's is its flaw's: without it all holds", every_bug_is_its_flaws},
+    {"scenarios are as they expect", every_scenario_is_as_it_expects},
+    {"recipes are as their scenarios expect, with their mistakes and without", every_recipe_is_as_its_scenario_expects},
+    {"a flaw has a scenario that catches it by the guarantee it breaks", every_flaw_is_caught},
+    {"a bug of ZooKeeper's is its flaw's: without it all holds", every_bug_is_its_flaws},
     {"every shrunk failure shows, and is its flaw's", every_regression_shows_and_is_its_flaws},
     {"every small run is judged right", every_small_run_is_judged_right},
     {"a livelock ends the run", a_livelock_ends_the_run},
