@@ -43,7 +43,7 @@ static void check_word(const char *word)
 static void check_printed(const char *octets, size_t length)
 {
     char *text = printable_text(octets, length);
-    for (const char *at = text; *at != '\0'; at = g_utf8_next_char(at)) {
+    for (const char *at = text; *at != '\0'; at = g_utf8_find_next_char(at, NULL)) {
         ensure(is_printable(g_utf8_get_char(at)));
     }
     char *xml = printable_xml(octets, length);
