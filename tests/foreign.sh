@@ -171,9 +171,11 @@ expect 3 'if it knows the initial value' "$zksim" check --promise zookeeper --in
 
 # ---- our own histories, by what clients saw ----
 flawed=scenarios/flaws/read-ahead-of-own-write.scn
-"$zksim" run $flawed --history "$scratch/flawed.db" > /dev/null 2>&1
+sed "s/^run for .*/run for $(by_tier 2s 10s)/" $flawed > "$scratch/flawed.scn"
+"$zksim" run "$scratch/flawed.scn" --history "$scratch/flawed.db" > /dev/null 2>&1
 "$zksim" run $flawed --without-flaws --history "$scratch/own.db" > /dev/null 2>&1
-expect 1 'zookeeper: violated' "$zksim" check --promise zookeeper "$scratch/flawed.db"
+# The violation is found at once, but the check of this history goes on until its time limit.
+expect 1 'zookeeper: violated' "$zksim" check --promise zookeeper --time-limit "$(by_tier 5 60)" "$scratch/flawed.db"
 expect 2 'it also needs --promise zookeeper' "$zksim" check --svg "$scratch/own.svg" "$scratch/flawed.db"
 expect 0 'zookeeper: holds' "$zksim" check --promise zookeeper "$scratch/own.db"
 expect 2 '--model is for judging what clients saw, so it also needs --promise zookeeper' "$zksim" check --model kv "$scratch/own.db"
