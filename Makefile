@@ -290,22 +290,51 @@ test: setup-libraft
 	@$(SUBMAKE) all $(B)/run-tests purity
 	@tests/protocol.sh build/zksim
 	@rm -rf build/installed && $(MAKE) -s --no-print-directory install LTO= DESTDIR=build/installed PREFIX=/usr
-	@$(SUBMAKE) -Otarget $(TRIES:%=try-%)
-	@cat build/run-tests.log
+	@$(call try,run-tests $(SCRIPTS) $(INSTALL_SCRIPTS))
+	@cat $(B)/run-tests.log
 
-# Side by side, the longest first.  CUnit's summary is shown at the end.
-TRIES := run-tests explore_flaws readme classics.sh digests.sh serve.py authentication.py quorum.py explore.sh compat/check.sh sweeps.sh cli.sh record.py \
-    pairs.py verdicts.sh settled.sh guests.sh libraft.sh foreign.sh labs.sh page.py debug.py figures.py ci.py throughput.sh files.sh loaded.sh memory.sh names.sh \
-    installed.sh completion.sh version.sh setup.sh plugin_cases.sh
-.PHONY: $(TRIES:%=try-%)
-$(filter %.sh %.py,$(TRIES:%=try-%)): try-%:
-	@env -u MAKEFLAGS -u MAKELEVEL tests/$* $(if $(filter installed.sh completion.sh,$*),build/installed/usr,build/zksim)
-try-run-tests:
-	@$(B)/run-tests > build/run-tests.log 2>&1 || { cat build/run-tests.log; exit 1; }
-try-explore_flaws:
-	@tests/explore_flaws.sh build/zksim short > build/explore-flaws.log
-try-readme:
-	@tests/readme.sh
+# The tests of the program as users run it.  They run side by side, so the longest stand first.
+SCRIPTS := tests/guests.sh tests/cli.sh tests/labs.sh tests/compat/check.sh tests/foreign.sh tests/serve.py tests/record.py \
+    tests/explore.sh tests/memory.sh tests/files.sh tests/explore_flaws.sh tests/libraft.sh tests/readme.sh tests/sweeps.sh \
+    tests/figures.py tests/loaded.sh tests/classics.sh tests/digests.sh tests/authentication.py tests/quorum.py tests/pairs.py \
+    tests/verdicts.sh tests/settled.sh tests/page.py tests/debug.py tests/ci.py tests/throughput.sh tests/names.sh \
+    tests/plugin_cases.sh
+INSTALL_SCRIPTS := tests/installed.sh tests/completion.sh tests/version.sh tests/setup.sh
+# Those that do more with ZKSIM_SLOW=1, and those that are long as a whole.
+LONG_SCRIPTS = tests/flaws.sh tests/explore_whole.sh $(shell grep -lE 'is_slow|by_tier|ZKSIM_SLOW' $(SCRIPTS))
+
+# $(call try,TESTS): what a test prints is shown whole if it fails, and otherwise its last line and what it skipped.
+try = $(SUBMAKE) -k -Otarget $(1:%=try-%)
+PROGRAM := build/zksim
+ARGUMENT_readme.sh :=
+ARGUMENT_installed.sh := build/installed/usr
+ARGUMENT_completion.sh := build/installed/usr
+try-tests/%: FORCE
+	@log=$(B)/logs/$*.log; mkdir -p $$(dirname $$log); start=$$(date +%s); \
+	env -u MAKEFLAGS -u MAKELEVEL -u MODE -u PROGRAM tests/$* $(if $(filter undefined,$(origin ARGUMENT_$(*F))),$(PROGRAM),$(ARGUMENT_$(*F))) \
+	    > $$log 2>&1 || { cat $$log; exit 1; }; \
+	sed '$$d' $$log | grep SKIPPED; echo "$*, $$(($$(date +%s) - start)) s: $$(tail -n 1 $$log)"
+try-run-tests: FORCE
+	@$(B)/run-tests > $(B)/run-tests.log 2>&1 || { cat $(B)/run-tests.log; exit 1; }
+
+.PHONY: check-long long-tests
+LONG_CHECKS := long-tests determinism sanitized fuzz check-container check-arm64
+SLOW_CHECKS := apache kazoo check-report check-clusters check-install
+# $(call in_turn,TARGETS): each of them uses all cores.  One that fails does not keep the others from running.
+in_turn = failed=; for target in $(1); do \
+	start=$$(date +%s); $(MAKE) -s --no-print-directory $$target || failed="$$failed $$target"; \
+	echo "== make $$target: $$(($$(date +%s) - start)) s"; done; [ -z "$$failed" ] || { echo "FAILED:$$failed"; exit 1; }
+check-long:
+	@$(call in_turn,$(LONG_CHECKS))
+check-slow:
+	@$(call in_turn,$(LONG_CHECKS) $(SLOW_CHECKS))
+
+# With the program that users install.
+long-tests: setup-libraft
+	@$(SUBMAKE) all $(B)/run-tests $(FASTEST)
+	@ZKSIM_SLOW=1 $(call try,run-tests $(LONG_SCRIPTS)) PROGRAM=$(FASTEST)
+	@$(FASTEST) sweep scenarios/ --seeds 1..20 --strict $(JOBS)
+	@$(FASTEST) sweep scenarios/chaos.scn --seeds 1..1000 $(JOBS)
 
 golden: setup
 	@$(SUBMAKE) all $(B)/run-tests
@@ -332,18 +361,14 @@ check-warnings: setup-libraft
 	done
 all-objects: $(call objects,$(COMMANDS) $(PROTOCOL) $(SIM) $(CHECKER) $(TESTS) $(wildcard tests/bench/*.c tests/fuzz/*.c))
 
+# A sanitizer reserves terabytes of addresses, so no limit on them can be tried.
 sanitized: setup-slow
-	@$(SUBMAKE) MODE=asan all build/asan/run-tests
-	@tests/cli.sh build/asan/zksim
-	@tests/sweeps.sh build/asan/zksim
-	@tests/serve.py build/asan/zksim
-	@tests/record.py build/asan/zksim
-	@build/asan/run-tests
+	@$(SUBMAKE) MODE=asan build/asan/zksim build/asan/run-tests
+	@$(call try,run-tests $(filter-out tests/readme.sh tests/memory.sh,$(SCRIPTS))) MODE=asan PROGRAM=build/asan/zksim
 	@build/asan/zksim sweep scenarios/chaos*.scn --seeds 1..20 $(JOBS)
-	@$(SUBMAKE) all
 
 # A fixed number of runs from a fixed seed and an empty corpus; with FUZZ_SECONDS, for so long from the corpus of the calls before.
-FUZZ_RUNS ?= 20000
+FUZZ_RUNS ?= 100000
 FUZZ_SEED ?= 1
 FUZZERS := $(notdir $(basename $(wildcard tests/fuzz/*.c)))
 fuzz: setup-slow
@@ -392,17 +417,6 @@ kazoo: setup-apache
 	    -p zksim_kazoo -p no:cacheprovider -k 'not ($(KAZOO_LEFT_OUT))' --pyargs $(KAZOO_TESTS:%=kazoo.tests.test_%) > build/kazoo.log 2>&1 || \
 	    { tail -40 build/kazoo.log; exit 1; }
 	@grep -E '[0-9]+ passed' build/kazoo.log
-
-check-slow: sanitized determinism fuzz apache kazoo check-report check-install
-	@tests/flaws.sh build/zksim
-	@tests/classics.sh build/zksim slow
-	@tests/explore_flaws.sh build/zksim
-	@tests/explore_whole.sh build/zksim
-	@tests/pairs.py build/zksim slow
-	@ZKSIM_SLOW=1 $(B)/run-tests explore explore-lockstep
-	@tests/labs.sh build/zksim 200
-	@build/zksim sweep scenarios/ --seeds 1..20 --strict $(JOBS)
-	@build/zksim sweep scenarios/chaos.scn --seeds 1..1000 $(JOBS)
 
 .PHONY: check-report
 check-report: setup-browser
