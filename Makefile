@@ -70,12 +70,12 @@ $(B)/sim/%.o $(B)/checker/%.o $(B)/tests/%.o: CFLAGS += -D_DEFAULT_SOURCE $(HOST
 $(B)/sim/cmd/main.o: CFLAGS += -DZKSIM_VERSION='"$(VERSION)"'
 $(B)/sim/cmd/main.o: build/version
 # These hold other files as texts.
-$(B)/sim/guest/compile.o: $(wildcard sim/guest/inside/*)
+$(B)/sim/plugin/compile.o: $(wildcard sim/plugin/inside/*)
 $(B)/sim/cmd/new.o: scenarios/protocols/echo.c scenarios/protocols/echo.scn
-$(B)/sim/cmd/page/page.o: $(wildcard plots/page*)
+$(B)/sim/cmd/render/page/page.o: $(wildcard plots/page*)
 
 PROTOCOL := $(shell find protocol -name '*.c' | sort)
-SIM := $(shell find sim -name '*.c' -not -path 'sim/cmd/*' -not -path 'sim/guest/inside/*' | sort)
+SIM := $(shell find sim -name '*.c' -not -path 'sim/cmd/*' -not -path 'sim/plugin/inside/*' | sort)
 CHECKER := $(shell find checker -name '*.c' | sort)
 COMMANDS := $(shell find sim/cmd -name '*.c' | sort)
 TESTS := $(shell find tests -name '*.c' -not -path 'tests/data/*' -not -path 'tests/compat/*' -not -path 'tests/fuzz/*' -not -path 'tests/bench/*' -not -path 'tests/apache/*' | sort)
@@ -168,10 +168,10 @@ $(B)/flaws-seen: $(B)/tests/bench/flaws_seen.o $(LIBRARIES)
 	$(CC) $(OPTIMISE) $(LINK) $^ -o $@ $(HOST_LDLIBS)
 
 # What is linked into a compiled protocol of one's own (zksim.h): with the options that compile.c uses.
-$(B)/sim/guest/inside/inside.o: sim/guest/inside/inside.c $(wildcard sim/guest/inside/*.h)
+$(B)/sim/plugin/inside/inside.o: sim/plugin/inside/inside.c $(wildcard sim/plugin/inside/*.h)
 	@mkdir -p $(@D)
 	$(CC) -std=gnu11 -O2 -g -fPIC -fno-builtin -fno-lto -w -U_FORTIFY_SOURCE -c $< -o $@
-$(B)/libzksim.a: $(B)/sim/guest/inside/inside.o
+$(B)/libzksim.a: $(B)/sim/plugin/inside/inside.o
 
 $(B)/libprotocol.a: $(call objects,$(PROTOCOL))
 $(B)/libsim.a: $(call objects,$(SIM))
@@ -209,8 +209,10 @@ TUNING := -fno-plt -fno-tree-vectorize $(TUNING_$(firstword $(subst -, ,$(shell 
 ACROSS_FILES := $(LTO) $(TUNING) --param max-inline-insns-auto=250 --param max-inline-insns-single=400 --param inline-unit-growth=200
 BY_COUNTS := -fbranch-probabilities -fprofile-correction -fprofile-partial-training -Wno-missing-profile -Wno-coverage-mismatch
 
-TRAINED := $(filter-out protocol/commit/% protocol/recipes/%,$(PROTOCOL)) $(sort $(wildcard checker/*.c \
-	$(patsubst %,checker/%/*.c,clients servers explore/store explore/space explore/search) $(patsubst %,sim/%/*.c,time world record clients referee)))
+TRAINED_FOLDERS := $(addprefix checker/,spec history passes/clients passes/servers passes/self explore/store explore/space explore/search) \
+	$(addprefix sim/,time world record clients step_checks)
+TRAINED := $(filter-out protocol/commit/% protocol/recipes/%,$(PROTOCOL)) $(wildcard checker/*.c) \
+	$(foreach folder,$(TRAINED_FOLDERS),$(or $(sort $(wildcard $(folder)/*.c)),$(error TRAINED_FOLDERS: $(folder) has no sources)))
 UNTRAINED := $(call objects,$(COMMANDS) $(filter-out $(TRAINED),$(PROTOCOL) $(SIM) $(CHECKER)))
 $(foreach folder,sim checker,$(T)/counting/$(folder)/%.o $(T)/$(folder)/%.o): private CFLAGS += -D_DEFAULT_SOURCE $(HOST_CFLAGS)
 
@@ -288,20 +290,18 @@ demo: setup-demo
 
 test: setup-libraft
 	@$(SUBMAKE) all $(B)/run-tests purity
-	@tests/protocol.sh build/zksim
+	@tests/cli/protocol.sh build/zksim
 	@rm -rf build/installed && $(MAKE) -s --no-print-directory install LTO= DESTDIR=build/installed PREFIX=/usr
 	@$(call try,run-tests $(SCRIPTS) $(INSTALL_SCRIPTS))
 	@cat $(B)/run-tests.log
 
+ONLY_LONG := tests/cli/flaws.sh tests/cli/explore_whole.sh
 # The tests of the program as users run it.  They run side by side, so the longest stand first.
-SCRIPTS := tests/guests.sh tests/cli.sh tests/labs.sh tests/compat/check.sh tests/foreign.sh tests/serve.py tests/record.py \
-    tests/explore.sh tests/memory.sh tests/files.sh tests/explore_flaws.sh tests/libraft.sh tests/readme.sh tests/sweeps.sh \
-    tests/figures.py tests/loaded.sh tests/classics.sh tests/digests.sh tests/authentication.py tests/quorum.py tests/pairs.py \
-    tests/verdicts.sh tests/settled.sh tests/page.py tests/debug.py tests/ci.py tests/throughput.sh tests/names.sh \
-    tests/plugin_cases.sh
-INSTALL_SCRIPTS := tests/installed.sh tests/completion.sh tests/version.sh tests/setup.sh
+LONGEST := tests/cli/plugins.sh tests/cli/cli.sh tests/cli/labs.sh tests/compat/check.sh tests/cli/foreign.sh tests/live/serve.py
+SCRIPTS := $(LONGEST) $(filter-out $(LONGEST) $(ONLY_LONG) tests/cli/browser.py tests/cli/protocol.sh,$(sort $(wildcard tests/live/*.py tests/cli/*.sh tests/cli/*.py)))
+INSTALL_SCRIPTS := tests/install/installed.sh tests/install/completion.sh tests/install/version.sh tests/install/setup.sh
 # Those that do more with ZKSIM_SLOW=1, and those that are long as a whole.
-LONG_SCRIPTS = tests/flaws.sh tests/explore_whole.sh $(shell grep -lE 'is_slow|by_tier|ZKSIM_SLOW' $(SCRIPTS))
+LONG_SCRIPTS = $(ONLY_LONG) $(shell grep -lE 'is_slow|by_tier|ZKSIM_SLOW' $(SCRIPTS))
 
 # $(call try,TESTS): what a test prints is shown whole if it fails, and otherwise its last line and what it skipped.
 try = $(SUBMAKE) -k -Otarget $(1:%=try-%)
@@ -339,16 +339,16 @@ long-tests: setup-libraft
 golden: setup
 	@$(SUBMAKE) all $(B)/run-tests
 	@ZKSIM_REWRITE=1 $(B)/run-tests > build/golden.log || true
-	@tests/digests.sh build/zksim rewrite
-	@tests/readme.sh --rewrite
+	@tests/cli/digests.sh build/zksim rewrite
+	@tests/cli/readme.sh --rewrite
 	@git diff --stat
 
 # The build with sanitizers is held to the digests by `make sanitized`.
 determinism: setup-slow
 	@$(SUBMAKE) $(FASTEST)
-	@echo '== trained'; tests/digests.sh $(FASTEST)
+	@echo '== trained'; tests/cli/digests.sh $(FASTEST)
 	@for variant in "MODE=debug CC=gcc" "MODE=release CC=clang" "MODE=debug CC=clang" "MODE=release CC=gcc"; do \
-	    echo "== $$variant"; $(SUBMAKE) $$variant all && tests/digests.sh build/zksim || exit 1; \
+	    echo "== $$variant"; $(SUBMAKE) $$variant all && tests/cli/digests.sh build/zksim || exit 1; \
 	done
 
 COMPILERS ?= gcc clang
@@ -364,7 +364,7 @@ all-objects: $(call objects,$(COMMANDS) $(PROTOCOL) $(SIM) $(CHECKER) $(TESTS) $
 # A sanitizer reserves terabytes of addresses, so no limit on them can be tried.
 sanitized: setup-slow
 	@$(SUBMAKE) MODE=asan build/asan/zksim build/asan/run-tests
-	@$(call try,run-tests $(filter-out tests/readme.sh tests/memory.sh,$(SCRIPTS))) MODE=asan PROGRAM=build/asan/zksim
+	@$(call try,run-tests $(filter-out tests/cli/readme.sh tests/cli/memory.sh,$(SCRIPTS))) MODE=asan PROGRAM=build/asan/zksim
 	@build/asan/zksim sweep scenarios/chaos*.scn --seeds 1..20 $(JOBS)
 
 # A fixed number of runs from a fixed seed and an empty corpus; with FUZZ_SECONDS, for so long from the corpus of the calls before.
@@ -412,7 +412,7 @@ KAZOO_LEFT_OUT := TestReadOnlyMode
 KAZOO_TESTS := client watchers lock barrier queue counter party partitioner election lease cache connection
 kazoo: setup-apache
 	@$(SUBMAKE) all
-	@PYTHONPATH=sim/live ZKSIM=$(CURDIR)/build/zksim /usr/bin/python3 -m pytest -q -p no:cacheprovider tests/kazoo/test_zksim.py
+	@PYTHONPATH=sim/live/python ZKSIM=$(CURDIR)/build/zksim /usr/bin/python3 -m pytest -q -p no:cacheprovider tests/kazoo/test_zksim.py
 	@PYTHONPATH=tests/kazoo ZKSIM=build/zksim ZKSIM_REPORT=build/kazoo-verdicts.txt timeout 600 /usr/bin/python3 -m pytest -q \
 	    -p zksim_kazoo -p no:cacheprovider -k 'not ($(KAZOO_LEFT_OUT))' --pyargs $(KAZOO_TESTS:%=kazoo.tests.test_%) > build/kazoo.log 2>&1 || \
 	    { tail -40 build/kazoo.log; exit 1; }
@@ -421,26 +421,26 @@ kazoo: setup-apache
 .PHONY: check-report
 check-report: setup-browser
 	@$(SUBMAKE) all
-	@tests/browser.py build/zksim build/pages
+	@tests/cli/browser.py build/zksim build/pages
 
 .PHONY: check-arm64 check-clusters check-container
 check-arm64: setup
 	@$(SETUP) $(ARM64_PACKAGES)
 	@$(SUBMAKE) all
-	@tests/arm64.sh build/zksim
+	@tests/install/arm64.sh build/zksim
 
 check-clusters: setup
 	@$(SETUP) $(CLUSTER_PACKAGES)
 	@$(SUBMAKE) all
-	@$(SUDO) tests/clusters.py build/zksim
+	@$(SUDO) tests/install/clusters.py build/zksim
 
 check-container: setup-slow
-	@$(SUDO) env WERROR=$(WERROR) tests/container.sh
+	@$(SUDO) env WERROR=$(WERROR) tests/install/container.sh
 
 check-install: package
-	@$(SUDO) tests/package.sh build/package/*.deb
-	@$(SUDO) tests/package.sh build/package/*.deb trixie
-	@tests/clone.sh
+	@$(SUDO) tests/install/package.sh build/package/*.deb
+	@$(SUDO) tests/install/package.sh build/package/*.deb trixie
+	@tests/install/clone.sh
 
 bench: setup
 	@$(SUBMAKE) $(FASTEST)
@@ -465,7 +465,7 @@ HISTORIES ?= tests/data/foreign
 .PHONY: histories
 histories: setup
 	@$(SUBMAKE) all
-	@tests/histories.py build/zksim "$(HISTORIES)"
+	@tests/tools/histories.py build/zksim "$(HISTORIES)"
 
 bench-apache: setup-apache
 	@$(SUBMAKE) $(FASTEST) $(B)/load
@@ -485,11 +485,11 @@ bench-growth: setup
 SEED ?= 1
 COUNT ?= 230
 mutants: setup
-	@tests/mutants.py --seed $(SEED) --count $(COUNT) $(JOBS)
+	@tests/tools/mutants.py --seed $(SEED) --count $(COUNT) $(JOBS)
 
 .PHONY: coverage
 coverage: setup
-	@tests/coverage.py $(JOBS)
+	@tests/tools/coverage.py $(JOBS)
 
 bench-store: setup
 	@$(SUBMAKE) $(B)/bench-store
@@ -513,9 +513,9 @@ LINTS := lint-cppcheck lint-tidy lint-format lint-scenarios lint-scripts lint-st
 lint: setup-lint
 	@$(SUBMAKE) -k $(LINTS)
 lint-structure:
-	@tests/rooms.sh
-	@tests/links.sh
-	@tests/header_names.sh
+	@tests/lint/layers.sh
+	@tests/lint/links.sh
+	@tests/lint/header_names.sh
 lint-format:
 	@clang-format --dry-run -Werror $(C_FILES) $(SCENARIO_C)
 lint-cppcheck:
@@ -524,12 +524,12 @@ lint-tidy:
 	@$(call tidy,$(filter-out tests/apache/%,$(filter %.c,$(C_FILES))),-std=c11 -I. -D_DEFAULT_SOURCE "-DZKSIM_VERSION=\"\"" $(HOST_CFLAGS))
 # cppcheck takes `.number = ++number` in an initialiser for two changes of one variable.
 lint-scenarios:
-	@$(CPPCHECK) --suppress=unknownEvaluationOrder -Isim/guest/inside scenarios
-	@$(call tidy,$(filter %.c,$(SCENARIO_C)),-std=gnu11 -Isim/guest/inside)
+	@$(CPPCHECK) --suppress=unknownEvaluationOrder -I sim/plugin/inside scenarios
+	@$(call tidy,$(filter %.c,$(SCENARIO_C)),-std=gnu11 -I sim/plugin/inside)
 # NODE_PATH: a Node.js that is not Debian's does not look where Debian keeps eslint's modules.
 lint-scripts:
 	@tests/lint/scripts.sh
-	@mypy --no-error-summary --cache-dir=build/mypy --strict --ignore-missing-imports sim/live/zksim.py
+	@mypy --no-error-summary --cache-dir=build/mypy --strict --ignore-missing-imports sim/live/python/zksim.py
 	@NODE_PATH=/usr/share/nodejs eslint --format unix plots/*.js
 	@tsc --checkJs --noEmit --strict --target es2021 --lib es2021,dom,dom.iterable plots/*.js
 
@@ -554,11 +554,11 @@ install:
 install-files:
 	@install -D $(FASTEST) $(DESTDIR)$(PREFIX)/bin/zksim
 	@install -D -m 644 -t $(SHARED)/zksim/plots plots/*.gp
-	@install -D -m 644 -t $(SHARED)/zksim/python sim/live/zksim.py
-	@install -D -m 644 sim/guest/inside/zksim.h $(DESTDIR)$(PREFIX)/include/zksim.h
+	@install -D -m 644 -t $(SHARED)/zksim/python sim/live/python/zksim.py
+	@install -D -m 644 sim/plugin/inside/zksim.h $(DESTDIR)$(PREFIX)/include/zksim.h
 	@install -D -m 644 $(B)/libzksim.a $(DESTDIR)$(PREFIX)/lib/libzksim.a
 	@mkdir -p $(SHARED)/pkgconfig
-	@sed 's|@PREFIX@|$(PREFIX)|; s|@VERSION@|$(VERSION)|' sim/guest/zksim.pc.in > $(SHARED)/pkgconfig/zksim.pc
+	@sed 's|@PREFIX@|$(PREFIX)|; s|@VERSION@|$(VERSION)|' sim/plugin/zksim.pc.in > $(SHARED)/pkgconfig/zksim.pc
 	@cd scenarios && find . -name '*.scn' -o -name '*.md' -o -name '*.[ch]' -o -name 'lab.ini' -o -name '*.patch' | xargs -I {} install -D -m 644 {} $(abspath $(SHARED))/zksim/scenarios/{}
 	@install -D -t $(SHARED)/zksim/scenarios scenarios/demo.sh
 	@if [ -e build/man/zksim.1 ]; then install -D -m 644 -t $(SHARED)/man/man1 build/man/*.1; \

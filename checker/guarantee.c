@@ -3,7 +3,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "checker/history.h"
+#include "checker/history/history.h"
 
 static const struct guarantee catalogue[GUARANTEE_COUNT] = {
     [GUARANTEE_LINEARIZABLE_WRITES] =

@@ -1,4 +1,4 @@
-/* What zksim decided and decoded, as objects: sim/cmd/page/page_data.h says what the numbers are. */
+/* What zksim decided and decoded, as objects: sim/cmd/render/page/page_data.h says what the numbers are. */
 "use strict";
 
 /** @typedef {{time: number, kind: number, from: number, to: number, label: string, detail: string, zxid: string, session: string, paths: string[], look: string, flags: number}} Row */

@@ -33,7 +33,7 @@ enum node_kind {
     NODE_SERVER,
     NODE_CLIENT,
     NODE_PARTICIPANT, /* a site of an atomic commit (commit/participant.h) */
-    NODE_GUEST,       /* of a protocol that somebody else wrote (sim/guest/guest.h) */
+    NODE_GUEST,       /* of a protocol that somebody else wrote (sim/plugin/plugin.h) */
 };
 
 struct deadline {

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "checker/history.h"
+#include "checker/history/history.h"
 #include "protocol/wire/op.h"
 
 struct moment {

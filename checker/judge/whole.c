@@ -2,7 +2,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "checker/history.h"
+#include "checker/history/history.h"
 #include "checker/judge/formats/edn.h"
 #include "checker/judge/judge.h"
 #include "checker/judge/recorded.h"

@@ -5,7 +5,7 @@
 #include "protocol/base/ensure.h"
 #include "protocol/base/hash.h"
 #include "protocol/election/links.h"
-#include "protocol/server/activation.h"
+#include "protocol/server/reconfig/activation.h"
 #include "protocol/server/server_state.h"
 
 void election_init(struct server *server)

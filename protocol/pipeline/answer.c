@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "protocol/pipeline/access.h"
-#include "protocol/server/client_port.h"
+#include "protocol/server/clients/client_port.h"
 #include "protocol/server/server_state.h"
 #include "protocol/tree/path.h"
 #include "protocol/wire/frame.h"

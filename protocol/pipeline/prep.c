@@ -4,7 +4,7 @@
 
 #include "protocol/base/ensure.h"
 #include "protocol/base/hash.h"
-#include "protocol/server/local_sessions.h"
+#include "protocol/server/sessions/local_sessions.h"
 #include "protocol/server/server_state.h"
 
 void prep_init(struct prep *prep)

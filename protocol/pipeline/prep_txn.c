@@ -3,7 +3,7 @@
 
 #include "protocol/base/ensure.h"
 #include "protocol/pipeline/access.h"
-#include "protocol/server/activation.h"
+#include "protocol/server/reconfig/activation.h"
 #include "protocol/server/server_state.h"
 #include "protocol/tree/path.h"
 #include "protocol/tree/quota.h"

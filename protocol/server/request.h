@@ -10,7 +10,7 @@
 #include <sys/queue.h>
 
 #include "protocol/node.h"
-#include "protocol/server/identity.h"
+#include "protocol/server/clients/identity.h"
 #include "protocol/server/proposal.h"
 
 /* Who may act for a session: nobody yet, this server's own connections, or the learner behind a quorum connection. */

@@ -4,12 +4,12 @@
 #include "protocol/base/hash.h"
 #include "protocol/base/text.h"
 #include "protocol/pipeline/scheme.h"
-#include "protocol/server/activation.h"
-#include "protocol/server/client_port.h"
+#include "protocol/server/reconfig/activation.h"
+#include "protocol/server/clients/client_port.h"
 #include "protocol/server/lifecycle.h"
-#include "protocol/server/local_sessions.h"
+#include "protocol/server/sessions/local_sessions.h"
 #include "protocol/server/ports.h"
-#include "protocol/server/read_only.h"
+#include "protocol/server/clients/read_only.h"
 #include "protocol/server/server_state.h"
 
 #define IDLE_BUCKET_NS (10 * NS_PER_SECOND)

@@ -4,7 +4,7 @@
 
 #include "protocol/base/ensure.h"
 #include "protocol/base/hash.h"
-#include "protocol/server/activation.h"
+#include "protocol/server/reconfig/activation.h"
 #include "protocol/server/server_state.h"
 #include "protocol/wire/packet.h"
 #include "protocol/zab/relay.h"

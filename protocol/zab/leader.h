@@ -35,7 +35,7 @@
 #include "protocol/server/connection.h"
 #include "protocol/server/request.h"
 #include "protocol/server/server.h"
-#include "protocol/server/verifier.h"
+#include "protocol/server/reconfig/verifier.h"
 
 enum leader_state {
     LEADER_DISCOVERY,

@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "protocol/base/ensure.h"
-#include "protocol/server/activation.h"
+#include "protocol/server/reconfig/activation.h"
 #include "protocol/server/replica.h"
 #include "protocol/server/server_state.h"
 #include "protocol/storage/recovery.h"

@@ -3,10 +3,10 @@
 
 #include "checker/guarantee.h"
 #include "sim/cmd/check_foreign.h"
-#include "sim/cmd/ci.h"
-#include "sim/cmd/command.h"
-#include "sim/cmd/judge.h"
-#include "sim/cmd/report.h"
+#include "sim/cmd/sweep/ci.h"
+#include "sim/cmd/cli/command.h"
+#include "sim/cmd/expect/expect.h"
+#include "sim/cmd/render/results.h"
 #include "sim/record/record_names.h"
 #include "sim/store/store.h"
 

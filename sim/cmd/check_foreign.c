@@ -3,12 +3,12 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "sim/cmd/allocation.h"
-#include "sim/cmd/choice.h"
-#include "sim/cmd/ci.h"
-#include "sim/cmd/command.h"
-#include "sim/cmd/foreign_story.h"
-#include "sim/cmd/report.h"
+#include "sim/cmd/cli/allocation.h"
+#include "sim/cmd/cli/choice.h"
+#include "sim/cmd/sweep/ci.h"
+#include "sim/cmd/cli/command.h"
+#include "sim/cmd/render/foreign_story.h"
+#include "sim/cmd/render/results.h"
 #include "sim/store/store.h"
 #include "sim/words/output_file.h"
 #include "sim/words/printable.h"

@@ -4,8 +4,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "sim/cmd/command.h"
-#include "sim/cmd/installed.h"
+#include "sim/cmd/cli/command.h"
+#include "sim/cmd/cli/installed.h"
 
 static int play(char *folder)
 {

@@ -2,11 +2,11 @@
 #include <string.h>
 
 #include "checker/guarantee.h"
-#include "sim/cmd/choice.h"
-#include "sim/cmd/command.h"
-#include "sim/cmd/plot.h"
-#include "sim/cmd/scenario_files.h"
-#include "sim/cmd/terminal.h"
+#include "sim/cmd/cli/choice.h"
+#include "sim/cmd/cli/command.h"
+#include "sim/cmd/plot/plot.h"
+#include "sim/cmd/cli/scenario_files.h"
+#include "sim/cmd/cli/terminal.h"
 #include "sim/words/printable.h"
 #include "sim/words/text_file.h"
 #include "sim/world/fault.h"

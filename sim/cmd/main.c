@@ -9,9 +9,9 @@
 #include <unistd.h>
 
 #include "protocol/base/ensure.h"
-#include "sim/cmd/choice.h"
-#include "sim/cmd/command.h"
-#include "sim/cmd/terminal.h"
+#include "sim/cmd/cli/choice.h"
+#include "sim/cmd/cli/command.h"
+#include "sim/cmd/cli/terminal.h"
 
 #define STACK_OCTETS (256U << 10)
 #define STACK_PAGE 4096U

@@ -3,8 +3,8 @@
 #include <glib/gstdio.h>
 #include <string.h>
 
-#include "sim/cmd/command.h"
-#include "sim/guest/embed.h"
+#include "sim/cmd/cli/command.h"
+#include "sim/plugin/embed.h"
 
 EMBED(new_protocol, "scenarios/protocols/echo.c");
 EMBED(new_scenario, "scenarios/protocols/echo.scn");

@@ -1,421 +1,86 @@
-#include "sim/cmd/report.h"
-
+/* zksim report: the page, or the story as text, of a history. */
 #include <stdio.h>
 #include <string.h>
 
-#include "checker/rules/bound_rule.h"
-#include "sim/record/record_names.h"
-#include "sim/words/printable.h"
+#include "checker/guarantee.h"
+#include "sim/cmd/cli/command.h"
+#include "sim/cmd/render/page/page.h"
+#include "sim/cmd/render/page/page_data.h"
+#include "sim/cmd/cli/recorded.h"
+#include "sim/cmd/render/story.h"
+#include "sim/store/store.h"
+#include "sim/words/output_file.h"
 
-/* ---- JSON ---------------------------------------------------------------------------------------------------------- */
+/* ---- how to see the run again -------------------------------------------------------------------------------------- */
 
-void json_add_string(GString *out, const char *octets, size_t length)
+static bool is_schedule(const char *path)
 {
-    char *valid = g_utf8_make_valid(octets, (gssize)length);
-    g_string_append_c(out, '"');
-    for (const char *at = valid; *at != '\0'; at = g_utf8_find_next_char(at, NULL)) {
-        gunichar c = g_utf8_get_char(at);
-        switch (c) {
-        case '"':
-            g_string_append(out, "\\\"");
-            break;
-        case '\\':
-            g_string_append(out, "\\\\");
-            break;
-        case '\n':
-            g_string_append(out, "\\n");
-            break;
-        default:
-            if (c == '\t' || (!is_printable(c) && c <= 0xffff)) {
-                g_string_append_printf(out, "\\u%04x", c);
-            } else {
-                g_string_append_unichar(out, c);
-            }
-        }
-    }
-    g_string_append_c(out, '"');
-    g_free(valid);
-}
-
-static void add_pooled(GString *out, const struct record *record, struct pool_text text)
-{
-    struct bytes octets = record_octets(record, text);
-    json_add_string(out, octets.data == NULL ? "" : (const char *)octets.data, bytes_size(octets));
-}
-
-void json_add_tally(GString *out, const struct tally *tally)
-{
-    const char *name;
-    uint64_t value;
-    g_string_append(out, "\"counts\": {");
-    for (size_t i = 0; tally_item(tally, i, &name, &value); i++) {
-        g_string_append_printf(out, "%s\"%s\": %" G_GUINT64_FORMAT, i == 0 ? "" : ", ", name, value);
-    }
-    g_string_append_c(out, '}');
-}
-
-static const struct verdict_row *verdict_at(const struct record *record, guint index)
-{
-    return &g_array_index(record->verdicts, struct verdict_row, index);
-}
-
-static void add_json_verdicts(GString *out, const struct record *record)
-{
-    g_string_append(out, "\"verdicts\": [");
-    for (guint i = 0; i < record->verdicts->len; i++) {
-        const struct verdict_row *row = verdict_at(record, i);
-        g_string_append(out, i == 0 ? "{\"guarantee\": " : ", {\"guarantee\": ");
-        add_pooled(out, record, row->guarantee);
-        g_string_append_printf(out, ", \"verdict\": \"%s\", \"checked\": %" G_GINT64_FORMAT ", \"explanation\": ",
-                               record_verdict_name((int32_t)row->verdict), row->checked);
-        add_pooled(out, record, row->explanation);
-        g_string_append_c(out, '}');
-    }
-    g_string_append(out, "], ");
-}
-
-static void add_json_warnings(GString *out, const struct record *record)
-{
-    g_string_append(out, "\"warnings\": [");
-    for (guint i = 0; i < record->warnings->len; i++) {
-        g_string_append(out, i == 0 ? "" : ", ");
-        add_pooled(out, record, g_array_index(record->warnings, struct warning_row, i).text);
-    }
-    g_string_append(out, "], ");
-}
-
-void report_json(GString *out, const struct report_of_run *report)
-{
-    const struct record *record = report->record;
-    const struct run_info *run = &record->run;
-    struct tally tally;
-    tally_count(record, &tally);
-    g_string_append(out, "{\"scenario\": ");
-    add_pooled(out, record, run->scenario);
-    g_string_append_printf(out, ", \"seed\": %" G_GUINT64_FORMAT ", \"version\": ", run->seed);
-    add_pooled(out, record, run->version);
-    g_string_append(out, ", \"flaws\": ");
-    add_pooled(out, record, run->flaws);
-    g_string_append_printf(out,
-                           ", \"digest\": \"%016" G_GINT64_MODIFIER "x\", \"simulated_ns\": %" G_GINT64_FORMAT
-                           ", \"events\": %" G_GUINT64_FORMAT ", \"finished\": %s, \"as_expected\": %s, ",
-                           run->digest, run->simulated_ns, run->events, run->finished ? "true" : "false",
-                           *report->unmet == '\0' ? "true" : "false");
-    add_json_verdicts(out, record);
-    add_json_warnings(out, record);
-    json_add_tally(out, &tally);
-    g_string_append(out, "}\n");
-}
-
-/* ---- text: what broke, then the table -------------------------------------------------------------------------------- */
-
-static int length_of(struct pool_text text)
-{
-    return text.length < 0 ? 0 : text.length;
-}
-
-static const char *octets_of(const struct record *record, struct pool_text text)
-{
-    struct bytes octets = record_octets(record, text);
-    return octets.data == NULL ? "" : (const char *)octets.data;
-}
-
-static void add_heading(GString *out, const struct report_of_run *report)
-{
-    const struct record *record = report->record;
-    const struct run_info *run = &record->run;
-    g_string_append_printf(out, "%.*s  seed %" G_GUINT64_FORMAT, length_of(run->scenario),
-                           octets_of(record, run->scenario), run->seed);
-    if (length_of(run->flaws) > 0) {
-        g_string_append_printf(out, "  flaws: %.*s", run->flaws.length, octets_of(record, run->flaws));
-    }
-    g_string_append_c(out, '\n');
-    if (report->title != NULL) {
-        g_string_append_printf(out, "%s\n", report->title);
-    }
-    if (!run->finished) {
-        g_string_append(out, "This run was stopped half way; the results cover only what was recorded until then.\n");
-    }
-    if (run->livelock_node >= 0) {
-        g_string_append(out, "This run was stopped early, because a server kept working without getting anything done "
-                             "(livelockSteps).\n");
-    }
-}
-
-static void add_counts(GString *out, const struct record *record)
-{
-    struct tally tally;
-    const char *name;
-    uint64_t value;
-    tally_count(record, &tally);
-    g_string_append_printf(out, "%.3f s", (double)record->run.simulated_ns / 1e9);
-    if (record->run.events > 0) { /* otherwise somebody else's servers did it */
-        g_string_append_printf(out, " simulated, %" G_GUINT64_FORMAT " events", record->run.events);
-    }
-    for (size_t i = 0; tally_item(&tally, i, &name, &value); i++) {
-        if (value > 0) {
-            char *words = g_strdelimit(g_strdup(name), "_", ' ');
-            g_string_append_printf(out, ", %" G_GUINT64_FORMAT " %s", value, words);
-            g_free(words);
-        }
-    }
-    g_string_append_c(out, '\n');
-}
-
-static void add_explanation(GString *out, const struct record *record, const struct verdict_row *row)
-{
-    g_string_append_printf(out, "\n%.*s is %s:\n%.*s\n", length_of(row->guarantee), octets_of(record, row->guarantee),
-                           record_verdict_name((int32_t)row->verdict), length_of(row->explanation),
-                           octets_of(record, row->explanation));
-}
-
-static void add_explanations(GString *out, const struct record *record, enum verdict verdict)
-{
-    for (guint i = 0; i < record->verdicts->len; i++) {
-        if (verdict_at(record, i)->verdict == verdict) {
-            add_explanation(out, record, verdict_at(record, i));
-        }
-    }
-}
-
-/* What a guarantee holds in spite of. */
-static void add_allowed(GString *out, const struct record *record)
-{
-    for (guint i = 0; i < record->verdicts->len; i++) {
-        const struct verdict_row *row = verdict_at(record, i);
-        if (row->verdict == VERDICT_HOLDS && row->checked > 0 && length_of(row->explanation) > 0) {
-            g_string_append_printf(out, "\n%.*s holds.\n%.*s\n", length_of(row->guarantee),
-                                   octets_of(record, row->guarantee), length_of(row->explanation),
-                                   octets_of(record, row->explanation));
-        }
-    }
-}
-
-static void add_table(GString *out, const struct record *record, bool is_verbose)
-{
-    bool has_heading = false;
-    for (guint i = 0; i < record->verdicts->len; i++) {
-        const struct verdict_row *row = verdict_at(record, i);
-        if (row->checked == 0 && row->verdict != VERDICT_VIOLATED && !is_verbose) {
-            continue;
-        }
-        if (!has_heading) {
-            g_string_append_printf(out, "\n%-30s %-10s %10s\n", "guarantee", "verdict", "checked");
-            has_heading = true;
-        }
-        g_string_append_printf(out, "%-30.*s %-10s %10" G_GINT64_FORMAT "\n", length_of(row->guarantee),
-                               octets_of(record, row->guarantee), record_verdict_name((int32_t)row->verdict),
-                               row->checked);
-    }
-}
-
-/* What the scenario lacks if little was checked; "" if that is not why. */
-static const char *missing_line(const struct record *record)
-{
-    struct bound_rules rules;
-    rules_bind(record, &rules);
-    if (rules.has_protocol && rules.count == 0) {
-        return "; a line 'always RULE' says what your protocol must keep";
-    }
-    bool is_simulated = record->run.digest != 0;
-    bool has_idle_clients = record->sessions->len > 0 && record->operations->len == 0;
-    return is_simulated && has_idle_clients && !rules.has_protocol
-               ? "; a line 'workload NAME' gives the clients something to do"
-               : "";
-}
-
-/* What the table leaves out, so that nobody takes it for kept. */
-static void add_idle(GString *out, const struct record *record)
-{
-    guint idle = 0;
-    for (guint i = 0; i < record->verdicts->len; i++) {
-        idle += verdict_at(record, i)->verdict == VERDICT_HOLDS && verdict_at(record, i)->checked == 0;
-    }
-    if (idle > 0) {
-        g_string_append_printf(out, "%u guarantees had nothing to check%s\n", idle, missing_line(record));
-    }
-}
-
-static bool is_same_reason(const struct record *record, const struct verdict_row *a, const struct verdict_row *b)
-{
-    return a->verdict == VERDICT_UNKNOWN && b->verdict == VERDICT_UNKNOWN &&
-           length_of(a->explanation) == length_of(b->explanation) &&
-           memcmp(octets_of(record, a->explanation), octets_of(record, b->explanation),
-                  (size_t)length_of(a->explanation)) == 0;
-}
-
-/* Guarantees that are unknown for the same reason share a line, at the first of them. */
-static void add_reason(GString *out, const struct record *record, guint index)
-{
-    const struct verdict_row *row = verdict_at(record, index);
-    guint before = 0, all = 0;
-    for (guint i = 0; i < record->verdicts->len; i++) {
-        bool is_same = is_same_reason(record, row, verdict_at(record, i));
-        all += is_same;
-        before += is_same && i < index;
-    }
-    if (before > 0 || all == 0) {
-        return;
-    }
-    if (all == 1) {
-        g_string_append_printf(out, "%.*s is unknown: ", length_of(row->guarantee), octets_of(record, row->guarantee));
-    } else {
-        g_string_append_printf(out, "%u guarantees are unknown: ", all);
-    }
-    g_string_append_printf(out, "%.*s\n", length_of(row->explanation), octets_of(record, row->explanation));
-}
-
-static void add_reasons(GString *out, const struct record *record)
-{
-    for (guint i = 0; i < record->verdicts->len; i++) {
-        add_reason(out, record, i);
-    }
-}
-
-static void add_warnings(GString *out, const struct record *record)
-{
-    for (guint i = 0; i < record->warnings->len; i++) {
-        struct pool_text text = g_array_index(record->warnings, struct warning_row, i).text;
-        g_string_append_printf(out, "%swarning: %.*s\n", i == 0 ? "\n" : "", length_of(text), octets_of(record, text));
-    }
-}
-
-void report_text(GString *out, const struct report_of_run *report)
-{
-    const struct record *record = report->record;
-    add_heading(out, report);
-    add_counts(out, record);
-    add_explanations(out, record, VERDICT_VIOLATED);
-    add_allowed(out, record);
-    add_table(out, record, report->is_verbose);
-    if (report->is_verbose) {
-        add_explanations(out, record, VERDICT_UNKNOWN);
-    } else {
-        add_idle(out, record);
-        add_reasons(out, record);
-    }
-    add_warnings(out, record);
-    if (report->note != NULL) {
-        g_string_append_printf(out, "\n%s\n", report->note);
-    }
-    if (*report->unmet == '\0') {
-        bool was_cut_short =
-            record->run.quiet_from_ns != RECORD_NEVER && record->run.quiet_from_ns > record->run.simulated_ns;
-        g_string_append(out, was_cut_short ? "\nnothing broke so far\n" : "\nas expected\n");
-    } else {
-        g_string_append_printf(out, "\nNOT as expected: %s\n", report->unmet);
-    }
-    if (record->run.digest != 0) { /* of a live run there is none */
-        g_string_append_printf(out, "digest %016" G_GINT64_MODIFIER "x\n", record->run.digest);
-    }
-}
-
-/* ---- JUnit --------------------------------------------------------------------------------------------------------- */
-
-void report_junit_begin(GString *out, uint64_t tests, uint64_t failures, uint64_t errors)
-{
-    g_string_append_printf(
-        out,
-        "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuite name=\"zksim\" tests=\"%" G_GUINT64_FORMAT
-        "\" failures=\"%" G_GUINT64_FORMAT "\"",
-        tests, failures);
-    if (errors > 0) {
-        g_string_append_printf(out, " errors=\"%" G_GUINT64_FORMAT "\"", errors);
-    }
-    g_string_append(out, ">\n");
-}
-
-void report_junit_end(GString *out)
-{
-    g_string_append(out, "</testsuite>\n");
-}
-
-static void add_junit_failure(GString *out, const struct report_of_run *report)
-{
-    GString *story = g_string_new(NULL); /* begins with the message, which not all show */
-    g_string_append_printf(story, "%s\n%s\n", report->unmet, report->repeat == NULL ? "" : report->repeat);
-    add_explanations(story, report->record, VERDICT_VIOLATED);
-    add_reasons(story, report->record);
-    char *text = printable_xml(story->str, story->len);
-    char *unmet = printable_xml(report->unmet, strlen(report->unmet));
-    g_string_append_printf(out, "    <failure message=\"%s\">%s</failure>\n", unmet, text);
-    g_string_free(story, TRUE);
+    char *text = NULL;
+    bool is_there = g_file_get_contents(path, &text, NULL, NULL) != FALSE;
+    bool is = is_there ? g_str_has_prefix(text, "zksim schedule ") : g_str_has_suffix(path, ".schedule");
     g_free(text);
-    g_free(unmet);
+    return is;
 }
 
-void report_junit(GString *out, const struct report_of_run *report)
+char *page_repeat_of(const struct record *record)
 {
-    const struct record *record = report->record;
-    char *scenario = printable_xml(octets_of(record, record->run.scenario), (size_t)length_of(record->run.scenario));
-    g_string_append_printf(out, "  <testcase classname=\"%s\" name=\"seed %" G_GUINT64_FORMAT "\"", scenario,
-                           record->run.seed);
-    g_free(scenario);
-    if (*report->unmet == '\0' && record->warnings->len == 0) {
-        g_string_append(out, "/>\n");
-        return;
+    char *name = page_pooled(record, record->run.scenario);
+    char *repeat = NULL;
+    struct run_options options = {0};
+    struct scenario *scenario = recorded_scenario(record, &options, NULL);
+    if (record->run.digest != 0 && is_schedule(name)) {
+        repeat = g_strdup_printf("zksim replay %s", name);
+    } else if (record->run.digest != 0 && scenario != NULL) {
+        repeat = command_line_of_run(name, record->run.seed, &options);
     }
-    g_string_append(out, ">\n");
-    if (*report->unmet != '\0') {
-        add_junit_failure(out, report);
+    if (scenario != NULL) {
+        scenario_free(scenario);
     }
-    if (record->warnings->len > 0) {
-        GString *warnings = g_string_new(NULL);
-        add_warnings(warnings, record);
-        char *text = printable_xml(warnings->str + 1, warnings->len - 1);
-        g_string_append_printf(out, "    <system-out>%s</system-out>\n", text);
-        g_free(text);
-        g_string_free(warnings, TRUE);
-    }
-    g_string_append(out, "  </testcase>\n");
+    command_free_run_options(&options);
+    g_free(name);
+    return repeat;
 }
 
-void report_junit_case(GString *out, const char *class_name, const char *name, const char *why)
+/* ---- the command --------------------------------------------------------------------------------------------------- */
+
+static int report_on(const char *path, const char *output)
 {
-    char *parts[] = {printable_xml(class_name, strlen(class_name)), printable_xml(name, strlen(name)),
-                     why == NULL ? NULL : printable_xml(why, strlen(why))};
-    g_string_append_printf(out, "  <testcase classname=\"%s\" name=\"%s\"", parts[0], parts[1]);
-    if (why == NULL) {
-        g_string_append(out, "/>\n");
-    } else {
-        g_string_append_printf(out, ">\n    <failure message=\"%s\">%s</failure>\n  </testcase>\n", parts[1], parts[2]);
+    GError *error = NULL;
+    if (!output_check(output, story_kind(output), &error)) {
+        return command_fail(error);
     }
-    for (size_t i = 0; i < ARRAY_LENGTH(parts); i++) {
-        g_free(parts[i]);
+    struct record *record = recorded_load(path, &error);
+    if (record == NULL) {
+        return command_fail(error);
     }
+    check_all(record);
+    char *repeat = page_repeat_of(record);
+    int status = story_write(output, record, repeat, &error) ? STATUS_AS_EXPECTED : command_fail(error);
+    if (status == STATUS_AS_EXPECTED && page_is_meant(output) && record->messages->len == 0) {
+        fputs(
+            "zksim: this history has no messages, so the page draws none; the option '--record messages' keeps them\n",
+            stderr);
+    }
+    g_free(repeat);
+    record_free(record);
+    return status;
 }
 
-void report_junit_error(GString *out, const char *class_name, const char *name, const char *message, const char *text)
+int command_report(int argc, char **argv)
 {
-    char *parts[] = {printable_xml(class_name, strlen(class_name)), printable_xml(name, strlen(name)),
-                     printable_xml(message, strlen(message)), printable_xml(text, strlen(text))};
-    g_string_append_printf(out,
-                           "  <testcase classname=\"%s\" name=\"%s\">\n    <error message=\"%s\">%s\n%s</error>\n"
-                           "  </testcase>\n",
-                           parts[0], parts[1], parts[2], parts[2], parts[3]); /* not all show the message */
-    for (size_t i = 0; i < ARRAY_LENGTH(parts); i++) {
-        g_free(parts[i]);
+    char *output = NULL;
+    const GOptionEntry entries[] = {
+        {"output", 'o', 0, G_OPTION_ARG_FILENAME, &output,
+         "Write to OUT: a page if its name ends in .html, otherwise text (default: text on standard output)", "OUT"},
+        {0},
+    };
+    int status;
+    if (command_parse(&argc, &argv, "FILE",
+                      "Explains what broke in a history, as text or on a page that opens in any browser.", entries,
+                      &status)) {
+        status = argc == 2 ? report_on(argv[1], output == NULL ? "/dev/stdout" : output)
+                           : command_usage("report", "expected one FILE");
     }
-}
-
-/* ---- printing ------------------------------------------------------------------------------------------------------ */
-
-void report_print(const struct report_of_run *report, enum format format)
-{
-    GString *out = g_string_new(NULL);
-    switch (format) {
-    case FORMAT_TEXT:
-        report_text(out, report);
-        break;
-    case FORMAT_JSON:
-        report_json(out, report);
-        break;
-    case FORMAT_JUNIT:
-        report_junit_begin(out, 1, *report->unmet == '\0' ? 0 : 1, 0);
-        report_junit(out, report);
-        report_junit_end(out);
-        break;
-    }
-    command_print(out->str);
-    g_string_free(out, TRUE);
+    g_free(output);
+    return status;
 }

@@ -15,7 +15,7 @@
 #ifndef SIM_LIVE_LIVE_H
 #define SIM_LIVE_LIVE_H
 
-#include "sim/live/live_port.h"
+#include "sim/live/ports/live_port.h"
 #include "sim/run/simulation.h"
 
 struct live_options {

@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "protocol/server/server.h"
-#include "sim/live/live_belief.h"
-#include "sim/live/live_hold.h"
-#include "sim/live/live_sessions.h"
+#include "sim/live/tap/live_belief.h"
+#include "sim/live/ports/live_hold.h"
+#include "sim/live/tap/live_sessions.h"
 #include "sim/run/ensemble.h"
 #include "sim/time/clockwork.h"
 #include "sim/world/external.h"

@@ -1,4 +1,4 @@
-/* custom.h -- What visitors expect of a server (sim/visits/): the customs of ZooKeeper that no simulated client depends on.
+/* custom.h -- What visitors expect of a server (sim/conformance/): the customs of ZooKeeper that no simulated client depends on.
  *
  * X(custom, what kind of value it is about, what a server does).  Histories store the numbers: a new one comes last.
  */

@@ -1,4 +1,4 @@
-/* misstep.h -- The rules that a client, a server or a site of an atomic commit can be seen to break in a single step (OBSERVE_MISSTEP, sim/referee/). */
+/* misstep.h -- The rules that a client, a server or a site of an atomic commit can be seen to break in a single step (OBSERVE_MISSTEP, sim/step_checks/). */
 #ifndef SIM_RECORD_MISSTEP_H
 #define SIM_RECORD_MISSTEP_H
 

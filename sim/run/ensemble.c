@@ -4,9 +4,9 @@
 #include "protocol/client/client.h"
 #include "protocol/pipeline/scheme.h"
 #include "protocol/server/server.h"
-#include "sim/clients/guest_client.h"
+#include "sim/clients/plugin_client.h"
 #include "sim/clients/script.h"
-#include "sim/guest/invariant.h"
+#include "sim/plugin/invariant.h"
 #include "sim/world/external.h"
 
 #define CROWD 1000                           /* more clients than that */

@@ -12,7 +12,7 @@
 #ifndef SIM_RUN_PLAN_H
 #define SIM_RUN_PLAN_H
 
-#include "sim/run/plan_guests.h"
+#include "sim/run/plan_plugins.h"
 #include "sim/run/simulation.h"
 #include "sim/scenario/scenario.h"
 

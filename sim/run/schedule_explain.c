@@ -1,7 +1,7 @@
 /* What a move means, for comments and listings. */
 #include "protocol/message.h"
 #include "protocol/wire/op.h"
-#include "sim/guest/guest.h"
+#include "sim/plugin/plugin.h"
 #include "sim/record/record_names.h"
 #include "sim/run/schedule.h"
 #include "sim/run/stage.h"

@@ -1,6 +1,6 @@
 #include "sim/run/simulation.h"
 #include "sim/clients/recipe_application.h"
-#include "sim/referee/referee.h"
+#include "sim/step_checks/referee.h"
 
 #include <string.h>
 
@@ -11,7 +11,7 @@
 #include "sim/run/settling.h"
 #include "sim/run/simulation_internal.h"
 #include "sim/store/data_directory.h"
-#include "sim/visits/visits.h"
+#include "sim/conformance/visits.h"
 #include "sim/world/external.h"
 
 G_DEFINE_QUARK(zksim - simulation - error, simulation_error)

@@ -21,7 +21,7 @@
 #include "sim/scenario/explore_plan.h"
 #include "sim/scenario/scenario_commit.h"
 #include "sim/scenario/scenario_groups.h"
-#include "sim/scenario/scenario_guests.h"
+#include "sim/scenario/scenario_plugins.h"
 #include "sim/time/setting.h"
 #include "sim/words/scenario_line.h"
 #include "sim/world/fault.h"

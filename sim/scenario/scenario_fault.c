@@ -5,7 +5,7 @@
 #include "protocol/base/ensure.h"
 #include "protocol/storage/disk_image.h"
 #include "sim/record/record_names.h"
-#include "sim/scenario/scenario_guest_words.h"
+#include "sim/scenario/scenario_plugin_words.h"
 #include "sim/world/clock.h"
 
 /* ---- targets --------------------------------------------------------------------------------------------------- */

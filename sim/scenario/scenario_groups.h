@@ -1,4 +1,4 @@
-/* scenario_groups.h -- Groups and weights of the servers that vote: hierarchical quorums (protocol/server/hierarchy.h).
+/* scenario_groups.h -- Groups and weights of the servers that vote: hierarchical quorums (protocol/server/reconfig/hierarchy.h).
  *
  *   groups 1 2 3 | 4 5 6 | 7 8 9      servers by their numbers; every voter is in one group
  *   weight 4 0                        1 if nothing is said
@@ -10,7 +10,7 @@
 
 #include <glib.h>
 
-#include "protocol/server/hierarchy.h"
+#include "protocol/server/reconfig/hierarchy.h"
 #include "protocol/server/server.h"
 
 struct scenario;

@@ -6,7 +6,7 @@
 #include "protocol/recipes/recipe.h"
 #include "sim/chaos/chaos.h"
 #include "sim/scenario/scenario_fault.h"
-#include "sim/scenario/scenario_guest_words.h"
+#include "sim/scenario/scenario_plugin_words.h"
 #include "sim/scenario/scenario_observation.h"
 
 /* ---- what there is --------------------------------------------------------------------------------------------- */

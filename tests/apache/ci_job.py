@@ -2,7 +2,7 @@
 """tests/apache/ci_job.py ZKSIM: the steps of the CI job in sim/live/record.md, in a small project, with Apache ZooKeeper as its service.
 
 ADDRESS becomes this repository, and 2181 a free port.  `make install` and `pip` change nothing on this machine: the job gets ZKSIM, and Debian's kazoo
-and pytest.  tests/clone.sh installs a clone for real."""
+and pytest.  tests/install/clone.sh installs a clone for real."""
 import glob
 import os
 import re

@@ -22,7 +22,7 @@ from kazoo.retry import KazooRetry
 
 from ensembles import Apache
 
-sys.path.append(os.path.join(os.path.dirname(__file__), "../../sim/live"))
+sys.path.append(os.path.join(os.path.dirname(__file__), "../../sim/live/python"))
 import zksim  # noqa: E402
 
 logging.getLogger("kazoo").setLevel(logging.CRITICAL)

@@ -24,7 +24,7 @@ import wire
 from ensembles import Apache, Simulated, require_same
 from zkcli import CLIENT, normalised
 
-sys.path.append(os.path.join(os.path.dirname(__file__), ".."))
+sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
 import digest_md5  # noqa: E402
 
 JAAS = """\

@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "checker/guarantee.h"
-#include "checker/history.h"
+#include "checker/history/history.h"
 #include "checker/judge/judge.h"
 #include "checker/shrink/signature.h"
 #include "protocol/base/ensure.h"

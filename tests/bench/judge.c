@@ -1,4 +1,4 @@
-/* judge.c -- How fast others' histories are judged, and in how much memory: generated ones whose truth is known (tests/foreign_clients.h).
+/* judge.c -- How fast others' histories are judged, and in how much memory: generated ones whose truth is known (tests/support/foreign_clients.h).
  *
  * Each row runs in a process of its own: seconds are those of the processor, RUNS times, least and most; memory is the greatest that the process had.
  * A history is written as Jepsen's history.edn, read and judged as `zksim check` does it.  "changed": a read half way
@@ -14,7 +14,7 @@
 
 #include "checker/judge/judge.h"
 #include "protocol/base/ensure.h"
-#include "tests/foreign_clients.h"
+#include "tests/support/foreign_clients.h"
 
 #define RUNS 5
 

@@ -1,4 +1,4 @@
-/* Linked into the program whose lines tests/mutant_builds.py counts, so that the workers of a sweep, too, write down what they reached. */
+/* Linked into the program whose lines tests/tools/mutant_builds.py counts, so that the workers of a sweep, too, write down what they reached. */
 #include <signal.h>
 #include <sys/types.h>
 

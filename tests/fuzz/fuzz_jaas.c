@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "protocol/base/ensure.h"
-#include "sim/live/live_jaas.h"
+#include "sim/live/auth/live_jaas.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

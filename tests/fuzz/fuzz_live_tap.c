@@ -7,7 +7,7 @@
 
 #include "protocol/base/ensure.h"
 #include "protocol/wire/jute.h"
-#include "sim/live/live_tap.h"
+#include "sim/live/tap/live_tap.h"
 #include "sim/record/record.h"
 #include "sim/world/external.h"
 

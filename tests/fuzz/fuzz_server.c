@@ -8,7 +8,7 @@
 
 #include "protocol/base/ensure.h"
 #include "protocol/outputs.h"
-#include "protocol/server/membership.h"
+#include "protocol/server/reconfig/membership.h"
 #include "protocol/server/server_state.h"
 #include "protocol/wire/frame.h"
 #include "protocol/wire/packet.h"

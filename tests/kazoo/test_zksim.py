@@ -1,4 +1,4 @@
-"""sim/live/zksim.py with kazoo and pytest, as users have it in their own tests.
+"""sim/live/python/zksim.py with kazoo and pytest, as users have it in their own tests.
 
     PYTHONPATH=sim/live ZKSIM=build/zksim pytest tests/kazoo/test_zksim.py
 """

@@ -1,4 +1,4 @@
-/* The state of the client's monitor as a small record, and that through the offline checker's replay (checker/clients/replay.c): so both give
+/* The state of the client's monitor as a small record, and that through the offline checker's replay (checker/passes/clients/replay.c): so both give
  * the same verdicts about what writes and reads answer.  Order in time is not replayed; the monitor follows it step by step. */
 #include <string.h>
 
@@ -37,7 +37,7 @@ static struct operation_row row_of(struct record *record, const struct client_op
 }
 
 /* A pending request whose session and xid are those of a transaction of another kind was taken for another one: a client that
- * did not set its watches again, say.  Then checker/pending.c has to find out. */
+ * did not set its watches again, say.  Then checker/history/pending.c has to find out. */
 static bool is_mistaken(const struct client_state *client, const struct client_operation *operation)
 {
     for (uint32_t i = 0; operation->phase == PHASE_PENDING && i < client->transaction_count; i++) {
@@ -77,7 +77,7 @@ static void add_operation(struct client_state *client, struct record *record, st
     }
 }
 
-/* Where requests are numbered from that were not answered: checker/pending.c looks for the greatest xid of the session. */
+/* Where requests are numbered from that were not answered: checker/history/pending.c looks for the greatest xid of the session. */
 static void add_session(const struct client_state *client, struct record *record, const struct client_session *session)
 {
     int32_t xid = session->xid;

@@ -7,7 +7,7 @@
 #define CHECKER_EXPLORE_MONITORS_CLIENT_STATE_H
 
 #include "checker/explore/monitors/monitor_internal.h"
-#include "checker/history.h"
+#include "checker/history/history.h"
 
 #define CLIENT_TRANSACTIONS_MAX 1024
 #define CLIENT_OPERATIONS_MAX 512

@@ -1,5 +1,5 @@
-/* Watches of clients, as in checker/clients/watches.c: watch-before-state, watch-exactly-once, no-lost-watch.  Of standing watches
- * (checker/clients/standing.h), which no script of an exploration can set, nothing is said. */
+/* Watches of clients, as in checker/passes/clients/watches.c: watch-before-state, watch-exactly-once, no-lost-watch.  Of standing watches
+ * (checker/passes/clients/standing.h), which no script of an exploration can set, nothing is said. */
 #include <inttypes.h>
 #include <string.h>
 

@@ -21,8 +21,8 @@
 #include "checker/explore/monitors/happening.h"
 #include "checker/explore/monitors/renaming.h"
 #include "checker/guarantee.h"
-#include "checker/rules/bound_rule.h"
-#include "protocol/server/hierarchy.h"
+#include "checker/passes/rules/bound_rule.h"
+#include "protocol/server/reconfig/hierarchy.h"
 
 #define MONITOR_NODES_MAX 64
 #define MONITOR_OCTETS_MAX 65536

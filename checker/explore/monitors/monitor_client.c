@@ -2,7 +2,7 @@
  * watch-exactly-once, no-lost-watch, ephemeral-lifetime, atomic-multi, sequential-names, session-uniqueness.
  *
  * What answers say is judged by the offline checker's own replay of the transactions in effect (client_replay.c); order within a session
- * and watches are followed here, as in checker/clients/order.c and checker/clients/watches.c.
+ * and watches are followed here, as in checker/passes/clients/order.c and checker/passes/clients/watches.c.
  *
  * What keeps the state small: a read is forgotten when it was answered, but for the greatest zxid that its session has seen; a write
  * that failed, with its transaction; what an established leader lacks; a lost write when its session is closed and it is not proposed; old

@@ -1,4 +1,4 @@
-/* ac-agreement, ac-validity, ac-stability, ac-non-blocking: what the sites of an atomic commit said, as in checker/applications/commit.c.
+/* ac-agreement, ac-validity, ac-stability, ac-non-blocking: what the sites of an atomic commit said, as in checker/passes/applications/commit.c.
  *
  * Who is blocked is judged where nothing can happen any more: a site in doubt that runs and says that it is blocked.  An abort although all
  * said yes is excused by whatever failed; patient monitors wait for the end with that.

@@ -1,5 +1,5 @@
 /* no-herd: of the waiters woken by an event on a znode there are no more than times it was, or may have been, created; as in
- * checker/applications/herd.c.  A monitor of its own, because it remembers every znode that was created.
+ * checker/passes/applications/herd.c.  A monitor of its own, because it remembers every znode that was created.
  */
 #include <inttypes.h>
 #include <string.h>

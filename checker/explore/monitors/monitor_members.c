@@ -1,4 +1,4 @@
-/* group-membership, as in checker/applications/members.c: no view of a group shows somebody whose session had ended; and, where nothing can happen any
+/* group-membership, as in checker/passes/applications/members.c: no view of a group shows somebody whose session had ended; and, where nothing can happen any
  * more, every member sees the members that are there.
  *
  * Remembered are sessions, each with its client and the zxids at which it began and ended, as far as they are known, and of each group who

@@ -1,4 +1,4 @@
-/* What clients said they hold, lead, did, took and read, as in checker/applications/: mutual-exclusion, fenced-exclusion, one-master,
+/* What clients said they hold, lead, did, took and read, as in checker/passes/applications/: mutual-exclusion, fenced-exclusion, one-master,
  * at-most-once-task, barrier-order, queue-exactly-once (nothing taken twice), fresh-reads, whole-configuration, counter-exactly-once; and,
  * where nothing can happen any more, no-abandoned-lock and no-forgotten-task.
  *

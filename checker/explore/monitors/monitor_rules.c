@@ -1,4 +1,4 @@
-/* no-crash, rules: protocols of one's own, as in checker/rules/rules.c, followed event by event.
+/* no-crash, rules: protocols of one's own, as in checker/passes/rules/rules.c, followed event by event.
  *
  * State: per rule what was said with each value of its key, in the order of the keys; a lock that nobody holds is forgotten.
  * Not here: rules that need time (`leads to`), and what is linearizable but no register: rules_can_be_followed() tells.

@@ -1,4 +1,4 @@
-/* bounded-staleness, as in checker/clients/staleness.c: who neither leads nor follows answers no read; a read behind a sync, both at one follower, shows
+/* bounded-staleness, as in checker/passes/clients/staleness.c: who neither leads nor follows answers no read; a read behind a sync, both at one follower, shows
  * every write that somebody had been told of before the sync was asked for.
  *
  * Remembered are what each server has become, the greatest zxid of a write that somebody was told of, of each unanswered read and sync what

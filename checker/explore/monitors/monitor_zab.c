@@ -1,5 +1,5 @@
 /* The servers among themselves: total-order, agreement, integrity, replica-agreement, one-leader-per-epoch,
- * committed-never-truncated, durable-acknowledged-writes; and of the order that primaries gave (zab_primary.c).  The statements are those of checker/servers/zab.c, made at every step.
+ * committed-never-truncated, durable-acknowledged-writes; and of the order that primaries gave (zab_primary.c).  The statements are those of checker/passes/servers/zab.c, made at every step.
  *
  *   entries    the transactions that were proposed or delivered, by zxid: who delivered them, the tree's digest after them
  *   servers    how far each has come, what its disk has

@@ -1,4 +1,4 @@
-/* The order that the primaries gave, as in checker/servers/primary.c: local-primary-order, global-primary-order, primary-integrity. */
+/* The order that the primaries gave, as in checker/passes/servers/primary.c: local-primary-order, global-primary-order, primary-integrity. */
 #include <inttypes.h>
 #include <string.h>
 

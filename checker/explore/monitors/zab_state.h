@@ -38,7 +38,7 @@ struct server {
     zxid_t durable; /* on its disk */
     zxid_t log;     /* end of its log, as leaderships count it */
     bool replaced;  /* a loaded snapshot will take the place of what is on disk */
-    /* as in checker/servers/primary.c */
+    /* as in checker/passes/servers/primary.c */
     uint32_t primary;           /* that it is, or was last; 0: none */
     uint32_t delivered_primary; /* of the broadcast it delivered last; 0: it moved silently since */
     zxid_t delivered;

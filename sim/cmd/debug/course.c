@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "sim/cmd/recorded.h"
+#include "sim/cmd/cli/recorded.h"
 #include "sim/run/replay.h"
 #include "sim/store/store.h"
 

@@ -9,7 +9,7 @@
 #include "sim/cmd/debug/course.h"
 #include "sim/cmd/debug/look.h"
 #include "sim/cmd/debug/talk.h"
-#include "sim/cmd/shrink.h"
+#include "sim/cmd/shrink/shrink.h"
 
 /* ---- under gdb ------------------------------------------------------------------------------------------------------- */
 

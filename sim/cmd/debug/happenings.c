@@ -4,7 +4,7 @@
 
 #include "protocol/vocabulary.h"
 #include "protocol/wire/op.h"
-#include "sim/cmd/diagram/diagram.h"
+#include "sim/cmd/render/diagram/diagram.h"
 #include "sim/record/record_names.h"
 
 /* ---- which ------------------------------------------------------------------------------------------------------- */

@@ -4,12 +4,12 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "sim/cmd/command.h"
+#include "sim/cmd/cli/command.h"
 #include "sim/cmd/debug/happenings.h"
 #include "sim/cmd/debug/look.h"
-#include "sim/cmd/diagram/diagram.h"
-#include "sim/cmd/page/page_words.h"
-#include "sim/cmd/shrink.h"
+#include "sim/cmd/render/diagram/diagram.h"
+#include "sim/cmd/render/page/page_words.h"
+#include "sim/cmd/shrink/shrink.h"
 #include "sim/words/quantity.h"
 
 #define CAUSES_MAX 8U

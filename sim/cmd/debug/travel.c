@@ -6,7 +6,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "sim/cmd/command.h"
+#include "sim/cmd/cli/command.h"
 
 #define SAVED_MAX 40U
 #define APART_FIRST 4000U /* events between two copies, at first */

@@ -6,9 +6,9 @@
 
 #include <gio/gio.h>
 
-#include "sim/cmd/installed.h"
+#include "sim/cmd/cli/installed.h"
 #include "sim/cmd/labs/submission.h"
-#include "sim/cmd/report.h"
+#include "sim/cmd/render/results.h"
 #include "sim/words/output_file.h"
 
 /* ---- the class ------------------------------------------------------------------------------------------------------------- */

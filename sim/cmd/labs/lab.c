@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/cmd/installed.h"
+#include "sim/cmd/cli/installed.h"
 
 #define LABS "scenarios/labs"
 #define START "start"

@@ -19,7 +19,7 @@
 
 #include <glib.h>
 
-#include "sim/cmd/command.h"
+#include "sim/cmd/cli/command.h"
 
 struct lab_test {
     char *name, *scenario, *title;

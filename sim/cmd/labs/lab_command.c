@@ -5,7 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "sim/cmd/installed.h"
+#include "sim/cmd/cli/installed.h"
 #include "sim/cmd/labs/grade.h"
 #include "sim/cmd/labs/lab.h"
 

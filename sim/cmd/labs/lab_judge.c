@@ -1,11 +1,11 @@
 #include <string.h>
 
 #include "checker/guarantee.h"
-#include "sim/cmd/judge.h"
+#include "sim/cmd/expect/expect.h"
 #include "sim/cmd/labs/lab.h"
-#include "sim/cmd/report.h"
-#include "sim/cmd/shrink.h"
-#include "sim/guest/contain.h"
+#include "sim/cmd/render/results.h"
+#include "sim/cmd/shrink/shrink.h"
+#include "sim/plugin/contain.h"
 #include "sim/words/output_file.h"
 
 /* ---- running the tests --------------------------------------------------------------------------------------------------- */

@@ -3,7 +3,7 @@
 
 #include <glib/gstdio.h>
 
-#include "sim/cmd/installed.h"
+#include "sim/cmd/cli/installed.h"
 #include "sim/cmd/labs/lab.h"
 
 /* What the command prints, in a new string; NULL with an error when it could not do its work. */

@@ -2,11 +2,11 @@
 #include <string.h>
 
 #include "checker/guarantee.h"
-#include "sim/cmd/diagram/diagram.h"
+#include "sim/cmd/render/diagram/diagram.h"
 #include "sim/cmd/labs/lab.h"
-#include "sim/cmd/page/page.h"
-#include "sim/cmd/shrink.h"
-#include "sim/guest/contain.h"
+#include "sim/cmd/render/page/page.h"
+#include "sim/cmd/shrink/shrink.h"
+#include "sim/plugin/contain.h"
 #include "sim/world/fault.h"
 
 #define WIDTH 100

@@ -8,7 +8,7 @@
 #include <glib/gstdio.h>
 #include <sqlite3.h>
 
-#include "sim/cmd/installed.h"
+#include "sim/cmd/cli/installed.h"
 #include "sim/cmd/labs/lab.h"
 
 #define MEMORY_OCTETS (UINT64_C(4) << 30)

@@ -4,7 +4,7 @@
 . "$(dirname "$0")/../common.sh"
 cd "$scratch" || exit 2
 
-current=$compat/../../sim/live # the folder of zksim.py
+current=$compat/../../sim/live/python # the folder of zksim.py
 for folder in "$current" "$compat/samples/python"; do
     want 0 '' test -f "$folder/zksim.py"
     want 0 '' env PYTHONPATH="$folder" python3 -B "$compat/use_helper.py"

@@ -1,9 +1,0 @@
-/* throttling.h -- Whether servers read from their clients as their two limits say (OBSERVE_THROTTLED): replica-agreement. */
-#ifndef CHECKER_CLIENTS_THROTTLING_H
-#define CHECKER_CLIENTS_THROTTLING_H
-
-#include "checker/history.h"
-
-void throttling_check(struct history *history);
-
-#endif

@@ -1,0 +1,261 @@
+/* Locks and leaders: who believes to hold one, with which token, and who waits for it. */
+#include <inttypes.h>
+
+#include "checker/passes/applications/recipes_internal.h"
+
+#define ABANDONED_NS (INT64_C(60) * (int64_t)NS_PER_SECOND)
+
+/* ---- waiting for nobody ---- */
+
+static bool is_held(const struct scan *scan, int32_t group)
+{
+    for (guint i = 0; i < scan->holds->len; i++) {
+        if (g_array_index(scan->holds, struct hold, i).group == group) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void report_abandoned(struct scan *scan, int32_t number, const struct group *group, int64_t from, int64_t until)
+{
+    struct report *report = report_of(scan, GUARANTEE_NO_ABANDONED_LOCK);
+    if (!report_violation(report)) {
+        return;
+    }
+    g_string_append_printf(
+        report->story,
+        "Clients were waiting for a lock that no client believed it held (group %d).\n  waiting:", number);
+    for (guint i = 0; i < group->waiters->len; i++) {
+        g_string_append_c(report->story, ' ');
+        explain_node(report->story, scan->history, g_array_index(group->waiters, int32_t, i));
+    }
+    g_string_append(report->story, "\n  from ");
+    explain_time(report->story, from);
+    g_string_append(report->story, " to ");
+    explain_time(report->story, until);
+    g_string_append(report->story, "\n  allowed: one of them soon gets it while everything is up and connected\n");
+}
+
+/* Called whenever holders or waiters of a group change. */
+static void update_abandoned(struct scan *scan, int32_t number, int64_t now)
+{
+    const struct run_info *run = &scan->history->record->run;
+    struct group *group = recipes_group(scan, number);
+    int64_t bound = run->available_within_ns > 0 ? run->available_within_ns : ABANDONED_NS;
+    bool is_abandoned = group->waiters->len > 0 && !is_held(scan, number);
+    if (group->abandoned_from != RECORD_NEVER && scan->quiet_from_ns != RECORD_NEVER) {
+        int64_t from = MAX(group->abandoned_from, scan->quiet_from_ns);
+        if (now - from > bound) {
+            report_abandoned(scan, number, group, from, now);
+        }
+    }
+    report_of(scan, GUARANTEE_NO_ABANDONED_LOCK)->checked += group->has_lock && scan->quiet_from_ns != RECORD_NEVER;
+    if (!is_abandoned) {
+        group->abandoned_from = RECORD_NEVER;
+    } else if (group->abandoned_from == RECORD_NEVER) {
+        group->abandoned_from = now;
+    }
+}
+
+/* ---- tokens ---- */
+
+static struct floor *floor_of(const struct group *group, int32_t node)
+{
+    for (guint i = 0; i < group->floors->len; i++) {
+        struct floor *floor = &g_array_index(group->floors, struct floor, i);
+        if (floor->node == node) {
+            return floor;
+        }
+    }
+    return NULL;
+}
+
+static void drop_floor(struct group *group, int32_t node)
+{
+    for (guint i = 0; i < group->floors->len; i++) {
+        if (g_array_index(group->floors, struct floor, i).node == node) {
+            g_array_remove_index_fast(group->floors, i);
+            return;
+        }
+    }
+}
+
+static void set_floor(struct group *group, int32_t node)
+{
+    struct floor floor = {node, group->token_held, group->token_row};
+    drop_floor(group, node);
+    if (group->token_held != 0) {
+        g_array_append_val(group->floors, floor);
+    }
+}
+
+/* Whoever waited already when the greater token was given may hear late of its own, lower one: the fence is for that. */
+static void check_token(struct scan *scan, const struct hold *fresh)
+{
+    struct report *fence = report_of(scan, GUARANTEE_FENCED_EXCLUSION);
+    const struct floor *floor = floor_of(recipes_group(scan, fresh->group), fresh->node);
+    fence->checked++;
+    if (floor != NULL && fresh->token <= floor->token && row_at(scan, floor->row)->node != fresh->node &&
+        report_violation(fence)) {
+        g_string_append(fence->story, "A later holder did not get a higher fencing token.\n");
+        recipes_tell(scan, fence->story, floor->row, "got the lock");
+        recipes_tell(scan, fence->story, fresh->row, "got it later, and had started waiting after that");
+        g_string_append_printf(fence->story, "  allowed: a token higher than 0x%" PRIx64 "\n  seen:    0x%" PRIx64 "\n",
+                               floor->token, fresh->token);
+    }
+}
+
+/* ---- holding ---- */
+
+static bool conflicts(const struct hold *old, const struct hold *fresh, int64_t others)
+{
+    return fresh->limit == 0 ? old->limit == 1 : others + 1 > fresh->limit;
+}
+
+static enum guarantee_id guarantee_of(const struct hold *hold)
+{
+    return hold->is_leader ? GUARANTEE_ONE_MASTER : GUARANTEE_MUTUAL_EXCLUSION;
+}
+
+static void report_conflict(struct scan *scan, const struct hold *old, const struct hold *fresh)
+{
+    struct report *report = report_of(scan, guarantee_of(fresh));
+    if (!report_violation(report)) {
+        return;
+    }
+    const char *what = fresh->is_leader ? "believes it is the leader" : "believes it holds the lock";
+    g_string_append_printf(report->story, "%s at the same time (group %d).\n",
+                           fresh->is_leader ? "Two clients believed they were the leader"
+                                            : "More clients held a lock than it allows",
+                           fresh->group);
+    explain_moment(report->story, scan->history, row_at(scan, old->row));
+    g_string_append_printf(report->story, "%s, token 0x%" PRIx64 "\n", what, old->token);
+    explain_moment(report->story, scan->history, row_at(scan, fresh->row));
+    g_string_append_printf(report->story, "%s, token 0x%" PRIx64 "\n", what, fresh->token);
+    g_string_append(report->story,
+                    "  allowed: the first lets go before the second begins\n  seen:    the first had not let go\n");
+}
+
+static void check_conflicts(struct scan *scan, const struct hold *fresh)
+{
+    int64_t others = 0;
+    report_of(scan, guarantee_of(fresh))->checked++;
+    for (guint i = 0; i < scan->holds->len; i++) {
+        const struct hold *old = &g_array_index(scan->holds, struct hold, i);
+        if (old->group != fresh->group || old->node == fresh->node) {
+            continue;
+        }
+        others++;
+        if (conflicts(old, fresh, others)) {
+            report_conflict(scan, old, fresh);
+            return;
+        }
+    }
+}
+
+void locks_acquire(struct scan *scan, const struct observation_row *row, int64_t index)
+{
+    const int64_t *value = row->observation.value;
+    struct hold fresh = {
+        .group = (int32_t)value[0],
+        .node = row->node,
+        .is_leader = row->observation.type == OBSERVE_LEADING,
+        .token = value[1],
+        .limit = row->observation.type == OBSERVE_LEADING ? 1 : value[2],
+        .row = index,
+    };
+    struct group *group = recipes_group(scan, fresh.group);
+    group->has_lock = true;
+    check_conflicts(scan, &fresh);
+    if (fresh.limit == 1) {
+        check_token(scan, &fresh);
+    }
+    drop_floor(group, row->node);
+    if (fresh.limit == 1 && fresh.token > group->token_held) {
+        group->token_held = fresh.token;
+        group->token_row = index;
+    }
+    g_array_append_val(scan->holds, fresh);
+    recipes_remove_node(group->waiters, row->node);
+    update_abandoned(scan, fresh.group, row->time_ns);
+}
+
+static const struct hold *hold_of(const struct scan *scan, int32_t group, int32_t node)
+{
+    for (guint i = 0; i < scan->holds->len; i++) {
+        const struct hold *hold = &g_array_index(scan->holds, struct hold, i);
+        if (hold->group == group && hold->node == node) {
+            return hold;
+        }
+    }
+    return NULL;
+}
+
+/* group < 0: of all groups. */
+static void end_holds(struct scan *scan, int32_t group, int32_t node, int64_t now)
+{
+    for (guint i = scan->holds->len; i-- > 0;) {
+        const struct hold *hold = &g_array_index(scan->holds, struct hold, i);
+        if (hold->node == node && (group < 0 || hold->group == group)) {
+            int32_t of = hold->group;
+            g_array_remove_index(scan->holds, i);
+            update_abandoned(scan, of, now);
+        }
+    }
+}
+
+void locks_use(struct scan *scan, const struct observation_row *row, int64_t index)
+{
+    struct group *group = recipes_group(scan, row->observation.value[0]);
+    struct report *report = report_of(scan, GUARANTEE_FENCED_EXCLUSION);
+    const struct hold *hold = hold_of(scan, (int32_t)row->observation.value[0], row->node);
+    int64_t token = row->observation.value[1];
+    if (hold == NULL || hold->limit != 1) {
+        return;
+    }
+    report->checked++;
+    if (token == group->token_used && group->used_by != row->node && report_violation(report)) {
+        g_string_append(report->story, "Two holders had the same fencing token.\n");
+        recipes_tell(scan, report->story, group->used_row, "used the protected resource");
+        recipes_tell(scan, report->story, index, "used it with the same token");
+        g_string_append(report->story, "  allowed: each holder has a token of its own\n");
+    }
+    if (token > group->token_used) {
+        group->token_used = token;
+        group->used_by = row->node;
+        group->used_row = index;
+    }
+}
+
+void locks_wait(struct scan *scan, const struct observation_row *row)
+{
+    struct group *group = recipes_group(scan, row->observation.value[0]);
+    group->has_lock = true;
+    recipes_add_node(group->waiters, row->node);
+    set_floor(group, row->node);
+    update_abandoned(scan, (int32_t)row->observation.value[0], row->time_ns);
+}
+
+void locks_release(struct scan *scan, const struct observation_row *row)
+{
+    end_holds(scan, (int32_t)row->observation.value[0], row->node, row->time_ns);
+}
+
+void locks_process_ended(struct scan *scan, int32_t node, int64_t now)
+{
+    end_holds(scan, -1, node, now);
+    for (guint i = 0; i < scan->groups->len; i++) {
+        struct group *group = recipes_group(scan, i);
+        recipes_remove_node(group->waiters, node);
+        drop_floor(group, node);
+        update_abandoned(scan, (int32_t)i, now);
+    }
+}
+
+void locks_run_ended(struct scan *scan)
+{
+    for (guint i = 0; i < scan->groups->len; i++) {
+        update_abandoned(scan, (int32_t)i, scan->history->record->run.simulated_ns);
+    }
+}

@@ -1,0 +1,144 @@
+/* What happens once: a task is executed, an item is taken from a queue, an increment is in the sum. */
+#include <inttypes.h>
+
+#include "checker/passes/applications/recipes_internal.h"
+
+#define FORGOTTEN_NS (INT64_C(60) * (int64_t)NS_PER_SECOND)
+#define EMPTY_AFTER_NS (INT64_C(5) * (int64_t)NS_PER_SECOND)
+
+/* ---- tasks ---- */
+
+void once_execute_task(struct scan *scan, const struct observation_row *row, int64_t index)
+{
+    struct thing *thing = recipes_thing(scan, row);
+    struct report *report = report_of(scan, GUARANTEE_AT_MOST_ONCE_TASK);
+    report->checked++;
+    if (thing->first_row == NO_INDEX) {
+        thing->first_row = index;
+    } else if (report_violation(report)) {
+        g_string_append_printf(report->story, "Task %" PRId64 " was executed twice.\n", thing->number);
+        recipes_tell(scan, report->story, thing->first_row, "executed it");
+        recipes_tell(scan, report->story, index, "executed it again");
+        g_string_append(report->story, "  allowed: a task is executed once\n");
+    }
+}
+
+/* Executed while everything was up and connected, or not long after that began. */
+static void check_forgotten_task(struct scan *scan, const struct thing *thing)
+{
+    const struct run_info *run = &scan->history->record->run;
+    struct report *report = report_of(scan, GUARANTEE_NO_FORGOTTEN_TASK);
+    if (thing->was_there || thing->second_row == NO_INDEX || scan->quiet_from_ns == RECORD_NEVER ||
+        row_at(scan, thing->second_row)->observation.type != OBSERVE_TASK_SUBMITTED) {
+        return;
+    }
+    int64_t bound = run->available_within_ns > 0 ? run->available_within_ns : FORGOTTEN_NS;
+    int64_t from = MAX(row_at(scan, thing->second_row)->time_ns, scan->quiet_from_ns);
+    int64_t until = thing->first_row == NO_INDEX ? run->simulated_ns : row_at(scan, thing->first_row)->time_ns;
+    report->checked++;
+    if (until - from > bound && report_violation(report)) {
+        g_string_append_printf(report->story, "Task %" PRId64 " was submitted but not executed.\n", thing->number);
+        recipes_tell(scan, report->story, thing->second_row, "submitted it");
+        g_string_append(report->story, "  seen:    it had not been executed by ");
+        explain_time(report->story, until);
+        g_string_append(report->story, "\n  allowed: a task is soon executed while everything is up and connected\n");
+    }
+}
+
+/* ---- items of queues ---- */
+
+void once_take_item(struct scan *scan, const struct observation_row *row, int64_t index)
+{
+    struct thing *thing = recipes_thing(scan, row);
+    struct report *report = report_of(scan, GUARANTEE_QUEUE_EXACTLY_ONCE);
+    if (thing->was_there) {
+        return;
+    }
+    report->checked++;
+    if (thing->second_row == NO_INDEX) {
+        thing->second_row = index;
+    } else if (report_violation(report)) {
+        g_string_append_printf(report->story, "Item %" PRId64 " was taken twice.\n", thing->number);
+        recipes_tell(scan, report->story, thing->second_row, "took it");
+        recipes_tell(scan, report->story, index, "took it again");
+        g_string_append(report->story, "  allowed: one consumer takes an item, once\n");
+    }
+}
+
+/* An item that is in the queue for long when a consumer finds the queue empty, and that nobody ever had. */
+static void check_lost_item(struct scan *scan, const struct thing *thing)
+{
+    struct report *report = report_of(scan, GUARANTEE_QUEUE_EXACTLY_ONCE);
+    if (thing->was_there || thing->first_row == NO_INDEX ||
+        row_at(scan, thing->first_row)->observation.type != OBSERVE_ITEM_PUT || thing->second_row != NO_INDEX) {
+        return;
+    }
+    int64_t put_ns = row_at(scan, thing->first_row)->time_ns;
+    int64_t empty_ns = recipes_group(scan, thing->group)->empty_ns;
+    report->checked++;
+    if (empty_ns - put_ns > EMPTY_AFTER_NS && report_violation(report)) {
+        g_string_append_printf(report->story,
+                               "Item %" PRId64 " was put into the queue and never taken, but the queue is empty.\n",
+                               thing->number);
+        recipes_tell(scan, report->story, thing->first_row, "put it");
+        g_string_append(report->story, "  seen:    a client found the queue empty at ");
+        explain_time(report->story, empty_ns);
+        g_string_append(report->story, "\n  allowed: one consumer takes each item\n");
+    }
+}
+
+/* ---- counters ---- */
+
+static void report_excess(struct scan *scan, int64_t index, int64_t value, int64_t begun)
+{
+    struct report *report = report_of(scan, GUARANTEE_COUNTER_EXACTLY_ONCE);
+    if (report_violation(report)) {
+        g_string_append(report->story, "A counter was higher than the number of increments.\n");
+        recipes_tell(scan, report->story, index, "read the counter");
+        g_string_append_printf(report->story,
+                               "  allowed: at most %" PRId64
+                               ", the number of increments begun so far\n  seen:    %" PRId64 "\n",
+                               begun, value);
+    }
+}
+
+/* An increment that succeeded makes a value that no other makes: otherwise one of the two is not in the sum. */
+void once_increment(struct scan *scan, const struct observation_row *row, int64_t index)
+{
+    struct report *report = report_of(scan, GUARANTEE_COUNTER_EXACTLY_ONCE);
+    int64_t value = row->observation.value[1];
+    int64_t begun = recipes_group(scan, row->observation.value[0])->begun;
+    struct thing *thing = recipes_thing(scan, row);
+    report->checked++;
+    if (thing->first_row != NO_INDEX) {
+        if (report_violation(report)) {
+            g_string_append_printf(
+                report->story, "Two increments both set the counter to %" PRId64 ", so one of them was lost.\n", value);
+            recipes_tell(scan, report->story, thing->first_row, "set it");
+            recipes_tell(scan, report->story, index, "set it to the same value");
+            g_string_append(report->story, "  allowed: each increment adds one\n");
+        }
+    } else if (value > begun) {
+        report_excess(scan, index, value, begun);
+    }
+    thing->first_row = index;
+}
+
+void once_read_counter(struct scan *scan, const struct observation_row *row, int64_t index)
+{
+    int64_t begun = recipes_group(scan, row->observation.value[0])->begun;
+    report_of(scan, GUARANTEE_COUNTER_EXACTLY_ONCE)->checked++;
+    if (row->observation.value[1] > begun) {
+        report_excess(scan, index, row->observation.value[1], begun);
+    }
+}
+
+/* ---- the end ---- */
+
+void once_run_ended(struct scan *scan)
+{
+    for (guint i = 0; i < scan->things->len; i++) {
+        check_lost_item(scan, scan->things->pdata[i]);
+        check_forgotten_task(scan, scan->things->pdata[i]);
+    }
+}

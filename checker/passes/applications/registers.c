@@ -1,0 +1,185 @@
+/* Registers and configurations: what clients took for the current value, and whether it was one value. */
+#include <inttypes.h>
+
+#include "checker/passes/applications/recipes_internal.h"
+#include "protocol/node.h"
+
+#define OFTEN 10 /* a client that has read so many times goes on */
+
+/* The last version that a client knows to be written. */
+struct register_state {
+    int32_t group;
+    int64_t number;
+    int64_t version, row;
+};
+
+/* What that was when a client asked. */
+struct reading {
+    int32_t group, node;
+    int64_t number, version, row, began_ns;
+    int64_t done_ns; /* the last one that was finished */
+    uint32_t count;  /* finished */
+};
+
+struct registers {
+    struct history *history;
+    GArray *states;   /* struct register_state */
+    GArray *readings; /* struct reading, the last one of each client */
+};
+
+static struct register_state *register_at(struct registers *registers, const struct observation_row *row)
+{
+    const int64_t *value = row->observation.value;
+    for (guint i = 0; i < registers->states->len; i++) {
+        struct register_state *state = &g_array_index(registers->states, struct register_state, i);
+        if (state->group == value[0] && state->number == value[1]) {
+            return state;
+        }
+    }
+    struct register_state state = {(int32_t)value[0], value[1], 0, NO_INDEX};
+    g_array_append_val(registers->states, state);
+    return &g_array_index(registers->states, struct register_state, registers->states->len - 1);
+}
+
+static struct reading *reading_at(struct registers *registers, const struct observation_row *row)
+{
+    const int64_t *value = row->observation.value;
+    for (guint i = 0; i < registers->readings->len; i++) {
+        struct reading *reading = &g_array_index(registers->readings, struct reading, i);
+        if (reading->group == value[0] && reading->number == value[1] && reading->node == row->node) {
+            return reading;
+        }
+    }
+    struct reading reading = {(int32_t)value[0], row->node, value[1], 0, NO_INDEX, 0, 0, 0};
+    g_array_append_val(registers->readings, reading);
+    return &g_array_index(registers->readings, struct reading, registers->readings->len - 1);
+}
+
+static void write_register(struct registers *registers, const struct observation_row *row, int64_t index)
+{
+    struct register_state *state = register_at(registers, row);
+    if (row->observation.value[2] > state->version) {
+        state->version = row->observation.value[2];
+        state->row = index;
+    }
+}
+
+static void begin_reading(struct registers *registers, const struct observation_row *row)
+{
+    const struct register_state *state = register_at(registers, row);
+    struct reading *reading = reading_at(registers, row);
+    reading->version = state->version;
+    reading->row = state->row;
+    reading->began_ns = row->time_ns;
+}
+
+static void end_reading(struct registers *registers, const struct observation_row *row)
+{
+    struct reading *reading = reading_at(registers, row);
+    struct report *report = &registers->history->reports[GUARANTEE_FRESH_READS];
+    reading->done_ns = row->time_ns;
+    reading->count++;
+    report->checked++;
+    if (row->observation.value[2] < reading->version && report_violation(report)) {
+        g_string_append_printf(report->story,
+                               "A client took an outdated value of register %" PRId64 " for the current one.\n",
+                               row->observation.value[1]);
+        explain_moment(report->story, registers->history, observation_at(registers->history, reading->row));
+        g_string_append_printf(report->story, "knows that version %" PRId64 " has been written\n", reading->version);
+        explain_moment(report->story, registers->history, row);
+        g_string_append_printf(report->story, "has read version %" PRId64 "; it asked at ", row->observation.value[2]);
+        explain_time(report->story, reading->began_ns);
+        g_string_append_printf(report->story, "\n  allowed: version %" PRId64 " or later\n", reading->version);
+    }
+}
+
+static void use_configuration(struct registers *registers, const struct observation_row *row)
+{
+    const int64_t *value = row->observation.value;
+    struct report *report = &registers->history->reports[GUARANTEE_WHOLE_CONFIGURATION];
+    report->checked++;
+    if (value[1] != value[2] && report_violation(report)) {
+        g_string_append(report->story, "A client used a mixture of configurations.\n");
+        explain_moment(report->story, registers->history, row);
+        g_string_append(report->story, "used the configuration\n");
+        g_string_append_printf(report->story,
+                               "  allowed: all parts have the same version\n  seen:    versions %" PRId64 " to %" PRId64
+                               "\n",
+                               value[1], value[2]);
+    }
+}
+
+void registers_look_at(struct registers *registers, const struct observation_row *row, int64_t index)
+{
+    switch ((int)row->observation.type) {
+    case OBSERVE_WROTE:
+        write_register(registers, row, index);
+        break;
+    case OBSERVE_READ_BEGUN:
+        begin_reading(registers, row);
+        break;
+    case OBSERVE_READ_DONE:
+        end_reading(registers, row);
+        break;
+    case OBSERVE_CONFIGURATION_USED:
+        use_configuration(registers, row);
+        break;
+    default:
+        break;
+    }
+}
+
+/* Its client has had a connection all the while. */
+static bool is_connected_since(const struct history *history, int32_t client, int64_t time_ns)
+{
+    const GArray *sessions = history->record->sessions;
+    for (guint i = sessions->len; i > 0; i--) {
+        const struct session_row *row = &g_array_index(sessions, struct session_row, i - 1);
+        if (row->client == client) {
+            return row->state == SESSION_CONNECTED && row->time_ns < time_ns &&
+                   !process_ended_since(history->record, client, row->seq);
+        }
+    }
+    return false;
+}
+
+/* Whoever reads again and again does so after the heal, too: a cache that has become invalid is filled again. */
+void registers_run_ended(const struct registers *registers)
+{
+    struct history *history = registers->history;
+    struct report *report = &history->reports[GUARANTEE_AVAILABLE_AFTER_HEAL];
+    const struct run_info *run = &history->record->run;
+    int64_t since_ns = run->simulated_ns - progress_bound_ns(history);
+    for (guint i = 0; i < registers->readings->len && since_ns > run->quiet_from_ns; i++) {
+        const struct reading *reading = &g_array_index(registers->readings, struct reading, i);
+        if (reading->count < OFTEN || !is_connected_since(history, reading->node, since_ns)) {
+            continue;
+        }
+        report->checked++;
+        if (reading->done_ns < since_ns && report_violation(report)) {
+            g_string_append(report->story, "A client that had read a register again and again stopped.\n  ");
+            explain_node(report->story, history, reading->node);
+            g_string_append(report->story, " has had a connection all the while, and read last at ");
+            explain_time(report->story, reading->done_ns);
+            g_string_append(report->story, "\n  allowed: it goes on after the heal\n");
+        }
+    }
+}
+
+struct registers *registers_new(struct history *history)
+{
+    struct registers *registers = g_new(struct registers, 1);
+    *registers = (struct registers){
+        .history = history,
+        .states = g_array_new(FALSE, FALSE, sizeof(struct register_state)),
+        .readings = g_array_new(FALSE, FALSE, sizeof(struct reading)),
+    };
+    return registers;
+}
+
+void registers_free(struct registers *registers)
+{
+    g_array_free(registers->states, TRUE);
+    g_array_free(registers->readings, TRUE);
+    g_free(registers);
+}

@@ -1,0 +1,13 @@
+/* access.h -- Whether servers let clients do what the ACLs of the znodes allow, and nothing else: linearizable-writes. */
+#ifndef CHECKER_PASSES_CLIENTS_ACCESS_H
+#define CHECKER_PASSES_CLIENTS_ACCESS_H
+
+#include "checker/history/history.h"
+
+/* The list that a create or setACL asked for, as in sim/record/acl_text.h; null: everybody may do everything, or the record does not say. */
+struct bytes access_asked(const struct history *history, int64_t operation);
+
+/* An operation that was answered, when the specification is in the state in which the server looked at the ACL. */
+void access_judge(struct history *history, int32_t operation);
+
+#endif

@@ -1,0 +1,41 @@
+/* monotonic-reads, of clients that move: a client tells the next server how much it has seen, and a server that has applied less turns it away (the
+ * single system image of the programmer's guide).  sim/world/world_clients.c notices where one of them does not.
+ *
+ * A server that is behind mostly catches up before the first read, so answers alone show such a mistake only in few runs.
+ */
+#include <inttypes.h>
+
+#include "checker/history/explain.h"
+
+static void explain_understated(GString *story, const struct history *history, const struct observation_row *row)
+{
+    g_string_append(story, "A client told a server of an older state than it had seen.\n");
+    explain_moment(story, history, row);
+    g_string_append_printf(story,
+                           "took its session to a server\n  allowed: it asks for one that has 0x%" PRIx64
+                           "\n  seen:    it was content with 0x%" PRIx64 "\n",
+                           (uint64_t)row->observation.value[0], (uint64_t)row->observation.value[1]);
+}
+
+static void explain_admitted(GString *story, const struct history *history, const struct observation_row *row)
+{
+    g_string_append(story, "A server let a client in that had seen more than the server had applied.\n");
+    explain_moment(story, history, row);
+    g_string_append_printf(story,
+                           "went on with its handshake\n  allowed: only with 0x%" PRIx64
+                           " applied\n  seen:    it had applied 0x%" PRIx64 "\n",
+                           (uint64_t)row->observation.value[0], (uint64_t)row->observation.value[1]);
+}
+
+void pass_handshakes(struct history *history)
+{
+    struct report *report = &history->reports[GUARANTEE_MONOTONIC_READS];
+    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
+        const struct observation_row *row = observation_at(history, i);
+        if (row->observation.type == OBSERVE_UNDERSTATED && report_violation(report)) {
+            explain_understated(report->story, history, row);
+        } else if (row->observation.type == OBSERVE_ADMITTED && report_violation(report)) {
+            explain_admitted(report->story, history, row);
+        }
+    }
+}

@@ -1,0 +1,267 @@
+#include "checker/passes/clients/holdings.h"
+
+#include <inttypes.h>
+
+#include "checker/passes/clients/statistics.h"
+#include "checker/history/explain.h"
+#include "checker/history/patience.h"
+#include "protocol/inventory.h"
+#include "protocol/node.h"
+
+struct holdings holdings_of(struct history *history)
+{
+    struct holdings holdings = {.history = history, .first = history->record->observations->len, .least = INT64_MAX};
+    while (holdings.first > 0 && observation_is_inventory(&observation_at(history, holdings.first - 1)->observation)) {
+        const struct observation *said = &observation_at(history, --holdings.first)->observation;
+        bool is_compared =
+            said->type == OBSERVE_INVENTORY || said->type == OBSERVE_QUOTAS || said->type == OBSERVE_TREE_SIZE;
+        holdings.least = is_compared ? MIN(holdings.least, said->value[0]) : holdings.least;
+    }
+    return holdings;
+}
+
+static void report(struct history *history, const struct observation_row *row, const char *what, int64_t want,
+                   int64_t got)
+{
+    struct report *report = &history->reports[GUARANTEE_REPLICA_AGREEMENT];
+    if (!report_violation(report)) {
+        return;
+    }
+    g_string_append_printf(report->story, "When the run ended, a server had other %s than the transactions make.\n",
+                           what);
+    explain_moment(report->story, history, row);
+    g_string_append_printf(
+        report->story,
+        "had applied all up to 0x%" PRIx64 "\n  allowed: %" PRId64 " %s, each with what the transactions gave "
+        "it\n  seen:    %" PRId64 "%s\n",
+        (uint64_t)row->observation.value[0], want, what, got, want == got ? ", but one of them differs" : "");
+}
+
+static void compare_quotas(struct history *history, const struct observation_row *row)
+{
+    uint64_t sum;
+    struct report *report = &history->reports[GUARANTEE_REPLICA_AGREEMENT];
+    if (!spec_statistics(history->spec, &sum) || sum == (uint64_t)row->observation.value[2] ||
+        !report_violation(report)) {
+        return;
+    }
+    g_string_append(report->story, "When the run ended, the statistics of a quota were not those of its subtree.\n");
+    explain_moment(report->story, history, row);
+    g_string_append_printf(report->story, "had applied all up to 0x%" PRIx64 "\n", (uint64_t)row->observation.value[0]);
+}
+
+/* What the server says of its tree in four-letter words. */
+static void compare_size(struct history *history, const struct observation_row *row, const struct spec_size *size)
+{
+    const int64_t *value = row->observation.value;
+    const struct {
+        const char *what;
+        int64_t want, got;
+    } counts[] = {{"a znode count", size->znodes, value[1]},
+                  {"an ephemerals count", size->ephemerals, value[2]},
+                  {"an approximate data size", size->length, value[3]}};
+    for (size_t i = 0; i < ARRAY_LENGTH(counts); i++) {
+        if (counts[i].want != counts[i].got) {
+            statistics_report(history, row, counts[i].what, counts[i].want, counts[i].got);
+        }
+    }
+}
+
+static void compare_tree(struct history *history, const struct observation_row *row, const struct spec_size *size)
+{
+    const int64_t *value = row->observation.value;
+    int64_t sessions;
+    uint64_t session_sum;
+    if (size->znodes != value[1] || (size->sum != (uint64_t)value[2] && value[2] != 0)) { /* 0: a history by hand */
+        report(history, row, "znodes", size->znodes, value[1]);
+    }
+    spec_sessions(history->spec, &sessions, &session_sum);
+    bool are_known = history->record->run.inherited_zxid == 0; /* sessions from before the run are not told */
+    if (are_known && (sessions != value[3] || session_sum != (uint64_t)value[4])) {
+        report(history, row, "sessions", sessions, value[3]);
+    }
+}
+
+static void compare(struct history *history, const struct observation_row *row, const struct spec_size *size)
+{
+    if (row->observation.type == OBSERVE_INVENTORY) {
+        compare_tree(history, row, size);
+    } else if (row->observation.type == OBSERVE_QUOTAS) {
+        compare_quotas(history, row);
+    } else if (row->observation.type == OBSERVE_TREE_SIZE) {
+        compare_size(history, row, size);
+    }
+}
+
+void holdings_compare(const struct holdings *holdings, size_t position)
+{
+    struct history *history = holdings->history;
+    struct spec_size size;
+    bool is_measured = false;
+    if (position < history->changes->len && change_at(history, position)->zxid <= holdings->least) {
+        return;
+    }
+    for (guint i = holdings->first; i < history->record->observations->len && !holdings->is_elsewhere; i++) {
+        const struct observation_row *row = observation_at(history, i);
+        zxid_t zxid = row->observation.value[0];
+        bool is_there = position == 0 || change_at(history, position - 1)->zxid <= zxid;
+        bool is_last = position == history->changes->len || change_at(history, position)->zxid > zxid;
+        if (is_there && is_last) {
+            size = is_measured ? size : spec_inventory(history->spec);
+            is_measured = true;
+            compare(history, row, &size);
+        }
+    }
+}
+
+/* ---- watches of those who are gone ------------------------------------------------------------------------------------ */
+
+/* By node: until when a client may have been connected there, as far as the server knows. */
+static int64_t *last_visits(const struct record *record)
+{
+    int64_t *visits = g_new0(int64_t, record->nodes->len + 1);
+    int32_t *last = index_array(record->nodes->len);
+    for (guint i = 0; i < record->sessions->len; i++) {
+        const struct session_row *row = &g_array_index(record->sessions, struct session_row, i);
+        if (last[row->client] != NO_INDEX) {
+            const struct session_row *before = &g_array_index(record->sessions, struct session_row, last[row->client]);
+            int64_t noticed_ns = row->time_ns + 2 * before->timeout_ms * (int64_t)NS_PER_MS;
+            visits[before->server] = MAX(visits[before->server], noticed_ns);
+        }
+        last[row->client] = row->server < 0 ? NO_INDEX : (int32_t)i;
+    }
+    for (guint i = 0; i < record->nodes->len; i++) {
+        if (last[i] != NO_INDEX) {
+            visits[g_array_index(record->sessions, struct session_row, last[i]).server] = RECORD_NEVER;
+        }
+    }
+    g_free(last);
+    return visits;
+}
+
+/* ---- what is left of clients ------------------------------------------------------------------------------------------ */
+
+#define NOTICED_NS (2 * (int64_t)NS_PER_SECOND)
+#define OWN_REQUESTS 3 /* of a client library: a ping, watches that are set again, an identity */
+
+/* By node, what its clients account for. */
+struct service {
+    int64_t connections, requests;
+    int64_t left_ns; /* when the last one left */
+};
+
+/* `seekers`: clients that are nowhere yet, as far as they know, and may be with any server. */
+static struct service *services_of(const struct record *record, int64_t *seekers)
+{
+    struct service *services = g_new0(struct service, record->nodes->len + 1);
+    int32_t *at = index_array(record->nodes->len); /* by client: its server */
+    for (guint i = 0; i < record->sessions->len; i++) {
+        const struct session_row *row = &g_array_index(record->sessions, struct session_row, i);
+        if (at[row->client] != NO_INDEX) {
+            services[at[row->client]].left_ns = row->time_ns;
+        }
+        at[row->client] = session_state_is_connected((enum session_state)row->state) ? row->server : NO_INDEX;
+    }
+    *seekers = 0;
+    for (guint i = 0; i < record->nodes->len; i++) {
+        if (at[i] != NO_INDEX) {
+            services[at[i]].connections++;
+            services[at[i]].requests += OWN_REQUESTS;
+        } else if (!g_array_index(record->nodes, struct node_row, i).is_server) {
+            *seekers += 1;
+        }
+    }
+    for (guint i = 0; i < record->operations->len; i++) {
+        const struct operation_row *row = &g_array_index(record->operations, struct operation_row, i);
+        if (row->parent == 0 && row->outcome == OUTCOME_PENDING && at[row->client] != NO_INDEX) {
+            services[at[row->client]].requests++;
+        }
+    }
+    g_free(at);
+    return services;
+}
+
+static void report_left(struct history *history, const struct observation_row *row, const char *what, int64_t most,
+                        int64_t got)
+{
+    struct report *report = &history->reports[GUARANTEE_REPLICA_AGREEMENT];
+    if (got > most && report_violation(report)) {
+        g_string_append_printf(report->story, "When the run ended, a server kept %s for nobody.\n", what);
+        explain_moment(report->story, history, row);
+        g_string_append_printf(report->story, "%" PRId64 "\n  allowed: at most %" PRId64 ", of its present clients\n",
+                               got, most);
+    }
+}
+
+void holdings_check_clients(const struct holdings *holdings)
+{
+    struct history *history = holdings->history;
+    const struct run_info *run = &history->record->run;
+    int64_t seekers;
+    int64_t behind_until_ns = pace_of(history).behind_until_ns;
+    struct service *services = services_of(history->record, &seekers);
+    for (guint i = holdings->first; i < history->record->observations->len; i++) {
+        const struct observation_row *row = observation_at(history, i);
+        const struct service *service = &services[row->node];
+        bool is_calm = run->quiet_from_ns != RECORD_NEVER && row->time_ns > run->quiet_from_ns + 5 * NOTICED_NS / 2 &&
+                       row->time_ns > service->left_ns + NOTICED_NS && row->time_ns > behind_until_ns;
+        if (row->observation.type == OBSERVE_SERVED && is_calm) {
+            report_left(history, row, "connections", service->connections + seekers, row->observation.value[0]);
+            report_left(history, row, "requests", service->requests + seekers, row->observation.value[1]);
+            report_left(history, row, "connections held back", 0, row->observation.value[2]);
+        }
+    }
+    g_free(services);
+}
+
+void holdings_check_watches(const struct holdings *holdings)
+{
+    struct history *history = holdings->history;
+    struct report *report = &history->reports[GUARANTEE_REPLICA_AGREEMENT];
+    int64_t *visits = last_visits(history->record);
+    for (guint i = holdings->first; i < history->record->observations->len; i++) {
+        const struct observation_row *row = observation_at(history, i);
+        bool is_left = row->observation.type == OBSERVE_INVENTORY && row->observation.value[5] > 0 &&
+                       row->time_ns > visits[row->node];
+        if (is_left && history->record->run.digest != 0 && report_violation(report)) {
+            g_string_append(report->story, "When the run ended, a server kept watches of clients that had gone.\n");
+            explain_moment(report->story, history, row);
+            g_string_append_printf(report->story, "%" PRId64 " watches\n  allowed: none, for no client is connected\n",
+                                   row->observation.value[5]);
+        }
+    }
+    g_free(visits);
+}
+
+void holdings_check_memory(const struct holdings *holdings)
+{
+    struct history *history = holdings->history;
+    struct report *report = &history->reports[GUARANTEE_REPLICA_AGREEMENT];
+    for (guint i = holdings->first; i < history->record->observations->len; i++) {
+        const struct observation_row *row = observation_at(history, i);
+        if (row->observation.type == OBSERVE_LEFTOVER && row->observation.value[0] != 0 && report_violation(report)) {
+            g_string_append(report->story, "When the run ended, a server had memory that belonged to nothing.\n");
+            explain_moment(report->story, history, row);
+            g_string_append_printf(report->story,
+                                   "%" PRId64 " octets too many\n  allowed: what its tree, sessions, log, connections "
+                                   "and settings take up\n",
+                                   row->observation.value[0]);
+        }
+    }
+}
+
+void holdings_check_configurations(struct history *history)
+{
+    struct report *report = &history->reports[GUARANTEE_REPLICA_AGREEMENT];
+    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
+        const struct observation_row *row = observation_at(history, i);
+        if (row->observation.type == OBSERVE_CONFIG_UNSAVED && report_violation(report)) {
+            g_string_append(report->story, "A server did not write down the configuration that was in force.\n");
+            explain_moment(report->story, history, row);
+            g_string_append_printf(report->story,
+                                   "would come back from a crash with an older one\n  allowed: 0x%" PRIx64
+                                   "\n  seen:    0x%" PRIx64 "\n",
+                                   (uint64_t)row->observation.value[0], (uint64_t)row->observation.value[1]);
+        }
+    }
+}

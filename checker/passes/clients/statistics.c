@@ -1,0 +1,152 @@
+/* What servers count for their operators since they serve: packets against those that the network carried, latencies against what clients waited,
+ * and the time itself.  A server measures with a clock that may be wrong by half, and knows no more than at its last step.
+ */
+#include "checker/passes/clients/statistics.h"
+
+#include <inttypes.h>
+
+#include "checker/history/explain.h"
+#include "protocol/client/client.h"
+#include "protocol/wire/op.h"
+
+#define STEP_MS 3000 /* a server is stepped more often */
+
+struct service {
+    int64_t from_ns;
+    int64_t fastest_ms;  /* that a client waited for an answer since then; INT64_MAX: none */
+    int64_t connections; /* of clients that came since then and stayed */
+};
+
+void statistics_report(struct history *history, const struct observation_row *row, const char *what, int64_t want,
+                       int64_t got)
+{
+    struct report *report = &history->reports[GUARANTEE_REPLICA_AGREEMENT];
+    if (!report_violation(report)) {
+        return;
+    }
+    g_string_append_printf(report->story, "When the run ended, a server's four-letter words gave %s that is wrong.\n",
+                           what);
+    explain_moment(report->story, history, row);
+    g_string_append_printf(report->story, "said so\n  allowed: %" PRId64 "\n  seen:    %" PRId64 "\n", want, got);
+}
+
+/* Had its server lost it, the client would know by now. */
+static bool has_stayed(const struct history *history, const struct session_row *row, const struct service *service)
+{
+    int64_t calm_ns = history->record->run.simulated_ns - history_calm_from(history);
+    return row->time_ns > service->from_ns && calm_ns > row->timeout_ms * (int64_t)NS_PER_MS &&
+           !process_ended_since(history->record, row->client, row->seq);
+}
+
+static void count_connections(const struct history *history, struct service *services)
+{
+    const struct record *record = history->record;
+    int32_t *last = index_array(record->nodes->len); /* by client */
+    for (guint i = 0; i < record->sessions->len; i++) {
+        last[g_array_index(record->sessions, struct session_row, i).client] = (int32_t)i;
+    }
+    for (guint k = 0; k < history->unanswered->len; k++) {
+        const struct operation_row *row = operation_at(history, g_array_index(history->unanswered, guint, k));
+        if (row->opcode == OP_CLOSE_SESSION && row->outcome == OUTCOME_PENDING) {
+            last[row->client] = NO_INDEX; /* nobody knows how far that is */
+        }
+    }
+    for (guint i = 0; i < history->too_long->len; i++) {
+        const struct operation_row *row = operation_at(history, g_array_index(history->too_long, guint, i));
+        if (row->outcome == OUTCOME_PENDING) {
+            last[row->client] = NO_INDEX; /* the server may have hung up just now */
+        }
+    }
+    for (guint i = 0; i < record->nodes->len; i++) {
+        const struct session_row *row =
+            last[i] == NO_INDEX ? NULL : &g_array_index(record->sessions, struct session_row, last[i]);
+        if (row != NULL && row->state == SESSION_CONNECTED && row->server >= 0) {
+            services[row->server].connections += has_stayed(history, row, &services[row->server]);
+        }
+    }
+    g_free(last);
+}
+
+static struct service *services_of(const struct history *history)
+{
+    const struct record *record = history->record;
+    struct service *services = g_new0(struct service, record->nodes->len + 1);
+    for (guint i = 0; i < record->observations->len; i = history_next_news(history, i)) {
+        const struct observation_row *row = observation_at(history, i);
+        enum observation_type type = row->observation.type;
+        if (type == OBSERVE_ESTABLISHED || type == OBSERVE_FOLLOWING || type == OBSERVE_SERVES_ALONE) {
+            services[row->node] = (struct service){row->time_ns, INT64_MAX, 0};
+        }
+    }
+    for (guint i = 0; i < record->operations->len; i++) {
+        const struct operation_row *row = operation_at(history, i);
+        if (row->server >= 0 && operation_is_answered(row) && row->invoked_ns >= services[row->server].from_ns) {
+            int64_t waited_ms = (row->returned_ns - row->invoked_ns) / (int64_t)NS_PER_MS;
+            services[row->server].fastest_ms = MIN(services[row->server].fastest_ms, waited_ms);
+        }
+    }
+    count_connections(history, services);
+    return services;
+}
+
+/* On a clock that runs at up to half, or one and a half times, the right speed. */
+static int64_t at_most(int64_t ms)
+{
+    return 2 * ms + 1;
+}
+
+static void check_traffic(struct history *history, const struct observation_row *row)
+{
+    const int64_t *value = row->observation.value;
+    bool are_all_read = value[4] == 0;
+    if (value[0] > value[2] || (are_all_read && value[0] != value[2])) {
+        statistics_report(history, row, "a number of packets received", value[2], value[0]);
+    }
+    if (value[1] != value[3]) {
+        statistics_report(history, row, "a number of packets sent", value[3], value[1]);
+    }
+}
+
+static void check_latency(struct history *history, const struct observation_row *row, const struct service *service)
+{
+    int64_t low = row->observation.value[0], mean = row->observation.value[1], high = row->observation.value[2];
+    int64_t uptime = row->observation.value[3];
+    int64_t served_ms = (row->time_ns - service->from_ns) / (int64_t)NS_PER_MS;
+    bool is_stepped = row->time_ns - history_calm_from(history) > STEP_MS * (int64_t)NS_PER_MS;
+    if (uptime > at_most(served_ms) || (is_stepped && at_most(uptime) + STEP_MS < served_ms)) {
+        statistics_report(history, row, "an uptime in ms", served_ms, uptime);
+    }
+    if (service->fastest_ms != INT64_MAX && low > at_most(service->fastest_ms)) {
+        statistics_report(history, row, "a lowest latency", service->fastest_ms, low);
+    }
+    if (mean < low || mean > high) {
+        statistics_report(history, row, "a mean latency", mean < low ? low : high, mean);
+    }
+    if (high > at_most(served_ms)) {
+        statistics_report(history, row, "a highest latency", served_ms, high);
+    }
+}
+
+/* Those that it has for nobody are holdings.c's. */
+static void check_connections(struct history *history, const struct observation_row *row, const struct service *service)
+{
+    if (row->observation.value[0] < service->connections) {
+        statistics_report(history, row, "a number of connections", service->connections, row->observation.value[0]);
+    }
+}
+
+void statistics_check(struct history *history, guint first)
+{
+    struct service *services = services_of(history);
+    for (guint i = first; i < history->record->observations->len; i++) {
+        const struct observation_row *row = observation_at(history, i);
+        if (row->observation.type == OBSERVE_TRAFFIC) {
+            check_traffic(history, row);
+        } else if (row->observation.type == OBSERVE_LATENCY) {
+            check_latency(history, row, &services[row->node]);
+        } else if (row->observation.type == OBSERVE_SERVED) {
+            check_connections(history, row, &services[row->node]);
+        }
+    }
+    g_free(services);
+}

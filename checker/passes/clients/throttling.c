@@ -1,0 +1,92 @@
+/* globalOutstandingLimit, divided by the other voters, says how many requests a server may have under way before it makes a client wait that asks
+ * for more.  So a client has at most one above the limit under way, and none waits while the limit is kept.  With requestThrottleLimit, a
+ * server works on no more than that, and as many again as the first limit says may stand in front of it.
+ */
+#include "checker/passes/clients/throttling.h"
+
+#include <inttypes.h>
+
+#include "checker/history/explain.h"
+
+/* Of a server since it serves: of how many voters it has known. */
+struct voters {
+    uint32_t now, fewest, most;
+};
+
+static struct voters *voters_of(const struct record *record)
+{
+    struct voters *voters = g_new(struct voters, record->nodes->len + 1);
+    uint32_t count = 0; /* by the settings */
+    for (guint i = 0; i < record->nodes->len; i++) {
+        const struct node_row *node = &g_array_index(record->nodes, struct node_row, i);
+        count += node->is_server && !node->is_observer;
+    }
+    for (guint i = 0; i < record->nodes->len; i++) {
+        voters[i] = (struct voters){count, count, count};
+    }
+    return voters;
+}
+
+static void hear(struct voters *voters, const struct observation *observation)
+{
+    enum observation_type type = observation->type;
+    if (type == OBSERVE_MEMBERSHIP) {
+        voters->now = (uint32_t)observation->value[2];
+        voters->fewest = MIN(voters->fewest, voters->now);
+        voters->most = MAX(voters->most, voters->now);
+    } else if (type == OBSERVE_ESTABLISHED || type == OBSERVE_FOLLOWING || type == OBSERVE_SERVES_ALONE) {
+        voters->fewest = voters->most = voters->now;
+    }
+}
+
+static int64_t share(int64_t limit, uint32_t voters)
+{
+    return limit / (voters > 2 ? voters - 1 : 1);
+}
+
+static void report(struct history *history, const struct observation_row *row, const char *what, const char *allowed,
+                   int64_t bound, int64_t got)
+{
+    struct report *report = &history->reports[GUARANTEE_REPLICA_AGREEMENT];
+    if (report_violation(report)) {
+        g_string_append_printf(report->story, "A server %s.\n", what);
+        explain_moment(report->story, history, row);
+        g_string_append_printf(report->story,
+                               "said so of its requests under way\n  allowed: %s %" PRId64 "\n  seen:    %" PRId64 "\n",
+                               allowed, bound, got);
+    }
+}
+
+static void judge(struct history *history, const struct observation_row *row, const struct voters *voters)
+{
+    const int64_t *value = row->observation.value;
+    int64_t at_work_most = value[1] == 0 ? INT64_MAX : value[1];
+    int64_t least = share(value[0], voters->most), most = share(value[0], voters->fewest);
+    int64_t of_one_most = most + 1 + (value[1] == 0 ? 0 : MIN(most, value[1]));
+    if (value[2] > at_work_most) {
+        report(history, row, "worked on more requests at once than requestThrottleLimit", "at most", at_work_most,
+               value[2]);
+    }
+    if (value[3] > of_one_most) {
+        report(history, row, "went on reading from a client beyond globalOutstandingLimit", "at most", of_one_most,
+               value[3]);
+    }
+    if (value[4] != 0 && value[4] <= least) {
+        report(history, row, "made a client wait within globalOutstandingLimit", "only with more than", least,
+               value[4]);
+    }
+}
+
+void throttling_check(struct history *history)
+{
+    struct voters *voters = voters_of(history->record);
+    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
+        const struct observation_row *row = observation_at(history, i);
+        if (row->observation.type == OBSERVE_THROTTLED) {
+            judge(history, row, &voters[row->node]);
+        } else {
+            hear(&voters[row->node], &row->observation);
+        }
+    }
+    g_free(voters);
+}

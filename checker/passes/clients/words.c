@@ -1,0 +1,115 @@
+/* A server answers the words of its whitelist, and to others it says that they are not there.  While it serves nobody, most words have to wait.
+ * What it serves as is known from what it did: led, followed, observed, or looked for a leader, when it may serve those who only read.
+ */
+#include "checker/passes/clients/words.h"
+
+#include <inttypes.h>
+
+#include "checker/history/explain.h"
+#include "protocol/words.h"
+
+#define BIT(word) (INT64_C(1) << (word))
+#define ALWAYS (BIT(WORD_RUOK) | BIT(WORD_ISRO) | BIT(WORD_ENVI) | BIT(WORD_GTMK) | BIT(WORD_STMK) | BIT(WORD_HASH))
+
+enum mode { MODE_NONE, MODE_LEADER, MODE_FOLLOWER, MODE_OBSERVER, MODE_STANDALONE, MODE_READ_ONLY };
+enum access { ACCESS_NONE, ACCESS_WRITE, ACCESS_READ, ACCESS_NOTHING };
+
+/* The mode after this observation. */
+static enum mode hear(enum mode mode, const struct observation *observation)
+{
+    switch ((int)observation->type) {
+    case OBSERVE_ESTABLISHED:
+        return MODE_LEADER;
+    case OBSERVE_FOLLOWING:
+        return observation->value[3] != 0 ? MODE_OBSERVER : MODE_FOLLOWER;
+    case OBSERVE_SERVES_ALONE:
+        return MODE_STANDALONE;
+    case OBSERVE_RECOVERED:
+    case OBSERVE_LOOKING:
+    case OBSERVE_STEPPED_DOWN:
+        return MODE_NONE;
+    default:
+        return mode;
+    }
+}
+
+static void add_words(GString *story, int64_t words)
+{
+    for (int word = 0; word < WORD_COUNT; word++) {
+        if ((words & BIT(word)) != 0) {
+            g_string_append_printf(story, " %s", word_name((enum four_letter_word)word));
+        }
+    }
+}
+
+static void report(struct history *history, const struct observation_row *row, const char *what, int64_t want,
+                   int64_t got)
+{
+    struct report *report = &history->reports[GUARANTEE_REPLICA_AGREEMENT];
+    if (want == got || !report_violation(report)) {
+        return;
+    }
+    g_string_append_printf(report->story, "A server %s other four-letter words than it should.\n", what);
+    explain_moment(report->story, history, row);
+    g_string_append(report->story, "was asked for all of them\n  allowed:");
+    add_words(report->story, want);
+    g_string_append(report->story, "\n  seen:   ");
+    add_words(report->story, got);
+    g_string_append_c(report->story, '\n');
+}
+
+/* A damaged history may say anything. */
+static const char *named(const char *const *names, size_t count, int64_t value)
+{
+    return value >= 0 && value < (int64_t)count ? names[value] : "something unknown";
+}
+
+static void report_mode(struct history *history, const struct observation_row *row, enum mode want, enum access access)
+{
+    static const char *const modes[] = {
+        "nobody", "a leader", "a follower", "an observer", "a standalone server", "a read-only server"};
+    static const char *const accesses[] = {"nothing", "rw", "ro", "null"};
+    struct report *report = &history->reports[GUARANTEE_REPLICA_AGREEMENT];
+    int64_t mode = row->observation.value[4], said = row->observation.value[5];
+    if (report_violation(report)) {
+        g_string_append(report->story, "A server's four-letter words gave a mode that is wrong.\n");
+        explain_moment(report->story, history, row);
+        g_string_append_printf(report->story, "said so\n  allowed: serves as %s, isro says %s\n  seen:    %s, %s\n",
+                               modes[want], accesses[access], named(modes, ARRAY_LENGTH(modes), mode),
+                               named(accesses, ARRAY_LENGTH(accesses), said));
+    }
+}
+
+static void judge(struct history *history, const struct observation_row *row, enum mode mode)
+{
+    const int64_t *value = row->observation.value;
+    bool is_read_only = mode == MODE_NONE && value[4] == MODE_READ_ONLY;
+    mode = is_read_only ? MODE_READ_ONLY : mode;
+    int64_t now = mode == MODE_NONE ? ALWAYS : WORDS_ALL;
+    enum access access = mode == MODE_NONE ? ACCESS_NOTHING : is_read_only ? ACCESS_READ : ACCESS_WRITE;
+    access = (value[0] & BIT(WORD_ISRO)) != 0 ? access : ACCESS_NONE;
+    report(history, row, "answered", value[0] & now, value[1]);
+    report(history, row, "refused", WORDS_ALL & ~value[0], value[2]);
+    report(history, row, "put off", value[0] & ~now, value[3]);
+    if (value[4] != (int64_t)mode || value[5] != (int64_t)access) {
+        report_mode(history, row, mode, access);
+    }
+}
+
+struct server_known {
+    enum mode mode;
+};
+
+void words_check(struct history *history)
+{
+    struct server_known *known = g_new0(struct server_known, history->record->nodes->len + 1);
+    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
+        const struct observation_row *row = observation_at(history, i);
+        if (row->observation.type == OBSERVE_WORDS) {
+            judge(history, row, known[row->node].mode);
+        } else {
+            known[row->node].mode = hear(known[row->node].mode, &row->observation);
+        }
+    }
+    g_free(known);
+}

@@ -1,0 +1,265 @@
+/* `always linearizable MODEL` and `always sequential MODEL`: the second route of judging (checker/judge), given what users asked for and were told. */
+#include <string.h>
+
+#include "checker/history/explain.h"
+#include "checker/judge/judge.h"
+#include "checker/passes/rules/rules.h"
+
+#define TIME_US (10 * INT64_C(1000000))
+#define OCTETS_MAX (UINT64_C(1) << 30)
+#define OPERATIONS_MAX 64U /* that a protocol may have */
+
+/* One end of an operation. */
+struct moment {
+    uint64_t seq;
+    guint operation;
+    bool is_return;
+};
+
+static int compare_moments(gconstpointer a, gconstpointer b)
+{
+    const struct moment *left = a;
+    const struct moment *right = b;
+    return (left->seq > right->seq) - (left->seq < right->seq);
+}
+
+static GArray *moments_of(const struct record *record)
+{
+    GArray *moments = g_array_new(FALSE, FALSE, sizeof(struct moment));
+    for (guint i = 0; i < record->operations->len; i++) {
+        const struct operation_row *row = &g_array_index(record->operations, struct operation_row, i);
+        const struct moment both[] = {{row->invoked_seq, i, false}, {row->returned_seq, i, true}};
+        if (operation_is_users(row)) {
+            g_array_append_vals(moments, both, row->returned_ns == RECORD_NEVER ? 1 : 2);
+        }
+    }
+    g_array_sort(moments, compare_moments);
+    return moments;
+}
+
+/* As a number where the object is one.  An empty text is what some answer who have nothing. */
+static value_t value_of(struct values *values, const struct model *model, struct bytes text)
+{
+    if (bytes_size(text) == 0) {
+        return VALUE_NIL;
+    }
+    char *copy = g_strndup((const char *)text.data, bytes_size(text));
+    gint64 number;
+    bool is_number = value_kind(values, model->initial(values)) == VALUE_KIND_INTEGER &&
+                     g_ascii_string_to_signed(copy, 10, INT64_MIN / 2, INT64_MAX / 2, &number, NULL);
+    g_free(copy);
+    return is_number ? value_of_integer(values, number)
+                     : value_of_octets(values, VALUE_KIND_TEXT, (const char *)text.data, bytes_size(text));
+}
+
+/* Of a set users are told the elements, with blanks between them. */
+static value_t value_of_answer(struct values *values, const struct model *model, struct bytes text)
+{
+    if (value_kind(values, model->initial(values)) != VALUE_KIND_SET) {
+        return value_of(values, model, text);
+    }
+    char *copy = g_strndup((const char *)text.data, bytes_size(text));
+    char **words = g_strsplit(copy, " ", -1);
+    GArray *elements = g_array_new(FALSE, FALSE, sizeof(value_t));
+    for (char **word = words; *word != NULL; word++) {
+        value_t element = value_of_octets(values, VALUE_KIND_TEXT, *word, strlen(*word));
+        g_array_append_vals(elements, &element, **word == '\0' ? 0 : 1);
+    }
+    value_t set = value_of_elements(values, VALUE_KIND_SET, (value_t *)(void *)elements->data, elements->len);
+    g_array_free(elements, TRUE);
+    g_strfreev(words);
+    g_free(copy);
+    return set;
+}
+
+/* "put x 1": of an object with keys the first argument is the key.  "cas 1 2" has two values, and "cas x 1 2", too. */
+static void add_arguments(const struct record *record, const struct operation_row *row, const struct model *model,
+                          struct values *values, struct foreign_event *event)
+{
+    struct bytes first = record_octets(record, row->path);
+    struct bytes others = record_octets(record, row->data);
+    event->key = VALUE_NONE;
+    if (model->has_keys) {
+        const uint8_t *blank = bytes_is_null(others) ? NULL : memchr(others.data, ' ', bytes_size(others));
+        int32_t length = blank == NULL ? others.length : (int32_t)(blank - others.data);
+        event->key = value_of(values, model, first);
+        first = bytes_is_null(others) ? others : (struct bytes){others.data, length};
+        others = blank == NULL ? bytes_null() : (struct bytes){blank + 1, others.length - length - 1};
+    }
+    value_t pair[] = {value_of(values, model, first), value_of(values, model, others)};
+    event->value = bytes_is_null(others) ? pair[0] : value_of_elements(values, VALUE_KIND_LIST, pair, 2);
+}
+
+/* Who never got an answer asks no more: what the same node is asked later, somebody else asks. */
+static int64_t *processes_of(const struct record *record)
+{
+    int64_t *processes = g_new(int64_t, record->operations->len + 1);
+    int64_t *lives = g_new0(int64_t, record->nodes->len + 1);
+    for (guint i = 0; i < record->operations->len; i++) {
+        const struct operation_row *row = &g_array_index(record->operations, struct operation_row, i);
+        processes[i] = row->client + lives[row->client] * record->nodes->len;
+        lives[row->client] += row->returned_ns == RECORD_NEVER;
+    }
+    g_free(lives);
+    return processes;
+}
+
+/* What else users ask for is not the object's. */
+static bool is_of_model(const struct record *record, const struct model *model, guint operation)
+{
+    char *name =
+        record_word(record, WORD_OPERATION, g_array_index(record->operations, struct operation_row, operation).opcode);
+    const struct model_function *function = model->functions;
+    while (function->name != NULL && strcmp(function->name, name) != 0) {
+        function++;
+    }
+    g_free(name);
+    return function->name != NULL;
+}
+
+static struct foreign_event event_of(const struct record *record, const struct moment *moment,
+                                     const struct model *model, struct values *values)
+{
+    static const enum foreign_event_type types[] = {[OUTCOME_OK] = FOREIGN_RETURN_OK,
+                                                    [OUTCOME_FAILED] = FOREIGN_RETURN_FAIL,
+                                                    [OUTCOME_INDETERMINATE] = FOREIGN_RETURN_INFO};
+    const struct operation_row *row = &g_array_index(record->operations, struct operation_row, moment->operation);
+    char *name = record_word(record, WORD_OPERATION, row->opcode);
+    struct foreign_event event = {
+        .type = moment->is_return ? types[row->outcome] : FOREIGN_INVOKE,
+        .function = value_of_octets(values, VALUE_KIND_KEYWORD, name, strlen(name)),
+        .time = moment->is_return ? row->returned_ns : row->invoked_ns,
+        .line = moment->operation + 1,
+    };
+    add_arguments(record, row, model, values, &event);
+    struct bytes result = record_octets(record, row->result_data);
+    if (moment->is_return && !bytes_is_null(result)) {
+        event.value = value_of_answer(values, model, result);
+    }
+    g_free(name);
+    return event;
+}
+
+/* As they were invoked; where time does not count, one user after the other. */
+static void tell(struct history *history, const struct verdict_on_history *verdict, const struct finding *finding)
+{
+    bool is_by_user = verdict->promise == PROMISE_SEQUENTIAL;
+    int32_t users = is_by_user ? (int32_t)history->record->nodes->len : 1;
+    for (int32_t user = 0; user < users; user++) {
+        for (uint32_t i = 0; i < finding->operation_count; i++) {
+            uint32_t row = verdict->history->places[finding->operations[i]].invoked_line - 1;
+            if (!is_by_user || operation_at(history, row)->client == user) {
+                rules_tell_operation(history, row);
+            }
+        }
+    }
+}
+
+/* What the model knows nothing of may be the reason: a delete, for instance. */
+static void tell_left_out(struct history *history, const struct model *model)
+{
+    const struct record *record = history->record;
+    uint64_t told = 0; /* by the operation's number in the protocol */
+    for (guint i = 0; i < record->operations->len; i++) {
+        const struct operation_row *row = operation_at(history, i);
+        uint64_t bit = UINT64_C(1) << ((uint32_t)(row->opcode - OBSERVE_GUEST_FIRST) % OPERATIONS_MAX);
+        if (operation_is_users(row) && (told & bit) == 0 && !is_of_model(record, model, i)) {
+            char *name = record_word(record, WORD_OPERATION, row->opcode);
+            g_string_append_printf(history->reports[GUARANTEE_RULES].story, "%s%s",
+                                   told == 0 ? "  left out, because the model does not know it: " : ", ", name);
+            g_free(name);
+            told |= bit;
+        }
+    }
+    g_string_append(history->reports[GUARANTEE_RULES].story, told == 0 ? "" : "\n");
+}
+
+static void conclude(struct history *history, const struct bound_rule *rule, const struct verdict_on_history *verdict)
+{
+    struct report *report = &history->reports[GUARANTEE_RULES];
+    for (size_t i = 0; i < verdict->finding_count; i++) {
+        const struct finding *finding = &verdict->findings[i];
+        report->checked += finding->checked;
+        if (finding->judgement == JUDGEMENT_VIOLATED && rules_blame(history, rule)) {
+            g_string_append_printf(report->story, "  %s\n", finding->reason);
+            tell(history, verdict, finding);
+            tell_left_out(history, verdict->model.model);
+        }
+    }
+    if (verdict->judgement == JUDGEMENT_UNKNOWN && verdict->history->answered == 0) {
+        report->unknown = "no request was done, so there was nothing to put in order";
+    } else if (verdict->judgement == JUDGEMENT_UNKNOWN) {
+        report->unknown =
+            "the search reached its limits before it found an order of the requests or proved that there is none";
+    }
+}
+
+static bool read_requests(const struct record *record, const struct model *model, struct foreign_history *history,
+                          GError **error)
+{
+    GArray *moments = moments_of(record);
+    int64_t *processes = processes_of(record);
+    bool ok = true;
+    for (guint i = 0; ok && i < moments->len; i++) {
+        const struct moment *moment = &g_array_index(moments, struct moment, i);
+        if (is_of_model(record, model, moment->operation)) {
+            struct foreign_event event = event_of(record, moment, model, &history->values);
+            event.process = value_of_integer(&history->values, processes[moment->operation]);
+            ok = foreign_take(history, &event, error);
+        }
+    }
+    g_free(processes);
+    g_array_free(moments, TRUE);
+    return ok;
+}
+
+bool rules_read_requests(const struct record *record, struct foreign_history *history, GError **error)
+{
+    struct bound_rules rules;
+    rules_bind(record, &rules);
+    for (uint32_t i = 0; i < rules.count; i++) {
+        if (rules.all[i].kind == RULE_LINEARIZABLE || rules.all[i].kind == RULE_SEQUENTIAL) {
+            const struct model *model = model_named(rules.all[i].model, error);
+            return model != NULL && read_requests(record, model, history, error);
+        }
+    }
+    if (rules.has_protocol) {
+        g_set_error(
+            error, FOREIGN_ERROR, FOREIGN_ERROR_DECLINED,
+            "a rule has to say what the requests mean; add 'always linearizable kv' to the scenario, or another "
+            "model");
+    }
+    return !rules.has_protocol;
+}
+
+static bool has_requests(const struct record *record)
+{
+    bool has = false;
+    for (guint i = 0; i < record->operations->len && !has; i++) {
+        has = operation_is_users(&g_array_index(record->operations, struct operation_row, i));
+    }
+    return has;
+}
+
+void rules_judge_order(struct history *history, const struct bound_rule *rule)
+{
+    const struct record *record = history->record;
+    struct verdict_on_history *verdict = g_new0(struct verdict_on_history, 1);
+    GError *problem = NULL;
+    verdict->promise = rule->kind == RULE_SEQUENTIAL ? PROMISE_SEQUENTIAL : PROMISE_LINEARIZABLE;
+    budget_init(&verdict->budget, TIME_US, OCTETS_MAX);
+    verdict->history = foreign_new("the record", &verdict->budget);
+    const struct model *model = model_named(rule->model, &problem);
+    bool ok = model != NULL && read_requests(record, model, verdict->history, &problem) &&
+              model_bind(&verdict->model, model->name, verdict->history, &problem);
+    if (ok && verdict->history->count > 0) {
+        judge_history(verdict, model_initial(&verdict->model, verdict->history));
+        conclude(history, rule, verdict);
+    } else if (!ok || has_requests(record)) {
+        history->reports[GUARANTEE_RULES].unknown =
+            ok ? "nobody asked for an operation that the model of this rule knows"
+               : "somebody asked with other arguments than the model of this rule knows";
+    }
+    g_clear_error(&problem);
+    judge_free(verdict);
+}

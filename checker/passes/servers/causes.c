@@ -1,0 +1,249 @@
+/* available-after-heal, of those who have their place: in the quiet phase nobody is thrown out without a cause.
+ *
+ *   1. A server that leads, follows or observes goes on.  A cause is what it was asked for (a reconfiguration, a used-up zxid counter), a disk that
+ *      failed, a server with a later epoch, and the end of those it depends on: of its leader, or of a learner where it leads.  A leader also gives
+ *      up a learner whose disk is too slow (syncLimit): who has not yet logged all that its leader proposed is not judged.
+ *   2. A client stays connected until its server ends or gives up its role.  Sessions whose timeout is short may not survive a busy moment, and
+ *      are not judged.  A server also hangs up on who sends more than jute.maxbuffer: what was lost then is longer than all that was ever answered.
+ * Some notice only later what went wrong before the quiet phase: servers with their next ping, clients within their timeout.  Nor is anybody judged
+ * while a server is behind with its work (patience.h).
+ */
+#include "checker/history/explain.h"
+#include "checker/history/patience.h"
+#include "checker/passes/servers/electorate.h"
+#include "checker/history/walk.h"
+#include "protocol/client/client.h"
+#include "sim/world/fault.h"
+
+#define NOTICED_NS (2 * (int64_t)NS_PER_SECOND)
+#define LATE_NS (100 * (int64_t)NS_PER_MS) /* no leader waits for an ACK less than that */
+
+/* A server, or a client in its place. */
+struct place {
+    bool serves;
+    int64_t leads;      /* this epoch; 0: none */
+    zxid_t proposed;    /* last, since it leads */
+    zxid_t logged;      /* last */
+    int64_t logged_ns;  /* when */
+    int64_t lag_ns;     /* for how long the oldest of what was logged then had been proposed */
+    int32_t upon;       /* whom it depends on: its leader, the client's server; -1: nobody */
+    uint64_t begun;     /* when it began to look for that one */
+    uint64_t ended;     /* when it last gave up its role, or its process ended */
+    int32_t timeout_ms; /* of a client that is connected; 0: it is not */
+};
+
+struct causes {
+    struct history *history;
+    struct place *places; /* by node */
+    struct electorate electorate;
+    int64_t quiet_from_ns; /* and nobody is behind */
+    uint64_t last_end;     /* of any server in the quiet phase */
+    int64_t epoch;         /* the last one that a leader was established in */
+    GArray *proposed_ns;   /* int64_t: when that leader made its proposals */
+};
+
+static int32_t leader_of(const struct causes *causes, int64_t epoch)
+{
+    for (guint i = 0; i < causes->history->record->nodes->len; i++) {
+        if (causes->places[i].leads == epoch) {
+            return (int32_t)i;
+        }
+    }
+    return -1;
+}
+
+static bool has_lost(const struct causes *causes, const struct place *place)
+{
+    return place->upon < 0 || causes->places[place->upon].ended > place->begun;
+}
+
+static void report_out(struct causes *causes, int32_t node, int64_t now_ns, const char *what, const char *allowed)
+{
+    struct report *report = &causes->history->reports[GUARANTEE_AVAILABLE_AFTER_HEAL];
+    if (!report_violation(report)) {
+        return;
+    }
+    g_string_append_printf(report->story, "Everything was up and connected, but %s.\n  ", what);
+    explain_node(report->story, causes->history, node);
+    g_string_append(report->story, " lost it at ");
+    explain_time(report->story, now_ns);
+    g_string_append_printf(report->story, "\n  allowed: %s\n", allowed);
+}
+
+/* ---- servers ------------------------------------------------------------------------------------------------------ */
+
+/* Its leader does not wait for ever, and may have hung up just before the log was written after all. */
+static bool is_behind(const struct causes *causes, const struct place *place, int64_t now_ns)
+{
+    bool was_late = place->lag_ns > LATE_NS && now_ns - place->logged_ns < LATE_NS;
+    return place->upon >= 0 && (was_late || place->logged < causes->places[place->upon].proposed);
+}
+
+static void note_logged(const struct causes *causes, struct place *place, const struct observation_row *row)
+{
+    zxid_t zxid = row->observation.value[0];
+    uint32_t number = (uint32_t)zxid_counter(zxid) - 1;
+    place->logged = zxid;
+    if (row->time_ns != place->logged_ns) {
+        bool is_known = zxid_epoch(zxid) == causes->epoch && number < causes->proposed_ns->len;
+        place->logged_ns = row->time_ns;
+        place->lag_ns = is_known ? row->time_ns - g_array_index(causes->proposed_ns, int64_t, number) : 0;
+    }
+}
+
+/* Whoever ended before the quiet phase may still look for the leader, which notices that with a tick. */
+static bool has_quorum(const struct causes *causes, int32_t leader)
+{
+    const struct record *record = causes->history->record;
+    uint64_t servers = 0;
+    for (guint i = 0; i < record->nodes->len; i++) {
+        bool is_with_it = (int32_t)i == leader || causes->places[i].upon == leader;
+        if (causes->places[i].serves && is_with_it) {
+            servers |= electorate_bit(&g_array_index(record->nodes, struct node_row, i));
+        }
+    }
+    return electorate_holds(&causes->electorate, servers);
+}
+
+static bool has_cause(const struct causes *causes, int32_t node, enum step_down_reason reason, int64_t now_ns)
+{
+    const struct place *place = &causes->places[node];
+    switch (reason) {
+    case STEP_DOWN_NO_QUORUM:
+        return causes->last_end > place->begun || causes->epoch > place->leads || !has_quorum(causes, node);
+    case STEP_DOWN_WAIT_EXPIRED:
+    case STEP_DOWN_LEADER_LOST:
+    case STEP_DOWN_LEADER_SILENT:
+    case STEP_DOWN_CONNECT_FAILED:
+        return has_lost(causes, place) || is_behind(causes, place, now_ns);
+    case STEP_DOWN_NONE:
+    case STEP_DOWN_EPOCH_AHEAD:
+    case STEP_DOWN_PROTOCOL: /* rejoin.c judges it */
+    case STEP_DOWN_ROLLOVER:
+    case STEP_DOWN_NEEDS_SNAPSHOT:
+    case STEP_DOWN_RECONFIG:
+    case STEP_DOWN_DISK:
+        return true;
+    }
+    return true;
+}
+
+static void end(struct causes *causes, int32_t node, uint64_t seq, int64_t now_ns)
+{
+    struct place *place = &causes->places[node];
+    place->serves = false;
+    place->leads = 0;
+    place->ended = place->begun = seq;
+    causes->last_end = now_ns >= causes->quiet_from_ns ? seq : causes->last_end;
+}
+
+static void step_down(struct causes *causes, const struct observation_row *row)
+{
+    const struct place *place = &causes->places[row->node];
+    enum step_down_reason reason = (enum step_down_reason)row->observation.value[1];
+    if (place->serves && row->time_ns >= causes->quiet_from_ns + NOTICED_NS) {
+        causes->history->reports[GUARANTEE_AVAILABLE_AFTER_HEAL].checked++;
+        if (!has_cause(causes, row->node, reason, row->time_ns)) {
+            char *what =
+                g_strdup_printf("a server left the ensemble without a cause (%s)", step_down_reason_name(reason));
+            report_out(causes, row->node, row->time_ns, what,
+                       place->leads != 0 ? "it leads as long as its learners follow"
+                                         : "it follows as long as its leader leads");
+            g_free(what);
+        }
+    }
+    end(causes, row->node, row->seq, row->time_ns);
+}
+
+static void observe(void *context, const struct observation_row *row)
+{
+    struct causes *causes = context;
+    struct place *place = &causes->places[row->node];
+    electorate_hear(&causes->electorate, row);
+    switch ((int)row->observation.type) {
+    case OBSERVE_LOOKING:
+        place->begun = row->seq;
+        break;
+    case OBSERVE_ESTABLISHED:
+        place->serves = true;
+        place->leads = row->observation.value[0];
+        causes->epoch = MAX(causes->epoch, place->leads);
+        place->proposed = 0;
+        g_array_set_size(causes->proposed_ns, 0);
+        break;
+    case OBSERVE_FOLLOWING:
+        place->serves = true;
+        place->upon = leader_of(causes, row->observation.value[0]);
+        break;
+    case OBSERVE_PROPOSED:
+        place->proposed = row->observation.value[0];
+        g_array_append_val(causes->proposed_ns, row->time_ns);
+        break;
+    case OBSERVE_LOGGED:
+        note_logged(causes, place, row);
+        break;
+    case OBSERVE_STEPPED_DOWN:
+        step_down(causes, row);
+        break;
+    default:
+        break;
+    }
+}
+
+/* ---- clients ------------------------------------------------------------------------------------------------------ */
+
+static bool has_asked_too_much(const struct causes *causes, const struct session_row *lost)
+{
+    const GArray *too_long = causes->history->too_long;
+    for (guint i = 0; i < too_long->len; i++) {
+        const struct operation_row *row = operation_at(causes->history, g_array_index(too_long, guint, i));
+        if (row->client == lost->client && row->returned_ns == lost->time_ns) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void hear(void *context, const struct session_row *row)
+{
+    struct causes *causes = context;
+    struct place *place = &causes->places[row->client];
+    int64_t noticed_ns = MAX(NOTICED_NS, place->timeout_ms * (int64_t)NS_PER_MS);
+    bool is_judged = place->timeout_ms >= PATIENT_SESSION_MS && row->time_ns >= causes->quiet_from_ns + noticed_ns &&
+                     !history_has_strangers(causes->history);
+    if (row->state == SESSION_DISCONNECTED && is_judged) {
+        causes->history->reports[GUARANTEE_AVAILABLE_AFTER_HEAL].checked++;
+        if (!has_lost(causes, place) && !has_asked_too_much(causes, row)) {
+            report_out(causes, row->client, row->time_ns, "a client lost its connection without a cause",
+                       "it stays connected until its server ends or gives up its role");
+        }
+    }
+    place->timeout_ms = row->state == SESSION_CONNECTED ? row->timeout_ms : 0;
+    place->upon = row->state == SESSION_CONNECTED ? row->server : -1;
+    place->begun = row->state == SESSION_CONNECTED ? place->begun : row->seq;
+}
+
+/* ---- all of it ---------------------------------------------------------------------------------------------------- */
+
+static void suffer(void *context, const struct fault_row *row)
+{
+    if (fault_ends_process(row->kind) && row->node >= 0) {
+        end(context, row->node, row->seq, row->time_ns);
+    }
+}
+
+void pass_causes(struct history *history)
+{
+    static const struct walk walk = {.observation = observe, .session = hear, .fault = suffer};
+    int64_t quiet_from_ns = history->record->run.quiet_from_ns;
+    struct causes causes = {.history = history, .quiet_from_ns = MAX(quiet_from_ns, pace_of(history).behind_until_ns)};
+    if (quiet_from_ns == RECORD_NEVER || history->is_silent) {
+        return;
+    }
+    causes.places = g_new0(struct place, history->record->nodes->len + 1);
+    causes.proposed_ns = g_array_new(FALSE, FALSE, sizeof(int64_t));
+    electorate_init(&causes.electorate, history->record);
+    history_walk(history, &walk, &causes);
+    g_array_free(causes.proposed_ns, TRUE);
+    g_free(causes.places);
+}

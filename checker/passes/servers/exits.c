@@ -1,0 +1,132 @@
+/* available-after-heal, of servers that end themselves or refuse to start: none does so while its disk can be recovered.
+ *
+ * Whether the run had a quiet phase does not matter, nor whether somebody started the server again: a cluster has no such somebody.
+ * A crash or a power loss leaves nothing that a server could not start from.  So a disk that cannot be read is an excuse only where a bit of it
+ * flipped, or where it was written before the run; and a write that failed excuses who ends itself for it.  The reason that it gives must be the one
+ * that it has: a damaged log is no damaged snapshot, and a full disk is not a broken one.
+ */
+#include <string.h>
+
+#include "checker/history/explain.h"
+#include "sim/world/fault.h"
+
+/* What was done to a server's disk so far: a bit for each kind of file in which a bit flipped (sim/world/fault.h), and these. */
+enum harm {
+    HARM_LOG = 1U << FILE_LOG,
+    HARM_SNAPSHOT = 1U << FILE_SNAPSHOT,
+    HARM_EPOCHS = 1U << FILE_ACCEPTED_EPOCH | 1U << FILE_CURRENT_EPOCH,
+    HARM_FULL = 1U << 16,
+    HARM_FAILED = 1U << 17,
+    HARM_LEADER = 1U << 18, /* a foreign leader may have sent anything */
+    HARM_ANY = (1U << 19) - 1,
+};
+
+/* Any of these excuses who ends itself with that reason. */
+static unsigned excuses_of(enum exit_reason reason)
+{
+    switch (reason) {
+    case EXIT_CORRUPT_LOG:
+    case EXIT_TRUNCATE_FAILED:
+        return HARM_LOG;
+    case EXIT_NO_SNAPSHOT:
+    case EXIT_CORRUPT_SNAPSHOT:
+        return HARM_SNAPSHOT;
+    case EXIT_EPOCH_MISMATCH:
+        return HARM_EPOCHS;
+    case EXIT_DISK_FULL:
+        return HARM_FULL;
+    case EXIT_DISK_FAILED:
+        return HARM_FAILED;
+    case EXIT_COMMIT_MISMATCH:
+    case EXIT_UNDECODABLE:
+        return HARM_LEADER;
+    case EXIT_NONE:
+    case EXIT_CAPACITY:
+    case EXIT_BROKEN:
+    case EXIT_INVARIANT:
+        return HARM_ANY; /* other guarantees judge it, or nobody told the reason */
+    }
+    return HARM_ANY;
+}
+
+/* Of a flipped bit the detail ends with the kind of file, if chaos drew it; a scenario's line is not read again. */
+static unsigned harm_of(const struct history *history, const struct fault_row *fault)
+{
+    struct bytes detail = record_octets(history->record, fault->detail);
+    size_t length = bytes_size(detail);
+    bool is_told = length >= 2 && detail.data[length - 2] == ' ' && g_ascii_isdigit((char)detail.data[length - 1]);
+    switch (fault->kind) {
+    case FAULT_FLIP_BIT:
+        return is_told ? 1U << (detail.data[length - 1] - '0') : HARM_LOG | HARM_SNAPSHOT | HARM_EPOCHS;
+    case FAULT_DISK_FULL:
+        return HARM_FULL;
+    case FAULT_FSYNC_FAIL:
+        return HARM_FAILED;
+    default:
+        return 0;
+    }
+}
+
+static enum exit_reason reason_of(const struct history *history, const struct fault_row *exit)
+{
+    struct bytes detail = record_octets(history->record, exit->detail);
+    for (enum exit_reason reason = EXIT_NONE + 1; reason <= EXIT_INVARIANT; reason++) {
+        const char *name = exit_reason_name(reason);
+        if (strlen(name) == bytes_size(detail) && memcmp(name, detail.data, strlen(name)) == 0) {
+            return reason;
+        }
+    }
+    return EXIT_NONE;
+}
+
+/* A server that has never read its disk was given one that somebody else wrote. */
+static bool has_started(const struct history *history, const struct fault_row *exit)
+{
+    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
+        const struct observation_row *row = observation_at(history, i);
+        if (row->seq > exit->seq) {
+            return false;
+        }
+        if (row->node == exit->node && row->observation.type == OBSERVE_RECOVERED) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void report_exit(struct history *history, const struct fault_row *exit, enum exit_reason reason)
+{
+    struct report *report = &history->reports[GUARANTEE_AVAILABLE_AFTER_HEAL];
+    report->checked++;
+    if (!report_violation(report)) {
+        return;
+    }
+    g_string_append(report->story, "A server ended itself for a reason that it did not have.\n  ");
+    explain_node(report->story, history, exit->node);
+    g_string_append(report->story, " ended itself at ");
+    explain_time(report->story, exit->time_ns);
+    g_string_append_printf(report->story, ": %s\n  allowed: it starts from what a crash or a power loss leaves, and ",
+                           exit_reason_name(reason));
+    g_string_append(report->story, "goes on until a write fails\n");
+}
+
+void pass_exits(struct history *history)
+{
+    const struct record *record = history->record;
+    bool is_old = record->run.inherited_zxid != 0 || record->run.digest == 0; /* the disk, from before the run */
+    unsigned before = (is_old ? HARM_ANY & ~(unsigned)HARM_LEADER : 0) | (history->has_foreign ? HARM_LEADER : 0);
+    unsigned *harm = g_new0(unsigned, record->nodes->len + 1);
+    for (guint i = 0; i < record->faults->len; i++) {
+        const struct fault_row *fault = &g_array_index(record->faults, struct fault_row, i);
+        if (fault->node < 0 || !g_array_index(record->nodes, struct node_row, fault->node).is_server) {
+            continue;
+        }
+        harm[fault->node] |= harm_of(history, fault);
+        enum exit_reason reason = fault->kind == FAULT_EXIT ? reason_of(history, fault) : EXIT_NONE;
+        unsigned excuses = excuses_of(reason);
+        if (excuses != HARM_ANY && (excuses & (before | harm[fault->node])) == 0 && has_started(history, fault)) {
+            report_exit(history, fault, reason);
+        }
+    }
+    g_free(harm);
+}

@@ -1,0 +1,142 @@
+/* one-leader-per-epoch, of what makes it so: a server promises an epoch to one leader only, and whoever leads has a vote.
+ *
+ * A promise is that the server's acceptedEpoch says so (ACKEPOCH, ZAB 1.0 phase 1): each is higher than the one before.  It still says so
+ * after a crash, unless its disk was damaged; then what the disk says counts.
+ */
+#include <inttypes.h>
+
+#include "checker/history/explain.h"
+#include "checker/passes/servers/electorate.h"
+#include "checker/history/walk.h"
+#include "sim/world/fault.h"
+
+/* Of the configurations in force at one server. */
+struct in_force {
+    bool is_told;
+    uint64_t voters, voters_before;
+    int64_t since_ns;
+};
+
+struct promises {
+    struct history *history;
+    struct electorate electorate;
+    const struct observation_row **last; /* by node: its last promise, or start; NULL: none */
+    struct in_force *in_force;           /* by node */
+    bool *is_damaged;                    /* by node */
+};
+
+static int64_t accepted_in(const struct observation_row *row)
+{
+    return row == NULL ? 0 : row->observation.value[row->observation.type == OBSERVE_RECOVERED];
+}
+
+static void promise(struct promises *promises, const struct observation_row *row)
+{
+    struct report *report = &promises->history->reports[GUARANTEE_ONE_LEADER_PER_EPOCH];
+    const struct observation_row *last = promises->last[row->node];
+    if (row->observation.value[0] <= accepted_in(last) && report_violation(report)) {
+        g_string_append(report->story, "A server promised an epoch again.\n");
+        explain_moment(report->story, promises->history, last);
+        g_string_append_printf(report->story, "had accepted epoch %" PRId64 "\n", accepted_in(last));
+        explain_moment(report->story, promises->history, row);
+        g_string_append_printf(report->story, "accepted epoch %" PRId64 "\n", row->observation.value[0]);
+        g_string_append(report->story,
+                        "  allowed: only a later one, so that no two leaders get a quorum for one epoch\n");
+    }
+    promises->last[row->node] = row;
+}
+
+static void recover(struct promises *promises, const struct observation_row *row)
+{
+    struct report *report = &promises->history->reports[GUARANTEE_ONE_LEADER_PER_EPOCH];
+    const struct observation_row *last = promises->last[row->node];
+    if (accepted_in(row) < accepted_in(last) && !promises->is_damaged[row->node] && report_violation(report)) {
+        g_string_append(report->story, "A server forgot that it had promised an epoch.\n");
+        explain_moment(report->story, promises->history, last);
+        g_string_append_printf(report->story, "had accepted epoch %" PRId64 "\n", accepted_in(last));
+        explain_moment(report->story, promises->history, row);
+        g_string_append_printf(report->story, "read epoch %" PRId64 " from its disk\n", accepted_in(row));
+        g_string_append(report->story, "  allowed: no earlier one, or it would promise that epoch again\n");
+    }
+    promises->last[row->node] = row;
+}
+
+static void strike(void *context, const struct fault_row *row)
+{
+    const struct promises *promises = context;
+    if (row->kind == FAULT_FLIP_BIT && row->node >= 0) {
+        promises->is_damaged[row->node] = true;
+    }
+}
+
+static void hear(struct promises *promises, const struct observation_row *row)
+{
+    struct in_force *in_force = &promises->in_force[row->node];
+    uint64_t before = in_force->is_told ? in_force->voters : promises->electorate.voters;
+    electorate_hear(&promises->electorate, row);
+    if (row->observation.type == OBSERVE_MEMBERSHIP) {
+        *in_force = (struct in_force){true, (uint64_t)row->observation.value[1], before, row->time_ns};
+    }
+}
+
+/* By the configuration in force where it leads.  A reconfiguration that was under way comes into force with the new leader, even if the one that
+ * proposed it has committed it and told nobody.  If that removes the leader, it leads all the same, until it has handed over. */
+static bool has_vote(const struct promises *promises, const struct observation_row *row, uint64_t bit)
+{
+    const struct in_force *in_force = &promises->in_force[row->node];
+    uint64_t voters = in_force->is_told ? in_force->voters : promises->electorate.voters;
+    uint64_t voted = in_force->since_ns == row->time_ns ? in_force->voters_before : 0;
+    return ((voters | voted) & bit) != 0;
+}
+
+static void lead(struct promises *promises, const struct observation_row *row)
+{
+    struct report *report = &promises->history->reports[GUARANTEE_ONE_LEADER_PER_EPOCH];
+    const struct node_row *node = &g_array_index(promises->history->record->nodes, struct node_row, row->node);
+    uint64_t bit = electorate_bit(node);
+    if (bit == 0 || has_vote(promises, row, bit) || !report_violation(report)) {
+        return;
+    }
+    g_string_append(report->story, "A server leads that has no vote.\n");
+    explain_moment(report->story, promises->history, row);
+    g_string_append_printf(report->story, "is the established leader of epoch %" PRId64 "\n",
+                           row->observation.value[0]);
+    g_string_append(report->story, "  allowed: observers, and servers that were removed, lead nobody\n");
+}
+
+static void observe(void *context, const struct observation_row *row)
+{
+    struct promises *promises = context;
+    switch ((int)row->observation.type) {
+    case OBSERVE_RECOVERED:
+        recover(promises, row);
+        break;
+    case OBSERVE_EPOCH_ACCEPTED:
+        promise(promises, row);
+        break;
+    case OBSERVE_ESTABLISHED:
+        lead(promises, row);
+        break;
+    case OBSERVE_MEMBERSHIP:
+    case OBSERVE_SEAT:
+        hear(promises, row);
+        break;
+    default:
+        break;
+    }
+}
+
+void pass_promises(struct history *history)
+{
+    static const struct walk walk = {.observation = observe, .fault = strike, .wants_news_only = true};
+    guint nodes = history->record->nodes->len + 1;
+    struct promises promises = {.history = history,
+                                .last = g_new0(const struct observation_row *, nodes),
+                                .in_force = g_new0(struct in_force, nodes),
+                                .is_damaged = g_new0(bool, nodes)};
+    electorate_init(&promises.electorate, history->record);
+    history_walk(history, &walk, &promises);
+    g_free(promises.is_damaged);
+    g_free(promises.last);
+    g_free(promises.in_force);
+}

@@ -1,0 +1,51 @@
+/* committed-never-truncated, of what leaders ask for: no leader tells a learner to truncate what this leader has committed.
+ *
+ * The learner gets it again right away.  But the leader has counted its acknowledgement, so until then one crash of another server loses the
+ * transaction, and only runs with that crash would show it.
+ */
+#include <inttypes.h>
+
+#include "checker/history/explain.h"
+#include "protocol/wire/packet.h"
+
+static void judge(struct history *history, const struct observation_row *row, zxid_t committed)
+{
+    struct report *report = &history->reports[GUARANTEE_COMMITTED_NEVER_TRUNCATED];
+    zxid_t kept = row->observation.value[2], had = row->observation.value[3];
+    bool loses = zxid_epoch(had) == zxid_epoch(committed) && zxid_counter(had) != 0 && kept < MIN(had, committed);
+    if (!loses || !report_violation(report)) {
+        return;
+    }
+    g_string_append(report->story, "A leader told a learner to truncate a transaction that it had committed.\n");
+    explain_moment(report->story, history, row);
+    g_string_append_printf(report->story,
+                           "sent TRUNC to server %" PRId64 "\n  allowed: the learner keeps all up to 0x%" PRIx64
+                           "\n  seen:    only up to 0x%" PRIx64 "\n",
+                           row->observation.value[0], (uint64_t)MIN(had, committed), (uint64_t)kept);
+}
+
+/* The last one that this server committed before that observation, while it led as it does then; 0: none. */
+static zxid_t last_committed(const struct history *history, guint index)
+{
+    int32_t leader = observation_at(history, index)->node;
+    while (index-- > 0) {
+        const struct observation_row *row = observation_at(history, index);
+        if (row->node == leader && row->observation.type == OBSERVE_COMMITTED) {
+            return row->observation.value[0];
+        }
+        if (row->node == leader && row->observation.type == OBSERVE_ELECTED) {
+            break;
+        }
+    }
+    return 0;
+}
+
+void pass_truncations(struct history *history)
+{
+    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
+        const struct observation_row *row = observation_at(history, i);
+        if (row->observation.type == OBSERVE_SYNC_SENT && row->observation.value[1] == PACKET_TRUNC) {
+            judge(history, row, last_committed(history, i));
+        }
+    }
+}

@@ -1,0 +1,66 @@
+/* available-after-heal, of elections (sim/world/world_elections.c notices): whoever looks for a leader answers those who lag behind in its rounds,
+ * and joins an ensemble that it hears of.
+ *
+ * Whether the run had a quiet phase does not matter: somebody asks again, later and later, and that is all that anybody would see.
+ * Where the ensemble may be reconfigured, servers are of two minds about who votes, and need not answer who has no vote (election.h).
+ */
+#include <inttypes.h>
+
+#include "checker/history/explain.h"
+#include "checker/passes/servers/electorate.h"
+
+static bool is_reconfigured(const struct history *history)
+{
+    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
+        if (observation_at(history, i)->observation.type == OBSERVE_MEMBERSHIP) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void report_ignored(struct history *history, const struct observation_row *row)
+{
+    struct report *report = &history->reports[GUARANTEE_AVAILABLE_AFTER_HEAL];
+    report->checked++;
+    if (report_violation(report)) {
+        g_string_append(report->story, "A server in an election did not answer one that lagged behind.\n");
+        explain_moment(report->story, history, row);
+        g_string_append_printf(report->story,
+                               "in round %" PRId64 ", did not answer server %" PRId64
+                               "\n  allowed: it answers at once, or the other one waits until it asks again\n",
+                               row->observation.value[1], row->observation.value[0]);
+    }
+}
+
+static void report_unconvinced(struct history *history, const struct observation_row *row)
+{
+    struct report *report = &history->reports[GUARANTEE_AVAILABLE_AFTER_HEAL];
+    report->checked++;
+    if (report_violation(report)) {
+        g_string_append(report->story, "A server did not join an ensemble that it heard of.\n");
+        explain_moment(report->story, history, row);
+        g_string_append_printf(report->story,
+                               "went on looking, although server %" PRId64 " had said that it leads, and a quorum "
+                               "that they follow it\n  allowed: it follows at once\n",
+                               row->observation.value[0]);
+    }
+}
+
+void pass_votes(struct history *history)
+{
+    if (is_reconfigured(history)) {
+        return;
+    }
+    struct electorate electorate;
+    electorate_init(&electorate, history->record);
+    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
+        const struct observation_row *row = observation_at(history, i);
+        const struct observation *said = &row->observation;
+        if (said->type == OBSERVE_IGNORED) {
+            report_ignored(history, row);
+        } else if (said->type == OBSERVE_UNCONVINCED && electorate_holds(&electorate, (uint64_t)said->value[1])) {
+            report_unconvinced(history, row);
+        }
+    }
+}

@@ -1,0 +1,192 @@
+#include "protocol/inventory.h"
+
+#include <string.h>
+
+#include "protocol/base/ensure.h"
+#include "protocol/base/text.h"
+#include "protocol/server/admin/four_letter.h"
+#include "protocol/server/server_state.h"
+#include "protocol/tree/path.h"
+#include "protocol/tree/quota.h"
+#include "protocol/tree/watch.h"
+
+static uint64_t digest_of(const struct znode *znode)
+{
+    struct zk_stat stat;
+    znode_stat(znode, &stat);
+    struct held_znode held = {
+        .path = znode_path(znode),
+        .data = znode->data,
+        .czxid = stat.czxid,
+        .mzxid = stat.mzxid,
+        .pzxid = stat.pzxid,
+        .ephemeral_owner = stat.ephemeral_owner,
+        .version = stat.version,
+        .cversion = stat.cversion,
+        .aversion = stat.aversion,
+        .num_children = stat.num_children,
+    };
+    return held_znode_digest(&held);
+}
+
+static struct observation quotas_of(const struct server *server)
+{
+    uint64_t sum = 0;
+    const struct znode *root = server->tree->root;
+    for (const struct znode *znode = root; znode != NULL; znode = znode_next(znode, root)) {
+        if (quota_is_stats(znode_path(znode))) {
+            sum += held_statistics_digest(znode_path(znode), znode->data);
+        }
+    }
+    return (struct observation){
+        OBSERVE_QUOTAS,
+        {server->tree->last_processed, server->config.enforce_quota, (int64_t)sum, !server->config.skip_acl}};
+}
+
+static struct observation clients_of(const struct server *server)
+{
+    int64_t connections = 0, stuck = 0;
+    const struct connection *connection;
+    TAILQ_FOREACH(connection, &server->connections.list, in_list)
+    {
+        bool is_served = connection->channel == CHANNEL_CLIENT && connection->client_state == CLIENT_SERVED;
+        connections += is_served;
+        stuck += is_served && connection->held && connection->outstanding == 0;
+    }
+    return (struct observation){OBSERVE_SERVED,
+                                {connections, (int64_t)server->in_process + (int64_t)server->waiting_count, stuck}};
+}
+
+static struct observation tree_of(const struct server *server)
+{
+    uint64_t znodes = 0, sum = 0, sessions = 0;
+    const struct znode *root = server->tree->root;
+    for (const struct znode *znode = root; znode != NULL; znode = znode_next(znode, root)) {
+        if (inventory_counts(znode_path(znode))) {
+            znodes++;
+            sum += digest_of(znode);
+        }
+    }
+    const struct session *session;
+    for (session = tree_first_session(server->tree); session != NULL; session = session_next(session)) {
+        sessions += held_session_digest(session->id);
+    }
+    return (struct observation){
+        OBSERVE_INVENTORY,
+        {server->tree->last_processed, (int64_t)znodes, (int64_t)sum, (int64_t)server->tree->session_count,
+         (int64_t)sessions, (int64_t)server->watches->count},
+    };
+}
+
+/* ---- what it says of itself ---- */
+
+#define SAID_MAX 4096
+
+/* The whole number behind the label, in decimal, or in hex behind 0x.  An average of 5.0E-4 is none. */
+static int64_t number_behind(const struct text_builder *text, const char *label)
+{
+    size_t length = strlen(label);
+    const char *at = text->start;
+    for (; strncmp(at, label, length) != 0; at++) {
+        ensure(*at != '\0');
+    }
+    at += length;
+    int64_t base = strncmp(at, "0x", 2) == 0 ? 16 : 10;
+    int64_t number = 0;
+    for (at += base == 16 ? 2 : 0;; at++) {
+        int64_t digit = *at >= '0' && *at <= '9' ? *at - '0' : *at >= 'a' && *at <= 'f' ? *at - 'a' + 10 : base;
+        if (digit >= base) {
+            return strncmp(at, ".0E-", 4) == 0 ? 0 : number;
+        }
+        number = number * base + digit;
+    }
+}
+
+/* What a server counts that an inventory does not: below /zookeeper, and the root that Apache has twice. */
+static struct observation sizes_of(const struct server *server, const struct text_builder *srvr,
+                                   const struct text_builder *mntr)
+{
+    const struct znode *root = server->tree->root;
+    int64_t znodes = 1, octets = (int64_t)bytes_size(root->data);
+    for (const struct znode *znode = root; znode != NULL; znode = znode_next(znode, root)) {
+        if (!inventory_counts(znode_path(znode))) {
+            znodes++;
+            octets += path_characters(znode_path(znode)) + (int64_t)bytes_size(znode->data);
+        }
+    }
+    return (struct observation){
+        OBSERVE_TREE_SIZE,
+        {number_behind(srvr, "Zxid: "), number_behind(mntr, "zk_znode_count\t") - znodes,
+         number_behind(mntr, "zk_ephemerals_count\t"), number_behind(mntr, "zk_approximate_data_size\t") - octets},
+    };
+}
+
+/* An operator's questions, without a connection. */
+static void say(struct server *server, struct observation sayings[3])
+{
+    char srvr_text[SAID_MAX], mntr_text[SAID_MAX];
+    struct text_builder srvr = text_of(srvr_text, sizeof srvr_text), mntr = text_of(mntr_text, sizeof mntr_text);
+    four_letter_srvr(&(struct four_letter){server, NULL, &srvr});
+    four_letter_mntr(&(struct four_letter){server, NULL, &mntr});
+    sayings[0] = sizes_of(server, &srvr, &mntr);
+    sayings[1] = (struct observation){
+        OBSERVE_TRAFFIC,
+        {number_behind(&mntr, "zk_packets_received\t"), number_behind(&mntr, "zk_packets_sent\t"), 0, 0,
+         (int64_t)server->statistics.unread},
+    };
+    sayings[2] = (struct observation){
+        OBSERVE_LATENCY,
+        {number_behind(&mntr, "zk_min_latency\t"), number_behind(&mntr, "zk_avg_latency\t"),
+         number_behind(&mntr, "zk_max_latency\t"), number_behind(&mntr, "zk_uptime\t")},
+    };
+}
+
+/* The network is the host's. */
+static struct observation patience_of(const struct server *server)
+{
+    const struct server_config *config = &server->config;
+    return (struct observation){
+        OBSERVE_PATIENCE,
+        {config->notify_ms_min, config->notify_ms_max, config->finalize_wait_ms,
+         (int64_t)config->init_limit_ticks * config->tick_ms, (int64_t)config->sync_limit_ticks * config->tick_ms, 0},
+    };
+}
+
+static struct observation throttled_of(const struct server *server)
+{
+    const struct throttle_statistics *throttle = &server->statistics.throttle;
+    return (struct observation){
+        OBSERVE_THROTTLED,
+        {server->config.outstanding_limit, server->config.throttle_limit, throttle->most, throttle->most_of_one,
+         throttle->when_held},
+    };
+}
+
+static struct observation release_of(const struct server *server)
+{
+    int64_t minor = server->config.version == ZOOKEEPER_3_8 ? 8 : 9;
+    return (struct observation){OBSERVE_RELEASE, {minor, server->config.extended_types}};
+}
+
+uint32_t server_inventory(struct node *node, struct observation inventory[INVENTORY_MAX])
+{
+    struct server *server = (struct server *)node;
+    if (!server->serving || server->tree == NULL) {
+        return 0;
+    }
+    inventory[0] = tree_of(server);
+    inventory[1] = quotas_of(server);
+    inventory[2] = clients_of(server);
+    say(server, inventory + 3);
+    inventory[6] = patience_of(server);
+    inventory[7] = throttled_of(server);
+    inventory[8] = release_of(server);
+    return 9;
+}
+
+int64_t server_saved_config(const struct node *node)
+{
+    const struct server *server = (const struct server *)node;
+    bool is_saved = server->config.reconfig_enabled && !server_disk_is_busy(server, DISK_OP_CONFIG);
+    return is_saved ? server->verifier.version : 0;
+}

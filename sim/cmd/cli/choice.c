@@ -1,0 +1,77 @@
+#include "sim/cmd/cli/choice.h"
+
+#include <string.h>
+
+#include "checker/guarantee.h"
+#include "sim/cmd/cli/command.h"
+
+const char *choice_flaws(const void *self, size_t index)
+{
+    (void)self;
+    return index < FLAW_COUNT ? flaw_info((enum flaw)index)->name : NULL;
+}
+
+const char *choice_guarantees(const void *self, size_t index)
+{
+    (void)self;
+    return index < GUARANTEE_COUNT ? guarantee_info((enum guarantee_id)index)->name : NULL;
+}
+
+const char *choice_settings(const void *self, size_t index)
+{
+    (void)self;
+    return index < SETTING_COUNT ? setting_info((enum setting)index)->name : NULL;
+}
+
+bool choice_find(const char *what, const char *text, name_list *names, const void *self, size_t *index, GError **error)
+{
+    const char *name;
+    for (size_t i = 0; (name = names(self, i)) != NULL; i++) {
+        if (strcmp(name, text) == 0) {
+            *index = i;
+            return true;
+        }
+    }
+    char *message = unknown_name(what, text, names, self);
+    g_set_error_literal(error, COMMAND_ERROR, 0, message);
+    g_free(message);
+    return false;
+}
+
+/* ---- files ------------------------------------------------------------------------------------------------------------- */
+
+static GPtrArray *names_in(const char *folder, const char *suffix)
+{
+    GPtrArray *names = g_ptr_array_new_with_free_func(g_free);
+    GDir *dir = g_dir_open(folder, 0, NULL);
+    const char *name;
+    while (dir != NULL && (name = g_dir_read_name(dir)) != NULL) {
+        if (g_str_has_suffix(name, suffix)) {
+            g_ptr_array_add(names, g_strdup(name));
+        }
+    }
+    if (dir != NULL) {
+        g_dir_close(dir);
+    }
+    g_ptr_array_add(names, NULL);
+    return names;
+}
+
+char *choice_nearest_file(const char *path)
+{
+    char *folder = g_path_get_dirname(path);
+    char *wanted = g_path_get_basename(path);
+    const char *suffix = strrchr(wanted, '.');
+    GPtrArray *names = names_in(folder, suffix == NULL ? "" : suffix);
+    const char *near = nearest_name(wanted, name_in_strings, names->pdata);
+    char *nearest = near == NULL ? NULL : g_strndup(path, strlen(path) - strlen(wanted));
+    if (nearest != NULL) {
+        char *whole = g_strconcat(nearest, near, NULL);
+        g_free(nearest);
+        nearest = whole;
+    }
+    g_ptr_array_free(names, TRUE);
+    g_free(wanted);
+    g_free(folder);
+    return nearest;
+}

@@ -1,0 +1,22 @@
+/* choice.h -- What is typed on a command line and has to be one of several names: which it is, or an error that tells the nearest.
+ *
+ * Errors read "unknown WHAT 'TEXT'; did you mean 'NAME'?", or end with where all of them are listed.
+ */
+#ifndef SIM_CMD_CLI_CHOICE_H
+#define SIM_CMD_CLI_CHOICE_H
+
+#include <stdbool.h>
+
+#include <glib.h>
+
+#include "sim/words/scenario_line.h"
+
+/* False with an error if no name is this text. */
+bool choice_find(const char *what, const char *text, name_list *names, const void *self, size_t *index, GError **error);
+
+name_list choice_flaws, choice_guarantees, choice_settings;
+
+/* The file whose name is nearest to this path's among those in its folder that end like it, in a new string; NULL if none is near. */
+char *choice_nearest_file(const char *path);
+
+#endif

@@ -1,0 +1,244 @@
+#include "sim/cmd/expect/expect.h"
+
+#include <string.h>
+
+#include "checker/passes/rules/bound_rule.h"
+#include "sim/cmd/expect/service.h"
+#include "sim/record/record_names.h"
+
+#define UNKNOWN_NAMED_MAX 3U /* more are only counted */
+
+enum wish {
+    WISH_NOTHING,
+    WISH_NOT_VIOLATED,
+    WISH_HOLDS,
+    WISH_VIOLATED,
+};
+
+static void complain(GString *why, const char *format, ...) G_GNUC_PRINTF(2, 3);
+
+static void complain(GString *why, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    g_string_append(why, why->len > 0 ? ", " : "");
+    g_string_append_vprintf(why, format, arguments);
+    va_end(arguments);
+}
+
+/* ---- what the scenario wants ------------------------------------------------------------------------------------------- */
+
+static enum wish general_wish(const struct scenario *scenario)
+{
+    enum wish wish = scenario->expectations->len == 0 ? WISH_HOLDS : WISH_NOT_VIOLATED;
+    for (guint i = 0; i < scenario->expectations->len; i++) {
+        enum expectation_kind kind = g_array_index(scenario->expectations, struct expectation, i).kind;
+        if (kind == EXPECT_ALL) {
+            return WISH_HOLDS;
+        }
+        if (kind == EXPECT_VIOLATED) {
+            wish = WISH_NOTHING;
+        }
+    }
+    return wish;
+}
+
+static enum wish wish_for(const struct scenario *scenario, const struct run_info *run, const char *guarantee)
+{
+    for (guint i = 0; i < scenario->expectations->len; i++) {
+        const struct expectation *expectation = &g_array_index(scenario->expectations, struct expectation, i);
+        if (expectation->kind == EXPECT_HOLDS && strcmp(expectation->name, guarantee) == 0) {
+            return WISH_HOLDS;
+        }
+        if (expectation->kind == EXPECT_VIOLATED && strcmp(expectation->name, guarantee) == 0) {
+            return scenario_is_about_seed(scenario, run->seed) ? WISH_VIOLATED : WISH_NOTHING;
+        }
+    }
+    enum wish wish = general_wish(scenario);
+    return wish == WISH_NOT_VIOLATED && !run->finished ? WISH_HOLDS : wish;
+}
+
+static bool is_granted(enum wish wish, enum verdict verdict)
+{
+    switch (wish) {
+    case WISH_NOTHING:
+        return true;
+    case WISH_NOT_VIOLATED:
+        return verdict != VERDICT_VIOLATED;
+    case WISH_HOLDS:
+        return verdict == VERDICT_HOLDS;
+    case WISH_VIOLATED:
+        return verdict == VERDICT_VIOLATED;
+    }
+    return false;
+}
+
+/* ---- what it got --------------------------------------------------------------------------------------------------------- */
+
+static void complain_of_unknown(const struct run_info *run, const GPtrArray *names, GString *why)
+{
+    if (names->len > UNKNOWN_NAMED_MAX) {
+        complain(why, "%u guarantees are unknown%s", names->len,
+                 run->finished ? "" : " because the run was stopped half way");
+        return;
+    }
+    for (guint i = 0; i < names->len; i++) {
+        complain(why, "unknown %s", (const char *)names->pdata[i]);
+    }
+}
+
+static void judge_verdicts(const struct scenario *scenario, const struct record *record, bool is_live, GString *why)
+{
+    GPtrArray *unknown = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < record->verdicts->len; i++) {
+        const struct verdict_row *row = &g_array_index(record->verdicts, struct verdict_row, i);
+        struct bytes octets = record_octets(record, row->guarantee);
+        char *name = g_strndup((const char *)octets.data, bytes_size(octets));
+        enum wish wish =
+            is_live && scenario->expectations->len == 0 ? WISH_NOT_VIOLATED : wish_for(scenario, &record->run, name);
+        if (is_granted(wish, row->verdict)) {
+            g_free(name);
+        } else if (row->verdict == VERDICT_UNKNOWN && wish == WISH_HOLDS) {
+            g_ptr_array_add(unknown, name);
+        } else {
+            complain(why, "%s %s%s", record_verdict_name((int32_t)row->verdict), name,
+                     wish == WISH_VIOLATED ? " (expected to be violated)" : "");
+            g_free(name);
+        }
+    }
+    complain_of_unknown(&record->run, unknown, why);
+    g_ptr_array_free(unknown, TRUE);
+}
+
+static bool was_observed(const struct record *record, const struct observation_match *match)
+{
+    for (guint i = 0; i < record->observations->len; i++) {
+        if (observation_matches(match, &g_array_index(record->observations, struct observation_row, i).observation)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void judge_observations(const struct scenario *scenario, const struct record *record, GString *why)
+{
+    for (guint i = 0; i < scenario->expectations->len; i++) {
+        const struct expectation *expectation = &g_array_index(scenario->expectations, struct expectation, i);
+        if (expectation->kind == EXPECT_OBSERVED && !was_observed(record, &expectation->observation)) {
+            complain(why, "never observed %s", expectation->name);
+        }
+    }
+}
+
+/* Who expects to see servers refuse is not surprised that they do. */
+static bool expects_refusal(const struct scenario *scenario)
+{
+    for (guint i = 0; i < scenario->expectations->len; i++) {
+        const struct expectation *expectation = &g_array_index(scenario->expectations, struct expectation, i);
+        if (expectation->kind == EXPECT_OBSERVED && expectation->observation.type == OBSERVE_REFUSED) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void judge_service(const struct scenario *scenario, const struct record *record, GString *why)
+{
+    char *missing = expects_refusal(scenario) ? NULL : service_missing(record);
+    char *limit = service_limit(record);
+    if (missing != NULL) {
+        complain(why, "no server ever served (%s)", missing);
+    }
+    if (limit != NULL) {
+        complain(why, "a limit of zksim was reached: %s", limit);
+    }
+    g_free(missing);
+    g_free(limit);
+}
+
+static bool judge_run(const struct scenario *scenario, const struct record *record, bool is_live, GString *why)
+{
+    judge_verdicts(scenario, record, is_live, why);
+    judge_observations(scenario, record, why);
+    judge_service(scenario, record, why);
+    return why->len == 0;
+}
+
+bool judge(const struct scenario *scenario, const struct record *record, GString *why)
+{
+    return judge_run(scenario, record, false, why);
+}
+
+bool judge_live(const struct scenario *scenario, const struct record *record, GString *why)
+{
+    return judge_run(scenario, record, true, why);
+}
+
+static bool is_idle(const struct record *record, const char *guarantee)
+{
+    for (guint i = 0; i < record->verdicts->len; i++) {
+        const struct verdict_row *row = &g_array_index(record->verdicts, struct verdict_row, i);
+        struct bytes name = record_octets(record, row->guarantee);
+        if (bytes_size(name) == strlen(guarantee) && memcmp(name.data, guarantee, bytes_size(name)) == 0) {
+            return row->verdict == VERDICT_HOLDS && row->checked == 0;
+        }
+    }
+    return false;
+}
+
+static bool has_warning(const struct record *record, const char *text)
+{
+    for (guint i = 0; i < record->warnings->len; i++) {
+        struct bytes known = record_octets(record, g_array_index(record->warnings, struct warning_row, i).text);
+        if (bytes_size(known) == strlen(text) && memcmp(known.data, text, bytes_size(known)) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void warn_once(struct record *record, char *text)
+{
+    if (!has_warning(record, text)) { /* of a history that is judged again */
+        record_warn(record, text);
+    }
+    g_free(text);
+}
+
+/* Rules about what happens in time are judged from when nothing goes wrong any more. */
+static void warn_of_rules(struct record *record)
+{
+    struct bound_rules rules;
+    bool is_calm = record->run.quiet_from_ns != RECORD_NEVER || record->faults->len == 0;
+    rules_bind(record, &rules);
+    for (uint32_t i = 0; i < rules.count && !is_calm; i++) {
+        if (rules.all[i].kind == RULE_LEADS_TO || rules.all[i].kind == RULE_ANSWERED) {
+            warn_once(record, g_strdup_printf("'%s' had nothing to check, because faults may happen until the end; add "
+                                              "'quiet from TIME'",
+                                              rules.all[i].text));
+        }
+    }
+}
+
+void judge_warn_of_idle(const struct scenario *scenario, struct record *record)
+{
+    if (scenario->guests.program != NULL) {
+        warn_of_rules(record);
+    }
+    /* Beside `expect violated`, where others may be violated too, the name says that this one may not. */
+    bool is_only_a_limit = general_wish(scenario) == WISH_NOTHING;
+    for (guint i = 0; !is_only_a_limit && i < scenario->expectations->len; i++) {
+        const struct expectation *expectation = &g_array_index(scenario->expectations, struct expectation, i);
+        if (expectation->kind == EXPECT_HOLDS && is_idle(record, expectation->name)) {
+            warn_once(record, g_strdup_printf("'expect %s' had nothing to check in this run", expectation->name));
+        }
+    }
+}
+
+bool judge_warnings(const struct record *record, GString *why)
+{
+    if (record->warnings->len > 0) {
+        complain(why, record->warnings->len == 1 ? "%u warning" : "%u warnings", record->warnings->len);
+    }
+    return why->len == 0;
+}

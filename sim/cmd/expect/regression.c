@@ -1,0 +1,106 @@
+#include "sim/cmd/expect/regression.h"
+
+#include <string.h>
+
+#include "sim/cmd/expect/expect.h"
+#include "sim/cmd/expect/service.h"
+
+const char regression_help[] = "Pass only if the expected violation no longer happens and nothing else breaks";
+
+/* scenario_remove_flaws() turns `expect violated NAME` into `expect all guarantees` and leaves the name. */
+static bool names_a_violation(const struct regression *regression, const struct expectation *expectation)
+{
+    return expectation->kind == EXPECT_VIOLATED ||
+           (expectation->kind == EXPECT_ALL && expectation->name != NULL && regression->scenario->flaws_removed);
+}
+
+/* The subjects in order, by index: first what the schedule shows; NULL after the last. */
+static const char *subject_at(const struct regression *regression, guint index)
+{
+    guint next = 0;
+    if (regression->shows != NULL && next++ == index) {
+        return regression->shows;
+    }
+    const GArray *expectations = regression->scenario->expectations;
+    for (guint i = 0; i < expectations->len; i++) {
+        const struct expectation *expectation = &g_array_index(expectations, struct expectation, i);
+        bool is_new = regression->shows == NULL || g_strcmp0(expectation->name, regression->shows) != 0;
+        if (names_a_violation(regression, expectation) && is_new && next++ == index) {
+            return expectation->name;
+        }
+    }
+    return NULL;
+}
+
+static bool is_subject(const struct regression *regression, const char *name)
+{
+    const char *subject;
+    for (guint i = 0; (subject = subject_at(regression, i)) != NULL; i++) {
+        if (strcmp(subject, name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool regression_has_subject(const struct regression *regression)
+{
+    return subject_at(regression, 0) != NULL;
+}
+
+static void add_reason(GString *why, const char *reason, const char *detail)
+{
+    g_string_append_printf(why, "%s%s%s", why->len > 0 ? ", " : "", reason, detail);
+}
+
+bool regression_is_gone(const struct regression *regression, const struct record *record, GString *why)
+{
+    for (guint i = 0; i < record->verdicts->len; i++) {
+        const struct verdict_row *row = &g_array_index(record->verdicts, struct verdict_row, i);
+        struct bytes octets = record_octets(record, row->guarantee);
+        char *name = g_strndup((const char *)octets.data, bytes_size(octets));
+        if (row->verdict == VERDICT_VIOLATED) {
+            add_reason(why, "violated ", name);
+        } else if (row->verdict == VERDICT_UNKNOWN && regression->stop == NULL && is_subject(regression, name)) {
+            add_reason(why, "unknown ", name);
+        }
+        g_free(name);
+    }
+    if (regression->stop == NULL) { /* otherwise the faults that were to show it may not have come */
+        judge_observations(regression->scenario, record, why);
+    }
+    char *missing = regression->stop == NULL ? service_missing(record) : NULL;
+    char *limit = service_limit(record);
+    if (missing != NULL) {
+        add_reason(why, "no server ever served: ", missing);
+    }
+    if (limit != NULL) {
+        add_reason(why, "a limit of zksim was reached: ", limit);
+    }
+    g_free(missing);
+    g_free(limit);
+    return why->len == 0;
+}
+
+char *regression_note(const struct regression *regression, uint64_t seed)
+{
+    const struct scenario *scenario = regression->scenario;
+    GString *note = g_string_new(NULL);
+    const char *subject;
+    for (guint i = 0; (subject = subject_at(regression, i)) != NULL; i++) {
+        g_string_append_printf(note, "%s%s", i == 0 ? "" : ", ", subject);
+    }
+    if (regression->shows == NULL && !scenario_is_about_seed(scenario, seed)) {
+        g_string_append_printf(note, " did not break, but is only expected to with seed %" G_GUINT64_FORMAT,
+                               scenario->first_seed);
+        if (scenario->last_seed > scenario->first_seed) {
+            g_string_append_printf(note, "..%" G_GUINT64_FORMAT, scenario->last_seed);
+        }
+        return g_string_free(note, FALSE);
+    }
+    g_string_append(note, " no longer reproduces");
+    if (regression->stop != NULL) {
+        g_string_append_printf(note, ": %s", regression->stop);
+    }
+    return g_string_free(note, FALSE);
+}

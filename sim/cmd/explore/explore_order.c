@@ -1,0 +1,230 @@
+#include "sim/cmd/explore/explore_order.h"
+#include "sim/cmd/cli/choice.h"
+
+#include <math.h>
+#include <string.h>
+
+#define WALKS_DEFAULT 10000U
+#define PCT_DEPTH_DEFAULT 3U
+#define PCT_DEPTH_MAX 64U
+
+void order_entries(struct order_options *options, GOptionEntry *entries)
+{
+    const GOptionEntry all[ORDER_ENTRIES] = {
+        {"order", 0, 0, G_OPTION_ARG_STRING, &options->order,
+         "breadth tries the nearest states first (default); depth tries the same orders, deepest first; "
+         "walk, pct and guided take random walks, which prove nothing",
+         "breadth|depth|walk|pct|guided"},
+        {"walks", 0, 0, G_OPTION_ARG_STRING, &options->walks,
+         "Number of walks (default 10000; 0: until another limit is reached)", "N"},
+        {"pct-depth", 0, 0, G_OPTION_ARG_STRING, &options->pct_depth,
+         "For pct: how many events must happen in a certain order to show the bug (default 3)", "N"},
+        {"no-reduction", 0, 0, G_OPTION_ARG_NONE, &options->no_reduction,
+         "For breadth and depth: try every event in every state, even if the order makes no difference; breadth then "
+         "finds the shortest counterexample",
+         NULL},
+        {"reductions", 0, 0, G_OPTION_ARG_STRING, &options->reductions,
+         "For breadth: which of local-steps, deliveries and partitions are put off until they make a difference "
+         "(default: all, where that is sound)",
+         "NAME,..."},
+        {"symmetry", 0, 0, G_OPTION_ARG_STRING, &options->symmetry,
+         "For breadth: treat states that differ only in the names of identical participants as one (default: on where "
+         "that is sound; 'on' fails where it is not)",
+         "on|off"},
+    };
+    for (size_t i = 0; i < ORDER_ENTRIES; i++) {
+        entries[i] = all[i];
+    }
+}
+
+void order_free(struct order_options *options)
+{
+    g_free(options->order);
+    g_free(options->walks);
+    g_free(options->pct_depth);
+    g_free(options->symmetry);
+    g_free(options->reductions);
+}
+
+static bool is_of_walks(enum search_order order)
+{
+    return order == ORDER_WALK || order == ORDER_PCT || order == ORDER_GUIDED;
+}
+
+static bool goes_together(const struct order_options *options, const struct search_options *search, GError **error)
+{
+    const char *wrong = NULL;
+    if (search->jobs > 1 && (search->order == ORDER_DEPTH || search->order == ORDER_GUIDED)) {
+        wrong = "uses one process; -j works with breadth, walk and pct";
+    } else if (options->walks != NULL && !is_of_walks(search->order)) {
+        wrong = "takes no walks; --walks works with walk, pct and guided";
+    } else if (options->pct_depth != NULL && search->order != ORDER_PCT) {
+        wrong = "has no priorities; --pct-depth works with pct";
+    } else if (options->no_reduction && is_of_walks(search->order)) {
+        wrong = "has no reduction; --no-reduction works with breadth and depth";
+    } else if (options->reductions != NULL && search->order != ORDER_BREADTH) {
+        wrong = "puts nothing off; --reductions works with breadth";
+    } else if (search->symmetry == SYMMETRY_ON && search->order != ORDER_BREADTH) {
+        wrong = "has no symmetry; --symmetry works with breadth";
+    }
+    if (wrong != NULL) {
+        g_set_error(error, COMMAND_ERROR, 0, "--order %s %s", search_order_name(search->order), wrong);
+    }
+    return wrong == NULL;
+}
+
+static const char *order_names(const void *self, size_t index)
+{
+    (void)self;
+    return index < SEARCH_ORDER_COUNT ? search_order_name((enum search_order)index) : NULL;
+}
+
+static const char *reduction_names(const void *self, size_t index)
+{
+    (void)self;
+    return index < REDUCTION_COUNT ? reduction_name((enum reduction)index) : NULL;
+}
+
+static bool read_reductions(const struct order_options *options, struct search_options *search, GError **error)
+{
+    if (options->reductions == NULL) {
+        search->reductions = options->no_reduction || search->order != ORDER_BREADTH ? 0 : REDUCTIONS_ALL;
+        return true;
+    }
+    if (options->no_reduction) {
+        g_set_error(error, COMMAND_ERROR, 0, "--reductions and --no-reduction contradict each other; give one of them");
+        return false;
+    }
+    bool ok = true;
+    char **names = g_strsplit(options->reductions, ",", -1);
+    for (char **name = names; ok && *name != NULL; name++) {
+        size_t index = 0;
+        ok = choice_find("reduction", *name, reduction_names, NULL, &index, error);
+        search->reductions |= 1U << index;
+    }
+    g_strfreev(names);
+    return ok;
+}
+
+bool order_check(const struct order_options *options, struct search_options *search, GError **error)
+{
+    uint64_t walks = WALKS_DEFAULT, pct_depth = PCT_DEPTH_DEFAULT;
+    size_t order = ORDER_BREADTH;
+    if (options->order != NULL && !choice_find("order", options->order, order_names, NULL, &order, error)) {
+        return false;
+    }
+    search->order = (enum search_order)order;
+    if ((options->walks != NULL && !command_parse_number(options->walks, "--walks", 0, 4000000000, &walks, error)) ||
+        (options->pct_depth != NULL &&
+         !command_parse_number(options->pct_depth, "--pct-depth", 1, PCT_DEPTH_MAX, &pct_depth, error))) {
+        return false;
+    }
+    const char *symmetry = options->symmetry;
+    if (symmetry != NULL && strcmp(symmetry, "on") != 0 && strcmp(symmetry, "off") != 0) {
+        g_set_error(error, COMMAND_ERROR, 0, "--symmetry takes on or off, not '%s'", symmetry);
+        return false;
+    }
+    bool is_default = symmetry == NULL && search->order == ORDER_BREADTH;
+    search->symmetry = is_default                                        ? SYMMETRY_WHERE_SOUND
+                       : symmetry != NULL && strcmp(symmetry, "on") == 0 ? SYMMETRY_ON
+                                                                         : SYMMETRY_OFF;
+    search->walks = (uint32_t)walks;
+    search->pct_depth = (uint32_t)pct_depth;
+    search->no_reduction = options->no_reduction;
+    return read_reductions(options, search, error) && goes_together(options, search, error);
+}
+
+/* ---- the report -------------------------------------------------------------------------------------------------- */
+
+static void print_walks(const struct search_tour *tour, const char *how, GString *out)
+{
+    double average = tour->walks == 0 ? 0 : (double)tour->choices / (double)tour->walks;
+    g_string_append_printf(out, "%" G_GUINT64_FORMAT " walks %s; %.1f choices on average, %u at most", tour->walks, how,
+                           average, tour->longest);
+    if (tour->cut > 0) {
+        g_string_append_printf(out, "; %" G_GUINT64_FORMAT " stopped by the depth limit", tour->cut);
+    }
+}
+
+/* What one walk owes by the theorem. */
+static double chance_of(const struct search_tour *tour, uint32_t pct_depth)
+{
+    return tour->threads == 0 ? 0 : 1 / ((double)tour->threads * pow(tour->steps, (double)pct_depth - 1));
+}
+
+static void print_guarantee(const struct search_tour *tour, uint32_t pct_depth, GString *out)
+{
+    double chance = chance_of(tour, pct_depth);
+    g_string_append_printf(
+        out,
+        "; if a bug of depth %u needs no budget and shows within k choices, each walk finds it with a probability of "
+        "at least 1/(n k^%u) = %.2g (n = %u threads, k = %u choices), and all walks together with %.2g",
+        pct_depth, pct_depth - 1, chance, tour->threads, tour->steps, -expm1((double)tour->walks * log1p(-chance)));
+}
+
+static void print_reductions(const struct search *search, const char *quote, GString *out)
+{
+    for (uint32_t rest = search_reductions(search); rest != 0; rest &= rest - 1) {
+        g_string_append_printf(out, "%s%s%s%s", rest == search_reductions(search) ? "" : ", ", quote,
+                               reduction_name((enum reduction)__builtin_ctz(rest)), quote);
+    }
+}
+
+void order_print(const struct search *search, const struct search_options *options, GString *out)
+{
+    struct search_tour tour;
+    search_tour(search, &tour);
+    switch (options->order) {
+    case ORDER_BREADTH:
+        g_string_append(out, "breadth first");
+        if (search_permutations(search) > 1) {
+            g_string_append_printf(out, "; each state stands for %u permutations of the participants",
+                                   search_permutations(search));
+        }
+        if (!search_counts_choices(search)) {
+            g_string_append(out, "; put off until they make a difference: ");
+            print_reductions(search, "", out);
+        }
+        break;
+    case ORDER_DEPTH:
+        g_string_append(out, options->no_reduction ? "depth first"
+                                                   : "depth first, with only one order for independent events");
+        break;
+    case ORDER_WALK:
+        print_walks(&tour, "at random", out);
+        break;
+    case ORDER_PCT:
+        print_walks(&tour, "with random priorities", out);
+        print_guarantee(&tour, options->pct_depth, out);
+        break;
+    case ORDER_GUIDED:
+        print_walks(&tour, "at random", out);
+        g_string_append_printf(out, "; %" G_GUINT64_FORMAT " began at a rare event", tour.restarts);
+        break;
+    }
+}
+
+void order_print_json(const struct search *search, const struct search_options *options, GString *out)
+{
+    struct search_tour tour;
+    search_tour(search, &tour);
+    g_string_append_printf(out, ", \"order\": \"%s\", \"permutations\": %u", search_order_name(options->order),
+                           search_permutations(search));
+    g_string_append(out, ", \"reductions\": [");
+    print_reductions(search, "\"", out);
+    g_string_append_c(out, ']');
+    if (is_of_walks(options->order)) {
+        g_string_append_printf(out,
+                               ", \"walks\": %" G_GUINT64_FORMAT ", \"choices\": %" G_GUINT64_FORMAT
+                               ", \"longest\": %u, \"cut\": %" G_GUINT64_FORMAT,
+                               tour.walks, tour.choices, tour.longest, tour.cut);
+    }
+    if (options->order == ORDER_PCT) {
+        g_string_append_printf(out,
+                               ", \"pct_depth\": %u, \"threads\": %u, \"steps\": %u, \"probability_of_a_walk\": %.6g",
+                               options->pct_depth, tour.threads, tour.steps, chance_of(&tour, options->pct_depth));
+    }
+    if (options->order == ORDER_GUIDED) {
+        g_string_append_printf(out, ", \"restarts\": %" G_GUINT64_FORMAT, tour.restarts);
+    }
+}

@@ -1,0 +1,164 @@
+#include <stdio.h>
+#include <string.h>
+
+#include "checker/guarantee.h"
+#include "sim/cmd/cli/command.h"
+#include "sim/cmd/expect/expect.h"
+#include "sim/cmd/render/page/page.h"
+#include "sim/cmd/expect/regression.h"
+#include "sim/cmd/render/results.h"
+#include "sim/cmd/render/story.h"
+#include "sim/run/replay.h"
+#include "sim/store/store.h"
+#include "sim/words/output_file.h"
+
+struct replay_texts {
+    char *history, *report, *settle; /* NULL: not wanted */
+    gboolean wants_mended, is_verbose;
+};
+
+static bool is_violated(const struct record *record, const char *guarantee)
+{
+    for (guint i = 0; i < record->verdicts->len; i++) {
+        const struct verdict_row *row = &g_array_index(record->verdicts, struct verdict_row, i);
+        struct bytes name = record_octets(record, row->guarantee);
+        if (strlen(guarantee) == bytes_size(name) && memcmp(guarantee, name.data, bytes_size(name)) == 0) {
+            return row->verdict == VERDICT_VIOLATED;
+        }
+    }
+    return false;
+}
+
+/* As the schedule says, or with --regression as if what it shows were mended; `note` says if it is. */
+static bool is_as_expected(const struct regression *regression, const struct record *record, bool wants_mended,
+                           GString *unmet, char **note)
+{
+    GString *still = g_string_new(NULL);
+    bool is_gone = regression_has_subject(regression) && regression_is_gone(regression, record, still);
+    *note = is_gone ? regression_note(regression, record->run.seed) : NULL;
+    if (wants_mended) {
+        g_string_append(unmet, still->str);
+    } else if (regression->stop != NULL) {
+        g_string_append(unmet, is_gone ? *note : regression->stop);
+        g_clear_pointer(note, g_free);
+    } else {
+        judge(regression->scenario, record, unmet);
+        if (regression->shows != NULL && !is_violated(record, regression->shows)) {
+            g_string_append_printf(unmet, "%s%s is not violated, but the schedule should show that it is",
+                                   unmet->len == 0 ? "" : ", ", regression->shows);
+        }
+    }
+    g_string_free(still, TRUE);
+    return unmet->len == 0;
+}
+
+static int report_on(const struct schedule *schedule, const struct record *record, const char *stop, enum format format,
+                     const struct replay_texts *texts)
+{
+    GError *error = NULL;
+    GString *unmet = g_string_new(NULL);
+    char *repeat = g_strdup_printf("zksim replay %s", schedule->file);
+    char *note;
+    const struct regression regression = {schedule->scenario, schedule->shows, stop};
+    bool expected = is_as_expected(&regression, record, texts->wants_mended, unmet, &note);
+    int status = expected ? STATUS_AS_EXPECTED : STATUS_BROKEN;
+    report_print(&(struct report_of_run){record, schedule->title, unmet->str, repeat, texts->is_verbose, note}, format);
+    if (!story_write(texts->report, record, repeat, &error)) {
+        status = command_fail(error);
+    }
+    g_free(note);
+    g_free(repeat);
+    g_string_free(unmet, TRUE);
+    return status;
+}
+
+/* A path that was kept because it broke something may have become impossible: that is a result. */
+static bool is_result(const struct schedule *schedule, const GError *error)
+{
+    const struct regression regression = {.scenario = schedule->scenario, .shows = schedule->shows};
+    return g_error_matches(error, SCENARIO_ERROR, SCENARIO_ERROR_MOVE) && regression_has_subject(&regression);
+}
+
+static int replay(const struct schedule *schedule, struct replay_options *options, enum format format,
+                  const struct replay_texts *texts)
+{
+    GError *error = NULL;
+    GError *stop = NULL;
+    if (texts->history != NULL && (options->store = store_create(texts->history, &error)) == NULL) {
+        return command_fail(error);
+    }
+    struct record *record = record_new();
+    bool ok = replay_run(schedule, options, record, &stop) || is_result(schedule, stop);
+    if (ok) {
+        check_all(record);
+        ok = options->store == NULL || store_finish(options->store, record, &error);
+    } else {
+        store_abandon(options->store);
+        g_propagate_error(&error, g_steal_pointer(&stop));
+    }
+    int status =
+        ok ? report_on(schedule, record, stop == NULL ? NULL : stop->message, format, texts) : command_fail(error);
+    g_clear_error(&stop);
+    record_free(record);
+    return status;
+}
+
+static int replay_file(const char *path, struct run_options *options, const struct replay_texts *texts)
+{
+    GError *error = NULL;
+    struct replay_options replaying = {.version = program_version};
+    if (!command_check_run_options(options, &error) ||
+        !output_check(texts->report, story_kind(texts->report), &error)) {
+        return command_fail(error);
+    }
+    bool needs_messages = page_is_meant(texts->report) && options->level_text == NULL;
+    replaying.level = needs_messages ? RECORD_MESSAGES : options->level;
+    if (options->format == FORMAT_JUNIT) {
+        return command_usage("replay", "use --format text or --format json");
+    }
+    if (texts->settle != NULL && (!quantity_parse(QUANTITY_DURATION, texts->settle, &replaying.settle_ns) ||
+                                  replaying.settle_ns <= 0 || replaying.settle_ns > SCENARIO_TIME_NS_MAX)) {
+        return command_usage("replay", "--settle needs %s", quantity_example(QUANTITY_DURATION));
+    }
+    struct schedule *schedule = schedule_load(path, command_vocabulary(), &error);
+    if (schedule == NULL) {
+        return command_fail(error);
+    }
+    const struct regression regression = {.scenario = schedule->scenario, .shows = schedule->shows};
+    if (texts->wants_mended && !regression_has_subject(&regression)) {
+        schedule_free(schedule);
+        return command_usage("replay", "--regression needs a schedule that breaks a guarantee");
+    }
+    int status = replay(schedule, &replaying, options->format, texts);
+    schedule_free(schedule);
+    return status;
+}
+
+int command_replay(int argc, char **argv)
+{
+    struct run_options options = {0};
+    struct replay_texts texts = {0};
+    const GOptionEntry entries[] = {
+        {"history", 0, 0, G_OPTION_ARG_FILENAME, &texts.history, "Record the run in this SQLite file", "FILE"},
+        {"report", 0, 0, G_OPTION_ARG_FILENAME, &texts.report, "Write a report of what broke to FILE", "FILE"},
+        {"record", 0, 0, G_OPTION_ARG_STRING, &options.level_text, "What to record: ops (default) or messages",
+         "LEVEL"},
+        {"settle", 0, 0, G_OPTION_ARG_STRING, &texts.settle,
+         "After the last move, heal everything and let the ensemble run for TIME", "TIME"},
+        {"regression", 0, 0, G_OPTION_ARG_NONE, &texts.wants_mended, regression_help, NULL},
+        {"verbose", 'v', 0, G_OPTION_ARG_NONE, &texts.is_verbose, command_verbose_help, NULL},
+        {"format", 0, 0, G_OPTION_ARG_STRING, &options.format_text, "text (default) or json", "FORMAT"},
+        {0},
+    };
+    int status;
+    if (command_parse(&argc, &argv, "SCHEDULE",
+                      "Replays a schedule move by move, checks it, and prints the verdicts and the digest.", entries,
+                      &status)) {
+        status = argc == 2 ? replay_file(argv[1], &options, &texts) : command_usage("replay", "expected one SCHEDULE");
+    }
+    command_free_run_options(&options);
+    g_free(texts.history);
+    g_free(texts.report);
+    g_free(texts.settle);
+    return status;
+}

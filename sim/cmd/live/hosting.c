@@ -1,0 +1,62 @@
+#include "sim/cmd/live/hosting.h"
+
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include "checker/guarantee.h"
+#include "sim/live/io/live_control.h"
+
+#define DESCRIPTORS_BESIDES 64 /* that are no client's */
+
+void hosting_raise_descriptor_limit(uint32_t *connections, uint32_t each)
+{
+    struct rlimit limit;
+    if (getrlimit(RLIMIT_NOFILE, &limit) == 0) {
+        limit.rlim_cur = MIN(limit.rlim_max, (rlim_t)*connections * each + DESCRIPTORS_BESIDES);
+        setrlimit(RLIMIT_NOFILE, &limit);
+        getrlimit(RLIMIT_NOFILE, &limit);
+        if (limit.rlim_cur < (rlim_t)*connections * each + DESCRIPTORS_BESIDES) {
+            rlim_t left = MAX(limit.rlim_cur, 2 * DESCRIPTORS_BESIDES) - DESCRIPTORS_BESIDES;
+            *connections = (uint32_t)(left / each);
+        }
+    }
+}
+
+bool hosting_find_socket(char **path, GError **error)
+{
+    if (*path != NULL) {
+        return true;
+    }
+    char *directory = live_control_directory(error);
+    if (directory != NULL) {
+        char *name = g_strdup_printf("%d.sock", (int)getpid());
+        *path = g_build_filename(directory, name, NULL);
+        g_free(name);
+        g_free(directory);
+    }
+    return *path != NULL;
+}
+
+char *hosting_check_so_far(struct record *record)
+{
+    GString *out = g_string_new(NULL);
+    bool was_finished = record->run.finished;
+    record->run.finished = false;
+    check_all(record);
+    for (guint i = 0; i < record->verdicts->len; i++) {
+        const struct verdict_row *row = &g_array_index(record->verdicts, struct verdict_row, i);
+        struct bytes name = record_octets(record, row->guarantee);
+        struct bytes story = record_octets(record, row->explanation);
+        if (row->verdict == VERDICT_VIOLATED) {
+            g_string_append_printf(out, "violated  %.*s\n%.*s\n", name.length, (const char *)name.data,
+                                   (int)bytes_size(story), (const char *)story.data);
+        }
+    }
+    if (out->len == 0) {
+        g_string_append_printf(out, "nothing is violated so far: %u operations, %u observations\n",
+                               record->operations->len, record->observations->len);
+    }
+    g_array_set_size(record->verdicts, 0);
+    record->run.finished = was_finished;
+    return g_string_free(out, FALSE);
+}

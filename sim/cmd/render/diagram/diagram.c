@@ -1,0 +1,87 @@
+#include "sim/cmd/render/diagram/diagram.h"
+
+static void clear_row(void *row)
+{
+    g_free(((struct diagram_row *)row)->label);
+    g_free(((struct diagram_row *)row)->detail);
+}
+
+struct diagram *diagram_empty(const struct record *record)
+{
+    struct diagram *diagram = g_new0(struct diagram, 1);
+    diagram->record = record;
+    diagram->rows = g_array_new(FALSE, FALSE, sizeof(struct diagram_row));
+    diagram->columns = g_array_new(FALSE, FALSE, sizeof(int32_t));
+    g_array_set_clear_func(diagram->rows, clear_row);
+    return diagram;
+}
+
+void diagram_free(struct diagram *diagram)
+{
+    g_array_free(diagram->rows, TRUE);
+    g_array_free(diagram->columns, TRUE);
+    g_free(diagram->title);
+    g_free(diagram->words);
+    g_free(diagram->judgement);
+    g_free(diagram);
+}
+
+void diagram_add(struct diagram *diagram, const struct diagram_row *row)
+{
+    struct diagram_row kept = *row;
+    kept.label = g_strdup(row->label);
+    kept.detail = g_strdup(row->detail);
+    g_array_append_val(diagram->rows, kept);
+}
+
+static gint compare_rows(gconstpointer a, gconstpointer b)
+{
+    const struct diagram_row *left = a;
+    const struct diagram_row *right = b;
+    return (left->seq > right->seq) - (left->seq < right->seq);
+}
+
+static void choose_columns(struct diagram *diagram)
+{
+    bool *is_used = g_new0(bool, diagram->record->nodes->len + 1);
+    for (guint i = 0; i < diagram->rows->len; i++) {
+        const struct diagram_row *row = diagram_row_at(diagram, i);
+        if (row->kind != DIAGRAM_BAND) {
+            is_used[row->from] = true;
+        }
+        if (row->kind == DIAGRAM_ARROW) {
+            is_used[row->to] = true;
+        }
+    }
+    g_array_set_size(diagram->columns, 0);
+    for (int32_t i = 0; i < (int32_t)diagram->record->nodes->len; i++) {
+        if (is_used[i]) {
+            g_array_append_val(diagram->columns, i);
+        }
+    }
+    g_free(is_used);
+}
+
+void diagram_settle(struct diagram *diagram)
+{
+    g_array_sort(diagram->rows, compare_rows);
+    choose_columns(diagram);
+}
+
+char *diagram_column_name(const struct diagram *diagram, guint column)
+{
+    int32_t node = g_array_index(diagram->columns, int32_t, column);
+    struct pool_text text = g_array_index(diagram->record->nodes, struct node_row, (guint)node).name;
+    struct bytes octets = record_octets(diagram->record, text);
+    return g_strndup((const char *)octets.data, (gsize)octets.length);
+}
+
+int diagram_column_of(const struct diagram *diagram, int32_t node)
+{
+    for (guint i = 0; i < diagram->columns->len; i++) {
+        if (g_array_index(diagram->columns, int32_t, i) == node) {
+            return (int)i;
+        }
+    }
+    return -1;
+}

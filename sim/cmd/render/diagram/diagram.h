@@ -1,0 +1,113 @@
+/* diagram.h -- The story of a history as rows over the nodes' life lines: messages, faults, what nodes say of themselves.
+ *
+ *   diagram_new()   picks the rows of a window of time, of some nodes, of one transaction or one operation
+ *   slide_new()     picks the few that tell how a guarantee broke
+ *   diagram_text()  draws them for a terminal, diagram_svg() as a figure; diagram_mermaid() and diagram_shiviz() write them for other tools
+ * A history recorded at level `ops` has no messages: then the clients' operations are drawn in their place.
+ */
+#ifndef SIM_CMD_RENDER_DIAGRAM_DIAGRAM_H
+#define SIM_CMD_RENDER_DIAGRAM_DIAGRAM_H
+
+#include "sim/record/record.h"
+
+struct diagram_choice {
+    int64_t from_ns, until_ns;
+    char **nodes;      /* names; NULL: all */
+    int64_t zxid;      /* only what concerns it; 0: everything */
+    int64_t operation; /* only what concerns that operation, by id; 0: everything */
+    bool with_pings;   /* pings and votes too */
+    guint rows_max;
+    int64_t keep_ns; /* of too many rows those around this time are kept; 0: the first ones */
+};
+
+enum diagram_row_kind {
+    DIAGRAM_ARROW,
+    DIAGRAM_NOTE, /* at one node */
+    DIAGRAM_BAND, /* across: a fault */
+};
+
+struct diagram_row {
+    enum diagram_row_kind kind;
+    int64_t time_ns;
+    uint64_t seq;
+    int32_t from, to; /* nodes; -1: none */
+    bool is_lost;     /* the arrow does not arrive */
+    bool is_late;     /* or only later, in a row of its own */
+    bool is_arrival;  /* that row */
+    bool joins;       /* the same as the row before, to another node */
+    uint64_t arrives; /* seq of an arrow's arrival; 0: never, or it is a late one's own row */
+    char *label, *detail;
+};
+
+struct diagram {
+    const struct record *record;
+    GArray *rows;                    /* struct diagram_row */
+    GArray *columns;                 /* int32_t: nodes that are drawn */
+    guint left_out_before, left_out; /* rows beyond rows_max: at the beginning and at the end */
+    char *title, *words, *judgement; /* of a slide: what broke, how, and what was allowed; lines, or NULL */
+};
+
+/* NULL with an error: an unknown node or operation. */
+struct diagram *diagram_new(const struct record *record, const struct diagram_choice *choice, GError **error);
+void diagram_free(struct diagram *diagram);
+
+/* The messages, faults and beliefs that led to what the explanation of a violation names, with the values that were written and read. */
+struct diagram *slide_new(const struct record *record, const struct verdict_row *violation);
+
+/* Making one by hand: rows are copied, in any order; at the end diagram_settle(). */
+struct diagram *diagram_empty(const struct record *record);
+void diagram_add(struct diagram *diagram, const struct diagram_row *row);
+void diagram_settle(struct diagram *diagram);
+
+/* A client's operation with the values that it wrote and read; false if it is there already. */
+bool diagram_add_operation(struct diagram *diagram, const struct operation_row *operation);
+
+static inline const struct diagram_row *diagram_row_at(const struct diagram *diagram, guint index)
+{
+    return &g_array_index(diagram->rows, struct diagram_row, index);
+}
+
+/* In lines of `width` characters, as far as there is room for a lane per node; names of messages are never left out. */
+void diagram_text(const struct diagram *diagram, int width, GString *out);
+
+void diagram_svg(const struct diagram *diagram, GString *out);
+
+/* A sequence diagram as Mermaid reads it, which GitHub and GitLab draw between ```mermaid and ```. */
+void diagram_mermaid(const struct diagram *diagram, GString *out);
+
+/* A log with vector clocks, for ShiViz: its first line is the expression that parses the rest. */
+void diagram_shiviz(const struct diagram *diagram, GString *out);
+
+/* A time as explanations tell it: whole microseconds, never rounded up. */
+static inline double diagram_seconds(int64_t time_ns)
+{
+    int64_t time_us = time_ns / 1000;
+    return (double)time_us / 1e6;
+}
+
+/* The name of the node that is drawn there, in a new string; where a node is drawn, or -1. */
+char *diagram_column_name(const struct diagram *diagram, guint column);
+int diagram_column_of(const struct diagram *diagram, int32_t node);
+
+/* What stands on its arrow. */
+const char *diagram_name_message(const struct record *record, const struct message_row *row);
+
+/* What a message says; an observation in two words: "established e3"; a fault as the scenario has it, and whom it hit.  In new strings. */
+char *diagram_describe_message(const struct record *record, const struct message_row *row);
+char *diagram_describe_observation(const struct record *record, const struct observation *observation);
+char *diagram_describe_fault(const struct record *record, const struct fault_row *fault);
+
+/* What a client asked for: `setData /x = "5"`, and what it was told: `ok, version 3`.  In new strings. */
+char *diagram_describe_request(const struct record *record, const struct operation_row *operation);
+char *diagram_describe_reply(const struct record *record, const struct operation_row *operation);
+
+/* What a message of that name does in its protocol: "ask", "answer", "propose", "agree", "decide" or "synchronise". */
+const char *diagram_class_of(const char *name, bool from_server);
+
+/* Whether a row tells that a leader begins or ends, or that a log is cut. */
+bool diagram_is_turn(const struct diagram_row *row);
+
+/* Leaders with their epochs, and faults, one line each, from..until. */
+void timeline_text(const struct record *record, int64_t from_ns, int64_t until_ns, GString *out);
+
+#endif

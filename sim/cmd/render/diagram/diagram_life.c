@@ -1,0 +1,120 @@
+/* Life lines that show what a node takes itself for at the time. */
+#include "sim/cmd/render/diagram/figure.h"
+#include "sim/world/fault.h"
+
+static const struct {
+    const char *name;
+    const char *colour;
+    int width;
+} styles[LOOK_COUNT] = {
+    [LOOK_USUAL] = {NULL, "#bbbbbb", 1},
+    [LOOK_FOLLOWS] = {"follows", "#a9cdea", 7},
+    [LOOK_LEADS] = {"leads", "#2a6fb0", 9},
+    [LOOK_HOLDS] = {"holds the lock", "#2a9d8f", 9},
+    [LOOK_UNCERTAIN] = {"uncertain", "#f2d45c", 7},
+    [LOOK_PREPARED] = {"prepared", "#f4a259", 7},
+    [LOOK_COMMITTED] = {"committed", "#3a9a4b", 9},
+    [LOOK_ABORTED] = {"aborted", "#c0392b", 9},
+    [LOOK_PAUSED] = {"paused", "#d7b8e8", 7},
+    [LOOK_DOWN] = {"down", "#ffffff", 5},
+};
+
+/* LOOK_COUNT: it stays what it is. */
+static enum look after_observation(const struct observation *observation)
+{
+    struct belief belief;
+    return belief_after(observation, &belief) && !belief.is_about_waiting ? belief.look : LOOK_COUNT;
+}
+
+static enum look after_fault(int32_t kind, enum look before_pause)
+{
+    if (fault_ends_process(kind)) {
+        return LOOK_DOWN;
+    }
+    switch (kind) {
+    case FAULT_RESTART:
+        return LOOK_USUAL;
+    case FAULT_PAUSE:
+        return LOOK_PAUSED;
+    case FAULT_RESUME:
+        return before_pause;
+    default:
+        return LOOK_COUNT;
+    }
+}
+
+/* Where something of that number in the record stands between the rows; past the last one: the bottom. */
+static int y_of(const struct figure *figure, uint64_t seq)
+{
+    for (guint i = 0; i < figure->diagram->rows->len; i++) {
+        if (diagram_row_at(figure->diagram, i)->seq >= seq) {
+            return figure->y[i];
+        }
+    }
+    return figure->bottom;
+}
+
+static void add_state(struct figure *figure, int x, enum look look, int from, int until)
+{
+    if (until <= from) {
+        return;
+    }
+    int width = styles[look].width;
+    g_string_append_printf(figure->out, "<rect x=\"%d\" y=\"%d\" width=\"%d\" height=\"%d\" fill=\"%s\"/>\n",
+                           x - width / 2, from, width, until - from, styles[look].colour);
+    if (look == LOOK_DOWN) {
+        g_string_append_printf(figure->out, "<line x1=\"%d\" y1=\"%d\" x2=\"%d\" y2=\"%d\" class=\"down\"/>\n", x, from,
+                               x, until);
+    }
+    figure->shown[look] = true;
+}
+
+/* What happened to one node, in the order of the record: faults and observations are each in it already. */
+void figure_add_life(struct figure *figure, int32_t node, int x)
+{
+    const struct record *record = figure->diagram->record;
+    enum look look = LOOK_USUAL;
+    enum look before_pause = LOOK_USUAL;
+    int from = figure->top;
+    guint faults = 0;
+    guint observations = 0;
+    while (faults < record->faults->len || observations < record->observations->len) {
+        const struct fault_row *fault = &g_array_index(record->faults, struct fault_row, faults);
+        const struct observation_row *said = &g_array_index(record->observations, struct observation_row, observations);
+        bool is_fault =
+            observations == record->observations->len || (faults < record->faults->len && fault->seq < said->seq);
+        enum look next = LOOK_COUNT;
+        uint64_t seq = is_fault ? fault->seq : said->seq;
+        if (is_fault) {
+            next = fault->node == node ? after_fault(fault->kind, before_pause) : LOOK_COUNT;
+            faults++;
+        } else {
+            next = said->node == node ? after_observation(&said->observation) : LOOK_COUNT;
+            observations++;
+        }
+        if (next == LOOK_COUNT || next == look) {
+            continue;
+        }
+        int until = y_of(figure, seq);
+        bool is_before = figure->diagram->rows->len == 0 || seq < diagram_row_at(figure->diagram, 0)->seq;
+        until = is_before ? from : until;
+        add_state(figure, x, look, from, until);
+        before_pause = next == LOOK_PAUSED ? look : before_pause;
+        look = next;
+        from = until;
+    }
+    add_state(figure, x, look, from, figure->bottom);
+}
+
+void figure_add_life_legend(struct figure *figure, int x, int y)
+{
+    for (size_t i = LOOK_USUAL + 1; i < LOOK_COUNT; i++) {
+        if (figure->shown[i]) {
+            g_string_append_printf(figure->out,
+                                   "<rect x=\"%d\" y=\"%d\" width=\"12\" height=\"12\" fill=\"%s\" stroke=\"%s\"/>\n",
+                                   x, y - 6, styles[i].colour, i == LOOK_DOWN ? "#c0392b" : "none");
+            figure_add_text(figure, x + 18, y + 4, "legend", styles[i].name);
+            x += 36 + figure_text_width(styles[i].name);
+        }
+    }
+}

@@ -1,0 +1,98 @@
+/* An operation of a client as two arrows: what it asked for, and what it was told. */
+#include "checker/history/explain.h"
+#include "protocol/wire/op.h"
+#include "sim/cmd/render/diagram/diagram.h"
+
+#define VALUE_MAX 24
+
+static void add_value(GString *text, const struct record *record, struct pool_text value)
+{
+    struct bytes octets = record_octets(record, value);
+    bool is_long = octets.length > VALUE_MAX;
+    explain_octets(text, is_long ? (struct bytes){octets.data, VALUE_MAX} : octets);
+    g_string_append(text, is_long ? ".." : "");
+}
+
+char *diagram_describe_request(const struct record *record, const struct operation_row *operation)
+{
+    char *name = record_word(record, WORD_OPERATION, operation->opcode);
+    struct bytes path = record_octets(record, operation->path);
+    GString *text = g_string_new(name);
+    g_free(name);
+    if (path.length > 0) {
+        g_string_append_printf(text, " %.*s", path.length, (const char *)path.data);
+    }
+    if (operation->data.length > 0) {
+        g_string_append(text, " = ");
+        add_value(text, record, operation->data);
+    }
+    return g_string_free(text, FALSE);
+}
+
+char *diagram_describe_reply(const struct record *record, const struct operation_row *operation)
+{
+    GString *text = g_string_new(NULL);
+    if (operation->opcode == OP_GET_DATA && operation->error == ZOK) {
+        add_value(text, record, operation->result_data);
+    } else {
+        explain_error(text, operation->error);
+    }
+    if (operation->stat >= 0) {
+        const struct stat_row *stat = &g_array_index(record->stats, struct stat_row, operation->stat);
+        g_string_append_printf(text, ", version %d", stat->version);
+    }
+    return g_string_free(text, FALSE);
+}
+
+static bool is_answered(const struct operation_row *operation)
+{
+    return operation->server >= 0 && operation->returned_ns != RECORD_NEVER;
+}
+
+static void add_request(struct diagram *diagram, const struct operation_row *operation)
+{
+    char *request = diagram_describe_request(diagram->record, operation);
+    char *label = g_strdup_printf("%s%s", request, is_answered(operation) ? "" : ": no answer");
+    struct diagram_row row = {is_answered(operation) ? DIAGRAM_ARROW : DIAGRAM_NOTE,
+                              operation->invoked_ns,
+                              operation->invoked_seq,
+                              operation->client,
+                              operation->server,
+                              .arrives = is_answered(operation) ? operation->returned_seq : 0,
+                              .label = label};
+    diagram_add(diagram, &row);
+    g_free(label);
+    g_free(request);
+}
+
+static void add_reply(struct diagram *diagram, const struct operation_row *operation)
+{
+    char *label = diagram_describe_reply(diagram->record, operation);
+    struct diagram_row row = {DIAGRAM_ARROW,     operation->returned_ns, operation->returned_seq,
+                              operation->server, operation->client,      .arrives = operation->returned_seq,
+                              .label = label};
+    diagram_add(diagram, &row);
+    g_free(label);
+}
+
+static bool is_there(const struct diagram *diagram, uint64_t seq)
+{
+    for (guint i = 0; i < diagram->rows->len; i++) {
+        if (diagram_row_at(diagram, i)->seq == seq) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool diagram_add_operation(struct diagram *diagram, const struct operation_row *operation)
+{
+    if (is_there(diagram, operation->invoked_seq)) {
+        return false;
+    }
+    add_request(diagram, operation);
+    if (is_answered(operation)) {
+        add_reply(diagram, operation);
+    }
+    return true;
+}

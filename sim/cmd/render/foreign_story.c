@@ -1,0 +1,213 @@
+#include "sim/cmd/render/foreign_story.h"
+
+#include <stdlib.h>
+
+#define STEP 3 /* characters from one event to the next */
+
+void foreign_story_begin(struct foreign_story *story, struct verdict_on_history *verdict, bool wants_figure)
+{
+    *story = (struct foreign_story){.verdict = verdict};
+    for (size_t i = 0; i < verdict->finding_count && story->count < STORY_FINDINGS_MAX; i++) {
+        const struct finding *finding = &verdict->findings[i];
+        if (finding->judgement == JUDGEMENT_HOLDS && !finding->is_allowed) {
+            continue;
+        }
+        struct excerpt *excerpt = &story->excerpts[story->count];
+        *excerpt = (struct excerpt){.wrong = FOREIGN_OPEN};
+        if (finding->judgement != JUDGEMENT_UNKNOWN) {
+            excerpt_find(verdict, finding, wants_figure && story->count == 0, excerpt);
+        }
+        story->findings[story->count++] = i;
+    }
+}
+
+void foreign_story_end(struct foreign_story *story)
+{
+    for (size_t i = 0; i < story->count; i++) {
+        excerpt_free(&story->excerpts[i]);
+    }
+}
+
+const struct excerpt *foreign_story_excerpt(const struct foreign_story *story, size_t finding)
+{
+    for (size_t i = 0; i < story->count; i++) {
+        if (story->findings[i] == finding) {
+            return &story->excerpts[i];
+        }
+    }
+    return NULL;
+}
+
+/* ---- operations ----------------------------------------------------------------------------------------------- */
+
+void foreign_story_operation(const struct foreign_history *history, uint32_t index, GString *out)
+{
+    const struct foreign_operation *operation = &history->operations[index];
+    g_string_append(out, "process ");
+    value_print(&history->values, history->processes[operation->process], out);
+    g_string_append(out, ": ");
+    foreign_print_call(history, operation, out);
+    if (operation->outcome == FOREIGN_OUTCOME_OPEN) {
+        g_string_append(out, ", never answered");
+    } else if (operation->output != operation->input && operation->output != VALUE_NIL) {
+        g_string_append(out, " returned ");
+        value_print(&history->values, operation->output, out);
+    } else if (operation->output == VALUE_NIL && operation->input == VALUE_NIL) {
+        g_string_append(out, " returned nil");
+    }
+}
+
+/* " (lines 5 to 6, time 4000 to 5000)"; of runs of ours " (operation 12, time 0.004000 s to 0.005000 s)" */
+static void add_place(const struct foreign_history *history, uint32_t index, GString *out)
+{
+    const struct foreign_place *place = &history->places[index];
+    bool is_answered = history->operations[index].outcome == FOREIGN_OUTCOME_OK;
+    bool has_two_lines = is_answered && place->returned_line != place->invoked_line;
+    const char *what = history->clock == FOREIGN_CLOCK_SECONDS ? "operation" : has_two_lines ? "lines" : "line";
+    g_string_append_printf(out, " (%s %u", what, place->invoked_line);
+    if (has_two_lines) {
+        g_string_append_printf(out, " to %u", place->returned_line);
+    }
+    if (place->invoked_time != FOREIGN_NO_TIME) {
+        g_string_append(out, ", time ");
+        foreign_print_time(history, place->invoked_time, out);
+    }
+    if (is_answered && place->invoked_time != FOREIGN_NO_TIME && place->returned_time != FOREIGN_NO_TIME) {
+        g_string_append(out, " to ");
+        foreign_print_time(history, place->returned_time, out);
+    }
+    g_string_append_c(out, ')');
+}
+
+static void add_order(const struct foreign_history *history, uint32_t wrong, GString *out)
+{
+    g_string_append_printf(out, "  the operations answered before %s %u can be put in order\n",
+                           history->clock == FOREIGN_CLOCK_SECONDS ? "operation" : "line",
+                           history->places[wrong].returned_line);
+}
+
+/* ---- bars ----------------------------------------------------------------------------------------------------- */
+
+static int compare_positions(const void *left, const void *right)
+{
+    const uint32_t *a = left, *b = right;
+    return (*a > *b) - (*a < *b);
+}
+
+/* All events of an excerpt in their order: positions, FOREIGN_OPEN last.  Returns how many. */
+static size_t list_events(const struct foreign_history *history, const struct excerpt *excerpt,
+                          uint32_t events[static 2 * EXCERPT_OPERATIONS_MAX])
+{
+    for (uint32_t i = 0; i < excerpt->count; i++) {
+        events[2 * i] = history->operations[excerpt->operations[i]].invoked;
+        events[2 * i + 1] = history->operations[excerpt->operations[i]].returned;
+    }
+    qsort(events, 2 * (size_t)excerpt->count, sizeof *events, compare_positions);
+    size_t count = 2 * (size_t)excerpt->count;
+    while (count > 0 && events[count - 1] == FOREIGN_OPEN) {
+        count--;
+    }
+    return count;
+}
+
+static int column_of(const uint32_t *events, size_t count, uint32_t position)
+{
+    size_t at = 0;
+    while (at < count && events[at] < position) {
+        at++;
+    }
+    return (int)at * STEP;
+}
+
+/* "     |-----|    ": when an operation ran, as to the others. */
+static void add_bar(const struct foreign_operation *operation, const uint32_t *events, size_t count, GString *out)
+{
+    int from = column_of(events, count, operation->invoked), width = (int)count * STEP;
+    bool is_open = operation->returned == FOREIGN_OPEN;
+    int to = is_open ? width : column_of(events, count, operation->returned);
+    g_string_append_printf(out, "  %*s|", from, "");
+    for (int at = from + 1; at < to; at++) {
+        g_string_append_c(out, '-');
+    }
+    g_string_append_printf(out, "%s%*s", is_open ? "-" : "|", width - to, "");
+}
+
+/* ---- findings ------------------------------------------------------------------------------------------------- */
+
+void foreign_story_allowed(const struct foreign_history *history, const struct excerpt *excerpt, const char *before,
+                           GString *out)
+{
+    for (uint32_t i = 0; i < excerpt->allowed_count; i++) {
+        g_string_append(out, i == 0                                                     ? before
+                             : i + 1 == excerpt->allowed_count && !excerpt->allows_more ? " or "
+                                                                                        : ", ");
+        value_print(&history->values, excerpt->allowed[i], out);
+    }
+    if (excerpt->allowed_count > 0) {
+        g_string_append(out, excerpt->allows_more ? ", perhaps others\n" : "\n");
+    }
+}
+
+static void add_excerpt(const struct foreign_history *history, const struct excerpt *excerpt, GString *out)
+{
+    uint32_t events[2 * EXCERPT_OPERATIONS_MAX];
+    size_t count = list_events(history, excerpt, events);
+    for (uint32_t i = 0; i < excerpt->count; i++) {
+        add_bar(&history->operations[excerpt->operations[i]], events, count, out);
+        g_string_append_c(out, ' ');
+        foreign_story_operation(history, excerpt->operations[i], out);
+        add_place(history, excerpt->operations[i], out);
+        g_string_append_c(out, '\n');
+    }
+    if (excerpt->wrong != FOREIGN_OPEN && !excerpt->is_smallest) {
+        g_string_append(out, "  and all updates as they happened\n");
+    }
+    if (excerpt->allowed_count > 0) {
+        foreign_story_allowed(history, excerpt, "  allowed: ", out);
+        g_string_append(out, "  seen:    ");
+        value_print(&history->values, history->operations[excerpt->wrong].output, out);
+        g_string_append_c(out, '\n');
+    }
+    if (excerpt->wrong != FOREIGN_OPEN) {
+        add_order(history, excerpt->wrong, out);
+    }
+}
+
+/* What is wrong, or open, and the operations that show it. */
+static void add_finding(const struct verdict_on_history *verdict, const struct finding *finding,
+                        const struct excerpt *excerpt, GString *out)
+{
+    const struct foreign_history *history = verdict->history;
+    if (finding->key != FOREIGN_NO_KEY) {
+        g_string_append(out, "key ");
+        value_print(&history->values, history->keys[finding->key], out);
+        g_string_append(out, ": ");
+    }
+    g_string_append_printf(out, "%s%s%s\n",
+                           finding->is_allowed ? judge_allowance(verdict->promise) : judgement_name(finding->judgement),
+                           finding->reason == NULL ? "" : ": ", finding->reason == NULL ? "" : finding->reason);
+    if (finding->judgement != JUDGEMENT_UNKNOWN) {
+        add_excerpt(history, excerpt, out);
+    } else if (finding->operation_count > 0) {
+        add_order(history, finding->operations[0], out);
+    }
+}
+
+void foreign_story_text(const struct foreign_story *story, GString *out)
+{
+    const struct verdict_on_history *verdict = story->verdict;
+    size_t holding = 0, told = 0;
+    for (size_t i = 0; i < verdict->finding_count; i++) {
+        holding += verdict->findings[i].judgement == JUDGEMENT_HOLDS;
+        told += verdict->findings[i].judgement != JUDGEMENT_HOLDS || verdict->findings[i].is_allowed;
+    }
+    for (size_t i = 0; i < story->count; i++) {
+        add_finding(verdict, &verdict->findings[story->findings[i]], &story->excerpts[i], out);
+    }
+    if (told > story->count) {
+        g_string_append_printf(out, "... and %zu more keys\n", told - story->count);
+    }
+    if (verdict->finding_count > 1) {
+        g_string_append_printf(out, "the promise holds for %zu of %zu keys\n", holding, verdict->finding_count);
+    }
+}

@@ -1,0 +1,55 @@
+#include "sim/cmd/render/page/page.h"
+
+#include <string.h>
+
+#include "sim/cmd/render/page/page_data.h"
+#include "sim/cmd/render/page/page_words.h"
+#include "sim/plugin/embed.h"
+#include "sim/words/printable.h"
+
+EMBED(page_data_script, "plots/page_data.js");
+EMBED(page_diagram_script, "plots/page_diagram.js");
+EMBED(page_beliefs_script, "plots/page_beliefs.js");
+EMBED(page_main_script, "plots/page.js");
+EMBED(page_style_sheet, "plots/page.css");
+
+bool page_is_meant(const char *path)
+{
+    return path != NULL && (g_str_has_suffix(path, ".html") || g_str_has_suffix(path, ".htm"));
+}
+
+static void add_title(GString *out, const struct record *record)
+{
+    char *title = page_title(record);
+    char *escaped = printable_xml(title, strlen(title));
+    g_string_append_printf(out, "<title>%s</title>\n", escaped);
+    g_free(escaped);
+    g_free(title);
+}
+
+/* The policy keeps the page from ever asking the network for anything, whatever stands in it. */
+void page_add(GString *out, const struct record *record, const char *repeat)
+{
+    int64_t opens_ns;
+    GArray *moments = page_moments(record, &opens_ns);
+    char *json = page_data_json(record, moments, opens_ns);
+    g_string_append(out, "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
+                         "<meta name=\"generator\" content=\"zksim\">\n"
+                         "<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; "
+                         "script-src 'unsafe-inline'; style-src 'unsafe-inline'\">\n"
+                         "<meta name=\"viewport\" content=\"width=device-width\">\n");
+    add_title(out, record);
+    g_string_append(out, "<style>\n");
+    g_string_append(out, page_style_sheet);
+    g_string_append(out, "</style>\n</head>\n<body>\n<main id=\"words\">\n");
+    page_add_words(out, record, repeat);
+    g_string_append(out, "</main>\n<noscript><p>The diagram below these words needs JavaScript.</p></noscript>\n"
+                         "<div id=\"live\"></div>\n<script type=\"application/json\" id=\"data\">");
+    g_string_append(out, json);
+    g_string_append(out, "</script>\n<script>\n");
+    g_string_append_printf(out, "%s%s%s%s", page_data_script, page_diagram_script, page_beliefs_script,
+                           page_main_script);
+    g_string_append(out, "</script>\n</body>\n</html>\n");
+    g_free(json);
+    g_array_free(moments, TRUE);
+}

@@ -1,0 +1,21 @@
+/* page.h -- The page of a run: one HTML file that explains it in any browser, without a network.
+ *
+ * At the top it says in words what was promised and what happened; below stand the messages, and what every node believes at the instant that
+ * the reader chooses.  C decides and decodes everything (page_data.h); the scripts plots/page*.js only show it, and plots/page.css makes it look so.
+ * Both are part of the program (Makefile).
+ */
+#ifndef SIM_CMD_RENDER_PAGE_PAGE_H
+#define SIM_CMD_RENDER_PAGE_PAGE_H
+
+#include "sim/record/record.h"
+
+/* Whether a report of that name is a page: it ends with .html or .htm. */
+bool page_is_meant(const char *path);
+
+/* Of a checked record.  `repeat` is the command that shows the run again. */
+void page_add(GString *out, const struct record *record, const char *repeat);
+
+/* The command that shows the run of a history again, in a new string; NULL for a live run, which nothing repeats. */
+char *page_repeat_of(const struct record *record);
+
+#endif

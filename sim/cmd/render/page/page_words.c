@@ -1,0 +1,335 @@
+#include "sim/cmd/render/page/page_words.h"
+
+#include <string.h>
+
+#include "checker/guarantee.h"
+#include "sim/cmd/render/diagram/diagram.h"
+#include "sim/cmd/render/page/page_data.h"
+#include "sim/cmd/shrink/shrink.h"
+#include "sim/cmd/render/story.h"
+#include "sim/record/record_names.h"
+#include "sim/words/printable.h"
+
+#define EVENTS_MAX 12U /* lines of the list of faults and leaders */
+#define NS_PER_S 1e9
+
+static const struct verdict_row *verdict_at(const struct record *record, guint index)
+{
+    return &g_array_index(record->verdicts, struct verdict_row, index);
+}
+
+/* ---- texts as HTML ------------------------------------------------------------------------------------------------- */
+
+static void add_escaped(GString *out, const char *text)
+{
+    char *escaped = printable_xml(text, strlen(text));
+    g_string_append(out, escaped);
+    g_free(escaped);
+}
+
+static void add_pooled(GString *out, const struct record *record, struct pool_text text)
+{
+    char *pooled = page_pooled(record, text);
+    add_escaped(out, pooled);
+    g_free(pooled);
+}
+
+/* Six decimals and " s": only zksim writes such times. */
+static gsize length_of_time(const char *text)
+{
+    gsize whole = strspn(text, "0123456789");
+    gsize part = text[whole] == '.' ? strspn(text + whole + 1, "0123456789") : 0;
+    return whole > 0 && part == 6 && strncmp(text + whole + 7, " s", 2) == 0 ? whole + 7 : 0;
+}
+
+/* A line in which each time is a link to its moment. */
+static void add_line(GString *out, const char *line)
+{
+    char *escaped = printable_xml(line, strlen(line));
+    for (const char *at = escaped; *at != '\0';) {
+        gsize length = at == escaped || at[-1] == ' ' ? length_of_time(at) : 0;
+        if (length > 0) {
+            g_string_append_printf(out, "<a href=\"#t=%.*s\">%.*s s</a>", (int)length, at, (int)length, at);
+            at += length + 2;
+        } else {
+            g_string_append_c(out, *at++);
+        }
+    }
+    g_free(escaped);
+}
+
+/* ---- moments ------------------------------------------------------------------------------------------------------- */
+
+static void add_moments_of(GArray *moments, const char *text)
+{
+    for (const char *at = text; *at != '\0'; at++) {
+        gsize length = at == text || at[-1] == ' ' ? length_of_time(at) : 0;
+        if (length > 0) {
+            int64_t time_ns = (int64_t)(g_ascii_strtod(at, NULL) * NS_PER_S);
+            g_array_append_val(moments, time_ns);
+            at += length;
+        }
+    }
+}
+
+static gint compare_times(gconstpointer a, gconstpointer b)
+{
+    int64_t left = *(const int64_t *)a;
+    int64_t right = *(const int64_t *)b;
+    return (left > right) - (left < right);
+}
+
+static void add_moments_of_peace(const struct record *record, GArray *moments)
+{
+    for (guint i = 0; i < record->faults->len; i++) {
+        g_array_append_val(moments, g_array_index(record->faults, struct fault_row, i).time_ns);
+    }
+    for (guint i = 0; i < record->observations->len; i++) {
+        const struct observation_row *said = &g_array_index(record->observations, struct observation_row, i);
+        if (said->observation.type == OBSERVE_ESTABLISHED) {
+            g_array_append_val(moments, said->time_ns);
+        }
+    }
+    if (moments->len == 0) {
+        int64_t beginning = 0;
+        g_array_append_val(moments, beginning);
+    }
+}
+
+GArray *page_moments(const struct record *record, int64_t *opens_ns)
+{
+    GArray *moments = g_array_new(FALSE, FALSE, sizeof(int64_t));
+    const struct verdict_row *first = shrink_violation_to_keep(record, NULL);
+    for (guint i = 0; i < record->verdicts->len; i++) {
+        const struct verdict_row *row = verdict_at(record, i);
+        char *explanation = page_pooled(record, row->explanation);
+        if (row->verdict == VERDICT_VIOLATED && row != first) {
+            add_moments_of(moments, explanation);
+        }
+        g_free(explanation);
+    }
+    guint others = moments->len;
+    if (first != NULL) {
+        char *explanation = page_pooled(record, first->explanation);
+        add_moments_of(moments, explanation);
+        g_free(explanation);
+    }
+    bool has_story = moments->len > 0;
+    if (!has_story) {
+        add_moments_of_peace(record, moments);
+    }
+    *opens_ns = g_array_index(moments, int64_t, has_story ? moments->len - 1 : 0);
+    for (guint i = others; has_story && i < moments->len; i++) { /* where the last piece falls into place */
+        *opens_ns = MAX(*opens_ns, g_array_index(moments, int64_t, i));
+    }
+    g_array_sort(moments, compare_times);
+    return moments;
+}
+
+/* ---- what broke ---------------------------------------------------------------------------------------------------- */
+
+static void add_promise(GString *out, const char *name)
+{
+    enum guarantee_id id;
+    if (guarantee_find(name, &id)) {
+        g_string_append(out, "<p class=\"promise\"><b>Promised:</b> ");
+        add_escaped(out, guarantee_info(id)->statement);
+        g_string_append(out, ". <small>");
+        add_escaped(out, guarantee_info(id)->source);
+        g_string_append(out, "</small></p>\n");
+    }
+}
+
+/* The first line sums it up, those that are indented are events, and what was allowed or seen. */
+static void add_explanation(GString *out, const char *explanation)
+{
+    char **lines = g_strsplit(explanation, "\n", -1);
+    g_string_append(out, "<p class=\"what\"><b>What happened:</b> ");
+    add_line(out, lines[0] == NULL ? "" : lines[0]);
+    g_string_append(out, "</p>\n<ol class=\"events\">\n");
+    for (guint i = 1; lines[0] != NULL && lines[i] != NULL; i++) {
+        const char *line = g_strchug(lines[i]);
+        bool is_judgement = g_str_has_prefix(line, "allowed:") || g_str_has_prefix(line, "seen:");
+        if (*line != '\0') {
+            g_string_append(out, is_judgement ? "<li class=\"judgement\">" : "<li>");
+            add_line(out, line);
+            g_string_append(out, "</li>\n");
+        }
+    }
+    g_string_append(out, "</ol>\n");
+    g_strfreev(lines);
+}
+
+static void add_violation(GString *out, const struct record *record, const struct verdict_row *row)
+{
+    char *name = page_pooled(record, row->guarantee);
+    char *explanation = page_pooled(record, row->explanation);
+    add_promise(out, name);
+    add_explanation(out, explanation);
+    g_free(explanation);
+    g_free(name);
+}
+
+/* Faults and leaders around it. */
+static void add_surroundings(GString *out, const struct record *record, const struct verdict_row *row)
+{
+    char *explanation = page_pooled(record, row->explanation);
+    int64_t from_ns, until_ns;
+    story_times(explanation, &from_ns, &until_ns);
+    GString *timeline = g_string_new(NULL);
+    timeline_text(record, from_ns, until_ns, timeline);
+    char **lines = g_strsplit(timeline->str, "\n", -1);
+    guint count = g_strv_length(lines);
+    if (timeline->len > 0) {
+        g_string_append(out, "<p><b>Around it:</b></p>\n<ul class=\"events\">\n");
+    }
+    for (guint i = 0; i < count && *lines[i] != '\0'; i++) {
+        if (i == EVENTS_MAX) {
+            g_string_append_printf(out, "<li>and %u more, in the diagram</li>\n", count - 1 - i);
+            break;
+        }
+        g_string_append(out, "<li>");
+        add_line(out, g_strchug(lines[i]));
+        g_string_append(out, "</li>\n");
+    }
+    g_string_append(out, timeline->len > 0 ? "</ul>\n" : "");
+    g_strfreev(lines);
+    g_string_free(timeline, TRUE);
+    g_free(explanation);
+}
+
+static void add_others(GString *out, const struct record *record, const struct verdict_row *first)
+{
+    for (guint i = 0; i < record->verdicts->len; i++) {
+        const struct verdict_row *row = verdict_at(record, i);
+        if (row->verdict == VERDICT_VIOLATED && row != first) {
+            g_string_append(out, "<details><summary>");
+            add_pooled(out, record, row->guarantee);
+            g_string_append(out, " is also violated</summary>\n");
+            add_violation(out, record, row);
+            g_string_append(out, "</details>\n");
+        }
+    }
+}
+
+/* ---- what did not ---------------------------------------------------------------------------------------------------- */
+
+static guint count_verdicts(const struct record *record, enum verdict verdict, bool is_idle)
+{
+    guint count = 0;
+    for (guint i = 0; i < record->verdicts->len; i++) {
+        const struct verdict_row *row = verdict_at(record, i);
+        count += row->verdict == verdict && (verdict != VERDICT_HOLDS || (row->checked == 0) == is_idle);
+    }
+    return count;
+}
+
+static void add_table(GString *out, const struct record *record)
+{
+    guint unknown = count_verdicts(record, VERDICT_UNKNOWN, false);
+    g_string_append_printf(out, "<details><summary>%u guarantees hold, %u had nothing to check",
+                           count_verdicts(record, VERDICT_HOLDS, false), count_verdicts(record, VERDICT_HOLDS, true));
+    if (unknown > 0) {
+        g_string_append_printf(out, ", <b>%u are unknown</b>", unknown);
+    }
+    g_string_append(out, "</summary>\n<table><tr><th>guarantee</th><th>verdict</th><th>checked</th></tr>\n");
+    for (guint i = 0; i < record->verdicts->len; i++) {
+        const struct verdict_row *row = verdict_at(record, i);
+        g_string_append(out, "<tr><td>");
+        add_pooled(out, record, row->guarantee);
+        g_string_append_printf(out, "</td><td>%s", record_verdict_name((int32_t)row->verdict));
+        if (row->verdict == VERDICT_UNKNOWN) {
+            g_string_append(out, ": ");
+            add_pooled(out, record, row->explanation);
+        }
+        g_string_append_printf(out, "</td><td>%" G_GINT64_FORMAT "</td></tr>\n", row->checked);
+    }
+    g_string_append(out, "</table></details>\n");
+}
+
+static void add_warnings(GString *out, const struct record *record)
+{
+    for (guint i = 0; i < record->warnings->len; i++) {
+        g_string_append(out, "<p class=\"warning\"><b>Warning:</b> ");
+        add_pooled(out, record, g_array_index(record->warnings, struct warning_row, i).text);
+        g_string_append(out, "</p>\n");
+    }
+    if (!record->run.finished) {
+        g_string_append(out,
+                        "<p class=\"warning\"><b>This run was stopped half way.</b> The page shows what was recorded "
+                        "until then.</p>\n");
+    }
+}
+
+/* ---- all of it ------------------------------------------------------------------------------------------------------- */
+
+/* What the scenario calls itself. */
+static char *title_of_scenario(const struct record *record)
+{
+    char *text = page_pooled(record, record->run.scenario_text);
+    char **lines = g_strsplit(text, "\n", -1);
+    char *title = NULL;
+    for (char **line = lines; *line != NULL && title == NULL; line++) {
+        if (g_str_has_prefix(*line, "title ")) {
+            title = g_strdup(g_strstrip(*line + 6));
+        }
+    }
+    g_strfreev(lines);
+    g_free(text);
+    return title;
+}
+
+char *page_title(const struct record *record)
+{
+    const struct verdict_row *first = shrink_violation_to_keep(record, NULL);
+    char *scenario = page_pooled(record, record->run.scenario);
+    char *name = first == NULL ? g_strdup("No guarantee") : page_pooled(record, first->guarantee);
+    char *title = g_strdup_printf("%s is violated: %s, seed %" G_GUINT64_FORMAT, name, scenario, record->run.seed);
+    g_free(name);
+    g_free(scenario);
+    return title;
+}
+
+static void add_run(GString *out, const struct record *record)
+{
+    char *title = title_of_scenario(record);
+    if (title != NULL) {
+        g_string_append(out, "<p class=\"scenario\">");
+        add_escaped(out, title);
+        g_string_append(out, "</p>\n");
+    }
+    g_string_append(out, "<p class=\"run\">");
+    add_pooled(out, record, record->run.scenario);
+    g_string_append_printf(out, ", seed %" G_GUINT64_FORMAT ", %.3f s simulated, zksim ", record->run.seed,
+                           (double)record->run.simulated_ns / NS_PER_S);
+    add_pooled(out, record, record->run.version);
+    if (record->run.flaws.length > 0) {
+        g_string_append(out, ", with these bugs built in: ");
+        add_pooled(out, record, record->run.flaws);
+    }
+    g_string_append(out, "</p>\n");
+    g_free(title);
+}
+
+void page_add_words(GString *out, const struct record *record, const char *repeat)
+{
+    const struct verdict_row *first = shrink_violation_to_keep(record, NULL);
+    g_string_append(out, "<h1>");
+    if (first != NULL) {
+        add_pooled(out, record, first->guarantee);
+    }
+    g_string_append(out, first == NULL ? "No guarantee is violated</h1>\n" : " is violated</h1>\n");
+    add_run(out, record);
+    add_warnings(out, record);
+    if (first != NULL) {
+        add_violation(out, record, first);
+        add_surroundings(out, record, first);
+        add_others(out, record, first);
+    }
+    add_table(out, record);
+    if (repeat != NULL) {
+        g_string_append(out, "<p><b>To reproduce it:</b></p>\n<pre id=\"repeat\">");
+        add_escaped(out, repeat);
+        g_string_append(out, "</pre>\n");
+    }
+}

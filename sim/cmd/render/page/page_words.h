@@ -1,0 +1,17 @@
+/* page_words.h -- What a page says in words, readable without its script: the promise, what happened, how to see it again. */
+#ifndef SIM_CMD_RENDER_PAGE_PAGE_WORDS_H
+#define SIM_CMD_RENDER_PAGE_PAGE_WORDS_H
+
+#include "sim/record/record.h"
+
+/* HTML.  Each time ("3.031682 s") is a link to its moment. */
+void page_add_words(GString *out, const struct record *record, const char *repeat);
+
+/* "ac-agreement is violated, 3pc-partition seed 1", in a new string. */
+char *page_title(const struct record *record);
+
+/* The times that the story names, int64_t ns in order; without a violation those of faults and leaders.  Never empty.  The page is to open at
+ * `opens_ns`. */
+GArray *page_moments(const struct record *record, int64_t *opens_ns);
+
+#endif

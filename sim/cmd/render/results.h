@@ -1,0 +1,42 @@
+/* results.h -- A run's results as text, JSON or JUnit XML. */
+#ifndef SIM_CMD_RENDER_RESULTS_H
+#define SIM_CMD_RENDER_RESULTS_H
+
+#include "sim/cmd/cli/command.h"
+#include "sim/record/record.h"
+#include "sim/store/tally.h"
+
+struct report_of_run {
+    const struct record *record;
+    const char *title;  /* of the scenario, or NULL */
+    const char *unmet;  /* what is not as expected; "" if all is */
+    const char *repeat; /* the command that repeats the run, or NULL */
+    bool is_verbose;    /* text: also what had nothing to check, and why each unknown verdict is unknown */
+    const char *note;   /* a line before the last ones, or NULL */
+};
+
+/* Heading, what is violated, verdict table, warnings, whether all is as expected, digest. */
+void report_text(GString *out, const struct report_of_run *report);
+
+/* One object, on one line, with a newline. */
+void report_json(GString *out, const struct report_of_run *report);
+
+/* One <testcase>. */
+void report_junit(GString *out, const struct report_of_run *report);
+void report_junit_begin(GString *out, uint64_t tests, uint64_t failures, uint64_t errors);
+void report_junit_end(GString *out);
+
+/* A <testcase> of whatever was tried; `why` NULL: it passed. */
+void report_junit_case(GString *out, const char *class_name, const char *name, const char *why);
+
+/* A <testcase> without a result. */
+void report_junit_error(GString *out, const char *class_name, const char *name, const char *message, const char *text);
+
+/* On stdout, in that format; as JUnit a suite of its own. */
+void report_print(const struct report_of_run *report, enum format format);
+
+/* A JSON string with its quotes; octets that are no UTF-8 are replaced. */
+void json_add_string(GString *out, const char *octets, size_t length);
+void json_add_tally(GString *out, const struct tally *tally);
+
+#endif

@@ -1,0 +1,42 @@
+/* shrink.h -- zksim shrink as other commands use it. */
+#ifndef SIM_CMD_SHRINK_SHRINK_H
+#define SIM_CMD_SHRINK_SHRINK_H
+
+#include "sim/cmd/cli/command.h"
+
+#define SHRINK_EFFORT 100000000U /* simulated events: under a minute */
+
+struct shrink_order {
+    const char *path;
+    uint64_t seed;
+    const struct run_options *options;
+    const char *guarantee; /* NULL: of those that broke the one nearest to the cause */
+    unsigned jobs;
+    uint64_t
+        effort_max;    /* in simulated events (checker/shrink/shrink.h); ends the search in the same place everywhere */
+    int64_t budget_us; /* of wall-clock time, for emergencies; 0: none */
+    bool quietly;
+};
+
+struct shrink_outcome {
+    char *text, *signature;
+    uint64_t tries, effort;
+    uint32_t servers, clients, sites, guests, faults_before, faults; /* observers are servers */
+    uint64_t operations_before, operations;
+    int64_t before_ns, after_ns;
+    uint64_t seed;
+    unsigned shows;     /* of the seeds 1 to 20 */
+    bool out_of_effort; /* might have become smaller */
+    bool out_of_time;   /* wall-clock time ended it: elsewhere the result may be another one */
+    unsigned killed;    /* candidates that computed for too long: the same */
+};
+
+/* The violated guarantee of that name; of all (NULL) the one nearest to the cause: what servers do wrong to each other comes before what
+ * clients see of it, and less is needed to show it.  NULL if there is none. */
+const struct verdict_row *shrink_violation_to_keep(const struct record *record, const char *guarantee);
+
+/* False with an error; *nothing says that no guarantee broke. */
+bool shrink_failure(const struct shrink_order *order, struct shrink_outcome *outcome, bool *nothing, GError **error);
+void shrink_outcome_clear(struct shrink_outcome *outcome);
+
+#endif

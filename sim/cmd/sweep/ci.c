@@ -1,0 +1,360 @@
+#define _GNU_SOURCE /* fopencookie() */ /* NOLINT(bugprone-reserved-identifier,readability-identifier-naming) */
+#include "sim/cmd/sweep/ci.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+#include <time.h>
+
+#include "sim/cmd/cli/choice.h"
+#include "sim/words/printable.h"
+
+#define ANNOTATIONS_MAX 10U /* of a step: GitHub drops the others */
+#define ROWS_MAX 100U       /* GitHub refuses a page of more than 1 MiB */
+
+const char ci_format_help[] = "text (default), json, junit, or github or gitlab for the log of a CI job";
+
+/* ---- what GitHub takes for a command ----------------------------------------------------------------------------------- */
+
+#define BREAKER '_'
+
+struct log_line {
+    unsigned visible; /* characters so far, up to two */
+    char last[2];
+};
+
+/* Whether `next` would complete :: at the start of a line, or the older ##[ anywhere.  The runner skips all of Unicode's white space before ::,
+ * so only ASCII counts as visible. */
+static bool completes_mark(struct log_line *line, char next)
+{
+    bool completes = (next == ':' && line->last[1] == ':' && line->visible == 1) ||
+                     (next == '[' && line->last[0] == '#' && line->last[1] == '#');
+    if (next == '\n' || next == '\r') {
+        line->visible = 0;
+    } else if (g_ascii_isgraph(next) && line->visible < 2) {
+        line->visible++;
+    }
+    line->last[0] = line->last[1];
+    line->last[1] = next;
+    return completes;
+}
+
+struct guarded_file {
+    FILE *file;
+    struct log_line line;
+};
+
+/* Takes no memory: it may have to say that there is none. */
+static ssize_t write_guarded(void *cookie, const char *octets, size_t length)
+{
+    struct guarded_file *guarded = cookie;
+    size_t written = 0;
+    for (size_t at = 0; at < length; at++) {
+        if (completes_mark(&guarded->line, octets[at])) {
+            fwrite(octets + written, 1, at - written, guarded->file);
+            fputc(BREAKER, guarded->file);
+            written = at;
+        }
+    }
+    return (ssize_t)(written + fwrite(octets + written, 1, length - written, guarded->file));
+}
+
+/* The runner obeys stderr too, where messages quote names of files, scenarios and compilers.  zksim puts no command there. */
+static void guard_stderr(void)
+{
+    static struct guarded_file guarded;
+    FILE *guard =
+        guarded.file != NULL ? NULL : fopencookie(&guarded, "w", (cookie_io_functions_t){.write = write_guarded});
+    if (guard != NULL) {
+        setvbuf(guard, NULL, _IONBF, 0);
+        guarded.file = stderr;
+        stderr = guard;
+    }
+}
+
+/* ---- the format -------------------------------------------------------------------------------------------------------- */
+
+bool ci_take_format(char **format_text, enum ci_service *service, GError **error)
+{
+    static const char *const names[] = {"text", "json", "junit", "github", "gitlab", NULL};
+    size_t index = FORMAT_TEXT;
+    *service = CI_NONE;
+    if (*format_text != NULL && !choice_find("format", *format_text, name_in_strings, names, &index, error)) {
+        return false;
+    }
+    if (index > FORMAT_JUNIT) {
+        *service = (enum ci_service)(index - FORMAT_JUNIT);
+        g_free(*format_text);
+        *format_text = NULL;
+    }
+    if (*service == CI_GITHUB || g_strcmp0(g_getenv("GITHUB_ACTIONS"), "true") == 0) {
+        guard_stderr();
+    }
+    return true;
+}
+
+/* ---- the log ----------------------------------------------------------------------------------------------------------- */
+
+void ci_disarm(enum ci_service service, GString *text)
+{
+    if (service == CI_NONE) {
+        return;
+    }
+    char *shown = printable_text(text->str, text->len); /* GitLab's marks begin with an escape code */
+    if (service == CI_GITHUB) {
+        struct log_line line = {0};
+        g_string_truncate(text, 0);
+        for (const char *at = shown; *at != '\0'; at++) {
+            if (completes_mark(&line, *at)) {
+                g_string_append_c(text, BREAKER);
+            }
+            g_string_append_c(text, *at);
+        }
+    } else {
+        g_string_assign(text, shown);
+    }
+    g_free(shown);
+}
+
+static void add_folded(enum ci_service service, const char *section, const char *heading, const GString *text,
+                       GString *out)
+{
+    long long now = time(NULL);
+    switch (service) {
+    case CI_NONE:
+        g_string_append(out, text->str);
+        break;
+    case CI_GITHUB:
+        g_string_append_printf(out, "::group::%s\n%s::endgroup::\n", heading, text->str);
+        break;
+    case CI_GITLAB:
+        g_string_append_printf(out, "\033[0Ksection_start:%lld:%s[collapsed=true]\r\033[0K%s\n%s", now, section,
+                               heading, text->str);
+        g_string_append_printf(out, "\033[0Ksection_end:%lld:%s\r\033[0K\n", now, section);
+        break;
+    }
+}
+
+static void add_tables(enum ci_service service, const struct sweep_summary *summary, GString *out)
+{
+    GString *table = g_string_new(NULL);
+    sweep_summary_table(summary, table);
+    add_folded(service, "zksim_verdicts", "Number of runs in which each guarantee held", table, out);
+    if (summary->coverage != NULL) {
+        g_string_truncate(table, 0);
+        coverage_text(summary->coverage, table);
+        ci_disarm(service, table);
+        add_folded(service, "zksim_coverage", "What servers went through", table, out);
+    }
+    g_string_free(table, TRUE);
+}
+
+/* ---- annotations ------------------------------------------------------------------------------------------------------- */
+
+/* What ends a command, or in `properties` one of them, by its number. */
+static void add_escaped(GString *out, const char *text, const char *special)
+{
+    char *valid = g_utf8_make_valid(text, -1);
+    for (const char *at = valid; *at != '\0'; at++) {
+        if (strchr(special, *at) != NULL) {
+            g_string_append_printf(out, "%%%02X", (unsigned)(unsigned char)*at);
+        } else {
+            g_string_append_c(out, g_ascii_iscntrl(*at) ? '?' : *at);
+        }
+    }
+    g_free(valid);
+}
+
+static void add_annotation(GString *out, const char *file, uint32_t line, const char *title, const char *message)
+{
+    static const char of_data[] = "%\r\n";
+    static const char of_properties[] = "%\r\n:,";
+    g_string_append(out, "::error ");
+    if (file != NULL) {
+        g_string_append(out, "file=");
+        add_escaped(out, file, of_properties);
+        g_string_append_c(out, ',');
+    }
+    if (line > 0) {
+        g_string_append_printf(out, "line=%u,", line);
+    }
+    g_string_append(out, "title=");
+    add_escaped(out, title, of_properties);
+    g_string_append(out, "::");
+    add_escaped(out, message, of_data);
+    g_string_append_c(out, '\n');
+}
+
+void ci_annotate(enum ci_service service, const char *file, uint32_t line, const char *message, GString *out)
+{
+    if (service == CI_GITHUB) {
+        add_annotation(out, file, line, "zksim: not as expected", message);
+    }
+}
+
+void ci_print_report(enum ci_service service, const struct report_of_run *report, enum format format, const char *file)
+{
+    if (service == CI_NONE) {
+        report_print(report, format);
+        return;
+    }
+    GString *out = g_string_new(NULL);
+    report_text(out, report);
+    ci_disarm(service, out);
+    if (*report->unmet != '\0') {
+        char *message = report->repeat == NULL
+                            ? g_strdup(report->unmet)
+                            : g_strdup_printf("%s\nTo reproduce it: %s", report->unmet, report->repeat);
+        ci_annotate(service, file, 0, message, out);
+        g_free(message);
+    }
+    fwrite(out->str, 1, out->len, stdout);
+    g_string_free(out, TRUE);
+}
+
+static char *count_of_runs(uint64_t count)
+{
+    return g_strdup_printf("%" G_GUINT64_FORMAT " run%s", count, count == 1 ? "" : "s");
+}
+
+static void annotate_failure(const struct failure *failure, const struct run_options *options, GString *out)
+{
+    char *repeat = failure_repeat(failure, options);
+    char *runs = count_of_runs(failure->count);
+    char *title = g_strdup_printf("zksim: %s not as expected", runs);
+    char *message = g_strdup_printf("%s\nTo reproduce it: %s", failure->signature, repeat);
+    add_annotation(out, failure->scenario, 0, title, message);
+    g_free(message);
+    g_free(title);
+    g_free(runs);
+    g_free(repeat);
+}
+
+static void add_annotations(enum ci_service service, const struct sweep_summary *summary,
+                            const struct run_options *options, GString *out)
+{
+    if (service != CI_GITHUB) {
+        return;
+    }
+    if (summary->incomplete != NULL) {
+        add_annotation(out, NULL, 0, "zksim: runs are missing", summary->incomplete);
+    }
+    for (guint i = 0; i < summary->differences->len && i < ANNOTATIONS_MAX; i++) {
+        annotate_failure(summary->differences->pdata[i], options, out);
+    }
+}
+
+void ci_add_summary(enum ci_service service, const struct sweep_summary *summary, const struct run_options *options,
+                    GString *out)
+{
+    GString *text = g_string_new(NULL);
+    failures_text(summary->differences, options, text);
+    ci_disarm(service, text);
+    g_string_append(out, text->str);
+    add_tables(service, summary, out);
+    sweep_summary_counts(summary, g_string_truncate(text, 0));
+    ci_disarm(service, text);
+    g_string_append(out, text->str);
+    add_annotations(service, summary, options, out);
+    g_string_free(text, TRUE);
+}
+
+/* ---- the page of the job ----------------------------------------------------------------------------------------------- */
+
+/* As code.  Markdown takes no character for a mark that is written by its number. */
+static void add_code(GString *out, const char *text)
+{
+    char *printable = command_printable(text);
+    g_string_append(out, "<code>");
+    for (const char *at = printable; *at != '\0'; at++) {
+        if (g_ascii_ispunct(*at)) {
+            g_string_append_printf(out, "&#%d;", *at);
+        } else {
+            g_string_append_c(out, *at);
+        }
+    }
+    g_string_append(out, "</code>");
+    g_free(printable);
+}
+
+static void add_part(const struct sweep_part *part, GString *out)
+{
+    guint scenarios = g_strv_length(part->scenarios);
+    add_code(out, part->scenarios[0]);
+    if (scenarios > 1) {
+        g_string_append_printf(out, " and %u more", scenarios - 1);
+    }
+    g_string_append_printf(out, ", seeds %" G_GUINT64_FORMAT " to %" G_GUINT64_FORMAT, part->first_seed,
+                           part->last_seed);
+    if (part->shards > 1) {
+        g_string_append_printf(out, ", shard %" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT, part->shard, part->shards);
+    }
+    if (part->options[0] != '\0') {
+        g_string_append(out, ", ");
+        add_code(out, part->options);
+    }
+    g_string_append(out, "\n");
+}
+
+static void add_failures(const GPtrArray *failures, const struct run_options *options, GString *out)
+{
+    if (failures->len > 0) {
+        g_string_append(out, "\n| runs | what broke | how to reproduce it |\n|---:|---|---|\n");
+    }
+    for (guint i = 0; i < failures->len && i < ROWS_MAX; i++) {
+        const struct failure *failure = failures->pdata[i];
+        char *repeat = failure_repeat(failure, options);
+        g_string_append_printf(out, "| %" G_GUINT64_FORMAT " | ", failure->count);
+        add_code(out, failure->signature);
+        g_string_append(out, " | ");
+        add_code(out, repeat);
+        g_string_append(out, " |\n");
+        g_free(repeat);
+    }
+    if (failures->len > ROWS_MAX) {
+        g_string_append_printf(out, "\nThe log lists %u more.\n", failures->len - ROWS_MAX);
+    }
+}
+
+static void add_page(const struct sweep_summary *summary, const struct run_options *options, GString *out)
+{
+    char *runs = count_of_runs(summary->runs);
+    g_string_append_printf(out, "### zksim: %s, ", runs);
+    g_free(runs);
+    if (summary->failures > 0) {
+        g_string_append_printf(out, "%" G_GUINT64_FORMAT " not as expected\n\n", summary->failures);
+    } else {
+        g_string_append(out, summary->incomplete == NULL ? "all as expected\n\n" : "none failed\n\n");
+    }
+    for (guint i = 0; i < summary->parts->len; i++) {
+        add_part(summary->parts->pdata[i], out);
+    }
+    if (summary->incomplete != NULL) {
+        g_string_append_printf(out, "\n**Incomplete: the sweep should have had %" G_GUINT64_FORMAT " runs.** ",
+                               summary->due);
+        add_code(out, summary->incomplete);
+        g_string_append_c(out, '\n');
+    }
+    add_failures(summary->differences, options, out);
+    g_string_append_c(out, '\n');
+}
+
+bool ci_write_page(enum ci_service service, const struct sweep_summary *summary, const struct run_options *options,
+                   GError **error)
+{
+    const char *path = g_getenv("GITHUB_STEP_SUMMARY");
+    if (service != CI_GITHUB || path == NULL || *path == '\0') {
+        return true;
+    }
+    GString *page = g_string_new(NULL);
+    add_page(summary, options, page);
+    FILE *file = fopen(path, "a"); /* other commands of the step write there too */
+    bool ok = file != NULL && fwrite(page->str, 1, page->len, file) == page->len;
+    ok = (file == NULL || fclose(file) == 0) && ok;
+    if (!ok) {
+        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_IO, "cannot write the job summary to '%s': %s", path,
+                    g_strerror(errno));
+    }
+    g_string_free(page, TRUE);
+    return ok;
+}

@@ -1,0 +1,45 @@
+/* ci.h -- What a sweep found, as services for continuous integration show it.
+ *
+ * GitHub Actions  lines of the log that begin with :: are commands: annotations at a scenario, parts of the log that are folded.  Markdown in
+ *                 the file $GITHUB_STEP_SUMMARY is shown on the page of the job.
+ * GitLab          marks in the log fold parts of it; failures are shown from a JUnit file.
+ *
+ * Both are formats on the command line: text, with the marks of a service in it.
+ * What users have named stays text in all of these.
+ */
+#ifndef SIM_CMD_SWEEP_CI_H
+#define SIM_CMD_SWEEP_CI_H
+
+#include "sim/cmd/render/results.h"
+#include "sim/cmd/sweep/sweep_summary.h"
+
+enum ci_service {
+    CI_NONE,
+    CI_GITHUB,
+    CI_GITLAB,
+};
+
+extern const char ci_format_help[];
+
+/* Takes github or gitlab from what was typed for --format, and leaves NULL, which stands for text; other formats stay.  False with an error for a format
+ * that nobody knows.  For GitHub, and in any of its jobs, nothing on stderr is taken for a command from then on. */
+bool ci_take_format(char **format_text, enum ci_service *service, GError **error);
+
+/* Text that is about to be printed in a log: nothing in it is taken for a command. */
+void ci_disarm(enum ci_service service, GString *text);
+
+/* Appends an annotation of one result; `file` may be NULL, and `line` 0. */
+void ci_annotate(enum ci_service service, const char *file, uint32_t line, const char *message, GString *out);
+
+/* report_print(), for a service too: then what is not as expected is an annotation at `file`, which may be NULL. */
+void ci_print_report(enum ci_service service, const struct report_of_run *report, enum format format, const char *file);
+
+/* Appends the end of a sweep as text.  A service folds its tables; GitHub gets an annotation for each way of failing, the first ten. */
+void ci_add_summary(enum ci_service service, const struct sweep_summary *summary, const struct run_options *options,
+                    GString *out);
+
+/* Adds to the page of the job, where there is one; false with an error if that cannot be written. */
+bool ci_write_page(enum ci_service service, const struct sweep_summary *summary, const struct run_options *options,
+                   GError **error);
+
+#endif

@@ -1,0 +1,40 @@
+/* failures.h -- The failures of a sweep, each way of failing once, whichever scenarios show it: with how many runs fail like that,
+ * and the scenario and seed whose run is the shortest to follow (the fewest events).
+ */
+#ifndef SIM_CMD_SWEEP_FAILURES_H
+#define SIM_CMD_SWEEP_FAILURES_H
+
+#include "sim/cmd/cli/command.h"
+
+#define FAILURE_SIGNATURE_MAX 240
+
+struct sweep_job;
+
+struct failure {
+    char *scenario;
+    char *signature;
+    uint64_t seed, events, count;
+};
+
+/* GPtrArray of struct failure *. */
+GPtrArray *failures_new(void);
+
+/* The command that repeats it, in a new string.  Here and below, `options` are NULL if nobody knows them: then only the scenario and the seed. */
+char *failure_repeat(const struct failure *failure, const struct run_options *options);
+
+/* The most frequent first: the same order for a whole sweep and for its shards, joined. */
+void failures_sort(GPtrArray *failures);
+void failures_add(GPtrArray *failures, const struct failure *one);
+void failures_text(const GPtrArray *failures, const struct run_options *options, GString *out);
+void failures_json(const GPtrArray *failures, GString *out);
+
+/* Whether failures of these scenarios can be written into the folder: what has such a name there has to be zksim's. */
+bool failures_check(const char *folder, const struct sweep_job *job, GError **error);
+
+/* For each a folder in `folder` with seed, version, command, history.db, report.txt and, if it can be shrunk, shrunk.scn; error.txt
+ * is there if the program died.  What takes longer
+ * comes last, for all: whoever is interrupted has the commands at least.  With no `jobs` nothing is shrunk. */
+bool failures_write(const GPtrArray *failures, const char *folder, const struct sweep_job *job, unsigned jobs,
+                    GError **error);
+
+#endif

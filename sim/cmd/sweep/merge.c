@@ -1,0 +1,433 @@
+/* The JSON results of a sweep's shards become those of the whole sweep, octet for octet.
+ *
+ * What is missing is said and makes the result incomplete; what is given twice, cut short or not ours is refused: it would count wrongly. */
+#include <errno.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "protocol/base/hash.h"
+#include "sim/cmd/sweep/ci.h"
+#include "sim/cmd/sweep/sweep_json.h"
+#include "sim/cmd/sweep/sweep_summary.h"
+
+/* A line about one run; sorted by scenario, in the order they were first named, then by seed. */
+struct run_line {
+    char *text; /* NULL: it will not be printed */
+    uint64_t scenario, seed, digest;
+    const char *file;
+};
+
+struct merge {
+    struct sweep_json *json;
+    enum format format;
+    enum ci_service ci;
+    GPtrArray *scenarios;
+    GArray *runs; /* struct run_line */
+    struct sweep_summary summary;
+    GPtrArray *part_files; /* for each part of the summary the file that it comes from */
+    const char *old_file;  /* one that does not say which part it is; NULL: all do */
+    unsigned summaries;
+};
+
+static uint64_t scenario_number(struct merge *merge, const char *name)
+{
+    for (guint i = 0; i < merge->scenarios->len; i++) {
+        if (strcmp(merge->scenarios->pdata[i], name) == 0) {
+            return i;
+        }
+    }
+    g_ptr_array_add(merge->scenarios, g_strdup(name));
+    return merge->scenarios->len - 1;
+}
+
+/* ---- reading ----------------------------------------------------------------------------------------------------------- */
+
+struct file_reader {
+    const char *path;
+    unsigned line;
+    uint64_t lines_of_runs, runs; /* found, and told of by the summaries */
+    unsigned summaries;
+    bool tells_parts;
+};
+
+static bool read_line(struct merge *merge, struct file_reader *reader, const char *text, GError **error)
+{
+    struct sweep_json_run run;
+    guint parts = merge->summary.parts->len;
+    uint64_t runs = merge->summary.runs;
+    switch (sweep_json_read(merge->json, text, &run, &merge->summary, error)) {
+    case SWEEP_JSON_RUN: {
+        struct run_line line = {merge->format == FORMAT_JSON ? g_strdup(text) : NULL,
+                                scenario_number(merge, run.scenario), run.seed, run.digest, reader->path};
+        g_array_append_val(merge->runs, line);
+        g_free(run.scenario);
+        reader->lines_of_runs++;
+        return true;
+    }
+    case SWEEP_JSON_SUMMARY:
+        reader->summaries++;
+        merge->summaries++;
+        reader->runs += merge->summary.runs - runs;
+        reader->tells_parts = merge->summary.parts->len > parts;
+        merge->old_file = reader->tells_parts ? merge->old_file : reader->path;
+        while (merge->part_files->len < merge->summary.parts->len) {
+            g_ptr_array_add(merge->part_files, (gpointer)(uintptr_t)reader->path);
+        }
+        return true;
+    case SWEEP_JSON_WRONG:
+        g_prefix_error(error, "%s:%u: ", reader->path, reader->line);
+        return false;
+    }
+    return false;
+}
+
+static bool check_whole(const struct file_reader *reader, GError **error)
+{
+    if (reader->summaries == 0) {
+        g_set_error(error, COMMAND_ERROR, 0, "%s: the summary is missing; was this shard stopped early?", reader->path);
+        return false;
+    }
+    if (reader->tells_parts && reader->runs != reader->lines_of_runs) {
+        g_set_error(error, COMMAND_ERROR, 0,
+                    "%s: lines are missing: the summary counts %" G_GUINT64_FORMAT
+                    " runs, but the file has %" G_GUINT64_FORMAT,
+                    reader->path, reader->runs, reader->lines_of_runs);
+        return false;
+    }
+    return true;
+}
+
+static bool read_lines(struct merge *merge, struct file_reader *reader, FILE *file, GError **error)
+{
+    char *text = NULL;
+    size_t room = 0;
+    ssize_t length;
+    bool ok = true;
+    while (ok && (length = getline(&text, &room, file)) >= 0) {
+        reader->line++;
+        char *start = sweep_json_trim(text, (size_t)length, error);
+        if (start == NULL) {
+            g_prefix_error(error, "%s:%u: ", reader->path, reader->line);
+            ok = false;
+        } else if (*start != '\0') {
+            ok = read_line(merge, reader, start, error);
+        }
+    }
+    free(text);
+    return ok;
+}
+
+static bool read_file(struct merge *merge, const char *path, GError **error)
+{
+    struct file_reader reader = {.path = path};
+    FILE *file = fopen(path, "r");
+    bool ok = file != NULL && read_lines(merge, &reader, file, error);
+    if (file == NULL || (ok && ferror(file) != 0)) {
+        g_set_error(error, COMMAND_ERROR, 0, "%s: %s", path, g_strerror(errno));
+        ok = false;
+    }
+    if (file != NULL) {
+        fclose(file);
+    }
+    return ok && check_whole(&reader, error);
+}
+
+/* In the order of the command line, as far as the files tell it: a shard need not have runs of every scenario. */
+static void order_scenarios(struct merge *merge)
+{
+    GPtrArray *met = merge->scenarios;
+    merge->scenarios = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < merge->summary.parts->len; i++) {
+        const struct sweep_part *part = merge->summary.parts->pdata[i];
+        for (char **name = part->scenarios; *name != NULL; name++) {
+            scenario_number(merge, *name);
+        }
+    }
+    for (guint i = 0; i < merge->runs->len; i++) {
+        struct run_line *run = &g_array_index(merge->runs, struct run_line, i);
+        run->scenario = scenario_number(merge, met->pdata[run->scenario]);
+    }
+    g_ptr_array_free(met, TRUE);
+}
+
+/* ---- what is missing, what is there twice -------------------------------------------------------------------------------- */
+
+static gint compare_runs(gconstpointer a, gconstpointer b)
+{
+    const struct run_line *left = a;
+    const struct run_line *right = b;
+    if (left->scenario != right->scenario) {
+        return left->scenario < right->scenario ? -1 : 1;
+    }
+    if (left->seed != right->seed) {
+        return left->seed < right->seed ? -1 : 1;
+    }
+    return (left->digest > right->digest) - (left->digest < right->digest);
+}
+
+static bool is_same_sweep(const struct sweep_part *one, const struct sweep_part *other)
+{
+    return one->first_seed == other->first_seed && one->last_seed == other->last_seed && one->shards == other->shards &&
+           strcmp(one->options, other->options) == 0 &&
+           g_strv_equal((const gchar *const *)one->scenarios, (const gchar *const *)other->scenarios);
+}
+
+static const struct sweep_part *part_at(const struct merge *merge, guint index)
+{
+    return merge->summary.parts->pdata[index];
+}
+
+/* Whoever gives a shard twice has probably left another one out. */
+static bool has_double_shard(const struct merge *merge)
+{
+    bool is_double = false;
+    for (guint i = 0; i < merge->summary.parts->len; i++) {
+        for (guint k = 0; k < i; k++) {
+            const struct sweep_part *part = part_at(merge, i);
+            if (part->shard == part_at(merge, k)->shard && is_same_sweep(part, part_at(merge, k))) {
+                fprintf(stderr,
+                        "zksim: shard %" G_GUINT64_FORMAT "/%" G_GUINT64_FORMAT " appears twice: in %s and in %s\n",
+                        part->shard, part->shards, (const char *)merge->part_files->pdata[k],
+                        (const char *)merge->part_files->pdata[i]);
+                is_double = true;
+            }
+        }
+    }
+    return is_double;
+}
+
+/* A command line may name a scenario twice (a folder and a file in it); then its runs are made twice. */
+static bool is_named_twice(const struct merge *merge, const char *scenario)
+{
+    for (guint i = 0; i < merge->summary.parts->len; i++) {
+        unsigned count = 0;
+        for (char **name = part_at(merge, i)->scenarios; *name != NULL; name++) {
+            count += strcmp(*name, scenario) == 0;
+        }
+        if (count > 1) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The same scenario, seed and digest is the same run, whatever the files say of themselves.  The runs are sorted. */
+static bool has_double_run(const struct merge *merge)
+{
+    for (guint i = 1; i < merge->runs->len; i++) {
+        const struct run_line *run = &g_array_index(merge->runs, struct run_line, i);
+        const struct run_line *before = run - 1;
+        if (compare_runs(run, before) == 0 && !is_named_twice(merge, merge->scenarios->pdata[run->scenario])) {
+            fprintf(stderr, "zksim: %s seed %" G_GUINT64_FORMAT " appears twice: in %s and in %s\n",
+                    (const char *)merge->scenarios->pdata[run->scenario], run->seed, before->file, run->file);
+            return true;
+        }
+    }
+    return false;
+}
+
+#define NAMED_MAX 10U
+
+/* Which shards of a sweep are not there; *due and *runs are those of the ones that are. */
+static uint64_t count_missing(const struct merge *merge, const struct sweep_part *part, uint64_t *due, uint64_t *runs,
+                              GString *names)
+{
+    uint64_t missing = 0;
+    char *is_there = g_malloc0(part->shards + 1);
+    for (guint i = 0; i < merge->summary.parts->len; i++) {
+        const struct sweep_part *other = part_at(merge, i);
+        if (is_same_sweep(part, other)) {
+            is_there[other->shard] = 1;
+            *due += other->due;
+            *runs += other->runs;
+        }
+    }
+    for (uint64_t shard = 1; shard <= part->shards; shard++) {
+        if (!is_there[shard] && missing++ < NAMED_MAX) {
+            g_string_append_printf(names, "%s%" G_GUINT64_FORMAT "/%" G_GUINT64_FORMAT, missing == 1 ? "" : ", ", shard,
+                                   part->shards);
+        }
+    }
+    if (missing > NAMED_MAX) {
+        g_string_append_printf(names, " and %" G_GUINT64_FORMAT " more", missing - NAMED_MAX);
+    }
+    g_free(is_there);
+    return missing;
+}
+
+static void add_reason(GString *reasons, const char *format, ...) G_GNUC_PRINTF(2, 3);
+static void add_reason(GString *reasons, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    g_string_append(reasons, reasons->len == 0 ? "" : "; ");
+    g_string_append_vprintf(reasons, format, arguments);
+    va_end(arguments);
+}
+
+/* The first part becomes the whole sweep if all its shards are there. */
+static void join_shards(struct merge *merge, guint first, GString *reasons)
+{
+    struct sweep_part *part = merge->summary.parts->pdata[first];
+    GString *names = g_string_new(NULL);
+    uint64_t due = 0;
+    uint64_t runs = 0;
+    uint64_t missing = count_missing(merge, part, &due, &runs, names);
+    merge->summary.due += (part->last_seed - part->first_seed + 1) * g_strv_length(part->scenarios);
+    if (missing > 0) {
+        add_reason(reasons, "%s missing: %s", missing == 1 ? "a shard is" : "shards are", names->str);
+    }
+    if (runs < due) {
+        add_reason(reasons, "a sweep ended early");
+    }
+    g_string_free(names, TRUE);
+    for (guint i = merge->summary.parts->len - 1; i > first && missing == 0; i--) {
+        if (is_same_sweep(part, part_at(merge, i))) {
+            g_ptr_array_remove_index(merge->summary.parts, i);
+        }
+    }
+    if (missing == 0) {
+        part->shard = part->shards = 1;
+        part->due = due;
+        part->runs = runs;
+    }
+}
+
+static bool is_first_of_sweep(const struct merge *merge, guint index)
+{
+    for (guint i = 0; i < index; i++) {
+        if (is_same_sweep(part_at(merge, i), part_at(merge, index))) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static void join(struct merge *merge)
+{
+    GString *reasons = g_string_new(NULL);
+    for (guint i = 0; i < merge->summary.parts->len; i++) {
+        if (is_first_of_sweep(merge, i)) {
+            join_shards(merge, i, reasons);
+        }
+    }
+    merge->summary.incomplete = reasons->len > 0 ? g_strdup(reasons->str) : NULL;
+    g_string_free(reasons, TRUE);
+    if (merge->old_file != NULL) {
+        fprintf(stderr,
+                "zksim: %s does not say which shard it is, because an older zksim wrote it; shards may be missing\n",
+                merge->old_file);
+        g_ptr_array_set_size(merge->summary.parts, 0);
+    }
+}
+
+/* What some shards did not count cannot be told of the whole sweep. */
+static void check_coverage(struct merge *merge)
+{
+    struct coverage *coverage = merge->summary.coverage;
+    if (coverage != NULL && coverage->summaries < merge->summaries) {
+        fprintf(stderr, "zksim: the coverage is left out: only %u of %u shards have it; sweep all with --coverage\n",
+                coverage->summaries, merge->summaries);
+        merge->summary.coverage = NULL;
+        g_free(coverage);
+    }
+}
+
+/* ---- writing ----------------------------------------------------------------------------------------------------------- */
+
+static int print_merged(struct merge *merge)
+{
+    GString *out = g_string_new(NULL);
+    for (guint i = 0; i < merge->runs->len; i++) {
+        const struct run_line *run = &g_array_index(merge->runs, struct run_line, i);
+        merge->summary.digest = hash_finish(hash_mix(merge->summary.digest, run->digest));
+        if (run->text != NULL) {
+            puts(run->text);
+        }
+    }
+    if (merge->format == FORMAT_JSON) {
+        sweep_summary_json(&merge->summary, out);
+    } else {
+        ci_add_summary(merge->ci, &merge->summary, NULL, out);
+    }
+    fwrite(out->str, 1, out->len, stdout);
+    if (merge->format == FORMAT_JSON && merge->summary.incomplete != NULL) {
+        fprintf(stderr, "zksim: incomplete: %s\n", merge->summary.incomplete);
+    }
+    g_string_free(out, TRUE);
+    return sweep_summary_is_good(&merge->summary) ? STATUS_AS_EXPECTED : STATUS_BROKEN;
+}
+
+static void clear_run(void *run)
+{
+    g_free(((struct run_line *)run)->text);
+}
+
+static int merge_files(char **paths, int count, enum format format, enum ci_service ci)
+{
+    GError *error = NULL;
+    struct merge merge = {.format = format, .ci = ci, .json = sweep_json_new(&error)};
+    if (merge.json == NULL) {
+        return command_fail(error);
+    }
+    merge.scenarios = g_ptr_array_new_with_free_func(g_free);
+    merge.runs = g_array_new(FALSE, FALSE, sizeof(struct run_line));
+    merge.part_files = g_ptr_array_new();
+    g_array_set_clear_func(merge.runs, clear_run);
+    sweep_summary_init(&merge.summary);
+    int status = STATUS_AS_EXPECTED;
+    for (int i = 0; i < count && status == STATUS_AS_EXPECTED; i++) {
+        status = read_file(&merge, paths[i], &error) ? STATUS_AS_EXPECTED : command_fail(error);
+    }
+    if (status == STATUS_AS_EXPECTED) {
+        order_scenarios(&merge);
+        g_array_sort(merge.runs, compare_runs);
+        if (has_double_shard(&merge) || has_double_run(&merge)) {
+            status = STATUS_BROKEN;
+        } else {
+            join(&merge);
+            check_coverage(&merge);
+            failures_sort(merge.summary.differences);
+            status = print_merged(&merge);
+            if (!ci_write_page(ci, &merge.summary, NULL, &error)) {
+                status = command_fail(error);
+            }
+        }
+    }
+    sweep_json_free(merge.json);
+    g_ptr_array_free(merge.scenarios, TRUE);
+    g_array_free(merge.runs, TRUE);
+    g_ptr_array_free(merge.part_files, TRUE);
+    sweep_summary_clear(&merge.summary);
+    return status;
+}
+
+int command_merge(int argc, char **argv)
+{
+    char *format_text = NULL;
+    const GOptionEntry entries[] = {
+        {"format", 0, 0, G_OPTION_ARG_STRING, &format_text,
+         "text (default), json, or github or gitlab for the log of a CI job", "FORMAT"},
+        {0},
+    };
+    int status;
+    enum format format;
+    enum ci_service ci;
+    GError *error = NULL;
+    if (command_parse(&argc, &argv, "FILE...",
+                      "Joins the results that a sweep's shards printed with --format json. With --format json, the "
+                      "output is the same as the whole sweep's.",
+                      entries, &status)) {
+        if (!ci_take_format(&format_text, &ci, &error) || !command_parse_format(format_text, &format, &error)) {
+            status = command_fail(error);
+        } else if (argc < 2 || format == FORMAT_JUNIT) {
+            status = command_usage("merge", argc < 2 ? "expected a FILE" : "use --format text or --format json");
+        } else {
+            status = merge_files(argv + 1, argc - 1, format, ci);
+        }
+    }
+    g_free(format_text);
+    return status;
+}

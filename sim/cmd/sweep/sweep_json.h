@@ -1,0 +1,33 @@
+/* sweep_json.h -- Reads what `zksim sweep --format json` prints, also when other programs have passed it on: as `jq -c` writes it, with
+ * Windows' ends of lines, with a byte-order mark.
+ */
+#ifndef SIM_CMD_SWEEP_SWEEP_JSON_H
+#define SIM_CMD_SWEEP_SWEEP_JSON_H
+
+#include "sim/cmd/sweep/sweep_summary.h"
+
+struct sweep_json;
+
+struct sweep_json_run {
+    char *scenario; /* the caller's to free */
+    uint64_t seed, digest;
+};
+
+enum sweep_json_kind {
+    SWEEP_JSON_WRONG, /* no line of a sweep, or cut short */
+    SWEEP_JSON_RUN,
+    SWEEP_JSON_SUMMARY,
+};
+
+/* NULL with an error if this SQLite, which reads the JSON, cannot. */
+struct sweep_json *sweep_json_new(GError **error);
+void sweep_json_free(struct sweep_json *json);
+
+/* The line without what does not belong to it; NULL with an error if it is no UTF-8 text. */
+char *sweep_json_trim(char *line, size_t length, GError **error);
+
+/* Fills `run`, or adds the line to `summary`, all but its digest. */
+enum sweep_json_kind sweep_json_read(struct sweep_json *json, const char *line, struct sweep_json_run *run,
+                                     struct sweep_summary *summary, GError **error);
+
+#endif

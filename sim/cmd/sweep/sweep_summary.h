@@ -1,0 +1,59 @@
+/* sweep_summary.h -- What the runs of a sweep amount to, and which runs those are.
+ *
+ * A sweep is every scenario with every seed of a range.  Its runs can be dealt out to shards; a part is what one shard made of them, or, with
+ * one shard, all.  The summary says which parts it is about, so that `zksim merge` notices what is missing.
+ */
+#ifndef SIM_CMD_SWEEP_SWEEP_SUMMARY_H
+#define SIM_CMD_SWEEP_SWEEP_SUMMARY_H
+
+#include "checker/guarantee.h"
+#include "sim/cmd/sweep/failures.h"
+#include "sim/cmd/sweep/sweep_worker.h"
+
+struct sweep_part {
+    char **scenarios; /* their paths, NULL after the last */
+    char *options;    /* as in the command that repeats a run */
+    uint64_t first_seed, last_seed;
+    uint64_t shard, shards; /* this one of that many, from 1 */
+    uint64_t due, runs;     /* how many it had to make, and made */
+};
+
+struct sweep_summary {
+    uint64_t due; /* with what is missing */
+    uint64_t runs, failures, died, events;
+    uint64_t errors; /* of the failures: runs without a result */
+    int64_t simulated_ns;
+    uint64_t digest; /* of all digests, in order */
+    struct tally tally;
+    uint64_t holds[GUARANTEE_COUNT], violated[GUARANTEE_COUNT], unknown[GUARANTEE_COUNT], empty[GUARANTEE_COUNT];
+    struct coverage *coverage; /* NULL: nobody asked for it */
+    GPtrArray *parts;          /* struct sweep_part *; none: an older zksim did not tell */
+    GPtrArray *differences;    /* each way of failing once (failures.h) */
+    char *incomplete;          /* why runs are missing; NULL: all are there */
+};
+
+void sweep_summary_init(struct sweep_summary *summary);
+void sweep_summary_clear(struct sweep_summary *summary);
+
+struct sweep_part *sweep_part_new(void);
+
+void sweep_summary_add(struct sweep_summary *summary, const struct sweep_result *result);
+
+/* For each guarantee how many runs kept it. */
+void sweep_summary_table(const struct sweep_summary *summary, GString *out);
+
+/* How many runs, and how many of them failed; why runs are missing. */
+void sweep_summary_result(const struct sweep_summary *summary, GString *out);
+
+/* The same with what happened in them, and the digest. */
+void sweep_summary_counts(const struct sweep_summary *summary, GString *out);
+
+void sweep_summary_json(const struct sweep_summary *summary, GString *out);
+
+/* A whole JUnit file around these test cases.  That runs are missing is an error of its own in it. */
+void sweep_summary_junit(const struct sweep_summary *summary, const GString *cases, GString *out);
+
+/* As expected means: all runs are there, and none failed. */
+bool sweep_summary_is_good(const struct sweep_summary *summary);
+
+#endif

@@ -1,0 +1,15 @@
+/* live_subject.h -- The name of a certificate's subject, as Apache ZooKeeper's servers write it: Java's X500Principal.getName(), RFC 2253.
+ *
+ *   CN=Ann\, Sales,OU=Sales,O=Example,1.2.840.113549.1.9.1=#160b616e6e4061636d652e6f7267
+ *
+ * GLib's own text of it has another order and other keywords, and forgets the types of values, which the # stands for.
+ */
+#ifndef SIM_LIVE_AUTH_LIVE_SUBJECT_H
+#define SIM_LIVE_AUTH_LIVE_SUBJECT_H
+
+#include <gio/gio.h>
+
+/* In a new string; NULL: it cannot be read. */
+char *subject_of(GTlsCertificate *certificate);
+
+#endif

@@ -1,0 +1,18 @@
+/* live_greeting.h -- The first message of a server that has connected: who it is, and where others reach it. */
+#ifndef SIM_LIVE_QUORUM_LIVE_GREETING_H
+#define SIM_LIVE_QUORUM_LIVE_GREETING_H
+
+#include <glib.h>
+
+#include "protocol/node.h"
+
+#define GREETING_INCOMPLETE 0
+#define GREETING_NONE (-1) /* that is no ZooKeeper server */
+
+/* The server that it names, from 1 to 255. */
+server_id_t greeting_server(enum channel channel, const GByteArray *octets);
+
+/* A server calls back by the address in the greeting of an election: puts this one in its place. */
+void greeting_set_address(GByteArray *octets, const char *address);
+
+#endif

@@ -1,0 +1,49 @@
+/* live_sessions.h -- The sessions of real clients, each a client of its own in the record.
+ *
+ * Names:   client-1, client-2 ... in the order in which they were met, until somebody who knows the program gives one a name of its own.  A program that
+ *          opens a new session may use its name again: the name then means the last one.
+ */
+#ifndef SIM_LIVE_TAP_LIVE_SESSIONS_H
+#define SIM_LIVE_TAP_LIVE_SESSIONS_H
+
+#include "sim/world/world.h"
+
+#define SESSION_NAME_OCTETS 32
+
+/* One that some server confirmed, for as long as the record may have more of it. */
+struct live_session {
+    session_id_t id;
+    uint32_t client; /* its row among the record's nodes */
+    char name[SESSION_NAME_OCTETS];
+    bool watches; /* something was watched since the last connection began */
+    bool closed;
+    bool has_beliefs;      /* its program may still say that it lets go of what it held */
+    bool expired;          /* and its client was told so */
+    instant_ns expired_at; /* when it was told */
+    bool is_warned_of;     /* it went on nevertheless */
+    uint32_t connections;  /* that hold it */
+    uint32_t turn;         /* of the last connection that got it; who opens that one reads no other any more */
+};
+
+struct live_sessions;
+
+/* Simulated clients of the world are counted too. */
+struct live_sessions *live_sessions_new(struct world *world);
+void live_sessions_free(struct live_sessions *sessions);
+
+/* NULL: nobody has it, or had beliefs with it. */
+struct live_session *live_sessions_find(const struct live_sessions *sessions, session_id_t id);
+/* The same, if it is not closed. */
+struct live_session *live_sessions_find_open(const struct live_sessions *sessions, session_id_t id);
+struct live_session *live_sessions_find_name(const struct live_sessions *sessions, const char *name);
+
+/* The same, or a new one of a client at that address. */
+struct live_session *live_sessions_meet(struct live_sessions *sessions, session_id_t id, const char *address);
+
+/* The name must be shorter than SESSION_NAME_OCTETS; the record has it too. */
+void live_sessions_rename(struct live_sessions *sessions, struct live_session *session, const char *name);
+
+/* Frees the session. */
+void live_sessions_forget(struct live_sessions *sessions, const struct live_session *session);
+
+#endif

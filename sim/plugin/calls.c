@@ -1,0 +1,407 @@
+#include "sim/plugin/calls.h"
+
+#include <string.h>
+
+#include "protocol/base/ensure.h"
+#include "protocol/outputs.h"
+#include "protocol/wire/op.h"
+#include "sim/plugin/contain.h"
+#include "sim/plugin/zookeeper.h"
+
+#define MEMORY_OCTETS_MAX (UINT64_C(256) << 20) /* that a guest may hold: more is a leak */
+#define OUTPUTS_MAX 100000U
+#define BLOCK_HEAD 16U /* keeps what follows aligned */
+#define BLOCK_MARK UINT64_C(0x7a6b73696d000000)
+
+static struct {
+    struct guest *self;
+    const struct input *input;
+    struct outputs *outputs;
+} step;
+
+void guest_calls_for(struct guest *self, const struct input *input, struct outputs *outputs)
+{
+    step.self = self;
+    step.input = input;
+    step.outputs = outputs;
+}
+
+static const struct guest_roster *roster(void)
+{
+    return &step.self->config.roster;
+}
+
+static const struct guest_program *program(void)
+{
+    return step.self->config.program;
+}
+
+/* A number that the guest gave, if it counts one of so many; otherwise its end.  Asked in every call that puts something out. */
+static uint32_t check(int number, uint32_t count, const char *what)
+{
+    if (step.outputs->count > OUTPUTS_MAX) {
+        contain_fail("sends, stores and reports more than 100000 things in one step", NULL);
+    }
+    if (number < 0 || (uint32_t)number >= count) {
+        char why[96];
+        g_snprintf(why, sizeof why, "there is no %s %d; there are %u, numbered from 0", what, number, count);
+        contain_fail(why, NULL);
+    }
+    return (uint32_t)number;
+}
+
+/* ---- who is there ------------------------------------------------------------------------------------------------------ */
+
+static int call_self(void)
+{
+    return (int)step.self->config.number;
+}
+
+static int call_role(int node)
+{
+    return roster()->seats[check(node, roster()->count, "node")].role;
+}
+
+static int call_count(int role)
+{
+    int count = 0;
+    check(role, program()->roles.count, "role");
+    for (uint32_t i = 0; i < roster()->count; i++) {
+        count += roster()->seats[i].role == role;
+    }
+    return count;
+}
+
+static int call_node(int role, int index)
+{
+    check(index, (uint32_t)call_count(role), "node of this role with the index");
+    uint32_t node = 0;
+    while (roster()->seats[node].role != role || roster()->seats[node].place != index) {
+        node++;
+    }
+    return (int)node;
+}
+
+static const char *call_name(int node)
+{
+    return roster()->seats[check(node, roster()->count, "node")].name;
+}
+
+static int call_find(const char *name)
+{
+    for (uint32_t i = 0; i < roster()->count; i++) {
+        if (strcmp(roster()->seats[i].name, name) == 0) {
+            return (int)i;
+        }
+    }
+    return -1;
+}
+
+static bool call_has_mistake(int mistake)
+{
+    return (step.self->config.mistakes >> check(mistake, program()->mistakes.count, "mistake") & 1U) != 0;
+}
+
+static int64_t call_setting(int setting)
+{
+    return step.self->config.settings[check(setting, program()->settings.count, "setting")];
+}
+
+static bool call_visit(int node)
+{
+    (void)node;
+    contain_fail("only the protocol's function `invariant` may call zksim_visit()", NULL);
+}
+
+/* ---- messages ---------------------------------------------------------------------------------------------------------- */
+
+/* The guest's octets are read before the outputs change, for that may go wrong. */
+static struct bytes keep(const char *name, const void *data, size_t size)
+{
+    if (size > GUEST_OCTETS_MAX) {
+        contain_fail("sends or stores more than 16 MiB in one step", NULL);
+    }
+    struct jute_writer writer = outputs_write(step.outputs);
+    if (name != NULL) {
+        const uint8_t sender = (uint8_t)step.self->config.number;
+        jute_write_raw(&writer, (struct bytes){(const uint8_t *)name, (int32_t)strlen(name) + 1});
+        jute_write_byte(&writer, sender);
+    }
+    if (size > 0) {
+        jute_write_raw(&writer, (struct bytes){data, (int32_t)size});
+    }
+    ensure(!writer.failed);
+    return outputs_keep(step.outputs, &writer);
+}
+
+static void call_send(int to, int message, const void *data, size_t size)
+{
+    struct guest *self = step.self;
+    uint32_t seat = check(to, roster()->count, "node");
+    const char *name = program()->messages.items[check(message, program()->messages.count, "message")];
+    if (seat == self->config.number) {
+        contain_fail("sends a message to itself", NULL);
+    }
+    struct bytes octets = keep(name, data, size);
+    if (self->connections[seat] == CONN_NONE) {
+        conn_id first = self->zookeeper == NULL ? 1 : CLIENT_CONNECTIONS + 1;
+        self->connections[seat] = CONN_DIALED | (first + seat);
+        outputs_open(step.outputs, self->connections[seat], CHANNEL_GUEST, guest_server_id(&self->config, seat));
+    }
+    struct output *output = outputs_add(step.outputs, OUTPUT_SEND);
+    output->send.conn = self->connections[seat];
+    output->send.octets = octets;
+}
+
+static void call_send_all(int role, int message, const void *data, size_t size)
+{
+    int count = call_count(role);
+    for (int i = 0; i < count; i++) {
+        int node = call_node(role, i);
+        if (node != call_self()) {
+            call_send(node, message, data, size);
+        }
+    }
+}
+
+/* ---- time and chance --------------------------------------------------------------------------------------------------- */
+
+static uint64_t ever_armed; /* no part of any state */
+
+uint64_t guest_take_armed(void)
+{
+    uint64_t armed = ever_armed;
+    ever_armed = 0;
+    return armed;
+}
+
+static void call_arm(int timer, uint64_t milliseconds)
+{
+    uint32_t index = check(timer, program()->timers.count, "timer");
+    uint64_t most = INSTANT_NEVER / NS_PER_MS / 4;
+    step.self->armed |= UINT64_C(1) << index;
+    ever_armed |= UINT64_C(1) << index;
+    step.self->due[index] = step.input->now + MIN(milliseconds, most) * NS_PER_MS;
+}
+
+static void call_disarm(int timer)
+{
+    step.self->armed &= ~(UINT64_C(1) << check(timer, program()->timers.count, "timer"));
+}
+
+static bool call_is_armed(int timer)
+{
+    return (step.self->armed >> check(timer, program()->timers.count, "timer") & 1U) != 0;
+}
+
+static uint64_t call_now(void)
+{
+    return (step.input->now + (uint64_t)step.input->wall_ahead_ns) / NS_PER_MS;
+}
+
+static uint64_t call_monotonic(void)
+{
+    return step.input->now / NS_PER_MS;
+}
+
+static uint64_t call_random(uint64_t below)
+{
+    if (below == 0) {
+        contain_fail("zksim_random(0): there is no number below 0", NULL);
+    }
+    return random_below(&step.self->random, below);
+}
+
+/* ---- requests ---------------------------------------------------------------------------------------------------------- */
+
+static void call_answer(uint64_t request, enum zksim_result result, const char *value)
+{
+    static const int32_t errors[] = {[ZKSIM_OK] = ZOK, [ZKSIM_FAILED] = ZAPIERROR, [ZKSIM_MAYBE] = ZCONNECTIONLOSS};
+    if (request != step.self->request || request == 0) {
+        contain_fail("answers a request that nobody waits for", NULL);
+    }
+    int32_t error = errors[check((int)result, ARRAY_LENGTH(errors), "result")];
+    struct bytes body = value == NULL ? bytes_null() : keep(NULL, value, strlen(value));
+    struct output *output = outputs_add(step.outputs, OUTPUT_ANSWER);
+    output->answer.tag = request;
+    output->answer.error = error;
+    output->answer.xid = 1;
+    output->answer.body = body;
+    step.self->request = 0;
+}
+
+/* ---- files ------------------------------------------------------------------------------------------------------------- */
+
+static struct file_name file_of(int file)
+{
+    return (struct file_name){FILE_GUEST, check(file, program()->files.count, "file")};
+}
+
+static void call_append(int file, const void *data, size_t size)
+{
+    struct file_name name = file_of(file);
+    outputs_append(step.outputs, name, keep(NULL, data, size));
+}
+
+static void call_sync(int file)
+{
+    outputs_fsync(step.outputs, file_of(file), (uint64_t)file);
+}
+
+static void call_replace(int file, const void *data, size_t size)
+{
+    struct file_name name = file_of(file);
+    outputs_save(step.outputs, name, keep(NULL, data, size), (uint64_t)file);
+}
+
+static const void *call_read(int file, size_t *size)
+{
+    struct file_name name = file_of(file);
+    if (step.input->type != INPUT_BOOT) {
+        contain_fail("only the protocol's function `start` may call zksim_read()", NULL);
+    }
+    const struct disk_image *disk = &step.input->boot.disk;
+    for (size_t i = 0; i < disk->count; i++) {
+        if (disk->files[i].name.kind == name.kind && disk->files[i].name.zxid == name.zxid) {
+            *size = disk->files[i].length;
+            return disk->files[i].octets;
+        }
+    }
+    *size = 0;
+    return NULL;
+}
+
+/* ---- what others see --------------------------------------------------------------------------------------------------- */
+
+static void observe(uint32_t index, const int64_t *values)
+{
+    struct observation observation = {.type = (enum observation_type)(OBSERVE_GUEST_FIRST + index)};
+    memcpy(observation.value, values, sizeof observation.value);
+    outputs_observe(step.outputs, observation);
+}
+
+static void call_observe_values(const int64_t *values)
+{
+    observe(check((int)values[0], program()->observations.count, "observation"), values + 1);
+}
+
+static void call_become(int state)
+{
+    static const int64_t nothing[6];
+    uint32_t index = check(state, program()->states.count, "state");
+    if (index != step.self->state) {
+        step.self->state = index;
+        observe(program()->observations.count + index, nothing);
+    }
+}
+
+static void call_log(const char *text)
+{
+    struct bytes octets = keep(NULL, text, strcspn(text, "\n"));
+    if (octets.length > 0) {
+        outputs_add(step.outputs, OUTPUT_LOG)->log.text = octets;
+    }
+}
+
+/* ---- ZooKeeper --------------------------------------------------------------------------------------------------------- */
+
+static void call_zk_open(zksim_zk_function *session)
+{
+    zookeeper_open(step.self, step.outputs, session);
+}
+
+static void call_zk_close(void)
+{
+    zookeeper_close(step.self, step.outputs);
+}
+
+static void call_zk_ask(const struct zksim_zk_request *request)
+{
+    if (step.outputs->count > OUTPUTS_MAX || request->size > GUEST_OCTETS_MAX) {
+        contain_fail("asks ZooKeeper for more than 100000 things or 16 MiB in one step", NULL);
+    }
+    zookeeper_ask(step.self, step.outputs, request);
+}
+
+/* ---- memory ------------------------------------------------------------------------------------------------------------ */
+
+static void *call_allocate(size_t size)
+{
+    struct arena *arena = step.self->node.arena;
+    if (size > MEMORY_OCTETS_MAX || arena->live + size > MEMORY_OCTETS_MAX) {
+        contain_fail("holds more than 256 MiB of memory", NULL);
+    }
+    uint64_t *head = arena_alloc(arena, arena_size(size + BLOCK_HEAD)); /* all of it is in the digest */
+    head[0] = size;
+    head[1] = BLOCK_MARK;
+    return (uint8_t *)head + BLOCK_HEAD;
+}
+
+static uint64_t *head_of(void *block)
+{
+    struct arena *arena = step.self->node.arena;
+    uint64_t *head = (uint64_t *)(void *)((uint8_t *)block - BLOCK_HEAD);
+    uint64_t offset = (uint64_t)((uint8_t *)block - (uint8_t *)arena);
+    if (offset < BLOCK_HEAD || offset >= arena->used || offset % 16 != 0 || head[1] != BLOCK_MARK) {
+        contain_fail("frees memory twice, or memory that malloc() did not give", NULL);
+    }
+    return head;
+}
+
+static void call_release(void *block)
+{
+    if (block != NULL) {
+        uint64_t *head = head_of(block);
+        size_t size = head[0] + BLOCK_HEAD;
+        memset(head, 0, size);
+        arena_free(step.self->node.arena, head, size);
+    }
+}
+
+static void *call_reallocate(void *block, size_t size)
+{
+    void *other = call_allocate(size);
+    if (block != NULL) {
+        memcpy(other, block, MIN(size, head_of(block)[0]));
+        call_release(block);
+    }
+    return other;
+}
+
+const struct zksim_host guest_calls = {
+    .version = ZKSIM_API,
+    .self = call_self,
+    .role = call_role,
+    .count = call_count,
+    .node = call_node,
+    .name = call_name,
+    .find = call_find,
+    .has_mistake = call_has_mistake,
+    .send = call_send,
+    .send_all = call_send_all,
+    .arm = call_arm,
+    .disarm = call_disarm,
+    .is_armed = call_is_armed,
+    .now = call_now,
+    .random = call_random,
+    .answer = call_answer,
+    .append = call_append,
+    .sync = call_sync,
+    .replace = call_replace,
+    .read = call_read,
+    .observe_values = call_observe_values,
+    .become = call_become,
+    .log = call_log,
+    .allocate = call_allocate,
+    .reallocate = call_reallocate,
+    .release = call_release,
+    .fail = contain_fail,
+    .patience = &contain_patience,
+    .lose_patience = contain_lose_patience,
+    .setting = call_setting,
+    .visit = call_visit,
+    .monotonic = call_monotonic,
+    .zk_open = call_zk_open,
+    .zk_close = call_zk_close,
+    .zk_ask = call_zk_ask,
+};

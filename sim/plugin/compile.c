@@ -1,0 +1,331 @@
+#include "sim/plugin/compile.h"
+
+#include <errno.h>
+#include <glib/gstdio.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "protocol/base/ensure.h"
+#include "sim/plugin/embed.h"
+#include "sim/plugin/program.h"
+
+/* Our own part. */
+EMBED(guest_text_zksim, "sim/plugin/inside/zksim.h");
+EMBED(guest_text_host, "sim/plugin/inside/host.h");
+EMBED(guest_text_refused, "sim/plugin/inside/refused.h");
+EMBED(guest_text_guard, "sim/plugin/inside/guard.h");
+EMBED(guest_text_inside, "sim/plugin/inside/inside.c");
+
+static const struct embedded {
+    const char *name, *text;
+} embedded[] = {
+    {"zksim.h", guest_text_zksim}, {"host.h", guest_text_host},     {"refused.h", guest_text_refused},
+    {"guard.h", guest_text_guard}, {"inside.c", guest_text_inside},
+};
+
+/* What makes two compilers, two levels of optimisation and two processors agree: variables without a value have the value 0, also in the gaps of
+ * structs, which are sent; no two operations on floating-point numbers become one; char has a sign; integers wrap around.  Divisions and conversions
+ * without a result, which each processor treats in its own way, end the node (inside.c).  zksim.pc.in has the same for compiled plug-ins. */
+#define OPTIONS_ALL                                                                                                    \
+    "-std=gnu11 -O2 -fPIC -U_FORTIFY_SOURCE -ffp-contract=off -fno-strict-aliasing -fsigned-char -fwrapv"
+#define OPTIONS_GUEST                                                                                                  \
+    "-g -Wall -include guard.h -ftrivial-auto-var-init=zero -fsanitize-coverage=trace-pc -fno-omit-frame-pointer "     \
+    "-fsanitize=integer-divide-by-zero,signed-integer-overflow,float-cast-overflow"
+#define OPTIONS_INSIDE "-g -w -fno-builtin"
+#define OPTIONS_LINK "-shared -Wl,-z,now,-z,relro,-Bsymbolic"
+#define OPTION_OLD_CLANG "-enable-trivial-auto-var-init-zero-knowing-it-will-be-removed-from-clang"
+#define OLD_CLANG_LAST 15
+
+struct job {
+    const char *source;
+    const char *compiler, *flags; /* of the environment: CC, CFLAGS */
+    const char *more;             /* options that this version needs */
+    GString *libraries;           /* as one option for the linker */
+    GString *digests;             /* of the libraries */
+    char *address;                /* where it will be loaded, as an option for the linker */
+    char *folder;                 /* of what is kept */
+    char *parts;                  /* of our own part in it */
+};
+
+/* ---- the compiler ------------------------------------------------------------------------------------------------------ */
+
+static void add_words(GPtrArray *arguments, const char *words)
+{
+    char **split = g_strsplit(words, " ", -1);
+    for (char **word = split; *word != NULL; word++) {
+        if (**word != '\0') {
+            g_ptr_array_add(arguments, g_strdup(*word));
+        }
+    }
+    g_strfreev(split);
+}
+
+/* How compilers and the loader say that the machine failed them, and not the source. */
+static bool has_broken_down(const char *said)
+{
+    static const char *const signs[] = {"internal compiler error", "out of memory allocating",
+                                        "virtual memory exhausted", "Cannot allocate memory",
+                                        "error while loading shared libraries"};
+    for (size_t i = 0; i < G_N_ELEMENTS(signs); i++) {
+        if (strstr(said, signs[i]) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The name of a function that the user defined although the C library has one that is called so, or NULL.  The compiler says where it saw that one:
+ *
+ *   a.c:2:13: error: conflicting types for 'poll'
+ *   /usr/include/poll.h:54:12: note: previous declaration of 'poll'
+ */
+static char *find_taken_name(const struct job *job, const char *said)
+{
+    GMatchInfo *match = NULL;
+    GRegex *regex = g_regex_new("(?:conflicting types for|static declaration of) \\W*(\\w+)(?s:.*?)^(\\S+?):\\d+:\\d+: "
+                                "note: previous declaration",
+                                G_REGEX_MULTILINE, 0, NULL);
+    char *name = NULL;
+    if (g_regex_match(regex, said, 0, &match)) {
+        char *path = g_match_info_fetch(match, 2);
+        bool is_library = g_str_has_prefix(path, "/usr/") || g_str_has_prefix(path, job->parts);
+        name = is_library ? g_match_info_fetch(match, 1) : NULL;
+        g_free(path);
+    }
+    g_match_info_free(match);
+    g_regex_unref(regex);
+    return name;
+}
+
+/* Some editors and shells of Windows write it.  Compilers complain about every single octet. */
+static bool is_utf16(const char *path)
+{
+    char *text = NULL;
+    gsize size = 0;
+    bool is = g_file_get_contents(path, &text, &size, NULL) && size >= 2 &&
+              (memcmp(text, "\xff\xfe", 2) == 0 || memcmp(text, "\xfe\xff", 2) == 0);
+    g_free(text);
+    return is;
+}
+
+static void fail_to_compile(const struct job *job, char *said, GError **error)
+{
+    if (is_utf16(job->source)) {
+        g_set_error(error, PROGRAM_ERROR, PROGRAM_ERROR_FILE,
+                    "%s is UTF-16, which compilers cannot read; save it as UTF-8", job->source);
+        return;
+    }
+    char *name = find_taken_name(job, said);
+    char *remedy = name == NULL
+                       ? g_strdup("")
+                       : g_strdup_printf(": the C library has a function %s(), so give yours another name", name);
+    g_set_error(error, PROGRAM_ERROR, PROGRAM_ERROR_FILE, "%s does not compile%s\n%s", job->source, remedy,
+                g_strchomp(said));
+    g_free(remedy);
+    g_free(name);
+}
+
+/* The compiler with these options and, as they are, the arguments up to NULL.  What it has to say is the user's: false with it as an error if
+ * it failed.  `output` gets what it prints; NULL: nothing. */
+static bool compile(const struct job *job, char **output, GError **error, const char *options,
+                    ...) G_GNUC_NULL_TERMINATED;
+
+static bool compile(const struct job *job, char **output, GError **error, const char *options, ...)
+{
+    GPtrArray *arguments = g_ptr_array_new_with_free_func(g_free);
+    add_words(arguments, job->compiler);
+    add_words(arguments, options);
+    va_list more;
+    va_start(more, options);
+    for (const char *one; (one = va_arg(more, const char *)) != NULL;) {
+        g_ptr_array_add(arguments, g_strdup(one));
+    }
+    va_end(more);
+    g_ptr_array_add(arguments, NULL);
+    char *said = NULL;
+    int status = 0;
+    bool ran = g_spawn_sync(NULL, (char **)arguments->pdata, NULL, G_SPAWN_SEARCH_PATH, NULL, NULL, output, &said,
+                            &status, NULL);
+    bool ok = ran && g_spawn_check_wait_status(status, NULL);
+    if (ran && !ok && has_broken_down(said)) {
+        fputs(said, stderr);
+        ensure_memory(NULL);
+    }
+    if (!ran) {
+        g_set_error(error, PROGRAM_ERROR, PROGRAM_ERROR_COMPILER,
+                    "%s needs a C compiler, but there is no '%s'; install the package gcc, or name another compiler "
+                    "with CC=NAME",
+                    job->source, job->compiler);
+    } else if (!ok) {
+        fail_to_compile(job, said, error);
+    } else if (said[0] != '\0') {
+        fputs(said, stderr); /* warnings; g_printerr() would take the quotes out */
+    }
+    g_free(said);
+    g_ptr_array_free(arguments, TRUE);
+    return ok;
+}
+
+/* The preprocessed text, which holds all that the user wrote, and the compiler's version. */
+static char *preprocess(struct job *job, GError **error)
+{
+    char *text = NULL;
+    char *options = g_strjoin(" ", OPTIONS_ALL, "-include guard.h -E", job->flags, NULL);
+    bool ok = compile(job, &text, error, options, "-I", job->parts, job->source, NULL);
+    g_free(options);
+    if (!ok) {
+        g_free(text);
+        return NULL;
+    }
+    const char *version = strstr(text, "zksim_compiler"); /* guard.h: "Debian Clang 14.0.6" */
+    const char *clang = version == NULL ? NULL : strstr(version, "Clang ");
+    bool is_old = clang != NULL && atoi(clang + strlen("Clang ")) <= OLD_CLANG_LAST;
+    job->more = is_old ? OPTION_OLD_CLANG : "";
+    return text;
+}
+
+/* ---- libraries --------------------------------------------------------------------------------------------------------- */
+
+/* How ZKSIM_LIBRARY("raft") begins when it is preprocessed. */
+#define LIBRARY_MARK "\"zksim library \" \""
+
+/* Only archives: of a shared object there is one in the process, which all nodes would share. */
+static bool add_library(struct job *job, const char *name, GError **error)
+{
+    char *option = g_strdup_printf("-print-file-name=lib%s.a", name);
+    char *path = NULL;
+    char *octets = NULL;
+    gsize size = 0;
+    bool ok = compile(job, &path, error, option, NULL);
+    if (ok && !g_path_is_absolute(g_strstrip(path))) {
+        g_set_error(error, PROGRAM_ERROR, PROGRAM_ERROR_FILE,
+                    "%s needs lib%s.a, which is not here; install the package with the library's headers, or remove "
+                    "ZKSIM_LIBRARY(\"%s\")",
+                    job->source, name, name);
+        ok = false;
+    }
+    ok = ok && g_file_get_contents(path, &octets, &size, error);
+    if (ok) {
+        char *digest = g_compute_checksum_for_data(G_CHECKSUM_SHA256, (const guchar *)octets, size);
+        g_string_append(job->digests, digest);
+        g_string_append_printf(job->libraries, ",%s", path);
+        g_free(digest);
+    }
+    g_free(octets);
+    g_free(path);
+    g_free(option);
+    return ok;
+}
+
+/* Those that the preprocessed text names. */
+static bool find_libraries(struct job *job, const char *text, GError **error)
+{
+    bool ok = true;
+    const char *mark = strstr(text, LIBRARY_MARK);
+    while (ok && mark != NULL) {
+        const char *name = mark + strlen(LIBRARY_MARK);
+        char *copy = g_strndup(name, strcspn(name, "\""));
+        ok = add_library(job, copy, error);
+        g_free(copy);
+        mark = strstr(name, LIBRARY_MARK);
+    }
+    g_string_append(job->libraries, ",--end-group"); /* they may need one another */
+    return ok;
+}
+
+/* ---- files that are kept ----------------------------------------------------------------------------------------------- */
+
+static bool fail_at(const char *path, GError **error)
+{
+    g_set_error(error, PROGRAM_ERROR, PROGRAM_ERROR_MACHINE, "%s: %s", path, g_strerror(errno));
+    return false;
+}
+
+/* A name in the folder, made of a digest of the texts up to NULL. */
+static char *name_by(const char *folder, const char *ending, ...) G_GNUC_NULL_TERMINATED;
+
+static char *name_by(const char *folder, const char *ending, ...)
+{
+    GChecksum *sum = g_checksum_new(G_CHECKSUM_SHA256);
+    va_list texts;
+    va_start(texts, ending);
+    for (const char *text; (text = va_arg(texts, const char *)) != NULL;) {
+        g_checksum_update(sum, (const guchar *)text, (gssize)strlen(text) + 1);
+    }
+    va_end(texts);
+    char *name = g_strdup_printf("%s/%.24s%s", folder, g_checksum_get_string(sum), ending);
+    g_checksum_free(sum);
+    return name;
+}
+
+static bool write_parts(struct job *job, GError **error)
+{
+    job->parts = name_by(job->folder, "", guest_text_zksim, guest_text_host, guest_text_refused, guest_text_guard,
+                         guest_text_inside, NULL);
+    if (g_mkdir_with_parents(job->parts, 0700) != 0) {
+        return fail_at(job->parts, error);
+    }
+    bool ok = true;
+    for (size_t i = 0; ok && i < G_N_ELEMENTS(embedded); i++) {
+        char *path = g_build_filename(job->parts, embedded[i].name, NULL);
+        ok = g_file_test(path, G_FILE_TEST_EXISTS) || g_file_set_contents(path, embedded[i].text, -1, error);
+        g_free(path);
+    }
+    return ok;
+}
+
+/* Others may do the same at the same time: whatever has its final name is complete. */
+static bool make_object(const struct job *job, const char *path, GError **error)
+{
+    char *guest = g_strdup_printf("%s.%d.o", path, (int)getpid());
+    char *inside = g_strdup_printf("%s.%d.inside.o", path, (int)getpid());
+    char *linked = g_strdup_printf("%s.%d.so", path, (int)getpid());
+    char *source = g_build_filename(job->parts, "inside.c", NULL);
+    char *options = g_strjoin(" ", OPTIONS_ALL, OPTIONS_GUEST, job->more, job->flags, "-c", NULL);
+    bool ok = compile(job, NULL, error, options, "-I", job->parts, job->source, "-o", guest, NULL) &&
+              compile(job, NULL, error, OPTIONS_ALL " " OPTIONS_INSIDE " -c", source, "-o", inside, NULL) &&
+              compile(job, NULL, error, OPTIONS_LINK, job->address, guest, inside, "-o", linked, job->libraries->str,
+                      "-lm", NULL) &&
+              (g_rename(linked, path) == 0 || fail_at(path, error));
+    g_unlink(guest);
+    g_unlink(inside);
+    g_free(options);
+    g_free(source);
+    g_free(linked);
+    g_free(inside);
+    g_free(guest);
+    return ok;
+}
+
+char *compile_guest(const char *source, uint64_t address, bool *has_libraries, GError **error)
+{
+    const char *compiler = g_getenv("CC");
+    const char *flags = g_getenv("CFLAGS");
+    struct job job = {.source = source,
+                      .compiler = compiler == NULL || *compiler == '\0' ? "cc" : compiler,
+                      .flags = flags == NULL ? "" : flags,
+                      .libraries = g_string_new("-Wl,--start-group"),
+                      .digests = g_string_new(NULL)};
+    job.folder = g_build_filename(g_get_user_cache_dir(), "zksim", NULL);
+    job.address = g_strdup_printf("-Wl,-Ttext-segment=0x%" G_GINT64_MODIFIER "x", address);
+    char *path = NULL;
+    char *text = write_parts(&job, error) ? preprocess(&job, error) : NULL;
+    if (text != NULL && find_libraries(&job, text, error)) {
+        path = name_by(job.folder, ".so", text, job.compiler, job.flags, job.address, job.digests->str,
+                       OPTIONS_ALL OPTIONS_GUEST OPTIONS_INSIDE OPTIONS_LINK, guest_text_inside, NULL);
+        if (!g_file_test(path, G_FILE_TEST_EXISTS) && !make_object(&job, path, error)) {
+            g_free(path);
+            path = NULL;
+        }
+    }
+    *has_libraries = job.digests->len > 0;
+    g_free(text);
+    g_string_free(job.libraries, TRUE);
+    g_string_free(job.digests, TRUE);
+    g_free(job.parts);
+    g_free(job.address);
+    g_free(job.folder);
+    return path;
+}

@@ -1,0 +1,320 @@
+#define _GNU_SOURCE /* registers of a signal's context; dl_iterate_phdr() */ /* NOLINT(bugprone-reserved-identifier,readability-identifier-naming) */
+#include "sim/plugin/contain.h"
+
+#include <errno.h>
+#include <execinfo.h>
+#include <pthread.h>
+#include <setjmp.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/time.h>
+#include <ucontext.h>
+
+#include "protocol/base/ensure.h"
+
+#define STACK_OCTETS ((size_t)64 << 10)
+#define STACK_CLEARED ((size_t)16 << 10)
+#define WHY_OCTETS 512
+#define TICKS_PER_SECOND 10
+#define FRAMES_MAX 24
+#define STACK_SLACK 65536 /* of a fault that near to the stack's end, the stack is the reason */
+
+uint64_t contain_patience;
+
+static struct {
+    bool is_allowed, is_on, has_cut_short;
+} hurry;
+
+static struct {
+    const struct guest_program *program;
+    sigjmp_buf back;
+    volatile sig_atomic_t is_inside, is_looking;
+    uint64_t calls, calls_at_tick;
+    unsigned ticks; /* that the present call has taken */
+    char why[WHY_OCTETS];
+    uintptr_t places[FRAMES_MAX + 1]; /* in its code, innermost first; 0 behind the last */
+} contained;
+
+/* ---- out of it --------------------------------------------------------------------------------------------------------- */
+
+static bool is_of_guest(uintptr_t place)
+{
+    return place >= contained.program->first && place < contained.program->end;
+}
+
+/* It broke within the C library, or in what a function of zksim.h does, or where no code is: then it matters who called that. */
+static void look_for_callers(void)
+{
+    void *frames[FRAMES_MAX];
+    size_t found = 0;
+    int count = backtrace(frames, FRAMES_MAX);
+    for (int i = 0; i < count; i++) {
+        uintptr_t call = (uintptr_t)frames[i] - 1;
+        if (is_of_guest(call)) {
+            contained.places[found++] = call;
+        }
+    }
+    contained.places[found] = 0;
+}
+
+static _Noreturn void leave(const char *why, uintptr_t place)
+{
+    g_strlcpy(contained.why, why, sizeof contained.why);
+    contained.places[0] = is_of_guest(place) ? place : 0;
+    contained.places[1] = 0;
+    if (contained.places[0] == 0) {
+        contained.is_looking = 1;
+        look_for_callers();
+        contained.is_looking = 0;
+    }
+    contained.is_inside = 0;
+    siglongjmp(contained.back, 1);
+}
+
+_Noreturn void contain_fail(const char *why, const void *place)
+{
+    ensure(contained.is_inside);
+    leave(why, place == NULL ? 0 : (uintptr_t)place - 1);
+}
+
+void contain_hurry(bool at_once)
+{
+    hurry.is_allowed = true;
+    hurry.is_on = at_once;
+    hurry.has_cut_short = false;
+}
+
+bool contain_is_hurrying(void)
+{
+    return hurry.is_on;
+}
+
+bool contain_has_cut_short(void)
+{
+    return hurry.has_cut_short;
+}
+
+_Noreturn void contain_lose_patience(const void *place)
+{
+    hurry.has_cut_short = hurry.has_cut_short || hurry.is_on;
+    hurry.is_on = hurry.is_allowed;
+    contain_fail("does not return", place);
+}
+
+static uintptr_t register_of(const void *context, bool stack)
+{
+    const ucontext_t *of = context;
+#if defined(__x86_64__)
+    return (uintptr_t)of->uc_mcontext.gregs[stack ? REG_RSP : REG_RIP];
+#elif defined(__aarch64__)
+    return (uintptr_t)(stack ? of->uc_mcontext.sp : of->uc_mcontext.pc);
+#else
+    (void)of;
+    (void)stack;
+    return 0;
+#endif
+}
+
+/* Who jumped to where no code is. */
+static uintptr_t called_from(const void *context)
+{
+#if defined(__x86_64__)
+    return *(const uintptr_t *)register_of(context, true) - 1;
+#elif defined(__aarch64__)
+    return (uintptr_t)((const ucontext_t *)context)->uc_mcontext.regs[30] - 1;
+#else
+    (void)context;
+    return 0;
+#endif
+}
+
+static const char *what_happened(int number, const siginfo_t *info, const void *context)
+{
+    uintptr_t distance = (uintptr_t)info->si_addr - (register_of(context, true) - STACK_SLACK);
+    switch (number) {
+    case SIGFPE:
+        return "divides by zero";
+    case SIGILL:
+    case SIGTRAP: /* __builtin_trap() is the one on x86-64 and the other on arm64 */
+        return "executes a trap, or memory that holds no code";
+    case SIGABRT:
+        return "calls abort()";
+    default:
+        break;
+    }
+    return distance < 2 * (uintptr_t)STACK_SLACK && info->si_addr != NULL
+               ? "uses up its stack; perhaps a function calls itself endlessly"
+               : "reads or writes outside its memory";
+}
+
+/* Outside of a guest the signal takes its usual course when the instruction is tried again. */
+static void on_signal(int number, siginfo_t *info, void *context)
+{
+    if (contained.is_looking) { /* the stack leads nowhere */
+        contained.is_looking = 0;
+        contained.is_inside = 0;
+        siglongjmp(contained.back, 1);
+    }
+    if (!contained.is_inside) {
+        signal(number, SIG_DFL);
+        return;
+    }
+    uintptr_t place = register_of(context, false);
+    leave(what_happened(number, info, context), (uintptr_t)info->si_addr == place ? called_from(context) : place);
+}
+
+/* A loop without anything in it, such as a wait for a variable that nothing changes.  Compilers do not count its block. */
+static bool jumps_to_itself(uintptr_t place)
+{
+#if defined(__x86_64__)
+    static const uint8_t jump[] = {0xeb, 0xfe};
+#elif defined(__aarch64__)
+    static const uint8_t jump[] = {0x00, 0x00, 0x00, 0x14};
+#else
+    static const uint8_t jump[] = {0};
+    return false;
+#endif
+    return memcmp((const void *)place, jump, sizeof jump) == 0;
+}
+
+static void on_tick(int number, siginfo_t *info, void *context)
+{
+    (void)number;
+    (void)info;
+    if (contained.is_inside && jumps_to_itself(register_of(context, false))) {
+        leave("does not return", register_of(context, false));
+    }
+    bool is_same_call = contained.is_inside && contained.calls == contained.calls_at_tick;
+    contained.ticks = is_same_call ? contained.ticks + 1 : 0;
+    contained.calls_at_tick = contained.calls;
+    if (contained.ticks >= PATIENCE_SECONDS * TICKS_PER_SECOND) {
+        leave("does not return", register_of(context, false));
+    }
+}
+
+/* ---- into it ----------------------------------------------------------------------------------------------------------- */
+
+/* Children do not inherit it. */
+static void start_ticking(void)
+{
+    const struct timeval tick = {0, 1000000 / TICKS_PER_SECOND};
+    setitimer(ITIMER_VIRTUAL, &(struct itimerval){tick, tick}, NULL);
+}
+
+static void catch_signal(int number, void (*handler)(int, siginfo_t *, void *))
+{
+    struct sigaction action = {.sa_sigaction = handler, .sa_flags = SA_SIGINFO | SA_ONSTACK | SA_NODEFER | SA_RESTART};
+    sigemptyset(&action.sa_mask);
+    sigaction(number, &action, NULL);
+}
+
+/* Signals have a stack of their own, since a guest's may be used up. */
+static void prepare(void)
+{
+    static bool is_prepared;
+    if (is_prepared) {
+        return;
+    }
+    is_prepared = true;
+    (void)backtrace((void *[1]){0}, 1); /* the first call loads a library, which no signal's handler may do */
+    void *stack = mmap(NULL, STACK_OCTETS, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    ensure_memory(stack == MAP_FAILED ? NULL : stack);
+    const stack_t own = {.ss_sp = stack, .ss_size = STACK_OCTETS};
+    sigaltstack(&own, NULL);
+    static const int numbers[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGTRAP, SIGABRT};
+    for (size_t i = 0; i < ARRAY_LENGTH(numbers); i++) {
+        catch_signal(numbers[i], on_signal);
+    }
+    catch_signal(SIGVTALRM, on_tick);
+    pthread_atfork(NULL, NULL, start_ticking);
+    start_ticking();
+}
+
+/* ---- where it was ------------------------------------------------------------------------------------------------------ */
+
+/* Two lines are told: the function, then file and line, with a question mark for what is unknown. */
+static void write_place(char *place, size_t size, char *told)
+{
+    char **lines = g_strsplit(g_strstrip(told), "\n", 2);
+    char *name = lines[1] == NULL ? g_strdup("?") : g_path_get_basename(lines[1]);
+    name[strcspn(name, " ")] = '\0'; /* "(discriminator 3)" */
+    g_snprintf(place, size, strchr(name, '?') == NULL ? "%s" : "%s()", strchr(name, '?') == NULL ? name : lines[0]);
+    g_free(name);
+    g_strfreev(lines);
+}
+
+/* "echo.c:12", or "logTruncate()" in a library without debugging information, as addr2line tells; "" if it knows nothing. */
+static void find_line(const struct guest_program *program, uintptr_t place, char *line, size_t size)
+{
+    char *address = g_strdup_printf("%" G_GINT64_MODIFIER "x", (guint64)(place - program->offset));
+    char *argv[] = {(char[]){"addr2line"}, (char[]){"-fe"}, program->object, address, NULL};
+    char *told = NULL;
+    line[0] = '\0';
+    if (g_spawn_sync(NULL, argv, NULL, G_SPAWN_SEARCH_PATH | G_SPAWN_STDERR_TO_DEV_NULL, NULL, NULL, &told, NULL, NULL,
+                     NULL) &&
+        told != NULL && told[0] != '?') {
+        write_place(line, size, told);
+    }
+    g_free(told);
+    g_free(address);
+}
+
+/* Of the innermost place that is not our own part of the object; the same one is looked up once. */
+static const char *line_of(const struct guest_program *program)
+{
+    static uintptr_t known;
+    static char line[WHY_OCTETS];
+    if (contained.places[0] == 0) {
+        return "";
+    }
+    if (contained.places[0] != known) {
+        known = contained.places[0];
+        line[0] = '\0';
+        for (const uintptr_t *place = contained.places; *place != 0 && line[0] == '\0'; place++) {
+            find_line(program, *place, line, sizeof line);
+            line[0] = g_str_has_prefix(line, "inside.c:") ? '\0' : line[0];
+        }
+    }
+    return line;
+}
+
+static const char *explanation(const struct guest_program *program)
+{
+    static char text[2 * WHY_OCTETS];
+    const char *line = line_of(program);
+    if (strncmp(contained.why, line, strcspn(line, ":") + 1) == 0) { /* assert() has told the file and line itself */
+        line = "";
+    }
+    g_snprintf(text, sizeof text, "%s%s%s", line, line[0] == '\0' ? "" : ": ", contained.why);
+    return text;
+}
+
+/* Code that was not compiled with our options may read what it has never written: it finds the same in each run. */
+__attribute__((noinline)) static void clear_stack(void)
+{
+    uint8_t room[STACK_CLEARED];
+    memset(room, 0, sizeof room);
+    __asm__ volatile("" : : "r"(room) : "memory");
+}
+
+const char *contain(const struct guest_program *program, void (*call)(void *argument), void *argument)
+{
+    prepare();
+    ensure(!contained.is_inside);
+    contained.calls++;
+    contain_patience = hurry.is_on ? HURRIED_BLOCKS : PATIENCE_BLOCKS;
+    contained.program = program;
+    errno = 0;
+    if (program->is_foreign) {
+        clear_stack();
+    }
+    if (sigsetjmp(contained.back, 0) != 0) {
+        return explanation(program);
+    }
+    contained.is_inside = 1;
+    call(argument);
+    contained.is_inside = 0;
+    return NULL;
+}

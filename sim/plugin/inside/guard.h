@@ -1,0 +1,41 @@
+/* guard.h -- Read before a user's own file: what refused.h lists does not compile there. */
+#ifndef SIM_PLUGIN_INSIDE_GUARD_H
+#define SIM_PLUGIN_INSIDE_GUARD_H
+
+#ifndef _GNU_SOURCE
+#define _GNU_SOURCE
+#endif
+#include <fcntl.h>
+#include <poll.h>
+#include <pthread.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/random.h>
+#include <sys/select.h>
+#include <sys/time.h>
+#include <time.h>
+#include <unistd.h>
+
+/* Without <sys/socket.h>, which also declares send() and others: names that users like to give to functions of their own. */
+extern int socket(int domain, int type, int protocol);
+
+/* For compile.c, which finds it in the preprocessed text: another compiler makes another object. */
+static const char zksim_compiler[] __attribute__((unused)) = __VERSION__;
+
+#ifdef __clang__
+#define REFUSAL(text) diagnose_if(1, text, "error")
+#else
+#define REFUSAL(text) error(text)
+#endif
+#define REFUSED(function, instead)                                                                                     \
+    extern __typeof__(function) function __attribute__((REFUSAL("not in a node of zksim: " instead)));
+#define REFUSED_HERE REFUSED
+#define REFUSED_THERE(function, instead)
+#include "refused.h"
+#undef REFUSED_HERE
+#undef REFUSED_THERE
+#undef REFUSED
+#undef REFUSAL
+
+#endif

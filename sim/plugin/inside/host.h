@@ -1,0 +1,81 @@
+/* host.h -- What zksim gives a guest's object when it has loaded it: zksim.h leads here, and so do malloc() and the like.
+ *
+ * The functions of zksim.h have the same names here, without their prefix.  New ones come at the end; `version` tells an object how far it may look.
+ */
+#ifndef SIM_PLUGIN_INSIDE_HOST_H
+#define SIM_PLUGIN_INSIDE_HOST_H
+
+#include "zksim.h"
+
+/* ZooKeeper's own numbers. */
+enum zksim_zk_operation {
+    ZK_DELETE = 2,
+    ZK_EXISTS = 3,
+    ZK_GET = 4,
+    ZK_SET = 5,
+    ZK_SYNC = 9,
+    ZK_CHILDREN = 12,
+    ZK_CREATE = 15,
+};
+
+struct zksim_zk_request {
+    int operation;
+    int number; /* a create's flags, or the version that a delete or set expects */
+    const char *path;
+    const void *data;
+    size_t size;
+    zksim_zk_function *then, *watch;
+};
+
+struct zksim_host {
+    int version; /* ZKSIM_API */
+    int (*self)(void);
+    int (*role)(int node);
+    int (*count)(int role);
+    int (*node)(int role, int index);
+    const char *(*name)(int node);
+    int (*find)(const char *name);
+    bool (*has_mistake)(int mistake);
+    void (*send)(int to, int message, const void *data, size_t size);
+    void (*send_all)(int role, int message, const void *data, size_t size);
+    void (*arm)(int timer, uint64_t milliseconds);
+    void (*disarm)(int timer);
+    bool (*is_armed)(int timer);
+    uint64_t (*now)(void);
+    uint64_t (*random)(uint64_t below);
+    void (*answer)(uint64_t request, enum zksim_result result, const char *value);
+    void (*append)(int file, const void *data, size_t size);
+    void (*sync)(int file);
+    void (*replace)(int file, const void *data, size_t size);
+    const void *(*read)(int file, size_t *size);
+    void (*observe_values)(const int64_t *values);
+    void (*become)(int state);
+    void (*log)(const char *text);
+
+    /* what the C library would do otherwise */
+    void *(*allocate)(size_t size);
+    void *(*reallocate)(void *block, size_t size);
+    void (*release)(void *block);
+    void (*fail)(const char *why, const void *place)
+        __attribute__((noreturn)); /* in the code; NULL: the text says it */
+
+    /* Blocks of code that a call may still run, counted down by what the compiler put there; at 0 it is taken for endless. */
+    uint64_t *patience;
+    void (*lose_patience)(const void *place) __attribute__((noreturn));
+
+    /* since version 2 */
+    int64_t (*setting)(int setting);
+    uint64_t (*monotonic)(void);
+
+    /* ZooKeeper */
+    void (*zk_open)(zksim_zk_function *session);
+    void (*zk_close)(void);
+    void (*zk_ask)(const struct zksim_zk_request *request);
+
+    bool (*visit)(int node);
+};
+
+/* The object's own: called once, when it was loaded. */
+__attribute__((visibility("default"))) void zksim_attach(const struct zksim_host *host);
+
+#endif

@@ -1,0 +1,329 @@
+#include "sim/plugin/plugin.h"
+
+#include <string.h>
+
+#include "protocol/base/ensure.h"
+#include "protocol/base/hash.h"
+#include "protocol/base/text.h"
+#include "protocol/outputs.h"
+#include "sim/plugin/calls.h"
+#include "sim/plugin/contain.h"
+#include "sim/plugin/plugin_internal.h"
+#include "sim/plugin/zookeeper.h"
+
+#define RESERVE_OCTETS ((uint64_t)64 << 10)
+#define ARGUMENTS_MAX 16U
+
+/* ---- calls into the guest ---------------------------------------------------------------------------------------------- */
+
+/* What is called, and with what. */
+struct call {
+    const struct zksim_protocol *protocol;
+    enum input_type type;
+    int number; /* of a message, timer, operation or file */
+    int from;
+    bool ok;
+    uint64_t request;
+    char *arguments[ARGUMENTS_MAX + 1];
+    void *data;
+    size_t size;
+    zksim_zk_function *then; /* instead of one of the table */
+    const struct zksim_zk *news;
+};
+
+static void make_call(void *argument)
+{
+    struct call *call = argument;
+    const struct zksim_protocol *protocol = call->protocol;
+    if (call->then != NULL) {
+        call->then(call->news);
+    } else if (call->type == INPUT_BOOT && protocol->start != NULL) {
+        protocol->start();
+    } else if (call->type == INPUT_RECEIVED && protocol->message != NULL) {
+        protocol->message(call->from, call->number, call->data, call->size);
+    } else if (call->type == INPUT_DEADLINE && protocol->timer != NULL) {
+        protocol->timer(call->number);
+    } else if (call->type == INPUT_REQUEST && protocol->request != NULL) {
+        protocol->request(call->request, call->number, call->arguments);
+    } else if (call->type == INPUT_DISK_DONE && protocol->stored != NULL) {
+        protocol->stored(call->number, call->ok);
+    }
+}
+
+/* What was put out before it broke stands. */
+static void end(struct outputs *outputs, const char *why)
+{
+    char *text = g_strdup_printf("%s: %s", exit_reason_name(EXIT_BROKEN), why);
+    struct jute_writer writer = outputs_write(outputs);
+    jute_write_raw(&writer, (struct bytes){(const uint8_t *)text, (int32_t)strlen(text) + 1});
+    struct bytes detail = outputs_keep(outputs, &writer);
+    g_free(text);
+    outputs_exit(outputs, EXIT_BROKEN);
+    detail.length--;
+    outputs->items[outputs->count - 1].exit.detail = detail;
+}
+
+/* Its variables are where its code looks for them only during the call. */
+static void enter(struct guest *self, struct call *call, const struct input *input, struct outputs *outputs)
+{
+    const struct guest_program *program = self->config.program;
+    call->protocol = program->protocol;
+    call->type = input->type;
+    guest_calls_for(self, input, outputs);
+    memcpy(program->data, self->data, program->data_octets);
+    const char *why = contain(program, make_call, call);
+    memcpy(self->data, program->data, program->data_octets);
+    if (why != NULL) {
+        end(outputs, why);
+    }
+}
+
+void guest_tell(struct guest *self, zksim_zk_function *function, const struct zksim_zk *news, const struct input *input,
+                struct outputs *outputs)
+{
+    struct call call = {.then = function, .news = news};
+    enter(self, &call, input, outputs);
+}
+
+void *guest_lend(size_t *used, const uint8_t *octets, size_t size)
+{
+    static _Alignas(16) uint8_t lent[GUEST_OCTETS_MAX + 1];
+    uint8_t *place = lent + *used;
+    ensure(size <= GUEST_OCTETS_MAX - *used);
+    if (size > 0) {
+        memcpy(place, octets, size);
+    }
+    place[size] = 0;
+    *used = MIN((*used + size + 16) & ~(size_t)15, GUEST_OCTETS_MAX);
+    return place;
+}
+
+/* ---- inputs ------------------------------------------------------------------------------------------------------------ */
+
+static void *lend(const uint8_t *octets, size_t size)
+{
+    return guest_lend(&(size_t){0}, octets, size);
+}
+
+static void boot(struct guest *self, const struct input *input, struct outputs *outputs)
+{
+    struct call call = {0};
+    random_seed(&self->random, input->boot.seed);
+    if (self->zookeeper != NULL) {
+        zookeeper_boot(self, input, outputs);
+    }
+    enter(self, &call, input, outputs);
+}
+
+static void receive(struct guest *self, const struct input *input, struct outputs *outputs)
+{
+    struct bytes octets = input->received.octets;
+    const uint8_t *end_of_name = memchr(octets.data, 0, bytes_size(octets));
+    ensure(end_of_name != NULL);
+    size_t head = (size_t)(end_of_name - octets.data) + MESSAGE_OVERHEAD;
+    ensure(bytes_size(octets) >= head);
+    struct call call = {
+        .number = program_find(&self->config.program->messages, (const char *)octets.data),
+        .from = end_of_name[1],
+        .data = lend(octets.data + head, bytes_size(octets) - head),
+        .size = bytes_size(octets) - head,
+    };
+    if (self->connections[call.from] == CONN_NONE) {
+        self->connections[call.from] = input->received.conn;
+    }
+    enter(self, &call, input, outputs);
+}
+
+static void forget_connection(struct guest *self, conn_id conn)
+{
+    for (uint32_t i = 0; i < self->config.roster.count; i++) {
+        self->connections[i] = self->connections[i] == conn ? CONN_NONE : self->connections[i];
+    }
+}
+
+static void wake(struct guest *self, const struct input *input, struct outputs *outputs)
+{
+    struct call call = {.number = (int)input->deadline.subject};
+    self->armed &= ~(UINT64_C(1) << input->deadline.subject);
+    enter(self, &call, input, outputs);
+}
+
+/* The body holds the arguments, each with a zero octet behind it. */
+static void ask(struct guest *self, const struct input *input, struct outputs *outputs)
+{
+    struct call call = {.number = input->request.opcode - OBSERVE_GUEST_FIRST, .request = input->request.tag};
+    size_t size = bytes_size(input->request.body);
+    char *text = lend(input->request.body.data, size);
+    for (size_t at = 0, count = 0; at < size; at += strlen(text + at) + 1) {
+        ensure(count < ARGUMENTS_MAX);
+        call.arguments[count++] = text + at;
+    }
+    self->request = input->request.tag;
+    enter(self, &call, input, outputs);
+}
+
+static void disk_done(struct guest *self, const struct input *input, struct outputs *outputs)
+{
+    struct call call = {.number = (int)input->disk_done.op, .ok = input->disk_done.result == DISK_OK};
+    enter(self, &call, input, outputs);
+}
+
+static void take(struct guest *self, const struct input *input, struct outputs *outputs)
+{
+    switch (input->type) {
+    case INPUT_BOOT:
+        boot(self, input, outputs);
+        break;
+    case INPUT_RECEIVED:
+        receive(self, input, outputs);
+        break;
+    case INPUT_DEADLINE:
+        wake(self, input, outputs);
+        break;
+    case INPUT_REQUEST:
+        ask(self, input, outputs);
+        break;
+    case INPUT_DISK_DONE:
+        disk_done(self, input, outputs);
+        break;
+    case INPUT_DISCONNECTED:
+        forget_connection(self, input->disconnected.conn);
+        break;
+    case INPUT_ACCEPTED: /* who it is says the first message */
+    case INPUT_CONNECTED:
+        break;
+    case INPUT_TASK:
+        ensure(false && "a guest has no tasks");
+        break;
+    }
+}
+
+static void guest_step(struct node *node, const struct input *input, struct outputs *outputs)
+{
+    struct guest *self = (struct guest *)node;
+    if (zookeeper_takes(self, input)) {
+        zookeeper_step(self, input, outputs);
+    } else {
+        take(self, input, outputs);
+    }
+    if (self->zookeeper != NULL) {
+        zookeeper_listen(self, input, outputs);
+    }
+}
+
+/* ---- what the world asks ----------------------------------------------------------------------------------------------- */
+
+static uint32_t guest_tasks(const struct node *node)
+{
+    (void)node;
+    return 0;
+}
+
+static size_t guest_deadlines(const struct node *node, struct deadline *deadlines, size_t capacity)
+{
+    const struct guest *self = (const struct guest *)node;
+    size_t count = 0;
+    for (uint64_t left = self->armed; left != 0; left &= left - 1) {
+        uint32_t timer = (uint32_t)__builtin_ctzll(left);
+        if (count < capacity) {
+            deadlines[count] = (struct deadline){self->due[timer], TIMER_GUEST, timer};
+        }
+        count++;
+    }
+    if (self->zookeeper != NULL) {
+        size_t room = capacity > count ? capacity - count : 0;
+        count += zookeeper_deadlines(self, deadlines + MIN(count, capacity), room);
+    }
+    return count;
+}
+
+static struct deadline guest_next_deadline(const struct node *node)
+{
+    struct deadline all[PROGRAM_NAMES_MAX + ZOOKEEPER_DEADLINES_MAX];
+    size_t count = guest_deadlines(node, all, ARRAY_LENGTH(all));
+    struct deadline next = {INSTANT_NEVER, TIMER_NONE, 0};
+    for (size_t i = 0; i < count; i++) {
+        next = all[i].at < next.at ? all[i] : next;
+    }
+    return next;
+}
+
+/* Its variables and what it allocated, octet by octet: equal octets behave alike, since everything lies where it lay. */
+static uint64_t guest_digest(const struct node *node)
+{
+    const struct guest *self = (const struct guest *)node;
+    const struct arena *arena = self->node.arena;
+    uint64_t hash = hash_mix(HASH_START, self->armed);
+    hash = hash_mix(hash, self->state);
+    hash = hash_mix(hash, self->request);
+    hash = hash_octets(hash, &self->random, sizeof self->random);
+    hash = hash_octets(hash, self->connections, self->config.roster.count * sizeof self->connections[0]);
+    hash = hash_octets(hash, self->data, self->config.program->data_octets);
+    hash = self->zookeeper == NULL ? hash : hash_mix(hash, node_digest(zookeeper_client(self)));
+    hash = hash_octets(hash, arena->free, sizeof arena->free);
+    return hash_finish(hash_octets(hash, (const uint8_t *)arena + self->heap, arena->used - self->heap));
+}
+
+/* The last one of the states is that of who leads. */
+static bool guest_leads(const struct node *node)
+{
+    const struct guest *self = (const struct guest *)node;
+    return self->state > 0 && self->state + 1 == self->config.program->states.count;
+}
+
+/* What it calls its state, and how its session with ZooKeeper is. */
+static void guest_describe(const struct node *node, struct text_builder *text)
+{
+    const struct guest *self = (const struct guest *)node;
+    const char *state = program_name_at(&self->config.program->states, self->state);
+    const struct node *client = guest_client_of(node);
+    text_add(text, state == NULL ? "" : state);
+    if (client != NULL) {
+        text_add(text, state == NULL ? "" : ", ");
+        node_describe(client, text);
+    }
+}
+
+static const struct node_behaviour guest_behaviour = {
+    .kind = NODE_GUEST,
+    .step = guest_step,
+    .tasks = guest_tasks,
+    .next_deadline = guest_next_deadline,
+    .deadlines = guest_deadlines,
+    .digest = guest_digest,
+    .leads = guest_leads,
+    .describe = guest_describe,
+};
+
+struct node *guest_create(struct arena *arena, const void *config)
+{
+    struct guest *self = arena_alloc(arena, sizeof *self);
+    self->node = (struct node){.behaviour = &guest_behaviour, .arena = arena, .reserve = RESERVE_OCTETS};
+    self->config = *(const struct guest_config *)config;
+    if (self->config.zookeeper != NULL) {
+        self->zookeeper = zookeeper_create(arena, self->config.zookeeper);
+    }
+    arena->root = self;
+    const struct guest_program *program = self->config.program;
+    self->data = arena_alloc_raw(arena, program->data_octets);
+    memcpy(self->data, program->initial, program->data_octets);
+    self->heap = arena->used;
+    return &self->node;
+}
+
+server_id_t guest_server_id(const struct guest_config *config, uint32_t number)
+{
+    size_t servers = config->zookeeper == NULL ? 0 : config->zookeeper->server_count;
+    return (server_id_t)(servers + number + 1);
+}
+
+const struct node *guest_client_of(const struct node *node)
+{
+    const struct guest *self = (const struct guest *)node;
+    return self->zookeeper == NULL ? NULL : zookeeper_client(self);
+}
+
+uint32_t guest_state(const struct node *node)
+{
+    return ((const struct guest *)node)->state;
+}

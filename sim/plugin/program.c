@@ -1,0 +1,269 @@
+#define _GNU_SOURCE /* registers of a signal's context; dl_iterate_phdr() */ /* NOLINT(bugprone-reserved-identifier,readability-identifier-naming) */
+#include "sim/plugin/program.h"
+
+#include <dlfcn.h>
+#include <link.h>
+#include <string.h>
+
+#include "sim/addresses/addresses.h"
+#include "sim/plugin/calls.h"
+#include "sim/plugin/compile.h"
+
+G_DEFINE_QUARK(zksim - program - error, program_error)
+
+#define PROGRAMS_MAX 16U
+
+/* In static storage, for images of nodes lead here, also from one process to the next. */
+static struct guest_program programs[PROGRAMS_MAX];
+static uint32_t program_count;
+
+/* ---- names ------------------------------------------------------------------------------------------------------------- */
+
+static struct program_names split(const char *text)
+{
+    char **all = g_strsplit_set(text == NULL ? "" : text, " \t\n", -1);
+    struct program_names names = {g_new0(char *, g_strv_length(all) + 1), g_new0(char *, g_strv_length(all) + 1), 0};
+    for (char **one = all; *one != NULL; one++) {
+        if (**one != '\0') {
+            char **parts = g_strsplit_set(g_strdelimit(*one, ")", '\0'), "(,=", -1);
+            char *fields = parts[1] == NULL ? g_strdup("") : g_strjoinv(", ", parts + 1);
+            names.fields[names.count] = fields;
+            names.items[names.count++] = g_strdup(parts[0]);
+            g_strfreev(parts);
+        }
+    }
+    g_strfreev(all);
+    return names;
+}
+
+int program_find(const struct program_names *names, const char *name)
+{
+    for (uint32_t i = 0; i < names->count; i++) {
+        if (strcmp(names->items[i], name) == 0) {
+            return (int)i;
+        }
+    }
+    return -1;
+}
+
+const char *program_name_at(const void *self, size_t index)
+{
+    const struct program_names *names = self;
+    return index < names->count ? names->items[index] : NULL;
+}
+
+const char *program_observation_name(const struct guest_program *program, int32_t type)
+{
+    int32_t index = type - OBSERVE_GUEST_FIRST;
+    int32_t said = (int32_t)program->observations.count;
+    if (index < 0 || index >= said + (int32_t)program->states.count) {
+        return NULL;
+    }
+    return index < said ? program->observations.items[index] : program->states.items[index - said];
+}
+
+const char *program_observation_fields(const struct guest_program *program, int32_t type)
+{
+    uint32_t index = (uint32_t)(type - OBSERVE_GUEST_FIRST);
+    return index < program->observations.count ? program->observations.fields[index] : "";
+}
+
+/* ---- the object -------------------------------------------------------------------------------------------------------- */
+
+/* What is writable and stays so: the part behind that which the loader protects again. */
+static int find_data(struct dl_phdr_info *info, size_t size, void *self)
+{
+    struct guest_program *program = self;
+    uintptr_t table = (uintptr_t)program->protocol;
+    uintptr_t data = 0, data_end = 0, protected_end = 0;
+    bool is_ours = false;
+    (void)size;
+    for (int i = 0; i < info->dlpi_phnum; i++) {
+        const ElfW(Phdr) *part = &info->dlpi_phdr[i];
+        uintptr_t first = info->dlpi_addr + part->p_vaddr;
+        uintptr_t end = first + part->p_memsz;
+        if (part->p_type == PT_LOAD) {
+            is_ours = is_ours || (table >= first && table < end);
+            program->first = program->first == 0 ? first : program->first;
+            program->end = end;
+        }
+        program->has_thread_variables = program->has_thread_variables || (is_ours && part->p_type == PT_TLS);
+        if (part->p_type == PT_LOAD && (part->p_flags & PF_W) != 0) {
+            data = first;
+            data_end = end;
+        } else if (part->p_type == PT_GNU_RELRO) {
+            protected_end = end;
+        }
+    }
+    if (!is_ours) {
+        program->first = program->end = 0;
+        program->has_thread_variables = false;
+        return 0;
+    }
+    program->offset = info->dlpi_addr;
+    data = MAX(data, protected_end);
+    program->data = (uint8_t *)data;
+    program->data_octets = data_end > data ? data_end - data : 0;
+    return 1;
+}
+
+static bool refuse(const char *path, const char *why, GError **error)
+{
+    g_set_error(error, PROGRAM_ERROR, PROGRAM_ERROR_FILE, "%s: %s", path, why);
+    return false;
+}
+
+static bool check_table(const struct guest_program *program, GError **error)
+{
+    const struct program_names *all[] = {&program->roles,        &program->messages, &program->timers,
+                                         &program->operations,   &program->states,   &program->files,
+                                         &program->observations, &program->mistakes};
+    if (program->protocol->version < 1 || program->protocol->version > ZKSIM_API) {
+        return refuse(program->path, "made for a later version of zksim.h, or .version = ZKSIM_API is missing", error);
+    }
+    if (program->roles.count == 0) {
+        return refuse(program->path, "zksim_protocol.roles is missing; it lists the kinds of nodes", error);
+    }
+    for (size_t i = 0; i < G_N_ELEMENTS(all); i++) {
+        if (all[i]->count > PROGRAM_NAMES_MAX) {
+            return refuse(program->path, "more than 64 names in one list of zksim_protocol", error);
+        }
+    }
+    return true;
+}
+
+static bool read_settings(struct guest_program *program, GError **error)
+{
+    const struct zksim_protocol *protocol = program->protocol;
+    program->settings = split(protocol->version < 2 ? NULL : protocol->settings);
+    if (program->settings.count > PROGRAM_SETTINGS_MAX) {
+        return refuse(program->path, "more than 16 settings", error);
+    }
+    for (uint32_t i = 0; i < program->settings.count; i++) {
+        if (!g_ascii_string_to_signed(program->settings.fields[i], 10, INT64_MIN, INT64_MAX, &program->defaults[i],
+                                      NULL)) {
+            return refuse(program->path, "each setting needs a default, a whole number: .settings = \"copies=3\"",
+                          error);
+        }
+    }
+    return true;
+}
+
+/* A shared object that this one needs besides the C library, if there is any. */
+static const char *find_shared(void *object)
+{
+    static const char *const harmless[] = {"libc.so", "libm.so", "libmvec.so", "libgcc_s.so", "ld-linux"};
+    const struct link_map *map = NULL;
+    const char *names = NULL;
+    dlinfo(object, RTLD_DI_LINKMAP, &map);
+    for (const ElfW(Dyn) *entry = map->l_ld; entry->d_tag != DT_NULL; entry++) {
+        names = entry->d_tag == DT_STRTAB ? (const char *)entry->d_un.d_ptr : names;
+    }
+    for (const ElfW(Dyn) *entry = map->l_ld; entry->d_tag != DT_NULL; entry++) {
+        const char *name = names + entry->d_un.d_val;
+        bool is_harmless = entry->d_tag != DT_NEEDED;
+        for (size_t i = 0; i < G_N_ELEMENTS(harmless) && !is_harmless; i++) {
+            is_harmless = g_str_has_prefix(name, harmless[i]);
+        }
+        if (!is_harmless) {
+            return name;
+        }
+    }
+    return NULL;
+}
+
+/* Each node has a copy of the object's variables; of all others there is one in the process. */
+static bool check_variables(const struct guest_program *program, void *object, GError **error)
+{
+    const char *shared = find_shared(object);
+    if (shared != NULL) {
+        char *why =
+            g_strdup_printf("is linked with %s, whose variables all nodes would share; link the archive (.a)", shared);
+        refuse(program->path, why, error);
+        g_free(why);
+        return false;
+    }
+    return !program->has_thread_variables ||
+           refuse(program->path, "has variables of threads (_Thread_local), which all nodes would share", error);
+}
+
+static bool load(struct guest_program *program, GError **error)
+{
+    void *object = dlopen(program->object, RTLD_NOW | RTLD_LOCAL);
+    if (object == NULL) {
+        return refuse(program->path, dlerror(), error);
+    }
+    void (*attach)(const struct zksim_host *) = NULL;
+    *(void **)&attach = dlsym(object, "zksim_attach");
+    program->protocol = dlsym(object, "zksim_protocol");
+    if (program->protocol == NULL) {
+        return refuse(program->path, "defines no protocol: 'ZKSIM_PROTOCOL(...);' is missing", error);
+    }
+    if (attach == NULL) {
+        return refuse(program->path, "is not linked with zksim's library; 'pkg-config --libs zksim' prints the options",
+                      error);
+    }
+    const struct zksim_protocol *protocol = program->protocol;
+    program->roles = split(protocol->roles);
+    program->messages = split(protocol->messages);
+    program->timers = split(protocol->timers);
+    program->operations = split(protocol->operations);
+    program->observations = split(protocol->observations);
+    program->states = split(protocol->states);
+    program->files = split(protocol->files);
+    program->mistakes = split(protocol->mistakes);
+    if (!check_table(program, error) || !read_settings(program, error)) {
+        return false;
+    }
+    dl_iterate_phdr(find_data, program);
+    if (!check_variables(program, object, error)) {
+        return false;
+    }
+    program->invariant = protocol->version < 2 ? NULL : protocol->invariant;
+    program->attach = attach;
+    attach(&guest_calls);
+    program->initial = g_memdup2(program->data, program->data_octets);
+    return true;
+}
+
+/* However its path is written. */
+static const struct guest_program *find_loaded(const char *path)
+{
+    char *full = g_canonicalize_filename(path, NULL);
+    const struct guest_program *found = NULL;
+    for (uint32_t i = 0; i < program_count && found == NULL; i++) {
+        found = strcmp(programs[i].full_path, full) == 0 ? &programs[i] : NULL;
+    }
+    g_free(full);
+    return found;
+}
+
+const struct guest_program *program_load(const char *path, GError **error)
+{
+    const struct guest_program *loaded = find_loaded(path);
+    if (loaded != NULL) {
+        return loaded;
+    }
+    if (program_count == PROGRAMS_MAX) {
+        refuse(path, "more than 16 protocols in one process", error);
+        return NULL;
+    }
+    struct guest_program *program = &programs[program_count];
+    bool is_object = g_str_has_suffix(path, ".so");
+    bool has_libraries = false;
+    uint64_t address = addresses()->guests + program_count * addresses()->guest_step;
+    char *object =
+        is_object ? g_canonicalize_filename(path, NULL) : compile_guest(path, address, &has_libraries, error);
+    if (object == NULL) {
+        return NULL;
+    }
+    *program = (struct guest_program){.path = g_strdup(path),
+                                      .full_path = g_canonicalize_filename(path, NULL),
+                                      .object = object,
+                                      .is_foreign = is_object || has_libraries};
+    if (!load(program, error)) {
+        return NULL;
+    }
+    program_count++;
+    return program;
+}

@@ -1,0 +1,378 @@
+#include "sim/plugin/zookeeper.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "protocol/base/ensure.h"
+#include "protocol/outputs.h"
+#include "protocol/wire/record.h"
+#include "sim/plugin/contain.h"
+
+#define HAS_NUMBER(ours, zookeepers) ((int)(ours) == (int)(zookeepers))
+_Static_assert(HAS_NUMBER(ZK_CREATE, OP_CREATE2) && HAS_NUMBER(ZK_DELETE, OP_DELETE) &&
+                   HAS_NUMBER(ZK_EXISTS, OP_EXISTS) && HAS_NUMBER(ZK_GET, OP_GET_DATA) &&
+                   HAS_NUMBER(ZK_SET, OP_SET_DATA) && HAS_NUMBER(ZK_SYNC, OP_SYNC) &&
+                   HAS_NUMBER(ZK_CHILDREN, OP_GET_CHILDREN2),
+               "host.h has ZooKeeper's numbers");
+
+/* A request without an answer; afterwards, if it set a watch, that. */
+struct errand {
+    struct errand *next;
+    uint64_t tag;
+    int32_t opcode;
+    zksim_zk_function *then, *watch;
+    size_t octets; /* of this block */
+    char path[];
+};
+
+/* What the guest wants, which the client may still have to do. */
+enum wish {
+    WISH_NOTHING, /* it never asked for a session */
+    WISH_SESSION,
+    WISH_END,     /* of the session; nothing is told any more */
+    WISH_ANOTHER, /* the same, and then a new one */
+    WISH_OVER,    /* it had one, and may ask for the next */
+};
+
+struct zookeeper {
+    struct node *client;
+    enum wish wish;
+    zksim_zk_function *session;      /* who hears of the session */
+    uint64_t tag;                    /* of the last request */
+    struct errand *asked, *watching; /* the oldest first */
+};
+
+struct zookeeper *zookeeper_create(struct arena *arena, const struct client_config *config)
+{
+    struct zookeeper *self = arena_alloc(arena, sizeof *self);
+    self->client = client_create(arena, config);
+    return self;
+}
+
+/* ---- requests ---------------------------------------------------------------------------------------------------------- */
+
+static void submit(struct guest *self, struct outputs *outputs, int32_t opcode, struct bytes body)
+{
+    struct output *output = outputs_add(outputs, OUTPUT_SUBMIT);
+    output->submit.tag = ++self->zookeeper->tag;
+    output->submit.opcode = opcode;
+    output->submit.body = body;
+}
+
+void zookeeper_open(struct guest *self, struct outputs *outputs, zksim_zk_function *session)
+{
+    if (self->zookeeper == NULL) {
+        contain_fail("calls zksim_zk_open(), but the scenario has no ZooKeeper servers; add 'servers 3'", NULL);
+    }
+    enum wish wish = self->zookeeper->wish;
+    self->zookeeper->session = session;
+    if (wish == WISH_NOTHING || wish == WISH_OVER) {
+        submit(self, outputs, OP_CREATE_SESSION, bytes_null());
+    }
+    self->zookeeper->wish = wish == WISH_END || wish == WISH_ANOTHER ? WISH_ANOTHER : WISH_SESSION;
+}
+
+static void require_session(const struct guest *self)
+{
+    if (self->zookeeper == NULL || self->zookeeper->wish == WISH_NOTHING) {
+        contain_fail("asks ZooKeeper before zksim_zk_open()", NULL);
+    }
+}
+
+void zookeeper_close(struct guest *self, struct outputs *outputs)
+{
+    require_session(self);
+    if (self->zookeeper->wish == WISH_SESSION) {
+        submit(self, outputs, OP_CLOSE_SESSION, bytes_null());
+    }
+    self->zookeeper->wish = self->zookeeper->wish == WISH_OVER ? WISH_OVER : WISH_END;
+}
+
+static void append(struct errand **list, struct errand *errand)
+{
+    while (*list != NULL) {
+        list = &(*list)->next;
+    }
+    errand->next = NULL;
+    *list = errand;
+}
+
+/* The guest's octets are read before anything changes, for that may go wrong. */
+void zookeeper_ask(struct guest *self, struct outputs *outputs, const struct zksim_zk_request *request)
+{
+    require_session(self);
+    size_t length = strlen(request->path);
+    struct request_body body = {
+        .opcode = request->operation,
+        .version = request->number,
+        .flags = request->number,
+        .watch = request->watch != NULL,
+        .path = {(const uint8_t *)request->path, (int32_t)length},
+        .data = {request->data, (int32_t)request->size},
+        .acl = acl_list_open(),
+    };
+    struct jute_writer writer = outputs_write(outputs);
+    request_body_write(&writer, &body);
+    ensure(!writer.failed);
+    struct bytes encoded = outputs_keep(outputs, &writer);
+    size_t octets = sizeof(struct errand) + length + 1;
+    struct errand *errand = arena_alloc(self->node.arena, octets);
+    *errand = (struct errand){.tag = self->zookeeper->tag + 1,
+                              .opcode = request->operation,
+                              .then = request->then,
+                              .watch = request->watch,
+                              .octets = octets};
+    memcpy(errand->path, request->path, length);
+    append(&self->zookeeper->asked, errand);
+    submit(self, outputs, request->operation, encoded);
+}
+
+/* ---- the client's steps ------------------------------------------------------------------------------------------------ */
+
+void zookeeper_boot(struct guest *self, const struct input *input, struct outputs *outputs)
+{
+    struct input boot = {.type = INPUT_BOOT, .now = input->now, .wall_ahead_ns = input->wall_ahead_ns};
+    boot.boot.seed = random_next(&self->random);
+    node_step(self->zookeeper->client, &boot, outputs);
+}
+
+static bool is_clients(conn_id conn)
+{
+    return (conn & CONN_DIALED) != 0 && (conn & ~CONN_DIALED) <= CLIENT_CONNECTIONS;
+}
+
+bool zookeeper_takes(const struct guest *self, const struct input *input)
+{
+    if (self->zookeeper == NULL) {
+        return false;
+    }
+    switch ((int)input->type) {
+    case INPUT_CONNECTED:
+        return is_clients(input->connected.conn);
+    case INPUT_RECEIVED:
+        return is_clients(input->received.conn);
+    case INPUT_DISCONNECTED:
+        return is_clients(input->disconnected.conn);
+    case INPUT_DEADLINE:
+        return input->deadline.timer != TIMER_GUEST;
+    default:
+        return false;
+    }
+}
+
+void zookeeper_step(struct guest *self, const struct input *input, struct outputs *outputs)
+{
+    node_step(self->zookeeper->client, input, outputs);
+}
+
+size_t zookeeper_deadlines(const struct guest *self, struct deadline *deadlines, size_t capacity)
+{
+    return node_deadlines(self->zookeeper->client, deadlines, capacity);
+}
+
+const struct node *zookeeper_client(const struct guest *self)
+{
+    return self->zookeeper->client;
+}
+
+static void pass_request(struct guest *self, const struct output *output, const struct input *now,
+                         struct outputs *outputs)
+{
+    struct input input = {.type = INPUT_REQUEST, .now = now->now, .wall_ahead_ns = now->wall_ahead_ns};
+    input.request.tag = output->submit.tag;
+    input.request.opcode = output->submit.opcode;
+    input.request.body = output->submit.body;
+    node_step(self->zookeeper->client, &input, outputs);
+}
+
+/* ---- news for the guest ------------------------------------------------------------------------------------------------ */
+
+/* What a call is made with, for the functions below. */
+struct telling {
+    struct guest *self;
+    const struct input *input;
+    struct outputs *outputs;
+    size_t lent; /* octets of the news so far */
+};
+
+/* The guest broke, or the node is full: nothing may follow. */
+static bool has_ended(const struct outputs *outputs)
+{
+    return outputs->count > 0 && outputs->items[outputs->count - 1].type == OUTPUT_EXIT;
+}
+
+static void tell(const struct telling *telling, zksim_zk_function *function, const struct zksim_zk *news)
+{
+    if (function != NULL && !has_ended(telling->outputs)) {
+        guest_tell(telling->self, function, news, telling->input, telling->outputs);
+    }
+}
+
+static char *lend(struct telling *telling, struct bytes text)
+{
+    return guest_lend(&telling->lent, text.data, bytes_size(text));
+}
+
+static int compare_names(const void *a, const void *b)
+{
+    return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+static const char *const *lend_children(struct telling *telling, struct string_list list)
+{
+    size_t count = (size_t)MAX(list.count, 0);
+    size_t octets = (count + 1) * sizeof(char *);
+    uint8_t *nothing = g_malloc0(octets);
+    const char **names = guest_lend(&telling->lent, nothing, octets);
+    g_free(nothing);
+    struct jute_reader walk = string_list_walk(list);
+    struct bytes name;
+    for (size_t i = 0; i < count && string_list_next(&walk, &name); i++) {
+        names[i] = lend(telling, name);
+    }
+    qsort(names, count, sizeof *names, compare_names);
+    return names;
+}
+
+static void read_reply(struct telling *telling, const struct output *answer, struct zksim_zk *news)
+{
+    struct reply_body body;
+    struct jute_reader reader = jute_reader_of_bytes(answer->answer.body);
+    reply_body_read(&reader, answer->answer.opcode, &body);
+    if (reader.failed) {
+        news->what = ZMARSHALLINGERROR;
+        return;
+    }
+    news->created = body.stat.czxid;
+    news->version = body.stat.version;
+    news->is_mine = body.stat.ephemeral_owner != 0 && body.stat.ephemeral_owner == answer->answer.session;
+    if (answer->answer.opcode == OP_CREATE2) {
+        news->path = lend(telling, body.path);
+    } else if (answer->answer.opcode == OP_GET_DATA) {
+        news->data = lend(telling, body.data);
+        news->size = bytes_size(body.data);
+    } else if (answer->answer.opcode == OP_GET_CHILDREN2) {
+        news->children = lend_children(telling, body.strings);
+    }
+}
+
+static bool is_of_children(const struct errand *errand)
+{
+    return errand->opcode == OP_GET_CHILDREN2;
+}
+
+/* A watch is set by an answer that shows something; `exists` also sets one on what is not there.  The same function is called once, however
+ * often it was named. */
+static bool sets_watch(const struct zookeeper *zookeeper, const struct errand *errand, int32_t error)
+{
+    for (const struct errand *known = zookeeper->watching; known != NULL; known = known->next) {
+        if (known->watch == errand->watch && is_of_children(known) == is_of_children(errand) &&
+            strcmp(known->path, errand->path) == 0) {
+            return false;
+        }
+    }
+    return errand->watch != NULL && (error == ZOK || (error == ZNONODE && errand->opcode == OP_EXISTS));
+}
+
+static void tell_answer(struct telling *telling, const struct output *answer)
+{
+    struct zookeeper *zookeeper = telling->self->zookeeper;
+    struct errand **place = &zookeeper->asked;
+    while (*place != NULL && (*place)->tag != answer->answer.tag) {
+        place = &(*place)->next;
+    }
+    struct errand *errand = *place;
+    if (errand == NULL) {
+        return; /* of the session itself */
+    }
+    *place = errand->next;
+    const struct bytes path = {(const uint8_t *)errand->path, (int32_t)strlen(errand->path)};
+    struct zksim_zk news = {.what = answer->answer.error, .path = lend(telling, path)};
+    if (news.what == ZOK && !bytes_is_null(answer->answer.body)) {
+        read_reply(telling, answer, &news);
+    }
+    zksim_zk_function *then = errand->then;
+    if (sets_watch(zookeeper, errand, news.what)) {
+        append(&zookeeper->watching, errand);
+    } else {
+        arena_free(telling->self->node.arena, errand, errand->octets);
+    }
+    tell(telling, then, &news);
+}
+
+static bool is_hit(const struct errand *errand, int32_t event, struct bytes path)
+{
+    bool is_same = strlen(errand->path) == bytes_size(path) && memcmp(errand->path, path.data, bytes_size(path)) == 0;
+    return is_same && (event == EVENT_NODE_DELETED || is_of_children(errand) == (event == EVENT_NODE_CHILDREN_CHANGED));
+}
+
+/* Takes those that it hits out of the list first: who is told may set the same watch again. */
+static void tell_event(struct telling *telling, const struct output *event)
+{
+    struct errand *hit = NULL;
+    for (struct errand **place = &telling->self->zookeeper->watching; *place != NULL;) {
+        struct errand *errand = *place;
+        if (is_hit(errand, event->event.event, event->event.path)) {
+            *place = errand->next;
+            append(&hit, errand);
+        } else {
+            place = &errand->next;
+        }
+    }
+    const struct zksim_zk news = {.what = event->event.event, .path = lend(telling, event->event.path)};
+    while (hit != NULL) {
+        struct errand *errand = hit;
+        zksim_zk_function *watch = errand->watch;
+        hit = errand->next;
+        arena_free(telling->self->node.arena, errand, errand->octets);
+        tell(telling, watch, &news);
+    }
+}
+
+static void forget_watches(struct guest *self)
+{
+    struct errand *next;
+    for (struct errand *errand = self->zookeeper->watching; errand != NULL; errand = next) {
+        next = errand->next;
+        arena_free(self->node.arena, errand, errand->octets);
+    }
+    self->zookeeper->watching = NULL;
+}
+
+static void tell_session(struct telling *telling, enum session_state state)
+{
+    static const int whats[] = {[SESSION_CONNECTED] = ZKSIM_ZK_CONNECTED,
+                                [SESSION_DISCONNECTED] = ZKSIM_ZK_DISCONNECTED,
+                                [SESSION_EXPIRED] = ZKSIM_ZK_EXPIRED};
+    struct zookeeper *zookeeper = telling->self->zookeeper;
+    enum wish wish = zookeeper->wish;
+    if (session_state_is_over(state)) {
+        forget_watches(telling->self);
+        zookeeper->wish = wish == WISH_ANOTHER ? WISH_SESSION : WISH_OVER;
+    }
+    if (wish == WISH_SESSION && state < ARRAY_LENGTH(whats) && whats[state] != 0) {
+        tell(telling, zookeeper->session, &(struct zksim_zk){.what = whats[state]});
+    } else if (wish == WISH_ANOTHER && session_state_is_over(state)) {
+        submit(telling->self, telling->outputs, OP_CREATE_SESSION, bytes_null());
+    }
+}
+
+/* ---- both -------------------------------------------------------------------------------------------------------------- */
+
+/* Copies, because the array grows meanwhile. */
+void zookeeper_listen(struct guest *self, const struct input *input, struct outputs *outputs)
+{
+    for (size_t i = 0; i < outputs->count && !has_ended(outputs); i++) {
+        struct output output = outputs->items[i];
+        struct telling telling = {self, input, outputs, 0};
+        if (output.type == OUTPUT_SUBMIT) {
+            pass_request(self, &output, input, outputs);
+        } else if (output.type == OUTPUT_ANSWER && output.answer.opcode != 0) {
+            tell_answer(&telling, &output);
+        } else if (output.type == OUTPUT_EVENT) {
+            tell_event(&telling, &output);
+        } else if (output.type == OUTPUT_SESSION) {
+            tell_session(&telling, output.session.state);
+        }
+    }
+}

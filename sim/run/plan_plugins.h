@@ -1,0 +1,23 @@
+/* plan_plugins.h -- What a plan keeps of a protocol of one's own (sim/scenario/scenario_plugins.h): its nodes, and the lines about them.
+ *
+ * Nodes: the index in the plan is the seat in the roster.
+ */
+#ifndef SIM_RUN_PLAN_PLUGINS_H
+#define SIM_RUN_PLAN_PLUGINS_H
+
+#include "sim/scenario/scenario.h"
+
+struct plan_guests {
+    const struct guest_program *program; /* NULL: there is none */
+    struct guest_roster roster;
+    char *lines; /* `flaw`, `set`, `ask` and `always`, as the scenario has them */
+};
+
+void plan_guests_keep(struct plan_guests *guests, const struct scenario *scenario);
+
+/* "client-2": by its place among those of its role that are left. */
+void plan_guests_name(const struct plan_guests *guests, const struct node_set *removed, uint32_t seat, GString *out);
+
+void plan_guests_print(const struct plan_guests *guests, const struct node_set *removed, GString *out);
+
+#endif

@@ -1,0 +1,21 @@
+/* scenario_plugin_words.h -- Reading what scenarios say of a protocol of one's own.  Only the scenario*.c files use this. */
+#ifndef SIM_SCENARIO_SCENARIO_PLUGIN_WORDS_H
+#define SIM_SCENARIO_SCENARIO_PLUGIN_WORDS_H
+
+#include "sim/scenario/scenario.h"
+
+void scenario_parse_protocol(struct scenario_line *line, struct scenario *scenario);
+void scenario_parse_nodes(struct scenario_line *line, struct scenario *scenario);
+void scenario_parse_ask(struct scenario_line *line, struct scenario *scenario);
+void scenario_parse_always(struct scenario_line *line, struct scenario *scenario);
+
+/* One of the nodes, or all of a role or in a state; false if the next word is none of them: then nothing was consumed. */
+bool scenario_read_guest(struct scenario_line *line, struct selector *selector);
+
+/* Switches a mistake of the protocol on; false if it has none of that name. */
+bool scenario_take_mistake(const struct scenario_line *line, const char *name, struct scenario *scenario);
+
+/* Takes the value of a setting of the protocol; false if it has none of that name. */
+bool scenario_take_guest_setting(struct scenario_line *line, const char *name, struct scenario *scenario);
+
+#endif

@@ -1,0 +1,453 @@
+#include "sim/scenario/scenario_plugins.h"
+
+#include <string.h>
+
+#include "sim/scenario/scenario_plugin_words.h"
+#include "sim/scenario/scenario_words.h"
+#include "sim/words/rule.h"
+
+/* ---- which file -------------------------------------------------------------------------------------------------------- */
+
+/* Beside the scenario, or where the command was called. */
+static char *find_file(const char *scenario, const char *name)
+{
+    char *folder = g_path_get_dirname(scenario);
+    char *beside = g_build_filename(folder, name, NULL);
+    g_free(folder);
+    if (!g_path_is_absolute(name) && g_file_test(beside, G_FILE_TEST_IS_REGULAR)) {
+        return beside;
+    }
+    g_free(beside);
+    return g_file_test(name, G_FILE_TEST_IS_REGULAR) ? g_strdup(name) : NULL;
+}
+
+void scenario_parse_protocol(struct scenario_line *line, struct scenario *scenario)
+{
+    GError *problem = NULL;
+    uint32_t word = line->next;
+    line_take(line, "a file, such as echo.c");
+    if (line->failed) {
+        return;
+    }
+    const char *name = line->raw + line->words[word].column - 1; /* it may contain blanks */
+    line->next = line->count;
+    char *path = find_file(line->file, name);
+    if (path == NULL) {
+        line_fail(line, word, "there is no file '%.200s' beside the scenario or in the current folder", name);
+        return;
+    }
+    line->words[word].text = ""; /* there is nothing to suspect in its name: the file is there */
+    scenario->guests.program = program_load(path, &problem);
+    if (problem != NULL) {
+        line_fail(line, word, "%s", problem->message);
+        g_error_free(problem);
+    } else {
+        memcpy(scenario->guests.settings, scenario->guests.program->defaults, sizeof scenario->guests.settings);
+    }
+    g_free(path);
+}
+
+static const struct guest_program *program_of(struct scenario_line *line)
+{
+    if (line->guests->program == NULL) {
+        line_fail(line, 0, "'protocol FILE' must come before this line");
+    }
+    return line->guests->program;
+}
+
+/* ---- which nodes ------------------------------------------------------------------------------------------------------- */
+
+static int take_name(struct scenario_line *line, const struct program_names *names, const char *what)
+{
+    uint32_t word = line->next;
+    const char *name = line_take(line, what);
+    int index = line->failed ? -1 : program_find(names, name);
+    if (index < 0) {
+        line_fail_unknown(line, word, what, name, program_name_at, names);
+    }
+    return index;
+}
+
+void scenario_parse_nodes(struct scenario_line *line, struct scenario *scenario)
+{
+    const struct guest_program *program = program_of(line);
+    uint32_t count = (uint32_t)line_take_quantity(line, QUANTITY_COUNT, 1, GUEST_NODES_MAX);
+    if (line->failed) {
+        return;
+    }
+    struct guest_roster *roster = &scenario->guests.roster;
+    int role = take_name(line, &program->roles, "role");
+    for (uint32_t i = 0; i < roster->count; i++) {
+        if (roster->seats[i].role == role) {
+            line_fail(line, 0, "an earlier line already gives the number of nodes with this role");
+        }
+    }
+    if (roster->count + count > GUEST_NODES_MAX) {
+        line_fail(line, 0, "more than %d nodes", GUEST_NODES_MAX);
+    }
+    for (uint32_t i = 0; i < count && !line->failed; i++) {
+        struct guest_seat *seat = &roster->seats[roster->count++];
+        *seat = (struct guest_seat){.role = (uint8_t)role, .place = (uint8_t)i};
+        g_snprintf(seat->name, sizeof seat->name, "%.16s-%u", program->roles.items[role], i + 1);
+    }
+}
+
+/* ---- what they are asked for ------------------------------------------------------------------------------------------- */
+
+/* Takes a mark off the end of a word: it ends a part of the line. */
+static bool strip_mark(struct scenario_line *line, uint32_t word, char mark)
+{
+    const char *text = word < line->count ? line->words[word].text : "";
+    size_t length = strlen(text);
+    if (length == 0 || text[length - 1] != mark) {
+        return false;
+    }
+    line->words[word].text = g_string_chunk_insert_len(line->storage, text, (gssize)length - 1);
+    return true;
+}
+
+/* Whom: the words before the colon or `every`. */
+static struct node_set take_asked(struct scenario_line *line, bool *is_over)
+{
+    struct node_set set = {{0}};
+    const struct guest_roster *roster = &line->guests->roster;
+    uint32_t word = line->next;
+    *is_over = strip_mark(line, word, ':') || strip_mark(line, word + 1, ':');
+    struct selector selector;
+    if (!scenario_read_guest(line, &selector) || selector.kind == SELECT_GUESTS_IN_STATE) {
+        line_fail(line, word, "expected a target, such as '%s'", line->guests->program->roles.items[0]);
+        return set;
+    }
+    for (uint32_t i = 0; i < roster->count; i++) {
+        bool is_meant = selector.kind == SELECT_GUEST ? i == selector.number : roster->seats[i].role == selector.number;
+        if (is_meant) {
+            node_set_add(&set, i);
+        }
+    }
+    return set;
+}
+
+/* An argument, its alternatives joined again. */
+static bool take_argument(struct scenario_line *line, GString *text)
+{
+    bool is_last = strip_mark(line, line->next, ',');
+    g_string_append_printf(text, "%s%s", text->len > 0 ? " " : "", line_take(line, "an argument"));
+    while (!is_last && line_accept(line, "|")) {
+        is_last = strip_mark(line, line->next, ',');
+        g_string_append_printf(text, "|%s", line_take(line, "an alternative"));
+    }
+    return is_last;
+}
+
+static void take_wish(struct scenario_line *line, struct ask *ask)
+{
+    GString *text = g_string_new(NULL);
+    bool is_last = strip_mark(line, line->next, ',');
+    int operation = take_name(line, &line->guests->program->operations, "operation");
+    uint32_t word = line->next;
+    while (!is_last && line_peek(line) != NULL) {
+        is_last = take_argument(line, text);
+    }
+    if (text->len >= ASK_OCTETS_MAX) {
+        line_fail(line, word, "the arguments are longer than %u octets", ASK_OCTETS_MAX - 1);
+    } else if (ask->count == ASK_ERRANDS_MAX) {
+        line_fail(line, word, "more than %u operations", ASK_ERRANDS_MAX);
+    } else if (!line->failed) {
+        struct errand *errand = &ask->errands[ask->count++];
+        errand->operation = operation;
+        g_strlcpy(errand->arguments, text->str, sizeof errand->arguments);
+    }
+    g_string_free(text, TRUE);
+}
+
+void scenario_parse_ask(struct scenario_line *line, struct scenario *scenario)
+{
+    struct scenario_guests *guests = &scenario->guests;
+    struct ask ask = {0};
+    if (program_of(line) == NULL) {
+        return;
+    }
+    bool is_over;
+    struct node_set asked = take_asked(line, &is_over);
+    if (!is_over && line_accept(line, "every")) {
+        is_over = strip_mark(line, line->next, ':');
+        struct span pause = line_take_span(line);
+        ask.is_endless = true;
+        ask.pause_least_ns = pause.least;
+        ask.pause_most_ns = pause.most;
+    }
+    if (!is_over) {
+        line_fail(line, line->next, "expected a colon and the operations");
+    }
+    do {
+        take_wish(line, &ask);
+    } while (line_peek(line) != NULL);
+    if (guests->ask_count == GUEST_ASKS_MAX) {
+        line_fail(line, 0, "more than %u lines with 'ask'", GUEST_ASKS_MAX);
+    }
+    for (uint32_t i = 0; i < line->guests->roster.count && !line->failed; i++) {
+        if (node_set_has(&asked, i) && guests->ask_of[i] != 0) {
+            line_fail(line, 0, "an earlier line already has operations for '%s'", line->guests->roster.seats[i].name);
+        } else if (node_set_has(&asked, i)) {
+            guests->ask_of[i] = (uint8_t)(guests->ask_count + 1);
+        }
+    }
+    if (!line->failed) {
+        guests->asks[guests->ask_count++] = ask;
+    }
+}
+
+/* ---- what must hold ---------------------------------------------------------------------------------------------------- */
+
+/* Its number; complains of a name that the protocol does not have. */
+static int32_t check_observation(struct scenario_line *line, const struct rule_name *name)
+{
+    const struct guest_program *program = line->guests->program;
+    const char *known;
+    for (int32_t type = OBSERVE_GUEST_FIRST; (known = program_observation_name(program, type)) != NULL; type++) {
+        if (strcmp(known, name->text) == 0) {
+            return type;
+        }
+    }
+    line_fail_unknown(line, name->word, "observation", name->text, program_name_at, &program->observations);
+    return OBSERVE_GUEST_FIRST;
+}
+
+static void check_field(struct scenario_line *line, const struct rule_name *name, int32_t observation)
+{
+    const char *fields = program_observation_fields(line->guests->program, observation);
+    char **names = g_strsplit(fields, ", ", -1);
+    if (name->text[0] != '\0' && !g_strv_contains((const char *const *)names, name->text)) {
+        line_fail_unknown(line, name->word, "field", name->text, name_in_strings, names);
+    }
+    g_strfreev(names);
+}
+
+/* The model is one that the checker has, and knows something that users ask for. */
+static void check_model(struct scenario_line *line, const struct rule_name *model)
+{
+    const struct scenario_vocabulary *vocabulary = line->vocabulary;
+    const struct program_names *asked = &line->guests->program->operations;
+    const char *name = NULL;
+    if (vocabulary->models == NULL || line->failed) {
+        return;
+    }
+    for (size_t i = 0; (name = vocabulary->models(NULL, i)) != NULL && strcmp(name, model->text) != 0; i++) {
+    }
+    if (name == NULL) {
+        line_fail_unknown(line, model->word, "model", model->text, vocabulary->models, NULL);
+        return;
+    }
+    GString *known = g_string_new(NULL);
+    bool fits = false;
+    for (size_t i = 0; (name = vocabulary->operations(model->text, i)) != NULL; i++) {
+        fits = fits || program_find(asked, name) >= 0;
+        g_string_append_printf(known, "%s%s", i == 0 ? "" : ", ", name);
+    }
+    if (!fits) {
+        line_fail(line, model->word, "the model '%s' knows the operations %s, and the protocol has none of them",
+                  model->text, known->str);
+    }
+    g_string_free(known, TRUE);
+}
+
+void scenario_parse_always(struct scenario_line *line, struct scenario *scenario)
+{
+    struct rule rule;
+    if (program_of(line) == NULL) {
+        return;
+    }
+    rule_read(line, &rule);
+    if (++scenario->guests.rule_count > RULES_MAX) {
+        line_fail(line, 0, "more than %u rules", RULES_MAX);
+    }
+    if (rule.kind == RULE_LINEARIZABLE || rule.kind == RULE_SEQUENTIAL) {
+        check_model(line, &rule.other);
+        return;
+    }
+    if (line->failed || rule.kind == RULE_ANSWERED) {
+        return;
+    }
+    int32_t observation = check_observation(line, &rule.observation);
+    check_field(line, &rule.key, observation);
+    check_field(line, &rule.field, observation);
+    if (rule.kind == RULE_EXCLUDES || rule.kind == RULE_LEADS_TO) {
+        check_field(line, &rule.key, check_observation(line, &rule.other));
+    }
+}
+
+/* ---- targets ----------------------------------------------------------------------------------------------------------- */
+
+/* "clients" for "client". */
+static bool is_plural(const char *word, const char *name)
+{
+    size_t length = strlen(name);
+    return strncmp(word, name, length) == 0 && strcmp(word + length, "s") == 0;
+}
+
+static bool find_word(const struct program_names *names, const char *word, uint32_t *index, bool *is_many)
+{
+    for (*index = 0; *index < names->count; (*index)++) {
+        *is_many = is_plural(word, names->items[*index]);
+        if (*is_many || strcmp(word, names->items[*index]) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static int seat_of(const struct guest_roster *roster, uint32_t role, uint64_t number)
+{
+    for (uint32_t i = 0; i < roster->count; i++) {
+        if (roster->seats[i].role == role && roster->seats[i].place + 1U == number) {
+            return (int)i;
+        }
+    }
+    return -1;
+}
+
+static bool read_numbered(struct scenario_line *line, struct selector *selector)
+{
+    uint32_t word = line->next;
+    const char *next = line_peek(line);
+    guint64 number;
+    if (next == NULL || !g_ascii_string_to_unsigned(next, 10, 1, GUEST_NODES_MAX, &number, NULL)) {
+        return false;
+    }
+    line->next++;
+    int seat = seat_of(&line->guests->roster, selector->number, number);
+    if (seat < 0) {
+        line_fail(line, word, "there is no such node");
+    }
+    *selector = (struct selector){SELECT_GUEST, (uint32_t)MAX(seat, 0)};
+    return true;
+}
+
+bool scenario_read_guest(struct scenario_line *line, struct selector *selector)
+{
+    const struct scenario_guests *guests = line->guests;
+    const char *word = line_peek(line);
+    if (guests == NULL || guests->program == NULL || word == NULL) {
+        return false;
+    }
+    for (uint32_t i = 0; i < guests->roster.count; i++) {
+        if (strcmp(guests->roster.seats[i].name, word) == 0) {
+            *selector = (struct selector){SELECT_GUEST, i};
+            line->next++;
+            return true;
+        }
+    }
+    uint32_t start = line->next;
+    bool is_any = line_accept(line, "any");
+    word = line_peek(line);
+    bool is_many = false;
+    uint32_t index = 0;
+    if (word != NULL && find_word(&guests->program->roles, word, &index, &is_many)) {
+        line->next++;
+        *selector = (struct selector){is_many ? SELECT_GUESTS : SELECT_ANY_GUEST, index};
+        return is_many || is_any || read_numbered(line, selector) || !line->failed;
+    }
+    if (word != NULL && find_word(&guests->program->states, word, &index, &is_many)) {
+        line->next++;
+        *selector = (struct selector){is_many ? SELECT_GUESTS_IN_STATE : SELECT_ANY_GUEST_IN_STATE, index};
+        return true;
+    }
+    line->next = start;
+    return false;
+}
+
+/* ---- together with ZooKeeper ------------------------------------------------------------------------------------------- */
+
+bool scenario_is_mixed(const struct scenario *scenario)
+{
+    return scenario->guests.program != NULL && scenario->settings.given[SETTING_SERVERS];
+}
+
+bool scenario_guest_serves(const struct scenario_guests *guests, uint32_t seat)
+{
+    uint8_t role = guests->roster.seats[seat].role;
+    bool is_asked = false;
+    for (uint32_t i = 0; i < guests->roster.count; i++) {
+        is_asked = is_asked || (guests->roster.seats[i].role == role && guests->ask_of[i] != 0);
+    }
+    return role == guests->roster.seats[0].role || !is_asked;
+}
+
+/* ---- mistakes and settings --------------------------------------------------------------------------------------------- */
+
+static bool switch_on(const struct guest_program *program, const char *name, struct scenario *scenario)
+{
+    int mistake = program == NULL ? -1 : program_find(&program->mistakes, name);
+    if (mistake >= 0) {
+        scenario->guests.mistakes |= UINT64_C(1) << mistake;
+    }
+    return mistake >= 0;
+}
+
+bool scenario_take_mistake(const struct scenario_line *line, const char *name, struct scenario *scenario)
+{
+    return switch_on(line->guests->program, name, scenario);
+}
+
+bool scenario_take_guest_setting(struct scenario_line *line, const char *name, struct scenario *scenario)
+{
+    const struct guest_program *program = line->guests->program;
+    int setting = program == NULL ? -1 : program_find(&program->settings, name);
+    if (setting >= 0) {
+        scenario->guests.settings[setting] = line_take_quantity(line, QUANTITY_COUNT, INT64_MIN / 2, INT64_MAX / 2);
+    }
+    return setting >= 0;
+}
+
+static void say_in_text(struct scenario *scenario, const char *statement, const char *name, const char *value)
+{
+    char *text = g_strdup_printf("%s\n%s %s %s\n", scenario->text, statement, name, value);
+    g_free(scenario->text);
+    scenario->text = text;
+}
+
+bool scenario_guests_add_flaw(struct scenario *scenario, const char *name)
+{
+    bool ok = switch_on(scenario->guests.program, name, scenario);
+    if (ok) {
+        say_in_text(scenario, "flaw", name, "");
+    }
+    return ok;
+}
+
+bool scenario_guests_set(struct scenario *scenario, const char *name, const char *value)
+{
+    const struct guest_program *program = scenario->guests.program;
+    int setting = program == NULL ? -1 : program_find(&program->settings, name);
+    gint64 number;
+    bool ok = setting >= 0 && g_ascii_string_to_signed(value, 10, INT64_MIN, INT64_MAX, &number, NULL);
+    if (ok) {
+        scenario->guests.settings[setting] = number;
+        say_in_text(scenario, "set", name, value);
+    }
+    return ok;
+}
+
+void scenario_guests_print_mistakes(const struct scenario_guests *guests, GString *out)
+{
+    for (uint32_t i = 0; guests->program != NULL && i < guests->program->mistakes.count; i++) {
+        if ((guests->mistakes >> i & 1U) != 0) {
+            g_string_append_printf(out, " %s", guests->program->mistakes.items[i]);
+        }
+    }
+}
+
+char *scenario_guests_text(const struct scenario *scenario)
+{
+    char **lines = g_strsplit(scenario->text, "\n", -1);
+    for (char **line = lines; scenario->guests.program != NULL && *line != NULL; line++) {
+        const char *start = *line + strspn(*line, " \t");
+        if (strncmp(start, "protocol", 8) == 0 && strchr(" \t", start[8]) != NULL) {
+            g_free(*line);
+            *line = g_strdup_printf("protocol %s", scenario->guests.program->full_path);
+        }
+    }
+    char *text = g_strjoinv("\n", lines);
+    g_strfreev(lines);
+    return text;
+}

@@ -1,0 +1,31 @@
+/* seen_step.h -- All that the referee sees of one step, when it is over. */
+#ifndef SIM_STEP_CHECKS_SEEN_STEP_H
+#define SIM_STEP_CHECKS_SEEN_STEP_H
+
+#include "protocol/base/arena.h"
+#include "protocol/node.h"
+#include "sim/record/misstep.h"
+#include "sim/world/world.h"
+
+struct seen_step {
+    const struct world *world;
+    uint32_t index;
+    const struct node *node; /* for its deadlines */
+    const struct arena *memory;
+    const struct input *input;
+    const struct output *outputs;
+    size_t count;
+};
+
+/* The id of whoever is at the other end of a connection that it has, or opens in this step; 0: nobody. */
+server_id_t seen_step_receiver(const struct seen_step *step, conn_id conn);
+
+/* The first misstep stays. */
+static inline void misstep_unless(enum misstep *found, bool is_kept, enum misstep misstep)
+{
+    if (!is_kept && *found == MISSTEP_NONE) {
+        *found = misstep;
+    }
+}
+
+#endif

@@ -1,0 +1,387 @@
+#include "sim/step_checks/trials.h"
+
+#include <glib.h>
+
+#include "protocol/commit/commit_log.h"
+#include "protocol/commit/commit_message.h"
+#include "protocol/commit/participant.h"
+#include "protocol/outputs.h"
+#include "protocol/server/server.h"
+#include "protocol/wire/frame.h"
+#include "protocol/wire/notification.h"
+#include "protocol/wire/packet.h"
+#include "sim/world/region.h"
+
+#define MEMORY_MAX (UINT64_C(1) << 20) /* of a node that is worth copying */
+#define MESSAGE_MAX 2048
+#define DEADLINES_MAX 256U
+#define UNKNOWN_SERVER 1000
+#define UNKNOWN_XID 0x7ffffff0
+#define FAR_AHEAD 0x7ffffff0 /* a counter that no leader has got to */
+
+static const uint8_t noise[32] = {0xff, 0xff, 0xff, 0xf0, 0xff, 0xff, 0xff, 0xf0,
+                                  0xff, 0xff, 0xff, 0xf0, 0xff, 0xff, 0xff, 0xf0};
+
+struct trial {
+    const struct world *world;
+    uint32_t index;
+    struct input input;
+    const struct client_sheet *client; /* whose rules hold in it, too; or NULL */
+};
+
+static bool is_due(struct trials *trials, const struct world *world, uint32_t index, size_t number)
+{
+    uint8_t *chances = &trials->chances[number];
+    return *chances <= trials->patience && world->nodes[index].region->used <= MEMORY_MAX &&
+           (*chances)++ == trials->patience;
+}
+
+static enum misstep look_at_outcome(const struct trial *trial)
+{
+    const struct world_node *node = &trial->world->nodes[trial->index];
+    const struct outputs *outputs = trial->world->outputs;
+    bool has_hung_up = false;
+    for (const struct output *output = outputs->items; output < outputs->items + outputs->count; output++) {
+        if (output->type == OUTPUT_EXIT) {
+            return MISSTEP_NONE;
+        }
+        has_hung_up = has_hung_up || (output->type == OUTPUT_CLOSE && trial->input.type == INPUT_RECEIVED &&
+                                      output->close.conn == trial->input.received.conn);
+    }
+    node_check(node->node);
+    if (!has_hung_up) {
+        return MISSTEP_CREDULITY;
+    }
+    if (trial->client == NULL) {
+        return MISSTEP_NONE;
+    }
+    struct client_sheet sheet = *trial->client;
+    struct seen_step step = {trial->world,  trial->index,   node->node,    node->region,
+                             &trial->input, outputs->items, outputs->count};
+    return client_rules_judge(&sheet, &step);
+}
+
+static enum misstep make_trial(struct trial trial)
+{
+    const struct world_node *node = &trial.world->nodes[trial.index];
+    uint64_t octets = node->region->used;
+    void *saved = g_malloc(octets);
+    region_save(node->region, saved);
+    outputs_clear(trial.world->outputs);
+    node_step(node->node, &trial.input, trial.world->outputs);
+    enum misstep misstep = look_at_outcome(&trial);
+    region_copy(node->region, saved, octets);
+    g_free(saved);
+    return misstep;
+}
+
+static enum misstep try_message(struct trial trial, struct bytes message)
+{
+    trial.input.received.octets = message;
+    return make_trial(trial);
+}
+
+/* ---- between servers ---- */
+
+enum spoiling {
+    SPOIL_ALL,        /* it is no packet */
+    SPOIL_TYPE,       /* that of a packet which cannot come now */
+    SPOIL_DATA,       /* too short */
+    SPOIL_ZXID,       /* of another epoch */
+    SPOIL_TWICE,      /* it comes again */
+    SPOIL_COMMIT,     /* before it comes the COMMIT of what nobody proposed */
+    SPOIL_ACTIVATION, /* the same for a configuration */
+};
+
+enum addressee {
+    TO_LEADER,
+    TO_LEARNER,
+    TO_FIXED,    /* a learner whose role cannot change, so that it is sent nothing that it overlooks */
+    TO_FOLLOWER, /* the same, with a vote */
+};
+
+static const struct packet_trial {
+    enum addressee addressee;
+    enum packet_type type;
+    enum spoiling spoiling;
+} packet_trials[] = {
+    {TO_LEADER, PACKET_FOLLOWERINFO, SPOIL_TYPE},
+    {TO_LEADER, PACKET_FOLLOWERINFO, SPOIL_DATA},
+    {TO_LEADER, PACKET_ACKEPOCH, SPOIL_TYPE},
+    {TO_LEADER, PACKET_ACKEPOCH, SPOIL_DATA},
+    {TO_LEADER, PACKET_REQUEST, SPOIL_ALL},
+    {TO_LEADER, PACKET_REQUEST, SPOIL_DATA},
+    {TO_LEADER, PACKET_REVALIDATE, SPOIL_DATA},
+    {TO_LEARNER, PACKET_LEADERINFO, SPOIL_TYPE},
+    {TO_LEARNER, PACKET_DIFF, SPOIL_TYPE},
+    {TO_LEARNER, PACKET_NEWLEADER, SPOIL_TYPE},
+    {TO_LEARNER, PACKET_NEWLEADER, SPOIL_ZXID},
+    {TO_LEARNER, PACKET_NEWLEADER, SPOIL_ACTIVATION},
+    {TO_LEARNER, PACKET_UPTODATE, SPOIL_COMMIT},
+    {TO_LEARNER, PACKET_NEWLEADER, SPOIL_COMMIT},
+    {TO_LEARNER, PACKET_PING, SPOIL_ALL},
+    {TO_LEARNER, PACKET_REVALIDATE, SPOIL_DATA},
+    {TO_LEARNER, PACKET_COMMITANDACTIVATE, SPOIL_DATA},
+    {TO_FIXED, PACKET_PROPOSAL, SPOIL_DATA},
+    {TO_FIXED, PACKET_PROPOSAL, SPOIL_TWICE},
+    {TO_FIXED, PACKET_INFORM, SPOIL_TWICE},
+    {TO_FOLLOWER, PACKET_REVALIDATE, SPOIL_COMMIT},
+};
+
+enum {
+    TRIAL_OF_VOTE = G_N_ELEMENTS(packet_trials),
+    TRIAL_OF_PREFACE,
+    TRIAL_OF_STRANGER,
+    TRIAL_OF_DOUBLE, /* who has the id of the server itself */
+    TRIAL_OF_SITE,
+    TRIAL_OF_CLIENT_FIRST,
+};
+
+static void spoil(struct jute_writer *writer, const struct packet_trial *trial, struct quorum_packet packet)
+{
+    static const uint8_t leader[8] = {[7] = 1};
+    struct quorum_packet before = {PACKET_COMMIT, zxid_make(INT32_MAX, FAR_AHEAD), bytes_null(), id_list_null()};
+    switch (trial->spoiling) {
+    case SPOIL_ALL:
+        jute_write_raw(writer, (struct bytes){noise, sizeof noise});
+        return;
+    case SPOIL_TYPE:
+        packet.type = trial->addressee == TO_LEADER ? PACKET_LEADERINFO : PACKET_UPTODATE;
+        break;
+    case SPOIL_DATA:
+        packet.data = (struct bytes){noise, 1};
+        break;
+    case SPOIL_ZXID:
+        packet.zxid += zxid_make(1, 0);
+        break;
+    case SPOIL_TWICE:
+        packet_write(writer, &packet);
+        break;
+    case SPOIL_ACTIVATION:
+        before = (struct quorum_packet){PACKET_COMMITANDACTIVATE, before.zxid, {leader, sizeof leader}, id_list_null()};
+        packet_write(writer, &before);
+        break;
+    case SPOIL_COMMIT:
+        packet_write(writer, &before);
+        break;
+    }
+    packet_write(writer, &packet);
+}
+
+/* A learner that writes to its disk reads later, and meanwhile expects nothing of its leader. */
+static bool listens(const struct node *node)
+{
+    struct deadline armed[DEADLINES_MAX];
+    size_t count = node_deadlines(node, armed, DEADLINES_MAX);
+    for (size_t i = 0; i < count && i < DEADLINES_MAX; i++) {
+        if (armed[i].timer == TIMER_LEARNER_READ) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_addressee(const struct world_node *node, conn_id conn, enum addressee addressee)
+{
+    bool is_fixed = !((const struct server_config *)node->config)->reconfig_enabled;
+    if ((conn & CONN_DIALED) == 0) {
+        return addressee == TO_LEADER;
+    }
+    return addressee == TO_LEARNER ||
+           (is_fixed && (addressee == TO_FIXED || (addressee == TO_FOLLOWER && !node->is_observer)));
+}
+
+/* Most packets are of a type that has no trial, or no more: those need not be read. */
+static bool is_spent(struct trials *trials, struct bytes octets)
+{
+    uint32_t type = bytes_size(octets) < sizeof type ? 0 : jute_load32(octets.data);
+    uint32_t bit = type < 32 ? UINT32_C(1) << type : 1;
+    for (size_t i = 0; i < G_N_ELEMENTS(packet_trials) && (trials->spent_packets & bit) == 0; i++) {
+        if ((uint32_t)packet_trials[i].type == type && trials->chances[i] <= trials->patience) {
+            return false;
+        }
+    }
+    trials->spent_packets |= bit;
+    return true;
+}
+
+static enum misstep try_packet(struct trials *trials, struct trial trial)
+{
+    const struct world_node *node = &trial.world->nodes[trial.index];
+    struct bytes octets = trial.input.received.octets;
+    struct quorum_packet packet;
+    size_t consumed = 0;
+    enum misstep found = MISSTEP_NONE;
+    if (octets.length > MESSAGE_MAX / 4 ||
+        packet_find(octets.data, bytes_size(octets), MESSAGE_MAX, &packet, &consumed) != DECODE_COMPLETE ||
+        consumed != bytes_size(octets)) {
+        return found;
+    }
+    for (size_t i = 0; i < G_N_ELEMENTS(packet_trials) && found == MISSTEP_NONE; i++) {
+        const struct packet_trial *of = &packet_trials[i];
+        if ((int32_t)of->type == packet.type && is_addressee(node, trial.input.received.conn, of->addressee) &&
+            is_due(trials, trial.world, trial.index, i) && (of->addressee == TO_LEADER || listens(node->node))) {
+            uint8_t message[MESSAGE_MAX];
+            struct jute_writer writer = jute_writer_of(message, sizeof message);
+            spoil(&writer, of, packet);
+            found = try_message(trial, jute_written(&writer, 0));
+        }
+    }
+    return found;
+}
+
+static enum misstep try_preface(struct trial trial, server_id_t server)
+{
+    uint8_t message[MESSAGE_MAX];
+    struct jute_writer writer = jute_writer_of(message, sizeof message);
+    election_preface_write(&writer, &(struct election_preface){PREFACE_PROTOCOL, server, bytes_of("zksim:3888")});
+    return try_message(trial, jute_written(&writer, 0));
+}
+
+/* A preface begins with a negative number, a vote with its length. */
+static enum misstep try_election(struct trials *trials, struct trial trial)
+{
+    bool is_preface = trial.input.received.octets.length > 0 && trial.input.received.octets.data[0] != 0;
+    if (is_due(trials, trial.world, trial.index, is_preface ? TRIAL_OF_PREFACE : TRIAL_OF_VOTE)) {
+        return try_message(trial, (struct bytes){noise, sizeof noise});
+    }
+    if (is_preface && is_due(trials, trial.world, trial.index, TRIAL_OF_STRANGER)) {
+        return try_preface(trial, UNKNOWN_SERVER);
+    }
+    if (is_preface && is_due(trials, trial.world, trial.index, TRIAL_OF_DOUBLE)) {
+        return try_preface(trial, trial.world->nodes[trial.index].server);
+    }
+    return MISSTEP_NONE;
+}
+
+enum misstep trials_of_server(struct trials *trials, const struct world *world, uint32_t index,
+                              const struct input *input)
+{
+    uint32_t connection = network_find(&world->network, index, input->received.conn);
+    enum channel channel =
+        connection == CONNECTION_NONE ? CHANNEL_CLIENT : world->network.connections[connection].channel;
+    if (channel != CHANNEL_ELECTION && (channel != CHANNEL_QUORUM || is_spent(trials, input->received.octets))) {
+        return MISSTEP_NONE;
+    }
+    struct trial trial = {.world = world, .index = index, .input = *input};
+    return channel == CHANNEL_ELECTION ? try_election(trials, trial) : try_packet(trials, trial);
+}
+
+/* ---- to a client ---- */
+
+enum nonsense {
+    NONSENSE_SHORT_WELCOME,
+    NONSENSE_SHORT_PASSWORD,
+    NONSENSE_NO_FRAME,
+    NONSENSE_SHORT_REPLY,
+    NONSENSE_UNASKED,     /* a reply while it awaits none */
+    NONSENSE_OUT_OF_TURN, /* and while it awaits another */
+    NONSENSE_SHORT_EVENT,
+    NONSENSE_ODD_EVENT,
+    NONSENSE_NOWHERE,   /* an event without a path */
+    NONSENSE_DISBELIEF, /* no nonsense, but no simulated client lies about who it is */
+    NONSENSE_COUNT,
+};
+
+_Static_assert(TRIAL_OF_CLIENT_FIRST + NONSENSE_COUNT <= TRIALS_MAX, "a place for each");
+
+static bool suits(enum nonsense nonsense, const struct client_sheet *sheet)
+{
+    if (nonsense <= NONSENSE_SHORT_PASSWORD) {
+        return sheet->line == LINE_GREETED;
+    }
+    return sheet->line == LINE_ACCEPTED &&
+           nonsense != (sheet->unanswered == 0 ? NONSENSE_OUT_OF_TURN : NONSENSE_UNASKED);
+}
+
+static void write_nonsense(struct jute_writer *writer, enum nonsense nonsense)
+{
+    if (nonsense == NONSENSE_NO_FRAME) {
+        jute_write_raw(writer, (struct bytes){noise, sizeof noise});
+        return;
+    }
+    size_t mark = frame_begin(writer);
+    if (nonsense == NONSENSE_SHORT_WELCOME || nonsense == NONSENSE_SHORT_REPLY) {
+        jute_write_int32(writer, XID_PING);
+    } else if (nonsense == NONSENSE_SHORT_PASSWORD) {
+        connect_response_write(writer, &(struct connect_response){
+                                           .timeout_ms = 1000, .session = 1, .password = {noise, PASSWORD_LENGTH - 1}});
+    } else if (nonsense == NONSENSE_UNASKED || nonsense == NONSENSE_OUT_OF_TURN) {
+        reply_header_write(writer, (struct reply_header){.xid = UNKNOWN_XID});
+    } else if (nonsense == NONSENSE_DISBELIEF) {
+        reply_header_write(writer, (struct reply_header){.xid = XID_AUTH, .error = ZAUTHFAILED});
+    } else {
+        reply_header_write(writer, (struct reply_header){.xid = XID_NOTIFICATION, .zxid = -1});
+    }
+    if (nonsense == NONSENSE_ODD_EVENT || nonsense == NONSENSE_NOWHERE) {
+        bool is_odd = nonsense == NONSENSE_ODD_EVENT;
+        watcher_event_write(
+            writer, &(struct watcher_event){.type = is_odd ? EVENT_NODE_CHILDREN_CHANGED + 1 : EVENT_NODE_CREATED,
+                                            .path = is_odd ? bytes_of("/") : bytes_null()});
+    }
+    frame_end(writer, mark);
+}
+
+enum misstep trials_of_client(struct trials *trials, const struct world *world, uint32_t index,
+                              const struct input *input, const struct client_sheet *sheet)
+{
+    enum misstep found = MISSTEP_NONE;
+    for (enum nonsense nonsense = 0; nonsense < NONSENSE_COUNT && found == MISSTEP_NONE; nonsense++) {
+        if (input->received.conn == sheet->conn && suits(nonsense, sheet) &&
+            is_due(trials, world, index, TRIAL_OF_CLIENT_FIRST + (size_t)nonsense)) {
+            uint8_t message[MESSAGE_MAX];
+            struct jute_writer writer = jute_writer_of(message, sizeof message);
+            write_nonsense(&writer, nonsense);
+            found = try_message((struct trial){.world = world, .index = index, .input = *input, .client = sheet},
+                                jute_written(&writer, 0));
+        }
+    }
+    return found;
+}
+
+/* ---- to a site ---- */
+
+enum misstep trials_of_site(struct trials *trials, const struct world *world, uint32_t index, const struct input *input)
+{
+    const struct participant_config *config = world->nodes[index].config;
+    struct trial trial = {.world = world, .index = index, .input = *input};
+    struct commit_message real;
+    if (!is_due(trials, world, index, TRIAL_OF_SITE) || !commit_message_read(input->received.octets, &real)) {
+        return MISSTEP_NONE;
+    }
+    struct commit_message wrong[] = {real, real, real, real, real, real, real};
+    wrong[0].sender = 0;
+    wrong[1].sender = config->site;
+    wrong[2].sender = config->sites + 1;
+    wrong[3].transaction++;
+    wrong[4].type = COMMIT_MESSAGE_NONE;
+    wrong[5].type = COMMIT_MESSAGE_TYPE_COUNT;
+    wrong[6].value = COMMIT_STATE_COUNT;
+    enum misstep found = try_message(trial, (struct bytes){noise, sizeof noise});
+    for (size_t i = 0; i < G_N_ELEMENTS(wrong) && found == MISSTEP_NONE; i++) {
+        uint8_t message[MESSAGE_MAX];
+        struct jute_writer writer = jute_writer_of(message, sizeof message);
+        commit_message_write(&writer, &wrong[i]);
+        found = try_message(trial, jute_written(&writer, 0));
+    }
+    return found;
+}
+
+enum misstep trials_of_site_log(const struct world *world, uint32_t index, const struct input *input)
+{
+    const struct participant_config *config = world->nodes[index].config;
+    struct trial trial = {.world = world, .index = index, .input = *input};
+    uint8_t log[2 * COMMIT_RECORD_OCTETS];
+    struct disk_file file = {.name = commit_log_file(), .octets = log, .length = sizeof log};
+    trial.input.boot.disk = (struct disk_image){&file, 1};
+    enum misstep found = MISSTEP_NONE;
+    /* A flipped bit, a record of another transaction, and a state that cannot come first. */
+    for (int damage = 0; damage < 3 && found == MISSTEP_NONE; damage++) {
+        struct jute_writer writer = jute_writer_of(log, sizeof log);
+        commit_record_write(&writer, damage == 2 ? COMMIT_COMMITTED : COMMIT_WAIT, config->transaction + (damage == 1));
+        commit_record_write(&writer, COMMIT_ABORTED, config->transaction);
+        log[COMMIT_RECORD_OCTETS - 1] ^= damage == 0;
+        found = make_trial(trial);
+    }
+    return found;
+}

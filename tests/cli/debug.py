@@ -1,0 +1,97 @@
+#!/usr/bin/python3
+"""tests/cli/debug.py ZKSIM: time travel: wherever one comes from, the world at an instant is the same."""
+import os
+import re
+import subprocess
+import sys
+import tempfile
+
+ZKSIM = os.path.abspath(sys.argv[1])
+TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+FLAWED = ["chaos", "--seed", "2", "--flaw", "elect-older-zxid"]
+
+
+def check(condition, what):
+    if not condition:
+        raise AssertionError(what)
+
+
+def zksim(*arguments, typed=(), status=0):
+    done = subprocess.run([ZKSIM, *arguments], cwd=TOP, input="".join(line + "\n" for line in typed), capture_output=True, text=True,
+                          timeout=300, check=False)
+    check(done.returncode == status, f"{arguments}: {done.returncode} {done.stderr}")
+    return done.stdout if status == 0 else done.stderr
+
+
+def debug(arguments, *typed):
+    """The answers, one for each line that is typed, behind what was said first."""
+    return re.split(r"^[0-9.]+ s> .*\n", zksim("debug", *arguments, typed=typed), flags=re.MULTILINE)
+
+
+def test_same_world(_):
+    """Forwards, backwards, step by step, by time or by number: the same state."""
+    ways = (["goto 12.5s"], ["goto 70s", "goto 12.5s"], ["goto start", "goto 12.5s"], ["goto 12.5s", "back 300", "step 300"],
+            ["goto 12.5s", "step 7", "back 7"], ["goto end", "back to fault", "goto 12.5s"])
+    worlds = {debug(FLAWED, *way, "show")[-2] for way in ways}
+    check(len(worlds) == 1 and "server-3" in worlds.pop(), f"{len(worlds) + 1} different worlds")
+
+
+def test_violation(_):
+    """It begins where the violation is; what led there can be seen."""
+    said, why, log, tree = debug(FLAWED, "why", "log server 1", "tree /mixed/counter on server 2", "quit")[:4]
+    truncated = re.search(r"(server-\d) truncated (0x\w+)", said)
+    check(truncated, said)
+    check(f"{truncated[1]} gets NEWLEADER zxid=0x600000000 from server-1" in why.splitlines()[-1], why)
+    check(f"zxid={truncated[2]}" in log.splitlines()[-1], log)
+    check(re.search(r'^/mixed/counter/count = "\d+", version \d+', tree, re.MULTILINE), tree)
+
+
+def test_search(_):
+    answers = debug(["3pc-partition"], "goto start", "next fault", 'next "do commit"', "next", 'back to "can-commit"', "next nobody says this",
+                    "why B", "in flight")
+    check("fault: partition coordinator A | B C D" in answers[2], answers[2])
+    check("sends do-commit tx=1 from=1 to A" in answers[3] and "do-commit" in answers[4] and answers[3] != answers[4], f"{answers[3:5]}")
+    check("can-commit" in answers[5] and "no later nobody says this" in answers[6], f"{answers[5:7]}")
+    check("coordinator -> B commit: precommit" in debug(["3pc-partition"], "in flight")[1], "what the partition holds back")
+
+
+def test_sources(folder):
+    """A history and a schedule lead to the same places as what made them."""
+    history = os.path.join(folder, "h.db")
+    subprocess.run([ZKSIM, "run", *FLAWED, "--set", "tickTime=1s", "--history", history], cwd=TOP, stdout=subprocess.DEVNULL, timeout=300, check=False)
+    check(debug([history], "goto 9s", "show") == debug([*FLAWED, "--set", "tickTime=1s"], "goto 9s", "show"), "the history's world")
+    schedule = os.path.join(TOP, "tests/compat/samples/found.schedule")
+    told = debug([schedule], "goto start", "step 3", "show", "next fault")
+    check("ac-agreement is violated" in told[0] and "coordinator" in told[3] and "fault:" in told[4], f"{told}")
+    empty = os.path.join(folder, "empty.schedule")
+    with open(schedule, encoding="utf-8") as whole, open(empty, "w", encoding="utf-8") as file:
+        file.write(whole.read().split("\nmoves\n")[0].replace("shows ", "# ") + "\nmoves\n")
+    check("not started" in debug([empty], "show", "step", "back")[1], "a run in which nothing happens")
+    check("leave out the options" in zksim("debug", history, "--seed", "2", status=2), "it has a seed")
+
+
+def test_mistakes(_):
+    answers = debug(["calm"], "goto 2s", "fly", "goto tomorrow", "show server 9", "tree /x", "tree /nothing on server 1", "log client 1",
+                    "step -1", "goto start", "back")
+    for answer, want in zip(answers[2:], ("no command", "goto needs", "there is no 'server-9'; there are: server-1", "say whose", "has no /nothing",
+                                          "client-1 is no server", "a number of events", "beginning", "beginning")):
+        check(want in answer, f"want '{want}', got '{answer}'")
+    check("one SCENARIO is needed" in zksim("debug", status=2), "nothing to go through")
+
+
+def test_gdb(_):
+    """It stops right before the event, with the C state at hand."""
+    typed = ["print world->nodes[event->node].name", "print event->kind", "quit"]
+    told = zksim("debug", "3pc-partition", "--break", "50", typed=typed)
+    check("SIGTRAP" in told and '"coordinator"' in told and "EVENT_DISK" in told, told[-600:])
+
+
+def main():
+    tests = [test_same_world, test_violation, test_search, test_sources, test_mistakes, test_gdb]
+    with tempfile.TemporaryDirectory() as folder:
+        for test in tests:
+            test(folder)
+    print(f"debug: {len(tests)} tests passed")
+
+
+main()

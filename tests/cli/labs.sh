@@ -1,0 +1,141 @@
+#!/usr/bin/env bash
+# tests/cli/labs.sh ZKSIM: a lab's solution gets all points, its beginning does not, and its typical mistakes fail the tests that their
+# patches name, and no other.  Then a small class is graded, with submissions that loop, use up memory, do not compile, and are missing.
+# That is tried for two labs and the mistakes of the first; with ZKSIM_SLOW=1 for all, whose solutions also pass every scenario with 200 seeds.
+# What it tries lies in build/labs/LAB/ afterwards: the solution, and each mistake made by its patch.
+set -uo pipefail
+cd "$(dirname "$0")/../.." || exit 1
+zksim=$(realpath "$1")
+source tests/support/expect.sh
+export XDG_CACHE_HOME=$scratch/cache
+labs=$PWD/scenarios/labs
+built=$PWD/build/labs
+rm -rf "$built"
+
+build_submissions() { # LAB: writes a folder for the solution and for each mistake, whose files begin with what is wrong
+    local patch folder
+    mkdir -p "$built/${1##*/}"
+    cp -r "$1/solution" "$built/${1##*/}"
+    for patch in "$1"/mistakes/*.patch; do
+        folder=$built/${1##*/}/$(basename "$patch" .patch)
+        cp -r "$1/solution" "$folder"
+        patch -s -p1 -F0 -d "$folder" < "$patch" || exit
+        sed -i "1s|.*|/* $(head -n 1 "$patch") */|" "$folder"/*.c
+    done
+}
+
+failed_tests() { # FOLDER LAB: prints <the groups of lab.ini whose tests fail, in their order>
+    local json
+    json=$(cd "$1" && "$zksim" lab check --format json)
+    sqlite3 :memory: "SELECT json_extract(value, '\$.points') FROM json_each('${json//\'/\'\'}', '\$.tests')" |
+        paste -d ' ' - <(sed -n 's/^\[\(.*\)\]$/\1/p' "$2/lab.ini" | grep -v '^lab$') | sed -n 's/^0 //p' | paste -sd ' ' | sed 's/.*/<&>/'
+}
+
+try_mistakes() { # LAB
+    local patch
+    for patch in "$1"/mistakes/*.patch; do
+        expect 0 "<$(sed -n 's/^Fails: //p' "$patch")>" failed_tests "$built/${1##*/}/$(basename "$patch" .patch)" "$1"
+    done
+}
+
+try_seeds() { # LAB
+    local scenario own
+    cd "$built/${1##*/}/solution" || exit
+    own=(./*.scn)
+    ! grep -q '^mistaken=' "$1/lab.ini" || own=() # they show the mistakes, not the solution
+    for scenario in "$1"/*.scn "${own[@]}"; do
+        [ ! -e "$scenario" ] || expect 0 "" "$zksim" sweep "$scenario" --strict --seeds 1..200 "-j$(nproc)"
+    done
+    cd "$OLDPWD" || exit
+}
+
+for lab in "$labs"/[0-9]*; do
+    name=$(basename "$lab")
+    build_submissions "$lab"
+    is_slow || [[ $name = [14]-* ]] || continue
+    if is_slow || [[ $name = 1-* ]]; then try_mistakes "$lab"; fi
+    if is_slow; then try_seeds "$lab"; fi
+    expect 0 "100 of 100 points" "$zksim" lab check "$built/$name/solution"
+    expect 0 "which you complete" "$zksim" lab start "${name%%-*}" "$scratch/$name"
+    expect 1 ": fails with seed 1" "$zksim" lab check "$scratch/$name"
+    expect 2 "exists already" "$zksim" lab start "${name%%-*}" "$scratch/$name"
+    expect 0 "Hint 1 of 3" "$zksim" lab hint 1 "${name%%-*}"
+    expect 2 "this lab has 3 hints" "$zksim" lab hint 4 "${name%%-*}"
+done
+
+expect 1 "always sequential kv" "$zksim" lab check "$built/8-caches/loses-patience"
+expect 1 "Nothing went wrong in this run" "$zksim" lab check "$built/4-three-phase-commit/too-early"
+expect 1 "these faults may be used here: partition, isolate, heal" "$zksim" lab check "$built/4-three-phase-commit/kills"
+
+# ---- what a student may have forgotten is named ----
+forgetful=$scratch/forgetful
+mkdir "$forgetful"
+"$zksim" lab start 1 "$forgetful/lab" > /dev/null
+sed -i 's/\.messages = "ask answer"/.timers = "again", .messages = "ask answer"/' "$forgetful/lab/exactly-once.c"
+expect 1 "The timer 'again' was never armed." "$zksim" lab check "$forgetful/lab"
+
+# ---- the lab with a mistake to find: each can be shown by faults alone ----
+given=$labs/9-find-the-flaw
+number=0
+for mistake in "$given"/mistakes/*.patch; do
+    is_slow || [ $number -lt 1 ] || break
+    expect 0 "register.c, which has a mistake" "$zksim" lab start 9 "$scratch/given-$number" --student "$((number + 800))"
+    sed '/^$/,$d' "$given/start/found.scn" | cat - "${mistake%.patch}.faults" > "$scratch/given-$number/found.scn"
+    expect 0 mended failed_tests "$scratch/given-$number" "$given"
+    number=$((number + 1))
+done
+sed -i 's/Your number/My number/' "$scratch/given-0/register.c"
+expect 1 "put that line back" "$zksim" lab check "$scratch/given-0"
+
+# ---- a class ----
+class=$scratch/class
+mkdir -p "$class"/{anna,bert,cleo,dora,emil,gina,=sum,nobody}
+cp "$labs/1-exactly-once/solution/exactly-once.c" "$class/anna"
+cp "$labs/1-exactly-once/start/exactly-once.c" "$class/=sum/exactly-once.c"
+body='ZKSIM_PROTOCOL(.roles = "server client", .messages = "ask", .operations = "append get", .start = start);'
+begin='#include <stdlib.h>
+#include <string.h>
+#include <zksim.h>
+static void start(void) {'
+echo "$begin for (volatile int i = 0;; i++) { } } $body" > "$class/bert/exactly-once.c"
+echo "$begin for (;;) { memset(malloc(1 << 20), 1, 1 << 20); } } $body" > "$class/cleo/exactly-once.c"
+echo "this is no C" > "$class/dora/exactly-once.c"
+echo "$begin fopen(\"/tmp/mine\", \"w\"); } $body" > "$class/emil/exactly-once.c"
+cp -r "$labs/9-find-the-flaw/solution" "$class/fred"
+mkdir -p "$class/hugo"/{__MACOSX,1-exactly-once}
+cp "$labs/1-exactly-once/solution/exactly-once.c" "$class/hugo/1-exactly-once"
+cp "$labs/1-exactly-once/solution/exactly-once.c" "$class/ines.c"
+sed 's/^    zksim_send(zksim_node(SERVER.*/&\n    for (;;) { }/' "$labs/1-exactly-once/start/exactly-once.c" > "$class/gina/exactly-once.c"
+is_slow || rm -r "${class:?}"/{cleo,gina}
+# The limit is one of wall time, which a busy machine can use up.
+grade() { "$zksim" lab grade "$class" --time-limit 900 "$@"; }
+expect 0 "   100  anna (lab 1)" grade -j2 --out "$scratch/grades"
+mv "$scratch/err" "$scratch/said"
+expect 0 "ines.c is not graded: put it into a folder with the student's name" cat "$scratch/said"
+expect 0 '"fred",100,100,"",9' cat "$scratch/grades/grades.csv"
+expect 0 '"anna",100,100,"",1' cat "$scratch/grades/grades.csv"
+expect 0 '"hugo",100,100,"",1' cat "$scratch/grades/grades.csv"
+expect 0 "\"'=sum\",10,100,\"\",1" cat "$scratch/grades/grades.csv"
+expect 0 '<!DOCTYPE html>' cat "$scratch/grades/=sum.html"
+expect 0 'exactly-once.c:4: does not return' cat "$scratch/grades/bert.txt"
+expect 0 'and nothing is lost: not run to its end, because a function does not return' cat "$scratch/grades/bert.txt"
+if is_slow; then
+    expect 0 'does not return' cat "$scratch/grades/gina.txt"
+    expect 0 'holds more than 256 MiB of memory' cat "$scratch/grades/cleo.txt"
+fi
+expect 0 'does not compile' cat "$scratch/grades/dora.txt"
+expect 0 'use zksim_append()' cat "$scratch/grades/emil.txt"
+expect 0 'this folder has no file of a lab' cat "$scratch/grades/nobody.txt"
+rm -rf "${class:?}"/{bert,cleo,gina} # they take seconds
+is_slow || rm -r "${class:?}"/{fred,hugo}
+expect 0 '"student": "nobody", "points": 0, "most": 0, "checked": false' grade --format json
+expect 0 '<testsuite name="zksim" tests="' grade --format junit
+mv "$scratch/out" "$scratch/junit.xml"
+expect 0 '<failure message="Every request is answered, though connections break">rules is violated' cat "$scratch/junit.xml"
+expect 0 '<testcase classname="anna" name="Requests are answered while nothing goes wrong"/>' cat "$scratch/junit.xml"
+expect 2 "'lab grade' writes JUnit" "$zksim" lab check "$class/anna" --format junit
+expect 2 "one for each student is needed" "$zksim" lab grade "$class/anna"
+expect 2 "there is no lab 99" "$zksim" lab start 99
+expect 2 "one of list, start, check, hint and grade" "$zksim" lab
+
+conclude labs

@@ -1,0 +1,79 @@
+#!/usr/bin/python3
+"""tests/cli/pairs.py ZKSIM: explores each operation of one client beside each operation of another, in every order of events.
+
+Nobody has to think of the pair that goes wrong.  A server crashes or loses a connection at any point; three servers lag behind each
+other, and with ZKSIM_SLOW=1 a connection breaks there, too.  Every guarantee must hold, and every search must come to its end.
+Without ZKSIM_SLOW=1 it takes a sample, in which each client does each operation in each world.
+"""
+import concurrent.futures
+import os
+import subprocess
+import sys
+import tempfile
+
+OPERATIONS = [
+    "create /a/n 1",
+    "create /a/e 1 ephemeral",
+    "create /a/s- 1 sequential",
+    "set /a 2",
+    "set /a 2 version 0",
+    "get /a watch",
+    "exists /a/n watch",
+    "children /a watch",
+    "delete /a/b",
+    "delete /a",
+    "sync /a",
+    "multi set /a 3 + create /a/n 1",
+    "multi create /a/n 1 + check /a version 7",
+    "create /a/e 1 ephemeral, close",
+]
+PROMPT = "explore prompt boot,connect,close,election"
+WORLDS = {
+    "a server that crashes": ["servers 1", "explore crashes 1", "explore restarts 1", PROMPT + ",client"],
+    "a connection that breaks": ["servers 1", "explore resets 1", PROMPT + ",disk,tasks"],
+    "three servers": ["servers 3", PROMPT + ",disk,tasks"],
+}
+SLOW = {"three servers, a broken connection": ["servers 3", "explore resets 1", PROMPT + ",disk,tasks"]}
+
+
+def scenarios(worlds):
+    """(what it is, its text) of each."""
+    for world, lines in worlds.items():
+        for one in OPERATIONS:
+            for two in OPERATIONS:
+                text = ["title a pair", "clients 2", f"script client 1: multi create /a 1 + create /a/b 1, {one}", f"script client 2: {two}, children /a",
+                        "run for 10s", "explore from established", *lines, "expect all guarantees", ""]
+                yield f"{world}: {one} | {two}", "\n".join(text)
+
+
+def sample():
+    """Client 2 is ahead of client 1 in the list of operations, by another distance in each world."""
+    count = len(OPERATIONS)
+    for number, pair in enumerate(scenarios(WORLDS)):
+        world, one, two = number // count**2, number // count % count, number % count
+        if two == (one + 2 * world + 1) % count:
+            yield pair
+
+
+def explore(job):
+    zksim, folder, number, (name, text) = job
+    path = os.path.join(folder, f"{number}.scn")
+    with open(path, "w") as file:
+        file.write(text)
+    done = subprocess.run([zksim, "explore", path], capture_output=True, text=True)
+    os.unlink(path)
+    return None if done.returncode == 0 else f"{name}: status {done.returncode}\n{done.stdout[:2000]}{done.stderr}"
+
+
+def main():
+    zksim = os.path.abspath(sys.argv[1])
+    pairs = list(scenarios(WORLDS | SLOW) if os.environ.get("ZKSIM_SLOW") == "1" else sample())
+    with tempfile.TemporaryDirectory() as folder, concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
+        failures = [failure for failure in pool.map(explore, ((zksim, folder, number, pair) for number, pair in enumerate(pairs))) if failure is not None]
+    print("\n".join(failures), end="\n" if failures else "")
+    print(f"pairs: {len(pairs)} explorations, {len(failures)} not as expected")
+    return len(failures) != 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

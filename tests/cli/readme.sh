@@ -1,0 +1,72 @@
+#!/usr/bin/env bash
+# The documentation shows what the program prints, and this plays it:
+#   - a fenced block that begins with "$ " is a session: its commands are run, in order, and print what stands there;
+#   - a comment `<!-- $ COMMAND -->` before a fenced block of mermaid is run the same way and draws the picture;
+#   - a fenced block of sql is asked of h.db, which a session before it made, and the fenced block behind it is the answer.
+#
+#   tests/cli/readme.sh [FILE...]           compares; without a file, every page that has a session or a query (the long ones with ZKSIM_SLOW=1)
+#   tests/cli/readme.sh --rewrite [FILE...] puts in what they print today: then read the diff
+set -uo pipefail
+cd "$(dirname "$0")/../.."
+source tests/support/expect.sh
+root=$PWD
+rewrite=no
+[ "${1:-}" = --rewrite ] && rewrite=yes && shift
+long=(--exclude=throughput.md --exclude=failures.md)
+if is_slow || [ $rewrite = yes ]; then long=(); fi
+[ $# -gt 0 ] || mapfile -t pages < <(grep -rlE '^(\$ |```sql)' --include='*.md' "${long[@]}" --exclude-dir=build . | sort)
+[ $# -gt 0 ] || set -- "${pages[@]#./}"
+mkdir "$scratch/here"
+ln -s "$root"/* "$scratch/here"
+
+run() {
+    echo . >> "$scratch/commands"
+    (cd "$scratch/here" && env -u MAKEFLAGS -u MAKELEVEL bash -c "$1" 2>&1)
+}
+
+# Prints the file with the output of every session and query as it is now.
+play() {
+    local line block=none query='' picture=''
+    while IFS= read -r line; do
+        case "$block:$line" in
+            none:'<!-- $ '*' -->') picture=${line:7:-4} ;;
+            none:'```mermaid')
+                printf '%s\n' "$line"
+                block=$([ -n "$picture" ] && echo answer || echo picture) # one without a command is drawn by hand
+                [ -z "$picture" ] || run "$picture"
+                picture=''
+                continue
+                ;;
+            none:'```sql') block=sql query='' ;;
+            none:'```'*)
+                block=text
+                if [ -n "$query" ]; then
+                    printf '%s\n' "$line"
+                    run "sqlite3 -box h.db \"$query\""
+                    block=answer query=''
+                    continue
+                fi
+                ;;
+            *:'```') block=none ;;
+            sql:*) query+="$line "$'\n' ;;
+            text:'$ '* | session:'$ '*)
+                block=session
+                printf '%s\n' "$line"
+                run "${line:2}"
+                continue
+                ;;
+        esac
+        [ $block = session ] || [ $block = answer ] || printf '%s\n' "$line"
+    done < "$1"
+}
+
+for file; do
+    play "$file" > "$scratch/now"
+    if [ $rewrite = yes ]; then
+        cp "$scratch/now" "$file"
+    elif ! diff -u --label "$file" --label "$file, played" "$file" "$scratch/now"; then
+        failures=$((failures + 1))
+    fi
+done
+echo "readme: $(wc -l < "$scratch/commands") commands in $# files, $failures files are out of date"
+[ "$failures" = 0 ]

@@ -1,0 +1,187 @@
+#!/usr/bin/env bash
+# tests/cli/sweeps.sh ZKSIM: many seeds, their shards, continuous integration; and results that cannot be written.
+set -uo pipefail
+cd "$(dirname "$0")/../.."
+zksim=$(realpath "$1")
+source tests/support/expect.sh
+
+# ---- what is printed and lost is no success ----
+cat > "$scratch/short.scn" << 'SCENARIO'
+title    Short
+servers  3
+clients  2
+workload register
+run for  2s
+SCENARIO
+short=$scratch/short.scn
+"$zksim" run "$short" --record messages --history "$scratch/short.db" > "$scratch/long-output" || exit 1
+"$zksim" sweep "$short" --seeds 1..2 --format json > "$scratch/short.json" 2> /dev/null || exit 1
+"$zksim" explore scenarios/explore/3pc-lost-message.scn -o "$scratch/short.schedule" > /dev/null
+lost="cannot write the results"
+for command in --help --version "list words" "run --help" \
+    "run $short" "run $short --format json" "run $short --format junit" "check $scratch/short.db" "show $scratch/short.db" \
+    "show $scratch/short.db --timeline" "sweep $short --seeds 1..2" "sweep $short --seeds 1..9 --format json -j2" \
+    "sweep $short --seeds 1..2 --format junit" "merge $scratch/short.json" "merge --format json $scratch/short.json" \
+    "replay $scratch/short.schedule" "explore scenarios/explore/3pc-lost-message.scn"; do
+    expect 3 "$lost" sh -c "'$zksim' $command > /dev/full"
+    expect 3 "$lost" sh -c "'$zksim' $command >&-"
+done
+# Whoever reads has gone, and the signal that would tell is ignored.
+(trap '' PIPE; while echo 2> /dev/null; do sleep 0.05; done; "$zksim" list words 2> "$scratch/err"; echo $? > "$scratch/status") | :
+expect 0 3 cat "$scratch/status"
+# A standard file that is closed is not taken for another that is opened.
+expect 3 "$lost" sh -c "'$zksim' run '$short' --history '$scratch/closed.db' >&-"
+expect 0 'as expected' "$zksim" check "$scratch/closed.db"
+
+# ---- shards ----
+flawed="--flaw notify-after-reply"
+shard() { # FILE SCENARIO... SEEDS K/M
+    # shellcheck disable=SC2086 # words
+    "$zksim" sweep ${*:2:$#-3} --seeds "${@: -2:1}" $flawed --format json --shard "${@: -1}" > "$scratch/$1" 2> /dev/null
+}
+scenarios="scenarios/calm.scn scenarios/observer.scn $short"
+shard whole "$scenarios" 1..5 1/1
+for k in 1 2 3 4; do shard part-$k "$scenarios" 1..5 $k/4; done
+cd "$scratch" || exit 1
+same() { # FILE... join to the whole
+    "$zksim" merge --format json "$@" > merged 2> merged.err
+    expect 0 '' cmp whole merged
+}
+same part-4 part-2 part-1 part-3
+same whole
+# also by way of others
+"$zksim" merge --format json part-1 part-3 > odd 2> /dev/null
+expect 1 'shards are missing: 2/4, 4/4' "$zksim" merge odd
+same odd part-2 part-4
+cat part-? > all
+same all
+# as other programs pass it on
+python3 -c '
+import json, sys
+for line in open("part-1"):
+    print(json.dumps(json.loads(line), separators=(",", ":")))' > compact
+expect 1 '15 runs, ' "$zksim" merge compact part-2 part-3 part-4
+{ printf '\xef\xbb\xbf'; sed 's/$/\r/' part-1; } > windows
+same windows part-2 part-3 part-4
+iconv -t UTF-16 part-1 > wide
+expect 2 'wide:1: this is UTF-16 text; save it as UTF-8' "$zksim" merge wide
+# one that is missing
+expect 1 'incomplete, 11 of 15 runs: a shard is missing: 2/4' "$zksim" merge part-1 part-3 part-4
+expect 1 '"complete": false, "incomplete_because": "a shard is missing: 1/4"' "$zksim" merge --format json part-2 part-3 part-4
+# that is there twice, also under another name, also in a file of an older zksim, and runs of which two sweeps have some
+cp part-1 again
+expect 1 'shard 1/4 appears twice: in part-1 and in again' "$zksim" merge part-1 part-2 part-3 part-4 again
+old=$OLDPWD/tests/compat/samples
+expect 1 'seed 1 appears twice' "$zksim" merge "$old/shard-1.json" "$old/shard-1.json"
+expect 1 'does not say which shard it is' "$zksim" merge "$old/shard-1.json"
+expect 1 '8 runs, 6 not as expected, 40 s simulated, 38849 events' "$zksim" merge "$old/shard-1.json" "$old/shard-2.json"
+cd "$OLDPWD" || exit 1
+"$zksim" sweep "$short" --seeds 1..3 --format json > "$scratch/low" 2> /dev/null
+"$zksim" sweep "$short" --seeds 3..4 --format json > "$scratch/high" 2> /dev/null
+"$zksim" sweep "$short" --seeds 4..5 --format json > "$scratch/higher" 2> /dev/null
+"$zksim" sweep "$short" "$short" --seeds 1..2 --format json > "$scratch/named-twice" 2> /dev/null
+expect 1 'seed 3 appears twice' "$zksim" merge "$scratch/low" "$scratch/high"
+expect 0 '5 runs, 0 not as expected' "$zksim" merge "$scratch/low" "$scratch/higher"
+expect 0 '4 runs, 0 not as expected' "$zksim" merge "$scratch/named-twice"
+# cut short anywhere, or of another program
+size=$(stat -c %s "$scratch/low")
+for octets in 100 $((size / 2)) $((size - 5000)) $((size - 100)) $((size - 2)); do
+    head -c "$octets" "$scratch/low" > "$scratch/cut"
+    expect 2 "$scratch/cut" "$zksim" merge "$scratch/cut"
+done
+sed 2d "$scratch/low" > "$scratch/thinned"
+expect 2 'lines are missing: the summary counts 3 runs, but the file has 2' "$zksim" merge "$scratch/thinned"
+echo '{"summary": true}' > "$scratch/foreign"
+expect 2 'foreign:1: this summary is not in the format of this zksim' "$zksim" merge "$scratch/foreign"
+echo '{"name": "left-pad"}' > "$scratch/foreign"
+expect 2 "foreign:1: not a line of 'zksim sweep --format json'" "$zksim" merge "$scratch/foreign"
+expect 2 'missing-file: No such file' "$zksim" merge "$scratch/missing-file"
+: > "$scratch/empty"
+expect 2 'the summary is missing' "$zksim" merge "$scratch/empty"
+expect 2 'png:1: not a line' sh -c "printf '\211PNG\r\n' > '$scratch/png'; '$zksim' merge '$scratch/png'"
+expect 2 "$scratch: Is a directory" "$zksim" merge "$scratch"
+
+# ---- what servers went through ----
+"$zksim" sweep scenarios/follower-trunc.scn "$short" --seeds 1..2 --coverage > "$scratch/seen" 2> /dev/null
+expect 0 '' grep -qE '^established +4$' "$scratch/seen"
+expect 0 '' grep -qE '^sync-received TRUNC +2$' "$scratch/seen"
+expect 0 '' grep -qE '^never: .*, stepped-down rollover, ' "$scratch/seen"
+expect 0 'pairs of these' grep -E '^[1-9][0-9]+ pairs .* and [1-9][0-9]+ at two servers' "$scratch/seen"
+"$zksim" sweep "$short" --seeds 1..4 --coverage --format json > "$scratch/covered" 2> /dev/null
+for k in 1 2; do "$zksim" sweep "$short" --seeds 1..4 --coverage --format json --shard $k/2 > "$scratch/covered-$k" 2> /dev/null; done
+"$zksim" merge --format json "$scratch/covered-2" "$scratch/covered-1" > "$scratch/joined"
+expect 0 '' cmp "$scratch/covered" "$scratch/joined"
+"$zksim" merge "$scratch/covered-1" "$scratch/covered-2" > "$scratch/seen"
+expect 0 '' grep -qE '^elected +4$' "$scratch/seen"
+"$zksim" sweep "$short" --seeds 1..4 --format json --shard 2/2 > "$scratch/covered-2" 2> /dev/null
+expect 0 'the coverage is left out: only 1 of 2 shards have it' "$zksim" merge "$scratch/covered-1" "$scratch/covered-2"
+sed 's/"last_run": [0-9]*/"last_run": "x"/' "$scratch/covered" > "$scratch/spoilt"
+expect 2 'this summary is not in the format of this zksim' "$zksim" merge "$scratch/spoilt"
+expect 2 '--coverage: JUnit has no place for it' "$zksim" sweep "$short" --seeds 1..2 --coverage --format junit
+
+# ---- a sweep that is interrupted, or that loses a process ----
+cat > "$scratch/faulty.scn" << 'SCENARIO'
+title    A flaw that shows at once
+servers  3
+clients  2
+workload watch rate=50/s
+run for  3s
+SCENARIO
+has_failures() { [ "$(cat "$scratch/$1.out" "$scratch/$1.err" | grep -c FAILED)" -ge 3 ]; }
+# start NAME OPTION...: a sweep without end; returns when it has found failures.  $sweep is its process.
+start() {
+    env --default-signal=INT,HUP,TERM "$zksim" sweep "$scratch/faulty.scn" --seeds 1..1000000 $flawed -j2 "${@:2}" > "$scratch/$1.out" 2> "$scratch/$1.err" &
+    sweep=$!
+    await has_failures "$1"
+}
+# ended STATUS SIGNAL [PROCESS...]: what $sweep ends with after that signal to it, or to these; none of its workers may live on.
+ended() {
+    local workers worker got=0
+    workers=$(ps -o pid= --ppid "$sweep")
+    # shellcheck disable=SC2086 # several
+    kill -"$2" ${3:-$sweep}
+    wait "$sweep" 2> /dev/null || got=$?
+    expect 0 '' test "$got" = "$1"
+    for worker in $workers; do
+        await has_worked "$worker" $(($(cpu_ticks "$worker") + 10))
+        expect 0 '' has_ended "$worker"
+    done
+}
+start text --out "$scratch/kept"
+ended 1 TERM
+expect 0 'of 1000000 runs: interrupted (Terminated)' cat "$scratch/text.out"
+expect 0 "--seed" cat "$scratch"/kept/*/command.txt
+expect 1 'watch-before-state is violated' "$zksim" check "$scratch"/kept/*/history.db
+start json --format json
+ended 1 HUP
+expect 0 '"complete": false, "incomplete_because": "interrupted (Hangup)"' tail -1 "$scratch/json.out"
+expect 1 'a sweep ended early' "$zksim" merge "$scratch/json.out"
+start junit --format junit
+ended 1 INT "$sweep $(ps -o pid= --ppid "$sweep" | xargs)" # as a terminal does it
+expect 0 '<error message="interrupted (Interrupt)"' cat "$scratch/junit.out"
+expect 0 '' python3 -c "import sys, xml.dom.minidom as dom; dom.parse(sys.argv[1])" "$scratch/junit.out"
+start killed
+ended 137 KILL
+# The results are there before failures are shrunk, which takes long.
+"$zksim" sweep scenarios/chaos.scn --seeds 1..4 $flawed --out "$scratch/late" > "$scratch/late.out" 2> "$scratch/late.err" &
+sweep=$!
+await compgen -G "$scratch/late/*/report.txt"
+ended 1 TERM
+expect 0 'digest' cat "$scratch/late.out"
+expect 0 'some failures in --out lack a history or a shrunk scenario' cat "$scratch/late.err"
+# A process that is killed is not taken for a failure of the protocol.
+start worker
+ended 3 KILL "$(ps -o pid= --ppid "$sweep" | head -1)"
+expect 0 'its process was killed (signal 9)' cat "$scratch/worker.out"
+# One that crashes is: the sweep goes on, and the run keeps its place in the results.  A sanitizer would make an exit of the signal.
+export ASAN_OPTIONS=handle_segv=0
+start crashed --format json --out "$scratch/crashed"
+kill -SEGV "$(ps -o pid= --ppid "$sweep" | head -1)"
+await grep -q 'zksim died' "$scratch/crashed.err"
+ended 1 TERM
+expect 0 '"error": "zksim died: ' cat "$scratch/crashed.out"
+expect 1 '(1 of them crashed zksim itself)' "$zksim" merge "$scratch/crashed.out"
+expect 0 'zksim died' cat "$scratch"/crashed/faulty-*-error/error.txt
+expect 0 '--seed' cat "$scratch"/crashed/faulty-*-error/command.txt
+
+conclude sweeps

@@ -1,0 +1,48 @@
+#!/usr/bin/env bash
+# tests/install/container.sh: performs the steps of .devcontainer/Dockerfile in a bare Debian of its release, without a container engine.
+# What they install has to keep the golden digests, show the demo and check a lab.  WERROR is passed on to the build.
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+# shellcheck source=tests/support/bare_debian.sh
+. tests/support/bare_debian.sh
+log=$PWD/build/container.log
+mkdir -p build
+: > "$log"
+environment=("WERROR=${WERROR:-}")
+folder=/
+
+run() { # COMMAND
+    inside "${environment[@]}" sh -c "cd $folder && $1" < /dev/null >> "$log" 2>&1 || { tail -20 "$log"; echo "$0: failed: $1"; exit 1; } >&2
+}
+
+copy_sources() { # FOLDER
+    mkdir -p "$root$1"
+    tar -c --anchored --exclude-from=<(sed 's,^,./,' .dockerignore) . | tar -x -C "$root$1"
+}
+
+while read -r instruction argument; do
+    case "$instruction $argument" in
+        '#'* | ' ') ;;
+        'FROM debian:13') bare_debian trixie ;;
+        'ENV '*=*) environment+=("$argument") ;;
+        'RUN '*) run "$argument" ;;
+        'COPY . '*) copy_sources "${argument#. }" ;;
+        'WORKDIR '*) folder=$argument && mkdir -p "$root$folder" ;;
+        'CMD ["bash"]') run bash ;;
+        *) echo "$0: cannot perform '$instruction $argument'" >&2 && exit 2 ;;
+    esac
+done < .devcontainer/Dockerfile
+
+# As a plain container.
+run 'zksim demo'
+run 'zksim lab start 1 mine && ! zksim lab check mine'
+cp scenarios/labs/1-exactly-once/solution/* "$root$folder/mine"
+run 'zksim lab check mine'
+
+# As a development container: the sources are mounted, and the tool runs the command of devcontainer.json in them.
+folder=/workspaces/zksim
+copy_sources $folder
+run 'tests/cli/digests.sh zksim'
+run "$(python3 -c 'import json, sys; print(json.load(sys.stdin)["postCreateCommand"])' < .devcontainer/devcontainer.json)"
+run 'tests/cli/libraft.sh /usr/local/bin/zksim'
+echo "container: the image's steps, the demo, a lab, libraft and the golden digests work in a bare Debian 13"

@@ -1,0 +1,120 @@
+#!/usr/bin/env bash
+# tests/install/installed.sh PREFIX: an installed zksim runs, sweeps, plots, lists and serves from a folder that knows nothing of it.
+set -uo pipefail
+. "$(dirname "$0")/../support/expect.sh"
+prefix=$(realpath "$1")
+zksim=$prefix/bin/zksim
+mkdir "$scratch/elsewhere"
+cd "$scratch/elsewhere" || exit 2
+export XDG_RUNTIME_DIR=$scratch
+library=$prefix/share/zksim/scenarios
+
+# ---- scenarios by name ----
+expect 0 "$library/3pc-partition.scn  seed 1" "$zksim" run 3pc-partition
+expect 0 "$library/recipes/lock.scn" "$zksim" run recipes/lock
+expect 0 "$library/recipes/lock.scn" "$zksim" run lock.scn
+expect 0 "$library/calm.scn" "$zksim" run scenarios/calm.scn
+expect 0 '2 runs, 0 not as expected' "$zksim" sweep calm recipes/lock --seeds 1..1
+expect 0 ' runs, 0 not as expected' "$zksim" sweep recipes --seeds 1..1 -j2
+expect 0 "$library/explore/3pc-partition.scn, seed 1: a guarantee breaks" "$zksim" explore 3pc-partition -o found.schedule
+expect 0 'ac-agreement is violated' "$zksim" replay found.schedule
+expect 0 'violated ac-agreement' "$zksim" shrink 3pc-partition --seed 1
+expect 0 'ac-agreement breaks' "$zksim" why 3pc-partition --seed 1 --steps 2 --samples 2
+expect 2 '2 scenarios have this name; choose one of flaws/notify-after-reply, regressions/notify-after-reply' "$zksim" run notify-after-reply
+expect 2 "clam: No such file or scenario; did you mean 'calm'?" "$zksim" run clam
+expect 2 "clam: No such file or scenario; did you mean 'calm'?" "$zksim" sweep clam --seeds 1..2
+expect 2 "recipes is a folder; 'zksim sweep' runs all scenarios in it" "$zksim" run recipes
+
+# The command that repeats a failure does so, here and elsewhere.
+"$zksim" sweep calm --seeds 2..2 --flaw notify-after-reply 2> /dev/null > sweep.txt
+repeat=$(sed -n 's/^ *zksim run //p' sweep.txt | head -1)
+expect 0 'zksim run calm --seed 2' cat sweep.txt
+mkdir deeper
+expect 1 'watch-before-state is violated' bash -c "'$zksim' run ${repeat:-nothing}"
+expect 1 'watch-before-state is violated' bash -c "cd deeper && '$zksim' run ${repeat:-nothing}"
+
+# What is here comes first, and hides what came with the program.
+mkdir -p scenarios/recipes
+printf 'title My own\nrun for 1s\n' | tee scenarios/calm.scn > mine.scn
+expect 0 'My own' "$zksim" run mine
+expect 0 'My own' "$zksim" run calm
+expect 0 'My own' "$zksim" list scenarios
+expect 1 '' sh -c "'$zksim' list scenarios | grep -F '$library/calm.scn'"
+expect 0 "$library/recipes/lock.scn" "$zksim" run lock
+rm -r scenarios mine.scn
+
+# ---- a protocol of one's own: made, run, and compiled by hand ----
+export XDG_CACHE_HOME=$scratch/cache
+expect 0 "try 'zksim run mine/mine.scn'" "$zksim" new mine
+expect 2 'already exists' "$zksim" new mine
+expect 2 "letters, digits, '-' and '_'" "$zksim" new ../mine
+if command -v cc > /dev/null; then
+    expect 0 'as expected' "$zksim" run mine/mine.scn
+    expect 0 "$library/protocols/raft.scn" "$zksim" run protocols/raft
+else
+    expect 2 'install the package gcc' "$zksim" run mine/mine.scn
+fi
+if command -v cc > /dev/null && command -v make > /dev/null; then
+    expect 0 ' 0 not as expected' env PATH="$prefix/bin:$PATH" make -s -C mine
+fi
+if command -v pkg-config > /dev/null; then
+    # shellcheck disable=SC2046 # options
+    expect 0 '' cc -shared -fPIC mine/mine.c -o mine/mine.so $(PKG_CONFIG_PATH=$prefix/share/pkgconfig pkg-config --define-prefix --cflags --libs zksim)
+    sed 's/mine\.c/mine.so/' mine/mine.scn > mine/compiled.scn
+    expect 0 'as expected' "$zksim" run mine/compiled.scn
+fi
+rm -r mine
+
+# ---- lists, figures ----
+expect 0 "$library/explore/zab.scn" "$zksim" list scenarios
+expect 0 "$(find "$library" -name '*.scn' -not -path '*/labs/*' | wc -l)" sh -c "'$zksim' list scenarios | wc -l"
+expect 0 'as expected' "$zksim" run calm --history h.db
+if command -v gnuplot > /dev/null && command -v sqlite3 > /dev/null; then
+    expect 0 '' "$zksim" plot latency h.db -o latency.svg
+    expect 0 '</svg>' cat latency.svg
+    expect 0 'see demo/latency.png' "$zksim" demo demo
+    expect 0 'PNG' head -c 4 demo/latency.png
+fi
+# Without what draws them the package is named.
+mkdir bin
+ln -s "$(type -P bash)" "$zksim" bin
+expect 3 "Debian package: gnuplot-nox" env PATH="$PWD/bin" zksim plot latency h.db -o none.svg
+ln -s "$(type -P true)" bin/gnuplot
+expect 3 "Debian package: sqlite3" env PATH="$PWD/bin" zksim plot latency h.db -o none.svg
+
+# ---- a live ensemble ----
+echo 'Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_ann="secret"; };' > jaas.conf
+"$zksim" serve calm --port 0 --jaas jaas.conf --socket live.sock > served.txt 2> served.err &
+server=$!
+for _ in $(seq 600); do
+    grep -q ' leads, epoch' served.txt && break
+    sleep 0.1
+done
+port=$(grep -om1 '127.0.0.1:[0-9]*' served.txt | cut -d: -f2)
+expect 0 'imok' bash -c "exec 3<> /dev/tcp/127.0.0.1/$port; printf ruok >&3; cat <&3"
+expect 0 'leads' "$zksim" ctl --socket live.sock state
+kill -TERM $server
+status=0
+wait $server || status=$?
+expect 0 '' test $status = 0
+expect 0 'as expected' tail -3 served.txt
+if command -v patch > /dev/null; then
+    expect 0 'which has a mistake' "$zksim" lab start 9 --student 7
+else
+    expect 2 'Debian package: patch' "$zksim" lab start 9 --student 7
+fi
+
+# ---- and the same from a test in Python ----
+cat > test.py << 'END'
+import zksim
+with zksim.serve("calm") as ensemble:
+    print(ensemble.ctl("state"))
+print(ensemble.report)
+END
+if command -v python3 > /dev/null; then
+    expect 0 ' leads' env PYTHONPATH="$prefix/share/zksim/python" ZKSIM="$zksim" python3 test.py
+    expect 0 'as expected' env PYTHONPATH="$prefix/share/zksim/python" PATH="$prefix/bin:$PATH" python3 test.py
+fi
+
+echo "installed: $checks checks, $failures failed"
+[ "$failures" = 0 ]

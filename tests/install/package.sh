@@ -1,0 +1,27 @@
+#!/usr/bin/env bash
+# tests/install/package.sh PACKAGE [RELEASE]: a Debian package of zksim, installed in a bare Debian (by default this machine's release), works
+# there, and is gone when it is removed.
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+. tests/support/bare_debian.sh
+release=${2:-$(. /etc/os-release && echo "$VERSION_CODENAME")}
+bare_debian "$release"
+
+get() { # PACKAGE...
+    inside apt-get install -y -qq --no-install-recommends "$@" > build/apt.log 2>&1 || { tail -5 build/apt.log >&2; exit 1; }
+}
+mkdir "$root/try"
+cp tests/support/expect.sh tests/install/installed.sh tests/install/completion.sh "$root/try"
+cp "$1" "$root/try/zksim.deb"
+inside apt-get update -qq
+get /try/zksim.deb
+inside /try/installed.sh /usr
+inside zksim sweep chaos --seeds 1..100 -j"$(nproc)" 2> /dev/null | tail -1
+get gnuplot-nox sqlite3 gcc libc6-dev make python3
+inside /try/installed.sh /usr
+inside /try/completion.sh /usr
+inside test -s /usr/share/man/man1/zksim.1.gz
+inside apt-get purge -y -qq zksim > build/apt.log 2>&1
+left=$(inside find /usr -path '*zksim*')
+[ -z "$left" ] || { echo "$0: left behind: $left" >&2; exit 1; }
+echo "package: $(basename "$1") works in a bare Debian $release"

@@ -1,0 +1,59 @@
+#!/usr/bin/env bash
+# tests/lint/layers.sh: which folder may include which.  A row is a folder and what it may include besides itself and protocol/; the
+# folders stand from the bottom to the top floor.  Prints each include that runs against the arrows, and each folder without a row.
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[ch]' | xargs grep -Ho '^#include "[^"]*"' | awk -F'[:"]' '
+    BEGIN {
+        sim = "sim/words sim/record sim/world"
+        may["sim/addresses"] = may["sim/words"] = may["sim/record"] = ""
+        may["sim/world"] = "sim/addresses sim/words sim/record"
+        may["sim/plugin"] = "sim/addresses sim/plugin/inside"
+        may["sim/plugin/inside"] = ""
+        may["sim/step_checks"] = may["sim/time"] = may["sim/conformance"] = may["sim/store"] = may["sim/clients"] = sim
+        may["sim/chaos"] = sim " sim/time"
+        may["sim/scenario"] = sim " sim/plugin sim/plugin/inside sim/time sim/clients sim/chaos"
+        may["sim/run"] = may["sim/scenario"] " sim/scenario sim/store sim/conformance sim/step_checks"
+        run = may["sim/run"] " sim/run"
+        may["sim/live/io"] = may["sim/live/tap"] = run
+        may["sim/live/auth"] = run " sim/live/io"
+        may["sim/live/ports"] = may["sim/live/auth"] " sim/live/auth sim/live/tap"
+        may["sim/live/quorum"] = may["sim/live/ports"] " sim/live/ports"
+        may["sim/live"] = may["sim/live/quorum"] " sim/live/quorum"
+        may["sim/live/proxy"] = may["sim/store"] " sim/store sim/live/io sim/live/tap"
+
+        may["checker/spec"] = "sim/record"
+        may["checker"] = "sim/record checker/history"
+        may["checker/history"] = "checker checker/spec sim/record sim/world"
+        pass = may["checker/history"] " checker/history"
+        may["checker/passes/servers"] = may["checker/passes/clients"] = may["checker/passes/applications"] = pass
+        may["checker/passes/recipe_conformance"] = may["checker/passes/self"] = pass
+        may["checker/judge/history"] = "sim/words"
+        may["checker/judge/formats"] = may["checker/judge/models"] = "checker/judge/history sim/words"
+        may["checker/judge/methods"] = "checker/judge/history checker/judge/models"
+        may["checker/judge"] = may["checker/judge/formats"] " checker/judge/models checker/judge/formats checker/judge/methods checker checker/history sim/record"
+        may["checker/passes/rules"] = pass " checker/judge checker/judge/history checker/judge/models sim/words"
+        may["checker/shrink"] = run
+        may["checker/explore/store"] = "sim/addresses"
+        may["checker/explore/monitors"] = "checker checker/history checker/passes/rules sim/record"
+        may["checker/explore/space"] = run " checker/explore/store checker/explore/monitors"
+        may["checker/explore/search"] = may["checker/explore/space"] " checker/explore/space checker/passes/rules"
+
+        # Of sim/cmd; these may include all of the above, too.
+        may["sim/cmd/cli"] = may["sim/cmd/expect"] = ""
+        may["sim/cmd/render/diagram"] = "sim/cmd/cli"
+        may["sim/cmd/render/page"] = "sim/cmd/cli sim/cmd/render/diagram sim/cmd/render sim/cmd/shrink"
+        may["sim/cmd/render"] = "sim/cmd/cli sim/cmd/render/diagram sim/cmd/render/page"
+        command = may["sim/cmd/render"] " sim/cmd/render sim/cmd/expect"
+        may["sim/cmd/plot"] = may["sim/cmd/explore"] = command
+        may["sim/cmd/bench"] = may["sim/cmd/shrink"] = command " sim/cmd/plot"
+        may["sim/cmd/debug"] = may["sim/cmd/labs"] = may["sim/cmd/sweep"] = command " sim/cmd/shrink"
+        may["sim/cmd/live"] = command " sim/cmd/sweep"
+        may["sim/cmd"] = command " sim/cmd/plot sim/cmd/shrink sim/cmd/sweep"
+    }
+    { from = $1; to = $3; sub(/\/[^\/]*$/, "", from); sub(/\/[^\/]*$/, "", to) }
+    from == to || $3 !~ /\// || to ~ /^protocol/ || (from ~ /^sim\/cmd/ && to !~ /^sim\/cmd/) { next }
+    from ~ /^protocol/ { print $1 " includes " $3 ": protocol/ may include nothing else"; next }
+    !(from in may) { print $1 ": " from " has no row in tests/lint/layers.sh"; next }
+    index(" " may[from] " ", " " to " ") == 0 { print $1 " includes " $3 ": " from " may include " (may[from] == "" ? "nothing of sim/ and checker/" : may[from]) }
+' | sort -u | { ! grep . >&2; }

@@ -1,0 +1,15 @@
+/* tier.h -- How much a test tries: a small case, or with ZKSIM_SLOW=1 all of it. */
+#ifndef TESTS_SUPPORT_TIER_H
+#define TESTS_SUPPORT_TIER_H
+
+#include <stdbool.h>
+#include <stdlib.h>
+#include <string.h>
+
+static inline bool tier_is_slow(void)
+{
+    const char *slow = getenv("ZKSIM_SLOW");
+    return slow != NULL && strcmp(slow, "1") == 0;
+}
+
+#endif

@@ -1,0 +1,68 @@
+#!/usr/bin/python3
+"""tests/tools/coverage.py [--lines] [-j N] [FOLDER...]: which share of protocol/'s lines the judges of tests/tools/mutants.py reach, folder by folder.
+
+Files and functions count if tests/tools/mutants.py makes mistakes in them.  A line that no judge reaches can hide any mistake: the lowest number is the
+next hole to close.
+"""
+import argparse
+import collections
+import concurrent.futures
+
+from mutant_builds import TREE, build_counting, build_right, counts_in, lines_of
+from mutant_judges import NAMES, make_batches
+from slips import judged_lines, may_slip
+
+
+def count_lines(batches, jobs):
+    """The counts of each judge go into a folder of its name."""
+    program = build_counting(jobs)
+    with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
+        list(pool.map(lambda batch: batch.count_lines(program, TREE / "counts" / batch.judge), batches))
+
+
+def reached(file, judges):
+    """{line: whether one of the judges reaches it}."""
+    counts = [counts_in(TREE / "counts" / judge, file) for judge in judges]
+    return {number + 1: any(count[number + 1] for count in counts) for number, _ in judged_lines(lines_of(file)) if number + 1 in counts[0]}
+
+
+def print_unreached(files, judges):
+    for file in files:
+        lines = lines_of(file)
+        for number, is_reached in reached(file, judges).items():
+            if not is_reached:
+                print(f"{file}:{number}: {lines[number - 1].strip()}")
+
+
+def print_table(files, judges):
+    columns = {judges[0]: judges[:1], "all judges": judges}
+    folders = collections.defaultdict(list)
+    for file in files:
+        parts = file.split("/")
+        folders[parts[1] if len(parts) > 2 else "(top)"].append(file)
+    print(f"| folder | lines | {' | '.join(columns)} |\n|---|---:|{'---:|' * len(columns)}")
+    for folder, its_files in [*sorted(folders.items()), ("all", files)]:
+        results = [[line for file in its_files for line in reached(file, names).values()] for names in columns.values()]
+        shares = [f"{100 * sum(result) // max(len(result), 1)} %" for result in results]
+        print(f"| {folder} | {len(results[0])} | {' | '.join(shares)} |")
+
+
+def main():
+    parser = argparse.ArgumentParser(description="Which lines of protocol/ do the judges of tests/tools/mutants.py reach?")
+    parser.add_argument("folders", nargs="*", default=["protocol"], metavar="FOLDER")
+    parser.add_argument("--lines", action="store_true", help="also list the lines that none reaches")
+    parser.add_argument("--judges", default=",".join(NAMES), help="only these (default: %(default)s)")
+    parser.add_argument("-j", type=int, default=1, dest="jobs")
+    options = parser.parse_args()
+    judges = [name for name in NAMES if name in options.judges.split(",")] or parser.error(f"the judges are {', '.join(NAMES)}")
+    build_right(options.jobs)
+    count_lines(make_batches(judges, 1000), options.jobs)
+    files = sorted(str(path.relative_to(TREE)) for folder in options.folders for path in (TREE / folder).rglob("*.c"))
+    files = [file for file in files if may_slip(file)]
+    if options.lines:
+        print_unreached(files, judges)
+    print_table(files, judges)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,110 @@
+"""The programs of tests/tools/mutants.py: the right one, one that counts the lines it reaches, and one for each slip.
+
+All are linked from the objects of one ordinary build, so a slip costs one file's compilation.
+"""
+import functools
+import json
+import os
+import shutil
+import subprocess
+import sys
+
+from slips import ROOT
+
+WORK = ROOT / "build/mutants"
+TREE = WORK / "tree"  # a copy of what is needed, so that work on the sources can go on meanwhile
+# Only those warnings are errors that nobody overlooks.
+COMPILE = ["gcc", "-std=c11", "-O2", "-fno-pie", "-I.", "-Werror=incompatible-pointer-types", "-Werror=int-conversion", "-c"]
+LIBRARIES = ["gio-2.0", "gio-unix-2.0", "gnutls", "libgsasl", "sqlite3"]
+
+
+def must(command, folder=TREE):
+    environment = {name: value for name, value in os.environ.items() if name not in ("MAKEFLAGS", "MAKELEVEL", "MFLAGS")}
+    done = subprocess.run(command, cwd=folder, capture_output=True, text=True, env=environment)
+    if done.returncode != 0:
+        sys.exit(f"{' '.join(map(str, command))[:200]}\n{done.stderr}")
+    return done.stdout
+
+
+@functools.cache
+def link_options():
+    quick = ["-fuse-ld=gold"] if shutil.which("ld.gold") else []
+    return ["-no-pie", "-s", *quick, *must(["pkg-config", "--libs", *LIBRARIES]).split(), "-lm"]
+
+
+def link(program, *first):
+    """What comes first takes the place of its like in the library."""
+    must(["gcc", "host.o", *first, "libprotocol.a", "-o", program, *link_options()])
+    return program
+
+
+def build_right(jobs):
+    parts = [f"build/fast/{name}" for name in ("zksim", "libchecker.a", "libsim.a", "libprotocol.a")]
+    must(["make", "-s", f"-j{jobs}", "LTO=", "B=build/fast", *parts], ROOT)
+    shutil.rmtree(TREE, ignore_errors=True)
+    for folder in ("protocol", "scenarios"):
+        shutil.copytree(ROOT / folder, TREE / folder)
+    built = ROOT / "build/fast"
+    commands = [built / path.relative_to(ROOT).with_suffix(".o") for path in sorted((ROOT / "sim/cmd").rglob("*.c"))]
+    must(["ld", "-r", "-S", *commands, built / "libchecker.a", built / "libsim.a", "-o", "host.o"])
+    shutil.copy(built / "libprotocol.a", TREE)
+    return link(TREE / "zksim")
+
+
+# ---- with a slip ------------------------------------------------------------------------------------------------
+
+
+def compile_text(file, text, output):
+    """The object code, or None."""
+    source = f'#line 1 "{file}"\n{text}'
+    done = subprocess.run([*COMPILE, "-x", "c", "-", "-o", output], cwd=TREE, input=source, capture_output=True, text=True)
+    return output.read_bytes() if done.returncode == 0 else None
+
+
+def lines_of(file):
+    return (TREE / file).read_text().splitlines()
+
+
+@functools.cache
+def right_code(file):
+    return compile_text(file, "\n".join(lines_of(file)) + "\n", TREE / f"{file}.o")
+
+
+def build_mutant(slip, folder):
+    """(program, None), or (None, why there is none)."""
+    lines = lines_of(slip.file)
+    lines[slip.line] = slip.after
+    code = compile_text(slip.file, "\n".join(lines) + "\n", folder / "slip.o")
+    if code is None:
+        return None, "does not compile"
+    if code == right_code(slip.file):
+        return None, "compiles to the same code"
+    return link(folder / "zksim", folder / "slip.o"), None
+
+
+# ---- counting lines ---------------------------------------------------------------------------------------------
+
+
+def build_counting(jobs):
+    must(["make", "-s", f"-j{jobs}", "MODE=coverage", "build/coverage/libprotocol.a"], ROOT)
+    built = ROOT / "build/coverage"
+    shutil.copytree(built / "protocol", TREE / "notes/protocol", ignore=shutil.ignore_patterns("*.o", "*.d", "*.gcda"))
+    return link(TREE / "zksim-counting", ROOT / "tests/data/counted_exit.c", built / "libprotocol.a", "--coverage", "-Wl,--wrap=_exit,--wrap=kill")
+
+
+def counting_into(folder):
+    """The environment in which the counting program adds its counts to those in a folder."""
+    return {**os.environ, "GCOV_PREFIX": str(folder), "GCOV_PREFIX_STRIP": str(len((ROOT / "build/coverage").parts) - 1)}
+
+
+@functools.cache
+def counts_in(folder, file):
+    """{line: times reached} of the lines of a file that have code."""
+    notes = (folder / file).with_suffix(".gcno")
+    notes.parent.mkdir(parents=True, exist_ok=True)
+    try:
+        notes.symlink_to((TREE / "notes" / file).with_suffix(".gcno"))
+    except FileExistsError:
+        pass  # another thread asks the same
+    report = json.loads(must(["gcov", "--json-format", "--stdout", notes]))
+    return {line["line_number"]: line["count"] for part in report["files"] if part["file"].endswith(file) for line in part["lines"]}
