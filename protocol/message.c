@@ -6,13 +6,13 @@
 #include "protocol/recipes/strawman.h"
 #include "protocol/wire/language.h"
 
-static const char *guest_message_name(bool from_server, struct bytes octets)
+static const char *plugin_message_name(bool from_server, struct bytes octets)
 {
     (void)from_server;
     return memchr(octets.data, 0, bytes_size(octets)) == NULL ? NULL : (const char *)octets.data;
 }
 
-static const struct language guest_language = {.name = guest_message_name, .class = CLASS_COMMIT};
+static const struct language plugin_language = {.name = plugin_message_name, .class = CLASS_COMMIT};
 
 #define LANGUAGE(channel, name, silence, language) [channel] = &language,
 

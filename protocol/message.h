@@ -5,7 +5,7 @@
  *   election channel   vote (wire/language.c)
  *   commit channel     can-commit vote precommit ... (commit/commit_message.h)
  *   heartbeat channel  heartbeat (recipes/strawman.h)
- *   guest channel      what its protocol calls it: the octets begin with that, and a zero octet
+ *   plug-in channel      what its protocol calls it: the octets begin with that, and a zero octet
  *
  * The same names as in v_messages of the record's file.
  */

@@ -33,7 +33,7 @@ enum node_kind {
     NODE_SERVER,
     NODE_CLIENT,
     NODE_PARTICIPANT, /* a site of an atomic commit (commit/participant.h) */
-    NODE_GUEST,       /* of a protocol that somebody else wrote (sim/plugin/plugin.h) */
+    NODE_PLUGIN,      /* of a protocol that somebody else wrote (sim/plugin/plugin.h) */
 };
 
 struct deadline {
@@ -123,7 +123,7 @@ enum output_type {
     OUTPUT_EXIT = 13,    /* the process ends itself, as a crash; what was output before stands */
     OUTPUT_SUBMIT =
         14,           /* to the record only: the recipe on a client submits an operation, answered with the same tag */
-    OUTPUT_LOG = 15,  /* to the record only: a line of text for people, from a guest */
+    OUTPUT_LOG = 15,  /* to the record only: a line of text for people, from a plug-in */
     OUTPUT_SENT = 16, /* to the record only: a client has sent this request */
 };
 
@@ -239,7 +239,7 @@ size_t node_deadlines(const struct node *node, struct deadline *deadlines, size_
  * equal behaviour under equal inputs. */
 uint64_t node_digest(const struct node *node);
 
-/* Whether it leads others: of guests.  Of servers server_status() tells more. */
+/* Whether it leads others: of plug-ins.  Of servers server_status() tells more. */
 bool node_leads(const struct node *node);
 
 struct text_builder;

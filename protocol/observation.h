@@ -161,11 +161,11 @@ enum observation_type { OBSERVATIONS(MEMBER) };
 enum { OBSERVATION_COUNT = OBSERVATIONS(ONE) };
 #undef ONE
 
-/* A set of them: a bit for each, and the last one for all of guests. */
+/* A set of them: a bit for each, and the last one for all of plug-ins. */
 struct observation_set {
     uint64_t bits[2];
 };
-_Static_assert(OBSERVATION_COUNT < 128, "a bit for each, and one for guests");
+_Static_assert(OBSERVATION_COUNT < 128, "a bit for each, and one for plug-ins");
 
 static inline void observation_set_add(struct observation_set *set, int32_t type)
 {
@@ -184,8 +184,8 @@ static inline bool observation_set_has(const struct observation_set *set, int32_
     return (set->bits[bit / 64] >> bit % 64 & 1U) != 0;
 }
 
-/* From here on the number of an observation is a guest's own: the record has its name. */
-#define OBSERVE_GUEST_FIRST 1000
+/* From here on the number of an observation is a plug-in's own: the record has its name. */
+#define OBSERVE_PLUGIN_FIRST 1000
 
 struct observation {
     enum observation_type type;
@@ -204,9 +204,9 @@ enum exit_reason {
     EXIT_COMMIT_MISMATCH = 8, /* COMMIT for another zxid than the oldest pending one (Apache's exit code 12) */
     EXIT_UNDECODABLE = 9,     /* a committed transaction cannot be decoded */
     EXIT_CAPACITY = 10,       /* OBSERVE_CAPACITY was seen */
-    EXIT_BROKEN = 11,         /* a guest did what ends a process: the detail says what */
+    EXIT_BROKEN = 11,         /* a plug-in did what ends a process: the detail says what */
     EXIT_INVARIANT =
-        12, /* after this guest's step what its protocol says of all nodes does not hold: the detail says what */
+        12, /* after this plug-in's step what its protocol says of all nodes does not hold: the detail says what */
 };
 
 enum step_down_reason {

@@ -74,8 +74,8 @@ enum silence {
     X(TIMER_READ_ONLY, "read-only", CLASS_CONNECT, NOBODY)   /* no leader for long enough: serve read-only clients */  \
     /* clients */                                                                                                      \
     X(TIMER_CLIENT_PROBE, "client-probe", CLASS_TIMEOUT, NOBODY) /* read-only: ask another server, or end waiting */   \
-    /* guests */                                                                                                       \
-    X(TIMER_GUEST, "timer", CLASS_TIMEOUT, NOBODY) /* subject: the protocol's own number of it */                      \
+    /* plug-ins */                                                                                                     \
+    X(TIMER_PLUGIN, "timer", CLASS_TIMEOUT, NOBODY) /* subject: the protocol's own number of it */                     \
     /* clients */                                                                                                      \
     X(TIMER_CLIENT_EXPIRE, "client-expire", CLASS_TIMEOUT, CLIENT) /* 4/3 of the timeout without receiving */          \
     /* servers */                                                                                                      \
@@ -88,7 +88,7 @@ enum silence {
     X(CHANNEL_ELECTION, "election", SILENCE_OF_NOBODY, election_language)                                              \
     X(CHANNEL_COMMIT, "commit", SILENCE_OF_NOBODY, commit_language) /* between the sites of an atomic commit */        \
     X(CHANNEL_HEARTBEAT, "heartbeat", SILENCE_OF_NOBODY, strawman_language) /* recipes/strawman.h */                   \
-    X(CHANNEL_GUEST, "guest", SILENCE_OF_NOBODY, guest_language)            /* between guests */
+    X(CHANNEL_PLUGIN, "guest", SILENCE_OF_NOBODY, plugin_language)          /* between plug-ins */
 
 /* X(task, name, class): the queues of a server that a host steps one element (or one batch) at a time. */
 #define TASKS(X)                                                                                                       \
@@ -107,7 +107,7 @@ enum silence {
     X(FILE_COMMIT_LOG, "commit-log", CLASS_FSYNC, NULL)                    /* of a site (commit/commit_log.h) */       \
     X(FILE_CONFIG, "config", CLASS_FILE, "zoo.cfg.dynamic.")               /* came into force with that version */     \
     X(FILE_NEXT_CONFIG, "next-config", CLASS_FILE, "zoo.cfg.dynamic.next") /* was proposed last */                     \
-    X(FILE_GUEST, "file", CLASS_FILE, NULL) /* its own number of it in the zxid's place */
+    X(FILE_PLUGIN, "file", CLASS_FILE, NULL) /* its own number of it in the zxid's place */
 
 /* X(state, name): a client's session as its application sees it (Watcher.Event.KeeperState). */
 #define SESSION_STATES(X)                                                                                              \

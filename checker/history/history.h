@@ -263,7 +263,7 @@ bool operation_is_ephemeral(const struct operation_row *operation);
 /* What a user asked a node of one's own protocol for; all others are asked of ZooKeeper. */
 static inline bool operation_is_users(const struct operation_row *operation)
 {
-    return operation->opcode >= OBSERVE_GUEST_FIRST;
+    return operation->opcode >= OBSERVE_PLUGIN_FIRST;
 }
 
 /* From here on nothing goes wrong: the quiet phase, or all of a run without a fault; RECORD_NEVER: no such time. */

@@ -174,7 +174,7 @@ static void add_nudged(GPtrArray *batch)
     }
 }
 
-/* One site or guest less, whoever it is; the first ones stay. */
+/* One site or plug-in less, whoever it is; the first ones stay. */
 static bool reduce_by_one(struct shrink *shrink, enum plan_kind kind, uint32_t first, uint32_t least)
 {
     bool any = false;
@@ -197,7 +197,7 @@ static bool reduce_nodes(struct shrink *shrink)
     any |= reduce_kind(shrink, PLAN_SERVER, SHRINK_SERVERS_WANTED, shrink_other_seeds(shrink));
     any |= reduce_kind(shrink, PLAN_CLIENT, 1, shrink_other_seeds(shrink) / 4);
     any |= reduce_by_one(shrink, PLAN_SITE, 1, 2);
-    any |= reduce_by_one(shrink, PLAN_GUEST, 0, 1);
+    any |= reduce_by_one(shrink, PLAN_PLUGIN, 0, 1);
     return any;
 }
 

@@ -20,7 +20,7 @@ static void leave(struct server *server, struct connection *connection)
         break;
     case CHANNEL_COMMIT:
     case CHANNEL_HEARTBEAT:
-    case CHANNEL_GUEST:
+    case CHANNEL_PLUGIN:
         break;
     }
 }
@@ -95,7 +95,7 @@ void ports_accept(struct server *server, const struct input *input)
         break;
     case CHANNEL_COMMIT: /* no server listens there */
     case CHANNEL_HEARTBEAT:
-    case CHANNEL_GUEST:
+    case CHANNEL_PLUGIN:
         server_close(server, connection);
         break;
     }
@@ -136,7 +136,7 @@ static size_t read_one(struct server *server, struct connection *connection, str
         return links_receive(server, connection, octets);
     case CHANNEL_COMMIT:
     case CHANNEL_HEARTBEAT:
-    case CHANNEL_GUEST:
+    case CHANNEL_PLUGIN:
         break;
     }
     return 0;

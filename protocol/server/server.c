@@ -4,13 +4,13 @@
 #include "protocol/base/hash.h"
 #include "protocol/base/text.h"
 #include "protocol/pipeline/scheme.h"
-#include "protocol/server/reconfig/activation.h"
 #include "protocol/server/clients/client_port.h"
-#include "protocol/server/lifecycle.h"
-#include "protocol/server/sessions/local_sessions.h"
-#include "protocol/server/ports.h"
 #include "protocol/server/clients/read_only.h"
+#include "protocol/server/lifecycle.h"
+#include "protocol/server/ports.h"
+#include "protocol/server/reconfig/activation.h"
 #include "protocol/server/server_state.h"
+#include "protocol/server/sessions/local_sessions.h"
 
 #define IDLE_BUCKET_NS (10 * NS_PER_SECOND)
 
@@ -246,7 +246,7 @@ static void reach_deadline(struct server *server, struct deadline deadline)
     case TIMER_CLIENT_READ:
     case TIMER_CLIENT_PROBE:
     case TIMER_CLIENT_EXPIRE:
-    case TIMER_GUEST:
+    case TIMER_PLUGIN:
     case TIMER_RECIPE:
     case TIMER_COMMIT_BEGIN:
     case TIMER_COMMIT_TIMEOUT:

@@ -1,7 +1,7 @@
 /* disk_image.h -- What a host hands a server of its disk: the files of a ZooKeeper data directory, by kind.
  *
  * The kinds are listed in vocabulary.h, with their names there.  The zxid is that of a log's first transaction, of what a snapshot
- * holds, the version of a configuration; a guest's own number of its file; 0 for kinds of which there is only one file.
+ * holds, the version of a configuration; a plug-in's own number of its file; 0 for kinds of which there is only one file.
  *
  * Memory: the host's; valid during the step that receives it.  Files come in ascending (kind, zxid) order.
  */

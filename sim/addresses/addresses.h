@@ -21,7 +21,7 @@
 
 struct addresses {
     bool are_few;
-    uint64_t guests, guest_step;
+    uint64_t plugins, plugin_step;
     uint64_t worlds, worlds_end;
     uint64_t explorer;
     uint32_t explorer_regions;
@@ -43,15 +43,15 @@ static inline bool addresses_reach(uint64_t end)
 /* Of this machine. */
 static inline const struct addresses *addresses(void)
 {
-    static const struct addresses many = {.guests = 48 * ADDRESSES_TIB,
-                                          .guest_step = ADDRESSES_TIB,
+    static const struct addresses many = {.plugins = 48 * ADDRESSES_TIB,
+                                          .plugin_step = ADDRESSES_TIB,
                                           .worlds = 100 * ADDRESSES_TIB,
                                           .worlds_end = 126 * ADDRESSES_TIB,
                                           .explorer = 32 * ADDRESSES_TIB,
                                           .explorer_regions = 8};
     static const struct addresses few = {.are_few = true,
-                                         .guests = 8 * ADDRESSES_GIB,
-                                         .guest_step = ADDRESSES_GIB / 2,
+                                         .plugins = 8 * ADDRESSES_GIB,
+                                         .plugin_step = ADDRESSES_GIB / 2,
                                          .worlds = 16 * ADDRESSES_GIB,
                                          .worlds_end = 128 * ADDRESSES_GIB,
                                          .explorer = 200 * ADDRESSES_GIB,

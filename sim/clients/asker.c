@@ -80,7 +80,7 @@ static int64_t record_request(struct world *world, uint32_t node, int32_t opcode
 /* Whatever else its application does: only what users ask for is a setting of such a node. */
 static bool has_users(const struct world_node *node)
 {
-    return node->kind == NODE_GUEST && node->setting != NULL;
+    return node->kind == NODE_PLUGIN && node->setting != NULL;
 }
 
 /* Nobody else's, and never the same again: users count in turn. */
@@ -98,7 +98,7 @@ static uint64_t next_number(const struct world *world, uint32_t node, const stru
 static void ask_for(struct world *world, uint32_t node, struct asker *asker, const struct errand *errand)
 {
     GString *arguments = arguments_of(asker, errand, next_number(world, node, asker));
-    int32_t opcode = OBSERVE_GUEST_FIRST + errand->operation;
+    int32_t opcode = OBSERVE_PLUGIN_FIRST + errand->operation;
     asker->tag++;
     asker->is_waiting = true;
     asker->row = record_request(world, node, opcode, arguments);
@@ -170,7 +170,7 @@ static void on_nothing(struct world *world, uint32_t node, void *state, const st
     (void)node;
     (void)state;
     (void)output;
-    ensure(false && "a guest has neither sessions nor watches");
+    ensure(false && "a plug-in has neither sessions nor watches");
 }
 
 /* What it will ask for next depends on how far it is, and on its draws. */

@@ -3,7 +3,7 @@
  * A node is asked for one thing at a time.  Either for a list, in order, each when the one before was answered; or again and again, after a pause, for one
  * of the list that is drawn.  Whoever starts anew begins anew.
  *
- * In a record the operation's number is that of the protocol (from OBSERVE_GUEST_FIRST), its path the first argument and its data the
+ * In a record the operation's number is that of the protocol (from OBSERVE_PLUGIN_FIRST), its path the first argument and its data the
  * others; what the node answered is the result's data.
  */
 #ifndef SIM_CLIENTS_ASKER_H

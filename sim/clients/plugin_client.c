@@ -11,7 +11,7 @@ struct request_under_way {
     int64_t row; /* in the record; -1: none */
 };
 
-struct guest_client {
+struct plugin_client {
     struct asker asker; /* first: it is the state of asker_application */
     struct request_under_way *requests;
     session_id_t session;
@@ -20,7 +20,7 @@ struct guest_client {
 
 static void on_start(struct world *world, uint32_t node, void *state, const void *setting)
 {
-    struct guest_client *self = state;
+    struct plugin_client *self = state;
     self->server = -1;
     if (setting != NULL) {
         asker_application.on_start(world, node, &self->asker, setting);
@@ -34,14 +34,14 @@ static void on_wake_up(struct world *world, uint32_t node, void *state, uint64_t
 
 static void on_submit(struct world *world, uint32_t node, void *state, const struct output *submit)
 {
-    struct guest_client *self = state;
+    struct plugin_client *self = state;
     struct request_under_way *request = arena_alloc(world->nodes[node].machine, sizeof *request);
     *request = (struct request_under_way){self->requests, submit->submit.tag,
                                           operation_record_submission(world, node, submit)};
     self->requests = request;
 }
 
-static struct request_under_way take_request(struct world *world, uint32_t node, struct guest_client *self,
+static struct request_under_way take_request(struct world *world, uint32_t node, struct plugin_client *self,
                                              uint64_t tag)
 {
     struct request_under_way **place = &self->requests;
@@ -59,7 +59,7 @@ static struct request_under_way take_request(struct world *world, uint32_t node,
 
 static void on_sent(struct world *world, uint32_t node, void *state, const struct output *sent)
 {
-    const struct guest_client *self = state;
+    const struct plugin_client *self = state;
     const struct request_under_way *request = self->requests;
     (void)node;
     while (request->tag != sent->sent.tag) {
@@ -73,7 +73,7 @@ static void on_sent(struct world *world, uint32_t node, void *state, const struc
 /* Answers to users have no opcode. */
 static void on_answer(struct world *world, uint32_t node, void *state, const struct output *output)
 {
-    struct guest_client *self = state;
+    struct plugin_client *self = state;
     if (output->answer.opcode == 0) {
         asker_application.on_answer(world, node, &self->asker, output);
         return;
@@ -88,28 +88,28 @@ static void on_answer(struct world *world, uint32_t node, void *state, const str
 
 static void on_event(struct world *world, uint32_t node, void *state, const struct output *event)
 {
-    const struct guest_client *self = state;
+    const struct plugin_client *self = state;
     event_record(world, node, event, self->session);
 }
 
 static void on_session(struct world *world, uint32_t node, void *state, const struct output *output)
 {
-    struct guest_client *self = state;
+    struct plugin_client *self = state;
     self->session = output->session.session;
     session_record(world, node, &self->server, output);
 }
 
 static void on_stop(struct world *world, uint32_t node, void *state)
 {
-    struct guest_client *self = state;
+    struct plugin_client *self = state;
     while (self->requests != NULL) {
         take_request(world, node, self, self->requests->tag);
     }
 }
 
-const struct application_calls guest_client_application = {
+const struct application_calls plugin_client_application = {
     .name = "guest-client",
-    .state_octets = sizeof(struct guest_client),
+    .state_octets = sizeof(struct plugin_client),
     .on_start = on_start,
     .on_answer = on_answer,
     .on_event = on_event,

@@ -9,6 +9,6 @@
 #include "sim/world/application.h"
 
 /* Its setting is a struct ask, or NULL for a node that nobody asks for anything. */
-extern const struct application_calls guest_client_application;
+extern const struct application_calls plugin_client_application;
 
 #endif

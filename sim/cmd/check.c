@@ -3,10 +3,10 @@
 
 #include "checker/guarantee.h"
 #include "sim/cmd/check_foreign.h"
-#include "sim/cmd/sweep/ci.h"
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/expect/expect.h"
 #include "sim/cmd/render/results.h"
+#include "sim/cmd/sweep/ci.h"
 #include "sim/record/record_names.h"
 #include "sim/store/store.h"
 
@@ -40,7 +40,7 @@ static bool ran_without_flaws(const struct scenario *scenario, const struct reco
     struct bytes names = record_octets(record, record->run.flaws);
     char *text = g_strndup((const char *)names.data, bytes_size(names));
     char **had = g_strsplit(text, " ", -1);
-    bool is_missing = scenario->guests.mistakes != 0 && had[0] == NULL;
+    bool is_missing = scenario->plugins.mistakes != 0 && had[0] == NULL;
     for (unsigned i = 0; i < FLAW_COUNT; i++) {
         is_missing |= flaw_is_on(&scenario->flaws, (enum flaw)i) &&
                       !g_strv_contains((const char *const *)had, flaw_info((enum flaw)i)->name);

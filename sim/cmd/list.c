@@ -4,9 +4,9 @@
 #include "checker/guarantee.h"
 #include "sim/cmd/cli/choice.h"
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/plot/plot.h"
 #include "sim/cmd/cli/scenario_files.h"
 #include "sim/cmd/cli/terminal.h"
+#include "sim/cmd/plot/plot.h"
 #include "sim/words/printable.h"
 #include "sim/words/text_file.h"
 #include "sim/world/fault.h"
@@ -229,7 +229,7 @@ static int list_own(const char *what, const char *path)
     if (scenario == NULL) {
         return command_fail(error);
     }
-    const struct guest_program *program = scenario->guests.program;
+    const struct plugin_program *program = scenario->plugins.program;
     bool flaws = strcmp(what, "flaws") == 0;
     if (program == NULL) {
         g_set_error(&error, COMMAND_ERROR, 0, "%s has no protocol of its own; 'zksim list %s' shows those of zksim",

@@ -8,35 +8,35 @@
 #include "sim/plugin/contain.h"
 #include "sim/plugin/zookeeper.h"
 
-#define MEMORY_OCTETS_MAX (UINT64_C(256) << 20) /* that a guest may hold: more is a leak */
+#define MEMORY_OCTETS_MAX (UINT64_C(256) << 20) /* that a plug-in may hold: more is a leak */
 #define OUTPUTS_MAX 100000U
 #define BLOCK_HEAD 16U /* keeps what follows aligned */
 #define BLOCK_MARK UINT64_C(0x7a6b73696d000000)
 
 static struct {
-    struct guest *self;
+    struct plugin *self;
     const struct input *input;
     struct outputs *outputs;
 } step;
 
-void guest_calls_for(struct guest *self, const struct input *input, struct outputs *outputs)
+void plugin_calls_for(struct plugin *self, const struct input *input, struct outputs *outputs)
 {
     step.self = self;
     step.input = input;
     step.outputs = outputs;
 }
 
-static const struct guest_roster *roster(void)
+static const struct plugin_roster *roster(void)
 {
     return &step.self->config.roster;
 }
 
-static const struct guest_program *program(void)
+static const struct plugin_program *program(void)
 {
     return step.self->config.program;
 }
 
-/* A number that the guest gave, if it counts one of so many; otherwise its end.  Asked in every call that puts something out. */
+/* A number that the plug-in gave, if it counts one of so many; otherwise its end.  Asked in every call that puts something out. */
 static uint32_t check(int number, uint32_t count, const char *what)
 {
     if (step.outputs->count > OUTPUTS_MAX) {
@@ -115,10 +115,10 @@ static bool call_visit(int node)
 
 /* ---- messages ---------------------------------------------------------------------------------------------------------- */
 
-/* The guest's octets are read before the outputs change, for that may go wrong. */
+/* The plug-in's octets are read before the outputs change, for that may go wrong. */
 static struct bytes keep(const char *name, const void *data, size_t size)
 {
-    if (size > GUEST_OCTETS_MAX) {
+    if (size > PLUGIN_OCTETS_MAX) {
         contain_fail("sends or stores more than 16 MiB in one step", NULL);
     }
     struct jute_writer writer = outputs_write(step.outputs);
@@ -136,7 +136,7 @@ static struct bytes keep(const char *name, const void *data, size_t size)
 
 static void call_send(int to, int message, const void *data, size_t size)
 {
-    struct guest *self = step.self;
+    struct plugin *self = step.self;
     uint32_t seat = check(to, roster()->count, "node");
     const char *name = program()->messages.items[check(message, program()->messages.count, "message")];
     if (seat == self->config.number) {
@@ -146,7 +146,7 @@ static void call_send(int to, int message, const void *data, size_t size)
     if (self->connections[seat] == CONN_NONE) {
         conn_id first = self->zookeeper == NULL ? 1 : CLIENT_CONNECTIONS + 1;
         self->connections[seat] = CONN_DIALED | (first + seat);
-        outputs_open(step.outputs, self->connections[seat], CHANNEL_GUEST, guest_server_id(&self->config, seat));
+        outputs_open(step.outputs, self->connections[seat], CHANNEL_PLUGIN, plugin_server_id(&self->config, seat));
     }
     struct output *output = outputs_add(step.outputs, OUTPUT_SEND);
     output->send.conn = self->connections[seat];
@@ -168,7 +168,7 @@ static void call_send_all(int role, int message, const void *data, size_t size)
 
 static uint64_t ever_armed; /* no part of any state */
 
-uint64_t guest_take_armed(void)
+uint64_t plugin_take_armed(void)
 {
     uint64_t armed = ever_armed;
     ever_armed = 0;
@@ -234,7 +234,7 @@ static void call_answer(uint64_t request, enum zksim_result result, const char *
 
 static struct file_name file_of(int file)
 {
-    return (struct file_name){FILE_GUEST, check(file, program()->files.count, "file")};
+    return (struct file_name){FILE_PLUGIN, check(file, program()->files.count, "file")};
 }
 
 static void call_append(int file, const void *data, size_t size)
@@ -275,7 +275,7 @@ static const void *call_read(int file, size_t *size)
 
 static void observe(uint32_t index, const int64_t *values)
 {
-    struct observation observation = {.type = (enum observation_type)(OBSERVE_GUEST_FIRST + index)};
+    struct observation observation = {.type = (enum observation_type)(OBSERVE_PLUGIN_FIRST + index)};
     memcpy(observation.value, values, sizeof observation.value);
     outputs_observe(step.outputs, observation);
 }
@@ -317,7 +317,7 @@ static void call_zk_close(void)
 
 static void call_zk_ask(const struct zksim_zk_request *request)
 {
-    if (step.outputs->count > OUTPUTS_MAX || request->size > GUEST_OCTETS_MAX) {
+    if (step.outputs->count > OUTPUTS_MAX || request->size > PLUGIN_OCTETS_MAX) {
         contain_fail("asks ZooKeeper for more than 100000 things or 16 MiB in one step", NULL);
     }
     zookeeper_ask(step.self, step.outputs, request);
@@ -368,7 +368,7 @@ static void *call_reallocate(void *block, size_t size)
     return other;
 }
 
-const struct zksim_host guest_calls = {
+const struct zksim_host plugin_calls = {
     .version = ZKSIM_API,
     .self = call_self,
     .role = call_role,

@@ -12,17 +12,17 @@
 #include "sim/plugin/program.h"
 
 /* Our own part. */
-EMBED(guest_text_zksim, "sim/plugin/inside/zksim.h");
-EMBED(guest_text_host, "sim/plugin/inside/host.h");
-EMBED(guest_text_refused, "sim/plugin/inside/refused.h");
-EMBED(guest_text_guard, "sim/plugin/inside/guard.h");
-EMBED(guest_text_inside, "sim/plugin/inside/inside.c");
+EMBED(plugin_text_zksim, "sim/plugin/inside/zksim.h");
+EMBED(plugin_text_host, "sim/plugin/inside/host.h");
+EMBED(plugin_text_refused, "sim/plugin/inside/refused.h");
+EMBED(plugin_text_guard, "sim/plugin/inside/guard.h");
+EMBED(plugin_text_inside, "sim/plugin/inside/inside.c");
 
 static const struct embedded {
     const char *name, *text;
 } embedded[] = {
-    {"zksim.h", guest_text_zksim}, {"host.h", guest_text_host},     {"refused.h", guest_text_refused},
-    {"guard.h", guest_text_guard}, {"inside.c", guest_text_inside},
+    {"zksim.h", plugin_text_zksim}, {"host.h", plugin_text_host},     {"refused.h", plugin_text_refused},
+    {"guard.h", plugin_text_guard}, {"inside.c", plugin_text_inside},
 };
 
 /* What makes two compilers, two levels of optimisation and two processors agree: variables without a value have the value 0, also in the gaps of
@@ -30,7 +30,7 @@ static const struct embedded {
  * without a result, which each processor treats in its own way, end the node (inside.c).  zksim.pc.in has the same for compiled plug-ins. */
 #define OPTIONS_ALL                                                                                                    \
     "-std=gnu11 -O2 -fPIC -U_FORTIFY_SOURCE -ffp-contract=off -fno-strict-aliasing -fsigned-char -fwrapv"
-#define OPTIONS_GUEST                                                                                                  \
+#define OPTIONS_PLUGIN                                                                                                 \
     "-g -Wall -include guard.h -ftrivial-auto-var-init=zero -fsanitize-coverage=trace-pc -fno-omit-frame-pointer "     \
     "-fsanitize=integer-divide-by-zero,signed-integer-overflow,float-cast-overflow"
 #define OPTIONS_INSIDE "-g -w -fno-builtin"
@@ -262,8 +262,8 @@ static char *name_by(const char *folder, const char *ending, ...)
 
 static bool write_parts(struct job *job, GError **error)
 {
-    job->parts = name_by(job->folder, "", guest_text_zksim, guest_text_host, guest_text_refused, guest_text_guard,
-                         guest_text_inside, NULL);
+    job->parts = name_by(job->folder, "", plugin_text_zksim, plugin_text_host, plugin_text_refused, plugin_text_guard,
+                         plugin_text_inside, NULL);
     if (g_mkdir_with_parents(job->parts, 0700) != 0) {
         return fail_at(job->parts, error);
     }
@@ -279,27 +279,27 @@ static bool write_parts(struct job *job, GError **error)
 /* Others may do the same at the same time: whatever has its final name is complete. */
 static bool make_object(const struct job *job, const char *path, GError **error)
 {
-    char *guest = g_strdup_printf("%s.%d.o", path, (int)getpid());
+    char *plugin = g_strdup_printf("%s.%d.o", path, (int)getpid());
     char *inside = g_strdup_printf("%s.%d.inside.o", path, (int)getpid());
     char *linked = g_strdup_printf("%s.%d.so", path, (int)getpid());
     char *source = g_build_filename(job->parts, "inside.c", NULL);
-    char *options = g_strjoin(" ", OPTIONS_ALL, OPTIONS_GUEST, job->more, job->flags, "-c", NULL);
-    bool ok = compile(job, NULL, error, options, "-I", job->parts, job->source, "-o", guest, NULL) &&
+    char *options = g_strjoin(" ", OPTIONS_ALL, OPTIONS_PLUGIN, job->more, job->flags, "-c", NULL);
+    bool ok = compile(job, NULL, error, options, "-I", job->parts, job->source, "-o", plugin, NULL) &&
               compile(job, NULL, error, OPTIONS_ALL " " OPTIONS_INSIDE " -c", source, "-o", inside, NULL) &&
-              compile(job, NULL, error, OPTIONS_LINK, job->address, guest, inside, "-o", linked, job->libraries->str,
+              compile(job, NULL, error, OPTIONS_LINK, job->address, plugin, inside, "-o", linked, job->libraries->str,
                       "-lm", NULL) &&
               (g_rename(linked, path) == 0 || fail_at(path, error));
-    g_unlink(guest);
+    g_unlink(plugin);
     g_unlink(inside);
     g_free(options);
     g_free(source);
     g_free(linked);
     g_free(inside);
-    g_free(guest);
+    g_free(plugin);
     return ok;
 }
 
-char *compile_guest(const char *source, uint64_t address, bool *has_libraries, GError **error)
+char *compile_plugin(const char *source, uint64_t address, bool *has_libraries, GError **error)
 {
     const char *compiler = g_getenv("CC");
     const char *flags = g_getenv("CFLAGS");
@@ -314,7 +314,7 @@ char *compile_guest(const char *source, uint64_t address, bool *has_libraries, G
     char *text = write_parts(&job, error) ? preprocess(&job, error) : NULL;
     if (text != NULL && find_libraries(&job, text, error)) {
         path = name_by(job.folder, ".so", text, job.compiler, job.flags, job.address, job.digests->str,
-                       OPTIONS_ALL OPTIONS_GUEST OPTIONS_INSIDE OPTIONS_LINK, guest_text_inside, NULL);
+                       OPTIONS_ALL OPTIONS_PLUGIN OPTIONS_INSIDE OPTIONS_LINK, plugin_text_inside, NULL);
         if (!g_file_test(path, G_FILE_TEST_EXISTS) && !make_object(&job, path, error)) {
             g_free(path);
             path = NULL;

@@ -11,6 +11,6 @@
 #include <stdint.h>
 
 /* The path of the object, in a new string; NULL with a PROGRAM_ERROR.  Libraries are linked into it. */
-char *compile_guest(const char *source, uint64_t address, bool *has_libraries, GError **error);
+char *compile_plugin(const char *source, uint64_t address, bool *has_libraries, GError **error);
 
 #endif

@@ -28,7 +28,7 @@ static struct {
 } hurry;
 
 static struct {
-    const struct guest_program *program;
+    const struct plugin_program *program;
     sigjmp_buf back;
     volatile sig_atomic_t is_inside, is_looking;
     uint64_t calls, calls_at_tick;
@@ -39,7 +39,7 @@ static struct {
 
 /* ---- out of it --------------------------------------------------------------------------------------------------------- */
 
-static bool is_of_guest(uintptr_t place)
+static bool is_of_plugin(uintptr_t place)
 {
     return place >= contained.program->first && place < contained.program->end;
 }
@@ -52,7 +52,7 @@ static void look_for_callers(void)
     int count = backtrace(frames, FRAMES_MAX);
     for (int i = 0; i < count; i++) {
         uintptr_t call = (uintptr_t)frames[i] - 1;
-        if (is_of_guest(call)) {
+        if (is_of_plugin(call)) {
             contained.places[found++] = call;
         }
     }
@@ -62,7 +62,7 @@ static void look_for_callers(void)
 static _Noreturn void leave(const char *why, uintptr_t place)
 {
     g_strlcpy(contained.why, why, sizeof contained.why);
-    contained.places[0] = is_of_guest(place) ? place : 0;
+    contained.places[0] = is_of_plugin(place) ? place : 0;
     contained.places[1] = 0;
     if (contained.places[0] == 0) {
         contained.is_looking = 1;
@@ -149,7 +149,7 @@ static const char *what_happened(int number, const siginfo_t *info, const void *
                : "reads or writes outside its memory";
 }
 
-/* Outside of a guest the signal takes its usual course when the instruction is tried again. */
+/* Outside of a plug-in the signal takes its usual course when the instruction is tried again. */
 static void on_signal(int number, siginfo_t *info, void *context)
 {
     if (contained.is_looking) { /* the stack leads nowhere */
@@ -210,7 +210,7 @@ static void catch_signal(int number, void (*handler)(int, siginfo_t *, void *))
     sigaction(number, &action, NULL);
 }
 
-/* Signals have a stack of their own, since a guest's may be used up. */
+/* Signals have a stack of their own, since a plug-in's may be used up. */
 static void prepare(void)
 {
     static bool is_prepared;
@@ -246,7 +246,7 @@ static void write_place(char *place, size_t size, char *told)
 }
 
 /* "echo.c:12", or "logTruncate()" in a library without debugging information, as addr2line tells; "" if it knows nothing. */
-static void find_line(const struct guest_program *program, uintptr_t place, char *line, size_t size)
+static void find_line(const struct plugin_program *program, uintptr_t place, char *line, size_t size)
 {
     char *address = g_strdup_printf("%" G_GINT64_MODIFIER "x", (guint64)(place - program->offset));
     char *argv[] = {(char[]){"addr2line"}, (char[]){"-fe"}, program->object, address, NULL};
@@ -262,7 +262,7 @@ static void find_line(const struct guest_program *program, uintptr_t place, char
 }
 
 /* Of the innermost place that is not our own part of the object; the same one is looked up once. */
-static const char *line_of(const struct guest_program *program)
+static const char *line_of(const struct plugin_program *program)
 {
     static uintptr_t known;
     static char line[WHY_OCTETS];
@@ -280,7 +280,7 @@ static const char *line_of(const struct guest_program *program)
     return line;
 }
 
-static const char *explanation(const struct guest_program *program)
+static const char *explanation(const struct plugin_program *program)
 {
     static char text[2 * WHY_OCTETS];
     const char *line = line_of(program);
@@ -299,7 +299,7 @@ __attribute__((noinline)) static void clear_stack(void)
     __asm__ volatile("" : : "r"(room) : "memory");
 }
 
-const char *contain(const struct guest_program *program, void (*call)(void *argument), void *argument)
+const char *contain(const struct plugin_program *program, void (*call)(void *argument), void *argument)
 {
     prepare();
     ensure(!contained.is_inside);

@@ -15,7 +15,7 @@
 #define HURRIED_BLOCKS (UINT64_C(1) << 21)
 
 /* Calls call(argument).  NULL when it returned; otherwise what went wrong, with file and line if the object tells: valid until the next call. */
-const char *contain(const struct guest_program *program, void (*call)(void *argument), void *argument);
+const char *contain(const struct plugin_program *program, void (*call)(void *argument), void *argument);
 
 /* Within contain(): ends the call.  `why` is copied; `place` is where a function was called from, or NULL. */
 void contain_fail(const char *why, const void *place) __attribute__((noreturn));

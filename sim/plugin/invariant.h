@@ -8,7 +8,7 @@
 
 #include "sim/plugin/plugin.h"
 
-/* Of these guests of one program, in any order and without those that do not run: what is broken, valid until the next call into a guest; NULL: nothing. */
-const char *invariant_ask(const struct node *const *guests, uint32_t count);
+/* Of these plug-ins of one program, in any order and without those that do not run: what is broken, valid until the next call into a plug-in; NULL: nothing. */
+const char *invariant_ask(const struct node *const *plugins, uint32_t count);
 
 #endif

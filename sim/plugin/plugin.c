@@ -14,7 +14,7 @@
 #define RESERVE_OCTETS ((uint64_t)64 << 10)
 #define ARGUMENTS_MAX 16U
 
-/* ---- calls into the guest ---------------------------------------------------------------------------------------------- */
+/* ---- calls into the plug-in ---------------------------------------------------------------------------------------------- */
 
 /* What is called, and with what. */
 struct call {
@@ -64,12 +64,12 @@ static void end(struct outputs *outputs, const char *why)
 }
 
 /* Its variables are where its code looks for them only during the call. */
-static void enter(struct guest *self, struct call *call, const struct input *input, struct outputs *outputs)
+static void enter(struct plugin *self, struct call *call, const struct input *input, struct outputs *outputs)
 {
-    const struct guest_program *program = self->config.program;
+    const struct plugin_program *program = self->config.program;
     call->protocol = program->protocol;
     call->type = input->type;
-    guest_calls_for(self, input, outputs);
+    plugin_calls_for(self, input, outputs);
     memcpy(program->data, self->data, program->data_octets);
     const char *why = contain(program, make_call, call);
     memcpy(self->data, program->data, program->data_octets);
@@ -78,23 +78,23 @@ static void enter(struct guest *self, struct call *call, const struct input *inp
     }
 }
 
-void guest_tell(struct guest *self, zksim_zk_function *function, const struct zksim_zk *news, const struct input *input,
-                struct outputs *outputs)
+void plugin_tell(struct plugin *self, zksim_zk_function *function, const struct zksim_zk *news,
+                 const struct input *input, struct outputs *outputs)
 {
     struct call call = {.then = function, .news = news};
     enter(self, &call, input, outputs);
 }
 
-void *guest_lend(size_t *used, const uint8_t *octets, size_t size)
+void *plugin_lend(size_t *used, const uint8_t *octets, size_t size)
 {
-    static _Alignas(16) uint8_t lent[GUEST_OCTETS_MAX + 1];
+    static _Alignas(16) uint8_t lent[PLUGIN_OCTETS_MAX + 1];
     uint8_t *place = lent + *used;
-    ensure(size <= GUEST_OCTETS_MAX - *used);
+    ensure(size <= PLUGIN_OCTETS_MAX - *used);
     if (size > 0) {
         memcpy(place, octets, size);
     }
     place[size] = 0;
-    *used = MIN((*used + size + 16) & ~(size_t)15, GUEST_OCTETS_MAX);
+    *used = MIN((*used + size + 16) & ~(size_t)15, PLUGIN_OCTETS_MAX);
     return place;
 }
 
@@ -102,10 +102,10 @@ void *guest_lend(size_t *used, const uint8_t *octets, size_t size)
 
 static void *lend(const uint8_t *octets, size_t size)
 {
-    return guest_lend(&(size_t){0}, octets, size);
+    return plugin_lend(&(size_t){0}, octets, size);
 }
 
-static void boot(struct guest *self, const struct input *input, struct outputs *outputs)
+static void boot(struct plugin *self, const struct input *input, struct outputs *outputs)
 {
     struct call call = {0};
     random_seed(&self->random, input->boot.seed);
@@ -115,7 +115,7 @@ static void boot(struct guest *self, const struct input *input, struct outputs *
     enter(self, &call, input, outputs);
 }
 
-static void receive(struct guest *self, const struct input *input, struct outputs *outputs)
+static void receive(struct plugin *self, const struct input *input, struct outputs *outputs)
 {
     struct bytes octets = input->received.octets;
     const uint8_t *end_of_name = memchr(octets.data, 0, bytes_size(octets));
@@ -134,14 +134,14 @@ static void receive(struct guest *self, const struct input *input, struct output
     enter(self, &call, input, outputs);
 }
 
-static void forget_connection(struct guest *self, conn_id conn)
+static void forget_connection(struct plugin *self, conn_id conn)
 {
     for (uint32_t i = 0; i < self->config.roster.count; i++) {
         self->connections[i] = self->connections[i] == conn ? CONN_NONE : self->connections[i];
     }
 }
 
-static void wake(struct guest *self, const struct input *input, struct outputs *outputs)
+static void wake(struct plugin *self, const struct input *input, struct outputs *outputs)
 {
     struct call call = {.number = (int)input->deadline.subject};
     self->armed &= ~(UINT64_C(1) << input->deadline.subject);
@@ -149,9 +149,9 @@ static void wake(struct guest *self, const struct input *input, struct outputs *
 }
 
 /* The body holds the arguments, each with a zero octet behind it. */
-static void ask(struct guest *self, const struct input *input, struct outputs *outputs)
+static void ask(struct plugin *self, const struct input *input, struct outputs *outputs)
 {
-    struct call call = {.number = input->request.opcode - OBSERVE_GUEST_FIRST, .request = input->request.tag};
+    struct call call = {.number = input->request.opcode - OBSERVE_PLUGIN_FIRST, .request = input->request.tag};
     size_t size = bytes_size(input->request.body);
     char *text = lend(input->request.body.data, size);
     for (size_t at = 0, count = 0; at < size; at += strlen(text + at) + 1) {
@@ -162,13 +162,13 @@ static void ask(struct guest *self, const struct input *input, struct outputs *o
     enter(self, &call, input, outputs);
 }
 
-static void disk_done(struct guest *self, const struct input *input, struct outputs *outputs)
+static void disk_done(struct plugin *self, const struct input *input, struct outputs *outputs)
 {
     struct call call = {.number = (int)input->disk_done.op, .ok = input->disk_done.result == DISK_OK};
     enter(self, &call, input, outputs);
 }
 
-static void take(struct guest *self, const struct input *input, struct outputs *outputs)
+static void take(struct plugin *self, const struct input *input, struct outputs *outputs)
 {
     switch (input->type) {
     case INPUT_BOOT:
@@ -193,14 +193,14 @@ static void take(struct guest *self, const struct input *input, struct outputs *
     case INPUT_CONNECTED:
         break;
     case INPUT_TASK:
-        ensure(false && "a guest has no tasks");
+        ensure(false && "a plug-in has no tasks");
         break;
     }
 }
 
-static void guest_step(struct node *node, const struct input *input, struct outputs *outputs)
+static void plugin_step(struct node *node, const struct input *input, struct outputs *outputs)
 {
-    struct guest *self = (struct guest *)node;
+    struct plugin *self = (struct plugin *)node;
     if (zookeeper_takes(self, input)) {
         zookeeper_step(self, input, outputs);
     } else {
@@ -213,20 +213,20 @@ static void guest_step(struct node *node, const struct input *input, struct outp
 
 /* ---- what the world asks ----------------------------------------------------------------------------------------------- */
 
-static uint32_t guest_tasks(const struct node *node)
+static uint32_t plugin_tasks(const struct node *node)
 {
     (void)node;
     return 0;
 }
 
-static size_t guest_deadlines(const struct node *node, struct deadline *deadlines, size_t capacity)
+static size_t plugin_deadlines(const struct node *node, struct deadline *deadlines, size_t capacity)
 {
-    const struct guest *self = (const struct guest *)node;
+    const struct plugin *self = (const struct plugin *)node;
     size_t count = 0;
     for (uint64_t left = self->armed; left != 0; left &= left - 1) {
         uint32_t timer = (uint32_t)__builtin_ctzll(left);
         if (count < capacity) {
-            deadlines[count] = (struct deadline){self->due[timer], TIMER_GUEST, timer};
+            deadlines[count] = (struct deadline){self->due[timer], TIMER_PLUGIN, timer};
         }
         count++;
     }
@@ -237,10 +237,10 @@ static size_t guest_deadlines(const struct node *node, struct deadline *deadline
     return count;
 }
 
-static struct deadline guest_next_deadline(const struct node *node)
+static struct deadline plugin_next_deadline(const struct node *node)
 {
     struct deadline all[PROGRAM_NAMES_MAX + ZOOKEEPER_DEADLINES_MAX];
-    size_t count = guest_deadlines(node, all, ARRAY_LENGTH(all));
+    size_t count = plugin_deadlines(node, all, ARRAY_LENGTH(all));
     struct deadline next = {INSTANT_NEVER, TIMER_NONE, 0};
     for (size_t i = 0; i < count; i++) {
         next = all[i].at < next.at ? all[i] : next;
@@ -249,9 +249,9 @@ static struct deadline guest_next_deadline(const struct node *node)
 }
 
 /* Its variables and what it allocated, octet by octet: equal octets behave alike, since everything lies where it lay. */
-static uint64_t guest_digest(const struct node *node)
+static uint64_t plugin_digest(const struct node *node)
 {
-    const struct guest *self = (const struct guest *)node;
+    const struct plugin *self = (const struct plugin *)node;
     const struct arena *arena = self->node.arena;
     uint64_t hash = hash_mix(HASH_START, self->armed);
     hash = hash_mix(hash, self->state);
@@ -265,18 +265,18 @@ static uint64_t guest_digest(const struct node *node)
 }
 
 /* The last one of the states is that of who leads. */
-static bool guest_leads(const struct node *node)
+static bool plugin_leads(const struct node *node)
 {
-    const struct guest *self = (const struct guest *)node;
+    const struct plugin *self = (const struct plugin *)node;
     return self->state > 0 && self->state + 1 == self->config.program->states.count;
 }
 
 /* What it calls its state, and how its session with ZooKeeper is. */
-static void guest_describe(const struct node *node, struct text_builder *text)
+static void plugin_describe(const struct node *node, struct text_builder *text)
 {
-    const struct guest *self = (const struct guest *)node;
+    const struct plugin *self = (const struct plugin *)node;
     const char *state = program_name_at(&self->config.program->states, self->state);
-    const struct node *client = guest_client_of(node);
+    const struct node *client = plugin_client_of(node);
     text_add(text, state == NULL ? "" : state);
     if (client != NULL) {
         text_add(text, state == NULL ? "" : ", ");
@@ -284,46 +284,46 @@ static void guest_describe(const struct node *node, struct text_builder *text)
     }
 }
 
-static const struct node_behaviour guest_behaviour = {
-    .kind = NODE_GUEST,
-    .step = guest_step,
-    .tasks = guest_tasks,
-    .next_deadline = guest_next_deadline,
-    .deadlines = guest_deadlines,
-    .digest = guest_digest,
-    .leads = guest_leads,
-    .describe = guest_describe,
+static const struct node_behaviour plugin_behaviour = {
+    .kind = NODE_PLUGIN,
+    .step = plugin_step,
+    .tasks = plugin_tasks,
+    .next_deadline = plugin_next_deadline,
+    .deadlines = plugin_deadlines,
+    .digest = plugin_digest,
+    .leads = plugin_leads,
+    .describe = plugin_describe,
 };
 
-struct node *guest_create(struct arena *arena, const void *config)
+struct node *plugin_create(struct arena *arena, const void *config)
 {
-    struct guest *self = arena_alloc(arena, sizeof *self);
-    self->node = (struct node){.behaviour = &guest_behaviour, .arena = arena, .reserve = RESERVE_OCTETS};
-    self->config = *(const struct guest_config *)config;
+    struct plugin *self = arena_alloc(arena, sizeof *self);
+    self->node = (struct node){.behaviour = &plugin_behaviour, .arena = arena, .reserve = RESERVE_OCTETS};
+    self->config = *(const struct plugin_config *)config;
     if (self->config.zookeeper != NULL) {
         self->zookeeper = zookeeper_create(arena, self->config.zookeeper);
     }
     arena->root = self;
-    const struct guest_program *program = self->config.program;
+    const struct plugin_program *program = self->config.program;
     self->data = arena_alloc_raw(arena, program->data_octets);
     memcpy(self->data, program->initial, program->data_octets);
     self->heap = arena->used;
     return &self->node;
 }
 
-server_id_t guest_server_id(const struct guest_config *config, uint32_t number)
+server_id_t plugin_server_id(const struct plugin_config *config, uint32_t number)
 {
     size_t servers = config->zookeeper == NULL ? 0 : config->zookeeper->server_count;
     return (server_id_t)(servers + number + 1);
 }
 
-const struct node *guest_client_of(const struct node *node)
+const struct node *plugin_client_of(const struct node *node)
 {
-    const struct guest *self = (const struct guest *)node;
+    const struct plugin *self = (const struct plugin *)node;
     return self->zookeeper == NULL ? NULL : zookeeper_client(self);
 }
 
-uint32_t guest_state(const struct node *node)
+uint32_t plugin_state(const struct node *node)
 {
-    return ((const struct guest *)node)->state;
+    return ((const struct plugin *)node)->state;
 }

@@ -14,7 +14,7 @@ G_DEFINE_QUARK(zksim - program - error, program_error)
 #define PROGRAMS_MAX 16U
 
 /* In static storage, for images of nodes lead here, also from one process to the next. */
-static struct guest_program programs[PROGRAMS_MAX];
+static struct plugin_program programs[PROGRAMS_MAX];
 static uint32_t program_count;
 
 /* ---- names ------------------------------------------------------------------------------------------------------------- */
@@ -52,9 +52,9 @@ const char *program_name_at(const void *self, size_t index)
     return index < names->count ? names->items[index] : NULL;
 }
 
-const char *program_observation_name(const struct guest_program *program, int32_t type)
+const char *program_observation_name(const struct plugin_program *program, int32_t type)
 {
-    int32_t index = type - OBSERVE_GUEST_FIRST;
+    int32_t index = type - OBSERVE_PLUGIN_FIRST;
     int32_t said = (int32_t)program->observations.count;
     if (index < 0 || index >= said + (int32_t)program->states.count) {
         return NULL;
@@ -62,9 +62,9 @@ const char *program_observation_name(const struct guest_program *program, int32_
     return index < said ? program->observations.items[index] : program->states.items[index - said];
 }
 
-const char *program_observation_fields(const struct guest_program *program, int32_t type)
+const char *program_observation_fields(const struct plugin_program *program, int32_t type)
 {
-    uint32_t index = (uint32_t)(type - OBSERVE_GUEST_FIRST);
+    uint32_t index = (uint32_t)(type - OBSERVE_PLUGIN_FIRST);
     return index < program->observations.count ? program->observations.fields[index] : "";
 }
 
@@ -73,7 +73,7 @@ const char *program_observation_fields(const struct guest_program *program, int3
 /* What is writable and stays so: the part behind that which the loader protects again. */
 static int find_data(struct dl_phdr_info *info, size_t size, void *self)
 {
-    struct guest_program *program = self;
+    struct plugin_program *program = self;
     uintptr_t table = (uintptr_t)program->protocol;
     uintptr_t data = 0, data_end = 0, protected_end = 0;
     bool is_ours = false;
@@ -113,7 +113,7 @@ static bool refuse(const char *path, const char *why, GError **error)
     return false;
 }
 
-static bool check_table(const struct guest_program *program, GError **error)
+static bool check_table(const struct plugin_program *program, GError **error)
 {
     const struct program_names *all[] = {&program->roles,        &program->messages, &program->timers,
                                          &program->operations,   &program->states,   &program->files,
@@ -132,7 +132,7 @@ static bool check_table(const struct guest_program *program, GError **error)
     return true;
 }
 
-static bool read_settings(struct guest_program *program, GError **error)
+static bool read_settings(struct plugin_program *program, GError **error)
 {
     const struct zksim_protocol *protocol = program->protocol;
     program->settings = split(protocol->version < 2 ? NULL : protocol->settings);
@@ -173,7 +173,7 @@ static const char *find_shared(void *object)
 }
 
 /* Each node has a copy of the object's variables; of all others there is one in the process. */
-static bool check_variables(const struct guest_program *program, void *object, GError **error)
+static bool check_variables(const struct plugin_program *program, void *object, GError **error)
 {
     const char *shared = find_shared(object);
     if (shared != NULL) {
@@ -187,7 +187,7 @@ static bool check_variables(const struct guest_program *program, void *object, G
            refuse(program->path, "has variables of threads (_Thread_local), which all nodes would share", error);
 }
 
-static bool load(struct guest_program *program, GError **error)
+static bool load(struct plugin_program *program, GError **error)
 {
     void *object = dlopen(program->object, RTLD_NOW | RTLD_LOCAL);
     if (object == NULL) {
@@ -221,16 +221,16 @@ static bool load(struct guest_program *program, GError **error)
     }
     program->invariant = protocol->version < 2 ? NULL : protocol->invariant;
     program->attach = attach;
-    attach(&guest_calls);
+    attach(&plugin_calls);
     program->initial = g_memdup2(program->data, program->data_octets);
     return true;
 }
 
 /* However its path is written. */
-static const struct guest_program *find_loaded(const char *path)
+static const struct plugin_program *find_loaded(const char *path)
 {
     char *full = g_canonicalize_filename(path, NULL);
-    const struct guest_program *found = NULL;
+    const struct plugin_program *found = NULL;
     for (uint32_t i = 0; i < program_count && found == NULL; i++) {
         found = strcmp(programs[i].full_path, full) == 0 ? &programs[i] : NULL;
     }
@@ -238,9 +238,9 @@ static const struct guest_program *find_loaded(const char *path)
     return found;
 }
 
-const struct guest_program *program_load(const char *path, GError **error)
+const struct plugin_program *program_load(const char *path, GError **error)
 {
-    const struct guest_program *loaded = find_loaded(path);
+    const struct plugin_program *loaded = find_loaded(path);
     if (loaded != NULL) {
         return loaded;
     }
@@ -248,19 +248,19 @@ const struct guest_program *program_load(const char *path, GError **error)
         refuse(path, "more than 16 protocols in one process", error);
         return NULL;
     }
-    struct guest_program *program = &programs[program_count];
+    struct plugin_program *program = &programs[program_count];
     bool is_object = g_str_has_suffix(path, ".so");
     bool has_libraries = false;
-    uint64_t address = addresses()->guests + program_count * addresses()->guest_step;
+    uint64_t address = addresses()->plugins + program_count * addresses()->plugin_step;
     char *object =
-        is_object ? g_canonicalize_filename(path, NULL) : compile_guest(path, address, &has_libraries, error);
+        is_object ? g_canonicalize_filename(path, NULL) : compile_plugin(path, address, &has_libraries, error);
     if (object == NULL) {
         return NULL;
     }
-    *program = (struct guest_program){.path = g_strdup(path),
-                                      .full_path = g_canonicalize_filename(path, NULL),
-                                      .object = object,
-                                      .is_foreign = is_object || has_libraries};
+    *program = (struct plugin_program){.path = g_strdup(path),
+                                       .full_path = g_canonicalize_filename(path, NULL),
+                                       .object = object,
+                                       .is_foreign = is_object || has_libraries};
     if (!load(program, error)) {
         return NULL;
     }

@@ -1,6 +1,6 @@
-/* program.h -- A guest's C file, compiled and loaded: its table, its names, and where its variables are.
+/* program.h -- A plug-in's C file, compiled and loaded: its table, its names, and where its variables are.
  *
- * Names:  what the table lists, separated by blanks, as arrays.  Observations are counted from OBSERVE_GUEST_FIRST; behind them come the states,
+ * Names:  what the table lists, separated by blanks, as arrays.  Observations are counted from OBSERVE_PLUGIN_FIRST; behind them come the states,
  *         since becoming something is an observation too.
  * Memory: loaded programs stay until the process ends, each at an address that depends on nothing but the order of loading.
  */
@@ -21,7 +21,7 @@ struct program_names {
     uint32_t count;
 };
 
-struct guest_program {
+struct plugin_program {
     char *path; /* of the file that was named */
     char *full_path;
     char *object;     /* of what was loaded */
@@ -50,16 +50,16 @@ enum program_error {
 
 /* A file of C is compiled, unless that was done before; one that ends in .so is loaded as it is.  The same path gives the same program.
  * NULL with an error, which quotes the compiler. */
-const struct guest_program *program_load(const char *path, GError **error);
+const struct plugin_program *program_load(const char *path, GError **error);
 
 /* The index of a name, or -1. */
 int program_find(const struct program_names *names, const char *name);
 
 /* The name of an observation by its number in records; NULL for one that the program does not have. */
-const char *program_observation_name(const struct guest_program *program, int32_t type);
+const char *program_observation_name(const struct plugin_program *program, int32_t type);
 
 /* What its values are called, separated by ", ". */
-const char *program_observation_fields(const struct guest_program *program, int32_t type);
+const char *program_observation_fields(const struct plugin_program *program, int32_t type);
 
 /* For suggestions: `self` is a struct program_names. */
 const char *program_name_at(const void *self, size_t index);

@@ -25,7 +25,7 @@ struct errand {
     char path[];
 };
 
-/* What the guest wants, which the client may still have to do. */
+/* What the plug-in wants, which the client may still have to do. */
 enum wish {
     WISH_NOTHING, /* it never asked for a session */
     WISH_SESSION,
@@ -51,7 +51,7 @@ struct zookeeper *zookeeper_create(struct arena *arena, const struct client_conf
 
 /* ---- requests ---------------------------------------------------------------------------------------------------------- */
 
-static void submit(struct guest *self, struct outputs *outputs, int32_t opcode, struct bytes body)
+static void submit(struct plugin *self, struct outputs *outputs, int32_t opcode, struct bytes body)
 {
     struct output *output = outputs_add(outputs, OUTPUT_SUBMIT);
     output->submit.tag = ++self->zookeeper->tag;
@@ -59,7 +59,7 @@ static void submit(struct guest *self, struct outputs *outputs, int32_t opcode, 
     output->submit.body = body;
 }
 
-void zookeeper_open(struct guest *self, struct outputs *outputs, zksim_zk_function *session)
+void zookeeper_open(struct plugin *self, struct outputs *outputs, zksim_zk_function *session)
 {
     if (self->zookeeper == NULL) {
         contain_fail("calls zksim_zk_open(), but the scenario has no ZooKeeper servers; add 'servers 3'", NULL);
@@ -72,14 +72,14 @@ void zookeeper_open(struct guest *self, struct outputs *outputs, zksim_zk_functi
     self->zookeeper->wish = wish == WISH_END || wish == WISH_ANOTHER ? WISH_ANOTHER : WISH_SESSION;
 }
 
-static void require_session(const struct guest *self)
+static void require_session(const struct plugin *self)
 {
     if (self->zookeeper == NULL || self->zookeeper->wish == WISH_NOTHING) {
         contain_fail("asks ZooKeeper before zksim_zk_open()", NULL);
     }
 }
 
-void zookeeper_close(struct guest *self, struct outputs *outputs)
+void zookeeper_close(struct plugin *self, struct outputs *outputs)
 {
     require_session(self);
     if (self->zookeeper->wish == WISH_SESSION) {
@@ -97,8 +97,8 @@ static void append(struct errand **list, struct errand *errand)
     *list = errand;
 }
 
-/* The guest's octets are read before anything changes, for that may go wrong. */
-void zookeeper_ask(struct guest *self, struct outputs *outputs, const struct zksim_zk_request *request)
+/* The plug-in's octets are read before anything changes, for that may go wrong. */
+void zookeeper_ask(struct plugin *self, struct outputs *outputs, const struct zksim_zk_request *request)
 {
     require_session(self);
     size_t length = strlen(request->path);
@@ -129,7 +129,7 @@ void zookeeper_ask(struct guest *self, struct outputs *outputs, const struct zks
 
 /* ---- the client's steps ------------------------------------------------------------------------------------------------ */
 
-void zookeeper_boot(struct guest *self, const struct input *input, struct outputs *outputs)
+void zookeeper_boot(struct plugin *self, const struct input *input, struct outputs *outputs)
 {
     struct input boot = {.type = INPUT_BOOT, .now = input->now, .wall_ahead_ns = input->wall_ahead_ns};
     boot.boot.seed = random_next(&self->random);
@@ -141,7 +141,7 @@ static bool is_clients(conn_id conn)
     return (conn & CONN_DIALED) != 0 && (conn & ~CONN_DIALED) <= CLIENT_CONNECTIONS;
 }
 
-bool zookeeper_takes(const struct guest *self, const struct input *input)
+bool zookeeper_takes(const struct plugin *self, const struct input *input)
 {
     if (self->zookeeper == NULL) {
         return false;
@@ -154,28 +154,28 @@ bool zookeeper_takes(const struct guest *self, const struct input *input)
     case INPUT_DISCONNECTED:
         return is_clients(input->disconnected.conn);
     case INPUT_DEADLINE:
-        return input->deadline.timer != TIMER_GUEST;
+        return input->deadline.timer != TIMER_PLUGIN;
     default:
         return false;
     }
 }
 
-void zookeeper_step(struct guest *self, const struct input *input, struct outputs *outputs)
+void zookeeper_step(struct plugin *self, const struct input *input, struct outputs *outputs)
 {
     node_step(self->zookeeper->client, input, outputs);
 }
 
-size_t zookeeper_deadlines(const struct guest *self, struct deadline *deadlines, size_t capacity)
+size_t zookeeper_deadlines(const struct plugin *self, struct deadline *deadlines, size_t capacity)
 {
     return node_deadlines(self->zookeeper->client, deadlines, capacity);
 }
 
-const struct node *zookeeper_client(const struct guest *self)
+const struct node *zookeeper_client(const struct plugin *self)
 {
     return self->zookeeper->client;
 }
 
-static void pass_request(struct guest *self, const struct output *output, const struct input *now,
+static void pass_request(struct plugin *self, const struct output *output, const struct input *now,
                          struct outputs *outputs)
 {
     struct input input = {.type = INPUT_REQUEST, .now = now->now, .wall_ahead_ns = now->wall_ahead_ns};
@@ -185,17 +185,17 @@ static void pass_request(struct guest *self, const struct output *output, const 
     node_step(self->zookeeper->client, &input, outputs);
 }
 
-/* ---- news for the guest ------------------------------------------------------------------------------------------------ */
+/* ---- news for the plug-in ------------------------------------------------------------------------------------------------ */
 
 /* What a call is made with, for the functions below. */
 struct telling {
-    struct guest *self;
+    struct plugin *self;
     const struct input *input;
     struct outputs *outputs;
     size_t lent; /* octets of the news so far */
 };
 
-/* The guest broke, or the node is full: nothing may follow. */
+/* The plug-in broke, or the node is full: nothing may follow. */
 static bool has_ended(const struct outputs *outputs)
 {
     return outputs->count > 0 && outputs->items[outputs->count - 1].type == OUTPUT_EXIT;
@@ -204,13 +204,13 @@ static bool has_ended(const struct outputs *outputs)
 static void tell(const struct telling *telling, zksim_zk_function *function, const struct zksim_zk *news)
 {
     if (function != NULL && !has_ended(telling->outputs)) {
-        guest_tell(telling->self, function, news, telling->input, telling->outputs);
+        plugin_tell(telling->self, function, news, telling->input, telling->outputs);
     }
 }
 
 static char *lend(struct telling *telling, struct bytes text)
 {
-    return guest_lend(&telling->lent, text.data, bytes_size(text));
+    return plugin_lend(&telling->lent, text.data, bytes_size(text));
 }
 
 static int compare_names(const void *a, const void *b)
@@ -223,7 +223,7 @@ static const char *const *lend_children(struct telling *telling, struct string_l
     size_t count = (size_t)MAX(list.count, 0);
     size_t octets = (count + 1) * sizeof(char *);
     uint8_t *nothing = g_malloc0(octets);
-    const char **names = guest_lend(&telling->lent, nothing, octets);
+    const char **names = plugin_lend(&telling->lent, nothing, octets);
     g_free(nothing);
     struct jute_reader walk = string_list_walk(list);
     struct bytes name;
@@ -329,7 +329,7 @@ static void tell_event(struct telling *telling, const struct output *event)
     }
 }
 
-static void forget_watches(struct guest *self)
+static void forget_watches(struct plugin *self)
 {
     struct errand *next;
     for (struct errand *errand = self->zookeeper->watching; errand != NULL; errand = next) {
@@ -360,7 +360,7 @@ static void tell_session(struct telling *telling, enum session_state state)
 /* ---- both -------------------------------------------------------------------------------------------------------------- */
 
 /* Copies, because the array grows meanwhile. */
-void zookeeper_listen(struct guest *self, const struct input *input, struct outputs *outputs)
+void zookeeper_listen(struct plugin *self, const struct input *input, struct outputs *outputs)
 {
     for (size_t i = 0; i < outputs->count && !has_ended(outputs); i++) {
         struct output output = outputs->items[i];

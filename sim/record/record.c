@@ -146,7 +146,7 @@ void record_add_word(struct record *record, enum word_kind kind, int32_t code, c
 
 static const struct word_row *find_word(const struct record *record, enum word_kind kind, int32_t code)
 {
-    for (guint i = 0; code >= OBSERVE_GUEST_FIRST && i < record->words->len; i++) {
+    for (guint i = 0; code >= OBSERVE_PLUGIN_FIRST && i < record->words->len; i++) {
         const struct word_row *word = &g_array_index(record->words, struct word_row, i);
         if (word->kind == kind && word->code == code) {
             return word;
@@ -174,9 +174,9 @@ char *record_word(const struct record *record, enum word_kind kind, int32_t code
     if (word != NULL) {
         return new_string(record, word->name);
     }
-    const char *name = kind == WORD_OPERATION       ? opcode_name(code)
-                       : code < OBSERVE_GUEST_FIRST ? observation_name((enum observation_type)code)
-                                                    : NULL;
+    const char *name = kind == WORD_OPERATION        ? opcode_name(code)
+                       : code < OBSERVE_PLUGIN_FIRST ? observation_name((enum observation_type)code)
+                                                     : NULL;
     return g_strdup(name == NULL ? "?" : name);
 }
 

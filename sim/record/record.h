@@ -181,7 +181,7 @@ struct warning_row {
     struct pool_text text; /* one line without a newline */
 };
 
-/* The name of a number that the run's own protocol uses: from OBSERVE_GUEST_FIRST on. */
+/* The name of a number that the run's own protocol uses: from OBSERVE_PLUGIN_FIRST on. */
 enum word_kind {
     WORD_OBSERVATION, /* observation.type */
     WORD_OPERATION,   /* operation_row.opcode */

@@ -122,17 +122,17 @@ static void overrule_knobs(const struct scenario *scenario, struct chaos_knobs *
     }
 }
 
-/* Chaos takes some guests for servers and the others for clients.  What they wrote durably stays as it is: who can bear other octets only the
+/* Chaos takes some plug-ins for servers and the others for clients.  What they wrote durably stays as it is: who can bear other octets only the
  * protocol knows. */
-static void aim_at_guests(const struct scenario *scenario, struct chaos_knobs *knobs)
+static void aim_at_plugins(const struct scenario *scenario, struct chaos_knobs *knobs)
 {
     bool has_others = scenario_is_mixed(scenario);
     knobs->participants = has_others ? knobs->participants + knobs->observers : 0;
     knobs->victims = has_others ? knobs->victims : 0;
     knobs->observers = 0;
     knobs->traps = 0; /* they are set for moments in the life of a ZooKeeper server */
-    for (uint32_t i = 0; i < scenario->guests.roster.count; i++) {
-        knobs->participants += scenario_guest_serves(&scenario->guests, i);
+    for (uint32_t i = 0; i < scenario->plugins.roster.count; i++) {
+        knobs->participants += scenario_plugin_serves(&scenario->plugins, i);
     }
 }
 
@@ -173,8 +173,8 @@ static bool settle(struct ensemble *ensemble, const struct scenario *scenario, c
         if (settings->value[SETTING_RECONFIG_ENABLED] == 1) {
             spare_durable_data(&ensemble->knobs);
         }
-        if (scenario->guests.program != NULL) {
-            aim_at_guests(scenario, &ensemble->knobs);
+        if (scenario->plugins.program != NULL) {
+            aim_at_plugins(scenario, &ensemble->knobs);
         }
         if (ensemble->knobs.participants > CHAOS_SERVERS_MAX) {
             g_set_error(error, SIMULATION_ERROR, SIMULATION_ERROR_SCENARIO,
@@ -215,10 +215,10 @@ static bool settle(struct ensemble *ensemble, const struct scenario *scenario, c
     ensemble->client_count = (uint32_t)settings->value[SETTING_CLIENTS];
     bool is_mixed = scenario_is_mixed(scenario);
     bool has_sites = scenario->commit.means == COMMIT_BY_ZOOKEEPER && !settings->given[SETTING_CLIENTS];
-    if (scenario->commit.means == COMMIT_BY_SITES || (scenario->guests.program != NULL && !is_mixed)) {
+    if (scenario->commit.means == COMMIT_BY_SITES || (scenario->plugins.program != NULL && !is_mixed)) {
         ensemble->participant_count = ensemble->server_count = ensemble->client_count = 0;
     } else if (is_mixed || has_sites) {
-        ensemble->client_count = 0; /* the guests or the sites are clients enough */
+        ensemble->client_count = 0; /* the plug-ins or the sites are clients enough */
     }
     return true;
 }
@@ -450,63 +450,64 @@ static void add_sites(struct ensemble *ensemble, const struct scenario_commit *c
 }
 
 /* In a world with ZooKeeper's servers. */
-static void make_clients_of_guests(struct ensemble *ensemble, const struct flaws *flaws, struct guest_config *config)
+static void make_clients_of_plugins(struct ensemble *ensemble, const struct flaws *flaws, struct plugin_config *config)
 {
     struct server_config server;
     configure_servers(ensemble, flaws, &server);
-    configure_clients(ensemble, &server, &ensemble->guest_client);
-    ensemble->guest_client.connect_at_boot = false;
-    ensemble->guest_client.can_be_read_only = false;
-    config->zookeeper = &ensemble->guest_client;
+    configure_clients(ensemble, &server, &ensemble->plugin_client);
+    ensemble->plugin_client.connect_at_boot = false;
+    ensemble->plugin_client.can_be_read_only = false;
+    config->zookeeper = &ensemble->plugin_client;
 }
 
-static void add_application(struct ensemble *ensemble, const struct scenario_guests *guests, uint32_t seat)
+static void add_application(struct ensemble *ensemble, const struct scenario_plugins *plugins, uint32_t seat)
 {
-    const struct ask *ask = guests->ask_of[seat] == 0 ? NULL : &guests->asks[guests->ask_of[seat] - 1];
+    const struct ask *ask = plugins->ask_of[seat] == 0 ? NULL : &plugins->asks[plugins->ask_of[seat] - 1];
     bool has_zookeeper = ensemble->server_count > 0;
     if (has_zookeeper || ask != NULL) {
-        world_set_application(ensemble->world, ensemble->guests[seat],
-                              has_zookeeper ? &guest_client_application : &asker_application, ask);
+        world_set_application(ensemble->world, ensemble->plugins[seat],
+                              has_zookeeper ? &plugin_client_application : &asker_application, ask);
     }
 }
 
 static const char *ask_invariant(const struct world *world)
 {
-    const struct node *guests[GUEST_NODES_MAX];
+    const struct node *plugins[PLUGIN_NODES_MAX];
     uint32_t count = 0;
     for (uint32_t i = 0; i < world->node_count; i++) {
         const struct world_node *node = &world->nodes[i];
-        if (node->kind == NODE_GUEST && node->life == LIFE_UP) {
-            guests[count++] = node->node;
+        if (node->kind == NODE_PLUGIN && node->life == LIFE_UP) {
+            plugins[count++] = node->node;
         }
     }
-    return invariant_ask(guests, count);
+    return invariant_ask(plugins, count);
 }
 
-/* The first nodes of the world, so that a guest's seat is its index. */
-static void add_guests(struct ensemble *ensemble, const struct scenario *scenario, const struct flaws *flaws)
+/* The first nodes of the world, so that a plug-in's seat is its index. */
+static void add_plugins(struct ensemble *ensemble, const struct scenario *scenario, const struct flaws *flaws)
 {
-    const struct scenario_guests *guests = &scenario->guests;
-    struct guest_config config = {.program = guests->program, .mistakes = guests->mistakes, .roster = guests->roster};
-    memcpy(config.settings, guests->settings, sizeof config.settings);
+    const struct scenario_plugins *plugins = &scenario->plugins;
+    struct plugin_config config = {
+        .program = plugins->program, .mistakes = plugins->mistakes, .roster = plugins->roster};
+    memcpy(config.settings, plugins->settings, sizeof config.settings);
     if (scenario_is_mixed(scenario)) {
-        make_clients_of_guests(ensemble, flaws, &config);
+        make_clients_of_plugins(ensemble, flaws, &config);
     }
-    bool has_invariant = guests->program != NULL && guests->program->invariant != NULL;
+    bool has_invariant = plugins->program != NULL && plugins->program->invariant != NULL;
     ensemble->world->inspector = has_invariant ? ask_invariant : NULL;
-    ensemble->guest_count = guests->roster.count;
-    for (uint32_t i = 0; i < guests->roster.count; i++) {
+    ensemble->plugin_count = plugins->roster.count;
+    for (uint32_t i = 0; i < plugins->roster.count; i++) {
         config.number = i;
-        ensemble->guests[i] = world_add_node(
+        ensemble->plugins[i] = world_add_node(
             ensemble->world,
-            &(struct node_spec){.name = g_string_chunk_insert(ensemble->names, guests->roster.seats[i].name),
-                                .kind = NODE_GUEST,
-                                .stands_for = scenario_guest_serves(guests, i) ? NODE_SERVER : NODE_CLIENT,
-                                .server = guest_server_id(&config, i),
-                                .create = guest_create,
+            &(struct node_spec){.name = g_string_chunk_insert(ensemble->names, plugins->roster.seats[i].name),
+                                .kind = NODE_PLUGIN,
+                                .stands_for = scenario_plugin_serves(plugins, i) ? NODE_SERVER : NODE_CLIENT,
+                                .server = plugin_server_id(&config, i),
+                                .create = plugin_create,
                                 .config = &config,
                                 .config_octets = sizeof config});
-        add_application(ensemble, guests, i);
+        add_application(ensemble, plugins, i);
     }
 }
 
@@ -516,24 +517,24 @@ static void list_struck(struct ensemble *ensemble)
     for (uint32_t i = 0; i < ensemble->server_count; i++) {
         ensemble->struck[ensemble->struck_count++] = ensemble->servers[i];
     }
-    for (uint32_t i = 0; i < ensemble->guest_count && ensemble->struck_count < ARRAY_LENGTH(ensemble->struck); i++) {
-        if (ensemble->world->nodes[ensemble->guests[i]].stands_for == NODE_SERVER) {
-            ensemble->struck[ensemble->struck_count++] = ensemble->guests[i];
+    for (uint32_t i = 0; i < ensemble->plugin_count && ensemble->struck_count < ARRAY_LENGTH(ensemble->struck); i++) {
+        if (ensemble->world->nodes[ensemble->plugins[i]].stands_for == NODE_SERVER) {
+            ensemble->struck[ensemble->struck_count++] = ensemble->plugins[i];
         }
     }
 }
 
-struct node_set ensemble_guests_that(const struct ensemble *ensemble, const struct selector *selector)
+struct node_set ensemble_plugins_that(const struct ensemble *ensemble, const struct selector *selector)
 {
     struct node_set set = {{0}};
-    bool by_state = selector->kind == SELECT_GUESTS_IN_STATE || selector->kind == SELECT_ANY_GUEST_IN_STATE;
-    for (uint32_t i = 0; i < ensemble->guest_count; i++) {
-        const struct world_node *node = &ensemble->world->nodes[ensemble->guests[i]];
-        const struct guest_config *config = node->config;
-        bool is_meant = by_state ? node->life == LIFE_UP && guest_state(node->node) == selector->number
+    bool by_state = selector->kind == SELECT_PLUGINS_IN_STATE || selector->kind == SELECT_ANY_PLUGIN_IN_STATE;
+    for (uint32_t i = 0; i < ensemble->plugin_count; i++) {
+        const struct world_node *node = &ensemble->world->nodes[ensemble->plugins[i]];
+        const struct plugin_config *config = node->config;
+        bool is_meant = by_state ? node->life == LIFE_UP && plugin_state(node->node) == selector->number
                                  : config->roster.seats[i].role == selector->number;
         if (is_meant) {
-            node_set_add(&set, ensemble->guests[i]);
+            node_set_add(&set, ensemble->plugins[i]);
         }
     }
     return set;
@@ -641,7 +642,7 @@ static struct ensemble *make_ensemble(const struct scenario *scenario, const str
         ensemble_free(ensemble);
         return NULL;
     }
-    add_guests(ensemble, scenario, &flaws);
+    add_plugins(ensemble, scenario, &flaws);
     add_nodes(ensemble, options, &flaws);
     add_sites(ensemble, &scenario->commit, &flaws);
     list_struck(ensemble);

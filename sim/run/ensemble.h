@@ -25,10 +25,10 @@ struct ensemble {
     uint32_t outside;                     /* the node for clients that are not simulated; NODE_NONE */
     uint32_t sites[COMMIT_SITES_MAX + 1]; /* of an atomic commit: node indices by site */
     uint32_t site_count;
-    uint32_t guests[GUEST_NODES_MAX]; /* of a protocol of one's own: node indices by seat */
-    uint32_t guest_count;
-    struct client_config guest_client;   /* how guests are ZooKeeper's clients */
-    uint32_t struck[SERVER_MEMBERS_MAX]; /* node indices of whom chaos takes for servers: ZooKeeper's, then guests */
+    uint32_t plugins[PLUGIN_NODES_MAX]; /* of a protocol of one's own: node indices by seat */
+    uint32_t plugin_count;
+    struct client_config plugin_client;  /* how plug-ins are ZooKeeper's clients */
+    uint32_t struck[SERVER_MEMBERS_MAX]; /* node indices of whom chaos takes for servers: ZooKeeper's, then plug-ins */
     uint32_t struck_count;
     struct scenario_groups groups;
     const char *words, *super_digest; /* of the options */
@@ -56,8 +56,8 @@ void ensemble_add_clockwork(struct ensemble *ensemble);
 /* Writes a livelock of the clockwork's down in the record; false if there was none. */
 bool ensemble_note_livelock(const struct ensemble *ensemble, struct record *record);
 
-/* The guests of a role, or those that are in a state now: a selector that means several, or any of them. */
-struct node_set ensemble_guests_that(const struct ensemble *ensemble, const struct selector *selector);
+/* The plug-ins of a role, or those that are in a state now: a selector that means several, or any of them. */
+struct node_set ensemble_plugins_that(const struct ensemble *ensemble, const struct selector *selector);
 
 void ensemble_free(struct ensemble *ensemble);
 

@@ -88,7 +88,7 @@ struct plan *plan_new(const struct scenario *scenario, const struct simulation_t
     plan->explore = scenario->explore;
     plan->commit = scenario->commit;
     plan->groups = scenario->groups;
-    plan_guests_keep(&plan->guests, scenario);
+    plan_plugins_keep(&plan->plugins, scenario);
     for (guint i = 0; i < trail->names->len; i++) {
         g_ptr_array_add(plan->names, g_strdup(trail->names->pdata[i]));
     }
@@ -114,7 +114,7 @@ struct plan *plan_copy(const struct plan *plan)
     copy->title = g_strdup(plan->title);
     copy->story = g_strdup(plan->story);
     copy->violated = g_strdup(plan->violated);
-    copy->guests.lines = g_strdup(plan->guests.lines);
+    copy->plugins.lines = g_strdup(plan->plugins.lines);
     copy->workloads = g_array_copy(plan->workloads);
     copy->scripts = g_array_copy(plan->scripts);
     copy->faults = g_array_copy(plan->faults);
@@ -131,7 +131,7 @@ void plan_free(struct plan *plan)
     g_free(plan->title);
     g_free(plan->story);
     g_free(plan->violated);
-    g_free(plan->guests.lines);
+    g_free(plan->plugins.lines);
     g_array_free(plan->workloads, TRUE);
     g_array_free(plan->scripts, TRUE);
     g_array_free(plan->faults, TRUE);
@@ -151,8 +151,8 @@ static bool begins_with_word(const char *name, const char *word)
 static enum plan_kind kind_of(const struct plan *plan, uint32_t node)
 {
     const char *name = plan->names->pdata[node];
-    if (node < plan->guests.roster.count) {
-        return PLAN_GUEST; /* they are the world's first nodes */
+    if (node < plan->plugins.roster.count) {
+        return PLAN_PLUGIN; /* they are the world's first nodes */
     }
     if (scenario_commit_site(&plan->commit, name) != 0) {
         return PLAN_SITE;
@@ -245,7 +245,7 @@ void plan_remove(struct plan *plan, uint32_t node)
     }
     if (kind == PLAN_SITE) {
         scenario_commit_remove(&plan->commit, scenario_commit_site(&plan->commit, plan->names->pdata[node]));
-    } else if (kind != PLAN_GUEST) {
+    } else if (kind != PLAN_PLUGIN) {
         plan->settings.value[counts[kind]]--;
         plan->settings.given[counts[kind]] = true;
     }
@@ -309,9 +309,9 @@ static bool has_all(const struct plan *plan, const struct node_set *set, enum pl
 static void add_node(GString *out, const struct plan *plan, uint32_t node)
 {
     enum plan_kind kind = kind_of(plan, node);
-    if (kind == PLAN_GUEST) {
+    if (kind == PLAN_PLUGIN) {
         g_string_append_c(out, ' ');
-        plan_guests_name(&plan->guests, &plan->removed, node, out);
+        plan_plugins_name(&plan->plugins, &plan->removed, node, out);
     } else if (kind == PLAN_SITE) {
         g_string_append_printf(out, " %s", (const char *)plan->names->pdata[node]);
     } else {
@@ -331,7 +331,7 @@ static void add_side(GString *out, const struct plan *plan, const struct node_se
     bool all_clients = has_all(plan, set, PLAN_CLIENT);
     bool all_sites = has_all(plan, set, PLAN_SITE);
     const bool all[] = {[PLAN_SERVER] = all_servers, [PLAN_OBSERVER] = all_servers, [PLAN_SPARE] = all_servers,
-                        [PLAN_CLIENT] = all_clients, [PLAN_SITE] = all_sites,       [PLAN_GUEST] = false};
+                        [PLAN_CLIENT] = all_clients, [PLAN_SITE] = all_sites,       [PLAN_PLUGIN] = false};
     g_string_append(out, all_servers ? " servers" : "");
     for (uint32_t i = 0; i < plan->names->len; i++) {
         if (node_set_has(set, i) && !node_set_has(&plan->removed, i) && !all[kind_of(plan, i)]) {
@@ -447,7 +447,7 @@ char *plan_text(const struct plan *plan)
     GString *out = g_string_new(NULL);
     add_head(out, plan);
     add_settings(out, plan);
-    plan_guests_print(&plan->guests, &plan->removed, out);
+    plan_plugins_print(&plan->plugins, &plan->removed, out);
     scenario_groups_print(&plan->groups, plan_count(plan, PLAN_SERVER), out);
     scenario_commit_print(&plan->commit, out);
     for (guint i = 0; i < plan->workloads->len; i++) {

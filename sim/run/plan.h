@@ -34,7 +34,7 @@ struct plan {
     struct explore_plan explore;
     struct scenario_commit commit; /* without the sites that were taken out */
     struct scenario_groups groups; /* without the servers that were */
-    struct plan_guests guests;     /* with those that were taken out */
+    struct plan_plugins plugins;   /* with those that were taken out */
     GArray *faults;                /* struct plan_fault, by time */
     GPtrArray *names;              /* char *: of the nodes */
     struct node_set removed;
@@ -55,7 +55,7 @@ enum plan_kind {
     PLAN_SPARE,
     PLAN_CLIENT,
     PLAN_SITE, /* of the atomic commit; the first one coordinates */
-    PLAN_GUEST,
+    PLAN_PLUGIN,
 };
 
 /* How many of that kind are left. */

@@ -7,17 +7,17 @@
 
 #include "sim/scenario/scenario.h"
 
-struct plan_guests {
-    const struct guest_program *program; /* NULL: there is none */
-    struct guest_roster roster;
+struct plan_plugins {
+    const struct plugin_program *program; /* NULL: there is none */
+    struct plugin_roster roster;
     char *lines; /* `flaw`, `set`, `ask` and `always`, as the scenario has them */
 };
 
-void plan_guests_keep(struct plan_guests *guests, const struct scenario *scenario);
+void plan_plugins_keep(struct plan_plugins *plugins, const struct scenario *scenario);
 
 /* "client-2": by its place among those of its role that are left. */
-void plan_guests_name(const struct plan_guests *guests, const struct node_set *removed, uint32_t seat, GString *out);
+void plan_plugins_name(const struct plan_plugins *plugins, const struct node_set *removed, uint32_t seat, GString *out);
 
-void plan_guests_print(const struct plan_guests *guests, const struct node_set *removed, GString *out);
+void plan_plugins_print(const struct plan_plugins *plugins, const struct node_set *removed, GString *out);
 
 #endif

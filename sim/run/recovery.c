@@ -28,6 +28,6 @@ static int64_t need_ns(const struct settings *settings)
 int64_t recovery_limit_ns(const struct scenario *scenario, const struct settings *settings)
 {
     int64_t limit = scenario->available_within_ns;
-    bool is_drawn = scenario->has_chaos && scenario->guests.program == NULL && limit > 0;
+    bool is_drawn = scenario->has_chaos && scenario->plugins.program == NULL && limit > 0;
     return is_drawn ? MIN(limit, need_ns(settings)) : limit;
 }

@@ -57,7 +57,7 @@ struct schedule *schedule_new(const struct scenario *scenario, const struct simu
     schedule->from = from;
     schedule->without_flaws = scenario->flaws_removed;
     schedule->flaws = options->flaws;
-    schedule->scenario_text = scenario_guests_text(scenario);
+    schedule->scenario_text = scenario_plugins_text(scenario);
     if (options->settings != NULL) {
         schedule->settings = *options->settings;
     }

@@ -7,21 +7,21 @@
 #include "sim/run/stage.h"
 
 /* Of a protocol of one's own; NULL for other nodes. */
-static const struct guest_program *program_of(const struct world_node *node)
+static const struct plugin_program *program_of(const struct world_node *node)
 {
-    return node->kind == NODE_GUEST ? ((const struct guest_config *)node->config)->program : NULL;
+    return node->kind == NODE_PLUGIN ? ((const struct plugin_config *)node->config)->program : NULL;
 }
 
 static const char *name_of_request(const struct world_node *node, int32_t opcode)
 {
-    const struct guest_program *program = program_of(node);
+    const struct plugin_program *program = program_of(node);
     return program == NULL ? opcode_name(opcode)
-                           : program_name_at(&program->operations, (size_t)(opcode - OBSERVE_GUEST_FIRST));
+                           : program_name_at(&program->operations, (size_t)(opcode - OBSERVE_PLUGIN_FIRST));
 }
 
 static const char *name_of_observation(const struct world_node *node, enum observation_type type)
 {
-    const struct guest_program *program = program_of(node);
+    const struct plugin_program *program = program_of(node);
     return program == NULL ? observation_name(type) : program_observation_name(program, (int32_t)type);
 }
 
@@ -72,7 +72,7 @@ void schedule_explain(const struct world *world, const struct move *move, GStrin
         explain_delivery(world, move, text);
     } else if (move->kind == MOVE_DISK && move->node < world->node_count) {
         explain_disk(&world->nodes[move->node], move->subject, text);
-    } else if (move->kind == MOVE_DEADLINE && move->timer == TIMER_GUEST && move->node < world->node_count) {
+    } else if (move->kind == MOVE_DEADLINE && move->timer == TIMER_PLUGIN && move->node < world->node_count) {
         g_string_append(text, program_name_at(&program_of(&world->nodes[move->node])->timers, move->subject));
     } else if (move->kind == MOVE_REQUEST && move->node < world->node_count &&
                world->nodes[move->node].request_count > 0) {

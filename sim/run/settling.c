@@ -28,7 +28,7 @@ static bool has_workloads_only(const struct ensemble *ensemble)
             return false;
         }
     }
-    return ensemble->scripts->len == 0 && ensemble->site_count == 0 && ensemble->guest_count == 0;
+    return ensemble->scripts->len == 0 && ensemble->site_count == 0 && ensemble->plugin_count == 0;
 }
 
 static instant_ns first_look(const struct ensemble *ensemble, struct record *record, instant_ns quiet_from)

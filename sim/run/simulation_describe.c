@@ -9,7 +9,7 @@ static struct pool_text flaw_names(struct record *record, const struct scenario 
             g_string_append_printf(names, "%s%s", names->len > 0 ? " " : "", flaw_info((enum flaw)i)->name);
         }
     }
-    scenario_guests_print_mistakes(&scenario->guests, names);
+    scenario_plugins_print_mistakes(&scenario->plugins, names);
     struct pool_text text = record_string(record, g_strchug(names->str));
     g_string_free(names, TRUE);
     return text;
@@ -38,14 +38,14 @@ static struct pool_text text_with_overrides(struct record *record, const struct 
     return pooled;
 }
 
-static void add_words(const struct guest_program *program, struct record *record)
+static void add_words(const struct plugin_program *program, struct record *record)
 {
     const char *name;
-    for (int32_t code = OBSERVE_GUEST_FIRST; (name = program_observation_name(program, code)) != NULL; code++) {
+    for (int32_t code = OBSERVE_PLUGIN_FIRST; (name = program_observation_name(program, code)) != NULL; code++) {
         record_add_word(record, WORD_OBSERVATION, code, name, program_observation_fields(program, code));
     }
     for (uint32_t i = 0; i < program->operations.count; i++) {
-        record_add_word(record, WORD_OPERATION, OBSERVE_GUEST_FIRST + (int32_t)i, program->operations.items[i], NULL);
+        record_add_word(record, WORD_OPERATION, OBSERVE_PLUGIN_FIRST + (int32_t)i, program->operations.items[i], NULL);
     }
 }
 
@@ -63,7 +63,7 @@ void simulation_describe(const struct scenario *scenario, const struct simulatio
     run->level = options->level;
     run->quiet_from_ns = scenario->quiet_from_ns == 0 ? RECORD_NEVER : scenario->quiet_from_ns;
     run->available_within_ns = scenario->available_within_ns;
-    if (scenario->guests.program != NULL) {
-        add_words(scenario->guests.program, record);
+    if (scenario->plugins.program != NULL) {
+        add_words(scenario->plugins.program, record);
     }
 }

@@ -68,14 +68,14 @@ struct node_set simulation_candidates(const struct simulation *simulation, const
             node_set_add(&set, ensemble->sites[site]);
         }
         return set;
-    case SELECT_GUEST:
-        node_set_add(&set, ensemble->guests[selector->number]);
+    case SELECT_PLUGIN:
+        node_set_add(&set, ensemble->plugins[selector->number]);
         return set;
-    case SELECT_GUESTS:
-    case SELECT_ANY_GUEST:
-    case SELECT_GUESTS_IN_STATE:
-    case SELECT_ANY_GUEST_IN_STATE:
-        return ensemble_guests_that(ensemble, selector);
+    case SELECT_PLUGINS:
+    case SELECT_ANY_PLUGIN:
+    case SELECT_PLUGINS_IN_STATE:
+    case SELECT_ANY_PLUGIN_IN_STATE:
+        return ensemble_plugins_that(ensemble, selector);
     case SELECT_ALL:
         return role_all(world);
     case SELECT_REST:
@@ -89,7 +89,7 @@ static bool is_one_of_many(enum selector_kind kind)
 {
     return kind == SELECT_ANY_SERVER || kind == SELECT_ANY_PARTICIPANT || kind == SELECT_ANY_FOLLOWER ||
            kind == SELECT_ANY_OBSERVER || kind == SELECT_ANY_CLIENT || kind == SELECT_ANY_SITE ||
-           kind == SELECT_ANY_GUEST || kind == SELECT_ANY_GUEST_IN_STATE;
+           kind == SELECT_ANY_PLUGIN || kind == SELECT_ANY_PLUGIN_IN_STATE;
 }
 
 /* Resolves all but `rest`. */

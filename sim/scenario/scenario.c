@@ -76,7 +76,7 @@ void scenario_free(struct scenario *scenario)
 
 static bool has_flaws(const struct scenario *scenario)
 {
-    if (scenario->guests.mistakes != 0) {
+    if (scenario->plugins.mistakes != 0) {
         return true;
     }
     for (unsigned i = 0; i < FLAW_COUNT; i++) {
@@ -95,7 +95,7 @@ void scenario_remove_flaws(struct scenario *scenario)
         return;
     }
     scenario->flaws = (struct flaws){0};
-    scenario->guests.mistakes = 0;
+    scenario->plugins.mistakes = 0;
     for (guint i = scenario->expectations->len; i-- > 0;) {
         struct expectation *expectation = &g_array_index(scenario->expectations, struct expectation, i);
         if (expectation->kind == EXPECT_VIOLATED) {
@@ -272,7 +272,7 @@ static void parse_line(struct parser *parser, const char *start, size_t length)
         .end_column = 1,
         .vocabulary = parser->vocabulary,
         .commit = &parser->scenario->commit,
-        .guests = &parser->scenario->guests,
+        .plugins = &parser->scenario->plugins,
         .storage = g_string_chunk_new(SCENARIO_LINE_OCTETS_MAX),
         .error = parser->error,
     };
@@ -355,11 +355,11 @@ static void check_sites(struct parser *parser)
 static void check_roles(struct parser *parser)
 {
     static const char *const taken[] = {"server", "observer", "spare"};
-    const struct scenario_guests *guests = &parser->scenario->guests;
+    const struct scenario_plugins *plugins = &parser->scenario->plugins;
     for (size_t i = 0; i < ARRAY_LENGTH(taken) && *parser->error == NULL; i++) {
-        int role = program_find(&guests->program->roles, taken[i]);
-        for (uint32_t k = 0; k < guests->roster.count && *parser->error == NULL; k++) {
-            if (guests->roster.seats[k].role == role) {
+        int role = program_find(&plugins->program->roles, taken[i]);
+        for (uint32_t k = 0; k < plugins->roster.count && *parser->error == NULL; k++) {
+            if (plugins->roster.seats[k].role == role) {
                 fail_on(parser, "servers",
                         "the protocol calls its own nodes like ZooKeeper's servers; rename that role in its file");
             }
@@ -368,20 +368,20 @@ static void check_roles(struct parser *parser)
 }
 
 /* The nodes of a protocol of one's own may have ZooKeeper's servers beside them, and are their only clients. */
-static void check_guests(struct parser *parser)
+static void check_plugins(struct parser *parser)
 {
     static const char *const others[] = {"clients", "workload", "script", "atomic-commit"};
-    const struct scenario_guests *guests = &parser->scenario->guests;
-    if (guests->program != NULL && guests->roster.count == 0) {
+    const struct scenario_plugins *plugins = &parser->scenario->plugins;
+    if (plugins->program != NULL && plugins->roster.count == 0) {
         fail_on(parser, "protocol", "this protocol has no nodes; add 'nodes N ROLE'");
     }
-    for (size_t i = 0; guests->program != NULL && i < ARRAY_LENGTH(others) && *parser->error == NULL; i++) {
+    for (size_t i = 0; plugins->program != NULL && i < ARRAY_LENGTH(others) && *parser->error == NULL; i++) {
         if (line_of(parser, others[i]) != 0) {
             fail_on(parser, others[i],
                     "in a scenario with your own protocol, only its nodes are ZooKeeper's clients; remove this line");
         }
     }
-    if (guests->program != NULL && line_of(parser, "observers") != 0 && line_of(parser, "servers") == 0) {
+    if (plugins->program != NULL && line_of(parser, "observers") != 0 && line_of(parser, "servers") == 0) {
         fail_on(parser, "observers", "observers need ZooKeeper's servers; add 'servers N'");
     }
     if (*parser->error == NULL && scenario_is_mixed(parser->scenario)) {
@@ -428,7 +428,7 @@ struct scenario *scenario_parse(const char *name, const char *text, size_t lengt
         check_sites(&parser);
     }
     if (problem == NULL) {
-        check_guests(&parser);
+        check_plugins(&parser);
     }
     g_hash_table_unref(parser.occurrences);
     g_free(parser.said_on);

@@ -57,11 +57,11 @@ enum selector_kind {
     SELECT_SITE,            /* number: a site of the atomic commit, by name */
     SELECT_SITES,           /* all of them */
     SELECT_ANY_SITE,
-    SELECT_GUEST,  /* number: its seat in the roster */
-    SELECT_GUESTS, /* number: their role */
-    SELECT_ANY_GUEST,
-    SELECT_GUESTS_IN_STATE, /* number: the state that they are in now */
-    SELECT_ANY_GUEST_IN_STATE,
+    SELECT_PLUGIN,  /* number: its seat in the roster */
+    SELECT_PLUGINS, /* number: their role */
+    SELECT_ANY_PLUGIN,
+    SELECT_PLUGINS_IN_STATE, /* number: the state that they are in now */
+    SELECT_ANY_PLUGIN_IN_STATE,
 };
 
 struct selector {
@@ -135,7 +135,7 @@ struct scenario {
     bool flaws_removed; /* scenario_remove_flaws() was called */
     struct scenario_commit commit;
     struct scenario_groups groups;
-    struct scenario_guests guests;
+    struct scenario_plugins plugins;
     bool has_chaos;
     int64_t chaos_from_ns, chaos_until_ns;
     uint64_t chaos_kinds; /* mask of enum fault_kind; 0: as drawn */

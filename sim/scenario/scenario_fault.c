@@ -141,7 +141,7 @@ bool scenario_read_selector(struct scenario_line *line, struct selector *selecto
     if (line_peek(line) == NULL) {
         return false;
     }
-    if (scenario_read_guest(line, selector)) {
+    if (scenario_read_plugin(line, selector)) {
         return true;
     }
     if (is_number(line_peek(line))) {

@@ -14,9 +14,9 @@ static const char *observation_names(const void *self, size_t index)
 }
 
 /* Of a protocol of one's own; `self` is its program. */
-static const char *guest_names(const void *self, size_t index)
+static const char *plugin_names(const void *self, size_t index)
 {
-    return program_observation_name(self, OBSERVE_GUEST_FIRST + (int32_t)index);
+    return program_observation_name(self, OBSERVE_PLUGIN_FIRST + (int32_t)index);
 }
 
 static void read_word(struct scenario_line *line, struct observation_match *match)
@@ -36,10 +36,10 @@ void scenario_read_observation(struct scenario_line *line, struct observation_ma
     uint32_t word = line->next;
     const char *name = line_take(line, "an observation, such as 'established'");
     *match = (struct observation_match){.index = -1};
-    const struct guest_program *program = line->guests->program;
-    for (size_t i = 0; program != NULL && !line->failed && guest_names(program, i) != NULL; i++) {
-        if (strcmp(guest_names(program, i), name) == 0) {
-            match->type = (enum observation_type)(OBSERVE_GUEST_FIRST + i);
+    const struct plugin_program *program = line->plugins->program;
+    for (size_t i = 0; program != NULL && !line->failed && plugin_names(program, i) != NULL; i++) {
+        if (strcmp(plugin_names(program, i), name) == 0) {
+            match->type = (enum observation_type)(OBSERVE_PLUGIN_FIRST + i);
             return;
         }
     }
@@ -50,5 +50,5 @@ void scenario_read_observation(struct scenario_line *line, struct observation_ma
             return;
         }
     }
-    line_fail_unknown(line, word, "observation", name, program == NULL ? observation_names : guest_names, program);
+    line_fail_unknown(line, word, "observation", name, program == NULL ? observation_names : plugin_names, program);
 }

@@ -10,12 +10,12 @@ void scenario_parse_ask(struct scenario_line *line, struct scenario *scenario);
 void scenario_parse_always(struct scenario_line *line, struct scenario *scenario);
 
 /* One of the nodes, or all of a role or in a state; false if the next word is none of them: then nothing was consumed. */
-bool scenario_read_guest(struct scenario_line *line, struct selector *selector);
+bool scenario_read_plugin(struct scenario_line *line, struct selector *selector);
 
 /* Switches a mistake of the protocol on; false if it has none of that name. */
 bool scenario_take_mistake(const struct scenario_line *line, const char *name, struct scenario *scenario);
 
 /* Takes the value of a setting of the protocol; false if it has none of that name. */
-bool scenario_take_guest_setting(struct scenario_line *line, const char *name, struct scenario *scenario);
+bool scenario_take_plugin_setting(struct scenario_line *line, const char *name, struct scenario *scenario);
 
 #endif

@@ -37,22 +37,22 @@ void scenario_parse_protocol(struct scenario_line *line, struct scenario *scenar
         return;
     }
     line->words[word].text = ""; /* there is nothing to suspect in its name: the file is there */
-    scenario->guests.program = program_load(path, &problem);
+    scenario->plugins.program = program_load(path, &problem);
     if (problem != NULL) {
         line_fail(line, word, "%s", problem->message);
         g_error_free(problem);
     } else {
-        memcpy(scenario->guests.settings, scenario->guests.program->defaults, sizeof scenario->guests.settings);
+        memcpy(scenario->plugins.settings, scenario->plugins.program->defaults, sizeof scenario->plugins.settings);
     }
     g_free(path);
 }
 
-static const struct guest_program *program_of(struct scenario_line *line)
+static const struct plugin_program *program_of(struct scenario_line *line)
 {
-    if (line->guests->program == NULL) {
+    if (line->plugins->program == NULL) {
         line_fail(line, 0, "'protocol FILE' must come before this line");
     }
-    return line->guests->program;
+    return line->plugins->program;
 }
 
 /* ---- which nodes ------------------------------------------------------------------------------------------------------- */
@@ -70,24 +70,24 @@ static int take_name(struct scenario_line *line, const struct program_names *nam
 
 void scenario_parse_nodes(struct scenario_line *line, struct scenario *scenario)
 {
-    const struct guest_program *program = program_of(line);
-    uint32_t count = (uint32_t)line_take_quantity(line, QUANTITY_COUNT, 1, GUEST_NODES_MAX);
+    const struct plugin_program *program = program_of(line);
+    uint32_t count = (uint32_t)line_take_quantity(line, QUANTITY_COUNT, 1, PLUGIN_NODES_MAX);
     if (line->failed) {
         return;
     }
-    struct guest_roster *roster = &scenario->guests.roster;
+    struct plugin_roster *roster = &scenario->plugins.roster;
     int role = take_name(line, &program->roles, "role");
     for (uint32_t i = 0; i < roster->count; i++) {
         if (roster->seats[i].role == role) {
             line_fail(line, 0, "an earlier line already gives the number of nodes with this role");
         }
     }
-    if (roster->count + count > GUEST_NODES_MAX) {
-        line_fail(line, 0, "more than %d nodes", GUEST_NODES_MAX);
+    if (roster->count + count > PLUGIN_NODES_MAX) {
+        line_fail(line, 0, "more than %d nodes", PLUGIN_NODES_MAX);
     }
     for (uint32_t i = 0; i < count && !line->failed; i++) {
-        struct guest_seat *seat = &roster->seats[roster->count++];
-        *seat = (struct guest_seat){.role = (uint8_t)role, .place = (uint8_t)i};
+        struct plugin_seat *seat = &roster->seats[roster->count++];
+        *seat = (struct plugin_seat){.role = (uint8_t)role, .place = (uint8_t)i};
         g_snprintf(seat->name, sizeof seat->name, "%.16s-%u", program->roles.items[role], i + 1);
     }
 }
@@ -110,16 +110,17 @@ static bool strip_mark(struct scenario_line *line, uint32_t word, char mark)
 static struct node_set take_asked(struct scenario_line *line, bool *is_over)
 {
     struct node_set set = {{0}};
-    const struct guest_roster *roster = &line->guests->roster;
+    const struct plugin_roster *roster = &line->plugins->roster;
     uint32_t word = line->next;
     *is_over = strip_mark(line, word, ':') || strip_mark(line, word + 1, ':');
     struct selector selector;
-    if (!scenario_read_guest(line, &selector) || selector.kind == SELECT_GUESTS_IN_STATE) {
-        line_fail(line, word, "expected a target, such as '%s'", line->guests->program->roles.items[0]);
+    if (!scenario_read_plugin(line, &selector) || selector.kind == SELECT_PLUGINS_IN_STATE) {
+        line_fail(line, word, "expected a target, such as '%s'", line->plugins->program->roles.items[0]);
         return set;
     }
     for (uint32_t i = 0; i < roster->count; i++) {
-        bool is_meant = selector.kind == SELECT_GUEST ? i == selector.number : roster->seats[i].role == selector.number;
+        bool is_meant =
+            selector.kind == SELECT_PLUGIN ? i == selector.number : roster->seats[i].role == selector.number;
         if (is_meant) {
             node_set_add(&set, i);
         }
@@ -143,7 +144,7 @@ static void take_wish(struct scenario_line *line, struct ask *ask)
 {
     GString *text = g_string_new(NULL);
     bool is_last = strip_mark(line, line->next, ',');
-    int operation = take_name(line, &line->guests->program->operations, "operation");
+    int operation = take_name(line, &line->plugins->program->operations, "operation");
     uint32_t word = line->next;
     while (!is_last && line_peek(line) != NULL) {
         is_last = take_argument(line, text);
@@ -162,7 +163,7 @@ static void take_wish(struct scenario_line *line, struct ask *ask)
 
 void scenario_parse_ask(struct scenario_line *line, struct scenario *scenario)
 {
-    struct scenario_guests *guests = &scenario->guests;
+    struct scenario_plugins *plugins = &scenario->plugins;
     struct ask ask = {0};
     if (program_of(line) == NULL) {
         return;
@@ -182,18 +183,18 @@ void scenario_parse_ask(struct scenario_line *line, struct scenario *scenario)
     do {
         take_wish(line, &ask);
     } while (line_peek(line) != NULL);
-    if (guests->ask_count == GUEST_ASKS_MAX) {
-        line_fail(line, 0, "more than %u lines with 'ask'", GUEST_ASKS_MAX);
+    if (plugins->ask_count == PLUGIN_ASKS_MAX) {
+        line_fail(line, 0, "more than %u lines with 'ask'", PLUGIN_ASKS_MAX);
     }
-    for (uint32_t i = 0; i < line->guests->roster.count && !line->failed; i++) {
-        if (node_set_has(&asked, i) && guests->ask_of[i] != 0) {
-            line_fail(line, 0, "an earlier line already has operations for '%s'", line->guests->roster.seats[i].name);
+    for (uint32_t i = 0; i < line->plugins->roster.count && !line->failed; i++) {
+        if (node_set_has(&asked, i) && plugins->ask_of[i] != 0) {
+            line_fail(line, 0, "an earlier line already has operations for '%s'", line->plugins->roster.seats[i].name);
         } else if (node_set_has(&asked, i)) {
-            guests->ask_of[i] = (uint8_t)(guests->ask_count + 1);
+            plugins->ask_of[i] = (uint8_t)(plugins->ask_count + 1);
         }
     }
     if (!line->failed) {
-        guests->asks[guests->ask_count++] = ask;
+        plugins->asks[plugins->ask_count++] = ask;
     }
 }
 
@@ -202,20 +203,20 @@ void scenario_parse_ask(struct scenario_line *line, struct scenario *scenario)
 /* Its number; complains of a name that the protocol does not have. */
 static int32_t check_observation(struct scenario_line *line, const struct rule_name *name)
 {
-    const struct guest_program *program = line->guests->program;
+    const struct plugin_program *program = line->plugins->program;
     const char *known;
-    for (int32_t type = OBSERVE_GUEST_FIRST; (known = program_observation_name(program, type)) != NULL; type++) {
+    for (int32_t type = OBSERVE_PLUGIN_FIRST; (known = program_observation_name(program, type)) != NULL; type++) {
         if (strcmp(known, name->text) == 0) {
             return type;
         }
     }
     line_fail_unknown(line, name->word, "observation", name->text, program_name_at, &program->observations);
-    return OBSERVE_GUEST_FIRST;
+    return OBSERVE_PLUGIN_FIRST;
 }
 
 static void check_field(struct scenario_line *line, const struct rule_name *name, int32_t observation)
 {
-    const char *fields = program_observation_fields(line->guests->program, observation);
+    const char *fields = program_observation_fields(line->plugins->program, observation);
     char **names = g_strsplit(fields, ", ", -1);
     if (name->text[0] != '\0' && !g_strv_contains((const char *const *)names, name->text)) {
         line_fail_unknown(line, name->word, "field", name->text, name_in_strings, names);
@@ -227,7 +228,7 @@ static void check_field(struct scenario_line *line, const struct rule_name *name
 static void check_model(struct scenario_line *line, const struct rule_name *model)
 {
     const struct scenario_vocabulary *vocabulary = line->vocabulary;
-    const struct program_names *asked = &line->guests->program->operations;
+    const struct program_names *asked = &line->plugins->program->operations;
     const char *name = NULL;
     if (vocabulary->models == NULL || line->failed) {
         return;
@@ -258,7 +259,7 @@ void scenario_parse_always(struct scenario_line *line, struct scenario *scenario
         return;
     }
     rule_read(line, &rule);
-    if (++scenario->guests.rule_count > RULES_MAX) {
+    if (++scenario->plugins.rule_count > RULES_MAX) {
         line_fail(line, 0, "more than %u rules", RULES_MAX);
     }
     if (rule.kind == RULE_LINEARIZABLE || rule.kind == RULE_SEQUENTIAL) {
@@ -296,7 +297,7 @@ static bool find_word(const struct program_names *names, const char *word, uint3
     return false;
 }
 
-static int seat_of(const struct guest_roster *roster, uint32_t role, uint64_t number)
+static int seat_of(const struct plugin_roster *roster, uint32_t role, uint64_t number)
 {
     for (uint32_t i = 0; i < roster->count; i++) {
         if (roster->seats[i].role == role && roster->seats[i].place + 1U == number) {
@@ -311,28 +312,28 @@ static bool read_numbered(struct scenario_line *line, struct selector *selector)
     uint32_t word = line->next;
     const char *next = line_peek(line);
     guint64 number;
-    if (next == NULL || !g_ascii_string_to_unsigned(next, 10, 1, GUEST_NODES_MAX, &number, NULL)) {
+    if (next == NULL || !g_ascii_string_to_unsigned(next, 10, 1, PLUGIN_NODES_MAX, &number, NULL)) {
         return false;
     }
     line->next++;
-    int seat = seat_of(&line->guests->roster, selector->number, number);
+    int seat = seat_of(&line->plugins->roster, selector->number, number);
     if (seat < 0) {
         line_fail(line, word, "there is no such node");
     }
-    *selector = (struct selector){SELECT_GUEST, (uint32_t)MAX(seat, 0)};
+    *selector = (struct selector){SELECT_PLUGIN, (uint32_t)MAX(seat, 0)};
     return true;
 }
 
-bool scenario_read_guest(struct scenario_line *line, struct selector *selector)
+bool scenario_read_plugin(struct scenario_line *line, struct selector *selector)
 {
-    const struct scenario_guests *guests = line->guests;
+    const struct scenario_plugins *plugins = line->plugins;
     const char *word = line_peek(line);
-    if (guests == NULL || guests->program == NULL || word == NULL) {
+    if (plugins == NULL || plugins->program == NULL || word == NULL) {
         return false;
     }
-    for (uint32_t i = 0; i < guests->roster.count; i++) {
-        if (strcmp(guests->roster.seats[i].name, word) == 0) {
-            *selector = (struct selector){SELECT_GUEST, i};
+    for (uint32_t i = 0; i < plugins->roster.count; i++) {
+        if (strcmp(plugins->roster.seats[i].name, word) == 0) {
+            *selector = (struct selector){SELECT_PLUGIN, i};
             line->next++;
             return true;
         }
@@ -342,14 +343,14 @@ bool scenario_read_guest(struct scenario_line *line, struct selector *selector)
     word = line_peek(line);
     bool is_many = false;
     uint32_t index = 0;
-    if (word != NULL && find_word(&guests->program->roles, word, &index, &is_many)) {
+    if (word != NULL && find_word(&plugins->program->roles, word, &index, &is_many)) {
         line->next++;
-        *selector = (struct selector){is_many ? SELECT_GUESTS : SELECT_ANY_GUEST, index};
+        *selector = (struct selector){is_many ? SELECT_PLUGINS : SELECT_ANY_PLUGIN, index};
         return is_many || is_any || read_numbered(line, selector) || !line->failed;
     }
-    if (word != NULL && find_word(&guests->program->states, word, &index, &is_many)) {
+    if (word != NULL && find_word(&plugins->program->states, word, &index, &is_many)) {
         line->next++;
-        *selector = (struct selector){is_many ? SELECT_GUESTS_IN_STATE : SELECT_ANY_GUEST_IN_STATE, index};
+        *selector = (struct selector){is_many ? SELECT_PLUGINS_IN_STATE : SELECT_ANY_PLUGIN_IN_STATE, index};
         return true;
     }
     line->next = start;
@@ -360,41 +361,41 @@ bool scenario_read_guest(struct scenario_line *line, struct selector *selector)
 
 bool scenario_is_mixed(const struct scenario *scenario)
 {
-    return scenario->guests.program != NULL && scenario->settings.given[SETTING_SERVERS];
+    return scenario->plugins.program != NULL && scenario->settings.given[SETTING_SERVERS];
 }
 
-bool scenario_guest_serves(const struct scenario_guests *guests, uint32_t seat)
+bool scenario_plugin_serves(const struct scenario_plugins *plugins, uint32_t seat)
 {
-    uint8_t role = guests->roster.seats[seat].role;
+    uint8_t role = plugins->roster.seats[seat].role;
     bool is_asked = false;
-    for (uint32_t i = 0; i < guests->roster.count; i++) {
-        is_asked = is_asked || (guests->roster.seats[i].role == role && guests->ask_of[i] != 0);
+    for (uint32_t i = 0; i < plugins->roster.count; i++) {
+        is_asked = is_asked || (plugins->roster.seats[i].role == role && plugins->ask_of[i] != 0);
     }
-    return role == guests->roster.seats[0].role || !is_asked;
+    return role == plugins->roster.seats[0].role || !is_asked;
 }
 
 /* ---- mistakes and settings --------------------------------------------------------------------------------------------- */
 
-static bool switch_on(const struct guest_program *program, const char *name, struct scenario *scenario)
+static bool switch_on(const struct plugin_program *program, const char *name, struct scenario *scenario)
 {
     int mistake = program == NULL ? -1 : program_find(&program->mistakes, name);
     if (mistake >= 0) {
-        scenario->guests.mistakes |= UINT64_C(1) << mistake;
+        scenario->plugins.mistakes |= UINT64_C(1) << mistake;
     }
     return mistake >= 0;
 }
 
 bool scenario_take_mistake(const struct scenario_line *line, const char *name, struct scenario *scenario)
 {
-    return switch_on(line->guests->program, name, scenario);
+    return switch_on(line->plugins->program, name, scenario);
 }
 
-bool scenario_take_guest_setting(struct scenario_line *line, const char *name, struct scenario *scenario)
+bool scenario_take_plugin_setting(struct scenario_line *line, const char *name, struct scenario *scenario)
 {
-    const struct guest_program *program = line->guests->program;
+    const struct plugin_program *program = line->plugins->program;
     int setting = program == NULL ? -1 : program_find(&program->settings, name);
     if (setting >= 0) {
-        scenario->guests.settings[setting] = line_take_quantity(line, QUANTITY_COUNT, INT64_MIN / 2, INT64_MAX / 2);
+        scenario->plugins.settings[setting] = line_take_quantity(line, QUANTITY_COUNT, INT64_MIN / 2, INT64_MAX / 2);
     }
     return setting >= 0;
 }
@@ -406,45 +407,45 @@ static void say_in_text(struct scenario *scenario, const char *statement, const 
     scenario->text = text;
 }
 
-bool scenario_guests_add_flaw(struct scenario *scenario, const char *name)
+bool scenario_plugins_add_flaw(struct scenario *scenario, const char *name)
 {
-    bool ok = switch_on(scenario->guests.program, name, scenario);
+    bool ok = switch_on(scenario->plugins.program, name, scenario);
     if (ok) {
         say_in_text(scenario, "flaw", name, "");
     }
     return ok;
 }
 
-bool scenario_guests_set(struct scenario *scenario, const char *name, const char *value)
+bool scenario_plugins_set(struct scenario *scenario, const char *name, const char *value)
 {
-    const struct guest_program *program = scenario->guests.program;
+    const struct plugin_program *program = scenario->plugins.program;
     int setting = program == NULL ? -1 : program_find(&program->settings, name);
     gint64 number;
     bool ok = setting >= 0 && g_ascii_string_to_signed(value, 10, INT64_MIN, INT64_MAX, &number, NULL);
     if (ok) {
-        scenario->guests.settings[setting] = number;
+        scenario->plugins.settings[setting] = number;
         say_in_text(scenario, "set", name, value);
     }
     return ok;
 }
 
-void scenario_guests_print_mistakes(const struct scenario_guests *guests, GString *out)
+void scenario_plugins_print_mistakes(const struct scenario_plugins *plugins, GString *out)
 {
-    for (uint32_t i = 0; guests->program != NULL && i < guests->program->mistakes.count; i++) {
-        if ((guests->mistakes >> i & 1U) != 0) {
-            g_string_append_printf(out, " %s", guests->program->mistakes.items[i]);
+    for (uint32_t i = 0; plugins->program != NULL && i < plugins->program->mistakes.count; i++) {
+        if ((plugins->mistakes >> i & 1U) != 0) {
+            g_string_append_printf(out, " %s", plugins->program->mistakes.items[i]);
         }
     }
 }
 
-char *scenario_guests_text(const struct scenario *scenario)
+char *scenario_plugins_text(const struct scenario *scenario)
 {
     char **lines = g_strsplit(scenario->text, "\n", -1);
-    for (char **line = lines; scenario->guests.program != NULL && *line != NULL; line++) {
+    for (char **line = lines; scenario->plugins.program != NULL && *line != NULL; line++) {
         const char *start = *line + strspn(*line, " \t");
         if (strncmp(start, "protocol", 8) == 0 && strchr(" \t", start[8]) != NULL) {
             g_free(*line);
-            *line = g_strdup_printf("protocol %s", scenario->guests.program->full_path);
+            *line = g_strdup_printf("protocol %s", scenario->plugins.program->full_path);
         }
     }
     char *text = g_strjoinv("\n", lines);

@@ -6,8 +6,8 @@
 #include "protocol/recipes/recipe.h"
 #include "sim/chaos/chaos.h"
 #include "sim/scenario/scenario_fault.h"
-#include "sim/scenario/scenario_plugin_words.h"
 #include "sim/scenario/scenario_observation.h"
+#include "sim/scenario/scenario_plugin_words.h"
 
 /* ---- what there is --------------------------------------------------------------------------------------------- */
 
@@ -89,11 +89,11 @@ static void fail_unknown(struct scenario_line *line, uint32_t word, const char *
 
 static void parse_set(struct scenario_line *line, struct scenario *scenario)
 {
-    const struct guest_program *program = line->guests->program;
+    const struct plugin_program *program = line->plugins->program;
     uint32_t word = line->next;
     const char *name = line_take(line, "a setting, such as tickTime");
     enum setting setting;
-    if (line->failed || scenario_take_guest_setting(line, name, scenario)) {
+    if (line->failed || scenario_take_plugin_setting(line, name, scenario)) {
         return;
     }
     if (!setting_find(name, &setting)) {
@@ -111,7 +111,7 @@ static const char *flaw_names(const void *self, size_t index)
 
 static void parse_flaw(struct scenario_line *line, struct scenario *scenario)
 {
-    const struct guest_program *program = line->guests->program;
+    const struct plugin_program *program = line->plugins->program;
     uint32_t word = line->next;
     const char *name = line_take(line, "the name of a flaw");
     enum flaw flaw;
@@ -350,7 +350,7 @@ static void read_message(struct scenario_line *line, struct scenario_fault *faul
 {
     uint32_t word = line->next;
     const char *name = line_take(line, "a message, such as 'precommit' or 'PROPOSAL'");
-    const struct guest_program *program = line->guests->program;
+    const struct plugin_program *program = line->plugins->program;
     bool is_own = program != NULL && !line->failed && program_find(&program->messages, name) >= 0;
     const char *near = line->failed || is_own ? name : nearest_name(name, message_names, NULL);
     if (!line->failed && (near == NULL || strcmp(near, name) != 0)) {

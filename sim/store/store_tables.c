@@ -479,7 +479,7 @@ static void bind_observation(sqlite3_stmt *statement, int base, const struct rec
 static int32_t take_observation(struct row_reader *reader)
 {
     int32_t type = take_int32(reader);
-    char *name = type < OBSERVE_GUEST_FIRST ? NULL : record_word(reader->record, WORD_OBSERVATION, type);
+    char *name = type < OBSERVE_PLUGIN_FIRST ? NULL : record_word(reader->record, WORD_OBSERVATION, type);
     if (name == NULL ? observation_values(type) == NULL : strcmp(name, "?") == 0) {
         fail(reader, "an enumerated number is unknown");
     }

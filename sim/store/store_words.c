@@ -27,7 +27,7 @@ int store_words_read(sqlite3 *database, struct record *record)
     for (size_t kind = 0; kind < ARRAY_LENGTH(tables) && result == SQLITE_OK; kind++) {
         sqlite3_stmt *statement = NULL;
         char *sql = sqlite3_mprintf("SELECT code, name, %s FROM %s WHERE code >= %d ORDER BY code",
-                                    kind == WORD_OBSERVATION ? "meaning" : "NULL", tables[kind], OBSERVE_GUEST_FIRST);
+                                    kind == WORD_OBSERVATION ? "meaning" : "NULL", tables[kind], OBSERVE_PLUGIN_FIRST);
         result = sql == NULL ? SQLITE_NOMEM : sqlite3_prepare_v2(database, sql, -1, &statement, NULL);
         while (result == SQLITE_OK && sqlite3_step(statement) == SQLITE_ROW) {
             record_add_word(record, (enum word_kind)kind, sqlite3_column_int(statement, 0),

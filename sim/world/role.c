@@ -58,12 +58,12 @@ bool role_status(const struct world *world, uint32_t index, struct server_status
     return world_is_foreign(world, index) && status_of_foreign(world, index, status);
 }
 
-/* The first guest that leads, or NODE_NONE. */
-static uint32_t leading_guest(const struct world *world)
+/* The first plug-in that leads, or NODE_NONE. */
+static uint32_t leading_plugin(const struct world *world)
 {
     for (uint32_t i = 0; i < world->node_count; i++) {
         const struct world_node *node = &world->nodes[i];
-        if (node->kind == NODE_GUEST && node->life == LIFE_UP && node_leads(node->node)) {
+        if (node->kind == NODE_PLUGIN && node->life == LIFE_UP && node_leads(node->node)) {
             return i;
         }
     }
@@ -84,7 +84,7 @@ uint32_t role_leader(const struct world *world)
             highest = status.current_epoch;
         }
     }
-    return leader == NODE_NONE ? leading_guest(world) : leader;
+    return leader == NODE_NONE ? leading_plugin(world) : leader;
 }
 
 server_id_t role_leader_of(const struct world *world, uint32_t node)
@@ -107,7 +107,7 @@ static struct node_set of_kind(const struct world *world, enum node_kind kind)
     struct node_set set = {{0}};
     for (uint32_t i = 0; i < world->node_count; i++) {
         const struct world_node *node = &world->nodes[i];
-        if ((node->kind == NODE_GUEST ? node->stands_for : node->kind) == kind) {
+        if ((node->kind == NODE_PLUGIN ? node->stands_for : node->kind) == kind) {
             node_set_add(&set, i);
         }
     }

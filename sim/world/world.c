@@ -141,7 +141,7 @@ void world_free(struct world *world)
     region_free(world->arena);
 }
 
-/* An explorer keeps each arena as one piece, and a guest's code may do anything with its own. */
+/* An explorer keeps each arena as one piece, and a plug-in's code may do anything with its own. */
 static struct arena *add_region(struct world *world, const struct node_spec *spec)
 {
     bool is_small = spec->kind == NODE_CLIENT && !world->timeless && world->place.base == NULL;

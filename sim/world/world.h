@@ -75,7 +75,7 @@ struct node_spec {
     const char *name; /* the world keeps the pointer */
     enum node_kind kind;
     bool is_observer;
-    enum node_kind stands_for; /* of a guest: what faults take it for, NODE_SERVER or NODE_CLIENT */
+    enum node_kind stands_for; /* of a plug-in: what faults take it for, NODE_SERVER or NODE_CLIENT */
     server_id_t server;        /* where others reach it: a server's id, a site's number; 0 for a client */
     node_creator *create;
     const void *config; /* copied */
@@ -226,7 +226,7 @@ struct world_message {
     bool delivered;
     struct bytes octets;
 };
-/* After each step of a guest: what is broken now, valid until the next step; NULL: nothing.  The guest ends then. */
+/* After each step of a plug-in: what is broken now, valid until the next step; NULL: nothing.  The plug-in ends then. */
 typedef const char *(world_inspector)(const struct world *world);
 
 typedef void(world_message_watcher)(void *self, struct world *world, const struct world_message *message);

@@ -140,7 +140,7 @@ static void record_message(struct world *world, uint32_t connection, unsigned en
     link_segment(link, link->count - 1)->row = (int64_t)world->record->messages->len - 1;
 }
 
-/* A line that a guest says to people: in the record a message to itself. */
+/* A line that a plug-in says to people: in the record a message to itself. */
 static void record_log(struct world *world, uint32_t index, struct bytes text)
 {
     static const char head[] = "log\0";
@@ -153,7 +153,7 @@ static void record_log(struct world *world, uint32_t index, struct bytes text)
     struct message_row row = {
         .from = (int32_t)index,
         .to = (int32_t)index,
-        .channel = CHANNEL_GUEST,
+        .channel = CHANNEL_PLUGIN,
         .sent_ns = (int64_t)world->now,
         .delivered_ns = (int64_t)world->now,
         .seq = record_next_seq(world->record),

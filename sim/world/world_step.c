@@ -35,7 +35,8 @@ void world_step_node(struct world *world, uint32_t index, struct input *input)
         world->after_step(world->step_watcher_self, world, index, input);
     }
     world_carry_out(world, index);
-    if (world->inspector != NULL && node->kind == NODE_GUEST && node->life == LIFE_UP && !world->network_is_elsewhere) {
+    if (world->inspector != NULL && node->kind == NODE_PLUGIN && node->life == LIFE_UP &&
+        !world->network_is_elsewhere) {
         inspect(world, index);
     }
 }

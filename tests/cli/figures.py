@@ -99,7 +99,7 @@ def test_values(folder):
     check_texts(draw(path, "--violation"))
 
 
-GUEST = """#include <string.h>
+PLUGIN = """#include <string.h>
 #include <zksim.h>
 enum { SERVER, CLIENT };
 static void request(uint64_t request, int operation, char **arguments)
@@ -117,10 +117,10 @@ ZKSIM_PROTOCOL(.roles = "server client", .messages = "tell", .operations = "say"
 """
 
 
-def test_guests_text(folder):
+def test_plugin_text(folder):
     """What a node sent without a zero at its end stands there alone, and whole characters of what is too long."""
     with open(os.path.join(folder, "tell.c"), "w", encoding="utf-8") as file:
-        file.write(GUEST)
+        file.write(PLUGIN)
     with open(os.path.join(folder, "tell.scn"), "w", encoding="utf-8") as file:
         file.write("protocol tell.c\nnodes 1 server\nnodes 1 client\nask client 1: say hello, say much, say again\nrun for 3s\n")
     text = zksim("show", history(folder, "tell", os.path.join(folder, "tell.scn")), "--mermaid")
@@ -236,7 +236,7 @@ def test_mistakes(folder):
 
 
 def main():
-    tests = [test_partition, test_blocked, test_long_names, test_values, test_guests_text, test_long, test_events, test_mermaid,
+    tests = [test_partition, test_blocked, test_long_names, test_values, test_plugin_text, test_long, test_events, test_mermaid,
              test_chart, test_shiviz, test_plots, test_mistakes]
     with tempfile.TemporaryDirectory() as folder:
         for test in tests:

@@ -225,8 +225,8 @@ sed -i 's/!fits(letter) || index > /index > /' "$scratch/raft.c" # followers tak
 expect 1 'differ in entry' "$zksim" sweep "$scratch/raft-logs.scn" --seeds 1..30 --until-violated
 
 # ---- nodes that break ----
-# guest NAME CODE...: a protocol whose only node runs that when it starts
-guest() {
+# plugin NAME CODE...: a protocol whose only node runs that when it starts
+plugin() {
     { echo '#include <assert.h>'; echo '#include <stdlib.h>'; echo '#include <string.h>'; echo '#include <zksim.h>'
       echo 'static volatile int zero; static int *volatile nowhere; static int deep(int n) { volatile char room[999]; room[n % 999] = 1; return n == -1 ? 0 : deep(n + 1) + room[7]; }'
       echo 'static void start(void) {'; printf '%s\n' "${@:2}"; echo '(void)deep; (void)zero; (void)nowhere; }'
@@ -235,7 +235,7 @@ guest() {
     printf '%s\n' "protocol $1.c" 'nodes 1 one' 'run for 100ms' > "$scratch/$1.scn"
 }
 # breaks NAME TEXT CODE...: no-crash says so
-breaks() { guest "$1" "${@:3}"; expect 1 "$2" "$zksim" run "$scratch/$1.scn"; }
+breaks() { plugin "$1" "${@:3}"; expect 1 "$2" "$zksim" run "$scratch/$1.scn"; }
 breaks asserts "asserts.c:7: 'zero == 1' does not hold" 'assert(zero == 1);'
 breaks divides 'divides.c:7: divides by zero' 'zero = 7 / zero;'
 "$zksim" run "$scratch/divides.scn" --record messages --history "$scratch/divides.db" > "$scratch/out"
@@ -300,31 +300,31 @@ expect 2 "add 'always linearizable kv' to the scenario" "$zksim" show "$scratch/
 # ---- files that are no protocol ----
 iconv -f UTF-8 -t UTF-16 scenarios/protocols/echo.c > "$scratch/wide.c"
 expect 2 'wide.c is UTF-16, which compilers cannot read; save it as UTF-8' "$zksim" run <(printf '%s\n' "protocol $scratch/wide.c" 'nodes 1 server' 'run for 1s')
-guest tells-time 'zero = (int)time(NULL);'
+plugin tells-time 'zero = (int)time(NULL);'
 expect 2 'not in a node of zksim: use zksim_now()' "$zksim" run "$scratch/tells-time.scn"
-guest opens-socket 'zero = socket(1, 2, 3);'
+plugin opens-socket 'zero = socket(1, 2, 3);'
 expect 2 'not in a node of zksim: use zksim_send()' "$zksim" run "$scratch/opens-socket.scn"
 # Names that the C library has, too.
-guest own-send ''
+plugin own-send ''
 sed -i 's/^static void start/void send(int to) { zero = to; }\nvoid connect(void) { send(1); }\n&/; s/(void)deep;/connect();&/' "$scratch/own-send.c"
 expect 0 'as expected' "$zksim" run "$scratch/own-send.scn"
-guest own-poll ''
+plugin own-poll ''
 sed -i 's/^static void start/static void poll(void) { }\n&/' "$scratch/own-poll.c"
 expect 2 'the C library has a function poll(), so give yours another name' "$zksim" run "$scratch/own-poll.scn"
-guest threads 'static _Thread_local int mine; zero = ++mine;'
+plugin threads 'static _Thread_local int mine; zero = ++mine;'
 expect 2 'has variables of threads (_Thread_local), which all nodes would share' "$zksim" run "$scratch/threads.scn"
-guest wrong 'this is no C;'
+plugin wrong 'this is no C;'
 expect 2 "wrong.c does not compile" "$zksim" run "$scratch/wrong.scn"
 # What the compiler says stays as it is, and nobody suspects the name of a file that is there.
-guest größe 'int unused;'
+plugin größe 'int unused;'
 expect 0 "‘unused’" env LC_ALL=C.UTF-8 "$zksim" run "$scratch/größe.scn"
 sed -i 's/int unused;/int $;;)/' "$scratch/größe.c"
 "$zksim" run "$scratch/größe.scn" 2>&1 | grep -q 'is not an ASCII' && fail "a name is suspected"
-guest right ';'
+plugin right ';'
 expect 0 'as expected' "$zksim" run "$scratch/right.scn"
 expect 2 "install the package gcc" env CC=no-such-compiler "$zksim" run "$scratch/right.scn"
 expect 2 "there is no file 'none.c'" "$zksim" run <(echo 'protocol none.c')
 printf '%s\n' 'protocol right.c' 'nodes 1 two' 'run for 1s' > "$scratch/role.scn"
 expect 2 "role.scn:2:9: unknown role 'two'" "$zksim" run "$scratch/role.scn"
 
-conclude guests
+conclude plugins

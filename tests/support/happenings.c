@@ -283,7 +283,7 @@ void happenings_config(const struct record *record, struct monitor_config *confi
         config->sites |= !node->is_server && node->server != 0 ? bit : 0;
         config->clients |= !node->is_server && node->server == 0 ? bit : 0;
     }
-    config->guests = config->clients;
+    config->plugins = config->clients;
     rules_bind(record, &config->rules);
     config->meeting = config->members = config->clients; /* a record does not tell who runs what */
 }

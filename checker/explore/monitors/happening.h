@@ -17,7 +17,7 @@ enum happening_kind {
     HAPPENING_EVENT,       /* a watch event reaches an application; octets: the path */
     HAPPENING_SESSION,     /* a client's session changed its state */
     HAPPENING_BOOT,        /* a process starts */
-    HAPPENING_END,         /* a process ended: crash, power loss, its own exit; octets: what a guest did wrong */
+    HAPPENING_END,         /* a process ended: crash, power loss, its own exit; octets: what a plug-in did wrong */
     HAPPENING_FAILURE,     /* something else failed: a connection broke, a message was lost, a timeout came too early */
 };
 

@@ -32,8 +32,8 @@ bool monitor_is_wanted(const struct monitor *monitor, const struct monitor_confi
     case SUBJECT_MEMBERS:
         nodes = config->members;
         break;
-    case SUBJECT_GUESTS:
-        nodes = config->guests;
+    case SUBJECT_PLUGINS:
+        nodes = config->plugins;
         break;
     }
     return nodes != 0 && (monitor->guarantees & config->guarantees) != 0;

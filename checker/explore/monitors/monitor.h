@@ -36,7 +36,7 @@ struct monitor_config {
     struct hierarchy hierarchy;
     /* of the clients: that meet at a double barrier, that are members of a group; whose sessions matter to what recipes promise */
     uint64_t meeting, members;
-    uint64_t guests;                           /* of a protocol of one's own */
+    uint64_t plugins;                          /* of a protocol of one's own */
     const char *names[MONITOR_NODES_MAX];      /* of these, as far as they are known */
     struct bound_rules rules;                  /* what must hold of them */
     server_id_t server_ids[MONITOR_NODES_MAX]; /* of servers */
@@ -75,7 +75,7 @@ enum monitor_subject {
     SUBJECT_CLIENTS,
     SUBJECT_SITES,
     SUBJECT_MEMBERS, /* of groups */
-    SUBJECT_GUESTS,
+    SUBJECT_PLUGINS,
 };
 
 struct monitor {

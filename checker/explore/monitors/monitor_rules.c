@@ -241,14 +241,14 @@ static void take(struct following *following, const struct happening *happening)
 
 static bool concerns(const struct monitor_config *config, const struct happening *happening)
 {
-    if (!node_in(config->guests, happening->node)) {
+    if (!node_in(config->plugins, happening->node)) {
         return false;
     }
     if (happening->kind == HAPPENING_REQUEST || happening->kind == HAPPENING_ANSWER) {
         return find_linearizable(&config->rules) != NULL;
     }
     return happening->kind == HAPPENING_END ||
-           (happening->kind == HAPPENING_OBSERVATION && (int32_t)happening->observation.type >= OBSERVE_GUEST_FIRST);
+           (happening->kind == HAPPENING_OBSERVATION && (int32_t)happening->observation.type >= OBSERVE_PLUGIN_FIRST);
 }
 
 static void start(const struct monitor_config *config, struct monitor_state *state)
@@ -278,7 +278,7 @@ static void step(const struct monitor_config *config, struct monitor_state *stat
 const struct monitor monitor_rules = {
     .name = "rules",
     .guarantees = GUARANTEE_BIT(GUARANTEE_NO_CRASH) | GUARANTEE_BIT(GUARANTEE_RULES),
-    .subject = SUBJECT_GUESTS,
+    .subject = SUBJECT_PLUGINS,
     .concerns = concerns,
     .start = start,
     .step = step,

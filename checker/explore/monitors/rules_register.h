@@ -40,7 +40,7 @@ void register_start(struct register_state *state);
 void register_write(const struct register_state *state, struct octet_writer *writer);
 void register_read(struct register_state *state, struct octet_reader *reader);
 
-/* `arguments` end with a zero octet each, as guests get them. */
+/* `arguments` end with a zero octet each, as plug-ins get them. */
 void register_ask(struct register_state *state, uint32_t node, enum register_function function, struct bytes arguments);
 /* False if no order explains the answer. */
 bool register_answer(struct register_state *state, uint32_t node, struct bytes value);

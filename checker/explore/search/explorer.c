@@ -66,9 +66,9 @@ static void describe_rules(const struct explorer *explorer, struct monitor_confi
     simulation_describe(explorer->scenario, &explorer->options, record);
     rules_bind(record, &monitors->rules);
     record_free(record);
-    for (uint32_t i = 0; i < explorer->ensemble->guest_count; i++) {
-        uint32_t node = explorer->ensemble->guests[i];
-        monitors->guests |= UINT64_C(1) << node;
+    for (uint32_t i = 0; i < explorer->ensemble->plugin_count; i++) {
+        uint32_t node = explorer->ensemble->plugins[i];
+        monitors->plugins |= UINT64_C(1) << node;
         monitors->names[node] = explorer->ensemble->world->nodes[node].name;
     }
 }

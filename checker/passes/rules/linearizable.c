@@ -162,7 +162,7 @@ static void tell_left_out(struct history *history, const struct model *model)
     uint64_t told = 0; /* by the operation's number in the protocol */
     for (guint i = 0; i < record->operations->len; i++) {
         const struct operation_row *row = operation_at(history, i);
-        uint64_t bit = UINT64_C(1) << ((uint32_t)(row->opcode - OBSERVE_GUEST_FIRST) % OPERATIONS_MAX);
+        uint64_t bit = UINT64_C(1) << ((uint32_t)(row->opcode - OBSERVE_PLUGIN_FIRST) % OPERATIONS_MAX);
         if (operation_is_users(row) && (told & bit) == 0 && !is_of_model(record, model, i)) {
             char *name = record_word(record, WORD_OPERATION, row->opcode);
             g_string_append_printf(history->reports[GUARANTEE_RULES].story, "%s%s",

@@ -79,7 +79,7 @@ static void check_reader(const struct server *server, const struct connection *c
         break;
     case CHANNEL_COMMIT:
     case CHANNEL_HEARTBEAT:
-    case CHANNEL_GUEST:
+    case CHANNEL_PLUGIN:
         ensure(false && "a port of a server");
         break;
     }

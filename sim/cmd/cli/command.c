@@ -340,7 +340,7 @@ void command_free_run_options(struct run_options *options)
 
 bool command_offers(const char *command, const struct scenario *scenario, GError **error)
 {
-    if (scenario->guests.program == NULL) {
+    if (scenario->plugins.program == NULL) {
         return true;
     }
     g_set_error(error, COMMAND_ERROR, 0, "%s: '%s' does not support your own protocols yet", scenario->name, command);

@@ -3,7 +3,7 @@
 #include "sim/cmd/cli/command.h"
 
 /* Names that nobody has: those of the protocol are suggested, or ours without one. */
-static bool refuse(const struct guest_program *program, const struct program_names *own, const char *what,
+static bool refuse(const struct plugin_program *program, const struct program_names *own, const char *what,
                    const char *name, GError **error)
 {
     name_list *ours = strcmp(what, "flaw") == 0 ? choice_flaws : choice_settings;
@@ -21,7 +21,7 @@ static bool refuse(const struct guest_program *program, const struct program_nam
 
 static bool add_flaw(struct scenario *scenario, const struct run_options *options, const char *name, GError **error)
 {
-    const struct guest_program *program = scenario->guests.program;
+    const struct plugin_program *program = scenario->plugins.program;
     enum flaw flaw;
     if (flaw_find(name, &flaw)) {
         return true;
@@ -30,15 +30,15 @@ static bool add_flaw(struct scenario *scenario, const struct run_options *option
         g_set_error(error, COMMAND_ERROR, 0, "--without-flaws also removes '%s'; leave out one of them", name);
         return false;
     }
-    return scenario_guests_add_flaw(scenario, name) ||
+    return scenario_plugins_add_flaw(scenario, name) ||
            refuse(program, program == NULL ? NULL : &program->mistakes, "flaw", name, error);
 }
 
 static bool add_setting(struct scenario *scenario, const char *name, const char *value, GError **error)
 {
-    const struct guest_program *program = scenario->guests.program;
+    const struct plugin_program *program = scenario->plugins.program;
     enum setting setting;
-    if (setting_find(name, &setting) || scenario_guests_set(scenario, name, value)) {
+    if (setting_find(name, &setting) || scenario_plugins_set(scenario, name, value)) {
         return true;
     }
     if (program != NULL && program_find(&program->settings, name) >= 0) {

@@ -25,7 +25,7 @@ static char **flaws_beyond(const struct record *record, const struct scenario *s
             g_ptr_array_add(beyond, g_strdup(name));
         }
     }
-    *without_flaws |= scenario->guests.mistakes != 0 && had[0] == NULL;
+    *without_flaws |= scenario->plugins.mistakes != 0 && had[0] == NULL;
     g_ptr_array_add(beyond, NULL);
     g_strfreev(had);
     g_free(text);

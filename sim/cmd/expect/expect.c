@@ -222,7 +222,7 @@ static void warn_of_rules(struct record *record)
 
 void judge_warn_of_idle(const struct scenario *scenario, struct record *record)
 {
-    if (scenario->guests.program != NULL) {
+    if (scenario->plugins.program != NULL) {
         warn_of_rules(record);
     }
     /* Beside `expect violated`, where others may be violated too, the name says that this one may not. */

@@ -2,8 +2,8 @@
 #include <string.h>
 
 #include "checker/guarantee.h"
-#include "sim/cmd/render/diagram/diagram.h"
 #include "sim/cmd/labs/lab.h"
+#include "sim/cmd/render/diagram/diagram.h"
 #include "sim/cmd/render/page/page.h"
 #include "sim/cmd/shrink/shrink.h"
 #include "sim/plugin/contain.h"
@@ -44,7 +44,7 @@ static bool had_written(const struct record *record, const struct fault_row *res
 }
 
 /* The first node that came back and remembered nothing, where the protocol has files to remember by. */
-static void add_forgetful(GString *out, const struct guest_program *program, const struct record *record)
+static void add_forgetful(GString *out, const struct plugin_program *program, const struct record *record)
 {
     for (guint i = 0; i < record->faults->len && program->files.count > 0; i++) {
         const struct fault_row *row = &g_array_index(record->faults, struct fault_row, i);
@@ -58,10 +58,10 @@ static void add_forgetful(GString *out, const struct guest_program *program, con
     }
 }
 
-static void add_remarks(GString *out, const struct guest_program *program, const struct record *record)
+static void add_remarks(GString *out, const struct plugin_program *program, const struct record *record)
 {
     gsize before = out->len;
-    add_names(out, "timer", &program->timers, guest_take_armed(), "armed");
+    add_names(out, "timer", &program->timers, plugin_take_armed(), "armed");
     add_names(out, "message", &program->messages, messages_sent(&program->messages, record), "sent");
     add_forgetful(out, program, record);
     if (out->len > before) {
@@ -86,7 +86,7 @@ bool lab_tell(const struct scenario *scenario, uint64_t seed, const char *repeat
 {
     const struct simulation_options options = {.seed = seed, .level = RECORD_MESSAGES, .version = program_version};
     struct record *record = record_new();
-    guest_take_armed();
+    plugin_take_armed();
     contain_hurry(result->hurries);
     bool ok = simulation_run(scenario, &options, record, error);
     if (ok) {
@@ -94,7 +94,7 @@ bool lab_tell(const struct scenario *scenario, uint64_t seed, const char *repeat
         GString *out = g_string_new(NULL);
         GString *page = g_string_new(NULL);
         add_violation(out, record, shrink_violation_to_keep(record, NULL));
-        add_remarks(out, scenario->guests.program, record);
+        add_remarks(out, scenario->plugins.program, record);
         g_string_append_printf(out, "\nTo see that run again, in the folder of your file:\n  %s\n", repeat);
         page_add(page, record, repeat);
         result->why = g_string_free(out, FALSE);

@@ -9,8 +9,8 @@
 #include "checker/guarantee.h"
 #include "checker/shrink/shrink.h"
 #include "checker/shrink/signature.h"
-#include "sim/cmd/shrink/attempt.h"
 #include "sim/cmd/render/results.h"
+#include "sim/cmd/shrink/attempt.h"
 #include "sim/words/output_file.h"
 
 #define BUDGET_SECONDS 600
@@ -267,7 +267,7 @@ static void conclude(const struct shrink_order *order, struct shrinking *shrinki
     outcome->servers = servers_of(plan);
     outcome->clients = plan_count(plan, PLAN_CLIENT);
     outcome->sites = plan_count(plan, PLAN_SITE);
-    outcome->guests = plan_count(plan, PLAN_GUEST);
+    outcome->plugins = plan_count(plan, PLAN_PLUGIN);
     outcome->operations = operations_of(outcome->text, plan->seed);
     outcome->faults = plan->faults->len;
     outcome->after_ns = plan->run_for_ns;
@@ -374,9 +374,9 @@ static void warn(const struct shrink_outcome *outcome)
 
 static void write_text(const struct shrink_outcome *outcome)
 {
-    char *nodes = outcome->guests == 0   ? g_strdup_printf("%u servers, %u clients", outcome->servers, outcome->clients)
-                  : outcome->servers > 0 ? g_strdup_printf("%u servers, %u nodes", outcome->servers, outcome->guests)
-                                         : g_strdup_printf("%u nodes", outcome->guests);
+    char *nodes = outcome->plugins == 0  ? g_strdup_printf("%u servers, %u clients", outcome->servers, outcome->clients)
+                  : outcome->servers > 0 ? g_strdup_printf("%u servers, %u nodes", outcome->servers, outcome->plugins)
+                                         : g_strdup_printf("%u nodes", outcome->plugins);
     char *sites = outcome->sites > 0 ? g_strdup_printf(", %u sites", outcome->sites) : g_strdup("");
     fprintf(stderr,
             "%u faults in %.0f s became %u faults in %.1f s, %s%s, %" G_GUINT64_FORMAT " operations; %" G_GUINT64_FORMAT

@@ -21,7 +21,7 @@ struct shrink_order {
 struct shrink_outcome {
     char *text, *signature;
     uint64_t tries, effort;
-    uint32_t servers, clients, sites, guests, faults_before, faults; /* observers are servers */
+    uint32_t servers, clients, sites, plugins, faults_before, faults; /* observers are servers */
     uint64_t operations_before, operations;
     int64_t before_ns, after_ns;
     uint64_t seed;

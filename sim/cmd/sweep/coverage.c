@@ -55,7 +55,7 @@ static uint32_t moment_of(const struct observation *observation)
 {
     const struct moments *moments = known_moments();
     if ((uint32_t)observation->type >= OBSERVATION_COUNT) {
-        return COVERAGE_MOMENTS_MAX; /* a guest's */
+        return COVERAGE_MOMENTS_MAX; /* a plug-in's */
     }
     for (uint32_t i = moments->begin[observation->type]; i < moments->end[observation->type]; i++) {
         const struct observation_word *word = &moments->all[i].word;

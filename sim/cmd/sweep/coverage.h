@@ -1,7 +1,7 @@
 /* coverage.h -- What the servers of a sweep went through: which moments of their lives came in how many runs, and which pairs of moments.
  *
  * A moment is an observation, with its word if it has one, as in `stepped-down rollover`.  Two moments are a pair when one came right after the other
- * at the same server, and when one came while the other was the last thing that happened to another server.  Guests and clients have none.
+ * at the same server, and when one came while the other was the last thing that happened to another server.  Plug-ins and clients have none.
  */
 #ifndef SIM_CMD_SWEEP_COVERAGE_H
 #define SIM_CMD_SWEEP_COVERAGE_H

@@ -1,4 +1,4 @@
-/* host.h -- What zksim gives a guest's object when it has loaded it: zksim.h leads here, and so do malloc() and the like.
+/* host.h -- What zksim gives a plug-in's object when it has loaded it: zksim.h leads here, and so do malloc() and the like.
  *
  * The functions of zksim.h have the same names here, without their prefix.  New ones come at the end; `version` tells an object how far it may look.
  */

@@ -1,5 +1,5 @@
-/* inside.c -- The part of zksim that is linked into a guest's object: it leads the functions of zksim.h to the program, and keeps the C library's
- * memory, output and clocks away from the guest.
+/* inside.c -- The part of zksim that is linked into a plug-in's object: it leads the functions of zksim.h to the program, and keeps the C library's
+ * memory, output and clocks away from the plug-in.
  *
  * Includes no header of the C library, because it defines functions of it with other types.  Built with -fno-builtin, or a compiler
  * would make calloc() of malloc() and memset(), and call itself.  All but zksim_attach() is seen in the object only.

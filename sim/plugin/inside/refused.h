@@ -1,4 +1,4 @@
-/* refused.h -- What would make a run depend on more than its seed, and what a guest uses instead.
+/* refused.h -- What would make a run depend on more than its seed, and what a plug-in uses instead.
  *
  * Included twice, with two meanings of REFUSED: by guard.h, so that a call in the user's own file does not compile, and by inside.c, so that one in
  * a library ends the node.  REFUSED_HERE is for the first only: inside.c has a harmless answer.  REFUSED_THERE is for the second

@@ -27,7 +27,7 @@ void history_scenario_read(struct draft *draft)
 /* The number of an observation, which it gets where it is named first. */
 static int32_t number_of(struct record *record, const char *name, const char *fields)
 {
-    int32_t code = OBSERVE_GUEST_FIRST;
+    int32_t code = OBSERVE_PLUGIN_FIRST;
     for (guint i = 0; i < record->words->len; i++, code++) {
         char *known = record_word(record, WORD_OBSERVATION, code);
         bool is_same = strcmp(known, name) == 0;

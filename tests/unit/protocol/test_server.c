@@ -161,7 +161,7 @@ static void describe(struct teller *teller, const struct world_event *event, str
     }
     case CHANNEL_COMMIT: /* servers have none */
     case CHANNEL_HEARTBEAT:
-    case CHANNEL_GUEST:
+    case CHANNEL_PLUGIN:
         break;
     }
 }

@@ -144,7 +144,7 @@ static void the_news_of_a_close_comes_alone(void)
 
 static void who_reads_no_stream_gets_whole_messages(void)
 {
-    static const enum channel channels[] = {CHANNEL_COMMIT, CHANNEL_HEARTBEAT, CHANNEL_GUEST};
+    static const enum channel channels[] = {CHANNEL_COMMIT, CHANNEL_HEARTBEAT, CHANNEL_PLUGIN};
     for (size_t i = 0; i < ARRAY_LENGTH(channels); i++) {
         struct stream stream = stream_new(channels[i]);
         send_message(&stream, 40);

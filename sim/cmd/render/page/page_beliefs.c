@@ -241,7 +241,7 @@ static bool tell_of_holder(struct teller *teller, int32_t node, const struct obs
 }
 
 /* What it means only its protocol knows; so the node is what it said last, in its own words. */
-static void tell_of_guest(struct teller *teller, int32_t node, const struct observation *said)
+static void tell_of_plugin(struct teller *teller, int32_t node, const struct observation *said)
 {
     char *words = record_word(teller->data->record, WORD_OBSERVATION, (int32_t)said->type);
     become(teller, node, "usual", page_text_printf(teller->data, "said last: %s", words));
@@ -252,8 +252,8 @@ static void tell_observation(struct teller *teller, const struct observation_row
 {
     teller->time_ns = row->time_ns;
     teller->seq = row->seq;
-    if ((int)row->observation.type >= OBSERVE_GUEST_FIRST) {
-        tell_of_guest(teller, row->node, &row->observation);
+    if ((int)row->observation.type >= OBSERVE_PLUGIN_FIRST) {
+        tell_of_plugin(teller, row->node, &row->observation);
     } else if (!tell_of_role(teller, row->node, &row->observation) &&
                !tell_of_log(teller, row->node, &row->observation) &&
                !tell_of_holder(teller, row->node, &row->observation)) {
