@@ -301,7 +301,7 @@ LONGEST := tests/cli/plugins.sh tests/cli/cli.sh tests/cli/labs.sh tests/compat/
 SCRIPTS := $(LONGEST) $(filter-out $(LONGEST) $(ONLY_LONG) tests/cli/browser.py tests/cli/protocol.sh,$(sort $(wildcard tests/live/*.py tests/cli/*.sh tests/cli/*.py)))
 INSTALL_SCRIPTS := tests/install/installed.sh tests/install/completion.sh tests/install/version.sh tests/install/setup.sh
 # Those that do more with ZKSIM_SLOW=1, and those that are long as a whole.
-LONG_SCRIPTS = $(ONLY_LONG) $(shell grep -lE 'is_slow|by_tier|ZKSIM_SLOW' $(SCRIPTS))
+LONG_SCRIPTS = $(ONLY_LONG) $(shell grep -lE 'is_slow|IS_SLOW|by_tier|ZKSIM_SLOW' $(SCRIPTS))
 
 # $(call try,TESTS): what a test prints is shown whole if it fails, and otherwise its last line and what it skipped.
 try = $(SUBMAKE) -k -Otarget $(1:%=try-%)

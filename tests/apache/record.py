@@ -23,7 +23,7 @@ from kazoo.retry import KazooRetry
 from ensembles import Apache
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../../sim/live/python"))
-import zksim  # noqa: E402
+import zksim
 
 logging.getLogger("kazoo").setLevel(logging.CRITICAL)
 

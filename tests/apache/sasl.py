@@ -25,7 +25,7 @@ from ensembles import Apache, Simulated, require_same
 from zkcli import CLIENT, normalised
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
-import digest_md5  # noqa: E402
+import digest_md5
 
 JAAS = """\
 Server {

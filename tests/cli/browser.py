@@ -4,6 +4,7 @@
 Chromium is driven by its own ChromeDriver over the WebDriver protocol (w3.org/TR/webdriver2).
 """
 import base64
+import contextlib
 import json
 import os
 import re
@@ -13,8 +14,10 @@ import sys
 import tempfile
 import urllib.request
 
-ZKSIM, FOLDER = map(os.path.abspath, sys.argv[1:3])
-TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
+from harness import TOP, ZKSIM, check, run_tests
+
+FOLDER = os.path.abspath(sys.argv[2])
 ELEMENT = "element-6066-11e4-a52e-4f735466cecf"  # the protocol's name for a reference to one
 OPTIONS = ["--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update",
            "--disable-sync", "--window-size=1400,1500"]
@@ -25,11 +28,6 @@ clients  1
 script client 1: create {HOSTILE} <img, get {HOSTILE}
 run for  3s
 """
-
-
-def check(condition, what):
-    if not condition:
-        raise AssertionError(what)
 
 
 class Browser:
@@ -156,18 +154,12 @@ def test_hostile(browser):
     check(browser.count("img") == 0, "no element came of it")
 
 
-def main():
-    os.makedirs(FOLDER, exist_ok=True)
-    tests = [test_partition, test_large, test_others, test_hostile]
-    with tempfile.TemporaryDirectory() as profile:
-        browser = Browser(profile)
-        try:
-            for test in tests:
-                test(browser)
-                check(browser.errors() == [], f"{test.__name__}: the browser complains")
-        finally:
-            browser.close()
-    print(f"browser: {len(tests)} tests passed, pictures in {os.path.relpath(FOLDER)}")
+@contextlib.contextmanager
+def new_browser():
+    with tempfile.TemporaryDirectory() as profile, contextlib.closing(Browser(profile)) as browser:
+        yield browser
+        check(browser.errors() == [], "the browser complains")
 
 
-main()
+os.makedirs(FOLDER, exist_ok=True)
+run_tests(globals(), new_browser, sys.argv[3:])

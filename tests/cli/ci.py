@@ -1,5 +1,6 @@
 #!/usr/bin/python3
 """tests/cli/ci.py ZKSIM: what continuous integration is shown, read as the services read it, and the documented jobs, run here."""
+import contextlib
 import glob
 import html
 import json
@@ -13,8 +14,9 @@ import xml.etree.ElementTree as xml
 
 import yaml
 
-ZKSIM = os.path.abspath(sys.argv[1])
-TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
+from harness import TOP, ZKSIM, check, run_tests
+
 FLAWED = ["--flaw", "notify-after-reply"]
 COMMANDS = "error|warning|notice|group|endgroup|debug|add-mask|set-output|set-env|stop-commands"  # of GitHub's runner
 SCENARIO = """title    A title: ::error::x, ##[error]y
@@ -25,11 +27,6 @@ run for  3s
 """
 # Each of these would end or begin something in one of the formats.
 HOSTILE = "a, b:c%0A##[error]d|e`f`<i>&*g*\n::error::h\r\x1b[31m.scn"
-
-
-def check(condition, what):
-    if not condition:
-        raise AssertionError(what)
 
 
 def sweep(folder, *options, **environment):
@@ -246,15 +243,13 @@ def test_workflows(folder):
     check(done.returncode == 0, done.stdout + done.stderr)
 
 
-def main():
-    tests = [value for name, value in globals().items() if name.startswith("test_")]
-    for test in tests:
-        with tempfile.TemporaryDirectory() as folder:
-            for name in "plain.scn", HOSTILE:
-                with open(os.path.join(folder, name), "w", encoding="utf-8") as file:
-                    file.write(SCENARIO)
-            test(folder)
-    print(f"ci: {len(tests)} tests passed")
+@contextlib.contextmanager
+def folder_with_scenarios():
+    with tempfile.TemporaryDirectory() as folder:
+        for name in "plain.scn", HOSTILE:
+            with open(os.path.join(folder, name), "w", encoding="utf-8") as file:
+                file.write(SCENARIO)
+        yield folder
 
 
-main()
+run_tests(globals(), folder_with_scenarios)

@@ -4,23 +4,11 @@ import os
 import re
 import subprocess
 import sys
-import tempfile
 
-ZKSIM = os.path.abspath(sys.argv[1])
-TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
+from harness import TOP, ZKSIM, check, run_tests, zksim
+
 FLAWED = ["chaos", "--seed", "2", "--flaw", "elect-older-zxid"]
-
-
-def check(condition, what):
-    if not condition:
-        raise AssertionError(what)
-
-
-def zksim(*arguments, typed=(), status=0):
-    done = subprocess.run([ZKSIM, *arguments], cwd=TOP, input="".join(line + "\n" for line in typed), capture_output=True, text=True,
-                          timeout=300, check=False)
-    check(done.returncode == status, f"{arguments}: {done.returncode} {done.stderr}")
-    return done.stdout if status == 0 else done.stderr
 
 
 def debug(arguments, *typed):
@@ -28,7 +16,7 @@ def debug(arguments, *typed):
     return re.split(r"^[0-9.]+ s> .*\n", zksim("debug", *arguments, typed=typed), flags=re.MULTILINE)
 
 
-def test_same_world(_):
+def test_same_world():
     """Forwards, backwards, step by step, by time or by number: the same state."""
     ways = (["goto 12.5s"], ["goto 70s", "goto 12.5s"], ["goto start", "goto 12.5s"], ["goto 12.5s", "back 300", "step 300"],
             ["goto 12.5s", "step 7", "back 7"], ["goto end", "back to fault", "goto 12.5s"])
@@ -36,7 +24,7 @@ def test_same_world(_):
     check(len(worlds) == 1 and "server-3" in worlds.pop(), f"{len(worlds) + 1} different worlds")
 
 
-def test_violation(_):
+def test_violation():
     """It begins where the violation is; what led there can be seen."""
     said, why, log, tree = debug(FLAWED, "why", "log server 1", "tree /mixed/counter on server 2", "quit")[:4]
     truncated = re.search(r"(server-\d) truncated (0x\w+)", said)
@@ -46,7 +34,7 @@ def test_violation(_):
     check(re.search(r'^/mixed/counter/count = "\d+", version \d+', tree, re.MULTILINE), tree)
 
 
-def test_search(_):
+def test_search():
     answers = debug(["3pc-partition"], "goto start", "next fault", 'next "do commit"', "next", 'back to "can-commit"', "next nobody says this",
                     "why B", "in flight")
     check("fault: partition coordinator A | B C D" in answers[2], answers[2])
@@ -70,7 +58,7 @@ def test_sources(folder):
     check("leave out the options" in zksim("debug", history, "--seed", "2", status=2), "it has a seed")
 
 
-def test_mistakes(_):
+def test_mistakes():
     answers = debug(["calm"], "goto 2s", "fly", "goto tomorrow", "show server 9", "tree /x", "tree /nothing on server 1", "log client 1",
                     "step -1", "goto start", "back")
     for answer, want in zip(answers[2:], ("no command", "goto needs", "there is no 'server-9'; there are: server-1", "say whose", "has no /nothing",
@@ -79,19 +67,11 @@ def test_mistakes(_):
     check("one SCENARIO is needed" in zksim("debug", status=2), "nothing to go through")
 
 
-def test_gdb(_):
+def test_gdb():
     """It stops right before the event, with the C state at hand."""
     typed = ["print world->nodes[event->node].name", "print event->kind", "quit"]
     told = zksim("debug", "3pc-partition", "--break", "50", typed=typed)
     check("SIGTRAP" in told and '"coordinator"' in told and "EVENT_DISK" in told, told[-600:])
 
 
-def main():
-    tests = [test_same_world, test_violation, test_search, test_sources, test_mistakes, test_gdb]
-    with tempfile.TemporaryDirectory() as folder:
-        for test in tests:
-            test(folder)
-    print(f"debug: {len(tests)} tests passed")
-
-
-main()
+run_tests(globals())

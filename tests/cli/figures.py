@@ -7,11 +7,11 @@ import re
 import sqlite3
 import subprocess
 import sys
-import tempfile
 import xml.etree.ElementTree
 
-ZKSIM = os.path.abspath(sys.argv[1])
-TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
+from harness import TOP, ZKSIM, check, run_tests, zksim
+
 SVG = "{http://www.w3.org/2000/svg}"
 SLIDE_PIXELS = 900
 HOSTILE = "/<script>alert(1);#end</script>"
@@ -20,17 +20,6 @@ clients  2
 script client 1: create {HOSTILE} a;b, get {HOSTILE}
 run for  3s
 """
-
-
-def check(condition, what):
-    if not condition:
-        raise AssertionError(what)
-
-
-def zksim(*arguments, status=0):
-    done = subprocess.run([ZKSIM, *arguments], cwd=TOP, capture_output=True, text=True, timeout=300, check=False)
-    check(done.returncode == status, f"{arguments}: {done.returncode} {done.stderr}")
-    return done.stdout if status == 0 else done.stderr
 
 
 def history(folder, name, *arguments):
@@ -235,13 +224,4 @@ def test_mistakes(folder):
     check("without another output format" in zksim("show", path, "--mermaid", "--shiviz", status=2), "two forms")
 
 
-def main():
-    tests = [test_partition, test_blocked, test_long_names, test_values, test_plugin_text, test_long, test_events, test_mermaid,
-             test_chart, test_shiviz, test_plots, test_mistakes]
-    with tempfile.TemporaryDirectory() as folder:
-        for test in tests:
-            test(folder)
-    print(f"figures: {len(tests)} tests passed")
-
-
-main()
+run_tests(globals())

@@ -5,10 +5,10 @@ import json
 import os
 import subprocess
 import sys
-import tempfile
 
-ZKSIM = os.path.abspath(sys.argv[1])
-TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
+from harness import TOP, ZKSIM, check, run_tests
+
 OCTETS_MAX = 1_000_000
 HOSTILE = "/<script>alert(1)<!--<b>"
 SCENARIO = f"""title    </title><script>alert(2)</script> & more
@@ -21,11 +21,6 @@ run for  3s
 """
 MESSAGE, NOTE, FAULT = range(3)
 ROLE, EPOCH, LOGGED, COMMITTED, PEER, SESSION, HOLDS, WAITS, WATCHES = range(1, 10)
-
-
-def check(condition, what):
-    if not condition:
-        raise AssertionError(what)
 
 
 class Page(html.parser.HTMLParser):
@@ -178,12 +173,4 @@ def test_files(folder):
     write(folder, "mine.html", "report", history, "-o")
 
 
-def main():
-    tests = [test_users_text, test_world, test_subjects, test_violation, test_history, test_own_protocol, test_sweep, test_files]
-    with tempfile.TemporaryDirectory() as folder:
-        for test in tests:
-            test(folder)
-    print(f"page: {len(tests)} tests passed")
-
-
-main()
+run_tests(globals())

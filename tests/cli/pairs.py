@@ -9,7 +9,9 @@ import concurrent.futures
 import os
 import subprocess
 import sys
-import tempfile
+
+sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
+from harness import IS_SLOW, ZKSIM, check, run_tests
 
 OPERATIONS = [
     "create /a/n 1",
@@ -65,15 +67,11 @@ def explore(job):
     return None if done.returncode == 0 else f"{name}: status {done.returncode}\n{done.stdout[:2000]}{done.stderr}"
 
 
-def main():
-    zksim = os.path.abspath(sys.argv[1])
-    pairs = list(scenarios(WORLDS | SLOW) if os.environ.get("ZKSIM_SLOW") == "1" else sample())
-    with tempfile.TemporaryDirectory() as folder, concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-        failures = [failure for failure in pool.map(explore, ((zksim, folder, number, pair) for number, pair in enumerate(pairs))) if failure is not None]
-    print("\n".join(failures), end="\n" if failures else "")
-    print(f"pairs: {len(pairs)} explorations, {len(failures)} not as expected")
-    return len(failures) != 0
+def test_pairs(folder):
+    pairs = list(scenarios(WORLDS | SLOW) if IS_SLOW else sample())
+    with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
+        failures = [failure for failure in pool.map(explore, ((ZKSIM, folder, number, pair) for number, pair in enumerate(pairs))) if failure is not None]
+    check(pairs and not failures, "\n".join(failures))
 
 
-if __name__ == "__main__":
-    sys.exit(main())
+run_tests(globals())

@@ -14,8 +14,8 @@ from pathlib import Path
 
 TOP = Path(__file__).resolve().parents[2]
 sys.path.append(str(TOP / "tests/apache"))
-import loopback  # noqa: E402
-from ensembles import free_ports  # noqa: E402
+import loopback
+from ensembles import free_ports
 
 PATIENCE = 900
 FLAWED = " --flaw elect-older-zxid"

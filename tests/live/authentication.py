@@ -11,9 +11,9 @@ import sys
 import tempfile
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
-import digest_md5  # noqa: E402
-import serve  # noqa: E402
-from serve import CREATE, GET, PATIENCE, ZKSIM, Client, Ensemble, check, frame, text  # noqa: E402
+import digest_md5
+import serve
+from serve import CREATE, GET, PATIENCE, ZKSIM, Client, Ensemble, check, frame, text
 
 AUTH, SASL = 100, 102
 NOAUTH, INVALIDACL, AUTHFAILED, NOT_AUTHENTICATED = -102, -114, -115, -124
@@ -143,4 +143,4 @@ def test_options_that_make_no_sense():
 
 
 if __name__ == "__main__":
-    sys.exit(serve.main(globals(), "authentication"))
+    serve.run_tests(globals(), serve.no_ensemble_left)

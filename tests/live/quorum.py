@@ -9,11 +9,10 @@ import socket
 import sqlite3
 import struct
 import subprocess
-import sys
 import tempfile
 import time
 
-from serve import PATIENCE, SYNC, ZKSIM, Ensemble, check, let_in, main, text
+from serve import PATIENCE, SYNC, ZKSIM, Ensemble, check, let_in, no_ensemble_left, run_tests, text
 
 # Short ticks for quick elections, but many of them before a server gives up on another one, which may only be waiting for the processor.
 FAST = "--set", "tickTime=200ms", "--set", "initLimit=50", "--set", "syncLimit=25", "--set", "maxSessionTimeout=1h"
@@ -113,4 +112,4 @@ def test_what_cannot_be():
 
 
 if __name__ == "__main__":
-    sys.exit(main(globals(), "quorum"))
+    run_tests(globals(), no_ensemble_left)

@@ -10,7 +10,6 @@ import sqlite3
 import ssl
 import struct
 import subprocess
-import sys
 import tempfile
 import threading
 
@@ -548,4 +547,4 @@ def test_mistakes():
 
 
 if __name__ == "__main__":
-    sys.exit(serve.main(globals(), "record"))
+    serve.run_tests(globals(), serve.no_ensemble_left)

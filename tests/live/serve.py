@@ -3,9 +3,9 @@
 
 Nothing here waits for a time to pass: each step waits for a line, an answer or the end of a connection.
 """
+import contextlib
 import os
 import re
-import signal
 import socket
 import ssl
 import struct
@@ -14,26 +14,14 @@ import sys
 import tempfile
 import time
 
-ZKSIM = os.path.abspath(sys.argv[1])
-PATIENCE = 120  # seconds, for an answer that has to come
-TEST_SECONDS = 600  # for a test, whatever it waits for
+sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
+from harness import PATIENCE, ZKSIM, check, run_tests, wait_until
+
 LONG_SESSIONS = "--set", "maxSessionTimeout=1h"  # clients here send no pings, and with --speed twenty ticks are soon over
 
 CREATE, DELETE, EXISTS, GET, SET, CHILDREN, SYNC, PING, CLOSE = 1, 2, 3, 4, 5, 8, 9, 11, -11
 EPHEMERAL = 1
 NONODE = -101
-
-
-def check(condition, what):
-    if not condition:
-        raise AssertionError(what)
-
-
-def wait_until(condition, what):
-    end = time.monotonic() + PATIENCE
-    while not condition():
-        check(time.monotonic() < end, "waited in vain until " + what)
-        time.sleep(0.05)
 
 
 def text(value):
@@ -797,10 +785,6 @@ def test_a_port_in_use():
     ensemble.end()
 
 
-def give_up(*_):
-    raise TimeoutError("not over after %d seconds" % TEST_SECONDS)
-
-
 # ---- TLS --------------------------------------------------------------------------------------------------------
 
 def make_certificates(folder, **subjects):
@@ -899,29 +883,15 @@ def test_arguments_that_make_no_sense():
               "%s: %d: %s" % (arguments, done.returncode, done.stderr))
 
 
-def main(names, program):
-    wanted = sys.argv[2:]
-    tests = [(name[5:], call) for name, call in names.items() if name.startswith("test_")]
-    failed = 0
-    for name in set(wanted) - {name for name, _ in tests}:
-        sys.exit("tests/%s.py: no test is called %s" % (program, name))
-    signal.signal(signal.SIGALRM, give_up)
-    for name, call in tests:
-        if wanted and name not in wanted:
-            continue
-        signal.alarm(TEST_SECONDS)
-        try:
-            call()
-        except Exception as problem:  # whatever it was, the others are run
-            failed += 1
-            print("tests/%s.py: %s: %s: %s" % (program, name, type(problem).__name__, problem), file=sys.stderr)
-        signal.alarm(0)
+@contextlib.contextmanager
+def no_ensemble_left():
+    try:
+        yield
+    finally:
         for process in Ensemble.running:
             process.kill()
         Ensemble.running.clear()
-    print("%s: %d tests, %d failed" % (program, len(wanted) or len(tests), failed))
-    return 1 if failed else 0
 
 
 if __name__ == "__main__":
-    sys.exit(main(globals(), "serve"))
+    run_tests(globals(), no_ensemble_left)

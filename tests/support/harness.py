@@ -1,0 +1,70 @@
+"""What the tests in Python share.  Each is called as `SCRIPT ZKSIM [NAME...]`, and runs its functions test_NAME, or all of them."""
+import contextlib
+import inspect
+import os
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+import traceback
+from pathlib import Path
+
+ZKSIM = os.path.abspath(sys.argv[1])
+TOP = str(Path(__file__).resolve().parents[2])
+SCRATCH = tempfile.TemporaryDirectory()
+IS_SLOW = os.environ.get("ZKSIM_SLOW") == "1"
+# These only end a test that hangs, so they are far off even for a busy machine.
+PATIENCE = 120  # seconds, for an answer that has to come
+TEST_SECONDS = 900  # for a test, whatever it waits for
+
+
+def check(condition, what):
+    if not condition:
+        raise AssertionError(what)
+
+
+def wait_until(condition, what):
+    end = time.monotonic() + PATIENCE
+    while not condition():
+        check(time.monotonic() < end, "waited in vain until " + what)
+        time.sleep(0.05)
+
+
+def zksim(*arguments, typed=(), status=0):
+    """What it prints, in the top folder: its results, or its complaints if the status is to be another than 0."""
+    done = subprocess.run([ZKSIM, *arguments], cwd=TOP, input="".join(line + "\n" for line in typed), capture_output=True, text=True, check=False)
+    check(done.returncode == status, f"{arguments}: {done.returncode} {done.stderr}")
+    return done.stdout if status == 0 else done.stderr
+
+
+def give_up(*_):
+    raise TimeoutError(f"not over after {TEST_SECONDS} seconds")
+
+
+def shared_folder():
+    """One for all tests of a script, because a test may read the files of an earlier one."""
+    return contextlib.nullcontext(SCRATCH.name)
+
+
+def run_tests(names, fixture=shared_folder, wanted=sys.argv[2:]):
+    """Runs the tests among the names, in order, and exits.  Each runs within the fixture, whose value it gets if it takes an argument."""
+    script = Path(sys.argv[0]).stem
+    tests = {name[5:]: test for name, test in names.items() if name.startswith("test_")}
+    for name in set(wanted) - set(tests):
+        sys.exit(f"{sys.argv[0]}: no test is called {name}")
+    check(tests, "there is no test")
+    signal.signal(signal.SIGALRM, give_up)
+    failed = 0
+    for name in wanted or tests:
+        signal.alarm(TEST_SECONDS)
+        try:
+            with fixture() as value:
+                arguments = [value] if inspect.signature(tests[name]).parameters else []
+                tests[name](*arguments)
+        except Exception:  # whatever it was, the others are run
+            failed += 1
+            print(f"{sys.argv[0]}: {name} failed:\n{traceback.format_exc()}", file=sys.stderr)
+        signal.alarm(0)
+    print(f"{script}: {len(wanted or tests)} tests, {failed} failed")
+    sys.exit(1 if failed else 0)
