@@ -5,10 +5,10 @@
 
 #include "sim/cmd/cli/allocation.h"
 #include "sim/cmd/cli/choice.h"
-#include "sim/cmd/sweep/ci.h"
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/render/foreign_story.h"
 #include "sim/cmd/render/results.h"
+#include "sim/cmd/sweep/ci.h"
 #include "sim/store/store.h"
 #include "sim/words/output_file.h"
 #include "sim/words/printable.h"
@@ -93,17 +93,18 @@ static void add_text(GString *out, const struct foreign_story *story)
 
 /* ---- JSON and JUnit ----------------------------------------------------------------------------------------- */
 
-static void add_json_text(GString *out, const char *name, const char *text)
+static void add_json_if_any(GString *out, const char *key, const char *text)
 {
-    g_string_append_printf(out, "\"%s\": ", name);
-    json_add_string(out, text, strlen(text));
+    if (text != NULL) {
+        json_string(out, key, text);
+    }
 }
 
-static void add_json_value(GString *out, const char *name, const struct foreign_history *history, value_t value)
+static void add_json_value(GString *out, const char *key, const struct foreign_history *history, value_t value)
 {
     GString *text = g_string_new(NULL);
     value_print(&history->values, value, text);
-    add_json_text(out, name, text->str);
+    json_bytes(out, key, text->str, text->len);
     g_string_free(text, TRUE);
 }
 
@@ -111,18 +112,16 @@ static void add_json_operation(GString *out, const struct foreign_history *histo
 {
     const struct foreign_operation *operation = &history->operations[index];
     const struct foreign_place *place = &history->places[index];
-    g_string_append_c(out, '{');
+    json_object(out, NULL);
     add_json_value(out, "process", history, history->processes[operation->process]);
-    g_string_append(out, ", ");
     add_json_value(out, "function", history, history->functions[operation->function]);
-    g_string_append(out, ", ");
     add_json_value(out, "input", history, operation->input);
     if (operation->outcome == FOREIGN_OUTCOME_OK) {
-        g_string_append(out, ", ");
         add_json_value(out, "output", history, operation->output);
-        g_string_append_printf(out, ", \"returned_line\": %u", place->returned_line);
+        json_uint(out, "returned_line", place->returned_line);
     }
-    g_string_append_printf(out, ", \"invoked_line\": %u}", place->invoked_line);
+    json_uint(out, "invoked_line", place->invoked_line);
+    json_object_end(out);
 }
 
 /* What the excerpt says, and for those behind the last one that is told: what the method found. */
@@ -131,76 +130,60 @@ static void add_json_operations(GString *out, const struct foreign_history *hist
 {
     bool is_told = excerpt != NULL && excerpt->count > 0;
     uint32_t count = is_told ? excerpt->count : finding->operation_count;
-    g_string_append(out, ", \"operations\": [");
+    json_array(out, "operations");
     for (uint32_t i = 0; i < count; i++) {
-        g_string_append(out, i > 0 ? ", " : "");
         add_json_operation(out, history, (is_told ? excerpt->operations : finding->operations)[i]);
     }
-    g_string_append_c(out, ']');
-    for (uint32_t i = 0; is_told && i < excerpt->allowed_count; i++) {
-        GString *text = g_string_new(NULL);
-        value_print(&history->values, excerpt->allowed[i], text);
-        g_string_append(out, i == 0 ? ", \"allowed\": [" : ", ");
-        json_add_string(out, text->str, text->len);
-        g_string_free(text, TRUE);
+    json_array_end(out);
+    if (is_told && excerpt->allowed_count > 0) {
+        json_array(out, "allowed");
+        for (uint32_t i = 0; i < excerpt->allowed_count; i++) {
+            add_json_value(out, NULL, history, excerpt->allowed[i]);
+        }
+        json_array_end(out);
     }
-    g_string_append(out, is_told && excerpt->allowed_count > 0 ? "]" : "");
 }
 
 static void add_json_finding(GString *out, const struct foreign_history *history, const struct finding *finding,
                              const struct excerpt *excerpt)
 {
-    g_string_append_c(out, '{');
+    json_object(out, NULL);
     if (finding->key != FOREIGN_NO_KEY) {
         add_json_value(out, "key", history, history->keys[finding->key]);
-        g_string_append(out, ", ");
     }
-    add_json_text(out, "verdict", judgement_name(finding->judgement));
-    g_string_append_printf(out, ", \"checked\": %u%s", finding->checked,
-                           finding->is_allowed ? ", \"old_reads_allowed\": true" : "");
-    if (finding->method != NULL) {
-        g_string_append(out, ", ");
-        add_json_text(out, "method", finding->method);
+    json_string(out, "verdict", judgement_name(finding->judgement));
+    json_uint(out, "checked", finding->checked);
+    if (finding->is_allowed) {
+        json_bool(out, "old_reads_allowed", true);
     }
-    if (finding->reason != NULL) {
-        g_string_append(out, ", ");
-        add_json_text(out, "explanation", finding->reason);
-    }
+    add_json_if_any(out, "method", finding->method);
+    add_json_if_any(out, "explanation", finding->reason);
     add_json_operations(out, history, finding, excerpt);
-    g_string_append_c(out, '}');
+    json_object_end(out);
 }
 
 static void add_json(GString *out, const struct foreign_story *story)
 {
     const struct verdict_on_history *verdict = story->verdict;
     const struct foreign_history *history = verdict->history;
-    g_string_append_c(out, '{');
-    add_json_text(out, "file", history->name);
-    g_string_append(out, ", ");
-    add_json_text(out, "format", history->format);
-    g_string_append(out, ", ");
-    add_json_text(out, "model", verdict->model.model->name);
-    g_string_append(out, ", ");
-    add_json_text(out, "promise", promises[verdict->promise]);
-    g_string_append(out, ", ");
-    add_json_text(out, "verdict", judgement_name(verdict->judgement));
-    if (verdict->reason != NULL) {
-        g_string_append(out, ", ");
-        add_json_text(out, "reason", verdict->reason);
-    }
-    if (judge_unchecked(verdict) != NULL) {
-        g_string_append(out, ", ");
-        add_json_text(out, "unchecked", judge_unchecked(verdict));
-    }
-    g_string_append_printf(out,
-                           ", \"operations\": %zu, \"answered\": %u, \"read_seconds\": %.6f, \"judged_seconds\": %.6f",
-                           history->count, history->answered, verdict->read_seconds, verdict->judged_seconds);
-    g_string_append(out, ", \"findings\": [");
+    json_object(out, NULL);
+    json_string(out, "file", history->name);
+    json_string(out, "format", history->format);
+    json_string(out, "model", verdict->model.model->name);
+    json_string(out, "promise", promises[verdict->promise]);
+    json_string(out, "verdict", judgement_name(verdict->judgement));
+    add_json_if_any(out, "reason", verdict->reason);
+    add_json_if_any(out, "unchecked", judge_unchecked(verdict));
+    json_uint(out, "operations", history->count);
+    json_uint(out, "answered", history->answered);
+    json_double(out, "read_seconds", "%.6f", verdict->read_seconds);
+    json_double(out, "judged_seconds", "%.6f", verdict->judged_seconds);
+    json_array(out, "findings");
     for (size_t i = 0; i < verdict->finding_count; i++) {
-        g_string_append(out, i > 0 ? ", " : "");
         add_json_finding(out, history, &verdict->findings[i], foreign_story_excerpt(story, i));
     }
-    g_string_append(out, "]}\n");
+    json_array_end(out);
+    json_line_end(out);
 }
 
 static void add_junit(GString *out, const struct foreign_story *story)

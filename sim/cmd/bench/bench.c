@@ -13,6 +13,7 @@
 #include "protocol/base/ensure.h"
 #include "sim/cmd/bench/bench.h"
 #include "sim/cmd/cli/command.h"
+#include "sim/cmd/render/json.h"
 #include "sim/store/store.h"
 #include "sim/time/event_queue.h"
 
@@ -168,12 +169,21 @@ static void print_json(const struct case_of_bench *which, const struct measureme
                        unsigned count)
 {
     double median = rates[count / 2];
-    printf(
-        "{\"case\": \"%s\", \"simulated_s\": %.0f, \"events\": %" G_GUINT64_FORMAT ", \"events_per_cpu_second\": %.0f, "
-        "\"least\": %.0f, \"most\": %.0f, \"simulated_s_per_cpu_second\": %.1f, \"peak_mib\": %.0f, \"holds\": %s}\n",
-        which->name, (double)last->simulated_ns / 1e9, last->events, median, rates[0], rates[count - 1],
-        (double)last->simulated_ns / 1e9 * median / (double)last->events, last->peak_mib,
-        last->holds ? "true" : "false");
+    GString *out = g_string_new(NULL);
+    json_object(out, NULL);
+    json_string(out, "case", which->name);
+    json_double(out, "simulated_s", "%.0f", (double)last->simulated_ns / 1e9);
+    json_uint(out, "events", last->events);
+    json_double(out, "events_per_cpu_second", "%.0f", median);
+    json_double(out, "least", "%.0f", rates[0]);
+    json_double(out, "most", "%.0f", rates[count - 1]);
+    json_double(out, "simulated_s_per_cpu_second", "%.1f",
+                (double)last->simulated_ns / 1e9 * median / (double)last->events);
+    json_double(out, "peak_mib", "%.0f", last->peak_mib);
+    json_bool(out, "holds", last->holds);
+    json_line_end(out);
+    command_print(out->str);
+    g_string_free(out, TRUE);
 }
 
 static void print_text(const struct case_of_bench *which, const struct measurement *last, const double *rates,

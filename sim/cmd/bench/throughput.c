@@ -6,6 +6,7 @@
 
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/plot/plot.h"
+#include "sim/cmd/render/json.h"
 #include "sim/run/ensemble.h"
 #include "sim/world/role.h"
 
@@ -160,11 +161,19 @@ static void print_head(void)
 static void print_cell(const struct cell *cell, enum format format)
 {
     if (format == FORMAT_JSON) {
-        printf("{\"servers\": %" G_GINT64_FORMAT ", \"reads_percent\": %" G_GINT64_FORMAT
-               ", \"requests_per_second\": %.0f, \"leader_processor_percent\": %.1f, \"leader_card_percent\": %.1f, "
-               "\"others_processor_percent\": %.1f, \"others_card_percent\": %.1f, \"full\": \"%s\"}\n",
-               cell->servers, cell->reads, cell->rate, cell->leader.processor, cell->leader.card,
-               cell->others.processor, cell->others.card, bottleneck(cell));
+        GString *out = g_string_new(NULL);
+        json_object(out, NULL);
+        json_int(out, "servers", cell->servers);
+        json_int(out, "reads_percent", cell->reads);
+        json_double(out, "requests_per_second", "%.0f", cell->rate);
+        json_double(out, "leader_processor_percent", "%.1f", cell->leader.processor);
+        json_double(out, "leader_card_percent", "%.1f", cell->leader.card);
+        json_double(out, "others_processor_percent", "%.1f", cell->others.processor);
+        json_double(out, "others_card_percent", "%.1f", cell->others.card);
+        json_string(out, "full", bottleneck(cell));
+        json_line_end(out);
+        command_print(out->str);
+        g_string_free(out, TRUE);
     } else {
         printf("%7" G_GINT64_FORMAT " %5" G_GINT64_FORMAT "%% %11.0f %9.0f%% %5.0f%% %9.0f%% %5.0f%%   %s\n",
                cell->servers, cell->reads, cell->rate, cell->leader.processor, cell->leader.card,

@@ -11,9 +11,9 @@
 #include "protocol/base/ensure.h"
 #include "sim/cmd/cli/choice.h"
 #include "sim/cmd/cli/command.h"
+#include "sim/cmd/expect/expect.h"
 #include "sim/cmd/explore/explore_keep.h"
 #include "sim/cmd/explore/explore_order.h"
-#include "sim/cmd/expect/expect.h"
 #include "sim/cmd/render/results.h"
 #include "sim/record/record_names.h"
 #include "sim/run/schedule.h"
@@ -271,64 +271,38 @@ static void print_text(GString *out, const struct found *found)
     }
 }
 
-static void add_json_verdicts(GString *out, const struct record *record)
-{
-    g_string_append(out, ", \"verdicts\": [");
-    for (guint i = 0; i < record->verdicts->len; i++) {
-        const struct verdict_row *row = &g_array_index(record->verdicts, struct verdict_row, i);
-        const char *explanation = text_of(record, row->explanation);
-        g_string_append_printf(
-            out, "%s{\"guarantee\": \"%s\", \"verdict\": \"%s\", \"checked\": %" G_GINT64_FORMAT ", \"explanation\": ",
-            i == 0 ? "" : ", ", text_of(record, row->guarantee), record_verdict_name((int32_t)row->verdict),
-            row->checked);
-        json_add_string(out, explanation, strlen(explanation));
-        g_string_append_c(out, '}');
-    }
-    g_string_append_c(out, ']');
-}
-
-static void add_json_unwatched(GString *out, const struct explorer *explorer)
-{
-    const char *comma = "";
-    g_string_append(out, ", \"not_watched\": [");
-    for (unsigned id = 0; id < GUARANTEE_COUNT; id++) {
-        if ((explorer->judged >> id & 1U) == 0) {
-            g_string_append_printf(out, "%s\"%s\"", comma, guarantee_info((enum guarantee_id)id)->name);
-            comma = ", ";
-        }
-    }
-    g_string_append_c(out, ']');
-}
-
 static void print_json(GString *out, const struct found *found)
 {
     const struct explorer *explorer = found->explorer;
     const struct search_violation *violation = search_violation(explorer->search);
-    g_string_append(out, "{\"scenario\": ");
-    json_add_string(out, explorer->scenario->name, strlen(explorer->scenario->name));
-    g_string_append_printf(out,
-                           ", \"seed\": %" G_GUINT64_FORMAT ", \"version\": \"%s\", \"states\": %" G_GUINT64_FORMAT
-                           ", \"distinct\": %u, \"transitions\": %" G_GUINT64_FORMAT ", \"steps\": %" G_GUINT64_FORMAT
-                           ", \"depth\": %u, \"complete\": %s, \"end\": ",
-                           explorer->options.seed, program_version, found->counts.transitions + 1,
-                           search_states(explorer->search), found->counts.transitions, found->counts.steps,
-                           violation == NULL ? search_depth(explorer->search) : violation->depth,
-                           explorer->end == SEARCH_COMPLETE ? "true" : "false");
     char *end = end_text(found);
-    json_add_string(out, end, strlen(end));
-    g_free(end);
-    g_string_append_printf(out, ", \"seconds\": %.3f, \"cpu_seconds\": %.3f, \"memory\": %" G_GUINT64_FORMAT,
-                           explorer->seconds, explorer->cpu_seconds, search_memory(explorer->search));
+    json_object(out, NULL);
+    json_string(out, "scenario", explorer->scenario->name);
+    json_uint(out, "seed", explorer->options.seed);
+    json_string(out, "version", program_version);
+    json_uint(out, "states", found->counts.transitions + 1);
+    json_uint(out, "distinct", search_states(explorer->search));
+    json_uint(out, "transitions", found->counts.transitions);
+    json_uint(out, "steps", found->counts.steps);
+    json_uint(out, "depth", violation == NULL ? search_depth(explorer->search) : violation->depth);
+    json_bool(out, "complete", explorer->end == SEARCH_COMPLETE);
+    json_string(out, "end", end);
+    json_double(out, "seconds", "%.3f", explorer->seconds);
+    json_double(out, "cpu_seconds", "%.3f", explorer->cpu_seconds);
+    json_uint(out, "memory", search_memory(explorer->search));
     order_print_json(explorer->search, found->options, out);
-    add_json_verdicts(out, found->record);
-    add_json_unwatched(out, explorer);
-    g_string_append(out, ", \"schedule\": ");
-    if (found->schedule == NULL) {
-        g_string_append(out, "null");
-    } else {
-        json_add_string(out, found->schedule, strlen(found->schedule));
+    report_json_verdicts(out, found->record);
+    json_array(out, "not_watched");
+    for (unsigned id = 0; id < GUARANTEE_COUNT; id++) {
+        if ((explorer->judged >> id & 1U) == 0) {
+            json_string(out, NULL, guarantee_info((enum guarantee_id)id)->name);
+        }
     }
-    g_string_append_printf(out, ", \"as_expected\": %s}\n", *found->unmet == '\0' ? "true" : "false");
+    json_array_end(out);
+    json_string(out, "schedule", found->schedule);
+    json_bool(out, "as_expected", *found->unmet == '\0');
+    json_line_end(out);
+    g_free(end);
 }
 
 /* ---- the counterexample as a schedule ---------------------------------------------------------------------------- */

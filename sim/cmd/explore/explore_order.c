@@ -1,5 +1,6 @@
 #include "sim/cmd/explore/explore_order.h"
 #include "sim/cmd/cli/choice.h"
+#include "sim/cmd/render/json.h"
 
 #include <math.h>
 #include <string.h>
@@ -162,11 +163,11 @@ static void print_guarantee(const struct search_tour *tour, uint32_t pct_depth, 
         pct_depth, pct_depth - 1, chance, tour->threads, tour->steps, -expm1((double)tour->walks * log1p(-chance)));
 }
 
-static void print_reductions(const struct search *search, const char *quote, GString *out)
+static void print_reductions(const struct search *search, GString *out)
 {
     for (uint32_t rest = search_reductions(search); rest != 0; rest &= rest - 1) {
-        g_string_append_printf(out, "%s%s%s%s", rest == search_reductions(search) ? "" : ", ", quote,
-                               reduction_name((enum reduction)__builtin_ctz(rest)), quote);
+        g_string_append_printf(out, "%s%s", rest == search_reductions(search) ? "" : ", ",
+                               reduction_name((enum reduction)__builtin_ctz(rest)));
     }
 }
 
@@ -183,7 +184,7 @@ void order_print(const struct search *search, const struct search_options *optio
         }
         if (!search_counts_choices(search)) {
             g_string_append(out, "; put off until they make a difference: ");
-            print_reductions(search, "", out);
+            print_reductions(search, out);
         }
         break;
     case ORDER_DEPTH:
@@ -208,23 +209,26 @@ void order_print_json(const struct search *search, const struct search_options *
 {
     struct search_tour tour;
     search_tour(search, &tour);
-    g_string_append_printf(out, ", \"order\": \"%s\", \"permutations\": %u", search_order_name(options->order),
-                           search_permutations(search));
-    g_string_append(out, ", \"reductions\": [");
-    print_reductions(search, "\"", out);
-    g_string_append_c(out, ']');
+    json_string(out, "order", search_order_name(options->order));
+    json_uint(out, "permutations", search_permutations(search));
+    json_array(out, "reductions");
+    for (uint32_t rest = search_reductions(search); rest != 0; rest &= rest - 1) {
+        json_string(out, NULL, reduction_name((enum reduction)__builtin_ctz(rest)));
+    }
+    json_array_end(out);
     if (is_of_walks(options->order)) {
-        g_string_append_printf(out,
-                               ", \"walks\": %" G_GUINT64_FORMAT ", \"choices\": %" G_GUINT64_FORMAT
-                               ", \"longest\": %u, \"cut\": %" G_GUINT64_FORMAT,
-                               tour.walks, tour.choices, tour.longest, tour.cut);
+        json_uint(out, "walks", tour.walks);
+        json_uint(out, "choices", tour.choices);
+        json_uint(out, "longest", tour.longest);
+        json_uint(out, "cut", tour.cut);
     }
     if (options->order == ORDER_PCT) {
-        g_string_append_printf(out,
-                               ", \"pct_depth\": %u, \"threads\": %u, \"steps\": %u, \"probability_of_a_walk\": %.6g",
-                               options->pct_depth, tour.threads, tour.steps, chance_of(&tour, options->pct_depth));
+        json_uint(out, "pct_depth", options->pct_depth);
+        json_uint(out, "threads", tour.threads);
+        json_uint(out, "steps", tour.steps);
+        json_double(out, "probability_of_a_walk", "%.6g", chance_of(&tour, options->pct_depth));
     }
     if (options->order == ORDER_GUIDED) {
-        g_string_append_printf(out, ", \"restarts\": %" G_GUINT64_FORMAT, tour.restarts);
+        json_uint(out, "restarts", tour.restarts);
     }
 }

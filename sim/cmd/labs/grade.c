@@ -147,10 +147,13 @@ static void add_text(GString *out, const struct submission *submission)
 
 static void add_json(GString *out, const struct submission *submission)
 {
-    g_string_append(out, "{\"student\": ");
-    json_add_string(out, submission->name, strlen(submission->name));
-    g_string_append_printf(out, ", \"points\": %d, \"most\": %d, \"checked\": %s, \"lab\": %d}\n", submission->points,
-                           submission->most, submission->most > 0 ? "true" : "false", submission->lab);
+    json_object(out, NULL);
+    json_string(out, "student", submission->name);
+    json_int(out, "points", submission->points);
+    json_int(out, "most", submission->most);
+    json_bool(out, "checked", submission->most > 0);
+    json_int(out, "lab", submission->lab);
+    json_line_end(out);
 }
 
 /* A test case for each student and test. */

@@ -203,24 +203,27 @@ static void add_text(const struct lab *lab, const struct lab_score *score, GStri
 
 static void add_json(const struct lab *lab, const struct lab_score *score, GString *out)
 {
-    g_string_append_printf(
-        out, "{\"lab\": %" G_GUINT64_FORMAT ", \"points\": %u, \"most\": %u, \"compiles\": %s, \"tests\": [",
-        lab->number, score->points, score->most, score->does_run ? "true" : "false");
+    json_object(out, NULL);
+    json_uint(out, "lab", lab->number);
+    json_uint(out, "points", score->points);
+    json_uint(out, "most", score->most);
+    json_bool(out, "compiles", score->does_run);
+    json_array(out, "tests");
     for (guint i = 0; i < lab->tests->len; i++) {
         const struct lab_test *test = g_ptr_array_index(lab->tests, i);
         const struct lab_result *result = &score->results[i];
-        g_string_append(out, i == 0 ? "{\"title\": " : ", {\"title\": ");
-        json_add_string(out, test->title, strlen(test->title));
-        g_string_append_printf(out, ", \"points\": %u, \"most\": %u, \"why\": ", result->passed ? test->points : 0,
-                               test->points);
-        json_add_string(out, result->why == NULL ? "" : result->why, result->why == NULL ? 0 : strlen(result->why));
-        g_string_append_c(out, '}');
+        json_object(out, NULL);
+        json_string(out, "title", test->title);
+        json_uint(out, "points", result->passed ? test->points : 0);
+        json_uint(out, "most", test->points);
+        json_string(out, "why", result->why == NULL ? "" : result->why);
+        json_object_end(out);
     }
+    json_array_end(out);
     GString *page = g_string_new(NULL);
     add_text(lab, score, page);
-    g_string_append(out, "], \"page\": ");
-    json_add_string(out, page->str, page->len);
-    g_string_append(out, "}\n");
+    json_string(out, "page", page->str);
+    json_line_end(out);
     g_string_free(page, TRUE);
 }
 

@@ -9,49 +9,21 @@
 
 /* ---- JSON ---------------------------------------------------------------------------------------------------------- */
 
-void json_add_string(GString *out, const char *octets, size_t length)
+static void add_pooled(GString *out, const char *key, const struct record *record, struct pool_text text)
 {
-    char *valid = g_utf8_make_valid(octets, (gssize)length);
-    g_string_append_c(out, '"');
-    for (const char *at = valid; *at != '\0'; at = g_utf8_find_next_char(at, NULL)) {
-        gunichar c = g_utf8_get_char(at);
-        switch (c) {
-        case '"':
-            g_string_append(out, "\\\"");
-            break;
-        case '\\':
-            g_string_append(out, "\\\\");
-            break;
-        case '\n':
-            g_string_append(out, "\\n");
-            break;
-        default:
-            if (c == '\t' || (!is_printable(c) && c <= 0xffff)) {
-                g_string_append_printf(out, "\\u%04x", c);
-            } else {
-                g_string_append_unichar(out, c);
-            }
-        }
-    }
-    g_string_append_c(out, '"');
-    g_free(valid);
+    struct bytes bytes = record_octets(record, text);
+    json_bytes(out, key, bytes.data, bytes_size(bytes));
 }
 
-static void add_pooled(GString *out, const struct record *record, struct pool_text text)
-{
-    struct bytes octets = record_octets(record, text);
-    json_add_string(out, octets.data == NULL ? "" : (const char *)octets.data, bytes_size(octets));
-}
-
-void json_add_tally(GString *out, const struct tally *tally)
+void report_json_counts(GString *out, const struct tally *tally)
 {
     const char *name;
     uint64_t value;
-    g_string_append(out, "\"counts\": {");
+    json_object(out, "counts");
     for (size_t i = 0; tally_item(tally, i, &name, &value); i++) {
-        g_string_append_printf(out, "%s\"%s\": %" G_GUINT64_FORMAT, i == 0 ? "" : ", ", name, value);
+        json_uint(out, name, value);
     }
-    g_string_append_c(out, '}');
+    json_object_end(out);
 }
 
 static const struct verdict_row *verdict_at(const struct record *record, guint index)
@@ -59,29 +31,19 @@ static const struct verdict_row *verdict_at(const struct record *record, guint i
     return &g_array_index(record->verdicts, struct verdict_row, index);
 }
 
-static void add_json_verdicts(GString *out, const struct record *record)
+void report_json_verdicts(GString *out, const struct record *record)
 {
-    g_string_append(out, "\"verdicts\": [");
+    json_array(out, "verdicts");
     for (guint i = 0; i < record->verdicts->len; i++) {
         const struct verdict_row *row = verdict_at(record, i);
-        g_string_append(out, i == 0 ? "{\"guarantee\": " : ", {\"guarantee\": ");
-        add_pooled(out, record, row->guarantee);
-        g_string_append_printf(out, ", \"verdict\": \"%s\", \"checked\": %" G_GINT64_FORMAT ", \"explanation\": ",
-                               record_verdict_name((int32_t)row->verdict), row->checked);
-        add_pooled(out, record, row->explanation);
-        g_string_append_c(out, '}');
+        json_object(out, NULL);
+        add_pooled(out, "guarantee", record, row->guarantee);
+        json_string(out, "verdict", record_verdict_name((int32_t)row->verdict));
+        json_int(out, "checked", row->checked);
+        add_pooled(out, "explanation", record, row->explanation);
+        json_object_end(out);
     }
-    g_string_append(out, "], ");
-}
-
-static void add_json_warnings(GString *out, const struct record *record)
-{
-    g_string_append(out, "\"warnings\": [");
-    for (guint i = 0; i < record->warnings->len; i++) {
-        g_string_append(out, i == 0 ? "" : ", ");
-        add_pooled(out, record, g_array_index(record->warnings, struct warning_row, i).text);
-    }
-    g_string_append(out, "], ");
+    json_array_end(out);
 }
 
 void report_json(GString *out, const struct report_of_run *report)
@@ -90,21 +52,24 @@ void report_json(GString *out, const struct report_of_run *report)
     const struct run_info *run = &record->run;
     struct tally tally;
     tally_count(record, &tally);
-    g_string_append(out, "{\"scenario\": ");
-    add_pooled(out, record, run->scenario);
-    g_string_append_printf(out, ", \"seed\": %" G_GUINT64_FORMAT ", \"version\": ", run->seed);
-    add_pooled(out, record, run->version);
-    g_string_append(out, ", \"flaws\": ");
-    add_pooled(out, record, run->flaws);
-    g_string_append_printf(out,
-                           ", \"digest\": \"%016" G_GINT64_MODIFIER "x\", \"simulated_ns\": %" G_GINT64_FORMAT
-                           ", \"events\": %" G_GUINT64_FORMAT ", \"finished\": %s, \"as_expected\": %s, ",
-                           run->digest, run->simulated_ns, run->events, run->finished ? "true" : "false",
-                           *report->unmet == '\0' ? "true" : "false");
-    add_json_verdicts(out, record);
-    add_json_warnings(out, record);
-    json_add_tally(out, &tally);
-    g_string_append(out, "}\n");
+    json_object(out, NULL);
+    add_pooled(out, "scenario", record, run->scenario);
+    json_uint(out, "seed", run->seed);
+    add_pooled(out, "version", record, run->version);
+    add_pooled(out, "flaws", record, run->flaws);
+    json_hex(out, "digest", run->digest);
+    json_int(out, "simulated_ns", run->simulated_ns);
+    json_uint(out, "events", run->events);
+    json_bool(out, "finished", run->finished);
+    json_bool(out, "as_expected", *report->unmet == '\0');
+    report_json_verdicts(out, record);
+    json_array(out, "warnings");
+    for (guint i = 0; i < record->warnings->len; i++) {
+        add_pooled(out, NULL, record, g_array_index(record->warnings, struct warning_row, i).text);
+    }
+    json_array_end(out);
+    report_json_counts(out, &tally);
+    json_line_end(out);
 }
 
 /* ---- text: what broke, then the table -------------------------------------------------------------------------------- */

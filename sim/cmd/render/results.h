@@ -3,6 +3,7 @@
 #define SIM_CMD_RENDER_RESULTS_H
 
 #include "sim/cmd/cli/command.h"
+#include "sim/cmd/render/json.h"
 #include "sim/record/record.h"
 #include "sim/store/tally.h"
 
@@ -21,6 +22,10 @@ void report_text(GString *out, const struct report_of_run *report);
 /* One object, on one line, with a newline. */
 void report_json(GString *out, const struct report_of_run *report);
 
+/* Its members "verdicts" and "counts", which other reports have too. */
+void report_json_verdicts(GString *out, const struct record *record);
+void report_json_counts(GString *out, const struct tally *tally);
+
 /* One <testcase>. */
 void report_junit(GString *out, const struct report_of_run *report);
 void report_junit_begin(GString *out, uint64_t tests, uint64_t failures, uint64_t errors);
@@ -34,9 +39,5 @@ void report_junit_error(GString *out, const char *class_name, const char *name, 
 
 /* On stdout, in that format; as JUnit a suite of its own. */
 void report_print(const struct report_of_run *report, enum format format);
-
-/* A JSON string with its quotes; octets that are no UTF-8 are replaced. */
-void json_add_string(GString *out, const char *octets, size_t length);
-void json_add_tally(GString *out, const struct tally *tally);
 
 #endif

@@ -390,25 +390,29 @@ static void write_text(const struct shrink_outcome *outcome)
 
 static void write_json(const struct shrink_outcome *outcome, double seconds)
 {
-    GString *out = g_string_new("{\"signature\": ");
-    json_add_string(out, outcome->signature, strlen(outcome->signature));
-    g_string_append_printf(out,
-                           ", \"seed\": %" G_GUINT64_FORMAT
-                           ", \"servers\": %u, \"clients\": %u, \"sites\": %u, \"faults_before\": %u, \"faults\": %u, "
-                           "\"operations_before\": %" G_GUINT64_FORMAT ", \"operations\": %" G_GUINT64_FORMAT
-                           ", \"before_ns\": %" G_GINT64_FORMAT ", \"after_ns\": %" G_GINT64_FORMAT,
-                           outcome->seed, outcome->servers, outcome->clients, outcome->sites, outcome->faults_before,
-                           outcome->faults, outcome->operations_before, outcome->operations, outcome->before_ns,
-                           outcome->after_ns);
-    g_string_append_printf(out,
-                           ", \"trials\": %" G_GUINT64_FORMAT ", \"events\": %" G_GUINT64_FORMAT
-                           ", \"shows\": %u, \"shows_of\": %u, \"out_of_effort\": %s, \"out_of_time\": %s, "
-                           "\"killed\": %u, \"seconds\": %.1f, \"scenario\": ",
-                           outcome->tries, outcome->effort, outcome->shows, SEEDS_SHOWN,
-                           outcome->out_of_effort ? "true" : "false", outcome->out_of_time ? "true" : "false",
-                           outcome->killed, seconds);
-    json_add_string(out, outcome->text, strlen(outcome->text));
-    g_string_append(out, "}\n");
+    GString *out = g_string_new(NULL);
+    json_object(out, NULL);
+    json_string(out, "signature", outcome->signature);
+    json_uint(out, "seed", outcome->seed);
+    json_uint(out, "servers", outcome->servers);
+    json_uint(out, "clients", outcome->clients);
+    json_uint(out, "sites", outcome->sites);
+    json_uint(out, "faults_before", outcome->faults_before);
+    json_uint(out, "faults", outcome->faults);
+    json_uint(out, "operations_before", outcome->operations_before);
+    json_uint(out, "operations", outcome->operations);
+    json_int(out, "before_ns", outcome->before_ns);
+    json_int(out, "after_ns", outcome->after_ns);
+    json_uint(out, "trials", outcome->tries);
+    json_uint(out, "events", outcome->effort);
+    json_uint(out, "shows", outcome->shows);
+    json_uint(out, "shows_of", SEEDS_SHOWN);
+    json_bool(out, "out_of_effort", outcome->out_of_effort);
+    json_bool(out, "out_of_time", outcome->out_of_time);
+    json_uint(out, "killed", outcome->killed);
+    json_double(out, "seconds", "%.1f", seconds);
+    json_string(out, "scenario", outcome->text);
+    json_line_end(out);
     command_print(out->str);
     g_string_free(out, TRUE);
 }

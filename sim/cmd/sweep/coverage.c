@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "protocol/base/ensure.h"
+#include "sim/cmd/render/json.h"
 #include "sim/cmd/render/results.h"
 
 /* ---- the moments ------------------------------------------------------------------------------------------------------- */
@@ -229,39 +230,42 @@ void coverage_text(const struct coverage *coverage, GString *out)
 
 /* ---- JSON -------------------------------------------------------------------------------------------------------------- */
 
-static void add_pair_json(const struct coverage_pair *pair, enum coverage_place place, uint32_t a, uint32_t b,
-                          const char *separator, GString *out)
+static void add_moment_json(GString *out, const char *key, uint32_t moment)
 {
-    char *first = coverage_moment_name(a);
-    char *then = coverage_moment_name(b);
-    g_string_append_printf(out,
-                           "%s{\"first\": \"%s\", \"then\": \"%s\", \"at\": \"%s\", \"runs\": %" G_GUINT64_FORMAT
-                           ", \"first_run\": %" G_GUINT64_FORMAT "}",
-                           separator, first, then, places[place], pair->runs, pair->first);
-    g_free(then);
-    g_free(first);
+    char *name = coverage_moment_name(moment);
+    json_string(out, key, name);
+    g_free(name);
 }
 
 void coverage_json(const struct coverage *coverage, GString *out)
 {
-    g_string_append_printf(out, ", \"coverage\": {\"last_run\": %" G_GUINT64_FORMAT ", \"moments\": [", coverage->last);
+    json_object(out, "coverage");
+    json_uint(out, "last_run", coverage->last);
+    json_array(out, "moments");
     for (uint32_t i = 0; i < known_moments()->count; i++) {
-        char *name = coverage_moment_name(i);
-        g_string_append_printf(out, "%s{\"moment\": \"%s\", \"runs\": %" G_GUINT64_FORMAT "}", i == 0 ? "" : ", ", name,
-                               coverage->came[i]);
-        g_free(name);
+        json_object(out, NULL);
+        add_moment_json(out, "moment", i);
+        json_uint(out, "runs", coverage->came[i]);
+        json_object_end(out);
     }
-    g_string_append(out, "], \"pairs\": [");
-    const char *separator = "";
+    json_array_end(out);
+    json_array(out, "pairs");
     for (size_t place = 0; place < COVERAGE_PLACE_COUNT; place++) {
         for (uint32_t a = 0; a < known_moments()->count; a++) {
             for (uint32_t b = 0; b < known_moments()->count; b++) {
-                if (coverage->pairs[place][a][b].runs != 0) {
-                    add_pair_json(&coverage->pairs[place][a][b], (enum coverage_place)place, a, b, separator, out);
-                    separator = ", ";
+                const struct coverage_pair *pair = &coverage->pairs[place][a][b];
+                if (pair->runs != 0) {
+                    json_object(out, NULL);
+                    add_moment_json(out, "first", a);
+                    add_moment_json(out, "then", b);
+                    json_string(out, "at", places[place]);
+                    json_uint(out, "runs", pair->runs);
+                    json_uint(out, "first_run", pair->first);
+                    json_object_end(out);
                 }
             }
         }
     }
-    g_string_append(out, "]}");
+    json_array_end(out);
+    json_object_end(out);
 }

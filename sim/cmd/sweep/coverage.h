@@ -54,7 +54,7 @@ uint32_t coverage_find_moment(const char *name);
 
 void coverage_text(const struct coverage *coverage, GString *out);
 
-/* ", \"coverage\": {...}" */
+/* The member "coverage" of a summary. */
 void coverage_json(const struct coverage *coverage, GString *out);
 
 #endif

@@ -9,8 +9,8 @@
 
 #include "checker/guarantee.h"
 #include "sim/cmd/render/results.h"
-#include "sim/cmd/shrink/shrink.h"
 #include "sim/cmd/render/story.h"
+#include "sim/cmd/shrink/shrink.h"
 #include "sim/cmd/sweep/sweep_worker.h"
 #include "sim/store/store.h"
 #include "sim/words/output_file.h"
@@ -116,19 +116,18 @@ void failures_text(const GPtrArray *failures, const struct run_options *options,
 
 void failures_json(const GPtrArray *failures, GString *out)
 {
-    g_string_append(out, "\"different_failures\": [");
+    json_array(out, "different_failures");
     for (guint i = 0; i < failures->len; i++) {
         const struct failure *failure = failures->pdata[i];
-        g_string_append(out, i == 0 ? "{\"signature\": " : ", {\"signature\": ");
-        json_add_string(out, failure->signature, strlen(failure->signature));
-        g_string_append(out, ", \"scenario\": ");
-        json_add_string(out, failure->scenario, strlen(failure->scenario));
-        g_string_append_printf(out,
-                               ", \"seed\": %" G_GUINT64_FORMAT ", \"events\": %" G_GUINT64_FORMAT
-                               ", \"count\": %" G_GUINT64_FORMAT "}",
-                               failure->seed, failure->events, failure->count);
+        json_object(out, NULL);
+        json_string(out, "signature", failure->signature);
+        json_string(out, "scenario", failure->scenario);
+        json_uint(out, "seed", failure->seed);
+        json_uint(out, "events", failure->events);
+        json_uint(out, "count", failure->count);
+        json_object_end(out);
     }
-    g_string_append(out, "], ");
+    json_array_end(out);
 }
 
 /* ---- folders ----------------------------------------------------------------------------------------------------------- */

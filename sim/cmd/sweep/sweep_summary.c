@@ -126,18 +126,20 @@ void sweep_summary_counts(const struct sweep_summary *summary, GString *out)
 
 static void add_part(const struct sweep_part *part, GString *out)
 {
-    g_string_append(out, "{\"scenarios\": [");
+    json_object(out, NULL);
+    json_array(out, "scenarios");
     for (char **scenario = part->scenarios; *scenario != NULL; scenario++) {
-        g_string_append(out, scenario == part->scenarios ? "" : ", ");
-        json_add_string(out, *scenario, strlen(*scenario));
+        json_string(out, NULL, *scenario);
     }
-    g_string_append(out, "], \"options\": ");
-    json_add_string(out, part->options, strlen(part->options));
-    g_string_append_printf(out,
-                           ", \"first_seed\": %" G_GUINT64_FORMAT ", \"last_seed\": %" G_GUINT64_FORMAT
-                           ", \"shard\": %" G_GUINT64_FORMAT ", \"shards\": %" G_GUINT64_FORMAT
-                           ", \"due\": %" G_GUINT64_FORMAT ", \"runs\": %" G_GUINT64_FORMAT "}",
-                           part->first_seed, part->last_seed, part->shard, part->shards, part->due, part->runs);
+    json_array_end(out);
+    json_string(out, "options", part->options);
+    json_uint(out, "first_seed", part->first_seed);
+    json_uint(out, "last_seed", part->last_seed);
+    json_uint(out, "shard", part->shard);
+    json_uint(out, "shards", part->shards);
+    json_uint(out, "due", part->due);
+    json_uint(out, "runs", part->runs);
+    json_object_end(out);
 }
 
 /* Nothing if that is not known. */
@@ -146,43 +148,45 @@ static void add_parts(const struct sweep_summary *summary, GString *out)
     if (summary->parts->len == 0 && summary->incomplete == NULL) {
         return;
     }
-    g_string_append_printf(out, ", \"complete\": %s", summary->incomplete == NULL ? "true" : "false");
+    json_bool(out, "complete", summary->incomplete == NULL);
     if (summary->incomplete != NULL) {
-        g_string_append(out, ", \"incomplete_because\": ");
-        json_add_string(out, summary->incomplete, strlen(summary->incomplete));
+        json_string(out, "incomplete_because", summary->incomplete);
     }
-    g_string_append(out, ", \"parts\": [");
+    json_array(out, "parts");
     for (guint i = 0; i < summary->parts->len; i++) {
-        g_string_append(out, i == 0 ? "" : ", ");
         add_part(summary->parts->pdata[i], out);
     }
-    g_string_append_c(out, ']');
+    json_array_end(out);
 }
 
 void sweep_summary_json(const struct sweep_summary *summary, GString *out)
 {
-    g_string_append_printf(
-        out,
-        "{\"summary\": true, \"runs\": %" G_GUINT64_FORMAT ", \"failures\": %" G_GUINT64_FORMAT
-        ", \"died\": %" G_GUINT64_FORMAT ", \"events\": %" G_GUINT64_FORMAT ", \"simulated_ns\": %" G_GINT64_FORMAT
-        ", \"digest\": \"%016" G_GINT64_MODIFIER "x\", \"verdicts\": [",
-        summary->runs, summary->failures, summary->died, summary->events, summary->simulated_ns, summary->digest);
+    json_object(out, NULL);
+    json_bool(out, "summary", true);
+    json_uint(out, "runs", summary->runs);
+    json_uint(out, "failures", summary->failures);
+    json_uint(out, "died", summary->died);
+    json_uint(out, "events", summary->events);
+    json_int(out, "simulated_ns", summary->simulated_ns);
+    json_hex(out, "digest", summary->digest);
+    json_array(out, "verdicts");
     for (size_t i = 0; i < GUARANTEE_COUNT; i++) {
-        g_string_append_printf(out,
-                               "%s{\"guarantee\": \"%s\", \"holds\": %" G_GUINT64_FORMAT
-                               ", \"violated\": %" G_GUINT64_FORMAT ", \"unknown\": %" G_GUINT64_FORMAT
-                               ", \"nothing_to_check\": %" G_GUINT64_FORMAT "}",
-                               i == 0 ? "" : ", ", guarantee_info((enum guarantee_id)i)->name, summary->holds[i],
-                               summary->violated[i], summary->unknown[i], summary->empty[i]);
+        json_object(out, NULL);
+        json_string(out, "guarantee", guarantee_info((enum guarantee_id)i)->name);
+        json_uint(out, "holds", summary->holds[i]);
+        json_uint(out, "violated", summary->violated[i]);
+        json_uint(out, "unknown", summary->unknown[i]);
+        json_uint(out, "nothing_to_check", summary->empty[i]);
+        json_object_end(out);
     }
-    g_string_append(out, "], ");
+    json_array_end(out);
     failures_json(summary->differences, out);
-    json_add_tally(out, &summary->tally);
+    report_json_counts(out, &summary->tally);
     if (summary->coverage != NULL) {
         coverage_json(summary->coverage, out);
     }
     add_parts(summary, out);
-    g_string_append(out, "}\n");
+    json_line_end(out);
 }
 
 /* ---- JUnit ------------------------------------------------------------------------------------------------------------- */

@@ -74,16 +74,23 @@ static void describe_run(struct sweep_worker *worker, const struct sweep_task *t
 static void add_json_of_no_run(const char *scenario, uint64_t seed, const char *why, GString *out)
 {
     static const struct tally nothing;
-    g_string_append(out, "{\"scenario\": ");
-    json_add_string(out, scenario, strlen(scenario));
-    g_string_append_printf(out, ", \"seed\": %" G_GUINT64_FORMAT ", \"version\": ", seed);
-    json_add_string(out, program_version, strlen(program_version));
-    g_string_append(out, ", \"flaws\": \"\", \"digest\": \"0000000000000000\", \"simulated_ns\": 0, \"events\": 0, "
-                         "\"finished\": false, \"as_expected\": false, \"error\": ");
-    json_add_string(out, why, strlen(why));
-    g_string_append(out, ", \"verdicts\": [], \"warnings\": [], ");
-    json_add_tally(out, &nothing);
-    g_string_append(out, "}\n");
+    json_object(out, NULL);
+    json_string(out, "scenario", scenario);
+    json_uint(out, "seed", seed);
+    json_string(out, "version", program_version);
+    json_string(out, "flaws", "");
+    json_hex(out, "digest", 0);
+    json_int(out, "simulated_ns", 0);
+    json_uint(out, "events", 0);
+    json_bool(out, "finished", false);
+    json_bool(out, "as_expected", false);
+    json_string(out, "error", why);
+    json_array(out, "verdicts");
+    json_array_end(out);
+    json_array(out, "warnings");
+    json_array_end(out);
+    report_json_counts(out, &nothing);
+    json_line_end(out);
 }
 
 /* There is no history to tell of. */
