@@ -114,7 +114,7 @@
     /* what a server that serves has of clients when the run ends; held: it reads only after an answer */              \
     X(OBSERVE_SERVED, "served", "connections, requests, held without a request")                                       \
     /* what such a server says in the four-letter words srvr and mntr; without what is below /zookeeper */             \
-    X(OBSERVE_TREE_SIZE, "tree-size", "zxid, znodes, ephemerals, octets")                                              \
+    X(OBSERVE_TREE_SIZE, "tree-size", "zxid, znodes, ephemerals, bytes")                                               \
     /* since it serves; carried: by the network */                                                                     \
     X(OBSERVE_TRAFFIC, "traffic", "packets received, sent, carried to it, carried from it, times unread")              \
     X(OBSERVE_LATENCY, "latency", "lowest in ms, mean, highest, ms since it serves")                                   \
@@ -123,7 +123,7 @@
     /* the world noticed that it looks for a leader and did not answer one that does so in an earlier round */         \
     X(OBSERVE_IGNORED, "ignored", "server, own round")                                                                 \
     /* memory that such a server still has when it has dropped everything it knows of */                               \
-    X(OBSERVE_LEFTOVER, "leftover", "octets")                                                                          \
+    X(OBSERVE_LEFTOVER, "leftover", "bytes")                                                                           \
     /* of every server that runs then; behind: one of the ensemble had not rested for two seconds */                   \
     X(OBSERVE_PACE, "pace", "tick in ms, time in ns until which somebody was behind")                                  \
     /* requests since it serves, at once: all that it worked on, those of one client, and when a client had to wait */ \
@@ -138,10 +138,10 @@
     /* in the end, of a client that follows a recipe: what the scenario made of it (sim/record/recipe_kind.h) */       \
     X(OBSERVE_RECIPE, "recipe", "group, kind, variant, place, clients, depth of its root")                             \
     X(OBSERVE_RECIPE_PACE, "recipe-pace", "hold in ns, think in ns, delay in ns, size, rounds, read in ppm")           \
-    /* the referee saw a client or a site break a rule of sim/record/misstep.h */                                      \
+    /* a node failed a step check (sim/record/step_check.h) */                                                         \
     X(OBSERVE_MISSTEP, "misstep", "rule")                                                                              \
-    /* of a visitor's own server (sim/record/custom.h): the first case that went wrong, or else the last */            \
-    X(OBSERVE_VISITED, "visited", "custom, cases, case, expected, seen")                                               \
+    /* an assertion of the conformance tests (sim/record/assertion.h): its first failing case, or its last */          \
+    X(OBSERVE_VISITED, "visited", "assertion, cases, case, expected, seen")                                            \
     /* the world noticed that it asks again, although it heard a leader and these servers say that they follow it */   \
     X(OBSERVE_UNCONVINCED, "unconvinced", "leader, servers (mask)")                                                    \
     /* the world read the disk of a learner that acknowledged something; -1: the server could not start from it */     \

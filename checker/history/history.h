@@ -291,15 +291,15 @@ int64_t progress_bound_ns(const struct history *history);
 /* The passes, in the order in which check_all() runs them. */
 void pass_replay(
     struct history *history); /* linearizable-writes, ephemeral-lifetime, contents of reads; fills touches */
-void pass_claims(struct history *history);     /* the same where servers are silent */
-void pass_acls(struct history *history);       /* which ACLs servers take: linearizable-writes */
-void pass_customs(struct history *history);    /* what visitors found: replica-agreement */
-void pass_ensembles(struct history *history);  /* what reconfigurations make: linearizable-writes */
-void pass_answers(struct history *history);    /* whether they can be read: linearizable-writes */
-void pass_times(struct history *history);      /* the times in answers: linearizable-writes */
-void pass_sessions(struct history *history);   /* fifo-client-order, monotonic-reads, read-your-writes */
-void pass_watches(struct history *history);    /* watch-before-state, watch-exactly-once, no-lost-watch */
-void pass_handshakes(struct history *history); /* monotonic-reads, of clients that move */
+void pass_claims(struct history *history);      /* the same where servers are silent */
+void pass_acls(struct history *history);        /* which ACLs servers take: linearizable-writes */
+void pass_conformance(struct history *history); /* the conformance tests: replica-agreement */
+void pass_ensembles(struct history *history);   /* what reconfigurations make: linearizable-writes */
+void pass_answers(struct history *history);     /* whether they can be read: linearizable-writes */
+void pass_times(struct history *history);       /* the times in answers: linearizable-writes */
+void pass_sessions(struct history *history);    /* fifo-client-order, monotonic-reads, read-your-writes */
+void pass_watches(struct history *history);     /* watch-before-state, watch-exactly-once, no-lost-watch */
+void pass_handshakes(struct history *history);  /* monotonic-reads, of clients that move */
 void pass_zab(struct history *history); /* total-order, agreement, integrity, replica-agreement, leaders, durability */
 void pass_primaries(struct history *history);   /* local-primary-order, global-primary-order, primary-integrity */
 void pass_promises(struct history *history);    /* one-leader-per-epoch, of promises and votes */
@@ -317,10 +317,10 @@ void pass_lifetimes(struct history *history);   /* session-lifetime */
 void pass_commit(struct history *history);      /* the guarantees of atomic commit */
 void pass_recipes(
     struct history *history); /* what applications believe: locks, leaders, tasks, barriers, queues, counters, reads */
-void pass_conduct(struct history *history);  /* whether each client follows its recipe: applications/conduct/actor.h */
-void pass_missteps(struct history *history); /* what the referee saw: available-after-heal, ac-non-blocking */
-void pass_herd(struct history *history);     /* no-herd */
-void pass_members(struct history *history);  /* group-membership */
-void pass_rules(struct history *history);    /* no-crash, rules */
+void pass_recipe_conformance(struct history *history); /* whether each client follows its recipe */
+void pass_step_checks(struct history *history);        /* failed step checks: available-after-heal, ac-non-blocking */
+void pass_herd(struct history *history);               /* no-herd */
+void pass_members(struct history *history);            /* group-membership */
+void pass_rules(struct history *history);              /* no-crash, rules */
 
 #endif

@@ -27,10 +27,10 @@ static void add_argument(GString *text, const char *argument, struct random *ran
 }
 
 /* Each argument with a zero octet behind it. */
-static GString *arguments_of(struct asker *asker, const struct errand *errand, uint64_t number)
+static GString *arguments_of(struct asker *asker, const struct ask_entry *entry, uint64_t number)
 {
     GString *text = g_string_new(NULL);
-    char **arguments = g_strsplit(errand->arguments, " ", -1);
+    char **arguments = g_strsplit(entry->arguments, " ", -1);
     for (char **argument = arguments; *argument != NULL; argument++) {
         if (**argument != '\0') {
             add_argument(text, *argument, &asker->random, number);
@@ -95,10 +95,10 @@ static uint64_t next_number(const struct world *world, uint32_t node, const stru
     return (earlier_lives * NUMBERS_PER_LIFE + asker->tag) * users + place + 1;
 }
 
-static void ask_for(struct world *world, uint32_t node, struct asker *asker, const struct errand *errand)
+static void ask_for(struct world *world, uint32_t node, struct asker *asker, const struct ask_entry *entry)
 {
-    GString *arguments = arguments_of(asker, errand, next_number(world, node, asker));
-    int32_t opcode = OBSERVE_PLUGIN_FIRST + errand->operation;
+    GString *arguments = arguments_of(asker, entry, next_number(world, node, asker));
+    int32_t opcode = OBSERVE_PLUGIN_FIRST + entry->operation;
     asker->tag++;
     asker->is_waiting = true;
     asker->row = record_request(world, node, opcode, arguments);
@@ -119,7 +119,7 @@ static void go_on(struct world *world, uint32_t node, struct asker *asker)
     if (asker->ask->is_endless) {
         pause_before_next(world, node, asker);
     } else if (asker->tag < asker->ask->count) {
-        ask_for(world, node, asker, &asker->ask->errands[asker->tag]);
+        ask_for(world, node, asker, &asker->ask->entries[asker->tag]);
     }
 }
 
@@ -139,7 +139,7 @@ static void on_wake_up(struct world *world, uint32_t node, void *state, uint64_t
     struct asker *asker = state;
     ensure(tag == TAG_WAKE_UP);
     const struct ask *ask = asker->ask;
-    ask_for(world, node, asker, &ask->errands[random_below(&asker->random, ask->count)]);
+    ask_for(world, node, asker, &ask->entries[random_below(&asker->random, ask->count)]);
 }
 
 static enum outcome outcome_of(int32_t error)

@@ -11,12 +11,12 @@
 
 #include "sim/world/world.h"
 
-#define ASK_ERRANDS_MAX 32U
+#define ASK_ENTRIES_MAX 32U
 #define ASK_OCTETS_MAX 128U
 
 /* One thing to ask for: the operation and its arguments, separated by blanks.  In an argument `$` stands for a number that no other request has, and of
  * `a|b|c` one is drawn. */
-struct errand {
+struct ask_entry {
     int32_t operation;
     char arguments[ASK_OCTETS_MAX];
 };
@@ -24,7 +24,7 @@ struct errand {
 struct ask {
     bool is_endless;
     int64_t pause_least_ns, pause_most_ns;
-    struct errand errands[ASK_ERRANDS_MAX];
+    struct ask_entry entries[ASK_ENTRIES_MAX];
     uint32_t count;
 };
 

@@ -50,7 +50,7 @@ static const struct workload_parameter_info parameters[WORKLOAD_PARAMETER_COUNT]
                          INT64_C(3600000000000)},
     [PARAMETER_ROUNDS] = {"rounds", "how many times each client repeats it; 0: forever", QUANTITY_COUNT, 0, 1000},
     [PARAMETER_STANDING] = {"standing",
-                            "share of the readers that set a permanent watch (addWatch) on everything below the path",
+                            "share of the readers that set a persistent watch (addWatch) on everything below the path",
                             QUANTITY_PERCENT, 0, 1000000},
     [PARAMETER_MEMBERS] =
         {"members", "share of the clients that have the password (addAuth) for its znodes; 0: no password is needed",

@@ -6,39 +6,39 @@
 
 #define AROUND_OCTETS 256U /* what a record has besides its strings and lists */
 
-struct caller *caller_new(struct visit *visit)
+struct caller *caller_new(struct conformance_test *test)
 {
-    struct caller *caller = visit_room(visit, sizeof *caller);
-    caller->visit = visit;
+    struct caller *caller = test_alloc(test, sizeof *caller);
+    caller->test = test;
     caller->hello = (struct connect_request){
-        .timeout_ms = CALLER_TIMEOUT_MS, .password = {visit_room(visit, 16), 16}, .has_read_only = visit_tosses(visit)};
+        .timeout_ms = CALLER_TIMEOUT_MS, .password = {test_alloc(test, 16), 16}, .has_read_only = test_coin_flip(test)};
     caller->events = bytes_of("");
     return caller;
 }
 
 static int32_t error_without_answer(const struct caller *caller)
 {
-    return visit_is_open(caller->visit, caller->conn) ? ZOPERATIONTIMEOUT : ZCONNECTIONLOSS;
+    return test_is_open(caller->test, caller->conn) ? ZOPERATIONTIMEOUT : ZCONNECTIONLOSS;
 }
 
 int32_t caller_connect(struct caller *caller)
 {
-    struct visit *visit = caller->visit;
-    struct jute_writer writer = visit_writer(visit, AROUND_OCTETS);
+    struct conformance_test *test = caller->test;
+    struct jute_writer writer = test_writer(test, AROUND_OCTETS);
     connect_request_write(&writer, &caller->hello);
-    caller->conn = visit_dial(visit, CHANNEL_CLIENT, &caller->from, caller->proved);
-    visit_send_frame(visit, caller->conn, jute_written(&writer, 0));
-    struct bytes frame = visit_take_frame(visit, caller->conn);
+    caller->conn = test_dial(test, CHANNEL_CLIENT, &caller->from, caller->proved);
+    test_send_frame(test, caller->conn, jute_written(&writer, 0));
+    struct bytes frame = test_take_frame(test, caller->conn);
     if (bytes_is_null(frame)) {
         return error_without_answer(caller);
     }
     struct jute_reader reader = jute_reader_of_bytes(frame);
     connect_response_read(&reader, &caller->welcome);
     bool is_gone = caller->welcome.timeout_ms == 0;
-    visit_expect(visit, CUSTOM_GREETING, 0, true, jute_is_done(&reader) && caller->welcome.protocol_version == 0);
-    visit_expect(visit, CUSTOM_GREETING, 1, caller->hello.has_read_only, caller->welcome.has_read_only);
-    visit_expect(visit, CUSTOM_GREETING, 2, !is_gone, visit_is_open(visit, caller->conn));
-    visit_expect(visit, CUSTOM_GREETING, 3, true, caller->welcome.session >> 56 == (is_gone ? 0 : visit->config.id));
+    test_expect(test, ASSERTION_HANDSHAKE, 0, true, jute_is_done(&reader) && caller->welcome.protocol_version == 0);
+    test_expect(test, ASSERTION_HANDSHAKE, 1, caller->hello.has_read_only, caller->welcome.has_read_only);
+    test_expect(test, ASSERTION_HANDSHAKE, 2, !is_gone, test_is_open(test, caller->conn));
+    test_expect(test, ASSERTION_HANDSHAKE, 3, true, caller->welcome.session >> 56 == (is_gone ? 0 : test->config.id));
     if (is_gone) {
         return ZSESSIONEXPIRED;
     }
@@ -47,10 +47,10 @@ int32_t caller_connect(struct caller *caller)
     return ZOK;
 }
 
-struct caller *caller_open(struct visit *visit)
+struct caller *caller_open(struct conformance_test *test)
 {
-    struct caller *caller = caller_new(visit);
-    visit_expect(visit, CUSTOM_ORDINARY, OP_CREATE_SESSION, ZOK, caller_connect(caller));
+    struct caller *caller = caller_new(test);
+    test_expect(test, ASSERTION_ORDINARY, OP_CREATE_SESSION, ZOK, caller_connect(caller));
     return caller;
 }
 
@@ -61,15 +61,15 @@ static void note_event(struct caller *caller, struct jute_reader *reader, struct
     struct watcher_event event;
     watcher_event_read(reader, &event);
     bool is_well = jute_is_done(reader) && header.error == ZOK && event.state == STATE_SYNC_CONNECTED;
-    visit_expect(caller->visit, CUSTOM_FORM, OP_NOTIFICATION, true, is_well);
-    caller->events = visit_text(caller->visit, "%s%d %s %" PRId64 "\n", (const char *)caller->events.data, event.type,
-                                (const char *)visit_keep(caller->visit, event.path).data, header.zxid);
+    test_expect(caller->test, ASSERTION_REPLY_FORMAT, OP_NOTIFICATION, true, is_well);
+    caller->events = test_text(caller->test, "%s%d %s %" PRId64 "\n", (const char *)caller->events.data, event.type,
+                               (const char *)test_keep(caller->test, event.path).data, header.zxid);
 }
 
 /* Reads up to the next answer; false: there is none. */
 static bool hear(struct caller *caller, struct reply_header *header)
 {
-    for (struct bytes frame; !bytes_is_null(frame = visit_take_frame(caller->visit, caller->conn));) {
+    for (struct bytes frame; !bytes_is_null(frame = test_take_frame(caller->test, caller->conn));) {
         struct jute_reader reader = jute_reader_of_bytes(frame);
         *header = reply_header_read(&reader);
         if (header->xid != XID_NOTIFICATION) {
@@ -90,19 +90,19 @@ static bool read_body(struct caller *caller, int32_t opcode)
     if (!jute_is_done(&reader)) {
         return false;
     }
-    struct jute_writer writer = visit_writer(caller->visit, bytes_size(caller->rest) + AROUND_OCTETS);
+    struct jute_writer writer = test_writer(caller->test, bytes_size(caller->rest) + AROUND_OCTETS);
     reply_body_write(&writer, &caller->body);
     return bytes_equal(caller->rest, jute_written(&writer, 0));
 }
 
 int32_t caller_ask_octets(struct caller *caller, int32_t opcode, struct bytes body)
 {
-    struct visit *visit = caller->visit;
+    struct conformance_test *test = caller->test;
     int32_t xid = opcode == OP_PING ? XID_PING : opcode == OP_AUTH ? XID_AUTH : ++caller->xid;
-    struct jute_writer writer = visit_writer(visit, bytes_size(body) + 8);
+    struct jute_writer writer = test_writer(test, bytes_size(body) + 8);
     request_header_write(&writer, (struct request_header){xid, opcode});
     jute_write_raw(&writer, body);
-    visit_send_frame(visit, caller->conn, jute_written(&writer, 0));
+    test_send_frame(test, caller->conn, jute_written(&writer, 0));
     struct reply_header header;
     caller->body = (struct reply_body){.path = bytes_null(), .data = bytes_null()};
     if (!hear(caller, &header)) {
@@ -111,33 +111,33 @@ int32_t caller_ask_octets(struct caller *caller, int32_t opcode, struct bytes bo
     caller->zxid = header.zxid;
     bool may_go_on = opcode == OP_MULTI_READ || opcode == OP_SASL; /* behind an error, as in Apache */
     bool is_well = header.error == ZOK ? read_body(caller, opcode) : may_go_on || caller->rest.length == 0;
-    visit_expect(visit, CUSTOM_FORM, opcode, true, is_well && header.xid == xid);
+    test_expect(test, ASSERTION_REPLY_FORMAT, opcode, true, is_well && header.xid == xid);
     return header.error;
 }
 
-struct bytes caller_encode(struct visit *visit, const struct request_body *request)
+struct bytes caller_encode(struct conformance_test *test, const struct request_body *request)
 {
-    struct jute_writer writer = visit_writer(visit, AROUND_OCTETS);
+    struct jute_writer writer = test_writer(test, AROUND_OCTETS);
     for (request_body_write(&writer, request); writer.failed; request_body_write(&writer, request)) {
-        writer = visit_writer(visit, 4 * writer.capacity);
+        writer = test_writer(test, 4 * writer.capacity);
     }
     return jute_written(&writer, 0);
 }
 
 int32_t caller_ask(struct caller *caller, struct request_body request)
 {
-    return caller_ask_octets(caller, request.opcode, caller_encode(caller->visit, &request));
+    return caller_ask_octets(caller, request.opcode, caller_encode(caller->test, &request));
 }
 
 void caller_do(struct caller *caller, struct request_body request)
 {
-    visit_expect(caller->visit, CUSTOM_ORDINARY, request.opcode, ZOK, caller_ask(caller, request));
+    test_expect(caller->test, ASSERTION_ORDINARY, request.opcode, ZOK, caller_ask(caller, request));
 }
 
 struct bytes caller_take_events(struct caller *caller)
 {
     struct reply_header header;
-    visit_expect(caller->visit, CUSTOM_FORM, OP_ERROR, false, hear(caller, &header));
+    test_expect(caller->test, ASSERTION_REPLY_FORMAT, OP_ERROR, false, hear(caller, &header));
     struct bytes events = caller->events;
     caller->events = bytes_of("");
     return events;
@@ -151,7 +151,7 @@ struct bytes caller_list(struct caller *caller)
         g_string_append_len(text, (const char *)string.data, (gssize)bytes_size(string));
         g_string_append_c(text, '\n');
     }
-    return visit_keep_text(caller->visit, text);
+    return test_keep_text(caller->test, text);
 }
 
 /* ---- requests ------------------------------------------------------------------------------------------------------- */
@@ -180,9 +180,10 @@ struct request_body request_set(struct bytes path, struct bytes data)
     return request;
 }
 
-struct request_body request_many(struct visit *visit, int32_t opcode, const struct request_body *parts, size_t count)
+struct request_body request_many(struct conformance_test *test, int32_t opcode, const struct request_body *parts,
+                                 size_t count)
 {
-    struct jute_writer writer = visit_writer(visit, (count + 1) * AROUND_OCTETS);
+    struct jute_writer writer = test_writer(test, (count + 1) * AROUND_OCTETS);
     for (size_t i = 0; i < count; i++) {
         multi_write_operation(&writer, &parts[i]);
     }
@@ -191,9 +192,9 @@ struct request_body request_many(struct visit *visit, int32_t opcode, const stru
     return (struct request_body){.opcode = opcode, .operations = {(int32_t)count, jute_written(&writer, 0)}};
 }
 
-struct acl_list request_acl(struct visit *visit, const struct zk_acl *entries, size_t count)
+struct acl_list request_acl(struct conformance_test *test, const struct zk_acl *entries, size_t count)
 {
-    struct jute_writer writer = visit_writer(visit, (count + 1) * AROUND_OCTETS);
+    struct jute_writer writer = test_writer(test, (count + 1) * AROUND_OCTETS);
     jute_write_int32(&writer, (int32_t)count);
     for (size_t i = 0; i < count; i++) {
         jute_write_acl(&writer, entries[i]);
@@ -202,9 +203,9 @@ struct acl_list request_acl(struct visit *visit, const struct zk_acl *entries, s
     return (struct acl_list){jute_written(&writer, 0)};
 }
 
-struct string_list request_strings(struct visit *visit, const struct bytes *strings, size_t count)
+struct string_list request_strings(struct conformance_test *test, const struct bytes *strings, size_t count)
 {
-    struct jute_writer writer = visit_writer(visit, count * AROUND_OCTETS);
+    struct jute_writer writer = test_writer(test, count * AROUND_OCTETS);
     for (size_t i = 0; i < count; i++) {
         jute_write_bytes(&writer, strings[i]);
     }

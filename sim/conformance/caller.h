@@ -7,12 +7,12 @@
 
 #include "protocol/wire/op.h"
 #include "protocol/wire/record.h"
-#include "sim/conformance/visit.h"
+#include "sim/conformance/conformance_test.h"
 
 #define CALLER_TIMEOUT_MS 30000
 
 struct caller {
-    struct visit *visit;
+    struct conformance_test *test;
     struct remote_address from;
     struct bytes proved; /* at the door, as INPUT_ACCEPTED has it */
     struct connect_request hello;
@@ -27,13 +27,13 @@ struct caller {
 };
 
 /* Not connected yet; he will ask for a new session. */
-struct caller *caller_new(struct visit *visit);
+struct caller *caller_new(struct conformance_test *test);
 /* Dials and says `hello`, which from then on names the session that he got.  ZSESSIONEXPIRED: the answer gives none. */
 int32_t caller_connect(struct caller *caller);
 /* Both; it has to work. */
-struct caller *caller_open(struct visit *visit);
+struct caller *caller_open(struct conformance_test *test);
 
-struct bytes caller_encode(struct visit *visit, const struct request_body *request);
+struct bytes caller_encode(struct conformance_test *test, const struct request_body *request);
 int32_t caller_ask_octets(struct caller *caller, int32_t opcode, struct bytes body);
 int32_t caller_ask(struct caller *caller, struct request_body request);
 /* It has to work. */
@@ -50,8 +50,9 @@ struct request_body request_on(int32_t opcode, struct bytes path);
 /* For everybody. */
 struct request_body request_create_of(struct bytes path, struct bytes data, int32_t flags);
 struct request_body request_set(struct bytes path, struct bytes data);
-struct request_body request_many(struct visit *visit, int32_t opcode, const struct request_body *parts, size_t count);
-struct acl_list request_acl(struct visit *visit, const struct zk_acl *entries, size_t count);
-struct string_list request_strings(struct visit *visit, const struct bytes *strings, size_t count);
+struct request_body request_many(struct conformance_test *test, int32_t opcode, const struct request_body *parts,
+                                 size_t count);
+struct acl_list request_acl(struct conformance_test *test, const struct zk_acl *entries, size_t count);
+struct string_list request_strings(struct conformance_test *test, const struct bytes *strings, size_t count);
 
 #endif

@@ -58,19 +58,19 @@ void files_append_record(GByteArray *log, struct bytes transaction)
 /* ---- a tree --------------------------------------------------------------------------------------------------------- */
 
 /* Sometimes long, and with the highest octets: sums of a checksum then come near to overflowing. */
-static struct bytes draw_data(struct visit *visit)
+static struct bytes draw_data(struct conformance_test *test)
 {
     static const int32_t lengths[] = {-1, 0, 1, 7, 8, 9, 30, 30};
-    int32_t length = visit_draw(visit, 64) == 0 ? 12000 : VISIT_PICK(visit, lengths);
-    uint8_t *octets = visit_room(visit, (size_t)MAX(length, 0));
+    int32_t length = test_draw(test, 64) == 0 ? 12000 : TEST_PICK(test, lengths);
+    uint8_t *octets = test_alloc(test, (size_t)MAX(length, 0));
     for (int32_t i = 0; i < length; i++) {
-        octets[i] = length > 30 ? 0xff : (uint8_t)visit_draw(visit, 256);
+        octets[i] = length > 30 ? 0xff : (uint8_t)test_draw(test, 256);
     }
     return (struct bytes){octets, length};
 }
 
 /* A name tells the kind of its znode, which no answer does. */
-static struct request_body draw_write(struct visit *visit, bool is_part)
+static struct request_body draw_write(struct conformance_test *test, bool is_part)
 {
     static const struct {
         const char *path;
@@ -85,43 +85,43 @@ static struct request_body draw_write(struct visit *visit, bool is_part)
                   {"/zookeeper/p", MODE_PERSISTENT},
                   {"/", MODE_PERSISTENT}};
     const int32_t opcodes[] = {OP_CREATE2, OP_CREATE2, OP_SET_DATA, OP_DELETE, is_part ? OP_CHECK : OP_SET_ACL};
-    uint32_t znode = visit_draw(visit, ARRAY_LENGTH(znodes));
-    int32_t opcode = VISIT_PICK(visit, opcodes);
-    struct bytes data = is_part ? bytes_of("part") : draw_data(visit);
+    uint32_t znode = test_draw(test, ARRAY_LENGTH(znodes));
+    int32_t opcode = TEST_PICK(test, opcodes);
+    struct bytes data = is_part ? bytes_of("part") : draw_data(test);
     struct request_body request = request_create_of(bytes_of(znodes[znode].path), data, znodes[znode].flags);
-    const struct zk_acl entries[] = {
-        {ACL_ALL, {bytes_of("world"), bytes_of("anyone")}},
-        {ACL_READ, {bytes_of("digest"), visit_text(visit, "ann:%u", visit_draw(visit, 4))}}};
+    const struct zk_acl entries[] = {{ACL_ALL, {bytes_of("world"), bytes_of("anyone")}},
+                                     {ACL_READ, {bytes_of("digest"), test_text(test, "ann:%u", test_draw(test, 4))}}};
     request.opcode = opcode == OP_CREATE2 ? request.opcode : opcode;
-    request.acl = request_acl(visit, entries, 1 + visit_draw(visit, 2));
+    request.acl = request_acl(test, entries, 1 + test_draw(test, 2));
     request.ttl_ms = TTL_MS;
     return request;
 }
 
 void files_fill(struct caller *caller, uint32_t writes)
 {
-    struct visit *visit = caller->visit;
+    struct conformance_test *test = caller->test;
     for (uint32_t i = 0; i < writes; i++) {
-        visit_wait(visit, NS_PER_MS);
-        if (visit_draw(visit, 4) != 0) {
-            caller_ask(caller, draw_write(visit, false));
+        test_wait(test, NS_PER_MS);
+        if (test_draw(test, 4) != 0) {
+            caller_ask(caller, draw_write(test, false));
             continue;
         }
         struct request_body parts[2];
-        parts[0] = draw_write(visit, true);
-        parts[1] = draw_write(visit, true);
-        caller_ask(caller, request_many(visit, OP_MULTI, parts, ARRAY_LENGTH(parts)));
+        parts[0] = draw_write(test, true);
+        parts[1] = draw_write(test, true);
+        caller_ask(caller, request_many(test, OP_MULTI, parts, ARRAY_LENGTH(parts)));
     }
 }
 
 /* With the numbers that a server keeps: children ever created, and a kind in the place of an owner (DigestCalculator, EphemeralType). */
-static uint32_t digest_of_znode(struct visit *visit, const char *path, struct bytes data, const struct zk_stat *stat)
+static uint32_t digest_of_znode(struct conformance_test *test, const char *path, struct bytes data,
+                                const struct zk_stat *stat)
 {
     int64_t owner = strcmp(path, "/container") == 0 ? INT64_MIN
                     : strcmp(path, "/ttl") == 0     ? (int64_t)(UINT64_C(0xff) << 56 | TTL_MS)
                                                     : stat->ephemeral_owner;
     const int64_t longs[] = {stat->czxid, stat->mzxid, stat->pzxid, stat->ctime_ms, stat->mtime_ms};
-    struct jute_writer writer = visit_writer(visit, strlen(path) + bytes_size(data) + STAT_OCTETS);
+    struct jute_writer writer = test_writer(test, strlen(path) + bytes_size(data) + STAT_OCTETS);
     jute_write_raw(&writer, bytes_of(strcmp(path, "/") == 0 ? "" : path));
     jute_write_raw(&writer, data);
     for (size_t i = 0; i < ARRAY_LENGTH(longs); i++) {
@@ -142,7 +142,7 @@ static void add_answer(struct caller *caller, int32_t opcode, const char *path, 
 
 struct picture files_picture(struct caller *caller)
 {
-    struct visit *visit = caller->visit;
+    struct conformance_test *test = caller->test;
     GString *text = g_string_new(NULL);
     GArray *paths = g_array_new(FALSE, FALSE, sizeof(struct bytes));
     struct bytes root = bytes_of("/");
@@ -152,22 +152,22 @@ struct picture files_picture(struct caller *caller)
         const char *path = (const char *)g_array_index(paths, struct bytes, i).data;
         add_answer(caller, OP_GET_ACL, path, text);
         add_answer(caller, OP_GET_DATA, path, text);
-        digest += digest_of_znode(visit, path, caller->body.data, &caller->body.stat);
+        digest += digest_of_znode(test, path, caller->body.data, &caller->body.stat);
         add_answer(caller, OP_GET_CHILDREN, path, text);
         struct jute_reader walk = string_list_walk(caller->body.strings);
         for (struct bytes name; string_list_next(&walk, &name);) {
-            struct bytes child = visit_text(visit, "%s/%.*s", i == 0 ? "" : path, name.length, (const char *)name.data);
+            struct bytes child = test_text(test, "%s/%.*s", i == 0 ? "" : path, name.length, (const char *)name.data);
             g_array_append_val(paths, child);
         }
     }
     g_array_free(paths, TRUE);
-    return (struct picture){visit_keep_text(visit, text), digest};
+    return (struct picture){test_keep_text(test, text), digest};
 }
 
-void files_expect_start(struct visit *visit, int64_t which, struct picture picture)
+void files_expect_start(struct conformance_test *test, int64_t which, struct picture picture)
 {
-    if (visit_expect(visit, CUSTOM_DAMAGE, which, EXIT_NONE, visit_try_start(visit))) {
-        visit_expect_text(visit, CUSTOM_RECOVERY, which, picture.text, files_picture(caller_open(visit)).text);
-        visit_expect(visit, CUSTOM_MISMATCH, which, 0, visit_observed(visit, OBSERVE_DIGEST_MISMATCH, NULL));
+    if (test_expect(test, ASSERTION_DAMAGE, which, EXIT_NONE, test_try_start(test))) {
+        test_expect_text(test, ASSERTION_RECOVERY, which, picture.text, files_picture(caller_open(test)).text);
+        test_expect(test, ASSERTION_MISMATCH, which, 0, test_observed(test, OBSERVE_DIGEST_MISMATCH, NULL));
     }
 }

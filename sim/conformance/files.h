@@ -25,6 +25,6 @@ struct picture {
 struct picture files_picture(struct caller *caller);
 
 /* The server starts, has that tree, and finds no digest wrong. */
-void files_expect_start(struct visit *visit, int64_t which, struct picture picture);
+void files_expect_start(struct conformance_test *test, int64_t which, struct picture picture);
 
 #endif

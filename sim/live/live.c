@@ -8,12 +8,12 @@
 
 #include "protocol/pipeline/scheme.h"
 #include "protocol/server/server.h"
-#include "sim/live/live_command.h"
 #include "sim/live/io/live_control.h"
-#include "sim/live/quorum/live_foreign.h"
-#include "sim/live/ports/live_hold.h"
-#include "sim/live/live_leaders.h"
 #include "sim/live/io/live_socket.h"
+#include "sim/live/live_command.h"
+#include "sim/live/live_leaders.h"
+#include "sim/live/ports/live_hold.h"
+#include "sim/live/quorum/live_foreign.h"
 #include "sim/run/ensemble.h"
 #include "sim/time/clockwork.h"
 #include "sim/words/printable.h"
@@ -50,7 +50,7 @@ struct live {
     struct live_leaders leaders;
     char *why_lost; /* the last one without a fault; NULL */
     bool was_full;
-    GString *deeds;
+    GString *actions;
     bool has_effect; /* the command under way, besides them */
     GError *error;
 };
@@ -99,14 +99,14 @@ void live_say(struct live *live, const char *text)
 
 /* ---- what is worth saying ------------------------------------------------------------------------------------------ */
 
-static void deed(void *self, const char *detail, uint32_t effects)
+static void on_action(void *self, const char *detail, uint32_t effects)
 {
     struct live *live = self;
     live_leaders_excuse(&live->leaders);
     char *text = g_strdup_printf("%s%s", detail, effects == 0 && !live->has_effect ? " (nothing changed)" : "");
     live->has_effect = false;
     live_say(live, text);
-    g_string_append_printf(live->deeds, "%s\n", text);
+    g_string_append_printf(live->actions, "%s\n", text);
     g_free(text);
 }
 
@@ -385,7 +385,7 @@ struct live *live_new(const struct live_options *options, struct scenario *scena
     struct live *live = g_new0(struct live, 1);
     live->options = options;
     live->record = record;
-    live->deeds = g_string_new(NULL);
+    live->actions = g_string_new(NULL);
     live_leaders_begin(&live->leaders);
     simulation_options->outside = &live_ports_application;
     simulation_options->outside_setting = &live->ports;
@@ -394,11 +394,11 @@ struct live *live_new(const struct live_options *options, struct scenario *scena
     simulation_options->foreign_setting = &live->quorum;
     simulation_options->live = true;
     simulation_options->epoch = (instant_ns)g_get_real_time() * 1000;
-    simulation_options->deed = deed;
-    simulation_options->deed_self = live;
+    simulation_options->on_action = on_action;
+    simulation_options->on_action_self = live;
     live->simulation = simulation_new(scenario, simulation_options, record, error);
     if (live->simulation == NULL) {
-        g_string_free(live->deeds, TRUE);
+        g_string_free(live->actions, TRUE);
         g_free(live);
         return NULL;
     }
@@ -524,7 +524,7 @@ void live_free(struct live *live)
     for (size_t i = 0; i < ARRAY_LENGTH(live->client_addresses); i++) {
         g_free(live->client_addresses[i]);
     }
-    g_string_free(live->deeds, TRUE);
+    g_string_free(live->actions, TRUE);
     g_free(live->why_lost);
     g_free(live);
 }
@@ -604,13 +604,13 @@ const struct live_tap *live_tap(const struct live *live)
     return live->tap;
 }
 
-const char *live_deeds(const struct live *live)
+const char *live_actions(const struct live *live)
 {
-    return live->deeds->str;
+    return live->actions->str;
 }
 
-void live_begin_deeds(struct live *live, bool has_effect)
+void live_begin_actions(struct live *live, bool has_effect)
 {
     live->has_effect = has_effect;
-    g_string_truncate(live->deeds, 0);
+    g_string_truncate(live->actions, 0);
 }

@@ -76,7 +76,7 @@ void live_quit(struct live *live);
 void live_say(struct live *live, const char *text);
 
 /* What one command does: its faults, a line each, after it began. `has_effect`: it has already changed something, for clients. */
-void live_begin_deeds(struct live *live, bool has_effect);
-const char *live_deeds(const struct live *live);
+void live_begin_actions(struct live *live, bool has_effect);
+const char *live_actions(const struct live *live);
 
 #endif

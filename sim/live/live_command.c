@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "protocol/server/server.h"
-#include "sim/live/tap/live_belief.h"
 #include "sim/live/ports/live_hold.h"
+#include "sim/live/tap/live_belief.h"
 #include "sim/live/tap/live_sessions.h"
 #include "sim/run/ensemble.h"
 #include "sim/time/clockwork.h"
@@ -295,7 +295,7 @@ static bool inject(struct live *live, const char *line, GString *answer)
         live_stir(live);
         return ok;
     }
-    live_begin_deeds(live, strcmp(line, "heal") == 0 && live_hold_end_all(live_ports(live)));
+    live_begin_actions(live, strcmp(line, "heal") == 0 && live_hold_end_all(live_ports(live)));
     bool is_understood = simulation_command(live_simulation(live), line, live_options(live)->vocabulary, &error);
     if (!is_understood) {
         const char *place = error == NULL ? "expected a fault or a question; 'help' lists them" : error->message;
@@ -305,8 +305,8 @@ static bool inject(struct live *live, const char *line, GString *answer)
         return false;
     }
     live_stir(live);
-    if (*live_deeds(live) != '\0') {
-        g_string_append(answer, live_deeds(live));
+    if (*live_actions(live) != '\0') {
+        g_string_append(answer, live_actions(live));
         return true;
     }
     if (is_timed(line)) {

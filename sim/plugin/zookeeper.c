@@ -16,8 +16,8 @@ _Static_assert(HAS_NUMBER(ZK_CREATE, OP_CREATE2) && HAS_NUMBER(ZK_DELETE, OP_DEL
                "host.h has ZooKeeper's numbers");
 
 /* A request without an answer; afterwards, if it set a watch, that. */
-struct errand {
-    struct errand *next;
+struct pending_call {
+    struct pending_call *next;
     uint64_t tag;
     int32_t opcode;
     zksim_zk_function *then, *watch;
@@ -37,9 +37,9 @@ enum wish {
 struct zookeeper {
     struct node *client;
     enum wish wish;
-    zksim_zk_function *session;      /* who hears of the session */
-    uint64_t tag;                    /* of the last request */
-    struct errand *asked, *watching; /* the oldest first */
+    zksim_zk_function *session;            /* who hears of the session */
+    uint64_t tag;                          /* of the last request */
+    struct pending_call *asked, *watching; /* the oldest first */
 };
 
 struct zookeeper *zookeeper_create(struct arena *arena, const struct client_config *config)
@@ -88,13 +88,13 @@ void zookeeper_close(struct plugin *self, struct outputs *outputs)
     self->zookeeper->wish = self->zookeeper->wish == WISH_OVER ? WISH_OVER : WISH_END;
 }
 
-static void append(struct errand **list, struct errand *errand)
+static void append(struct pending_call **list, struct pending_call *pending)
 {
     while (*list != NULL) {
         list = &(*list)->next;
     }
-    errand->next = NULL;
-    *list = errand;
+    pending->next = NULL;
+    *list = pending;
 }
 
 /* The plug-in's octets are read before anything changes, for that may go wrong. */
@@ -115,15 +115,15 @@ void zookeeper_ask(struct plugin *self, struct outputs *outputs, const struct zk
     request_body_write(&writer, &body);
     ensure(!writer.failed);
     struct bytes encoded = outputs_keep(outputs, &writer);
-    size_t octets = sizeof(struct errand) + length + 1;
-    struct errand *errand = arena_alloc(self->node.arena, octets);
-    *errand = (struct errand){.tag = self->zookeeper->tag + 1,
-                              .opcode = request->operation,
-                              .then = request->then,
-                              .watch = request->watch,
-                              .octets = octets};
-    memcpy(errand->path, request->path, length);
-    append(&self->zookeeper->asked, errand);
+    size_t octets = sizeof(struct pending_call) + length + 1;
+    struct pending_call *pending = arena_alloc(self->node.arena, octets);
+    *pending = (struct pending_call){.tag = self->zookeeper->tag + 1,
+                                     .opcode = request->operation,
+                                     .then = request->then,
+                                     .watch = request->watch,
+                                     .octets = octets};
+    memcpy(pending->path, request->path, length);
+    append(&self->zookeeper->asked, pending);
     submit(self, outputs, request->operation, encoded);
 }
 
@@ -256,85 +256,86 @@ static void read_reply(struct telling *telling, const struct output *answer, str
     }
 }
 
-static bool is_of_children(const struct errand *errand)
+static bool is_of_children(const struct pending_call *pending)
 {
-    return errand->opcode == OP_GET_CHILDREN2;
+    return pending->opcode == OP_GET_CHILDREN2;
 }
 
 /* A watch is set by an answer that shows something; `exists` also sets one on what is not there.  The same function is called once, however
  * often it was named. */
-static bool sets_watch(const struct zookeeper *zookeeper, const struct errand *errand, int32_t error)
+static bool sets_watch(const struct zookeeper *zookeeper, const struct pending_call *pending, int32_t error)
 {
-    for (const struct errand *known = zookeeper->watching; known != NULL; known = known->next) {
-        if (known->watch == errand->watch && is_of_children(known) == is_of_children(errand) &&
-            strcmp(known->path, errand->path) == 0) {
+    for (const struct pending_call *known = zookeeper->watching; known != NULL; known = known->next) {
+        if (known->watch == pending->watch && is_of_children(known) == is_of_children(pending) &&
+            strcmp(known->path, pending->path) == 0) {
             return false;
         }
     }
-    return errand->watch != NULL && (error == ZOK || (error == ZNONODE && errand->opcode == OP_EXISTS));
+    return pending->watch != NULL && (error == ZOK || (error == ZNONODE && pending->opcode == OP_EXISTS));
 }
 
 static void tell_answer(struct telling *telling, const struct output *answer)
 {
     struct zookeeper *zookeeper = telling->self->zookeeper;
-    struct errand **place = &zookeeper->asked;
+    struct pending_call **place = &zookeeper->asked;
     while (*place != NULL && (*place)->tag != answer->answer.tag) {
         place = &(*place)->next;
     }
-    struct errand *errand = *place;
-    if (errand == NULL) {
+    struct pending_call *pending = *place;
+    if (pending == NULL) {
         return; /* of the session itself */
     }
-    *place = errand->next;
-    const struct bytes path = {(const uint8_t *)errand->path, (int32_t)strlen(errand->path)};
+    *place = pending->next;
+    const struct bytes path = {(const uint8_t *)pending->path, (int32_t)strlen(pending->path)};
     struct zksim_zk news = {.what = answer->answer.error, .path = lend(telling, path)};
     if (news.what == ZOK && !bytes_is_null(answer->answer.body)) {
         read_reply(telling, answer, &news);
     }
-    zksim_zk_function *then = errand->then;
-    if (sets_watch(zookeeper, errand, news.what)) {
-        append(&zookeeper->watching, errand);
+    zksim_zk_function *then = pending->then;
+    if (sets_watch(zookeeper, pending, news.what)) {
+        append(&zookeeper->watching, pending);
     } else {
-        arena_free(telling->self->node.arena, errand, errand->octets);
+        arena_free(telling->self->node.arena, pending, pending->octets);
     }
     tell(telling, then, &news);
 }
 
-static bool is_hit(const struct errand *errand, int32_t event, struct bytes path)
+static bool is_hit(const struct pending_call *pending, int32_t event, struct bytes path)
 {
-    bool is_same = strlen(errand->path) == bytes_size(path) && memcmp(errand->path, path.data, bytes_size(path)) == 0;
-    return is_same && (event == EVENT_NODE_DELETED || is_of_children(errand) == (event == EVENT_NODE_CHILDREN_CHANGED));
+    bool is_same = strlen(pending->path) == bytes_size(path) && memcmp(pending->path, path.data, bytes_size(path)) == 0;
+    return is_same &&
+           (event == EVENT_NODE_DELETED || is_of_children(pending) == (event == EVENT_NODE_CHILDREN_CHANGED));
 }
 
 /* Takes those that it hits out of the list first: who is told may set the same watch again. */
 static void tell_event(struct telling *telling, const struct output *event)
 {
-    struct errand *hit = NULL;
-    for (struct errand **place = &telling->self->zookeeper->watching; *place != NULL;) {
-        struct errand *errand = *place;
-        if (is_hit(errand, event->event.event, event->event.path)) {
-            *place = errand->next;
-            append(&hit, errand);
+    struct pending_call *hit = NULL;
+    for (struct pending_call **place = &telling->self->zookeeper->watching; *place != NULL;) {
+        struct pending_call *pending = *place;
+        if (is_hit(pending, event->event.event, event->event.path)) {
+            *place = pending->next;
+            append(&hit, pending);
         } else {
-            place = &errand->next;
+            place = &pending->next;
         }
     }
     const struct zksim_zk news = {.what = event->event.event, .path = lend(telling, event->event.path)};
     while (hit != NULL) {
-        struct errand *errand = hit;
-        zksim_zk_function *watch = errand->watch;
-        hit = errand->next;
-        arena_free(telling->self->node.arena, errand, errand->octets);
+        struct pending_call *pending = hit;
+        zksim_zk_function *watch = pending->watch;
+        hit = pending->next;
+        arena_free(telling->self->node.arena, pending, pending->octets);
         tell(telling, watch, &news);
     }
 }
 
 static void forget_watches(struct plugin *self)
 {
-    struct errand *next;
-    for (struct errand *errand = self->zookeeper->watching; errand != NULL; errand = next) {
-        next = errand->next;
-        arena_free(self->node.arena, errand, errand->octets);
+    struct pending_call *next;
+    for (struct pending_call *pending = self->zookeeper->watching; pending != NULL; pending = next) {
+        next = pending->next;
+        arena_free(self->node.arena, pending, pending->octets);
     }
     self->zookeeper->watching = NULL;
 }

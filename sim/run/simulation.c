@@ -1,17 +1,17 @@
 #include "sim/run/simulation.h"
 #include "sim/clients/recipe_application.h"
-#include "sim/step_checks/referee.h"
+#include "sim/step_checks/step_checker.h"
 
 #include <string.h>
 
 #include "protocol/inventory.h"
+#include "sim/conformance/suite.h"
 #include "sim/run/checkup.h"
 #include "sim/run/operator.h"
 #include "sim/run/recovery.h"
 #include "sim/run/settling.h"
 #include "sim/run/simulation_internal.h"
 #include "sim/store/data_directory.h"
-#include "sim/conformance/visits.h"
 #include "sim/world/external.h"
 
 G_DEFINE_QUARK(zksim - simulation - error, simulation_error)
@@ -395,10 +395,11 @@ static void record_inventories(const struct ensemble *ensemble, struct record *r
     }
 }
 
-static void receive_visitors(const struct ensemble *ensemble, struct record *record)
+static void run_conformance_tests(const struct ensemble *ensemble, struct record *record)
 {
     if (ensemble->server_count > 0) {
-        visits_pay(ensemble->world, (uint32_t)ensemble->settings.value[SETTING_VISITS], ensemble->servers[0], record);
+        conformance_suite_run(ensemble->world, (uint32_t)ensemble->settings.value[SETTING_VISITS], ensemble->servers[0],
+                              record);
     }
 }
 
@@ -411,15 +412,15 @@ bool simulation_run(const struct scenario *scenario, const struct simulation_opt
         return false;
     }
     const struct ensemble *ensemble = simulation->ensemble;
-    struct referee *referee = referee_new(ensemble->world, ensemble->settings.value[SETTING_TCP_PIECES] == 0);
+    struct step_checker *checker = step_checker_new(ensemble->world, ensemble->settings.value[SETTING_TCP_PIECES] == 0);
     struct settling *settling = settling_new(ensemble, record, simulation->quiet_from);
     bool ok = simulation_flush(simulation, 0, error) && run_to_end(simulation, settling, error) &&
               simulation_dump_disks(simulation, error);
     settling_free(settling);
-    referee_free(referee);
+    step_checker_free(checker);
     if (ok) {
         checkup_now(simulation->world);
-        receive_visitors(simulation->ensemble, record);
+        run_conformance_tests(simulation->ensemble, record);
         operator_looks(simulation->ensemble, record);
         operator_asks(simulation->ensemble, record);
         record_inventories(simulation->ensemble, record);

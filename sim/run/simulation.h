@@ -52,7 +52,7 @@ typedef void(simulation_pause)(void *self, struct simulation *simulation, int64_
 
 /* Called for every fault of the scenario that was carried out: its text with the nodes it meant, and on how many nodes, connections or
  * pairs it had an effect. */
-typedef void(simulation_deed)(void *self, const char *detail, uint32_t effects);
+typedef void(simulation_action)(void *self, const char *detail, uint32_t effects);
 
 /* Called now and then, to tell how far virtual time has come; changes nothing. */
 typedef void(simulation_progress)(int64_t now_ns, int64_t end_ns);
@@ -85,8 +85,8 @@ struct simulation_options {
     bool live;                     /* see world.h; `run for` is not obeyed */
     instant_ns epoch;              /* the true time at virtual time 0; 0: CLOCK_EPOCH_NS */
     simulation_progress *progress; /* NULL: nobody asks */
-    simulation_deed *deed;         /* NULL: nobody asks */
-    void *deed_self;
+    simulation_action *on_action;  /* NULL: nobody asks */
+    void *on_action_self;
 };
 
 /* From now on everything that is still open is drawn anew: latencies, service times, losses, what clients do, and the faults

@@ -46,8 +46,8 @@ static uint32_t apply(struct simulation *simulation, const struct fault *fault, 
     }
     simulation_remember(simulation, fault, is_triggered);
     uint32_t effects = fault_apply(simulation->world, fault, detail->str);
-    if (simulation->options->deed != NULL) {
-        simulation->options->deed(simulation->options->deed_self, detail->str, effects);
+    if (simulation->options->on_action != NULL) {
+        simulation->options->on_action(simulation->options->on_action_self, detail->str, effects);
     }
     g_string_free(detail, TRUE);
     return effects;

@@ -151,12 +151,12 @@ static void take_wish(struct scenario_line *line, struct ask *ask)
     }
     if (text->len >= ASK_OCTETS_MAX) {
         line_fail(line, word, "the arguments are longer than %u octets", ASK_OCTETS_MAX - 1);
-    } else if (ask->count == ASK_ERRANDS_MAX) {
-        line_fail(line, word, "more than %u operations", ASK_ERRANDS_MAX);
+    } else if (ask->count == ASK_ENTRIES_MAX) {
+        line_fail(line, word, "more than %u operations", ASK_ENTRIES_MAX);
     } else if (!line->failed) {
-        struct errand *errand = &ask->errands[ask->count++];
-        errand->operation = operation;
-        g_strlcpy(errand->arguments, text->str, sizeof errand->arguments);
+        struct ask_entry *entry = &ask->entries[ask->count++];
+        entry->operation = operation;
+        g_strlcpy(entry->arguments, text->str, sizeof entry->arguments);
     }
     g_string_free(text, TRUE);
 }

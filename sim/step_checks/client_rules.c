@@ -22,9 +22,9 @@ struct turn {
     uint32_t submitted;
 };
 
-static void require(struct turn *turn, bool is_kept, enum misstep misstep)
+static void require(struct turn *turn, bool is_kept, enum step_check step_check)
 {
-    misstep_unless(&turn->sheet->found, is_kept, misstep);
+    step_check_require(&turn->sheet->found, is_kept, step_check);
 }
 
 /* ---- what comes in ---- */
@@ -122,7 +122,7 @@ static void take_turn(struct turn *turn, server_id_t server)
     struct session_sheet *session = &turn->sheet->session;
     uint32_t count = (uint32_t)turn->sheet->config->server_count;
     for (uint32_t i = 0; i < count && i < session->turns; i++) {
-        require(turn, (session->round[i] == server) == (i == session->turns % count), MISSTEP_TURN);
+        require(turn, (session->round[i] == server) == (i == session->turns % count), STEP_CHECK_ROUND_ROBIN);
     }
     session->round[session->turns++ % count] = server;
 }
@@ -145,7 +145,7 @@ static void opens(struct turn *turn, const struct output *output)
     if (search->found == 0) {
         take_turn(turn, output->open.server);
     }
-    require(turn, search->found == 0 || search->found == output->open.server, MISSTEP_PROBE);
+    require(turn, search->found == 0 || search->found == output->open.server, STEP_CHECK_PROBE);
     search->found = 0;
     sheet->line = LINE_DIALED;
     sheet->conn = output->open.conn;
@@ -162,7 +162,7 @@ static void greets(struct turn *turn, struct bytes octets)
     connect_request_read(&reader, &request);
     bool is_known = !reader.failed && request.session == (sheet->session.is_resumed ? sheet->session.id : 0) &&
                     bytes_equal(request.password, (struct bytes){sheet->session.password, PASSWORD_LENGTH});
-    require(turn, is_known && (sheet->session.id != 0 || request.last_zxid_seen == 0), MISSTEP_GREETING);
+    require(turn, is_known && (sheet->session.id != 0 || request.last_zxid_seen == 0), STEP_CHECK_HANDSHAKE);
 }
 
 static void sends(struct turn *turn, struct bytes octets)
@@ -175,7 +175,7 @@ static void sends(struct turn *turn, struct bytes octets)
     }
     int32_t xid = bytes_size(octets) >= 2 * LENGTH_OCTETS ? (int32_t)jute_load32(octets.data + LENGTH_OCTETS) : 0;
     if (xid >= 0) {
-        require(turn, xid == sheet->session.xid % (INT32_MAX - 1) + 1, MISSTEP_XID);
+        require(turn, xid == sheet->session.xid % (INT32_MAX - 1) + 1, STEP_CHECK_XID);
         sheet->session.xid = xid;
     }
 }
@@ -189,7 +189,7 @@ static void is_accepted(struct turn *turn, const struct output *output)
     connect_response_read(&reader, &response);
     bool is_true = !reader.failed && bytes_size(response.password) == PASSWORD_LENGTH && sheet->line == LINE_GREETED &&
                    response.read_only == (output->session.state == SESSION_CONNECTED_READ_ONLY);
-    require(turn, is_true && output->session.server == sheet->server, MISSTEP_NEWS);
+    require(turn, is_true && output->session.server == sheet->server, STEP_CHECK_SESSION_EVENT);
     if (is_true) {
         session->id = response.session;
         session->timeout_ms = (uint32_t)response.timeout_ms;
@@ -214,14 +214,14 @@ static void tells(struct turn *turn, const struct output *output)
     } else if (session_state_is_connected(state)) {
         is_accepted(turn, output);
     } else {
-        require(turn, turn->has_lost && output->session.server == 0, MISSTEP_NEWS);
+        require(turn, turn->has_lost && output->session.server == 0, STEP_CHECK_SESSION_EVENT);
         turn->owes_news = false;
         turn->has_ended = session_state_is_over(state);
         sheet->line = turn->has_ended ? LINE_UNWANTED : sheet->line;
     }
     bool is_true = output->session.session == sheet->session.id &&
                    (uint64_t)output->session.timeout_ms == sheet->session.timeout_ms;
-    require(turn, is_true, MISSTEP_NEWS);
+    require(turn, is_true, STEP_CHECK_SESSION_EVENT);
 }
 
 static void see(struct turn *turn, const struct output *output)
@@ -265,8 +265,8 @@ static void judge_pause(struct turn *turn, instant_ns until)
         session->search.found == 0 && session->turns % sheet->config->server_count == session->good_turn;
     instant_ns least = turn->now + (PAUSE_MS + (is_round_over ? SECOND_MS : 0)) * NS_PER_MS;
     sheet->plain_pauses = session->has_met && until == least ? sheet->plain_pauses + 1 : 0;
-    require(turn, until >= least && until - least < (session->has_met ? SECOND_MS * NS_PER_MS : 1), MISSTEP_PAUSE);
-    require(turn, sheet->plain_pauses <= PLAIN_PAUSES_MAX, MISSTEP_PAUSE);
+    require(turn, until >= least && until - least < (session->has_met ? SECOND_MS * NS_PER_MS : 1), STEP_CHECK_PAUSE);
+    require(turn, sheet->plain_pauses <= PLAIN_PAUSES_MAX, STEP_CHECK_PAUSE);
 }
 
 static void judge_search(struct turn *turn, instant_ns next)
@@ -274,11 +274,12 @@ static void judge_search(struct turn *turn, instant_ns next)
     const struct session_sheet *session = &turn->sheet->session;
     instant_ns due = session->search.asked + session->search.pause_ms * NS_PER_MS;
     if (turn->sheet->line != LINE_ACCEPTED || !session->is_read_only) {
-        require(turn, next == INSTANT_NEVER && !session->search.is_asking, MISSTEP_PROBE);
+        require(turn, next == INSTANT_NEVER && !session->search.is_asking, STEP_CHECK_PROBE);
     } else if (session->search.is_asking) {
-        require(turn, next == session->search.patient_until, MISSTEP_PROBE);
+        require(turn, next == session->search.patient_until, STEP_CHECK_PROBE);
     } else {
-        require(turn, session->search.found == 0 && next >= due && (next == due || next <= turn->now), MISSTEP_PROBE);
+        require(turn, session->search.found == 0 && next >= due && (next == due || next <= turn->now),
+                STEP_CHECK_PROBE);
     }
 }
 
@@ -290,24 +291,24 @@ static void judge_timers(struct turn *turn)
     uint64_t timeout_ms = sheet->session.timeout_ms;
     duration_ns silence = timeout_ms * 2 / 3 * NS_PER_MS;
     if (sheet->line == LINE_ACCEPTED) {
-        require(turn, deadline_of(armed, count, TIMER_CLIENT_READ) == sheet->heard + silence, MISSTEP_TIMER);
-        require(turn, deadline_of(armed, count, TIMER_CLIENT_PING) == sheet->sent + silence / 2, MISSTEP_TIMER);
+        require(turn, deadline_of(armed, count, TIMER_CLIENT_READ) == sheet->heard + silence, STEP_CHECK_TIMER);
+        require(turn, deadline_of(armed, count, TIMER_CLIENT_PING) == sheet->sent + silence / 2, STEP_CHECK_TIMER);
     } else if (sheet->line == LINE_DIALED || sheet->line == LINE_GREETED) {
         bool may_expire = sheet->config->version != ZOOKEEPER_3_8 && sheet->session.id != 0;
         instant_ns expiry = may_expire ? sheet->heard + timeout_ms * 4 / 3 * NS_PER_MS : INSTANT_NEVER;
         duration_ns share = timeout_ms / sheet->config->server_count * NS_PER_MS;
-        require(turn, deadline_of(armed, count, TIMER_CLIENT_CONNECT) == sheet->sent + share, MISSTEP_TIMER);
+        require(turn, deadline_of(armed, count, TIMER_CLIENT_CONNECT) == sheet->sent + share, STEP_CHECK_TIMER);
         require(turn,
                 deadline_of(armed, count, TIMER_CLIENT_EXPIRE) == expiry ||
                     flaw_is_on(&sheet->config->flaws, FLAW_ZK_4921),
-                MISSTEP_TIMER);
+                STEP_CHECK_TIMER);
     } else if (sheet->line == LINE_PAUSED && turn->has_lost) {
         judge_pause(turn, deadline_of(armed, count, TIMER_CLIENT_RECONNECT));
     }
     judge_search(turn, deadline_of(armed, count, TIMER_CLIENT_PROBE));
 }
 
-enum misstep client_rules_judge(struct client_sheet *sheet, const struct seen_step *step)
+enum step_check client_rules_judge(struct client_sheet *sheet, const struct seen_step *step)
 {
     struct turn turn = {.sheet = sheet, .step = step, .now = step->input->now};
     hear(&turn, step->input);
@@ -316,10 +317,10 @@ enum misstep client_rules_judge(struct client_sheet *sheet, const struct seen_st
     }
     if (turn.has_changed || ++sheet->steps % STEPS_PER_LOOK == 0) {
         bool is_wanted = step->input->type == INPUT_BOOT && sheet->config->connect_at_boot;
-        require(&turn, !is_wanted || sheet->line == LINE_DIALED, MISSTEP_TURN);
-        require(&turn, !turn.owes_news, MISSTEP_NEWS);
-        require(&turn, !turn.has_lost || sheet->unanswered <= turn.submitted, MISSTEP_UNANSWERED);
-        require(&turn, !turn.has_ended || step->memory->live == sheet->octets_at_start, MISSTEP_MEMORY);
+        require(&turn, !is_wanted || sheet->line == LINE_DIALED, STEP_CHECK_ROUND_ROBIN);
+        require(&turn, !turn.owes_news, STEP_CHECK_SESSION_EVENT);
+        require(&turn, !turn.has_lost || sheet->unanswered <= turn.submitted, STEP_CHECK_UNANSWERED);
+        require(&turn, !turn.has_ended || step->memory->live == sheet->octets_at_start, STEP_CHECK_MEMORY);
         judge_timers(&turn);
     }
     return sheet->found;

@@ -51,7 +51,7 @@ struct session_sheet {
 struct client_sheet {
     const struct client_config *config;
     uint64_t octets_at_start;
-    enum misstep found;
+    enum step_check found;
     enum client_line line;
     conn_id conn;
     server_id_t server;
@@ -63,6 +63,6 @@ struct client_sheet {
     struct session_sheet session;
 };
 
-enum misstep client_rules_judge(struct client_sheet *sheet, const struct seen_step *step);
+enum step_check client_rules_judge(struct client_sheet *sheet, const struct seen_step *step);
 
 #endif

@@ -4,7 +4,7 @@
 
 #include "protocol/base/arena.h"
 #include "protocol/node.h"
-#include "sim/record/misstep.h"
+#include "sim/record/step_check.h"
 #include "sim/world/world.h"
 
 struct seen_step {
@@ -21,10 +21,10 @@ struct seen_step {
 server_id_t seen_step_receiver(const struct seen_step *step, conn_id conn);
 
 /* The first misstep stays. */
-static inline void misstep_unless(enum misstep *found, bool is_kept, enum misstep misstep)
+static inline void step_check_require(enum step_check *found, bool is_kept, enum step_check step_check)
 {
-    if (!is_kept && *found == MISSTEP_NONE) {
-        *found = misstep;
+    if (!is_kept && *found == STEP_CHECK_NONE) {
+        *found = step_check;
     }
 }
 

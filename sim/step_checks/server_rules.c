@@ -35,9 +35,9 @@ struct turn {
     const struct deadline *armed;
 };
 
-static void require(struct turn *turn, bool is_kept, enum misstep misstep)
+static void require(struct turn *turn, bool is_kept, enum step_check step_check)
 {
-    misstep_unless(&turn->sheet->found, is_kept, misstep);
+    step_check_require(&turn->sheet->found, is_kept, step_check);
 }
 
 static struct ward *ward_at(struct server_sheet *sheet, conn_id conn)
@@ -105,23 +105,23 @@ static void begin_stage(struct turn *turn, enum server_stage stage)
 static void synchronises(struct turn *turn, int64_t means, zxid_t last)
 {
     const struct server_sheet *sheet = turn->sheet;
-    require(turn, means == PACKET_DIFF || means == PACKET_TRUNC || means == PACKET_SNAP, MISSTEP_MEANS);
+    require(turn, means == PACKET_DIFF || means == PACKET_TRUNC || means == PACKET_SNAP, STEP_CHECK_SYNC_METHOD);
     if (sheet->stage != SERVER_STAGE_LEADS || zxid_epoch(last) != sheet->epoch || zxid_counter(last) == 0) {
         return;
     }
     if (last > sheet->delivered) {
-        require(turn, means != PACKET_SNAP, MISSTEP_MEANS);
+        require(turn, means != PACKET_SNAP, STEP_CHECK_SYNC_METHOD);
     } else if (sheet->delivered - last < sheet->config->commit_log_count) {
-        require(turn, means == PACKET_DIFF, MISSTEP_MEANS);
+        require(turn, means == PACKET_DIFF, STEP_CHECK_SYNC_METHOD);
     } else {
         require(turn, means == PACKET_SNAP || (means == PACKET_DIFF && sheet->config->snapshot_size_factor >= 0),
-                MISSTEP_MEANS);
+                STEP_CHECK_SYNC_METHOD);
     }
 }
 
 static void steps_down(struct turn *turn)
 {
-    require(turn, (turn->cues & CUE_REFUSED) == 0 || turn->sheet->dials == DIALS_MAX, MISSTEP_JOINING);
+    require(turn, (turn->cues & CUE_REFUSED) == 0 || turn->sheet->dials == DIALS_MAX, STEP_CHECK_JOINING);
     begin_stage(turn, SERVER_STAGE_NONE);
 }
 
@@ -239,7 +239,7 @@ static void judge_election(struct turn *turn)
     instant_ns finalize_at = deadline_of(turn, TIMER_ELECTION_FINALIZE, CONN_NONE);
     bool has_voted = (turn->cues & CUE_VOTED) != 0;
     if (turn->fired == TIMER_ELECTION_NOTIFY) {
-        require(turn, has_voted, MISSTEP_VOTING);
+        require(turn, has_voted, STEP_CHECK_VOTING);
         sheet->notify_ms = 2 * sheet->notify_ms < config->notify_ms_max ? 2 * sheet->notify_ms : config->notify_ms_max;
     }
     /* Another configuration begins another election, and when a quorum agrees at once nobody sees that. */
@@ -248,9 +248,9 @@ static void judge_election(struct turn *turn)
         sheet->notify_ms = config->notify_ms_min;
     }
     bool is_as_it_was = notify_at == INSTANT_NEVER || (notify_at == sheet->notify_at && !has_voted);
-    require(turn, is_as_it_was || notify_at == after_ms(turn, sheet->notify_ms), MISSTEP_VOTING);
+    require(turn, is_as_it_was || notify_at == after_ms(turn, sheet->notify_ms), STEP_CHECK_VOTING);
     is_as_it_was = finalize_at == INSTANT_NEVER || finalize_at == sheet->finalize_at;
-    require(turn, is_as_it_was || finalize_at == after_ms(turn, config->finalize_wait_ms), MISSTEP_VOTING);
+    require(turn, is_as_it_was || finalize_at == after_ms(turn, config->finalize_wait_ms), STEP_CHECK_VOTING);
     sheet->notify_at = notify_at;
     sheet->finalize_at = finalize_at;
 }
@@ -261,12 +261,12 @@ static void judge_gathering(struct turn *turn)
     instant_ns doubt_at = deadline_of(turn, TIMER_LEADER_DOUBT, CONN_NONE);
     if ((turn->cues & CUE_WAITS) != 0) {
         require(turn, deadline_of(turn, TIMER_LEADER_WAIT, CONN_NONE) == after_ticks(turn, config->init_limit_ticks),
-                MISSTEP_GATHERING);
+                STEP_CHECK_GATHERING);
     }
     if ((turn->cues & CUE_CHOSE_EPOCH) != 0 || config->epoch_wait_ms == 0) {
-        require(turn, doubt_at == INSTANT_NEVER, MISSTEP_GATHERING);
+        require(turn, doubt_at == INSTANT_NEVER, STEP_CHECK_GATHERING);
     } else if ((turn->cues & CUE_ELECTED) != 0 && !config->reconfig_enabled) {
-        require(turn, doubt_at == after_ms(turn, config->epoch_wait_ms), MISSTEP_GATHERING);
+        require(turn, doubt_at == after_ms(turn, config->epoch_wait_ms), STEP_CHECK_GATHERING);
     }
 }
 
@@ -276,17 +276,17 @@ static void judge_ward(struct turn *turn, const struct ward *ward)
     instant_ns limit = after_ticks(turn, sheet->config->sync_limit_ticks);
     instant_ns read_until = deadline_of(turn, TIMER_HANDLER_READ, ward->conn);
     bool is_behind = ward->proposed > sheet->logged[(uint8_t)ward->learner];
-    require(turn, (turn->pinged >> (ward - sheet->wards) & 1U) != 0, MISSTEP_LEADING);
+    require(turn, (turn->pinged >> (ward - sheet->wards) & 1U) != 0, STEP_CHECK_LEADING);
     require(turn, ward->receipts < RECEIPTS_WHOLE || read_until <= limit - (turn->step->input->now - ward->heard),
-            MISSTEP_LEADING);
-    require(turn, !is_behind || deadline_of(turn, TIMER_HANDLER_ACK, ward->conn) <= limit, MISSTEP_LEADING);
+            STEP_CHECK_LEADING);
+    require(turn, !is_behind || deadline_of(turn, TIMER_HANDLER_ACK, ward->conn) <= limit, STEP_CHECK_LEADING);
 }
 
 static void judge_leading(struct turn *turn)
 {
     instant_ns now = turn->step->input->now;
     require(turn, deadline_of(turn, TIMER_LEADER_PING, CONN_NONE) == now + (after_ticks(turn, 1) - now) / 2,
-            MISSTEP_LEADING);
+            STEP_CHECK_LEADING);
     for (size_t i = 0; i < SERVER_WARDS_MAX; i++) {
         if (turn->sheet->wards[i].conn != CONN_NONE) {
             judge_ward(turn, &turn->sheet->wards[i]);
@@ -303,11 +303,11 @@ static void judge_learning(struct turn *turn)
         sheet->stage == SERVER_STAGE_FOLLOWS ? sheet->config->sync_limit_ticks : sheet->config->init_limit_ticks;
     if ((turn->cues & CUE_REFUSED) != 0) {
         bool dials_again = deadline_of(turn, TIMER_LEARNER_CONNECT, CONN_NONE) == after_ms(turn, REDIAL_MS);
-        require(turn, dials_again && sheet->dials < DIALS_MAX && read_until == INSTANT_NEVER, MISSTEP_JOINING);
+        require(turn, dials_again && sheet->dials < DIALS_MAX && read_until == INSTANT_NEVER, STEP_CHECK_JOINING);
     } else if ((turn->cues & CUE_LISTENS) != 0) {
         bool may_write = sheet->stage == SERVER_STAGE_JOINS && sheet->receipts > 0;
         require(turn, read_until == after_ticks(turn, ticks) || (may_write && read_until == INSTANT_NEVER),
-                MISSTEP_JOINING);
+                STEP_CHECK_JOINING);
     }
 }
 
@@ -322,7 +322,7 @@ static void judge_timers(struct turn *turn)
     }
     turn->armed = armed;
     if ((turn->cues & (CUE_DIALED_PEER | CUE_CLOSED)) == CUE_DIALED_PEER) {
-        require(turn, deadline_of(turn, TIMER_ELECTION_DIAL, CONN_NONE) == after_ms(turn, DIAL_MS), MISSTEP_VOTING);
+        require(turn, deadline_of(turn, TIMER_ELECTION_DIAL, CONN_NONE) == after_ms(turn, DIAL_MS), STEP_CHECK_VOTING);
     }
     if (stage == SERVER_STAGE_LOOKS) {
         judge_election(turn);
@@ -336,7 +336,7 @@ static void judge_timers(struct turn *turn)
     turn->armed = NULL;
 }
 
-enum misstep server_rules_judge(struct server_sheet *sheet, const struct seen_step *step)
+enum step_check server_rules_judge(struct server_sheet *sheet, const struct seen_step *step)
 {
     struct turn turn = {.sheet = sheet, .step = step};
     hear(&turn, step->input);

@@ -32,7 +32,7 @@ struct ward {
 struct server_sheet {
     const struct server_config *config;
     zxid_t *logged; /* by server id, shared by all: the most that each one has ever said it had logged */
-    enum misstep found;
+    enum step_check found;
     enum server_stage stage;
     uint64_t notify_ms; /* the pause between two votes; 0: the election has just begun */
     instant_ns notify_at, finalize_at;
@@ -43,6 +43,6 @@ struct server_sheet {
     struct ward wards[SERVER_WARDS_MAX];
 };
 
-enum misstep server_rules_judge(struct server_sheet *sheet, const struct seen_step *step);
+enum step_check server_rules_judge(struct server_sheet *sheet, const struct seen_step *step);
 
 #endif

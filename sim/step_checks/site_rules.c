@@ -10,17 +10,17 @@
 
 struct turn {
     struct site_sheet *sheet;
-    uint32_t allowed;    /* stances after the step */
-    enum misstep if_not; /* what any other one is */
-    uint32_t blocked_on; /* if it is blocked then; 0: on anybody */
-    uint32_t to_tell;    /* sites that it gives its order or its decision */
+    uint32_t allowed;       /* stances after the step */
+    enum step_check if_not; /* what any other one is */
+    uint32_t blocked_on;    /* if it is blocked then; 0: on anybody */
+    uint32_t to_tell;       /* sites that it gives its order or its decision */
     uint32_t told[COMMIT_MESSAGE_TYPE_COUNT];
     uint32_t written; /* a stance; 0: nothing */
 };
 
-static void require(struct site_sheet *sheet, bool is_kept, enum misstep misstep)
+static void require(struct site_sheet *sheet, bool is_kept, enum step_check step_check)
 {
-    misstep_unless(&sheet->found, is_kept, misstep);
+    step_check_require(&sheet->found, is_kept, step_check);
 }
 
 static uint32_t me(const struct site_sheet *sheet)
@@ -145,7 +145,7 @@ static void hears_question(struct turn *turn, const struct commit_message *messa
 {
     const struct site_sheet *sheet = turn->sheet;
     bool is_sound = sheet->config->protocol != COMMIT_TWO_PHASE && (message->flags & COMMIT_FLAG_RECOVERING) == 0;
-    turn->if_not = MISSTEP_ELECTION;
+    turn->if_not = STEP_CHECK_ELECTION;
     if (sheet->state == COMMIT_INITIAL) {
         turn->allowed = writes(COMMIT_ABORTED);
     } else if (goes_first(sheet, message)) {
@@ -160,7 +160,7 @@ static void hears_state(struct turn *turn, const struct commit_message *message)
     struct site_sheet *sheet = turn->sheet;
     if (goes_first(sheet, message)) {
         turn->allowed = STANCE_OBEYS;
-        turn->if_not = MISSTEP_ELECTION;
+        turn->if_not = STEP_CHECK_ELECTION;
         return;
     }
     sheet->answered |= site_bit(message->sender);
@@ -312,20 +312,20 @@ static void says(struct turn *turn, const struct observation *observation)
     if (observation->type == OBSERVE_COMMIT_RECOVERED) {
         has_recovered(turn, (enum commit_state)(value % COMMIT_STATE_COUNT));
     } else if (observation->type == OBSERVE_COMMIT_BLOCKED) {
-        require(sheet, value != sheet->blocked_on && observation->value[3] == sheet->state, MISSTEP_TRUTH);
+        require(sheet, value != sheet->blocked_on && observation->value[3] == sheet->state, STEP_CHECK_STATE_REPORT);
         sheet->blocked_on = value;
     } else if (observation->type == OBSERVE_COMMIT_UNBLOCKED) {
-        require(sheet, value != 0 && value == sheet->blocked_on, MISSTEP_TRUTH);
+        require(sheet, value != 0 && value == sheet->blocked_on, STEP_CHECK_STATE_REPORT);
         sheet->blocked_on = 0;
     } else if (observation->type == OBSERVE_COMMIT_DECIDED) {
-        require(sheet, sheet->blocked_on == 0, MISSTEP_TRUTH);
+        require(sheet, sheet->blocked_on == 0, STEP_CHECK_STATE_REPORT);
     }
 }
 
 static void asks(struct turn *turn, const struct commit_message *message)
 {
     struct site_sheet *sheet = turn->sheet;
-    require(sheet, turn->told[COMMIT_INQUIRE] != 0 || message->round != sheet->round, MISSTEP_TRUTH);
+    require(sheet, turn->told[COMMIT_INQUIRE] != 0 || message->round != sheet->round, STEP_CHECK_STATE_REPORT);
     sheet->round = message->round;
     sheet->answered = sheet->failed = 0;
     memset(sheet->in_state, 0, sizeof sheet->in_state);
@@ -341,13 +341,13 @@ static void sends(struct turn *turn, uint32_t to, struct bytes octets)
     uint32_t flags =
         (sheet->has_failed ? COMMIT_FLAG_RECOVERING : 0) | (sheet->blocked_on != 0 ? COMMIT_FLAG_BLOCKED : 0);
     bool tells_state = message.type == COMMIT_STATE || message.type == COMMIT_ACK;
-    require(sheet, !tells_state || message.value == (uint32_t)sheet->state, MISSTEP_TRUTH);
+    require(sheet, !tells_state || message.value == (uint32_t)sheet->state, STEP_CHECK_STATE_REPORT);
     require(sheet, (message.type != COMMIT_STATE && message.type != COMMIT_INQUIRE) || message.flags == flags,
-            MISSTEP_TRUTH);
+            STEP_CHECK_STATE_REPORT);
     require(sheet, message.type != COMMIT_VOTE || (message.value == 0) == (sheet->state == COMMIT_ABORTED),
-            MISSTEP_TRUTH);
+            STEP_CHECK_STATE_REPORT);
     require(sheet, message.type != COMMIT_STATE || (sheet->rounds_asked[to] >> message.round % 32 & 1U) != 0,
-            MISSTEP_REPLY);
+            STEP_CHECK_REPLY);
     if (message.type == COMMIT_INQUIRE) {
         asks(turn, &message);
     }
@@ -382,7 +382,7 @@ static uint32_t stance_by_timer(struct turn *turn, struct deadline deadline, ins
     uint64_t ms = stance == STANCE_BEGINS    ? config->begin_ms
                   : stance == STANCE_BLOCKED ? config->retry_ms
                                              : config->timeout_ms * (stance == STANCE_OBEYS ? UINT64_C(2) : 1);
-    require(turn->sheet, deadline.at == now + ms * NS_PER_MS, MISSTEP_PATIENCE);
+    require(turn->sheet, deadline.at == now + ms * NS_PER_MS, STEP_CHECK_SITE_TIMEOUT);
     return stance;
 }
 
@@ -407,9 +407,9 @@ static void judge_stance(struct turn *turn, const struct seen_step *step)
         turn->allowed == UNMOVED ? !has_moved : (has_moved || is_renewed) && (turn->allowed & sheet->stance) != 0;
     require(sheet, sheet->is_unsure || is_allowed, turn->if_not);
     require(sheet, sheet->is_unsure || turn->allowed != STANCE_BLOCKED || sheet->blocked_on == turn->blocked_on,
-            MISSTEP_TRUTH);
+            STEP_CHECK_STATE_REPORT);
     require(sheet, sheet->stance != STANCE_RESTS || sheet->state == COMMIT_INITIAL || commit_is_decided(sheet->state),
-            MISSTEP_PATIENCE);
+            STEP_CHECK_SITE_TIMEOUT);
 }
 
 static void judge_debts(struct turn *turn)
@@ -418,24 +418,24 @@ static void judge_debts(struct turn *turn)
     const uint32_t *told = turn->told;
     uint32_t decisions = told[COMMIT_DO_COMMIT] | told[COMMIT_ABORT];
     uint32_t orders = told[COMMIT_PRECOMMIT] | told[COMMIT_PREABORT] | (decisions & ~sheet->owes_state);
-    require(sheet, sheet->is_unsure || orders == (turn->to_tell & ~sheet->owes_state), MISSTEP_TELLING);
-    require(sheet, told[COMMIT_INQUIRE] == 0 || told[COMMIT_INQUIRE] == others(sheet), MISSTEP_TELLING);
+    require(sheet, sheet->is_unsure || orders == (turn->to_tell & ~sheet->owes_state), STEP_CHECK_BROADCAST);
+    require(sheet, told[COMMIT_INQUIRE] == 0 || told[COMMIT_INQUIRE] == others(sheet), STEP_CHECK_BROADCAST);
     sheet->owes_state &= ~(told[COMMIT_STATE] | decisions);
     sheet->owes_vote &= ~told[COMMIT_VOTE];
     sheet->owes_ack[sheet->state] &= ~told[COMMIT_ACK];
     if (!is_writing(sheet)) {
         bool has_taken = !sheet->owes_decision || commit_is_decided(sheet->state);
         require(sheet, has_taken && (sheet->owes_state | sheet->owes_vote | sheet->owes_ack[sheet->state]) == 0,
-                MISSTEP_REPLY);
+                STEP_CHECK_REPLY);
         memset(sheet->owes_ack, 0, sizeof sheet->owes_ack);
         memset(sheet->rounds_asked, 0, sizeof sheet->rounds_asked);
         sheet->backlog = 0;
     }
 }
 
-enum misstep site_rules_judge(struct site_sheet *sheet, const struct seen_step *step)
+enum step_check site_rules_judge(struct site_sheet *sheet, const struct seen_step *step)
 {
-    struct turn turn = {.sheet = sheet, .allowed = UNMOVED, .if_not = MISSTEP_CONCLUSION};
+    struct turn turn = {.sheet = sheet, .allowed = UNMOVED, .if_not = STEP_CHECK_CONCLUSION};
     sheet->is_unsure = sheet->is_unsure || (step->input->type == INPUT_DISK_DONE && sheet->backlog > 0);
     hear(&turn, step->input);
     for (size_t i = 0; i < step->count; i++) {

@@ -25,7 +25,7 @@ enum stance {
 /* Sets of sites are masks. */
 struct site_sheet {
     const struct participant_config *config;
-    enum misstep found;
+    enum step_check found;
     enum commit_state state;
     uint32_t stance;
     instant_ns until;
@@ -46,6 +46,6 @@ struct site_sheet {
     bool owes_decision;
 };
 
-enum misstep site_rules_judge(struct site_sheet *sheet, const struct seen_step *step);
+enum step_check site_rules_judge(struct site_sheet *sheet, const struct seen_step *step);
 
 #endif

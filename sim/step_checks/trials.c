@@ -36,24 +36,24 @@ static bool is_due(struct trials *trials, const struct world *world, uint32_t in
            (*chances)++ == trials->patience;
 }
 
-static enum misstep look_at_outcome(const struct trial *trial)
+static enum step_check look_at_outcome(const struct trial *trial)
 {
     const struct world_node *node = &trial->world->nodes[trial->index];
     const struct outputs *outputs = trial->world->outputs;
     bool has_hung_up = false;
     for (const struct output *output = outputs->items; output < outputs->items + outputs->count; output++) {
         if (output->type == OUTPUT_EXIT) {
-            return MISSTEP_NONE;
+            return STEP_CHECK_NONE;
         }
         has_hung_up = has_hung_up || (output->type == OUTPUT_CLOSE && trial->input.type == INPUT_RECEIVED &&
                                       output->close.conn == trial->input.received.conn);
     }
     node_check(node->node);
     if (!has_hung_up) {
-        return MISSTEP_CREDULITY;
+        return STEP_CHECK_BAD_INPUT;
     }
     if (trial->client == NULL) {
-        return MISSTEP_NONE;
+        return STEP_CHECK_NONE;
     }
     struct client_sheet sheet = *trial->client;
     struct seen_step step = {trial->world,  trial->index,   node->node,    node->region,
@@ -61,7 +61,7 @@ static enum misstep look_at_outcome(const struct trial *trial)
     return client_rules_judge(&sheet, &step);
 }
 
-static enum misstep make_trial(struct trial trial)
+static enum step_check make_trial(struct trial trial)
 {
     const struct world_node *node = &trial.world->nodes[trial.index];
     uint64_t octets = node->region->used;
@@ -69,13 +69,13 @@ static enum misstep make_trial(struct trial trial)
     region_save(node->region, saved);
     outputs_clear(trial.world->outputs);
     node_step(node->node, &trial.input, trial.world->outputs);
-    enum misstep misstep = look_at_outcome(&trial);
+    enum step_check step_check = look_at_outcome(&trial);
     region_copy(node->region, saved, octets);
     g_free(saved);
-    return misstep;
+    return step_check;
 }
 
-static enum misstep try_message(struct trial trial, struct bytes message)
+static enum step_check try_message(struct trial trial, struct bytes message)
 {
     trial.input.received.octets = message;
     return make_trial(trial);
@@ -205,19 +205,19 @@ static bool is_spent(struct trials *trials, struct bytes octets)
     return true;
 }
 
-static enum misstep try_packet(struct trials *trials, struct trial trial)
+static enum step_check try_packet(struct trials *trials, struct trial trial)
 {
     const struct world_node *node = &trial.world->nodes[trial.index];
     struct bytes octets = trial.input.received.octets;
     struct quorum_packet packet;
     size_t consumed = 0;
-    enum misstep found = MISSTEP_NONE;
+    enum step_check found = STEP_CHECK_NONE;
     if (octets.length > MESSAGE_MAX / 4 ||
         packet_find(octets.data, bytes_size(octets), MESSAGE_MAX, &packet, &consumed) != DECODE_COMPLETE ||
         consumed != bytes_size(octets)) {
         return found;
     }
-    for (size_t i = 0; i < G_N_ELEMENTS(packet_trials) && found == MISSTEP_NONE; i++) {
+    for (size_t i = 0; i < G_N_ELEMENTS(packet_trials) && found == STEP_CHECK_NONE; i++) {
         const struct packet_trial *of = &packet_trials[i];
         if ((int32_t)of->type == packet.type && is_addressee(node, trial.input.received.conn, of->addressee) &&
             is_due(trials, trial.world, trial.index, i) && (of->addressee == TO_LEADER || listens(node->node))) {
@@ -230,7 +230,7 @@ static enum misstep try_packet(struct trials *trials, struct trial trial)
     return found;
 }
 
-static enum misstep try_preface(struct trial trial, server_id_t server)
+static enum step_check try_preface(struct trial trial, server_id_t server)
 {
     uint8_t message[MESSAGE_MAX];
     struct jute_writer writer = jute_writer_of(message, sizeof message);
@@ -239,7 +239,7 @@ static enum misstep try_preface(struct trial trial, server_id_t server)
 }
 
 /* A preface begins with a negative number, a vote with its length. */
-static enum misstep try_election(struct trials *trials, struct trial trial)
+static enum step_check try_election(struct trials *trials, struct trial trial)
 {
     bool is_preface = trial.input.received.octets.length > 0 && trial.input.received.octets.data[0] != 0;
     if (is_due(trials, trial.world, trial.index, is_preface ? TRIAL_OF_PREFACE : TRIAL_OF_VOTE)) {
@@ -251,17 +251,17 @@ static enum misstep try_election(struct trials *trials, struct trial trial)
     if (is_preface && is_due(trials, trial.world, trial.index, TRIAL_OF_DOUBLE)) {
         return try_preface(trial, trial.world->nodes[trial.index].server);
     }
-    return MISSTEP_NONE;
+    return STEP_CHECK_NONE;
 }
 
-enum misstep trials_of_server(struct trials *trials, const struct world *world, uint32_t index,
-                              const struct input *input)
+enum step_check trials_of_server(struct trials *trials, const struct world *world, uint32_t index,
+                                 const struct input *input)
 {
     uint32_t connection = network_find(&world->network, index, input->received.conn);
     enum channel channel =
         connection == CONNECTION_NONE ? CHANNEL_CLIENT : world->network.connections[connection].channel;
     if (channel != CHANNEL_ELECTION && (channel != CHANNEL_QUORUM || is_spent(trials, input->received.octets))) {
-        return MISSTEP_NONE;
+        return STEP_CHECK_NONE;
     }
     struct trial trial = {.world = world, .index = index, .input = *input};
     return channel == CHANNEL_ELECTION ? try_election(trials, trial) : try_packet(trials, trial);
@@ -322,11 +322,11 @@ static void write_nonsense(struct jute_writer *writer, enum nonsense nonsense)
     frame_end(writer, mark);
 }
 
-enum misstep trials_of_client(struct trials *trials, const struct world *world, uint32_t index,
-                              const struct input *input, const struct client_sheet *sheet)
+enum step_check trials_of_client(struct trials *trials, const struct world *world, uint32_t index,
+                                 const struct input *input, const struct client_sheet *sheet)
 {
-    enum misstep found = MISSTEP_NONE;
-    for (enum nonsense nonsense = 0; nonsense < NONSENSE_COUNT && found == MISSTEP_NONE; nonsense++) {
+    enum step_check found = STEP_CHECK_NONE;
+    for (enum nonsense nonsense = 0; nonsense < NONSENSE_COUNT && found == STEP_CHECK_NONE; nonsense++) {
         if (input->received.conn == sheet->conn && suits(nonsense, sheet) &&
             is_due(trials, world, index, TRIAL_OF_CLIENT_FIRST + (size_t)nonsense)) {
             uint8_t message[MESSAGE_MAX];
@@ -341,13 +341,14 @@ enum misstep trials_of_client(struct trials *trials, const struct world *world, 
 
 /* ---- to a site ---- */
 
-enum misstep trials_of_site(struct trials *trials, const struct world *world, uint32_t index, const struct input *input)
+enum step_check trials_of_site(struct trials *trials, const struct world *world, uint32_t index,
+                               const struct input *input)
 {
     const struct participant_config *config = world->nodes[index].config;
     struct trial trial = {.world = world, .index = index, .input = *input};
     struct commit_message real;
     if (!is_due(trials, world, index, TRIAL_OF_SITE) || !commit_message_read(input->received.octets, &real)) {
-        return MISSTEP_NONE;
+        return STEP_CHECK_NONE;
     }
     struct commit_message wrong[] = {real, real, real, real, real, real, real};
     wrong[0].sender = 0;
@@ -357,8 +358,8 @@ enum misstep trials_of_site(struct trials *trials, const struct world *world, ui
     wrong[4].type = COMMIT_MESSAGE_NONE;
     wrong[5].type = COMMIT_MESSAGE_TYPE_COUNT;
     wrong[6].value = COMMIT_STATE_COUNT;
-    enum misstep found = try_message(trial, (struct bytes){noise, sizeof noise});
-    for (size_t i = 0; i < G_N_ELEMENTS(wrong) && found == MISSTEP_NONE; i++) {
+    enum step_check found = try_message(trial, (struct bytes){noise, sizeof noise});
+    for (size_t i = 0; i < G_N_ELEMENTS(wrong) && found == STEP_CHECK_NONE; i++) {
         uint8_t message[MESSAGE_MAX];
         struct jute_writer writer = jute_writer_of(message, sizeof message);
         commit_message_write(&writer, &wrong[i]);
@@ -367,16 +368,16 @@ enum misstep trials_of_site(struct trials *trials, const struct world *world, ui
     return found;
 }
 
-enum misstep trials_of_site_log(const struct world *world, uint32_t index, const struct input *input)
+enum step_check trials_of_site_log(const struct world *world, uint32_t index, const struct input *input)
 {
     const struct participant_config *config = world->nodes[index].config;
     struct trial trial = {.world = world, .index = index, .input = *input};
     uint8_t log[2 * COMMIT_RECORD_OCTETS];
     struct disk_file file = {.name = commit_log_file(), .octets = log, .length = sizeof log};
     trial.input.boot.disk = (struct disk_image){&file, 1};
-    enum misstep found = MISSTEP_NONE;
+    enum step_check found = STEP_CHECK_NONE;
     /* A flipped bit, a record of another transaction, and a state that cannot come first. */
-    for (int damage = 0; damage < 3 && found == MISSTEP_NONE; damage++) {
+    for (int damage = 0; damage < 3 && found == STEP_CHECK_NONE; damage++) {
         struct jute_writer writer = jute_writer_of(log, sizeof log);
         commit_record_write(&writer, damage == 2 ? COMMIT_COMMITTED : COMMIT_WAIT, config->transaction + (damage == 1));
         commit_record_write(&writer, COMMIT_ABORTED, config->transaction);

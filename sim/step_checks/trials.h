@@ -18,14 +18,14 @@ struct trials {
 };
 
 /* Of a whole message that arrives by itself. */
-enum misstep trials_of_server(struct trials *trials, const struct world *world, uint32_t index,
-                              const struct input *input);
-enum misstep trials_of_client(struct trials *trials, const struct world *world, uint32_t index,
-                              const struct input *input, const struct client_sheet *sheet);
-enum misstep trials_of_site(struct trials *trials, const struct world *world, uint32_t index,
-                            const struct input *input);
+enum step_check trials_of_server(struct trials *trials, const struct world *world, uint32_t index,
+                                 const struct input *input);
+enum step_check trials_of_client(struct trials *trials, const struct world *world, uint32_t index,
+                                 const struct input *input, const struct client_sheet *sheet);
+enum step_check trials_of_site(struct trials *trials, const struct world *world, uint32_t index,
+                               const struct input *input);
 
 /* Of a site that is about to start: with a log that is damaged before its last record, it must not. */
-enum misstep trials_of_site_log(const struct world *world, uint32_t index, const struct input *input);
+enum step_check trials_of_site_log(const struct world *world, uint32_t index, const struct input *input);
 
 #endif

@@ -28,7 +28,7 @@ struct watch_sheet {
     GHashTable *held;   /* path -> kinds */
     uint64_t count;
     uint32_t removed; /* kinds of which it has told so since the last answer */
-    enum misstep found;
+    enum step_check found;
 };
 
 static void free_wish(void *data)
@@ -131,9 +131,9 @@ static void answers(struct watch_sheet *sheet, const struct output *output)
         change(sheet, wish->path, 0, kind_set(wish, output->answer.error));
     } else if (wish != NULL && output->answer.error == ZOK && kinds_named(wish->mode) != 0) {
         removed = change(sheet, wish->path, kinds_named(wish->mode), 0);
-        misstep_unless(&sheet->found, removed != 0, MISSTEP_WATCHES);
+        step_check_require(&sheet->found, removed != 0, STEP_CHECK_WATCHES);
     }
-    misstep_unless(&sheet->found, sheet->removed == as_told(removed), MISSTEP_WATCHES);
+    step_check_require(&sheet->found, sheet->removed == as_told(removed), STEP_CHECK_WATCHES);
     sheet->removed = 0;
     g_hash_table_remove(sheet->wishes, &output->answer.tag);
 }
@@ -151,7 +151,7 @@ static void tells(struct watch_sheet *sheet, int32_t event, struct bytes name)
     g_bytes_unref(path);
 }
 
-enum misstep watch_rules_judge(struct watch_sheet *sheet, const struct seen_step *step)
+enum step_check watch_rules_judge(struct watch_sheet *sheet, const struct seen_step *step)
 {
     if (step->input->type == INPUT_REQUEST) {
         asks(sheet, step->input->request.tag, step->input->request.opcode, step->input->request.body);
@@ -170,6 +170,6 @@ enum misstep watch_rules_judge(struct watch_sheet *sheet, const struct seen_step
     }
     struct client_status status;
     client_status(step->node, &status);
-    misstep_unless(&sheet->found, status.watches == sheet->count, MISSTEP_WATCHES);
+    step_check_require(&sheet->found, status.watches == sheet->count, STEP_CHECK_WATCHES);
     return sheet->found;
 }

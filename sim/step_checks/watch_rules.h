@@ -12,6 +12,6 @@ struct watch_sheet;
 struct watch_sheet *watch_sheet_new(void);
 void watch_sheet_free(struct watch_sheet *sheet); /* NULL: nothing */
 
-enum misstep watch_rules_judge(struct watch_sheet *sheet, const struct seen_step *step);
+enum step_check watch_rules_judge(struct watch_sheet *sheet, const struct seen_step *step);
 
 #endif

@@ -100,7 +100,7 @@ static const struct setting_info infos[SETTING_COUNT] = {
                               NUMBER(QUANTITY_DURATION, 0, SECOND, -1)},
     [SETTING_TRANSACTION_TIME] = {"transactionTime", "processor time of a transaction, on each server",
                                   NUMBER(QUANTITY_DURATION, 0, SECOND, -1)},
-    [SETTING_CARD_OCTETS] = {"cardOctets", "octets that leave a server's network card in a second; 0: any number",
+    [SETTING_CARD_OCTETS] = {"cardOctets", "bytes that leave a server's network card in a second; 0: any number",
                              NUMBER(QUANTITY_OCTETS, 0, INT64_C(1) << 40, -1)},
     [SETTING_WRITE_BACK] =
         {"writeBack", "0: what a process wrote and never synced may still be lost to a power loss after its restart",
@@ -143,12 +143,13 @@ static const struct setting_info infos[SETTING_COUNT] = {
                                 "authProvider.x509)",
                                 SWITCH},
     [SETTING_TCP_PIECES] = {"tcpPieces",
-                            "how many messages arrive in pieces, cut at any octet, as TCP may deliver them; the end of "
+                            "how many messages arrive in pieces, cut at any byte, as TCP may deliver them; the end of "
                             "one can come together with the next",
                             NUMBER(QUANTITY_PERCENT, 0, 1000000, 0)},
     [SETTING_VISITS] = {"visits",
-                        "how often, when the run ends, visitors try on a server of their own what only real clients, "
-                        "operators and other releases do",
+                        "rounds of conformance tests at the end of the run; each test gives a separate server input "
+                        "that only real clients, "
+                        "operators and other releases produce",
                         NUMBER(QUANTITY_COUNT, 0, 10000, 0)},
     [SETTING_END_WHEN_SETTLED] = {"endWhenSettled",
                                   "the run ends early when all servers and clients have worked without trouble for so "

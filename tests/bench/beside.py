@@ -57,7 +57,7 @@ def compare(measure, names, rounds):
 
 
 def events(builds, libraft, busy):
-    """Each round has its seed, for the referee looks closer at some."""
+    """Each round has its seed, because some seeds run more step checks."""
 
     def measure(number):
         peer = ("libraft", rate(run(libraft), r"(\d+) events", 1e6))

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """tests/tools/coverage.py [--lines] [-j N] [FOLDER...]: which share of protocol/'s lines the judges of tests/tools/mutants.py reach, folder by folder.
 
-Files and functions count if tests/tools/mutants.py makes mistakes in them.  A line that no judge reaches can hide any mistake: the lowest number is the
+Files and functions count if tests/tools/mutants.py makes mistakes in them.  A line that no test reaches can hide any mistake: the lowest number is the
 next hole to close.
 """
 import argparse
@@ -9,21 +9,21 @@ import collections
 import concurrent.futures
 
 from mutant_builds import TREE, build_counting, build_right, counts_in, lines_of
-from mutant_judges import NAMES, make_batches
-from slips import judged_lines, may_slip
+from mutant_tests import NAMES, make_batches
+from mutations import mutable_lines, may_mutate
 
 
 def count_lines(batches, jobs):
-    """The counts of each judge go into a folder of its name."""
+    """The counts of each test go into a folder of its name."""
     program = build_counting(jobs)
     with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
-        list(pool.map(lambda batch: batch.count_lines(program, TREE / "counts" / batch.judge), batches))
+        list(pool.map(lambda batch: batch.count_lines(program, TREE / "counts" / batch.test), batches))
 
 
 def reached(file, judges):
     """{line: whether one of the judges reaches it}."""
-    counts = [counts_in(TREE / "counts" / judge, file) for judge in judges]
-    return {number + 1: any(count[number + 1] for count in counts) for number, _ in judged_lines(lines_of(file)) if number + 1 in counts[0]}
+    counts = [counts_in(TREE / "counts" / test, file) for test in judges]
+    return {number + 1: any(count[number + 1] for count in counts) for number, _ in mutable_lines(lines_of(file)) if number + 1 in counts[0]}
 
 
 def print_unreached(files, judges):
@@ -51,14 +51,14 @@ def main():
     parser = argparse.ArgumentParser(description="Which lines of protocol/ do the judges of tests/tools/mutants.py reach?")
     parser.add_argument("folders", nargs="*", default=["protocol"], metavar="FOLDER")
     parser.add_argument("--lines", action="store_true", help="also list the lines that none reaches")
-    parser.add_argument("--judges", default=",".join(NAMES), help="only these (default: %(default)s)")
+    parser.add_argument("--tests", "--judges", dest="tests", default=",".join(NAMES), help="only these (default: %(default)s)")
     parser.add_argument("-j", type=int, default=1, dest="jobs")
     options = parser.parse_args()
-    judges = [name for name in NAMES if name in options.judges.split(",")] or parser.error(f"the judges are {', '.join(NAMES)}")
+    judges = [name for name in NAMES if name in options.tests.split(",")] or parser.error(f"the tests are {', '.join(NAMES)}")
     build_right(options.jobs)
     count_lines(make_batches(judges, 1000), options.jobs)
     files = sorted(str(path.relative_to(TREE)) for folder in options.folders for path in (TREE / folder).rglob("*.c"))
-    files = [file for file in files if may_slip(file)]
+    files = [file for file in files if may_mutate(file)]
     if options.lines:
         print_unreached(files, judges)
     print_table(files, judges)

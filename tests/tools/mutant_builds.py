@@ -1,6 +1,6 @@
-"""The programs of tests/tools/mutants.py: the right one, one that counts the lines it reaches, and one for each slip.
+"""The programs of tests/tools/mutants.py: the right one, one that counts the lines it reaches, and one for each mutant.
 
-All are linked from the objects of one ordinary build, so a slip costs one file's compilation.
+All are linked from the objects of one ordinary build, so a mutant costs one file's compilation.
 """
 import functools
 import json
@@ -9,7 +9,7 @@ import shutil
 import subprocess
 import sys
 
-from slips import ROOT
+from mutations import ROOT
 
 WORK = ROOT / "build/mutants"
 TREE = WORK / "tree"  # a copy of what is needed, so that work on the sources can go on meanwhile
@@ -51,7 +51,7 @@ def build_right(jobs):
     return link(TREE / "zksim")
 
 
-# ---- with a slip ------------------------------------------------------------------------------------------------
+# ---- with a mutant ------------------------------------------------------------------------------------------------
 
 
 def compile_text(file, text, output):
@@ -70,16 +70,16 @@ def right_code(file):
     return compile_text(file, "\n".join(lines_of(file)) + "\n", TREE / f"{file}.o")
 
 
-def build_mutant(slip, folder):
+def build_mutant(mutant, folder):
     """(program, None), or (None, why there is none)."""
-    lines = lines_of(slip.file)
-    lines[slip.line] = slip.after
-    code = compile_text(slip.file, "\n".join(lines) + "\n", folder / "slip.o")
+    lines = lines_of(mutant.file)
+    lines[mutant.line] = mutant.after
+    code = compile_text(mutant.file, "\n".join(lines) + "\n", folder / "mutant.o")
     if code is None:
         return None, "does not compile"
-    if code == right_code(slip.file):
+    if code == right_code(mutant.file):
         return None, "compiles to the same code"
-    return link(folder / "zksim", folder / "slip.o"), None
+    return link(folder / "zksim", folder / "mutant.o"), None
 
 
 # ---- counting lines ---------------------------------------------------------------------------------------------

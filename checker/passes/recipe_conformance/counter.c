@@ -1,127 +1,129 @@
-/* The conduct of a client that adds to a shared counter: see protocol/recipes/counter.h. */
-#include "checker/passes/recipe_conformance/actor.h"
+/* Models a client that increments a shared counter: see protocol/recipes/counter.h. */
+#include "checker/passes/recipe_conformance/tracker.h"
 
 enum { EXACT, RETRY, NAIVE };
 
-struct adder {
+struct counter_client {
     bool is_adding, is_in_doubt;
     bool has_synced; /* since its last other answer */
-    int64_t added;   /* by its mark, and since */
+    int64_t added;   /* the count in its mark, plus later increments */
     int64_t value, version;
     int64_t looks;
 };
 
-static bool is_write(const struct deed *deed)
+static bool is_write(const struct recipe_operation *operation)
 {
-    return deed->opcode == OP_MULTI || deed->opcode == OP_SET_DATA;
+    return operation->opcode == OP_MULTI || operation->opcode == OP_SET_DATA;
 }
 
-static void thinks(struct actor *actor)
+static void expect_think_time(struct tracker *tracker)
 {
-    const struct adder *adder = actor->memory;
-    actor->is.rests = actor->part.rounds != 0 && adder->looks >= actor->part.rounds;
-    actor_pauses(actor, 0, 2 * actor->part.think_ns);
+    const struct counter_client *client = tracker->memory;
+    tracker->state.is_finished = tracker->settings.rounds != 0 && client->looks >= tracker->settings.rounds;
+    tracker_expect_pause(tracker, 0, 2 * tracker->settings.think_ns);
 }
 
-static void has_added(struct actor *actor)
+static void on_added(struct tracker *tracker)
 {
-    struct adder *adder = actor->memory;
-    adder->is_adding = false;
-    actor_owes(actor, OBSERVE_INCREMENTED, adder->value + 1, 0);
-    thinks(actor);
+    struct counter_client *client = tracker->memory;
+    client->is_adding = false;
+    tracker_expect_observation(tracker, OBSERVE_INCREMENTED, client->value + 1, 0);
+    expect_think_time(tracker);
 }
 
-static void adder_asks(struct actor *actor, const struct deed *deed)
+static void counter_on_request(struct tracker *tracker, const struct recipe_operation *operation)
 {
-    const struct adder *adder = actor->memory;
-    if (is_write(deed)) {
-        const struct operation_row *write = deed->opcode == OP_MULTI ? deed->row + 1 : deed->row;
-        actor_must(actor, adder->is_adding && !adder->is_in_doubt,
-                   "it writes for an increment that has surely not been made");
-        actor_must(actor, data_number(deed->data) == adder->value + 1, "it writes one more than it has read");
-        actor_must(actor, write->version == (actor->part.variant == NAIVE ? -1 : adder->version),
-                   "it writes on condition of the version that it has read");
-    } else if (deed_is(deed, OP_GET_DATA, "counter") && !adder->is_adding) {
-        actor_must(actor, adder->added >= actor->part.size, "it adds `size` times before it only looks");
-        actor_must(actor, adder->has_synced && !actor->is.rests, "it looks `rounds` times, each time after a sync");
+    const struct counter_client *client = tracker->memory;
+    if (is_write(operation)) {
+        const struct operation_row *write = operation->opcode == OP_MULTI ? operation->row + 1 : operation->row;
+        tracker_require(tracker, client->is_adding && !client->is_in_doubt,
+                        "it writes for an increment that has surely not been made");
+        tracker_require(tracker, data_number(operation->data) == client->value + 1,
+                        "it writes one more than it has read");
+        tracker_require(tracker, write->version == (tracker->settings.variant == NAIVE ? -1 : client->version),
+                        "it writes on condition of the version that it has read");
+    } else if (operation_matches(operation, OP_GET_DATA, "counter") && !client->is_adding) {
+        tracker_require(tracker, client->added >= tracker->settings.size, "it adds `size` times before it only looks");
+        tracker_require(tracker, client->has_synced && !tracker->state.is_finished,
+                        "it looks `rounds` times, each time after a sync");
     }
 }
 
-static void adder_doubts(struct actor *actor, const struct deed *deed)
+static void counter_on_no_answer(struct tracker *tracker, const struct recipe_operation *operation)
 {
-    struct adder *adder = actor->memory;
-    adder->is_in_doubt = adder->is_in_doubt || deed->opcode == OP_MULTI;
+    struct counter_client *client = tracker->memory;
+    client->is_in_doubt = client->is_in_doubt || operation->opcode == OP_MULTI;
 }
 
-static void sees_mark(struct actor *actor, const struct deed *deed)
+static void on_mark(struct tracker *tracker, const struct recipe_operation *operation)
 {
-    struct adder *adder = actor->memory;
-    actor_must(actor, name_number(deed->name) == actor->part.place, "it reads its own mark");
-    if (!adder->is_adding) {
-        adder->added = deed->is_ok ? data_number(deed->found) : adder->added;
+    struct counter_client *client = tracker->memory;
+    tracker_require(tracker, name_number(operation->name) == tracker->settings.place, "it reads its own mark");
+    if (!client->is_adding) {
+        client->added = operation->is_ok ? data_number(operation->found) : client->added;
         return;
     }
-    actor_must(actor, adder->has_synced, "it syncs before it reads what became of a write");
-    adder->is_in_doubt = false;
-    if (deed->is_ok && data_number(deed->found) == adder->added) {
-        has_added(actor);
+    tracker_require(tracker, client->has_synced, "it syncs before it reads what became of a write");
+    client->is_in_doubt = false;
+    if (operation->is_ok && data_number(operation->found) == client->added) {
+        on_added(tracker);
     } else {
-        actor_goes_on(actor, OP_GET_DATA, "counter");
+        tracker_expect_request(tracker, OP_GET_DATA, "counter");
     }
 }
 
-static void sees_counter(struct actor *actor, const struct deed *deed)
+static void on_counter(struct tracker *tracker, const struct recipe_operation *operation)
 {
-    struct adder *adder = actor->memory;
-    if (adder->is_adding) {
-        adder->value = data_number(deed->found);
-        adder->version = deed->stat.version;
-        actor_goes_on(actor, actor->part.variant == EXACT ? OP_MULTI : OP_SET_DATA, "counter");
+    struct counter_client *client = tracker->memory;
+    if (client->is_adding) {
+        client->value = data_number(operation->found);
+        client->version = operation->stat.version;
+        tracker_expect_request(tracker, tracker->settings.variant == EXACT ? OP_MULTI : OP_SET_DATA, "counter");
     } else {
-        adder->looks++;
-        actor_owes(actor, OBSERVE_COUNTER_READ, data_number(deed->found), 0);
-        thinks(actor);
+        client->looks++;
+        tracker_expect_observation(tracker, OBSERVE_COUNTER_READ, data_number(operation->found), 0);
+        expect_think_time(tracker);
     }
 }
 
-static void adder_learns(struct actor *actor, const struct deed *deed)
+static void counter_on_answer(struct tracker *tracker, const struct recipe_operation *operation)
 {
-    struct adder *adder = actor->memory;
-    if (is_write(deed) && deed->is_ok) {
-        has_added(actor);
-    } else if (is_write(deed)) {
-        actor_goes_on(actor, OP_GET_DATA, "counter");
-    } else if (deed_is(deed, OP_GET_DATA, "marks/*")) {
-        sees_mark(actor, deed);
-    } else if (deed_is(deed, OP_GET_DATA, "counter") && deed->is_ok) {
-        sees_counter(actor, deed);
-    } else if (deed_is(deed, OP_CREATE, "marks/*") && actor->part.variant == EXACT) {
-        actor_goes_on(actor, OP_GET_DATA, "%s", deed->name);
-    } else if (deed->opcode == OP_SYNC) {
-        actor_hurries(actor);
+    struct counter_client *client = tracker->memory;
+    if (is_write(operation) && operation->is_ok) {
+        on_added(tracker);
+    } else if (is_write(operation)) {
+        tracker_expect_request(tracker, OP_GET_DATA, "counter");
+    } else if (operation_matches(operation, OP_GET_DATA, "marks/*")) {
+        on_mark(tracker, operation);
+    } else if (operation_matches(operation, OP_GET_DATA, "counter") && operation->is_ok) {
+        on_counter(tracker, operation);
+    } else if (operation_matches(operation, OP_CREATE, "marks/*") && tracker->settings.variant == EXACT) {
+        tracker_expect_request(tracker, OP_GET_DATA, "%s", operation->name);
+    } else if (operation->opcode == OP_SYNC) {
+        tracker_expect_any_request(tracker);
     }
-    adder->has_synced = deed->opcode == OP_SYNC;
+    client->has_synced = operation->opcode == OP_SYNC;
 }
 
-static void adder_says(struct actor *actor, enum observation_type type, const int64_t values[2])
+static void counter_on_observation(struct tracker *tracker, enum observation_type type, const int64_t values[2])
 {
-    struct adder *adder = actor->memory;
+    struct counter_client *client = tracker->memory;
     (void)values;
     if (type == OBSERVE_INCREMENT_BEGUN) {
-        actor_must(actor, !adder->is_adding && adder->added < actor->part.size,
-                   "it adds `size` times, one after the other");
-        adder->is_adding = true;
-        adder->added++;
-        actor_goes_on(actor, OP_GET_DATA, "counter");
+        tracker_require(tracker, !client->is_adding && client->added < tracker->settings.size,
+                        "it adds `size` times, one after the other");
+        client->is_adding = true;
+        client->added++;
+        tracker_expect_request(tracker, OP_GET_DATA, "counter");
     }
 }
 
-const struct conduct conduct_counter = {
-    .memory_octets = sizeof(struct adder),
+const struct recipe_model recipe_model_counter = {
+    .memory_size = sizeof(struct counter_client),
     .guarantee = GUARANTEE_COUNTER_EXACTLY_ONCE,
-    .owed = {OBSERVE_INCREMENTED, OBSERVE_COUNTER_READ},
-    .asks = adder_asks,
-    .learns = adder_learns,
-    .doubts = adder_doubts,
-    .says = adder_says,
+    .checked = {OBSERVE_INCREMENTED, OBSERVE_COUNTER_READ},
+    .on_request = counter_on_request,
+    .on_answer = counter_on_answer,
+    .on_no_answer = counter_on_no_answer,
+    .on_observation = counter_on_observation,
 };

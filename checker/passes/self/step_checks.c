@@ -1,31 +1,32 @@
-/* available-after-heal, ac-non-blocking: what the referee (sim/step_checks/referee.h) saw a client, a server or a site do wrong in one step.  Each of its rules
- * is there so that they get on: to a server, to a leader, or to a decision. */
+/* Reports failed step checks (sim/step_checks/step_checker.h) as violations of available-after-heal or
+ * ac-non-blocking.  Each check protects progress: towards a server, a leader or a decision. */
 #include "checker/history/explain.h"
-#include "sim/record/misstep.h"
+#include "sim/record/step_check.h"
 
-static void tell(struct history *history, const struct observation_row *row)
+static void report_failure(struct history *history, const struct observation_row *row)
 {
-    enum misstep misstep = (enum misstep)row->observation.value[0];
-    bool is_site = misstep >= MISSTEP_REPLY && misstep <= MISSTEP_ELECTION;
+    enum step_check step_check = (enum step_check)row->observation.value[0];
+    bool is_site = step_check >= STEP_CHECK_REPLY && step_check <= STEP_CHECK_ELECTION;
     struct report *report = &history->reports[is_site ? GUARANTEE_AC_NON_BLOCKING : GUARANTEE_AVAILABLE_AFTER_HEAL];
     report->checked++;
     if (report_violation(report)) {
         g_string_append_printf(report->story, "A %s did not follow its protocol.\n",
-                               is_site                    ? "site"
-                               : misstep < MISSTEP_REPLY  ? "client"
-                               : misstep <= MISSTEP_MEANS ? "server"
-                                                          : "node");
+                               is_site                                ? "site"
+                               : step_check < STEP_CHECK_REPLY        ? "client"
+                               : step_check <= STEP_CHECK_SYNC_METHOD ? "server"
+                                                                      : "node");
         explain_moment(report->story, history, row);
-        g_string_append_printf(report->story, "broke a rule\n  allowed: %s\n", misstep_rule(misstep));
+        g_string_append_printf(report->story, "broke a rule\n  allowed: %s\n", step_check_rule(step_check));
     }
 }
 
-void pass_missteps(struct history *history)
+void pass_step_checks(struct history *history)
 {
     for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
-        const struct observation *said = &observation_at(history, i)->observation;
-        if (said->type == OBSERVE_MISSTEP && said->value[0] > MISSTEP_NONE && said->value[0] < MISSTEP_COUNT) {
-            tell(history, observation_at(history, i));
+        const struct observation *observation = &observation_at(history, i)->observation;
+        if (observation->type == OBSERVE_MISSTEP && observation->value[0] > STEP_CHECK_NONE &&
+            observation->value[0] < STEP_CHECK_COUNT) {
+            report_failure(history, observation_at(history, i));
         }
     }
 }

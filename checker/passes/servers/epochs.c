@@ -17,8 +17,8 @@
 #include <string.h>
 
 #include "checker/history/explain.h"
-#include "checker/passes/servers/electorate.h"
 #include "checker/history/walk.h"
+#include "checker/passes/servers/electorate.h"
 
 #define SERVERS 64 /* that a set has room for */
 #define NEVER_TOLD INT64_MAX
@@ -61,7 +61,7 @@ static void explain_servers(GString *story, uint64_t servers)
 }
 
 struct step {
-    const char *headline, *deed, *support;
+    const char *headline, *action, *support;
 };
 
 static void need_quorum(struct epochs *epochs, const struct observation_row *row, uint64_t servers,
@@ -74,7 +74,7 @@ static void need_quorum(struct epochs *epochs, const struct observation_row *row
     g_string_append_printf(report->story, "%s\n", step->headline);
     explain_moment(report->story, epochs->history, row);
     g_string_append_printf(report->story, "%s epoch %" PRId64 "\n  allowed: only when a quorum of the voters %s\n",
-                           step->deed, row->observation.value[0], step->support);
+                           step->action, row->observation.value[0], step->support);
     g_string_append(report->story, "  seen:    that was true of server ");
     explain_servers(report->story, servers);
     g_string_append_c(report->story, '\n');

@@ -1,0 +1,122 @@
+/* The files that a server leaves, as Apache's tools would read them (FileTxnLog, FileSnap, SyncRequestProcessor, PurgeTxnLog). */
+#include <string.h>
+
+#include "sim/conformance/cases.h"
+#include "sim/conformance/files.h"
+
+#define SEAL_OCTETS 13U
+#define DIGEST_OCTETS 20U /* of a snapshot: zxid, version, digest */
+#define ZXID_AT 12        /* in a transaction */
+
+static bool has_header(const GByteArray *file, const char *header)
+{
+    return file->len >= FILES_HEADER_OCTETS && memcmp(file->data, header, FILES_HEADER_OCTETS) == 0;
+}
+
+/* ---- logs ----------------------------------------------------------------------------------------------------------- */
+
+/* Its records go on from its name, one zxid after the other, up to its end.  Returns the last transaction. */
+static struct bytes read_log(struct conformance_test *test, const struct test_file *log, zxid_t *next)
+{
+    struct bytes last = bytes_null();
+    size_t at = FILES_HEADER_OCTETS;
+    if (!test_expect(test, ASSERTION_FILE_FORMAT, 0, true, has_header(log->octets, "ZKLG\0\0\0\2\0\0\0\0\0\0\0\0"))) {
+        return last;
+    }
+    test_expect(test, ASSERTION_FILE_FORMAT, 1, true, *next == 0 || *next == log->name.zxid);
+    *next = log->name.zxid;
+    for (struct bytes found; (found = files_next_record(log->octets, &at)).length > ZXID_AT + 8; last = found) {
+        test_expect(test, ASSERTION_FILE_FORMAT, 2, true, (zxid_t)jute_load64(found.data + ZXID_AT) == (*next)++);
+    }
+    test_expect(test, ASSERTION_FILE_FORMAT, 3, true, at == log->octets->len);
+    return last;
+}
+
+/* The last transaction made the version 1 of a znode without data, and so ends with that, or with the digest behind it. */
+static void read_logs(struct conformance_test *test, zxid_t last_zxid, uint64_t digest)
+{
+    guint first, count = test_count_files(test, FILE_LOG, &first);
+    struct bytes last = bytes_null();
+    zxid_t next = 0;
+    for (guint i = first; i < first + count; i++) {
+        last = read_log(test, test_file_at(test, i), &next);
+    }
+    if (!test_expect(test, ASSERTION_FILE_FORMAT, 4, true, next == last_zxid + 1)) {
+        return;
+    }
+    const uint8_t *end = last.data + last.length;
+    if (test->config.digest_enabled) {
+        test_expect(test, ASSERTION_FILE_FORMAT, 5, true, jute_load32(end - 12) == 2);
+        test_expect(test, ASSERTION_TREE_DIGEST, 0, (int64_t)digest, (int64_t)jute_load64(end - 8));
+    } else {
+        test_expect(test, ASSERTION_FILE_FORMAT, 6, true, jute_load64(end - 8) == 1);
+    }
+}
+
+/* ---- snapshots ------------------------------------------------------------------------------------------------------ */
+
+static bool is_sealed_at(const GByteArray *file, size_t end)
+{
+    const uint8_t *seal = file->data + end - SEAL_OCTETS;
+    return jute_load64(seal) == files_adler32(file->data, end - SEAL_OCTETS) && memcmp(seal + 8, "\0\0\0\1/", 5) == 0;
+}
+
+/* The digest of a snapshot is that of a moment at which it was begun, or later. */
+static void read_snapshot(struct conformance_test *test, const struct test_file *snapshot)
+{
+    const GByteArray *file = snapshot->octets;
+    bool is_whole =
+        has_header(file, "ZKSN\0\0\0\2\xff\xff\xff\xff\xff\xff\xff\xff") && file->len > 3 * SEAL_OCTETS + DIGEST_OCTETS;
+    if (!test_expect(test, ASSERTION_FILE_FORMAT, 10, true, is_whole && is_sealed_at(file, file->len))) {
+        return;
+    }
+    size_t before = file->len - SEAL_OCTETS - DIGEST_OCTETS;
+    test_expect(test, ASSERTION_FILE_FORMAT, 11, test->config.digest_enabled, is_sealed_at(file, before));
+    if (test->config.digest_enabled) {
+        test_expect(test, ASSERTION_FILE_FORMAT, 12, true,
+                    (zxid_t)jute_load64(file->data + before) >= snapshot->name.zxid);
+        test_expect(test, ASSERTION_FILE_FORMAT, 13, true,
+                    (jute_load64(file->data + before + 12) != 0) == (snapshot->name.zxid != 0));
+    }
+}
+
+/* A log ends, and a snapshot begins, after more than half of snapCount transactions and at most all.  Old logs go one snapshot late. */
+static void look_at_housekeeping(struct conformance_test *test)
+{
+    guint first_log, logs = test_count_files(test, FILE_LOG, &first_log);
+    guint first, snapshots = test_count_files(test, FILE_SNAPSHOT, &first);
+    test_expect(test, ASSERTION_HOUSEKEEPING, 0, true, snapshots == test->config.snap_retain_count);
+    test_expect(test, ASSERTION_HOUSEKEEPING, 1, true, logs <= snapshots + 2);
+    for (guint i = first_log + 1; i < first_log + logs; i++) {
+        zxid_t records = test_file_at(test, i)->name.zxid - test_file_at(test, i - 1)->name.zxid;
+        test_expect(test, ASSERTION_HOUSEKEEPING, 2, true,
+                    records > test->config.snap_count / 2 && records <= test->config.snap_count);
+    }
+    for (guint i = first; i < first + snapshots; i++) {
+        read_snapshot(test, test_file_at(test, i));
+    }
+}
+
+/* Any of the snapshots that are kept will do. */
+void test_case_files(struct conformance_test *test)
+{
+    struct server_config *config = &test->config;
+    config->extended_types = true;
+    config->digest_enabled = test_draw(test, 4) != 0;
+    config->snap_count = 4 + test_draw(test, 6);
+    config->snap_retain_count = 3 + test_draw(test, 2);
+    config->snap_step_znodes = 1 + test_draw(test, 4);
+    test_start(test);
+    struct caller *caller = caller_open(test);
+    files_fill(caller, 60);
+    caller_do(caller, request_on(OP_CREATE, bytes_of("/last")));
+    caller_do(caller, request_on(OP_SET_DATA, bytes_of("/last")));
+    struct picture picture = files_picture(caller);
+    read_logs(test, caller->zxid, picture.digest);
+    look_at_housekeeping(test);
+    guint first, count = test_count_files(test, FILE_SNAPSHOT, &first);
+    for (guint kept = 1 + test_draw(test, config->snap_retain_count); count > kept; count--) {
+        test_delete(test, test_file_at(test, first + count - 1)->name);
+    }
+    files_expect_start(test, 0, picture);
+}

@@ -1,0 +1,285 @@
+/* Handshakes, and how long sessions and connections last (ZooKeeperServer.processConnectRequest, ExpiryQueue, NIOServerCnxnFactory). */
+#include "sim/conformance/cases.h"
+
+#define HANDSHAKE_OCTETS 44 /* without the last one, which may be missing */
+#define SESSIONLESS_NS (10 * NS_PER_SECOND)
+
+/* They divide the ten seconds by which idle connections are looked at. */
+static void draw_tick(struct conformance_test *test)
+{
+    static const uint32_t ticks_ms[] = {100, 250, 1000, 2000, 2500};
+    test->config.tick_ms = TEST_PICK(test, ticks_ms);
+}
+
+/* From now to the first multiple of the tick behind the timeout. */
+static duration_ns time_to_expiry(const struct conformance_test *test, duration_ns timeout, duration_ns tick)
+{
+    return timeout + tick - (test->now + timeout) % tick;
+}
+
+void test_case_timeouts(struct conformance_test *test)
+{
+    struct server_config *config = &test->config;
+    draw_tick(test);
+    config->id = config->members[0].id = 1 + test_draw(test, 127);
+    config->session_timeout_ms_min = test_coin_flip(test) ? 0 : 1 + test_draw(test, 2000);
+    config->session_timeout_ms_max = test_coin_flip(test) ? 0 : 5000 + test_draw(test, 60000);
+    int32_t low = (int32_t)(config->session_timeout_ms_min != 0 ? config->session_timeout_ms_min : 2 * config->tick_ms);
+    int32_t high =
+        (int32_t)(config->session_timeout_ms_max != 0 ? config->session_timeout_ms_max : 20 * config->tick_ms);
+    const int32_t asked[] = {INT32_MIN, 0, low - 1, low, low + 1, high - 1, high, high + 1, INT32_MAX};
+    test_start(test);
+    for (size_t i = 0; i < ARRAY_LENGTH(asked); i++) {
+        struct caller *caller = caller_new(test);
+        struct observation opened = {0};
+        caller->hello.timeout_ms = asked[i];
+        caller_connect(caller);
+        test_observed(test, OBSERVE_SESSION_OPENED, &opened);
+        test_expect(test, ASSERTION_TIMEOUT, asked[i], CLAMP(asked[i], low, high), caller->welcome.timeout_ms);
+        test_expect(test, ASSERTION_TIMEOUT, asked[i], CLAMP(asked[i], low, high), opened.value[1]);
+    }
+}
+
+/* ---- passwords ------------------------------------------------------------------------------------------------------ */
+
+/* Apache's are what java.util.Random gives for the id and a constant, so a session outlives a change between its servers and ours. */
+static struct bytes password_of(struct conformance_test *test, session_id_t session)
+{
+    uint8_t *octets = test_alloc(test, 16);
+    uint64_t seed = (uint64_t)session ^ UINT64_C(0xB3415C00) ^ UINT64_C(25214903917);
+    for (unsigned i = 0; i < 16; i++) {
+        seed = i % 4 == 0 ? seed * UINT64_C(25214903917) + 11 : seed;
+        octets[i] = (uint8_t)(seed >> (16 + 8 * (i % 4)));
+    }
+    return (struct bytes){octets, 16};
+}
+
+static struct bytes wrong_password(struct conformance_test *test, session_id_t session)
+{
+    struct jute_writer writer = test_writer(test, 17);
+    jute_write_raw(&writer, password_of(test, session));
+    static const int32_t lengths[] = {16, 16, 16, 17, 15, 0, -1};
+    int32_t length = TEST_PICK(test, lengths);
+    writer.start[test_draw(test, 16)] ^= length == 16 ? 1 : 0;
+    return (struct bytes){writer.start, length};
+}
+
+/* Somebody names the session with a wrong password, then its owner comes back twice. */
+static void try_passwords(struct conformance_test *test, struct caller *owner)
+{
+    struct caller *stranger = caller_new(test);
+    session_id_t session = owner->hello.session;
+    test_expect(test, ASSERTION_PASSWORD, 0, true, bytes_equal(owner->hello.password, password_of(test, session)));
+    stranger->hello = owner->hello;
+    stranger->hello.password = wrong_password(test, session);
+    test_expect(test, ASSERTION_PASSWORD, 1, true, caller_connect(stranger) == ZSESSIONEXPIRED);
+    for (int again = 0; again < 2; again++) {
+        struct observation attached = {0};
+        conn_id old = owner->conn;
+        test_expect(test, ASSERTION_PASSWORD, 2, true, caller_connect(owner) == ZOK && owner->hello.session == session);
+        test_expect(test, ASSERTION_PASSWORD, 3, false, test_is_open(test, old));
+        test_observed(test, OBSERVE_SESSION_ATTACHED, &attached);
+        test_expect(test, ASSERTION_PASSWORD, 4, true, attached.value[1] == owner->conn && attached.value[2] == 1);
+        caller_do(owner, request_on(OP_EXISTS, bytes_of("/")));
+    }
+}
+
+void test_case_passwords(struct conformance_test *test)
+{
+    test_start(test);
+    struct caller *owner = caller_open(test);
+    if (test_coin_flip(test)) {
+        test_start(test);
+    }
+    try_passwords(test, owner);
+}
+
+/* ---- silence -------------------------------------------------------------------------------------------------------- */
+
+/* The caller was heard just now.  He comes back at the last moment, or is too late; true in the first case. */
+static bool fall_silent(struct conformance_test *test, struct caller *caller, int32_t refusal)
+{
+    duration_ns timeout = (duration_ns)caller->welcome.timeout_ms * NS_PER_MS;
+    bool is_in_time = test_coin_flip(test);
+    test_wait(test, time_to_expiry(test, timeout, test->config.tick_ms * NS_PER_MS) - (is_in_time ? 1 : 0));
+    test_expect(test, ASSERTION_EXPIRY, 0, is_in_time, test_is_open(test, caller->conn));
+    test_expect(test, ASSERTION_EXPIRY, 1, true, caller_connect(caller) == (is_in_time ? ZOK : refusal));
+    return is_in_time;
+}
+
+static void be_heard_again(struct conformance_test *test, struct caller *caller)
+{
+    while (test_coin_flip(test)) {
+        test_wait(test, test_draw(test, (size_t)caller->welcome.timeout_ms + 1) * NS_PER_MS);
+        if (test_coin_flip(test)) {
+            caller_do(caller, request_on(OP_PING, bytes_null()));
+        } else {
+            test_expect(test, ASSERTION_EXPIRY, 2, true, caller_connect(caller) == ZOK);
+        }
+    }
+}
+
+void test_case_expiry(struct conformance_test *test)
+{
+    draw_tick(test);
+    test_start(test);
+    struct caller *caller = caller_open(test);
+    caller_do(caller, request_create_of(bytes_of("/e"), bytes_of(""), MODE_EPHEMERAL));
+    be_heard_again(test, caller);
+    bool lives = fall_silent(test, caller, ZSESSIONEXPIRED);
+    test_expect(test, ASSERTION_EXPIRY, 3, lives,
+                caller_ask(caller_open(test), request_on(OP_EXISTS, bytes_of("/e"))) == ZOK);
+    test_expect(test, ASSERTION_EXPIRY, 4, !lives, test_observed(test, OBSERVE_SESSION_EXPIRED, NULL));
+
+    conn_id idle = test_dial(test, CHANNEL_CLIENT, NULL, bytes_null());
+    test_wait(test, time_to_expiry(test, SESSIONLESS_NS, SESSIONLESS_NS) - 1);
+    test_expect(test, ASSERTION_SILENCE, 0, true, test_is_open(test, idle));
+    test_wait(test, 1);
+    test_expect(test, ASSERTION_SILENCE, 1, false, test_is_open(test, idle));
+}
+
+/* ---- who is turned away --------------------------------------------------------------------------------------------- */
+
+void test_case_connection_limit(struct conformance_test *test)
+{
+    static const struct remote_address hosts[] = {{{10, 0, 0, 1}, 4, 0},
+                                                  {{10, 0, 0, 2}, 4, 0},
+                                                  {{10, 0, 0, 1}, 16, 0},
+                                                  {{10, 0, 0, 1, [15] = 1}, 16, 0},
+                                                  {{0}, 0, 0}};
+    uint32_t limit = test->config.client_cnxns_max = test_draw(test, 4), open[ARRAY_LENGTH(hosts)] = {0}, away = 0;
+    test_start(test);
+    for (uint16_t port = 1; port <= 20; port++) {
+        uint32_t host = test_draw(test, ARRAY_LENGTH(hosts));
+        struct remote_address from = hosts[host];
+        from.port = port;
+        bool is_taken = limit == 0 || from.length == 0 || open[host] < limit;
+        conn_id conn = test_dial(test, CHANNEL_CLIENT, &from, bytes_null());
+        test_expect(test, ASSERTION_CONNECTION_LIMIT, open[host], is_taken, test_is_open(test, conn));
+        away += !is_taken;
+        if (test_draw(test, 4) == 0) {
+            test_hang_up(test, conn);
+        } else {
+            open[host] += is_taken;
+        }
+    }
+    test_expect(test, ASSERTION_CONNECTION_LIMIT, -1, away,
+                test_parse_number(test_four_letter_word(test, bytes_of("mntr")), "zk_connection_rejected\t"));
+}
+
+void test_case_bad_handshakes(struct conformance_test *test)
+{
+    test_start(test);
+    struct caller *first = caller_open(test);
+    for (int64_t ahead = -1; ahead <= 1; ahead++) {
+        struct caller *caller = caller_new(test);
+        caller_do(first, request_on(OP_PING, bytes_null()));
+        caller->hello.last_zxid_seen = first->zxid + ahead;
+        test_expect(test, ASSERTION_BAD_HANDSHAKE, ahead, ahead > 0 ? ZCONNECTIONLOSS : ZOK, caller_connect(caller));
+    }
+    struct jute_writer writer = test_writer(test, HANDSHAKE_OCTETS + 1);
+    connect_request_write(&writer, &caller_new(test)->hello);
+    int32_t length = (int32_t)test_draw(test, HANDSHAKE_OCTETS);
+    conn_id conn = test_dial(test, CHANNEL_CLIENT, NULL, bytes_null());
+    test_send_frame(test, conn, (struct bytes){writer.start, length});
+    bool is_refused = !test_is_open(test, conn) && bytes_is_null(test_take_frame(test, conn));
+    test_expect(test, ASSERTION_BAD_HANDSHAKE, 2 + length, ZCONNECTIONLOSS, is_refused ? ZCONNECTIONLOSS : ZOK);
+}
+
+/* ---- sessions that one server alone knows --------------------------------------------------------------------------- */
+
+static struct caller *new_reader(struct conformance_test *test, session_id_t session)
+{
+    struct caller *caller = caller_new(test);
+    caller->hello.has_read_only = caller->hello.read_only = true;
+    caller->hello.session = session;
+    caller->hello.password = password_of(test, session);
+    return caller;
+}
+
+static void ask_without_quorum(struct conformance_test *test, struct caller *reader)
+{
+    static const int32_t writes[] = {OP_CREATE, OP_DELETE, OP_SET_DATA, OP_SET_ACL, OP_SYNC};
+    session_id_t session = reader->hello.session;
+    test_expect(test, ASSERTION_HANDSHAKE, 4, true, reader->welcome.read_only);
+    test_expect(test, ASSERTION_READ_ONLY, 2, ZCONNECTIONLOSS, caller_connect(caller_new(test)));
+    test_expect(test, ASSERTION_READ_ONLY, 3, ZCONNECTIONLOSS, caller_connect(new_reader(test, session - 1)));
+    test_expect(test, ASSERTION_READ_ONLY, 4, ZCONNECTIONLOSS, caller_connect(new_reader(test, session + 1)));
+    test_expect(test, ASSERTION_READ_ONLY, 5, ZNOTREADONLY,
+                caller_ask(reader, request_on(TEST_PICK(test, writes), bytes_of("/a"))));
+    const char *cons = test_four_letter_word(test, bytes_of("cons"));
+    test_expect(test, ASSERTION_CONNECTION_STATS, -1, reader->xid, test_parse_number(cons, ",lcxid="));
+    test_expect(test, ASSERTION_SERVER_STATS, -1, 0,
+                test_parse_number(test_four_letter_word(test, bytes_of("mntr")), "zk_uptime\t"));
+}
+
+/* A session that is closed is gone at once, with its connection. */
+static void close_session(struct conformance_test *test, struct caller *caller, enum assertion assertion)
+{
+    caller_do(caller, request_on(OP_CLOSE_SESSION, bytes_null()));
+    test_expect(test, ASSERTION_HANGS_UP, OP_CLOSE_SESSION, false, test_is_open(test, caller->conn));
+    test_expect(test, assertion, OP_CLOSE_SESSION, ZSESSIONEXPIRED, caller_connect(caller));
+}
+
+void test_case_read_only(struct conformance_test *test)
+{
+    draw_tick(test);
+    test_make_ensemble(test, 3);
+    test->config.read_only_mode = true;
+    test_start(test);
+    struct caller *reader = new_reader(test, 0);
+    test_wait(test, MAX(test->config.tick_ms, 2000) * NS_PER_MS - 1);
+    test_expect(test, ASSERTION_READ_ONLY, 0, ZCONNECTIONLOSS, caller_connect(reader));
+    test_wait(test, 1);
+    test_expect(test, ASSERTION_READ_ONLY, 1, ZOK, caller_connect(reader));
+    ask_without_quorum(test, reader);
+    try_passwords(test, reader);
+    be_heard_again(test, reader);
+    if (fall_silent(test, reader, ZSESSIONEXPIRED)) {
+        close_session(test, reader, ASSERTION_READ_ONLY);
+    }
+}
+
+/* By itself, or somewhere in a multi, whose error is that of this part. */
+static int32_t create_ephemeral(struct conformance_test *test, struct caller *caller)
+{
+    struct request_body parts[] = {request_on(OP_CHECK, bytes_of("/")), request_on(OP_CHECK, bytes_of("/")),
+                                   request_on(OP_CHECK, bytes_of("/"))};
+    uint32_t place = test_draw(test, ARRAY_LENGTH(parts));
+    parts[place] = request_on(test_coin_flip(test) ? OP_CREATE : OP_CREATE2, bytes_of("/e"));
+    parts[place].flags = test_coin_flip(test) ? MODE_EPHEMERAL : MODE_EPHEMERAL_SEQUENTIAL;
+    if (test_coin_flip(test)) {
+        return caller_ask(caller, parts[place]);
+    }
+    struct multi_result result = {.error =
+                                      caller_ask(caller, request_many(test, OP_MULTI, parts, ARRAY_LENGTH(parts)))};
+    struct jute_reader walk = multi_walk(caller->body.results);
+    while (result.error == ZOK && multi_next_result(&walk, &result)) {
+    }
+    return result.error;
+}
+
+void test_case_local_sessions(struct conformance_test *test)
+{
+    draw_tick(test);
+    test_make_ensemble(test, 1);
+    test->config.local_sessions = true;
+    bool upgrades = test->config.local_sessions_upgrading = test_coin_flip(test), is_global = false;
+    test_start(test);
+    struct caller *caller = caller_open(test);
+    try_passwords(test, caller);
+    struct request_body lasting = request_create_of(bytes_of("/p"), bytes_of(""), MODE_PERSISTENT);
+    caller_do(caller, test_coin_flip(test) ? lasting : request_many(test, OP_MULTI, &lasting, 1));
+    if (test_coin_flip(test)) {
+        test_expect(test, ASSERTION_LOCAL_SESSION, 0, upgrades ? ZOK : ZEPHEMERALONLOCALSESSION,
+                    create_ephemeral(test, caller));
+        is_global = upgrades;
+    }
+    const char *mntr = test_four_letter_word(test, bytes_of("mntr"));
+    test_expect(test, ASSERTION_SERVER_STATS, -2, is_global, test_parse_number(mntr, "zk_global_sessions\t"));
+    test_expect(test, ASSERTION_SERVER_STATS, -3, !is_global, test_parse_number(mntr, "zk_local_sessions\t"));
+    be_heard_again(test, caller);
+    if (fall_silent(test, caller, ZSESSIONEXPIRED)) {
+        close_session(test, caller, ASSERTION_LOCAL_SESSION);
+    }
+}

@@ -1,0 +1,78 @@
+/* The election port, as servers of older releases use it (QuorumCnxManager.InitialMessage, FastLeaderElection.WorkerReceiver). */
+#include "protocol/wire/notification.h"
+#include "sim/conformance/cases.h"
+
+#define PEER 3
+#define OLDEST_VOTE_OCTETS 28
+
+static conn_id greet(struct conformance_test *test, int64_t protocol, struct bytes address)
+{
+    struct jute_writer writer = test_writer(test, bytes_size(address) + 32);
+    election_preface_write(&writer, &(struct election_preface){protocol, PEER, address});
+    conn_id conn = test_dial(test, CHANNEL_ELECTION, NULL, bytes_null());
+    test_send(test, conn, jute_written(&writer, 0));
+    return conn;
+}
+
+static void greet_badly(struct conformance_test *test)
+{
+    const struct {
+        int64_t protocol;
+        int32_t address_length;
+    } rows[] = {{-1, 3},
+                {PREFACE_PROTOCOL_MULTI + 1, 3},
+                {PREFACE_PROTOCOL, 0},
+                {PREFACE_PROTOCOL, -1},
+                {PREFACE_PROTOCOL, PREFACE_ADDRESS_MAX + 1}};
+    for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+        conn_id conn = greet(test, rows[i].protocol,
+                             (struct bytes){test_alloc(test, PREFACE_ADDRESS_MAX + 1), rows[i].address_length});
+        test_expect(test, ASSERTION_HANGS_UP, 2000 + (int64_t)i, false, test_is_open(test, conn));
+    }
+}
+
+/* The last one that it has sent; as it was where there is none. */
+static void hear_votes(struct conformance_test *test, conn_id conn, struct notification *vote)
+{
+    for (struct bytes frame; !bytes_is_null(frame = test_take_frame(test, conn));) {
+        test_expect(test, ASSERTION_VOTE, 0, true, notification_read(frame, vote) && vote->form == NOTIFICATION_FULL);
+    }
+}
+
+/* The oldest form has no epoch of its own, and the next no configuration. */
+static struct bytes write_vote(struct conformance_test *test, const struct notification *vote)
+{
+    static const int32_t lengths[] = {
+        [NOTIFICATION_FULL] = 44, [NOTIFICATION_NO_CONFIG] = 40, [NOTIFICATION_OLD] = OLDEST_VOTE_OCTETS};
+    struct jute_writer writer = test_writer(test, 64);
+    notification_write(&writer, vote);
+    test_expect(test, ASSERTION_VOTE, 1, lengths[vote->form], (int64_t)writer.used);
+    return jute_written(&writer, 0);
+}
+
+/* A better vote makes the server change its own; one that cannot be read does not. */
+void test_case_votes(struct conformance_test *test)
+{
+    static const int64_t protocols[] = {0, PREFACE_PROTOCOL, PREFACE_PROTOCOL_MULTI};
+    static const enum notification_form forms[] = {NOTIFICATION_FULL, NOTIFICATION_NO_CONFIG, NOTIFICATION_OLD};
+    test_make_ensemble(test, 5);
+    test_start(test);
+    greet_badly(test);
+    struct bytes address = {test_alloc(test, PREFACE_ADDRESS_MAX), test_coin_flip(test) ? 1 : PREFACE_ADDRESS_MAX};
+    conn_id conn = greet(test, TEST_PICK(test, protocols), address);
+    struct notification heard = {.leader = 1};
+    struct notification vote = {NOTIFICATION_FULL,    SERVER_LOOKING, PEER, zxid_make(4, 2), 1, 6,
+                                NOTIFICATION_VERSION, bytes_null()};
+    test_send_frame(test, conn, write_vote(test, &vote));
+    vote.form = TEST_PICK(test, forms);
+    vote.config = bytes_of("");
+    struct bytes whole = write_vote(test, &vote);
+    test_send_frame(test, conn, (struct bytes){whole.data, whole.length - 1});
+    hear_votes(test, conn, &heard);
+    test_expect(test, ASSERTION_VOTE, 2, 1, heard.leader);
+    test_send_frame(test, conn, whole);
+    hear_votes(test, conn, &heard);
+    test_expect(test, ASSERTION_VOTE, 3, PEER, heard.leader);
+    test_expect(test, ASSERTION_VOTE, 4, vote.zxid, heard.zxid);
+    test_expect(test, ASSERTION_VOTE, 5, vote.form == NOTIFICATION_OLD ? 4 : 6, heard.peer_epoch);
+}

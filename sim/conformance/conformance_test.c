@@ -1,0 +1,293 @@
+#include "sim/conformance/conformance_test.h"
+
+#include <string.h>
+
+#include "protocol/base/ensure.h"
+#include "protocol/inventory.h"
+#include "protocol/outputs.h"
+#include "sim/world/region.h"
+
+#define SERVER_OCTETS (UINT64_C(1) << 28)
+#define WALL_AHEAD_NS (INT64_C(1700000000) * (int64_t)NS_PER_SECOND)
+#define ELECTION_NS NS_PER_SECOND
+#define BOOKS_ONE_IN 16U   /* steps, after which its books are checked */
+#define STEPS_MAX 1000000U /* without a visitor's doing: more is a livelock */
+
+static struct wire_end *end_of(const struct conformance_test *test, conn_id conn)
+{
+    return &g_array_index(test->ends, struct wire_end, conn);
+}
+
+/* ---- steps ---------------------------------------------------------------------------------------------------------- */
+
+/* Whomever it dials is never reached. */
+static void take_output(struct conformance_test *test, const struct output *output)
+{
+    if (output->type == OUTPUT_SEND && (output->send.conn & CONN_DIALED) == 0) {
+        struct bytes octets = output->send.octets;
+        g_byte_array_append(end_of(test, output->send.conn)->unread, octets.data, (guint)bytes_size(octets));
+    } else if (output->type == OUTPUT_CLOSE && (output->close.conn & CONN_DIALED) == 0) {
+        end_of(test, output->close.conn)->is_open = false;
+    } else if (output->type == OUTPUT_OBSERVE) {
+        g_array_append_val(test->observations, output->observation);
+    } else if (output->type == OUTPUT_EXIT) {
+        test->exit = output->exit.reason;
+        test->node = NULL;
+    } else {
+        test_disk_perform(test, output);
+    }
+}
+
+static void step(struct conformance_test *test, struct input input)
+{
+    if (test->node == NULL) {
+        return;
+    }
+    input.now = test->now;
+    input.wall_ahead_ns = WALL_AHEAD_NS;
+    outputs_clear(test->outputs);
+    node_step(test->node, &input, test->outputs);
+    for (size_t i = 0; i < test->outputs->count; i++) {
+        take_output(test, &test->outputs->items[i]);
+    }
+    if (test->node != NULL) {
+        node_check(test->node);
+    }
+    if (test->node != NULL && test_draw(test, BOOKS_ONE_IN) == 0) {
+        server_check_books(test->node);
+    }
+}
+
+/* False: there was nothing to do. */
+static bool work(struct conformance_test *test)
+{
+    uint32_t tasks = test->node == NULL ? 0 : node_tasks(test->node);
+    if (tasks != 0) {
+        step(test, (struct input){.type = INPUT_TASK, .task = (enum task)__builtin_ctz(tasks)});
+        return true;
+    }
+    if (test->completions->len == 0) {
+        return false;
+    }
+    struct input done = {.type = INPUT_DISK_DONE, .disk_done.op = g_array_index(test->completions, uint64_t, 0)};
+    g_array_remove_index(test->completions, 0);
+    test->now += test->disk_time;
+    step(test, done);
+    return true;
+}
+
+static void cause(struct conformance_test *test, struct input input)
+{
+    step(test, input);
+    for (uint32_t steps = 0; work(test); steps++) {
+        ensure(steps < STEPS_MAX);
+    }
+}
+
+void test_wait(struct conformance_test *test, duration_ns time)
+{
+    instant_ns until = test->now + time;
+    for (uint32_t steps = 0; test->node != NULL && node_next_deadline(test->node).at <= until; steps++) {
+        ensure(steps < STEPS_MAX);
+        struct deadline deadline = node_next_deadline(test->node);
+        test->now = MAX(test->now, deadline.at);
+        cause(test, (struct input){.type = INPUT_DEADLINE, .deadline = deadline});
+    }
+    test->now = MAX(test->now, until);
+}
+
+int64_t test_wall_ms(const struct conformance_test *test)
+{
+    return ((int64_t)test->now + WALL_AHEAD_NS) / (int64_t)NS_PER_MS;
+}
+
+int64_t test_observed(const struct conformance_test *test, enum observation_type type, struct observation *last)
+{
+    int64_t count = 0;
+    for (guint i = 0; i < test->observations->len; i++) {
+        const struct observation *observation = &g_array_index(test->observations, struct observation, i);
+        count += observation->type == type;
+        if (observation->type == type && last != NULL) {
+            *last = *observation;
+        }
+    }
+    return count;
+}
+
+/* ---- the server ----------------------------------------------------------------------------------------------------- */
+
+struct conformance_test *test_new(struct random *random, struct outputs *outputs, struct assertion_result *results)
+{
+    struct conformance_test *test = g_new(struct conformance_test, 1);
+    *test = (struct conformance_test){
+        .random = random,
+        .results = results,
+        .outputs = outputs,
+        .region = region_new(&(struct region_place){NULL, 0}, SERVER_OCTETS),
+        .now = random_between(random, 1, 1000000) * NS_PER_MS,
+        .files = g_array_new(FALSE, FALSE, sizeof(struct test_file)),
+        .completions = g_array_new(FALSE, FALSE, sizeof(uint64_t)),
+        .ends = g_array_new(FALSE, TRUE, sizeof(struct wire_end)),
+        .observations = g_array_new(FALSE, FALSE, sizeof(struct observation)),
+        .kept = g_ptr_array_new_with_free_func(g_free),
+    };
+    ensure_memory(test->region);
+    g_array_set_size(test->ends, 1); /* CONN_NONE */
+    server_config_default(&test->config);
+    test_make_ensemble(test, 1);
+    test->config.standalone = true;
+    test->config.version = test_coin_flip(test) ? ZOOKEEPER_3_8 : ZOOKEEPER_3_9;
+    g_strlcpy(test->config.words, "*", sizeof test->config.words);
+    return test;
+}
+
+void test_make_ensemble(struct conformance_test *test, uint32_t voters)
+{
+    test->config.id = 1;
+    test->config.standalone = false;
+    test->config.member_count = voters;
+    for (uint32_t i = 0; i < voters; i++) {
+        test->config.members[i] = (struct member){i + 1, MEMBER_PARTICIPANT};
+    }
+}
+
+static void stop(struct conformance_test *test)
+{
+    struct observation leftover;
+    if (test->node != NULL) {
+        server_check_books(test->node);
+    }
+    if (test->node != NULL && server_leftover(test->node, test->outputs, &leftover)) {
+        test_expect(test, ASSERTION_NO_LEAK, 0, 0, leftover.value[0]);
+    }
+    for (conn_id conn = 1; conn < test->ends->len; conn++) {
+        end_of(test, conn)->is_open = false;
+    }
+    for (guint i = 0; i < test->files->len; i++) {
+        test_file_at(test, i)->is_synced = false; /* the next one cannot know */
+    }
+    test->node = NULL;
+}
+
+void test_free(struct conformance_test *test)
+{
+    test_expect(test, ASSERTION_KEEPS_RUNNING, 0, EXIT_NONE, test->exit);
+    stop(test);
+    region_free(test->region);
+    while (test->files->len > 0) {
+        test_delete(test, test_file_at(test, 0)->name);
+    }
+    for (conn_id conn = 1; conn < test->ends->len; conn++) {
+        g_byte_array_unref(end_of(test, conn)->unread);
+    }
+    g_array_free(test->files, TRUE);
+    g_array_free(test->completions, TRUE);
+    g_array_free(test->ends, TRUE);
+    g_array_free(test->observations, TRUE);
+    g_ptr_array_free(test->kept, TRUE);
+    g_free(test);
+}
+
+enum exit_reason test_try_start(struct conformance_test *test)
+{
+    test_expect(test, ASSERTION_KEEPS_RUNNING, 0, EXIT_NONE, test->exit);
+    stop(test);
+    g_array_set_size(test->observations, 0);
+    test->now += NS_PER_MS; /* the ids of its sessions come from its clock */
+    test->region = region_renew(test->region);
+    test->node = server_create(test->region, &test->config);
+    cause(test, (struct input){.type = INPUT_BOOT, .boot = {test_image(test), random_next(test->random)}});
+    enum exit_reason refusal = test->exit;
+    test->exit = EXIT_NONE;
+    if (test->node != NULL) {
+        server_check_books(test->node);
+        test_expect(test, ASSERTION_DURABLE, 0, true, test_logs_are_synced(test));
+    }
+    return refusal;
+}
+
+void test_start(struct conformance_test *test)
+{
+    test_expect(test, ASSERTION_KEEPS_RUNNING, 1, EXIT_NONE, test_try_start(test));
+    if (!test->config.standalone && test->config.member_count == 1) {
+        test_wait(test, ELECTION_NS);
+    }
+}
+
+/* ---- connections ---------------------------------------------------------------------------------------------------- */
+
+conn_id test_dial(struct conformance_test *test, enum channel channel, const struct remote_address *from,
+                  struct bytes id)
+{
+    conn_id conn = test->ends->len;
+    struct wire_end end = {test->node != NULL, g_byte_array_new()};
+    g_array_append_val(test->ends, end);
+    struct input input = {.type = INPUT_ACCEPTED, .accepted = {.conn = conn, .channel = channel, .id = id}};
+    if (from != NULL) {
+        input.accepted.from = *from;
+    }
+    cause(test, input);
+    return conn;
+}
+
+bool test_is_open(const struct conformance_test *test, conn_id conn)
+{
+    return end_of(test, conn)->is_open;
+}
+
+static void send_piece(struct conformance_test *test, conn_id conn, struct bytes piece)
+{
+    if (piece.length > 0 && test_is_open(test, conn)) {
+        cause(test, (struct input){.type = INPUT_RECEIVED, .received = {conn, piece}});
+    }
+}
+
+void test_send(struct conformance_test *test, conn_id conn, struct bytes octets)
+{
+    int32_t first = test_coin_flip(test) ? (int32_t)test_draw(test, bytes_size(octets) + 1) : 0;
+    send_piece(test, conn, test_keep(test, (struct bytes){octets.data, first})); /* nothing stands behind it */
+    send_piece(test, conn, (struct bytes){octets.data + first, octets.length - first});
+}
+
+void test_send_frame(struct conformance_test *test, conn_id conn, struct bytes content)
+{
+    struct jute_writer writer = test_writer(test, 4 + bytes_size(content));
+    jute_write_bytes(&writer, content);
+    test_send(test, conn, jute_written(&writer, 0));
+}
+
+struct bytes test_take_frame(struct conformance_test *test, conn_id conn)
+{
+    GByteArray *unread = end_of(test, conn)->unread;
+    struct jute_reader reader = jute_reader_of(unread->data, unread->len);
+    struct bytes frame = jute_read_bytes(&reader);
+    if (bytes_is_null(frame)) {
+        return frame;
+    }
+    frame = test_keep(test, frame);
+    g_byte_array_remove_range(unread, 0, 4 + (guint)frame.length);
+    return frame;
+}
+
+void test_hang_up(struct conformance_test *test, conn_id conn)
+{
+    if (test_is_open(test, conn)) {
+        end_of(test, conn)->is_open = false;
+        cause(test, (struct input){.type = INPUT_DISCONNECTED, .disconnected.conn = conn});
+    }
+}
+
+const char *test_four_letter_word(struct conformance_test *test, struct bytes word)
+{
+    conn_id conn = test_dial(test, CHANNEL_CLIENT, NULL, bytes_null());
+    test_send(test, conn, word);
+    test_expect(test, ASSERTION_HANGS_UP, 0, false, test_is_open(test, conn));
+    const GByteArray *unread = end_of(test, conn)->unread;
+    return (const char *)test_keep(test, (struct bytes){unread->data, (int32_t)unread->len}).data;
+}
+
+int64_t test_parse_number(const char *text, const char *label)
+{
+    const char *at = strstr(text, label);
+    return at == NULL ? INT64_MIN : (int64_t)g_ascii_strtoull(at + strlen(label), NULL, 0);
+}

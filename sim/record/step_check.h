@@ -1,0 +1,58 @@
+/* misstep.h -- The rules that a client, a server or a site of an atomic commit can be seen to break in a single step (OBSERVE_MISSTEP, sim/step_checks/). */
+#ifndef SIM_RECORD_STEP_CHECK_H
+#define SIM_RECORD_STEP_CHECK_H
+
+/* X(misstep, what is allowed).  Histories store these numbers: a new one comes last, and none ever changes. */
+#define STEP_CHECKS(X)                                                                                                 \
+    X(STEP_CHECK_TIMER,                                                                                                \
+      "a client pings after 1/3 of its timeout, hangs up after 2/3, expires after 4/3, and gives each "                \
+      "server its share")                                                                                              \
+    X(STEP_CHECK_PAUSE,                                                                                                \
+      "a client pauses for 100 ms between two servers, a second more after all, and up to a second more by chance")    \
+    X(STEP_CHECK_ROUND_ROBIN, "a client tries one server after the other")                                             \
+    X(STEP_CHECK_HANDSHAKE, "a client greets a server with the id and the password of its session, or with none")      \
+    X(STEP_CHECK_SESSION_EVENT,                                                                                        \
+      "a client tells its application of each connection that comes or goes, with the session and its timeout")        \
+    X(STEP_CHECK_XID, "a client numbers the requests of a session from 1")                                             \
+    X(STEP_CHECK_UNANSWERED, "a client that loses its connection answers all requests")                                \
+    X(STEP_CHECK_MEMORY, "a client whose session is over has no more memory than at its start")                        \
+    X(STEP_CHECK_PROBE,                                                                                                \
+      "a read-only client asks for a better server after pauses that double, gives it a second, and "                  \
+      "moves to one that says rw")                                                                                     \
+    X(STEP_CHECK_REPLY, "a site answers each question, order and request for its vote, and takes each decision")       \
+    X(STEP_CHECK_STATE_REPORT, "a site says in which state it is, whether it has failed, and on whom it is blocked")   \
+    X(STEP_CHECK_SITE_TIMEOUT,                                                                                         \
+      "a site waits one timeout for answers, two for an order, and `retry` while it is blocked")                       \
+    X(STEP_CHECK_CONCLUSION,                                                                                           \
+      "a site goes on as soon as votes, states, acknowledgements or silence allow, in the way of its protocol")        \
+    X(STEP_CHECK_BROADCAST, "a site that leads, and no other, tells the others its orders and its decision")           \
+    X(STEP_CHECK_ELECTION, "of the sites that ask for states, the lowest one that has not failed goes on")             \
+    X(STEP_CHECK_VOTING,                                                                                               \
+      "a server votes again after pauses that double, ends an election after finalizeWait, and dials for 5 s")         \
+    X(STEP_CHECK_GATHERING,                                                                                            \
+      "a new leader waits for each quorum for initLimit, and has no doubts for maxTimeToWaitForEpoch")                 \
+    X(STEP_CHECK_LEADING,                                                                                              \
+      "a leader pings each learner twice a tick, and gives it syncLimit to answer and to acknowledge")                 \
+    X(STEP_CHECK_JOINING,                                                                                              \
+      "a learner dials five times, 100 ms apart, and waits for initLimit, and for syncLimit once it is synchronised")  \
+    X(STEP_CHECK_SYNC_METHOD,                                                                                          \
+      "a leader sends a learner what it lacks of the last commitLogCount transactions, and no snapshot")               \
+    X(STEP_CHECK_BAD_INPUT,                                                                                            \
+      "it refuses a message or a log that makes no sense; this one was only tried, and is not in the run")             \
+    X(STEP_CHECK_WATCHES,                                                                                              \
+      "a client holds a watch from its answer until it fires or is removed, and tells of those that it removes")
+
+#define MEMBER(step_check, ...) step_check,
+enum step_check { STEP_CHECK_NONE, STEP_CHECKS(MEMBER) STEP_CHECK_COUNT };
+#undef MEMBER
+
+/* Of a known one. */
+static inline const char *step_check_rule(enum step_check step_check)
+{
+#define RULE(step_check, rule) rule,
+    static const char *const rules[] = {"", STEP_CHECKS(RULE)};
+#undef RULE
+    return rules[step_check];
+}
+
+#endif

@@ -1,0 +1,142 @@
+"""What tests/tools/mutants.py has a mutant do: commands that succeed with the right program, the cheap and broad ones first."""
+import functools
+import hashlib
+import json
+import os
+import signal
+import subprocess
+import sys
+
+from chaos import SEEDS
+from mutant_builds import TREE, WORK, counting_into, counts_in
+
+sys.path.append(os.path.join(os.path.dirname(__file__), "../cli"))
+import pairs  # noqa: E402
+
+NAMES = ["chaos", "scenarios", "explorations", "pairs"]
+PATIENCE = 4  # a mutant hangs when it takes so many times the processor's time of the right program
+SHORT = 1.0  # CPU seconds of an exploration that takes part
+LONG = 20.0  # CPU seconds that no other command needs
+TIMES = WORK / "seconds.json"  # what explorations took in earlier calls
+
+
+def run(program, arguments, seconds, environment=None):
+    """(status, CPU seconds); the status is None when the time was up."""
+    limits = f'ulimit -c 0; ulimit -v {8 << 20}; ulimit -t {int(seconds) + 1}; exec "$@"'
+    quiet = subprocess.DEVNULL
+    with subprocess.Popen(["sh", "-c", limits, "sh", program, *arguments], cwd=TREE, stdout=quiet, stderr=quiet, env=environment) as process:
+        _, status, usage = os.wait4(process.pid, 0)
+        process.returncode = os.waitstatus_to_exitcode(status)
+    if process.returncode == -signal.SIGINT:
+        raise KeyboardInterrupt
+    status = None if process.returncode in (-signal.SIGXCPU, -signal.SIGKILL) else process.returncode
+    return status, usage.ru_utime + usage.ru_stime
+
+
+@functools.cache
+def right_seconds(command):
+    status, seconds = run(TREE / "zksim", command, 10 * LONG)
+    if status != 0:
+        raise SystemExit(f"without a mutation: zksim {' '.join(command)}: status {status}")
+    return seconds
+
+
+class Batch:
+    """Some commands of one kind of test, whose lines are counted together."""
+
+    def __init__(self, test, commands):
+        self.test, self.commands = test, [tuple(command) for command in commands]
+        self.counts = None  # a folder, once they are counted
+        self.seconds = {}  # with the counting program, which is the slower one
+
+    def count_lines(self, program, folder):
+        for command in self.commands:
+            status, self.seconds[command] = run(program, command, 10 * LONG, counting_into(folder))
+            if status != 0:
+                raise SystemExit(f"without a mutation: zksim {' '.join(command)}: status {status}")
+        self.counts = folder
+
+    def may_reach(self, file, lines):
+        """A statement without code of its own, such as a row of a table, may matter to any command."""
+        counts = {} if self.counts is None else counts_in(self.counts, file)
+        known = [counts[line] for line in lines if line in counts]
+        return not known or any(known)
+
+    def try_on(self, program):
+        """(the command that found the mutant or None, CPU seconds)."""
+        spent = 0
+        for command in self.commands:
+            status, seconds = run(program, command, PATIENCE * self.seconds.get(command, LONG / PATIENCE) + 2)
+            spent += seconds
+            if status == 0:
+                continue
+            right = right_seconds(command)  # which also shows that the mutant is to blame
+            if status is not None or seconds > PATIENCE * right:
+                return " ".join(command) + (" (does not end)" if status is None else ""), spent
+        return None, spent
+
+
+def in_batches(test, commands, size):
+    return [Batch(test, commands[first:first + size]) for first in range(0, len(commands), size)]
+
+
+def chaos(first_seed, shares):
+    """A few seeds of each scenario, then more of each: most mutants show at once in the scenario that suits them."""
+    for begin, end in zip(shares, shares[1:]):
+        for path, count in SEEDS.items():
+            first, last = first_seed + round(begin * count), first_seed + round(end * count) - 1
+            if first <= last:
+                yield Batch("chaos", [["sweep", "--until-violated", f"--seeds={first}..{last}", path]])
+
+
+def scenario_files():
+    """Those that `zksim sweep scenarios` runs."""
+    paths = (path.relative_to(TREE) for path in (TREE / "scenarios").rglob("*.scn"))
+    return sorted(str(path) for path in paths if not {"explore", "protocols", "labs"} & set(path.parts))
+
+
+def scenarios():
+    files = scenario_files()
+    return [Batch("scenarios", [["sweep", "--until-violated", "--strict", "--seeds=1..1", *files[first:first + 8]]]) for first in range(0, len(files), 8)]
+
+
+def only_short(commands):
+    """The explorations that come to their end in time.  Finding that out takes longer than running these, so it is remembered by their text."""
+    times = json.loads(TIMES.read_text()) if TIMES.exists() else {}
+    short = []
+    for command in commands:
+        key = hashlib.sha1((TREE / command[-1]).read_bytes()).hexdigest()
+        if key not in times:
+            status, seconds = run(TREE / "zksim", command, SHORT - 0.5)  # a limit is a whole number of seconds
+            times[key] = seconds if status == 0 else None
+        if times[key] is not None and times[key] <= SHORT:
+            short.append(command)
+    TIMES.write_text(json.dumps(times))
+    return short
+
+
+def explorations():
+    paths = sorted((TREE / "scenarios/explore").glob("*.scn"))
+    return in_batches("explorations", only_short([["explore", "--without-flaws", "--states=200000", str(path.relative_to(TREE))] for path in paths]), 3)
+
+
+def explored_pairs():
+    """Of operations, as tests/cli/pairs.py explores them."""
+    (TREE / "pairs").mkdir()
+    commands = []
+    for number, (_, text) in enumerate(pairs.scenarios(pairs.WORLDS)):
+        (TREE / f"pairs/{number}.scn").write_text(text)
+        commands.append(["explore", f"pairs/{number}.scn"])
+    return in_batches("pairs", commands, len(pairs.OPERATIONS))
+
+
+def make_batches(names, first_seed):
+    """Half of the seeds come last: where the time is up, another kind of test was worth more than they are."""
+    makers = [
+        ("chaos", lambda: chaos(first_seed, [0, 0.04, 0.12, 0.25, 0.5])),
+        ("scenarios", scenarios),
+        ("explorations", explorations),
+        ("pairs", explored_pairs),
+        ("chaos", lambda: chaos(first_seed, [0.5, 0.75, 1])),
+    ]
+    return [batch for name, make in makers if name in names for batch in make()]
