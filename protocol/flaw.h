@@ -2,7 +2,7 @@
  *
  * All are off by default.  A node carries the set it was created with; code asks flaw_is_on() at the one place where the mistake
  * is made, so that `grep FLAW_` shows every deviation.  Mistakes that take the place of a whole rule of Zab stand in zab/zab_flaws.c.  Built with ZKSIM_NO_FLAWS the question is constant false and the
- * mistakes are compiled out.  How to add one: protocol/README.md.
+ * mistakes are compiled out.  How to add one: docs/internals/extending.md.
  */
 #ifndef PROTOCOL_FLAW_H
 #define PROTOCOL_FLAW_H

@@ -1,4 +1,4 @@
-/* flaws_seen.c -- Which known mistakes of servers can clients see?  Writes the table of checker/judge/flaws.md.
+/* flaws_seen.c -- Which known mistakes of servers can clients see?  docs/results/client-view.md sums up its table.
  *
  *   flaws-seen [SEEDS [FLAW...]]
  *

@@ -99,14 +99,14 @@ expect 2 '--crashes takes N' "$zksim" explore "$scratch/walk.scn" --crashes many
 "$zksim" sweep scenarios/chaos.scn --seeds "1..$(by_tier 5 12)" --format json -j4 > "$scratch/four" 2> /dev/null
 expect 0 '' cmp "$scratch/one" "$scratch/four"
 
-# Every query of sim/store/README.md has an answer.
+# Every query of docs/reference/history.md has an answer.
 "$zksim" run scenarios/deposed-leader.scn --seed 42 --record messages --history "$scratch/queries.db" > /dev/null
-awk -v out="$scratch/query" '/^```sql/ {n++; inside = 1; next} /^```/ {inside = 0} inside {print > (out n)}' sim/store/README.md
+awk -v out="$scratch/query" '/^```sql/ {n++; inside = 1; next} /^```/ {inside = 0} inside {print > (out n)}' docs/reference/history.md
 for query in "$scratch"/query[0-9]*; do
     checks=$((checks + 1))
     if ! sqlite3 -readonly "$scratch/queries.db" < "$query" 2> "$scratch/err" | grep -q .; then
         failures=$((failures + 1))
-        echo "tests/cli/cli.sh: sim/store/README.md: no answer to:" >&2
+        echo "tests/cli/cli.sh: docs/reference/history.md: no answer to:" >&2
         cat "$query" "$scratch/err" >&2
     fi
 done
