@@ -61,15 +61,15 @@ static void add_faults(GString *out)
 static void add_tcp(GString *out)
 {
     g_string_append(
-        out, "\nWhat is sent into a partition is lost, and TCP sends it again: after 200 ms, then after twice as "
-             "long each time, up to two minutes. The first packet of a new connection is sent again after 1, "
-             "3, 7, ... seconds. So after the heal, a connection can stay silent for as long again as the "
+        out, "\n### TCP and partitions\n\nA partition drops segments, and TCP retransmits them. The interval starts at "
+             "200 ms and doubles up to two minutes. The first packet of a new connection is retransmitted after 1, "
+             "3, 7, ... seconds. After a partition heals, a connection can therefore stay silent for as long as the "
              "partition lasted.\n\n"
-             "- `quiet from` sends everything again at once.\n"
+             "- `quiet from` retransmits everything at once.\n"
              "- `reset` breaks such a connection at once.\n"
              "- With `set tcpBackoff 0`, everything arrives as soon as the partition heals.\n"
              "- In a `one-way` partition, TCP's own acknowledgements still pass.\n"
-             "- An exploration has no time, so what was lost can arrive at any moment after the heal.\n\n"
+             "- An exploration has no time, so dropped data can arrive at any moment after the heal.\n\n"
              "TCP carries bytes, not messages. With `set tcpPieces 10%`, every tenth message between ZooKeeper's "
              "servers or clients arrives in pieces. It is cut at any byte, and its end can come together with the "
              "next message. A connection can break between two pieces.\n");
@@ -77,7 +77,7 @@ static void add_tcp(GString *out)
 
 static void add_targets(GString *out)
 {
-    g_string_append(out, "\n### Targets\n\nA fault takes one or more targets. zksim looks up who they are when the "
+    g_string_append(out, "\n### Targets\n\nA fault takes one or more targets. They are resolved when the "
                          "fault happens.\n\n| target | meaning |\n|---|---|\n");
     const char *name, *help;
     for (size_t i = 0; scenario_target(i, &name, &help); i++) {
@@ -138,11 +138,10 @@ static void add_scripts(GString *out)
 {
     const char *form;
     g_string_append(
-        out,
-        "\n### Scripts\n\nA `script` consists of these operations. When an answer is lost, the client "
-        "goes on to the next operation; in a `retried` script it tries again. In a `pipelined` script "
-        "the client sends all operations at once. `acl rw` allows everybody to do what its letters say and nothing "
-        "else: read, write, create, delete, administer.\n\n");
+        out, "\n### Scripts\n\nA `script` consists of these operations. When an answer is lost, the client "
+             "goes on to the next operation; in a `retried` script it tries again. In a `pipelined` script "
+             "the client sends all operations at once. `acl rw` grants everybody only the permissions with these "
+             "initials: read, write, create, delete, administer.\n\n");
     for (size_t i = 0; (form = scenario_script_form(i)) != NULL; i++) {
         g_string_append_printf(out, "- `%s`\n", form);
     }
@@ -162,10 +161,11 @@ static void add_messages(GString *out)
 static void add_chaos(GString *out)
 {
     g_string_append(
-        out, "\n### Chaos\n\n`chaos [KEY=VALUE...] FROM..UNTIL` takes these keys:\n\n| key | meaning |\n|---|---|\n| "
+        out, "\n### Chaos\n\n`chaos [KEY=VALUE...] FROM..UNTIL` injects [random faults](chaos.md). It takes these "
+             "keys:\n\n| key | meaning |\n|---|---|\n| "
              "`kinds=FAULT,FAULT,...` | draw only these faults |\n| `crash-gap=TIME`, `network-gap=TIME`, "
              "`other-gap=TIME` | mean time between two faults of this kind |\n| `outage=TIME` | how long a fault lasts "
-             "|\n| `ambush-gap=TIME` | mean time between faults that wait for a certain moment in a server's life; "
+             "|\n| `ambush-gap=TIME` | mean time between triggered faults, which wait for an event at a server; "
              "with `kinds=` there are none by default |\n\nChaos can draw these faults:");
     for (size_t i = 0; i < FAULT_KIND_COUNT; i++) {
         if ((chaos_kinds() >> i & 1U) != 0) {
@@ -189,9 +189,10 @@ static void add_explore(GString *out)
         g_free(cell);
         g_strfreev(values);
     }
-    g_string_append(out, "\n`explore start MOVE` makes a move before the exploration begins, and does not count "
-                         "against a budget. It stands only in scenarios, any number of times. `explore start settle` "
-                         "lets everything happen that happens by itself.\n");
+    g_string_append(out,
+                    "\n`explore start MOVE` makes a move before the exploration begins, and does not count "
+                    "against a budget. It is allowed only in scenarios, and may be repeated. `explore start settle` "
+                    "runs all moves that happen by themselves.\n");
     g_string_append(out, "\n`prompt` takes these classes:");
     const char *word;
     uint32_t classes;
@@ -204,10 +205,19 @@ static void add_explore(GString *out)
 
 static void add_observations(GString *out)
 {
-    g_string_append(out, "\n### Observations\n\n`when`, `whenever` and `expect observed` take one of these "
-                         "observations.\n\n| observation | may be followed by |\n|---|---|\n");
+    struct observation_word word;
+    g_string_append(out, "\n### Observations\n\n`when`, `whenever` and `expect observed` take an observation. These "
+                         "have no qualifier:");
     for (size_t i = 0; i < OBSERVATION_COUNT; i++) {
-        struct observation_word word;
+        if (!observation_word((enum observation_type)i, 0, &word)) {
+            g_string_append_printf(out, " `%s`", observation_name((enum observation_type)i));
+        }
+    }
+    g_string_append(out, ".\n\nThese may be followed by a qualifier:\n\n| observation | qualifiers |\n|---|---|\n");
+    for (size_t i = 0; i < OBSERVATION_COUNT; i++) {
+        if (!observation_word((enum observation_type)i, 0, &word)) {
+            continue;
+        }
         g_string_append_printf(out, "| `%s` |", observation_name((enum observation_type)i));
         for (size_t k = 0; observation_word((enum observation_type)i, k, &word); k++) {
             g_string_append_printf(out, " `%s`", word.text);

@@ -312,9 +312,9 @@ static char *listing(const char *folder)
         CU_ASSERT_FATAL(scenario != NULL);
         CU_ASSERT_FATAL(scenario->title != NULL);
         CHECK(strstr(scenario->text, "\n# ") != NULL); /* its story */
-        const char *below = folder + strlen("scenarios");
-        g_string_append_printf(text, "| [`%s`](%s%s%s) | %s |\n", name, *below == '/' ? below + 1 : "",
-                               *below == '/' ? "/" : "", name, scenario->title);
+        const char *below = path + strlen("scenarios/");
+        g_string_append_printf(text, "| `%.*s` | %s |\n", (int)(strlen(below) - strlen(".scn")), below,
+                               scenario->title);
         scenario_free(scenario);
         g_free(path);
     }
@@ -325,7 +325,7 @@ static char *listing(const char *folder)
 
 static void compare_section(const char *section, const char *want)
 {
-    const char *path = "scenarios/README.md";
+    const char *path = "docs/reference/library.md";
     char *content = NULL;
     CU_ASSERT_FATAL(g_file_get_contents(path, &content, NULL, NULL));
     char *begin_mark = g_strdup_printf("<!-- %s: begin (written by ZKSIM_REWRITE=1 run-tests library) -->\n", section);
@@ -403,7 +403,7 @@ static void servers_that_wait_or_serve_are_in_no_livelock(void)
 }
 
 static const struct test_case cases[] = {
-    {"every scenario has a title, a story and a line in the README", the_listing_is_what_there_is},
+    {"every scenario has a title, a story and a line in the manual", the_listing_is_what_there_is},
     {"scenarios are as they expect", every_scenario_is_as_it_expects},
     {"recipes are as their scenarios expect, with their mistakes and without", every_recipe_is_as_its_scenario_expects},
     {"a flaw has a scenario that catches it by the guarantee it breaks", every_flaw_is_caught},

@@ -326,7 +326,7 @@ static void texts_beyond_the_limits_are_refused(void)
 
 static void the_reference_is_what_the_parser_knows(void)
 {
-    const char *path = "scenarios/reference.md";
+    const char *path = "docs/reference/scenarios.md";
     char *content = NULL;
     CU_ASSERT_FATAL(g_file_get_contents(path, &content, NULL, NULL));
     char *begin = strstr(content, REFERENCE_BEGIN);
