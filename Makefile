@@ -299,7 +299,7 @@ ONLY_LONG := tests/cli/flaws.sh tests/cli/explore_whole.sh
 # The tests of the program as users run it.  They run side by side, so the longest stand first.
 LONGEST := tests/cli/plugins.sh tests/cli/cli.sh tests/cli/labs.sh tests/compat/check.sh tests/cli/foreign.sh tests/live/serve.py
 SCRIPTS := $(LONGEST) $(filter-out $(LONGEST) $(ONLY_LONG) tests/cli/browser.py tests/cli/protocol.sh,$(sort $(wildcard tests/live/*.py tests/cli/*.sh tests/cli/*.py)))
-INSTALL_SCRIPTS := tests/install/installed.sh tests/install/completion.sh tests/install/version.sh tests/install/setup.sh
+INSTALL_SCRIPTS := tests/install/installed.sh tests/install/completion.sh tests/install/manual.sh tests/install/version.sh tests/install/setup.sh
 # Those that do more with ZKSIM_SLOW=1, and those that are long as a whole.
 LONG_SCRIPTS = $(ONLY_LONG) $(shell grep -lE 'is_slow|IS_SLOW|by_tier|ZKSIM_SLOW' $(SCRIPTS))
 
@@ -309,6 +309,7 @@ PROGRAM := build/zksim
 ARGUMENT_readme.sh :=
 ARGUMENT_installed.sh := build/installed/usr
 ARGUMENT_completion.sh := build/installed/usr
+ARGUMENT_manual.sh := build/installed/usr
 try-tests/%: FORCE
 	@log=$(B)/logs/$*.log; mkdir -p $$(dirname $$log); start=$$(date +%s); \
 	env -u MAKEFLAGS -u MAKELEVEL -u MODE -u PROGRAM tests/$* $(if $(filter undefined,$(origin ARGUMENT_$(*F))),$(PROGRAM),$(ARGUMENT_$(*F))) \
@@ -551,6 +552,7 @@ install:
 	    ZSH_COMPLETIONS='$(ZSH_COMPLETIONS)' B='$(B)' FASTEST='$(FASTEST)'
 	@echo "installed: $(DESTDIR)$(PREFIX)/bin/zksim"
 
+# The manual lies beside the scenarios, as in the sources, so that the links between them hold.
 install-files:
 	@install -D $(FASTEST) $(DESTDIR)$(PREFIX)/bin/zksim
 	@install -D -m 644 -t $(SHARED)/zksim/plots plots/*.gp
@@ -559,7 +561,9 @@ install-files:
 	@install -D -m 644 $(B)/libzksim.a $(DESTDIR)$(PREFIX)/lib/libzksim.a
 	@mkdir -p $(SHARED)/pkgconfig
 	@sed 's|@PREFIX@|$(PREFIX)|; s|@VERSION@|$(VERSION)|' sim/plugin/zksim.pc.in > $(SHARED)/pkgconfig/zksim.pc
-	@cd scenarios && find . -name '*.scn' -o -name '*.md' -o -name '*.[ch]' -o -name 'lab.ini' -o -name '*.patch' | xargs -I {} install -D -m 644 {} $(abspath $(SHARED))/zksim/scenarios/{}
+	@find docs scenarios -name '*.scn' -o -name '*.md' -o -name '*.[ch]' -o -name 'lab.ini' -o -name '*.patch' | \
+	    xargs -I {} install -D -m 644 {} $(SHARED)/zksim/{}
+	@mkdir -p $(SHARED)/doc/zksim && ln -sfn ../../zksim/docs $(SHARED)/doc/zksim/manual
 	@install -D -t $(SHARED)/zksim/scenarios scenarios/demo.sh
 	@if [ -e build/man/zksim.1 ]; then install -D -m 644 -t $(SHARED)/man/man1 build/man/*.1; \
 	else echo 'the manual pages are left out: making them needs help2man' >&2; fi

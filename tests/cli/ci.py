@@ -185,7 +185,7 @@ def test_lost(folder):
 
 def documented():
     """The jobs in the documentation, by the kind of service."""
-    with open(os.path.join(TOP, "sim/cmd/sweeps.md"), encoding="utf-8") as file:
+    with open(os.path.join(TOP, "docs/guides/sweeps.md"), encoding="utf-8") as file:
         blocks = re.findall(r"^```yaml\n(.*?)^```", file.read(), re.DOTALL | re.MULTILINE)
     github, gitlab = (yaml.safe_load(block) for block in blocks)
     steps = [step["run"] for step in github["jobs"]["sweep"]["steps"] if "run" in step]
@@ -227,7 +227,7 @@ def find_actionlint(folder):
 def test_workflows(folder):
     """The project's own, and those that its pages print."""
     workflows = glob.glob(os.path.join(TOP, ".github/workflows/*.yml"))
-    for top in "*.md", "checker/**/*.md", "protocol/**/*.md", "scenarios/**/*.md", "sim/**/*.md", "tests/**/*.md":
+    for top in "*.md", "docs/**/*.md":
         for page in glob.glob(top, root_dir=TOP, recursive=True):
             with open(os.path.join(TOP, page), encoding="utf-8") as file:
                 blocks = re.findall(r"^```ya?ml\n(.*?)^```", file.read(), re.DOTALL | re.MULTILINE)

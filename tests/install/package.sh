@@ -20,6 +20,7 @@ inside zksim sweep chaos --seeds 1..100 -j"$(nproc)" 2> /dev/null | tail -1
 get gnuplot-nox sqlite3 gcc libc6-dev make python3
 inside /try/installed.sh /usr
 inside /try/completion.sh /usr
+tests/install/manual.sh "$root/usr"
 inside test -s /usr/share/man/man1/zksim.1.gz
 inside apt-get purge -y -qq zksim > build/apt.log 2>&1
 left=$(inside find /usr -path '*zksim*')

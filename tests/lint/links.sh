@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# tests/lint/links.sh: every relative link of the documentation leads to a file, and to a heading if it names one.
+# tests/lint/links.sh [FOLDER]: every relative link of the pages in the sources, or in that folder, leads to a file, and to a heading if it names one.
 set -euo pipefail
-cd "$(dirname "$0")/../.."
+cd "${1:-$(dirname "$0")/../..}"
 failures=0
 while IFS=: read -r page link; do
     target=${link%%#*} anchor=
