@@ -1,9 +1,6 @@
 #include "checker/guarantee.h"
 
-#include <inttypes.h>
 #include <string.h>
-
-#include "checker/history/history.h"
 
 static const struct guarantee catalogue[GUARANTEE_COUNT] = {
     [GUARANTEE_LINEARIZABLE_WRITES] =
@@ -155,163 +152,32 @@ const char *verdict_name(enum verdict verdict)
     return "?";
 }
 
-static const char *reason_unknown(const struct history *history, const struct report *report)
+const struct verdict_row *violation_of(const struct record *record, const char *guarantee)
 {
-    if (history->capacity) {
-        return "a node reached a capacity limit of the simulator, so nobody knows what it would have done";
-    }
-    if (history->orphan_inherited) {
-        return "the znodes from before the run do not form a tree";
-    }
-    if (!history->record->run.finished) {
-        return "the run did not finish, so its record is incomplete";
-    }
-    return report->unknown;
-}
-
-static void judge(const struct history *history, enum guarantee_id id, struct verdict_row *verdict, GString *text)
-{
-    const struct report *report = &history->reports[id];
-    verdict->checked = report->checked;
-    const char *reason = reason_unknown(history, report);
-    if (report->violations > 0) {
-        verdict->verdict = VERDICT_VIOLATED;
-        g_string_append(text, report->story->str);
-        if (report->violations > 1) {
-            g_string_append_printf(text, "  and %" PRId64 " more like it\n", report->violations - 1);
+    for (guint i = 0; i < record->verdicts->len; i++) {
+        const struct verdict_row *row = &g_array_index(record->verdicts, struct verdict_row, i);
+        struct bytes name = record_octets(record, row->guarantee);
+        if (row->verdict == VERDICT_VIOLATED &&
+            (guarantee == NULL ||
+             (strlen(guarantee) == (size_t)name.length && memcmp(guarantee, name.data, (size_t)name.length) == 0))) {
+            return row;
         }
-    } else if (reason != NULL) {
-        verdict->verdict = VERDICT_UNKNOWN;
-        g_string_append(text, reason);
-    } else {
-        verdict->verdict = VERDICT_HOLDS;
-        g_string_append(text, report->story->str);
     }
-    if (text->len == 0 && report->checked == 0) {
-        g_string_append(text, "there was nothing to check");
-    }
-    while (text->len > 0 && text->str[text->len - 1] == '\n') {
-        g_string_truncate(text, text->len - 1);
-    }
+    return NULL;
 }
 
-/* ---- the passes ----------------------------------------------------------------------------------------------------- */
-
-static void pass_contents(struct history *history)
+const struct verdict_row *main_violation(const struct record *record, const char *guarantee)
 {
-    (history->is_silent ? pass_claims : pass_replay)(history);
-}
-
-enum subject {
-    OF_CLIENTS = 1,
-    OF_SERVERS = 2,
-};
-
-static void run_passes(struct history *history, unsigned subjects)
-{
-    static const struct {
-        void (*pass)(struct history *history);
-        enum subject subject;
-    } passes[] = {
-        {pass_times, OF_CLIENTS},
-        {pass_contents, OF_CLIENTS},
-        {pass_sessions, OF_CLIENTS},
-        {pass_watches, OF_CLIENTS},
-        {pass_zab, OF_SERVERS},
-        {pass_promises, OF_SERVERS},
-        {pass_primaries, OF_SERVERS},
-        {pass_livelock, OF_SERVERS},
-        {pass_progress, OF_CLIENTS},
-        {pass_exits, OF_SERVERS},
-        {pass_causes, OF_SERVERS},
-        {pass_rejoin, OF_SERVERS},
-        {pass_staleness, OF_CLIENTS},
-        {pass_lifetimes, OF_CLIENTS},
-        {pass_commit, OF_CLIENTS},
-        {pass_recipes, OF_CLIENTS},
-        {pass_herd, OF_CLIENTS},
-        {pass_members, OF_CLIENTS},
-        {pass_rules, OF_CLIENTS},
-        {pass_acls, OF_CLIENTS},
-        {pass_answers, OF_CLIENTS},
-        {pass_votes, OF_SERVERS},
-        {pass_ensembles, OF_CLIENTS},
-        {pass_conformance, OF_SERVERS},
-        {pass_recipe_conformance, OF_CLIENTS},
-        {pass_step_checks, OF_CLIENTS},
-        {pass_epochs, OF_SERVERS},
-        {pass_disks, OF_SERVERS},
-        {pass_truncations, OF_SERVERS},
-        {pass_handshakes, OF_CLIENTS},
+    static const enum guarantee_id first[] = {
+        GUARANTEE_ONE_LEADER_PER_EPOCH, GUARANTEE_COMMITTED_NEVER_TRUNCATED,
+        GUARANTEE_PRIMARY_INTEGRITY,    GUARANTEE_INTEGRITY,
+        GUARANTEE_GLOBAL_PRIMARY_ORDER, GUARANTEE_LOCAL_PRIMARY_ORDER,
+        GUARANTEE_TOTAL_ORDER,          GUARANTEE_AGREEMENT,
+        GUARANTEE_REPLICA_AGREEMENT,
     };
-    for (size_t i = 0; i < ARRAY_LENGTH(passes); i++) {
-        if ((passes[i].subject & subjects) != 0) {
-            passes[i].pass(history);
-        }
+    const struct verdict_row *row = NULL;
+    for (size_t i = 0; guarantee == NULL && row == NULL && i < ARRAY_LENGTH(first); i++) {
+        row = violation_of(record, guarantee_info(first[i])->name);
     }
-}
-
-static GArray *observations_of_clients(const struct record *record)
-{
-    GArray *rows = g_array_new(FALSE, FALSE, sizeof(struct observation_row));
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
-        if (!g_array_index(record->nodes, struct node_row, row->node).is_server) {
-            g_array_append_val(rows, *row);
-        }
-    }
-    return rows;
-}
-
-static void add_report(struct report *report, const struct report *more)
-{
-    report->checked += more->checked;
-    report->violations += more->violations;
-    report->unknown = report->unknown == NULL ? more->unknown : report->unknown;
-    g_string_append(report->story, more->story->str);
-}
-
-/* With a foreign server, the simulated ones do not know all transactions.  So clients are judged by what they saw, as if all servers were silent;
- * what simulated servers do wrong is wrong, but that they do nothing wrong says nothing of the foreign one. */
-static void judge_beside_foreign(struct history *history)
-{
-    struct record seen = *history->record;
-    seen.observations = observations_of_clients(history->record);
-    struct history *clients = history_new(&seen);
-    run_passes(clients, OF_CLIENTS);
-    run_passes(history, OF_SERVERS);
-    for (size_t i = 0; i < GUARANTEE_COUNT; i++) {
-        struct report *report = &history->reports[i];
-        if (report->checked > 0) {
-            report->unknown = "a server is foreign, and nobody sees what it proposes, logs and applies; the simulated "
-                              "ones did nothing wrong";
-        }
-        add_report(report, &clients->reports[i]);
-    }
-    history_free(clients);
-    g_array_free(seen.observations, TRUE);
-}
-
-void check_all(struct record *record)
-{
-    struct history *history = history_new(record);
-    if (history->has_foreign) {
-        judge_beside_foreign(history);
-    } else {
-        run_passes(history, OF_CLIENTS | OF_SERVERS);
-    }
-    struct verdict_row verdicts[GUARANTEE_COUNT];
-    GString *texts[GUARANTEE_COUNT];
-    for (size_t i = 0; i < GUARANTEE_COUNT; i++) {
-        texts[i] = g_string_new(NULL);
-        judge(history, (enum guarantee_id)i, &verdicts[i], texts[i]);
-    }
-    history_free(history); /* before the pool grows under what it borrowed */
-    g_array_set_size(record->verdicts, 0);
-    for (size_t i = 0; i < GUARANTEE_COUNT; i++) {
-        verdicts[i].guarantee = record_string(record, catalogue[i].name);
-        verdicts[i].explanation = record_string(record, texts[i]->len == 0 ? NULL : texts[i]->str);
-        g_array_append_val(record->verdicts, verdicts[i]);
-        g_string_free(texts[i], TRUE);
-    }
+    return row != NULL ? row : violation_of(record, guarantee);
 }

@@ -1,6 +1,6 @@
 /* guarantee.h -- The catalogue: what a run must have kept, and the verdicts of one record.
  *
- * A verdict is `holds`, `violated` (with the smallest story: who did what when, what the specification allows, what was seen) or
+ * A verdict is `holds`, `violated` (with a finding, see finding.h: who did what when, what the specification allows, what was seen) or
  * `unknown` (with the reason).  A check that had nothing to check holds with checked 0.
  *
  * The guarantees are grouped in passes over one prepared history (history.h): a pass walks the rows once and judges several guarantees.
@@ -73,21 +73,10 @@ bool guarantee_find(const char *name, enum guarantee_id *id);
 /* "holds", "violated", "unknown" */
 const char *verdict_name(enum verdict verdict);
 
-/* What one check found. */
-struct report {
-    int64_t checked;
-    int64_t violations;
-    GString *story;      /* of the first violation; without one: what looks like it and is allowed */
-    const char *unknown; /* why it could not be judged; NULL if it could */
-};
+/* The verdict about a guarantee if it is violated; of any guarantee, the first, if the name is NULL; NULL without one. */
+const struct verdict_row *violation_of(const struct record *record, const char *guarantee);
 
-/* Counts a violation; true for the first, whose story the caller then writes. */
-static inline bool report_violation(struct report *report)
-{
-    return report->violations++ == 0;
-}
-
-/* Replaces record->verdicts by one row per guarantee, in the catalogue's order. */
-void check_all(struct record *record);
+/* The same, but if the name is NULL the violation that is closest to the cause: those of Zab come before what clients see. */
+const struct verdict_row *main_violation(const struct record *record, const char *guarantee);
 
 #endif

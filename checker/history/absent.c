@@ -34,27 +34,28 @@ static struct last_words last_words_of(const struct history *history, int32_t no
     return last;
 }
 
-static void explain_end(GString *story, const struct history *history, const struct fault_row *end)
+static void explain_end(struct finding *finding, int32_t node, const struct fault_row *end)
 {
-    struct bytes detail = record_octets(history->record, end->detail);
-    g_string_append(story, end->kind == FAULT_EXIT ? " had ended itself at " : " had been down since ");
-    explain_time(story, end->time_ns);
-    if (end->kind == FAULT_EXIT && bytes_size(detail) > 0) {
-        g_string_append(story, ": ");
-        g_string_append_len(story, (const char *)detail.data, detail.length);
+    struct bytes detail = record_octets(finding->record, end->detail);
+    if (end->kind != FAULT_EXIT) {
+        finding_node(finding, node, "had been down since %s", finding_bound(finding, end->time_ns));
+        return;
+    }
+    finding_node(finding, node, "had ended itself at %s", finding_instant(finding, end->time_ns));
+    if (bytes_size(detail) > 0) {
+        finding_append(finding, ": %.*s", detail.length, (const char *)detail.data);
     }
 }
 
-static void explain_search(GString *story, const struct observation_row *row)
+static void explain_search(struct finding *finding, const struct observation_row *row)
 {
-    g_string_append(story, " had been looking for a leader since ");
-    explain_time(story, row->time_ns);
+    finding_node(finding, row->node, "had been looking for a leader since %s", finding_bound(finding, row->time_ns));
     if (row->observation.type == OBSERVE_STEPPED_DOWN) {
-        g_string_append_printf(story, ": %s", step_down_reason_name((enum step_down_reason)row->observation.value[1]));
+        finding_append(finding, ": %s", step_down_reason_name((enum step_down_reason)row->observation.value[1]));
     }
 }
 
-void explain_absent(GString *story, const struct history *history, int64_t time_ns)
+void explain_absent(struct finding *finding, const struct history *history, int64_t time_ns)
 {
     for (guint i = 0; i < history->record->nodes->len; i++) {
         if (!g_array_index(history->record->nodes, struct node_row, i).is_server) {
@@ -66,13 +67,10 @@ void explain_absent(GString *story, const struct history *history, int64_t time_
         if (last.end == NULL && !searches) {
             continue;
         }
-        g_string_append(story, "  ");
-        explain_node(story, history, (int32_t)i);
         if (last.end != NULL) {
-            explain_end(story, history, last.end);
+            explain_end(finding, (int32_t)i, last.end);
         } else {
-            explain_search(story, last.observation);
+            explain_search(finding, last.observation);
         }
-        g_string_append_c(story, '\n');
     }
 }

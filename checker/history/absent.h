@@ -5,6 +5,6 @@
 #include "checker/history/history.h"
 
 /* A line for each server that is known not to have served at this time; none for silent ones. */
-void explain_absent(GString *story, const struct history *history, int64_t time_ns);
+void explain_absent(struct finding *finding, const struct history *history, int64_t time_ns);
 
 #endif

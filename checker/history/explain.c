@@ -6,16 +6,6 @@
 
 #define OCTETS_SHOWN_MAX 40
 
-void explain_time(GString *story, int64_t ns)
-{
-    if (ns == RECORD_NEVER) {
-        g_string_append(story, "never");
-        return;
-    }
-    g_string_append_printf(story, "%" PRId64 ".%06" PRId64 " s", ns / (int64_t)NS_PER_SECOND,
-                           ns % (int64_t)NS_PER_SECOND / 1000);
-}
-
 void explain_octets(GString *story, struct bytes octets)
 {
     if (bytes_is_null(octets)) {
@@ -32,17 +22,6 @@ void explain_octets(GString *story, struct bytes octets)
         }
     }
     g_string_append(story, octets.length > OCTETS_SHOWN_MAX ? "..\"" : "\"");
-}
-
-void explain_node(GString *story, const struct history *history, int32_t node)
-{
-    if (node < 0 || (guint)node >= history->record->nodes->len) {
-        g_string_append_printf(story, "node %d", node);
-        return;
-    }
-    struct bytes name =
-        record_octets(history->record, g_array_index(history->record->nodes, struct node_row, node).name);
-    g_string_append_len(story, (const char *)name.data, (gssize)bytes_size(name));
 }
 
 void explain_error(GString *story, int32_t error)
@@ -74,16 +53,38 @@ static void explain_opcode(GString *story, int32_t opcode)
     }
 }
 
-void explain_transaction(GString *story, const struct change *change)
+const char *finding_transaction(struct finding *finding, const struct change *change)
 {
-    g_string_append_printf(story, "0x%" PRIx64 " (", (uint64_t)change->zxid);
-    explain_opcode(story, change->type);
-    g_string_append_printf(story, " of session 0x%" PRIx64 ", xid %d)", (uint64_t)change->session, change->cxid);
+    GString *text = g_string_new(NULL);
+    g_string_append_printf(text, "0x%" PRIx64 " (", (uint64_t)change->zxid);
+    explain_opcode(text, change->type);
+    g_string_append_printf(text, " of session 0x%" PRIx64 ", xid %d)", (uint64_t)change->session, change->cxid);
+    return finding_take(finding, text);
 }
 
-static void explain_request(GString *story, const struct history *history, const struct operation_row *operation)
+const char *finding_error(struct finding *finding, int32_t error)
 {
-    const struct record *record = history->record;
+    GString *text = g_string_new(NULL);
+    explain_error(text, error);
+    return finding_take(finding, text);
+}
+
+const char *finding_stat(struct finding *finding, const struct stat_row *stat)
+{
+    GString *text = g_string_new(NULL);
+    explain_stat(text, stat);
+    return finding_take(finding, text);
+}
+
+const char *finding_bytes(struct finding *finding, struct bytes bytes)
+{
+    GString *text = g_string_new(NULL);
+    explain_octets(text, bytes);
+    return finding_take(finding, text);
+}
+
+static void explain_request(GString *story, const struct record *record, const struct operation_row *operation)
+{
     explain_opcode(story, operation->opcode);
     struct bytes path = record_octets(record, operation->path);
     if (!bytes_is_null(path)) {
@@ -109,9 +110,8 @@ static void explain_request(GString *story, const struct history *history, const
     }
 }
 
-static void explain_result(GString *story, const struct history *history, const struct operation_row *operation)
+static void explain_result(GString *story, const struct record *record, const struct operation_row *operation)
 {
-    const struct record *record = history->record;
     struct bytes path = record_octets(record, operation->result_path);
     if (!bytes_is_null(path)) {
         g_string_append(story, ", made ");
@@ -135,7 +135,7 @@ static void explain_result(GString *story, const struct history *history, const 
     }
 }
 
-static void explain_outcome(GString *story, const struct history *history, const struct operation_row *operation)
+static void explain_outcome(GString *story, struct finding *finding, const struct operation_row *operation)
 {
     switch (operation->outcome) {
     case OUTCOME_PENDING:
@@ -150,41 +150,56 @@ static void explain_outcome(GString *story, const struct history *history, const
     case OUTCOME_OK:
     case OUTCOME_FAILED:
         explain_error(story, operation->error);
-        explain_result(story, history, operation);
+        explain_result(story, finding->record, operation);
         if (operation->parent == 0) {
             g_string_append_printf(story, ", zxid 0x%" PRIx64, (uint64_t)operation->zxid);
         }
         break;
     }
     if (operation->parent == 0) {
-        g_string_append(story, ", at ");
-        explain_time(story, operation->returned_ns);
+        g_string_append_printf(story, ", at %s", finding_instant(finding, operation->returned_ns));
     }
 }
 
-void explain_operation(GString *story, const struct history *history, int64_t index)
+void finding_operation(struct finding *finding, int64_t index)
 {
-    const struct operation_row *operation = operation_at(history, index);
-    g_string_append(story, "  ");
-    explain_node(story, history, operation->client);
-    g_string_append(story, ": ");
-    explain_request(story, history, operation);
+    const struct operation_row *operation = &g_array_index(finding->record->operations, struct operation_row, index);
+    GString *words = g_string_new(NULL);
+    explain_request(words, finding->record, operation);
     if (operation->parent == 0) {
-        g_string_append(story, " at ");
-        explain_time(story, operation->invoked_ns);
+        g_string_append_printf(words, " at %s -> ", finding_instant(finding, operation->invoked_ns));
     } else {
-        g_string_append(story, " in a multi");
+        g_string_append(words, " in a multi -> ");
     }
-    g_string_append(story, " -> ");
-    explain_outcome(story, history, operation);
-    g_string_append_c(story, '\n');
+    explain_outcome(words, finding, operation);
+    finding_cite(finding, EVIDENCE_OPERATION, index, words->str);
+    finding_detail(finding, "%s: %s", finding_name(finding, operation->client), words->str);
+    g_string_free(words, TRUE);
 }
 
-void explain_moment(GString *story, const struct history *history, const struct observation_row *row)
+void finding_delivery(struct finding *finding, const struct observation_row *row, const struct change *change)
 {
-    g_string_append(story, "  ");
-    explain_node(story, history, row->node);
-    g_string_append(story, " at ");
-    explain_time(story, row->time_ns);
-    g_string_append(story, ": ");
+    struct evidence *evidence = finding_observation(finding, row, "delivered %s", finding_transaction(finding, change));
+    evidence->part = PART_DELIVERY;
+    evidence->zxid = change->zxid;
+}
+
+const char *finding_cite_event(struct finding *finding, const struct event_row *event)
+{
+    const char *name = event_type_name(event->type);
+    struct bytes path = record_octets(finding->record, event->path);
+    GString *words = g_string_new(NULL);
+    g_string_printf(words, "event %s %.*s", name == NULL ? "of unknown type" : name, (int)bytes_size(path),
+                    (const char *)path.data);
+    int64_t index = event - &g_array_index(finding->record->events, struct event_row, 0);
+    return finding_cite(finding, EVIDENCE_EVENT, index, finding_take(finding, words))->words;
+}
+
+void finding_event(struct finding *finding, const struct event_row *event)
+{
+    finding_detail(finding, "%s: %s at %s", finding_name(finding, event->client), finding_cite_event(finding, event),
+                   finding_instant(finding, event->time_ns));
+    if (event->zxid > 0) {
+        finding_append(finding, ", zxid 0x%" PRIx64, (uint64_t)event->zxid);
+    }
 }

@@ -604,7 +604,7 @@ struct history *history_new(const struct record *record)
     history->change_of = g_new(int32_t, record->observations->len);
     history->change_made = index_array(record->operations->len);
     for (size_t i = 0; i < GUARANTEE_COUNT; i++) {
-        history->reports[i].story = g_string_new(NULL);
+        history->reports[i] = (struct report){.record = record, .guarantee = (enum guarantee_id)i};
     }
     history_gather_changes(history);
     find_read_only(history);
@@ -620,7 +620,7 @@ struct history *history_new(const struct record *record)
 void history_free(struct history *history)
 {
     for (size_t i = 0; i < GUARANTEE_COUNT; i++) {
-        g_string_free(history->reports[i].story, TRUE);
+        finding_free(history->reports[i].finding);
     }
     g_array_free(history->writes, TRUE);
     g_array_free(history->unanswered, TRUE);

@@ -14,7 +14,7 @@
 #ifndef CHECKER_HISTORY_HISTORY_H
 #define CHECKER_HISTORY_HISTORY_H
 
-#include "checker/guarantee.h"
+#include "checker/finding.h"
 #include "checker/spec/spec.h"
 #include "protocol/base/fetch.h"
 

@@ -23,7 +23,7 @@ struct work {
 static enum judgement judge_tried(struct work *work, uint32_t count)
 {
     struct budget *budget = work->history->budget;
-    struct finding finding = {0};
+    struct judge_finding finding = {0};
     work->part.operations = work->tried;
     work->part.count = count;
     uint64_t readings_max = budget->readings_max;
@@ -90,7 +90,7 @@ static enum judgement judge_kept(struct work *work)
 
 /* The first position by which it was impossible; FOREIGN_OPEN if that would take too long.  A method may have looked further than the answers that it
  * names, so these are where to look first. */
-static uint32_t find_end(struct work *work, const struct finding *finding)
+static uint32_t find_end(struct work *work, const struct judge_finding *finding)
 {
     uint32_t holds = finding->proved_until == 0 ? 0 : finding->proved_until - 1, violated = holds + 1;
     for (uint32_t i = 0; i < finding->operation_count; i++) {
@@ -113,7 +113,7 @@ static uint32_t find_end(struct work *work, const struct finding *finding)
     return judgement == JUDGEMENT_UNKNOWN ? FOREIGN_OPEN : violated;
 }
 
-static bool is_named(const struct finding *finding, uint32_t operation)
+static bool is_named(const struct judge_finding *finding, uint32_t operation)
 {
     for (uint32_t i = 0; i < finding->operation_count; i++) {
         if (finding->operations[i] == operation) {
@@ -124,7 +124,7 @@ static bool is_named(const struct finding *finding, uint32_t operation)
 }
 
 /* Reads, or updates, as indices of `all`, those that may be missed last first: what the finding names, then the latest. */
-static uint32_t *list_candidates(const struct work *work, const struct finding *finding, bool are_reads,
+static uint32_t *list_candidates(const struct work *work, const struct judge_finding *finding, bool are_reads,
                                  uint32_t *count)
 {
     uint32_t *candidates = g_new(uint32_t, work->count + 1);
@@ -171,7 +171,7 @@ static uint32_t find_needed(struct work *work, const uint32_t *candidates, uint3
 }
 
 /* Sets free as many reads, or updates, as possible.  False if more than can be told have to stay. */
-static bool find_smallest(struct work *work, const struct finding *finding, bool are_reads, uint32_t *kept)
+static bool find_smallest(struct work *work, const struct judge_finding *finding, bool are_reads, uint32_t *kept)
 {
     uint32_t most;
     uint32_t *candidates = list_candidates(work, finding, are_reads, &most);
@@ -198,14 +198,14 @@ static void list_kept(const struct work *work, struct excerpt *excerpt)
     }
 }
 
-static void take_finding(const struct finding *finding, struct excerpt *excerpt)
+static void take_finding(const struct judge_finding *finding, struct excerpt *excerpt)
 {
     excerpt->count = MIN(finding->operation_count, EXCERPT_OPERATIONS_MAX);
     memcpy(excerpt->operations, finding->operations, excerpt->count * sizeof *excerpt->operations);
 }
 
 /* Whether the last answer that a finding names is the wrong one. */
-static bool ends_there(const struct work *work, const struct finding *finding)
+static bool ends_there(const struct work *work, const struct judge_finding *finding)
 {
     for (uint32_t i = 0; i < finding->operation_count; i++) {
         if (work->told[finding->operations[i]].returned == work->until) {
@@ -216,7 +216,7 @@ static bool ends_there(const struct work *work, const struct finding *finding)
 }
 
 /* First the reads, among all updates; then updates, which is the harder, the more of them are free. */
-static void find_excerpt(struct work *work, const struct finding *finding, struct excerpt *excerpt)
+static void find_excerpt(struct work *work, const struct judge_finding *finding, struct excerpt *excerpt)
 {
     uint32_t kept = 0;
     for (uint32_t i = 0; i < work->count; i++) {
@@ -308,7 +308,7 @@ static void find_allowed(struct work *work, struct excerpt *excerpt)
 
 /* ---- all of it ------------------------------------------------------------------------------------------------ */
 
-static bool begin(struct work *work, struct verdict_on_history *verdict, const struct finding *finding)
+static bool begin(struct work *work, struct verdict_on_history *verdict, const struct judge_finding *finding)
 {
     struct foreign_history *history = verdict->history;
     struct budget *budget = history->budget;
@@ -357,7 +357,7 @@ static void find_order(struct work *work, struct excerpt *excerpt)
     }
 }
 
-void excerpt_find(struct verdict_on_history *verdict, const struct finding *finding, bool wants_order,
+void excerpt_find(struct verdict_on_history *verdict, const struct judge_finding *finding, bool wants_order,
                   struct excerpt *excerpt)
 {
     struct work work;

@@ -32,7 +32,7 @@ struct excerpt {
 };
 
 /* Of a finding that is violated, or allowed though it is not linearizable. */
-void excerpt_find(struct verdict_on_history *verdict, const struct finding *finding, bool wants_order,
+void excerpt_find(struct verdict_on_history *verdict, const struct judge_finding *finding, bool wants_order,
                   struct excerpt *excerpt);
 void excerpt_free(struct excerpt *excerpt);
 

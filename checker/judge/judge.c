@@ -19,7 +19,7 @@ const char *judge_allowance(enum promise promise)
                                          : "not linearizable, but ZooKeeper allows it";
 }
 
-void finding_blame(struct finding *finding, uint32_t operation)
+void judge_blame(struct judge_finding *finding, uint32_t operation)
 {
     uint32_t at = finding->operation_count;
     for (uint32_t i = 0; i < finding->operation_count; i++) {
@@ -101,10 +101,10 @@ static const char *limit_reached(const struct budget *budget)
                                     : NULL;
 }
 
-bool judge_part(const struct part *part, struct finding *finding)
+bool judge_part(const struct part *part, struct judge_finding *finding)
 {
     struct budget *budget = part->history->budget;
-    *finding = (struct finding){.key = part->key, .checked = part->count};
+    *finding = (struct judge_finding){.key = part->key, .checked = part->count};
     for (size_t i = 0; i < G_N_ELEMENTS(methods) && limit_reached(budget) == NULL && !methods[i](part, finding); i++) {
     }
     if (finding->judgement == JUDGEMENT_UNKNOWN) {
@@ -176,14 +176,14 @@ static void judge_by_parts(struct verdict_on_history *verdict, value_t initial)
 static void allow(struct verdict_on_history *verdict)
 {
     for (size_t i = 0; i < verdict->finding_count; i++) {
-        struct finding *finding = &verdict->findings[i];
+        struct judge_finding *finding = &verdict->findings[i];
         finding->is_allowed = finding->judgement == JUDGEMENT_VIOLATED;
         finding->judgement = JUDGEMENT_HOLDS;
     }
 }
 
 /* One finding about all keys takes the place of those about each. */
-static void replace_findings(struct verdict_on_history *verdict, const struct finding *finding)
+static void replace_findings(struct verdict_on_history *verdict, const struct judge_finding *finding)
 {
     struct budget *budget = verdict->history->budget;
     budget_free(budget, verdict->findings, verdict->finding_count, sizeof *verdict->findings);
@@ -196,7 +196,7 @@ static void replace_findings(struct verdict_on_history *verdict, const struct fi
 
 /* All keys together: a session may not go back from one to another either.  False where the method has nothing to say. */
 static bool judge_together(struct verdict_on_history *verdict, value_t initial, method_judge *method,
-                           struct finding *finding)
+                           struct judge_finding *finding)
 {
     struct foreign_history *history = verdict->history;
     uint32_t *operations = budget_array(history->budget, history->count, sizeof *operations);
@@ -206,14 +206,14 @@ static bool judge_together(struct verdict_on_history *verdict, value_t initial, 
             operations[part.count++] = i;
         }
     }
-    *finding = (struct finding){.key = FOREIGN_NO_KEY, .checked = part.count};
+    *finding = (struct judge_finding){.key = FOREIGN_NO_KEY, .checked = part.count};
     bool is_made_for_it = operations != NULL && method(&part, finding);
     budget_free(history->budget, operations, history->count, sizeof *operations);
     return is_made_for_it;
 }
 
 /* What holds lets the findings about each key stand, as old reads. */
-static void conclude_together(struct verdict_on_history *verdict, const struct finding *finding)
+static void conclude_together(struct verdict_on_history *verdict, const struct judge_finding *finding)
 {
     verdict->judgement = finding->judgement;
     if (finding->judgement == JUDGEMENT_HOLDS) {
@@ -244,13 +244,13 @@ static bool is_decided_by_parts(struct verdict_on_history *verdict, value_t init
 static void judge_sessions(struct verdict_on_history *verdict, value_t initial)
 {
     struct budget *budget = verdict->history->budget;
-    struct finding finding;
+    struct judge_finding finding;
     budget->readings_max = budget->readings + SHORT_LOOK + sessions_readings(verdict->history);
     judge_together(verdict, initial, method_sessions, &finding);
     budget->readings_max = UINT64_MAX;
     budget->is_out_of_time = false;
     if (finding.judgement != JUDGEMENT_HOLDS && !budget->is_out_of_memory) {
-        struct finding of_one;
+        struct judge_finding of_one;
         bool is_found = judge_together(verdict, initial, method_znodes, &of_one);
         if (is_found) {
             finding = of_one;
@@ -279,7 +279,7 @@ static bool has_waiting_requests(const struct foreign_history *history)
 
 static void judge_in_sequence(struct verdict_on_history *verdict, value_t initial)
 {
-    struct finding finding;
+    struct judge_finding finding;
     judge_together(verdict, initial, method_sequential, &finding);
     conclude_together(verdict, &finding);
 }
@@ -302,7 +302,7 @@ static void judge_weaker(struct verdict_on_history *verdict, value_t initial,
 
 static void judge_for_zookeeper(struct verdict_on_history *verdict, value_t initial)
 {
-    struct finding finding;
+    struct judge_finding finding;
     if (judge_together(verdict, initial, method_watches, &finding)) {
         conclude_together(verdict, &finding);
     } else {

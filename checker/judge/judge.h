@@ -37,8 +37,8 @@ struct verdict_on_history {
     enum promise promise;
     value_t initial; /* state, or VALUE_ANY */
     enum judgement judgement;
-    const char *reason;       /* of `unknown`, in general; NULL if the findings say it */
-    struct finding *findings; /* by key, as keys first occur; one without keys */
+    const char *reason;             /* of `unknown`, in general; NULL if the findings say it */
+    struct judge_finding *findings; /* by key, as keys first occur; one without keys */
     size_t finding_count;
     double read_seconds, judged_seconds; /* of the processor */
 };

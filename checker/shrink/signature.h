@@ -1,20 +1,18 @@
-/* signature.h -- When two violations are the same one: the guarantee, and the shape of its explanation.
+/* signature.h -- When two violations are the same one: the guarantee, the check that failed, and its variant if it has one.
  *
- * The shape is the sentence that the explanation begins with, without its numbers, paths and texts: what went wrong, not to whom.
- *   ephemeral-lifetime: An ephemeral znode of session # is seen after that session was closed.
+ *   total-order: skipped-delivery
+ *   no-crash: node-crash (echo.c:#: divides by zero)
  */
 #ifndef CHECKER_SHRINK_SIGNATURE_H
 #define CHECKER_SHRINK_SIGNATURE_H
 
-#include <glib.h>
+#include "checker/finding.h"
 
-#include "sim/record/record.h"
-
-/* Of a verdict, in a new string. */
+/* Of a violated verdict after check_all(), in a new string. */
 char *signature_of(const struct record *record, const struct verdict_row *verdict);
 
-/* The verdict about a guarantee if it is violated; of any guarantee, the first, if the name is NULL; NULL without one. */
-const struct verdict_row *violation_of(const struct record *record, const char *guarantee);
+/* Its headline without numbers, paths and quoted texts, in a new string: what went wrong, not to whom. */
+char *signature_sentence(const struct record *record, const struct verdict_row *verdict);
 
 /* Whether some verdict of the record is a violation with that signature. */
 bool has_signature(const struct record *record, const char *signature);

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "checker/guarantee.h"
+#include "checker/passes/check_all.h"
 #include "sim/cmd/check_foreign.h"
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/expect/expect.h"

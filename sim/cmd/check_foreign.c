@@ -125,8 +125,8 @@ static void add_json_operation(GString *out, const struct foreign_history *histo
 }
 
 /* What the excerpt says, and for those behind the last one that is told: what the method found. */
-static void add_json_operations(GString *out, const struct foreign_history *history, const struct finding *finding,
-                                const struct excerpt *excerpt)
+static void add_json_operations(GString *out, const struct foreign_history *history,
+                                const struct judge_finding *finding, const struct excerpt *excerpt)
 {
     bool is_told = excerpt != NULL && excerpt->count > 0;
     uint32_t count = is_told ? excerpt->count : finding->operation_count;
@@ -144,7 +144,7 @@ static void add_json_operations(GString *out, const struct foreign_history *hist
     }
 }
 
-static void add_json_finding(GString *out, const struct foreign_history *history, const struct finding *finding,
+static void add_json_finding(GString *out, const struct foreign_history *history, const struct judge_finding *finding,
                              const struct excerpt *excerpt)
 {
     json_object(out, NULL);

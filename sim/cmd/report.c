@@ -2,12 +2,12 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "checker/guarantee.h"
+#include "checker/passes/check_all.h"
 #include "sim/cmd/cli/command.h"
+#include "sim/cmd/cli/recorded.h"
 #include "sim/cmd/render/page/page.h"
 #include "sim/cmd/render/page/page_data.h"
-#include "sim/cmd/cli/recorded.h"
-#include "sim/cmd/render/story.h"
+#include "sim/cmd/render/page/story_file.h"
 #include "sim/store/store.h"
 #include "sim/words/output_file.h"
 

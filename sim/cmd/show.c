@@ -4,13 +4,13 @@
 #include "checker/guarantee.h"
 #include "checker/judge/formats/write.h"
 #include "checker/judge/recorded.h"
+#include "checker/passes/check_all.h"
 #include "checker/passes/rules/rules.h"
 #include "sim/cmd/cli/command.h"
+#include "sim/cmd/cli/recorded.h"
+#include "sim/cmd/cli/terminal.h"
 #include "sim/cmd/render/diagram/diagram.h"
 #include "sim/cmd/render/page/page_words.h"
-#include "sim/cmd/cli/recorded.h"
-#include "sim/cmd/shrink/shrink.h"
-#include "sim/cmd/cli/terminal.h"
 #include "sim/store/store.h"
 #include "sim/words/output_file.h"
 
@@ -76,7 +76,7 @@ static bool check_svg(const char *path, GError **error)
 
 static struct diagram *slide_of(const struct record *record, GError **error)
 {
-    const struct verdict_row *violation = shrink_violation_to_keep(record, NULL);
+    const struct verdict_row *violation = main_violation(record, NULL);
     if (violation == NULL) {
         g_set_error(error, COMMAND_ERROR, 0, "--violation: no guarantee is violated in this history");
         return NULL;
@@ -91,7 +91,7 @@ static struct diagram *diagram_of(const struct record *record, const struct show
     if (texts->violation) {
         return slide_of(record, error);
     }
-    if (texts->from == NULL && shrink_violation_to_keep(record, NULL) != NULL) {
+    if (texts->from == NULL && main_violation(record, NULL) != NULL) {
         g_array_free(page_moments(record, &choice.keep_ns), TRUE);
     }
     return diagram_new(record, &choice, error);
@@ -217,6 +217,8 @@ static int show_file(const char *path, const struct show_texts *texts)
     }
     if (record->verdicts->len == 0) { /* it was stopped half way */
         check_all(record);
+    } else if (texts->export == NULL && !texts->timeline) {
+        check_restore_findings(record);
     }
     int status = texts->export != NULL ? export_events(record, texts->export)
                  : texts->timeline     ? print_timeline(record, &choice)

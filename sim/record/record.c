@@ -31,6 +31,7 @@ struct record *record_new(void)
     record->disks = g_array_new(FALSE, FALSE, sizeof(struct disk_row));
     record->faults = g_array_new(FALSE, FALSE, sizeof(struct fault_row));
     record->verdicts = g_array_new(FALSE, FALSE, sizeof(struct verdict_row));
+    record->findings = g_ptr_array_new();
     record->warnings = g_array_new(FALSE, FALSE, sizeof(struct warning_row));
     record->words = g_array_new(FALSE, FALSE, sizeof(struct word_row));
     record->pool = g_byte_array_new();
@@ -57,6 +58,7 @@ void record_free(struct record *record)
     g_array_free(record->disks, TRUE);
     g_array_free(record->faults, TRUE);
     g_array_free(record->verdicts, TRUE);
+    g_ptr_array_free(record->findings, TRUE);
     g_array_free(record->warnings, TRUE);
     g_array_free(record->words, TRUE);
     g_byte_array_free(record->pool, TRUE);
@@ -79,6 +81,7 @@ void record_reset(struct record *record)
     g_array_set_size(record->disks, 0);
     g_array_set_size(record->faults, 0);
     g_array_set_size(record->verdicts, 0);
+    g_ptr_array_set_size(record->findings, 0);
     g_array_set_size(record->warnings, 0);
     g_array_set_size(record->words, 0);
     g_byte_array_set_size(record->pool, 0);

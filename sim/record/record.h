@@ -230,6 +230,7 @@ struct record {
     GArray *disks;
     GArray *faults;
     GArray *verdicts;
+    GPtrArray *findings; /* of violated verdicts, never stored; the checker fills it and sets its free function */
     GArray *warnings;
     GArray *words;
     GByteArray *pool;

@@ -12,6 +12,7 @@
 #include "checker/guarantee.h"
 #include "checker/history/history.h"
 #include "checker/judge/judge.h"
+#include "checker/passes/check_all.h"
 #include "checker/shrink/signature.h"
 #include "protocol/base/ensure.h"
 #include "protocol/flaw.h"

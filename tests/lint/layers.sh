@@ -1,9 +1,19 @@
 #!/usr/bin/env bash
 # tests/lint/layers.sh: which folder may include which.  A row is a folder and what it may include besides itself and protocol/; the
-# folders stand from the bottom to the top floor.  Prints each include that runs against the arrows, and each folder without a row.
+# folders stand from the bottom to the top floor.  Prints each include that runs against the arrows, each folder without a row,
+# and each cycle in the table itself.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[ch]' | xargs grep -Ho '^#include "[^"]*"' | awk -F'[:"]' '
+    function visit(folder, path,    count, below, i) {
+        if (state[folder] == "open") print "tests/lint/layers.sh allows a cycle: " path
+        if (state[folder] != "") return
+        state[folder] = "open"
+        count = folder in may ? split(may[folder], below, " ") : 0
+        for (i = 1; i <= count; i++) if (below[i] != folder) visit(below[i], path " -> " below[i])
+        state[folder] = "done"
+    }
+    END { for (row in may) visit(row, row) }
     BEGIN {
         sim = "sim/words sim/record sim/world"
         may["sim/addresses"] = may["sim/words"] = may["sim/record"] = ""
@@ -23,17 +33,17 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
         may["sim/live/proxy"] = may["sim/store"] " sim/store sim/live/io sim/live/tap"
 
         may["checker/spec"] = "sim/record"
-        may["checker"] = "sim/record checker/history"
+        may["checker"] = "sim/record"
         may["checker/history"] = "checker checker/spec sim/record sim/world"
         pass = may["checker/history"] " checker/history"
-        may["checker/passes/servers"] = may["checker/passes/clients"] = may["checker/passes/applications"] = pass
+        may["checker/passes"] = may["checker/passes/servers"] = may["checker/passes/clients"] = may["checker/passes/applications"] = pass
         may["checker/passes/recipe_conformance"] = may["checker/passes/self"] = pass
         may["checker/judge/history"] = "sim/words"
         may["checker/judge/formats"] = may["checker/judge/models"] = "checker/judge/history sim/words"
         may["checker/judge/methods"] = "checker/judge/history checker/judge/models"
         may["checker/judge"] = may["checker/judge/formats"] " checker/judge/models checker/judge/formats checker/judge/methods checker checker/history sim/record"
         may["checker/passes/rules"] = pass " checker/judge checker/judge/history checker/judge/models sim/words"
-        may["checker/shrink"] = run
+        may["checker/shrink"] = run " checker"
         may["checker/explore/store"] = "sim/addresses"
         may["checker/explore/monitors"] = "checker checker/history checker/passes/rules sim/record"
         may["checker/explore/space"] = run " checker/explore/store checker/explore/monitors"
@@ -42,9 +52,9 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
         # Of sim/cmd; these may include all of the above, too.
         may["sim/cmd/cli"] = may["sim/cmd/expect"] = ""
         may["sim/cmd/render/diagram"] = "sim/cmd/cli"
-        may["sim/cmd/render/page"] = "sim/cmd/cli sim/cmd/render/diagram sim/cmd/render sim/cmd/shrink"
-        may["sim/cmd/render"] = "sim/cmd/cli sim/cmd/render/diagram sim/cmd/render/page"
-        command = may["sim/cmd/render"] " sim/cmd/render sim/cmd/expect"
+        may["sim/cmd/render/page"] = "sim/cmd/cli sim/cmd/render/diagram sim/cmd/render"
+        may["sim/cmd/render"] = "sim/cmd/cli sim/cmd/render/diagram"
+        command = may["sim/cmd/render"] " sim/cmd/render sim/cmd/render/page sim/cmd/expect"
         may["sim/cmd/plot"] = may["sim/cmd/explore"] = command
         may["sim/cmd/bench"] = may["sim/cmd/shrink"] = command " sim/cmd/plot"
         may["sim/cmd/debug"] = may["sim/cmd/labs"] = may["sim/cmd/sweep"] = command " sim/cmd/shrink"

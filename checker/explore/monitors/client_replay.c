@@ -158,9 +158,7 @@ static void report(struct client_state *client, const struct history *history)
     for (size_t i = 0; i < ARRAY_LENGTH(judged); i++) {
         const struct report *found = &history->reports[judged[i]];
         if (found->violations > 0) {
-            const char *end = strchr(found->story->str, '\n');
-            int length = end == NULL ? (int)found->story->len : (int)(end - found->story->str);
-            verdict_report(client->verdict, client->config, judged[i], "%.*s", length, found->story->str);
+            verdict_report(client->verdict, client->config, judged[i], "%s", finding_headline(found->finding));
         }
     }
 }

@@ -42,7 +42,7 @@ struct zone {
 
 struct chains {
     const struct part *part;
-    struct finding *finding;
+    struct judge_finding *finding;
     struct budget *budget;
     struct value_map index_of;
     struct held *held;
@@ -102,7 +102,7 @@ static bool violated(struct chains *chains, const char *reason, const uint32_t *
     chains->finding->reason = reason;
     for (size_t i = 0; i < count; i++) {
         if (operations[i] < BEGINNING) {
-            finding_blame(chains->finding, chains->part->operations[operations[i]]);
+            judge_blame(chains->finding, chains->part->operations[operations[i]]);
         }
     }
     return false;
@@ -353,7 +353,7 @@ static bool compare_all(struct chains *chains)
     return true;
 }
 
-bool method_chains(const struct part *part, struct finding *finding)
+bool method_chains(const struct part *part, struct judge_finding *finding)
 {
     if (!part->model->model->is_register) {
         return false;
@@ -362,7 +362,7 @@ bool method_chains(const struct part *part, struct finding *finding)
     struct chains chains = {
         .part = part, .finding = finding, .budget = budget, .may_repeat = part->initial == VALUE_ANY};
     value_map_init(&chains.index_of, budget, part->count / 2);
-    struct finding before = *finding;
+    struct judge_finding before = *finding;
     bool is_mine = add_writers(&chains);
     if (is_mine) {
         finding->method = "chains";

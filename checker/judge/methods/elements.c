@@ -20,7 +20,7 @@ struct shown {
 
 struct elements {
     const struct part *part;
-    struct finding *finding;
+    struct judge_finding *finding;
     struct budget *budget;
     const struct values *values;
     struct value_map adder_of; /* by element: its operation */
@@ -34,9 +34,9 @@ static bool violated(struct elements *elements, const char *reason, uint32_t one
 {
     elements->finding->judgement = JUDGEMENT_VIOLATED;
     elements->finding->reason = reason;
-    finding_blame(elements->finding, elements->part->operations[one]);
+    judge_blame(elements->finding, elements->part->operations[one]);
     if (other != NONE) {
-        finding_blame(elements->finding, elements->part->operations[other]);
+        judge_blame(elements->finding, elements->part->operations[other]);
     }
     return false;
 }
@@ -152,7 +152,7 @@ static void add_adders(struct elements *elements, const struct gates *gates, uin
     }
 }
 
-bool method_elements(const struct part *part, struct finding *finding)
+bool method_elements(const struct part *part, struct judge_finding *finding)
 {
     if (part->model->model != &model_set || part->initial != part->model->model->initial(&part->history->values)) {
         return false;

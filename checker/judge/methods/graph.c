@@ -239,7 +239,7 @@ static bool find_short_ring(struct way *way, unsigned kinds, unsigned once, stru
 }
 
 /* Names the operations of a short ring; false if there is none with only one edge of the kind `once`. */
-static bool blame_ring(struct graph *graph, unsigned kinds, unsigned once, struct finding *finding)
+static bool blame_ring(struct graph *graph, unsigned kinds, unsigned once, struct judge_finding *finding)
 {
     struct budget *budget = graph->budget;
     struct way way = {.graph = graph};
@@ -252,7 +252,7 @@ static bool blame_ring(struct graph *graph, unsigned kinds, unsigned once, struc
         find_way(&way, closing.to, closing.from, kinds);
         for (uint32_t node = closing.from;; node = way.from[node] - 1) {
             if (node < graph->part->count) {
-                finding_blame(finding, graph->part->operations[node]);
+                judge_blame(finding, graph->part->operations[node]);
             }
             if (node == closing.to) {
                 break;
@@ -287,7 +287,7 @@ static const struct {
      "and because of real time"},
 };
 
-bool graph_judge(struct graph *graph, struct finding *finding)
+bool graph_judge(struct graph *graph, struct judge_finding *finding)
 {
     unsigned all = EDGE_WRITE | EDGE_READ | EDGE_MISSED | EDGE_TIME;
     if (!seal(graph) || !find_rings(graph, all)) {

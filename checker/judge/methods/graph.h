@@ -45,6 +45,6 @@ void graph_add_edge(struct graph *graph, uint32_t from, uint32_t to, enum edge_k
 void graph_add_time(struct graph *graph);
 
 /* Whether there is a ring.  If so, the finding says which anomaly it is, the mildest edges first, and names the operations of a short one. */
-bool graph_judge(struct graph *graph, struct finding *finding);
+bool graph_judge(struct graph *graph, struct judge_finding *finding);
 
 #endif

@@ -34,7 +34,7 @@ struct list {
 
 struct lists {
     const struct part *part;
-    struct finding *finding;
+    struct judge_finding *finding;
     struct budget *budget;
     struct values *values;
     struct value_map list_of, appended_of, failed; /* by key; by [key element]; failed: the operation of the history */
@@ -50,10 +50,10 @@ static bool violated(struct lists *lists, const char *reason, uint32_t one, uint
     lists->finding->judgement = JUDGEMENT_VIOLATED;
     lists->finding->reason = reason;
     if (one != NONE) {
-        finding_blame(lists->finding, lists->part->operations[one]);
+        judge_blame(lists->finding, lists->part->operations[one]);
     }
     if (other != NONE) {
-        finding_blame(lists->finding, lists->part->operations[other]);
+        judge_blame(lists->finding, lists->part->operations[other]);
     }
     return false;
 }
@@ -182,7 +182,7 @@ static bool blame_unknown(struct lists *lists, const struct list *list, value_t 
 {
     uint32_t failed = value_map_find(&lists->failed, element_of(lists, list->key, element), NONE);
     if (failed != NONE) {
-        finding_blame(lists->finding, failed);
+        judge_blame(lists->finding, failed);
         return violated(lists, "G1a: a transaction read what a failed transaction had appended", list->reader, NONE);
     }
     return violated(lists, "an element was read that no transaction had appended", list->reader, NONE);
@@ -355,7 +355,7 @@ static void add_unseen(struct lists *lists)
     budget_free(lists->budget, happened, lists->part->count, sizeof *happened);
 }
 
-bool method_lists(const struct part *part, struct finding *finding)
+bool method_lists(const struct part *part, struct judge_finding *finding)
 {
     if (part->model->model != &model_list_append || part->initial != VALUE_NIL) {
         return false;

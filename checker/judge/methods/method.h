@@ -26,7 +26,7 @@ struct part {
 
 #define FINDING_OPERATIONS_MAX 12U
 
-struct finding {
+struct judge_finding {
     enum judgement judgement;
     bool is_allowed; /* it holds, and what is told is an old read, which the promise allows */
     uint32_t key;
@@ -40,7 +40,7 @@ struct finding {
 };
 
 /* False when the method is not made for this part; then the finding is as it was. */
-typedef bool method_judge(const struct part *part, struct finding *finding);
+typedef bool method_judge(const struct part *part, struct judge_finding *finding);
 
 method_judge method_chains;   /* chains.c: registers in which no value is written twice */
 method_judge method_stale;    /* stale.c: registers, violations only: false without one */
@@ -77,6 +77,6 @@ uint32_t sessions_order(const struct part *part, uint32_t *order);
 uint32_t part_leave_out_unseen(const struct part *part, uint32_t *kept);
 
 /* Adds one of history->operations to what is told, unless it is there already. */
-void finding_blame(struct finding *finding, uint32_t operation);
+void judge_blame(struct judge_finding *finding, uint32_t operation);
 
 #endif

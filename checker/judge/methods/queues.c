@@ -49,7 +49,7 @@ struct stay {
 
 struct queue {
     const struct part *part;
-    struct finding *finding;
+    struct judge_finding *finding;
     struct values *values;
     struct budget *budget;
     struct value_map index_of;
@@ -88,7 +88,7 @@ static uint64_t returned_at(const struct queue *queue, uint32_t index)
 static void blame(const struct queue *queue, uint32_t index)
 {
     if (index != NOBODY) {
-        finding_blame(queue->finding, queue->part->operations[index]);
+        judge_blame(queue->finding, queue->part->operations[index]);
     }
 }
 
@@ -428,14 +428,14 @@ static void queue_end(struct queue *queue)
     }
 }
 
-bool method_queues(const struct part *part, struct finding *finding)
+bool method_queues(const struct part *part, struct judge_finding *finding)
 {
     struct queue queue = {
         .part = part, .finding = finding, .values = &part->history->values, .budget = part->history->budget};
     if (!part->model->model->is_fifo || part->initial != part->model->model->initial(queue.values)) {
         return false;
     }
-    struct finding before = *finding;
+    struct judge_finding before = *finding;
     bool is_mine = queue_begin(&queue) && add_enqueues(&queue);
     if (is_mine) {
         bool holds = has_order(&queue, &is_mine);

@@ -172,16 +172,16 @@ uint32_t search_order(const struct part *part, uint32_t *order)
 /* ---- the verdict -------------------------------------------------------------------------------------------- */
 
 /* What returns at the step that nobody got past. */
-static void blame(const struct order_search *search, struct finding *finding)
+static void blame(const struct order_search *search, struct judge_finding *finding)
 {
     const struct walk_step *step = &search->walk.steps[search->furthest];
     const struct part *part = search->part;
     const struct foreign_operation *returning = part_operation(part, step->returning);
     finding->proved_until = returning->returned;
-    finding_blame(finding, part->operations[step->returning]);
+    judge_blame(finding, part->operations[step->returning]);
 }
 
-static void search_part(const struct part *part, struct finding *finding)
+static void search_part(const struct part *part, struct judge_finding *finding)
 {
     struct order_search search;
     if (!search_begin(&search, part)) {
@@ -197,7 +197,7 @@ static void search_part(const struct part *part, struct finding *finding)
     search_end(&search);
 }
 
-bool method_search(const struct part *part, struct finding *finding)
+bool method_search(const struct part *part, struct judge_finding *finding)
 {
     struct budget *budget = part->history->budget;
     struct part seen = *part;

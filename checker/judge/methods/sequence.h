@@ -69,9 +69,9 @@ bool sequence_begin(struct sequence *sequence, const struct part *part);
 void sequence_end(struct sequence *sequence);
 
 /* Fills `before`.  False if an operation would have to come before itself; then `finding` names those that show it. */
-bool sequence_find_before(struct sequence *sequence, struct finding *finding);
+bool sequence_find_before(struct sequence *sequence, struct judge_finding *finding);
 
 /* After sequence_find_before() has found a part impossible: names operations that are impossible by themselves, and none of which can be missed. */
-void sequence_name_fewest(const struct part *part, struct finding *finding);
+void sequence_name_fewest(const struct part *part, struct judge_finding *finding);
 
 #endif

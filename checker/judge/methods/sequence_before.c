@@ -16,7 +16,7 @@
 
 struct closing {
     struct sequence *sequence;
-    struct finding *finding;
+    struct judge_finding *finding;
     uint32_t *changed, *looked; /* by number: at which turn what comes before it grew, and when that was looked at */
     uint32_t turn;
     bool is_impossible;
@@ -26,7 +26,7 @@ static void blame(struct closing *closing, uint32_t number)
 {
     const struct sequence *sequence = closing->sequence;
     if (number < sequence->count) {
-        finding_blame(closing->finding, sequence->part->operations[sequence->operations[number]]);
+        judge_blame(closing->finding, sequence->part->operations[sequence->operations[number]]);
     }
 }
 
@@ -172,7 +172,7 @@ static bool close_all(struct closing *closing)
     return !closing->is_impossible;
 }
 
-bool sequence_find_before(struct sequence *sequence, struct finding *finding)
+bool sequence_find_before(struct sequence *sequence, struct judge_finding *finding)
 {
     struct budget *budget = sequence->budget;
     struct closing closing = {.sequence = sequence, .finding = finding};

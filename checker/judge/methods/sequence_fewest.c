@@ -53,7 +53,7 @@ static bool is_impossible(struct striking *striking)
     if (operations != NULL) {
         struct part part = *striking->part;
         struct sequence sequence;
-        struct finding unused = {0};
+        struct judge_finding unused = {0};
         part.operations = operations;
         part.count = striking->tried_count;
         is_possible = !sequence_begin(&sequence, &part) || sequence_find_before(&sequence, &unused);
@@ -99,7 +99,7 @@ static void strike_all(struct striking *striking)
     }
 }
 
-void sequence_name_fewest(const struct part *part, struct finding *finding)
+void sequence_name_fewest(const struct part *part, struct judge_finding *finding)
 {
     struct budget *budget = part->history->budget;
     struct striking striking = {.part = part, .budget = budget, .kept_count = part->count};
@@ -119,7 +119,7 @@ void sequence_name_fewest(const struct part *part, struct finding *finding)
     if (striking.kept != NULL && striking.kept_count <= FINDING_OPERATIONS_MAX) {
         finding->operation_count = 0;
         for (uint32_t i = 0; i < striking.kept_count; i++) {
-            finding_blame(finding, part->operations[striking.kept[i]]);
+            judge_blame(finding, part->operations[striking.kept[i]]);
         }
     }
     budget_free(budget, striking.kept, part->count, sizeof *striking.kept);

@@ -286,7 +286,7 @@ static void end(struct search *search)
     sequence_end(&search->sequence);
 }
 
-static enum judgement judge(struct search *search, struct finding *finding)
+static enum judgement judge(struct search *search, struct judge_finding *finding)
 {
     struct budget *budget = search->sequence.budget;
     if (!sequence_find_before(&search->sequence, finding)) {
@@ -297,12 +297,12 @@ static enum judgement judge(struct search *search, struct finding *finding)
         return JUDGEMENT_HOLDS;
     }
     if (search->stuck != NONE) {
-        finding_blame(finding, search->sequence.part->operations[search->sequence.operations[search->stuck]]);
+        judge_blame(finding, search->sequence.part->operations[search->sequence.operations[search->stuck]]);
     }
     return budget->is_out_of_memory || budget->is_out_of_time ? JUDGEMENT_UNKNOWN : JUDGEMENT_VIOLATED;
 }
 
-bool method_sequential(const struct part *part, struct finding *finding)
+bool method_sequential(const struct part *part, struct judge_finding *finding)
 {
     struct search search;
     finding->method = "sequential";

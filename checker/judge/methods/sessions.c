@@ -95,22 +95,22 @@ static bool find_order(struct session_search *search)
 /* ---- the verdict ---------------------------------------------------------------------------------------------- */
 
 /* The answer that nobody got past, and what its session had done before. */
-static void blame(const struct session_search *search, struct finding *finding)
+static void blame(const struct session_search *search, struct judge_finding *finding)
 {
     uint32_t index = search->stuck != NONE ? search->stuck : search->by_return[search->furthest];
     const struct session *session = &search->sessions[operation_at(search, index)->process];
     finding->proved_until = operation_at(search, search->by_return[search->furthest])->returned;
-    finding_blame(finding, search->part->operations[index]);
+    judge_blame(finding, search->part->operations[index]);
     for (uint32_t i = session->first; i < session->end && search->order[i] < index; i++) {
         bool is_last = i + 1 == session->end || search->order[i + 1] >= index;
         if (is_last) {
-            finding_blame(finding, search->part->operations[search->order[i]]);
+            judge_blame(finding, search->part->operations[search->order[i]]);
         }
     }
 }
 
 /* False without the memory. */
-static bool search_part(const struct part *part, bool tries_all, bool *has_left_out, struct finding *finding)
+static bool search_part(const struct part *part, bool tries_all, bool *has_left_out, struct judge_finding *finding)
 {
     struct session_search search;
     bool is_ready = session_search_begin(&search, part);
@@ -131,7 +131,7 @@ static bool search_part(const struct part *part, bool tries_all, bool *has_left_
 }
 
 /* First with updates of unknown end only where they are of use at once, which is nearly always enough. */
-bool method_sessions(const struct part *part, struct finding *finding)
+bool method_sessions(const struct part *part, struct judge_finding *finding)
 {
     bool has_left_out;
     finding->method = "sessions";

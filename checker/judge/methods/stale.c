@@ -17,7 +17,7 @@ struct latest {
 
 struct glance {
     const struct part *part;
-    struct finding *finding;
+    struct judge_finding *finding;
     struct walk walk;
     uint32_t *overwriter; /* by operation: the last write of another value that was over when it began, or WALK_NONE */
     struct value_map writers; /* by value: who of its writers so far returned last */
@@ -110,7 +110,7 @@ static bool blame(struct glance *glance, const char *reason, uint32_t writer, ui
     const uint32_t operations[] = {writer, overwriter, seer};
     for (size_t i = 0; i < G_N_ELEMENTS(operations); i++) {
         if (operations[i] != WALK_NONE) {
-            finding_blame(glance->finding, glance->part->operations[operations[i]]);
+            judge_blame(glance->finding, glance->part->operations[operations[i]]);
         }
     }
     glance->finding->judgement = JUDGEMENT_VIOLATED;
@@ -156,7 +156,7 @@ static bool find_wrong(struct glance *glance)
     return false;
 }
 
-bool method_stale(const struct part *part, struct finding *finding)
+bool method_stale(const struct part *part, struct judge_finding *finding)
 {
     struct budget *budget = part->history->budget;
     struct glance glance = {.part = part, .finding = finding};

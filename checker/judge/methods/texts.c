@@ -148,7 +148,7 @@ static value_t held_behind(uint32_t writer)
 }
 
 /* False if an append was seen in two places. */
-static bool turn_read(struct texts *texts, uint32_t index, struct finding *finding)
+static bool turn_read(struct texts *texts, uint32_t index, struct judge_finding *finding)
 {
     value_t output = texts->now[index].output;
     uint32_t writer = NOBODY, twice = NOBODY;
@@ -160,8 +160,8 @@ static bool turn_read(struct texts *texts, uint32_t index, struct finding *findi
     if (twice != NOBODY) {
         finding->judgement = JUDGEMENT_VIOLATED;
         finding->reason = "an append was seen behind two different texts, but it happened only once";
-        finding_blame(finding, texts->part->operations[twice]);
-        finding_blame(finding, texts->part->operations[index]);
+        judge_blame(finding, texts->part->operations[twice]);
+        judge_blame(finding, texts->part->operations[index]);
     }
     texts->now[index].function = FUNCTION_READ;
     texts->now[index].output = held_behind(writer == NOBODY ? index : writer); /* no read is a writer */
@@ -177,7 +177,7 @@ static void turn_writer(struct texts *texts, uint32_t index)
     operation->input = before == NOBODY ? pair[1] : value_of_elements(texts->values, VALUE_KIND_LIST, pair, 2);
 }
 
-static bool turn_all(struct texts *texts, struct finding *finding)
+static bool turn_all(struct texts *texts, struct judge_finding *finding)
 {
     for (uint32_t i = 0; i < texts->part->count && !budget_is_spent(texts->budget); i++) {
         if (role_at(texts, i) == ROLE_READ && !turn_read(texts, i, finding)) {
@@ -194,7 +194,7 @@ static bool turn_all(struct texts *texts, struct finding *finding)
 
 /* ---- the verdict ------------------------------------------------------------------------------------------------- */
 
-static void judge_as_register(struct texts *texts, value_t initial, struct finding *finding)
+static void judge_as_register(struct texts *texts, value_t initial, struct judge_finding *finding)
 {
     static const struct bound_model model = {&model_register, {FUNCTION_READ, FUNCTION_WRITE, FUNCTION_CAS}};
     struct foreign_history *history = texts->part->history;
@@ -221,7 +221,7 @@ static bool has_appends(const struct texts *texts)
 }
 
 /* True if it is decided, or the budget spent. */
-static bool judge(struct texts *texts, struct finding *finding)
+static bool judge(struct texts *texts, struct judge_finding *finding)
 {
     for (uint32_t i = 0; i < texts->part->count; i++) {
         texts->places[i] = i;
@@ -244,7 +244,7 @@ static bool judge(struct texts *texts, struct finding *finding)
     return true;
 }
 
-bool method_texts(const struct part *part, struct finding *finding)
+bool method_texts(const struct part *part, struct judge_finding *finding)
 {
     if (!part->model->model->joins_texts) {
         return false;

@@ -23,7 +23,7 @@ struct version {
 
 struct versions {
     const struct part *part;
-    struct finding *finding;
+    struct judge_finding *finding;
     struct budget *budget;
     struct values *values;
     struct value_map version_of, failed; /* by [key value] */
@@ -60,9 +60,9 @@ static bool violated(struct versions *versions, const char *reason, uint32_t one
 {
     versions->finding->judgement = JUDGEMENT_VIOLATED;
     versions->finding->reason = reason;
-    finding_blame(versions->finding, versions->part->operations[one]);
+    judge_blame(versions->finding, versions->part->operations[one]);
     if (other != NONE) {
-        finding_blame(versions->finding, versions->part->operations[other]);
+        judge_blame(versions->finding, versions->part->operations[other]);
     }
     return false;
 }
@@ -155,7 +155,7 @@ static bool blame_unknown(struct versions *versions, const struct transaction_pa
 {
     uint32_t failed = value_map_find(&versions->failed, name_of(versions, read->key, read->value), NONE);
     if (failed != NONE) {
-        finding_blame(versions->finding, failed);
+        judge_blame(versions->finding, failed);
         return violated(versions, "G1a: a transaction read what a failed transaction had written", operation, NONE);
     }
     return violated(versions, "no operation wrote the value that was seen", operation, NONE);
@@ -248,14 +248,14 @@ static bool add_overwriters(struct versions *versions, uint32_t operation, const
     return true;
 }
 
-bool method_versions(const struct part *part, struct finding *finding)
+bool method_versions(const struct part *part, struct judge_finding *finding)
 {
     if (part->model->model != &model_txn_register) {
         return false;
     }
     struct budget *budget = part->history->budget;
     struct versions versions = {.part = part, .finding = finding, .budget = budget, .values = &part->history->values};
-    struct finding before_it = *finding;
+    struct judge_finding before_it = *finding;
     value_map_init(&versions.version_of, budget, 0);
     value_map_init(&versions.failed, budget, 0);
     value_map_init(&versions.first_writer, budget, 0);

@@ -84,7 +84,7 @@ static void take_event(struct watches *watches, const struct foreign_operation *
 }
 
 /* False if the answer shows a change that its session watched and had not heard of. */
-static bool take_answer(struct watches *watches, enum kind kind, uint32_t index, struct finding *finding)
+static bool take_answer(struct watches *watches, enum kind kind, uint32_t index, struct judge_finding *finding)
 {
     const struct foreign_operation *read = part_operation(watches->part, index);
     struct watch *watch = watch_at(watches, read, kind == KIND_CHILDREN);
@@ -92,8 +92,8 @@ static bool take_answer(struct watches *watches, enum kind kind, uint32_t index,
     if (watch->seen != VALUE_NONE && watch->seen != seen) {
         finding->judgement = JUDGEMENT_VIOLATED;
         finding->reason = "the session saw a change before the event that it had asked for";
-        finding_blame(finding, watches->part->operations[watch->operation]);
-        finding_blame(finding, watches->part->operations[index]);
+        judge_blame(finding, watches->part->operations[watch->operation]);
+        judge_blame(finding, watches->part->operations[index]);
         return false;
     }
     bool is_there = value_kind(watches->values, read->output) == VALUE_KIND_LIST ||
@@ -115,7 +115,7 @@ static int compare_answers(const void *left, const void *right)
 }
 
 /* All answers and events as they came. */
-static bool follow(struct watches *watches, struct answer *answers, struct finding *finding)
+static bool follow(struct watches *watches, struct answer *answers, struct judge_finding *finding)
 {
     uint32_t count = 0;
     for (uint32_t i = 0; i < watches->part->count; i++) {
@@ -137,7 +137,7 @@ static bool follow(struct watches *watches, struct answer *answers, struct findi
     return false;
 }
 
-bool method_watches(const struct part *part, struct finding *finding)
+bool method_watches(const struct part *part, struct judge_finding *finding)
 {
     struct foreign_history *history = part->history;
     struct watches watches = {.part = part, .values = &history->values, .budget = history->budget};

@@ -310,7 +310,7 @@ static GArray *gather(struct znodes *znodes, value_t path, const GArray *indices
 
 /* True if the znode's own requests have no order. */
 static bool judge_one(struct znodes *znodes, value_t path, const GArray *indices, const GArray *closings,
-                      struct finding *finding)
+                      struct judge_finding *finding)
 {
     struct foreign_history *history = znodes->part->history;
     struct budget *budget = history->budget;
@@ -323,7 +323,7 @@ static bool judge_one(struct znodes *znodes, value_t path, const GArray *indices
     part.operations = (const uint32_t *)(const void *)all->data;
     part.count = all->len;
     part.initial = state_with_parents(znodes, path);
-    struct finding found = {.key = FOREIGN_NO_KEY, .checked = finding->checked};
+    struct judge_finding found = {.key = FOREIGN_NO_KEY, .checked = finding->checked};
     uint64_t readings_max = budget->readings_max;
     budget->readings_max = MIN(readings_max, budget->readings + READINGS_OF_ONE);
     history->operations = znodes->now;
@@ -338,7 +338,7 @@ static bool judge_one(struct znodes *znodes, value_t path, const GArray *indices
     return found.judgement == JUDGEMENT_VIOLATED;
 }
 
-static bool judge_all(struct znodes *znodes, struct finding *finding)
+static bool judge_all(struct znodes *znodes, struct judge_finding *finding)
 {
     GArray *closings = g_array_new(FALSE, FALSE, sizeof(uint32_t));
     GArray *paths = g_array_new(FALSE, FALSE, sizeof(uint32_t));
@@ -371,7 +371,7 @@ static void free_indices(gpointer indices)
     g_array_free(indices, TRUE);
 }
 
-bool method_znodes(const struct part *part, struct finding *finding)
+bool method_znodes(const struct part *part, struct judge_finding *finding)
 {
     struct foreign_history *history = part->history;
     if (part->model->model->trace == NULL) {

@@ -82,13 +82,13 @@ void barriers_arrive(struct scan *scan, const struct observation_row *row, int64
         return;
     }
     int64_t before = arrival_before(scan, index);
-    if (!begins_anew(scan, row->node, row_at(scan, before)->seq, row->seq) && report_violation(report)) {
-        g_string_append_printf(report->story, "A client came to a barrier twice, in round %" PRId64 ".\n",
-                               thing->number);
-        recipes_tell(scan, report->story, before, "arrived");
-        recipes_tell(scan, report->story, index, "arrived again");
-        g_string_append(report->story,
-                        "  allowed: it goes on to the next round, unless its session is over or its process ended\n");
+    if (!begins_anew(scan, row->node, row_at(scan, before)->seq, row->seq) &&
+        report_violation(report, "arrived-twice")) {
+        finding_summary(report->finding, "A client came to a barrier twice, in round %" PRId64 ".", thing->number);
+        recipes_tell(scan, report->finding, before, "arrived");
+        recipes_tell(scan, report->finding, index, "arrived again");
+        finding_allowed(report->finding,
+                        "it goes on to the next round, unless its session is over or its process ended");
     }
 }
 
@@ -102,12 +102,11 @@ void barriers_pass(struct scan *scan, const struct observation_row *row, int64_t
         return;
     }
     report->checked++;
-    if (ready->len < row->observation.value[2] && report_violation(report)) {
-        g_string_append_printf(report->story, "A barrier let a client %s too early, in round %" PRId64 ".\n",
-                               enters ? "in" : "out", thing->number);
-        recipes_tell(scan, report->story, index, enters ? "entered" : "left");
-        g_string_append_printf(report->story,
-                               "  allowed: it opens when %" PRId64 " clients are ready\n  seen:    only %u were\n",
-                               row->observation.value[2], ready->len);
+    if (ready->len < row->observation.value[2] && report_violation(report, enters ? "entered-early" : "left-early")) {
+        finding_summary(report->finding, "A barrier let a client %s too early, in round %" PRId64 ".",
+                        enters ? "in" : "out", thing->number);
+        recipes_tell(scan, report->finding, index, enters ? "entered" : "left");
+        finding_allowed(report->finding, "it opens when %" PRId64 " clients are ready", row->observation.value[2]);
+        finding_seen(report->finding, "only %u were", ready->len);
     }
 }

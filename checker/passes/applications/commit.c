@@ -62,8 +62,8 @@ static const char *decision_word(const struct observation_row *row)
     return row->observation.value[2] != 0 ? "commit" : "abort";
 }
 
-static void explain_site(GString *story, const struct history *history, const struct transaction *transaction,
-                         uint32_t number)
+static const char *name_site(struct finding *finding, const struct history *history,
+                             const struct transaction *transaction, uint32_t number)
 {
     int32_t node = transaction->site[number].node;
     for (guint i = 0; node < 0 && i < history->record->nodes->len; i++) {
@@ -72,37 +72,36 @@ static void explain_site(GString *story, const struct history *history, const st
         }
     }
     if (node >= 0) {
-        explain_node(story, history, node);
-    } else {
-        g_string_append_printf(story, "site %u", number);
+        return finding_name(finding, node);
     }
+    GString *name = g_string_new(NULL);
+    g_string_printf(name, "site %u", number);
+    return finding_take(finding, name);
 }
 
-static void explain_sites(GString *story, const struct history *history, const struct transaction *transaction,
-                          uint32_t mask)
+static const char *name_sites(struct finding *finding, const struct history *history,
+                              const struct transaction *transaction, uint32_t mask)
 {
-    const char *separator = "";
+    GString *names = g_string_new(NULL);
     for (uint32_t number = 1; number <= COMMIT_SITES_MAX; number++) {
         if ((mask & site_bit(number)) != 0) {
-            g_string_append(story, separator);
-            explain_site(story, history, transaction, number);
-            separator = ", ";
+            g_string_append_printf(names, "%s%s", names->len == 0 ? "" : ", ",
+                                   name_site(finding, history, transaction, number));
         }
     }
+    return finding_take(finding, names);
 }
 
-static void explain_decisions(GString *story, const struct history *history, const struct transaction *transaction)
+static void explain_decisions(struct finding *finding, const struct history *history,
+                              const struct transaction *transaction)
 {
     for (uint32_t number = 1; number <= COMMIT_SITES_MAX; number++) {
         const struct site *site = &transaction->site[number];
         if (site->decision != NO_INDEX) {
             const struct observation_row *row = observation_at(history, site->decision);
-            explain_moment(story, history, row);
-            g_string_append_printf(story, "decided to %s\n", decision_word(row));
+            finding_observation(finding, row, "decided to %s", decision_word(row));
         } else if (site->node >= 0) {
-            g_string_append(story, "  ");
-            explain_node(story, history, site->node);
-            g_string_append(story, " has not decided\n");
+            finding_node(finding, site->node, "has not decided");
         }
     }
 }
@@ -122,15 +121,14 @@ static void check_agreement(struct commit_check *check, const struct transaction
             *(observation_at(history, decision)->observation.value[2] != 0 ? &commits : &aborts) |= site_bit(number);
         }
     }
-    if (commits != 0 && aborts != 0 && report_violation(report)) {
-        g_string_append_printf(report->story, "Two sites made different decisions about transaction %" PRId64 ".\n",
-                               transaction->id);
-        explain_decisions(report->story, history, transaction);
-        g_string_append(report->story, "  allowed: all sites make the same decision\n  seen:    ");
-        explain_sites(report->story, history, transaction, commits);
-        g_string_append(report->story, " committed; ");
-        explain_sites(report->story, history, transaction, aborts);
-        g_string_append(report->story, " aborted\n");
+    if (commits != 0 && aborts != 0 && report_violation(report, "decisions-differ")) {
+        finding_summary(report->finding, "Two sites made different decisions about transaction %" PRId64 ".",
+                        transaction->id);
+        explain_decisions(report->finding, history, transaction);
+        finding_allowed(report->finding, "all sites make the same decision");
+        finding_seen(report->finding, "%s committed; %s aborted",
+                     name_sites(report->finding, history, transaction, commits),
+                     name_sites(report->finding, history, transaction, aborts));
     }
 }
 
@@ -138,16 +136,14 @@ static void report_reversal(struct commit_check *check, const struct observation
                             const struct observation_row *after, const char *now)
 {
     struct report *report = &check->history->reports[GUARANTEE_AC_STABILITY];
-    if (!report_violation(report)) {
+    if (!report_violation(report, "decision-changed")) {
         return;
     }
-    g_string_append(report->story, "A site changed or forgot its decision.\n");
-    explain_moment(report->story, check->history, before);
-    g_string_append_printf(report->story, "decided to %s\n", decision_word(before));
-    explain_moment(report->story, check->history, after);
-    g_string_append_printf(
-        report->story, "%s\n  allowed: the site keeps its first decision forever\n  seen:    it is in another state\n",
-        now);
+    finding_summary(report->finding, "A site changed or forgot its decision.");
+    finding_observation(report->finding, before, "decided to %s", decision_word(before));
+    finding_observation(report->finding, after, "%s", now);
+    finding_allowed(report->finding, "the site keeps its first decision forever");
+    finding_seen(report->finding, "it is in another state");
 }
 
 static void note_decision(struct commit_check *check, struct site *site, int32_t index)
@@ -192,10 +188,10 @@ static void check_memory(struct commit_check *check, const struct site *site, co
 {
     struct report *report = &check->history->reports[GUARANTEE_AC_STABILITY];
     bool is_silent = site->vote != NO_INDEX && check->ended[row->node] > site->last_seq;
-    if (has_log(check, row->node) && is_silent && report_violation(report)) {
-        g_string_append(report->story, "A site went on after a crash, and never said what it had voted.\n");
-        explain_moment(report->story, check->history, row);
-        g_string_append(report->story, "went on\n  allowed: it recovers its vote first\n");
+    if (has_log(check, row->node) && is_silent && report_violation(report, "vote-not-recovered")) {
+        finding_summary(report->finding, "A site went on after a crash, and never said what it had voted.");
+        finding_observation(report->finding, row, "went on");
+        finding_allowed(report->finding, "it recovers its vote first");
     }
 }
 
@@ -206,12 +202,11 @@ static void note_vote(struct commit_check *check, struct site *site, int32_t ind
     struct report *report = &check->history->reports[GUARANTEE_AC_STABILITY];
     bool is_yes = row->observation.value[2] != 0;
     report->checked++;
-    if (!is_yes && site->vote != NO_INDEX && has_log(check, row->node) && report_violation(report)) {
-        g_string_append(report->story, "A site changed its vote.\n");
-        explain_moment(report->story, check->history, observation_at(check->history, site->vote));
-        g_string_append(report->story, "voted yes\n");
-        explain_moment(report->story, check->history, row);
-        g_string_append(report->story, "voted no\n  allowed: it keeps its first vote\n");
+    if (!is_yes && site->vote != NO_INDEX && has_log(check, row->node) && report_violation(report, "vote-changed")) {
+        finding_summary(report->finding, "A site changed its vote.");
+        finding_observation(report->finding, observation_at(check->history, site->vote), "voted yes");
+        finding_observation(report->finding, row, "voted no");
+        finding_allowed(report->finding, "it keeps its first vote");
     }
     if (is_yes) {
         site->vote = site->vote == NO_INDEX ? index : site->vote;
@@ -272,26 +267,21 @@ static void report_invalid(struct commit_check *check, const struct transaction 
                            uint32_t missing)
 {
     struct report *report = &check->history->reports[GUARANTEE_AC_VALIDITY];
-    if (!report_violation(report)) {
+    if (!report_violation(report, missing != 0 ? "commit-without-all-votes" : "abort-without-cause")) {
         return;
     }
     const struct observation_row *row = observation_at(check->history, decision);
-    g_string_append_printf(report->story,
-                           missing != 0 ? "Transaction %" PRId64 " was committed, but not every site had voted yes.\n"
-                                        : "Transaction %" PRId64 " was aborted without a reason.\n",
-                           transaction->id);
-    explain_moment(report->story, check->history, row);
-    g_string_append_printf(report->story, "decided to %s\n", decision_word(row));
+    finding_summary(report->finding, "Transaction %" PRId64 " was %s.", transaction->id,
+                    missing != 0 ? "committed, but not every site had voted yes" : "aborted without a reason");
+    finding_observation(report->finding, row, "decided to %s", decision_word(row));
     if (missing == 0) {
-        g_string_append(
-            report->story,
-            "  allowed: the sites commit, because all voted yes and nothing failed\n  seen:    they aborted\n");
+        finding_allowed(report->finding, "the sites commit, because all voted yes and nothing failed");
+        finding_seen(report->finding, "they aborted");
         return;
     }
-    g_string_append(report->story,
-                    "  allowed: the sites commit after all have voted yes\n  seen:    no yes before that from ");
-    explain_sites(report->story, check->history, transaction, missing);
-    g_string_append_c(report->story, '\n');
+    finding_allowed(report->finding, "the sites commit after all have voted yes");
+    finding_seen(report->finding, "no yes before that from %s",
+                 name_sites(report->finding, check->history, transaction, missing));
 }
 
 static void check_validity(struct commit_check *check, const struct transaction *transaction)
@@ -324,18 +314,17 @@ static bool is_down(const struct history *history, const struct site *site)
     return false;
 }
 
-static void explain_blocked(GString *story, const struct history *history, const struct transaction *transaction,
-                            const struct site *site)
+static void explain_blocked(struct finding *finding, const struct history *history,
+                            const struct transaction *transaction, const struct site *site)
 {
     const struct observation_row *row = observation_at(history, site->blocked);
     const char *state = commit_state_name((uint32_t)row->observation.value[3]);
-    g_string_append(story, "  ");
-    explain_node(story, history, site->node);
-    g_string_append_printf(story, " (%s) is blocked on ", state == NULL ? "?" : state);
-    explain_sites(story, history, transaction, (uint32_t)row->observation.value[2]);
-    g_string_append(story, " since ");
-    explain_time(story, row->time_ns);
-    g_string_append_c(story, '\n');
+    char *words = g_strconcat("blocked on ",
+                              name_sites(finding, history, transaction, (uint32_t)row->observation.value[2]), NULL);
+    finding_cite(finding, EVIDENCE_OBSERVATION, site->blocked, words)->part = PART_BLOCKED;
+    finding_detail(finding, "%s (%s) is %s since %s", finding_name(finding, site->node), state == NULL ? "?" : state,
+                   words, finding_bound(finding, row->time_ns));
+    g_free(words);
 }
 
 static void check_blocking(struct commit_check *check, const struct transaction *transaction)
@@ -353,22 +342,20 @@ static void check_blocking(struct commit_check *check, const struct transaction 
             report->unknown = "the run ended before a running site could decide";
             continue;
         }
-        if (!writes && report->violations == 0) {
-            g_string_append_printf(report->story, "Running sites cannot decide about transaction %" PRId64 ".\n",
-                                   transaction->id);
+        if (!writes && report_violation(report, "sites-blocked")) {
+            finding_summary(report->finding, "Running sites cannot decide about transaction %" PRId64 ".",
+                            transaction->id);
             writes = true;
         }
-        report->violations += 1;
         if (writes) {
-            explain_blocked(report->story, history, transaction, site);
+            explain_blocked(report->finding, history, transaction, site);
         }
     }
     if (writes) {
-        report->violations = 1; /* the story names them all */
-        g_string_append(report->story, "  allowed: running sites decide, even if other sites have failed\n  seen:    "
-                                       "they are still blocked at the end of the run, at ");
-        explain_time(report->story, history->record->run.simulated_ns);
-        g_string_append_c(report->story, '\n');
+        report->violations = 1; /* the finding names them all */
+        finding_allowed(report->finding, "running sites decide, even if other sites have failed");
+        finding_seen(report->finding, "they are still blocked at the end of the run, at %s",
+                     finding_instant(report->finding, history->record->run.simulated_ns));
     }
 }
 

@@ -99,13 +99,13 @@ static void report_herd(struct history *history, const struct woken *woken)
     struct report *report = &history->reports[GUARANTEE_NO_HERD];
     int64_t allowed = MAX(1, woken->created);
     report->checked += woken->count;
-    if (woken->count > allowed && report_violation(report)) {
-        g_string_append_printf(report->story, "%" PRId64 " waiting clients were woken by deleting ", woken->count);
-        explain_octets(report->story, woken->path);
-        g_string_append(report->story, ", but each time only one of them could continue.\n");
-        explain_moment(report->story, history, observation_at(history, woken->last_row));
-        g_string_append(report->story, "was the last one woken\n");
-        g_string_append_printf(report->story, "  allowed: %" PRId64 ", one for each deletion\n", allowed);
+    if (woken->count > allowed && report_violation(report, "herd-effect")) {
+        finding_summary(report->finding,
+                        "%" PRId64
+                        " waiting clients were woken by deleting %s, but each time only one of them could continue.",
+                        woken->count, finding_bytes(report->finding, woken->path));
+        finding_observation(report->finding, observation_at(history, woken->last_row), "was the last one woken");
+        finding_allowed(report->finding, "%" PRId64 ", one for each deletion", allowed);
     }
 }
 

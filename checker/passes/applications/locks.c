@@ -20,21 +20,20 @@ static bool is_held(const struct scan *scan, int32_t group)
 static void report_abandoned(struct scan *scan, int32_t number, const struct group *group, int64_t from, int64_t until)
 {
     struct report *report = report_of(scan, GUARANTEE_NO_ABANDONED_LOCK);
-    if (!report_violation(report)) {
+    if (!report_violation(report, "lock-abandoned")) {
         return;
     }
-    g_string_append_printf(
-        report->story,
-        "Clients were waiting for a lock that no client believed it held (group %d).\n  waiting:", number);
+    finding_summary(report->finding, "Clients were waiting for a lock that no client believed it held (group %d).",
+                    number);
+    finding_detail(report->finding, "waiting:");
     for (guint i = 0; i < group->waiters->len; i++) {
-        g_string_append_c(report->story, ' ');
-        explain_node(report->story, scan->history, g_array_index(group->waiters, int32_t, i));
+        int32_t waiter = g_array_index(group->waiters, int32_t, i);
+        finding_cite(report->finding, EVIDENCE_NODE, waiter, "waits from now on")->part = PART_WAITING;
+        finding_append(report->finding, " %s", finding_name(report->finding, waiter));
     }
-    g_string_append(report->story, "\n  from ");
-    explain_time(report->story, from);
-    g_string_append(report->story, " to ");
-    explain_time(report->story, until);
-    g_string_append(report->story, "\n  allowed: one of them soon gets it while everything is up and connected\n");
+    finding_detail(report->finding, "from %s to %s", finding_bound(report->finding, from),
+                   finding_bound(report->finding, until));
+    finding_allowed(report->finding, "one of them soon gets it while everything is up and connected");
 }
 
 /* Called whenever holders or waiters of a group change. */
@@ -97,12 +96,12 @@ static void check_token(struct scan *scan, const struct hold *fresh)
     const struct floor *floor = floor_of(recipes_group(scan, fresh->group), fresh->node);
     fence->checked++;
     if (floor != NULL && fresh->token <= floor->token && row_at(scan, floor->row)->node != fresh->node &&
-        report_violation(fence)) {
-        g_string_append(fence->story, "A later holder did not get a higher fencing token.\n");
-        recipes_tell(scan, fence->story, floor->row, "got the lock");
-        recipes_tell(scan, fence->story, fresh->row, "got it later, and had started waiting after that");
-        g_string_append_printf(fence->story, "  allowed: a token higher than 0x%" PRIx64 "\n  seen:    0x%" PRIx64 "\n",
-                               floor->token, fresh->token);
+        report_violation(fence, "token-not-increasing")) {
+        finding_summary(fence->finding, "A later holder did not get a higher fencing token.");
+        recipes_tell(scan, fence->finding, floor->row, "got the lock");
+        recipes_tell(scan, fence->finding, fresh->row, "got it later, and had started waiting after that");
+        finding_allowed(fence->finding, "a token higher than 0x%" PRIx64, floor->token);
+        finding_seen(fence->finding, "0x%" PRIx64, fresh->token);
     }
 }
 
@@ -121,20 +120,18 @@ static enum guarantee_id guarantee_of(const struct hold *hold)
 static void report_conflict(struct scan *scan, const struct hold *old, const struct hold *fresh)
 {
     struct report *report = report_of(scan, guarantee_of(fresh));
-    if (!report_violation(report)) {
+    if (!report_violation(report, fresh->is_leader ? "two-leaders" : "too-many-holders")) {
         return;
     }
     const char *what = fresh->is_leader ? "believes it is the leader" : "believes it holds the lock";
-    g_string_append_printf(report->story, "%s at the same time (group %d).\n",
-                           fresh->is_leader ? "Two clients believed they were the leader"
-                                            : "More clients held a lock than it allows",
-                           fresh->group);
-    explain_moment(report->story, scan->history, row_at(scan, old->row));
-    g_string_append_printf(report->story, "%s, token 0x%" PRIx64 "\n", what, old->token);
-    explain_moment(report->story, scan->history, row_at(scan, fresh->row));
-    g_string_append_printf(report->story, "%s, token 0x%" PRIx64 "\n", what, fresh->token);
-    g_string_append(report->story,
-                    "  allowed: the first lets go before the second begins\n  seen:    the first had not let go\n");
+    finding_summary(report->finding, "%s at the same time (group %d).",
+                    fresh->is_leader ? "Two clients believed they were the leader"
+                                     : "More clients held a lock than it allows",
+                    fresh->group);
+    finding_observation(report->finding, row_at(scan, old->row), "%s, token 0x%" PRIx64, what, old->token);
+    finding_observation(report->finding, row_at(scan, fresh->row), "%s, token 0x%" PRIx64, what, fresh->token);
+    finding_allowed(report->finding, "the first lets go before the second begins");
+    finding_seen(report->finding, "the first had not let go");
 }
 
 static void check_conflicts(struct scan *scan, const struct hold *fresh)
@@ -215,11 +212,11 @@ void locks_use(struct scan *scan, const struct observation_row *row, int64_t ind
         return;
     }
     report->checked++;
-    if (token == group->token_used && group->used_by != row->node && report_violation(report)) {
-        g_string_append(report->story, "Two holders had the same fencing token.\n");
-        recipes_tell(scan, report->story, group->used_row, "used the protected resource");
-        recipes_tell(scan, report->story, index, "used it with the same token");
-        g_string_append(report->story, "  allowed: each holder has a token of its own\n");
+    if (token == group->token_used && group->used_by != row->node && report_violation(report, "token-reused")) {
+        finding_summary(report->finding, "Two holders had the same fencing token.");
+        recipes_tell(scan, report->finding, group->used_row, "used the protected resource");
+        recipes_tell(scan, report->finding, index, "used it with the same token");
+        finding_allowed(report->finding, "each holder has a token of its own");
     }
     if (token > group->token_used) {
         group->token_used = token;

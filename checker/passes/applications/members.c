@@ -6,8 +6,8 @@
  */
 #include <inttypes.h>
 
-#include "checker/passes/applications/before.h"
 #include "checker/history/explain.h"
+#include "checker/passes/applications/before.h"
 #include "protocol/node.h"
 #include "protocol/wire/op.h"
 #include "sim/world/fault.h"
@@ -150,17 +150,14 @@ static void check_view(const struct scan *scan, const struct group *group, int64
         bool is_shown = (row->observation.value[1] >> i & 1) != 0;
         if (!is_shown || node == NO_INDEX ||
             could_be_there(scan, row->observation.value[0], i, node, row->observation.value[2]) ||
-            !report_violation(report)) {
+            !report_violation(report, "dead-member-seen")) {
             continue;
         }
-        g_string_append(report->story, "A client saw a group member whose session had ended.\n");
-        explain_moment(report->story, scan->history, row);
-        g_string_append(report->story, "takes ");
-        explain_node(report->story, scan->history, node);
-        g_string_append_printf(report->story, " as a member in the state of zxid 0x%" PRIx64 "\n",
-                               (uint64_t)row->observation.value[2]);
-        g_string_append(report->story,
-                        "  allowed: every member has an open session at that zxid\n  seen:    this one had none\n");
+        finding_summary(report->finding, "A client saw a group member whose session had ended.");
+        finding_observation(report->finding, row, "takes %s as a member in the state of zxid 0x%" PRIx64,
+                            finding_name(report->finding, node), (uint64_t)row->observation.value[2]);
+        finding_allowed(report->finding, "every member has an open session at that zxid");
+        finding_seen(report->finding, "this one had none");
     }
 }
 
@@ -170,20 +167,16 @@ static void report_wrong(const struct scan *scan, const struct member *viewer, c
                          int64_t until)
 {
     struct report *report = report_of(scan);
-    if (!report_violation(report)) {
+    if (!report_violation(report, "view-not-converged")) {
         return;
     }
-    g_string_append(report->story, "A member's view of the group never caught up with the actual members.\n");
-    explain_moment(report->story, scan->history, observation_at(scan->history, viewer->view_row));
-    g_string_append(report->story, "looked at the group for the last time\n  seen:    from ");
-    explain_time(report->story, from);
-    g_string_append(report->story, " to ");
-    explain_time(report->story, until);
-    g_string_append(report->story, other->is_living ? " it misses " : " it shows ");
-    explain_node(report->story, scan->history, other->node);
-    g_string_append(report->story, other->is_living ? "" : ", which is not a member");
-    g_string_append(report->story,
-                    "\n  allowed: the view soon shows the actual members while everything is up and connected\n");
+    finding_summary(report->finding, "A member's view of the group never caught up with the actual members.");
+    finding_observation(report->finding, observation_at(scan->history, viewer->view_row),
+                        "looked at the group for the last time");
+    finding_seen(report->finding, "from %s to %s%s%s%s", finding_bound(report->finding, from),
+                 finding_bound(report->finding, until), other->is_living ? " it misses " : " it shows ",
+                 finding_name(report->finding, other->node), other->is_living ? "" : ", which is not a member");
+    finding_allowed(report->finding, "the view soon shows the actual members while everything is up and connected");
 }
 
 /* Called whenever members or views of a group change, before and after. */

@@ -15,11 +15,11 @@ void once_execute_task(struct scan *scan, const struct observation_row *row, int
     report->checked++;
     if (thing->first_row == NO_INDEX) {
         thing->first_row = index;
-    } else if (report_violation(report)) {
-        g_string_append_printf(report->story, "Task %" PRId64 " was executed twice.\n", thing->number);
-        recipes_tell(scan, report->story, thing->first_row, "executed it");
-        recipes_tell(scan, report->story, index, "executed it again");
-        g_string_append(report->story, "  allowed: a task is executed once\n");
+    } else if (report_violation(report, "task-executed-twice")) {
+        finding_summary(report->finding, "Task %" PRId64 " was executed twice.", thing->number);
+        recipes_tell(scan, report->finding, thing->first_row, "executed it");
+        recipes_tell(scan, report->finding, index, "executed it again");
+        finding_allowed(report->finding, "a task is executed once");
     }
 }
 
@@ -36,12 +36,11 @@ static void check_forgotten_task(struct scan *scan, const struct thing *thing)
     int64_t from = MAX(row_at(scan, thing->second_row)->time_ns, scan->quiet_from_ns);
     int64_t until = thing->first_row == NO_INDEX ? run->simulated_ns : row_at(scan, thing->first_row)->time_ns;
     report->checked++;
-    if (until - from > bound && report_violation(report)) {
-        g_string_append_printf(report->story, "Task %" PRId64 " was submitted but not executed.\n", thing->number);
-        recipes_tell(scan, report->story, thing->second_row, "submitted it");
-        g_string_append(report->story, "  seen:    it had not been executed by ");
-        explain_time(report->story, until);
-        g_string_append(report->story, "\n  allowed: a task is soon executed while everything is up and connected\n");
+    if (until - from > bound && report_violation(report, "task-not-executed")) {
+        finding_summary(report->finding, "Task %" PRId64 " was submitted but not executed.", thing->number);
+        recipes_tell(scan, report->finding, thing->second_row, "submitted it");
+        finding_seen(report->finding, "it had not been executed by %s", finding_bound(report->finding, until));
+        finding_allowed(report->finding, "a task is soon executed while everything is up and connected");
     }
 }
 
@@ -57,11 +56,11 @@ void once_take_item(struct scan *scan, const struct observation_row *row, int64_
     report->checked++;
     if (thing->second_row == NO_INDEX) {
         thing->second_row = index;
-    } else if (report_violation(report)) {
-        g_string_append_printf(report->story, "Item %" PRId64 " was taken twice.\n", thing->number);
-        recipes_tell(scan, report->story, thing->second_row, "took it");
-        recipes_tell(scan, report->story, index, "took it again");
-        g_string_append(report->story, "  allowed: one consumer takes an item, once\n");
+    } else if (report_violation(report, "item-taken-twice")) {
+        finding_summary(report->finding, "Item %" PRId64 " was taken twice.", thing->number);
+        recipes_tell(scan, report->finding, thing->second_row, "took it");
+        recipes_tell(scan, report->finding, index, "took it again");
+        finding_allowed(report->finding, "one consumer takes an item, once");
     }
 }
 
@@ -76,14 +75,14 @@ static void check_lost_item(struct scan *scan, const struct thing *thing)
     int64_t put_ns = row_at(scan, thing->first_row)->time_ns;
     int64_t empty_ns = recipes_group(scan, thing->group)->empty_ns;
     report->checked++;
-    if (empty_ns - put_ns > EMPTY_AFTER_NS && report_violation(report)) {
-        g_string_append_printf(report->story,
-                               "Item %" PRId64 " was put into the queue and never taken, but the queue is empty.\n",
-                               thing->number);
-        recipes_tell(scan, report->story, thing->first_row, "put it");
-        g_string_append(report->story, "  seen:    a client found the queue empty at ");
-        explain_time(report->story, empty_ns);
-        g_string_append(report->story, "\n  allowed: one consumer takes each item\n");
+    if (empty_ns - put_ns > EMPTY_AFTER_NS && report_violation(report, "item-lost")) {
+        finding_summary(report->finding,
+                        "Item %" PRId64 " was put into the queue and never taken, but the queue is empty.",
+                        thing->number);
+        recipes_tell(scan, report->finding, thing->first_row, "put it");
+        finding_seen(report->finding, "a client found the queue empty at %s",
+                     finding_instant(report->finding, empty_ns));
+        finding_allowed(report->finding, "one consumer takes each item");
     }
 }
 
@@ -92,13 +91,11 @@ static void check_lost_item(struct scan *scan, const struct thing *thing)
 static void report_excess(struct scan *scan, int64_t index, int64_t value, int64_t begun)
 {
     struct report *report = report_of(scan, GUARANTEE_COUNTER_EXACTLY_ONCE);
-    if (report_violation(report)) {
-        g_string_append(report->story, "A counter was higher than the number of increments.\n");
-        recipes_tell(scan, report->story, index, "read the counter");
-        g_string_append_printf(report->story,
-                               "  allowed: at most %" PRId64
-                               ", the number of increments begun so far\n  seen:    %" PRId64 "\n",
-                               begun, value);
+    if (report_violation(report, "counter-too-high")) {
+        finding_summary(report->finding, "A counter was higher than the number of increments.");
+        recipes_tell(scan, report->finding, index, "read the counter");
+        finding_allowed(report->finding, "at most %" PRId64 ", the number of increments begun so far", begun);
+        finding_seen(report->finding, "%" PRId64, value);
     }
 }
 
@@ -111,12 +108,12 @@ void once_increment(struct scan *scan, const struct observation_row *row, int64_
     struct thing *thing = recipes_thing(scan, row);
     report->checked++;
     if (thing->first_row != NO_INDEX) {
-        if (report_violation(report)) {
-            g_string_append_printf(
-                report->story, "Two increments both set the counter to %" PRId64 ", so one of them was lost.\n", value);
-            recipes_tell(scan, report->story, thing->first_row, "set it");
-            recipes_tell(scan, report->story, index, "set it to the same value");
-            g_string_append(report->story, "  allowed: each increment adds one\n");
+        if (report_violation(report, "lost-increment")) {
+            finding_summary(report->finding,
+                            "Two increments both set the counter to %" PRId64 ", so one of them was lost.", value);
+            recipes_tell(scan, report->finding, thing->first_row, "set it");
+            recipes_tell(scan, report->finding, index, "set it to the same value");
+            finding_allowed(report->finding, "each increment adds one");
         }
     } else if (value > begun) {
         report_excess(scan, index, value, begun);

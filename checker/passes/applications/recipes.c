@@ -106,10 +106,9 @@ void recipes_remove_node(GArray *nodes, int32_t node)
     }
 }
 
-void recipes_tell(const struct scan *scan, GString *story, int64_t row, const char *what)
+void recipes_tell(const struct scan *scan, struct finding *finding, int64_t row, const char *what)
 {
-    explain_moment(story, scan->history, row_at(scan, row));
-    g_string_append_printf(story, "%s\n", what);
+    finding_observation(finding, row_at(scan, row), "%s", what);
 }
 
 /* ---- the walk ---- */

@@ -4,8 +4,8 @@
 #ifndef CHECKER_PASSES_APPLICATIONS_RECIPES_INTERNAL_H
 #define CHECKER_PASSES_APPLICATIONS_RECIPES_INTERNAL_H
 
-#include "checker/passes/applications/before.h"
 #include "checker/history/explain.h"
+#include "checker/passes/applications/before.h"
 
 struct hold {
     int32_t group, node;
@@ -70,8 +70,8 @@ struct group *recipes_group(struct scan *scan, int64_t number);
 /* What an observation is about: its first two values are a group and a number. */
 struct thing *recipes_thing(struct scan *scan, const struct observation_row *row);
 
-/* "  client-1 at 1.002000 s: what" and a newline. */
-void recipes_tell(const struct scan *scan, GString *story, int64_t row, const char *what);
+/* "  client-1 at 1.002000 s: what" */
+void recipes_tell(const struct scan *scan, struct finding *finding, int64_t row, const char *what);
 
 /* Sets of int32_t nodes. */
 bool recipes_has_node(const GArray *nodes, int32_t node);

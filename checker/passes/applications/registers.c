@@ -80,16 +80,14 @@ static void end_reading(struct registers *registers, const struct observation_ro
     reading->done_ns = row->time_ns;
     reading->count++;
     report->checked++;
-    if (row->observation.value[2] < reading->version && report_violation(report)) {
-        g_string_append_printf(report->story,
-                               "A client took an outdated value of register %" PRId64 " for the current one.\n",
-                               row->observation.value[1]);
-        explain_moment(report->story, registers->history, observation_at(registers->history, reading->row));
-        g_string_append_printf(report->story, "knows that version %" PRId64 " has been written\n", reading->version);
-        explain_moment(report->story, registers->history, row);
-        g_string_append_printf(report->story, "has read version %" PRId64 "; it asked at ", row->observation.value[2]);
-        explain_time(report->story, reading->began_ns);
-        g_string_append_printf(report->story, "\n  allowed: version %" PRId64 " or later\n", reading->version);
+    if (row->observation.value[2] < reading->version && report_violation(report, "outdated-value")) {
+        finding_summary(report->finding, "A client took an outdated value of register %" PRId64 " for the current one.",
+                        row->observation.value[1]);
+        finding_observation(report->finding, observation_at(registers->history, reading->row),
+                            "knows that version %" PRId64 " has been written", reading->version);
+        finding_observation(report->finding, row, "has read version %" PRId64 "; it asked at %s",
+                            row->observation.value[2], finding_instant(report->finding, reading->began_ns));
+        finding_allowed(report->finding, "version %" PRId64 " or later", reading->version);
     }
 }
 
@@ -98,14 +96,11 @@ static void use_configuration(struct registers *registers, const struct observat
     const int64_t *value = row->observation.value;
     struct report *report = &registers->history->reports[GUARANTEE_WHOLE_CONFIGURATION];
     report->checked++;
-    if (value[1] != value[2] && report_violation(report)) {
-        g_string_append(report->story, "A client used a mixture of configurations.\n");
-        explain_moment(report->story, registers->history, row);
-        g_string_append(report->story, "used the configuration\n");
-        g_string_append_printf(report->story,
-                               "  allowed: all parts have the same version\n  seen:    versions %" PRId64 " to %" PRId64
-                               "\n",
-                               value[1], value[2]);
+    if (value[1] != value[2] && report_violation(report, "mixed-configuration")) {
+        finding_summary(report->finding, "A client used a mixture of configurations.");
+        finding_observation(report->finding, row, "used the configuration");
+        finding_allowed(report->finding, "all parts have the same version");
+        finding_seen(report->finding, "versions %" PRId64 " to %" PRId64, value[1], value[2]);
     }
 }
 
@@ -156,12 +151,11 @@ void registers_run_ended(const struct registers *registers)
             continue;
         }
         report->checked++;
-        if (reading->done_ns < since_ns && report_violation(report)) {
-            g_string_append(report->story, "A client that had read a register again and again stopped.\n  ");
-            explain_node(report->story, history, reading->node);
-            g_string_append(report->story, " has had a connection all the while, and read last at ");
-            explain_time(report->story, reading->done_ns);
-            g_string_append(report->story, "\n  allowed: it goes on after the heal\n");
+        if (reading->done_ns < since_ns && report_violation(report, "reader-stalled")) {
+            finding_summary(report->finding, "A client that had read a register again and again stopped.");
+            finding_node(report->finding, reading->node, "has had a connection all the while, and read last at %s",
+                         finding_instant(report->finding, reading->done_ns));
+            finding_allowed(report->finding, "it goes on after the heal");
         }
     }
 }

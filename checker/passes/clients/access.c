@@ -203,23 +203,21 @@ static bool was_let_in(const struct operation_row *row)
            (row->error == ZNONODE && row->opcode == OP_DELETE);
 }
 
-static void report(struct history *history, int32_t operation, const struct spec_node *node, const char *what,
-                   const char *allowed)
+static void report(struct history *history, int32_t operation, const struct spec_node *node, const char *check,
+                   const char *what, const char *allowed)
 {
     struct report *report = &history->reports[GUARANTEE_LINEARIZABLE_WRITES];
-    if (!report_violation(report)) {
+    if (!report_violation(report, check)) {
         return;
     }
-    g_string_append_printf(report->story, "%s\n", what);
-    explain_operation(report->story, history, operation);
+    finding_summary(report->finding, "%s", what);
+    finding_operation(report->finding, operation);
     if (node->acl != 0) {
         struct bytes list = access_asked(history, node->acl - 1);
-        explain_operation(report->story, history, node->acl - 1);
-        g_string_append(report->story, "  this set the ACL: ");
-        g_string_append_len(report->story, (const char *)list.data, list.length);
-        g_string_append_c(report->story, '\n');
+        finding_operation(report->finding, node->acl - 1);
+        finding_detail(report->finding, "this set the ACL: %.*s", list.length, (const char *)list.data);
     }
-    g_string_append_printf(report->story, "  allowed: %s\n", allowed);
+    finding_allowed(report->finding, "%s", allowed);
 }
 
 void access_judge(struct history *history, int32_t operation)
@@ -239,10 +237,13 @@ void access_judge(struct history *history, int32_t operation)
     }
     history->reports[GUARANTEE_LINEARIZABLE_WRITES].checked++;
     if (is_refused && access == ACCESS_GRANTED) {
-        report(history, operation, node, "A server refused what the ACL allows.", "anything but NOAUTH");
+        report(history, operation, node, "refused-despite-acl", "A server refused what the ACL allows.",
+               "anything but NOAUTH");
     } else if (!is_refused && access == ACCESS_DENIED) {
-        report(history, operation, node, "A server let a client do what the ACL does not allow.", "NOAUTH");
+        report(history, operation, node, "acl-not-enforced", "A server let a client do what the ACL does not allow.",
+               "NOAUTH");
     } else if (row->opcode == OP_GET_ACL && !is_refused && !shows_list(history, row, node)) {
-        report(history, operation, node, "A server showed another ACL than the znode has.", "the list that was set");
+        report(history, operation, node, "wrong-acl-shown", "A server showed another ACL than the znode has.",
+               "the list that was set");
     }
 }

@@ -6,8 +6,8 @@
  */
 #include <string.h>
 
-#include "checker/passes/clients/access.h"
 #include "checker/history/explain.h"
+#include "checker/passes/clients/access.h"
 #include "protocol/wire/op.h"
 
 #define DER_SHORT_LENGTH_MAX 127
@@ -148,13 +148,14 @@ static bool was_taken(const struct operation_row *row)
 static void report_list(struct history *history, int32_t index, bool is_good)
 {
     struct report *report = &history->reports[GUARANTEE_LINEARIZABLE_WRITES];
-    if (!report_violation(report)) {
+    if (!report_violation(report, is_good ? "valid-acl-rejected" : "invalid-acl-accepted")) {
         return;
     }
-    g_string_append(report->story, is_good ? "A server refused an ACL that is good.\n"
-                                           : "A server took an ACL with an id that nobody can have.\n");
-    explain_operation(report->story, history, index);
-    g_string_append_printf(report->story, "  allowed: %s\n", is_good ? "anything but INVALIDACL" : "INVALIDACL");
+    finding_summary(report->finding, "%s",
+                    is_good ? "A server refused an ACL that is good."
+                            : "A server took an ACL with an id that nobody can have.");
+    finding_operation(report->finding, index);
+    finding_allowed(report->finding, "%s", is_good ? "anything but INVALIDACL" : "INVALIDACL");
 }
 
 static void judge_operation(const struct acls *acls, int32_t index, const char *text)

@@ -8,10 +8,10 @@ static void check_answer(struct history *history, guint index)
     struct report *report = &history->reports[GUARANTEE_LINEARIZABLE_WRITES];
     const struct operation_row *row = operation_at(history, index);
     bool is_unreadable = row->outcome == OUTCOME_INDETERMINATE && row->error == ZMARSHALLINGERROR;
-    if (is_unreadable && row->parent == 0 && report_violation(report)) {
-        g_string_append(report->story, "A server gave an answer that no client can read.\n");
-        explain_operation(report->story, history, index);
-        g_string_append(report->story, "  allowed: an error, or an answer in the form of this request\n");
+    if (is_unreadable && row->parent == 0 && report_violation(report, "unreadable-answer")) {
+        finding_summary(report->finding, "A server gave an answer that no client can read.");
+        finding_operation(report->finding, index);
+        finding_allowed(report->finding, "an error, or an answer in the form of this request");
     }
 }
 
@@ -52,13 +52,13 @@ static enum form form_of(const struct history *history, const struct operation_r
     return history->release >= 9 ? FORM_UNREADABLE : FORM_UNCLEAR;
 }
 
-static void report_multi(struct history *history, guint index, const char *what, const char *allowed)
+static void report_multi(struct history *history, guint index, const char *check, const char *what, const char *allowed)
 {
     struct report *report = &history->reports[GUARANTEE_LINEARIZABLE_WRITES];
-    if (report_violation(report)) {
-        g_string_append_printf(report->story, "%s\n", what);
-        explain_operation(report->story, history, index);
-        g_string_append_printf(report->story, "  allowed: %s\n", allowed);
+    if (report_violation(report, check)) {
+        finding_summary(report->finding, "%s", what);
+        finding_operation(report->finding, index);
+        finding_allowed(report->finding, "%s", allowed);
     }
 }
 
@@ -76,13 +76,13 @@ static void check_multi(struct history *history, guint index)
     }
     history->reports[GUARANTEE_LINEARIZABLE_WRITES].checked += form == FORM_UNREADABLE;
     if (form == FORM_UNREADABLE && was_understood(multi)) {
-        report_multi(history, index, "A server made sense of a multi with a part that nobody can read.",
-                     "MARSHALLINGERROR");
+        report_multi(history, index, "malformed-multi-accepted",
+                     "A server made sense of a multi with a part that nobody can read.", "MARSHALLINGERROR");
     }
     if (form == FORM_READABLE && multi->outcome == OUTCOME_FAILED && multi->error == ZMARSHALLINGERROR &&
         history->release != 0) {
-        report_multi(history, index, "A server could not read a multi whose parts are in order.",
-                     "anything but MARSHALLINGERROR");
+        report_multi(history, index, "valid-multi-rejected",
+                     "A server could not read a multi whose parts are in order.", "anything but MARSHALLINGERROR");
     }
 }
 

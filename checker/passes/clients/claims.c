@@ -17,8 +17,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "checker/passes/clients/sight.h"
 #include "checker/history/explain.h"
+#include "checker/passes/clients/sight.h"
 #include "protocol/wire/op.h"
 
 /* An answered operation, in the order in which their effects are looked at. */
@@ -60,10 +60,10 @@ static GArray *order_steps(const struct history *history)
 
 /* ---- stories ------------------------------------------------------------------------------------------------------------ */
 
-static void explain_source(const struct sights *sights, GString *story, const struct sight *sight)
+static void explain_source(struct finding *finding, const struct sight *sight)
 {
     if (sight->source != NO_INDEX) {
-        explain_operation(story, sights->history, sight->source);
+        finding_operation(finding, sight->source);
     }
 }
 
@@ -71,12 +71,11 @@ static void explain_source(const struct sights *sights, GString *story, const st
 static void report_write(const struct sights *sights, int32_t operation, const struct sight *sight, const char *allowed)
 {
     struct report *report = &sights->history->reports[GUARANTEE_LINEARIZABLE_WRITES];
-    if (report_violation(report)) {
-        g_string_append(report->story, "The answer to a write does not follow from the writes before it.\n");
-        explain_source(sights, report->story, sight);
-        explain_operation(report->story, sights->history, operation);
-        g_string_append_printf(report->story, "  allowed: %s, because every transaction between the two is known\n",
-                               allowed);
+    if (report_violation(report, "wrong-write-result")) {
+        finding_summary(report->finding, "The answer to a write does not follow from the writes before it.");
+        explain_source(report->finding, sight);
+        finding_operation(report->finding, operation);
+        finding_allowed(report->finding, "%s, because every transaction between the two is known", allowed);
     }
 }
 
@@ -98,19 +97,19 @@ static void report_read(const struct sights *sights, int32_t read, const struct 
     enum guarantee_id id =
         verdict == SIGHT_IS_OLDER ? guarantee_of_old(sights, read, sight) : GUARANTEE_LINEARIZABLE_WRITES;
     struct report *report = &sights->history->reports[id];
-    if (!report_violation(report)) {
+    if (!report_violation(report, verdict == SIGHT_IS_OLDER ? "stale-read" : "impossible-read")) {
         return;
     }
-    g_string_append(report->story, verdict == SIGHT_IS_OLDER
-                                       ? "A read shows an older state than the zxid of its reply promises.\n"
-                                       : "A read shows data that the znode never had up to the zxid of the reply.\n");
-    explain_source(sights, report->story, sight);
-    explain_operation(report->story, sights->history, read);
-    g_string_append(
-        report->story,
-        verdict == SIGHT_IS_OLDER
-            ? "  allowed: a state that includes the first operation, because the reply has at least its zxid\n"
-            : "  allowed: the same data as in the first answer, or a later change with its own zxid\n");
+    finding_summary(report->finding, "%s",
+                    verdict == SIGHT_IS_OLDER
+                        ? "A read shows an older state than the zxid of its reply promises."
+                        : "A read shows data that the znode never had up to the zxid of the reply.");
+    explain_source(report->finding, sight);
+    finding_operation(report->finding, read);
+    finding_allowed(report->finding, "%s",
+                    verdict == SIGHT_IS_OLDER
+                        ? "a state that includes the first operation, because the reply has at least its zxid"
+                        : "the same data as in the first answer, or a later change with its own zxid");
 }
 
 /* ---- writes -------------------------------------------------------------------------------------------------------------- */
@@ -131,12 +130,12 @@ static void create(struct sights *sights, int32_t operation, zxid_t zxid)
         struct report *report = &sights->history->reports[GUARANTEE_SEQUENTIAL_NAMES];
         int32_t before = sight_number(sights, path, operation, zxid);
         report->checked++;
-        if (before != NO_INDEX && report_violation(report)) {
-            g_string_append(report->story,
-                            "Of two sequential znodes, the later one does not have the higher number.\n");
-            explain_operation(report->story, sights->history, before);
-            explain_operation(report->story, sights->history, operation);
-            g_string_append(report->story, "  allowed: the number of children that the parent has ever had\n");
+        if (before != NO_INDEX && report_violation(report, "sequence-not-increasing")) {
+            finding_summary(report->finding,
+                            "Of two sequential znodes, the later one does not have the higher number.");
+            finding_operation(report->finding, before);
+            finding_operation(report->finding, operation);
+            finding_allowed(report->finding, "the number of children that the parent has ever had");
         }
     }
     sight_create(sights, path, operation, zxid);
@@ -262,13 +261,15 @@ static void tell_allowed(const struct sights *sights)
     struct report *report = &sights->history->reports[GUARANTEE_LINEARIZABLE_WRITES];
     if (sights->stale_count > 0 && report->violations == 0) {
         bool is_one = sights->stale_count == 1;
-        g_string_append_printf(
-            report->story,
+        finding_free(report->finding);
+        report->finding = finding_new(report->record, report->guarantee, "read-without-sync");
+        finding_summary(
+            report->finding,
             "Allowed: %" PRId64
-            " %s did not show a write that had already been answered. Only a sync before the read guarantees that.\n",
+            " %s did not show a write that had already been answered. Only a sync before the read guarantees that.",
             sights->stale_count, is_one ? "read" : "reads");
-        explain_operation(report->story, sights->history, sights->stale_write);
-        explain_operation(report->story, sights->history, sights->stale_read);
+        finding_operation(report->finding, sights->stale_write);
+        finding_operation(report->finding, sights->stale_read);
     }
 }
 

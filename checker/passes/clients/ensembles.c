@@ -244,12 +244,12 @@ static const struct ensemble *ensemble_at(const struct ensembles *self, zxid_t z
 static void report(struct history *history, guint operation, const char *text, const struct ensemble *wanted)
 {
     struct report *report = &history->reports[GUARANTEE_LINEARIZABLE_WRITES];
-    if (report_violation(report)) {
-        g_string_append(report->story, "A client saw another ensemble than the reconfigurations made.\n");
-        explain_operation(report->story, history, operation);
-        g_string_append_printf(report->story,
-                               "  allowed: what transaction 0x%" PRIx64 " made, or later ones\n  seen:    %s\n",
-                               (uint64_t)wanted->version, text);
+    if (report_violation(report, "wrong-ensemble")) {
+        finding_summary(report->finding, "A client saw another ensemble than the reconfigurations made.");
+        finding_operation(report->finding, operation);
+        finding_allowed(report->finding, "what transaction 0x%" PRIx64 " made, or later ones",
+                        (uint64_t)wanted->version);
+        finding_seen(report->finding, "%s", text);
     }
 }
 

@@ -7,24 +7,20 @@
 
 #include "checker/history/explain.h"
 
-static void explain_understated(GString *story, const struct history *history, const struct observation_row *row)
+static void explain_understated(struct finding *finding, const struct observation_row *row)
 {
-    g_string_append(story, "A client told a server of an older state than it had seen.\n");
-    explain_moment(story, history, row);
-    g_string_append_printf(story,
-                           "took its session to a server\n  allowed: it asks for one that has 0x%" PRIx64
-                           "\n  seen:    it was content with 0x%" PRIx64 "\n",
-                           (uint64_t)row->observation.value[0], (uint64_t)row->observation.value[1]);
+    finding_summary(finding, "A client told a server of an older state than it had seen.");
+    finding_observation(finding, row, "took its session to a server");
+    finding_allowed(finding, "it asks for one that has 0x%" PRIx64, (uint64_t)row->observation.value[0]);
+    finding_seen(finding, "it was content with 0x%" PRIx64, (uint64_t)row->observation.value[1]);
 }
 
-static void explain_admitted(GString *story, const struct history *history, const struct observation_row *row)
+static void explain_admitted(struct finding *finding, const struct observation_row *row)
 {
-    g_string_append(story, "A server let a client in that had seen more than the server had applied.\n");
-    explain_moment(story, history, row);
-    g_string_append_printf(story,
-                           "went on with its handshake\n  allowed: only with 0x%" PRIx64
-                           " applied\n  seen:    it had applied 0x%" PRIx64 "\n",
-                           (uint64_t)row->observation.value[0], (uint64_t)row->observation.value[1]);
+    finding_summary(finding, "A server let a client in that had seen more than the server had applied.");
+    finding_observation(finding, row, "went on with its handshake");
+    finding_allowed(finding, "only with 0x%" PRIx64 " applied", (uint64_t)row->observation.value[0]);
+    finding_seen(finding, "it had applied 0x%" PRIx64, (uint64_t)row->observation.value[1]);
 }
 
 void pass_handshakes(struct history *history)
@@ -32,10 +28,10 @@ void pass_handshakes(struct history *history)
     struct report *report = &history->reports[GUARANTEE_MONOTONIC_READS];
     for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
         const struct observation_row *row = observation_at(history, i);
-        if (row->observation.type == OBSERVE_UNDERSTATED && report_violation(report)) {
-            explain_understated(report->story, history, row);
-        } else if (row->observation.type == OBSERVE_ADMITTED && report_violation(report)) {
-            explain_admitted(report->story, history, row);
+        if (row->observation.type == OBSERVE_UNDERSTATED && report_violation(report, "last-zxid-understated")) {
+            explain_understated(report->finding, row);
+        } else if (row->observation.type == OBSERVE_ADMITTED && report_violation(report, "client-ahead-of-server")) {
+            explain_admitted(report->finding, row);
         }
     }
 }

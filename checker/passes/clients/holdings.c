@@ -2,9 +2,9 @@
 
 #include <inttypes.h>
 
-#include "checker/passes/clients/statistics.h"
 #include "checker/history/explain.h"
 #include "checker/history/patience.h"
+#include "checker/passes/clients/statistics.h"
 #include "protocol/inventory.h"
 #include "protocol/node.h"
 
@@ -20,21 +20,17 @@ struct holdings holdings_of(struct history *history)
     return holdings;
 }
 
-static void report(struct history *history, const struct observation_row *row, const char *what, int64_t want,
-                   int64_t got)
+static void report(struct history *history, const struct observation_row *row, const char *check, const char *what,
+                   int64_t want, int64_t got)
 {
     struct report *report = &history->reports[GUARANTEE_REPLICA_AGREEMENT];
-    if (!report_violation(report)) {
+    if (!report_violation(report, check)) {
         return;
     }
-    g_string_append_printf(report->story, "When the run ended, a server had other %s than the transactions make.\n",
-                           what);
-    explain_moment(report->story, history, row);
-    g_string_append_printf(
-        report->story,
-        "had applied all up to 0x%" PRIx64 "\n  allowed: %" PRId64 " %s, each with what the transactions gave "
-        "it\n  seen:    %" PRId64 "%s\n",
-        (uint64_t)row->observation.value[0], want, what, got, want == got ? ", but one of them differs" : "");
+    finding_summary(report->finding, "When the run ended, a server had other %s than the transactions make.", what);
+    finding_observation(report->finding, row, "had applied all up to 0x%" PRIx64, (uint64_t)row->observation.value[0]);
+    finding_allowed(report->finding, "%" PRId64 " %s, each with what the transactions gave it", want, what);
+    finding_seen(report->finding, "%" PRId64 "%s", got, want == got ? ", but one of them differs" : "");
 }
 
 static void compare_quotas(struct history *history, const struct observation_row *row)
@@ -42,12 +38,11 @@ static void compare_quotas(struct history *history, const struct observation_row
     uint64_t sum;
     struct report *report = &history->reports[GUARANTEE_REPLICA_AGREEMENT];
     if (!spec_statistics(history->spec, &sum) || sum == (uint64_t)row->observation.value[2] ||
-        !report_violation(report)) {
+        !report_violation(report, "wrong-quota-statistics")) {
         return;
     }
-    g_string_append(report->story, "When the run ended, the statistics of a quota were not those of its subtree.\n");
-    explain_moment(report->story, history, row);
-    g_string_append_printf(report->story, "had applied all up to 0x%" PRIx64 "\n", (uint64_t)row->observation.value[0]);
+    finding_summary(report->finding, "When the run ended, the statistics of a quota were not those of its subtree.");
+    finding_observation(report->finding, row, "had applied all up to 0x%" PRIx64, (uint64_t)row->observation.value[0]);
 }
 
 /* What the server says of its tree in four-letter words. */
@@ -55,14 +50,14 @@ static void compare_size(struct history *history, const struct observation_row *
 {
     const int64_t *value = row->observation.value;
     const struct {
-        const char *what;
+        const char *check, *what;
         int64_t want, got;
-    } counts[] = {{"a znode count", size->znodes, value[1]},
-                  {"an ephemerals count", size->ephemerals, value[2]},
-                  {"an approximate data size", size->length, value[3]}};
+    } counts[] = {{"wrong-znode-count", "a znode count", size->znodes, value[1]},
+                  {"wrong-ephemerals-count", "an ephemerals count", size->ephemerals, value[2]},
+                  {"wrong-data-size", "an approximate data size", size->length, value[3]}};
     for (size_t i = 0; i < ARRAY_LENGTH(counts); i++) {
         if (counts[i].want != counts[i].got) {
-            statistics_report(history, row, counts[i].what, counts[i].want, counts[i].got);
+            statistics_report(history, row, counts[i].check, counts[i].what, counts[i].want, counts[i].got);
         }
     }
 }
@@ -73,12 +68,12 @@ static void compare_tree(struct history *history, const struct observation_row *
     int64_t sessions;
     uint64_t session_sum;
     if (size->znodes != value[1] || (size->sum != (uint64_t)value[2] && value[2] != 0)) { /* 0: a history by hand */
-        report(history, row, "znodes", size->znodes, value[1]);
+        report(history, row, "wrong-final-znodes", "znodes", size->znodes, value[1]);
     }
     spec_sessions(history->spec, &sessions, &session_sum);
     bool are_known = history->record->run.inherited_zxid == 0; /* sessions from before the run are not told */
     if (are_known && (sessions != value[3] || session_sum != (uint64_t)value[4])) {
-        report(history, row, "sessions", sessions, value[3]);
+        report(history, row, "wrong-final-sessions", "sessions", sessions, value[3]);
     }
 }
 
@@ -181,15 +176,14 @@ static struct service *services_of(const struct record *record, int64_t *seekers
     return services;
 }
 
-static void report_left(struct history *history, const struct observation_row *row, const char *what, int64_t most,
-                        int64_t got)
+static void report_left(struct history *history, const struct observation_row *row, const char *check, const char *what,
+                        int64_t most, int64_t got)
 {
     struct report *report = &history->reports[GUARANTEE_REPLICA_AGREEMENT];
-    if (got > most && report_violation(report)) {
-        g_string_append_printf(report->story, "When the run ended, a server kept %s for nobody.\n", what);
-        explain_moment(report->story, history, row);
-        g_string_append_printf(report->story, "%" PRId64 "\n  allowed: at most %" PRId64 ", of its present clients\n",
-                               got, most);
+    if (got > most && report_violation(report, check)) {
+        finding_summary(report->finding, "When the run ended, a server kept %s for nobody.", what);
+        finding_observation(report->finding, row, "%" PRId64, got);
+        finding_allowed(report->finding, "at most %" PRId64 ", of its present clients", most);
     }
 }
 
@@ -206,9 +200,12 @@ void holdings_check_clients(const struct holdings *holdings)
         bool is_calm = run->quiet_from_ns != RECORD_NEVER && row->time_ns > run->quiet_from_ns + 5 * NOTICED_NS / 2 &&
                        row->time_ns > service->left_ns + NOTICED_NS && row->time_ns > behind_until_ns;
         if (row->observation.type == OBSERVE_SERVED && is_calm) {
-            report_left(history, row, "connections", service->connections + seekers, row->observation.value[0]);
-            report_left(history, row, "requests", service->requests + seekers, row->observation.value[1]);
-            report_left(history, row, "connections held back", 0, row->observation.value[2]);
+            report_left(history, row, "leaked-connections", "connections", service->connections + seekers,
+                        row->observation.value[0]);
+            report_left(history, row, "leaked-requests", "requests", service->requests + seekers,
+                        row->observation.value[1]);
+            report_left(history, row, "leaked-throttled-connections", "connections held back", 0,
+                        row->observation.value[2]);
         }
     }
     g_free(services);
@@ -223,11 +220,10 @@ void holdings_check_watches(const struct holdings *holdings)
         const struct observation_row *row = observation_at(history, i);
         bool is_left = row->observation.type == OBSERVE_INVENTORY && row->observation.value[5] > 0 &&
                        row->time_ns > visits[row->node];
-        if (is_left && history->record->run.digest != 0 && report_violation(report)) {
-            g_string_append(report->story, "When the run ended, a server kept watches of clients that had gone.\n");
-            explain_moment(report->story, history, row);
-            g_string_append_printf(report->story, "%" PRId64 " watches\n  allowed: none, for no client is connected\n",
-                                   row->observation.value[5]);
+        if (is_left && history->record->run.digest != 0 && report_violation(report, "leaked-watches")) {
+            finding_summary(report->finding, "When the run ended, a server kept watches of clients that had gone.");
+            finding_observation(report->finding, row, "%" PRId64 " watches", row->observation.value[5]);
+            finding_allowed(report->finding, "none, for no client is connected");
         }
     }
     g_free(visits);
@@ -239,13 +235,11 @@ void holdings_check_memory(const struct holdings *holdings)
     struct report *report = &history->reports[GUARANTEE_REPLICA_AGREEMENT];
     for (guint i = holdings->first; i < history->record->observations->len; i++) {
         const struct observation_row *row = observation_at(history, i);
-        if (row->observation.type == OBSERVE_LEFTOVER && row->observation.value[0] != 0 && report_violation(report)) {
-            g_string_append(report->story, "When the run ended, a server had memory that belonged to nothing.\n");
-            explain_moment(report->story, history, row);
-            g_string_append_printf(report->story,
-                                   "%" PRId64 " octets too many\n  allowed: what its tree, sessions, log, connections "
-                                   "and settings take up\n",
-                                   row->observation.value[0]);
+        if (row->observation.type == OBSERVE_LEFTOVER && row->observation.value[0] != 0 &&
+            report_violation(report, "leaked-memory")) {
+            finding_summary(report->finding, "When the run ended, a server had memory that belonged to nothing.");
+            finding_observation(report->finding, row, "%" PRId64 " bytes too many", row->observation.value[0]);
+            finding_allowed(report->finding, "what its tree, sessions, log, connections and settings take up");
         }
     }
 }
@@ -255,13 +249,11 @@ void holdings_check_configurations(struct history *history)
     struct report *report = &history->reports[GUARANTEE_REPLICA_AGREEMENT];
     for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
         const struct observation_row *row = observation_at(history, i);
-        if (row->observation.type == OBSERVE_CONFIG_UNSAVED && report_violation(report)) {
-            g_string_append(report->story, "A server did not write down the configuration that was in force.\n");
-            explain_moment(report->story, history, row);
-            g_string_append_printf(report->story,
-                                   "would come back from a crash with an older one\n  allowed: 0x%" PRIx64
-                                   "\n  seen:    0x%" PRIx64 "\n",
-                                   (uint64_t)row->observation.value[0], (uint64_t)row->observation.value[1]);
+        if (row->observation.type == OBSERVE_CONFIG_UNSAVED && report_violation(report, "configuration-not-saved")) {
+            finding_summary(report->finding, "A server did not write down the configuration that was in force.");
+            finding_observation(report->finding, row, "would come back from a crash with an older one");
+            finding_allowed(report->finding, "0x%" PRIx64, (uint64_t)row->observation.value[0]);
+            finding_seen(report->finding, "0x%" PRIx64, (uint64_t)row->observation.value[1]);
         }
     }
 }

@@ -67,18 +67,15 @@ static int64_t since(const struct lives *lives, const struct life *life)
 
 static void tell(const struct lives *lives, int64_t session, const struct life *life, const char *what, int64_t now_ns)
 {
-    GString *story = lives->history->reports[GUARANTEE_SESSION_LIFETIME].story;
-    g_string_append_printf(story, "  session 0x%" G_GINT64_MODIFIER "x", (guint64)session);
+    struct finding *finding = lives->history->reports[GUARANTEE_SESSION_LIFETIME].finding;
+    finding_detail(finding, "session 0x%" G_GINT64_MODIFIER "x", (guint64)session);
     if (life->client >= 0) {
-        g_string_append(story, " of ");
-        explain_node(story, lives->history, life->client);
+        finding_append(finding, " of %s", finding_name(finding, life->client));
     }
-    g_string_append_printf(story, " %s ", what);
-    explain_time(story, now_ns);
-    g_string_append(story, is_heard(lives, life) ? "; its client had been connected since "
-                                                 : "; its client had been silent since ");
-    explain_time(story, since(lives, life));
-    g_string_append_printf(story, ", and the timeout is %" G_GINT64_FORMAT " ms\n", life->timeout_ns / 1000000);
+    finding_append(
+        finding, " %s %s%s%s, and the timeout is %" G_GINT64_FORMAT " ms", what, finding_instant(finding, now_ns),
+        is_heard(lives, life) ? "; its client had been connected since " : "; its client had been silent since ",
+        finding_bound(finding, since(lives, life)), life->timeout_ns / 1000000);
 }
 
 /* ---- what happens ------------------------------------------------------------------------------------------------- */
@@ -92,7 +89,7 @@ static void expire(struct lives *lives, const struct observation_row *row)
     bool is_judged = is_patient && life->leader == row->node && row->time_ns >= lives->calm_ns && !lives->are_strangers;
     report->checked += is_judged;
     if (is_judged && is_heard(lives, life) && row->time_ns - since(lives, life) > life->timeout_ns &&
-        report_violation(report)) {
+        report_violation(report, "early-expiry")) {
         tell(lives, session, life, "expired at", row->time_ns);
     }
     life->leader = life->leader == row->node ? -1 : life->leader;
@@ -171,7 +168,7 @@ static void check_left(struct lives *lives)
             continue;
         }
         report->checked++;
-        if (!is_well && report_violation(report)) {
+        if (!is_well && report_violation(report, "missed-expiry")) {
             tell(lives, session, life, "still lived at", end_ns);
         }
     }

@@ -83,13 +83,14 @@ void listing_judge(struct history *history, int32_t index)
                         ? !is_there
                         : is_there && want.count == seen.count && (!is_list || want.names == seen.names);
     report->checked++;
-    if (is_right || !report_violation(report)) {
+    if (is_right || !report_violation(report, is_list ? "wrong-ephemerals-list" : "wrong-descendant-count")) {
         return;
     }
-    g_string_append(report->story, is_list ? "A client got a wrong list of its session's ephemeral znodes.\n"
-                                           : "A client got a wrong number of znodes.\n");
-    explain_operation(report->story, history, index);
-    g_string_append_printf(
-        report->story, "  allowed: at zxid 0x%" PRIx64 " there are %" PRId64 "%s\n  seen:    %" PRId64 "\n",
-        (uint64_t)row->zxid, want.count, is_there ? "" : ", because the znode itself does not exist", seen.count);
+    finding_summary(report->finding, "%s",
+                    is_list ? "A client got a wrong list of its session's ephemeral znodes."
+                            : "A client got a wrong number of znodes.");
+    finding_operation(report->finding, index);
+    finding_allowed(report->finding, "at zxid 0x%" PRIx64 " there are %" PRId64 "%s", (uint64_t)row->zxid, want.count,
+                    is_there ? "" : ", because the znode itself does not exist");
+    finding_seen(report->finding, "%" PRId64, seen.count);
 }

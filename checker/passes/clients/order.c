@@ -23,30 +23,30 @@ struct walk {
     zxid_t read_zxid;
 };
 
-static void explain_order(struct walk *walk, GString *story, int32_t earlier, int32_t later, zxid_t zxid)
+static void explain_order(struct walk *walk, struct finding *finding, int32_t earlier, int32_t later, zxid_t zxid)
 {
-    explain_operation(story, walk->history, earlier);
-    explain_operation(story, walk->history, later);
-    g_string_append_printf(story,
-                           "  allowed: zxid 0x%" PRIx64 " or higher, because both belong to session 0x%" PRIx64 "\n",
-                           (uint64_t)zxid, (uint64_t)operation_at(walk->history, later)->session);
+    finding_operation(finding, earlier);
+    finding_operation(finding, later);
+    finding_allowed(finding, "zxid 0x%" PRIx64 " or higher, because both belong to session 0x%" PRIx64, (uint64_t)zxid,
+                    (uint64_t)operation_at(walk->history, later)->session);
     int32_t made = walk->history->change_made[later];
     zxid_t seen =
         made == NO_INDEX ? operation_at(walk->history, later)->zxid : change_at(walk->history, (size_t)made)->zxid;
-    g_string_append_printf(story, "  seen:    0x%" PRIx64 "\n", (uint64_t)seen);
+    finding_seen(finding, "0x%" PRIx64, (uint64_t)seen);
 }
 
 static void walk_write(struct walk *walk, int32_t index, zxid_t zxid)
 {
     struct report *report = &walk->history->reports[GUARANTEE_FIFO_CLIENT_ORDER];
     report->checked++;
-    if (walk->write != NO_INDEX && zxid < walk->write_zxid && report_violation(report)) {
-        g_string_append(report->story,
-                        "Two writes of one session did not take effect in the order in which the client sent them.\n");
-        explain_order(walk, report->story, walk->write, index, walk->write_zxid);
-    } else if (walk->read != NO_INDEX && zxid < walk->read_zxid && report_violation(report)) {
-        g_string_append(report->story, "A write took effect before a state that its session had already seen.\n");
-        explain_order(walk, report->story, walk->read, index, walk->read_zxid);
+    if (walk->write != NO_INDEX && zxid < walk->write_zxid && report_violation(report, "writes-reordered")) {
+        finding_summary(report->finding,
+                        "Two writes of one session did not take effect in the order in which the client sent them.");
+        explain_order(walk, report->finding, walk->write, index, walk->write_zxid);
+    } else if (walk->read != NO_INDEX && zxid < walk->read_zxid &&
+               report_violation(report, "write-before-earlier-read")) {
+        finding_summary(report->finding, "A write took effect before a state that its session had already seen.");
+        explain_order(walk, report->finding, walk->read, index, walk->read_zxid);
     }
     if (walk->write == NO_INDEX || zxid > walk->write_zxid) {
         walk->write = index;
@@ -65,13 +65,13 @@ static void walk_read(struct walk *walk, int32_t index, zxid_t zxid)
     struct report *own = &walk->history->reports[GUARANTEE_READ_YOUR_WRITES];
     monotonic->checked++;
     own->checked += walk->own != NO_INDEX;
-    if (walk->read != NO_INDEX && zxid < walk->read_zxid && report_violation(monotonic)) {
-        g_string_append(monotonic->story, "A session saw an older state than it had seen before.\n");
-        explain_order(walk, monotonic->story, walk->read, index, walk->read_zxid);
+    if (walk->read != NO_INDEX && zxid < walk->read_zxid && report_violation(monotonic, "read-went-backwards")) {
+        finding_summary(monotonic->finding, "A session saw an older state than it had seen before.");
+        explain_order(walk, monotonic->finding, walk->read, index, walk->read_zxid);
     }
-    if (walk->own != NO_INDEX && zxid < walk->own_zxid && report_violation(own)) {
-        g_string_append(own->story, "A read was answered from a state before its own session's earlier write.\n");
-        explain_order(walk, own->story, walk->own, index, walk->own_zxid);
+    if (walk->own != NO_INDEX && zxid < walk->own_zxid && report_violation(own, "read-before-own-write")) {
+        finding_summary(own->finding, "A read was answered from a state before its own session's earlier write.");
+        explain_order(walk, own->finding, walk->own, index, walk->own_zxid);
     }
     if (walk->read == NO_INDEX || zxid > walk->read_zxid) {
         walk->read = index;
@@ -85,11 +85,11 @@ static void walk_answer(struct walk *walk, int32_t index)
     const struct operation_row *row = operation_at(walk->history, index);
     struct report *report = &walk->history->reports[GUARANTEE_FIFO_CLIENT_ORDER];
     if (walk->answered != NO_INDEX && operation_at(walk->history, walk->answered)->returned_seq > row->returned_seq &&
-        report_violation(report)) {
-        g_string_append(report->story, "Two requests of one session were answered in the wrong order.\n");
-        explain_operation(report->story, walk->history, walk->answered);
-        explain_operation(report->story, walk->history, index);
-        g_string_append(report->story, "  allowed: answers arrive in the order of the requests\n");
+        report_violation(report, "answers-reordered")) {
+        finding_summary(report->finding, "Two requests of one session were answered in the wrong order.");
+        finding_operation(report->finding, walk->answered);
+        finding_operation(report->finding, index);
+        finding_allowed(report->finding, "answers arrive in the order of the requests");
     }
     walk->answered = index;
 }
@@ -127,14 +127,11 @@ static void check_opened_once(struct history *history)
         const struct change *before = g_hash_table_lookup(opened, &change->session);
         if (before == NULL) {
             g_hash_table_insert(opened, (void *)(uintptr_t)&change->session, (void *)(uintptr_t)change);
-        } else if (report_violation(report)) {
-            g_string_append_printf(report->story, "Session 0x%" PRIx64 " was opened twice.\n",
-                                   (uint64_t)change->session);
-            g_string_append(report->story, "  seen:    ");
-            explain_transaction(report->story, before);
-            g_string_append(report->story, "\n  seen:    ");
-            explain_transaction(report->story, change);
-            g_string_append(report->story, "\n  allowed: each createSession gets a new id\n");
+        } else if (report_violation(report, "session-id-reused")) {
+            finding_summary(report->finding, "Session 0x%" PRIx64 " was opened twice.", (uint64_t)change->session);
+            finding_seen(report->finding, "%s", finding_transaction(report->finding, before));
+            finding_seen(report->finding, "%s", finding_transaction(report->finding, change));
+            finding_allowed(report->finding, "each createSession gets a new id");
         }
     }
     g_hash_table_destroy(opened);

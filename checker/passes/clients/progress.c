@@ -72,23 +72,21 @@ static int64_t next_success(const GArray *times, int64_t from)
 static void report_starved(struct history *history, int32_t index, int64_t from, int64_t success, int64_t bound)
 {
     struct report *report = &history->reports[GUARANTEE_AVAILABLE_AFTER_HEAL];
-    if (!report_violation(report)) {
+    if (!report_violation(report, "client-starved")) {
         return;
     }
-    g_string_append(report->story, "Everything was up and connected, but a client waited too long.\n  quiet from ");
-    explain_time(report->story, history->record->run.quiet_from_ns);
-    g_string_append(report->story, " on\n");
-    explain_operation(report->story, history, index);
-    g_string_append(report->story, "  allowed: this client gets an answer before ");
-    explain_time(report->story, from + bound);
+    finding_summary(report->finding, "Everything was up and connected, but a client waited too long.");
+    finding_detail(report->finding, "quiet from %s on",
+                   finding_bound(report->finding, history->record->run.quiet_from_ns));
+    finding_operation(report->finding, index);
+    finding_allowed(report->finding, "this client gets an answer before %s",
+                    finding_bound(report->finding, from + bound));
     if (success == RECORD_NEVER) {
-        g_string_append(report->story, "\n  seen:    none of its operations succeeded from then on\n");
+        finding_seen(report->finding, "none of its operations succeeded from then on");
     } else {
-        g_string_append(report->story, "\n  seen:    its first operation succeeded at ");
-        explain_time(report->story, success);
-        g_string_append_c(report->story, '\n');
+        finding_seen(report->finding, "its first operation succeeded at %s", finding_instant(report->finding, success));
     }
-    explain_absent(report->story, history, MIN(success, from + bound));
+    explain_absent(report->finding, history, MIN(success, from + bound));
 }
 
 /* A client that closes its session may go away without an answer. */
@@ -125,17 +123,14 @@ static bool is_cut_off(const struct history *history, int32_t state, int64_t *si
 static void report_cut_off(struct history *history, int32_t client, int64_t since_ns)
 {
     struct report *report = &history->reports[GUARANTEE_AVAILABLE_AFTER_HEAL];
-    if (!report_violation(report)) {
+    if (!report_violation(report, "client-without-server")) {
         return;
     }
-    g_string_append(report->story, "Everything was up and connected, but a client found no server.\n  ");
-    explain_node(report->story, history, client);
-    g_string_append(report->story, " had no connection from ");
-    explain_time(report->story, since_ns);
-    g_string_append(report->story, " to the end of the run at ");
-    explain_time(report->story, history->record->run.simulated_ns);
-    g_string_append_c(report->story, '\n');
-    explain_absent(report->story, history, history->record->run.simulated_ns);
+    finding_summary(report->finding, "Everything was up and connected, but a client found no server.");
+    finding_node(report->finding, client, "had no connection from %s to the end of the run at %s",
+                 finding_bound(report->finding, since_ns),
+                 finding_instant(report->finding, history->record->run.simulated_ns));
+    explain_absent(report->finding, history, history->record->run.simulated_ns);
 }
 
 /* Nobody knows whether it waited on, or its program ended. */
@@ -179,12 +174,11 @@ static void check_sleepers(struct history *history)
         }
         report->checked++;
         bool sleeps = value[1] == 0 && value[2] == 0 && value[3] == 0 && value[4] == 0;
-        if (sleeps && report_violation(report)) {
-            g_string_append(report->story,
-                            "An application stopped in the middle of its work, and nothing can wake it.\n");
-            explain_moment(report->story, history, row);
-            g_string_append(report->story, "had a connection, but awaited no answer, no timer and no watch\n"
-                                           "  allowed: it goes on until its work is done\n");
+        if (sleeps && report_violation(report, "application-stalled")) {
+            finding_summary(report->finding,
+                            "An application stopped in the middle of its work, and nothing can wake it.");
+            finding_observation(report->finding, row, "had a connection, but awaited no answer, no timer and no watch");
+            finding_allowed(report->finding, "it goes on until its work is done");
         }
     }
 }

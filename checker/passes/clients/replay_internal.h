@@ -38,9 +38,9 @@ static inline void count_checked(struct history *history, enum guarantee_id id, 
     history->reports[id].checked += history->is_judged ? 0 : checked;
 }
 
-static inline bool tells(const struct history *history, struct report *report)
+static inline bool tells(const struct history *history, struct report *report, const char *check)
 {
-    return !history->is_judged && report_violation(report);
+    return !history->is_judged && report_violation(report, check);
 }
 
 /* ---- replay_reads.c ---- */

@@ -1,10 +1,10 @@
 /* Reads: where their replies say they belong, and whether the specification says the same there. */
 #include <inttypes.h>
 
+#include "checker/history/explain.h"
 #include "checker/passes/clients/access.h"
 #include "checker/passes/clients/listings.h"
 #include "checker/passes/clients/replay_internal.h"
-#include "checker/history/explain.h"
 #include "protocol/wire/op.h"
 
 #define SUSPECTS_MAX 4096 /* more of them are counted, but not told apart */
@@ -103,19 +103,19 @@ bool replay_read_matches(const struct history *history, int32_t index)
            spec_stat_learn(history->spec, path, &g_array_index(record->stats, struct stat_row, row->stat));
 }
 
-static void explain_expected_read(GString *story, const struct history *history, int32_t index)
+static void explain_expected_read(GString *text, const struct history *history, int32_t index)
 {
     const struct spec_node *node = spec_node(history->spec, history->paths[index]);
     if (node == NULL) {
-        g_string_append(story, "the znode does not exist");
+        g_string_append(text, "the znode does not exist");
         return;
     }
     struct stat_row stat;
     spec_stat(node, &stat);
-    g_string_append(story, "data ");
-    explain_octets(story, node->data);
-    g_string_append(story, ", ");
-    explain_stat(story, &stat);
+    g_string_append(text, "data ");
+    explain_octets(text, node->data);
+    g_string_append(text, ", ");
+    explain_stat(text, &stat);
 }
 
 /* ---- ephemerals that outlive their session ---- */
@@ -162,16 +162,15 @@ static int64_t zombie_owner(const struct history *history, int32_t index)
 
 static void explain_zombie(struct history *history, int32_t index, int64_t owner)
 {
-    GString *story = history->reports[GUARANTEE_EPHEMERAL_LIFETIME].story;
-    g_string_append_printf(story,
-                           "A client saw an ephemeral znode of session 0x%" PRIx64 " after that session was closed.\n",
-                           (uint64_t)owner);
-    explain_operation(story, history, index);
-    g_string_append_printf(
-        story,
-        "  allowed: transaction 0x%" PRIx64
+    struct finding *finding = history->reports[GUARANTEE_EPHEMERAL_LIFETIME].finding;
+    finding_summary(finding, "A client saw an ephemeral znode of session 0x%" PRIx64 " after that session was closed.",
+                    (uint64_t)owner);
+    finding_operation(finding, index);
+    finding_allowed(
+        finding,
+        "transaction 0x%" PRIx64
         " closed the session and removed all its ephemeral znodes, so an answer with the later zxid 0x%" PRIx64
-        " shows none of them\n",
+        " shows none of them",
         (uint64_t)spec_session_closed(history->spec, owner), (uint64_t)operation_at(history, index)->zxid);
 }
 
@@ -192,7 +191,7 @@ void replay_judge_read(struct replay *replay, int32_t index)
     }
     int64_t owner = zombie_owner(history, index);
     if (owner != 0) {
-        if (report_violation(&history->reports[GUARANTEE_EPHEMERAL_LIFETIME])) {
+        if (report_violation(&history->reports[GUARANTEE_EPHEMERAL_LIFETIME], "ephemeral-outlived-session")) {
             explain_zombie(history, index, owner);
         }
         return;

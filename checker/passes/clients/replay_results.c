@@ -1,8 +1,8 @@
 /* The answers to writes, against what the specification answers. */
 #include <inttypes.h>
 
-#include "checker/passes/clients/replay_internal.h"
 #include "checker/history/explain.h"
+#include "checker/passes/clients/replay_internal.h"
 #include "protocol/wire/op.h"
 
 static bool time_fits(int64_t known, int64_t seen)
@@ -33,28 +33,23 @@ static bool result_matches(const struct history *history, int32_t index, const s
            time_fits(result->stat.mtime_ms, seen->mtime_ms);
 }
 
-static void explain_result(GString *story, const struct history *history, int32_t index,
+static void explain_result(struct finding *finding, const struct history *history, int32_t index,
                            const struct spec_result *result)
 {
     const struct operation_row *row = operation_at(history, index);
-    g_string_append(story, "  allowed: ");
-    explain_error(story, result->error);
+    finding_allowed(finding, "%s", finding_error(finding, result->error));
     if (result->error == ZOK && result->path != PATH_NONE && row->result_path.length >= 0) {
         struct bytes path = spec_path(history->spec, result->path);
-        g_string_append(story, ", made ");
-        g_string_append_len(story, (const char *)path.data, path.length);
+        finding_append(finding, ", made %.*s", path.length, (const char *)path.data);
     }
     if (result->error == ZOK && row->stat >= 0) {
         const struct stat_row *seen = &g_array_index(history->record->stats, struct stat_row, row->stat);
-        g_string_append(story, ", ");
-        explain_stat(story, &result->stat);
-        g_string_append(story, "\n  seen:    ");
-        explain_stat(story, seen);
+        finding_append(finding, ", %s", finding_stat(finding, &result->stat));
+        finding_seen(finding, "%s", finding_stat(finding, seen));
     }
-    g_string_append_c(story, '\n');
 }
 
-static void explain_history_of(GString *story, const struct history *history, int32_t index)
+static void explain_history_of(struct finding *finding, const struct history *history, int32_t index)
 {
     path_id path = history->paths[index];
     const struct spec_node *node = path == PATH_NONE ? NULL : spec_node(history->spec, path);
@@ -66,8 +61,8 @@ static void explain_history_of(GString *story, const struct history *history, in
         change_at(history, made - 1)->operation == index) {
         return;
     }
-    g_string_append(story, "  this operation wrote the znode last:\n");
-    explain_operation(story, history, change_at(history, made - 1)->operation);
+    finding_detail(finding, "this operation wrote the znode last:");
+    finding_operation(finding, change_at(history, made - 1)->operation);
 }
 
 /* A multi that failed, and a part of it that was answered as if it had been done. */
@@ -94,22 +89,22 @@ static void report_result(struct history *history, const struct change *change, 
                            : is_misnamed(history, index, result) ? GUARANTEE_SEQUENTIAL_NAMES
                                                                  : GUARANTEE_LINEARIZABLE_WRITES;
     struct report *report = &history->reports[id];
-    if (!tells(history, report)) {
+    if (!tells(history, report, id == GUARANTEE_ATOMIC_MULTI ? "partial-multi" : "wrong-write-result")) {
         return;
     }
     if (id == GUARANTEE_ATOMIC_MULTI) {
-        g_string_append(report->story, "A multi failed, but one of its parts took effect.\n");
-        explain_operation(report->story, history, index);
-        g_string_append(report->story, "  allowed: no part takes effect\n");
+        finding_summary(report->finding, "A multi failed, but one of its parts took effect.");
+        finding_operation(report->finding, index);
+        finding_allowed(report->finding, "no part takes effect");
         return;
     }
-    g_string_append_printf(report->story,
-                           "The specification replays all transactions in zxid order; at 0x%" PRIx64
-                           " it gives this write another result.\n",
-                           (uint64_t)change->zxid);
-    explain_operation(report->story, history, index);
-    explain_result(report->story, history, index, result);
-    explain_history_of(report->story, history, index);
+    finding_summary(report->finding,
+                    "The specification replays all transactions in zxid order; at 0x%" PRIx64
+                    " it gives this write another result.",
+                    (uint64_t)change->zxid);
+    finding_operation(report->finding, index);
+    explain_result(report->finding, history, index, result);
+    explain_history_of(report->finding, history, index);
 }
 
 bool replay_judge_result(struct history *history, const struct change *change, int32_t index,

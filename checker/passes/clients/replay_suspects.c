@@ -1,8 +1,8 @@
 /* What the suspects saw: reads that the first replay contradicts are looked for in a second one. */
 #include <inttypes.h>
 
-#include "checker/passes/clients/replay_internal.h"
 #include "checker/history/explain.h"
+#include "checker/passes/clients/replay_internal.h"
 
 static void look_again(struct replay *replay, GHashTable *by_path, path_id path, zxid_t zxid)
 {
@@ -90,13 +90,13 @@ static bool shows_left_over(const struct history *history, int32_t read)
     return false;
 }
 
-static void explain_older_state(GString *story, const struct history *history, zxid_t until, int32_t write)
+static void explain_older_state(struct finding *finding, const struct history *history, zxid_t until, int32_t write)
 {
-    g_string_append_printf(story, "  seen:    the state before transaction 0x%" PRIx64 "\n", (uint64_t)until);
+    finding_seen(finding, "the state before transaction 0x%" PRIx64, (uint64_t)until);
     size_t at = history_position(history, until, 0);
     int32_t changed_by = at == 0 ? NO_INDEX : change_at(history, at - 1)->operation;
     if (changed_by != NO_INDEX && changed_by != write) {
-        explain_operation(story, history, changed_by);
+        finding_operation(finding, changed_by);
     }
 }
 
@@ -112,24 +112,24 @@ static void judge_suspect(struct replay *replay, const struct suspect *suspect, 
                            : own        ? GUARANTEE_READ_YOUR_WRITES
                                         : GUARANTEE_MONOTONIC_READS;
     struct report *report = &history->reports[id];
-    if (!report_violation(report)) {
+    if (!report_violation(report, until == 0 ? "impossible-read" : own ? "own-write-missing" : "stale-read")) {
         return;
     }
     if (until == 0) {
-        g_string_append(report->story, "A read shows data that the znode never had up to the zxid of the reply.\n");
+        finding_summary(report->finding, "A read shows data that the znode never had up to the zxid of the reply.");
     } else if (own) {
-        g_string_append(report->story, "A read does not show an earlier write of its own session.\n");
-        explain_operation(report->story, history, write);
+        finding_summary(report->finding, "A read does not show an earlier write of its own session.");
+        finding_operation(report->finding, write);
     } else {
-        g_string_append(report->story, "A read shows an older state than the zxid of its reply promises.\n");
+        finding_summary(report->finding, "A read shows an older state than the zxid of its reply promises.");
     }
-    explain_operation(report->story, history, suspect->operation);
+    finding_operation(report->finding, suspect->operation);
     if (is_first) {
-        g_string_append_printf(report->story, "  allowed: at zxid 0x%" PRIx64 ": %s\n",
-                               (uint64_t)operation_at(history, suspect->operation)->zxid, replay->expected->str);
+        finding_allowed(report->finding, "at zxid 0x%" PRIx64 ": %s",
+                        (uint64_t)operation_at(history, suspect->operation)->zxid, replay->expected->str);
     }
     if (until != 0) {
-        explain_older_state(report->story, history, until, write);
+        explain_older_state(report->finding, history, until, write);
     }
 }
 

@@ -1,9 +1,9 @@
 /* Transactions, through the specification one after the other. */
 #include <inttypes.h>
 
+#include "checker/history/explain.h"
 #include "checker/passes/clients/access.h"
 #include "checker/passes/clients/replay_internal.h"
-#include "checker/history/explain.h"
 #include "protocol/wire/op.h"
 
 /* ---- requests ---- */
@@ -75,16 +75,15 @@ static bool is_beyond(const struct history *history, const struct operation_row 
 static void report_homeless_ephemeral(struct history *history, const struct change *change)
 {
     struct report *report = &history->reports[GUARANTEE_EPHEMERAL_LIFETIME];
-    if (!tells(history, report)) {
+    if (!tells(history, report, "ephemeral-of-local-session")) {
         return;
     }
-    g_string_append(report->story, "A session that only one server knows created an ephemeral znode.\n");
-    explain_operation(report->story, history, change->operation);
-    g_string_append_printf(report->story,
-                           "  allowed: EPHEMERALONLOCALSESSION, because no transaction has opened session 0x%" PRIx64
-                           "\n  seen:    transaction 0x%" PRIx64
-                           " created the znode, and nothing will ever remove it\n",
-                           (uint64_t)change->session, (uint64_t)change->zxid);
+    finding_summary(report->finding, "A session that only one server knows created an ephemeral znode.");
+    finding_operation(report->finding, change->operation);
+    finding_allowed(report->finding, "EPHEMERALONLOCALSESSION, because no transaction has opened session 0x%" PRIx64,
+                    (uint64_t)change->session);
+    finding_seen(report->finding, "transaction 0x%" PRIx64 " created the znode, and nothing will ever remove it",
+                 (uint64_t)change->zxid);
 }
 
 static bool is_homeless(const struct history *history, const struct operation_row *row, int64_t session)
@@ -96,43 +95,38 @@ static bool is_homeless(const struct history *history, const struct operation_ro
 static void report_late_ephemeral(struct history *history, const struct change *change)
 {
     struct report *report = &history->reports[GUARANTEE_EPHEMERAL_LIFETIME];
-    if (!tells(history, report)) {
+    if (!tells(history, report, "ephemeral-of-closed-session")) {
         return;
     }
-    g_string_append(report->story, "A session created an ephemeral znode after it had been closed.\n");
-    explain_operation(report->story, history, change->operation);
-    g_string_append_printf(report->story,
-                           "  allowed: SESSIONEXPIRED, because session 0x%" PRIx64
-                           " was closed by transaction 0x%" PRIx64 "\n  seen:    transaction 0x%" PRIx64
-                           " created the znode, and nothing will ever remove it\n",
-                           (uint64_t)change->session, (uint64_t)spec_session_closed(history->spec, change->session),
-                           (uint64_t)change->zxid);
+    finding_summary(report->finding, "A session created an ephemeral znode after it had been closed.");
+    finding_operation(report->finding, change->operation);
+    finding_allowed(report->finding,
+                    "SESSIONEXPIRED, because session 0x%" PRIx64 " was closed by transaction 0x%" PRIx64,
+                    (uint64_t)change->session, (uint64_t)spec_session_closed(history->spec, change->session));
+    finding_seen(report->finding, "transaction 0x%" PRIx64 " created the znode, and nothing will ever remove it",
+                 (uint64_t)change->zxid);
 }
 
 static void report_effect(struct history *history, const struct change *change, const struct spec_result *result)
 {
     struct report *report = &history->reports[GUARANTEE_LINEARIZABLE_WRITES];
-    if (!tells(history, report)) {
+    if (!tells(history, report, "invalid-write-applied")) {
         return;
     }
-    g_string_append(report->story, "A transaction took effect, but its request should have failed.\n");
-    explain_operation(report->story, history, change->operation);
-    g_string_append(report->story, "  allowed: ");
-    explain_error(report->story, result->error);
-    g_string_append(report->story, ", and the tree stays unchanged\n  seen:    the servers applied ");
-    explain_transaction(report->story, change);
-    g_string_append_c(report->story, '\n');
+    finding_summary(report->finding, "A transaction took effect, but its request should have failed.");
+    finding_operation(report->finding, change->operation);
+    finding_allowed(report->finding, "%s, and the tree stays unchanged", finding_error(report->finding, result->error));
+    finding_seen(report->finding, "the servers applied %s", finding_transaction(report->finding, change));
 }
 
 static void report_stranger(struct history *history, const struct change *change)
 {
     struct report *report = &history->reports[GUARANTEE_LINEARIZABLE_WRITES];
-    if (!tells(history, report)) {
+    if (!tells(history, report, "unrequested-transaction")) {
         return;
     }
-    g_string_append(report->story, "A transaction took effect that no client had requested.\n  seen:    ");
-    explain_transaction(report->story, change);
-    g_string_append(report->story, "\n");
+    finding_summary(report->finding, "A transaction took effect that no client had requested.");
+    finding_seen(report->finding, "%s", finding_transaction(report->finding, change));
 }
 
 /* ---- transactions ---- */
@@ -226,15 +220,14 @@ static bool replay_sweep(struct history *history, const struct change *change)
     int32_t error = hash == NULL ? ZNONODE : spec_sweep(history->spec, change->zxid, (uint64_t)*hash);
     struct report *report = &history->reports[GUARANTEE_LINEARIZABLE_WRITES];
     count_checked(history, GUARANTEE_LINEARIZABLE_WRITES, 1);
-    if (error != ZOK && tells(history, report)) {
-        g_string_append(
-            report->story,
-            "The servers removed a znode by themselves that they should have kept.\n  allowed: servers remove only "
-            "containers and znodes with a TTL, and only when they have no children\n  seen:    ");
-        explain_transaction(report->story, change);
-        g_string_append(report->story, error == ZNOTEMPTY     ? ", of a znode that has children\n"
-                                       : error == ZBADVERSION ? ", of an ordinary znode\n"
-                                                              : ", of a znode that does not exist\n");
+    if (error != ZOK && tells(history, report, "wrong-automatic-delete")) {
+        finding_summary(report->finding, "The servers removed a znode by themselves that they should have kept.");
+        finding_allowed(report->finding,
+                        "servers remove only containers and znodes with a TTL, and only when they have no children");
+        finding_seen(report->finding, "%s%s", finding_transaction(report->finding, change),
+                     error == ZNOTEMPTY     ? ", of a znode that has children"
+                     : error == ZBADVERSION ? ", of an ordinary znode"
+                                            : ", of a znode that does not exist");
     }
     return error == ZOK;
 }

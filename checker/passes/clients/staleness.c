@@ -91,14 +91,13 @@ static void check_serving(struct staleness *staleness, int32_t index)
     const struct moment *asked = moment_before(staleness, row->server, row->invoked_seq);
     const struct moment *answered = moment_before(staleness, row->server, row->returned_seq);
     report->checked += answered != NULL;
-    if (asked == NULL || asked != answered || asked->epoch != 0 || !report_violation(report)) {
+    if (asked == NULL || asked != answered || asked->epoch != 0 || !report_violation(report, "served-without-role")) {
         return;
     }
-    g_string_append(report->story, "A server answered a client while it neither led nor followed.\n");
-    explain_moment(report->story, staleness->history, observation_at(staleness->history, asked->observation));
-    g_string_append(report->story, "stepped down\n");
-    explain_operation(report->story, staleness->history, index);
-    g_string_append(report->story, "  allowed: it answers only when it leads or follows again\n");
+    finding_summary(report->finding, "A server answered a client while it neither led nor followed.");
+    finding_observation(report->finding, observation_at(staleness->history, asked->observation), "stepped down");
+    finding_operation(report->finding, index);
+    finding_allowed(report->finding, "it answers only when it leads or follows again");
 }
 
 /* ---- 2: sync -------------------------------------------------------------------------------------------------------- */
@@ -182,16 +181,15 @@ static void check_session(struct staleness *staleness, const struct session_inde
         }
         check_serving(staleness, index);
         if (promised == NO_INDEX || row->server != operation_at(history, sync)->server || row->zxid <= 0 ||
-            row->zxid >= zxid_of(staleness, promised) || !report_violation(report)) {
+            row->zxid >= zxid_of(staleness, promised) || !report_violation(report, "stale-read-after-sync")) {
             continue;
         }
-        g_string_append(report->story,
-                        "A read after a sync misses a write that was known before the client sent the sync.\n");
-        explain_operation(report->story, history, promised);
-        explain_operation(report->story, history, sync);
-        explain_operation(report->story, history, index);
-        g_string_append_printf(report->story, "  allowed: zxid 0x%" PRIx64 " or higher\n",
-                               (uint64_t)zxid_of(staleness, promised));
+        finding_summary(report->finding,
+                        "A read after a sync misses a write that was known before the client sent the sync.");
+        finding_operation(report->finding, promised);
+        finding_operation(report->finding, sync);
+        finding_operation(report->finding, index);
+        finding_allowed(report->finding, "zxid 0x%" PRIx64 " or higher", (uint64_t)zxid_of(staleness, promised));
     }
 }
 

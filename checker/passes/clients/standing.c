@@ -252,71 +252,66 @@ static void find_expected(struct standing *standing)
 
 /* ---- stories -------------------------------------------------------------------------------------------------------- */
 
-static void explain_expected(const struct standing *standing, GString *story, const struct expected *expected)
+static void explain_expected(const struct standing *standing, struct finding *finding, const struct expected *expected)
 {
     const struct history *history = standing->history;
     const struct standing_watch *watch = &g_array_index(standing->watches, struct standing_watch, expected->watch);
     struct bytes path = spec_path(history->spec, expected->path);
-    explain_operation(story, history, watch->operation);
-    g_string_append_printf(story, "  transaction 0x%" PRIx64 " causes the event %s %.*s:\n", (uint64_t)expected->zxid,
-                           event_type_name(expected->type), path.length, (const char *)path.data);
+    finding_operation(finding, watch->operation);
+    finding_detail(finding, "transaction 0x%" PRIx64 " causes the event %s %.*s:", (uint64_t)expected->zxid,
+                   event_type_name(expected->type), path.length, (const char *)path.data);
     size_t at = history_position(history, expected->zxid, 0);
     if (at > 0 && change_at(history, at - 1)->operation != NO_INDEX) {
-        explain_operation(story, history, change_at(history, at - 1)->operation);
+        finding_operation(finding, change_at(history, at - 1)->operation);
     }
 }
 
-static void explain_came(const struct standing *standing, GString *story, size_t event)
+static void explain_came(const struct standing *standing, struct finding *finding, size_t event)
 {
     const struct event_row *row = event_at(standing, event);
-    struct bytes path = record_octets(standing->history->record, row->path);
-    g_string_append(story, "  seen:    ");
-    explain_node(story, standing->history, row->client);
-    g_string_append_printf(story, ": event %s %.*s at ", event_type_name(row->type), (int)bytes_size(path),
-                           (const char *)path.data);
-    explain_time(story, row->time_ns);
-    g_string_append_c(story, '\n');
+    finding_seen(finding, "%s: %s at %s", finding_name(finding, row->client), finding_cite_event(finding, row),
+                 finding_instant(finding, row->time_ns));
 }
 
 static void report_lost(struct standing *standing, const struct expected *expected, int32_t shown_by)
 {
     struct report *report = &standing->history->reports[GUARANTEE_NO_LOST_WATCH];
-    if (!report_violation(report)) {
+    if (!report_violation(report, "lost-persistent-event")) {
         return;
     }
-    g_string_append(report->story, "A persistent watch missed a change, although the client stayed connected.\n");
-    explain_expected(standing, report->story, expected);
+    finding_summary(report->finding, "A persistent watch missed a change, although the client stayed connected.");
+    explain_expected(standing, report->finding, expected);
     if (shown_by != NO_INDEX) {
-        g_string_append(report->story, "  this answer already shows the change:\n");
-        explain_operation(report->story, standing->history, shown_by);
+        finding_detail(report->finding, "this answer already shows the change:");
+        finding_operation(report->finding, shown_by);
     }
-    g_string_append(report->story, "  allowed: the client gets an event for each change while the watch is set and the "
-                                   "client is connected\n  seen:    no event for this change\n");
+    finding_allowed(report->finding,
+                    "the client gets an event for each change while the watch is set and the client is connected");
+    finding_seen(report->finding, "no event for this change");
 }
 
 static void report_late(struct standing *standing, const struct expected *expected, size_t event)
 {
     struct report *report = &standing->history->reports[GUARANTEE_WATCH_BEFORE_STATE];
-    if (!report_violation(report)) {
+    if (!report_violation(report, "late-persistent-event")) {
         return;
     }
-    g_string_append(report->story, "A client saw a change before it got the event from its persistent watch.\n");
-    explain_expected(standing, report->story, expected);
-    g_string_append(report->story, "  allowed: the event reaches the client before the answer that shows the change\n");
-    explain_came(standing, report->story, event);
+    finding_summary(report->finding, "A client saw a change before it got the event from its persistent watch.");
+    explain_expected(standing, report->finding, expected);
+    finding_allowed(report->finding, "the event reaches the client before the answer that shows the change");
+    explain_came(standing, report->finding, event);
 }
 
 static void report_order(struct standing *standing, const struct expected *expected, zxid_t told, size_t event)
 {
     struct report *report = &standing->history->reports[GUARANTEE_WATCH_BEFORE_STATE];
-    if (!report_violation(report)) {
+    if (!report_violation(report, "persistent-events-reordered")) {
         return;
     }
-    g_string_append(report->story, "A client got two events from persistent watches in the wrong order.\n");
-    explain_expected(standing, report->story, expected);
-    g_string_append_printf(report->story, "  allowed: it arrives before the event for transaction 0x%" PRIx64 "\n",
-                           (uint64_t)told);
-    explain_came(standing, report->story, event);
+    finding_summary(report->finding, "A client got two events from persistent watches in the wrong order.");
+    explain_expected(standing, report->finding, expected);
+    finding_allowed(report->finding, "it arrives before the event for transaction 0x%" PRIx64, (uint64_t)told);
+    explain_came(standing, report->finding, event);
 }
 
 /* ---- matching ------------------------------------------------------------------------------------------------------- */

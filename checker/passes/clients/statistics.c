@@ -17,17 +17,17 @@ struct service {
     int64_t connections; /* of clients that came since then and stayed */
 };
 
-void statistics_report(struct history *history, const struct observation_row *row, const char *what, int64_t want,
-                       int64_t got)
+void statistics_report(struct history *history, const struct observation_row *row, const char *check, const char *what,
+                       int64_t want, int64_t got)
 {
     struct report *report = &history->reports[GUARANTEE_REPLICA_AGREEMENT];
-    if (!report_violation(report)) {
+    if (!report_violation(report, check)) {
         return;
     }
-    g_string_append_printf(report->story, "When the run ended, a server's four-letter words gave %s that is wrong.\n",
-                           what);
-    explain_moment(report->story, history, row);
-    g_string_append_printf(report->story, "said so\n  allowed: %" PRId64 "\n  seen:    %" PRId64 "\n", want, got);
+    finding_summary(report->finding, "When the run ended, a server's four-letter words gave %s that is wrong.", what);
+    finding_observation(report->finding, row, "said so");
+    finding_allowed(report->finding, "%" PRId64, want);
+    finding_seen(report->finding, "%" PRId64, got);
 }
 
 /* Had its server lost it, the client would know by now. */
@@ -100,10 +100,10 @@ static void check_traffic(struct history *history, const struct observation_row 
     const int64_t *value = row->observation.value;
     bool are_all_read = value[4] == 0;
     if (value[0] > value[2] || (are_all_read && value[0] != value[2])) {
-        statistics_report(history, row, "a number of packets received", value[2], value[0]);
+        statistics_report(history, row, "wrong-packets-received", "a number of packets received", value[2], value[0]);
     }
     if (value[1] != value[3]) {
-        statistics_report(history, row, "a number of packets sent", value[3], value[1]);
+        statistics_report(history, row, "wrong-packets-sent", "a number of packets sent", value[3], value[1]);
     }
 }
 
@@ -114,16 +114,16 @@ static void check_latency(struct history *history, const struct observation_row 
     int64_t served_ms = (row->time_ns - service->from_ns) / (int64_t)NS_PER_MS;
     bool is_stepped = row->time_ns - history_calm_from(history) > STEP_MS * (int64_t)NS_PER_MS;
     if (uptime > at_most(served_ms) || (is_stepped && at_most(uptime) + STEP_MS < served_ms)) {
-        statistics_report(history, row, "an uptime in ms", served_ms, uptime);
+        statistics_report(history, row, "wrong-uptime", "an uptime in ms", served_ms, uptime);
     }
     if (service->fastest_ms != INT64_MAX && low > at_most(service->fastest_ms)) {
-        statistics_report(history, row, "a lowest latency", service->fastest_ms, low);
+        statistics_report(history, row, "wrong-min-latency", "a lowest latency", service->fastest_ms, low);
     }
     if (mean < low || mean > high) {
-        statistics_report(history, row, "a mean latency", mean < low ? low : high, mean);
+        statistics_report(history, row, "wrong-mean-latency", "a mean latency", mean < low ? low : high, mean);
     }
     if (high > at_most(served_ms)) {
-        statistics_report(history, row, "a highest latency", served_ms, high);
+        statistics_report(history, row, "wrong-max-latency", "a highest latency", served_ms, high);
     }
 }
 
@@ -131,7 +131,8 @@ static void check_latency(struct history *history, const struct observation_row 
 static void check_connections(struct history *history, const struct observation_row *row, const struct service *service)
 {
     if (row->observation.value[0] < service->connections) {
-        statistics_report(history, row, "a number of connections", service->connections, row->observation.value[0]);
+        statistics_report(history, row, "wrong-connection-count", "a number of connections", service->connections,
+                          row->observation.value[0]);
     }
 }
 

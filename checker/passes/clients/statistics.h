@@ -5,8 +5,8 @@
 #include "checker/history/history.h"
 
 /* The server of that observation says so, and another number is right. */
-void statistics_report(struct history *history, const struct observation_row *row, const char *what, int64_t want,
-                       int64_t got);
+void statistics_report(struct history *history, const struct observation_row *row, const char *check, const char *what,
+                       int64_t want, int64_t got);
 
 /* Packets, latencies and the time since a server serves; `first`: where the observations of the end begin. */
 void statistics_check(struct history *history, guint first);

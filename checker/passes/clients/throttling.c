@@ -44,16 +44,19 @@ static int64_t share(int64_t limit, uint32_t voters)
     return limit / (voters > 2 ? voters - 1 : 1);
 }
 
-static void report(struct history *history, const struct observation_row *row, const char *what, const char *allowed,
-                   int64_t bound, int64_t got)
+struct limit {
+    const char *check, *what, *allowed;
+};
+
+static void report(struct history *history, const struct observation_row *row, const struct limit *limit, int64_t bound,
+                   int64_t got)
 {
     struct report *report = &history->reports[GUARANTEE_REPLICA_AGREEMENT];
-    if (report_violation(report)) {
-        g_string_append_printf(report->story, "A server %s.\n", what);
-        explain_moment(report->story, history, row);
-        g_string_append_printf(report->story,
-                               "said so of its requests under way\n  allowed: %s %" PRId64 "\n  seen:    %" PRId64 "\n",
-                               allowed, bound, got);
+    if (report_violation(report, limit->check)) {
+        finding_summary(report->finding, "A server %s.", limit->what);
+        finding_observation(report->finding, row, "said so of its requests under way");
+        finding_allowed(report->finding, "%s %" PRId64, limit->allowed, bound);
+        finding_seen(report->finding, "%" PRId64, got);
     }
 }
 
@@ -64,16 +67,19 @@ static void judge(struct history *history, const struct observation_row *row, co
     int64_t least = share(value[0], voters->most), most = share(value[0], voters->fewest);
     int64_t of_one_most = most + 1 + (value[1] == 0 ? 0 : MIN(most, value[1]));
     if (value[2] > at_work_most) {
-        report(history, row, "worked on more requests at once than requestThrottleLimit", "at most", at_work_most,
-               value[2]);
+        static const struct limit throttle = {"throttle-limit-exceeded",
+                                              "worked on more requests at once than requestThrottleLimit", "at most"};
+        report(history, row, &throttle, at_work_most, value[2]);
     }
     if (value[3] > of_one_most) {
-        report(history, row, "went on reading from a client beyond globalOutstandingLimit", "at most", of_one_most,
-               value[3]);
+        static const struct limit outstanding = {
+            "outstanding-limit-exceeded", "went on reading from a client beyond globalOutstandingLimit", "at most"};
+        report(history, row, &outstanding, of_one_most, value[3]);
     }
     if (value[4] != 0 && value[4] <= least) {
-        report(history, row, "made a client wait within globalOutstandingLimit", "only with more than", least,
-               value[4]);
+        static const struct limit needless = {
+            "throttled-within-limit", "made a client wait within globalOutstandingLimit", "only with more than"};
+        report(history, row, &needless, least, value[4]);
     }
 }
 

@@ -31,7 +31,7 @@ static void tell_where(const struct history *history, int32_t stat)
 {
     for (guint i = 0; i < history->record->operations->len; i++) {
         if (operation_at(history, i)->stat == stat) {
-            explain_operation(history->reports[GUARANTEE_LINEARIZABLE_WRITES].story, history, i);
+            finding_operation(history->reports[GUARANTEE_LINEARIZABLE_WRITES].finding, i);
             return;
         }
     }
@@ -40,16 +40,15 @@ static void tell_where(const struct history *history, int32_t stat)
 static void report_two_times(const struct times *times, size_t change, int64_t time_ms, int32_t stat)
 {
     struct report *report = &times->history->reports[GUARANTEE_LINEARIZABLE_WRITES];
-    if (!report_violation(report)) {
+    if (!report_violation(report, "inconsistent-timestamp")) {
         return;
     }
-    g_string_append(report->story, "Two answers show different times of the same transaction.\n");
+    finding_summary(report->finding, "Two answers show different times of the same transaction.");
     tell_where(times->history, times->seen_in[change]);
     tell_where(times->history, stat);
-    g_string_append_printf(report->story,
-                           "  allowed: transaction 0x%" PRIx64 " has one time (ctime or mtime)\n  seen:    %" PRId64
-                           " and %" PRId64 " ms\n",
-                           (uint64_t)change_at(times->history, change)->zxid, times->of_change[change], time_ms);
+    finding_allowed(report->finding, "transaction 0x%" PRIx64 " has one time (ctime or mtime)",
+                    (uint64_t)change_at(times->history, change)->zxid);
+    finding_seen(report->finding, "%" PRId64 " and %" PRId64 " ms", times->of_change[change], time_ms);
 }
 
 /* Each server writes down the configuration by itself, at a time of its own. */
@@ -91,16 +90,15 @@ static bool is_clock_set(const struct history *history, int32_t node, int64_t fr
 static void report_off(const struct times *times, size_t change, int64_t off_ns)
 {
     struct report *report = &times->history->reports[GUARANTEE_LINEARIZABLE_WRITES];
-    if (!report_violation(report)) {
+    if (!report_violation(report, "wrong-timestamp")) {
         return;
     }
-    g_string_append(report->story, "An answer shows a time at which its transaction was not proposed.\n");
+    finding_summary(report->finding, "An answer shows a time at which its transaction was not proposed.");
     tell_where(times->history, times->seen_in[change]);
-    g_string_append_printf(
-        report->story,
-        "  allowed: transaction 0x%" PRIx64 " has the time of its leader's clock (ctime or mtime)\n  seen:    %" PRId64
-        " ms, which is off by %" PRId64 " ms\n",
-        (uint64_t)change_at(times->history, change)->zxid, times->of_change[change], off_ns / (int64_t)NS_PER_MS);
+    finding_allowed(report->finding, "transaction 0x%" PRIx64 " has the time of its leader's clock (ctime or mtime)",
+                    (uint64_t)change_at(times->history, change)->zxid);
+    finding_seen(report->finding, "%" PRId64 " ms, which is off by %" PRId64 " ms", times->of_change[change],
+                 off_ns / (int64_t)NS_PER_MS);
 }
 
 static void compare_clock(const struct times *times, struct sample *samples, size_t change,

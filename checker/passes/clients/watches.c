@@ -21,9 +21,9 @@
  */
 #include <inttypes.h>
 
+#include "checker/history/explain.h"
 #include "checker/passes/clients/idle.h"
 #include "checker/passes/clients/standing.h"
-#include "checker/history/explain.h"
 #include "protocol/node.h"
 #include "protocol/wire/op.h"
 
@@ -116,27 +116,26 @@ static const char *table_name(enum watch_table table)
     return table == WATCH_TABLE_DATA ? "the znode" : "its children";
 }
 
-static void explain_due(const struct follower *follower, GString *story, const struct watch *watch,
+static void explain_due(const struct follower *follower, struct finding *finding, const struct watch *watch,
                         const struct due *due)
 {
     const struct history *history = follower->history;
-    explain_operation(story, history, follower->replies[watch->reply].operation);
+    finding_operation(finding, follower->replies[watch->reply].operation);
     size_t at = history_position(history, due->touch->zxid, 0);
     struct bytes name = spec_path(history->spec, watch->path);
-    g_string_append_printf(story, "  transaction 0x%" PRIx64 " changes %s of %.*s:\n", (uint64_t)due->touch->zxid,
-                           table_name(watch->table), name.length, (const char *)name.data);
+    finding_detail(finding, "transaction 0x%" PRIx64 " changes %s of %.*s:", (uint64_t)due->touch->zxid,
+                   table_name(watch->table), name.length, (const char *)name.data);
     if (at > 0 && change_at(history, at - 1)->operation != NO_INDEX) {
-        explain_operation(story, history, change_at(history, at - 1)->operation);
+        finding_operation(finding, change_at(history, at - 1)->operation);
     }
     const struct reply *shown = reply_at(follower, due->shown);
     if (shown == &follower->end) {
-        g_string_append(story,
-                        "  allowed: the event reaches the client soon after its server has applied the change\n");
+        finding_allowed(finding, "the event reaches the client soon after its server has applied the change");
         return;
     }
-    g_string_append(story, "  this answer already shows the change:\n");
-    explain_operation(story, history, shown->operation);
-    g_string_append(story, "  allowed: the event reaches the client before that answer\n");
+    finding_detail(finding, "this answer already shows the change:");
+    finding_operation(finding, shown->operation);
+    finding_allowed(finding, "the event reaches the client before that answer");
 }
 
 static void judge_end(struct follower *follower, const struct watch *watch)
@@ -153,28 +152,12 @@ static void judge_end(struct follower *follower, const struct watch *watch)
     if (!is_end && operation_at(follower->history, shown->operation)->opcode == OP_CLOSE_SESSION) {
         return;
     }
-    if (report_violation(report)) {
-        g_string_append(report->story, "A client set a watch, and the change happened, but the event never came.\n");
-        explain_due(follower, report->story, watch, &due);
-        g_string_append(report->story, is_end ? "  seen:    no event, though the client stayed connected\n"
-                                              : "  seen:    no event before the session ended\n");
+    if (report_violation(report, "lost-event")) {
+        finding_summary(report->finding, "A client set a watch, and the change happened, but the event never came.");
+        explain_due(follower, report->finding, watch, &due);
+        finding_seen(report->finding, "%s",
+                     is_end ? "no event, though the client stayed connected" : "no event before the session ended");
     }
-}
-
-static void explain_event(const struct follower *follower, GString *story, const struct event_row *event)
-{
-    const struct history *history = follower->history;
-    g_string_append(story, "  ");
-    explain_node(story, history, event->client);
-    const char *name = event_type_name(event->type);
-    struct bytes path = record_octets(history->record, event->path);
-    g_string_append_printf(story, ": event %s %.*s at ", name == NULL ? "of unknown type" : name, (int)bytes_size(path),
-                           (const char *)path.data);
-    explain_time(story, event->time_ns);
-    if (event->zxid > 0) {
-        g_string_append_printf(story, ", zxid 0x%" PRIx64, (uint64_t)event->zxid);
-    }
-    g_string_append_c(story, '\n');
 }
 
 static void judge_event(struct follower *follower, const struct watch *watch, const struct event_row *event)
@@ -186,11 +169,11 @@ static void judge_event(struct follower *follower, const struct watch *watch, co
     if (!find_due(follower, *watch, &due) || event->seq < follower->replies[due.shown].seq) {
         return;
     }
-    if (report_violation(report)) {
-        g_string_append(report->story, "A client saw a change before it got the event from its watch.\n");
-        explain_due(follower, report->story, watch, &due);
-        g_string_append(report->story, "  seen:    it arrived later\n");
-        explain_event(follower, report->story, event);
+    if (report_violation(report, "late-event")) {
+        finding_summary(report->finding, "A client saw a change before it got the event from its watch.");
+        explain_due(follower, report->finding, watch, &due);
+        finding_seen(report->finding, "it arrived later");
+        finding_event(report->finding, event);
     }
 }
 
@@ -239,15 +222,15 @@ static void judge_read(const struct follower *follower, const struct reply *repl
 {
     struct report *report = &follower->history->reports[GUARANTEE_MONOTONIC_READS];
     if (operation_is_write(row) || reply->zxid <= 0 || reply->zxid >= follower->last_event ||
-        !report_violation(report)) {
+        !report_violation(report, "read-older-than-event")) {
         return;
     }
-    g_string_append(report->story, "A session saw the state before a change that an event had told it of.\n");
-    explain_event(follower, report->story,
+    finding_summary(report->finding, "A session saw the state before a change that an event had told it of.");
+    finding_event(report->finding,
                   &g_array_index(follower->history->record->events, struct event_row, follower->last_event_row));
-    explain_operation(report->story, follower->history, reply->operation);
-    g_string_append_printf(report->story, "  allowed: zxid 0x%" PRIx64 " or higher\n  seen:    0x%" PRIx64 "\n",
-                           (uint64_t)follower->last_event, (uint64_t)reply->zxid);
+    finding_operation(report->finding, reply->operation);
+    finding_allowed(report->finding, "zxid 0x%" PRIx64 " or higher", (uint64_t)follower->last_event);
+    finding_seen(report->finding, "0x%" PRIx64, (uint64_t)reply->zxid);
 }
 
 static void follow_reply(struct follower *follower, size_t number)
@@ -287,11 +270,11 @@ static bool may_be_unseen(const struct follower *follower, zxid_t since, size_t 
 static void report_unasked(struct follower *follower, const struct event_row *event, const char *why)
 {
     struct report *report = &follower->history->reports[GUARANTEE_WATCH_EXACTLY_ONCE];
-    if (!follower->session->inherits_watches && report_violation(report)) {
-        g_string_append(report->story, "A client got an event for which it had set no watch.\n");
-        explain_event(follower, report->story, event);
-        g_string_append(report->story, "  allowed: each watch triggers one event\n");
-        g_string_append_printf(report->story, "  seen:    %s\n", why);
+    if (!follower->session->inherits_watches && report_violation(report, "event-without-watch")) {
+        finding_summary(report->finding, "A client got an event for which it had set no watch.");
+        finding_event(report->finding, event);
+        finding_allowed(report->finding, "each watch triggers one event");
+        finding_seen(report->finding, "%s", why);
     }
 }
 
@@ -337,11 +320,11 @@ static void follow_event(struct follower *follower, int32_t row, size_t replies_
     }
     follower->history->reports[GUARANTEE_WATCH_EXACTLY_ONCE].checked++;
     struct report *order = &follower->history->reports[GUARANTEE_WATCH_BEFORE_STATE];
-    if (event->zxid > 0 && event->zxid < follower->last_event && report_violation(order)) {
-        g_string_append(order->story, "A client got two events in the wrong order.\n");
-        explain_event(follower, order->story,
+    if (event->zxid > 0 && event->zxid < follower->last_event && report_violation(order, "events-reordered")) {
+        finding_summary(order->finding, "A client got two events in the wrong order.");
+        finding_event(order->finding,
                       &g_array_index(history->record->events, struct event_row, follower->last_event_row));
-        explain_event(follower, order->story, event);
+        finding_event(order->finding, event);
     }
     if (event->zxid > 0) {
         follower->last_event = event->zxid;

@@ -33,29 +33,28 @@ static enum mode hear(enum mode mode, const struct observation *observation)
     }
 }
 
-static void add_words(GString *story, int64_t words)
+static const char *list_words(struct finding *finding, int64_t words)
 {
+    GString *list = g_string_new(NULL);
     for (int word = 0; word < WORD_COUNT; word++) {
         if ((words & BIT(word)) != 0) {
-            g_string_append_printf(story, " %s", word_name((enum four_letter_word)word));
+            g_string_append_printf(list, "%s%s", list->len == 0 ? "" : " ", word_name((enum four_letter_word)word));
         }
     }
+    return finding_take(finding, list);
 }
 
-static void report(struct history *history, const struct observation_row *row, const char *what, int64_t want,
-                   int64_t got)
+static void report(struct history *history, const struct observation_row *row, const char *check, const char *what,
+                   int64_t want, int64_t got)
 {
     struct report *report = &history->reports[GUARANTEE_REPLICA_AGREEMENT];
-    if (want == got || !report_violation(report)) {
+    if (want == got || !report_violation(report, check)) {
         return;
     }
-    g_string_append_printf(report->story, "A server %s other four-letter words than it should.\n", what);
-    explain_moment(report->story, history, row);
-    g_string_append(report->story, "was asked for all of them\n  allowed:");
-    add_words(report->story, want);
-    g_string_append(report->story, "\n  seen:   ");
-    add_words(report->story, got);
-    g_string_append_c(report->story, '\n');
+    finding_summary(report->finding, "A server %s other four-letter words than it should.", what);
+    finding_observation(report->finding, row, "was asked for all of them");
+    finding_allowed(report->finding, "%s", list_words(report->finding, want));
+    finding_seen(report->finding, "%s", list_words(report->finding, got));
 }
 
 /* A damaged history may say anything. */
@@ -71,12 +70,12 @@ static void report_mode(struct history *history, const struct observation_row *r
     static const char *const accesses[] = {"nothing", "rw", "ro", "null"};
     struct report *report = &history->reports[GUARANTEE_REPLICA_AGREEMENT];
     int64_t mode = row->observation.value[4], said = row->observation.value[5];
-    if (report_violation(report)) {
-        g_string_append(report->story, "A server's four-letter words gave a mode that is wrong.\n");
-        explain_moment(report->story, history, row);
-        g_string_append_printf(report->story, "said so\n  allowed: serves as %s, isro says %s\n  seen:    %s, %s\n",
-                               modes[want], accesses[access], named(modes, ARRAY_LENGTH(modes), mode),
-                               named(accesses, ARRAY_LENGTH(accesses), said));
+    if (report_violation(report, "wrong-mode-reported")) {
+        finding_summary(report->finding, "A server's four-letter words gave a mode that is wrong.");
+        finding_observation(report->finding, row, "said so");
+        finding_allowed(report->finding, "serves as %s, isro says %s", modes[want], accesses[access]);
+        finding_seen(report->finding, "%s, %s", named(modes, ARRAY_LENGTH(modes), mode),
+                     named(accesses, ARRAY_LENGTH(accesses), said));
     }
 }
 
@@ -88,9 +87,9 @@ static void judge(struct history *history, const struct observation_row *row, en
     int64_t now = mode == MODE_NONE ? ALWAYS : WORDS_ALL;
     enum access access = mode == MODE_NONE ? ACCESS_NOTHING : is_read_only ? ACCESS_READ : ACCESS_WRITE;
     access = (value[0] & BIT(WORD_ISRO)) != 0 ? access : ACCESS_NONE;
-    report(history, row, "answered", value[0] & now, value[1]);
-    report(history, row, "refused", WORDS_ALL & ~value[0], value[2]);
-    report(history, row, "put off", value[0] & ~now, value[3]);
+    report(history, row, "wrong-words-answered", "answered", value[0] & now, value[1]);
+    report(history, row, "wrong-words-refused", "refused", WORDS_ALL & ~value[0], value[2]);
+    report(history, row, "wrong-words-deferred", "put off", value[0] & ~now, value[3]);
     if (value[4] != (int64_t)mode || value[5] != (int64_t)access) {
         report_mode(history, row, mode, access);
     }

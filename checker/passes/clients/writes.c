@@ -15,14 +15,13 @@ static void check_real_time(struct history *history)
         }
         const struct operation_row *row = operation_at(history, index);
         if (first != NO_INDEX && operation_at(history, first)->returned_seq < row->invoked_seq &&
-            report_violation(report)) {
-            g_string_append(report->story, "A client sent the second of two writes after the first had been answered, "
-                                           "but the second has the lower zxid.\n");
-            explain_operation(report->story, history, first);
-            explain_operation(report->story, history, index);
-            g_string_append_printf(report->story,
-                                   "  allowed: the second write has the higher zxid\n  seen:    it has 0x%" PRIx64 "\n",
-                                   (uint64_t)change_at(history, i - 1)->zxid);
+            report_violation(report, "real-time-order")) {
+            finding_summary(report->finding, "A client sent the second of two writes after the first had been "
+                                             "answered, but the second has the lower zxid.");
+            finding_operation(report->finding, first);
+            finding_operation(report->finding, index);
+            finding_allowed(report->finding, "the second write has the higher zxid");
+            finding_seen(report->finding, "it has 0x%" PRIx64, (uint64_t)change_at(history, i - 1)->zxid);
         }
         if (operation_is_answered(row) &&
             (first == NO_INDEX || row->returned_seq < operation_at(history, first)->returned_seq)) {
@@ -34,18 +33,17 @@ static void check_real_time(struct history *history)
 static void report_taken(struct history *history, int32_t index)
 {
     struct report *report = &history->reports[GUARANTEE_LINEARIZABLE_WRITES];
-    if (!report_violation(report)) {
+    if (!report_violation(report, "zxid-reused")) {
         return;
     }
     const struct operation_row *row = operation_at(history, index);
-    g_string_append(report->story, "The answer to a write carries a zxid that belongs to something else.\n");
-    explain_operation(report->story, history, index);
+    finding_summary(report->finding, "The answer to a write carries a zxid that belongs to something else.");
+    finding_operation(report->finding, index);
     size_t at = history_position(history, row->zxid, 0);
-    g_string_append(report->story, "  allowed: every write has a zxid of its own\n  seen:    ");
-    explain_transaction(report->story, change_at(history, at - 1));
-    g_string_append_c(report->story, '\n');
+    finding_allowed(report->finding, "every write has a zxid of its own");
+    finding_seen(report->finding, "%s", finding_transaction(report->finding, change_at(history, at - 1)));
     if (change_at(history, at - 1)->operation != NO_INDEX) {
-        explain_operation(report->story, history, change_at(history, at - 1)->operation);
+        finding_operation(report->finding, change_at(history, at - 1)->operation);
     }
 }
 
@@ -57,12 +55,12 @@ static void check_identities(struct history *history)
     struct report *report = &history->reports[GUARANTEE_LINEARIZABLE_WRITES];
     for (guint i = 0; i < history->double_changes->len; i++) {
         const struct change *change = change_at(history, g_array_index(history->double_changes, guint, i));
-        if (!report_violation(report)) {
+        if (!report_violation(report, "request-applied-twice")) {
             continue;
         }
-        g_string_append(report->story, "A single request became two transactions.\n  seen:    ");
-        explain_transaction(report->story, change);
-        g_string_append(report->story, ", the second one for this request\n");
+        finding_summary(report->finding, "A single request became two transactions.");
+        finding_seen(report->finding, "%s, the second one for this request",
+                     finding_transaction(report->finding, change));
     }
 }
 

@@ -9,8 +9,9 @@
 
 /* ---- violations ---- */
 
-/* Returns the explanation for the caller to complete, or NULL. */
-static GString *begin_violation(struct tracker *tracker, enum guarantee_id guarantee, const char *what)
+/* Returns the finding for the caller to complete, or NULL. */
+static struct finding *begin_violation(struct tracker *tracker, enum guarantee_id guarantee, const char *check,
+                                       const char *what)
 {
     struct report *report = &tracker->history->reports[guarantee];
     if (tracker->has_failed) {
@@ -18,44 +19,44 @@ static GString *begin_violation(struct tracker *tracker, enum guarantee_id guara
     }
     tracker->has_failed = true;
     report->checked++;
-    if (!report_violation(report)) {
+    if (!report_violation(report, check)) {
         return NULL;
     }
-    g_string_append_printf(report->story, "A client of the recipe %s %s.\n", recipe_kind_name(tracker->settings.kind),
-                           what);
+    finding_summary(report->finding, "A client of the recipe %s %s.", recipe_kind_name(tracker->settings.kind), what);
     if (tracker->state.last != NO_INDEX) {
-        explain_operation(report->story, tracker->history, tracker->state.last);
+        finding_operation(report->finding, tracker->state.last);
     }
-    explain_moment(report->story, tracker->history,
-                   &(struct observation_row){.node = tracker->node, .time_ns = tracker->now_ns});
-    return report->story;
+    finding_variant(report->finding, recipe_kind_name(tracker->settings.kind));
+    return report->finding;
 }
 
 void tracker_require(struct tracker *tracker, bool holds, const char *rule)
 {
-    GString *story = holds ? NULL : begin_violation(tracker, tracker->model->guarantee, "did not follow it");
-    if (story != NULL) {
-        g_string_append_printf(story, "broke a rule\n  allowed: %s\n", rule);
+    struct finding *finding =
+        holds ? NULL : begin_violation(tracker, tracker->model->guarantee, "recipe-not-followed", "did not follow it");
+    if (finding != NULL) {
+        finding_moment(finding, tracker->node, tracker->now_ns, "broke a rule");
+        finding_allowed(finding, "%s", rule);
     }
 }
 
 static void report_stall(struct tracker *tracker, int64_t due_ns, const char *rule)
 {
-    GString *story = begin_violation(tracker, GUARANTEE_AVAILABLE_AFTER_HEAL, "stood still");
-    if (story != NULL) {
-        g_string_append_printf(story, "had not gone on\n  allowed: %s by ", rule);
-        explain_time(story, due_ns);
-        g_string_append_c(story, '\n');
+    struct finding *finding = begin_violation(tracker, GUARANTEE_AVAILABLE_AFTER_HEAL, "recipe-stalled", "stood still");
+    if (finding != NULL) {
+        finding_moment(finding, tracker->node, tracker->now_ns, "had not gone on");
+        finding_allowed(finding, "%s by %s", rule, finding_bound(finding, due_ns));
     }
 }
 
 static void report_observation(struct tracker *tracker, const char *verb, const struct expected_observation *observed)
 {
-    GString *story = begin_violation(tracker, tracker->model->guarantee, "did not say what it had learned");
-    if (story != NULL) {
-        g_string_append_printf(story,
-                               "%s %s %" PRId64 " %" PRId64 "\n  allowed: it says what its answers show, at once\n",
-                               verb, observation_name(observed->type), observed->values[0], observed->values[1]);
+    struct finding *finding =
+        begin_violation(tracker, tracker->model->guarantee, "recipe-misreported", "did not say what it had learned");
+    if (finding != NULL) {
+        finding_moment(finding, tracker->node, tracker->now_ns, "%s %s %" PRId64 " %" PRId64, verb,
+                       observation_name(observed->type), observed->values[0], observed->values[1]);
+        finding_allowed(finding, "it says what its answers show, at once");
     }
 }
 

@@ -141,7 +141,7 @@ static struct foreign_event event_of(const struct record *record, const struct m
 }
 
 /* As they were invoked; where time does not count, one user after the other. */
-static void tell(struct history *history, const struct verdict_on_history *verdict, const struct finding *finding)
+static void tell(struct history *history, const struct verdict_on_history *verdict, const struct judge_finding *finding)
 {
     bool is_by_user = verdict->promise == PROMISE_SEQUENTIAL;
     int32_t users = is_by_user ? (int32_t)history->record->nodes->len : 1;
@@ -165,23 +165,26 @@ static void tell_left_out(struct history *history, const struct model *model)
         uint64_t bit = UINT64_C(1) << ((uint32_t)(row->opcode - OBSERVE_PLUGIN_FIRST) % OPERATIONS_MAX);
         if (operation_is_users(row) && (told & bit) == 0 && !is_of_model(record, model, i)) {
             char *name = record_word(record, WORD_OPERATION, row->opcode);
-            g_string_append_printf(history->reports[GUARANTEE_RULES].story, "%s%s",
-                                   told == 0 ? "  left out, because the model does not know it: " : ", ", name);
+            if (told == 0) {
+                finding_detail(history->reports[GUARANTEE_RULES].finding,
+                               "left out, because the model does not know it: %s", name);
+            } else {
+                finding_append(history->reports[GUARANTEE_RULES].finding, ", %s", name);
+            }
             g_free(name);
             told |= bit;
         }
     }
-    g_string_append(history->reports[GUARANTEE_RULES].story, told == 0 ? "" : "\n");
 }
 
 static void conclude(struct history *history, const struct bound_rule *rule, const struct verdict_on_history *verdict)
 {
     struct report *report = &history->reports[GUARANTEE_RULES];
     for (size_t i = 0; i < verdict->finding_count; i++) {
-        const struct finding *finding = &verdict->findings[i];
+        const struct judge_finding *finding = &verdict->findings[i];
         report->checked += finding->checked;
         if (finding->judgement == JUDGEMENT_VIOLATED && rules_blame(history, rule)) {
-            g_string_append_printf(report->story, "  %s\n", finding->reason);
+            finding_detail(report->finding, "%s", finding->reason);
             tell(history, verdict, finding);
             tell_left_out(history, verdict->model.model);
         }

@@ -29,10 +29,12 @@ static struct report *report_of(struct history *history)
 
 bool rules_blame(struct history *history, const struct bound_rule *rule)
 {
-    if (!report_violation(report_of(history))) {
+    struct report *report = report_of(history);
+    if (!report_violation(report, "broken-rule")) {
         return false;
     }
-    g_string_append_printf(report_of(history)->story, "  %s\n", rule->text);
+    finding_variant(report->finding, rule->text);
+    finding_detail(report->finding, "%s", rule->text);
     return true;
 }
 
@@ -54,50 +56,49 @@ static struct case_state *case_of(struct judging *judging, int64_t key)
 static void tell(struct history *history, int64_t index)
 {
     const struct observation_row *row = observation_at(history, index);
-    GString *story = report_of(history)->story;
     char *name = record_word(history->record, WORD_OBSERVATION, (int32_t)row->observation.type);
     char *fields = record_meaning(history->record, (int32_t)row->observation.type);
     char **names = g_strsplit(fields, ", ", -1);
-    explain_moment(story, history, row);
-    g_string_append(story, name);
+    GString *words = g_string_new(name);
     for (guint i = 0; i < g_strv_length(names) && i < 6; i++) {
-        g_string_append_printf(story, " %s=%" G_GINT64_FORMAT, names[i], row->observation.value[i]);
+        g_string_append_printf(words, " %s=%" G_GINT64_FORMAT, names[i], row->observation.value[i]);
     }
-    g_string_append_c(story, '\n');
+    finding_observation(report_of(history)->finding, row, "%s", words->str);
+    g_string_free(words, TRUE);
     g_strfreev(names);
     g_free(fields);
     g_free(name);
 }
 
-static void add_text(GString *story, const struct record *record, const char *before, struct pool_text text)
+static void add_text(GString *words, const struct record *record, const char *before, struct pool_text text)
 {
     struct bytes octets = record_octets(record, text);
     if (!bytes_is_null(octets)) {
-        g_string_append(story, before);
-        g_string_append_len(story, (const char *)octets.data, octets.length);
+        g_string_append(words, before);
+        g_string_append_len(words, (const char *)octets.data, octets.length);
     }
 }
 
 void rules_tell_operation(struct history *history, uint32_t index)
 {
     const struct operation_row *row = operation_at(history, index);
-    GString *story = report_of(history)->story;
+    struct finding *finding = report_of(history)->finding;
     char *name = record_word(history->record, WORD_OPERATION, row->opcode);
-    g_string_append(story, "  ");
-    explain_node(story, history, row->client);
-    g_string_append(story, " at ");
-    explain_time(story, row->invoked_ns);
-    g_string_append_printf(story, ": %s", name);
-    add_text(story, history->record, " ", row->path);
-    add_text(story, history->record, " ", row->data);
+    GString *words = g_string_new(name);
+    add_text(words, history->record, " ", row->path);
+    add_text(words, history->record, " ", row->data);
     if (row->returned_ns == RECORD_NEVER) {
-        g_string_append(story, ", never answered\n");
+        g_string_append(words, ", never answered");
     } else {
-        add_text(story, history->record, " -> ", row->result_data);
-        g_string_append(story, ", answered at ");
-        explain_time(story, row->returned_ns);
-        g_string_append_c(story, '\n');
+        add_text(words, history->record, " -> ", row->result_data);
     }
+    finding_cite(finding, EVIDENCE_OPERATION, index, words->str)->part = PART_REQUEST;
+    finding_detail(finding, "%s at %s: %s", finding_name(finding, row->client),
+                   finding_instant(finding, row->invoked_ns), words->str);
+    if (row->returned_ns != RECORD_NEVER) {
+        finding_append(finding, ", answered at %s", finding_instant(finding, row->returned_ns));
+    }
+    g_string_free(words, TRUE);
     g_free(name);
 }
 
@@ -172,14 +173,9 @@ static void end_waiting(struct judging *judging, int32_t node, struct case_state
     }
     now->nodes &= ~(UINT64_C(1) << node);
     if (time_ns - now->since[node] > judging->rule->within_ns && rules_blame(judging->history, judging->rule)) {
-        GString *story = report_of(judging->history)->story;
-        g_string_append(story, "  ");
-        explain_node(story, judging->history, node);
-        g_string_append(story, " waits from ");
-        explain_time(story, now->since[node]);
-        g_string_append(story, " until ");
-        explain_time(story, time_ns);
-        g_string_append_c(story, '\n');
+        struct finding *finding = report_of(judging->history)->finding;
+        finding_node(finding, node, "waits from %s until %s", finding_bound(finding, now->since[node]),
+                     finding_bound(finding, time_ns));
     }
 }
 
@@ -280,18 +276,22 @@ static void judge_ends(struct history *history, enum exit_reason reason, enum gu
     const struct record *record = history->record;
     struct report *report = &history->reports[id];
     const char *mark = exit_reason_name(reason);
+    bool is_invariant = id == GUARANTEE_RULES;
     for (guint i = 0; i < record->faults->len; i++) {
         const struct fault_row *fault = &g_array_index(record->faults, struct fault_row, i);
         struct bytes detail = record_octets(record, fault->detail);
         bool is_broken = fault->kind == FAULT_EXIT && bytes_size(detail) > strlen(mark) &&
                          memcmp(detail.data, mark, strlen(mark)) == 0;
-        if (is_broken && report_violation(report)) {
-            g_string_append(report->story, id == GUARANTEE_RULES ? "  the invariant, after a step of " : "  ");
-            explain_node(report->story, history, fault->node);
-            g_string_append(report->story, id == GUARANTEE_RULES ? " at " : " ended at ");
-            explain_time(report->story, fault->time_ns);
-            g_string_append_printf(report->story, "%.*s\n", detail.length - (int)strlen(mark),
-                                   detail.data + strlen(mark));
+        if (is_broken && report_violation(report, is_invariant ? "broken-invariant" : "node-crash")) {
+            struct finding *finding = report->finding;
+            char *rest = g_strndup((const char *)detail.data + strlen(mark), bytes_size(detail) - strlen(mark));
+            const char *cause = rest + strspn(rest, ": ");
+            finding_variant(finding, cause);
+            finding_cite(finding, EVIDENCE_FAULT, i, cause);
+            finding_detail(finding, "%s%s %s %s%s", is_invariant ? "the invariant, after a step of " : "",
+                           finding_name(finding, fault->node), is_invariant ? "at" : "ended at",
+                           finding_instant(finding, fault->time_ns), rest);
+            g_free(rest);
         }
     }
 }

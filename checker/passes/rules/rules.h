@@ -16,10 +16,10 @@ bool rules_read_requests(const struct record *record, struct foreign_history *hi
 /* Judges `requests answered within TIME`. */
 void rules_judge_answers(struct history *history, const struct bound_rule *rule);
 
-/* Counts a violation of the rule; true for the first one of the run, whose story the caller goes on with. */
+/* Counts a violation of the rule; true for the first one of the run, whose finding the caller goes on with. */
 bool rules_blame(struct history *history, const struct bound_rule *rule);
 
-/* "  client-1 at 1.2 s: put x 1 -> 1, at 1.4 s" and a newline, into the story. */
+/* "  client-1 at 1.2 s: put x 1 -> 1, at 1.4 s" into the finding. */
 void rules_tell_operation(struct history *history, uint32_t row);
 
 /* The value of an observation that the rule tells cases apart by; 0 without one. */

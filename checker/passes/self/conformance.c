@@ -11,37 +11,36 @@ static const struct {
     const char *sentence;
 } assertions[] = {ASSERTIONS(ROW)};
 
-static void explain_value(GString *story, enum assertion_value kind, int64_t value)
+static const char *name_value(struct finding *finding, enum assertion_value kind, int64_t value)
 {
+    GString *text = g_string_new(NULL);
     switch (kind) {
     case ASSERTION_IS_NUMBER:
-        g_string_append_printf(story, "%" PRId64, value);
+        g_string_append_printf(text, "%" PRId64, value);
         break;
     case ASSERTION_IS_BOOLEAN:
-        g_string_append(story, value != 0 ? "yes" : "no");
+        g_string_append(text, value != 0 ? "yes" : "no");
         break;
     case ASSERTION_IS_ERROR:
-        explain_error(story, (int32_t)value);
+        explain_error(text, (int32_t)value);
         break;
     case ASSERTION_IS_EXIT:
-        g_string_append(story, value == EXIT_NONE ? "it runs" : exit_reason_name((enum exit_reason)value));
+        g_string_append(text, value == EXIT_NONE ? "it runs" : exit_reason_name((enum exit_reason)value));
         break;
     case ASSERTION_IS_DIGEST:
-        g_string_append_printf(story, "a value with the digest %016" PRIx64, (uint64_t)value);
+        g_string_append_printf(text, "a value with the digest %016" PRIx64, (uint64_t)value);
         break;
     }
+    return finding_take(finding, text);
 }
 
-static void explain_failure(GString *story, const int64_t *value)
+static void explain_failure(struct finding *finding, const int64_t *value)
 {
-    g_string_append_printf(story, "A server %s. The server in a conformance test did not.\n",
-                           assertions[value[0]].sentence);
-    g_string_append_printf(story, "  in sim/conformance/: %s, case %" PRId64 "\n  allowed: ", assertions[value[0]].name,
-                           value[2]);
-    explain_value(story, assertions[value[0]].value, value[3]);
-    g_string_append(story, "\n  seen:    ");
-    explain_value(story, assertions[value[0]].value, value[4]);
-    g_string_append_c(story, '\n');
+    finding_variant(finding, assertions[value[0]].name);
+    finding_summary(finding, "A server %s. The server in a conformance test did not.", assertions[value[0]].sentence);
+    finding_detail(finding, "in sim/conformance/: %s, case %" PRId64, assertions[value[0]].name, value[2]);
+    finding_allowed(finding, "%s", name_value(finding, assertions[value[0]].value, value[3]));
+    finding_seen(finding, "%s", name_value(finding, assertions[value[0]].value, value[4]));
 }
 
 /* Skips assertions that only a later version knows. */
@@ -54,8 +53,8 @@ void pass_conformance(struct history *history)
             continue;
         }
         report->checked++;
-        if (result->value[3] != result->value[4] && report_violation(report)) {
-            explain_failure(report->story, result->value);
+        if (result->value[3] != result->value[4] && report_violation(report, "conformance-assertion")) {
+            explain_failure(report->finding, result->value);
         }
     }
 }

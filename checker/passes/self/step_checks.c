@@ -9,14 +9,15 @@ static void report_failure(struct history *history, const struct observation_row
     bool is_site = step_check >= STEP_CHECK_REPLY && step_check <= STEP_CHECK_ELECTION;
     struct report *report = &history->reports[is_site ? GUARANTEE_AC_NON_BLOCKING : GUARANTEE_AVAILABLE_AFTER_HEAL];
     report->checked++;
-    if (report_violation(report)) {
-        g_string_append_printf(report->story, "A %s did not follow its protocol.\n",
-                               is_site                                ? "site"
-                               : step_check < STEP_CHECK_REPLY        ? "client"
-                               : step_check <= STEP_CHECK_SYNC_METHOD ? "server"
-                                                                      : "node");
-        explain_moment(report->story, history, row);
-        g_string_append_printf(report->story, "broke a rule\n  allowed: %s\n", step_check_rule(step_check));
+    if (report_violation(report, "step-check")) {
+        const char *subject = is_site                                ? "site"
+                              : step_check < STEP_CHECK_REPLY        ? "client"
+                              : step_check <= STEP_CHECK_SYNC_METHOD ? "server"
+                                                                     : "node";
+        finding_variant(report->finding, subject);
+        finding_summary(report->finding, "A %s did not follow its protocol.", subject);
+        finding_observation(report->finding, row, "broke a rule");
+        finding_allowed(report->finding, "%s", step_check_rule(step_check));
     }
 }
 

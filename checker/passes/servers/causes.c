@@ -10,8 +10,8 @@
  */
 #include "checker/history/explain.h"
 #include "checker/history/patience.h"
-#include "checker/passes/servers/electorate.h"
 #include "checker/history/walk.h"
+#include "checker/passes/servers/electorate.h"
 #include "protocol/client/client.h"
 #include "sim/world/fault.h"
 
@@ -57,17 +57,18 @@ static bool has_lost(const struct causes *causes, const struct place *place)
     return place->upon < 0 || causes->places[place->upon].ended > place->begun;
 }
 
-static void report_out(struct causes *causes, int32_t node, int64_t now_ns, const char *what, const char *allowed)
+/* True for the first. */
+static bool report_out(struct causes *causes, int32_t node, int64_t now_ns, const char *check, const char *what,
+                       const char *allowed)
 {
     struct report *report = &causes->history->reports[GUARANTEE_AVAILABLE_AFTER_HEAL];
-    if (!report_violation(report)) {
-        return;
+    if (!report_violation(report, check)) {
+        return false;
     }
-    g_string_append_printf(report->story, "Everything was up and connected, but %s.\n  ", what);
-    explain_node(report->story, causes->history, node);
-    g_string_append(report->story, " lost it at ");
-    explain_time(report->story, now_ns);
-    g_string_append_printf(report->story, "\n  allowed: %s\n", allowed);
+    finding_summary(report->finding, "Everything was up and connected, but %s.", what);
+    finding_node(report->finding, node, "lost it at %s", finding_instant(report->finding, now_ns));
+    finding_allowed(report->finding, "%s", allowed);
+    return true;
 }
 
 /* ---- servers ------------------------------------------------------------------------------------------------------ */
@@ -146,9 +147,13 @@ static void step_down(struct causes *causes, const struct observation_row *row)
         if (!has_cause(causes, row->node, reason, row->time_ns)) {
             char *what =
                 g_strdup_printf("a server left the ensemble without a cause (%s)", step_down_reason_name(reason));
-            report_out(causes, row->node, row->time_ns, what,
-                       place->leads != 0 ? "it leads as long as its learners follow"
-                                         : "it follows as long as its leader leads");
+            bool is_first = report_out(causes, row->node, row->time_ns, "step-down-without-cause", what,
+                                       place->leads != 0 ? "it leads as long as its learners follow"
+                                                         : "it follows as long as its leader leads");
+            if (is_first) {
+                finding_variant(causes->history->reports[GUARANTEE_AVAILABLE_AFTER_HEAL].finding,
+                                step_down_reason_name(reason));
+            }
             g_free(what);
         }
     }
@@ -214,7 +219,8 @@ static void hear(void *context, const struct session_row *row)
     if (row->state == SESSION_DISCONNECTED && is_judged) {
         causes->history->reports[GUARANTEE_AVAILABLE_AFTER_HEAL].checked++;
         if (!has_lost(causes, place) && !has_asked_too_much(causes, row)) {
-            report_out(causes, row->client, row->time_ns, "a client lost its connection without a cause",
+            report_out(causes, row->client, row->time_ns, "disconnect-without-cause",
+                       "a client lost its connection without a cause",
                        "it stays connected until its server ends or gives up its role");
         }
     }

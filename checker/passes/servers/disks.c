@@ -13,32 +13,26 @@ struct disks {
     bool *is_damaged; /* by node */
 };
 
-static void explain_difference(GString *story, const struct history *history, const struct observation_row *row)
+static void explain_difference(struct finding *finding, const struct observation_row *row)
 {
     const int64_t *value = row->observation.value;
-    g_string_append(story, "A server relied on a history that its disk does not have.\n");
-    explain_moment(story, history, row);
-    g_string_append_printf(
-        story,
-        "acknowledged it, or ended a snapshot\n  allowed: after a crash it has the same history, up to 0x%" PRIx64
-        "\n  seen:    ",
-        (uint64_t)value[0]);
+    finding_summary(finding, "A server relied on a history that its disk does not have.");
+    finding_observation(finding, row, "acknowledged it, or ended a snapshot");
+    finding_allowed(finding, "after a crash it has the same history, up to 0x%" PRIx64, (uint64_t)value[0]);
     if (value[1] < 0) {
-        g_string_append(story, "it could not start from its files, or they contradict their digests\n");
+        finding_seen(finding, "it could not start from its files, or they contradict their digests");
     } else {
-        g_string_append_printf(story, "its files make another tree, and end at 0x%" PRIx64 "\n", (uint64_t)value[1]);
+        finding_seen(finding, "its files make another tree, and end at 0x%" PRIx64, (uint64_t)value[1]);
     }
 }
 
-static void explain_early(GString *story, const struct history *history, const struct observation_row *row)
+static void explain_early(struct finding *finding, const struct observation_row *row)
 {
     const int64_t *value = row->observation.value;
-    g_string_append(story, "A server named a snapshot after a transaction that it had not wholly applied.\n");
-    explain_moment(story, history, row);
-    g_string_append_printf(story,
-                           "began snapshot 0x%" PRIx64 "\n  allowed: 0x%" PRIx64
-                           " at most, because recovery replays only what comes after the name\n",
-                           (uint64_t)value[0], (uint64_t)value[1]);
+    finding_summary(finding, "A server named a snapshot after a transaction that it had not wholly applied.");
+    finding_observation(finding, row, "began snapshot 0x%" PRIx64, (uint64_t)value[0]);
+    finding_allowed(finding, "0x%" PRIx64 " at most, because recovery replays only what comes after the name",
+                    (uint64_t)value[1]);
 }
 
 static void observe(void *context, const struct observation_row *row)
@@ -50,8 +44,8 @@ static void observe(void *context, const struct observation_row *row)
         return;
     }
     report->checked++;
-    if (report_violation(report)) {
-        (is_early ? explain_early : explain_difference)(report->story, disks->history, row);
+    if (report_violation(report, is_early ? "snapshot-named-early" : "disk-differs")) {
+        (is_early ? explain_early : explain_difference)(report->finding, row);
     }
 }
 

@@ -53,31 +53,29 @@ static bool is_server(int64_t id)
     return id > 0 && id < SERVERS;
 }
 
-static void explain_servers(GString *story, uint64_t servers)
+static void explain_servers(struct finding *finding, uint64_t servers)
 {
     for (uint64_t left = servers; left != 0; left &= left - 1) {
-        g_string_append_printf(story, "%s%d", left == servers ? "" : ", ", __builtin_ctzll(left));
+        finding_append(finding, "%s%d", left == servers ? "" : ", ", __builtin_ctzll(left));
     }
 }
 
 struct step {
-    const char *headline, *action, *support;
+    const char *check, *headline, *action, *support;
 };
 
 static void need_quorum(struct epochs *epochs, const struct observation_row *row, uint64_t servers,
                         const struct step *step)
 {
     struct report *report = &epochs->history->reports[GUARANTEE_ONE_LEADER_PER_EPOCH];
-    if (electorate_holds(&epochs->electorate, servers) || !report_violation(report)) {
+    if (electorate_holds(&epochs->electorate, servers) || !report_violation(report, step->check)) {
         return;
     }
-    g_string_append_printf(report->story, "%s\n", step->headline);
-    explain_moment(report->story, epochs->history, row);
-    g_string_append_printf(report->story, "%s epoch %" PRId64 "\n  allowed: only when a quorum of the voters %s\n",
-                           step->action, row->observation.value[0], step->support);
-    g_string_append(report->story, "  seen:    that was true of server ");
-    explain_servers(report->story, servers);
-    g_string_append_c(report->story, '\n');
+    finding_summary(report->finding, "%s", step->headline);
+    finding_observation(report->finding, row, "%s epoch %" PRId64, step->action, row->observation.value[0]);
+    finding_allowed(report->finding, "only when a quorum of the voters %s", step->support);
+    finding_seen(report->finding, "that was true of server ");
+    explain_servers(report->finding, servers);
 }
 
 static void elect(struct epochs *epochs, int64_t id, int64_t elected)
@@ -95,7 +93,8 @@ static void elect(struct epochs *epochs, int64_t id, int64_t elected)
 
 static void choose(struct epochs *epochs, int64_t id, const struct observation_row *row)
 {
-    static const struct step step = {"A leader chose an epoch that its quorum could not promise.", "chose",
+    static const struct step step = {"epoch-chosen-without-quorum",
+                                     "A leader chose an epoch that its quorum could not promise.", "chose",
                                      "has elected it and has promised only earlier ones"};
     struct standing *self = &epochs->servers[id];
     uint64_t earlier = bit_of(id);
@@ -129,15 +128,14 @@ static void promise(struct epochs *epochs, int64_t id, const struct observation_
 static void need_history(struct epochs *epochs, const struct observation_row *row, zxid_t logged, zxid_t history)
 {
     struct report *report = &epochs->history->reports[GUARANTEE_ONE_LEADER_PER_EPOCH];
-    if (logged >= history || zxid_counter(history) == 0 || !report_violation(report)) {
+    if (logged >= history || zxid_counter(history) == 0 || !report_violation(report, "epoch-before-history")) {
         return;
     }
-    g_string_append(report->story, "A learner entered an epoch before it had its leader's history on its disk.\n");
-    explain_moment(report->story, epochs->history, row);
-    g_string_append_printf(report->story,
-                           "entered epoch %" PRId64 "\n  allowed: only with 0x%" PRIx64
-                           " logged, because that epoch lets it win elections\n  seen:    it had 0x%" PRIx64 "\n",
-                           row->observation.value[0], (uint64_t)history, (uint64_t)logged);
+    finding_summary(report->finding, "A learner entered an epoch before it had its leader's history on its disk.");
+    finding_observation(report->finding, row, "entered epoch %" PRId64, row->observation.value[0]);
+    finding_allowed(report->finding, "only with 0x%" PRIx64 " logged, because that epoch lets it win elections",
+                    (uint64_t)history);
+    finding_seen(report->finding, "it had 0x%" PRIx64, (uint64_t)logged);
 }
 
 /* Whether that is the beginning of the epoch that it last chose, and was never established in. */
@@ -161,21 +159,20 @@ static void look(struct epochs *epochs, struct standing *self, const struct obse
     self->leader = 0;
     self->history = last;
     self->logged = MAX(self->logged, last);
-    if (is_news && was_abandoned(epochs, self, last) && report_violation(report)) {
-        g_string_append(report->story, "A server votes with a zxid of an epoch that never began.\n");
-        explain_moment(report->story, epochs->history, row);
-        g_string_append_printf(report->story,
-                               "looked for a leader with 0x%" PRIx64
-                               "\n  allowed: the last zxid of its history, because no quorum followed it\n",
-                               (uint64_t)last);
+    if (is_news && was_abandoned(epochs, self, last) && report_violation(report, "vote-from-abandoned-epoch")) {
+        finding_summary(report->finding, "A server votes with a zxid of an epoch that never began.");
+        finding_observation(report->finding, row, "looked for a leader with 0x%" PRIx64, (uint64_t)last);
+        finding_allowed(report->finding, "the last zxid of its history, because no quorum followed it");
     }
 }
 
 static void go_on(struct epochs *epochs, int64_t id, const struct observation_row *row)
 {
-    static const struct step entering = {"A leader entered an epoch that no quorum had promised it.", "entered",
+    static const struct step entering = {"epoch-entered-without-quorum",
+                                         "A leader entered an epoch that no quorum had promised it.", "entered",
                                          "has promised this epoch to it"};
-    static const struct step serving = {"A leader began to serve before a quorum had its history.", "established",
+    static const struct step serving = {"established-without-quorum",
+                                        "A leader began to serve before a quorum had its history.", "established",
                                         "has acknowledged its NEWLEADER"};
     struct standing *leader = leader_in(epochs, id, row);
     bool leads = epochs->servers[id].leader == id;

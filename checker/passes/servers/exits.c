@@ -98,16 +98,16 @@ static void report_exit(struct history *history, const struct fault_row *exit, e
 {
     struct report *report = &history->reports[GUARANTEE_AVAILABLE_AFTER_HEAL];
     report->checked++;
-    if (!report_violation(report)) {
+    if (!report_violation(report, "exit-without-cause")) {
         return;
     }
-    g_string_append(report->story, "A server ended itself for a reason that it did not have.\n  ");
-    explain_node(report->story, history, exit->node);
-    g_string_append(report->story, " ended itself at ");
-    explain_time(report->story, exit->time_ns);
-    g_string_append_printf(report->story, ": %s\n  allowed: it starts from what a crash or a power loss leaves, and ",
-                           exit_reason_name(reason));
-    g_string_append(report->story, "goes on until a write fails\n");
+    finding_summary(report->finding, "A server ended itself for a reason that it did not have.");
+    finding_cite(report->finding, EVIDENCE_FAULT, exit - &g_array_index(history->record->faults, struct fault_row, 0),
+                 exit_reason_name(reason));
+    finding_detail(report->finding, "%s ended itself at %s: %s", finding_name(report->finding, exit->node),
+                   finding_instant(report->finding, exit->time_ns), exit_reason_name(reason));
+    finding_allowed(report->finding,
+                    "it starts from what a crash or a power loss leaves, and goes on until a write fails");
 }
 
 void pass_exits(struct history *history)

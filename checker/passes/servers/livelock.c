@@ -1,7 +1,7 @@
 /* available-after-heal, of a run that came to no end: a server took step after step and got nothing done (sim/time/clockwork.h).
  *
  * Whether the run had a quiet phase does not matter: all it would have said of availability is not known, and a server that is never done
- * does not become available by waiting.  The story says what the server said of itself meanwhile, most frequent first.
+ * does not become available by waiting.  The finding says what the server said of itself meanwhile, most frequent first.
  */
 #include "checker/history/explain.h"
 
@@ -21,7 +21,7 @@ static void count_sayings(const struct history *history, uint64_t counts[OBSERVA
     }
 }
 
-static void tell_sayings(GString *story, uint64_t counts[OBSERVATION_COUNT])
+static void tell_sayings(struct finding *finding, uint64_t counts[OBSERVATION_COUNT])
 {
     for (uint32_t shown = 0; shown < KINDS_SHOWN; shown++) {
         uint32_t most = 0;
@@ -29,8 +29,8 @@ static void tell_sayings(GString *story, uint64_t counts[OBSERVATION_COUNT])
             most = counts[type] > counts[most] ? type : most;
         }
         if (counts[most] > 0) {
-            g_string_append_printf(story, "  meanwhile it reported %s %" G_GUINT64_FORMAT " times\n",
-                                   observation_name((enum observation_type)most), counts[most]);
+            finding_detail(finding, "meanwhile it reported %s %" G_GUINT64_FORMAT " times",
+                           observation_name((enum observation_type)most), counts[most]);
         }
         counts[most] = 0;
     }
@@ -44,21 +44,18 @@ void pass_livelock(struct history *history)
         return;
     }
     report->checked++;
-    if (!report_violation(report)) {
+    if (!report_violation(report, "server-livelock")) {
         return;
     }
     uint64_t counts[OBSERVATION_COUNT] = {0};
-    g_string_append(report->story, "A server kept working without getting anything done, so the run was stopped.\n  ");
-    explain_node(report->story, history, run->livelock_node);
-    g_string_append(report->story, " took one step after another from ");
-    explain_time(report->story, run->livelock_from_ns);
-    g_string_append(report->story, " to ");
-    explain_time(report->story, run->simulated_ns);
-    g_string_append(
-        report->story,
-        ", but wrote nothing, delivered nothing, heard nothing from its leader or learners and sent clients nothing\n");
+    finding_summary(report->finding, "A server kept working without getting anything done, so the run was stopped.");
+    finding_node(report->finding, run->livelock_node,
+                 "took one step after another from %s to %s, but wrote nothing, delivered nothing, heard nothing from "
+                 "its leader or learners and sent clients nothing",
+                 finding_bound(report->finding, run->livelock_from_ns),
+                 finding_bound(report->finding, run->simulated_ns));
     count_sayings(history, counts);
-    tell_sayings(report->story, counts);
-    g_string_append(report->story,
-                    "  to change how many such steps are allowed, use 'set livelockSteps N' (0: any number)\n");
+    tell_sayings(report->finding, counts);
+    finding_detail(report->finding,
+                   "to change how many such steps are allowed, use 'set livelockSteps N' (0: any number)");
 }

@@ -63,22 +63,19 @@ static zxid_t zxid_of(const struct primaries *primaries, int32_t broadcast)
 
 /* ---- stories ---------------------------------------------------------------------------------------------------- */
 
-static void explain_broadcast(const struct primaries *primaries, GString *story, int32_t broadcast)
+static void explain_broadcast(const struct primaries *primaries, struct finding *finding, int32_t broadcast)
 {
     const struct observation_row *row =
         observation_at(primaries->history, broadcast_at(primaries, broadcast)->observation);
-    explain_moment(story, primaries->history, row);
-    g_string_append_printf(story, "broadcast 0x%" PRIx64 " as the primary of epoch %" PRId64 "\n",
-                           (uint64_t)row->observation.value[0], epoch_of(primaries, broadcast));
+    finding_observation(finding, row, "broadcast 0x%" PRIx64 " as the primary of epoch %" PRId64,
+                        (uint64_t)row->observation.value[0], epoch_of(primaries, broadcast));
 }
 
-static void explain_delivery(const struct primaries *primaries, GString *story, int32_t observation)
+static void explain_delivery(const struct primaries *primaries, struct finding *finding, int32_t observation)
 {
     struct history *history = primaries->history;
-    explain_moment(story, history, observation_at(history, observation));
-    g_string_append(story, "delivered ");
-    explain_transaction(story, change_at(history, (size_t)history->change_of[observation]));
-    g_string_append_c(story, '\n');
+    finding_delivery(finding, observation_at(history, observation),
+                     change_at(history, (size_t)history->change_of[observation]));
 }
 
 /* ---- deliveries ------------------------------------------------------------------------------------------------- */
@@ -102,27 +99,27 @@ static void check_local_order(struct primaries *primaries, const struct process 
         process->delivered != NO_INDEX && broadcast_at(primaries, process->delivered)->primary == broadcast->primary;
     bool good = goes_on ? process->delivered == broadcast->previous
                         : begins_well(primaries, broadcast->previous, process->applied);
-    if (good || !report_violation(report)) {
+    if (good || !report_violation(report, "broadcast-order")) {
         return;
     }
-    g_string_append(report->story,
-                    "A server did not deliver transactions in the order in which the primary broadcast them.\n");
+    finding_summary(report->finding,
+                    "A server did not deliver transactions in the order in which the primary broadcast them.");
     if (broadcast->previous != NO_INDEX) {
-        explain_broadcast(primaries, report->story, broadcast->previous);
+        explain_broadcast(primaries, report->finding, broadcast->previous);
     }
-    explain_broadcast(primaries, report->story, index);
-    explain_delivery(primaries, report->story, observation);
+    explain_broadcast(primaries, report->finding, index);
+    explain_delivery(primaries, report->finding, observation);
     if (broadcast->previous == NO_INDEX) {
-        g_string_append(report->story, "  allowed: the first transaction of this primary comes before its others\n");
+        finding_allowed(report->finding, "the first transaction of this primary comes before its others");
     } else {
-        g_string_append_printf(report->story, "  allowed: 0x%" PRIx64 " comes right before it\n",
-                               (uint64_t)zxid_of(primaries, broadcast->previous));
+        finding_allowed(report->finding, "0x%" PRIx64 " comes right before it",
+                        (uint64_t)zxid_of(primaries, broadcast->previous));
     }
     if (goes_on) {
-        g_string_append_printf(report->story, "  seen:    0x%" PRIx64 " came right before it\n",
-                               (uint64_t)zxid_of(primaries, process->delivered));
+        finding_seen(report->finding, "0x%" PRIx64 " came right before it",
+                     (uint64_t)zxid_of(primaries, process->delivered));
     } else {
-        g_string_append(report->story, "  seen:    no server ever delivered that one\n");
+        finding_seen(report->finding, "no server ever delivered that one");
     }
 }
 
@@ -134,15 +131,16 @@ static void check_global_order(struct primaries *primaries, const struct process
         return;
     }
     report->checked++;
-    if (epoch_of(primaries, process->newest) <= epoch_of(primaries, index) || !report_violation(report)) {
+    if (epoch_of(primaries, process->newest) <= epoch_of(primaries, index) ||
+        !report_violation(report, "earlier-primary-after-later")) {
         return;
     }
-    g_string_append(report->story, "A server delivered an earlier primary's transaction after a later primary's.\n");
-    explain_broadcast(primaries, report->story, process->newest);
-    explain_broadcast(primaries, report->story, index);
-    explain_delivery(primaries, report->story, observation);
-    g_string_append_printf(report->story, "  allowed: no more transactions from primaries before epoch %" PRId64 "\n",
-                           epoch_of(primaries, process->newest));
+    finding_summary(report->finding, "A server delivered an earlier primary's transaction after a later primary's.");
+    explain_broadcast(primaries, report->finding, process->newest);
+    explain_broadcast(primaries, report->finding, index);
+    explain_delivery(primaries, report->finding, observation);
+    finding_allowed(report->finding, "no more transactions from primaries before epoch %" PRId64,
+                    epoch_of(primaries, process->newest));
 }
 
 static void follow_delivery(struct primaries *primaries, struct process *process, int32_t observation)
@@ -188,18 +186,18 @@ static void check_primary_integrity(struct primaries *primaries, const struct pr
     struct report *report = &history->reports[GUARANTEE_PRIMARY_INTEGRITY];
     report->checked++;
     const struct change *missing = find_unapplied(history, process, epoch_of(primaries, index));
-    if (missing == NULL || !report_violation(report)) {
+    if (missing == NULL || !report_violation(report, "broadcast-before-delivery")) {
         return;
     }
-    g_string_append(report->story,
-                    "A primary started broadcasting before it had delivered an earlier primary's transactions.\n");
-    explain_broadcast(primaries, report->story, index);
+    finding_summary(report->finding,
+                    "A primary started broadcasting before it had delivered an earlier primary's transactions.");
+    explain_broadcast(primaries, report->finding, index);
     if (missing->observation != NO_INDEX) {
-        explain_delivery(primaries, report->story, missing->observation);
+        explain_delivery(primaries, report->finding, missing->observation);
     }
-    g_string_append(report->story, "  allowed: a primary broadcasts only after it has delivered ");
-    explain_transaction(report->story, missing);
-    g_string_append_printf(report->story, "\n  seen:    its state was at 0x%" PRIx64 "\n", (uint64_t)process->applied);
+    finding_allowed(report->finding, "a primary broadcasts only after it has delivered %s",
+                    finding_transaction(report->finding, missing));
+    finding_seen(report->finding, "its state was at 0x%" PRIx64, (uint64_t)process->applied);
 }
 
 static void become_primary(struct primaries *primaries, struct process *process, int64_t epoch, bool presumed)

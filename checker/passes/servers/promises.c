@@ -6,8 +6,8 @@
 #include <inttypes.h>
 
 #include "checker/history/explain.h"
-#include "checker/passes/servers/electorate.h"
 #include "checker/history/walk.h"
+#include "checker/passes/servers/electorate.h"
 #include "sim/world/fault.h"
 
 /* Of the configurations in force at one server. */
@@ -34,14 +34,11 @@ static void promise(struct promises *promises, const struct observation_row *row
 {
     struct report *report = &promises->history->reports[GUARANTEE_ONE_LEADER_PER_EPOCH];
     const struct observation_row *last = promises->last[row->node];
-    if (row->observation.value[0] <= accepted_in(last) && report_violation(report)) {
-        g_string_append(report->story, "A server promised an epoch again.\n");
-        explain_moment(report->story, promises->history, last);
-        g_string_append_printf(report->story, "had accepted epoch %" PRId64 "\n", accepted_in(last));
-        explain_moment(report->story, promises->history, row);
-        g_string_append_printf(report->story, "accepted epoch %" PRId64 "\n", row->observation.value[0]);
-        g_string_append(report->story,
-                        "  allowed: only a later one, so that no two leaders get a quorum for one epoch\n");
+    if (row->observation.value[0] <= accepted_in(last) && report_violation(report, "epoch-promised-twice")) {
+        finding_summary(report->finding, "A server promised an epoch again.");
+        finding_observation(report->finding, last, "had accepted epoch %" PRId64, accepted_in(last));
+        finding_observation(report->finding, row, "accepted epoch %" PRId64, row->observation.value[0]);
+        finding_allowed(report->finding, "only a later one, so that no two leaders get a quorum for one epoch");
     }
     promises->last[row->node] = row;
 }
@@ -50,13 +47,12 @@ static void recover(struct promises *promises, const struct observation_row *row
 {
     struct report *report = &promises->history->reports[GUARANTEE_ONE_LEADER_PER_EPOCH];
     const struct observation_row *last = promises->last[row->node];
-    if (accepted_in(row) < accepted_in(last) && !promises->is_damaged[row->node] && report_violation(report)) {
-        g_string_append(report->story, "A server forgot that it had promised an epoch.\n");
-        explain_moment(report->story, promises->history, last);
-        g_string_append_printf(report->story, "had accepted epoch %" PRId64 "\n", accepted_in(last));
-        explain_moment(report->story, promises->history, row);
-        g_string_append_printf(report->story, "read epoch %" PRId64 " from its disk\n", accepted_in(row));
-        g_string_append(report->story, "  allowed: no earlier one, or it would promise that epoch again\n");
+    if (accepted_in(row) < accepted_in(last) && !promises->is_damaged[row->node] &&
+        report_violation(report, "promise-forgotten")) {
+        finding_summary(report->finding, "A server forgot that it had promised an epoch.");
+        finding_observation(report->finding, last, "had accepted epoch %" PRId64, accepted_in(last));
+        finding_observation(report->finding, row, "read epoch %" PRId64 " from its disk", accepted_in(row));
+        finding_allowed(report->finding, "no earlier one, or it would promise that epoch again");
     }
     promises->last[row->node] = row;
 }
@@ -94,14 +90,12 @@ static void lead(struct promises *promises, const struct observation_row *row)
     struct report *report = &promises->history->reports[GUARANTEE_ONE_LEADER_PER_EPOCH];
     const struct node_row *node = &g_array_index(promises->history->record->nodes, struct node_row, row->node);
     uint64_t bit = electorate_bit(node);
-    if (bit == 0 || has_vote(promises, row, bit) || !report_violation(report)) {
+    if (bit == 0 || has_vote(promises, row, bit) || !report_violation(report, "leader-without-vote")) {
         return;
     }
-    g_string_append(report->story, "A server leads that has no vote.\n");
-    explain_moment(report->story, promises->history, row);
-    g_string_append_printf(report->story, "is the established leader of epoch %" PRId64 "\n",
-                           row->observation.value[0]);
-    g_string_append(report->story, "  allowed: observers, and servers that were removed, lead nobody\n");
+    finding_summary(report->finding, "A server leads that has no vote.");
+    finding_observation(report->finding, row, "is the established leader of epoch %" PRId64, row->observation.value[0]);
+    finding_allowed(report->finding, "observers, and servers that were removed, lead nobody");
 }
 
 static void observe(void *context, const struct observation_row *row)

@@ -15,8 +15,8 @@
  */
 #include "checker/history/explain.h"
 #include "checker/history/patience.h"
-#include "checker/passes/servers/electorate.h"
 #include "checker/history/walk.h"
+#include "checker/passes/servers/electorate.h"
 #include "sim/world/fault.h"
 
 struct place {
@@ -44,19 +44,16 @@ static const struct node_row *node_at(const struct rejoin *rejoin, int32_t node)
 static void report_outside(struct rejoin *rejoin, int32_t node, int64_t from, int64_t until)
 {
     struct report *report = &rejoin->history->reports[GUARANTEE_AVAILABLE_AFTER_HEAL];
-    if (!report_violation(report)) {
+    if (!report_violation(report, "server-not-rejoined")) {
         return;
     }
-    g_string_append_printf(report->story, "A %s was up and connected, but a server stayed outside the ensemble.\n  ",
-                           rejoin->electorate.is_hierarchical ? "quorum" : "majority");
-    explain_node(report->story, rejoin->history, node);
-    g_string_append(report->story, " was up but served no clients from ");
-    explain_time(report->story, from);
-    g_string_append(report->story, " to ");
-    explain_time(report->story, until);
-    g_string_append(report->story, "\n  allowed: it leads, follows or observes again before ");
-    explain_time(report->story, from + patience_limit_ns(rejoin->patience_ns, rejoin->history, from));
-    g_string_append_c(report->story, '\n');
+    finding_summary(report->finding, "A %s was up and connected, but a server stayed outside the ensemble.",
+                    rejoin->electorate.is_hierarchical ? "quorum" : "majority");
+    finding_node(report->finding, node, "was up but served no clients from %s to %s",
+                 finding_bound(report->finding, from), finding_bound(report->finding, until));
+    finding_allowed(
+        report->finding, "it leads, follows or observes again before %s",
+        finding_bound(report->finding, from + patience_limit_ns(rejoin->patience_ns, rejoin->history, from)));
 }
 
 /* The server has been outside until now. */
@@ -158,17 +155,15 @@ static void report_misunderstanding(struct rejoin *rejoin, int32_t node, int64_t
 {
     struct report *report = &rejoin->history->reports[GUARANTEE_AVAILABLE_AFTER_HEAL];
     report->checked++;
-    if (!report_violation(report)) {
+    if (!report_violation(report, "left-on-protocol-error")) {
         return;
     }
-    g_string_append(
-        report->story,
-        "Everything was up and connected, but a server left its leader because of what the leader had sent.\n  ");
-    explain_node(report->story, rejoin->history, node);
-    g_string_append(report->story, " went back to LOOKING at ");
-    explain_time(report->story, now_ns);
-    g_string_append(report->story, "\n  allowed: it leaves only because of a timeout, a lost connection or a later "
-                                   "epoch\n  seen:    it left because of a protocol error\n");
+    finding_summary(
+        report->finding,
+        "Everything was up and connected, but a server left its leader because of what the leader had sent.");
+    finding_node(report->finding, node, "went back to LOOKING at %s", finding_instant(report->finding, now_ns));
+    finding_allowed(report->finding, "it leaves only because of a timeout, a lost connection or a later epoch");
+    finding_seen(report->finding, "it left because of a protocol error");
 }
 
 static void step_down(struct rejoin *rejoin, int32_t node, int64_t now_ns, int64_t reason)

@@ -13,15 +13,13 @@ static void judge(struct history *history, const struct observation_row *row, zx
     struct report *report = &history->reports[GUARANTEE_COMMITTED_NEVER_TRUNCATED];
     zxid_t kept = row->observation.value[2], had = row->observation.value[3];
     bool loses = zxid_epoch(had) == zxid_epoch(committed) && zxid_counter(had) != 0 && kept < MIN(had, committed);
-    if (!loses || !report_violation(report)) {
+    if (!loses || !report_violation(report, "trunc-below-commit")) {
         return;
     }
-    g_string_append(report->story, "A leader told a learner to truncate a transaction that it had committed.\n");
-    explain_moment(report->story, history, row);
-    g_string_append_printf(report->story,
-                           "sent TRUNC to server %" PRId64 "\n  allowed: the learner keeps all up to 0x%" PRIx64
-                           "\n  seen:    only up to 0x%" PRIx64 "\n",
-                           row->observation.value[0], (uint64_t)MIN(had, committed), (uint64_t)kept);
+    finding_summary(report->finding, "A leader told a learner to truncate a transaction that it had committed.");
+    finding_observation(report->finding, row, "sent TRUNC to server %" PRId64, row->observation.value[0]);
+    finding_allowed(report->finding, "the learner keeps all up to 0x%" PRIx64, (uint64_t)MIN(had, committed));
+    finding_seen(report->finding, "only up to 0x%" PRIx64, (uint64_t)kept);
 }
 
 /* The last one that this server committed before that observation, while it led as it does then; 0: none. */

@@ -23,13 +23,11 @@ static void report_ignored(struct history *history, const struct observation_row
 {
     struct report *report = &history->reports[GUARANTEE_AVAILABLE_AFTER_HEAL];
     report->checked++;
-    if (report_violation(report)) {
-        g_string_append(report->story, "A server in an election did not answer one that lagged behind.\n");
-        explain_moment(report->story, history, row);
-        g_string_append_printf(report->story,
-                               "in round %" PRId64 ", did not answer server %" PRId64
-                               "\n  allowed: it answers at once, or the other one waits until it asks again\n",
-                               row->observation.value[1], row->observation.value[0]);
+    if (report_violation(report, "vote-unanswered")) {
+        finding_summary(report->finding, "A server in an election did not answer one that lagged behind.");
+        finding_observation(report->finding, row, "in round %" PRId64 ", did not answer server %" PRId64,
+                            row->observation.value[1], row->observation.value[0]);
+        finding_allowed(report->finding, "it answers at once, or the other one waits until it asks again");
     }
 }
 
@@ -37,13 +35,13 @@ static void report_unconvinced(struct history *history, const struct observation
 {
     struct report *report = &history->reports[GUARANTEE_AVAILABLE_AFTER_HEAL];
     report->checked++;
-    if (report_violation(report)) {
-        g_string_append(report->story, "A server did not join an ensemble that it heard of.\n");
-        explain_moment(report->story, history, row);
-        g_string_append_printf(report->story,
-                               "went on looking, although server %" PRId64 " had said that it leads, and a quorum "
-                               "that they follow it\n  allowed: it follows at once\n",
-                               row->observation.value[0]);
+    if (report_violation(report, "leader-ignored")) {
+        finding_summary(report->finding, "A server did not join an ensemble that it heard of.");
+        finding_observation(report->finding, row,
+                            "went on looking, although server %" PRId64
+                            " had said that it leads, and a quorum that they follow it",
+                            row->observation.value[0]);
+        finding_allowed(report->finding, "it follows at once");
     }
 }
 

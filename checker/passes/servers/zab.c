@@ -44,44 +44,33 @@ static void report_backwards(struct zab *zab, const struct server *server, int32
                              const struct change *change)
 {
     struct report *report = &zab->history->reports[GUARANTEE_TOTAL_ORDER];
-    if (!report_violation(report)) {
+    if (!report_violation(report, "delivery-out-of-order")) {
         return;
     }
-    g_string_append(report->story, "A server delivered a transaction after a later one.\n");
+    finding_summary(report->finding, "A server delivered a transaction after a later one.");
     if (server->delivery != NO_INDEX) {
-        explain_moment(report->story, zab->history, observation_at(zab->history, server->delivery));
-        g_string_append(report->story, "delivered ");
-        explain_transaction(report->story, change_at(zab->history, (size_t)zab->history->change_of[server->delivery]));
-        g_string_append_c(report->story, '\n');
+        finding_delivery(report->finding, observation_at(zab->history, server->delivery),
+                         change_at(zab->history, (size_t)zab->history->change_of[server->delivery]));
     }
-    explain_moment(report->story, zab->history, observation_at(zab->history, observation));
-    g_string_append(report->story, "delivered ");
-    explain_transaction(report->story, change);
-    g_string_append_printf(report->story, "\n  allowed: only zxids higher than 0x%" PRIx64 "\n",
-                           (uint64_t)server->last);
+    finding_delivery(report->finding, observation_at(zab->history, observation), change);
+    finding_allowed(report->finding, "only zxids higher than 0x%" PRIx64, (uint64_t)server->last);
 }
 
 static void report_skipped(struct zab *zab, const struct server *server, int32_t observation,
                            const struct change *change, const struct change *skipped)
 {
     struct report *report = &zab->history->reports[GUARANTEE_TOTAL_ORDER];
-    if (!report_violation(report)) {
+    if (!report_violation(report, "skipped-delivery")) {
         return;
     }
-    g_string_append(report->story,
-                    "A server skipped a transaction that other servers had delivered before this one.\n");
+    finding_summary(report->finding,
+                    "A server skipped a transaction that other servers had delivered before this one.");
     if (skipped->observation != NO_INDEX) {
-        explain_moment(report->story, zab->history, observation_at(zab->history, skipped->observation));
-        g_string_append(report->story, "delivered ");
-        explain_transaction(report->story, skipped);
-        g_string_append_c(report->story, '\n');
+        finding_delivery(report->finding, observation_at(zab->history, skipped->observation), skipped);
     }
-    explain_moment(report->story, zab->history, observation_at(zab->history, observation));
-    g_string_append(report->story, "delivered ");
-    explain_transaction(report->story, change);
-    g_string_append_printf(report->story,
-                           "\n  allowed: it delivers 0x%" PRIx64 " first\n  seen:    it was still at 0x%" PRIx64 "\n",
-                           (uint64_t)skipped->zxid, (uint64_t)server->last);
+    finding_delivery(report->finding, observation_at(zab->history, observation), change);
+    finding_allowed(report->finding, "it delivers 0x%" PRIx64 " first", (uint64_t)skipped->zxid);
+    finding_seen(report->finding, "it was still at 0x%" PRIx64, (uint64_t)server->last);
 }
 
 static void check_order(struct zab *zab, const struct server *server, int32_t observation, size_t index)
@@ -117,21 +106,18 @@ static void check_digest(struct zab *zab, int32_t observation, size_t index, int
         return;
     }
     report->checked++;
-    if (zab->digests[index] == digest || !report_violation(report)) {
+    if (zab->digests[index] == digest || !report_violation(report, "trees-differ")) {
         return;
     }
-    g_string_append_printf(report->story,
-                           "After the same transaction 0x%" PRIx64 ", two servers had different trees.\n",
-                           (uint64_t)change_at(history, index)->zxid);
-    explain_moment(report->story, history, observation_at(history, other));
-    g_string_append_printf(report->story, "tree digest 0x%" PRIx64 "\n", (uint64_t)zab->digests[index]);
-    explain_moment(report->story, history, observation_at(history, observation));
-    g_string_append_printf(report->story, "tree digest 0x%" PRIx64 " (%s)\n", (uint64_t)digest,
-                           observation_name(observation_at(history, observation)->observation.type));
-    g_string_append(report->story,
-                    "  allowed: the digests are equal, because the same transactions always give the same tree\n");
+    finding_summary(report->finding, "After the same transaction 0x%" PRIx64 ", two servers had different trees.",
+                    (uint64_t)change_at(history, index)->zxid);
+    finding_observation(report->finding, observation_at(history, other), "tree digest 0x%" PRIx64,
+                        (uint64_t)zab->digests[index]);
+    finding_observation(report->finding, observation_at(history, observation), "tree digest 0x%" PRIx64 " (%s)",
+                        (uint64_t)digest, observation_name(observation_at(history, observation)->observation.type));
+    finding_allowed(report->finding, "the digests are equal, because the same transactions always give the same tree");
     if (change_at(history, index)->operation != NO_INDEX) {
-        explain_operation(report->story, history, change_at(history, index)->operation);
+        finding_operation(report->finding, change_at(history, index)->operation);
     }
 }
 
@@ -150,31 +136,27 @@ static void report_mismatch(struct zab *zab, int32_t observation, const int64_t 
     struct history *history = zab->history;
     struct report *report = &history->reports[GUARANTEE_REPLICA_AGREEMENT];
     report->checked++;
-    if (!report_violation(report)) {
+    if (!report_violation(report, "digest-mismatch")) {
         return;
     }
-    g_string_append_printf(
-        report->story, "After transaction 0x%" PRIx64 ", a server's tree is not the one that its digest stands for.\n",
-        (uint64_t)value[0]);
-    explain_moment(report->story, history, observation_at(history, observation));
-    g_string_append_printf(report->story, "its tree has the digest 0x%" PRIx64 "\n", (uint64_t)value[2]);
-    g_string_append_printf(report->story,
-                           "  allowed: 0x%" PRIx64 ", as the log or the snapshot says (digest.enabled)\n",
-                           (uint64_t)value[1]);
+    finding_summary(report->finding,
+                    "After transaction 0x%" PRIx64 ", a server's tree is not the one that its digest stands for.",
+                    (uint64_t)value[0]);
+    finding_observation(report->finding, observation_at(history, observation), "its tree has the digest 0x%" PRIx64,
+                        (uint64_t)value[2]);
+    finding_allowed(report->finding, "0x%" PRIx64 ", as the log or the snapshot says (digest.enabled)",
+                    (uint64_t)value[1]);
 }
 
 /* ---- what must not be forgotten ------------------------------------------------------------------------------------ */
 
-static void explain_first_delivery(GString *story, const struct history *history, const struct change *change)
+static void explain_first_delivery(struct finding *finding, const struct history *history, const struct change *change)
 {
     if (change->observation != NO_INDEX) {
-        explain_moment(story, history, observation_at(history, change->observation));
-        g_string_append(story, "delivered ");
-        explain_transaction(story, change);
-        g_string_append_c(story, '\n');
+        finding_delivery(finding, observation_at(history, change->observation), change);
     }
     if (change->operation != NO_INDEX) {
-        explain_operation(story, history, change->operation);
+        finding_operation(finding, change->operation);
     }
 }
 
@@ -228,17 +210,17 @@ static bool quorum_holds(const struct zab *zab, const struct server *server, zxi
 static void report_forgotten(struct zab *zab, int32_t observation, const struct change *change, const char *how)
 {
     struct report *report = &zab->history->reports[GUARANTEE_COMMITTED_NEVER_TRUNCATED];
-    if (!report_violation(report)) {
+    if (!report_violation(report, "committed-transaction-removed")) {
         return;
     }
-    g_string_append(report->story,
-                    "A server removed a committed transaction from its disk, and no quorum has it any longer.\n");
-    explain_first_delivery(report->story, zab->history, change);
-    explain_moment(report->story, zab->history, observation_at(zab->history, observation));
-    g_string_append_printf(report->story,
-                           "%s\n  allowed: a server drops a transaction that was never committed, or that a quorum has "
-                           "on disk\n  seen:    0x%" PRIx64 " was committed, and %s has it\n",
-                           how, (uint64_t)change->zxid, zab->electorate.is_hierarchical ? "no quorum" : "a minority");
+    finding_summary(report->finding,
+                    "A server removed a committed transaction from its disk, and no quorum has it any longer.");
+    explain_first_delivery(report->finding, zab->history, change);
+    finding_observation(report->finding, observation_at(zab->history, observation), "%s", how);
+    finding_allowed(report->finding,
+                    "a server drops a transaction that was never committed, or that a quorum has on disk");
+    finding_seen(report->finding, "0x%" PRIx64 " was committed, and %s has it", (uint64_t)change->zxid,
+                 zab->electorate.is_hierarchical ? "no quorum" : "a minority");
 }
 
 struct removal {
@@ -334,17 +316,16 @@ static void check_entry(struct zab *zab, const struct server *server, int32_t ob
         if (change->zxid <= value[2]) {
             return;
         }
-        if (!change->known || !was_committed(history, change, observation) || !report_violation(report)) {
+        if (!change->known || !was_committed(history, change, observation) ||
+            !report_violation(report, "served-before-synchronised")) {
             continue;
         }
-        g_string_append(report->story,
-                        "A server began to serve in an epoch before it had everything from earlier epochs.\n  ");
-        explain_node(report->story, history, server->node);
-        g_string_append_printf(report->story, " began to serve in epoch %" PRId64 " while it was at 0x%" PRIx64 "\n",
-                               value[0], (uint64_t)value[2]);
-        g_string_append(report->story, "  allowed: a server serves only after it has applied ");
-        explain_transaction(report->story, change);
-        g_string_append_c(report->story, '\n');
+        finding_summary(report->finding,
+                        "A server began to serve in an epoch before it had everything from earlier epochs.");
+        finding_node(report->finding, server->node, "began to serve in epoch %" PRId64 " while it was at 0x%" PRIx64,
+                     value[0], (uint64_t)value[2]);
+        finding_allowed(report->finding, "a server serves only after it has applied %s",
+                        finding_transaction(report->finding, change));
         return;
     }
 }
@@ -459,15 +440,11 @@ static void note_difference(struct difference *difference, uint64_t holders, uin
     }
 }
 
-static void explain_holder(const struct zab *zab, GString *story, size_t server, size_t other, size_t index)
+static void explain_holder(const struct zab *zab, struct finding *finding, size_t server, size_t other, size_t index)
 {
-    g_string_append(story, "  ");
-    explain_node(story, zab->history, zab->servers[server].node);
-    g_string_append(story, " delivered ");
-    explain_transaction(story, change_at(zab->history, index));
-    g_string_append(story, ", ");
-    explain_node(story, zab->history, zab->servers[other].node);
-    g_string_append(story, " never applied it\n");
+    finding_node(finding, zab->servers[server].node, "delivered %s, %s never applied it",
+                 finding_transaction(finding, change_at(zab->history, index)),
+                 finding_name(finding, zab->servers[other].node));
 }
 
 static void check_agreement(struct zab *zab)
@@ -496,12 +473,12 @@ static void check_agreement(struct zab *zab)
     for (size_t s = 0; s < zab->server_count; s++) {
         for (size_t t = 0; t < s; t++) {
             bool differ = (difference->has_more[s] >> t & 1) != 0 && (difference->has_more[t] >> s & 1) != 0;
-            if (differ && report_violation(report)) {
-                g_string_append(report->story,
-                                "Each of two servers delivered a transaction that the other never delivered.\n");
-                explain_holder(zab, report->story, t, s, difference->witness[t][s]);
-                explain_holder(zab, report->story, s, t, difference->witness[s][t]);
-                g_string_append(report->story, "  allowed: one of them has delivered a prefix of what the other has\n");
+            if (differ && report_violation(report, "deliveries-diverge")) {
+                finding_summary(report->finding,
+                                "Each of two servers delivered a transaction that the other never delivered.");
+                explain_holder(zab, report->finding, t, s, difference->witness[t][s]);
+                explain_holder(zab, report->finding, s, t, difference->witness[s][t]);
+                finding_allowed(report->finding, "one of them has delivered a prefix of what the other has");
             }
         }
     }
@@ -542,27 +519,26 @@ static void check_integrity(struct history *history)
             }
             proposed = change_same(candidate, change) && candidate->observation < change->observation;
         }
-        if (!proposed && report_violation(report)) {
-            g_string_append(report->story, "A server delivered a transaction that no leader had proposed.\n");
-            explain_moment(report->story, history, observation_at(history, change->observation));
-            g_string_append(report->story, "delivered ");
-            explain_transaction(report->story, change);
-            g_string_append(report->story, "\n  allowed: exactly what a leader proposed earlier\n");
+        if (!proposed && report_violation(report, "delivery-without-proposal")) {
+            finding_summary(report->finding, "A server delivered a transaction that no leader had proposed.");
+            finding_delivery(report->finding, observation_at(history, change->observation), change);
+            finding_allowed(report->finding, "exactly what a leader proposed earlier");
         }
     }
 }
 
 /* ---- leaders ------------------------------------------------------------------------------------------------------ */
 
-static void explain_establishment(GString *story, const struct history *history, const struct establishment *leader)
+static void explain_establishment(struct finding *finding, const struct history *history,
+                                  const struct establishment *leader)
 {
-    explain_moment(story, history, observation_at(history, leader->observation));
+    const struct observation_row *row = observation_at(history, leader->observation);
     if (leader->is_alone) {
-        g_string_append(story, "serves again");
+        finding_observation(finding, row, "serves again, its log ends at 0x%" PRIx64, (uint64_t)leader->log);
     } else {
-        g_string_append_printf(story, "is the established leader of epoch %" PRId64, leader->epoch);
+        finding_observation(finding, row, "is the established leader of epoch %" PRId64 ", its log ends at 0x%" PRIx64,
+                            leader->epoch, (uint64_t)leader->log);
     }
-    g_string_append_printf(story, ", its log ends at 0x%" PRIx64 "\n", (uint64_t)leader->log);
 }
 
 static void check_epochs(struct history *history)
@@ -578,11 +554,11 @@ static void check_epochs(struct history *history)
         const struct establishment *earlier = g_hash_table_lookup(seen, &leader->epoch);
         if (earlier == NULL) {
             g_hash_table_insert(seen, &leader->epoch, leader);
-        } else if (report_violation(report)) {
-            g_string_append(report->story, "One epoch was established twice.\n");
-            explain_establishment(report->story, history, earlier);
-            explain_establishment(report->story, history, leader);
-            g_string_append(report->story, "  allowed: every new leader gets a new epoch\n");
+        } else if (report_violation(report, "epoch-established-twice")) {
+            finding_summary(report->finding, "One epoch was established twice.");
+            explain_establishment(report->finding, history, earlier);
+            explain_establishment(report->finding, history, leader);
+            finding_allowed(report->finding, "every new leader gets a new epoch");
         }
     }
     g_hash_table_destroy(seen);
@@ -599,12 +575,11 @@ static void check_leader_logs(struct zab *zab)
         }
         report->checked++;
         const struct change *change = last_known(history, leader->log, zxid_make(leader->epoch, 0));
-        if (change != NULL && report_violation(report)) {
-            g_string_append(report->story, "A leader was established while its log lacked a committed transaction.\n");
-            explain_first_delivery(report->story, history, change);
-            explain_establishment(report->story, history, leader);
-            g_string_append_printf(report->story, "  allowed: the leader's log contains 0x%" PRIx64 "\n",
-                                   (uint64_t)change->zxid);
+        if (change != NULL && report_violation(report, "leader-lacks-commit")) {
+            finding_summary(report->finding, "A leader was established while its log lacked a committed transaction.");
+            explain_first_delivery(report->finding, history, change);
+            explain_establishment(report->finding, history, leader);
+            finding_allowed(report->finding, "the leader's log contains 0x%" PRIx64, (uint64_t)change->zxid);
         }
     }
 }
@@ -665,11 +640,12 @@ static void check_leaders_have(struct history *history, const GArray *acknowledg
             continue;
         }
         const struct acknowledgement *last = &g_array_index(acknowledgements, struct acknowledgement, next - 1);
-        if (last->zxid_max > leader->log && is_of_before(leader, last->zxid_max) && report_violation(report)) {
-            g_string_append(report->story, "A new leader lacks a write that had been acknowledged to a client.\n");
-            explain_operation(report->story, history, last->operation);
-            explain_establishment(report->story, history, leader);
-            g_string_append(report->story, "  allowed: every later leader has every acknowledged write\n");
+        if (last->zxid_max > leader->log && is_of_before(leader, last->zxid_max) &&
+            report_violation(report, "leader-lacks-acknowledged-write")) {
+            finding_summary(report->finding, "A new leader lacks a write that had been acknowledged to a client.");
+            finding_operation(report->finding, last->operation);
+            explain_establishment(report->finding, history, leader);
+            finding_allowed(report->finding, "every later leader has every acknowledged write");
         }
     }
 }
@@ -692,13 +668,12 @@ static void check_durability(struct history *history)
             continue; /* by the foreign server, perhaps */
         }
         report->checked++;
-        if (!is_delivered && report_violation(report)) {
-            g_string_append(report->story, "A write was acknowledged to a client, but no server ever delivered it.\n");
-            explain_operation(report->story, history, (int32_t)i);
-            g_string_append_printf(report->story,
-                                   "  allowed: every later leader has transaction 0x%" PRIx64
-                                   " in its history\n  seen:    no server has it\n",
-                                   (uint64_t)row->zxid);
+        if (!is_delivered && report_violation(report, "acknowledged-write-undelivered")) {
+            finding_summary(report->finding, "A write was acknowledged to a client, but no server ever delivered it.");
+            finding_operation(report->finding, (int32_t)i);
+            finding_allowed(report->finding, "every later leader has transaction 0x%" PRIx64 " in its history",
+                            (uint64_t)row->zxid);
+            finding_seen(report->finding, "no server has it");
         }
     }
     check_leaders_have(history, acknowledgements);

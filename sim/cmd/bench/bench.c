@@ -9,7 +9,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "checker/guarantee.h"
+#include "checker/passes/check_all.h"
 #include "protocol/base/ensure.h"
 #include "sim/cmd/bench/bench.h"
 #include "sim/cmd/cli/command.h"

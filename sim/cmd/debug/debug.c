@@ -6,10 +6,10 @@
 #include <unistd.h>
 
 #include "checker/guarantee.h"
+#include "checker/passes/check_all.h"
 #include "sim/cmd/debug/course.h"
 #include "sim/cmd/debug/look.h"
 #include "sim/cmd/debug/talk.h"
-#include "sim/cmd/shrink/shrink.h"
 
 /* ---- under gdb ------------------------------------------------------------------------------------------------------- */
 
@@ -83,7 +83,7 @@ static int run_until_stop(struct course *course, uint64_t seq)
 
 static void print_summary(const struct record *record)
 {
-    const struct verdict_row *first = shrink_violation_to_keep(record, NULL);
+    const struct verdict_row *first = main_violation(record, NULL);
     guint others = 0;
     for (guint i = 0; i < record->verdicts->len; i++) {
         const struct verdict_row *row = &g_array_index(record->verdicts, struct verdict_row, i);

@@ -4,12 +4,12 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "checker/guarantee.h"
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/debug/happenings.h"
 #include "sim/cmd/debug/look.h"
 #include "sim/cmd/render/diagram/diagram.h"
 #include "sim/cmd/render/page/page_words.h"
-#include "sim/cmd/shrink/shrink.h"
 #include "sim/words/quantity.h"
 
 #define CAUSES_MAX 8U
@@ -113,7 +113,7 @@ static void stay_before_faults(struct talk *talk, int64_t since_ns)
 static void go_to_violation(struct talk *talk)
 {
     int64_t opens_ns;
-    if (shrink_violation_to_keep(talk->record, NULL) == NULL) {
+    if (main_violation(talk->record, NULL) == NULL) {
         puts("no guarantee is violated");
         return;
     }
@@ -394,7 +394,7 @@ void talk(struct travel *travel, const struct record *record, FILE *in)
     size_t capacity = 0;
     bool shows_itself = isatty(fileno(in)) != 0;
     go(&talk, GOAL_EVENTS, 0);
-    if (shrink_violation_to_keep(record, NULL) != NULL) {
+    if (main_violation(record, NULL) != NULL) {
         go_to_violation(&talk);
     }
     for (;;) {

@@ -1,13 +1,13 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "checker/guarantee.h"
+#include "checker/passes/check_all.h"
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/expect/expect.h"
-#include "sim/cmd/render/page/page.h"
 #include "sim/cmd/expect/regression.h"
+#include "sim/cmd/render/page/page.h"
+#include "sim/cmd/render/page/story_file.h"
 #include "sim/cmd/render/results.h"
-#include "sim/cmd/render/story.h"
 #include "sim/run/replay.h"
 #include "sim/store/store.h"
 #include "sim/words/output_file.h"

@@ -1,10 +1,10 @@
 #include <string.h>
 
 #include "checker/guarantee.h"
+#include "checker/passes/check_all.h"
 #include "sim/cmd/expect/expect.h"
 #include "sim/cmd/labs/lab.h"
 #include "sim/cmd/render/results.h"
-#include "sim/cmd/shrink/shrink.h"
 #include "sim/plugin/contain.h"
 #include "sim/words/output_file.h"
 
@@ -37,7 +37,7 @@ static bool judge_run(const struct lab_test *test, const struct scenario *scenar
             "run.db\n",
             repeat);
         g_free(repeat);
-    } else if (!passed && shrink_violation_to_keep(record, NULL) != NULL) {
+    } else if (!passed && main_violation(record, NULL) != NULL) {
         char *repeat = repeat_of(test, seed);
         bool ok = lab_tell(scenario, seed, repeat, result, error);
         g_free(repeat);

@@ -2,10 +2,10 @@
 #include <string.h>
 
 #include "checker/guarantee.h"
+#include "checker/passes/check_all.h"
 #include "sim/cmd/labs/lab.h"
 #include "sim/cmd/render/diagram/diagram.h"
 #include "sim/cmd/render/page/page.h"
-#include "sim/cmd/shrink/shrink.h"
 #include "sim/plugin/contain.h"
 #include "sim/world/fault.h"
 
@@ -93,7 +93,7 @@ bool lab_tell(const struct scenario *scenario, uint64_t seed, const char *repeat
         check_all(record);
         GString *out = g_string_new(NULL);
         GString *page = g_string_new(NULL);
-        add_violation(out, record, shrink_violation_to_keep(record, NULL));
+        add_violation(out, record, main_violation(record, NULL));
         add_remarks(out, scenario->plugins.program, record);
         g_string_append_printf(out, "\nTo see that run again, in the folder of your file:\n  %s\n", repeat);
         page_add(page, record, repeat);

@@ -3,7 +3,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "checker/guarantee.h"
+#include "checker/passes/check_all.h"
 #include "sim/live/io/live_control.h"
 
 #define DESCRIPTORS_BESIDES 64 /* that are no client's */

@@ -1,15 +1,15 @@
 #include <string.h>
 
-#include "checker/guarantee.h"
-#include "sim/cmd/sweep/ci.h"
+#include "checker/passes/check_all.h"
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/live/hosting.h"
 #include "sim/cmd/expect/expect.h"
+#include "sim/cmd/live/hosting.h"
 #include "sim/cmd/render/results.h"
-#include "sim/live/tap/live_heirs.h"
+#include "sim/cmd/sweep/ci.h"
 #include "sim/live/proxy/proxy.h"
 #include "sim/live/proxy/relay.h"
 #include "sim/live/proxy/strangers.h"
+#include "sim/live/tap/live_heirs.h"
 #include "sim/store/store.h"
 
 #define DESCRIPTORS_EACH 2 /* the client's socket and the server's */

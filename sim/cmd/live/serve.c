@@ -3,16 +3,16 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "checker/guarantee.h"
+#include "checker/passes/check_all.h"
 #include "protocol/pipeline/scheme.h"
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/live/hosting.h"
 #include "sim/cmd/expect/expect.h"
+#include "sim/cmd/live/hosting.h"
 #include "sim/cmd/render/results.h"
 #include "sim/live/live.h"
 #include "sim/live/quorum/live_forgetful.h"
-#include "sim/live/tap/live_heirs.h"
 #include "sim/live/quorum/live_quorum.h"
+#include "sim/live/tap/live_heirs.h"
 #include "sim/store/data_directory.h"
 #include "sim/store/store.h"
 

@@ -25,7 +25,7 @@ struct bar {
 
 struct figure {
     const struct foreign_history *history;
-    const struct finding *finding;
+    const struct judge_finding *finding;
     const struct excerpt *excerpt;
     const char *allowance; /* judge_allowance() */
     GArray *bars;          /* struct bar, as invoked */
@@ -189,7 +189,7 @@ static void draw_head(const struct figure *figure, int bottom)
 
 static void draw_title(const struct figure *figure)
 {
-    const struct finding *finding = figure->finding;
+    const struct judge_finding *finding = figure->finding;
     GString *title = g_string_new(figure->history->name);
     if (finding->key != FOREIGN_NO_KEY) {
         g_string_append(title, ", key ");

@@ -8,7 +8,7 @@ void foreign_story_begin(struct foreign_story *story, struct verdict_on_history 
 {
     *story = (struct foreign_story){.verdict = verdict};
     for (size_t i = 0; i < verdict->finding_count && story->count < STORY_FINDINGS_MAX; i++) {
-        const struct finding *finding = &verdict->findings[i];
+        const struct judge_finding *finding = &verdict->findings[i];
         if (finding->judgement == JUDGEMENT_HOLDS && !finding->is_allowed) {
             continue;
         }
@@ -174,7 +174,7 @@ static void add_excerpt(const struct foreign_history *history, const struct exce
 }
 
 /* What is wrong, or open, and the operations that show it. */
-static void add_finding(const struct verdict_on_history *verdict, const struct finding *finding,
+static void add_finding(const struct verdict_on_history *verdict, const struct judge_finding *finding,
                         const struct excerpt *excerpt, GString *out)
 {
     const struct foreign_history *history = verdict->history;

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "checker/passes/rules/bound_rule.h"
+#include "sim/cmd/render/finding_json.h"
 #include "sim/record/record_names.h"
 #include "sim/words/printable.h"
 
@@ -41,6 +42,7 @@ void report_json_verdicts(GString *out, const struct record *record)
         json_string(out, "verdict", record_verdict_name((int32_t)row->verdict));
         json_int(out, "checked", row->checked);
         add_pooled(out, "explanation", record, row->explanation);
+        json_finding(out, finding_of(record, row));
         json_object_end(out);
     }
     json_array_end(out);

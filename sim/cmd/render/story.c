@@ -1,37 +1,12 @@
 #include "sim/cmd/render/story.h"
 
-#include <string.h>
-
-#include "checker/guarantee.h"
+#include "checker/finding.h"
 #include "sim/cmd/render/diagram/diagram.h"
-#include "sim/cmd/render/page/page.h"
-#include "sim/words/printable.h"
-
-#define SECOND INT64_C(1000000000)
-#define AROUND (2 * SECOND)
 
 static char *pooled(const struct record *record, struct pool_text text)
 {
     struct bytes octets = record_octets(record, text);
     return octets.data == NULL ? g_strdup("") : g_strndup((const char *)octets.data, (gsize)octets.length);
-}
-
-/* From the first to the last time that the explanation names ("at 5.760782 s"); the whole run if it names none. */
-void story_times(const char *text, int64_t *from_ns, int64_t *until_ns)
-{
-    *from_ns = RECORD_NEVER;
-    *until_ns = 0;
-    for (const char *at = strstr(text, "at "); at != NULL; at = strstr(at + 1, "at ")) {
-        char *end;
-        double seconds = g_ascii_strtod(at + 3, &end);
-        if (end > at + 3 && strncmp(end, " s", 2) == 0) {
-            int64_t time_ns = (int64_t)(seconds * 1e9);
-            *from_ns = MIN(*from_ns, time_ns);
-            *until_ns = MAX(*until_ns, time_ns);
-        }
-    }
-    *from_ns = *until_ns == 0 ? 0 : MAX(*from_ns - AROUND, 0);
-    *until_ns = *until_ns == 0 ? RECORD_NEVER : *until_ns + AROUND / 2;
 }
 
 static void add_violation(GString *out, const struct record *record, const struct verdict_row *row)
@@ -40,7 +15,7 @@ static void add_violation(GString *out, const struct record *record, const struc
     char *explanation = pooled(record, row->explanation);
     enum guarantee_id id;
     int64_t from_ns, until_ns;
-    story_times(explanation, &from_ns, &until_ns);
+    finding_window(finding_of(record, row), &from_ns, &until_ns);
     g_string_append_printf(out, "\n%s is violated\n\n", name);
     if (guarantee_find(name, &id)) {
         g_string_append_printf(out, "The guarantee:\n  %s\n  Source: %s\n\n", guarantee_info(id)->statement,
@@ -104,27 +79,4 @@ void story_add(GString *out, const struct record *record, const char *repeat)
     g_free(scenario);
     g_free(version);
     g_free(flaws);
-}
-
-enum output_kind story_kind(const char *path)
-{
-    return page_is_meant(path) ? OUTPUT_PAGE : OUTPUT_REPORT;
-}
-
-bool story_write(const char *path, const struct record *record, const char *repeat, GError **error)
-{
-    if (path == NULL) {
-        return true;
-    }
-    GString *out = g_string_new(NULL);
-    if (page_is_meant(path)) {
-        page_add(out, record, repeat);
-    } else {
-        story_add(out, record, repeat);
-    }
-    char *text = printable_text(out->str, out->len);
-    bool ok = output_write(path, story_kind(path), text, strlen(text), error);
-    g_free(text);
-    g_string_free(out, TRUE);
-    return ok;
 }

@@ -1,5 +1,6 @@
 /* A failing run becomes the smallest scenario that fails in the same way. */
 #include "sim/cmd/shrink/shrink.h"
+#include "checker/passes/check_all.h"
 #include "sim/cmd/cli/choice.h"
 
 #include <stdio.h>
@@ -257,10 +258,7 @@ static void conclude(const struct shrink_order *order, struct shrinking *shrinki
     outcome->shows = count_showing(shrinking, text);
     g_free(text);
     g_free(plan->story);
-    g_free(plan->title);
     plan->story = story_of(order, shrinking, outcome);
-    plan->title = g_strdup_printf("%s breaks: %s", plan->violated, strchr(shrinking->attempt.signature, ':') + 2);
-    g_strdelimit(plan->title, "#", 'N'); /* which begins a comment */
     outcome->text = plan_text(plan);
     outcome->signature = g_strdup(shrinking->attempt.signature);
     outcome->seed = plan->seed;
@@ -308,33 +306,22 @@ static bool shrink_plan(const struct shrink_order *order, struct plan *plan, cha
     return ok;
 }
 
-const struct verdict_row *shrink_violation_to_keep(const struct record *record, const char *guarantee)
-{
-    static const enum guarantee_id first[] = {
-        GUARANTEE_ONE_LEADER_PER_EPOCH, GUARANTEE_COMMITTED_NEVER_TRUNCATED,
-        GUARANTEE_PRIMARY_INTEGRITY,    GUARANTEE_INTEGRITY,
-        GUARANTEE_GLOBAL_PRIMARY_ORDER, GUARANTEE_LOCAL_PRIMARY_ORDER,
-        GUARANTEE_TOTAL_ORDER,          GUARANTEE_AGREEMENT,
-        GUARANTEE_REPLICA_AGREEMENT,
-    };
-    const struct verdict_row *row = NULL;
-    for (size_t i = 0; guarantee == NULL && row == NULL && i < ARRAY_LENGTH(first); i++) {
-        row = violation_of(record, guarantee_info(first[i])->name);
-    }
-    return row != NULL ? row : violation_of(record, guarantee);
-}
-
 bool shrink_failure(const struct shrink_order *order, struct shrink_outcome *outcome, bool *nothing, GError **error)
 {
     struct record *record = record_new();
     struct plan *plan = run_failing(order, order->seed, order->options, record, error);
-    const struct verdict_row *row = plan == NULL ? NULL : shrink_violation_to_keep(record, order->guarantee);
+    const struct verdict_row *row = plan == NULL ? NULL : main_violation(record, order->guarantee);
     bool ok = plan != NULL;
     *nothing = ok && row == NULL;
     memset(outcome, 0, sizeof *outcome);
     if (row != NULL) {
         char *signature = signature_of(record, row);
         plan->violated = g_strndup(signature, strcspn(signature, ":"));
+        char *sentence = signature_sentence(record, row);
+        g_free(plan->title);
+        plan->title = g_strdup_printf("%s breaks: %s", plan->violated, sentence);
+        g_strdelimit(plan->title, "#", 'N'); /* which begins a comment */
+        g_free(sentence);
         outcome->operations_before = record->operations->len;
         record_free(record);
         ok = shrink_plan(order, plan, signature, outcome, error);

@@ -31,10 +31,6 @@ struct shrink_outcome {
     unsigned killed;    /* candidates that computed for too long: the same */
 };
 
-/* The violated guarantee of that name; of all (NULL) the one nearest to the cause: what servers do wrong to each other comes before what
- * clients see of it, and less is needed to show it.  NULL if there is none. */
-const struct verdict_row *shrink_violation_to_keep(const struct record *record, const char *guarantee);
-
 /* False with an error; *nothing says that no guarantee broke. */
 bool shrink_failure(const struct shrink_order *order, struct shrink_outcome *outcome, bool *nothing, GError **error);
 void shrink_outcome_clear(struct shrink_outcome *outcome);

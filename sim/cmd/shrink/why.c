@@ -8,16 +8,15 @@
 #include <unistd.h>
 
 #include "checker/guarantee.h"
+#include "checker/passes/check_all.h"
 #include "checker/shrink/signature.h"
 #include "protocol/base/ensure.h"
 #include "protocol/base/hash.h"
 #include "sim/cmd/cli/choice.h"
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/render/diagram/diagram.h"
-#include "sim/cmd/plot/plot.h"
-#include "sim/cmd/shrink/shrink.h"
-#include "sim/cmd/render/story.h"
 #include "sim/cmd/cli/terminal.h"
+#include "sim/cmd/plot/plot.h"
+#include "sim/cmd/render/diagram/diagram.h"
 #include "sim/words/output_file.h"
 
 #define STEPS_MAX 500U
@@ -255,11 +254,8 @@ static bool sample_all(struct why *why, int64_t end_ns, GError **error)
 /* After it has happened the rest of the run tells nothing. */
 static int64_t end_of_story(const struct record *record, const struct verdict_row *row)
 {
-    struct bytes octets = record_octets(record, row->explanation);
-    char *explanation = g_strndup((const char *)octets.data, (gsize)octets.length);
     int64_t from_ns, until_ns;
-    story_times(explanation, &from_ns, &until_ns);
-    g_free(explanation);
+    finding_window(finding_of(record, row), &from_ns, &until_ns);
     return MIN(until_ns, record->run.simulated_ns);
 }
 
@@ -267,7 +263,7 @@ static bool answer(struct why *why, const char *output, int *status, GError **er
 {
     struct record *record = record_new();
     bool ok = run(why, record, NULL, 0, error);
-    const struct verdict_row *row = ok ? shrink_violation_to_keep(record, why->guarantee) : NULL;
+    const struct verdict_row *row = ok ? main_violation(record, why->guarantee) : NULL;
     if (ok && row == NULL) {
         fprintf(stderr, "zksim: there is nothing to explain: with this seed, %s violated\n",
                 why->guarantee == NULL ? "no guarantee is" : "this guarantee is not");

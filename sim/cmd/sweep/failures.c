@@ -8,8 +8,9 @@
 #include <unistd.h>
 
 #include "checker/guarantee.h"
+#include "checker/passes/check_all.h"
+#include "sim/cmd/render/page/story_file.h"
 #include "sim/cmd/render/results.h"
-#include "sim/cmd/render/story.h"
 #include "sim/cmd/shrink/shrink.h"
 #include "sim/cmd/sweep/sweep_worker.h"
 #include "sim/store/store.h"

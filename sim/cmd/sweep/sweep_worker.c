@@ -4,11 +4,11 @@
 #include <string.h>
 #include <sys/wait.h>
 
+#include "checker/passes/check_all.h"
 #include "checker/shrink/signature.h"
 #include "protocol/base/ensure.h"
 #include "sim/cmd/expect/expect.h"
 #include "sim/cmd/render/results.h"
-#include "sim/cmd/shrink/shrink.h"
 
 struct sweep_worker {
     const struct sweep_job *job;
@@ -129,7 +129,7 @@ static void fill_result(const struct record *record, struct sweep_result *result
 /* How it failed; without a violation, what was not as expected. */
 static void sign(const struct record *record, const char *unmet, struct sweep_result *result)
 {
-    const struct verdict_row *row = shrink_violation_to_keep(record, NULL);
+    const struct verdict_row *row = main_violation(record, NULL);
     char *signature = row == NULL ? g_strdup(unmet) : signature_of(record, row);
     g_strlcpy(result->signature, signature, sizeof result->signature);
     g_free(signature);

@@ -7,6 +7,7 @@
 
 #include "checker/guarantee.h"
 #include "checker/judge/judge.h"
+#include "checker/passes/check_all.h"
 #include "sim/run/simulation.h"
 #include "tests/support/test.h"
 #include "tests/support/tier.h"

@@ -4,11 +4,12 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "tests/support/history_text/history_text.h"
 #include "checker/explore/monitors/coverage.h"
+#include "checker/passes/check_all.h"
 #include "protocol/inventory.h"
 #include "sim/run/simulation.h"
 #include "tests/support/happenings.h"
+#include "tests/support/history_text/history_text.h"
 #include "tests/support/test.h"
 #include "tests/support/tier.h"
 

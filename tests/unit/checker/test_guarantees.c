@@ -3,8 +3,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "tests/support/history_text/history_text.h"
 #include "checker/guarantee.h"
+#include "checker/passes/check_all.h"
+#include "checker/shrink/signature.h"
+#include "tests/support/history_text/history_text.h"
 #include "tests/support/test.h"
 
 #define FOLDER "tests/data/histories"
@@ -136,6 +138,65 @@ static void checking_twice_says_the_same(void)
     history_text_free(history);
 }
 
+/* What is made from a violation, apart from its words. */
+static char *structure_of(const struct record *record, const struct verdict_row *verdict)
+{
+    int64_t from_ns, until_ns;
+    finding_window(finding_of(record, verdict), &from_ns, &until_ns);
+    char *signature = signature_of(record, verdict);
+    char *structure = g_strdup_printf("%s %" PRId64 " %" PRId64, signature, from_ns, until_ns);
+    g_free(signature);
+    return structure;
+}
+
+static void reword(struct record *record)
+{
+    for (guint i = 0; i < record->findings->len; i++) {
+        struct finding *finding = g_ptr_array_index(record->findings, i);
+        for (guint k = 0; k < finding->lines->len; k++) {
+            g_array_index(finding->lines, struct finding_line, k).text = "other words at 99.000000 s";
+        }
+    }
+}
+
+/* tests/cli/findings.sh shows the same of diagrams and grades. */
+static void rewording_a_finding_keeps_its_signature_and_times(void)
+{
+    for (int id = 0; id < GUARANTEE_COUNT; id++) {
+        const char *guarantee = guarantee_info((enum guarantee_id)id)->name;
+        char *name = g_strdup_printf("%s.txt", guarantee);
+        char *text = load(name);
+        char *error = NULL;
+        struct history_text *history = history_text_read(text, &error);
+        CU_ASSERT_FATAL(history != NULL);
+        check_all(history->record);
+        const struct verdict_row *verdict = violation_of(history->record, guarantee);
+        CU_ASSERT_FATAL(verdict != NULL && finding_of(history->record, verdict) != NULL);
+        char *before = structure_of(history->record, verdict);
+        reword(history->record);
+        char *after = structure_of(history->record, verdict);
+        CHECK_TEXT(after, before);
+        g_free(before);
+        g_free(after);
+        history_text_free(history);
+        g_free(text);
+        g_free(name);
+    }
+}
+
+static void a_stored_violation_that_is_not_found_again_keeps_its_words(void)
+{
+    struct record *record = record_new();
+    const struct verdict_row stored = {record_string(record, "integrity"), VERDICT_VIOLATED, 1,
+                                       record_string(record, "An older version said so.")};
+    g_array_append_vals(record->verdicts, &stored, 1);
+    check_restore_findings(record);
+    const struct finding *finding = finding_of(record, main_violation(record, NULL));
+    CU_ASSERT_FATAL(finding != NULL);
+    CHECK_TEXT(finding_headline(finding), "An older version said so.");
+    record_free(record);
+}
+
 static void an_empty_record_has_nothing_to_check(void)
 {
     struct record *record = record_new();
@@ -162,6 +223,9 @@ static const struct test_case cases[] = {
     {"every guarantee has a history that breaks it and only it",
      every_guarantee_has_a_history_that_breaks_it_and_only_it},
     {"checking twice says the same", checking_twice_says_the_same},
+    {"rewording a finding keeps its signature and times", rewording_a_finding_keeps_its_signature_and_times},
+    {"a stored violation that is not found again keeps its words",
+     a_stored_violation_that_is_not_found_again_keeps_its_words},
     {"an empty record has nothing to check", an_empty_record_has_nothing_to_check},
     {"a typing error names its line", a_typing_error_names_its_line},
     {NULL, NULL},

@@ -134,7 +134,7 @@ static enum judgement judge_without_roles(const struct part *part)
     bound.model = &model;
     struct part plain = *part;
     plain.model = &bound;
-    struct finding finding = {0};
+    struct judge_finding finding = {0};
     CHECK(!method_chains(&plain, &finding));
     CHECK(method_search(&plain, &finding));
     return finding.judgement;
@@ -168,7 +168,7 @@ static enum judgement judge_at(struct foreign_history *history, const struct bou
 
 /* The wrong answer is the first one that cannot be explained, and each that is said to be allowed can. */
 static void check_excerpt(struct foreign_history *history, const struct bound_model *model, value_t initial,
-                          const struct finding *finding)
+                          const struct judge_finding *finding)
 {
     struct verdict_on_history verdict = {.history = history, .model = *model, .initial = initial};
     struct excerpt excerpt;
@@ -195,7 +195,7 @@ static void compare_methods(struct foreign_history *history, value_t initial, st
     struct part part = part_of(history, &model, operations);
     part.initial = initial;
     enum judgement truth = judge_by_all_orders(&part);
-    struct finding by_search = {.key = FOREIGN_NO_KEY}, by_chains = {0}, by_glance = {0};
+    struct judge_finding by_search = {.key = FOREIGN_NO_KEY}, by_chains = {0}, by_glance = {0};
     CHECK(method_search(&part, &by_search));
     CHECK_INT(by_search.judgement, truth);
     CHECK_INT(judge_without_roles(&part), truth);

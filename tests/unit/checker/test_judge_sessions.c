@@ -310,7 +310,7 @@ static bool shows_in_one_znode(struct verdict_on_history *verdict)
 {
     uint32_t operations[SMALL + CLIENTS_MAX];
     struct part part = {verdict->history, &verdict->model, operations, 0, FOREIGN_NO_KEY, verdict->initial};
-    struct finding finding = {0};
+    struct judge_finding finding = {0};
     for (uint32_t i = 0; i < verdict->history->count; i++) {
         if (judge_says_something(&verdict->model, &verdict->history->operations[i])) {
             operations[part.count++] = i;

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "checker/guarantee.h"
+#include "checker/passes/check_all.h"
 #include "checker/shrink/shrink.h"
 #include "checker/shrink/signature.h"
 #include "sim/run/plan.h"

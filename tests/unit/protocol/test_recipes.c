@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "checker/guarantee.h"
+#include "checker/passes/check_all.h"
 #include "protocol/client/client.h"
 #include "protocol/recipes/lock.h"
 #include "sim/run/simulation.h"

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "checker/guarantee.h"
+#include "checker/passes/check_all.h"
 #include "sim/run/simulation.h"
 #include "sim/scenario/scenario.h"
 #include "tests/support/test.h"

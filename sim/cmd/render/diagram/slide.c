@@ -1,4 +1,4 @@
-/* How a guarantee broke, in a few rows: what its explanation names (slide_story.h), the message that each note follows from and those that did not
+/* How a guarantee broke, in a few rows: the evidence of its finding (slide_story.h), the message that each note follows from and those that did not
  * arrive before it, the way of each transaction that is named, and the last faults and leaders before the end. */
 #include <string.h>
 
@@ -166,43 +166,32 @@ static void pick(struct story *story)
 }
 
 /* What broke; how, in a sentence; what was allowed and seen. */
-static void add_words(struct diagram *slide, const char *guarantee, const char *explanation)
+static void add_words(struct diagram *slide, const struct finding *finding)
 {
-    char **lines = g_strsplit(explanation, "\n", -1);
     GString *judgement = g_string_new(NULL);
-    for (char **line = lines; *line != NULL; line++) {
-        const char *text = g_strchug(*line);
-        if (g_str_has_prefix(text, "allowed:") || g_str_has_prefix(text, "seen:")) {
-            g_string_append_printf(judgement, "%s%s", judgement->len == 0 ? "" : "\n", text);
+    for (guint i = 0; i < finding->lines->len; i++) {
+        const struct finding_line *line = finding_line_at(finding, i);
+        if (line->role == LINE_ALLOWED || line->role == LINE_SEEN) {
+            g_string_append_printf(judgement, "%s%s%s", judgement->len == 0 ? "" : "\n", finding_label(line->role),
+                                   line->text);
         }
     }
-    slide->title = g_strdup_printf("%s is violated", guarantee);
-    bool goes_on = lines[0] != NULL && g_str_has_suffix(lines[0], ":") && lines[1] != NULL;
-    slide->words =
-        g_strdup_printf("%s%s%s", lines[0] == NULL ? "" : lines[0], goes_on ? " " : "", goes_on ? lines[1] : "");
-    slide->judgement = judgement->len == 0 ? NULL : g_strdup(judgement->str);
-    g_string_free(judgement, TRUE);
-    g_strfreev(lines);
-}
-
-static char *text_of_pool(const struct record *record, struct pool_text text)
-{
-    struct bytes octets = record_octets(record, text);
-    return octets.data == NULL ? g_strdup("") : g_strndup((const char *)octets.data, (gsize)octets.length);
+    slide->title = g_strdup_printf("%s is violated", guarantee_info(finding->guarantee)->name);
+    slide->words = g_strdup(finding_headline(finding));
+    slide->judgement = g_string_free(judgement, judgement->len == 0);
 }
 
 struct diagram *slide_new(const struct record *record, const struct verdict_row *violation)
 {
-    char *guarantee = text_of_pool(record, violation->guarantee);
-    char *explanation = text_of_pool(record, violation->explanation);
+    const struct finding *finding = finding_of(record, violation);
     struct story story = {.record = record,
                           .slide = diagram_empty(record),
                           .notes = g_array_new(FALSE, FALSE, sizeof(struct diagram_row)),
                           .zxids = g_array_new(FALSE, FALSE, sizeof(int64_t)),
                           .waits = g_array_new(FALSE, FALSE, sizeof(struct wait)),
                           .from_ns = RECORD_NEVER};
-    add_words(story.slide, guarantee, explanation);
-    story_read(&story, explanation);
+    add_words(story.slide, finding);
+    story_read(&story, finding);
     if (story.from_ns == RECORD_NEVER) { /* it names no time: then it is about the whole run */
         story_widen(&story, 0);
         story_widen(&story, record->run.simulated_ns);
@@ -213,7 +202,5 @@ struct diagram *slide_new(const struct record *record, const struct verdict_row 
     g_array_free(story.notes, TRUE);
     g_array_free(story.zxids, TRUE);
     g_array_free(story.waits, TRUE);
-    g_free(explanation);
-    g_free(guarantee);
     return story.slide;
 }

@@ -1,7 +1,8 @@
-/* slide_story.h -- What the explanation of a violation names, for slide.c, which picks the rows that led to it. */
+/* slide_story.h -- The evidence of a finding as rows of a diagram, for slide.c, which picks the rows that led to it. */
 #ifndef SIM_CMD_RENDER_DIAGRAM_SLIDE_STORY_H
 #define SIM_CMD_RENDER_DIAGRAM_SLIDE_STORY_H
 
+#include "checker/finding.h"
 #include "sim/cmd/render/diagram/diagram.h"
 
 /* A node that waits for an answer that never comes. */
@@ -28,7 +29,7 @@ static inline bool story_is_server(const struct story *story, int32_t node)
 }
 
 /* Adds its notes, operations, transactions and waits to the story, and widens its time to hold them all. */
-void story_read(struct story *story, const char *explanation);
+void story_read(struct story *story, const struct finding *finding);
 
 /* Makes from_ns..until_ns hold that time, too. */
 void story_widen(struct story *story, int64_t time_ns);

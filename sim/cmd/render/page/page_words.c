@@ -2,11 +2,9 @@
 
 #include <string.h>
 
-#include "checker/guarantee.h"
+#include "checker/finding.h"
 #include "sim/cmd/render/diagram/diagram.h"
 #include "sim/cmd/render/page/page_data.h"
-#include "sim/cmd/shrink/shrink.h"
-#include "sim/cmd/render/story.h"
 #include "sim/record/record_names.h"
 #include "sim/words/printable.h"
 
@@ -34,22 +32,34 @@ static void add_pooled(GString *out, const struct record *record, struct pool_te
     g_free(pooled);
 }
 
-/* Six decimals and " s": only zksim writes such times. */
-static gsize length_of_time(const char *text)
+static void add_link(GString *out, const char *seconds, int length)
 {
-    gsize whole = strspn(text, "0123456789");
-    gsize part = text[whole] == '.' ? strspn(text + whole + 1, "0123456789") : 0;
-    return whole > 0 && part == 6 && strncmp(text + whole + 7, " s", 2) == 0 ? whole + 7 : 0;
+    g_string_append_printf(out, "<a href=\"#t=%.*s\">%.*s s</a>", length, seconds, length, seconds);
 }
 
-/* A line in which each time is a link to its moment. */
-static void add_line(GString *out, const char *line)
+/* How long the time is that `text` begins with, without its " s"; 0 if it begins with none of the finding's times. */
+static int length_of_time(const struct finding *finding, const char *text)
 {
-    char *escaped = printable_xml(line, strlen(line));
+    for (guint i = 0; i < finding->times->len; i++) {
+        char shown[G_ASCII_DTOSTR_BUF_SIZE];
+        int length = g_snprintf(shown, sizeof shown, "%.6f s",
+                                (double)g_array_index(finding->times, struct finding_time, i).ns / NS_PER_S);
+        if (g_str_has_prefix(text, shown)) {
+            return length - 2;
+        }
+    }
+    return 0;
+}
+
+/* A line of a finding, in which each of its times is a link to that moment. */
+static void add_line(GString *out, const struct finding *finding, const struct finding_line *line)
+{
+    char *escaped = printable_xml(line->text, strlen(line->text));
+    g_string_append(out, finding_label(line->role));
     for (const char *at = escaped; *at != '\0';) {
-        gsize length = at == escaped || at[-1] == ' ' ? length_of_time(at) : 0;
+        int length = g_ascii_isdigit(*at) && (at == escaped || at[-1] == ' ') ? length_of_time(finding, at) : 0;
         if (length > 0) {
-            g_string_append_printf(out, "<a href=\"#t=%.*s\">%.*s s</a>", (int)length, at, (int)length, at);
+            add_link(out, at, length);
             at += length + 2;
         } else {
             g_string_append_c(out, *at++);
@@ -60,15 +70,10 @@ static void add_line(GString *out, const char *line)
 
 /* ---- moments ------------------------------------------------------------------------------------------------------- */
 
-static void add_moments_of(GArray *moments, const char *text)
+static void add_moments_of(GArray *moments, const struct finding *finding)
 {
-    for (const char *at = text; *at != '\0'; at++) {
-        gsize length = at == text || at[-1] == ' ' ? length_of_time(at) : 0;
-        if (length > 0) {
-            int64_t time_ns = (int64_t)(g_ascii_strtod(at, NULL) * NS_PER_S);
-            g_array_append_val(moments, time_ns);
-            at += length;
-        }
+    for (guint i = 0; finding != NULL && i < finding->times->len; i++) {
+        g_array_append_val(moments, g_array_index(finding->times, struct finding_time, i).ns);
     }
 }
 
@@ -99,20 +104,16 @@ static void add_moments_of_peace(const struct record *record, GArray *moments)
 GArray *page_moments(const struct record *record, int64_t *opens_ns)
 {
     GArray *moments = g_array_new(FALSE, FALSE, sizeof(int64_t));
-    const struct verdict_row *first = shrink_violation_to_keep(record, NULL);
+    const struct verdict_row *first = main_violation(record, NULL);
     for (guint i = 0; i < record->verdicts->len; i++) {
         const struct verdict_row *row = verdict_at(record, i);
-        char *explanation = page_pooled(record, row->explanation);
         if (row->verdict == VERDICT_VIOLATED && row != first) {
-            add_moments_of(moments, explanation);
+            add_moments_of(moments, finding_of(record, row));
         }
-        g_free(explanation);
     }
     guint others = moments->len;
     if (first != NULL) {
-        char *explanation = page_pooled(record, first->explanation);
-        add_moments_of(moments, explanation);
-        g_free(explanation);
+        add_moments_of(moments, finding_of(record, first));
     }
     bool has_story = moments->len > 0;
     if (!has_story) {
@@ -128,54 +129,34 @@ GArray *page_moments(const struct record *record, int64_t *opens_ns)
 
 /* ---- what broke ---------------------------------------------------------------------------------------------------- */
 
-static void add_promise(GString *out, const char *name)
-{
-    enum guarantee_id id;
-    if (guarantee_find(name, &id)) {
-        g_string_append(out, "<p class=\"promise\"><b>Promised:</b> ");
-        add_escaped(out, guarantee_info(id)->statement);
-        g_string_append(out, ". <small>");
-        add_escaped(out, guarantee_info(id)->source);
-        g_string_append(out, "</small></p>\n");
-    }
-}
-
-/* The first line sums it up, those that are indented are events, and what was allowed or seen. */
-static void add_explanation(GString *out, const char *explanation)
-{
-    char **lines = g_strsplit(explanation, "\n", -1);
-    g_string_append(out, "<p class=\"what\"><b>What happened:</b> ");
-    add_line(out, lines[0] == NULL ? "" : lines[0]);
-    g_string_append(out, "</p>\n<ol class=\"events\">\n");
-    for (guint i = 1; lines[0] != NULL && lines[i] != NULL; i++) {
-        const char *line = g_strchug(lines[i]);
-        bool is_judgement = g_str_has_prefix(line, "allowed:") || g_str_has_prefix(line, "seen:");
-        if (*line != '\0') {
-            g_string_append(out, is_judgement ? "<li class=\"judgement\">" : "<li>");
-            add_line(out, line);
-            g_string_append(out, "</li>\n");
-        }
-    }
-    g_string_append(out, "</ol>\n");
-    g_strfreev(lines);
-}
-
 static void add_violation(GString *out, const struct record *record, const struct verdict_row *row)
 {
-    char *name = page_pooled(record, row->guarantee);
-    char *explanation = page_pooled(record, row->explanation);
-    add_promise(out, name);
-    add_explanation(out, explanation);
-    g_free(explanation);
-    g_free(name);
+    const struct finding *finding = finding_of(record, row);
+    g_string_append(out, "<p class=\"promise\"><b>Promised:</b> ");
+    add_escaped(out, guarantee_info(finding->guarantee)->statement);
+    g_string_append(out, ". <small>");
+    add_escaped(out, guarantee_info(finding->guarantee)->source);
+    g_string_append(out, "</small></p>\n<p class=\"what\"><b>What happened:</b> ");
+    add_line(out, finding, finding_line_at(finding, 0));
+    g_string_append(out, "</p>\n<ol class=\"events\">\n");
+    for (guint i = 1; i < finding->lines->len; i++) {
+        const struct finding_line *line = finding_line_at(finding, i);
+        bool is_judgement = line->role == LINE_ALLOWED || line->role == LINE_SEEN;
+        g_string_append(out, is_judgement ? "<li class=\"judgement\">" : "<li>");
+        add_line(out, finding, line);
+        g_string_append(out, "</li>\n");
+    }
+    if (finding->more > 0) {
+        g_string_append_printf(out, "<li>and %" G_GINT64_FORMAT " more like it</li>\n", finding->more);
+    }
+    g_string_append(out, "</ol>\n");
 }
 
 /* Faults and leaders around it. */
 static void add_surroundings(GString *out, const struct record *record, const struct verdict_row *row)
 {
-    char *explanation = page_pooled(record, row->explanation);
     int64_t from_ns, until_ns;
-    story_times(explanation, &from_ns, &until_ns);
+    finding_window(finding_of(record, row), &from_ns, &until_ns);
     GString *timeline = g_string_new(NULL);
     timeline_text(record, from_ns, until_ns, timeline);
     char **lines = g_strsplit(timeline->str, "\n", -1);
@@ -188,14 +169,16 @@ static void add_surroundings(GString *out, const struct record *record, const st
             g_string_append_printf(out, "<li>and %u more, in the diagram</li>\n", count - 1 - i);
             break;
         }
+        const char *line = g_strchug(lines[i]); /* the first column is the time */
+        size_t length = strcspn(line, " ");
         g_string_append(out, "<li>");
-        add_line(out, g_strchug(lines[i]));
+        add_link(out, line, (int)length);
+        add_escaped(out, line + MIN(length + strlen(" s"), strlen(line)));
         g_string_append(out, "</li>\n");
     }
     g_string_append(out, timeline->len > 0 ? "</ul>\n" : "");
     g_strfreev(lines);
     g_string_free(timeline, TRUE);
-    g_free(explanation);
 }
 
 static void add_others(GString *out, const struct record *record, const struct verdict_row *first)
@@ -281,7 +264,7 @@ static char *title_of_scenario(const struct record *record)
 
 char *page_title(const struct record *record)
 {
-    const struct verdict_row *first = shrink_violation_to_keep(record, NULL);
+    const struct verdict_row *first = main_violation(record, NULL);
     char *scenario = page_pooled(record, record->run.scenario);
     char *name = first == NULL ? g_strdup("No guarantee") : page_pooled(record, first->guarantee);
     char *title = g_strdup_printf("%s is violated: %s, seed %" G_GUINT64_FORMAT, name, scenario, record->run.seed);
@@ -313,7 +296,7 @@ static void add_run(GString *out, const struct record *record)
 
 void page_add_words(GString *out, const struct record *record, const char *repeat)
 {
-    const struct verdict_row *first = shrink_violation_to_keep(record, NULL);
+    const struct verdict_row *first = main_violation(record, NULL);
     g_string_append(out, "<h1>");
     if (first != NULL) {
         add_pooled(out, record, first->guarantee);

@@ -1,0 +1,298 @@
+#include "checker/finding.h"
+
+#include <inttypes.h>
+#include <stdarg.h>
+
+#define MICROSECOND_NS 1000
+#define BEFORE_NS (2 * (int64_t)NS_PER_SECOND)
+#define AFTER_NS ((int64_t)NS_PER_SECOND)
+#define CHUNK_BYTES 1024
+
+struct finding *finding_new(const struct record *record, enum guarantee_id guarantee, const char *check)
+{
+    struct finding *finding = g_new(struct finding, 1);
+    *finding = (struct finding){
+        .record = record,
+        .guarantee = guarantee,
+        .check = check,
+        .lines = g_array_new(FALSE, FALSE, sizeof(struct finding_line)),
+        .evidence = g_array_new(FALSE, FALSE, sizeof(struct evidence)),
+        .times = g_array_new(FALSE, FALSE, sizeof(struct finding_time)),
+        .texts = g_string_chunk_new(CHUNK_BYTES),
+    };
+    return finding;
+}
+
+void finding_free(struct finding *finding)
+{
+    if (finding == NULL) {
+        return;
+    }
+    g_array_free(finding->lines, TRUE);
+    g_array_free(finding->evidence, TRUE);
+    g_array_free(finding->times, TRUE);
+    g_string_chunk_free(finding->texts);
+    g_free(finding);
+}
+
+bool report_violation(struct report *report, const char *check)
+{
+    if (report->violations++ > 0) {
+        return false;
+    }
+    finding_free(report->finding);
+    report->finding = finding_new(report->record, report->guarantee, check);
+    return true;
+}
+
+/* ---- parts of lines ---------------------------------------------------------------------------------------------- */
+
+const char *finding_take(struct finding *finding, GString *text)
+{
+    const char *kept = g_string_chunk_insert(finding->texts, text->str);
+    g_string_free(text, TRUE);
+    return kept;
+}
+
+G_GNUC_PRINTF(2, 0) static const char *keep_list(struct finding *finding, const char *format, va_list arguments)
+{
+    GString *text = g_string_new(NULL);
+    g_string_vprintf(text, format, arguments);
+    return finding_take(finding, text);
+}
+
+G_GNUC_PRINTF(2, 3) static const char *keep(struct finding *finding, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    const char *text = keep_list(finding, format, arguments);
+    va_end(arguments);
+    return text;
+}
+
+static const char *name_time(struct finding *finding, int64_t ns, bool is_instant)
+{
+    if (ns == RECORD_NEVER) {
+        return "never";
+    }
+    const struct finding_time time = {ns - ns % MICROSECOND_NS, is_instant};
+    g_array_append_vals(finding->times, &time, 1);
+    return keep(finding, "%" PRId64 ".%06" PRId64 " s", ns / (int64_t)NS_PER_SECOND,
+                ns % (int64_t)NS_PER_SECOND / MICROSECOND_NS);
+}
+
+const char *finding_instant(struct finding *finding, int64_t ns)
+{
+    return name_time(finding, ns, true);
+}
+
+const char *finding_bound(struct finding *finding, int64_t ns)
+{
+    return name_time(finding, ns, false);
+}
+
+const char *finding_name(struct finding *finding, int32_t node)
+{
+    const struct record *record = finding->record;
+    if (node < 0 || (guint)node >= record->nodes->len) {
+        return keep(finding, "node %d", node);
+    }
+    struct bytes name = record_octets(record, g_array_index(record->nodes, struct node_row, node).name);
+    return finding_take(finding, g_string_new_len((const char *)name.data, (gssize)bytes_size(name)));
+}
+
+/* ---- lines ------------------------------------------------------------------------------------------------------- */
+
+static void add_line(struct finding *finding, enum line_role role, const char *text)
+{
+    const struct finding_line line = {role, text};
+    g_array_append_vals(finding->lines, &line, 1);
+}
+
+void finding_summary(struct finding *finding, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    add_line(finding, LINE_SUMMARY, keep_list(finding, format, arguments));
+    va_end(arguments);
+}
+
+void finding_detail(struct finding *finding, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    add_line(finding, LINE_DETAIL, keep_list(finding, format, arguments));
+    va_end(arguments);
+}
+
+void finding_allowed(struct finding *finding, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    add_line(finding, LINE_ALLOWED, keep_list(finding, format, arguments));
+    va_end(arguments);
+}
+
+void finding_seen(struct finding *finding, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    add_line(finding, LINE_SEEN, keep_list(finding, format, arguments));
+    va_end(arguments);
+}
+
+void finding_append(struct finding *finding, const char *format, ...)
+{
+    struct finding_line *last = &g_array_index(finding->lines, struct finding_line, finding->lines->len - 1);
+    va_list arguments;
+    va_start(arguments, format);
+    last->text = keep(finding, "%s%s", last->text, keep_list(finding, format, arguments));
+    va_end(arguments);
+}
+
+/* ---- evidence ---------------------------------------------------------------------------------------------------- */
+
+static void locate(struct evidence *evidence, const struct record *record, int64_t index)
+{
+    switch (evidence->kind) {
+    case EVIDENCE_OPERATION:
+        evidence->node = g_array_index(record->operations, struct operation_row, index).client;
+        evidence->time_ns = g_array_index(record->operations, struct operation_row, index).invoked_ns;
+        evidence->until_ns = g_array_index(record->operations, struct operation_row, index).returned_ns;
+        break;
+    case EVIDENCE_OBSERVATION:
+        evidence->node = g_array_index(record->observations, struct observation_row, index).node;
+        evidence->time_ns = g_array_index(record->observations, struct observation_row, index).time_ns;
+        break;
+    case EVIDENCE_EVENT:
+        evidence->node = g_array_index(record->events, struct event_row, index).client;
+        evidence->time_ns = g_array_index(record->events, struct event_row, index).time_ns;
+        break;
+    case EVIDENCE_FAULT:
+        evidence->node = g_array_index(record->faults, struct fault_row, index).node;
+        evidence->time_ns = g_array_index(record->faults, struct fault_row, index).time_ns;
+        break;
+    case EVIDENCE_NODE:
+        evidence->node = (int32_t)index;
+        evidence->row = -1;
+        break;
+    }
+}
+
+struct evidence *finding_cite(struct finding *finding, enum evidence_kind kind, int64_t index, const char *words)
+{
+    struct evidence evidence = {.kind = kind,
+                                .row = index,
+                                .time_ns = RECORD_NEVER,
+                                .until_ns = RECORD_NEVER,
+                                .words = g_string_chunk_insert(finding->texts, words)};
+    locate(&evidence, finding->record, index);
+    g_array_append_val(finding->evidence, evidence);
+    return &g_array_index(finding->evidence, struct evidence, finding->evidence->len - 1);
+}
+
+static void add_timed_line(struct finding *finding, const struct evidence *evidence)
+{
+    finding_detail(finding, "%s at %s: %s", finding_name(finding, evidence->node),
+                   finding_instant(finding, evidence->time_ns), evidence->words);
+}
+
+struct evidence *finding_observation(struct finding *finding, const struct observation_row *row, const char *format,
+                                     ...)
+{
+    int64_t index = row - &g_array_index(finding->record->observations, struct observation_row, 0);
+    va_list arguments;
+    va_start(arguments, format);
+    struct evidence *evidence =
+        finding_cite(finding, EVIDENCE_OBSERVATION, index, keep_list(finding, format, arguments));
+    va_end(arguments);
+    add_timed_line(finding, evidence);
+    return evidence;
+}
+
+void finding_moment(struct finding *finding, int32_t node, int64_t time_ns, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    struct evidence *evidence = finding_cite(finding, EVIDENCE_NODE, node, keep_list(finding, format, arguments));
+    va_end(arguments);
+    evidence->time_ns = time_ns;
+    add_timed_line(finding, evidence);
+}
+
+void finding_node(struct finding *finding, int32_t node, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    const char *words = finding_cite(finding, EVIDENCE_NODE, node, keep_list(finding, format, arguments))->words;
+    va_end(arguments);
+    finding_detail(finding, "%s %s", finding_name(finding, node), words);
+}
+
+void finding_variant(struct finding *finding, const char *variant)
+{
+    finding->variant = g_string_chunk_insert(finding->texts, variant);
+}
+
+void finding_merge(struct finding *finding, const struct finding *other)
+{
+    for (guint i = 0; i < other->lines->len; i++) {
+        const struct finding_line *line = finding_line_at(other, i);
+        add_line(finding, line->role, g_string_chunk_insert(finding->texts, line->text));
+    }
+    for (guint i = 0; i < other->evidence->len; i++) {
+        struct evidence evidence = *finding_evidence_at(other, i);
+        evidence.words = g_string_chunk_insert(finding->texts, evidence.words);
+        g_array_append_val(finding->evidence, evidence);
+    }
+    g_array_append_vals(finding->times, other->times->data, other->times->len);
+}
+
+/* ---- reading ----------------------------------------------------------------------------------------------------- */
+
+const struct finding *finding_of(const struct record *record, const struct verdict_row *verdict)
+{
+    for (guint i = 0; i < record->findings->len; i++) {
+        const struct finding *finding = g_ptr_array_index(record->findings, i);
+        if (violation_of(record, guarantee_info(finding->guarantee)->name) == verdict) {
+            return finding;
+        }
+    }
+    return NULL;
+}
+
+const char *finding_headline(const struct finding *finding)
+{
+    return finding->lines->len == 0 ? "" : finding_line_at(finding, 0)->text;
+}
+
+const char *finding_label(enum line_role role)
+{
+    return role == LINE_ALLOWED ? "allowed: " : role == LINE_SEEN ? "seen:    " : "";
+}
+
+void finding_explain(const struct finding *finding, GString *out)
+{
+    for (guint i = 0; i < finding->lines->len; i++) {
+        const struct finding_line *line = finding_line_at(finding, i);
+        g_string_append_printf(out, "%s%s%s%s", i == 0 ? "" : "\n", line->role == LINE_SUMMARY ? "" : "  ",
+                               finding_label(line->role), line->text);
+    }
+    if (finding->more > 0) {
+        g_string_append_printf(out, "\n  and %" PRId64 " more like it", finding->more);
+    }
+}
+
+void finding_window(const struct finding *finding, int64_t *from_ns, int64_t *until_ns)
+{
+    int64_t first_ns = RECORD_NEVER, last_ns = 0;
+    for (guint i = 0; i < finding->times->len; i++) {
+        const struct finding_time *time = &g_array_index(finding->times, struct finding_time, i);
+        if (time->is_instant) {
+            first_ns = MIN(first_ns, time->ns);
+            last_ns = MAX(last_ns, time->ns);
+        }
+    }
+    *from_ns = last_ns == 0 ? 0 : MAX(first_ns - BEFORE_NS, 0);
+    *until_ns = last_ns == 0 ? RECORD_NEVER : last_ns + AFTER_NS;
+}

@@ -1,0 +1,154 @@
+/* finding.h -- A violation as data: which check failed, the rows that are evidence of it, what was allowed and what was seen.
+ *
+ * The explanation, diagrams, pages, JSON and the signature are all made from it.  None of them reads its sentences, so
+ * those may be reworded freely; the name of a check is stable.  A check writes its lines in the order they are shown:
+ *
+ *   if (report_violation(report, "skipped-delivery")) {
+ *       finding_summary(report->finding, "A server skipped a transaction.");
+ *       finding_observation(report->finding, row, "delivered 0x%" PRIx64, zxid);
+ *       finding_allowed(report->finding, "it delivers 0x%" PRIx64 " first", skipped);
+ *   }
+ *
+ * history/explain.h adds operations, watch events and transactions.
+ */
+#ifndef CHECKER_FINDING_H
+#define CHECKER_FINDING_H
+
+#include "checker/guarantee.h"
+
+enum evidence_kind {
+    EVIDENCE_OPERATION,
+    EVIDENCE_OBSERVATION,
+    EVIDENCE_EVENT,
+    EVIDENCE_FAULT,
+    EVIDENCE_NODE, /* no row: a node, perhaps at some time */
+};
+
+/* Its part in the violation. */
+enum evidence_part {
+    PART_INVOLVED,
+    PART_DELIVERY, /* an observation: a server delivered transaction `zxid` */
+    PART_BLOCKED,  /* an observation: a site cannot decide */
+    PART_WAITING,  /* a node that waits for a lock */
+    PART_REQUEST,  /* an operation of a plug-in */
+};
+
+struct evidence {
+    enum evidence_kind kind;
+    enum evidence_part part;
+    int64_t row; /* index into the record's table of that kind, or -1 */
+    int32_t node;
+    int64_t time_ns, until_ns; /* until_ns: when an operation returned; RECORD_NEVER: there is no such time */
+    int64_t zxid;              /* of a delivery */
+    const char *words;         /* what the node did */
+};
+
+enum line_role {
+    LINE_SUMMARY,
+    LINE_DETAIL,
+    LINE_ALLOWED,
+    LINE_SEEN,
+};
+
+struct finding_line {
+    enum line_role role;
+    const char *text;
+};
+
+/* A time that the lines name, cut to microseconds as they show it. */
+struct finding_time {
+    int64_t ns;
+    bool is_instant; /* something happened then; otherwise it is a deadline or an end of an interval */
+};
+
+struct finding {
+    const struct record *record;
+    enum guarantee_id guarantee;
+    const char *check;   /* "skipped-delivery" */
+    const char *variant; /* where one check covers several kinds of violation: which rule, which recipe; or NULL */
+    int64_t more;        /* further violations of the guarantee */
+    GArray *lines;       /* struct finding_line */
+    GArray *evidence;    /* struct evidence */
+    GArray *times;       /* struct finding_time */
+    GStringChunk *texts; /* owns every string above, but for `check` */
+};
+
+struct finding *finding_new(const struct record *record, enum guarantee_id guarantee, const char *check);
+void finding_free(struct finding *finding);
+
+/* ---- what the checks of one guarantee found ---- */
+
+struct report {
+    const struct record *record;
+    enum guarantee_id guarantee;
+    int64_t checked;
+    int64_t violations;
+    struct finding *finding; /* of the first violation; without one NULL, or what looks like one and is allowed */
+    const char *unknown;     /* why it could not be judged; NULL if it could */
+};
+
+/* Counts a violation; true for the first, whose finding the caller then fills. */
+bool report_violation(struct report *report, const char *check);
+
+/* ---- lines ---- */
+
+void finding_summary(struct finding *finding, const char *format, ...) G_GNUC_PRINTF(2, 3);
+void finding_detail(struct finding *finding, const char *format, ...) G_GNUC_PRINTF(2, 3);
+void finding_allowed(struct finding *finding, const char *format, ...) G_GNUC_PRINTF(2, 3);
+void finding_seen(struct finding *finding, const char *format, ...) G_GNUC_PRINTF(2, 3);
+/* Continues the last line. */
+void finding_append(struct finding *finding, const char *format, ...) G_GNUC_PRINTF(2, 3);
+
+/* ---- evidence ---- */
+
+/* With the line "server-2 at 1.002000 s: WORDS".  `row` points into the record. */
+struct evidence *finding_observation(struct finding *finding, const struct observation_row *row, const char *format,
+                                     ...) G_GNUC_PRINTF(3, 4);
+/* With the same line, where no row stands for it. */
+void finding_moment(struct finding *finding, int32_t node, int64_t time_ns, const char *format, ...)
+    G_GNUC_PRINTF(4, 5);
+/* With the line "server-2 WORDS". */
+void finding_node(struct finding *finding, int32_t node, const char *format, ...) G_GNUC_PRINTF(3, 4);
+/* Without a line.  For EVIDENCE_NODE `index` is the node.  The result is valid until more evidence is added. */
+struct evidence *finding_cite(struct finding *finding, enum evidence_kind kind, int64_t index, const char *words);
+
+void finding_variant(struct finding *finding, const char *variant);
+
+/* Adds the lines and evidence of another finding about the same record. */
+void finding_merge(struct finding *finding, const struct finding *other);
+
+/* ---- parts of lines; the finding owns them ---- */
+
+const char *finding_instant(struct finding *finding, int64_t ns); /* 1.002345 s, when something happened */
+const char *finding_bound(struct finding *finding, int64_t ns);   /* the same of a deadline or an end of an interval */
+const char *finding_name(struct finding *finding, int32_t node);  /* server-2 */
+const char *finding_take(struct finding *finding, GString *text); /* frees `text` */
+
+/* ---- reading ---- */
+
+/* That of a violated guarantee, after check_all(); NULL for any other verdict. */
+const struct finding *finding_of(const struct record *record, const struct verdict_row *verdict);
+
+static inline const struct finding_line *finding_line_at(const struct finding *finding, guint index)
+{
+    return &g_array_index(finding->lines, struct finding_line, index);
+}
+
+static inline const struct evidence *finding_evidence_at(const struct finding *finding, guint index)
+{
+    return &g_array_index(finding->evidence, struct evidence, index);
+}
+
+/* The first line: the summary, or the rule or the crash that needs none. */
+const char *finding_headline(const struct finding *finding);
+
+/* "allowed: ", "seen:    " or "". */
+const char *finding_label(enum line_role role);
+
+/* The explanation: all lines, without a newline after the last. */
+void finding_explain(const struct finding *finding, GString *out);
+
+/* From a little before its first instant to a little after its last; 0 and RECORD_NEVER if it has none. */
+void finding_window(const struct finding *finding, int64_t *from_ns, int64_t *until_ns);
+
+#endif

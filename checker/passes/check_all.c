@@ -1,0 +1,235 @@
+#include "checker/passes/check_all.h"
+
+#include "checker/history/history.h"
+
+static const char *reason_unknown(const struct history *history, const struct report *report)
+{
+    if (history->capacity) {
+        return "a node reached a capacity limit of the simulator, so nobody knows what it would have done";
+    }
+    if (history->orphan_inherited) {
+        return "the znodes from before the run do not form a tree";
+    }
+    if (!history->record->run.finished) {
+        return "the run did not finish, so its record is incomplete";
+    }
+    return report->unknown;
+}
+
+static void judge(const struct history *history, enum guarantee_id id, struct verdict_row *verdict, GString *text)
+{
+    const struct report *report = &history->reports[id];
+    verdict->checked = report->checked;
+    const char *reason = reason_unknown(history, report);
+    verdict->verdict = report->violations > 0 ? VERDICT_VIOLATED : reason != NULL ? VERDICT_UNKNOWN : VERDICT_HOLDS;
+    if (verdict->verdict == VERDICT_UNKNOWN) {
+        g_string_append(text, reason);
+    } else if (report->finding != NULL) {
+        finding_explain(report->finding, text);
+    } else if (report->checked == 0) {
+        g_string_append(text, "there was nothing to check");
+    }
+}
+
+/* ---- the passes ----------------------------------------------------------------------------------------------------- */
+
+static void pass_contents(struct history *history)
+{
+    (history->is_silent ? pass_claims : pass_replay)(history);
+}
+
+enum subject {
+    OF_CLIENTS = 1,
+    OF_SERVERS = 2,
+};
+
+static void run_passes(struct history *history, unsigned subjects)
+{
+    static const struct {
+        void (*pass)(struct history *history);
+        enum subject subject;
+    } passes[] = {
+        {pass_times, OF_CLIENTS},
+        {pass_contents, OF_CLIENTS},
+        {pass_sessions, OF_CLIENTS},
+        {pass_watches, OF_CLIENTS},
+        {pass_zab, OF_SERVERS},
+        {pass_promises, OF_SERVERS},
+        {pass_primaries, OF_SERVERS},
+        {pass_livelock, OF_SERVERS},
+        {pass_progress, OF_CLIENTS},
+        {pass_exits, OF_SERVERS},
+        {pass_causes, OF_SERVERS},
+        {pass_rejoin, OF_SERVERS},
+        {pass_staleness, OF_CLIENTS},
+        {pass_lifetimes, OF_CLIENTS},
+        {pass_commit, OF_CLIENTS},
+        {pass_recipes, OF_CLIENTS},
+        {pass_herd, OF_CLIENTS},
+        {pass_members, OF_CLIENTS},
+        {pass_rules, OF_CLIENTS},
+        {pass_acls, OF_CLIENTS},
+        {pass_answers, OF_CLIENTS},
+        {pass_votes, OF_SERVERS},
+        {pass_ensembles, OF_CLIENTS},
+        {pass_conformance, OF_SERVERS},
+        {pass_recipe_conformance, OF_CLIENTS},
+        {pass_step_checks, OF_CLIENTS},
+        {pass_epochs, OF_SERVERS},
+        {pass_disks, OF_SERVERS},
+        {pass_truncations, OF_SERVERS},
+        {pass_handshakes, OF_CLIENTS},
+    };
+    for (size_t i = 0; i < ARRAY_LENGTH(passes); i++) {
+        if ((passes[i].subject & subjects) != 0) {
+            passes[i].pass(history);
+        }
+    }
+}
+
+/* `places` gets the index that each has in the record. */
+static GArray *observations_of_clients(const struct record *record, GArray *places)
+{
+    GArray *rows = g_array_new(FALSE, FALSE, sizeof(struct observation_row));
+    for (guint i = 0; i < record->observations->len; i++) {
+        const struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
+        if (!g_array_index(record->nodes, struct node_row, row->node).is_server) {
+            g_array_append_val(rows, *row);
+            g_array_append_val(places, i);
+        }
+    }
+    return rows;
+}
+
+/* Makes a finding about the clients' observations alone one about the whole record. */
+static void relocate(struct finding *finding, const struct record *record, const GArray *places)
+{
+    finding->record = record;
+    for (guint i = 0; i < finding->evidence->len; i++) {
+        struct evidence *evidence = &g_array_index(finding->evidence, struct evidence, i);
+        if (evidence->kind == EVIDENCE_OBSERVATION) {
+            evidence->row = g_array_index(places, guint, evidence->row);
+        }
+    }
+}
+
+static void add_report(struct report *report, struct report *more)
+{
+    if (report->finding == NULL) {
+        report->finding = g_steal_pointer(&more->finding);
+    } else if (more->violations > 0) {
+        finding_merge(report->finding, more->finding);
+    }
+    report->checked += more->checked;
+    report->violations += more->violations;
+    report->unknown = report->unknown == NULL ? more->unknown : report->unknown;
+}
+
+/* With a foreign server, the simulated ones do not know all transactions.  So clients are judged by what they saw, as if all servers were silent;
+ * what simulated servers do wrong is wrong, but that they do nothing wrong says nothing of the foreign one. */
+static void judge_beside_foreign(struct history *history)
+{
+    struct record seen = *history->record;
+    GArray *places = g_array_new(FALSE, FALSE, sizeof(guint));
+    seen.observations = observations_of_clients(history->record, places);
+    struct history *clients = history_new(&seen);
+    run_passes(clients, OF_CLIENTS);
+    run_passes(history, OF_SERVERS);
+    for (size_t i = 0; i < GUARANTEE_COUNT; i++) {
+        struct report *report = &history->reports[i];
+        if (report->checked > 0) {
+            report->unknown = "a server is foreign, and nobody sees what it proposes, logs and applies; the simulated "
+                              "ones did nothing wrong";
+        }
+        if (clients->reports[i].finding != NULL) {
+            relocate(clients->reports[i].finding, history->record, places);
+        }
+        add_report(report, &clients->reports[i]);
+    }
+    history_free(clients);
+    g_array_free(seen.observations, TRUE);
+    g_array_free(places, TRUE);
+}
+
+static struct history *checked_history(const struct record *record)
+{
+    struct history *history = history_new(record);
+    if (history->has_foreign) {
+        judge_beside_foreign(history);
+    } else {
+        run_passes(history, OF_CLIENTS | OF_SERVERS);
+    }
+    for (size_t i = 0; i < GUARANTEE_COUNT; i++) {
+        if (history->reports[i].violations > 0) {
+            history->reports[i].finding->more = history->reports[i].violations - 1;
+        }
+    }
+    return history;
+}
+
+static void free_finding(void *finding)
+{
+    finding_free(finding);
+}
+
+static void clear_findings(struct record *record)
+{
+    g_ptr_array_set_size(record->findings, 0);
+    g_ptr_array_set_free_func(record->findings, free_finding);
+}
+
+void check_all(struct record *record)
+{
+    struct history *history = checked_history(record);
+    struct verdict_row verdicts[GUARANTEE_COUNT];
+    GString *texts[GUARANTEE_COUNT];
+    clear_findings(record);
+    for (size_t i = 0; i < GUARANTEE_COUNT; i++) {
+        texts[i] = g_string_new(NULL);
+        judge(history, (enum guarantee_id)i, &verdicts[i], texts[i]);
+        if (verdicts[i].verdict == VERDICT_VIOLATED) {
+            g_ptr_array_add(record->findings, g_steal_pointer(&history->reports[i].finding));
+        }
+    }
+    history_free(history); /* before the pool grows under what it borrowed */
+    g_array_set_size(record->verdicts, 0);
+    for (size_t i = 0; i < GUARANTEE_COUNT; i++) {
+        verdicts[i].guarantee = record_string(record, guarantee_info((enum guarantee_id)i)->name);
+        verdicts[i].explanation = record_string(record, texts[i]->len == 0 ? NULL : texts[i]->str);
+        g_array_append_val(record->verdicts, verdicts[i]);
+        g_string_free(texts[i], TRUE);
+    }
+}
+
+static struct finding *stored_finding(const struct record *record, enum guarantee_id id,
+                                      const struct verdict_row *verdict)
+{
+    struct finding *finding = finding_new(record, id, "stored-verdict");
+    struct bytes explanation = record_octets(record, verdict->explanation);
+    finding_summary(
+        finding, "%s",
+        finding_take(finding, g_string_new_len((const char *)explanation.data, (gssize)bytes_size(explanation))));
+    return finding;
+}
+
+void check_restore_findings(struct record *record)
+{
+    if (violation_of(record, NULL) == NULL) {
+        return;
+    }
+    struct history *history = checked_history(record);
+    clear_findings(record);
+    for (size_t i = 0; i < GUARANTEE_COUNT; i++) {
+        struct report *report = &history->reports[i];
+        const struct verdict_row *verdict = violation_of(record, guarantee_info(report->guarantee)->name);
+        if (verdict != NULL) {
+            g_ptr_array_add(record->findings, report->violations > 0
+                                                  ? g_steal_pointer(&report->finding)
+                                                  : stored_finding(record, report->guarantee, verdict));
+        }
+    }
+    history_free(history);
+    if (finding_of(record, main_violation(record, NULL)) == NULL) { /* a guarantee that this version lacks */
+        check_all(record);
+    }
+}
