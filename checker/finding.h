@@ -1,4 +1,4 @@
-/* finding.h -- A violation as data: which check failed, the rows that are evidence of it, what was allowed and what was seen.
+/* finding.h -- A violation as data: which check failed, the evidence, what was allowed and what was seen.
  *
  * The explanation, diagrams, pages, JSON and the signature are all made from it.  None of them reads its sentences, so
  * those may be reworded freely; the name of a check is stable.  A check writes its lines in the order they are shown:

@@ -1,6 +1,6 @@
 /* guarantee.h -- The catalogue: what a run must have kept, and the verdicts of one record.
  *
- * A verdict is `holds`, `violated` (with a finding, see finding.h: who did what when, what the specification allows, what was seen) or
+ * A verdict is `holds`, `violated` (with a finding, see finding.h) or
  * `unknown` (with the reason).  A check that had nothing to check holds with checked 0.
  *
  * The guarantees are grouped in passes over one prepared history (history.h): a pass walks the rows once and judges several guarantees.
@@ -73,10 +73,10 @@ bool guarantee_find(const char *name, enum guarantee_id *id);
 /* "holds", "violated", "unknown" */
 const char *verdict_name(enum verdict verdict);
 
-/* The verdict about a guarantee if it is violated; of any guarantee, the first, if the name is NULL; NULL without one. */
+/* The verdict about a guarantee if it is violated; the first violated one if the name is NULL; else NULL. */
 const struct verdict_row *violation_of(const struct record *record, const char *guarantee);
 
-/* The same, but if the name is NULL the violation that is closest to the cause: those of Zab come before what clients see. */
+/* The same, but without a name the one closest to the cause: Zab's come before what clients see. */
 const struct verdict_row *main_violation(const struct record *record, const char *guarantee);
 
 #endif

@@ -31,7 +31,7 @@ static void judge(const struct history *history, enum guarantee_id id, struct ve
     }
 }
 
-/* ---- the passes ----------------------------------------------------------------------------------------------------- */
+/* ---- the passes -------------------------------------------------------------------------------------------------- */
 
 static void pass_contents(struct history *history)
 {
@@ -125,8 +125,9 @@ static void add_report(struct report *report, struct report *more)
     report->unknown = report->unknown == NULL ? more->unknown : report->unknown;
 }
 
-/* With a foreign server, the simulated ones do not know all transactions.  So clients are judged by what they saw, as if all servers were silent;
- * what simulated servers do wrong is wrong, but that they do nothing wrong says nothing of the foreign one. */
+/* With a foreign server, the simulated ones do not know all transactions.  So clients are judged by what they saw,
+ * as if all servers were silent; what simulated servers do wrong is wrong, but that they do nothing wrong says nothing
+ * of the foreign one. */
 static void judge_beside_foreign(struct history *history)
 {
     struct record seen = *history->record;

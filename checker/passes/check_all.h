@@ -4,11 +4,11 @@
 
 #include "checker/finding.h"
 
-/* Replaces record->verdicts by one row per guarantee, in the catalogue's order, and gives each violated one its finding. */
+/* Replaces record->verdicts by one row per guarantee, in the catalogue's order; violated ones get a finding. */
 void check_all(struct record *record);
 
-/* A history file has verdicts but no findings.  Gives each violated verdict its finding again and leaves the verdicts as they are.  Where
- * this version finds no violation, the finding has only the lines of the stored explanation. */
+/* A history file has verdicts but no findings.  Makes those again and leaves the verdicts as they are.  Where this
+ * version finds no violation, the finding has only the stored explanation. */
 void check_restore_findings(struct record *record);
 
 #endif

@@ -1,4 +1,4 @@
-/* signature.h -- When two violations are the same one: the guarantee, the check that failed, and its variant if it has one.
+/* signature.h -- When two violations are the same one: the guarantee, the check that failed, and its variant.
  *
  *   total-order: skipped-delivery
  *   no-crash: node-crash (echo.c:#: divides by zero)

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# tests/cli/findings.sh ZKSIM: a violation is data.  A copy of the program whose explanations are reworded draws the same
-# diagrams and gives the same signatures and grades.
+# tests/cli/findings.sh ZKSIM: a violation is data.  A copy of the program whose explanations are reworded draws
+# the same diagrams and gives the same signatures and grades.
 set -uo pipefail
-cd "$(dirname "$0")/../.."
+cd "$(dirname "$0")/../.." || exit
 source tests/support/expect.sh
 
 # Rewording is writing these phrases in capitals, which keeps the layout of the program and of its diagrams.
@@ -11,8 +11,10 @@ reworded=$scratch/build/reworded/zksim
 mkdir -p "$scratch"/build/{original,reworded}
 cp "$1" "$zksim"
 ln -s "$PWD/scenarios" "$scratch" # where both look for the labs
-LC_ALL=C sed -E 's/A server skipped a transaction|Running sites cannot decide|blocked on |waiting:|allowed: |seen:    /\U&/g
-    s/delivered %s/DELIVERED %s/g; s/%s at %s: %s/%s AT %s: %s/g; s/ at %s -> / AT %s -> /g; s/, answered at /\U&/g' "$zksim" > "$reworded"
+LC_ALL=C sed -E 's/A server skipped a transaction|Running sites cannot decide/\U&/g
+    s/blocked on |waiting:|allowed: |seen:    /\U&/g
+    s/delivered %s/DELIVERED %s/g; s/%s at %s: %s/%s AT %s: %s/g; s/ at %s -> / AT %s -> /g; s/, answered at /\U&/g' \
+    "$zksim" > "$reworded"
 chmod +x "$reworded"
 
 # alike COMMAND...: both programs print the same, but for the words that were changed.
@@ -32,8 +34,10 @@ done
 
 grep -v '^expect' scenarios/regressions/apply-out-of-order.scn > "$scratch/unexpected.scn"
 for program in "$zksim" "$reworded"; do
-    expect 1 '"signature": "local-primary-order: broadcast-order"' "$program" sweep "$scratch/unexpected.scn" --seeds 1..1 --format json
-    expect 0 '"finding": {"check": "skipped-delivery"' "$program" run scenarios/regressions/apply-out-of-order.scn --format json
+    expect 1 '"signature": "local-primary-order: broadcast-order"' \
+        "$program" sweep "$scratch/unexpected.scn" --seeds 1..1 --format json
+    expect 0 '"finding": {"check": "skipped-delivery"' \
+        "$program" run scenarios/regressions/apply-out-of-order.scn --format json
 done
 
 "$zksim" lab start 1 "$scratch/lab" > /dev/null

@@ -51,7 +51,7 @@ struct diagram {
 struct diagram *diagram_new(const struct record *record, const struct diagram_choice *choice, GError **error);
 void diagram_free(struct diagram *diagram);
 
-/* The messages, faults and beliefs that led to the evidence of a violation (checker/finding.h), with the values that were written and read. */
+/* The messages, faults and beliefs that led to the evidence of a violation, with the values written and read. */
 struct diagram *slide_new(const struct record *record, const struct verdict_row *violation);
 
 /* Making one by hand: rows are copied, in any order; at the end diagram_settle(). */

@@ -1,5 +1,6 @@
-/* How a guarantee broke, in a few rows: the evidence of its finding (slide_story.h), the message that each note follows from and those that did not
- * arrive before it, the way of each transaction that is named, and the last faults and leaders before the end. */
+/* How a guarantee broke, in a few rows: the evidence of its finding (slide_story.h), the message that each note
+ * follows from and those that did not arrive before it, the way of each transaction that is named, and the last faults
+ * and leaders before the end. */
 #include <string.h>
 
 #include "sim/cmd/render/diagram/slide_story.h"
