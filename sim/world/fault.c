@@ -68,8 +68,8 @@ const struct fault_info *fault_info(enum fault_kind kind)
 
 bool fault_find(const char *name, enum fault_kind *kind)
 {
-    for (unsigned i = FAULT_NONE + 1; i < FAULT_EXIT; i++) {
-        if (strcmp(infos[i].name, name) == 0) {
+    for (unsigned i = FAULT_NONE + 1; i < FAULT_KIND_COUNT; i++) {
+        if (i != FAULT_EXIT && strcmp(infos[i].name, name) == 0) {
             *kind = (enum fault_kind)i;
             return true;
         }
