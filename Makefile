@@ -161,7 +161,7 @@ $(B)/mt_client: $(B)/tests/apache/mt_client.o
 $(B)/bench-store: $(B)/tests/bench/explore_store.o $(B)/libchecker.a $(B)/libprotocol.a
 	$(CC) $(OPTIMISE) $(LINK) $^ -o $@
 
-$(B)/bench-judge: $(B)/tests/bench/judge.o $(B)/tests/foreign_clients.o $(LIBRARIES)
+$(B)/bench-judge: $(B)/tests/bench/judge.o $(B)/tests/support/foreign_clients.o $(LIBRARIES)
 	$(CC) $(OPTIMISE) $(LINK) $^ -o $@ $(HOST_LDLIBS)
 
 $(B)/flaws-seen: $(B)/tests/bench/flaws_seen.o $(LIBRARIES)

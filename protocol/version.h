@@ -1,4 +1,4 @@
-/* version.h -- Which ZooKeeper a server or client behaves like, where others can tell.  scenarios/versions.md has the table for users.
+/* version.h -- Which ZooKeeper a server or client behaves like, where others can tell.  docs/reference/versions.md has the table for users.
  *
  * New in 3.9, and where it is decided:
  *   ZOOKEEPER-2590         exists needs READ                                               pipeline/answer.c

@@ -1,7 +1,7 @@
 /* scenario.h -- The scenario language: what an ensemble lives through, in lines readable aloud.
  *
  * One statement per line, `#` starts a comment, words are strict: an unknown one is an error "file:line:column: ..." with the nearest
- * known word.  scenarios/reference.md is the reference, made from the same tables as the parser (scenario_reference()).
+ * known word.  docs/reference/scenarios.md is the reference, made from the same tables as the parser (scenario_reference()).
  *
  * The seed draws what the text leaves open: `5..30s` is a quantity in that range, `choose a|b|c` one of the words.  Each line
  * draws from a stream of its own, named by its text, so that adding a line leaves the draws of the others as they were.  All

@@ -1,6 +1,6 @@
 /* store_schema.h -- The SQL of a history file: tables, what the numbers in them mean, indices, views.
  *
- * Documented for people in sim/README.md.  A change of any table needs a new STORE_SCHEMA_VERSION.
+ * Documented for people in docs/reference/history.md.  A change of any table needs a new STORE_SCHEMA_VERSION.
  */
 #ifndef SIM_STORE_STORE_SCHEMA_H
 #define SIM_STORE_STORE_SCHEMA_H

@@ -2,7 +2,7 @@
  *
  * Model:   each step of a server takes processor time for what it did; what arrives meanwhile waits.  All that a server sends leaves
  *          through one card, octet after octet.  So a server has a greatest throughput, and requests queue before it is reached.
- * Costs:   four numbers, each measured on one real machine with a saturating client (scenarios/throughput.md says how):
+ * Costs:   four numbers, each measured on one real machine with a saturating client (docs/results/throughput.md says how):
  *            request      a request of a client, its answer included
  *            message      a message between two servers, for the one that sends it and for the one that receives it
  *            transaction  a transaction that the server logs and applies

@@ -2,7 +2,7 @@
  *
  * A fault is a value: a kind, one or two sets of nodes and a number.  fault_apply() carries it out on a world at once and
  * records it; what has a duration (a partition, a pause) lasts until its opposite is applied.  Who decides when is a
- * scenario, the chaos generator or the explorer.  How to add one: sim/README.md.
+ * scenario, the chaos generator or the explorer.  How to add one: docs/internals/extending.md.
  */
 #ifndef SIM_WORLD_FAULT_H
 #define SIM_WORLD_FAULT_H

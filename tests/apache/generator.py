@@ -11,9 +11,7 @@ A step is plain data and means the same to every server, so a sequence can be pl
 The generator knows nothing of the outcome: few names, few versions and few ids make things meet. What differs from server to server (zxids, session
 ids) is named, not written: see Zxid, and Connect.session.
 
-Never sent, because Apache ZooKeeper 3.8.0 does not survive it: `check` outside a multi, `createTTL` with flags of another mode, deleteContainer. Nor
-a reconfig that cannot be decoded, a multi with a path that is null: a leader of 3.8.0 answers nothing to that session any more, and after the
-latter commits nothing. Nor a persistent watch on a path that is null: 3.8.0 cannot clean up behind a connection that has one."""
+Some unusual requests are left out on purpose, because the servers cannot be compared after them."""
 
 import random
 from dataclasses import dataclass

@@ -3,7 +3,7 @@
 
 Each mutant is the present program with one change in one line: a relation off by one, a condition turned round, an assignment or a call left out, two
 arguments swapped.  A seeded sample of them is drawn, built, and tested with what a user has: sweeps of chaos, all scenarios, and the explorations that
-end within a second.  A mutant is found when one of them reports a failure, crashes or no longer ends.  tests/mutants/README.md explains the result.
+end within a second.  A mutant is found when one of them reports a failure, crashes or no longer ends.  docs/results/detection.md explains the result.
 """
 import argparse
 import collections

@@ -7,7 +7,7 @@
  *               +-- SIGINT, SIGTERM: the end
  *
  * Nobody is dialed but the addresses in `upstream`.
- * Record:  that of clients, as live_tap.h writes it.  Servers say nothing here; the checker knows it by that (checker/README.md).
+ * Record:  that of clients, as live_tap.h writes it.  Servers say nothing here; the checker knows it by that (docs/internals/checker.md).
  * Errors:  of making it (an address in use); after that a client can break nothing but its own connection.
  */
 #ifndef SIM_LIVE_PROXY_PROXY_H
