@@ -362,7 +362,8 @@ check-warnings: setup-libraft
 	done
 all-objects: $(call objects,$(COMMANDS) $(PROTOCOL) $(SIM) $(CHECKER) $(TESTS) $(wildcard tests/bench/*.c tests/fuzz/*.c))
 
-# A sanitizer reserves terabytes of addresses, so no limit on them can be tried.
+# A sanitizer reserves terabytes of addresses, so no limit on them can be tried.  Its usual quarantine would make every fork slow.
+sanitized: export ASAN_OPTIONS ?= quarantine_size_mb=16:malloc_context_size=8
 sanitized: setup-slow
 	@$(SUBMAKE) MODE=asan build/asan/zksim build/asan/run-tests
 	@$(call try,run-tests $(filter-out tests/cli/readme.sh tests/cli/memory.sh,$(SCRIPTS))) MODE=asan PROGRAM=build/asan/zksim

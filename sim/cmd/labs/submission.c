@@ -53,7 +53,9 @@ static void limit(__rlimit_resource_t what, rlim_t most)
 static void set_limits(gpointer seconds)
 {
     limit(RLIMIT_CPU, *(const uint64_t *)seconds);
+#ifndef __SANITIZE_ADDRESS__ /* which reserves terabytes of addresses */
     limit(RLIMIT_AS, MEMORY_OCTETS);
+#endif
     limit(RLIMIT_FSIZE, FILE_OCTETS);
     limit(RLIMIT_NPROC, PROCESSES);
     limit(RLIMIT_CORE, 0);
