@@ -105,13 +105,13 @@ help:
 #:   make sanitized       the tests under the address and undefined-behaviour sanitizers
 #:   make fuzz            each fuzz target for FUZZ_RUNS runs from FUZZ_SEED, or for FUZZ_SECONDS
 #:   make check-container the steps of .devcontainer/ in a bare Debian 13, then the golden digests and a lab
-#:   make check-arm64     cross-built and run under qemu, with 48 and 39 address bits
-#: make check-slow      check-long, and what depends on real time or on other programs:
+#: make check-slow      what CI leaves out, because it depends on real time or on other programs:
 #:   make apache          beside Apache ZooKeeper: the same disks, the same answers
 #:   make kazoo           kazoo's own tests against zksim serve
 #:   make check-report    the pages of some failures, opened and used in Chromium
 #:   make check-clusters  the recipes for GNU parallel and Slurm, on loopback (installs an sshd, which Debian starts)
 #:   make check-install   the package in a bare Debian, and a clone: each installed, and tried from another folder
+#:   make check-arm64     cross-built and run under qemu, with 48 and 39 address bits
 #: make check-warnings  compile everything with each of COMPILERS, fortified, with warnings as errors
 #: make purity          protocol/ uses no clock, I/O, heap, thread, global or floating-point number
 #: make golden          rewrite golden digests and data files: then read the diff
@@ -209,7 +209,7 @@ TUNING := -fno-plt -fno-tree-vectorize $(TUNING_$(firstword $(subst -, ,$(shell 
 ACROSS_FILES := $(LTO) $(TUNING) --param max-inline-insns-auto=250 --param max-inline-insns-single=400 --param inline-unit-growth=200
 BY_COUNTS := -fbranch-probabilities -fprofile-correction -fprofile-partial-training -Wno-missing-profile -Wno-coverage-mismatch
 
-TRAINED_FOLDERS := $(addprefix checker/,spec history passes/clients passes/servers passes/self explore/store explore/space explore/search) \
+TRAINED_FOLDERS := $(addprefix checker/,spec history passes passes/clients passes/servers passes/self explore/store explore/space explore/search) \
 	$(addprefix sim/,time world record clients step_checks)
 TRAINED := $(filter-out protocol/commit/% protocol/recipes/%,$(PROTOCOL)) $(wildcard checker/*.c) \
 	$(foreach folder,$(TRAINED_FOLDERS),$(or $(sort $(wildcard $(folder)/*.c)),$(error TRAINED_FOLDERS: $(folder) has no sources)))
@@ -319,8 +319,8 @@ try-run-tests: FORCE
 	@$(B)/run-tests > $(B)/run-tests.log 2>&1 || { cat $(B)/run-tests.log; exit 1; }
 
 .PHONY: check-long long-tests
-LONG_CHECKS := long-tests determinism sanitized fuzz check-container check-arm64
-SLOW_CHECKS := apache kazoo check-report check-clusters check-install
+LONG_CHECKS := long-tests determinism sanitized fuzz check-container
+SLOW_CHECKS := apache kazoo check-report check-clusters check-install check-arm64
 # $(call in_turn,TARGETS): each of them uses all cores.  One that fails does not keep the others from running.
 in_turn = failed=; for target in $(1); do \
 	start=$$(date +%s); $(MAKE) -s --no-print-directory $$target || failed="$$failed $$target"; \
@@ -328,7 +328,7 @@ in_turn = failed=; for target in $(1); do \
 check-long:
 	@$(call in_turn,$(LONG_CHECKS))
 check-slow:
-	@$(call in_turn,$(LONG_CHECKS) $(SLOW_CHECKS))
+	@$(call in_turn,$(SLOW_CHECKS))
 
 # With the program that users install.
 long-tests: setup-libraft
