@@ -1,10 +1,10 @@
-/* While a run lasts: ambushes wait for their moments, spring, and take their places among the steps that have a time. */
+/* Fires triggered faults during a run, and sorts them in among the steps that already have a time. */
 #include <string.h>
 
 #include "sim/chaos/chaos_plan.h"
 #include "sim/world/role.h"
 
-/* The ambush has its time, and so have the steps that end it. */
+/* Gives the triggered fault its time, and also the steps that end it. */
 static void spring(struct chaos *chaos, guint index, instant_ns now)
 {
     struct chaos_step *step = &g_array_index(chaos->steps, struct chaos_step, index);
@@ -31,7 +31,7 @@ static uint32_t index_of(const struct chaos *chaos, const uint32_t *servers, uin
     return index < count ? index : UINT32_MAX;
 }
 
-/* How many of the first steps, which are in order, come until then. */
+/* Counts how many of the first steps, which are sorted, are due by that time. */
 static guint count_timed(const struct chaos *chaos, guint end, instant_ns until)
 {
     guint low = 0;
@@ -46,7 +46,7 @@ static guint count_timed(const struct chaos *chaos, guint end, instant_ns until)
     return low;
 }
 
-/* A step that has got its time goes behind those that come no later; all before it are in order. */
+/* Moves a newly timed step behind those that come no later.  The steps before it are sorted. */
 static void move_forward(struct chaos *chaos, guint from)
 {
     struct chaos_step *steps = &g_array_index(chaos->steps, struct chaos_step, 0), moved = steps[from];
@@ -115,7 +115,7 @@ bool chaos_notice(struct chaos *chaos, const struct world *world, const uint32_t
         spring(chaos, i, world->now);
         sprang = true;
         if (chaos->knobs.parts_voters) {
-            break; /* the end of one cut would be the end of the others, too */
+            break; /* healing one partition would heal the others too */
         }
     }
     if (sprang) {

@@ -1,7 +1,8 @@
-/* Traps: ambushes that spring at once.
+/* Plans traps: triggered faults that fire without delay.
  *
- * Some moments come less than once in a run, and what they begin is over within microseconds.  An ambush that waits a few seconds for any moment, and
- * then a drawn while, hardly ever meets that.  And some states, such as logs that differ, come about so seldom that little else can meet them.
+ * Some events occur less than once per run, and open a window of only microseconds.  An ordinary triggered fault
+ * waits a few seconds for any event and then for a random delay, so it hardly ever hits that window.  Some states,
+ * such as diverging logs, are also so rare that other faults seldom meet them.
  */
 #include "sim/chaos/chaos_plan.h"
 
@@ -26,7 +27,8 @@ static int32_t set_between(struct planner *planner, struct chaos_step trap, inst
     return chaos_add_step(planner, &trap);
 }
 
-/* For the first such moment of the run, and for some later ones.  Whoever goes down by it is back at once. */
+/* Arms the trap for the first such event of the run, and for some later ones.  A node that it stops restarts at
+ * once. */
 static void set_often(struct planner *planner, struct chaos_step trap, instant_ns from, uint32_t count)
 {
     for (uint32_t i = 0; i < count; i++) {
@@ -53,14 +55,14 @@ static void trap_new_trees(struct planner *planner, instant_ns from)
     set_often(planner, trap, from, 2);
 }
 
-/* The others count their rounds from one again, so the ensemble that follows has votes from different rounds. */
+/* The others restart their rounds at one, so the next ensemble has votes from different rounds. */
 static void trap_lone_votes(struct planner *planner, instant_ns from)
 {
     set_often(planner, new_trap(OBSERVE_ELECTED, FAULT_CRASH, TARGET_OTHERS), from, 8);
 }
 
-/* The others go on without what only the leader has logged.  No client is heard meanwhile: once the next epoch has a transaction, the old leader is
- * sent a snapshot and has nothing to truncate. */
+/* The others continue without a write that only the leader has logged.  Clients are cut off meanwhile: once the next
+ * epoch has a transaction, the old leader gets a snapshot and has nothing to truncate. */
 static void trap_lone_write(struct planner *planner, instant_ns at)
 {
     struct random *random = &planner->random;
@@ -89,7 +91,7 @@ static void trap_lone_writes(struct planner *planner, instant_ns from)
     }
 }
 
-/* Some of them come to the one that is behind.  In the end it loses its leader, and joins an ensemble that is at work. */
+/* Some of them connect to the lagging server.  It finally loses its leader, and rejoins a busy ensemble. */
 static void trap_laggards(struct planner *planner, instant_ns from)
 {
     const duration_ns lag = 600 * MS, part = (planner->last - from) / 4;

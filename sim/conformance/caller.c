@@ -4,7 +4,7 @@
 
 #include "protocol/base/ensure.h"
 
-#define AROUND_OCTETS 256U /* what a record has besides its strings and lists */
+#define AROUND_OCTETS 256U /* room for a record, apart from its strings and lists */
 
 struct caller *caller_new(struct conformance_test *test)
 {
@@ -54,7 +54,8 @@ struct caller *caller_open(struct conformance_test *test)
     return caller;
 }
 
-/* ---- answers -------------------------------------------------------------------------------------------------------- */
+/* ---- answers
+ * -------------------------------------------------------------------------------------------------------- */
 
 static void note_event(struct caller *caller, struct jute_reader *reader, struct reply_header header)
 {
@@ -66,8 +67,8 @@ static void note_event(struct caller *caller, struct jute_reader *reader, struct
                                (const char *)test_keep(caller->test, event.path).data, header.zxid);
 }
 
-/* Reads up to the next answer; false: there is none. */
-static bool hear(struct caller *caller, struct reply_header *header)
+/* Reads up to the next answer.  Returns false if there is none. */
+static bool read_answer(struct caller *caller, struct reply_header *header)
 {
     for (struct bytes frame; !bytes_is_null(frame = test_take_frame(caller->test, caller->conn));) {
         struct jute_reader reader = jute_reader_of_bytes(frame);
@@ -82,7 +83,7 @@ static bool hear(struct caller *caller, struct reply_header *header)
     return false;
 }
 
-/* Written again, it has to give the same octets. */
+/* Encoding the body again must give the same bytes. */
 static bool read_body(struct caller *caller, int32_t opcode)
 {
     struct jute_reader reader = jute_reader_of_bytes(caller->rest);
@@ -105,11 +106,11 @@ int32_t caller_ask_octets(struct caller *caller, int32_t opcode, struct bytes bo
     test_send_frame(test, caller->conn, jute_written(&writer, 0));
     struct reply_header header;
     caller->body = (struct reply_body){.path = bytes_null(), .data = bytes_null()};
-    if (!hear(caller, &header)) {
+    if (!read_answer(caller, &header)) {
         return error_without_answer(caller);
     }
     caller->zxid = header.zxid;
-    bool may_go_on = opcode == OP_MULTI_READ || opcode == OP_SASL; /* behind an error, as in Apache */
+    bool may_go_on = opcode == OP_MULTI_READ || opcode == OP_SASL; /* data may follow an error, as in Apache */
     bool is_well = header.error == ZOK ? read_body(caller, opcode) : may_go_on || caller->rest.length == 0;
     test_expect(test, ASSERTION_REPLY_FORMAT, opcode, true, is_well && header.xid == xid);
     return header.error;
@@ -137,7 +138,7 @@ void caller_do(struct caller *caller, struct request_body request)
 struct bytes caller_take_events(struct caller *caller)
 {
     struct reply_header header;
-    test_expect(caller->test, ASSERTION_REPLY_FORMAT, OP_ERROR, false, hear(caller, &header));
+    test_expect(caller->test, ASSERTION_REPLY_FORMAT, OP_ERROR, false, read_answer(caller, &header));
     struct bytes events = caller->events;
     caller->events = bytes_of("");
     return events;
@@ -154,7 +155,8 @@ struct bytes caller_list(struct caller *caller)
     return test_keep_text(caller->test, text);
 }
 
-/* ---- requests ------------------------------------------------------------------------------------------------------- */
+/* ---- requests
+ * ------------------------------------------------------------------------------------------------------- */
 
 struct request_body request_on(int32_t opcode, struct bytes path)
 {

@@ -1,6 +1,8 @@
-/* caller.h -- A visitor's session: he asks one thing at a time, octet for octet as he pleases.
+/* caller.h -- The client session of a conformance test.  It sends one request at a time, with any bytes that the
+ * test chooses.
  *
- * Errors: besides those of a server, ZCONNECTIONLOSS where it hung up without an answer, and ZOPERATIONTIMEOUT where it said nothing.
+ * Errors: besides the server's own, ZCONNECTIONLOSS means that the server closed the connection without an answer,
+ * and ZOPERATIONTIMEOUT that it stayed silent.
  */
 #ifndef SIM_CONFORMANCE_CALLER_H
 #define SIM_CONFORMANCE_CALLER_H
@@ -14,40 +16,41 @@
 struct caller {
     struct conformance_test *test;
     struct remote_address from;
-    struct bytes proved; /* at the door, as INPUT_ACCEPTED has it */
+    struct bytes proved; /* the identity proved on connecting, as in INPUT_ACCEPTED */
     struct connect_request hello;
     conn_id conn;
     struct connect_response welcome;
     int32_t xid;
     zxid_t zxid;            /* of the last answer */
     int32_t answer_octets;  /* of its frame */
-    struct bytes rest;      /* behind its header */
+    struct bytes rest;      /* the bytes after its header */
     struct reply_body body; /* if it was no error */
     struct bytes events;    /* not yet taken: "TYPE PATH ZXID" for each */
 };
 
-/* Not connected yet; he will ask for a new session. */
+/* The caller is not connected yet, and will ask for a new session. */
 struct caller *caller_new(struct conformance_test *test);
-/* Dials and says `hello`, which from then on names the session that he got.  ZSESSIONEXPIRED: the answer gives none. */
+/* Connects and sends `hello`, which afterwards names the granted session.  Returns ZSESSIONEXPIRED if none is
+ * granted. */
 int32_t caller_connect(struct caller *caller);
-/* Both; it has to work. */
+/* Creates a caller, and asserts that it connects. */
 struct caller *caller_open(struct conformance_test *test);
 
 struct bytes caller_encode(struct conformance_test *test, const struct request_body *request);
 int32_t caller_ask_octets(struct caller *caller, int32_t opcode, struct bytes body);
 int32_t caller_ask(struct caller *caller, struct request_body request);
-/* It has to work. */
+/* Asserts that the request succeeds. */
 void caller_do(struct caller *caller, struct request_body request);
-/* Those that came since the last call. */
+/* Returns the events that arrived since the last call. */
 struct bytes caller_take_events(struct caller *caller);
-/* The strings of the last answer, each with a newline. */
+/* Returns the strings of the last answer, each followed by a newline. */
 struct bytes caller_list(struct caller *caller);
 
 /* ---- requests ---- */
 
-/* Of any version. */
+/* The request matches any version. */
 struct request_body request_on(int32_t opcode, struct bytes path);
-/* For everybody. */
+/* The znode gets an open ACL. */
 struct request_body request_create_of(struct bytes path, struct bytes data, int32_t flags);
 struct request_body request_set(struct bytes path, struct bytes data);
 struct request_body request_many(struct conformance_test *test, int32_t opcode, const struct request_body *parts,

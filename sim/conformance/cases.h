@@ -1,4 +1,5 @@
-/* errands.h -- What visitors come for.  Each gets a visit whose server has not started, and draws its settings and its doings. */
+/* cases.h -- The conformance test cases.  Each gets a server that has not started, and chooses its settings and its
+ * actions at random. */
 #ifndef SIM_CONFORMANCE_CASES_H
 #define SIM_CONFORMANCE_CASES_H
 

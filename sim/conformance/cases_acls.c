@@ -1,4 +1,5 @@
-/* Whom ACLs mean, what they allow, and how they are shown (IPAuthenticationProvider, ZooKeeperServer.checkACL, fixupACL). */
+/* Tests whom ACLs match, what they allow, and how they are shown (IPAuthenticationProvider,
+ * ZooKeeperServer.checkACL, fixupACL). */
 #include <string.h>
 
 #include "protocol/pipeline/scheme.h"
@@ -12,7 +13,8 @@ static struct request_body create_with(struct conformance_test *test, struct byt
     return request;
 }
 
-/* ---- addresses ------------------------------------------------------------------------------------------------------ */
+/* ---- addresses
+ * ------------------------------------------------------------------------------------------------------ */
 
 /* Small numbers and zeros are common in addresses. */
 static struct remote_address draw_address(struct conformance_test *test, bool is_ipv6)
@@ -25,7 +27,7 @@ static struct remote_address draw_address(struct conformance_test *test, bool is
     return address;
 }
 
-/* As Java's getHostAddress, or with "::" for the first groups that are 0, in capitals. */
+/* Formats like Java's getHostAddress, or in capitals with "::" for the first groups that are 0. */
 static const char *text_of_host(struct conformance_test *test, const struct remote_address *address, bool is_short)
 {
     const uint8_t *octets = address->octets;
@@ -60,7 +62,7 @@ static void expect_own_address(struct conformance_test *test, struct caller *cal
                 g_str_has_prefix(test_four_letter_word(test, bytes_of("cons")), (const char *)line.data));
 }
 
-/* The network differs from the caller's address in one bit, near the end of those that count. */
+/* The network differs from the caller's address in one bit, near the end of the prefix. */
 static void try_network(struct conformance_test *test, struct caller *caller, uint32_t number)
 {
     struct remote_address network = caller->from;
@@ -95,7 +97,7 @@ void test_case_networks(struct conformance_test *test)
                 caller_ask(caller, request_on(OP_GET_DATA, bytes_of("/other"))));
 }
 
-/* Numbers are read by Integer.parseInt, with a sign if need be; IPv6 is known from 3.9 on. */
+/* Apache parses the numbers with Integer.parseInt, which accepts a sign.  It supports IPv6 from 3.9 on. */
 void test_case_addresses(struct conformance_test *test)
 {
     static const char *const good[] = {
@@ -130,9 +132,10 @@ void test_case_addresses(struct conformance_test *test)
     }
 }
 
-/* ---- names in certificates ------------------------------------------------------------------------------------------ */
+/* ---- names in certificates
+ * ------------------------------------------------------------------------------------------ */
 
-/* At the edges of what X500Principal reads. */
+/* Tests the edge cases of what X500Principal parses. */
 void test_case_subjects(struct conformance_test *test)
 {
     static const char *const good[] = {"",
@@ -164,7 +167,8 @@ void test_case_subjects(struct conformance_test *test)
     }
 }
 
-/* ---- permissions ---------------------------------------------------------------------------------------------------- */
+/* ---- permissions
+ * ---------------------------------------------------------------------------------------------------- */
 
 static int32_t error_of_check(struct conformance_test *test, struct caller *caller, struct bytes path)
 {
@@ -176,7 +180,7 @@ static int32_t error_of_check(struct conformance_test *test, struct caller *call
     return result.error;
 }
 
-/* A watch tells of the children of a znode only those who may read it. */
+/* A child watch fires only for clients that may read the znode. */
 static void try_writes(struct conformance_test *test, struct caller *caller, int32_t perms)
 {
     bool may_read = (perms & ACL_READ) != 0, may_delete = (perms & ACL_DELETE) != 0;
@@ -221,7 +225,8 @@ void test_case_permissions(struct conformance_test *test)
     try_writes(test, caller, perms);
 }
 
-/* ---- what is shown -------------------------------------------------------------------------------------------------- */
+/* ---- what is shown
+ * -------------------------------------------------------------------------------------------------- */
 
 void test_case_acls_shown(struct conformance_test *test)
 {

@@ -1,4 +1,5 @@
-/* How clients prove who they are (DigestAuthenticationProvider, ZooKeeperServer.processSasl, X509AuthenticationProvider, AuthenticationHelper). */
+/* Tests how clients authenticate (DigestAuthenticationProvider, ZooKeeperServer.processSasl,
+ * X509AuthenticationProvider, AuthenticationHelper). */
 #include "protocol/pipeline/scheme.h"
 #include "protocol/wire/sasl.h"
 #include "sim/conformance/cases.h"
@@ -10,7 +11,7 @@ static int32_t prove(struct caller *caller, const char *scheme, struct bytes pro
     return caller_ask(caller, (struct request_body){.opcode = OP_AUTH, .path = bytes_of(scheme), .data = proof});
 }
 
-/* `others`: "SCHEME:ID" and a newline for each, besides the address. */
+/* `others` has a line "SCHEME:ID" for each identity besides the address. */
 static void expect_ids(struct caller *caller, int64_t which, struct bytes others)
 {
     struct conformance_test *test = caller->test;
@@ -25,7 +26,7 @@ static void expect_ids(struct caller *caller, int64_t which, struct bytes others
     test_expect_text(test, ASSERTION_WHO_AM_I, which, expected, test_keep_text(test, text));
 }
 
-/* Somebody who has proved nothing makes a znode for that id alone. */
+/* An unauthenticated client creates a znode that only this id may access. */
 static void reserve(struct caller *maker, const char *path, const char *scheme, struct bytes id)
 {
     struct request_body request = request_on(OP_CREATE, bytes_of(path));
@@ -46,9 +47,10 @@ static void expect_refusal(struct caller *caller, int64_t which, int32_t expecte
     test_expect(caller->test, ASSERTION_HANGS_UP, which, false, test_is_open(caller->test, caller->conn));
 }
 
-/* ---- digests -------------------------------------------------------------------------------------------------------- */
+/* ---- digests
+ * -------------------------------------------------------------------------------------------------------- */
 
-/* "ann:" and the SHA-1 of it all, by GLib. */
+/* Returns "ann:" and the SHA-1 of the whole secret, computed independently by GLib. */
 static struct bytes digest_of(struct conformance_test *test, struct bytes secret)
 {
     guint8 octets[20];
@@ -63,7 +65,7 @@ static struct bytes digest_of(struct conformance_test *test, struct bytes secret
     return id;
 }
 
-/* SHA-1 goes by blocks of 64 octets, of which the last eight are the length. */
+/* SHA-1 works on blocks of 64 bytes, and the last eight bytes hold the length. */
 static struct bytes draw_secret(struct conformance_test *test)
 {
     static const int lengths[] = {5, 55, 56, 57, 63, 64, 65, 119, 120, 128, 129};
@@ -83,7 +85,7 @@ static void prove_too_much(struct conformance_test *test, struct caller *caller)
 void test_case_digests(struct conformance_test *test)
 {
     struct bytes secret = draw_secret(test), id = digest_of(test, secret);
-    uint32_t supers = test_draw(test, 3); /* nobody, somebody else, he */
+    uint32_t supers = test_draw(test, 3); /* the super user: nobody, another client, or this one */
     g_strlcpy(test->config.super_digest,
               supers == 0   ? ""
               : supers == 1 ? "ann:other"
@@ -112,7 +114,8 @@ void test_case_digests(struct conformance_test *test)
     expect_admission(caller, 3, "/hers", false);
 }
 
-/* ---- SASL ----------------------------------------------------------------------------------------------------------- */
+/* ---- SASL
+ * ----------------------------------------------------------------------------------------------------------- */
 
 static int32_t step_sasl(struct caller *caller, enum sasl_progress progress, const char *user)
 {
@@ -127,7 +130,7 @@ static int32_t step_sasl(struct caller *caller, enum sasl_progress progress, con
     return error;
 }
 
-/* Where a proof is required, nothing else is answered before it. */
+/* If authentication is required, the server answers nothing else before it. */
 static void try_unproved(struct conformance_test *test, bool is_required)
 {
     struct caller *caller = caller_open(test);
@@ -171,7 +174,8 @@ void test_case_sasl(struct conformance_test *test)
     expect_admission(caller, 11, "/namesake", is_super);
 }
 
-/* ---- certificates --------------------------------------------------------------------------------------------------- */
+/* ---- certificates
+ * --------------------------------------------------------------------------------------------------- */
 
 static struct caller *open_with_subject(struct conformance_test *test, struct bytes subject)
 {

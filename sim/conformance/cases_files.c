@@ -1,4 +1,4 @@
-/* The files that a server leaves, as Apache's tools would read them (FileTxnLog, FileSnap, SyncRequestProcessor, PurgeTxnLog). */
+/* Reads a server's files as Apache's tools would (FileTxnLog, FileSnap, SyncRequestProcessor, PurgeTxnLog). */
 #include <string.h>
 
 #include "sim/conformance/cases.h"
@@ -13,9 +13,10 @@ static bool has_header(const GByteArray *file, const char *header)
     return file->len >= FILES_HEADER_OCTETS && memcmp(file->data, header, FILES_HEADER_OCTETS) == 0;
 }
 
-/* ---- logs ----------------------------------------------------------------------------------------------------------- */
+/* ---- logs
+ * ----------------------------------------------------------------------------------------------------------- */
 
-/* Its records go on from its name, one zxid after the other, up to its end.  Returns the last transaction. */
+/* The records must have consecutive zxids, from the log's name to its end.  Returns the last transaction. */
 static struct bytes read_log(struct conformance_test *test, const struct test_file *log, zxid_t *next)
 {
     struct bytes last = bytes_null();
@@ -32,7 +33,8 @@ static struct bytes read_log(struct conformance_test *test, const struct test_fi
     return last;
 }
 
-/* The last transaction made the version 1 of a znode without data, and so ends with that, or with the digest behind it. */
+/* The last transaction wrote version 1 of a znode without data, so it ends with that version, or with a digest after
+ * it. */
 static void read_logs(struct conformance_test *test, zxid_t last_zxid, uint64_t digest)
 {
     guint first, count = test_count_files(test, FILE_LOG, &first);
@@ -53,7 +55,8 @@ static void read_logs(struct conformance_test *test, zxid_t last_zxid, uint64_t 
     }
 }
 
-/* ---- snapshots ------------------------------------------------------------------------------------------------------ */
+/* ---- snapshots
+ * ------------------------------------------------------------------------------------------------------ */
 
 static bool is_sealed_at(const GByteArray *file, size_t end)
 {
@@ -61,7 +64,7 @@ static bool is_sealed_at(const GByteArray *file, size_t end)
     return jute_load64(seal) == files_adler32(file->data, end - SEAL_OCTETS) && memcmp(seal + 8, "\0\0\0\1/", 5) == 0;
 }
 
-/* The digest of a snapshot is that of a moment at which it was begun, or later. */
+/* A snapshot's digest describes the tree when the snapshot began, or later. */
 static void read_snapshot(struct conformance_test *test, const struct test_file *snapshot)
 {
     const GByteArray *file = snapshot->octets;
@@ -80,8 +83,9 @@ static void read_snapshot(struct conformance_test *test, const struct test_file 
     }
 }
 
-/* A log ends, and a snapshot begins, after more than half of snapCount transactions and at most all.  Old logs go one snapshot late. */
-static void look_at_housekeeping(struct conformance_test *test)
+/* A server rolls its log and starts a snapshot after more than snapCount / 2 and at most snapCount transactions.  It
+ * removes old logs one snapshot late. */
+static void check_housekeeping(struct conformance_test *test)
 {
     guint first_log, logs = test_count_files(test, FILE_LOG, &first_log);
     guint first, snapshots = test_count_files(test, FILE_SNAPSHOT, &first);
@@ -97,7 +101,7 @@ static void look_at_housekeeping(struct conformance_test *test)
     }
 }
 
-/* Any of the snapshots that are kept will do. */
+/* The server must be able to recover from any snapshot that it keeps. */
 void test_case_files(struct conformance_test *test)
 {
     struct server_config *config = &test->config;
@@ -111,12 +115,12 @@ void test_case_files(struct conformance_test *test)
     files_fill(caller, 60);
     caller_do(caller, request_on(OP_CREATE, bytes_of("/last")));
     caller_do(caller, request_on(OP_SET_DATA, bytes_of("/last")));
-    struct picture picture = files_picture(caller);
-    read_logs(test, caller->zxid, picture.digest);
-    look_at_housekeeping(test);
+    struct tree_view tree_view = files_view_tree(caller);
+    read_logs(test, caller->zxid, tree_view.digest);
+    check_housekeeping(test);
     guint first, count = test_count_files(test, FILE_SNAPSHOT, &first);
     for (guint kept = 1 + test_draw(test, config->snap_retain_count); count > kept; count--) {
         test_delete(test, test_file_at(test, first + count - 1)->name);
     }
-    files_expect_start(test, 0, picture);
+    files_expect_start(test, 0, tree_view);
 }

@@ -1,4 +1,5 @@
-/* Files that no server of ours writes: those of older releases, of servers with mistakes, and of operators (DataTree, SerializeUtils, QuorumPeer). */
+/* Tests files that our server never writes: those of older releases, faulty servers and operators (DataTree,
+ * SerializeUtils, QuorumPeer). */
 #include <inttypes.h>
 
 #include "protocol/wire/snapshot.h"
@@ -7,11 +8,12 @@
 #include "sim/conformance/files.h"
 
 #define SNAPSHOT_ZXID 5
-#define OWNER 0x0700000000000001 /* a session that the snapshot has */
-#define GONE 0x0700000000000002  /* one that it has not */
+#define OWNER 0x0700000000000001 /* a session in the snapshot */
+#define GONE 0x0700000000000002  /* a session that is not in it */
 #define DIGEST_VERSION 2
 
-/* ---- snapshots with the right checksum ------------------------------------------------------------------------------ */
+/* ---- snapshots with the right checksum
+ * ------------------------------------------------------------------------------ */
 
 enum mistake {
     MISTAKE_NONE,
@@ -28,7 +30,7 @@ enum mistake {
     MISTAKE_COUNT,
 };
 
-struct making {
+struct snapshot_builder {
     struct snapshot_writer snapshot;
     struct jute_writer writer;
 };
@@ -38,10 +40,10 @@ static struct acl_list acl_of_readers(struct conformance_test *test)
     return request_acl(test, &(struct zk_acl){ACL_READ, {bytes_of("world"), bytes_of("anyone")}}, 1);
 }
 
-static void write_head(struct conformance_test *test, struct making *making, enum mistake mistake)
+static void write_head(struct conformance_test *test, struct snapshot_builder *builder, enum mistake mistake)
 {
-    struct snapshot_writer *snapshot = &making->snapshot;
-    struct jute_writer *writer = &making->writer;
+    struct snapshot_writer *snapshot = &builder->snapshot;
+    struct jute_writer *writer = &builder->writer;
     snapshot_begin(snapshot, writer, SNAPSHOT_FILE);
     writer->start[3] ^= mistake == MISTAKE_MAGIC;
     writer->start[7] ^= mistake == MISTAKE_VERSION;
@@ -60,24 +62,24 @@ static void write_head(struct conformance_test *test, struct making *making, enu
     snapshot_write_acl(snapshot, writer, &unused);
 }
 
-static void write_znode(struct making *making, struct bytes path, int64_t acl, struct stat_persisted stat)
+static void write_znode(struct snapshot_builder *builder, struct bytes path, int64_t acl, struct stat_persisted stat)
 {
-    snapshot_write_node(&making->snapshot, &making->writer, &(struct snapshot_node){path, bytes_of(""), acl, stat});
+    snapshot_write_node(&builder->snapshot, &builder->writer, &(struct snapshot_node){path, bytes_of(""), acl, stat});
 }
 
-/* Without /zookeeper, as before 3.0.  `children`: how many /a ever had. */
-static void write_znodes(struct making *making, int32_t children)
+/* Omits /zookeeper, as releases before 3.0 did.  `children` is the number of children that /a ever had. */
+static void write_znodes(struct snapshot_builder *builder, int32_t children)
 {
-    write_znode(making, bytes_of(""), SNAPSHOT_ACL_OPEN, (struct stat_persisted){.cversion = 5});
-    write_znode(making, bytes_of("/a"), SNAPSHOT_ACL_OPEN,
+    write_znode(builder, bytes_of(""), SNAPSHOT_ACL_OPEN, (struct stat_persisted){.cversion = 5});
+    write_znode(builder, bytes_of("/a"), SNAPSHOT_ACL_OPEN,
                 (struct stat_persisted){.czxid = 1, .cversion = children, .version = INT32_MAX});
-    write_znode(making, bytes_of("/read"), 1, (struct stat_persisted){.czxid = 2});
-    write_znode(making, bytes_of("/lost"), 9, (struct stat_persisted){.czxid = 2});
-    write_znode(making, bytes_of("/owned"), SNAPSHOT_ACL_OPEN,
+    write_znode(builder, bytes_of("/read"), 1, (struct stat_persisted){.czxid = 2});
+    write_znode(builder, bytes_of("/lost"), 9, (struct stat_persisted){.czxid = 2});
+    write_znode(builder, bytes_of("/owned"), SNAPSHOT_ACL_OPEN,
                 (struct stat_persisted){.czxid = 3, .ephemeral_owner = OWNER});
-    write_znode(making, bytes_of("/orphan"), SNAPSHOT_ACL_OPEN,
+    write_znode(builder, bytes_of("/orphan"), SNAPSHOT_ACL_OPEN,
                 (struct stat_persisted){.czxid = 4, .ephemeral_owner = GONE});
-    write_znode(making, bytes_of("/orphan2"), SNAPSHOT_ACL_OPEN,
+    write_znode(builder, bytes_of("/orphan2"), SNAPSHOT_ACL_OPEN,
                 (struct stat_persisted){.czxid = 5, .ephemeral_owner = GONE + 1});
 }
 
@@ -87,22 +89,22 @@ static void make_snapshot(struct conformance_test *test, enum mistake mistake, i
 {
     const struct bytes paths[] = {bytes_of(""),  bytes_of("/a"),  bytes_of("/a/"), bytes_of("/b/c"),
                                   bytes_of("a"), bytes_of("a/b"), bytes_null(),    {(const uint8_t *)"/a\0b", 4}};
-    struct making making = {.writer = test_writer(test, 2048)};
-    write_head(test, &making, mistake);
+    struct snapshot_builder builder = {.writer = test_writer(test, 2048)};
+    write_head(test, &builder, mistake);
     if (mistake != MISTAKE_NO_ZNODES) {
-        write_znodes(&making, children);
+        write_znodes(&builder, children);
     }
     if (mistake == MISTAKE_PATH) {
-        write_znode(&making, TEST_PICK(test, paths), SNAPSHOT_ACL_OPEN, (struct stat_persisted){0});
+        write_znode(&builder, TEST_PICK(test, paths), SNAPSHOT_ACL_OPEN, (struct stat_persisted){0});
     }
-    snapshot_write_end(&making.snapshot, &making.writer);
+    snapshot_write_end(&builder.snapshot, &builder.writer);
     if (digest != NULL) {
-        snapshot_write_digest(&making.snapshot, &making.writer, digest);
+        snapshot_write_digest(&builder.snapshot, &builder.writer, digest);
     }
     if (mistake == MISTAKE_TRAILING) {
-        jute_write_bytes(&making.writer, bytes_of("/"));
+        jute_write_bytes(&builder.writer, bytes_of("/"));
     }
-    test_save(test, (struct file_name){FILE_SNAPSHOT, SNAPSHOT_ZXID}, jute_written(&making.writer, 0));
+    test_save(test, (struct file_name){FILE_SNAPSHOT, SNAPSHOT_ZXID}, jute_written(&builder.writer, 0));
 }
 
 static void expect_error(struct caller *caller, int64_t which, int32_t opcode, const char *path, int32_t error)
@@ -112,8 +114,9 @@ static void expect_error(struct caller *caller, int64_t which, int32_t opcode, c
                      test_text(caller->test, "%d", seen));
 }
 
-/* Numbers wrap as Java's do.  A znode whose ACL is missing is nobody's, and ephemerals without a session go. */
-static void look_at_made_tree(struct conformance_test *test, int32_t children)
+/* Numbers wrap as in Java.  Nobody may access a znode whose ACL is missing, and ephemerals without a session are
+ * removed. */
+static void check_crafted_tree(struct conformance_test *test, int32_t children)
 {
     struct caller *caller = caller_open(test);
     expect_error(caller, 30, OP_GET_DATA, "/owned", ZOK);
@@ -129,7 +132,8 @@ static void look_at_made_tree(struct conformance_test *test, int32_t children)
     test_expect_text(test, ASSERTION_RECOVERY, 37, test_text(test, "/a/s%010" PRId32, children), caller->body.path);
 }
 
-/* A digest is compared with the tree at its own zxid: at once, when the log gets there, or never if that is in the past. */
+/* A server compares a digest with the tree at the digest's zxid: at once, when the log reaches it, or never if it
+ * has passed. */
 static void try_digest(struct conformance_test *test)
 {
     const zxid_t zxids[] = {0, SNAPSHOT_ZXID - 1, SNAPSHOT_ZXID, SNAPSHOT_ZXID + 1};
@@ -157,10 +161,11 @@ void test_case_crafted_snapshot(struct conformance_test *test)
     }
     make_snapshot(test, MISTAKE_NONE, children, NULL);
     test_start(test);
-    look_at_made_tree(test, children);
+    check_crafted_tree(test, children);
 }
 
-/* ---- logs ----------------------------------------------------------------------------------------------------------- */
+/* ---- logs
+ * ----------------------------------------------------------------------------------------------------------- */
 
 static void make_log(struct conformance_test *test, const struct txn_body *bodies, size_t count)
 {
@@ -179,7 +184,7 @@ static struct txn_body body_on(int32_t type, const char *path)
     return (struct txn_body){.type = type, .path = bytes_of(path), .data = bytes_of(""), .acl = acl_list_open()};
 }
 
-/* Its only part has that type and what follows it; `more`: an octet too many. */
+/* Returns a multi with one part.  `has_more` adds a surplus byte. */
 static struct txn_body multi_of(struct conformance_test *test, struct txn_body part, bool has_more)
 {
     struct jute_writer writer = test_writer(test, 256);
@@ -191,7 +196,8 @@ static struct txn_body multi_of(struct conformance_test *test, struct txn_body p
     return (struct txn_body){.type = OP_MULTI, .txns = {1, jute_written(&writer, 0)}};
 }
 
-/* The oldest creates do not count their parent's children, nor the oldest closeSession list ephemerals.  What does not fit the tree is passed over. */
+/* The oldest form of create has no count of the parent's children, and the oldest closeSession lists no ephemerals.
+ * A server skips transactions that do not fit the tree. */
 static void try_old_forms(struct conformance_test *test)
 {
     struct txn_body old = body_on(OP_CREATE, "/a/old");
@@ -236,7 +242,8 @@ void test_case_crafted_log(struct conformance_test *test)
     test_expect(test, ASSERTION_DAMAGE, 50, EXIT_CORRUPT_LOG, test_try_start(test));
 }
 
-/* ---- epochs --------------------------------------------------------------------------------------------------------- */
+/* ---- epochs
+ * --------------------------------------------------------------------------------------------------------- */
 
 void test_case_epoch_files(struct conformance_test *test)
 {

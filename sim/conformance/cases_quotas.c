@@ -1,4 +1,4 @@
-/* The texts of quotas as people and other tools write them (StatsTrack, ZooKeeperServer.checkQuota). */
+/* Tests the text of quotas as people and other tools write it (StatsTrack, ZooKeeperServer.checkQuota). */
 #include "sim/conformance/cases.h"
 
 #define LIMITS "/zookeeper/quota/q/zookeeper_limits"
@@ -10,7 +10,7 @@ static void create(struct caller *caller, const char *path, const char *data)
     caller_do(caller, request_create_of(bytes_of(path), bytes_of(data), MODE_PERSISTENT));
 }
 
-/* Of /q, which has two octets. */
+/* Sets a quota on /q, which holds two bytes. */
 static struct caller *start_with_quota(struct conformance_test *test, const char *limits)
 {
     test_start(test);
@@ -70,8 +70,8 @@ static void expect_text(struct caller *caller, int64_t which, const char *path, 
     test_expect_text(caller->test, ASSERTION_QUOTA_TEXT, which, bytes_of(text), caller->body.data);
 }
 
-/* Znodes that are only named like statistics stay as they are. */
-static void try_namesakes(struct caller *caller)
+/* The server must not update znodes that merely have the name of a statistics znode. */
+static void try_similar_names(struct caller *caller)
 {
     static const char *const paths[] = {"/zookeeper_stats", "/zookeeper/quota/q/my_zookeeper_stats",
                                         "/zookeeper/quotas/zookeeper_stats", "/zookeeper/other/zookeeper_stats"};
@@ -83,7 +83,8 @@ static void try_namesakes(struct caller *caller)
     }
 }
 
-/* A client may write them, and the server goes on from there; after a start from a snapshot it counts anew. */
+/* A client may overwrite the statistics, and the server continues from those values.  It counts again when it loads
+ * a snapshot. */
 void test_case_statistics(struct conformance_test *test)
 {
     static const char *const rows[][2] = {
@@ -101,7 +102,7 @@ void test_case_statistics(struct conformance_test *test)
     caller_do(caller, request_set(bytes_of(STATISTICS), bytes_of(rows[row][0])));
     create(caller, "/q/a", "xyz");
     expect_text(caller, row, STATISTICS, rows[row][1]);
-    try_namesakes(caller);
+    try_similar_names(caller);
     test_start(test);
     caller_connect(caller);
     expect_text(caller, -2, STATISTICS, "count=2,bytes=5");

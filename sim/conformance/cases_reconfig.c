@@ -1,6 +1,8 @@
-/* Configurations as operators type them (QuorumPeer.QuorumServer, QuorumMaj, QuorumHierarchical, PrepRequestProcessor).
+/* Tests configurations as operators type them (QuorumPeer.QuorumServer, QuorumMaj, QuorumHierarchical,
+ * PrepRequestProcessor).
  *
- * The server is the only voter.  So a change that is in order lacks a quorum, unless weights make the server one by itself.
+ * The server is the only voter.  A valid change therefore lacks a quorum, unless weights make the server a quorum by
+ * itself.
  */
 #include <inttypes.h>
 
@@ -10,7 +12,7 @@
 #define TWO SELF ",server.2=b:1:2"
 #define IN_ORDER ZNEWCONFIGNOQUORUM
 #define BAD ZBADARGUMENTS
-#define UNEXPECTED ZMARSHALLINGERROR /* in Apache an exception that nobody catches */
+#define UNEXPECTED ZMARSHALLINGERROR /* an uncaught exception in Apache */
 
 struct row {
     const char *text;
@@ -64,7 +66,7 @@ static const struct row joining[] = {
     {"server.=b:1:2;3", UNEXPECTED},
 };
 
-/* While the second and the third server join. */
+/* Lists of leaving servers, sent while the second and the third server join. */
 static const struct row leaving[] = {
     {"1", IN_ORDER}, {" 9 ,, -1,", IN_ORDER}, {"", IN_ORDER}, {"1,x", UNEXPECTED}, {"1:", UNEXPECTED}};
 
@@ -113,9 +115,10 @@ static struct request_body reconfig(struct bytes joins, struct bytes leaves, str
     return (struct request_body){.opcode = OP_RECONFIG, .reconfig = {joins, leaves, all, -1}};
 }
 
-/* ---- what is refused ------------------------------------------------------------------------------------------------ */
+/* ---- what is refused
+ * ------------------------------------------------------------------------------------------------ */
 
-/* Two servers, and a line for each number from 3 to the last. */
+/* Returns two servers, and a line for each number from 3 to the last. */
 static struct bytes many_lines(struct conformance_test *test, const char *before, const char *behind, uint32_t last)
 {
     GString *text = g_string_new(*before == 'w' ? TWO ",group.1=1:2" : TWO);
@@ -125,7 +128,7 @@ static struct bytes many_lines(struct conformance_test *test, const char *before
     return test_keep_text(test, text);
 }
 
-/* Limits of ours, which Apache does not have: 128 servers, 64 in groups or with weights, and 8 KiB. */
+/* Our server has limits that Apache's lacks: 128 servers, 64 in groups or with weights, and 8 KiB. */
 static void try_limits(struct conformance_test *test, struct caller *caller)
 {
     uint32_t more = test_draw(test, 2);
@@ -157,9 +160,9 @@ void test_case_bad_reconfigs(struct conformance_test *test)
     try_limits(test, caller);
 }
 
-/* ---- what is taken -------------------------------------------------------------------------------------------------- */
+/* ---- what is accepted ---- */
 
-/* As it is asked for, as it is shown without its version, and as its file has it: sorted by characters. */
+/* Each row has a configuration as requested, as shown without its version, and as stored, sorted by characters. */
 static const char *const accepted[][3] = {
     {"weight.1=3,server.10=[::2]:1:2:OBSERVER;[::3]:4,group.0=2:1, server.2=b:0:65535;7," SELF,
      SELF "\nserver.2=b:0:65535:participant;0.0.0.0:7\nserver.10=[::2]:1:2:observer;[::3]:4\ngroup.0=1:2\nweight.1="
@@ -179,7 +182,7 @@ static void expect_shown(struct caller *caller, int64_t which, struct bytes text
                 caller->body.stat.mzxid == version && caller->body.stat.version == -1);
 }
 
-/* Nothing is proposed any more, so there is no file of that. */
+/* No proposal is pending any more, so its file must be gone. */
 static void expect_stored(struct conformance_test *test, const char *text, zxid_t version)
 {
     guint first;
@@ -188,8 +191,8 @@ static void expect_stored(struct conformance_test *test, const char *text, zxid_
     test_expect(test, ASSERTION_HOUSEKEEPING, 20, true, test_count_files(test, FILE_NEXT_CONFIG, &first) == 0);
 }
 
-/* Files that are no configuration, and a proposal that has been overtaken, are passed over. */
-static void restart_with_litter(struct conformance_test *test, zxid_t version)
+/* The server skips files that hold no configuration, and a proposal that has been superseded. */
+static void restart_with_stray_files(struct conformance_test *test, zxid_t version)
 {
     static const char *const litter[] = {"", "server.1=", TWO, SELF "\nserver.2=b:1:2\ngroup.1=1"};
     guint first;
@@ -223,6 +226,6 @@ void test_case_good_reconfig(struct conformance_test *test)
     expect_shown(caller, row, shown, version);
     expect_stored(test, accepted[row][2], version);
     int32_t error = caller_ask(caller, reconfig(bytes_of("server.3=c:1:2:observer;3"), bytes_null(), bytes_null()));
-    test_expect(test, ASSERTION_RECONFIG, 402, BAD, error); /* with groups, only all at once */
-    restart_with_litter(test, version);
+    test_expect(test, ASSERTION_RECONFIG, 402, BAD, error); /* groups rule out incremental changes */
+    restart_with_stray_files(test, version);
 }

@@ -1,4 +1,5 @@
-/* Requests that no client library sends (PrepRequestProcessor, FinalRequestProcessor, UnimplementedRequestProcessor, PathUtils). */
+/* Tests requests that no client library sends (PrepRequestProcessor, FinalRequestProcessor,
+ * UnimplementedRequestProcessor, PathUtils). */
 #include "sim/conformance/cases.h"
 
 #define MULTI_END_OCTETS 9
@@ -19,7 +20,7 @@ static struct request_body with_flags(int32_t opcode, const char *path, int32_t 
     return request;
 }
 
-static struct request_body mortal(int32_t opcode, int32_t flags)
+static struct request_body expiring(int32_t opcode, int32_t flags)
 {
     struct request_body request = with_flags(opcode, "/t", flags);
     request.ttl_ms = 1000;
@@ -31,7 +32,7 @@ static struct request_body alone_in(struct conformance_test *test, int32_t opcod
     return request_many(test, opcode, &part, 1);
 }
 
-/* All lists name one path, but for one list, which is as given. */
+/* Every list names one path, except list `odd_one`, which is `odd`. */
 static struct request_body set_watches(struct conformance_test *test, int32_t opcode, uint32_t odd_one,
                                        struct string_list odd)
 {
@@ -44,7 +45,8 @@ static struct request_body set_watches(struct conformance_test *test, int32_t op
                                  .set_watches = {0, lists[0], lists[1], lists[2], lists[3], lists[4]}};
 }
 
-/* ---- too short and too long ----------------------------------------------------------------------------------------- */
+/* ---- too short and too long
+ * ----------------------------------------------------------------------------------------- */
 
 static void cut_request(struct caller *caller, struct request_body request)
 {
@@ -75,14 +77,14 @@ void test_case_cut_requests(struct conformance_test *test)
     cut_request(caller, request_on(OP_CREATE, bytes_of("/b")));
     cut_request(caller, request_on(OP_DELETE, bytes_of("/b")));
     cut_request(caller, with_flags(OP_CREATE_CONTAINER, "/c", MODE_CONTAINER));
-    cut_request(caller, mortal(OP_CREATE_TTL, MODE_PERSISTENT_WITH_TTL));
+    cut_request(caller, expiring(OP_CREATE_TTL, MODE_PERSISTENT_WITH_TTL));
     cut_request(caller, alone_in(test, OP_MULTI, request_on(OP_CHECK, bytes_of("/a"))));
     cut_request(caller, alone_in(test, OP_MULTI_READ, request_on(OP_GET_DATA, bytes_of("/a"))));
     cut_request(caller, set_watches(test, OP_SET_WATCHES, test_draw(test, 3), request_strings(test, NULL, 0)));
     cut_request(caller, set_watches(test, OP_SET_WATCHES2, test_draw(test, 5), request_strings(test, NULL, 0)));
 }
 
-/* ---- whole, but senseless ------------------------------------------------------------------------------------------- */
+/* ---- well-formed but invalid ---- */
 
 struct oddity {
     struct request_body request;
@@ -120,7 +122,7 @@ static void try_writes(struct conformance_test *test, struct caller *caller)
         {create_for(test, bytes_of("auth"), bytes_null()), ZINVALIDACL},
         {alone_in(test, OP_MULTI, create_for(test, bytes_of("world"), bytes_null())), ZMARSHALLINGERROR},
         {request_on(OP_CREATE, bytes_of("/e/child")), ZNOCHILDRENFOREPHEMERALS},
-        {mortal(OP_CREATE_TTL, MODE_PERSISTENT_WITH_TTL), ZUNIMPLEMENTED},
+        {expiring(OP_CREATE_TTL, MODE_PERSISTENT_WITH_TTL), ZUNIMPLEMENTED},
         {alone_in(test, OP_MULTI, with_flags(OP_CREATE, "/b", -1)), is_old ? ZOK : ZMARSHALLINGERROR},
         {alone_in(test, OP_MULTI, with_flags(OP_CREATE2, "/b", MODE_PERSISTENT_WITH_TTL)), ZMARSHALLINGERROR},
         {alone_in(test, OP_MULTI, request_on(OP_GET_DATA, bytes_of("/a"))), ZMARSHALLINGERROR},
@@ -153,7 +155,7 @@ static void try_watches(struct conformance_test *test, struct caller *caller)
     try_all(caller, 100, rows, ARRAY_LENGTH(rows));
 }
 
-/* The error of a multiRead comes with what was read before it, and the end of the list. */
+/* A failed multiRead returns the results before the error, and the end marker of the list. */
 static void try_reads(struct conformance_test *test, struct caller *caller)
 {
     const struct request_body parts[] = {request_on(OP_GET_CHILDREN, bytes_of("/a")),
@@ -184,9 +186,10 @@ void test_case_odd_requests(struct conformance_test *test)
     try_reads(test, caller);
 }
 
-/* ---- paths ---------------------------------------------------------------------------------------------------------- */
+/* ---- paths
+ * ---------------------------------------------------------------------------------------------------------- */
 
-/* Java's characters, that is, UTF-16: what lies beyond U+FFFF consists of surrogates. */
+/* Java checks UTF-16 units, so a character beyond U+FFFF counts as two surrogates. */
 static bool may_be_in_path(gunichar character)
 {
     return (character >= 0x20 && character < 0x7f) || (character >= 0xa0 && character < 0xd800) ||
@@ -238,11 +241,11 @@ void test_case_odd_paths(struct conformance_test *test)
     try_all(caller, 500, rows, ARRAY_LENGTH(rows));
 }
 
-/* ---- short requests for very much ----------------------------------------------------------------------------------- */
+/* ---- small requests with large results ---- */
 
 #define MEBIBYTE (1024 * 1024)
 
-/* Limits of ours: a multiRead gives at most 8 MiB, and nothing if it would be more. */
+/* Our server limits a multiRead to 8 MiB, and returns nothing if the result would be larger. */
 static void read_much(struct conformance_test *test, struct caller *caller)
 {
     struct request_body parts[16];
@@ -258,7 +261,7 @@ static void read_much(struct conformance_test *test, struct caller *caller)
                 caller->rest.length == (more == 0 ? 8 * MEBIBYTE : 0) + MULTI_END_OCTETS);
 }
 
-/* `auth` stands for a long name in each part: a multi fails as a whole if learners could not read its transaction. */
+/* `auth` expands to a long name in each part.  The whole multi fails if learners could not read its transaction. */
 static void write_much(struct conformance_test *test, struct caller *caller)
 {
     struct request_body parts[8];
@@ -277,12 +280,13 @@ static void write_much(struct conformance_test *test, struct caller *caller)
 
 void test_case_large_requests(struct conformance_test *test)
 {
-    bool reads = test_draw(test, 16) == 0; /* which takes long */
+    bool reads = test_draw(test, 16) == 0; /* rarely, because it is slow */
     test->config.packet_octets_max = reads ? JUTE_MAX_BUFFER : 4096;
     (reads ? read_much : write_much)(test, start_with_znodes(test));
 }
 
-/* ---- what ends the connection --------------------------------------------------------------------------------------- */
+/* ---- what ends the connection
+ * --------------------------------------------------------------------------------------- */
 
 static void expect_hung_up(struct caller *caller, int64_t which)
 {

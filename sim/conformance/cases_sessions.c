@@ -1,17 +1,18 @@
-/* Handshakes, and how long sessions and connections last (ZooKeeperServer.processConnectRequest, ExpiryQueue, NIOServerCnxnFactory). */
+/* Tests handshakes and the lifetime of sessions and connections (ZooKeeperServer.processConnectRequest, ExpiryQueue,
+ * NIOServerCnxnFactory). */
 #include "sim/conformance/cases.h"
 
-#define HANDSHAKE_OCTETS 44 /* without the last one, which may be missing */
+#define HANDSHAKE_OCTETS 44 /* without the optional last byte */
 #define SESSIONLESS_NS (10 * NS_PER_SECOND)
 
-/* They divide the ten seconds by which idle connections are looked at. */
+/* Each tick divides ten seconds, the interval at which idle connections are checked. */
 static void draw_tick(struct conformance_test *test)
 {
     static const uint32_t ticks_ms[] = {100, 250, 1000, 2000, 2500};
     test->config.tick_ms = TEST_PICK(test, ticks_ms);
 }
 
-/* From now to the first multiple of the tick behind the timeout. */
+/* Returns the time until the first multiple of the tick after the timeout. */
 static duration_ns time_to_expiry(const struct conformance_test *test, duration_ns timeout, duration_ns tick)
 {
     return timeout + tick - (test->now + timeout) % tick;
@@ -40,9 +41,11 @@ void test_case_timeouts(struct conformance_test *test)
     }
 }
 
-/* ---- passwords ------------------------------------------------------------------------------------------------------ */
+/* ---- passwords
+ * ------------------------------------------------------------------------------------------------------ */
 
-/* Apache's are what java.util.Random gives for the id and a constant, so a session outlives a change between its servers and ours. */
+/* Apache derives a password from the session id and a constant with java.util.Random.  Ours must match, so that a
+ * session can move between its servers and ours. */
 static struct bytes password_of(struct conformance_test *test, session_id_t session)
 {
     uint8_t *octets = test_alloc(test, 16);
@@ -64,7 +67,7 @@ static struct bytes wrong_password(struct conformance_test *test, session_id_t s
     return (struct bytes){writer.start, length};
 }
 
-/* Somebody names the session with a wrong password, then its owner comes back twice. */
+/* Another client tries the session with a wrong password; then its owner reconnects twice. */
 static void try_passwords(struct conformance_test *test, struct caller *owner)
 {
     struct caller *stranger = caller_new(test);
@@ -94,9 +97,11 @@ void test_case_passwords(struct conformance_test *test)
     try_passwords(test, owner);
 }
 
-/* ---- silence -------------------------------------------------------------------------------------------------------- */
+/* ---- silence
+ * -------------------------------------------------------------------------------------------------------- */
 
-/* The caller was heard just now.  He comes back at the last moment, or is too late; true in the first case. */
+/* The server has just heard from the caller, which now returns at the last moment or too late.  Returns true if it
+ * was in time. */
 static bool fall_silent(struct conformance_test *test, struct caller *caller, int32_t refusal)
 {
     duration_ns timeout = (duration_ns)caller->welcome.timeout_ms * NS_PER_MS;
@@ -107,7 +112,7 @@ static bool fall_silent(struct conformance_test *test, struct caller *caller, in
     return is_in_time;
 }
 
-static void be_heard_again(struct conformance_test *test, struct caller *caller)
+static void resume_activity(struct conformance_test *test, struct caller *caller)
 {
     while (test_coin_flip(test)) {
         test_wait(test, test_draw(test, (size_t)caller->welcome.timeout_ms + 1) * NS_PER_MS);
@@ -125,7 +130,7 @@ void test_case_expiry(struct conformance_test *test)
     test_start(test);
     struct caller *caller = caller_open(test);
     caller_do(caller, request_create_of(bytes_of("/e"), bytes_of(""), MODE_EPHEMERAL));
-    be_heard_again(test, caller);
+    resume_activity(test, caller);
     bool lives = fall_silent(test, caller, ZSESSIONEXPIRED);
     test_expect(test, ASSERTION_EXPIRY, 3, lives,
                 caller_ask(caller_open(test), request_on(OP_EXISTS, bytes_of("/e"))) == ZOK);
@@ -138,7 +143,7 @@ void test_case_expiry(struct conformance_test *test)
     test_expect(test, ASSERTION_SILENCE, 1, false, test_is_open(test, idle));
 }
 
-/* ---- who is turned away --------------------------------------------------------------------------------------------- */
+/* ---- refused connections ---- */
 
 void test_case_connection_limit(struct conformance_test *test)
 {
@@ -186,7 +191,7 @@ void test_case_bad_handshakes(struct conformance_test *test)
     test_expect(test, ASSERTION_BAD_HANDSHAKE, 2 + length, ZCONNECTIONLOSS, is_refused ? ZCONNECTIONLOSS : ZOK);
 }
 
-/* ---- sessions that one server alone knows --------------------------------------------------------------------------- */
+/* ---- local sessions ---- */
 
 static struct caller *new_reader(struct conformance_test *test, session_id_t session)
 {
@@ -213,7 +218,7 @@ static void ask_without_quorum(struct conformance_test *test, struct caller *rea
                 test_parse_number(test_four_letter_word(test, bytes_of("mntr")), "zk_uptime\t"));
 }
 
-/* A session that is closed is gone at once, with its connection. */
+/* A closed session disappears at once, together with its connection. */
 static void close_session(struct conformance_test *test, struct caller *caller, enum assertion assertion)
 {
     caller_do(caller, request_on(OP_CLOSE_SESSION, bytes_null()));
@@ -234,13 +239,13 @@ void test_case_read_only(struct conformance_test *test)
     test_expect(test, ASSERTION_READ_ONLY, 1, ZOK, caller_connect(reader));
     ask_without_quorum(test, reader);
     try_passwords(test, reader);
-    be_heard_again(test, reader);
+    resume_activity(test, reader);
     if (fall_silent(test, reader, ZSESSIONEXPIRED)) {
         close_session(test, reader, ASSERTION_READ_ONLY);
     }
 }
 
-/* By itself, or somewhere in a multi, whose error is that of this part. */
+/* Creates it alone or inside a multi; for a multi, returns the error of this part. */
 static int32_t create_ephemeral(struct conformance_test *test, struct caller *caller)
 {
     struct request_body parts[] = {request_on(OP_CHECK, bytes_of("/")), request_on(OP_CHECK, bytes_of("/")),
@@ -278,7 +283,7 @@ void test_case_local_sessions(struct conformance_test *test)
     const char *mntr = test_four_letter_word(test, bytes_of("mntr"));
     test_expect(test, ASSERTION_SERVER_STATS, -2, is_global, test_parse_number(mntr, "zk_global_sessions\t"));
     test_expect(test, ASSERTION_SERVER_STATS, -3, !is_global, test_parse_number(mntr, "zk_local_sessions\t"));
-    be_heard_again(test, caller);
+    resume_activity(test, caller);
     if (fall_silent(test, caller, ZSESSIONEXPIRED)) {
         close_session(test, caller, ASSERTION_LOCAL_SESSION);
     }

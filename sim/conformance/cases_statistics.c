@@ -1,4 +1,4 @@
-/* What a server counts for cons and mntr, against what the only client counts himself (ServerCnxn, ServerStats). */
+/* Compares the counters of cons and mntr with those that the only client keeps itself (ServerCnxn, ServerStats). */
 #include <inttypes.h>
 #include <string.h>
 
@@ -20,7 +20,7 @@ struct figures {
     struct tally of_connection, of_server;
     int64_t started_ms, established_ms, answered_ms;
     const char *operation; /* the last one, as cons names it */
-    int64_t xid, zxid;     /* INT64_MIN: not told */
+    int64_t xid, zxid;     /* INT64_MIN: not reported */
 };
 
 struct figure {
@@ -43,7 +43,7 @@ static void add_sample(struct samples *samples, int64_t value)
     samples->count++;
 }
 
-/* The clock that cons shows for an answer is the monotonic one. */
+/* cons shows the time of an answer on the monotonic clock. */
 static void count_answer(struct figures *self, instant_ns asked)
 {
     self->answered_ms = (int64_t)(self->test->now / NS_PER_MS);
@@ -80,7 +80,7 @@ static void ask(struct figures *self)
     self->zxid = self->caller->zxid;
 }
 
-/* A word is a packet, too, and so is its answer. */
+/* A four-letter word counts as a packet, and so does its answer. */
 static const char *say(struct figures *self, const char *word)
 {
     self->of_server.received++;
@@ -122,7 +122,7 @@ static void compare_connection(struct figures *self)
     test_expect(self->test, ASSERTION_CONNECTION_STATS, -3, true, strstr(cons, name) != NULL);
 }
 
-/* Of proposals only the differences are known: an error has 21 octets less than a setData without data. */
+/* Only the differences between proposal sizes are known: an error is 21 bytes shorter than a setData without data. */
 static void compare_proposals(struct figures *self, const char *mntr)
 {
     const struct samples *written = &self->of_server.written_octets;
@@ -188,7 +188,7 @@ static void begin(struct figures *self)
     self->operation = "SESS";
     self->zxid = test->config.standalone ? 1 : zxid_make(1, 1);
     count_answer(self, test->now);
-    add_sample(&self->of_server.written_octets, 12); /* a timeout in the place of an error, and a digest */
+    add_sample(&self->of_server.written_octets, 12); /* a timeout instead of an error, and a digest */
 }
 
 void test_case_counters(struct conformance_test *test)
@@ -205,7 +205,7 @@ void test_case_counters(struct conformance_test *test)
     }
 }
 
-/* ---- words with more to them ---------------------------------------------------------------------------------------- */
+/* ---- four-letter words with special handling ---- */
 
 void test_case_masks(struct conformance_test *test)
 {
@@ -227,7 +227,7 @@ void test_case_masks(struct conformance_test *test)
                      bytes_of(test_four_letter_word(test, bytes_of("stmk"))));
     test_expect_text(test, ASSERTION_WORD, 4, bytes_of("imok"),
                      bytes_of(test_four_letter_word(test, bytes_of("ruok"))));
-    test->config.words[0] = '\0'; /* then a word is the length of a frame, and too much */
+    test->config.words[0] = '\0'; /* a word is then read as a frame length, which is too large */
     test_start(test);
     test_expect_text(test, ASSERTION_WORD, 5, bytes_of(""), bytes_of(test_four_letter_word(test, bytes_of("srvr"))));
 }

@@ -1,4 +1,5 @@
-/* The election port, as servers of older releases use it (QuorumCnxManager.InitialMessage, FastLeaderElection.WorkerReceiver). */
+/* Tests the election port as older releases use it (QuorumCnxManager.InitialMessage,
+ * FastLeaderElection.WorkerReceiver). */
 #include "protocol/wire/notification.h"
 #include "sim/conformance/cases.h"
 
@@ -31,15 +32,15 @@ static void greet_badly(struct conformance_test *test)
     }
 }
 
-/* The last one that it has sent; as it was where there is none. */
-static void hear_votes(struct conformance_test *test, conn_id conn, struct notification *vote)
+/* Stores the server's latest vote in `vote`, which stays unchanged if there is none. */
+static void read_votes(struct conformance_test *test, conn_id conn, struct notification *vote)
 {
     for (struct bytes frame; !bytes_is_null(frame = test_take_frame(test, conn));) {
         test_expect(test, ASSERTION_VOTE, 0, true, notification_read(frame, vote) && vote->form == NOTIFICATION_FULL);
     }
 }
 
-/* The oldest form has no epoch of its own, and the next no configuration. */
+/* The oldest format lacks the peer's epoch, and the next one lacks the configuration. */
 static struct bytes write_vote(struct conformance_test *test, const struct notification *vote)
 {
     static const int32_t lengths[] = {
@@ -50,7 +51,7 @@ static struct bytes write_vote(struct conformance_test *test, const struct notif
     return jute_written(&writer, 0);
 }
 
-/* A better vote makes the server change its own; one that cannot be read does not. */
+/* A better vote makes the server change its own; a malformed one does not. */
 void test_case_votes(struct conformance_test *test)
 {
     static const int64_t protocols[] = {0, PREFACE_PROTOCOL, PREFACE_PROTOCOL_MULTI};
@@ -68,10 +69,10 @@ void test_case_votes(struct conformance_test *test)
     vote.config = bytes_of("");
     struct bytes whole = write_vote(test, &vote);
     test_send_frame(test, conn, (struct bytes){whole.data, whole.length - 1});
-    hear_votes(test, conn, &heard);
+    read_votes(test, conn, &heard);
     test_expect(test, ASSERTION_VOTE, 2, 1, heard.leader);
     test_send_frame(test, conn, whole);
-    hear_votes(test, conn, &heard);
+    read_votes(test, conn, &heard);
     test_expect(test, ASSERTION_VOTE, 3, PEER, heard.leader);
     test_expect(test, ASSERTION_VOTE, 4, vote.zxid, heard.zxid);
     test_expect(test, ASSERTION_VOTE, 5, vote.form == NOTIFICATION_OLD ? 4 : 6, heard.peer_epoch);

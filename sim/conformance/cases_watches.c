@@ -1,4 +1,5 @@
-/* Watches of every kind on a chain of znodes, against tables that the visitor keeps himself (WatchManager, DataTree.setWatches). */
+/* Tests every kind of watch on a chain of znodes against a model of the watch tables (WatchManager,
+ * DataTree.setWatches). */
 #include <inttypes.h>
 #include <string.h>
 
@@ -16,7 +17,7 @@ enum mode { ONCE = 1, STAYS = 2, DEEP = 4, ANY = 7 };
 struct watcher {
     struct caller *caller;
     unsigned modes[TABLES][LEVELS];
-    GString *due; /* events, as caller_take_events() has them */
+    GString *due; /* expected events, in the format of caller_take_events() */
 };
 
 struct chain {
@@ -28,14 +29,14 @@ struct chain {
     struct watcher watchers[WATCHERS];
 };
 
-/* ---- the visitor's tables ------------------------------------------------------------------------------------------- */
+/* ---- the model ---- */
 
 static void add(const struct chain *chain, struct watcher *watcher, enum table table, uint32_t level, unsigned mode)
 {
     watcher->modes[table][level] = mode | (chain->is_old ? 0 : watcher->modes[table][level]);
 }
 
-static void add_standing(const struct chain *chain, struct watcher *watcher, uint32_t level, unsigned mode)
+static void add_persistent(const struct chain *chain, struct watcher *watcher, uint32_t level, unsigned mode)
 {
     add(chain, watcher, OF_DATA, level, mode);
     if (mode == STAYS || chain->is_old) {
@@ -43,12 +44,12 @@ static void add_standing(const struct chain *chain, struct watcher *watcher, uin
     }
 }
 
-static void owe(struct watcher *watcher, int32_t type, uint32_t level, zxid_t zxid)
+static void expect_event(struct watcher *watcher, int32_t type, uint32_t level, zxid_t zxid)
 {
     g_string_append_printf(watcher->due, "%d %s %" PRId64 "\n", type, paths[level], zxid);
 }
 
-/* Recursive watches hear of what happens below, but never of children. */
+/* Recursive watches fire for changes below their path, but never with a child event. */
 static bool fire(struct watcher *watcher, enum table table, uint32_t level, int32_t type)
 {
     bool is_of_children = type == EVENT_NODE_CHILDREN_CHANGED;
@@ -66,14 +67,14 @@ static void tell(const struct chain *chain, struct watcher *watcher, uint32_t le
     bool of_data = fire(watcher, OF_DATA, level, type);
     bool of_children = type == EVENT_NODE_DELETED && fire(watcher, OF_CHILDREN, level, type);
     if (of_data || of_children) {
-        owe(watcher, type, level, zxid);
+        expect_event(watcher, type, level, zxid);
     }
     if (type != EVENT_NODE_DATA_CHANGED && fire(watcher, OF_CHILDREN, level - 1, EVENT_NODE_CHILDREN_CHANGED)) {
-        owe(watcher, EVENT_NODE_CHILDREN_CHANGED, level - 1, zxid);
+        expect_event(watcher, EVENT_NODE_CHILDREN_CHANGED, level - 1, zxid);
     }
 }
 
-/* ---- turns ---------------------------------------------------------------------------------------------------------- */
+/* ---- actions ---- */
 
 static void change(struct chain *chain)
 {
@@ -98,7 +99,7 @@ static void change(struct chain *chain)
     }
 }
 
-/* Only exists leaves a watch on what is not there, and a multiRead none at all. */
+/* Only exists sets a watch on a missing znode, and a multiRead sets none at all. */
 static void watch(const struct chain *chain, struct watcher *watcher, uint32_t level)
 {
     static const int32_t opcodes[] = {OP_EXISTS,        OP_GET_DATA,  OP_GET_CHILDREN,
@@ -110,7 +111,7 @@ static void watch(const struct chain *chain, struct watcher *watcher, uint32_t l
     if (request.opcode == OP_GET_CHILDREN && test_coin_flip(chain->test)) {
         request = request_many(chain->test, OP_MULTI_READ, &request, 1);
     } else if (request.opcode == OP_ADD_WATCH) {
-        add_standing(chain, watcher, level, request.flags == ADD_WATCH_PERSISTENT ? STAYS : DEEP);
+        add_persistent(chain, watcher, level, request.flags == ADD_WATCH_PERSISTENT ? STAYS : DEEP);
     } else if (level <= chain->depth || request.opcode == OP_EXISTS) {
         add(chain, watcher, is_of_children ? OF_CHILDREN : OF_DATA, level, ONCE);
     }
@@ -141,9 +142,9 @@ static void set_again(const struct chain *chain, struct watcher *watcher, enum t
                       zxid_t since)
 {
     if (level > chain->depth) {
-        owe(watcher, EVENT_NODE_DELETED, level, -1);
+        expect_event(watcher, EVENT_NODE_DELETED, level, -1);
     } else if (chain->changed[table][level] > since) {
-        owe(watcher, table == OF_DATA ? EVENT_NODE_DATA_CHANGED : EVENT_NODE_CHILDREN_CHANGED, level, -1);
+        expect_event(watcher, table == OF_DATA ? EVENT_NODE_DATA_CHANGED : EVENT_NODE_CHILDREN_CHANGED, level, -1);
     } else {
         add(chain, watcher, table, level, ONCE);
     }
@@ -166,14 +167,14 @@ static void come_back(const struct chain *chain, struct watcher *watcher)
     memset(watcher->modes, 0, sizeof watcher->modes);
     set_again(chain, watcher, OF_DATA, levels[0], since);
     if (levels[1] <= chain->depth) {
-        owe(watcher, EVENT_NODE_CREATED, levels[1], -1);
+        expect_event(watcher, EVENT_NODE_CREATED, levels[1], -1);
     } else {
         add(chain, watcher, OF_DATA, levels[1], ONCE);
     }
     set_again(chain, watcher, OF_CHILDREN, levels[2], since);
     if (opcode == OP_SET_WATCHES2) {
-        add_standing(chain, watcher, levels[3], STAYS);
-        add_standing(chain, watcher, levels[4], DEEP);
+        add_persistent(chain, watcher, levels[3], STAYS);
+        add_persistent(chain, watcher, levels[4], DEEP);
     }
     caller_connect(watcher->caller);
     caller_do(watcher->caller,
@@ -181,7 +182,7 @@ static void come_back(const struct chain *chain, struct watcher *watcher)
                                     .set_watches = {since, lists[0], lists[1], lists[2], lists[3], lists[4]}});
 }
 
-/* ---- what the server says of them ----------------------------------------------------------------------------------- */
+/* ---- the server's reports ---- */
 
 static int64_t count_lines(const char *text)
 {
@@ -192,7 +193,7 @@ static int64_t count_lines(const char *text)
     return count;
 }
 
-/* The three words speak of the table of data alone, and the lists end with an empty line. */
+/* The three four-letter words report data watches only, and their lists end with an empty line. */
 static void compare_counts(const struct chain *chain)
 {
     struct conformance_test *test = chain->test;

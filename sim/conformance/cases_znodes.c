@@ -1,4 +1,4 @@
-/* Znodes that go by themselves (ContainerManager), and lists of znodes. */
+/* Tests znodes that the server removes by itself (ContainerManager), and listings of znodes. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -8,63 +8,69 @@
 #define CHECKS 16
 #define LISTED_MAX 70
 
-/* ---- containers and times to live ----------------------------------------------------------------------------------- */
+/* ---- containers and times to live
+ * ----------------------------------------------------------------------------------- */
 
-struct mortal {
+struct expiring {
     bool exists, has_child, had_child;
     int64_t ttl_ms; /* 0: a container */
     int64_t written_ms;
 };
 
-/* A time to live ends at a check, or just before or behind it. */
-static void make_mortal(struct conformance_test *test, struct caller *caller, struct bytes path, struct mortal *mortal)
+/* The TTL ends exactly at a check, just before it or just after it. */
+static void make_expiring(struct conformance_test *test, struct caller *caller, struct bytes path,
+                          struct expiring *expiring)
 {
     bool is_container = test_coin_flip(test);
     struct request_body request =
         request_create_of(path, bytes_of(""), is_container ? MODE_CONTAINER : MODE_PERSISTENT_WITH_TTL);
     request.ttl_ms =
         is_container ? 0 : (1 + test_draw(test, 3)) * test->config.container_check_ms - 1 + test_draw(test, 3);
-    *mortal = (struct mortal){.exists = true, .ttl_ms = request.ttl_ms, .written_ms = test_wall_ms(test)};
+    *expiring = (struct expiring){.exists = true, .ttl_ms = request.ttl_ms, .written_ms = test_wall_ms(test)};
     caller_do(caller, test_coin_flip(test) ? request : request_many(test, OP_MULTI, &request, 1));
 }
 
-static void use_mortal(struct conformance_test *test, struct caller *caller, uint32_t number, struct mortal *mortal)
+static void use_expiring(struct conformance_test *test, struct caller *caller, uint32_t number,
+                         struct expiring *expiring)
 {
     struct bytes path = test_text(test, "/%u", number);
-    if (!mortal->exists) {
-        make_mortal(test, caller, path, mortal);
+    if (!expiring->exists) {
+        make_expiring(test, caller, path, expiring);
     } else if (test_draw(test, 4) == 0) {
         caller_do(caller, request_set(path, bytes_of("x")));
-        mortal->written_ms = test_wall_ms(test);
+        expiring->written_ms = test_wall_ms(test);
     } else {
-        caller_do(caller, request_on(mortal->has_child ? OP_DELETE : OP_CREATE, test_text(test, "/%u/child", number)));
-        mortal->has_child = !mortal->has_child;
-        mortal->had_child = true;
+        caller_do(caller,
+                  request_on(expiring->has_child ? OP_DELETE : OP_CREATE, test_text(test, "/%u/child", number)));
+        expiring->has_child = !expiring->has_child;
+        expiring->had_child = true;
     }
 }
 
-static bool is_due(const struct conformance_test *test, const struct mortal *mortal)
+static bool is_due(const struct conformance_test *test, const struct expiring *expiring)
 {
-    int64_t age_ms = test_wall_ms(test) - mortal->written_ms, unused_ms = test->config.container_never_used_ms;
-    bool is_over =
-        mortal->ttl_ms != 0 ? age_ms > mortal->ttl_ms : mortal->had_child || (unused_ms != 0 && age_ms > unused_ms);
-    return mortal->exists && !mortal->has_child && is_over;
+    int64_t age_ms = test_wall_ms(test) - expiring->written_ms, unused_ms = test->config.container_never_used_ms;
+    bool is_over = expiring->ttl_ms != 0 ? age_ms > expiring->ttl_ms
+                                         : expiring->had_child || (unused_ms != 0 && age_ms > unused_ms);
+    return expiring->exists && !expiring->has_child && is_over;
 }
 
-static void compare_mortals(struct conformance_test *test, struct caller *caller, const struct mortal mortals[MORTALS])
+static void compare_expiring(struct conformance_test *test, struct caller *caller,
+                             const struct expiring znodes[MORTALS])
 {
     for (uint32_t i = 0; i < MORTALS; i++) {
         int32_t error = caller_ask(caller, request_on(OP_EXISTS, test_text(test, "/%u", i)));
-        test_expect(test, ASSERTION_SWEEP, mortals[i].ttl_ms, mortals[i].exists ? ZOK : ZNONODE, error);
+        test_expect(test, ASSERTION_SWEEP, znodes[i].ttl_ms, znodes[i].exists ? ZOK : ZNONODE, error);
         test_expect(test, ASSERTION_REPLY_FORMAT, OP_EXISTS, true, caller->body.stat.ephemeral_owner == 0);
     }
 }
 
-/* Checks are counted from the server's start.  Where not all may go at once, they go by their paths. */
+/* Checks are timed from the server's start.  If a check may not remove all due znodes, it takes them in the order of
+ * their paths. */
 void test_case_containers_and_ttl(struct conformance_test *test)
 {
     struct server_config *config = &test->config;
-    struct mortal mortals[MORTALS] = {0};
+    struct expiring znodes[MORTALS] = {0};
     uint32_t most = 1 + test_draw(test, MORTALS);
     config->extended_types = true;
     config->snap_count = 10;
@@ -76,31 +82,32 @@ void test_case_containers_and_ttl(struct conformance_test *test)
     for (int check = 0; check < CHECKS; check++) {
         while (test_draw(test, 3) != 0) {
             uint32_t number = test_draw(test, MORTALS);
-            use_mortal(test, caller, number, &mortals[number]);
+            use_expiring(test, caller, number, &znodes[number]);
         }
         if (test_draw(test, 8) == 0) {
             test_start(test);
             caller_connect(caller);
         }
         test_wait(test, config->container_check_ms * NS_PER_MS - 1);
-        compare_mortals(test, caller, mortals);
+        compare_expiring(test, caller, znodes);
         test_wait(test, 1);
         for (uint32_t i = 0, gone = 0; i < MORTALS && gone < most; i++) {
-            gone += is_due(test, &mortals[i]);
-            mortals[i].exists = mortals[i].exists && !is_due(test, &mortals[i]);
+            gone += is_due(test, &znodes[i]);
+            znodes[i].exists = znodes[i].exists && !is_due(test, &znodes[i]);
         }
-        compare_mortals(test, caller, mortals);
+        compare_expiring(test, caller, znodes);
     }
 }
 
-/* ---- lists ---------------------------------------------------------------------------------------------------------- */
+/* ---- lists
+ * ---------------------------------------------------------------------------------------------------------- */
 
 static int compare_paths(const void *a, const void *b)
 {
     return strcmp((const char *)((const struct bytes *)a)->data, (const char *)((const struct bytes *)b)->data);
 }
 
-/* Those that begin with the prefix, without their first `skipped` octets. */
+/* Lists the paths that begin with the prefix, without their first `skipped` bytes. */
 static struct bytes list_of(struct conformance_test *test, const struct bytes *paths, size_t count, const char *prefix,
                             size_t skipped)
 {
@@ -113,7 +120,8 @@ static struct bytes list_of(struct conformance_test *test, const struct bytes *p
     return test_keep_text(test, text);
 }
 
-/* Ephemerals below /a, in no order, some at a time.  Afterwards `paths` is in the order of their making, and of the paths within a multi. */
+/* Creates ephemerals below /a in random order, several at a time.  Afterwards `paths` is in the order of creation,
+ * and sorted within each multi. */
 static void make_ephemerals(struct conformance_test *test, struct caller *caller, struct bytes *paths, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
@@ -132,7 +140,7 @@ static void make_ephemerals(struct conformance_test *test, struct caller *caller
     }
 }
 
-/* A prefix of blanks, or "/" among them, means all. */
+/* A prefix of blanks, with or without a "/" among them, matches all ephemerals. */
 static void compare_ephemerals(struct conformance_test *test, struct caller *caller, const struct bytes *paths,
                                size_t count)
 {
@@ -172,7 +180,7 @@ void test_case_listings(struct conformance_test *test)
     caller_do(other, request_on(OP_GET_CHILDREN, bytes_of("/a")));
     test_expect_text(test, ASSERTION_LISTING, -1, list_of(test, paths, count, "", strlen("/a/")), caller_list(other));
     expect_descendants(other, "/a", count);
-    expect_descendants(other, "/", count + 5); /* and /a, /other, and /zookeeper with its two */
+    expect_descendants(other, "/", count + 5); /* plus /a, /other, and /zookeeper with its two children */
     expect_descendants(other, "", count + 6);
     struct request_body deep = request_on(OP_ADD_WATCH, bytes_of("/a"));
     deep.flags = ADD_WATCH_PERSISTENT_RECURSIVE;

@@ -1,7 +1,7 @@
-/* The disk of a visited server: it loses nothing, unless the visitor does something to it. */
+/* The disk of the server under test.  It loses nothing unless a test case damages it. */
 #include "sim/conformance/conformance_test.h"
 
-/* Where it is, or would be. */
+/* Returns the index that the file has, or would have. */
 static guint place_of(const struct conformance_test *test, struct file_name name, bool *is_there)
 {
     guint at = 0;
@@ -99,7 +99,7 @@ void test_disk_perform(struct conformance_test *test, const struct output *outpu
         break;
     case OUTPUT_FSYNC:
         break;
-    default: /* a server that nobody leads reads its disk only at the start */
+    default: /* a server without a leader reads its disk only at the start */
         return;
     }
     set_synced(test, output->disk.file, true);

@@ -1,4 +1,4 @@
-/* What a visitor notes, draws and keeps. */
+/* Assertions, random choices and memory for the test cases. */
 #include <string.h>
 
 #include "protocol/base/hash.h"

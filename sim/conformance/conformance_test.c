@@ -10,17 +10,18 @@
 #define SERVER_OCTETS (UINT64_C(1) << 28)
 #define WALL_AHEAD_NS (INT64_C(1700000000) * (int64_t)NS_PER_SECOND)
 #define ELECTION_NS NS_PER_SECOND
-#define BOOKS_ONE_IN 16U   /* steps, after which its books are checked */
-#define STEPS_MAX 1000000U /* without a visitor's doing: more is a livelock */
+#define AUDIT_ONE_IN 16U   /* the server's bookkeeping is checked after one step in 16 */
+#define STEPS_MAX 1000000U /* without input from the test; more is a livelock */
 
 static struct wire_end *end_of(const struct conformance_test *test, conn_id conn)
 {
     return &g_array_index(test->ends, struct wire_end, conn);
 }
 
-/* ---- steps ---------------------------------------------------------------------------------------------------------- */
+/* ---- steps
+ * ---------------------------------------------------------------------------------------------------------- */
 
-/* Whomever it dials is never reached. */
+/* The server's outgoing connections never succeed. */
 static void take_output(struct conformance_test *test, const struct output *output)
 {
     if (output->type == OUTPUT_SEND && (output->send.conn & CONN_DIALED) == 0) {
@@ -53,12 +54,12 @@ static void step(struct conformance_test *test, struct input input)
     if (test->node != NULL) {
         node_check(test->node);
     }
-    if (test->node != NULL && test_draw(test, BOOKS_ONE_IN) == 0) {
+    if (test->node != NULL && test_draw(test, AUDIT_ONE_IN) == 0) {
         server_check_books(test->node);
     }
 }
 
-/* False: there was nothing to do. */
+/* Returns false if there was nothing to do. */
 static bool work(struct conformance_test *test)
 {
     uint32_t tasks = test->node == NULL ? 0 : node_tasks(test->node);
@@ -114,7 +115,8 @@ int64_t test_observed(const struct conformance_test *test, enum observation_type
     return count;
 }
 
-/* ---- the server ----------------------------------------------------------------------------------------------------- */
+/* ---- the server
+ * ----------------------------------------------------------------------------------------------------- */
 
 struct conformance_test *test_new(struct random *random, struct outputs *outputs, struct assertion_result *results)
 {
@@ -164,7 +166,7 @@ static void stop(struct conformance_test *test)
         end_of(test, conn)->is_open = false;
     }
     for (guint i = 0; i < test->files->len; i++) {
-        test_file_at(test, i)->is_synced = false; /* the next one cannot know */
+        test_file_at(test, i)->is_synced = false; /* the next process cannot know */
     }
     test->node = NULL;
 }
@@ -193,7 +195,7 @@ enum exit_reason test_try_start(struct conformance_test *test)
     test_expect(test, ASSERTION_KEEPS_RUNNING, 0, EXIT_NONE, test->exit);
     stop(test);
     g_array_set_size(test->observations, 0);
-    test->now += NS_PER_MS; /* the ids of its sessions come from its clock */
+    test->now += NS_PER_MS; /* session ids come from the clock */
     test->region = region_renew(test->region);
     test->node = server_create(test->region, &test->config);
     cause(test, (struct input){.type = INPUT_BOOT, .boot = {test_image(test), random_next(test->random)}});
@@ -214,7 +216,8 @@ void test_start(struct conformance_test *test)
     }
 }
 
-/* ---- connections ---------------------------------------------------------------------------------------------------- */
+/* ---- connections
+ * ---------------------------------------------------------------------------------------------------- */
 
 conn_id test_dial(struct conformance_test *test, enum channel channel, const struct remote_address *from,
                   struct bytes id)
@@ -245,7 +248,10 @@ static void send_piece(struct conformance_test *test, conn_id conn, struct bytes
 void test_send(struct conformance_test *test, conn_id conn, struct bytes octets)
 {
     int32_t first = test_coin_flip(test) ? (int32_t)test_draw(test, bytes_size(octets) + 1) : 0;
-    send_piece(test, conn, test_keep(test, (struct bytes){octets.data, first})); /* nothing stands behind it */
+    send_piece(
+        test, conn,
+        test_keep(test, (struct bytes){octets.data,
+                                       first})); /* a copy, so that the second piece does not follow it in memory */
     send_piece(test, conn, (struct bytes){octets.data + first, octets.length - first});
 }
 

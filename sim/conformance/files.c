@@ -6,7 +6,8 @@
 #define STAT_OCTETS 60
 #define TTL_MS 1000000000
 
-/* ---- checksums, by their definitions (RFC 1950, RFC 1952) ----------------------------------------------------------- */
+/* ---- checksums, by their definitions (RFC 1950, RFC 1952)
+ * ----------------------------------------------------------- */
 
 uint32_t files_adler32(const uint8_t *octets, size_t length)
 {
@@ -30,7 +31,8 @@ static uint32_t crc32_of(struct bytes octets)
     return ~crc;
 }
 
-/* ---- records -------------------------------------------------------------------------------------------------------- */
+/* ---- records
+ * -------------------------------------------------------------------------------------------------------- */
 
 struct bytes files_next_record(const GByteArray *log, size_t *at)
 {
@@ -55,9 +57,10 @@ void files_append_record(GByteArray *log, struct bytes transaction)
     g_byte_array_append(log, &end, 1);
 }
 
-/* ---- a tree --------------------------------------------------------------------------------------------------------- */
+/* ---- a tree
+ * --------------------------------------------------------------------------------------------------------- */
 
-/* Sometimes long, and with the highest octets: sums of a checksum then come near to overflowing. */
+/* The data is sometimes long and has the highest byte values, so that the sums of a checksum nearly overflow. */
 static struct bytes draw_data(struct conformance_test *test)
 {
     static const int32_t lengths[] = {-1, 0, 1, 7, 8, 9, 30, 30};
@@ -69,7 +72,7 @@ static struct bytes draw_data(struct conformance_test *test)
     return (struct bytes){octets, length};
 }
 
-/* A name tells the kind of its znode, which no answer does. */
+/* The name encodes the kind of the znode, because no answer shows it. */
 static struct request_body draw_write(struct conformance_test *test, bool is_part)
 {
     static const struct {
@@ -113,7 +116,8 @@ void files_fill(struct caller *caller, uint32_t writes)
     }
 }
 
-/* With the numbers that a server keeps: children ever created, and a kind in the place of an owner (DigestCalculator, EphemeralType). */
+/* Uses the server's internal values: the count of children ever created, and the kind encoded as the owner
+ * (DigestCalculator, EphemeralType). */
 static uint32_t digest_of_znode(struct conformance_test *test, const char *path, struct bytes data,
                                 const struct zk_stat *stat)
 {
@@ -140,7 +144,7 @@ static void add_answer(struct caller *caller, int32_t opcode, const char *path, 
     g_string_append_len(text, (const char *)caller->rest.data, (gssize)bytes_size(caller->rest));
 }
 
-struct picture files_picture(struct caller *caller)
+struct tree_view files_view_tree(struct caller *caller)
 {
     struct conformance_test *test = caller->test;
     GString *text = g_string_new(NULL);
@@ -161,13 +165,13 @@ struct picture files_picture(struct caller *caller)
         }
     }
     g_array_free(paths, TRUE);
-    return (struct picture){test_keep_text(test, text), digest};
+    return (struct tree_view){test_keep_text(test, text), digest};
 }
 
-void files_expect_start(struct conformance_test *test, int64_t which, struct picture picture)
+void files_expect_start(struct conformance_test *test, int64_t which, struct tree_view tree_view)
 {
     if (test_expect(test, ASSERTION_DAMAGE, which, EXIT_NONE, test_try_start(test))) {
-        test_expect_text(test, ASSERTION_RECOVERY, which, picture.text, files_picture(caller_open(test)).text);
+        test_expect_text(test, ASSERTION_RECOVERY, which, tree_view.text, files_view_tree(caller_open(test)).text);
         test_expect(test, ASSERTION_MISMATCH, which, 0, test_observed(test, OBSERVE_DIGEST_MISMATCH, NULL));
     }
 }

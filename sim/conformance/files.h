@@ -1,4 +1,5 @@
-/* files.h -- What the errands about a server's files share.  They read files, and compute checksums, without protocol/. */
+/* files.h -- Helpers for the test cases about a server's files.  They read files and compute checksums without
+ * protocol/. */
 #ifndef SIM_CONFORMANCE_FILES_H
 #define SIM_CONFORMANCE_FILES_H
 
@@ -9,22 +10,23 @@
 
 uint32_t files_adler32(const uint8_t *octets, size_t length);
 
-/* The transaction of the record at `at`, behind which `at` then stands; null: there is no whole record with the right checksum. */
+/* Returns the transaction of the record at `at`, and moves `at` past it.  Returns null if there is no complete
+ * record with a valid checksum. */
 struct bytes files_next_record(const GByteArray *log, size_t *at);
 void files_append_record(GByteArray *log, struct bytes transaction);
 
-/* Writes of every kind, some of which fail. */
+/* Performs writes of every kind, some of which fail. */
 void files_fill(struct caller *caller, uint32_t writes);
 
 /* All that clients can see of the tree. */
-struct picture {
+struct tree_view {
     struct bytes text;
     uint64_t digest; /* ZooKeeper's, as transactions carry it */
 };
 
-struct picture files_picture(struct caller *caller);
+struct tree_view files_view_tree(struct caller *caller);
 
-/* The server starts, has that tree, and finds no digest wrong. */
-void files_expect_start(struct conformance_test *test, int64_t which, struct picture picture);
+/* Asserts that the server starts, has this tree, and reports no digest mismatch. */
+void files_expect_start(struct conformance_test *test, int64_t which, struct tree_view tree_view);
 
 #endif

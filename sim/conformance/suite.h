@@ -1,7 +1,8 @@
-/* visits.h -- Visitors do to a server what real clients, operators and other releases do, and simulated ones never would (conformance_test.h).
+/* suite.h -- The conformance tests give a server input that real clients, operators and other releases produce, and
+ * simulated ones never would (conformance_test.h).
  *
- * Each has a server of its own with drawn settings and without flaws, so no run becomes another one.  For each custom (sim/record/assertion.h) that
- * they tried, the record gets one OBSERVE_VISITED.
+ * Each test has its own server, with random settings and without flaws, so the tests do not change the run.  The
+ * record gets one OBSERVE_VISITED for each assertion (sim/record/assertion.h) that was evaluated.
  */
 #ifndef SIM_CONFORMANCE_SUITE_H
 #define SIM_CONFORMANCE_SUITE_H
@@ -9,7 +10,7 @@
 #include "sim/record/record.h"
 #include "sim/world/world.h"
 
-/* So many times every errand; what comes of it is noted under that node. */
+/* Runs every test case `rounds` times, and records the results under `node`. */
 void conformance_suite_run(const struct world *world, uint32_t rounds, uint32_t node, struct record *record);
 
 #endif

@@ -2,7 +2,8 @@
 #ifndef SIM_RECORD_RECIPE_KIND_H
 #define SIM_RECORD_RECIPE_KIND_H
 
-/* X(kind, name of the recipe).  Histories store these numbers, and those of variants: a new one comes last, and none ever changes. */
+/* X(kind, name of the recipe).  Histories store these numbers and those of the variants, so add new ones last and
+ * never change one. */
 #define RECIPE_KINDS(X)                                                                                                \
     X(RECIPE_KIND_LOCK, "lock")                                                                                        \
     X(RECIPE_KIND_SIMPLE_LOCK, "simple-lock")                                                                          \

@@ -1,16 +1,17 @@
-/* misstep.h -- The rules that a client, a server or a site of an atomic commit can be seen to break in a single step (OBSERVE_MISSTEP, sim/step_checks/). */
+/* step_check.h -- The rules that a client, a server or a site of an atomic commit can visibly break in a single step
+ * (OBSERVE_MISSTEP, sim/step_checks/). */
 #ifndef SIM_RECORD_STEP_CHECK_H
 #define SIM_RECORD_STEP_CHECK_H
 
-/* X(misstep, what is allowed).  Histories store these numbers: a new one comes last, and none ever changes. */
+/* X(check, what is allowed).  Histories store these numbers, so add new ones last and never change one. */
 #define STEP_CHECKS(X)                                                                                                 \
     X(STEP_CHECK_TIMER,                                                                                                \
       "a client pings after 1/3 of its timeout, hangs up after 2/3, expires after 4/3, and gives each "                \
       "server its share")                                                                                              \
     X(STEP_CHECK_PAUSE,                                                                                                \
-      "a client pauses for 100 ms between two servers, a second more after all, and up to a second more by chance")    \
+      "a client pauses for 100 ms between two servers, a second more after all, and up to a second of jitter")         \
     X(STEP_CHECK_ROUND_ROBIN, "a client tries one server after the other")                                             \
-    X(STEP_CHECK_HANDSHAKE, "a client greets a server with the id and the password of its session, or with none")      \
+    X(STEP_CHECK_HANDSHAKE, "a client sends a handshake with the id and the password of its session, or with none")    \
     X(STEP_CHECK_SESSION_EVENT,                                                                                        \
       "a client tells its application of each connection that comes or goes, with the session and its timeout")        \
     X(STEP_CHECK_XID, "a client numbers the requests of a session from 1")                                             \
@@ -40,13 +41,13 @@
     X(STEP_CHECK_BAD_INPUT,                                                                                            \
       "it refuses a message or a log that makes no sense; this one was only tried, and is not in the run")             \
     X(STEP_CHECK_WATCHES,                                                                                              \
-      "a client holds a watch from its answer until it fires or is removed, and tells of those that it removes")
+      "a client holds a watch from its answer until it fires or is removed, and reports those that it removes")
 
 #define MEMBER(step_check, ...) step_check,
 enum step_check { STEP_CHECK_NONE, STEP_CHECKS(MEMBER) STEP_CHECK_COUNT };
 #undef MEMBER
 
-/* Of a known one. */
+/* The check must be a known one. */
 static inline const char *step_check_rule(enum step_check step_check)
 {
 #define RULE(step_check, rule) rule,

@@ -278,7 +278,7 @@ static void parse_line(struct parser *parser, const char *start, size_t length)
     };
     if (length > SCENARIO_LINE_OCTETS_MAX) {
         line.end_column = SCENARIO_LINE_OCTETS_MAX;
-        line_fail(&line, 0, "longer than %u octets", SCENARIO_LINE_OCTETS_MAX);
+        line_fail(&line, 0, "longer than %u bytes", SCENARIO_LINE_OCTETS_MAX);
     }
     line_split(&line);
     uint64_t alternatives = line.failed ? 1 : count_lines(&line);

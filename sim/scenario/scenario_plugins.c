@@ -150,7 +150,7 @@ static void take_wish(struct scenario_line *line, struct ask *ask)
         is_last = take_argument(line, text);
     }
     if (text->len >= ASK_OCTETS_MAX) {
-        line_fail(line, word, "the arguments are longer than %u octets", ASK_OCTETS_MAX - 1);
+        line_fail(line, word, "the arguments are longer than %u bytes", ASK_OCTETS_MAX - 1);
     } else if (ask->count == ASK_ENTRIES_MAX) {
         line_fail(line, word, "more than %u operations", ASK_ENTRIES_MAX);
     } else if (!line->failed) {

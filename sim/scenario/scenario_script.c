@@ -142,7 +142,7 @@ static void take_path(struct scenario_line *line, const struct operation_word *o
     uint32_t word = line->next;
     char *path = *ended ? g_strdup("") : take_marked(line, "a path", ',', ended);
     if (!line->failed && !is_path(path)) {
-        line_fail(line, word, "expected '%s' with an absolute path of less than %u octets", of->form, SCRIPT_PATH_MAX);
+        line_fail(line, word, "expected '%s' with an absolute path of less than %u bytes", of->form, SCRIPT_PATH_MAX);
     }
     g_strlcpy(operation->path, path, SCRIPT_PATH_MAX);
     g_free(path);

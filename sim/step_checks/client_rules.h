@@ -1,4 +1,5 @@
-/* client_rules.h -- What Apache's client does between an application and the servers, and when (ClientCnxn.java, StaticHostProvider.java). */
+/* client_rules.h -- Checks that a client acts like Apache's, and at the same times (ClientCnxn.java,
+ * StaticHostProvider.java). */
 #ifndef SIM_STEP_CHECKS_CLIENT_RULES_H
 #define SIM_STEP_CHECKS_CLIENT_RULES_H
 
@@ -6,9 +7,9 @@
 #include "protocol/wire/record.h"
 #include "sim/step_checks/seen_step.h"
 
-#define CLIENT_GREETING_MAX 48 /* octets of a server's answer to the handshake */
+#define CLIENT_GREETING_MAX 48 /* bytes of a server's answer to the handshake */
 
-enum client_line {
+enum client_connection {
     LINE_UNWANTED,
     LINE_PAUSED,
     LINE_DIALED,
@@ -16,10 +17,10 @@ enum client_line {
     LINE_ACCEPTED,
 };
 
-/* Where in a frame the octets from the server have got to. */
+/* The position within the frame that is arriving from the server. */
 struct frame_place {
-    uint32_t length; /* as far as it has come */
-    uint32_t have;   /* of the frame, with its length */
+    uint32_t length; /* as far as it has arrived */
+    uint32_t have;   /* bytes received, including the length */
     uint8_t greeting[CLIENT_GREETING_MAX];
 };
 
@@ -34,35 +35,35 @@ struct search {
     size_t length;
 };
 
-/* All but the settings begin anew with a session. */
-struct session_sheet {
+/* Everything but the settings is reset with each session. */
+struct session_shadow {
     session_id_t id;
     uint8_t password[PASSWORD_LENGTH];
-    bool is_resumed; /* at the next server: one with a quorum has had it */
+    bool is_resumed; /* the next handshake resumes it: a server with a quorum has accepted it */
     bool is_read_only;
-    bool has_met; /* some server took a connection */
+    bool has_met; /* some server accepted a connection */
     uint64_t timeout_ms;
     int32_t xid;
-    uint32_t turns, good_turn; /* servers tried; which of the round took the session last */
+    uint32_t turns, good_turn; /* servers tried; the position in the round that last accepted the session */
     server_id_t round[CLIENT_SERVERS_MAX];
     struct search search;
 };
 
-struct client_sheet {
+struct client_shadow {
     const struct client_config *config;
     uint64_t octets_at_start;
     enum step_check found;
-    enum client_line line;
+    enum client_connection line;
     conn_id conn;
     server_id_t server;
     instant_ns sent, heard;
     uint32_t steps;
     uint32_t unanswered;
-    uint32_t plain_pauses; /* in a row, to which chance added nothing */
+    uint32_t plain_pauses; /* consecutive pauses without jitter */
     struct frame_place place;
-    struct session_sheet session;
+    struct session_shadow session;
 };
 
-enum step_check client_rules_judge(struct client_sheet *sheet, const struct seen_step *step);
+enum step_check client_rules_check(struct client_shadow *shadow, const struct seen_step *step);
 
 #endif

@@ -1,4 +1,4 @@
-/* seen_step.h -- All that the referee sees of one step, when it is over. */
+/* seen_step.h -- What the step checks see of a completed step. */
 #ifndef SIM_STEP_CHECKS_SEEN_STEP_H
 #define SIM_STEP_CHECKS_SEEN_STEP_H
 
@@ -17,13 +17,13 @@ struct seen_step {
     size_t count;
 };
 
-/* The id of whoever is at the other end of a connection that it has, or opens in this step; 0: nobody. */
+/* Returns the id of the peer on a connection that the node has, or opens in this step; 0 if there is none. */
 server_id_t seen_step_receiver(const struct seen_step *step, conn_id conn);
 
-/* The first misstep stays. */
-static inline void step_check_require(enum step_check *found, bool is_kept, enum step_check step_check)
+/* Keeps only the first failure. */
+static inline void step_check_require(enum step_check *found, bool holds, enum step_check step_check)
 {
-    if (!is_kept && *found == STEP_CHECK_NONE) {
+    if (!holds && *found == STEP_CHECK_NONE) {
         *found = step_check;
     }
 }

@@ -1,7 +1,9 @@
-/* site_rules.h -- What a site of an atomic commit owes the others, and when it goes on (protocol/commit/participant.h, termination.h).
+/* site_rules.h -- Checks which messages a site of an atomic commit must send, and when it must proceed
+ * (protocol/commit/participant.h, termination.h).
  *
- * Its stance is what it can be seen to wait for: by the record that it writes, or by its timer and the messages that went out with it.  What
- * arrives while it writes is taken in later, together, so only the debts of such a step are judged, and not its stance.
+ * A site's phase is what it visibly waits for, judged by the record that it writes, or by its timer and the messages
+ * sent with it.  Messages that arrive during a write are processed later in one batch.  For such a step only the
+ * required replies are checked, not the phase.
  */
 #ifndef SIM_STEP_CHECKS_SITE_RULES_H
 #define SIM_STEP_CHECKS_SITE_RULES_H
@@ -9,32 +11,32 @@
 #include "protocol/commit/participant.h"
 #include "sim/step_checks/seen_step.h"
 
-/* Sets of them are masks. */
-enum stance {
-    STANCE_RESTS = 1 << 0,
-    STANCE_BEGINS = 1 << 1,
-    STANCE_VOTES = 1 << 2,  /* it waits for them */
-    STANCE_ORDERS = 1 << 3, /* and waits for acknowledgements */
-    STANCE_OBEYS = 1 << 4,  /* it waits for an order */
-    STANCE_ASKS = 1 << 5,   /* and waits for states */
-    STANCE_BLOCKED = 1 << 6,
-    STANCE_REPAIRS = 1 << 7, /* its log */
-    STANCE_WRITES = 1 << 8,  /* shifted further by the state that it writes */
+/* A set of phases is a mask. */
+enum phase {
+    PHASE_RESTS = 1 << 0,
+    PHASE_BEGINS = 1 << 1,
+    PHASE_VOTES = 1 << 2,  /* it waits for votes */
+    PHASE_ORDERS = 1 << 3, /* it has sent an order and waits for acknowledgements */
+    PHASE_OBEYS = 1 << 4,  /* it waits for an order */
+    PHASE_ASKS = 1 << 5,   /* it has asked for states and waits for them */
+    PHASE_BLOCKED = 1 << 6,
+    PHASE_REPAIRS = 1 << 7, /* its log */
+    PHASE_WRITES = 1 << 8,  /* shifted further by the state that it writes */
 };
 
 /* Sets of sites are masks. */
-struct site_sheet {
+struct site_shadow {
     const struct participant_config *config;
     enum step_check found;
     enum commit_state state;
-    uint32_t stance;
+    uint32_t phase;
     instant_ns until;
     bool has_failed; /* since it voted */
     uint32_t blocked_on;
-    uint32_t backlog; /* messages that came while it wrote */
-    bool is_unsure;   /* they may have changed whether it leads, and whom it counts */
+    uint32_t backlog; /* messages that arrived during a write */
+    bool is_unsure;   /* those may have changed whether it leads, and whom it counts */
 
-    /* What it has heard since it last asked, and what it has made of that. */
+    /* The answers since its last inquiry, and what follows from them. */
     uint32_t round;
     uint32_t answered, failed, in_state[COMMIT_STATE_COUNT];
     bool leads;
@@ -42,10 +44,10 @@ struct site_sheet {
     uint32_t electorate, agreed;
 
     uint32_t owes_state, owes_ack[COMMIT_STATE_COUNT], owes_vote;
-    uint32_t rounds_asked[COMMIT_SITES_MAX + 1]; /* by site: those of the questions that it may be answering */
+    uint32_t rounds_asked[COMMIT_SITES_MAX + 1]; /* by site: the rounds of the inquiries that it may be answering */
     bool owes_decision;
 };
 
-enum step_check site_rules_judge(struct site_sheet *sheet, const struct seen_step *step);
+enum step_check site_rules_check(struct site_shadow *shadow, const struct seen_step *step);
 
 #endif

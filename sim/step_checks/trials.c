@@ -12,12 +12,12 @@
 #include "protocol/wire/packet.h"
 #include "sim/world/region.h"
 
-#define MEMORY_MAX (UINT64_C(1) << 20) /* of a node that is worth copying */
+#define MEMORY_MAX (UINT64_C(1) << 20) /* larger nodes are not worth copying */
 #define MESSAGE_MAX 2048
 #define DEADLINES_MAX 256U
 #define UNKNOWN_SERVER 1000
 #define UNKNOWN_XID 0x7ffffff0
-#define FAR_AHEAD 0x7ffffff0 /* a counter that no leader has got to */
+#define FAR_AHEAD 0x7ffffff0 /* a counter that no leader has reached */
 
 static const uint8_t noise[32] = {0xff, 0xff, 0xff, 0xf0, 0xff, 0xff, 0xff, 0xf0,
                                   0xff, 0xff, 0xff, 0xf0, 0xff, 0xff, 0xff, 0xf0};
@@ -26,7 +26,7 @@ struct trial {
     const struct world *world;
     uint32_t index;
     struct input input;
-    const struct client_sheet *client; /* whose rules hold in it, too; or NULL */
+    const struct client_shadow *client; /* its rules also apply in the trial; may be NULL */
 };
 
 static bool is_due(struct trials *trials, const struct world *world, uint32_t index, size_t number)
@@ -36,7 +36,7 @@ static bool is_due(struct trials *trials, const struct world *world, uint32_t in
            (*chances)++ == trials->patience;
 }
 
-static enum step_check look_at_outcome(const struct trial *trial)
+static enum step_check check_outcome(const struct trial *trial)
 {
     const struct world_node *node = &trial->world->nodes[trial->index];
     const struct outputs *outputs = trial->world->outputs;
@@ -55,10 +55,10 @@ static enum step_check look_at_outcome(const struct trial *trial)
     if (trial->client == NULL) {
         return STEP_CHECK_NONE;
     }
-    struct client_sheet sheet = *trial->client;
+    struct client_shadow shadow = *trial->client;
     struct seen_step step = {trial->world,  trial->index,   node->node,    node->region,
                              &trial->input, outputs->items, outputs->count};
-    return client_rules_judge(&sheet, &step);
+    return client_rules_check(&shadow, &step);
 }
 
 static enum step_check make_trial(struct trial trial)
@@ -69,7 +69,7 @@ static enum step_check make_trial(struct trial trial)
     region_save(node->region, saved);
     outputs_clear(trial.world->outputs);
     node_step(node->node, &trial.input, trial.world->outputs);
-    enum step_check step_check = look_at_outcome(&trial);
+    enum step_check step_check = check_outcome(&trial);
     region_copy(node->region, saved, octets);
     g_free(saved);
     return step_check;
@@ -83,92 +83,92 @@ static enum step_check try_message(struct trial trial, struct bytes message)
 
 /* ---- between servers ---- */
 
-enum spoiling {
-    SPOIL_ALL,        /* it is no packet */
-    SPOIL_TYPE,       /* that of a packet which cannot come now */
-    SPOIL_DATA,       /* too short */
-    SPOIL_ZXID,       /* of another epoch */
-    SPOIL_TWICE,      /* it comes again */
-    SPOIL_COMMIT,     /* before it comes the COMMIT of what nobody proposed */
-    SPOIL_ACTIVATION, /* the same for a configuration */
+enum corruption {
+    CORRUPT_ALL,        /* noise instead of a packet */
+    CORRUPT_TYPE,       /* a type that is not allowed now */
+    CORRUPT_DATA,       /* too short */
+    CORRUPT_ZXID,       /* of another epoch */
+    CORRUPT_TWICE,      /* sent twice */
+    CORRUPT_COMMIT,     /* preceded by a COMMIT without a proposal */
+    CORRUPT_ACTIVATION, /* the same for a configuration */
 };
 
 enum addressee {
     TO_LEADER,
     TO_LEARNER,
-    TO_FIXED,    /* a learner whose role cannot change, so that it is sent nothing that it overlooks */
-    TO_FOLLOWER, /* the same, with a vote */
+    TO_FIXED,    /* a learner with a fixed role, which ignores nothing that it is sent */
+    TO_FOLLOWER, /* the same, but a voter */
 };
 
 static const struct packet_trial {
     enum addressee addressee;
     enum packet_type type;
-    enum spoiling spoiling;
+    enum corruption corruption;
 } packet_trials[] = {
-    {TO_LEADER, PACKET_FOLLOWERINFO, SPOIL_TYPE},
-    {TO_LEADER, PACKET_FOLLOWERINFO, SPOIL_DATA},
-    {TO_LEADER, PACKET_ACKEPOCH, SPOIL_TYPE},
-    {TO_LEADER, PACKET_ACKEPOCH, SPOIL_DATA},
-    {TO_LEADER, PACKET_REQUEST, SPOIL_ALL},
-    {TO_LEADER, PACKET_REQUEST, SPOIL_DATA},
-    {TO_LEADER, PACKET_REVALIDATE, SPOIL_DATA},
-    {TO_LEARNER, PACKET_LEADERINFO, SPOIL_TYPE},
-    {TO_LEARNER, PACKET_DIFF, SPOIL_TYPE},
-    {TO_LEARNER, PACKET_NEWLEADER, SPOIL_TYPE},
-    {TO_LEARNER, PACKET_NEWLEADER, SPOIL_ZXID},
-    {TO_LEARNER, PACKET_NEWLEADER, SPOIL_ACTIVATION},
-    {TO_LEARNER, PACKET_UPTODATE, SPOIL_COMMIT},
-    {TO_LEARNER, PACKET_NEWLEADER, SPOIL_COMMIT},
-    {TO_LEARNER, PACKET_PING, SPOIL_ALL},
-    {TO_LEARNER, PACKET_REVALIDATE, SPOIL_DATA},
-    {TO_LEARNER, PACKET_COMMITANDACTIVATE, SPOIL_DATA},
-    {TO_FIXED, PACKET_PROPOSAL, SPOIL_DATA},
-    {TO_FIXED, PACKET_PROPOSAL, SPOIL_TWICE},
-    {TO_FIXED, PACKET_INFORM, SPOIL_TWICE},
-    {TO_FOLLOWER, PACKET_REVALIDATE, SPOIL_COMMIT},
+    {TO_LEADER, PACKET_FOLLOWERINFO, CORRUPT_TYPE},
+    {TO_LEADER, PACKET_FOLLOWERINFO, CORRUPT_DATA},
+    {TO_LEADER, PACKET_ACKEPOCH, CORRUPT_TYPE},
+    {TO_LEADER, PACKET_ACKEPOCH, CORRUPT_DATA},
+    {TO_LEADER, PACKET_REQUEST, CORRUPT_ALL},
+    {TO_LEADER, PACKET_REQUEST, CORRUPT_DATA},
+    {TO_LEADER, PACKET_REVALIDATE, CORRUPT_DATA},
+    {TO_LEARNER, PACKET_LEADERINFO, CORRUPT_TYPE},
+    {TO_LEARNER, PACKET_DIFF, CORRUPT_TYPE},
+    {TO_LEARNER, PACKET_NEWLEADER, CORRUPT_TYPE},
+    {TO_LEARNER, PACKET_NEWLEADER, CORRUPT_ZXID},
+    {TO_LEARNER, PACKET_NEWLEADER, CORRUPT_ACTIVATION},
+    {TO_LEARNER, PACKET_UPTODATE, CORRUPT_COMMIT},
+    {TO_LEARNER, PACKET_NEWLEADER, CORRUPT_COMMIT},
+    {TO_LEARNER, PACKET_PING, CORRUPT_ALL},
+    {TO_LEARNER, PACKET_REVALIDATE, CORRUPT_DATA},
+    {TO_LEARNER, PACKET_COMMITANDACTIVATE, CORRUPT_DATA},
+    {TO_FIXED, PACKET_PROPOSAL, CORRUPT_DATA},
+    {TO_FIXED, PACKET_PROPOSAL, CORRUPT_TWICE},
+    {TO_FIXED, PACKET_INFORM, CORRUPT_TWICE},
+    {TO_FOLLOWER, PACKET_REVALIDATE, CORRUPT_COMMIT},
 };
 
 enum {
     TRIAL_OF_VOTE = G_N_ELEMENTS(packet_trials),
     TRIAL_OF_PREFACE,
     TRIAL_OF_STRANGER,
-    TRIAL_OF_DOUBLE, /* who has the id of the server itself */
+    TRIAL_OF_OWN_ID, /* a peer with the server's own id */
     TRIAL_OF_SITE,
     TRIAL_OF_CLIENT_FIRST,
 };
 
-static void spoil(struct jute_writer *writer, const struct packet_trial *trial, struct quorum_packet packet)
+static void corrupt(struct jute_writer *writer, const struct packet_trial *trial, struct quorum_packet packet)
 {
     static const uint8_t leader[8] = {[7] = 1};
     struct quorum_packet before = {PACKET_COMMIT, zxid_make(INT32_MAX, FAR_AHEAD), bytes_null(), id_list_null()};
-    switch (trial->spoiling) {
-    case SPOIL_ALL:
+    switch (trial->corruption) {
+    case CORRUPT_ALL:
         jute_write_raw(writer, (struct bytes){noise, sizeof noise});
         return;
-    case SPOIL_TYPE:
+    case CORRUPT_TYPE:
         packet.type = trial->addressee == TO_LEADER ? PACKET_LEADERINFO : PACKET_UPTODATE;
         break;
-    case SPOIL_DATA:
+    case CORRUPT_DATA:
         packet.data = (struct bytes){noise, 1};
         break;
-    case SPOIL_ZXID:
+    case CORRUPT_ZXID:
         packet.zxid += zxid_make(1, 0);
         break;
-    case SPOIL_TWICE:
+    case CORRUPT_TWICE:
         packet_write(writer, &packet);
         break;
-    case SPOIL_ACTIVATION:
+    case CORRUPT_ACTIVATION:
         before = (struct quorum_packet){PACKET_COMMITANDACTIVATE, before.zxid, {leader, sizeof leader}, id_list_null()};
         packet_write(writer, &before);
         break;
-    case SPOIL_COMMIT:
+    case CORRUPT_COMMIT:
         packet_write(writer, &before);
         break;
     }
     packet_write(writer, &packet);
 }
 
-/* A learner that writes to its disk reads later, and meanwhile expects nothing of its leader. */
+/* A learner that is writing to its disk reads later, and expects nothing from its leader meanwhile. */
 static bool listens(const struct node *node)
 {
     struct deadline armed[DEADLINES_MAX];
@@ -191,7 +191,7 @@ static bool is_addressee(const struct world_node *node, conn_id conn, enum addre
            (is_fixed && (addressee == TO_FIXED || (addressee == TO_FOLLOWER && !node->is_observer)));
 }
 
-/* Most packets are of a type that has no trial, or no more: those need not be read. */
+/* Most packets have a type with no trial left, and need not be parsed. */
 static bool is_spent(struct trials *trials, struct bytes octets)
 {
     uint32_t type = bytes_size(octets) < sizeof type ? 0 : jute_load32(octets.data);
@@ -223,7 +223,7 @@ static enum step_check try_packet(struct trials *trials, struct trial trial)
             is_due(trials, trial.world, trial.index, i) && (of->addressee == TO_LEADER || listens(node->node))) {
             uint8_t message[MESSAGE_MAX];
             struct jute_writer writer = jute_writer_of(message, sizeof message);
-            spoil(&writer, of, packet);
+            corrupt(&writer, of, packet);
             found = try_message(trial, jute_written(&writer, 0));
         }
     }
@@ -248,7 +248,7 @@ static enum step_check try_election(struct trials *trials, struct trial trial)
     if (is_preface && is_due(trials, trial.world, trial.index, TRIAL_OF_STRANGER)) {
         return try_preface(trial, UNKNOWN_SERVER);
     }
-    if (is_preface && is_due(trials, trial.world, trial.index, TRIAL_OF_DOUBLE)) {
+    if (is_preface && is_due(trials, trial.world, trial.index, TRIAL_OF_OWN_ID)) {
         return try_preface(trial, trial.world->nodes[trial.index].server);
     }
     return STEP_CHECK_NONE;
@@ -275,23 +275,23 @@ enum nonsense {
     NONSENSE_NO_FRAME,
     NONSENSE_SHORT_REPLY,
     NONSENSE_UNASKED,     /* a reply while it awaits none */
-    NONSENSE_OUT_OF_TURN, /* and while it awaits another */
+    NONSENSE_OUT_OF_TURN, /* a reply while it awaits another */
     NONSENSE_SHORT_EVENT,
     NONSENSE_ODD_EVENT,
-    NONSENSE_NOWHERE,   /* an event without a path */
-    NONSENSE_DISBELIEF, /* no nonsense, but no simulated client lies about who it is */
+    NONSENSE_NOWHERE,     /* an event without a path */
+    NONSENSE_AUTH_FAILED, /* valid, but no simulated client fails to authenticate */
     NONSENSE_COUNT,
 };
 
 _Static_assert(TRIAL_OF_CLIENT_FIRST + NONSENSE_COUNT <= TRIALS_MAX, "a place for each");
 
-static bool suits(enum nonsense nonsense, const struct client_sheet *sheet)
+static bool suits(enum nonsense nonsense, const struct client_shadow *shadow)
 {
     if (nonsense <= NONSENSE_SHORT_PASSWORD) {
-        return sheet->line == LINE_GREETED;
+        return shadow->line == LINE_GREETED;
     }
-    return sheet->line == LINE_ACCEPTED &&
-           nonsense != (sheet->unanswered == 0 ? NONSENSE_OUT_OF_TURN : NONSENSE_UNASKED);
+    return shadow->line == LINE_ACCEPTED &&
+           nonsense != (shadow->unanswered == 0 ? NONSENSE_OUT_OF_TURN : NONSENSE_UNASKED);
 }
 
 static void write_nonsense(struct jute_writer *writer, enum nonsense nonsense)
@@ -308,7 +308,7 @@ static void write_nonsense(struct jute_writer *writer, enum nonsense nonsense)
                                            .timeout_ms = 1000, .session = 1, .password = {noise, PASSWORD_LENGTH - 1}});
     } else if (nonsense == NONSENSE_UNASKED || nonsense == NONSENSE_OUT_OF_TURN) {
         reply_header_write(writer, (struct reply_header){.xid = UNKNOWN_XID});
-    } else if (nonsense == NONSENSE_DISBELIEF) {
+    } else if (nonsense == NONSENSE_AUTH_FAILED) {
         reply_header_write(writer, (struct reply_header){.xid = XID_AUTH, .error = ZAUTHFAILED});
     } else {
         reply_header_write(writer, (struct reply_header){.xid = XID_NOTIFICATION, .zxid = -1});
@@ -323,16 +323,16 @@ static void write_nonsense(struct jute_writer *writer, enum nonsense nonsense)
 }
 
 enum step_check trials_of_client(struct trials *trials, const struct world *world, uint32_t index,
-                                 const struct input *input, const struct client_sheet *sheet)
+                                 const struct input *input, const struct client_shadow *shadow)
 {
     enum step_check found = STEP_CHECK_NONE;
     for (enum nonsense nonsense = 0; nonsense < NONSENSE_COUNT && found == STEP_CHECK_NONE; nonsense++) {
-        if (input->received.conn == sheet->conn && suits(nonsense, sheet) &&
+        if (input->received.conn == shadow->conn && suits(nonsense, shadow) &&
             is_due(trials, world, index, TRIAL_OF_CLIENT_FIRST + (size_t)nonsense)) {
             uint8_t message[MESSAGE_MAX];
             struct jute_writer writer = jute_writer_of(message, sizeof message);
             write_nonsense(&writer, nonsense);
-            found = try_message((struct trial){.world = world, .index = index, .input = *input, .client = sheet},
+            found = try_message((struct trial){.world = world, .index = index, .input = *input, .client = shadow},
                                 jute_written(&writer, 0));
         }
     }
@@ -376,7 +376,7 @@ enum step_check trials_of_site_log(const struct world *world, uint32_t index, co
     struct disk_file file = {.name = commit_log_file(), .octets = log, .length = sizeof log};
     trial.input.boot.disk = (struct disk_image){&file, 1};
     enum step_check found = STEP_CHECK_NONE;
-    /* A flipped bit, a record of another transaction, and a state that cannot come first. */
+    /* Tries a flipped bit, a record of another transaction, and a state that cannot come first. */
     for (int damage = 0; damage < 3 && found == STEP_CHECK_NONE; damage++) {
         struct jute_writer writer = jute_writer_of(log, sizeof log);
         commit_record_write(&writer, damage == 2 ? COMMIT_COMMITTED : COMMIT_WAIT, config->transaction + (damage == 1));

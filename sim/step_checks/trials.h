@@ -1,7 +1,8 @@
-/* trials.h -- What a node would do if the message that it is about to get were one that no correct peer sends.
+/* trials.h -- Tests what a node would do if its next message were one that no correct peer sends.
  *
- * Chaos damages no messages, for TCP has a checksum, so no run comes to the code that refuses them.  A trial saves the node's memory, steps it with
- * the spoilt message, looks whether it hangs up, and puts the memory back: the run goes on as if nothing had happened.
+ * Chaos corrupts no messages, because TCP has a checksum, so no run reaches the code that rejects them.  A trial
+ * saves the node's memory, delivers the corrupt message, checks that the node disconnects, and restores the memory.
+ * The run continues unchanged.
  */
 #ifndef SIM_STEP_CHECKS_TRIALS_H
 #define SIM_STEP_CHECKS_TRIALS_H
@@ -10,22 +11,22 @@
 
 #define TRIALS_MAX 48
 
-/* Each one is made once in a run. */
+/* Each trial runs once in a run. */
 struct trials {
-    uint8_t chances[TRIALS_MAX]; /* that it has had */
-    uint8_t patience;            /* it lets so many go by */
-    uint32_t spent_packets;      /* types, as bits, of which no trial is left */
+    uint8_t chances[TRIALS_MAX]; /* opportunities that each trial has had */
+    uint8_t patience;            /* opportunities that a trial skips */
+    uint32_t spent_packets;      /* mask of the packet types that have no trial left */
 };
 
-/* Of a whole message that arrives by itself. */
+/* The input must be one complete message. */
 enum step_check trials_of_server(struct trials *trials, const struct world *world, uint32_t index,
                                  const struct input *input);
 enum step_check trials_of_client(struct trials *trials, const struct world *world, uint32_t index,
-                                 const struct input *input, const struct client_sheet *sheet);
+                                 const struct input *input, const struct client_shadow *shadow);
 enum step_check trials_of_site(struct trials *trials, const struct world *world, uint32_t index,
                                const struct input *input);
 
-/* Of a site that is about to start: with a log that is damaged before its last record, it must not. */
+/* Checks that a site refuses to start from a log that is damaged before its last record. */
 enum step_check trials_of_site_log(const struct world *world, uint32_t index, const struct input *input);
 
 #endif

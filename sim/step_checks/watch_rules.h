@@ -1,17 +1,19 @@
-/* watch_rules.h -- Which watches a client holds, by the answers and events that it has passed on (ZKWatchManager.java).
+/* watch_rules.h -- Checks which watches a client holds against the answers and events that it has passed on
+ * (ZKWatchManager.java).
  *
- * Servers send no event without a watch, so a client that keeps too many, or takes the wrong ones away, shows that only after a reconnection.
+ * Servers send no event without a watch.  So a client that keeps too many watches, or removes the wrong ones, would
+ * otherwise show it only after a reconnection.
  */
 #ifndef SIM_STEP_CHECKS_WATCH_RULES_H
 #define SIM_STEP_CHECKS_WATCH_RULES_H
 
 #include "sim/step_checks/seen_step.h"
 
-struct watch_sheet;
+struct watch_shadow;
 
-struct watch_sheet *watch_sheet_new(void);
-void watch_sheet_free(struct watch_sheet *sheet); /* NULL: nothing */
+struct watch_shadow *watch_shadow_new(void);
+void watch_shadow_free(struct watch_shadow *shadow); /* accepts NULL */
 
-enum step_check watch_rules_judge(struct watch_sheet *sheet, const struct seen_step *step);
+enum step_check watch_rules_check(struct watch_shadow *shadow, const struct seen_step *step);
 
 #endif

@@ -439,7 +439,7 @@ static bool is_complete(const char *path, const uint8_t *header, uint64_t size, 
     uint64_t want = header_page_size(header) * header_number(header, HEADER_PAGE_COUNT);
     if (!interrupted && size < want) {
         g_set_error(error, STORE_ERROR, STORE_ERROR_CORRUPT,
-                    "%s: truncated: %" G_GUINT64_FORMAT " octets of %" G_GUINT64_FORMAT, path, size, want);
+                    "%s: truncated: %" G_GUINT64_FORMAT " bytes of %" G_GUINT64_FORMAT, path, size, want);
         return false;
     }
     return true;

@@ -1,4 +1,4 @@
-"""The scenarios that draw their faults, and by how many seeds of each a mutant is judged."""
+"""The scenarios with random faults, and how many seeds of each a mutant must survive."""
 
 SEEDS = {
     "scenarios/visitors.scn": 50,

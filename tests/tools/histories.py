@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""tests/tools/histories.py ZKSIM DIR [ROW...]: judges every history that DIR/expected.tsv lists, and prints the verdicts and times beside its last columns.
+"""tests/tools/histories.py ZKSIM DIR [ROW...]: tests every history that DIR/expected.tsv lists, and prints the verdicts and times beside its last columns.
 
 A row whose format or model is not there yet is counted and named, not failed. Anything else than what the table says fails.
 Times are those that zksim itself takes to judge and to read, best of three runs."""

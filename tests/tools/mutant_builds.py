@@ -1,4 +1,4 @@
-"""The programs of tests/tools/mutants.py: the right one, one that counts the lines it reaches, and one for each mutant.
+"""The programs of tests/tools/mutants.py: the original, one with line coverage, and the mutants.
 
 All are linked from the objects of one ordinary build, so a mutant costs one file's compilation.
 """
@@ -12,8 +12,8 @@ import sys
 from mutations import ROOT
 
 WORK = ROOT / "build/mutants"
-TREE = WORK / "tree"  # a copy of what is needed, so that work on the sources can go on meanwhile
-# Only those warnings are errors that nobody overlooks.
+TREE = WORK / "tree"  # a copy, so that the sources can be edited during a run
+# Only warnings that no developer would miss are errors.
 COMPILE = ["gcc", "-std=c11", "-O2", "-fno-pie", "-I.", "-Werror=incompatible-pointer-types", "-Werror=int-conversion", "-c"]
 LIBRARIES = ["gio-2.0", "gio-unix-2.0", "gnutls", "libgsasl", "sqlite3"]
 
@@ -33,12 +33,12 @@ def link_options():
 
 
 def link(program, *first):
-    """What comes first takes the place of its like in the library."""
+    """The objects in `first` replace their counterparts in the library."""
     must(["gcc", "host.o", *first, "libprotocol.a", "-o", program, *link_options()])
     return program
 
 
-def build_right(jobs):
+def build_original(jobs):
     parts = [f"build/fast/{name}" for name in ("zksim", "libchecker.a", "libsim.a", "libprotocol.a")]
     must(["make", "-s", f"-j{jobs}", "LTO=", "B=build/fast", *parts], ROOT)
     shutil.rmtree(TREE, ignore_errors=True)
@@ -66,7 +66,7 @@ def lines_of(file):
 
 
 @functools.cache
-def right_code(file):
+def original_code(file):
     return compile_text(file, "\n".join(lines_of(file)) + "\n", TREE / f"{file}.o")
 
 
@@ -77,7 +77,7 @@ def build_mutant(mutant, folder):
     code = compile_text(mutant.file, "\n".join(lines) + "\n", folder / "mutant.o")
     if code is None:
         return None, "does not compile"
-    if code == right_code(mutant.file):
+    if code == original_code(mutant.file):
         return None, "compiles to the same code"
     return link(folder / "zksim", folder / "mutant.o"), None
 
@@ -105,6 +105,6 @@ def counts_in(folder, file):
     try:
         notes.symlink_to((TREE / "notes" / file).with_suffix(".gcno"))
     except FileExistsError:
-        pass  # another thread asks the same
+        pass  # another thread made the link
     report = json.loads(must(["gcov", "--json-format", "--stdout", notes]))
     return {line["line_number"]: line["count"] for part in report["files"] if part["file"].endswith(file) for line in part["lines"]}

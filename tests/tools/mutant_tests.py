@@ -1,4 +1,4 @@
-"""What tests/tools/mutants.py has a mutant do: commands that succeed with the right program, the cheap and broad ones first."""
+"""The tests of tests/tools/mutants.py: commands that succeed with the original program, cheap and broad ones first."""
 import functools
 import hashlib
 import json
@@ -14,9 +14,9 @@ sys.path.append(os.path.join(os.path.dirname(__file__), "../cli"))
 import pairs  # noqa: E402
 
 NAMES = ["chaos", "scenarios", "explorations", "pairs"]
-PATIENCE = 4  # a mutant hangs when it takes so many times the processor's time of the right program
-SHORT = 1.0  # CPU seconds of an exploration that takes part
-LONG = 20.0  # CPU seconds that no other command needs
+HANG_FACTOR = 4  # a mutant hangs when it takes this many times the CPU time of the original
+SHORT = 1.0  # longer explorations are left out; in CPU seconds
+LONG = 20.0  # CPU seconds; no other command needs this long
 TIMES = WORK / "seconds.json"  # what explorations took in earlier calls
 
 
@@ -34,7 +34,7 @@ def run(program, arguments, seconds, environment=None):
 
 
 @functools.cache
-def right_seconds(command):
+def original_seconds(command):
     status, seconds = run(TREE / "zksim", command, 10 * LONG)
     if status != 0:
         raise SystemExit(f"without a mutation: zksim {' '.join(command)}: status {status}")
@@ -66,12 +66,12 @@ class Batch:
         """(the command that found the mutant or None, CPU seconds)."""
         spent = 0
         for command in self.commands:
-            status, seconds = run(program, command, PATIENCE * self.seconds.get(command, LONG / PATIENCE) + 2)
+            status, seconds = run(program, command, HANG_FACTOR * self.seconds.get(command, LONG / HANG_FACTOR) + 2)
             spent += seconds
             if status == 0:
                 continue
-            right = right_seconds(command)  # which also shows that the mutant is to blame
-            if status is not None or seconds > PATIENCE * right:
+            right = original_seconds(command)  # which also shows that the mutant is to blame
+            if status is not None or seconds > HANG_FACTOR * right:
                 return " ".join(command) + (" (does not end)" if status is None else ""), spent
         return None, spent
 
@@ -101,7 +101,7 @@ def scenarios():
 
 
 def only_short(commands):
-    """The explorations that come to their end in time.  Finding that out takes longer than running these, so it is remembered by their text."""
+    """The explorations that finish in time.  Finding them takes longer than running them, so times are cached by content."""
     times = json.loads(TIMES.read_text()) if TIMES.exists() else {}
     short = []
     for command in commands:
@@ -121,7 +121,7 @@ def explorations():
 
 
 def explored_pairs():
-    """Of operations, as tests/cli/pairs.py explores them."""
+    """Pairs of operations, as tests/cli/pairs.py explores them."""
     (TREE / "pairs").mkdir()
     commands = []
     for number, (_, text) in enumerate(pairs.scenarios(pairs.WORLDS)):
@@ -131,7 +131,7 @@ def explored_pairs():
 
 
 def make_batches(names, first_seed):
-    """Half of the seeds come last: where the time is up, another kind of test was worth more than they are."""
+    """Half of the seeds come last, because the other kinds of test are worth more if time runs out."""
     makers = [
         ("chaos", lambda: chaos(first_seed, [0, 0.04, 0.12, 0.25, 0.5])),
         ("scenarios", scenarios),

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """tests/tools/mutants.py [--seed N] [--count N] [-j N] [FILE[:LINE[:KIND]]...]: which small mistakes in protocol/ does zksim notice?
 
-Each mutant is the present program with one change in one line: a relation off by one, a condition turned round, an assignment or a call left out, two
+Each mutant is the present program with one change in one line: a relation off by one, a negated condition, an assignment or a call left out, two
 arguments swapped.  A seeded sample of them is drawn, built, and tested with what a user has: sweeps of chaos, all scenarios, and the explorations that
 end within a second.  A mutant is found when one of them reports a failure, crashes or no longer ends.  docs/results/detection.md explains the result.
 """
@@ -16,12 +16,12 @@ import tempfile
 import threading
 import time
 
-from mutant_builds import TREE, build_counting, build_mutant, build_right, lines_of
+from mutant_builds import TREE, build_counting, build_mutant, build_original, lines_of
 from mutant_tests import NAMES, make_batches
 from mutations import ROOT, list_mutants, may_mutate, read_equivalent, statement_at
 
 BUDGET = 60  # CPU seconds for a mutant
-WORTH_COUNTING = 20  # mutants, from which on it pays to learn first which commands reach which lines
+WORTH_COUNTING = 20  # from this many mutants on, it pays to measure which commands reach which lines
 interrupted = threading.Event()
 
 
@@ -57,7 +57,7 @@ def count_lines(batches, pool, jobs):
 
 
 def test_program(program, mutant, batches):
-    """Until it reaches the changed line, a mutant does what the right program does, so a command that never comes to the line cannot find it."""
+    """Until it reaches the changed line, a mutant behaves like the original, so a command that misses the line cannot find it."""
     statement = statement_at(lines_of(mutant.file), mutant.line)
     spent, is_reached = 0, False
     for batch in batches:
@@ -79,10 +79,10 @@ def test_mutant(mutant, batches):
         return (why_not, "", 0) if program is None else test_program(program, mutant, batches)
 
 
-# ---- telling ----------------------------------------------------------------------------------------------------
+# ---- reporting ----------------------------------------------------------------------------------------------------
 
 
-def tell(mutant, verdict, detail, seconds):
+def report(mutant, verdict, detail, seconds):
     print(f"{mutant.file}:{mutant.line + 1}:{mutant.kind}: {verdict}{': ' if detail else ''}{detail} ({seconds:.1f} s)")
     if verdict == "survives":
         print(f"    - {mutant.before.strip()}\n    + {mutant.after.strip()}")
@@ -98,7 +98,7 @@ def print_summary(results):
     survivors = sorted(result for result in results if result[1] == "survives")
     print(f"\n{len(survivors)} survive")
     for result in survivors:
-        tell(*result)
+        report(*result)
     tested = [(folder_of(mutant), verdict) for mutant, verdict, _, _ in results if verdict in ("survives", *NAMES)]
     print(f"\n| folder | mutants | {' | '.join(NAMES)} | found |\n|---|---|{'---|' * (len(NAMES) + 1)}")
     for folder in [*sorted({folder for folder, _ in tested}), None]:
@@ -113,10 +113,10 @@ def print_summary(results):
 
 def parse_options():
     parser = argparse.ArgumentParser(description="Which small mistakes in protocol/ does zksim notice?")
-    parser.add_argument("places", nargs="*", default=["protocol"], metavar="PLACE", help="only mutants there: a folder, or FILE[:LINE[:KIND]]")
+    parser.add_argument("places", nargs="*", default=["protocol"], metavar="PLACE", help="mutate only these: a folder, or FILE[:LINE[:KIND]]")
     parser.add_argument("--seed", type=int, default=1, help="draws another sample, and other seeds of chaos")
     parser.add_argument("--count", type=int, default=230)
-    parser.add_argument("--tests", "--judges", dest="tests", default=",".join(NAMES), help="only these (default: %(default)s)")
+    parser.add_argument("--tests", "--judges", default=",".join(NAMES), help="only these (default: %(default)s)")
     parser.add_argument("-j", type=int, default=1, dest="jobs")
     options = parser.parse_args()
     options.tests = options.tests.split(",")
@@ -132,13 +132,13 @@ def main():
         signal.signal(number, signal.default_int_handler)
     pool = concurrent.futures.ThreadPoolExecutor(options.jobs)
     try:
-        build_right(options.jobs)
+        build_original(options.jobs)
         batches = make_batches(options.tests, 1000 * options.seed)
         if len(sample) >= WORTH_COUNTING:
             count_lines(batches, pool, options.jobs)
-        # In the order of the sample: what has been told at any moment is a fair sample, too.
+        # Results are printed in the sample's order, so the output at any moment is a fair sample too.
         for mutant, verdict in zip(sample, pool.map(lambda mutant: test_mutant(mutant, batches), sample)):
-            tell(mutant, *verdict)
+            report(mutant, *verdict)
             results.append((mutant, *verdict))
     except KeyboardInterrupt:
         print(f"interrupted after {len(results)} of {len(sample)}")

@@ -1,4 +1,4 @@
-"""The small mistakes that tests/tools/mutants.py can make in protocol/."""
+"""The mutations that tests/tools/mutants.py can apply to protocol/."""
 import collections
 import csv
 import pathlib
@@ -6,16 +6,16 @@ import re
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 EQUIVALENT = ROOT / "tests/mutants/equivalent.tsv"
-# No behaviour of a server or a client: what checks and hashes a node for the simulator, asks for memory early, names things for people, and the
-# mistakes of the catalogue.
+# These files hold no behaviour of a server or a client.  They check and hash nodes for the simulator, prefetch
+# memory, format text, or implement the catalogue's flaws.
 EXCLUDED = re.compile(r"(_check|_digest|_foresee|_text|_symmetry|_words|belief|flaws?"
                       r"|/observation|/ensure|/text|describe|/language|/message|/vocabulary)\.c$")
-# The same in other files: a function that hashes, checks or describes a node.  What servers send and store as a digest has other forms.
+# Functions in other files that hash, check or describe a node.  The digests that servers send and store do not match.
 EXCLUDED_FUNCTION = re.compile(r"(static )?(uint\d\d_t \w*(digest|worth|awaits)\w*\(|void (\w+_check|check_\w+)\(const |void describe\w*\()")
 
 
 def may_mutate(file):
-    """Whether its lines are changed, and count as what chaos should reach."""
+    """Whether the file's lines are mutated, and count towards the coverage of chaos."""
     return file.startswith("protocol/") and file.endswith(".c") and not EXCLUDED.search(file)
 
 
@@ -48,10 +48,10 @@ def is_code(text):
 
 
 def mutable_lines(lines):
-    """(number from 0, text) of the lines outside the functions that are left alone."""
+    """(number from 0, text) of the lines outside the excluded functions."""
     is_mutable = True
     for number, text in enumerate(lines):
-        if re.match(r"\w", text):  # a function begins: nothing inside one stands at the margin
+        if re.match(r"\w", text):  # a function begins: all lines inside one are indented
             is_mutable = not EXCLUDED_FUNCTION.match(text)
         if is_mutable:
             yield number, text
@@ -66,7 +66,7 @@ def list_mutants(files):
 
 
 def read_equivalent():
-    """Why some mutants change nothing, by file, the line as it is, and the line as it would be."""
+    """The reason why a mutant is equivalent, keyed by file, original line and mutated line."""
     with open(EQUIVALENT, newline="") as file:
         return {(row["file"], row["before"], row["after"]): row["reason"] for row in csv.DictReader(file, delimiter="\t")}
 

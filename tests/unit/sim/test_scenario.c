@@ -306,14 +306,14 @@ static void texts_beyond_the_limits_are_refused(void)
     }
     GError *error = NULL;
     CU_ASSERT_PTR_NULL(scenario_parse("x", text->str, text->len, 1, &vocabulary, &error));
-    CHECK_TEXT(error->message, "x:1:1: larger than 1048576 octets");
+    CHECK_TEXT(error->message, "x:1:1: larger than 1048576 bytes");
     g_clear_error(&error);
     g_string_assign(text, "title ");
     while (text->len <= SCENARIO_LINE_OCTETS_MAX) {
         g_string_append(text, "long");
     }
     CU_ASSERT_PTR_NULL(scenario_parse("x", text->str, text->len, 1, &vocabulary, &error));
-    CHECK_TEXT(error->message, "x:1:1000: longer than 1000 octets");
+    CHECK_TEXT(error->message, "x:1:1000: longer than 1000 bytes");
     g_clear_error(&error);
     CU_ASSERT_PTR_NULL(scenario_parse("x", "servers 3\0", 10, 1, &vocabulary, &error));
     CHECK_TEXT(error->message, "x:1:10: not a text file: it contains a null byte");

@@ -94,7 +94,7 @@ static void check_damaged(void)
                   "a\0b",
                   5, "x:1:1: starts as UTF-16LE text but is damaged further on; save it as UTF-8");
     char *long_text = g_strnfill(OCTETS_MAX + 1, 'a');
-    check_refused(long_text, OCTETS_MAX + 1, "x:1:1: larger than 4096 octets");
+    check_refused(long_text, OCTETS_MAX + 1, "x:1:1: larger than 4096 bytes");
     g_free(long_text);
     check_decoded("", 0, "");
 }
