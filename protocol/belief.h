@@ -1,6 +1,8 @@
-/* belief.h -- What a node takes itself for, by what it said last: for life lines and pages.
+/* belief.h -- The state that a node believes it is in, according to its last observations.  Diagrams and pages show
+ * it.
  *
- * The looks are those of all protocols, so that a drawing needs one colour for each.  Paused and down is what the host knows.
+ * All protocols share the same looks, so that a drawing needs one colour for each.  Only the host knows that a node
+ * is paused or down.
  */
 #ifndef PROTOCOL_BELIEF_H
 #define PROTOCOL_BELIEF_H
@@ -34,7 +36,7 @@ struct belief {
 
 const char *look_name(enum look look);
 
-/* False: it stays what it is. */
+/* Returns false if the observation does not change the belief. */
 bool belief_after(const struct observation *said, struct belief *belief);
 
 #endif

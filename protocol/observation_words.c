@@ -1,4 +1,4 @@
-/* Observations whose values have words of their own. */
+/* Formats the observations whose values have names. */
 #include "protocol/commit/commit.h"
 #include "protocol/observation.h"
 #include "protocol/wire/packet.h"

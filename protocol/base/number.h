@@ -1,10 +1,10 @@
-/* number.h -- Numbers in texts, as Java's Long.parseLong reads them: a sign if need be, then digits, and nothing else. */
+/* number.h -- Parses numbers like Java's Long.parseLong: an optional sign, then digits, and nothing else. */
 #ifndef PROTOCOL_BASE_NUMBER_H
 #define PROTOCOL_BASE_NUMBER_H
 
 #include "protocol/base/types.h"
 
-/* `base`: up to 16.  False: it is no number, or none that has 64 bits; `number` is then as before. */
+/* `base` is at most 16.  Returns false and leaves `number` unchanged if the text is not a 64-bit number. */
 bool number_parse(struct bytes text, uint32_t base, int64_t *number);
 
 #endif

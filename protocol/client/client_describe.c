@@ -1,4 +1,4 @@
-/* How a client stands, in words. */
+/* Describes a client's state as text. */
 #include "protocol/base/text.h"
 #include "protocol/client/client_internal.h"
 

@@ -1,4 +1,4 @@
-/* Whether the numbers of sites matter, and what a site would be with another one. */
+/* Tells the explorer whether the numbers of sites matter, and renames a site. */
 #include "protocol/commit/participant_internal.h"
 
 static uint32_t number(const void *config)
@@ -20,7 +20,7 @@ static bool is_alike(const void *one, const void *other)
            a->timeout_ms == b->timeout_ms && a->retry_ms == b->retry_ms;
 }
 
-/* That of the coordinator alone does not count. */
+/* The coordinator's special number does not count as a comparison. */
 static bool compares_numbers(const void *config, bool may_restart)
 {
     const struct participant_config *of = config;

@@ -7,7 +7,8 @@
 
 /* ---- texts ---- */
 
-/* Cuts off and returns what stands before the first `separator`; all, and null as the rest, without one. */
+/* Removes and returns the text before the first `separator`.  Without one, returns everything and sets the rest to
+ * null. */
 static struct bytes cut(struct bytes *rest, uint8_t separator)
 {
     struct bytes all = *rest;
@@ -37,7 +38,7 @@ static int32_t count(struct bytes text, uint8_t octet)
 #define IPV6_GROUP_DIGITS 4
 
 struct address {
-    int32_t length; /* in octets: IPv4 or IPv6 */
+    int32_t length; /* in bytes: IPv4 or IPv6 */
     uint8_t octets[IPV6_OCTETS];
 };
 
@@ -54,7 +55,7 @@ static bool parse_ipv4(struct bytes text, struct address *address)
     return bytes_is_null(text);
 }
 
-/* Groups of hexadecimal digits, as many as there are; their octets, or -1. */
+/* Parses any number of hexadecimal groups.  Returns the number of bytes, or -1. */
 static int32_t parse_groups(struct bytes text, uint8_t octets[IPV6_OCTETS])
 {
     int32_t length = 0;
@@ -138,7 +139,7 @@ static bool is_network(struct bytes text, enum zookeeper_version version)
 
 /* ---- names ---- */
 
-/* As Java's split(":") finds two parts: colons at the end do not count. */
+/* Java's split(":") must find two parts, so trailing colons do not count. */
 static bool is_digest(struct bytes id, enum zookeeper_version version)
 {
     (void)version;

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #define END (-1)
-#define DER_SHORT_LENGTH_MAX 127 /* longer values have their length in more than one octet */
+#define DER_SHORT_LENGTH_MAX 127 /* longer values need more than one length byte */
 
 struct name_reader {
     const uint8_t *at, *end;
@@ -41,9 +41,9 @@ static bool is_hex(int octet)
     return is_one_of(upper(octet), "0123456789ABCDEF");
 }
 
-/* ---- what stands before '=' ---- */
+/* ---- keys ---- */
 
-/* Two numbers at least; what the first two can be. */
+/* An OID has at least two numbers, and the first two have limited ranges. */
 static bool is_object_identifier(struct bytes key)
 {
     int32_t parts = 0, value = 0, first = 0, digits = 0;
@@ -104,16 +104,16 @@ static bool take_key(struct name_reader *reader)
     return take(reader) == '=' && (has_prefix ? is_object_identifier(number) : is_key(key));
 }
 
-/* ---- what stands behind it ---- */
+/* ---- values ---- */
 
-/* Behind a backslash. */
+/* Reads what follows a backslash. */
 static bool take_escaped(struct name_reader *reader)
 {
     int octet = take(reader);
     return is_one_of(octet, ",=+<>#;\"\\ \n") || (is_hex(octet) && is_hex(take(reader)));
 }
 
-/* A value in DER, of any type; its length has to be true. */
+/* Reads a DER value of any type, whose length must be correct. */
 static bool take_encoded(struct name_reader *reader)
 {
     int32_t digits = 0, length = 0;

@@ -1,4 +1,4 @@
-/* subject.h -- Whether a text is the name of a certificate's subject: "CN=ann,O=Example" and all that Java reads as one.
+/* subject.h -- Validates a certificate's subject name: "CN=ann,O=Example" and every other form that Java accepts.
  *
  * Source: X500Principal(String), RFC 2253, RFC 1779.
  */

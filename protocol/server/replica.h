@@ -1,4 +1,4 @@
-/* replica.h -- This server's copy of the tree: what it is told when it comes, and whether it agrees with its digests.
+/* replica.h -- Configures this server's copy of the tree, and reports when it disagrees with its digests.
  *
  * Upstream: ZooKeeperServer.isDigestEnabled, DataTree.reportDigestMismatch.
  */
@@ -9,10 +9,11 @@
 
 struct server;
 
-/* A tree that was just begun, or loaded, follows this server's settings. */
+/* Applies this server's settings to a new or newly loaded tree. */
 void replica_configure(const struct server *server, struct tree *tree);
 
-/* Transactions were applied: the first mismatch of the tree's digest (txn_digest.h) is observed.  The server goes on, as Apache's does. */
+/* Call it after applying transactions.  It reports the first digest mismatch (txn_digest.h); the server continues,
+ * as Apache's does. */
 void replica_report_mismatch(struct server *server);
 
 #endif

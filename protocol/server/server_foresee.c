@@ -1,8 +1,8 @@
-/* Which memory the next request of a client will need: its connection here, and what is kept about its session. */
+/* Finds the memory that a client's next request will need, for prefetching: its connection and its session. */
 #include "protocol/base/fetch.h"
 #include "protocol/server/server_state.h"
 
-/* Where a sign of life is noted; NULL: nobody has given one yet. */
+/* Returns the table that records session activity, or NULL if there has been none. */
 static const UT_hash_table *signs_of_life(const struct server *server)
 {
     if (server_is_leading(server)) {

@@ -2,7 +2,7 @@
 
 #include "protocol/wire/log_record.h"
 
-/* From here on, the index of the next log; image.count: none. */
+/* Returns the index of the next log from here, or image.count if there is none. */
 static size_t next_log(struct disk_image image, size_t file)
 {
     while (file < image.count && image.files[file].name.kind != FILE_LOG) {

@@ -1,4 +1,4 @@
-/* What a tree keeps up to date as it changes, against what it has when everything is counted anew. */
+/* Compares the values that a tree maintains incrementally with a full recount. */
 #include "protocol/base/ensure.h"
 #include "protocol/tree/path.h"
 #include "protocol/tree/quota.h"
@@ -75,7 +75,7 @@ static void check_acls(const struct tree *tree)
     ensure(HASH_CNT(hh, tree->acls) == HASH_CNT(hh_id, tree->acls_by_id));
 }
 
-/* Returns how many they are. */
+/* Returns their number. */
 static uint64_t check_ephemerals(const struct session *session)
 {
     const struct znode *node, *before = NULL;

@@ -50,7 +50,7 @@ static const char *client_message_name(bool from_server, struct bytes octets)
     return word == WORD_REQUEST ? opcode_name(int_at(octets, 8)) : client_words[word];
 }
 
-/* Without the request, nobody knows what a reply's body is. */
+/* A reply's body cannot be decoded without its request. */
 static void describe_any_reply(struct text_builder *text, struct bytes frame)
 {
     if (frame.length < 16) {
@@ -94,7 +94,8 @@ const struct language client_language = {
     .describe = describe_client_message,
 };
 
-/* ---- leader and learners: packets that begin with their type ------------------------------------------------------ */
+/* ---- leader and learners: packets that begin with their type
+ * ------------------------------------------------------ */
 
 static const char *packet_name(bool from_server, struct bytes octets)
 {
@@ -130,7 +131,7 @@ static void describe_quorum_message(struct text_builder *text, bool from_server,
     }
 }
 
-/* Behind a SNAP the tree follows as it is, without a packet around it. */
+/* After a SNAP the tree follows directly, not wrapped in a packet. */
 const struct language quorum_language = {
     .name = packet_name,
     .type_name = packet_type_name,
@@ -141,7 +142,8 @@ const struct language quorum_language = {
     .describe = describe_quorum_message,
 };
 
-/* ---- votes -------------------------------------------------------------------------------------------------------- */
+/* ---- votes
+ * -------------------------------------------------------------------------------------------------------- */
 
 static const char *vote_name(bool from_server, struct bytes octets)
 {
@@ -150,7 +152,7 @@ static const char *vote_name(bool from_server, struct bytes octets)
     return "vote";
 }
 
-/* The first on a connection says who dials. */
+/* The first message on a connection identifies the dialer. */
 static void describe_election_message(struct text_builder *text, bool from_server, struct bytes octets)
 {
     (void)from_server;

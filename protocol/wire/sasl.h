@@ -1,6 +1,7 @@
-/* sasl.h -- What came of a client's SASL token, in the place of that token.
+/* sasl.h -- The outcome of a client's SASL token, which replaces that token.
  *
- * A simulated server knows no mechanism of SASL.  Its host evaluates each token before it enters the world, and puts this into the packet instead.
+ * A simulated server knows no SASL mechanism.  Its host evaluates each token before it enters the world, and puts
+ * the outcome into the packet instead.
  */
 #ifndef PROTOCOL_WIRE_SASL_H
 #define PROTOCOL_WIRE_SASL_H
@@ -26,7 +27,7 @@ static inline void sasl_step_write(struct jute_writer *writer, const struct sasl
     jute_write_bytes(writer, step->user);
 }
 
-/* Anything else than a step reads as one that failed. */
+/* Malformed input reads as a failed step. */
 static inline struct sasl_step sasl_step_read(struct bytes octets)
 {
     struct jute_reader reader = jute_reader_of_bytes(octets);

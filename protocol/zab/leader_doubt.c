@@ -1,4 +1,4 @@
-/* A leader that waits for a majority which may have changed its mind: Leader.java's reportLookingSid. */
+/* Handles a leader that waits for a majority which may have changed its vote (reportLookingSid in Leader.java). */
 #include "protocol/server/server_state.h"
 #include "protocol/zab/leader.h"
 

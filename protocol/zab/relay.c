@@ -26,7 +26,7 @@ server_id_t relay_choose_master(struct server *server, server_id_t leader)
         server->masters_refused = 0;
         return leader;
     }
-    /* Observers begin with different ones. */
+    /* Observers start with different masters. */
     uint32_t turn = (uint32_t)(((uint64_t)server->config.id + server->masters_tried) % masters);
     server->masters_tried = (server->masters_tried + 1) % masters;
     size_t index = 0;

@@ -1,22 +1,24 @@
-/* relay.h -- Observer masters: observers that listen to a follower instead of the leader.
+/* relay.h -- Observer masters: observers that learn from a follower instead of the leader.
  *
- * With observer_masters, an observer chooses one of the followers, another one each time it looks for a leader, and is synchronised and
- * informed by it.  The follower is a leader's double towards them: its struct leader is in LEADER_RELAYING while it serves, with a handler for
- * each of them (leader_handler.c, leader_sync.c), and what it hears from its own leader moves it on.
+ * With observer_masters, an observer chooses a different follower each time it looks for a leader, and that follower
+ * synchronises and informs it.  The follower acts as a leader towards its observers.  While it serves, its struct
+ * leader is in LEADER_RELAYING, has a handler for each observer (leader_handler.c, leader_sync.c), and is driven by
+ * the messages of the real leader.
  *
- *   observer -> follower     passed on to the leader: REQUEST, REVALIDATE, and with the next PING the sessions that were heard of
- *   leader -> follower       passed on to observers: COMMIT as INFORM, and the answers to REVALIDATE and to sync
+ *   observer -> follower   forwarded to the leader: REQUEST, REVALIDATE, and with the next PING the active sessions
+ *   leader -> follower     forwarded to observers: COMMIT as INFORM, and the answers to REVALIDATE and to sync
  *
- * A leader takes all that comes from a follower for the same place, so it does not notice when a session moves from one observer of that follower
- * to another.  The follower does: what arrives late from the old place, it passes on without its body, and the leader answers with an error
- * as it would with SESSIONMOVED.  Apache's does not, and a write that a client has given up may take effect behind its later ones
- * (tests/apache/late_write.py).
+ * To the leader, everything from one follower has the same origin, so it does not notice when a session moves
+ * between two observers of that follower.  The follower does notice.  It forwards a late request from the old
+ * observer without its body, and the leader answers with an error, as it would with SESSIONMOVED.  Apache's follower
+ * does not, so a write that a client has given up may take effect after its later ones (tests/apache/late_write.py).
  *
- * Deviations: a follower that lags behind an observer refuses it until it has caught up, whereas Apache's has the observer truncate what is
- * committed; and Apache's observers take their masters in a random order, the leader among them, where nobody listens on that port.
+ * Deviations: a follower that lags behind an observer refuses it until it has caught up, whereas Apache's makes the
+ * observer truncate committed transactions.  Apache's observers try their masters in random order, including the
+ * leader, where nobody listens on that port.  Followers serve nobody before their leader is established, which may
+ * need an observer that has a vote in the proposed configuration.  So an observer that all its masters have refused
+ * in a row dials the leader's quorum port, whereas Apache's would retry them for ever.
  *
- * Followers serve nobody before their leader is established, and that may need an observer: the proposed configuration gives it a vote.  An
- * observer that all its masters have refused in a row therefore dials the leader's quorum port.  Apache's would try them for ever.
  * Upstream: ObserverMaster.java, QuorumPeer.findLearnerMaster.
  */
 #ifndef PROTOCOL_ZAB_RELAY_H
@@ -29,7 +31,7 @@
 struct handler;
 struct place;
 
-/* Whom this learner of that leader listens to. */
+/* Chooses the server that this learner connects to. */
 server_id_t relay_choose_master(struct server *server, server_id_t leader);
 
 /* A follower begins to serve; nothing without observer_masters. */
@@ -47,8 +49,8 @@ void relay_receive(struct server *server, struct handler *handler, const struct 
 /* A session was resumed, here or at the observer behind that connection. */
 void relay_place(struct server *server, session_id_t session, const struct connection *asker);
 
-/* What is to be sent to the leader of a request that comes from there, an observer's connection or (NULL) an own client's: nothing of the body
- * if its session is served elsewhere by now. */
+/* Returns the body to forward to the leader for a request from an observer's connection, or from a local client
+ * (NULL).  The body is dropped if the session has moved elsewhere. */
 struct bytes relay_body(const struct server *server, const struct connection *observer,
                         const struct forwarded_request *request);
 
@@ -60,7 +62,7 @@ uint64_t relay_places_digest(uint64_t hash, const struct place *places, const st
 void relay_revalidated(struct server *server, struct connection *observer, session_id_t session, bool valid);
 void relay_synced(struct server *server, struct connection *observer);
 
-/* It has transactions of this epoch that have not come here yet. */
+/* Whether the observer has transactions of this epoch that this follower lacks. */
 bool relay_lags_behind(const struct server *server, zxid_t observer);
 
 #endif

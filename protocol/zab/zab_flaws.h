@@ -1,7 +1,8 @@
-/* zab_flaws.h -- Hooks where flaws take the place of a rule of Zab, so that leader.c, leader_sync.c and learner_sync.c read as the rules alone.
+/* zab_flaws.h -- Hooks where a flaw replaces a rule of Zab, so that leader.c, leader_sync.c and learner_sync.c show
+ * only the rules.
  *
- * Without the flaw a hook says no and does nothing.  What each flaw is: flaw.h.  Where a flaw only drops one condition, the code asks
- * server_flaw() there.
+ * Without its flaw, a hook returns false and does nothing.  flaw.h describes each flaw.  Where a flaw only drops one
+ * condition, the code calls server_flaw() directly.
  */
 #ifndef PROTOCOL_ZAB_ZAB_FLAWS_H
 #define PROTOCOL_ZAB_ZAB_FLAWS_H
@@ -25,10 +26,12 @@ void leader_flaw_saves_loaded(struct server *server);
 /* FLAW_ZK_790: the last zxid is of the new epoch before a quorum follows. */
 void leader_flaw_moves_zxid(struct server *server);
 
-/* FLAW_ZK_5010: the ephemeral znodes of a session that is gone are deleted without a transaction.  True: that was done. */
+/* FLAW_ZK_5010: the ephemeral znodes of a session that is gone are deleted without a transaction.  True: that was
+ * done. */
 bool leader_flaw_deletes_alone(struct server *server, session_id_t session);
 
-/* FLAW_ZK_2846: how the log goes on behind `peer` up to `until`, whatever it lacks in between.  False: a snapshot is needed. */
+/* FLAW_ZK_2846: how the log goes on behind `peer` up to `until`, whatever it lacks in between.  False: a snapshot is
+ * needed. */
 bool leader_flaw_overlooks_gaps(struct log_rest *rest, struct disk_image image, zxid_t peer, zxid_t until);
 
 /* ---- learner: what its leader chose ---- */
@@ -62,11 +65,12 @@ bool learner_flaw_keeps_files(const struct server *server);
 /* FLAW_ZK_4643, FLAW_ZK_4785: currentEpoch comes before the history. */
 bool learner_flaw_enters_epoch_first(const struct server *server);
 
-/* FLAW_ZK_3911, FLAW_ZK_4646, FLAW_ZK_4685, FLAW_ZK_4785: the history is left to the log stage or to UPTODATE.  True: that was done, and
- * `is_secured` says whether NEWLEADER may be acknowledged now. */
+/* FLAW_ZK_3911, FLAW_ZK_4646, FLAW_ZK_4685, FLAW_ZK_4785: the history is left to the log stage or to UPTODATE.
+ * True: that was done, and `is_secured` says whether NEWLEADER may be acknowledged now. */
 bool learner_flaw_leaves_history(struct server *server, bool *is_secured);
 
-/* FLAW_ZK_3023: a logged transaction is applied with its commit, which is dealt with after UPTODATE.  True: it was put aside. */
+/* FLAW_ZK_3023: a logged transaction is applied with its commit, which is dealt with after UPTODATE.  True: it was
+ * put aside. */
 bool learner_flaw_postpones_commit(struct server *server, struct proposal *proposal);
 
 /* FLAW_LATE_HISTORY: it is applied after the first commit of the new leader.  True: it was put aside. */

@@ -1,12 +1,12 @@
-/* addresses.h -- Where the memory lies that has fixed addresses: plug-ins, worlds and the explorer's regions.
+/* addresses.h -- The layout of the memory that has fixed addresses: plug-ins, worlds and the explorer's regions.
  *
  *             47 address bits or more    fewer, at least 39 (some arm64 kernels)
  *   plug-ins  48 .. 64 TiB               8 .. 16 GiB
  *   worlds    100 .. 126 TiB             16 .. 128 GiB
  *   explorer  from 32 TiB, 8 TiB each    200 .. 456 GiB, 128 GiB each
  *
- * Programs, libraries, heaps, stacks and sanitizers lie elsewhere.  With 39 bits, libraries are mapped from the top down, or from 128 GiB up when the
- * stack is unlimited (under qemu, from 171 GiB).
+ * Programs, libraries, heaps, stacks and sanitizers are elsewhere.  With 39 bits, libraries are mapped from the top
+ * down, or from 128 GiB up when the stack is unlimited (under qemu, from 171 GiB).
  */
 #ifndef SIM_ADDRESSES_ADDRESSES_H
 #define SIM_ADDRESSES_ADDRESSES_H

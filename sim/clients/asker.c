@@ -7,9 +7,9 @@
 #include "sim/record/record.h"
 
 #define TAG_WAKE_UP 1
-#define NUMBERS_PER_LIFE 1000000U /* so that a later process says nothing that an earlier one said */
+#define NUMBERS_PER_LIFE 1000000U /* so that a restarted process repeats no number */
 
-/* ---- what is asked for ------------------------------------------------------------------------------------------------- */
+/* ---- requests ---- */
 
 /* One of `a|b|c`, with `$` filled in. */
 static void add_argument(GString *text, const char *argument, struct random *random, uint64_t number)
@@ -26,7 +26,7 @@ static void add_argument(GString *text, const char *argument, struct random *ran
     g_strfreev(choices);
 }
 
-/* Each argument with a zero octet behind it. */
+/* Each argument is terminated by a zero byte. */
 static GString *arguments_of(struct asker *asker, const struct ask_entry *entry, uint64_t number)
 {
     GString *text = g_string_new(NULL);
@@ -77,13 +77,13 @@ static int64_t record_request(struct world *world, uint32_t node, int32_t opcode
     return (int64_t)record->operations->len - 1;
 }
 
-/* Whatever else its application does: only what users ask for is a setting of such a node. */
+/* Whatever its application is, the only setting of such a node is what its users request. */
 static bool has_users(const struct world_node *node)
 {
     return node->kind == NODE_PLUGIN && node->setting != NULL;
 }
 
-/* Nobody else's, and never the same again: users count in turn. */
+/* Returns a number that is unique across users and over time: users count in turn. */
 static uint64_t next_number(const struct world *world, uint32_t node, const struct asker *asker)
 {
     uint64_t users = 0, place = 0;
@@ -123,7 +123,8 @@ static void go_on(struct world *world, uint32_t node, struct asker *asker)
     }
 }
 
-/* ---- the application's turns ------------------------------------------------------------------------------------------- */
+/* ---- the application's turns
+ * ------------------------------------------------------------------------------------------- */
 
 static void on_start(struct world *world, uint32_t node, void *state, const void *setting)
 {
@@ -173,7 +174,7 @@ static void on_nothing(struct world *world, uint32_t node, void *state, const st
     ensure(false && "a plug-in has neither sessions nor watches");
 }
 
-/* What it will ask for next depends on how far it is, and on its draws. */
+/* Its next request depends on its position and on its random stream. */
 static uint64_t digest(const void *state)
 {
     const struct asker *asker = state;

@@ -1,10 +1,10 @@
-/* asker.h -- The users of a protocol of one's own: what they ask its nodes for, and how that stands in the record.
+/* asker.h -- The users of a plug-in: the requests that they send to its nodes, and how these are recorded.
  *
- * A node is asked for one thing at a time.  Either for a list, in order, each when the one before was answered; or again and again, after a pause, for one
- * of the list that is drawn.  Whoever starts anew begins anew.
+ * A node gets one request at a time.  A user either works through a list in order, or repeatedly pauses and picks a
+ * random entry.  After a restart it starts over.
  *
- * In a record the operation's number is that of the protocol (from OBSERVE_PLUGIN_FIRST), its path the first argument and its data the
- * others; what the node answered is the result's data.
+ * In the record, the opcode is the protocol's operation (from OBSERVE_PLUGIN_FIRST), the path is the first argument,
+ * and the data holds the others.  The node's answer is the result's data.
  */
 #ifndef SIM_CLIENTS_ASKER_H
 #define SIM_CLIENTS_ASKER_H
@@ -14,8 +14,8 @@
 #define ASK_ENTRIES_MAX 32U
 #define ASK_OCTETS_MAX 128U
 
-/* One thing to ask for: the operation and its arguments, separated by blanks.  In an argument `$` stands for a number that no other request has, and of
- * `a|b|c` one is drawn. */
+/* A template for requests: the operation and its arguments, separated by blanks.  In an argument, `$` stands for a
+ * unique number, and alternatives separated by bars are chosen at random. */
 struct ask_entry {
     int32_t operation;
     char arguments[ASK_OCTETS_MAX];

@@ -1,5 +1,5 @@
-/* Access: znodes come and go with different ACLs, and clients read and change both.  Some clients know the password.  The others are refused, and a
- * refusal changes nothing. */
+/* Access: clients create and delete znodes with different ACLs, and read and change their data and ACLs.  Some
+ * clients know the password.  The others are refused, and a refusal changes nothing. */
 #include <string.h>
 
 #include "protocol/base/ensure.h"
@@ -22,13 +22,13 @@ struct state {
 
 _Static_assert(sizeof(struct state) <= WORKLOAD_STATE_MAX, "fits");
 
-/* ACLs as they are encoded: how many entries, and of each the permissions, the scheme and the id. */
+/* Encoded ACLs: the number of entries, then the permissions, scheme and id of each. */
 static const uint8_t readable[] = "\0\0\0\1\0\0\0\1\0\0\0\5world\0\0\0\6anyone";
 static const uint8_t creators[] = "\0\0\0\1\0\0\0\37\0\0\0\4auth\0\0\0\0";
 /* everybody reads, and members do everything */
 static const uint8_t shared[] = "\0\0\0\2\0\0\0\1\0\0\0\5world\0\0\0\6anyone" ACL_OF_MEMBERS;
 
-/* As users write them, and as they should not.  NULL: a name of its own each time (write_subject). */
+/* Valid and invalid ids, as users write them.  NULL stands for a new name each time (write_subject). */
 static const struct {
     const char *scheme, *id;
 } written[] = {
@@ -70,7 +70,7 @@ static const struct {
     {"", ""},
 };
 
-/* Parts of the name in a certificate, in all forms that Java reads, and others that each have one mistake. */
+/* Parts of a certificate's subject: all forms that Java parses, and others with one mistake each. */
 static const char *const good_parts[] = {
     "CN=ann",
     "cn=",
@@ -127,7 +127,7 @@ static struct acl_list write_acl(struct workload_turn *turn, uint8_t octets[ACL_
     return (struct acl_list){jute_written(&writer, 0)};
 }
 
-/* A third of them are open.  Otherwise soon nobody could do anything. */
+/* A third of the ACLs are open; otherwise soon nobody could do anything. */
 static struct acl_list draw_acl(struct workload_turn *turn, uint8_t octets[ACL_OCTETS])
 {
     switch (random_below(turn->random, 9)) {

@@ -1,5 +1,6 @@
-/* Families: parents of ephemeral znodes go as soon as nobody is below them, while the sessions of those below them end: alone, or in one transaction
- * with their children.  Who sees a child go deletes the parent at once. */
+/* Families: clients delete the parents of ephemeral znodes as soon as these are empty, while the children's sessions
+ * end.  A parent is deleted alone, or in one transaction with its children.  A client that sees a child disappear
+ * deletes the parent at once. */
 #include <string.h>
 
 #include "sim/clients/workload_turn.h"
@@ -17,7 +18,7 @@ _Static_assert(sizeof(struct state) <= WORKLOAD_STATE_MAX, "fits");
 
 struct family {
     char paths[3][TURN_PATH_MAX];
-    struct bytes parent, mine, child; /* the child of this client, and one that anybody makes */
+    struct bytes parent, mine, child; /* this client's child, and one that any client creates */
 };
 
 static void name_family(struct workload_turn *turn, struct family *family)
@@ -82,7 +83,7 @@ static void change(struct workload_turn *turn, const struct family *family)
     }
 }
 
-/* The last that it asks for is a child, which goes with the session. */
+/* Its last request creates a child, which is deleted with the session. */
 static void leave(struct workload_turn *turn, const struct family *family)
 {
     submit(turn, create(family->mine, MODE_EPHEMERAL));

@@ -1,5 +1,6 @@
-/* Kinds: containers, znodes with a time to live, and what is made below them.  The servers remove both by themselves: a container that had
- * children and has none any more, and a znode that nobody has changed for long enough.  Other clients read, count and list them meanwhile. */
+/* Kinds: clients create containers, znodes with a TTL, and children of both.  The servers remove a container that
+ * has lost its last child, and a TTL znode that has been unchanged for long enough.  Other clients read, count and
+ * list them meanwhile. */
 #include <string.h>
 
 #include "sim/clients/workload_turn.h"
@@ -14,7 +15,7 @@ struct below {
     struct bytes parent, child;
 };
 
-/* Lets in who comes from this network.  No simulated client does: data that nobody can read or change, but delete. */
+/* Admits only a network that no simulated client is in.  Nobody can read or change the data, but it can be deleted. */
 static const uint8_t from_there[] = "\0\0\0\1\0\0\0\37\0\0\0\2ip\0\0\0\12"
                                     "10.0.0.0/8";
 
@@ -95,7 +96,7 @@ static struct operation make_child(struct workload_turn *turn, const struct belo
     return create;
 }
 
-/* The container and its first child at once, so that it cannot go in between. */
+/* Creates the container and its first child atomically, so that the container cannot be removed in between. */
 static void make_both(struct workload_turn *turn, const struct below *below, struct bytes data)
 {
     struct operation parts[] = {

@@ -1,14 +1,15 @@
-/* Limits: requests as long as servers accept them, and one octet longer; paths, flags and versions that mean nothing; data that is empty or absent;
- * multis without parts and with very many; deep trees.  Much of it is refused, and a refusal changes nothing. */
+/* Limits: clients send requests of the maximum size and one byte more; invalid paths, flags and versions; empty and
+ * absent data; multis with no parts and with very many; and deep trees.  Servers refuse much of it, and a refusal
+ * changes nothing. */
 #include <string.h>
 
 #include "protocol/tree/tree.h"
 #include "sim/clients/workload_turn.h"
 
-#define CROWD 100 /* children that come and go together */
-#define CHAIN 20  /* znodes that come and go together, each below the last */
+#define CROWD 100 /* children that are created and deleted together */
+#define CHAIN 20  /* nested znodes that are created and deleted together */
 
-/* What surrounds path and data in a setData request, and the data in an answer to getData. */
+/* The overhead of a setData request and of an answer to getData. */
 #define AROUND_REQUEST 20
 #define AROUND_ANSWER 88
 
@@ -34,7 +35,8 @@ static bool is_one_in(struct workload_turn *turn, uint64_t count)
 
 /* ---- sizes ---- */
 
-/* The longest request that a server accepts, or one octet more, for which it hangs up; or data that makes the longest answer that a client accepts. */
+/* Sends the longest request that a server accepts, or one byte more, which makes it disconnect.  Or writes data that
+ * makes the longest answer that a client accepts. */
 static void fill(struct workload_turn *turn)
 {
     char path[TURN_PATH_MAX], value[TURN_VALUE_MAX];
@@ -51,7 +53,7 @@ static void fill(struct workload_turn *turn)
     turn_submit(turn, &operation, STEP_CHANGE, 0);
 }
 
-/* Empty, absent, or a single octet. */
+/* The data is empty, absent, or a single byte. */
 static void empty(struct workload_turn *turn)
 {
     static const struct bytes data[] = {{(const uint8_t *)"", 0}, {NULL, -1}, {(const uint8_t *)"\0", 1}};
@@ -105,9 +107,9 @@ static void chain(struct workload_turn *turn)
     turn_submit(turn, &all, STEP_CHANGE, 0);
 }
 
-/* ---- what means nothing ---- */
+/* ---- invalid requests ---- */
 
-/* Behind the workload's path; the last ones are allowed. */
+/* These follow the workload's path; the last ones are valid. */
 static const char *const tails[] = {
     "/",         "//a",           "/./a",          "/..",       "/\x1f",        "/\x7f",
     "/\xc2\x9f", "/\xee\x80\x80", "/\xef\xbf\xb0", "/\xe2\x82", "/nobody/here", "/...",
@@ -168,7 +170,7 @@ static void stray(struct workload_turn *turn)
     submit_somehow(turn, &operation);
 }
 
-/* What exists always may not go. */
+/* Built-in znodes cannot be deleted. */
 static void remove_built_in(struct workload_turn *turn)
 {
     static const char *const paths[] = {"/", "/zookeeper", "/zookeeper/quota", "/zookeeper/config"};
@@ -180,14 +182,14 @@ static void remove_built_in(struct workload_turn *turn)
     turn_submit(turn, &operation, STEP_CHANGE, 0);
 }
 
-/* One too few and one too many are among them. */
+/* The choices include one value below the valid range and one above it. */
 static int32_t draw_flags(struct workload_turn *turn)
 {
     return (int32_t)random_below(turn->random, MODE_PERSISTENT_SEQUENTIAL_WITH_TTL + 3) - 1;
 }
 
-/* A kind of znode that does not exist or that another request makes, a time to live beyond every bound, and a child of whatever came of it: often
- * with several mistakes at once, of which the first counts. */
+/* Creates a znode of an unknown kind or of one that needs another opcode, with a TTL out of range, and then a child
+ * of the result.  A request often has several mistakes, and the first one decides the error. */
 static void miscreate(struct workload_turn *turn)
 {
     static const int32_t opcodes[] = {OP_CREATE, OP_CREATE2, OP_CREATE_TTL, OP_DELETE, OP_DELETE, OP_DELETE};

@@ -1,5 +1,5 @@
-/* Load, as the ZooKeeper paper's benchmark (section 5.1) puts it on servers: each client always has `window` requests under way, each a
- * read or a blind write of one of a few znodes, and begins the next one when an answer comes. */
+/* Load: the benchmark of the ZooKeeper paper (section 5.1).  Each client keeps `window` requests outstanding, and
+ * sends the next one when an answer arrives.  Each request reads or blindly writes one of a few znodes. */
 #include "sim/clients/workload_turn.h"
 
 enum step {
@@ -9,7 +9,7 @@ enum step {
 
 static bool setup(struct workload_turn *turn, uint32_t n, struct operation *create, char path[TURN_PATH_MAX])
 {
-    static char value[TURN_VALUE_MAX]; /* what is read before the first write is as long as what is written */
+    static char value[TURN_VALUE_MAX]; /* so that reads before the first write have the same size */
     create->path = turn_path(turn, "l", n, path);
     create->data = turn_value(turn, value);
     return n < turn_setting(turn, PARAMETER_KEYS);
@@ -37,7 +37,7 @@ static void act(struct workload_turn *turn)
     }
 }
 
-/* After trouble the application pauses before it fills its window anew. */
+/* After a failure, the application pauses before it refills its window. */
 static void answer(struct workload_turn *turn, uint32_t step, uint64_t detail, const struct answer *answer)
 {
     (void)step;

@@ -1,4 +1,4 @@
-/* workload_members.h -- Znodes for those who know a password: of a workload's clients the share that `members` says. */
+/* workload_members.h -- Password-protected znodes.  `members` is the share of clients that know the password. */
 #ifndef SIM_CLIENTS_WORKLOAD_MEMBERS_H
 #define SIM_CLIENTS_WORKLOAD_MEMBERS_H
 
@@ -7,7 +7,7 @@
 /* An entry of an encoded ACL that gives members all permissions: digest:zksim:base64(SHA-1 of "zksim:secret"). */
 #define ACL_OF_MEMBERS "\0\0\0\37\0\0\0\6digest\0\0\0\42zksim:dr5/PwR0ZTvjp/7FJkK72NW0BNs="
 
-/* For `fresh`: a member proves that it knows the password.  Its client says it again on each connection of the session. */
+/* For `fresh`: a member authenticates.  Its client repeats that on each connection of the session. */
 static inline void member_authenticate(struct workload_turn *turn, uint32_t step)
 {
     struct operation auth = {.opcode = OP_AUTH, .path = bytes_of("digest"), .data = bytes_of("zksim:secret")};

@@ -1,5 +1,6 @@
-/* Quota: clients write within limits that others change.  Servers count the znodes and octets below the path in a znode of their own, which every
- * server has to keep alike; with `set enforceQuota 1` they refuse what goes beyond a hard limit. */
+/* Quota: clients write within limits that other clients change.  Servers count the znodes and bytes below the path
+ * in a statistics znode, on which all servers must agree.  With `set enforceQuota 1` they refuse writes beyond a
+ * hard limit. */
 #include <string.h>
 
 #include "protocol/base/ensure.h"
@@ -23,7 +24,7 @@ static struct bytes quota_path(const struct workload_turn *turn, const char *nam
     return (struct bytes){(const uint8_t *)path, length};
 }
 
-/* What stands above the limits: a znode for each one above the workload's own. */
+/* Creates the ancestors of the limits: one znode for each ancestor of the workload's path. */
 static bool setup(struct workload_turn *turn, uint32_t n, struct operation *create, char path[TURN_PATH_MAX])
 {
     char whole[QUOTA_PATH_MAX];
@@ -44,7 +45,7 @@ static bool setup(struct workload_turn *turn, uint32_t n, struct operation *crea
     return true;
 }
 
-/* As zkCli's setquota and delquota do it: the limits, and a znode for the statistics, which the servers fill in. */
+/* Like zkCli's setquota and delquota, handles the limits and a statistics znode, which the servers fill in. */
 static void begin_or_end(struct workload_turn *turn, int32_t opcode, struct bytes limits)
 {
     char path[2][QUOTA_PATH_MAX];
@@ -57,7 +58,7 @@ static void begin_or_end(struct workload_turn *turn, int32_t opcode, struct byte
     turn_submit(turn, &both, STEP_LIMIT, 0);
 }
 
-/* Now and then nothing at all, or more than there can be. */
+/* The limit is sometimes negative, zero, or too large to reach. */
 static int64_t draw_hard_limit(struct workload_turn *turn, uint32_t usual)
 {
     static const int64_t ends[] = {INT64_MIN, -1, 0, INT64_C(1) << 32, INT64_MAX};
@@ -95,7 +96,7 @@ static void look(struct workload_turn *turn)
     turn_submit(turn, &operation, STEP_LOOK, 0);
 }
 
-/* Each value has another length. */
+/* The values differ in length. */
 static void change(struct workload_turn *turn)
 {
     static const int32_t opcodes[] = {OP_CREATE, OP_CREATE, OP_SET_DATA, OP_SET_DATA, OP_DELETE};

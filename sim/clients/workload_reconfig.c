@@ -1,6 +1,6 @@
-/* Reconfig: one client changes the ensemble again and again, and all watch the configuration.  Servers join with a vote or without, leave, or are
- * all named anew, sometimes in groups with weights.  At least three keep a vote, or all where there are fewer.  What the ensemble is not ready for is
- * refused. */
+/* Reconfig: one client reconfigures the ensemble repeatedly, and all clients watch the configuration.  Servers join
+ * as voters or observers, leave, or are all listed again, sometimes in weighted groups.  At least three servers keep
+ * their vote, or all if there are fewer.  The ensemble refuses changes that it is not ready for. */
 #include <string.h>
 
 #include "sim/clients/script.h"
@@ -14,7 +14,7 @@ enum step {
     STEP_CHANGE,
 };
 
-/* The numbers are 1 to this one. */
+/* Servers are numbered from 1 to the result. */
 static uint32_t count_servers(const struct world *world)
 {
     uint32_t count = 0;
@@ -24,7 +24,7 @@ static uint32_t count_servers(const struct world *world)
     return count < SERVERS_MAX ? count : SERVERS_MAX;
 }
 
-/* "3,1,5": so many, in any order. */
+/* Picks that many servers in random order: "3,1,5". */
 static void draw_servers(struct workload_turn *turn, uint32_t servers, uint32_t wanted, char text[2 * SERVERS_MAX])
 {
     uint32_t left = (2U << servers) - 2;

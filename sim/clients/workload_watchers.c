@@ -1,5 +1,5 @@
-/* Watchers: clients put watches of every kind on the same few znodes, and remove or check them by their type, while others change what they
- * watch.  A removal takes away watches of that type alone, and events of the others still come. */
+/* Watchers: clients set watches of every kind on the same few znodes, and remove or check them by type, while others
+ * change the znodes.  A removal affects only watches of that type; the others still fire. */
 #include "sim/clients/workload_turn.h"
 
 enum step {

@@ -8,7 +8,7 @@
 #include "sim/plugin/contain.h"
 #include "sim/plugin/zookeeper.h"
 
-#define MEMORY_OCTETS_MAX (UINT64_C(256) << 20) /* that a plug-in may hold: more is a leak */
+#define MEMORY_OCTETS_MAX (UINT64_C(256) << 20) /* a plug-in that holds more has a leak */
 #define OUTPUTS_MAX 100000U
 #define BLOCK_HEAD 16U /* keeps what follows aligned */
 #define BLOCK_MARK UINT64_C(0x7a6b73696d000000)
@@ -36,7 +36,8 @@ static const struct plugin_program *program(void)
     return step.self->config.program;
 }
 
-/* A number that the plug-in gave, if it counts one of so many; otherwise its end.  Asked in every call that puts something out. */
+/* Returns the plug-in's number if it is below `count`, and ends the node otherwise.  Every call that produces output
+ * goes through here. */
 static uint32_t check(int number, uint32_t count, const char *what)
 {
     if (step.outputs->count > OUTPUTS_MAX) {
@@ -50,7 +51,7 @@ static uint32_t check(int number, uint32_t count, const char *what)
     return (uint32_t)number;
 }
 
-/* ---- who is there ------------------------------------------------------------------------------------------------------ */
+/* ---- nodes ---- */
 
 static int call_self(void)
 {
@@ -113,9 +114,10 @@ static bool call_visit(int node)
     contain_fail("only the protocol's function `invariant` may call zksim_visit()", NULL);
 }
 
-/* ---- messages ---------------------------------------------------------------------------------------------------------- */
+/* ---- messages
+ * ---------------------------------------------------------------------------------------------------------- */
 
-/* The plug-in's octets are read before the outputs change, for that may go wrong. */
+/* Reads the plug-in's bytes before the outputs change, because the read may fault. */
 static struct bytes keep(const char *name, const void *data, size_t size)
 {
     if (size > PLUGIN_OCTETS_MAX) {
@@ -164,9 +166,9 @@ static void call_send_all(int role, int message, const void *data, size_t size)
     }
 }
 
-/* ---- time and chance --------------------------------------------------------------------------------------------------- */
+/* ---- time and random numbers ---- */
 
-static uint64_t ever_armed; /* no part of any state */
+static uint64_t ever_armed; /* not part of any node's state */
 
 uint64_t plugin_take_armed(void)
 {
@@ -212,7 +214,8 @@ static uint64_t call_random(uint64_t below)
     return random_below(&step.self->random, below);
 }
 
-/* ---- requests ---------------------------------------------------------------------------------------------------------- */
+/* ---- requests
+ * ---------------------------------------------------------------------------------------------------------- */
 
 static void call_answer(uint64_t request, enum zksim_result result, const char *value)
 {
@@ -230,7 +233,8 @@ static void call_answer(uint64_t request, enum zksim_result result, const char *
     step.self->request = 0;
 }
 
-/* ---- files ------------------------------------------------------------------------------------------------------------- */
+/* ---- files
+ * ------------------------------------------------------------------------------------------------------------- */
 
 static struct file_name file_of(int file)
 {
@@ -271,7 +275,7 @@ static const void *call_read(int file, size_t *size)
     return NULL;
 }
 
-/* ---- what others see --------------------------------------------------------------------------------------------------- */
+/* ---- observations ---- */
 
 static void observe(uint32_t index, const int64_t *values)
 {
@@ -303,7 +307,8 @@ static void call_log(const char *text)
     }
 }
 
-/* ---- ZooKeeper --------------------------------------------------------------------------------------------------------- */
+/* ---- ZooKeeper
+ * --------------------------------------------------------------------------------------------------------- */
 
 static void call_zk_open(zksim_zk_function *session)
 {
@@ -323,7 +328,8 @@ static void call_zk_ask(const struct zksim_zk_request *request)
     zookeeper_ask(step.self, step.outputs, request);
 }
 
-/* ---- memory ------------------------------------------------------------------------------------------------------------ */
+/* ---- memory
+ * ------------------------------------------------------------------------------------------------------------ */
 
 static void *call_allocate(size_t size)
 {
@@ -331,7 +337,7 @@ static void *call_allocate(size_t size)
     if (size > MEMORY_OCTETS_MAX || arena->live + size > MEMORY_OCTETS_MAX) {
         contain_fail("holds more than 256 MiB of memory", NULL);
     }
-    uint64_t *head = arena_alloc(arena, arena_size(size + BLOCK_HEAD)); /* all of it is in the digest */
+    uint64_t *head = arena_alloc(arena, arena_size(size + BLOCK_HEAD)); /* the digest covers it all */
     head[0] = size;
     head[1] = BLOCK_MARK;
     return (uint8_t *)head + BLOCK_HEAD;

@@ -1,9 +1,12 @@
-/* calls.h -- What a plug-in can do: the functions of zksim.h, as outputs of the step that it is in.
+/* calls.h -- Implements the functions of zksim.h as outputs of the plug-in's current step.
  *
- * Model:   the step that is made stands in one static struct, since the plug-in's calls have no place for it, and there is one at a time.
- * Memory:  what the plug-in allocates comes from its node's arena, zeroed, each block behind a head with its size.  Freed blocks are zeroed too, so that
- *          the digest of a node sees nothing of its past.
- * Mistakes in the arguments end the node (contain_fail()): a number that nothing has, a block that malloc() did not give.
+ * The current step is kept in one static struct, because the plug-in's calls have no parameter for it and only one
+ * step runs at a time.
+ *
+ * A plug-in allocates zeroed blocks from its node's arena, each after a header with its size.  Freed blocks are
+ * zeroed too, so that a node's digest does not depend on its past.
+ *
+ * An invalid argument ends the node (contain_fail()): an unknown number, or a block that did not come from malloc().
  */
 #ifndef SIM_PLUGIN_CALLS_H
 #define SIM_PLUGIN_CALLS_H
@@ -12,7 +15,7 @@
 
 extern const struct zksim_host plugin_calls;
 
-/* The step that the calls belong to. */
+/* Sets the step that later calls belong to. */
 void plugin_calls_for(struct plugin *self, const struct input *input, struct outputs *outputs);
 
 #endif

@@ -11,7 +11,7 @@
 #include "sim/plugin/embed.h"
 #include "sim/plugin/program.h"
 
-/* Our own part. */
+/* The runtime that is linked into every plug-in. */
 EMBED(plugin_text_zksim, "sim/plugin/inside/zksim.h");
 EMBED(plugin_text_host, "sim/plugin/inside/host.h");
 EMBED(plugin_text_refused, "sim/plugin/inside/refused.h");
@@ -25,9 +25,10 @@ static const struct embedded {
     {"guard.h", plugin_text_guard}, {"inside.c", plugin_text_inside},
 };
 
-/* What makes two compilers, two levels of optimisation and two processors agree: variables without a value have the value 0, also in the gaps of
- * structs, which are sent; no two operations on floating-point numbers become one; char has a sign; integers wrap around.  Divisions and conversions
- * without a result, which each processor treats in its own way, end the node (inside.c).  zksim.pc.in has the same for compiled plug-ins. */
+/* These options make compilers, optimisation levels and processors agree.  Uninitialised variables are 0, and so is
+ * the padding of structs, which gets sent.  Floating-point operations are not fused, char is signed, and integers
+ * wrap around.  Undefined divisions and conversions, which differ between processors, end the node (inside.c).
+ * zksim.pc.in has the same options for precompiled plug-ins. */
 #define OPTIONS_ALL                                                                                                    \
     "-std=gnu11 -O2 -fPIC -U_FORTIFY_SOURCE -ffp-contract=off -fno-strict-aliasing -fsigned-char -fwrapv"
 #define OPTIONS_PLUGIN                                                                                                 \
@@ -40,16 +41,17 @@ static const struct embedded {
 
 struct job {
     const char *source;
-    const char *compiler, *flags; /* of the environment: CC, CFLAGS */
+    const char *compiler, *flags; /* from the environment: CC, CFLAGS */
     const char *more;             /* options that this version needs */
     GString *libraries;           /* as one option for the linker */
     GString *digests;             /* of the libraries */
     char *address;                /* where it will be loaded, as an option for the linker */
-    char *folder;                 /* of what is kept */
-    char *parts;                  /* of our own part in it */
+    char *folder;                 /* the cache */
+    char *parts;                  /* the runtime's files in the cache */
 };
 
-/* ---- the compiler ------------------------------------------------------------------------------------------------------ */
+/* ---- the compiler
+ * ------------------------------------------------------------------------------------------------------ */
 
 static void add_words(GPtrArray *arguments, const char *words)
 {
@@ -62,7 +64,7 @@ static void add_words(GPtrArray *arguments, const char *words)
     g_strfreev(split);
 }
 
-/* How compilers and the loader say that the machine failed them, and not the source. */
+/* Recognises the messages by which compilers and the loader blame the machine rather than the source. */
 static bool has_broken_down(const char *said)
 {
     static const char *const signs[] = {"internal compiler error", "out of memory allocating",
@@ -76,10 +78,11 @@ static bool has_broken_down(const char *said)
     return false;
 }
 
-/* The name of a function that the user defined although the C library has one that is called so, or NULL.  The compiler says where it saw that one:
+/* Returns the name of a user's function that collides with one of the C library, or NULL.  The compiler shows where
+ * it saw the other one:
  *
- *   a.c:2:13: error: conflicting types for 'poll'
- *   /usr/include/poll.h:54:12: note: previous declaration of 'poll'
+ *     a.c:2:13: error: conflicting types for 'poll'
+ *     /usr/include/poll.h:54:12: note: previous declaration of 'poll'
  */
 static char *find_taken_name(const struct job *job, const char *said)
 {
@@ -99,7 +102,7 @@ static char *find_taken_name(const struct job *job, const char *said)
     return name;
 }
 
-/* Some editors and shells of Windows write it.  Compilers complain about every single octet. */
+/* Some Windows editors and shells write UTF-16.  A compiler would complain about every single byte. */
 static bool is_utf16(const char *path)
 {
     char *text = NULL;
@@ -127,8 +130,8 @@ static void fail_to_compile(const struct job *job, char *said, GError **error)
     g_free(name);
 }
 
-/* The compiler with these options and, as they are, the arguments up to NULL.  What it has to say is the user's: false with it as an error if
- * it failed.  `output` gets what it prints; NULL: nothing. */
+/* Runs the compiler with these options, and with the arguments up to NULL unchanged.  Its diagnostics go to the
+ * user, as an error if it fails.  `output` receives its standard output, and may be NULL. */
 static bool compile(const struct job *job, char **output, GError **error, const char *options,
                     ...) G_GNUC_NULL_TERMINATED;
 
@@ -161,14 +164,14 @@ static bool compile(const struct job *job, char **output, GError **error, const 
     } else if (!ok) {
         fail_to_compile(job, said, error);
     } else if (said[0] != '\0') {
-        fputs(said, stderr); /* warnings; g_printerr() would take the quotes out */
+        fputs(said, stderr); /* warnings; g_printerr() would lose the quotes */
     }
     g_free(said);
     g_ptr_array_free(arguments, TRUE);
     return ok;
 }
 
-/* The preprocessed text, which holds all that the user wrote, and the compiler's version. */
+/* Returns the preprocessed text, which holds all the user's code and the compiler's version. */
 static char *preprocess(struct job *job, GError **error)
 {
     char *text = NULL;
@@ -186,12 +189,13 @@ static char *preprocess(struct job *job, GError **error)
     return text;
 }
 
-/* ---- libraries --------------------------------------------------------------------------------------------------------- */
+/* ---- libraries
+ * --------------------------------------------------------------------------------------------------------- */
 
 /* How ZKSIM_LIBRARY("raft") begins when it is preprocessed. */
 #define LIBRARY_MARK "\"zksim library \" \""
 
-/* Only archives: of a shared object there is one in the process, which all nodes would share. */
+/* Only static libraries work: a process has one copy of a shared object, which all nodes would share. */
 static bool add_library(struct job *job, const char *name, GError **error)
 {
     char *option = g_strdup_printf("-print-file-name=lib%s.a", name);
@@ -219,7 +223,7 @@ static bool add_library(struct job *job, const char *name, GError **error)
     return ok;
 }
 
-/* Those that the preprocessed text names. */
+/* Finds the libraries that the preprocessed text names. */
 static bool find_libraries(struct job *job, const char *text, GError **error)
 {
     bool ok = true;
@@ -235,7 +239,7 @@ static bool find_libraries(struct job *job, const char *text, GError **error)
     return ok;
 }
 
-/* ---- files that are kept ----------------------------------------------------------------------------------------------- */
+/* ---- the cache ---- */
 
 static bool fail_at(const char *path, GError **error)
 {
@@ -243,7 +247,7 @@ static bool fail_at(const char *path, GError **error)
     return false;
 }
 
-/* A name in the folder, made of a digest of the texts up to NULL. */
+/* Returns a path in the folder, named by a digest of the texts up to NULL. */
 static char *name_by(const char *folder, const char *ending, ...) G_GNUC_NULL_TERMINATED;
 
 static char *name_by(const char *folder, const char *ending, ...)
@@ -276,7 +280,7 @@ static bool write_parts(struct job *job, GError **error)
     return ok;
 }
 
-/* Others may do the same at the same time: whatever has its final name is complete. */
+/* Other processes may build the same object concurrently, so a file gets its final name only when it is complete. */
 static bool make_object(const struct job *job, const char *path, GError **error)
 {
     char *plugin = g_strdup_printf("%s.%d.o", path, (int)getpid());

@@ -1,7 +1,8 @@
-/* compile.h -- From a user's C file to an object that can be loaded.
+/* compile.h -- Compiles a user's C file into a loadable object.
  *
- * The compiler is `cc`, or what the environment variable CC names; CFLAGS come behind our options.  Objects are kept in the user's cache folder, named by a digest of everything that
- * goes into them: the preprocessed text, the compiler, its options and our own part.  So a file is compiled again when it or a header of it changed.
+ * The compiler is `cc`, or the value of the environment variable CC; CFLAGS follow our options.  Objects are kept in
+ * the user's cache folder, named by a digest of all their inputs: the preprocessed text, the compiler, its options
+ * and our runtime.  So a file is recompiled when it or one of its headers changes.
  */
 #ifndef SIM_PLUGIN_COMPILE_H
 #define SIM_PLUGIN_COMPILE_H
@@ -10,7 +11,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* The path of the object, in a new string; NULL with a PROGRAM_ERROR.  Libraries are linked into it. */
+/* Returns the object's path in a new string, or NULL with a PROGRAM_ERROR.  Libraries are linked into the object. */
 char *compile_plugin(const char *source, uint64_t address, bool *has_libraries, GError **error);
 
 #endif

@@ -19,7 +19,7 @@
 #define WHY_OCTETS 512
 #define TICKS_PER_SECOND 10
 #define FRAMES_MAX 24
-#define STACK_SLACK 65536 /* of a fault that near to the stack's end, the stack is the reason */
+#define STACK_SLACK 65536 /* a fault this close to the stack's end is an overflow */
 
 uint64_t contain_patience;
 
@@ -32,19 +32,19 @@ static struct {
     sigjmp_buf back;
     volatile sig_atomic_t is_inside, is_looking;
     uint64_t calls, calls_at_tick;
-    unsigned ticks; /* that the present call has taken */
+    unsigned ticks; /* that the current call has taken */
     char why[WHY_OCTETS];
-    uintptr_t places[FRAMES_MAX + 1]; /* in its code, innermost first; 0 behind the last */
+    uintptr_t places[FRAMES_MAX + 1]; /* in its code, innermost first; ends with 0 */
 } contained;
 
-/* ---- out of it --------------------------------------------------------------------------------------------------------- */
+/* ---- leaving a plug-in ---- */
 
 static bool is_of_plugin(uintptr_t place)
 {
     return place >= contained.program->first && place < contained.program->end;
 }
 
-/* It broke within the C library, or in what a function of zksim.h does, or where no code is: then it matters who called that. */
+/* If the fault is in the C library, in a function of zksim.h or outside all code, the user needs to know the caller. */
 static void look_for_callers(void)
 {
     void *frames[FRAMES_MAX];
@@ -117,7 +117,7 @@ static uintptr_t register_of(const void *context, bool stack)
 #endif
 }
 
-/* Who jumped to where no code is. */
+/* Returns the caller that jumped to an address without code. */
 static uintptr_t called_from(const void *context)
 {
 #if defined(__x86_64__)
@@ -137,7 +137,7 @@ static const char *what_happened(int number, const siginfo_t *info, const void *
     case SIGFPE:
         return "divides by zero";
     case SIGILL:
-    case SIGTRAP: /* __builtin_trap() is the one on x86-64 and the other on arm64 */
+    case SIGTRAP: /* __builtin_trap() raises one on x86-64 and the other on arm64 */
         return "executes a trap, or memory that holds no code";
     case SIGABRT:
         return "calls abort()";
@@ -149,10 +149,10 @@ static const char *what_happened(int number, const siginfo_t *info, const void *
                : "reads or writes outside its memory";
 }
 
-/* Outside of a plug-in the signal takes its usual course when the instruction is tried again. */
+/* Outside a plug-in, the signal gets its default action when the instruction is retried. */
 static void on_signal(int number, siginfo_t *info, void *context)
 {
-    if (contained.is_looking) { /* the stack leads nowhere */
+    if (contained.is_looking) { /* the stack cannot be unwound */
         contained.is_looking = 0;
         contained.is_inside = 0;
         siglongjmp(contained.back, 1);
@@ -165,7 +165,7 @@ static void on_signal(int number, siginfo_t *info, void *context)
     leave(what_happened(number, info, context), (uintptr_t)info->si_addr == place ? called_from(context) : place);
 }
 
-/* A loop without anything in it, such as a wait for a variable that nothing changes.  Compilers do not count its block. */
+/* Detects an empty loop, such as a wait for a variable that nothing changes.  Compilers do not count its block. */
 static bool jumps_to_itself(uintptr_t place)
 {
 #if defined(__x86_64__)
@@ -194,9 +194,9 @@ static void on_tick(int number, siginfo_t *info, void *context)
     }
 }
 
-/* ---- into it ----------------------------------------------------------------------------------------------------------- */
+/* ---- entering a plug-in ---- */
 
-/* Children do not inherit it. */
+/* Child processes do not inherit the timer. */
 static void start_ticking(void)
 {
     const struct timeval tick = {0, 1000000 / TICKS_PER_SECOND};
@@ -210,7 +210,7 @@ static void catch_signal(int number, void (*handler)(int, siginfo_t *, void *))
     sigaction(number, &action, NULL);
 }
 
-/* Signals have a stack of their own, since a plug-in's may be used up. */
+/* Signal handlers get their own stack, because the plug-in may have exhausted the main one. */
 static void prepare(void)
 {
     static bool is_prepared;
@@ -218,7 +218,7 @@ static void prepare(void)
         return;
     }
     is_prepared = true;
-    (void)backtrace((void *[1]){0}, 1); /* the first call loads a library, which no signal's handler may do */
+    (void)backtrace((void *[1]){0}, 1); /* the first call loads a library, which a signal handler must not do */
     void *stack = mmap(NULL, STACK_OCTETS, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
     ensure_memory(stack == MAP_FAILED ? NULL : stack);
     const stack_t own = {.ss_sp = stack, .ss_size = STACK_OCTETS};
@@ -232,9 +232,9 @@ static void prepare(void)
     start_ticking();
 }
 
-/* ---- where it was ------------------------------------------------------------------------------------------------------ */
+/* ---- locating a failure ---- */
 
-/* Two lines are told: the function, then file and line, with a question mark for what is unknown. */
+/* addr2line prints two lines: the function, then file and line.  A question mark stands for what it does not know. */
 static void write_place(char *place, size_t size, char *told)
 {
     char **lines = g_strsplit(g_strstrip(told), "\n", 2);
@@ -245,7 +245,7 @@ static void write_place(char *place, size_t size, char *told)
     g_strfreev(lines);
 }
 
-/* "echo.c:12", or "logTruncate()" in a library without debugging information, as addr2line tells; "" if it knows nothing. */
+/* Asks addr2line for "echo.c:12", or "logTruncate()" in a library without debugging information; "" if unknown. */
 static void find_line(const struct plugin_program *program, uintptr_t place, char *line, size_t size)
 {
     char *address = g_strdup_printf("%" G_GINT64_MODIFIER "x", (guint64)(place - program->offset));
@@ -261,7 +261,7 @@ static void find_line(const struct plugin_program *program, uintptr_t place, cha
     g_free(address);
 }
 
-/* Of the innermost place that is not our own part of the object; the same one is looked up once. */
+/* Returns the line of the innermost frame outside our runtime.  A repeated address is looked up only once. */
 static const char *line_of(const struct plugin_program *program)
 {
     static uintptr_t known;
@@ -284,14 +284,14 @@ static const char *explanation(const struct plugin_program *program)
 {
     static char text[2 * WHY_OCTETS];
     const char *line = line_of(program);
-    if (strncmp(contained.why, line, strcspn(line, ":") + 1) == 0) { /* assert() has told the file and line itself */
+    if (strncmp(contained.why, line, strcspn(line, ":") + 1) == 0) { /* assert() has already given the file and line */
         line = "";
     }
     g_snprintf(text, sizeof text, "%s%s%s", line, line[0] == '\0' ? "" : ": ", contained.why);
     return text;
 }
 
-/* Code that was not compiled with our options may read what it has never written: it finds the same in each run. */
+/* Code compiled without our options may read uninitialised stack memory.  This makes it read the same in each run. */
 __attribute__((noinline)) static void clear_stack(void)
 {
     uint8_t room[STACK_CLEARED];

@@ -1,8 +1,8 @@
-/* embed.h -- A file of the source tree as text within the program, so that it always fits the program, wherever that lies. */
+/* embed.h -- Embeds a source file in the program as text, so that it matches the program wherever that is installed. */
 #ifndef SIM_PLUGIN_EMBED_H
 #define SIM_PLUGIN_EMBED_H
 
-/* Defines `const char name[]`, ended by a zero octet; `path` counts from the top folder. */
+/* Defines `const char name[]`, terminated by a zero byte.  `path` is relative to the top folder. */
 /* NOLINTBEGIN(bugprone-macro-parentheses): a name that is declared takes none */
 #define EMBED(name, path)                                                                                              \
     extern const char name[];                                                                                          \

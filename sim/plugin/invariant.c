@@ -7,7 +7,7 @@
 
 static struct {
     const struct plugin_program *program;
-    const struct node *plugins[PLUGIN_NODES_MAX]; /* by seat; NULL: does not run */
+    const struct node *plugins[PLUGIN_NODES_MAX]; /* by seat; NULL: not running */
     struct zksim_host calls;
 } asked;
 
@@ -31,7 +31,7 @@ static bool visit(int node)
     return true;
 }
 
-/* All that is not known to be harmless is refused. */
+/* Refuses every call that is not known to be harmless. */
 static void choose_calls(void)
 {
     void (*const refusal)(void) = refuse;
@@ -76,6 +76,6 @@ const char *invariant_ask(const struct node *const *plugins, uint32_t count)
     if (first == PLUGIN_NODES_MAX) {
         return NULL;
     }
-    visit((int)first); /* so that nothing depends on who did the last step */
+    visit((int)first); /* so that nothing depends on which node took the last step */
     return contain(asked.program, call, NULL);
 }

@@ -1,14 +1,15 @@
-/* invariant.h -- What a protocol's file says must be true of all its nodes at once: its function `invariant`.
+/* invariant.h -- Calls a protocol's function `invariant`, which checks all its nodes together.
  *
- * It sees one node after the other: zksim_visit() puts a copy of that node's variables where the code looks for them, and nothing is taken back.  Pointers to
- * what nodes allocated lead into their arenas.
+ * The function sees one node at a time: zksim_visit() copies that node's variables to where the code expects them,
+ * and nothing is copied back.  Pointers to allocated memory point into the nodes' arenas.
  */
 #ifndef SIM_PLUGIN_INVARIANT_H
 #define SIM_PLUGIN_INVARIANT_H
 
 #include "sim/plugin/plugin.h"
 
-/* Of these plug-ins of one program, in any order and without those that do not run: what is broken, valid until the next call into a plug-in; NULL: nothing. */
+/* Checks the running plug-ins of one program, given in any order.  Returns NULL, or the violation, which is valid
+ * until the next call into a plug-in. */
 const char *invariant_ask(const struct node *const *plugins, uint32_t count);
 
 #endif

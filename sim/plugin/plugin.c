@@ -14,9 +14,10 @@
 #define RESERVE_OCTETS ((uint64_t)64 << 10)
 #define ARGUMENTS_MAX 16U
 
-/* ---- calls into the plug-in ---------------------------------------------------------------------------------------------- */
+/* ---- calls into the plug-in
+ * ---------------------------------------------------------------------------------------------- */
 
-/* What is called, and with what. */
+/* A callback and its arguments. */
 struct call {
     const struct zksim_protocol *protocol;
     enum input_type type;
@@ -27,7 +28,7 @@ struct call {
     char *arguments[ARGUMENTS_MAX + 1];
     void *data;
     size_t size;
-    zksim_zk_function *then; /* instead of one of the table */
+    zksim_zk_function *then; /* called instead of a function of the table */
     const struct zksim_zk *news;
 };
 
@@ -50,7 +51,7 @@ static void make_call(void *argument)
     }
 }
 
-/* What was put out before it broke stands. */
+/* Outputs from before the failure remain valid. */
 static void end(struct outputs *outputs, const char *why)
 {
     char *text = g_strdup_printf("%s: %s", exit_reason_name(EXIT_BROKEN), why);
@@ -63,7 +64,7 @@ static void end(struct outputs *outputs, const char *why)
     outputs->items[outputs->count - 1].exit.detail = detail;
 }
 
-/* Its variables are where its code looks for them only during the call. */
+/* The node's variables are in place only during the call. */
 static void enter(struct plugin *self, struct call *call, const struct input *input, struct outputs *outputs)
 {
     const struct plugin_program *program = self->config.program;
@@ -98,7 +99,8 @@ void *plugin_lend(size_t *used, const uint8_t *octets, size_t size)
     return place;
 }
 
-/* ---- inputs ------------------------------------------------------------------------------------------------------------ */
+/* ---- inputs
+ * ------------------------------------------------------------------------------------------------------------ */
 
 static void *lend(const uint8_t *octets, size_t size)
 {
@@ -148,7 +150,7 @@ static void wake(struct plugin *self, const struct input *input, struct outputs 
     enter(self, &call, input, outputs);
 }
 
-/* The body holds the arguments, each with a zero octet behind it. */
+/* The body holds the arguments, each terminated by a zero byte. */
 static void ask(struct plugin *self, const struct input *input, struct outputs *outputs)
 {
     struct call call = {.number = input->request.opcode - OBSERVE_PLUGIN_FIRST, .request = input->request.tag};
@@ -189,7 +191,7 @@ static void take(struct plugin *self, const struct input *input, struct outputs 
     case INPUT_DISCONNECTED:
         forget_connection(self, input->disconnected.conn);
         break;
-    case INPUT_ACCEPTED: /* who it is says the first message */
+    case INPUT_ACCEPTED: /* the first message identifies the peer */
     case INPUT_CONNECTED:
         break;
     case INPUT_TASK:
@@ -211,7 +213,7 @@ static void plugin_step(struct node *node, const struct input *input, struct out
     }
 }
 
-/* ---- what the world asks ----------------------------------------------------------------------------------------------- */
+/* ---- queries of the world ---- */
 
 static uint32_t plugin_tasks(const struct node *node)
 {
@@ -248,7 +250,8 @@ static struct deadline plugin_next_deadline(const struct node *node)
     return next;
 }
 
-/* Its variables and what it allocated, octet by octet: equal octets behave alike, since everything lies where it lay. */
+/* Hashes the bytes of its variables and its heap.  Equal bytes mean equal behaviour, because no address ever
+ * changes. */
 static uint64_t plugin_digest(const struct node *node)
 {
     const struct plugin *self = (const struct plugin *)node;
@@ -264,14 +267,14 @@ static uint64_t plugin_digest(const struct node *node)
     return hash_finish(hash_octets(hash, (const uint8_t *)arena + self->heap, arena->used - self->heap));
 }
 
-/* The last one of the states is that of who leads. */
+/* The last state in the table is the leader's. */
 static bool plugin_leads(const struct node *node)
 {
     const struct plugin *self = (const struct plugin *)node;
     return self->state > 0 && self->state + 1 == self->config.program->states.count;
 }
 
-/* What it calls its state, and how its session with ZooKeeper is. */
+/* Describes its declared state and its ZooKeeper session. */
 static void plugin_describe(const struct node *node, struct text_builder *text)
 {
     const struct plugin *self = (const struct plugin *)node;

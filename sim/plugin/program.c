@@ -13,11 +13,12 @@ G_DEFINE_QUARK(zksim - program - error, program_error)
 
 #define PROGRAMS_MAX 16U
 
-/* In static storage, for images of nodes lead here, also from one process to the next. */
+/* These are static, because saved images of nodes point here, even across processes. */
 static struct plugin_program programs[PROGRAMS_MAX];
 static uint32_t program_count;
 
-/* ---- names ------------------------------------------------------------------------------------------------------------- */
+/* ---- names
+ * ------------------------------------------------------------------------------------------------------------- */
 
 static struct program_names split(const char *text)
 {
@@ -68,9 +69,10 @@ const char *program_observation_fields(const struct plugin_program *program, int
     return index < program->observations.count ? program->observations.fields[index] : "";
 }
 
-/* ---- the object -------------------------------------------------------------------------------------------------------- */
+/* ---- the object
+ * -------------------------------------------------------------------------------------------------------- */
 
-/* What is writable and stays so: the part behind that which the loader protects again. */
+/* Finds the data that stays writable: the part after what the loader makes read-only again. */
 static int find_data(struct dl_phdr_info *info, size_t size, void *self)
 {
     struct plugin_program *program = self;
@@ -149,7 +151,7 @@ static bool read_settings(struct plugin_program *program, GError **error)
     return true;
 }
 
-/* A shared object that this one needs besides the C library, if there is any. */
+/* Returns a shared object that this one needs besides the C library, if there is one. */
 static const char *find_shared(void *object)
 {
     static const char *const harmless[] = {"libc.so", "libm.so", "libmvec.so", "libgcc_s.so", "ld-linux"};
@@ -172,7 +174,7 @@ static const char *find_shared(void *object)
     return NULL;
 }
 
-/* Each node has a copy of the object's variables; of all others there is one in the process. */
+/* Each node has its own copy of this object's variables, but would share those of any other object. */
 static bool check_variables(const struct plugin_program *program, void *object, GError **error)
 {
     const char *shared = find_shared(object);
@@ -226,7 +228,7 @@ static bool load(struct plugin_program *program, GError **error)
     return true;
 }
 
-/* However its path is written. */
+/* Finds the program however its path is spelled. */
 static const struct plugin_program *find_loaded(const char *path)
 {
     char *full = g_canonicalize_filename(path, NULL);

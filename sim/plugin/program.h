@@ -1,8 +1,9 @@
-/* program.h -- A plug-in's C file, compiled and loaded: its table, its names, and where its variables are.
+/* program.h -- A plug-in's C file, compiled and loaded: its table, its names, and the location of its variables.
  *
- * Names:  what the table lists, separated by blanks, as arrays.  Observations are counted from OBSERVE_PLUGIN_FIRST; behind them come the states,
- *         since becoming something is an observation too.
- * Memory: loaded programs stay until the process ends, each at an address that depends on nothing but the order of loading.
+ * The table's blank-separated names become arrays.  Observations are numbered from OBSERVE_PLUGIN_FIRST.  The states
+ * follow them, because a change of state is an observation too.
+ *
+ * Programs stay loaded until the process ends, each at an address that depends only on the order of loading.
  */
 #ifndef SIM_PLUGIN_PROGRAM_H
 #define SIM_PLUGIN_PROGRAM_H
@@ -30,11 +31,11 @@ struct plugin_program {
     bool is_foreign; /* not all of its code was compiled with our options */
     bool has_thread_variables;
     const struct zksim_protocol *protocol;
-    void (*attach)(const struct zksim_host *host); /* its calls lead there until its variables are replaced */
+    void (*attach)(const struct zksim_host *host); /* its calls go to `host` until its variables are replaced */
     void (*invariant)(void);                       /* NULL: it has none */
-    uint8_t *data;                                 /* what is writable in the object, in its place */
+    uint8_t *data;                                 /* the object's writable data, in place */
     size_t data_octets;
-    uint8_t *initial; /* the same as it was loaded */
+    uint8_t *initial; /* a copy of that data as loaded */
     struct program_names roles, messages, timers, operations, observations, states, files, mistakes, settings;
     int64_t defaults[PROGRAM_SETTINGS_MAX]; /* of the settings */
 };
@@ -43,13 +44,13 @@ struct plugin_program {
 GQuark program_error_quark(void);
 
 enum program_error {
-    PROGRAM_ERROR_FILE,     /* is not there, does not compile, or is no protocol */
-    PROGRAM_ERROR_COMPILER, /* there is none */
+    PROGRAM_ERROR_FILE,     /* the file is missing, does not compile, or is not a protocol */
+    PROGRAM_ERROR_COMPILER, /* no compiler was found */
     PROGRAM_ERROR_MACHINE,  /* the disk is full, or the like */
 };
 
-/* A file of C is compiled, unless that was done before; one that ends in .so is loaded as it is.  The same path gives the same program.
- * NULL with an error, which quotes the compiler. */
+/* Compiles a C file unless it is cached, and loads a .so as it is.  The same path gives the same program.  Returns
+ * NULL with an error that quotes the compiler. */
 const struct plugin_program *program_load(const char *path, GError **error);
 
 /* The index of a name, or -1. */

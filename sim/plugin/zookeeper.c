@@ -15,7 +15,7 @@ _Static_assert(HAS_NUMBER(ZK_CREATE, OP_CREATE2) && HAS_NUMBER(ZK_DELETE, OP_DEL
                    HAS_NUMBER(ZK_CHILDREN, OP_GET_CHILDREN2),
                "host.h has ZooKeeper's numbers");
 
-/* A request without an answer; afterwards, if it set a watch, that. */
+/* A request that awaits its answer.  If it sets a watch, it then stands for that watch. */
 struct pending_call {
     struct pending_call *next;
     uint64_t tag;
@@ -25,19 +25,19 @@ struct pending_call {
     char path[];
 };
 
-/* What the plug-in wants, which the client may still have to do. */
-enum wish {
-    WISH_NOTHING, /* it never asked for a session */
-    WISH_SESSION,
-    WISH_END,     /* of the session; nothing is told any more */
-    WISH_ANOTHER, /* the same, and then a new one */
-    WISH_OVER,    /* it had one, and may ask for the next */
+/* What the plug-in has asked for; the client may not have done it yet. */
+enum intent {
+    INTENT_NOTHING, /* it never asked for a session */
+    INTENT_SESSION,
+    INTENT_END,     /* close the session and report nothing more */
+    INTENT_ANOTHER, /* the same, and then open a new one */
+    INTENT_OVER,    /* it had one, and may ask for the next */
 };
 
 struct zookeeper {
     struct node *client;
-    enum wish wish;
-    zksim_zk_function *session;            /* who hears of the session */
+    enum intent intent;
+    zksim_zk_function *session;            /* the callback for session events */
     uint64_t tag;                          /* of the last request */
     struct pending_call *asked, *watching; /* the oldest first */
 };
@@ -49,7 +49,8 @@ struct zookeeper *zookeeper_create(struct arena *arena, const struct client_conf
     return self;
 }
 
-/* ---- requests ---------------------------------------------------------------------------------------------------------- */
+/* ---- requests
+ * ---------------------------------------------------------------------------------------------------------- */
 
 static void submit(struct plugin *self, struct outputs *outputs, int32_t opcode, struct bytes body)
 {
@@ -64,17 +65,17 @@ void zookeeper_open(struct plugin *self, struct outputs *outputs, zksim_zk_funct
     if (self->zookeeper == NULL) {
         contain_fail("calls zksim_zk_open(), but the scenario has no ZooKeeper servers; add 'servers 3'", NULL);
     }
-    enum wish wish = self->zookeeper->wish;
+    enum intent intent = self->zookeeper->intent;
     self->zookeeper->session = session;
-    if (wish == WISH_NOTHING || wish == WISH_OVER) {
+    if (intent == INTENT_NOTHING || intent == INTENT_OVER) {
         submit(self, outputs, OP_CREATE_SESSION, bytes_null());
     }
-    self->zookeeper->wish = wish == WISH_END || wish == WISH_ANOTHER ? WISH_ANOTHER : WISH_SESSION;
+    self->zookeeper->intent = intent == INTENT_END || intent == INTENT_ANOTHER ? INTENT_ANOTHER : INTENT_SESSION;
 }
 
 static void require_session(const struct plugin *self)
 {
-    if (self->zookeeper == NULL || self->zookeeper->wish == WISH_NOTHING) {
+    if (self->zookeeper == NULL || self->zookeeper->intent == INTENT_NOTHING) {
         contain_fail("asks ZooKeeper before zksim_zk_open()", NULL);
     }
 }
@@ -82,10 +83,10 @@ static void require_session(const struct plugin *self)
 void zookeeper_close(struct plugin *self, struct outputs *outputs)
 {
     require_session(self);
-    if (self->zookeeper->wish == WISH_SESSION) {
+    if (self->zookeeper->intent == INTENT_SESSION) {
         submit(self, outputs, OP_CLOSE_SESSION, bytes_null());
     }
-    self->zookeeper->wish = self->zookeeper->wish == WISH_OVER ? WISH_OVER : WISH_END;
+    self->zookeeper->intent = self->zookeeper->intent == INTENT_OVER ? INTENT_OVER : INTENT_END;
 }
 
 static void append(struct pending_call **list, struct pending_call *pending)
@@ -97,7 +98,7 @@ static void append(struct pending_call **list, struct pending_call *pending)
     *list = pending;
 }
 
-/* The plug-in's octets are read before anything changes, for that may go wrong. */
+/* Reads the plug-in's bytes before anything changes, because the read may fault. */
 void zookeeper_ask(struct plugin *self, struct outputs *outputs, const struct zksim_zk_request *request)
 {
     require_session(self);
@@ -127,7 +128,8 @@ void zookeeper_ask(struct plugin *self, struct outputs *outputs, const struct zk
     submit(self, outputs, request->operation, encoded);
 }
 
-/* ---- the client's steps ------------------------------------------------------------------------------------------------ */
+/* ---- the client's steps
+ * ------------------------------------------------------------------------------------------------ */
 
 void zookeeper_boot(struct plugin *self, const struct input *input, struct outputs *outputs)
 {
@@ -185,32 +187,32 @@ static void pass_request(struct plugin *self, const struct output *output, const
     node_step(self->zookeeper->client, &input, outputs);
 }
 
-/* ---- news for the plug-in ------------------------------------------------------------------------------------------------ */
+/* ---- callbacks into the plug-in ---- */
 
-/* What a call is made with, for the functions below. */
-struct telling {
+/* The context of a callback, shared by the functions below. */
+struct callback_context {
     struct plugin *self;
     const struct input *input;
     struct outputs *outputs;
-    size_t lent; /* octets of the news so far */
+    size_t lent; /* bytes lent to the callback so far */
 };
 
-/* The plug-in broke, or the node is full: nothing may follow. */
+/* Whether the plug-in has failed or the node is out of memory.  No output may follow then. */
 static bool has_ended(const struct outputs *outputs)
 {
     return outputs->count > 0 && outputs->items[outputs->count - 1].type == OUTPUT_EXIT;
 }
 
-static void tell(const struct telling *telling, zksim_zk_function *function, const struct zksim_zk *news)
+static void tell(const struct callback_context *context, zksim_zk_function *function, const struct zksim_zk *news)
 {
-    if (function != NULL && !has_ended(telling->outputs)) {
-        plugin_tell(telling->self, function, news, telling->input, telling->outputs);
+    if (function != NULL && !has_ended(context->outputs)) {
+        plugin_tell(context->self, function, news, context->input, context->outputs);
     }
 }
 
-static char *lend(struct telling *telling, struct bytes text)
+static char *lend(struct callback_context *context, struct bytes text)
 {
-    return plugin_lend(&telling->lent, text.data, bytes_size(text));
+    return plugin_lend(&context->lent, text.data, bytes_size(text));
 }
 
 static int compare_names(const void *a, const void *b)
@@ -218,23 +220,23 @@ static int compare_names(const void *a, const void *b)
     return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
 
-static const char *const *lend_children(struct telling *telling, struct string_list list)
+static const char *const *lend_children(struct callback_context *context, struct string_list list)
 {
     size_t count = (size_t)MAX(list.count, 0);
     size_t octets = (count + 1) * sizeof(char *);
     uint8_t *nothing = g_malloc0(octets);
-    const char **names = plugin_lend(&telling->lent, nothing, octets);
+    const char **names = plugin_lend(&context->lent, nothing, octets);
     g_free(nothing);
     struct jute_reader walk = string_list_walk(list);
     struct bytes name;
     for (size_t i = 0; i < count && string_list_next(&walk, &name); i++) {
-        names[i] = lend(telling, name);
+        names[i] = lend(context, name);
     }
     qsort(names, count, sizeof *names, compare_names);
     return names;
 }
 
-static void read_reply(struct telling *telling, const struct output *answer, struct zksim_zk *news)
+static void read_reply(struct callback_context *context, const struct output *answer, struct zksim_zk *news)
 {
     struct reply_body body;
     struct jute_reader reader = jute_reader_of_bytes(answer->answer.body);
@@ -247,12 +249,12 @@ static void read_reply(struct telling *telling, const struct output *answer, str
     news->version = body.stat.version;
     news->is_mine = body.stat.ephemeral_owner != 0 && body.stat.ephemeral_owner == answer->answer.session;
     if (answer->answer.opcode == OP_CREATE2) {
-        news->path = lend(telling, body.path);
+        news->path = lend(context, body.path);
     } else if (answer->answer.opcode == OP_GET_DATA) {
-        news->data = lend(telling, body.data);
+        news->data = lend(context, body.data);
         news->size = bytes_size(body.data);
     } else if (answer->answer.opcode == OP_GET_CHILDREN2) {
-        news->children = lend_children(telling, body.strings);
+        news->children = lend_children(context, body.strings);
     }
 }
 
@@ -261,8 +263,8 @@ static bool is_of_children(const struct pending_call *pending)
     return pending->opcode == OP_GET_CHILDREN2;
 }
 
-/* A watch is set by an answer that shows something; `exists` also sets one on what is not there.  The same function is called once, however
- * often it was named. */
+/* A successful answer sets a watch, and `exists` also sets one on a missing znode.  A callback is called once,
+ * however often it was registered. */
 static bool sets_watch(const struct zookeeper *zookeeper, const struct pending_call *pending, int32_t error)
 {
     for (const struct pending_call *known = zookeeper->watching; known != NULL; known = known->next) {
@@ -274,30 +276,30 @@ static bool sets_watch(const struct zookeeper *zookeeper, const struct pending_c
     return pending->watch != NULL && (error == ZOK || (error == ZNONODE && pending->opcode == OP_EXISTS));
 }
 
-static void tell_answer(struct telling *telling, const struct output *answer)
+static void tell_answer(struct callback_context *context, const struct output *answer)
 {
-    struct zookeeper *zookeeper = telling->self->zookeeper;
+    struct zookeeper *zookeeper = context->self->zookeeper;
     struct pending_call **place = &zookeeper->asked;
     while (*place != NULL && (*place)->tag != answer->answer.tag) {
         place = &(*place)->next;
     }
     struct pending_call *pending = *place;
     if (pending == NULL) {
-        return; /* of the session itself */
+        return; /* the answer concerns the session itself */
     }
     *place = pending->next;
     const struct bytes path = {(const uint8_t *)pending->path, (int32_t)strlen(pending->path)};
-    struct zksim_zk news = {.what = answer->answer.error, .path = lend(telling, path)};
+    struct zksim_zk news = {.what = answer->answer.error, .path = lend(context, path)};
     if (news.what == ZOK && !bytes_is_null(answer->answer.body)) {
-        read_reply(telling, answer, &news);
+        read_reply(context, answer, &news);
     }
     zksim_zk_function *then = pending->then;
     if (sets_watch(zookeeper, pending, news.what)) {
         append(&zookeeper->watching, pending);
     } else {
-        arena_free(telling->self->node.arena, pending, pending->octets);
+        arena_free(context->self->node.arena, pending, pending->octets);
     }
-    tell(telling, then, &news);
+    tell(context, then, &news);
 }
 
 static bool is_hit(const struct pending_call *pending, int32_t event, struct bytes path)
@@ -307,11 +309,11 @@ static bool is_hit(const struct pending_call *pending, int32_t event, struct byt
            (event == EVENT_NODE_DELETED || is_of_children(pending) == (event == EVENT_NODE_CHILDREN_CHANGED));
 }
 
-/* Takes those that it hits out of the list first: who is told may set the same watch again. */
-static void tell_event(struct telling *telling, const struct output *event)
+/* Removes the fired watches from the list first, because a callback may set the same watch again. */
+static void deliver_event(struct callback_context *context, const struct output *event)
 {
     struct pending_call *hit = NULL;
-    for (struct pending_call **place = &telling->self->zookeeper->watching; *place != NULL;) {
+    for (struct pending_call **place = &context->self->zookeeper->watching; *place != NULL;) {
         struct pending_call *pending = *place;
         if (is_hit(pending, event->event.event, event->event.path)) {
             *place = pending->next;
@@ -320,13 +322,13 @@ static void tell_event(struct telling *telling, const struct output *event)
             place = &pending->next;
         }
     }
-    const struct zksim_zk news = {.what = event->event.event, .path = lend(telling, event->event.path)};
+    const struct zksim_zk news = {.what = event->event.event, .path = lend(context, event->event.path)};
     while (hit != NULL) {
         struct pending_call *pending = hit;
         zksim_zk_function *watch = pending->watch;
         hit = pending->next;
-        arena_free(telling->self->node.arena, pending, pending->octets);
-        tell(telling, watch, &news);
+        arena_free(context->self->node.arena, pending, pending->octets);
+        tell(context, watch, &news);
     }
 }
 
@@ -340,40 +342,41 @@ static void forget_watches(struct plugin *self)
     self->zookeeper->watching = NULL;
 }
 
-static void tell_session(struct telling *telling, enum session_state state)
+static void tell_session(struct callback_context *context, enum session_state state)
 {
     static const int whats[] = {[SESSION_CONNECTED] = ZKSIM_ZK_CONNECTED,
                                 [SESSION_DISCONNECTED] = ZKSIM_ZK_DISCONNECTED,
                                 [SESSION_EXPIRED] = ZKSIM_ZK_EXPIRED};
-    struct zookeeper *zookeeper = telling->self->zookeeper;
-    enum wish wish = zookeeper->wish;
+    struct zookeeper *zookeeper = context->self->zookeeper;
+    enum intent intent = zookeeper->intent;
     if (session_state_is_over(state)) {
-        forget_watches(telling->self);
-        zookeeper->wish = wish == WISH_ANOTHER ? WISH_SESSION : WISH_OVER;
+        forget_watches(context->self);
+        zookeeper->intent = intent == INTENT_ANOTHER ? INTENT_SESSION : INTENT_OVER;
     }
-    if (wish == WISH_SESSION && state < ARRAY_LENGTH(whats) && whats[state] != 0) {
-        tell(telling, zookeeper->session, &(struct zksim_zk){.what = whats[state]});
-    } else if (wish == WISH_ANOTHER && session_state_is_over(state)) {
-        submit(telling->self, telling->outputs, OP_CREATE_SESSION, bytes_null());
+    if (intent == INTENT_SESSION && state < ARRAY_LENGTH(whats) && whats[state] != 0) {
+        tell(context, zookeeper->session, &(struct zksim_zk){.what = whats[state]});
+    } else if (intent == INTENT_ANOTHER && session_state_is_over(state)) {
+        submit(context->self, context->outputs, OP_CREATE_SESSION, bytes_null());
     }
 }
 
-/* ---- both -------------------------------------------------------------------------------------------------------------- */
+/* ---- both
+ * -------------------------------------------------------------------------------------------------------------- */
 
-/* Copies, because the array grows meanwhile. */
+/* Copies each output, because the array grows during the loop. */
 void zookeeper_listen(struct plugin *self, const struct input *input, struct outputs *outputs)
 {
     for (size_t i = 0; i < outputs->count && !has_ended(outputs); i++) {
         struct output output = outputs->items[i];
-        struct telling telling = {self, input, outputs, 0};
+        struct callback_context context = {self, input, outputs, 0};
         if (output.type == OUTPUT_SUBMIT) {
             pass_request(self, &output, input, outputs);
         } else if (output.type == OUTPUT_ANSWER && output.answer.opcode != 0) {
-            tell_answer(&telling, &output);
+            tell_answer(&context, &output);
         } else if (output.type == OUTPUT_EVENT) {
-            tell_event(&telling, &output);
+            deliver_event(&context, &output);
         } else if (output.type == OUTPUT_SESSION) {
-            tell_session(&telling, output.session.state);
+            tell_session(&context, output.session.state);
         }
     }
 }

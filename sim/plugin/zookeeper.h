@@ -1,12 +1,14 @@
-/* zookeeper.h -- A plug-in as a client of ZooKeeper's servers: the client of protocol/client/ inside the plug-in's own node.
+/* zookeeper.h -- Makes a plug-in a ZooKeeper client, by running protocol/client/ inside the plug-in's node.
  *
- *   zksim_zk_get() --> OUTPUT_SUBMIT --> client --> OUTPUT_ANSWER --> the function that the call named
+ *   zksim_zk_get() --> OUTPUT_SUBMIT --> client --> OUTPUT_ANSWER --> the callback that the call named
  *
- * Steps:   an input that is the client's goes to it.  Then the outputs of the step are read once, from the first to the last: requests go to the
- *          client, its news to the plug-in, and what both put out comes behind and gets its turn.
- * Record:  OUTPUT_SUBMIT, OUTPUT_ANSWER, OUTPUT_EVENT and OUTPUT_SESSION stand there as for every client with an application inside.  The answers to
- *          the plug-in's own users bear no opcode.
- * Memory:  all in the plug-in's arena.  Functions are addresses in the object, which stays where it is.
+ * An input for the client goes to the client.  Then the step's outputs are read once, in order: requests go to the
+ * client, and its results and events to the plug-in.  Outputs that either adds are appended and read in turn.
+ *
+ * OUTPUT_SUBMIT, OUTPUT_ANSWER, OUTPUT_EVENT and OUTPUT_SESSION are recorded as for any client with an embedded
+ * application.  Answers to the plug-in's own users have no opcode.
+ *
+ * All memory is in the plug-in's arena.  Callbacks are addresses in the object, which never moves.
  */
 #ifndef SIM_PLUGIN_ZOOKEEPER_H
 #define SIM_PLUGIN_ZOOKEEPER_H
@@ -18,7 +20,7 @@ struct zookeeper *zookeeper_create(struct arena *arena, const struct client_conf
 
 void zookeeper_boot(struct plugin *self, const struct input *input, struct outputs *outputs);
 
-/* Whether an input is the client's; then zookeeper_step() takes it. */
+/* Whether an input is for the client, and so goes to zookeeper_step(). */
 bool zookeeper_takes(const struct plugin *self, const struct input *input);
 void zookeeper_step(struct plugin *self, const struct input *input, struct outputs *outputs);
 
@@ -30,7 +32,7 @@ size_t zookeeper_deadlines(const struct plugin *self, struct deadline *deadlines
 /* The second half of each step. */
 void zookeeper_listen(struct plugin *self, const struct input *input, struct outputs *outputs);
 
-/* What the plug-in's calls do, inside contain(). */
+/* These implement the plug-in's calls, and run inside contain(). */
 void zookeeper_open(struct plugin *self, struct outputs *outputs, zksim_zk_function *session);
 void zookeeper_close(struct plugin *self, struct outputs *outputs);
 void zookeeper_ask(struct plugin *self, struct outputs *outputs, const struct zksim_zk_request *request);

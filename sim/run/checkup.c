@@ -3,11 +3,11 @@
 #include "protocol/inventory.h"
 #include "sim/world/external.h"
 
-/* Events that have to happen for each node, and for each znode, session and watch of a server, before it is looked at again. */
+/* The events between two checks, per node and per znode, session and watch of a server. */
 #define EVENTS_PER_NODE 32U
 #define EVENTS_PER_ENTRY 16U
 
-/* NULL: it does not run here. */
+/* Returns NULL if the node is not running in this process. */
 static const struct node *running(const struct world *world, uint32_t index)
 {
     return world->nodes[index].life == LIFE_UP && !world_is_foreign(world, index) ? world->nodes[index].node : NULL;

@@ -1,13 +1,14 @@
-/* checkup.h -- Now and then in every run, each node ensures that its state is one that its header describes.
+/* checkup.h -- Periodically checks each node's invariants, as its header describes them, in every run.
  *
- * Debug builds do so after every step.  Here the work is spread so that it stays small beside that of the events in between.  Nothing changes.
+ * Debug builds check after every step.  Here the checks are spaced so that they cost little compared with the events
+ * in between.  They change nothing.
  */
 #ifndef SIM_RUN_CHECKUP_H
 #define SIM_RUN_CHECKUP_H
 
 #include "sim/world/world.h"
 
-/* Events of the world when it was last done; zeros at first. */
+/* The world's event counts at the last check; initially zero. */
 struct checkup {
     uint64_t of_states, of_books;
 };

@@ -10,7 +10,7 @@
 
 #define MOST_LISTED 16
 
-/* How their answers begin; of hash there is none. */
+/* How each word's answer begins; `hash` has no fixed beginning. */
 static const char *const answers[WORD_COUNT] = {
     [WORD_RUOK] = "imok",
     [WORD_ISRO] = "",

@@ -1,6 +1,7 @@
-/* operator.h -- Somebody asks every server that runs for all four-letter words, and notes which it answers (OBSERVE_WORDS).
+/* operator.h -- Sends every four-letter word to each running server, and records which it answers (OBSERVE_WORDS).
  *
- * Each server is asked through its client port, with a whitelist of its own, and put back to where it was: no run becomes another one.
+ * Each server is asked through its client port, with its own whitelist.  Its state is restored afterwards, so the
+ * run does not change.
  */
 #ifndef SIM_RUN_OPERATOR_H
 #define SIM_RUN_OPERATOR_H

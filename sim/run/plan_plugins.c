@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-/* Of the scenario's lines those that begin with one of these words. */
+/* Returns the scenario's lines that begin with one of these words. */
 static char *lines_about(const char *text)
 {
     static const char *const words[] = {"ask", "always", NULL};

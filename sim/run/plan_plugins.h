@@ -1,7 +1,5 @@
-/* plan_plugins.h -- What a plan keeps of a protocol of one's own (sim/scenario/scenario_plugins.h): its nodes, and the lines about them.
- *
- * Nodes: the index in the plan is the seat in the roster.
- */
+/* plan_plugins.h -- What a plan keeps of a plug-in (sim/scenario/scenario_plugins.h): its nodes, and the lines about
+ * them.  A node's index in the plan is its seat in the roster. */
 #ifndef SIM_RUN_PLAN_PLUGINS_H
 #define SIM_RUN_PLAN_PLUGINS_H
 

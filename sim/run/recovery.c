@@ -1,12 +1,12 @@
-/* What the slowest recovery of a correct ensemble consists of:
+/* The slowest recovery of a correct ensemble consists of:
  *
- *     notifyMax      a server that has looked for a leader for long asks the others only so often
- *     finalizeWait   and waits for a better vote
- *     initLimit      it may have elected somebody who does not lead, and waits in vain
- *     syncLimit      it may still follow somebody who has ceased to lead
- *     5 x session    all clients want sessions at once, and whoever gives up a busy server before it answers has to try the next
- *     2 s            a client pauses for up to a second when it has lost its server, and for another after it has tried them all
- *     1 s            for disks, processors and networks, the slowest that chaos draws
+ *   notifyMax     a server that has long been looking for a leader sends its vote only this often
+ *   finalizeWait  it then waits for a better vote
+ *   initLimit     it may have elected a server that does not lead, and wait in vain
+ *   syncLimit     it may still follow a server that no longer leads
+ *   5 x session   all clients want sessions at once, and one that gives up on a busy server must try the next
+ *   2 s           a client pauses for up to a second after losing its server, and for another after trying all
+ *   1 s           for the slowest disks, processors and networks that chaos chooses
  */
 #include "sim/run/recovery.h"
 

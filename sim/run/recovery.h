@@ -4,8 +4,8 @@
 
 #include "sim/scenario/scenario.h"
 
-/* The time limit of available-after-heal, in ns; 0: its default.  It is the scenario's; with chaos, which draws the settings, a climate whose
- * ensemble needs less has less. */
+/* Returns the time limit of available-after-heal in ns, or 0 for the default.  The limit is the scenario's, but it
+ * is lowered for a swarm configuration whose ensemble needs less. */
 int64_t recovery_limit_ns(const struct scenario *scenario, const struct settings *settings);
 
 #endif

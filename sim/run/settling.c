@@ -7,7 +7,7 @@
 #define PATIENCE_NS ((int64_t)NS_PER_SECOND)
 
 struct process {
-    uint64_t ended_seq; /* what it had asked before is waited for by nobody */
+    uint64_t ended_seq; /* nobody waits for its requests from before this */
     bool seeks;         /* it is a client without a server */
     int64_t seeks_from_ns;
 };
@@ -17,7 +17,7 @@ struct settling {
     const struct record *record;
     duration_ns span;
     instant_ns next_look, last_trouble;
-    guint faults, sessions, observations, operations; /* rows that need no further look */
+    guint faults, sessions, observations, operations; /* rows that have been read */
     struct process *processes;                        /* by node */
 };
 
@@ -63,7 +63,7 @@ void settling_free(struct settling *settling)
     g_free(settling);
 }
 
-/* ---- what has happened since the last look: true if there was trouble ---- */
+/* ---- new rows since the last test: each function returns true for trouble ---- */
 
 static bool read_faults(struct settling *settling)
 {
@@ -93,7 +93,7 @@ static bool read_sessions(struct settling *settling)
     return any;
 }
 
-/* From the newest backwards, so that the first look need not read the whole run. */
+/* Reads backwards from the newest, so that the first test need not read the whole run. */
 static bool read_observations(struct settling *settling)
 {
     const GArray *rows = settling->record->observations;
@@ -105,7 +105,7 @@ static bool read_observations(struct settling *settling)
     return any;
 }
 
-/* ---- how it stands ---- */
+/* ---- the current state ---- */
 
 static bool is_long_ago(const struct settling *settling, int64_t time_ns)
 {

@@ -1,11 +1,13 @@
-/* settling.h -- Whether the quiet phase has gone well for so long that the run may end before its time (the setting endWhenSettled).
+/* settling.h -- Ends a run early when its quiet phase has been free of trouble for long enough (endWhenSettled).
  *
- * Trouble: a server that is down or does not serve; a fault; a server that gives up its role; a client that loses its connection or its session;
- *          an operation, or a client without a server, that has waited for more than a second.
- * Settled: there was no trouble for the whole span.  A run with trouble that lasts goes on to its end, where the checker judges it.
- * Never:   with scripts, recipes, an atomic commit or a protocol of one's own.  Nobody sees here what they still wait for, and a guarantee
- *          whose time limit has not run out would seem to hold.
- * Chance:  it only reads, and at fixed times, so a run that ends early is the beginning of the whole one.
+ * Trouble is any of these: a fault; a server that is down, does not serve or gives up its role; a client that loses
+ * its connection or its session; an operation, or a client without a server, that has waited for more than a second.
+ * A run with lasting trouble continues to its end, where the checker judges it.
+ *
+ * Runs with scripts, recipes, an atomic commit or a plug-in never end early.  What they still wait for is not
+ * visible here, and a guarantee whose time limit has not passed would seem to hold.
+ *
+ * The test only reads, and at fixed times, so a run that ends early is a prefix of the full run.
  */
 #ifndef SIM_RUN_SETTLING_H
 #define SIM_RUN_SETTLING_H
@@ -15,14 +17,15 @@
 
 struct settling;
 
-/* `quiet_from` may be INSTANT_NEVER.  Warns in the record if the setting can have no effect.  Ensemble and record must outlive it. */
+/* `quiet_from` may be INSTANT_NEVER.  Warns in the record if the setting can have no effect.  Ensemble and record
+ * must outlive it. */
 struct settling *settling_new(const struct ensemble *ensemble, struct record *record, instant_ns quiet_from);
 void settling_free(struct settling *settling);
 
-/* The run has to stop then and ask; INSTANT_NEVER: it need not. */
+/* Returns when the run must next pause for settling_is_done(), or INSTANT_NEVER. */
 instant_ns settling_next_look(const struct settling *settling);
 
-/* Looks, if that is due. */
+/* Tests the run if a test is due. */
 bool settling_is_done(struct settling *settling);
 
 #endif

@@ -1,4 +1,4 @@
-/* scenario_plugin_words.h -- Reading what scenarios say of a protocol of one's own.  Only the scenario*.c files use this. */
+/* scenario_plugin_words.h -- Parses a plug-in's names in a scenario.  Only the scenario*.c files use this. */
 #ifndef SIM_SCENARIO_SCENARIO_PLUGIN_WORDS_H
 #define SIM_SCENARIO_SCENARIO_PLUGIN_WORDS_H
 
@@ -9,7 +9,7 @@ void scenario_parse_nodes(struct scenario_line *line, struct scenario *scenario)
 void scenario_parse_ask(struct scenario_line *line, struct scenario *scenario);
 void scenario_parse_always(struct scenario_line *line, struct scenario *scenario);
 
-/* One of the nodes, or all of a role or in a state; false if the next word is none of them: then nothing was consumed. */
+/* Reads one node, or all nodes of a role or in a state.  Otherwise returns false and consumes nothing. */
 bool scenario_read_plugin(struct scenario_line *line, struct selector *selector);
 
 /* Switches a mistake of the protocol on; false if it has none of that name. */

@@ -6,9 +6,10 @@
 #include "sim/scenario/scenario_words.h"
 #include "sim/words/rule.h"
 
-/* ---- which file -------------------------------------------------------------------------------------------------------- */
+/* ---- which file
+ * -------------------------------------------------------------------------------------------------------- */
 
-/* Beside the scenario, or where the command was called. */
+/* Looks beside the scenario, then in the working directory. */
 static char *find_file(const char *scenario, const char *name)
 {
     char *folder = g_path_get_dirname(scenario);
@@ -36,7 +37,7 @@ void scenario_parse_protocol(struct scenario_line *line, struct scenario *scenar
         line_fail(line, word, "there is no file '%.200s' beside the scenario or in the current folder", name);
         return;
     }
-    line->words[word].text = ""; /* there is nothing to suspect in its name: the file is there */
+    line->words[word].text = ""; /* the file exists, so its name needs no diagnosis */
     scenario->plugins.program = program_load(path, &problem);
     if (problem != NULL) {
         line_fail(line, word, "%s", problem->message);
@@ -55,7 +56,8 @@ static const struct plugin_program *program_of(struct scenario_line *line)
     return line->plugins->program;
 }
 
-/* ---- which nodes ------------------------------------------------------------------------------------------------------- */
+/* ---- which nodes
+ * ------------------------------------------------------------------------------------------------------- */
 
 static int take_name(struct scenario_line *line, const struct program_names *names, const char *what)
 {
@@ -92,9 +94,9 @@ void scenario_parse_nodes(struct scenario_line *line, struct scenario *scenario)
     }
 }
 
-/* ---- what they are asked for ------------------------------------------------------------------------------------------- */
+/* ---- requests ---- */
 
-/* Takes a mark off the end of a word: it ends a part of the line. */
+/* Strips a punctuation mark that ends a part of the line from the end of a word. */
 static bool strip_mark(struct scenario_line *line, uint32_t word, char mark)
 {
     const char *text = word < line->count ? line->words[word].text : "";
@@ -106,7 +108,7 @@ static bool strip_mark(struct scenario_line *line, uint32_t word, char mark)
     return true;
 }
 
-/* Whom: the words before the colon or `every`. */
+/* Reads the nodes to ask: the words before the colon or `every`. */
 static struct node_set take_asked(struct scenario_line *line, bool *is_over)
 {
     struct node_set set = {{0}};
@@ -128,7 +130,7 @@ static struct node_set take_asked(struct scenario_line *line, bool *is_over)
     return set;
 }
 
-/* An argument, its alternatives joined again. */
+/* Reads an argument, and joins its alternatives again. */
 static bool take_argument(struct scenario_line *line, GString *text)
 {
     bool is_last = strip_mark(line, line->next, ',');
@@ -198,9 +200,10 @@ void scenario_parse_ask(struct scenario_line *line, struct scenario *scenario)
     }
 }
 
-/* ---- what must hold ---------------------------------------------------------------------------------------------------- */
+/* ---- what must hold
+ * ---------------------------------------------------------------------------------------------------- */
 
-/* Its number; complains of a name that the protocol does not have. */
+/* Returns the observation's number, or reports that the protocol has no such name. */
 static int32_t check_observation(struct scenario_line *line, const struct rule_name *name)
 {
     const struct plugin_program *program = line->plugins->program;
@@ -224,7 +227,7 @@ static void check_field(struct scenario_line *line, const struct rule_name *name
     g_strfreev(names);
 }
 
-/* The model is one that the checker has, and knows something that users ask for. */
+/* The checker must have the model, and the model must know an operation that users request. */
 static void check_model(struct scenario_line *line, const struct rule_name *model)
 {
     const struct scenario_vocabulary *vocabulary = line->vocabulary;
@@ -277,7 +280,8 @@ void scenario_parse_always(struct scenario_line *line, struct scenario *scenario
     }
 }
 
-/* ---- targets ----------------------------------------------------------------------------------------------------------- */
+/* ---- targets
+ * ----------------------------------------------------------------------------------------------------------- */
 
 /* "clients" for "client". */
 static bool is_plural(const char *word, const char *name)
@@ -357,7 +361,8 @@ bool scenario_read_plugin(struct scenario_line *line, struct selector *selector)
     return false;
 }
 
-/* ---- together with ZooKeeper ------------------------------------------------------------------------------------------- */
+/* ---- together with ZooKeeper
+ * ------------------------------------------------------------------------------------------- */
 
 bool scenario_is_mixed(const struct scenario *scenario)
 {
@@ -374,7 +379,8 @@ bool scenario_plugin_serves(const struct scenario_plugins *plugins, uint32_t sea
     return role == plugins->roster.seats[0].role || !is_asked;
 }
 
-/* ---- mistakes and settings --------------------------------------------------------------------------------------------- */
+/* ---- mistakes and settings
+ * --------------------------------------------------------------------------------------------- */
 
 static bool switch_on(const struct plugin_program *program, const char *name, struct scenario *scenario)
 {

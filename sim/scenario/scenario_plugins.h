@@ -1,13 +1,15 @@
-/* scenario_plugins.h -- The statements about a protocol of one's own: which file, which nodes, what they are asked for.
+/* scenario_plugins.h -- Parses the statements about a plug-in: its file, its nodes, and the requests that they get.
  *
  *   protocol echo.c
  *   nodes    1 server
  *   nodes    2 client
  *   ask      client every 100ms..300ms: echo hello|world
  *
- * Words:  roles, states, messages, observations, operations and mistakes are those of the file's table.  `client` is any of them, `clients` are all,
- *         `client-2` or `client 2` is one; a state such as `leader` means who is in it when the line happens.
- * Memory: plain data; the program is loaded once and stays.
+ * Roles, states, messages, observations, operations and mistakes are named in the file's table.  `client` means any
+ * client, `clients` all, and `client-2` or `client 2` one.  A state such as `leader` means the nodes that are in it
+ * when the line takes effect.
+ *
+ * The result is plain data; the program is loaded once and stays loaded.
  */
 #ifndef SIM_SCENARIO_SCENARIO_PLUGINS_H
 #define SIM_SCENARIO_SCENARIO_PLUGINS_H
@@ -30,21 +32,21 @@ struct scenario_plugins {
 
 struct scenario;
 
-/* What the command line adds to a protocol of one's own; the scenario's text says it from then on.  False: the protocol has no such mistake or
- * setting, or that is no number. */
+/* These add command-line options to a plug-in's scenario, and to the scenario's text.  They return false if the
+ * protocol has no such mistake or setting, or if the value is not a number. */
 bool scenario_plugins_add_flaw(struct scenario *scenario, const char *name);
 bool scenario_plugins_set(struct scenario *scenario, const char *name, const char *value);
 
 /* Whether its world also has ZooKeeper's servers. */
 bool scenario_is_mixed(const struct scenario *scenario);
 
-/* Whom chaos takes for servers: the first role, and every other that no user asks for anything. */
+/* Chaos treats as servers the first role, and every other role that has no users. */
 bool scenario_plugin_serves(const struct scenario_plugins *plugins, uint32_t seat);
 
-/* The scenario's text, in a new string, with a protocol that is found from everywhere. */
+/* Returns the scenario's text in a new string, with a protocol path that works from any directory. */
 char *scenario_plugins_text(const struct scenario *scenario);
 
-/* The names of the mistakes that are switched on, each behind a blank. */
+/* Prints the names of the enabled mistakes, each after a blank. */
 void scenario_plugins_print_mistakes(const struct scenario_plugins *plugins, GString *out);
 
 #endif

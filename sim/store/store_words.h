@@ -1,4 +1,4 @@
-/* store_words.h -- The names that a protocol of one's own brings along, in the tables of names where queries look: observation_types and opcodes. */
+/* store_words.h -- Adds a plug-in's names to the tables that queries use: observation_types and opcodes. */
 #ifndef SIM_STORE_STORE_WORDS_H
 #define SIM_STORE_STORE_WORDS_H
 
@@ -6,7 +6,7 @@
 
 #include "sim/record/record.h"
 
-/* SQLite's code, as for everything that writes. */
+/* Returns SQLite's result code, like all functions that write. */
 int store_words_write(sqlite3 *database, const struct record *record);
 int store_words_read(sqlite3 *database, struct record *record);
 

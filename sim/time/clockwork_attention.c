@@ -1,4 +1,4 @@
-/* A node does one thing at a time: what waits for it, how long each step keeps it busy, and whether it gets anything done. */
+/* A node does one thing at a time.  This file queues its work, times each step, and detects a livelock. */
 #include "sim/time/clockwork_internal.h"
 
 #define BEHIND_NS (2 * NS_PER_SECOND)
@@ -59,7 +59,7 @@ void clockwork_schedule_cpu(struct clockwork *clockwork, uint32_t index)
 
 /* ---- being busy ---- */
 
-/* How long the step that a server has just made keeps its limited processor busy. */
+/* Returns how long the step that a server has just taken keeps its limited processor busy. */
 static duration_ns processor_service(struct clockwork *clockwork, uint32_t index)
 {
     struct node_schedule *schedule = &clockwork->nodes[index];
@@ -105,7 +105,8 @@ struct use clockwork_use(const struct clockwork *clockwork, uint32_t node)
     return clockwork->nodes[node].use;
 }
 
-/* The node has made a step.  If nothing had waited for it, it was at rest: who waits for others, however often, is not busy in vain. */
+/* Counts a step towards a livelock.  A node with an empty queue was idle, and waiting for others is never a
+ * livelock. */
 static void count_vain_step(struct clockwork *clockwork, uint32_t index, bool waited)
 {
     struct node_schedule *schedule = &clockwork->nodes[index];
@@ -132,7 +133,7 @@ struct livelock clockwork_livelock(const struct clockwork *clockwork)
     return clockwork->livelock;
 }
 
-/* ---- turning to what is due ---- */
+/* ---- dispatching ---- */
 
 static bool must_wait(const struct clockwork *clockwork, uint32_t index)
 {
@@ -151,7 +152,7 @@ bool clockwork_attend(struct clockwork *clockwork, uint32_t index, uint32_t sour
         return false;
     }
     if (works_off && node->paused) {
-        return false; /* resuming looks again */
+        return false; /* it is rescheduled when it resumes */
     }
     bool performed = false;
     for (bool has_more = !works_off || clockwork->nodes[index].waiting.count > 0; has_more;) {

@@ -1,23 +1,25 @@
-/* Memory brings early what events will need.  Among thousands of clients no cache has anything of the next one, and a step that finds it out one
- * pointer after the other waits for memory each time.  Asked for many clients together, it comes in the time of one.
+/* Prefetches, in batches, the state of the clients that are due next.
+ *
+ * With thousands of clients, the next one is in no cache, and a step that chases its pointers stalls on each.
+ * Prefetching for many clients together takes about as long as for one.
  */
 #include "protocol/base/fetch.h"
 #include "sim/time/clockwork_internal.h"
 #include "sim/world/application.h"
 
-/* So many nodes do not fit into a processor's caches. */
+/* This many nodes do not fit into a processor's caches. */
 #define CROWD 200U
 
-/* What is fetched for so many clients stays in the second cache until it is used. */
+/* The prefetched state of this many clients stays in the L2 cache until it is used. */
 #define TOGETHER 16U
 
-/* What a step reads of each: the beginning. */
+/* A step reads only the beginning of each. */
 #define ARENA_OCTETS 192U
 #define CLIENT_OCTETS 512U
-#define RING_OCTETS 64U  /* an empty ring begins anew */
-#define SMALL_BLOCKS 12U /* of so many sizes the block that is taken next */
+#define RING_OCTETS 64U  /* an empty ring restarts at its beginning */
+#define SMALL_BLOCKS 12U /* size classes whose next free block is prefetched */
 
-/* ---- for the clients of the next millisecond: each stage reads only what the one before it has fetched ---- */
+/* ---- the next millisecond: each stage reads only what the previous one has prefetched ---- */
 
 static uint32_t connection_of_client(const struct network *network, uint32_t client)
 {
@@ -89,7 +91,7 @@ static void fetch_way(const struct clockwork *clockwork, uint32_t client)
     }
 }
 
-/* What its request will need at the other end. */
+/* Prefetches what its request will need at the server. */
 static void foresee(const struct clockwork *clockwork, uint32_t client, enum foresight stage)
 {
     const struct network *network = &clockwork->world->network;
@@ -140,7 +142,7 @@ static void fetch_together(const struct clockwork *clockwork, const uint32_t *cl
     }
 }
 
-/* Whose event it is: a client's own, or one of its connection. */
+/* Returns the client that an event belongs to, directly or through its connection. */
 static uint32_t client_of(const struct clockwork *clockwork, uint32_t source)
 {
     return source_is_of_node(clockwork, source)

@@ -1,6 +1,10 @@
-/* clockwork_internal.h -- What the files of the clockwork share: clockwork.c (what became possible gets a time, what is due happens),
- * clockwork_links.c (when segments arrive), clockwork_nodes.c (when nodes do what they do by themselves), clockwork_attention.c (a node does one
- * thing at a time), clockwork_foresight.c (memory brings early what events will need).
+/* clockwork_internal.h -- What the files of the scheduler share.
+ *
+ *   clockwork.c            schedules events that have become possible, and performs those that are due
+ *   clockwork_links.c      times the arrival of segments
+ *   clockwork_nodes.c      times what nodes do on their own
+ *   clockwork_attention.c  lets a node do one thing at a time
+ *   clockwork_foresight.c  prefetches what events will need
  */
 #ifndef SIM_TIME_CLOCKWORK_INTERNAL_H
 #define SIM_TIME_CLOCKWORK_INTERNAL_H
@@ -14,7 +18,7 @@
 #define CONNECTION_SOURCES 4U
 
 enum node_source {
-    SOURCE_CPU, /* it can work off what waits */
+    SOURCE_CPU, /* it can process its queue */
     SOURCE_BOOT,
     SOURCE_DEADLINE,
     SOURCE_DISK,
@@ -28,7 +32,7 @@ enum connection_source {
     SOURCE_CONNECT_TIMEOUT = 2,
 };
 
-/* What has become due and waits for the node's attention, in order. */
+/* The queue of due events that wait for the node. */
 struct waiting {
     uint32_t *sources;
     uint32_t head, count, capacity; /* a ring; capacity 0 or a power of two */
@@ -45,7 +49,7 @@ struct node_schedule {
     uint32_t wake_up;      /* the position of its earliest, if SOURCE_WAKE_UP was set for that; else UINT32_MAX */
     struct random disk, task;
     /* of servers */
-    uint64_t vain_steps; /* in a row, without a rest and without a deed */
+    uint64_t vain_steps; /* consecutive steps without idle time or progress */
     instant_ns vain_from;
     uint64_t deeds;        /* when the last of them was counted */
     struct node_work paid; /* what its processor has spent time on */
@@ -106,18 +110,19 @@ static inline uint64_t ns_per_kib(uint64_t octets_per_second)
 
 /* ---- clockwork.c ---- */
 
-/* Makes a node's event happen and schedules what it made possible.  True: something happened. */
+/* Performs a node's event and schedules its consequences.  Returns whether anything happened. */
 bool clockwork_perform(struct clockwork *clockwork, const struct world_event *event);
 
-/* The node turns to what has become due.  False when nothing happened after all. */
+/* Lets the node handle a due source.  Returns false if nothing happened after all. */
 bool clockwork_perform_source(struct clockwork *clockwork, uint32_t node, uint32_t source);
 
 /* ---- clockwork_links.c ---- */
 
-/* Gives an arrival to all that a link carries, and a place in the queue to the first of it. */
+/* Gives an arrival time to all segments on a link, and queues the first. */
 void clockwork_schedule_link(struct clockwork *clockwork, uint32_t link);
 
-/* Links that lead to the node: their heads may have stalled before it or, if its attention is lost, have waited for it. */
+/* Reschedules the links to the node.  Their heads may have stalled in front of it, or waited in a queue that it has
+ * lost. */
 void clockwork_schedule_links_to(struct clockwork *clockwork, uint32_t node, bool attention_lost);
 
 void clockwork_schedule_connect_timeout(struct clockwork *clockwork, uint32_t connection);
@@ -136,16 +141,17 @@ bool clockwork_perform_node_source(struct clockwork *clockwork, uint32_t node, u
 
 /* ---- clockwork_foresight.c ---- */
 
-/* Has the processor fetch what the next events need, and in a crowd what all events of the next millisecond need.  Changes nothing. */
+/* Prefetches what the next events need, and with many nodes what all events of the next millisecond need.  Changes
+ * nothing. */
 void clockwork_foresee(struct clockwork *clockwork);
 
 /* ---- clockwork_attention.c ---- */
 
-/* Something has become due for the node: it happens now if the node is free, else it waits.  SOURCE_CPU: the node is free for the first of what
- * waits.  True if something happened. */
+/* Handles a due source at once if the node is free, and queues it otherwise.  SOURCE_CPU means that the node is free
+ * for the head of its queue.  Returns whether anything happened. */
 bool clockwork_attend(struct clockwork *clockwork, uint32_t node, uint32_t source);
 
-/* When the node will be free, if something waits. */
+/* Schedules the moment when the node is free again, if its queue is not empty. */
 void clockwork_schedule_cpu(struct clockwork *clockwork, uint32_t node);
 
 #endif

@@ -1,4 +1,4 @@
-/* When segments arrive: latency, bandwidth, loss and pieces of their line. */
+/* Times the arrival of segments from the latency, bandwidth, loss and fragmentation of their link. */
 #include "sim/time/clockwork_internal.h"
 #include "sim/time/pieces.h"
 
@@ -34,7 +34,7 @@ static duration_ns draw_latency(struct clockwork *clockwork, struct random *line
     return latency;
 }
 
-/* When the segment has left the network card, which all that a server sends must pass. */
+/* Returns when the segment leaves the network card, through which all of a server's traffic passes. */
 static instant_ns leave(struct clockwork *clockwork, uint32_t node, uint32_t length)
 {
     instant_ns now = clockwork->world->now;
@@ -49,7 +49,7 @@ static instant_ns leave(struct clockwork *clockwork, uint32_t node, uint32_t len
     return schedule->card_free;
 }
 
-/* When the segment has left the sender; a line is busy with one after the other. */
+/* Returns when the segment leaves the sender.  A link transmits one segment at a time. */
 static instant_ns transmit(struct link *link, uint64_t ns_per_kib, uint32_t length, instant_ns now)
 {
     instant_ns start = later(now, link->line_free);
@@ -57,7 +57,7 @@ static instant_ns transmit(struct link *link, uint64_t ns_per_kib, uint32_t leng
     return link->line_free;
 }
 
-/* Gives arrivals to the segments that have none yet; false if the path broke the connection instead. */
+/* Gives an arrival time to the segments that have none.  Returns false if the path broke the connection instead. */
 static bool stamp(struct clockwork *clockwork, uint32_t index, uint32_t from, uint32_t to)
 {
     struct world *world = clockwork->world;
@@ -80,7 +80,7 @@ static bool stamp(struct clockwork *clockwork, uint32_t index, uint32_t from, ui
     return true;
 }
 
-/* When the sender tries the lost head of a link again: it does not know that the way is open. */
+/* Returns when the sender retransmits the lost head of a link.  It does not know that the path has healed. */
 static instant_ns next_try(const struct clockwork *clockwork, const struct connection *of, const struct link *link)
 {
     instant_ns now = clockwork->world->now;
@@ -97,7 +97,7 @@ static instant_ns next_try(const struct clockwork *clockwork, const struct conne
     return at;
 }
 
-/* The way is open again: what was lost is sent afresh, the rest comes in its time and order. */
+/* The path has healed: lost segments are retransmitted, and the others keep their times and order. */
 static void send_afresh(struct clockwork *clockwork, const struct connection *of, struct link *link, uint32_t from,
                         uint32_t to)
 {
@@ -155,7 +155,8 @@ void clockwork_schedule_links_to(struct clockwork *clockwork, uint32_t index, bo
 
 /* ---- arriving ---- */
 
-/* What of the stream arrives with the head, and whether the connection breaks behind it.  The rest of a message that is cut now is sent later. */
+/* Decides how much of the stream arrives with the head, and whether the connection breaks after it.  The rest of a
+ * cut message is sent later. */
 static uint32_t draw_pieces(struct clockwork *clockwork, uint32_t index, uint32_t to, bool *breaks)
 {
     struct network *network = &clockwork->world->network;
@@ -175,7 +176,7 @@ static uint32_t draw_pieces(struct clockwork *clockwork, uint32_t index, uint32_
     return pieces.more;
 }
 
-/* The way is closed: a clog holds the head of the link back, everything else loses it. */
+/* The path is blocked: a clog delays the head of the link, and any other fault drops it. */
 static void stop(struct link *link, const struct path *path, instant_ns now)
 {
     link->stalled = path->blocked || !path->clogged;
@@ -217,7 +218,7 @@ static bool perform_link(struct clockwork *clockwork, uint32_t index, uint32_t t
         return false;
     }
     if (link->stamped == 0 || link_segment(link, 0)->arrival > clockwork->world->now) {
-        clockwork_schedule_link(clockwork, index); /* what this was meant for is gone, another one follows */
+        clockwork_schedule_link(clockwork, index); /* the segment for this event is gone, and another follows */
         return false;
     }
     link->lost_at = 0;

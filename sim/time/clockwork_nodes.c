@@ -1,4 +1,5 @@
-/* When nodes do what they do by themselves: tasks, deadlines, disk operations, requests and wake-ups of their applications. */
+/* Schedules what nodes do on their own: tasks, deadlines, disk operations, and their applications' requests and
+ * wake-ups. */
 #include "protocol/base/ensure.h"
 #include "sim/time/clockwork_internal.h"
 

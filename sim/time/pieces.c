@@ -8,7 +8,7 @@ static bool carries_a_stream(enum channel channel)
     return channel == CHANNEL_CLIENT || channel == CHANNEL_QUORUM || channel == CHANNEL_ELECTION;
 }
 
-/* How many segments have arrived behind the head and are read with it. */
+/* Counts the segments that have arrived after the head and are read with it. */
 static uint32_t count_arrived(const struct link *link, instant_ns now)
 {
     size_t octets = bytes_size(segment_payload(link_segment(link, 0)));
@@ -23,7 +23,7 @@ static uint32_t count_arrived(const struct link *link, instant_ns now)
     return count - 1;
 }
 
-/* From 1 to `most`; each order of magnitude is about as likely as the other. */
+/* Returns a number from 1 to `most`, with all orders of magnitude about equally likely. */
 static uint32_t draw_place(struct random *random, uint32_t most)
 {
     unsigned bits = 32U - (unsigned)__builtin_clz(most);

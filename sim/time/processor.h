@@ -1,13 +1,17 @@
-/* processor.h -- A server's processor and network card as resources that can be full.
+/* processor.h -- Models a server's processor and network card as resources that can saturate.
  *
- * Model:   each step of a server takes processor time for what it did; what arrives meanwhile waits.  All that a server sends leaves
- *          through one card, octet after octet.  So a server has a greatest throughput, and requests queue before it is reached.
- * Costs:   four numbers, each measured on one real machine with a saturating client (docs/results/throughput.md says how):
- *            request      a request of a client, its answer included
- *            message      a message between two servers, for the one that sends it and for the one that receives it
- *            transaction  a transaction that the server logs and applies
- *            card         octets a second that leave the server
- * Default: no such limit: steps take clockwork_config's service times, and lines alone have a bandwidth.
+ * Each step of a server takes processor time for its work, and input that arrives meanwhile waits.  Everything that
+ * a server sends passes through one card, byte by byte.  So a server has a maximum throughput, and requests queue
+ * before it is reached.
+ *
+ * There are four costs, each measured on one real machine with a saturating client (docs/results/throughput.md):
+ *
+ *   request      a client's request, including its answer
+ *   message      a message between two servers, for both sender and receiver
+ *   transaction  a transaction that the server logs and applies
+ *   card         bytes per second that leave the server
+ *
+ * By default there is no such limit: steps take clockwork_config's service times, and only links have a bandwidth.
  */
 #ifndef SIM_TIME_PROCESSOR_H
 #define SIM_TIME_PROCESSOR_H
@@ -19,13 +23,13 @@
 struct processor {
     const char *name;
     duration_ns request, message, transaction;
-    uint64_t card; /* octets a second; 0: unlimited */
+    uint64_t card; /* bytes per second; 0: unlimited */
 };
 
 /* By index for listings; NULL after the last.  The first is the default and costs nothing. */
 const struct processor *processor_at(size_t index);
 
-/* True if steps cost what they do. */
+/* Whether the time of a step depends on its work. */
 bool processor_is_limited(const struct processor *processor);
 
 /* What the work of a step costs. */

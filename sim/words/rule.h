@@ -1,14 +1,14 @@
-/* rule.h -- What a scenario says must always hold of a protocol of one's own, in terms of what its nodes say about themselves.
+/* rule.h -- The properties that a scenario requires of a plug-in, in terms of its nodes' observations.
  *
- *   at most N LEADS [per TERM]                        never more than N nodes say it, for each value of the field `term`
- *   same VALUE in DECIDED [per SLOT]                  whoever says it says the same value
- *   ACQUIRED excludes others until RELEASED [per LOCK]   or until the node ends
- *   WAITS leads to ACQUIRED within TIME [per LOCK]    at the same node, when no fault happens any more
- *   requests answered within TIME                 each one that a user has, when no fault happens any more
- *   linearizable MODEL                                what users were told fits one order of their requests (checker/judge)
- *   sequential MODEL                                  the same, but only the order of each user's own requests counts
+ *   at most N LEADS [per TERM]                          at most N nodes report it, for each value of the field `term`
+ *   same VALUE in DECIDED [per SLOT]                    all nodes that report it give the same value
+ *   ACQUIRED excludes others until RELEASED [per LOCK]  or until the node ends
+ *   WAITS leads to ACQUIRED within TIME [per LOCK]      at the same node, once faults have stopped
+ *   requests answered within TIME                       every pending request, once faults have stopped
+ *   linearizable MODEL                                  the answers fit one order of the requests (checker/judge)
+ *   sequential MODEL                                    the same, but only each user's own order counts
  *
- * The scenario reads such a line to see that it is right, the checker to judge by it: the text stands in each record.
+ * The scenario parses such a line to validate it, and the checker to evaluate it.  Each record stores the text.
  */
 #ifndef SIM_WORDS_RULE_H
 #define SIM_WORDS_RULE_H

@@ -7,7 +7,7 @@
 
 #include "sim/addresses/addresses.h"
 
-/* A mapping begins so far before a huge page. */
+/* A mapping begins this far before a huge page boundary. */
 #define HUGE_FROM (UINT64_C(1) << 20)
 #define HUGE_PAGE (UINT64_C(2) << 20)
 
@@ -31,14 +31,14 @@ struct span {
 
 static struct span spans[SPANS_MAX]; /* taken, in the order of their addresses */
 static uint32_t span_count;
-static uint32_t packed; /* so many of the first lie side by side, without a gap */
+static uint32_t packed; /* this many leading spans have no gap between them */
 
 static uint64_t end_before(uint32_t at)
 {
     return at == 0 ? ZONE_BEGIN : spans[at - 1].end;
 }
 
-/* The first gap that is large enough; 0: there is none. */
+/* Takes the first gap that is large enough.  Returns 0 if there is none. */
 static uint64_t take_span(uint64_t octets)
 {
     uint32_t at = packed;
@@ -58,8 +58,8 @@ static uint64_t take_span(uint64_t octets)
     return begin;
 }
 
-/* Where addresses are few, each span gets less than the one before: 4 GiB, 3 GiB, the hundredth 120 MiB.  Nobody knows how many will follow, and
- * in this way there is room for thousands. */
+/* In a small address space, each span is smaller than the one before: 4 GiB, 3 GiB, and 120 MiB for the hundredth.
+ * The number of spans is not known in advance, and this leaves room for thousands. */
 static uint64_t affordable(uint64_t span)
 {
     uint64_t most = round_up(12 * ADDRESSES_GIB / (span_count + 3), HUGE_PAGE);
@@ -89,7 +89,7 @@ static void give_span_back(uint64_t begin)
 static struct mapping spares[SPARES_MAX];
 static uint32_t spare_count;
 
-/* How much is still mapped at the beginning of these addresses.  Other spares among them go. */
+/* Returns how much is still mapped at the start of this range, and unmaps other spares within it. */
 static uint64_t take_spare(const uint8_t *begin, uint64_t span)
 {
     uint64_t mapped = 0;
@@ -108,7 +108,7 @@ static uint64_t take_spare(const uint8_t *begin, uint64_t span)
     return mapped;
 }
 
-/* How much of it stays. */
+/* Returns how much of it stays mapped. */
 static uint64_t keep_spare(struct mapping mapping)
 {
     uintptr_t begin = (uintptr_t)mapping.begin;
@@ -126,7 +126,7 @@ static bool map(uint8_t *wanted, uint64_t octets)
 {
     void *got = mmap(wanted, octets, PROT_READ | PROT_WRITE,
                      MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE | MAP_FIXED_NOREPLACE, -1, 0);
-    if (got != MAP_FAILED && got != wanted) { /* kernels before 4.17 take the address for a hint */
+    if (got != MAP_FAILED && got != wanted) { /* kernels before 4.17 treat the address as a hint */
         munmap(got, octets);
         errno = EEXIST;
         return false;
@@ -139,7 +139,7 @@ struct mapping mapping_new_at(uint8_t *begin, uint64_t span)
     return map(begin, MAPPING_LEAST) ? (struct mapping){begin, MAPPING_LEAST, span} : (struct mapping){0};
 }
 
-/* Where something of others lies already, a place is given up for good. */
+/* A range that is already in use by something else is skipped for good. */
 struct mapping mapping_new(uint64_t span)
 {
     span = affordable(span);
@@ -161,7 +161,7 @@ struct mapping mapping_new(uint64_t span)
     }
 }
 
-/* Twice as much as before, up to the end of a huge page. */
+/* Doubles the size, and rounds it up to the end of a huge page. */
 static uint64_t generous_size(const struct mapping *mapping, uint64_t least)
 {
     uint64_t wanted = least < 2 * mapping->mapped ? 2 * mapping->mapped : least;

@@ -4,7 +4,7 @@
 
 #define CHUNK_OCTETS (UINT64_C(2) << 20) /* a huge page */
 
-/* Between two pieces, so that they begin at different places in their pages: a cache has room for only a few lines at the same one. */
+/* This gap staggers the blocks within their pages, because a cache holds only a few lines with the same page offset. */
 #define GAP_OCTETS 192U
 
 struct free_piece {
@@ -16,7 +16,7 @@ static uint8_t *fresh; /* the rest of the last chunk */
 static uint64_t fresh_octets;
 static uint32_t chunk_count;
 
-/* One chunk at a multiple of its size. */
+/* Maps one chunk, aligned to its size. */
 static uint8_t *map_chunk(void)
 {
     uint8_t *got =
@@ -32,7 +32,7 @@ static uint8_t *map_chunk(void)
     return got + before;
 }
 
-/* The first chunk is filled page by page: a few clients would leave most of a huge one empty. */
+/* The first chunk uses small pages, because a few clients would leave most of a huge page empty. */
 static bool add_chunk(void)
 {
     uint8_t *chunk = map_chunk();

@@ -1,8 +1,8 @@
-/* pool.h -- Small pieces of memory that lie side by side.
+/* pool.h -- Allocates small blocks of memory next to each other.
  *
- * Ten thousand clients need a few KiB each.  Apart from each other, every one of them would cost pages of its own and an entry for
- * each in the processor's table of pages; here they share huge pages, where the machine has them.  Pieces that were given back are
- * taken first, so the runs of one process use the same memory.
+ * Ten thousand clients need a few KiB each.  If they were scattered, each would need its own pages and TLB entries;
+ * here they share huge pages where the machine has them.  Freed blocks are reused first, so the runs of one process
+ * use the same memory.
  */
 #ifndef SIM_WORLD_POOL_H
 #define SIM_WORLD_POOL_H
@@ -12,7 +12,7 @@
 #define POOL_PIECE_LEAST (UINT64_C(4) << 10)
 #define POOL_SIZES 3U /* that, twice that, and four times that */
 
-/* Aligned to a line of the cache; contents undefined.  `octets` is one of the sizes.  NULL: there is no more memory. */
+/* Returns uninitialised memory, aligned to a cache line, or NULL.  `octets` must be one of the sizes. */
 void *pool_take(uint64_t octets);
 void pool_give(void *piece, uint64_t octets);
 

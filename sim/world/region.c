@@ -10,7 +10,7 @@
 #include "sim/world/pool.h"
 
 #define PAGE_OCTETS 4096U
-#define PLACE_PART 32U /* of what is left of a place, for each region, where addresses are few */
+#define PLACE_PART 32U /* in a small address space, a region gets this fraction of what is left */
 
 /* A small region is, in this order, PIECES pieces of the pool and then the part that grows:
  *
@@ -18,14 +18,14 @@
  */
 #define PIECES 4U
 
-/* Right before the arena.  Offsets are counted from here. */
+/* This header directly precedes the arena.  Offsets are relative to it. */
 struct region {
     struct backing backing;
     uint32_t piece;          /* that is being filled; PIECES: the part that grows */
     uint8_t *pieces[PIECES]; /* NULL: not needed so far */
     uint64_t grown_from;     /* offset of the part that grows */
     struct mapping grown;    /* its begin is NULL: not needed so far */
-    uint64_t skipped;        /* octets at its beginning that are not part of the region */
+    uint64_t skipped;        /* bytes at its beginning that are not part of the region */
     uint8_t unused[24];
 };
 _Static_assert(sizeof(struct region) == 128, "the arena is aligned as a line of the cache");
@@ -56,7 +56,7 @@ static uint8_t *place_of(const struct region *region, uint32_t piece)
     return region->grown.begin == NULL ? NULL : region->grown.begin + region->skipped;
 }
 
-/* From now on blocks come from there. */
+/* Makes further blocks come from this piece. */
 static void fill(struct region *region, uint32_t piece)
 {
     bool grows = piece == PIECES;
@@ -68,7 +68,7 @@ static void fill(struct region *region, uint32_t piece)
     region->backing.shift = (uint64_t)(uintptr_t)at - begin - (uint64_t)(uintptr_t)region;
 }
 
-/* So many octets of the part that grows. */
+/* Maps this many bytes of the growing part. */
 static bool reach(struct region *region, uint64_t octets)
 {
     if (region->grown.begin == NULL) {
@@ -123,7 +123,8 @@ static struct mapping map_at(struct region_place *place, uint64_t span)
     return mapping;
 }
 
-/* A cache has room for only a few lines at the same place in their pages, and every step reads the beginning of its node's arena. */
+/* Staggers the arenas: every step reads the start of its node's arena, and a cache holds only a few lines with the
+ * same page offset. */
 static uint64_t octets_to_skip(const struct mapping *mapping)
 {
     return hash_finish((uint64_t)(uintptr_t)mapping->begin) % (PAGE_OCTETS / CACHE_LINE) * CACHE_LINE;
@@ -182,7 +183,7 @@ struct arena *region_renew(struct arena *arena)
 
 /* ---- copies ---- */
 
-/* The piece that holds the last octet before `end`. */
+/* Returns the piece that holds the last byte before `end`. */
 static uint32_t piece_before(const struct region *region, uint64_t end)
 {
     uint32_t piece = 0;
@@ -197,7 +198,7 @@ struct part {
     uint64_t begin, octets; /* in the arena */
 };
 
-/* What of the arena's first octets lies in that piece. */
+/* Returns the part of the arena's first bytes that lies in this piece. */
 static struct part part_in(const struct region *region, uint32_t piece, uint64_t octets)
 {
     bool grows = piece == PIECES;

@@ -1,5 +1,5 @@
-/* Whether a client that takes its session to a server tells it of the latest state that its application has seen, and whether a server that is behind
- * turns it away.  If not, that shows only when the server is still behind at the first read. */
+/* Checks that a reconnecting client sends the latest zxid that its application has seen, and that a server which is
+ * behind rejects it.  Otherwise a mistake would show only if the server were still behind at the first read. */
 #include "protocol/wire/frame.h"
 #include "protocol/wire/record.h"
 #include "sim/world/world_internal.h"

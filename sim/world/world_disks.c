@@ -1,10 +1,13 @@
-/* Whether the disks of servers are what the servers take them for.  If they are not, that shows only when a server starts again before its next
- * snapshot has covered the mistake.
+/* Checks that a server's disk holds what the server assumes.  Otherwise a mistake would show only if the server
+ * restarted before its next snapshot hid it.
  *
- * A snapshot is named after a transaction that was wholly applied when it began, because recovery replays only later ones.
- * A learner that acknowledges NEWLEADER has on its disk what it holds.  Reading a disk takes long, so that is tried only where the learner's files were
- * not simply added to or replaced: after a truncation, and after a snapshot that it had loaded in vain.  There its next
- * record has to be found again, too.  And now and then a snapshot that was written while the tree changed has to agree with the digests in the log.
+ * A snapshot must be named after a transaction that was fully applied when it began, because recovery replays only
+ * later ones.
+ *
+ * A learner that acknowledges NEWLEADER must have its state on disk.  Reading a disk is slow, so this is checked
+ * only if the files were not simply appended to or replaced: after a truncation, and after a snapshot that was
+ * loaded in vain.  In those cases its next record must be recoverable too.  Occasionally, a snapshot written while
+ * the tree changed is also compared with the digests in the log.
  */
 #include "protocol/base/ensure.h"
 #include "protocol/base/hash.h"
@@ -14,7 +17,7 @@
 
 #define SNAPSHOTS_PER_LOOK 8U
 
-/* `logged`: it has to reach that far; 0: it has to give the tree that the server holds. */
+/* The disk must reach `logged`; if that is 0, it must give the tree that the server holds. */
 static void read_disk(struct world *world, uint32_t index, zxid_t logged)
 {
     const struct world_node *node = &world->nodes[index];
@@ -52,7 +55,7 @@ void world_note_replica(struct world *world, uint32_t index, const struct observ
         break;
     case OBSERVE_RECOVERED:
     case OBSERVE_STEPPED_DOWN:
-        notes->applied = INT64_MAX; /* it applies what it has logged without a word */
+        notes->applied = INT64_MAX; /* it applies its log without any observation */
         break;
     case OBSERVE_SNAPSHOT_LOADED:
         notes->has_new_tree = true;

@@ -1,7 +1,9 @@
-/* Whether servers in an election answer and heed each other.  If they do not, they ask again, and all that is lost is time.
+/* Checks that servers in an election answer and heed each other.  A mistake would otherwise cost only time, because
+ * they ask again.
  *
- * Who looks for a leader tells whoever lags behind in which round it is, at once (FastLeaderElection's WorkerReceiver).  And it follows a leader as
- * soon as that one and a quorum have said that they are an ensemble, in whichever rounds they became one (lookForLeader(), outofelection).
+ * A looking server must at once tell a lagging peer its round (FastLeaderElection's WorkerReceiver).  It must follow
+ * a leader as soon as that leader and a quorum have said that they form an ensemble, in whichever rounds they formed
+ * it (lookForLeader(), outofelection).
  */
 #include "protocol/wire/frame.h"
 #include "protocol/wire/notification.h"
@@ -34,7 +36,7 @@ bool world_hear_vote(struct world *world, uint32_t node, uint32_t sender, struct
     if (vote.state == SERVER_FOLLOWING || vote.state == SERVER_LEADING) {
         hear_settled(hearsay, world->nodes[sender].server, &vote);
     } else {
-        hearsay->tellers = 0; /* this may end its wait for a better vote, during which it has heeded no worse one */
+        hearsay->tellers = 0; /* this may end its wait for a better vote, during which it ignored worse ones */
     }
     return !world->nodes[node].is_observer && vote.state == SERVER_LOOKING && vote.election_epoch < hearsay->round;
 }

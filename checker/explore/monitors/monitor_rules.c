@@ -1,7 +1,10 @@
-/* no-crash, rules: protocols of one's own, as in checker/passes/rules/rules.c, followed event by event.
+/* Monitors no-crash and rules for plug-ins, event by event, like checker/passes/rules/rules.c.
  *
- * State: per rule what was said with each value of its key, in the order of the keys; a lock that nobody holds is forgotten.
- * Not here: rules that need time (`leads to`), and what is linearizable but no register: rules_can_be_followed() tells.
+ * For each rule, the state holds the observations for each value of its key, sorted by key.  A lock that nobody
+ * holds is dropped.
+ *
+ * Rules that need time (`leads to`) and linearizable models other than the register are not monitored: see
+ * rules_can_be_followed().
  */
 #include <inttypes.h>
 #include <string.h>
@@ -52,7 +55,7 @@ bool rules_can_be_followed(const struct bound_rules *rules)
     return true;
 }
 
-/* ---- octets ------------------------------------------------------------------------------------------------------------ */
+/* ---- serialisation ---- */
 
 static void write_state(struct following *following, struct monitor_state *state)
 {
@@ -85,9 +88,10 @@ static void read_state(struct following *following, const struct monitor_state *
     }
 }
 
-/* ---- cases ------------------------------------------------------------------------------------------------------------- */
+/* ---- cases
+ * ------------------------------------------------------------------------------------------------------------- */
 
-/* Where it is, or would be. */
+/* Returns the index that the case has, or would have. */
 static uint32_t place_of(const struct following *following, uint32_t rule, int64_t key, bool *is_there)
 {
     uint32_t at = 0;
@@ -99,7 +103,7 @@ static uint32_t place_of(const struct following *following, uint32_t rule, int64
     return at;
 }
 
-/* A new one says `fresh`; NULL without room. */
+/* A new case starts with the value `fresh`.  Returns NULL if there is no room. */
 static struct rule_case *case_of(struct following *following, uint32_t rule, int64_t key, uint64_t fresh)
 {
     bool is_there;
@@ -120,7 +124,8 @@ static void forget(struct following *following, uint32_t at)
     list_remove(following->cases, &following->count, at, sizeof following->cases[0]);
 }
 
-/* ---- what nodes say ---------------------------------------------------------------------------------------------------- */
+/* ---- what nodes say
+ * ---------------------------------------------------------------------------------------------------- */
 
 static int64_t value_at(const struct observation *observation, int32_t field)
 {
@@ -181,7 +186,7 @@ static void observe(struct following *following, uint32_t node, const struct obs
     }
 }
 
-/* What else users ask for is not the register's. */
+/* Other requests do not concern the register. */
 static void take_request(struct following *following, const struct happening *happening)
 {
     const struct bound_rule *rule = following->linearizable;
@@ -237,7 +242,8 @@ static void take(struct following *following, const struct happening *happening)
     }
 }
 
-/* ---- the monitor ------------------------------------------------------------------------------------------------------- */
+/* ---- the monitor
+ * ------------------------------------------------------------------------------------------------------- */
 
 static bool concerns(const struct monitor_config *config, const struct happening *happening)
 {

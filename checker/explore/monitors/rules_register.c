@@ -7,14 +7,14 @@ static uint64_t bit(uint32_t request)
     return UINT64_C(1) << request;
 }
 
-/* 0 of what was never written; a zero octet at the end does not count. */
+/* Returns 0 for a value that was never written.  A trailing zero byte is ignored. */
 static uint64_t digest_of(struct bytes value)
 {
     size_t length = bytes_is_null(value) ? 0 : strnlen((const char *)value.data, bytes_size(value));
     return length == 0 ? 0 : hash_finish(hash_octets(HASH_START, value.data, length));
 }
 
-/* ---- octets ------------------------------------------------------------------------------------------------------------ */
+/* ---- serialisation ---- */
 
 void register_start(struct register_state *state)
 {
@@ -69,9 +69,10 @@ void register_read(struct register_state *state, struct octet_reader *reader)
     }
 }
 
-/* ---- possibilities ----------------------------------------------------------------------------------------------------- */
+/* ---- possibilities
+ * ----------------------------------------------------------------------------------------------------- */
 
-/* Keeps them in order, and each once. */
+/* Keeps the possibilities sorted and unique. */
 static void add(struct register_state *state, const struct register_possibility *one)
 {
     uint32_t at = 0;
@@ -94,7 +95,8 @@ static bool may_happen(const struct register_possibility *one, const struct regi
     return request->is_open && (request->function != REGISTER_CAS || one->value == request->expected);
 }
 
-/* Adds all that this one may come to once the request has taken effect: before it any other open ones may, in any order. */
+/* Adds every possibility that follows from this one once the request has taken effect.  Any other open requests may
+ * precede it, in any order. */
 static void let_happen(struct register_state *into, struct register_possibility one, uint32_t request)
 {
     if ((one.happened & bit(request)) != 0) {
@@ -123,7 +125,7 @@ static void empty(struct register_state *state, struct register_state *old)
     state->count = 0;
 }
 
-/* Forgets the request; of the possibilities stay those in which it happened, or did not. */
+/* Forgets the request, and keeps only the possibilities in which it happened, or only those in which it did not. */
 static void close_request(struct register_state *state, uint32_t request, bool has_happened)
 {
     struct register_state old;
@@ -141,9 +143,10 @@ static void close_request(struct register_state *state, uint32_t request, bool h
     }
 }
 
-/* ---- what clients do --------------------------------------------------------------------------------------------------- */
+/* ---- what clients do
+ * --------------------------------------------------------------------------------------------------- */
 
-/* What stands behind the first argument. */
+/* Returns what follows the first argument. */
 static struct bytes rest_of(struct bytes arguments)
 {
     size_t size = bytes_size(arguments),
@@ -195,7 +198,7 @@ void register_refuse(struct register_state *state, uint32_t node)
     }
 }
 
-/* A read that nobody hears of has no effect; a write becomes a ghost. */
+/* An unanswered read has no effect; an unanswered write becomes a ghost. */
 void register_abandon(struct register_state *state, uint32_t node)
 {
     if (node >= REGISTER_NODES_MAX || !state->requests[node].is_open) {

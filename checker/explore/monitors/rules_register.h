@@ -1,9 +1,11 @@
-/* rules_register.h -- `always linearizable register`, followed event by event: is there still an order of all requests that explains every answer?
+/* rules_register.h -- Monitors `always linearizable register`: some order of all requests must explain every answer.
  *
- * State:  all that the register and the open requests may have come to so far ("possibilities").  An open request takes effect when somebody else's
- *         answer needs it, at the latest with its own (Lowe, "Testing for linearizability", 2017: just in time).
- * Ghosts: a write whose client was not told, or ended, may still take effect at any time.
- * Values: as digests of 64 bits.
+ * The state is the set of possibilities that the register and the open requests may have reached.  An open request
+ * takes effect when another answer needs it, and at the latest with its own (just-in-time linearization: Lowe,
+ * "Testing for linearizability", 2017).
+ *
+ * A ghost is a write whose client got no answer or has ended; it may still take effect at any time.  Values are kept
+ * as 64-bit digests.
  */
 #ifndef CHECKER_EXPLORE_MONITORS_RULES_REGISTER_H
 #define CHECKER_EXPLORE_MONITORS_RULES_REGISTER_H
@@ -40,11 +42,11 @@ void register_start(struct register_state *state);
 void register_write(const struct register_state *state, struct octet_writer *writer);
 void register_read(struct register_state *state, struct octet_reader *reader);
 
-/* `arguments` end with a zero octet each, as plug-ins get them. */
+/* Each argument ends with a zero byte, as plug-ins get them. */
 void register_ask(struct register_state *state, uint32_t node, enum register_function function, struct bytes arguments);
 /* False if no order explains the answer. */
 bool register_answer(struct register_state *state, uint32_t node, struct bytes value);
-void register_refuse(struct register_state *state, uint32_t node);  /* surely not done */
-void register_abandon(struct register_state *state, uint32_t node); /* nobody will be told */
+void register_refuse(struct register_state *state, uint32_t node);  /* definitely not done */
+void register_abandon(struct register_state *state, uint32_t node); /* no answer will come */
 
 #endif

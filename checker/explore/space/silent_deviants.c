@@ -1,9 +1,9 @@
-/* Which members of a cone would have made an event come out otherwise (silent.h). */
+/* Finds the members of a cone that would have changed the outcome of an event (silent.h). */
 #include <string.h>
 
 #include "checker/explore/space/silent_internal.h"
 
-/* One event, as one node had part in it. */
+/* One event, from the view of one node. */
 struct trial {
     struct silent *silent;
     const struct cone *cone;
@@ -67,7 +67,8 @@ static bool pair_goes_along(struct silent *silent, const struct diary_note *note
     return *pair == note->after || (*pair != INTERN_NONE && silent_pairs_look_alike(silent, *pair, note->after));
 }
 
-/* The post after the event may have other pairs than the one before it; of one that it has not, the member must have taken no more. */
+/* The post after the event may have other pairs than the one before it; of one that it has not, the member must have
+ * taken no more. */
 static bool ends_in_cone(const struct trial *trial, uint32_t *post)
 {
     const struct space *space = trial->silent->space;

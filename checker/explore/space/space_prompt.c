@@ -1,4 +1,4 @@
-/* What the plan does at once, and in which order: deliveries by their pairs, then what nodes do by themselves, and timers last. */
+/* Finds the plan's prompt events in order: deliveries by pair, then local steps, then timers. */
 #include "checker/explore/space/space_internal.h"
 
 static uint64_t entries_from(uint32_t first)
@@ -39,7 +39,8 @@ static bool may_happen(const struct space *space, const uint32_t *vector, const 
            explore_may(&space->plan, &space_budgets(space, vector)->used, (enum explore_budget)local->budget);
 }
 
-/* Timers come in the order of enum timer: an election ends before somebody dials its winner, servers get on before clients. */
+/* Timers fire in the order of enum timer, so an election ends before its winner is dialed, and servers go before
+ * clients. */
 static bool find_local(const struct space *space, const uint32_t *vector, uint64_t *entries, struct space_event *event)
 {
     bool has_timer = false;

@@ -1,4 +1,4 @@
-/* An operator's questions through the client port. */
+/* Sends four-letter words through the client port, as an operator would. */
 #include <string.h>
 
 #include "protocol/base/ensure.h"

@@ -1,4 +1,5 @@
-/* A server's books: what it keeps about all its znodes, sessions, watches and clients has to add up.  Too much work for every step. */
+/* Checks that a server's bookkeeping of znodes, sessions, watches and clients is consistent.  This is too costly for
+ * every step. */
 #include "protocol/base/ensure.h"
 #include "protocol/inventory.h"
 #include "protocol/server/server_state.h"
@@ -55,7 +56,7 @@ static void check_clients(const struct server *server)
     ensure(watching == server->watches->count);
 }
 
-/* When it has applied all that it prepared, nothing is pending. */
+/* A leader that has applied everything it prepared has no pending changes. */
 static void check_idle_leader(const struct server *server)
 {
     const struct tracked_session *tracked;
@@ -65,7 +66,7 @@ static void check_idle_leader(const struct server *server)
     }
 }
 
-/* Only while a transaction is prepared may it be taken back. */
+/* A transaction can be rolled back only while it is being prepared. */
 static void check_pending_view(const struct prep *prep)
 {
     const struct change_record *record;
@@ -78,7 +79,7 @@ static void check_pending_view(const struct prep *prep)
     ensure(digest_change == prep->digest_change);
 }
 
-/* The seats of a group stand together. */
+/* The members of a group are adjacent. */
 static void check_hierarchy(const struct hierarchy *hierarchy)
 {
     for (uint32_t i = 1; hierarchy != NULL && i < hierarchy->count; i++) {

@@ -1,4 +1,4 @@
-/* What a server would come back with if it had to read its disk now. */
+/* Computes what a server would recover from its disk now. */
 #include "protocol/inventory.h"
 #include "protocol/server/replica.h"
 #include "protocol/server/server_state.h"
@@ -29,7 +29,7 @@ bool server_disk_differs(const struct node *node, const struct disk_image *disk,
     zxid_t held = server->tree->last_processed, read = recover(server, &recovery, scratch, disk);
     int64_t held_digest = server_tree_digest(server), read_digest = server_digest_of(server, recovery.tree);
     *difference = (struct observation){OBSERVE_DISK_DIFFERS, {held, read, held_digest, read_digest}};
-    /* The beginning of an epoch is no transaction, and so in no log. */
+    /* The start of an epoch is not a transaction, so no log has it. */
     bool is_behind = read < held && zxid_counter(held) != 0;
     return read < 0 || read > held || is_behind || (held_digest != 0 && read_digest != 0 && held_digest != read_digest);
 }

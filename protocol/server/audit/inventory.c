@@ -78,11 +78,11 @@ static struct observation tree_of(const struct server *server)
     };
 }
 
-/* ---- what it says of itself ---- */
+/* ---- the server's own statistics ---- */
 
 #define SAID_MAX 4096
 
-/* The whole number behind the label, in decimal, or in hex behind 0x.  An average of 5.0E-4 is none. */
+/* Parses the integer after the label, in decimal or in hex after 0x.  An average such as 5.0E-4 is not an integer. */
 static int64_t number_behind(const struct text_builder *text, const char *label)
 {
     size_t length = strlen(label);
@@ -102,7 +102,7 @@ static int64_t number_behind(const struct text_builder *text, const char *label)
     }
 }
 
-/* What a server counts that an inventory does not: below /zookeeper, and the root that Apache has twice. */
+/* Unlike an inventory, a server also counts the znodes below /zookeeper, and the root twice, as Apache does. */
 static struct observation sizes_of(const struct server *server, const struct text_builder *srvr,
                                    const struct text_builder *mntr)
 {
@@ -121,7 +121,7 @@ static struct observation sizes_of(const struct server *server, const struct tex
     };
 }
 
-/* An operator's questions, without a connection. */
+/* Executes a four-letter word without a connection. */
 static void say(struct server *server, struct observation sayings[3])
 {
     char srvr_text[SAID_MAX], mntr_text[SAID_MAX];

@@ -1,4 +1,4 @@
-/* Memory that a server has not given back: it drops everything that it knows of, and what is still handed out then belongs to nothing. */
+/* Detects memory leaks: the server frees everything that it knows of, and whatever is still allocated has leaked. */
 #include "protocol/inventory.h"
 #include "protocol/server/lifecycle.h"
 #include "protocol/server/server_state.h"
@@ -28,7 +28,7 @@ static void drop_all(struct server *server)
     tree_destroy(server->tree);
 }
 
-/* What server_create() asks for once. */
+/* The memory that server_create() allocates once. */
 static uint64_t fixed_octets(const struct server *server)
 {
     size_t members = server->config.member_count;

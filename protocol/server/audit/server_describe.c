@@ -1,4 +1,4 @@
-/* How a server stands, in words. */
+/* Describes a server's state as text. */
 #include "protocol/base/text.h"
 #include "protocol/server/server_state.h"
 

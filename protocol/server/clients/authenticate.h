@@ -1,9 +1,13 @@
-/* authenticate.h -- Auth and SASL packets: answered on receipt, before anything that waits in the pipeline.
+/* authenticate.h -- Auth and SASL packets.  They are answered on receipt, ahead of anything in the pipeline.
  *
- * digest: whatever "user:password" says is believed: its id joins those of the connection; what counts is which znodes name it.
- * ip, x509: join what is there anyway: the address, the certificate's subject.  Any other scheme: ZAUTHFAILED, and the connection ends.
- * SASL: the host has evaluated the token (wire/sasl.h).  Who fails loses the connection; the session lives on.  Without the scheme among
- *   server_config.schemes nothing evaluates tokens; Apache then answers each with null, and so does this.
+ * The scheme digest accepts any "user:password" and adds its id to the connection; what matters is which znodes name
+ * that id.  The schemes ip and x509 add what is known anyway: the address, and the certificate's subject.  Any other
+ * scheme gets ZAUTHFAILED, and the connection ends.
+ *
+ * For SASL, the host has evaluated the token (wire/sasl.h).  A client that fails loses its connection but keeps its
+ * session.  If server_config.schemes lacks the scheme, nothing evaluates tokens, and the server answers each with
+ * null, as Apache's does.
+ *
  * Upstream: ZooKeeperServer.java (processPacket, processSasl), AuthenticationHelper.java, auth/.
  */
 #ifndef PROTOCOL_SERVER_CLIENTS_AUTHENTICATE_H
@@ -11,14 +15,15 @@
 
 #include "protocol/server/connection.h"
 
-/* Bodies without the header; one that cannot be read ends the connection. */
+/* These take the body without its header.  A malformed one ends the connection. */
 void authenticate(struct server *server, struct connection *connection, int32_t xid, struct bytes body);
 void authenticate_sasl(struct server *server, struct connection *connection, int32_t xid, struct bytes body);
 
 /* The id that came with INPUT_ACCEPTED. */
 void authenticate_at_door(struct server *server, struct connection *connection, struct bytes id);
 
-/* Whether it has an identity of a required scheme; else its request is answered with the error, and the connection ends. */
+/* Whether the connection has an identity of a required scheme.  If not, its request gets the error and the
+ * connection ends. */
 bool authenticate_enough(struct server *server, struct connection *connection, int32_t xid);
 
 #endif

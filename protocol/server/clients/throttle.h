@@ -1,11 +1,15 @@
-/* throttle.h -- Two limits to what is under way: globalOutstandingLimit holds clients, requestThrottleLimit requests.
+/* throttle.h -- Two limits on outstanding requests: globalOutstandingLimit holds back clients, and
+ * requestThrottleLimit holds back requests.
  *
- * A request of an own client counts from its arrival until the final stage is through with it.  While more than the limit are under
- * way, a connection that asks once more (with an ordinary xid) is held; it is released with one of its answers, when the limit
- * is kept again or nothing of it is under way.  On a quorum of n > 2 the limit is divided by n - 1.
- * With requestThrottleLimit, no more requests than that are in the pipeline.  Others wait in front of it, in the order in which they came; one whose
- * connection has closed by the time of its turn is dropped.
- * Upstream: ServerCnxn.java (incrOutstandingAndCheckThrottle), ZooKeeperServer.java (shouldThrottle), RequestThrottler.java.
+ * A local client's request counts from its arrival until the final stage has finished it.  While the limit is
+ * exceeded, a connection that sends another request (with an ordinary xid) is held.  One of its answers releases it,
+ * once the limit is kept again or it has nothing outstanding.  In a quorum of n > 2 the limit is divided by n - 1.
+ *
+ * The pipeline holds at most requestThrottleLimit requests.  Others queue in front of it in order of arrival, and a
+ * request is dropped if its connection has closed by its turn.
+ *
+ * Upstream: ServerCnxn.java (incrOutstandingAndCheckThrottle), ZooKeeperServer.java (shouldThrottle),
+ * RequestThrottler.java.
  */
 #ifndef PROTOCOL_SERVER_CLIENTS_THROTTLE_H
 #define PROTOCOL_SERVER_CLIENTS_THROTTLE_H

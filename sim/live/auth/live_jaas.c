@@ -20,7 +20,8 @@ struct jaas {
     bool has_section;
 };
 
-/* ---- tokens ------------------------------------------------------------------------------------------------------------- */
+/* ---- tokens
+ * ------------------------------------------------------------------------------------------------------------- */
 
 /* A word needs no quotes: letters of all languages, digits and some signs. */
 static char *word_characters(void)
@@ -78,7 +79,7 @@ static void expect(struct jaas *jaas, guint token, const char *problem)
     }
 }
 
-/* Quotes of a word processor would become a part of the password. */
+/* Typographic quotes would become part of the password. */
 static bool is_typographic(const char *word)
 {
     char *typed = word_as_typed(word);
@@ -104,7 +105,7 @@ static char *take_word(struct jaas *jaas, const char *problem)
     return g_strdup(jaas->problem == NULL ? value->v_string : "");
 }
 
-/* ---- what they make ------------------------------------------------------------------------------------------------------- */
+/* ---- syntax ---- */
 
 static void add_user(struct jaas *jaas, const char *user, const char *password)
 {

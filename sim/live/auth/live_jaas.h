@@ -1,4 +1,4 @@
-/* live_jaas.h -- Who may authenticate by SASL, and by which password: the file that Apache ZooKeeper's servers are started with.
+/* live_jaas.h -- Reads the SASL users and their passwords from a JAAS file, as Apache ZooKeeper's servers do.
  *
  *   Server {
  *       org.apache.zookeeper.server.auth.DigestLoginModule required
@@ -6,8 +6,9 @@
  *       user_super="very secret";
  *   };
  *
- * Other sections are passed over.  As in Java, a comment begins with a slash, and of two passwords for one user the last counts.
- * Errors:  SCENARIO_ERROR, as "FILE:LINE: ..."; no text of the file stands in them, since it may be a password.
+ * Other sections are skipped.  As in Java, a comment begins with a slash, and the last of two passwords for one user
+ * counts.  Errors are SCENARIO_ERROR, as "FILE:LINE: ...".  They never quote the file, because the text may be a
+ * password.
  */
 #ifndef SIM_LIVE_AUTH_LIVE_JAAS_H
 #define SIM_LIVE_AUTH_LIVE_JAAS_H
@@ -19,7 +20,7 @@
 /* Passwords by user; NULL with an error. */
 GHashTable *jaas_read_file(const char *path, GError **error);
 
-/* The same of a text, which `name` is the name of. */
+/* The same for a text; `name` is used in errors. */
 GHashTable *jaas_read(const char *name, const char *text, GError **error);
 
 #endif

@@ -23,13 +23,14 @@ struct conversation {
     Gsasl_session *session;
     int32_t packet_octets_max;
     bool is_past_handshake;
-    bool is_opaque;   /* what comes is no protocol of packets */
-    GByteArray *kept; /* what is not a whole packet yet */
+    bool is_opaque;   /* the input is not a stream of packets */
+    GByteArray *kept; /* an incomplete packet */
 };
 
-/* ---- the library -------------------------------------------------------------------------------------------------------- */
+/* ---- the library
+ * -------------------------------------------------------------------------------------------------------- */
 
-/* RFC 2831 wants ISO 8859-1 where that has all letters.  The library would convert the password only. */
+/* RFC 2831 requires ISO 8859-1 if the text fits into it.  The library would convert only the password. */
 static void add_text(GChecksum *sum, const char *text)
 {
     gsize length = 0;
@@ -96,7 +97,8 @@ void live_sasl_free(struct live_sasl *sasl)
     g_free(sasl);
 }
 
-/* ---- one client --------------------------------------------------------------------------------------------------------- */
+/* ---- one client
+ * --------------------------------------------------------------------------------------------------------- */
 
 struct conversation *conversation_new(struct live_sasl *sasl, uint32_t packet_octets_max)
 {
@@ -130,7 +132,7 @@ static int evaluate(struct conversation *conversation, struct bytes token, char 
                : gsasl_step(conversation->session, (const char *)token.data, bytes_size(token), answer, length);
 }
 
-/* Appends the packet with what came of its token; false when it was refused. */
+/* Appends the packet with its token replaced by the outcome.  Returns false if the token was refused. */
 static bool pass_token(struct conversation *conversation, struct request_header header, struct bytes token,
                        GByteArray *octets)
 {
@@ -160,7 +162,7 @@ static bool pass_token(struct conversation *conversation, struct request_header 
     return step.progress != SASL_FAILED;
 }
 
-/* The first packet is a handshake, where a session's timeout stands in the place of an opcode. */
+/* The first packet is a handshake, which has the session timeout where others have the opcode. */
 static bool pass_packet(struct conversation *conversation, struct bytes packet, struct bytes frame, GByteArray *octets)
 {
     struct jute_reader reader = jute_reader_of_bytes(frame);

@@ -1,11 +1,13 @@
-/* live_sasl.h -- SASL in front of the simulated servers, which know no mechanism: DIGEST-MD5, as Apache ZooKeeper's servers offer it.
+/* live_sasl.h -- Handles SASL for the simulated servers, which know no mechanism.  It offers DIGEST-MD5, as Apache
+ * ZooKeeper's servers do.
  *
- *   client --token--> [ conversation: GNU SASL ] --what came of it (protocol/wire/sasl.h)--> server
- *          <--------------------------------- the token that came with it ------------------
+ *   client --token--> [ conversation: GNU SASL ] --outcome (protocol/wire/sasl.h)--> server
+ *          <------------------------------ the outcome's token ---------------------
  *
- * Model:   a conversation hears everything that one client sends, and puts what came of each token into its place.  All else passes as it is, in
- *          whole packets.  The server decides what follows, and answers.
- * Errors:  of reading the users; afterwards only a client's own authentication can fail.
+ * A conversation reads everything that one client sends, and replaces each token by its outcome.  Everything else
+ * passes unchanged, in complete packets.  The server decides what follows, and answers.
+ *
+ * Reading the users can fail; after that, only a client's own authentication can.
  */
 #ifndef SIM_LIVE_AUTH_LIVE_SASL_H
 #define SIM_LIVE_AUTH_LIVE_SASL_H
@@ -22,11 +24,11 @@ struct live_sasl *live_sasl_new(const char *jaas, GError **error);
 bool live_sasl_has_user(const struct live_sasl *sasl, const char *user);
 void live_sasl_free(struct live_sasl *sasl); /* NULL is fine */
 
-/* With a client whose packets have no more octets than that. */
+/* Starts a conversation with a client whose packets are limited to that many bytes. */
 struct conversation *conversation_new(struct live_sasl *sasl, uint32_t packet_octets_max);
 void conversation_free(struct conversation *conversation); /* NULL is fine */
 
-/* What the client said becomes what its server is told.  False: a token was refused. */
+/* Translates the client's bytes into what its server receives.  Returns false if a token was refused. */
 bool conversation_pass(struct conversation *conversation, GByteArray *octets);
 
 #endif

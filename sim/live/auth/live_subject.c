@@ -6,7 +6,7 @@
 
 #include "protocol/base/types.h"
 
-#define INVALID "\xef\xbf\xbd" /* U+FFFD, as Java reads what is no UTF-8 */
+#define INVALID "\xef\xbf\xbd" /* U+FFFD, Java's replacement for invalid UTF-8 */
 
 enum asn1_tag {
     TAG_UTF8 = 12,
@@ -40,7 +40,7 @@ static const char *keyword_of(const char *identifier)
     return NULL;
 }
 
-/* Java reads the octets of all these types as UTF-8. */
+/* Java reads the bytes of all these types as UTF-8. */
 static bool is_text(unsigned long tag)
 {
     return tag == TAG_UTF8 || tag == TAG_PRINTABLE || tag == TAG_T61 || tag == TAG_IA5 || tag == TAG_GENERAL ||
@@ -106,7 +106,7 @@ static void add_part(GString *name, const gnutls_x509_ava_st *part)
     g_free(identifier);
 }
 
-/* The most specific one comes first, which the certificate has last. */
+/* The most specific part comes first, although the certificate has it last. */
 static char *write_name(gnutls_x509_dn_t subject)
 {
     gnutls_x509_ava_st part;

@@ -1,8 +1,9 @@
-/* live_subject.h -- The name of a certificate's subject, as Apache ZooKeeper's servers write it: Java's X500Principal.getName(), RFC 2253.
+/* live_subject.h -- Formats a certificate's subject as Apache ZooKeeper's servers do: like Java's
+ * X500Principal.getName(), RFC 2253.
  *
  *   CN=Ann\, Sales,OU=Sales,O=Example,1.2.840.113549.1.9.1=#160b616e6e4061636d652e6f7267
  *
- * GLib's own text of it has another order and other keywords, and forgets the types of values, which the # stands for.
+ * GLib's own format has another order and other keywords, and loses the types of values, which the # form keeps.
  */
 #ifndef SIM_LIVE_AUTH_LIVE_SUBJECT_H
 #define SIM_LIVE_AUTH_LIVE_SUBJECT_H

@@ -4,10 +4,10 @@
 #include <sys/queue.h>
 #include <sys/socket.h>
 
-#include "sim/live/io/live_socket.h"
 #include "sim/live/auth/live_subject.h"
+#include "sim/live/io/live_socket.h"
 
-#define PATIENCE_SECONDS 10 /* with a handshake, and with a farewell */
+#define PATIENCE_SECONDS 10 /* for a handshake, and for a shutdown */
 #define FLOW_OCTETS 16384   /* a TLS record */
 #define FAREWELL_MS 1000    /* for all, when the ensemble ends */
 
@@ -39,7 +39,8 @@ struct live_tls {
     uint32_t handshakes;
 };
 
-/* ---- certificates ------------------------------------------------------------------------------------------------------- */
+/* ---- certificates
+ * ------------------------------------------------------------------------------------------------------- */
 
 static GTlsCertificate *read_certificate(const char *path, GError **error)
 {
@@ -103,7 +104,8 @@ static void set_timeout(const struct tunnel *tunnel, guint seconds)
     g_object_unref(base);
 }
 
-/* ---- the end of a tunnel --------------------------------------------------------------------------------------------------- */
+/* ---- the end of a tunnel
+ * --------------------------------------------------------------------------------------------------- */
 
 static void free_tunnel(struct tunnel *tunnel)
 {
@@ -120,7 +122,8 @@ static void closed(GObject *stream, GAsyncResult *result, gpointer self)
     free_tunnel(self);
 }
 
-/* One direction is over.  What the client said last may still have an answer; after the server's last word nobody waits for anything. */
+/* One direction has ended.  The client's last request may still get an answer, but nothing is awaited after the
+ * server has closed. */
 static void end_flow(struct flow *flow)
 {
     struct tunnel *tunnel = flow->tunnel;
@@ -137,7 +140,8 @@ static void end_flow(struct flow *flow)
     }
 }
 
-/* ---- octets ------------------------------------------------------------------------------------------------------------- */
+/* ---- octets
+ * ------------------------------------------------------------------------------------------------------------- */
 
 static void read_more(struct flow *flow);
 
@@ -178,9 +182,11 @@ static void begin_flow(struct tunnel *tunnel, struct flow *flow, GIOStream *from
     read_more(flow);
 }
 
-/* ---- the beginning ---------------------------------------------------------------------------------------------------------- */
+/* ---- the beginning
+ * ---------------------------------------------------------------------------------------------------------- */
 
-/* Both ends of a new pair: ours into the tunnel, and the returned one for the server.  NULL when there are no more descriptors. */
+/* Creates a socket pair: the tunnel keeps one end, and the server's is returned.  Returns NULL if there are no more
+ * descriptors. */
 static GSocket *open_plain(struct tunnel *tunnel, GError **error)
 {
     int ends[2];
@@ -194,7 +200,7 @@ static GSocket *open_plain(struct tunnel *tunnel, GError **error)
     return g_socket_new_from_fd(ends[1], NULL);
 }
 
-/* A new string; NULL: it had to prove nothing. */
+/* Returns a new string, or NULL if no certificate was required. */
 static char *subject_of_client(const struct tunnel *tunnel)
 {
     GTlsCertificate *certificate = tunnel->tls->authorities == NULL
@@ -262,7 +268,7 @@ void live_tls_accept(struct live_tls *tls, GSocket *socket, const struct live_tl
     g_tls_connection_handshake_async(connection, G_PRIORITY_DEFAULT, tunnel->cancellable, shaken, tunnel);
 }
 
-/* ---- the end of all ------------------------------------------------------------------------------------------------------ */
+/* ---- shutdown ---- */
 
 static void cancel_tunnels(struct live_tls *tls, bool all)
 {
@@ -281,7 +287,7 @@ static gboolean time_is_up(gpointer self)
     return G_SOURCE_CONTINUE;
 }
 
-/* Handshakes end now; what the servers have said still arrives, or the time is up. */
+/* Aborts handshakes, and delivers what the servers have sent until the time is up. */
 static void end_tunnels(struct live_tls *tls)
 {
     cancel_tunnels(tls, false);

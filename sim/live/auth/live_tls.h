@@ -1,12 +1,13 @@
-/* live_tls.h -- TLS in front of the servers' client ports, as Apache's secureClientPort has it.
+/* live_tls.h -- Terminates TLS for the servers' client ports, like Apache's secureClientPort.
  *
  *   client ==TLS== [ tunnel ] --socket pair--> the same connection as without TLS (live_peer.h)
  *
- * Model:   a socket that a client has opened becomes a plain one: what comes out of it has been decrypted, what goes in is encrypted.
- * Ends:    either side's end reaches the other after everything that was sent before it.
- * Limits:  a handshake may take HANDSHAKE_SECONDS.  Clients have the identity of their certificate if they must show one.
- * Errors:  a file that is no certificate or has no private key, a machine without a TLS library for GIO; afterwards only a client's own
- *          connection can fail, which is said.
+ * A tunnel turns a client's socket into a plain one.  A close on either side reaches the other after all data sent
+ * before it.  A handshake may take PATIENCE_SECONDS.  If clients must show a certificate, it gives them their
+ * identity.
+ *
+ * Setup fails if a file is not a certificate or lacks the private key, or if GIO has no TLS library.  After that,
+ * only a client's own connection can fail, and the failure is reported.
  */
 #ifndef SIM_LIVE_AUTH_LIVE_TLS_H
 #define SIM_LIVE_AUTH_LIVE_TLS_H
@@ -19,24 +20,26 @@
 
 struct live_tls;
 
-/* `certificate`: a PEM file with the servers' certificate and its private key.  `authorities`: a PEM file; clients must show a certificate
- * that one of these has signed.  NULL: clients need none. */
+/* `certificate`: a PEM file with the servers' certificate and its private key.  `authorities`: a PEM file; clients
+ * must show a certificate that one of these has signed.  NULL: clients need none. */
 struct live_tls *live_tls_new(const char *certificate, const char *authorities, GError **error);
 
 struct live_tls_calls {
-    /* Takes the plain socket of a client over.  `subject`: of its certificate (live_subject.h); NULL: it had to show none. */
+    /* Takes over a client's plain socket.  `subject` is from its certificate (live_subject.h), or NULL if none was
+     * required. */
     void (*accepted)(void *self, GSocket *plain, const char *name, const struct remote_address *from,
                      const char *subject);
     void (*failed)(void *self, const char *name, const char *why);
 };
 
-/* Takes the client's socket over and makes the handshake; one of the two is called with `self` when that is decided, unless live_tls_free() comes before. */
+/* Takes over the client's socket and performs the handshake.  One of the two callbacks is then called with `self`,
+ * unless live_tls_free() comes first. */
 void live_tls_accept(struct live_tls *tls, GSocket *socket, const struct live_tls_calls *calls, void *self);
 
 /* Clients whose handshake is under way. */
 uint32_t live_tls_handshakes(const struct live_tls *tls);
 
-/* Gives what is left in the tunnels a moment to arrive.  NULL is fine. */
+/* Waits a moment for the tunnels to drain.  Accepts NULL. */
 void live_tls_free(struct live_tls *tls);
 
 #endif

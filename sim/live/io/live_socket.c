@@ -8,7 +8,8 @@
 #define PORT_TRIES 50
 #define LISTEN_BACKLOG 1024
 
-/* ---- ports ----------------------------------------------------------------------------------------------------------- */
+/* ---- ports
+ * ----------------------------------------------------------------------------------------------------------- */
 
 static GSocket *bind_one(GInetAddress *address, uint16_t port, GError **error)
 {
@@ -42,7 +43,7 @@ static bool bind_row(GInetAddress *address, uint16_t first, GSocket **sockets, u
     return true;
 }
 
-/* A row of free ports: where the system finds one, the next ones are often free too. */
+/* Finds a range of free ports.  The ports after one that the system picks are often free too. */
 static bool find_row(GInetAddress *address, GSocket **sockets, uint32_t count, GError **error)
 {
     for (int tries = 0; tries < PORT_TRIES; tries++) {
@@ -95,7 +96,8 @@ const char *live_socket_reach(const char *address)
     return !is_any ? address : is_ipv6 ? "::1" : "127.0.0.1";
 }
 
-/* ---- connections ------------------------------------------------------------------------------------------------------- */
+/* ---- connections
+ * ------------------------------------------------------------------------------------------------------- */
 
 void live_socket_make_quick(GSocket *socket)
 {

@@ -1,4 +1,4 @@
-/* live_words.h -- The words for faults between one client and the servers, wherever the servers run. */
+/* live_words.h -- Parses faults between one client and the servers, whether these are simulated or real. */
 #ifndef SIM_LIVE_IO_LIVE_WORDS_H
 #define SIM_LIVE_IO_LIVE_WORDS_H
 
@@ -10,7 +10,8 @@
 /* "partition", "delay", "reset" or "heal"; false if it is none of them, or NULL. */
 bool live_words_fault(const char *word, enum fault_kind *kind);
 
-/* What follows whom it hits: "for TIME" or nothing after a partition, TIME after a delay, nothing after the others.  0 stands for nothing. */
+/* Parses what follows the target: an optional "for TIME" after a partition, TIME after a delay, and nothing after
+ * the others.  No time gives 0. */
 bool live_words_duration(char **words, enum fault_kind kind, int64_t *lasts_ns);
 
 #endif

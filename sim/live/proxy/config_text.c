@@ -6,7 +6,7 @@
 #include "sim/live/io/live_socket.h"
 
 #define REPLY_HEADER_OCTETS 16U /* xid, zxid, error */
-#define STAT_DATA_LENGTH 52U    /* in a Stat: behind four times 8, three times 4 and 8 octets */
+#define STAT_DATA_LENGTH 52U    /* offset in a Stat: 4 * 8 + 3 * 4 + 8 bytes */
 
 /* "host" or "[::1]" and ":port" of the end of a text; false if there is no port. */
 static bool split_address(const char *text, char **host, const char **port)
@@ -23,7 +23,7 @@ static bool is_any(const char *host)
            strcmp(host, "[0:0:0:0:0:0:0:0]") == 0;
 }
 
-/* The server that is meant: of that host and port; else the only one with that port. */
+/* Finds the server with that host and port, or else the only one with that port. */
 static const struct upstream *find_upstream(const struct relays *relays, const char *host, const char *port)
 {
     const struct upstream *found = NULL;

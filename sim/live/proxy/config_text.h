@@ -1,16 +1,17 @@
-/* config_text.h -- /zookeeper/config with the proxy's ports in place of the servers' own.
+/* config_text.h -- Rewrites /zookeeper/config to list the proxy's ports instead of the servers'.
  *
- * Curator, and whoever else asks for the configuration, connects to what it says, and would go past the proxy.  A line of it:
+ * Curator and other clients that read the configuration connect to its addresses, and would bypass the proxy.  In a
+ * line such as this, the client port follows the semicolon, and its address may be a wildcard or missing:
  *
- *   server.2=zk2:2888:3888:participant;0.0.0.0:2181      behind the ; the client port; its address may be any, or left out
+ *   server.2=zk2:2888:3888:participant;0.0.0.0:2181
  */
 #ifndef SIM_LIVE_PROXY_CONFIG_TEXT_H
 #define SIM_LIVE_PROXY_CONFIG_TEXT_H
 
 #include "sim/live/proxy/relay.h"
 
-/* The frame of a reply that carries the configuration, as a new one; NULL if there is nothing to change.  `frame` is without its length, the
- * result with it. */
+/* Returns a rewritten copy of a reply that carries the configuration, or NULL if nothing changes.  `frame` has no
+ * length prefix; the result has one. */
 GByteArray *config_text_replace(const struct relays *relays, struct bytes frame);
 
 #endif

@@ -2,9 +2,9 @@
 
 #include <string.h>
 
-#include "sim/live/tap/live_sessions.h"
 #include "sim/live/io/live_words.h"
 #include "sim/live/proxy/hold.h"
+#include "sim/live/tap/live_sessions.h"
 #include "sim/record/record.h"
 
 #define EXPECTED_WHO                                                                                                   \
@@ -13,7 +13,7 @@
 #define EXPECTED_FAULT                                                                                                 \
     "expected 'partition WHO [for TIME]', 'one-way WHO -> WHO', 'delay WHO TIME', 'reset WHO' or 'heal [WHO]'\n"
 
-/* A line that was understood. */
+/* A parsed command. */
 struct network_fault {
     enum fault_kind kind;
     struct choice choice;
@@ -21,7 +21,7 @@ struct network_fault {
     int64_t lasts_ns;
 };
 
-/* ---- whom ----------------------------------------------------------------------------------------------------------------- */
+/* ---- targets ---- */
 
 static bool choose_connection(const struct relays *relays, const char *name, struct choice *choice)
 {
@@ -43,7 +43,7 @@ static bool choose_session(const struct live_session *session, struct choice *ch
     return session != NULL;
 }
 
-/* Takes the words that name somebody; false if there is nobody of that name. */
+/* Consumes the words that name a target.  Returns false if there is no such target. */
 static bool take_who(const struct relays *relays, char ***words, struct choice *choice)
 {
     const struct live_sessions *sessions = live_tap_sessions(relays->tap);
@@ -64,7 +64,7 @@ static bool take_who(const struct relays *relays, char ***words, struct choice *
     return choose_session(live_sessions_find_name(sessions, word), choice) || choose_connection(relays, word, choice);
 }
 
-/* Of two sides one is a server, and the other is clients: nothing else is connected here. */
+/* One of two sides must be a server and the other clients, because the proxy connects nothing else. */
 static bool take_choice(const struct relays *relays, char ***words, struct network_fault *fault)
 {
     struct choice other = {0}, *choice = &fault->choice;
@@ -89,7 +89,7 @@ static bool take_choice(const struct relays *relays, char ***words, struct netwo
     return true;
 }
 
-/* ---- what ----------------------------------------------------------------------------------------------------------------- */
+/* ---- faults ---- */
 
 static bool find_kind(const char *word, enum fault_kind *kind)
 {

@@ -26,7 +26,8 @@ unsigned hold_ways(const struct relay *relay)
     return ways;
 }
 
-/* ---- beginning and end -------------------------------------------------------------------------------------------------- */
+/* ---- beginning and end
+ * -------------------------------------------------------------------------------------------------- */
 
 static void tend_all(const struct relays *relays)
 {

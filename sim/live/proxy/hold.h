@@ -1,14 +1,15 @@
-/* hold.h -- Connections on which nothing passes, as in a network that is cut.
+/* hold.h -- Blocks connections, as a network partition does.
  *
- * Model:   a hold is on some of the connections, also on those that are opened later: of a session, of one connection, to a server, or several of these at
- *          once; on both ways or on one.  While it lasts octets and closes wait here, and then follow in their order.
+ * A hold selects connections by session, by connection, by server, or by several of these, and includes those that
+ * are opened later.  It blocks one direction or both.  While it lasts, bytes and closes wait here; afterwards they
+ * follow in order.
  */
 #ifndef SIM_LIVE_PROXY_HOLD_H
 #define SIM_LIVE_PROXY_HOLD_H
 
 #include "sim/live/proxy/relay.h"
 
-/* Which connections: all those that fit every field that is set. */
+/* Selects the connections that match every field that is set. */
 struct choice {
     uint32_t server;           /* its number; 0: any */
     session_id_t session;      /* 0: any */
@@ -16,24 +17,24 @@ struct choice {
 };
 
 enum hold_ways {
-    HOLD_REQUESTS = 1, /* what clients say */
-    HOLD_ANSWERS = 2,  /* what servers say */
+    HOLD_REQUESTS = 1, /* from clients */
+    HOLD_ANSWERS = 2,  /* from servers */
     HOLD_BOTH = HOLD_REQUESTS | HOLD_ANSWERS,
 };
 
-/* Ways on which nothing passes now: HOLD_BOTH, one of them, or 0. */
+/* Returns the directions that are blocked now: HOLD_BOTH, one of them, or 0. */
 unsigned hold_ways(const struct relay *relay);
 
 /* `lasts_ns` 0: until healed. */
 void hold_begin(struct relays *relays, const struct choice *choice, enum hold_ways ways, int64_t lasts_ns);
 
-/* Ends the holds on just these; false if there are none. */
+/* Ends the holds with exactly this selection.  Returns false if there are none. */
 bool hold_heal(struct relays *relays, const struct choice *choice);
 
 /* Resets their connections; false if there are none. */
 bool hold_reset(const struct relays *relays, const struct choice *choice);
 
-/* Ends those of a connection that is gone, or all. */
+/* Ends the holds of a closed connection, or all holds. */
 void hold_forget(const struct relay *relay);
 void hold_end_all(struct relays *relays);
 

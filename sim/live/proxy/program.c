@@ -22,7 +22,7 @@ static void program_ended(GPid pid, gint status, gpointer self)
     program->ended(program->self);
 }
 
-/* A group of its own, so that what it started ends with it. */
+/* The program gets its own process group, so that its children end with it. */
 static void lead_group(gpointer self)
 {
     (void)self;

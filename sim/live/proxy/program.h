@@ -1,6 +1,7 @@
-/* program.h -- A program for which the proxy runs: with it the proxy begins and ends.
+/* program.h -- The program that the proxy runs for.  The proxy starts and ends with it.
  *
- * Environment:  ZKSIM_HOSTS is what its clients should connect to, ZKSIM_SOCKET the control socket.  It reads nothing from stdin, which is the proxy's.
+ * In its environment, ZKSIM_HOSTS is the connect string for its clients, and ZKSIM_SOCKET is the control socket.  It
+ * gets no stdin, because the proxy reads that.
  */
 #ifndef SIM_LIVE_PROXY_PROGRAM_H
 #define SIM_LIVE_PROXY_PROGRAM_H
@@ -14,7 +15,7 @@ struct program;
 struct program *program_start(char **words, const char *hosts, const char *control, void (*ended)(void *self),
                               void *self, GError **error);
 
-/* Ends it if it still runs, and frees it.  Adds to `unmet`, with a comma before it if there is something, how it failed. */
+/* Terminates the program if it still runs, and frees it.  Appends any failure to the comma-separated list `unmet`. */
 void program_end(struct program *program, GString *unmet);
 
 #endif

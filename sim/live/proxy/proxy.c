@@ -11,7 +11,7 @@
 #include "sim/live/proxy/program.h"
 #include "sim/live/proxy/proxy_command.h"
 
-#define FRAME_OCTETS_MAX (64U << 20) /* no ensemble has a jute.maxbuffer like that; what TLS begins with is longer */
+#define FRAME_OCTETS_MAX (64U << 20) /* above any jute.maxbuffer, and below the start of TLS read as a length */
 #define ACCEPTS_PER_TURN 64
 #define SERVER_MEMORY (1U << 20) /* of names without a process */
 #define WORLD_MEMORY (64U << 20)
@@ -25,7 +25,7 @@ struct proxy {
     struct program *program; /* NULL: none */
     GMainLoop *loop;
     bool was_full;
-    GArray *sources; /* guint, of what happens later; some are gone */
+    GArray *sources; /* guint: sources of delayed commands; some are gone */
     char *names[RELAY_SERVERS_MAX];
     GError *error;
 };
@@ -36,7 +36,8 @@ static void say(void *self, const char *text)
     fprintf(stderr, "%10.3fs  %s\n", (double)proxy->relays.world->now / (double)NS_PER_SECOND, text);
 }
 
-/* ---- ports ----------------------------------------------------------------------------------------------------------- */
+/* ---- ports
+ * ----------------------------------------------------------------------------------------------------------- */
 
 static gboolean port_dispatch(GSource *source, GSourceFunc callback, gpointer self)
 {
@@ -101,9 +102,9 @@ static void close_ports(struct relays *relays)
     }
 }
 
-/* ---- making ------------------------------------------------------------------------------------------------------------- */
+/* ---- creation ---- */
 
-/* The tap writes into the record of a world.  This one has names and a clock; none of its servers ever starts. */
+/* The tap needs a world to record into.  This one has only names and a clock; its servers never start. */
 static void make_world(struct proxy *proxy)
 {
     const struct world_config config = {.live = true,
@@ -172,7 +173,8 @@ struct proxy *proxy_new(const struct proxy_options *options, struct record *reco
     return proxy;
 }
 
-/* ---- running ------------------------------------------------------------------------------------------------------------ */
+/* ---- running
+ * ------------------------------------------------------------------------------------------------------------ */
 
 static gboolean end_it(gpointer self)
 {
@@ -232,7 +234,7 @@ static void program_ended(void *self)
     proxy_quit(self);
 }
 
-/* Tells those who wait for it, be it a program or a user. */
+/* Announces the proxy to the program or user that waits for it. */
 static bool begin(struct proxy *proxy, GError **error)
 {
     char *hosts = list_ports(proxy), **program = proxy->options->program;
@@ -265,7 +267,8 @@ bool proxy_run(struct proxy *proxy, GError **error)
     return has_begun;
 }
 
-/* ---- the end ------------------------------------------------------------------------------------------------------------- */
+/* ---- the end
+ * ------------------------------------------------------------------------------------------------------------- */
 
 static void add_shortcoming(GString *all, const char *format, ...) G_GNUC_PRINTF(2, 3);
 
@@ -285,7 +288,7 @@ static void add_shortcomings(const struct proxy *proxy, GString *all)
         add_shortcoming(all, "the record is incomplete (the limit is --record-limit %" G_GUINT64_FORMAT ")",
                         proxy->options->record_octets_max >> 20);
     }
-    if (relays->serial == 0 && relays->refused == 0) { /* a program with addresses of its own goes past the record */
+    if (relays->serial == 0 && relays->refused == 0) { /* a program with its own addresses bypasses the record */
         add_shortcoming(all, "nobody connected to the addresses above");
     }
     if (relays->refused > 0) {

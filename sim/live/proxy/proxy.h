@@ -1,4 +1,4 @@
-/* proxy.h -- Between real clients and a real ensemble: what passes is recorded, and disturbed on demand.
+/* proxy.h -- A proxy between real clients and a real ensemble.  It records the traffic and injects faults on demand.
  *
  *   clients --> port 1 --> relay (relay.h) --> upstream 1
  *           --> port 2 --> relay           --> upstream 2          one process, one clock, one record
@@ -6,9 +6,11 @@
  *               +-- control (sim/live/io/live_control.h): lines from stdin and a Unix socket
  *               +-- SIGINT, SIGTERM: the end
  *
- * Nobody is dialed but the addresses in `upstream`.
- * Record:  that of clients, as live_tap.h writes it.  Servers say nothing here; the checker knows it by that (docs/internals/checker.md).
- * Errors:  of making it (an address in use); after that a client can break nothing but its own connection.
+ * It connects only to the addresses in `upstream`.  The record holds the clients' side, as live_tap.h writes it.  It
+ * has no observations of servers, which is how the checker recognises such a record
+ * (docs/internals/checker.md).
+ *
+ * Creation can fail (an address in use).  After that, a client can break only its own connection.
  */
 #ifndef SIM_LIVE_PROXY_PROXY_H
 #define SIM_LIVE_PROXY_PROXY_H
@@ -28,7 +30,7 @@ struct proxy_options {
     enum record_level level;
     const char *socket_path; /* of the control channel */
     struct store *store;     /* NULL: no history */
-    char **program;          /* its words: the proxy ends when it does; NULL: it ends when told to */
+    char **program;          /* its arguments; the proxy ends with it; NULL: the proxy ends on command */
     /* The verdicts so far, as text; of the command `check`. */
     char *(*check)(struct record *record);
 };
@@ -41,8 +43,8 @@ struct proxy *proxy_new(const struct proxy_options *options, struct record *reco
 /* Until a signal or the command `quit`.  False when the history could not be written. */
 bool proxy_run(struct proxy *proxy, GError **error);
 
-/* Closes all connections and completes the record.  Adds to `unmet` why the run is no success, whatever the verdicts are: nothing, or half
- * sentences with commas between them. */
+/* Closes all connections and completes the record.  Appends to the comma-separated list `unmet` any reasons why the
+ * run failed regardless of the verdicts. */
 void proxy_end(struct proxy *proxy, GString *unmet);
 
 /* ---- for the commands (proxy_command.c) ---- */

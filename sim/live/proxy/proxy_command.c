@@ -3,9 +3,9 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "sim/live/tap/live_belief.h"
 #include "sim/live/proxy/fault_command.h"
 #include "sim/live/proxy/hold.h"
+#include "sim/live/tap/live_belief.h"
 #include "sim/record/record.h"
 #include "sim/words/quantity.h"
 
@@ -26,7 +26,8 @@ static const char help[] =
     "WHO is clients, server N, client-N or another name, ADDRESS:PORT, session ID, or two of them: client-1 | server "
     "2\n";
 
-/* ---- state ---------------------------------------------------------------------------------------------------------------- */
+/* ---- state
+ * ---------------------------------------------------------------------------------------------------------------- */
 
 static void add_relay(GString *answer, const struct relay *relay)
 {
@@ -65,7 +66,7 @@ static void tell_state(const struct relays *relays, GString *answer)
     }
 }
 
-/* ---- later --------------------------------------------------------------------------------------------------------------- */
+/* ---- delayed commands ---- */
 
 /* "at 5s partition server 2", from the start as in a scenario; at once if that is past. */
 struct appointment {
@@ -122,7 +123,8 @@ static bool arrange(struct proxy *proxy, const char *line, GString *answer, bool
     return is_meant;
 }
 
-/* ---- one line ------------------------------------------------------------------------------------------------------------ */
+/* ---- one line
+ * ------------------------------------------------------------------------------------------------------------ */
 
 static bool carry_out(struct proxy *proxy, const char *line, GString *answer)
 {

@@ -1,10 +1,10 @@
-/* proxy_command.h -- What can be said to a proxy: a fault of the network, a question, what an application believes. */
+/* proxy_command.h -- The commands of a proxy: network faults, queries, and reports of what an application believes. */
 #ifndef SIM_LIVE_PROXY_PROXY_COMMAND_H
 #define SIM_LIVE_PROXY_PROXY_COMMAND_H
 
 #include "sim/live/proxy/proxy.h"
 
-/* Carries out one line.  Adds the answer, ending with a newline; false when it says what is wrong with the line. */
+/* Executes one line and appends the answer, which ends with a newline.  Returns false if the answer is an error. */
 bool proxy_command(struct proxy *proxy, const char *line, GString *answer);
 
 #endif

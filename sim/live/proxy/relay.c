@@ -3,10 +3,10 @@
 #include <string.h>
 
 #include "protocol/wire/frame.h"
-#include "sim/live/tap/live_sessions.h"
 #include "sim/live/io/live_socket.h"
 #include "sim/live/proxy/config_text.h"
 #include "sim/live/proxy/hold.h"
+#include "sim/live/tap/live_sessions.h"
 
 #define READ_OCTETS 65536U /* of one end in one turn */
 
@@ -28,9 +28,10 @@ session_id_t relay_session(const struct relay *relay)
     return live_tap_claimed_session(relay->tapped, pending);
 }
 
-/* ---- what passes ------------------------------------------------------------------------------------------------------ */
+/* ---- what passes
+ * ------------------------------------------------------------------------------------------------------ */
 
-/* What passes now, as it is but for secrets. */
+/* Records the forwarded bytes unchanged, except for secrets. */
 static void keep_message(struct relay *relay, bool from_client, struct bytes octets)
 {
     struct relays *relays = relay->relays;
@@ -58,7 +59,8 @@ static void keep_message(struct relay *relay, bool from_client, struct bytes oct
     g_free(copy);
 }
 
-/* One whole answer, with other addresses if it tells the configuration.  Returns how many octets may go on; 0: the rest is still to come. */
+/* Handles one complete answer, and rewrites its addresses if it carries the configuration.  Returns how many bytes
+ * may be forwarded, or 0 if the answer is incomplete. */
 static int32_t rewrite(struct relay *relay, struct relay_way *way)
 {
     const uint8_t *from = way->octets->data + way->tapped;
@@ -139,7 +141,7 @@ static void pass(struct relay *relay, struct relay_way *way, struct relay_end *t
     tap(relay, way);
     write_some(relay, way, to);
     if (way->written < way->octets->len) {
-        if (way->written == way->tapped && way->written > 0) { /* what is left is a part of something */
+        if (way->written == way->tapped && way->written > 0) { /* the rest is an incomplete message */
             g_byte_array_remove_range(way->octets, 0, way->written);
             way->tapped = way->written = 0;
         }
@@ -168,9 +170,10 @@ static void read_some(struct relay *relay, struct relay_way *way, const struct r
     }
 }
 
-/* ---- watching the sockets ----------------------------------------------------------------------------------------------- */
+/* ---- watching the sockets
+ * ----------------------------------------------------------------------------------------------- */
 
-/* All that was read before has gone on, but for the part of an answer that waits for its rest. */
+/* Reading resumes when everything read so far has been forwarded, except for an incomplete answer. */
 static bool may_read(const struct relay_way *from)
 {
     return !from->ended && (from->octets->len == 0 || (from->is_partial && from->tapped == 0));
@@ -244,9 +247,10 @@ static void watch_end(struct relay_end *end, GSocket *socket)
     end->source = live_socket_watch(&functions, end, socket, 0, &end->poll);
 }
 
-/* ---- dialing ------------------------------------------------------------------------------------------------------------- */
+/* ---- dialing
+ * ------------------------------------------------------------------------------------------------------------- */
 
-/* A change is worth a line, each refusal is not. */
+/* Logs only a change, not every refusal. */
 static void tell_refusal(struct upstream *upstream, const GError *error)
 {
     bool is_refusing = error != NULL;
@@ -283,7 +287,7 @@ static void dialed(GObject *dialer, GAsyncResult *result, gpointer self)
     }
     relay->connection = connection;
     GSocket *socket = g_socket_connection_get_socket(connection);
-    g_socket_set_timeout(socket, 0); /* it was for dialing */
+    g_socket_set_timeout(socket, 0); /* the timeout was for connecting */
     watch_end(&relay->server, socket);
     relay_tend(relay);
 }
@@ -298,7 +302,8 @@ static void dial(struct relay *relay)
                                           dialed, relay->dial);
 }
 
-/* ---- beginning and end -------------------------------------------------------------------------------------------------- */
+/* ---- beginning and end
+ * -------------------------------------------------------------------------------------------------- */
 
 void relay_add(struct upstream *upstream, GSocket *socket)
 {

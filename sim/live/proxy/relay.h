@@ -1,15 +1,17 @@
-/* relay.h -- One client's connection to one server: two sockets, and what passes between them as it is.
+/* relay.h -- One client's connection to one server: two sockets, and the bytes forwarded between them.
  *
  *   client ==> asked ==> server        read, tapped (live_tap.h), written
  *   client <== told  <== server
  *
- * Time:    a request is in the record before it is passed on, an answer as soon as it arrives, all by one clock.  So whatever the record puts in
- *          an order was in that order for the servers.
- * Flow:    an end is read only when the other has taken all that was read before: who is slow holds up only its own connection.  Nothing
- *          that a client sends behind its handshake goes on before the handshake was answered.
- *          Where the configuration is rewritten, answers go on as whole messages.
- * Ends:    each end's close, half a close and reset is passed on.  A client whose server does not take the connection is reset.
- * Faults:  see hold.h.
+ * A request is recorded before it is forwarded, and an answer as soon as it arrives, all by one clock.  So any order
+ * that the record shows also held for the servers.
+ *
+ * An end is read only when the other has taken all earlier bytes, so a slow peer delays only its own connection.
+ * What a client sends after its handshake waits until the handshake is answered.  If the configuration is rewritten,
+ * answers are forwarded as complete messages.
+ *
+ * Closes, half-closes and resets are forwarded.  A client is reset if its server does not accept the connection.
+ * For faults, see hold.h.
  */
 #ifndef SIM_LIVE_PROXY_RELAY_H
 #define SIM_LIVE_PROXY_RELAY_H
@@ -23,22 +25,22 @@
 
 #define RELAY_SERVERS_MAX 16
 
-/* A server as its user named it, and the port that stands for it here. */
+/* A real server as the user named it, and the proxy's port for it. */
 struct upstream {
     const char *address;
     uint32_t number; /* from 1 */
     uint32_t node;   /* of the record */
     GSocket *socket; /* listens */
     GSource *source;
-    bool is_refusing; /* it took no connection the last time */
+    bool is_refusing; /* it refused the last connection */
     struct relays *relays;
 };
 
 struct relays {
-    struct world *world; /* of names and time: nothing happens in it */
+    struct world *world; /* provides names and time; nothing runs in it */
     struct live_tap *tap;
     enum record_level level;
-    uint32_t outside;     /* the node of whoever has no session yet */
+    uint32_t outside;     /* the node for clients without a session */
     const char *address;  /* of the ports here */
     bool rewrites_config; /* config_text.h */
     uint32_t connections_max;
@@ -54,7 +56,7 @@ struct relays {
     uint64_t serial;                /* of the last connection */
     uint32_t dials;                 /* under way, also of relays that are gone */
     uint64_t refused, refused_said; /* beyond connections_max */
-    uint64_t unreadable;            /* connections whose octets the tap could not read, or not to the end */
+    uint64_t unreadable;            /* connections that the tap could not fully parse */
     const char *why_unreadable;     /* of the first */
 };
 
@@ -69,7 +71,7 @@ struct relay_end {
 struct relay_way {
     GByteArray *octets; /* read and not all written yet */
     guint tapped, written;
-    bool is_partial; /* what is not tapped waits for its rest */
+    bool is_partial; /* the untapped bytes are an incomplete message */
     bool ended;      /* its sender sends no more */
     bool closed;     /* and its receiver was told */
 };
@@ -93,7 +95,7 @@ struct relay {
 /* Takes the client's socket over. */
 void relay_add(struct upstream *upstream, GSocket *socket);
 
-/* Passes on what may pass; frees it when it is over. */
+/* Forwards what may pass, and frees the relay when it has ended. */
 void relay_tend(struct relay *relay);
 
 /* Both ends get a reset; frees it. */
@@ -101,10 +103,10 @@ void relay_break(struct relay *relay);
 
 void relay_free(struct relay *relay);
 
-/* That it has or asks for; 0: none. */
+/* Returns the session that it has or asks for, or 0. */
 session_id_t relay_session(const struct relay *relay);
 
-/* The record's time comes up to the present. */
+/* Advances the record's time to the present. */
 void relays_look_at_clock(struct relays *relays);
 
 #endif

@@ -9,7 +9,7 @@ static int compare_zxids(const void *a, const void *b)
     return left < right ? -1 : left > right;
 }
 
-/* Those that clients were told of, in order: their own writes, and what reads showed to have happened. */
+/* Returns the zxids that clients saw, in order: those of their writes, and those that their reads revealed. */
 static GArray *told_zxids(const struct record *record, guint *writes_lost)
 {
     GArray *zxids = g_array_new(FALSE, FALSE, sizeof(zxid_t));
@@ -26,7 +26,7 @@ static GArray *told_zxids(const struct record *record, guint *writes_lost)
     return zxids;
 }
 
-/* Behind the last one of an epoch there may have been more. */
+/* Transactions after the last known one of an epoch cannot be counted. */
 static uint64_t count_missing(const GArray *zxids)
 {
     uint64_t missing = 0;

@@ -1,7 +1,8 @@
-/* live_cutter.h -- What a foreign server writes, cut into messages, so that the record has them as it has those of simulated servers.
+/* live_cutter.h -- Splits a foreign server's byte stream into messages, so that they are recorded like those of
+ * simulated servers.
  *
- * Model:   the octets of one connection in their order.  Nothing is changed or held back but a message that is not complete.
- *          What cannot be read passes as it is, from there on.
+ * The bytes of a connection keep their order and are never changed.  Only an incomplete message is held back.  Once
+ * the stream cannot be parsed, the rest passes as it is.
  */
 #ifndef SIM_LIVE_QUORUM_LIVE_CUTTER_H
 #define SIM_LIVE_QUORUM_LIVE_CUTTER_H
@@ -24,7 +25,7 @@ static inline enum cutter_state cutter_begin(enum channel channel, bool has_dial
     return channel == CHANNEL_QUORUM ? CUTTER_PACKETS : CUTTER_RAW;
 }
 
-/* How many octets the next message has; 0: it is not complete. */
+/* Returns the length of the next message, or 0 if it is incomplete. */
 size_t cutter_next(enum cutter_state *state, struct bytes octets);
 
 #endif

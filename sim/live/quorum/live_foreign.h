@@ -1,7 +1,7 @@
-/* live_foreign.h -- What people hear of the foreign servers: where they must be, and what they are to the others.
+/* live_foreign.h -- Tells the user where the foreign servers must run, and which roles they have.
  *
- * Model:   a foreign server cannot be asked.  It leads if simulated servers follow it, and follows if its leader, a simulated one, serves it (role.h).
- *          Under a foreign leader nobody sees who else follows.
+ * A foreign server cannot be queried.  It counts as leading if simulated servers follow it, and as following if a
+ * simulated leader serves it (role.h).  Under a foreign leader, other foreign followers are not visible.
  */
 #ifndef SIM_LIVE_QUORUM_LIVE_FOREIGN_H
 #define SIM_LIVE_QUORUM_LIVE_FOREIGN_H
@@ -25,10 +25,10 @@ void live_foreign_begin(struct live_foreign *foreign, const struct ensemble *ens
                         const struct live_ports *ports);
 void live_foreign_end(struct live_foreign *foreign);
 
-/* On stdout: what the zoo.cfg of a foreign server needs. */
+/* Prints the lines that a foreign server's zoo.cfg needs. */
 void live_foreign_print_lines(const struct live_foreign *foreign);
 
-/* On stdout: who joined, follows somebody else, or is gone since the last look. */
+/* Prints the servers that have joined, changed their leader or left since the last call. */
 void live_foreign_look(struct live_foreign *foreign);
 
 #endif

@@ -8,13 +8,13 @@
 #include "protocol/wire/packet.h"
 
 struct memory {
-    bool is_foreign, has_forgotten, has_left_out; /* the last two have been told of */
+    bool is_foreign, has_forgotten, has_left_out; /* the last two have been reported */
     server_id_t server;
     zxid_t sent;     /* by its leader so far */
     epoch_t epoch;   /* the latest of which it heard NEWLEADER */
     zxid_t owed;     /* what it must have in that epoch */
     zxid_t last;     /* of its history */
-    zxid_t snapshot; /* the last transaction in the latest snapshot from a leader; 0: none.  Its log does not have it */
+    zxid_t snapshot; /* the last zxid of its latest snapshot from a leader, which its log lacks; 0: none */
 };
 
 static bool read_packet(struct bytes octets, struct quorum_packet *packet)
@@ -76,7 +76,7 @@ static void follow_history(struct record *record, struct memory *sender, struct 
 
 /* ---- an epoch without its history ---- */
 
-/* Who comes back in the same epoch has been in it before, and may lack what is newer. */
+/* A server that rejoins in the same epoch has been in it before, and may lack newer transactions. */
 static void hear_leader(struct memory *memory, const struct quorum_packet *packet)
 {
     switch (packet->type) {
@@ -113,7 +113,7 @@ static void warn(struct record *record, struct memory *memory, const struct mess
     g_free(text);
 }
 
-/* Votes from before have an earlier epoch, however late they come. */
+/* Older votes have an earlier epoch, however late they arrive. */
 static void hear_vote(struct record *record, struct memory *memory, const struct message_row *row, struct bytes octets)
 {
     struct bytes frame;

@@ -15,7 +15,7 @@
 
 #include "sim/record/record.h"
 
-/* Adds a warning for the first time that each foreign server does the one or the other. */
+/* Warns the first time that each foreign server does either. */
 void live_forgetful_warn(struct record *record);
 
 #endif

@@ -7,12 +7,12 @@
 #include "protocol/node.h"
 
 #define GREETING_INCOMPLETE 0
-#define GREETING_NONE (-1) /* that is no ZooKeeper server */
+#define GREETING_NONE (-1) /* not a ZooKeeper server */
 
 /* The server that it names, from 1 to 255. */
 server_id_t greeting_server(enum channel channel, const GByteArray *octets);
 
-/* A server calls back by the address in the greeting of an election: puts this one in its place. */
+/* Replaces the address in an election greeting, because a server calls back to that address. */
 void greeting_set_address(GByteArray *octets, const char *address);
 
 #endif

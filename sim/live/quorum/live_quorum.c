@@ -4,8 +4,8 @@
 #include <sys/socket.h>
 
 #include "protocol/base/ensure.h"
-#include "sim/live/ports/live_port.h"
 #include "sim/live/io/live_socket.h"
+#include "sim/live/ports/live_port.h"
 #include "sim/live/quorum/live_wire.h"
 #include "sim/world/external.h"
 
@@ -15,12 +15,12 @@
 #define HIGHEST_PORTS 4000U
 #define PORT_TRIES 50
 
-/* One port of one simulated server, or by which foreign servers reach another one. */
+/* A port of a simulated server, or one through which foreign servers reach each other. */
 struct door {
     struct live_quorum *quorum;
     server_id_t server;
     enum channel channel;
-    GSocket *socket; /* bound for good; NULL: nobody needs it */
+    GSocket *socket; /* stays bound; NULL: not needed */
     GSource *source; /* NULL while nobody listens */
 };
 
@@ -42,7 +42,7 @@ static bool is_foreign(const struct live_quorum_config *config, server_id_t serv
     return world_is_foreign(config->world, config->servers[server - 1]);
 }
 
-/* How far above a server's own ports others find it. */
+/* Returns the offset from a server's own ports to those where others reach it. */
 static unsigned relay_of(const struct live_quorum_config *config, server_id_t server, server_id_t viewer)
 {
     bool is_relayed = server != viewer && is_foreign(config, server) && is_foreign(config, viewer);
@@ -58,7 +58,8 @@ static uint32_t count_foreign(const struct live_quorum_config *config)
     return count;
 }
 
-/* ---- taking the ports ------------------------------------------------------------------------------------------------- */
+/* ---- taking the ports
+ * ------------------------------------------------------------------------------------------------- */
 
 static void drop_ports(struct live_quorum *quorum)
 {
@@ -98,7 +99,7 @@ static bool take_ports(struct live_quorum *quorum, uint16_t first, GError **erro
     return ok;
 }
 
-/* Nobody may use those of the foreign servers either. */
+/* The ports of the foreign servers must be free too. */
 static bool are_free(const struct live_quorum *quorum, uint16_t first)
 {
     bool ok = first <= LIVE_QUORUM_PORT_MAX;
@@ -131,7 +132,8 @@ static bool find_ports(struct live_quorum *quorum, GError **error)
     return false;
 }
 
-/* ---- listening -------------------------------------------------------------------------------------------------------- */
+/* ---- listening
+ * -------------------------------------------------------------------------------------------------------- */
 
 static gboolean door_dispatch(GSource *source, GSourceFunc callback, gpointer self)
 {
@@ -171,7 +173,7 @@ static void stop_listening(struct door *door)
     shutdown(g_socket_get_fd(door->socket), SHUT_RDWR);
 }
 
-/* A machine that runs without the process refuses; one without power says nothing, which its link takes care of. */
+/* A machine without the process refuses connections.  One without power is silent, which its link handles. */
 static void follow_life(struct door *door)
 {
     const struct live_quorum_config *config = &door->quorum->config;
@@ -193,7 +195,7 @@ void live_quorum_tend(struct live_quorum *quorum)
     wires_tend(&quorum->wires);
 }
 
-/* ---- what the world brings ---------------------------------------------------------------------------------------------- */
+/* ---- events from the world ---- */
 
 struct foreign {
     struct live_quorum *quorum;
@@ -246,7 +248,8 @@ const struct application_calls live_quorum_application = {
     .on_wake_up = on_wake_up,
 };
 
-/* ---- beginning, end, addresses --------------------------------------------------------------------------------------------- */
+/* ---- beginning, end, addresses
+ * --------------------------------------------------------------------------------------------- */
 
 struct live_quorum *live_quorum_new(const struct live_quorum_config *config, GError **error)
 {

@@ -2,15 +2,19 @@
  *
  *   foreign server ~~socket~~ [ wire ] --external.h--> link --> simulated server
  *
- * Model:   a foreign server is a member of the ensemble that runs somewhere else, such as Apache ZooKeeper's.  It dials our servers' ports, and ours
- *          dial its: each connection of the one kind becomes one of the other, and the octets pass as they are.  Who dials says so in its first message.
- *          Two foreign servers reach each other through ports here, too, so faults hit all links.
- * Ports:   of server K, counted from the first one, Q: quorum Q + K - 1, and above that election 1000, clients of a foreign server 2000, and those
- *          by which another foreign server reaches a foreign one 3000 (quorum) and 4000 (election).
- * Ends:    one side closes        the other one is closed when it has what was sent before
- *          a process ends         its ports refuse; a machine without power accepts and says nothing, as do all behind a partition
- * Limits:  a foreign server that takes nothing holds up nobody: what is sent to it waits here, until its leader or learner gives it up.
- * Errors:  a port in use when they are taken; later a foreign server can break nothing but its own connections.
+ * A foreign server is a member of the ensemble that runs elsewhere, such as Apache ZooKeeper's.  It dials our
+ * servers' ports, and ours dial its ports.  Each real connection maps to a simulated one, and the bytes pass
+ * unchanged.  The dialer identifies itself in its first message.  Two foreign servers also reach each other through
+ * ports here, so faults affect all links.
+ *
+ * If Q is the first port, the quorum port of server K is Q + K - 1.  Its election port is 1000 higher, and a foreign
+ * server's client port 2000 higher.  Foreign servers reach each other at 3000 (quorum) and 4000 (election) higher.
+ *
+ * When one side closes, the other is closed once it has all earlier data.  The ports of an ended process refuse
+ * connections.  A machine without power, or behind a partition, accepts them and stays silent.
+ *
+ * A foreign server that reads nothing blocks nobody: its data waits here until its leader or learner gives up on it.
+ * Setup fails if a port is in use; after that, a foreign server can break only its own connections.
  */
 #ifndef SIM_LIVE_QUORUM_LIVE_QUORUM_H
 #define SIM_LIVE_QUORUM_LIVE_QUORUM_H
@@ -38,7 +42,7 @@ struct live_quorum;
 /* Takes the ports of the simulated servers; NULL with an error. */
 struct live_quorum *live_quorum_new(const struct live_quorum_config *config, GError **error);
 
-/* After the world moved: connects, writes, closes, listens where a server runs now. */
+/* Call it after the world has advanced.  It connects, writes, closes, and listens for servers that now run. */
 void live_quorum_tend(struct live_quorum *quorum);
 
 void live_quorum_free(struct live_quorum *quorum);
@@ -52,7 +56,8 @@ char *live_quorum_election_address(const struct live_quorum *quorum, server_id_t
 /* Where a foreign server's own client port is expected. */
 uint16_t live_quorum_client_port(const struct live_quorum *quorum, server_id_t server);
 
-/* What application of a foreign server's node hands news to the wires; of world_set_application(), with the address of a pointer to them. */
+/* The application of a foreign server's node, which passes events to the wires.  Give it to world_set_application()
+ * with the address of a pointer to them. */
 extern const struct application_calls live_quorum_application;
 
 #endif

@@ -3,10 +3,10 @@
 #include <glib-unix.h>
 
 #include "protocol/base/ensure.h"
+#include "sim/live/io/live_socket.h"
 #include "sim/live/quorum/live_cutter.h"
 #include "sim/live/quorum/live_greeting.h"
 #include "sim/live/quorum/live_quorum.h"
-#include "sim/live/io/live_socket.h"
 #include "sim/world/external.h"
 
 #define READ_OCTETS 65536
@@ -35,7 +35,7 @@ struct wire {
     gpointer poll; /* of the source; NULL: not watched any more */
     GIOCondition condition;
     bool ended;  /* the foreign server sends no more */
-    bool broken; /* the socket is of no use any more */
+    bool broken; /* the socket is unusable */
     bool over;   /* the simulated side is closed: close when all is written */
     bool is_cut; /* the rest of a message is still to be read */
     enum cutter_state cutter;
@@ -56,7 +56,8 @@ static void say(const struct wires *wires, const char *format, ...)
     g_free(text);
 }
 
-/* ---- making and ending ------------------------------------------------------------------------------------------------ */
+/* ---- making and ending
+ * ------------------------------------------------------------------------------------------------ */
 
 void wires_init(struct wires *wires, const struct live_quorum *quorum, const struct live_quorum_config *config)
 {
@@ -103,7 +104,8 @@ void wires_free(struct wires *wires)
     }
 }
 
-/* ---- the socket --------------------------------------------------------------------------------------------------------- */
+/* ---- the socket
+ * --------------------------------------------------------------------------------------------------------- */
 
 static bool is_ready(const struct wire *wire)
 {
@@ -172,7 +174,8 @@ static void set_condition(struct wire *wire)
     }
 }
 
-/* ---- who has connected ---------------------------------------------------------------------------------------------------- */
+/* ---- who has connected
+ * ---------------------------------------------------------------------------------------------------- */
 
 static uint32_t foreign_node(const struct live_quorum_config *config, server_id_t server)
 {
@@ -212,7 +215,8 @@ static void identify(struct wire *wire)
     }
 }
 
-/* ---- into the world ----------------------------------------------------------------------------------------------------- */
+/* ---- into the world
+ * ----------------------------------------------------------------------------------------------------- */
 
 static struct wire *find_wire(struct wires *wires, uint32_t node, conn_id conn)
 {
@@ -240,7 +244,7 @@ static void dial(struct wire *wire)
     external_dial(config->world, wire->node, wire->conn, &address);
 }
 
-/* One message after the other, as long as the link takes them. */
+/* Passes messages one by one for as long as the link accepts them. */
 static void pass_some(struct wire *wire)
 {
     const struct live_quorum_config *config = wire->wires->config;
@@ -269,7 +273,8 @@ static void hang_up(struct wire *wire)
     }
 }
 
-/* ---- calling the foreign server --------------------------------------------------------------------------------------------- */
+/* ---- calling the foreign server
+ * --------------------------------------------------------------------------------------------- */
 
 static gboolean wire_dispatch(GSource *source, GSourceFunc callback, gpointer self);
 
@@ -294,7 +299,8 @@ static void call(struct wire *wire)
     watch(wire, G_IO_OUT);
 }
 
-/* ---- tending ------------------------------------------------------------------------------------------------------------ */
+/* ---- tending
+ * ------------------------------------------------------------------------------------------------------------ */
 
 static void tend(struct wire *wire)
 {
@@ -344,7 +350,7 @@ static gboolean wire_dispatch(GSource *source, GSourceFunc callback, gpointer se
     } else if ((condition & (G_IO_HUP | G_IO_ERR | G_IO_NVAL)) != 0) {
         wire->broken = true;
     }
-    config->stir(config->self); /* the world comes up to the present before it hears of it */
+    config->stir(config->self); /* the world must catch up with the present first */
     tend(wire);
     config->stir(config->self);
     return G_SOURCE_CONTINUE;
@@ -363,7 +369,8 @@ void wire_accept(struct wires *wires, GSocket *socket, server_id_t server, enum 
     watch(wire, G_IO_IN);
 }
 
-/* ---- from the world --------------------------------------------------------------------------------------------------------- */
+/* ---- from the world
+ * --------------------------------------------------------------------------------------------------------- */
 
 void wire_dial(struct wires *wires, uint32_t node, conn_id conn, enum channel channel, uint16_t port)
 {

@@ -33,10 +33,10 @@ struct wires {
 void wires_init(struct wires *wires, const struct live_quorum *quorum, const struct live_quorum_config *config);
 void wires_free(struct wires *wires);
 
-/* Does what their states ask for. */
+/* Advances each wire according to its state. */
 void wires_tend(struct wires *wires);
 
-/* Takes the socket over, of somebody who connected to this port of a server. */
+/* Takes over a socket that was accepted on this port of a server. */
 void wire_accept(struct wires *wires, GSocket *socket, server_id_t server, enum channel channel);
 
 /* ---- from the world, inside one of its steps ---- */
@@ -44,7 +44,7 @@ void wire_accept(struct wires *wires, GSocket *socket, server_id_t server, enum 
 /* `conn` of the foreign server's node came from another one on that channel: it is to reach this port. */
 void wire_dial(struct wires *wires, uint32_t node, conn_id conn, enum channel channel, uint16_t port);
 
-/* Other news of one of its connections. */
+/* Handles any other event on one of its connections. */
 void wire_hear(struct wires *wires, uint32_t node, conn_id conn, const struct output *answer);
 
 #endif

@@ -57,7 +57,7 @@ static struct live_session *find_session(const struct live_tap *tap, session_id_
     return session;
 }
 
-/* To let go late is not to go on. */
+/* A late release does not count as continuing. */
 static bool goes_on(enum observation_type type)
 {
     return type != OBSERVE_RELEASED && type != OBSERVE_RESIGNED && type != OBSERVE_GROUP_LEFT;
@@ -116,9 +116,10 @@ bool live_belief_note(struct world *world, const struct live_tap *tap, const cha
     return ok;
 }
 
-/* ---- names ---------------------------------------------------------------------------------------------------------------- */
+/* ---- names
+ * ---------------------------------------------------------------------------------------------------------------- */
 
-/* What a fault calls somebody else would mean two. */
+/* A name that already is the target of faults would be ambiguous. */
 static bool is_taken(const char *name)
 {
     const char *target, *help;

@@ -22,13 +22,13 @@ void claim_free(struct claim *claim)
     }
 }
 
-/* Of null, "". */
+/* Returns "" for null. */
 static char *text_of(struct bytes octets)
 {
     return bytes_size(octets) == 0 ? g_strdup("") : g_strndup((const char *)octets.data, bytes_size(octets));
 }
 
-/* The user of a DIGEST-MD5 response, which the server confirms with its next answer; NULL: the token is none. */
+/* Returns the user of a DIGEST-MD5 response, which the server's next answer confirms; NULL for any other token. */
 static char *user_in_token(struct bytes token)
 {
     static const char key[] = "username=\"";
@@ -39,7 +39,7 @@ static char *user_in_token(struct bytes token)
     return user;
 }
 
-/* A digest's packet has the password behind the name; what others hold is their own business. */
+/* In a digest packet the password follows the name.  The packets of other schemes are opaque. */
 static char *name_in(const struct request_body *body, bool is_evaluated)
 {
     if (body->opcode == OP_AUTH) {

@@ -1,6 +1,6 @@
-/* live_claims.h -- Who a client says it is, until its server agrees.
+/* live_claims.h -- Keeps the identities that a client claims until its server confirms them.
  *
- * Auth and SASL packets are answered at once and in order, whatever else waits for an answer.
+ * Servers answer auth and SASL packets at once and in order, whatever other requests are pending.
  */
 #ifndef SIM_LIVE_TAP_LIVE_CLAIMS_H
 #define SIM_LIVE_TAP_LIVE_CLAIMS_H
@@ -19,7 +19,7 @@ struct claim {
 struct claim *claim_new(int32_t xid, const char *scheme, const char *name);
 void claim_free(struct claim *claim); /* NULL is fine */
 
-/* Of an auth or SASL packet; `is_evaluated`: it says what came of its token (protocol/wire/sasl.h). */
+/* Notes an auth or SASL packet.  `is_evaluated` means that it holds its token's outcome (protocol/wire/sasl.h). */
 void claims_hear(GQueue *claims, int32_t xid, const struct request_body *body, bool is_evaluated);
 
 /* The claim that this reply confirms, for the caller to free; NULL: none. */

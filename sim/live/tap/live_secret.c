@@ -42,7 +42,7 @@ static struct range secret_of(struct secret_scan scans[static 2], bool from_clie
     return (struct range){SECRET_HEAD_OCTETS, opcode == OP_AUTH || opcode == OP_SASL ? UINT64_MAX : SECRET_HEAD_OCTETS};
 }
 
-/* As much as is needed to know what comes next; returns how many octets that were. */
+/* Consumes as much as is needed to know what follows, and returns the number of bytes. */
 static size_t take_head(struct secret_scan *scan, const uint8_t *octets, size_t length)
 {
     size_t wanted = scan->at < LENGTH_OCTETS ? LENGTH_OCTETS : SECRET_HEAD_OCTETS;

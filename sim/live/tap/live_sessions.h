@@ -1,7 +1,7 @@
-/* live_sessions.h -- The sessions of real clients, each a client of its own in the record.
+/* live_sessions.h -- The sessions of real clients.  Each is a separate client in the record.
  *
- * Names:   client-1, client-2 ... in the order in which they were met, until somebody who knows the program gives one a name of its own.  A program that
- *          opens a new session may use its name again: the name then means the last one.
+ * They are named client-1, client-2 ... in order of appearance, until the user renames one.  A program that opens a
+ * new session may reuse its name, which then refers to the latest session.
  */
 #ifndef SIM_LIVE_TAP_LIVE_SESSIONS_H
 #define SIM_LIVE_TAP_LIVE_SESSIONS_H
@@ -10,17 +10,17 @@
 
 #define SESSION_NAME_OCTETS 32
 
-/* One that some server confirmed, for as long as the record may have more of it. */
+/* A session that a server has confirmed.  It is kept while the record may still get rows for it. */
 struct live_session {
     session_id_t id;
     uint32_t client; /* its row among the record's nodes */
     char name[SESSION_NAME_OCTETS];
     bool watches; /* something was watched since the last connection began */
     bool closed;
-    bool has_beliefs;      /* its program may still say that it lets go of what it held */
+    bool has_beliefs;      /* its program may still report a release */
     bool expired;          /* and its client was told so */
     instant_ns expired_at; /* when it was told */
-    bool is_warned_of;     /* it went on nevertheless */
+    bool is_warned_of;     /* it continued nevertheless */
     uint32_t connections;  /* that hold it */
     uint32_t turn;         /* of the last connection that got it; who opens that one reads no other any more */
 };
@@ -31,7 +31,7 @@ struct live_sessions;
 struct live_sessions *live_sessions_new(struct world *world);
 void live_sessions_free(struct live_sessions *sessions);
 
-/* NULL: nobody has it, or had beliefs with it. */
+/* Returns NULL if no client has the session or has reported beliefs for it. */
 struct live_session *live_sessions_find(const struct live_sessions *sessions, session_id_t id);
 /* The same, if it is not closed. */
 struct live_session *live_sessions_find_open(const struct live_sessions *sessions, session_id_t id);

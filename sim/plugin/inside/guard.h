@@ -1,4 +1,4 @@
-/* guard.h -- Read before a user's own file: what refused.h lists does not compile there. */
+/* guard.h -- Included before a user's file, so that calls of what refused.h lists do not compile. */
 #ifndef SIM_PLUGIN_INSIDE_GUARD_H
 #define SIM_PLUGIN_INSIDE_GUARD_H
 
@@ -17,10 +17,11 @@
 #include <time.h>
 #include <unistd.h>
 
-/* Without <sys/socket.h>, which also declares send() and others: names that users like to give to functions of their own. */
+/* Avoids <sys/socket.h>, because it also declares send() and other names that users like to give their own
+ * functions. */
 extern int socket(int domain, int type, int protocol);
 
-/* For compile.c, which finds it in the preprocessed text: another compiler makes another object. */
+/* compile.c finds this in the preprocessed text, so that another compiler gives another object. */
 static const char zksim_compiler[] __attribute__((unused)) = __VERSION__;
 
 #ifdef __clang__

@@ -1,6 +1,8 @@
-/* host.h -- What zksim gives a plug-in's object when it has loaded it: zksim.h leads here, and so do malloc() and the like.
+/* host.h -- The table that zksim gives a plug-in after loading it.  The functions of zksim.h call through it, and so
+ * do malloc() and the like.
  *
- * The functions of zksim.h have the same names here, without their prefix.  New ones come at the end; `version` tells an object how far it may look.
+ * The functions of zksim.h have the same names here, without their prefix.  Add new ones at the end; `version` tells
+ * an object how much of the table exists.
  */
 #ifndef SIM_PLUGIN_INSIDE_HOST_H
 #define SIM_PLUGIN_INSIDE_HOST_H
@@ -52,14 +54,14 @@ struct zksim_host {
     void (*become)(int state);
     void (*log)(const char *text);
 
-    /* what the C library would do otherwise */
+    /* replacements for the C library */
     void *(*allocate)(size_t size);
     void *(*reallocate)(void *block, size_t size);
     void (*release)(void *block);
-    void (*fail)(const char *why, const void *place)
-        __attribute__((noreturn)); /* in the code; NULL: the text says it */
+    void (*fail)(const char *why, const void *place) __attribute__((noreturn)); /* in the code; NULL: the text has it */
 
-    /* Blocks of code that a call may still run, counted down by what the compiler put there; at 0 it is taken for endless. */
+    /* Basic blocks that a call may still run.  Instrumented code counts it down; at 0 the call is considered
+     * endless. */
     uint64_t *patience;
     void (*lose_patience)(const void *place) __attribute__((noreturn));
 
@@ -75,7 +77,7 @@ struct zksim_host {
     bool (*visit)(int node);
 };
 
-/* The object's own: called once, when it was loaded. */
+/* The object defines this, and zksim calls it once after loading. */
 __attribute__((visibility("default"))) void zksim_attach(const struct zksim_host *host);
 
 #endif

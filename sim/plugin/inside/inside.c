@@ -1,8 +1,9 @@
-/* inside.c -- The part of zksim that is linked into a plug-in's object: it leads the functions of zksim.h to the program, and keeps the C library's
- * memory, output and clocks away from the plug-in.
+/* inside.c -- The runtime that is linked into a plug-in.  It forwards the functions of zksim.h to zksim, and keeps
+ * the plug-in away from the C library's memory, output and clocks.
  *
- * Includes no header of the C library, because it defines functions of it with other types.  Built with -fno-builtin, or a compiler
- * would make calloc() of malloc() and memset(), and call itself.  All but zksim_attach() is seen in the object only.
+ * It includes no header of the C library, because it defines some of its functions with other types.  It needs
+ * -fno-builtin, or a compiler would turn malloc() and memset() into a recursive call of calloc().  Only
+ * zksim_attach() is visible outside the object.
  */
 /* NOLINTBEGIN(readability-identifier-naming): the C library's names */
 #include <stdarg.h>
@@ -13,11 +14,11 @@
 #define LINE_OCTETS 512
 
 static const struct zksim_host *host;
-static uint64_t no_hurry = UINT64_MAX; /* for what runs while the object is loaded */
+static uint64_t no_hurry = UINT64_MAX; /* for code that runs while the object is being loaded */
 static uint64_t *patience = &no_hurry;
 
 #pragma GCC visibility pop
-/* The C library's, as they are. */
+/* These come from the C library unchanged. */
 int snprintf(char *buffer, size_t size, const char *format, ...);
 int vsnprintf(char *buffer, size_t size, const char *format, va_list arguments);
 size_t strlen(const char *text);
@@ -300,7 +301,8 @@ int fflush(void *file)
     return 0;
 }
 
-/* Files are never looked into here.  Libraries that were not compiled for shared objects can only reach them if they are defined here, too. */
+/* Nothing here reads a FILE.  Libraries compiled without -fPIC can reach the standard streams only if they are
+ * defined here too. */
 static const char no_file;
 const void *const stdin = &no_file;
 const void *const stdout = &no_file;
@@ -308,7 +310,7 @@ const void *const stderr = &no_file;
 /* The same holds for the name of the program, which libraft 0.22 reads. */
 __attribute__((weak)) const char *const __progname = "zksim";
 
-/* What a library calls that was compiled with _FORTIFY_SOURCE, as those of distributions are. */
+/* Libraries compiled with _FORTIFY_SOURCE, such as those of distributions, call these. */
 int __printf_chk(int flag, const char *format, ...)
 {
     va_list arguments;
@@ -345,7 +347,7 @@ int __vfprintf_chk(void *file, int flag, const char *format, va_list arguments)
 
 /* ---- the environment ---- */
 
-/* A node has none.  Libraries ask for it when they start, so that is no reason to end the node. */
+/* A node has no environment.  Libraries read it when they start, so that must not end the node. */
 char *getenv(const char *name)
 {
     (void)name;
@@ -466,7 +468,7 @@ void abort(void)
     host->fail("calls abort()", __builtin_return_address(0));
 }
 
-/* What the compiler calls in each block of code (-fsanitize-coverage=trace-pc). */
+/* The compiler calls this in each basic block (-fsanitize-coverage=trace-pc). */
 void __sanitizer_cov_trace_pc(void) /* NOLINT(readability-identifier-naming): the compiler's name */
 {
     if (__builtin_expect(--*patience == 0, 0)) {
@@ -474,13 +476,13 @@ void __sanitizer_cov_trace_pc(void) /* NOLINT(readability-identifier-naming): th
     }
 }
 
-/* What the compiler calls before a division or conversion that has no result (-fsanitize=...).  x86-64 would trap or make up one value, and arm64
- * another. */
+/* The compiler calls these before an undefined division or conversion (-fsanitize=...).  x86-64 would trap or
+ * produce one value, and arm64 another. */
 struct check {
     const char *file;
     uint32_t line, column;
     const struct {
-        uint16_t kind, twice_log_bits; /* the lowest bit: it has a sign */
+        uint16_t kind, twice_log_bits; /* the lowest bit: signed */
     } * type;
 };
 
@@ -491,7 +493,7 @@ static void fail_check(const struct check *check, const char *what)
     host->fail(why, 0);
 }
 
-/* A divisor of up to 64 bits comes as it is, a wider one by its address. */
+/* A divisor of up to 64 bits is passed by value, a wider one by address. */
 void __ubsan_handle_divrem_overflow(const struct check *check, const void *dividend, const uint64_t *divisor)
 {
     bool is_wide = check->type->twice_log_bits / 2 > 6;
@@ -505,7 +507,7 @@ void __ubsan_handle_float_cast_overflow(const struct check *check)
     fail_check(check, "converts a floating-point number to an integer type that cannot hold it");
 }
 
-/* The check of divisions comes with these, in later versions of clang in spite of -fwrapv.  The result wraps around. */
+/* Later versions of clang emit these along with the division check, despite -fwrapv.  The result wraps around. */
 #define WRAPS(operation)                                                                                               \
     void __ubsan_handle_##operation##_overflow(void)                                                                   \
     {                                                                                                                  \
@@ -516,7 +518,7 @@ WRAPS(mul)
 WRAPS(negate)
 
 #define REFUSED(function, instead)                                                                                     \
-    void function(void) __attribute__((weak)); /* unless the user has one that is called so */                         \
+    void function(void) __attribute__((weak)); /* unless the user defines one of that name */                          \
     void function(void)                                                                                                \
     {                                                                                                                  \
         host->fail("calls " #function "(), which does not work in a node of zksim: " instead,                          \

@@ -1,8 +1,9 @@
-/* refused.h -- What would make a run depend on more than its seed, and what a plug-in uses instead.
+/* refused.h -- Functions that would make a run depend on more than its seed, and what a plug-in uses instead.
  *
- * Included twice, with two meanings of REFUSED: by guard.h, so that a call in the user's own file does not compile, and by inside.c, so that one in
- * a library ends the node.  REFUSED_HERE is for the first only: inside.c has a harmless answer.  REFUSED_THERE is for the second
- * only: the header of these functions declares many others, such as send(), whose names users like to give to their own.
+ * It is included twice, with two meanings of REFUSED.  guard.h makes a call in the user's file fail to compile, and
+ * inside.c makes a call in a library end the node.  REFUSED_HERE applies only to the first, because inside.c has a
+ * harmless replacement.  REFUSED_THERE applies only to the second, because the header of these functions declares
+ * many names, such as send(), that users like to give their own.
  */
 REFUSED(time, "use zksim_now()")
 REFUSED(clock, "use zksim_monotonic()")

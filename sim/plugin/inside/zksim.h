@@ -1,18 +1,23 @@
-/* zksim.h -- A protocol of your own in one C file: zksim runs it, breaks it, shrinks the failure and draws it.
+/* zksim.h -- Write a protocol in one C file: zksim runs it, injects faults, shrinks a failure and draws it.
  *
- * The file defines one table with ZKSIM_PROTOCOL(): the names of what the protocol has, and the functions that zksim calls.
+ * The file defines one table with ZKSIM_PROTOCOL().  It lists the protocol's names, and the functions that zksim
+ * calls:
  *
- *     start    the process begins         request  a user asks this node for something (the scenario's `ask`)
- *     message  one arrived                stored   what was to be durable is
- *     timer    one that was armed is due
+ *     start    the process starts         request  a user sends this node a request (the scenario's `ask`)
+ *     message  a message has arrived      stored   a write has become durable
+ *     timer    an armed timer is due
  *
- * Each call runs to its end and is never interrupted.  What it does to the world are the zksim_...() calls below.
+ * Each call runs to completion without interruption.  It acts on the world through the zksim_...() functions below.
  *
- * Memory:  static variables and malloc() belong to the node and end with its process.  What must outlive a crash goes into a file.
- * Names:   in the table they stand in one string, separated by blanks.  In the code they are numbers, counted from 0: an enum.
- * Nodes:   numbered from 0 in the order of the scenario's `nodes` lines.
- * Chance:  the seed decides everything.  So the real clock, the C library's chance, threads, sockets and files are refused, with what to use instead.
- * Library: one in C works unmodified within a node, linked with ZKSIM_LIBRARY("name").
+ * Static variables and malloc() memory belong to the node and end with its process.  Data that must survive a crash
+ * goes into a file.
+ *
+ * In the table, names are listed in one string, separated by blanks.  In the code they are numbers counted from 0,
+ * as in an enum.  Nodes are numbered from 0 in the order of the scenario's `nodes` lines.
+ *
+ * The seed decides everything.  So zksim refuses the real clock, the C library's random numbers, threads, sockets
+ * and files, and says what to use instead.  A C library works unmodified within a node: link it with
+ * ZKSIM_LIBRARY("name").
  *
  * A file that compiles with this version also compiles with later ones, and a compiled one can still be loaded.
  */
@@ -37,21 +42,21 @@ struct zksim_protocol {
     const char *messages;     /* "vote-request vote append" */
     const char *timers;       /* "election heartbeat" */
     const char *operations;   /* what users ask for: "put get" */
-    const char *observations; /* what a node says about itself, for scenarios to check: "decided(slot,value)" */
-    const char *states;       /* what a node is at present: "follower candidate leader"; the last one leads */
+    const char *observations; /* what a node reports, for scenarios to check: "decided(slot,value)" */
+    const char *states;       /* a node's states: "follower candidate leader"; the last one leads */
     const char *files;        /* "log vote" */
     const char *mistakes;     /* that a scenario can switch on (`flaw NAME`): "votes-twice" */
 
     void (*start)(void);
-    void (*message)(int from, int message, const void *data, size_t size); /* a zero octet follows the data */
-    void (*timer)(int timer);                                              /* it is not armed any more */
+    void (*message)(int from, int message, const void *data, size_t size); /* a zero byte follows the data */
+    void (*timer)(int timer);                                              /* the timer is no longer armed */
     void (*request)(uint64_t request, int operation, char **arguments);    /* NULL after the last one */
-    void (*stored)(int file, bool ok); /* after each zksim_sync() and zksim_replace(), one file's in their order */
+    void (*stored)(int file, bool ok); /* after each zksim_sync() and zksim_replace(), in order per file */
 
     /* since version 2 */
-    const char
-        *settings; /* numbers that a scenario can set (`set NAME NUMBER`), with their defaults: "copies=3 reads=2" */
-    void (*invariant)(void); /* looks at all nodes after each event, and says with zksim_broken() what is wrong */
+    /* Numbers that a scenario can set (`set NAME NUMBER`), with their defaults: "copies=3 reads=2" */
+    const char *settings;
+    void (*invariant)(void); /* checks all nodes after each event, and reports a violation with zksim_broken() */
 };
 
 extern const struct zksim_protocol zksim_protocol;
@@ -59,11 +64,11 @@ extern const struct zksim_protocol zksim_protocol;
 /* Defines it: ZKSIM_PROTOCOL(.roles = "server client", .message = message); */
 #define ZKSIM_PROTOCOL(...) const struct zksim_protocol zksim_protocol = {.version = ZKSIM_API, __VA_ARGS__}
 
-/* ---- who is there ---- */
+/* ---- nodes ---- */
 
 int zksim_self(void);                /* this node's number */
-int zksim_role(int node);            /* what it is */
-int zksim_count(int role);           /* how many nodes are that */
+int zksim_role(int node);            /* that node's role */
+int zksim_count(int role);           /* how many nodes have that role */
 int zksim_node(int role, int index); /* the number of one of them; index from 0 */
 const char *zksim_name(int node);    /* "replica-2" */
 int zksim_find(const char *name);    /* the number of that node; -1: there is none */
@@ -71,13 +76,13 @@ bool zksim_has_mistake(int mistake); /* the scenario switched it on */
 
 /* ---- messages ---- */
 
-/* Arrives once and in order, unless a crash or a broken connection loses it; nobody is told of that. */
+/* A message arrives once and in order, unless a crash or a broken connection loses it.  A loss is not reported. */
 void zksim_send(int to, int message, const void *data, size_t size);
-void zksim_send_all(int role, int message, const void *data, size_t size); /* to all others that are that */
+void zksim_send_all(int role, int message, const void *data, size_t size); /* to all other nodes of that role */
 
 /* ---- time ---- */
 
-void zksim_arm(int timer, uint64_t milliseconds); /* due once, that much later; arming it again replaces that */
+void zksim_arm(int timer, uint64_t milliseconds); /* fires once; arming it again replaces the deadline */
 void zksim_disarm(int timer);
 bool zksim_is_armed(int timer);
 uint64_t zksim_now(void);              /* milliseconds since 1970 on this node's wall clock, which may be wrong */
@@ -87,57 +92,61 @@ uint64_t zksim_random(uint64_t below); /* from 0 to below - 1 */
 
 enum zksim_result {
     ZKSIM_OK,     /* done */
-    ZKSIM_FAILED, /* surely not done */
-    ZKSIM_MAYBE,  /* nobody knows */
+    ZKSIM_FAILED, /* definitely not done */
+    ZKSIM_MAYBE,  /* the outcome is unknown */
 };
 
-/* Once for each request.  `value` is what the user gets; NULL: nothing. */
+/* Call it once for each request.  The user gets `value`, which may be NULL. */
 void zksim_answer(uint64_t request, enum zksim_result result, const char *value);
 
-/* ---- files: what a crash leaves ----
+/* ---- files, which survive a crash ----
  *
- * After a failure or a power loss, any part of what was appended last may be there.  zksim_replace() cleans up. */
+ * After a failure or a power loss, any part of the last appends may be there.  zksim_replace() cleans up.
+ */
 
-void zksim_append(int file, const void *data, size_t size); /* durable after the next zksim_sync() */
-void zksim_sync(int file);                                  /* then `stored` is called */
-void zksim_replace(int file, const void *data,
-                   size_t size);                /* the whole file, or nothing of it; then `stored` is called */
-const void *zksim_read(int file, size_t *size); /* in `start` only; NULL: there is none */
+void zksim_append(int file, const void *data, size_t size);  /* durable after the next zksim_sync() */
+void zksim_sync(int file);                                   /* then `stored` is called */
+void zksim_replace(int file, const void *data, size_t size); /* atomic; then `stored` is called */
+const void *zksim_read(int file, size_t *size);              /* in `start` only; NULL: there is none */
 
 /* ---- what scenarios, checks and diagrams see ---- */
 
 /* zksim_observe(DECIDED, slot, value): an observation and up to six integers. */
 #define zksim_observe(...) zksim_observe_values((const int64_t[7]){__VA_ARGS__})
 void zksim_observe_values(const int64_t *values);
-void zksim_become(int state); /* from now on; at first a node is the first one */
+void zksim_become(int state);                                                  /* a node starts in the first state */
 void zksim_log(const char *format, ...) __attribute__((format(printf, 1, 2))); /* printf() and puts() do the same */
 
 /* ---- since version 2 ---- */
 
 int64_t zksim_setting(int setting); /* what the scenario set it to, or its default */
 
-/* Milliseconds on this node's monotonic clock, which timers follow: it may run too fast or too slow, but nobody sets it. */
+/* Milliseconds on this node's monotonic clock, which timers follow.  It may run fast or slow, but it is never set. */
 uint64_t zksim_monotonic(void);
 
-/* In `invariant`:  zksim_visit() puts a node's variables where they are in `message` and the others, so that its own functions work; false: it is
- * not running.  What to compare with other nodes is copied into local variables first.  Nothing may be changed, sent or allocated. */
+/* For use in `invariant`: makes a node's variables visible as they are in `message` and the other callbacks, so that
+ * its own functions work.  Returns false if the node is not running.  To compare nodes, copy values into local
+ * variables first.  Do not change, send or allocate anything. */
 bool zksim_visit(int node);
-/* Ends the node that did the last step.  The guarantee `rules` is violated, with this text; outside of `invariant` it is `no-crash`. */
+/* Ends the node that took the last step.  This violates the guarantee `rules` with this text, or `no-crash` if it is
+ * called outside `invariant`. */
 void zksim_broken(const char *format, ...) __attribute__((noreturn, format(printf, 1, 2)));
 
-/* Links the file with libNAME.a: ZKSIM_LIBRARY("raft").  Its variables and memory belong to the node, as the file's own do. */
+/* Links the file with libNAME.a: ZKSIM_LIBRARY("raft").  Its variables and memory belong to the node, as the file's
+ * own do. */
 #define ZKSIM_LIBRARY(name) _Static_assert(1, "zksim library " name)
 
 /* ---- ZooKeeper ----
  *
- * If the scenario also has ZooKeeper servers (`servers 3`), each node can be their client.  A call returns at once and names a function; that is
- * called later with the result:
+ * If the scenario also has ZooKeeper servers (`servers 3`), each node can be their client.  A call returns at once,
+ * and its callback gets the result later:
  *
  *     static void elected(const struct zksim_zk *news) { if (news->what == ZKSIM_ZK_OK) ... }
  *
  *     zksim_zk_create("/master", "me", 2, ZKSIM_ZK_EPHEMERAL, elected);
  *
- * A crash of the node ends its client.  The servers then keep the session, with its ephemeral znodes, for its timeout (`set sessionTimeout`).
+ * A crash of the node ends its client.  The servers then keep the session and its ephemeral znodes until it times
+ * out (`set sessionTimeout`).
  */
 enum zksim_zk_what {
     ZKSIM_ZK_OK = 0, /* the request was done */
@@ -156,7 +165,7 @@ enum zksim_zk_what {
     ZKSIM_ZK_CHANGED = 3,  /* its data */
     ZKSIM_ZK_CHILDREN = 4, /* one was created or deleted */
 
-    /* News of the session; another one is ZKSIM_ZK_EXPIRED. */
+    /* Session events; ZKSIM_ZK_EXPIRED is one too. */
     ZKSIM_ZK_CONNECTED = 5,
     ZKSIM_ZK_DISCONNECTED = 6, /* the client looks for another server; meanwhile the session may end */
 };
@@ -164,9 +173,9 @@ enum zksim_zk_what {
 /* Valid until the function returns.  What does not apply is 0 or NULL. */
 struct zksim_zk {
     int what;                    /* enum zksim_zk_what, or another error of ZooKeeper */
-    const char *path;            /* as it was asked for; of a new sequential znode its whole name */
-    const char *data;            /* of zksim_zk_get(); a zero octet follows */
-    size_t size;                 /* of that */
+    const char *path;            /* as requested; for a new sequential znode, its full name */
+    const char *data;            /* of zksim_zk_get(); a zero byte follows */
+    size_t size;                 /* of `data` */
     const char *const *children; /* of zksim_zk_children(): their names in ascending order, then NULL */
     int version;                 /* of the data: counts its changes */
     bool is_mine;                /* the znode is ephemeral and belongs to this session */
@@ -174,19 +183,20 @@ struct zksim_zk {
 };
 typedef void zksim_zk_function(const struct zksim_zk *news);
 
-/* Opens a session.  `session` hears each time that the client found a server (ZKSIM_ZK_CONNECTED) or lost it (ZKSIM_ZK_DISCONNECTED), and when the
- * servers ended the session (ZKSIM_ZK_EXPIRED): its ephemeral znodes and watches are gone, and the node may open another one. */
+/* Opens a session.  `session` is called whenever the client connects to a server (ZKSIM_ZK_CONNECTED) or loses it
+ * (ZKSIM_ZK_DISCONNECTED), and when the servers end the session (ZKSIM_ZK_EXPIRED).  The session's ephemeral znodes
+ * and watches are then gone, and the node may open another one. */
 void zksim_zk_open(zksim_zk_function *session);
 
-/* Ends the session without further news.  Its ephemeral znodes go at once if a server hears of that.  Requests fail until another session is
- * connected. */
+/* Closes the session without further callbacks.  Its ephemeral znodes are deleted at once if the request reaches a
+ * server.  Requests fail until another session is connected. */
 void zksim_zk_close(void);
 
 #define ZKSIM_ZK_EPHEMERAL 1  /* deleted when the session ends */
-#define ZKSIM_ZK_SEQUENTIAL 2 /* ten digits follow its name, and they grow */
+#define ZKSIM_ZK_SEQUENTIAL 2 /* a growing ten-digit number follows its name */
 
-/* Requests, done in their order.  `then` hears the result.  `watch` hears once when something changes that the result shows.  Either may be NULL.  Version -1
- * means any. */
+/* Requests are executed in order.  `then` gets the result.  `watch` is called once when the result would change.
+ * Either may be NULL.  Version -1 matches any version. */
 void zksim_zk_create(const char *path, const void *data, size_t size, int flags, zksim_zk_function *then);
 void zksim_zk_delete(const char *path, int version, zksim_zk_function *then);
 void zksim_zk_set(const char *path, const void *data, size_t size, int version, zksim_zk_function *then);
