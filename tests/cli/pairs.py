@@ -74,4 +74,5 @@ def test_pairs(folder):
     check(pairs and not failures, "\n".join(failures))
 
 
-run_tests(globals())
+if __name__ == "__main__":  # the mutation tools take the scenarios from here
+    run_tests(globals())

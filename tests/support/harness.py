@@ -10,7 +10,7 @@ import time
 import traceback
 from pathlib import Path
 
-ZKSIM = os.path.abspath(sys.argv[1])
+ZKSIM = os.path.abspath(sys.argv[1] if len(sys.argv) > 1 else "build/zksim")
 TOP = str(Path(__file__).resolve().parents[2])
 SCRATCH = tempfile.TemporaryDirectory()
 IS_SLOW = os.environ.get("ZKSIM_SLOW") == "1"
