@@ -156,7 +156,7 @@ static char *operation_text(const struct record *record, const struct operation_
 }
 
 /* Without its name. */
-static char *deed_text(const struct record *record, const struct happening *happening)
+static char *action_text(const struct record *record, const struct happening *happening)
 {
     guint row = happening->row;
     if (happening->kind == HAPPENING_SAID) {
@@ -185,10 +185,10 @@ char *happening_text(const struct record *record, const struct happening *happen
         return text;
     }
     char *who = node_name_of(record, happening_node(record, happening));
-    char *deed = deed_text(record, happening);
-    char *text = g_strdup_printf("%s %s", who, deed);
+    char *action = action_text(record, happening);
+    char *text = g_strdup_printf("%s %s", who, action);
     g_free(who);
-    g_free(deed);
+    g_free(action);
     return text;
 }
 

@@ -27,7 +27,7 @@ struct message {
 struct saved {
     struct place place;
     pid_t pid;
-    int socket; /* to it, and to its visitor while it has one */
+    int socket; /* to it, and to its worker while it has one */
 };
 
 enum role {
@@ -39,10 +39,10 @@ struct travel {
     struct record *record;
     travel_answer *answer;
     GArray *saved; /* struct saved, in order */
-    guint visited; /* index of the copy whose visitor is there; saved->len: none */
+    guint current; /* index of the copy whose worker is there; saved->len: none */
     struct place here;
     uint64_t apart, next; /* events: between copies, and when the next one is made */
-    /* of a copy and its visitors */
+    /* of a copy and its workers */
     enum role role;
     int socket;
     struct goal goal;
@@ -85,7 +85,7 @@ static char *receive_text(int socket, size_t length)
     return text;
 }
 
-/* ---- a visitor ---------------------------------------------------------------------------------------------------- */
+/* ---- a worker ---------------------------------------------------------------------------------------------------- */
 
 static bool is_there(const struct travel *travel, const struct world *world)
 {
@@ -134,23 +134,23 @@ static void converse(struct travel *travel, struct world *world)
 
 /* ---- a copy ------------------------------------------------------------------------------------------------------- */
 
-/* Waits for those who want to go on from here; returns in each visitor. */
+/* Waits for those who want to go on from here; returns in each worker. */
 static void wait_here(struct travel *travel)
 {
     struct message message;
     while (receive(travel->socket, &message, sizeof message)) {
         pid_t parent = getpid();
-        pid_t visitor = message.kind == MESSAGE_GO ? fork() : -1;
-        if (visitor == 0) {
+        pid_t worker = message.kind == MESSAGE_GO ? fork() : -1;
+        if (worker == 0) {
             command_be_worker(parent);
             travel->role = ROLE_VISITOR;
             travel->goal = message.goal;
             return;
         }
         int status = 0;
-        while (visitor > 0 && waitpid(visitor, &status, 0) < 0 && errno == EINTR) {
+        while (worker > 0 && waitpid(worker, &status, 0) < 0 && errno == EINTR) {
         }
-        if (visitor < 0 || status != 0) {
+        if (worker < 0 || status != 0) {
             break; /* whoever asked finds the connection closed */
         }
     }
@@ -244,7 +244,7 @@ struct travel *travel_new(travel_run *run, void *self, travel_answer *answer, st
     if (travel->role == ROLE_VISITOR) {
         _exit(STATUS_MACHINE); /* the run failed where it had not before */
     }
-    travel->visited = travel->saved->len;
+    travel->current = travel->saved->len;
     if (!ok) {
         travel_free(travel);
         return NULL;
@@ -255,10 +255,10 @@ struct travel *travel_new(travel_run *run, void *self, travel_answer *answer, st
 static void leave(struct travel *travel)
 {
     const struct message message = {.kind = MESSAGE_LEAVE};
-    if (travel->visited < travel->saved->len) {
-        transmit(saved_at(travel, travel->visited)->socket, &message, sizeof message);
+    if (travel->current < travel->saved->len) {
+        transmit(saved_at(travel, travel->current)->socket, &message, sizeof message);
     }
-    travel->visited = travel->saved->len;
+    travel->current = travel->saved->len;
 }
 
 void travel_free(struct travel *travel)
@@ -290,13 +290,13 @@ struct place travel_to(struct travel *travel, struct goal goal)
     for (guint i = 1; i < travel->saved->len && is_before(&saved_at(travel, i)->place, goal); i++) {
         nearest = i;
     }
-    bool is_ahead = travel->visited < travel->saved->len && is_before(&travel->here, goal);
-    if (!is_ahead || nearest > travel->visited) {
+    bool is_ahead = travel->current < travel->saved->len && is_before(&travel->here, goal);
+    if (!is_ahead || nearest > travel->current) {
         leave(travel);
-        travel->visited = nearest;
+        travel->current = nearest;
     }
     const struct message message = {.kind = MESSAGE_GO, .goal = goal};
-    int socket = saved_at(travel, travel->visited)->socket;
+    int socket = saved_at(travel, travel->current)->socket;
     if (!transmit(socket, &message, sizeof message) || !receive(socket, &travel->here, sizeof travel->here)) {
         command_machine_failed("a copy of the run died");
     }
@@ -306,7 +306,7 @@ struct place travel_to(struct travel *travel, struct goal goal)
 char *travel_ask(struct travel *travel, const char *question)
 {
     const struct message message = {.kind = MESSAGE_ASK, .length = strlen(question)};
-    int socket = saved_at(travel, travel->visited)->socket;
+    int socket = saved_at(travel, travel->current)->socket;
     size_t length = 0;
     if (!transmit(socket, &message, sizeof message) || !transmit(socket, question, message.length) ||
         !receive(socket, &length, sizeof length)) {

@@ -1,11 +1,11 @@
 /* travel.h -- Going to any instant of a run, forwards and backwards, and asking the world there.
  *
  * The run is performed once, with its record.  Meanwhile the process forks now and then, and each copy waits where it is: a saved world with all that
- * belongs to it.  To see an instant, the nearest copy before it forks again; this visitor runs on until there and answers questions.
+ * belongs to it.  To see an instant, the nearest copy before it forks again; this worker runs on until there and answers questions.
  *
- *   this process --go, ask, leave--> saved copy --fork--> visitor
+ *   this process --go, ask, leave--> saved copy --fork--> worker
  *                <---- place, answer ------------------------/
- * At most SAVED_MAX copies wait.  When there are more, every second one goes, and the others are twice as far apart: so a visitor has to run at
+ * At most SAVED_MAX copies wait.  When there are more, every second one goes, and the others are twice as far apart: so a worker has to run at
  * most about a twentieth of the run again.  Copies end with this process.
  */
 #ifndef SIM_CMD_DEBUG_TRAVEL_H
@@ -16,7 +16,7 @@
 
 struct travel;
 
-/* Where a visitor stands: between two events. */
+/* Where a worker stands: between two events. */
 struct place {
     uint64_t events; /* performed so far */
     uint64_t seq;    /* the last number given out in the record */
@@ -38,7 +38,7 @@ struct goal {
 /* What is run: performs it from the beginning to the end, the same each time, and calls the gate.  False with an error. */
 typedef bool(travel_run)(void *self, world_gate *gate, void *gate_self, struct record *record, GError **error);
 
-/* Answers a question about the world; called in a visitor. */
+/* Answers a question about the world; called in a worker. */
 typedef void(travel_answer)(struct world *world, const char *question, GString *answer);
 
 /* Performs the run, which fills the record; NULL with an error. */
