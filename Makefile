@@ -105,13 +105,14 @@ help:
 #:   make sanitized       the tests under the address and undefined-behaviour sanitizers
 #:   make fuzz            each fuzz target for FUZZ_RUNS runs from FUZZ_SEED, or for FUZZ_SECONDS
 #:   make check-container the steps of .devcontainer/ in a bare Debian 13, then the golden digests and a lab
-#: make check-slow      what CI leaves out, because it depends on real time or on other programs:
+#: make check-slow      what CI leaves out, because it takes too long or depends on real time or on other programs:
 #:   make apache          beside Apache ZooKeeper: the same disks, the same answers
 #:   make kazoo           kazoo's own tests against zksim serve
 #:   make check-report    the pages of some failures, opened and used in Chromium
 #:   make check-clusters  the recipes for GNU parallel and Slurm, on loopback (installs an sshd, which Debian starts)
 #:   make check-install   the package in a bare Debian, and a clone: each installed, and tried from another folder
 #:   make check-arm64     cross-built and run under qemu, with 48 and 39 address bits
+#:   make many-seeds      every flaw with 200 seeds, and the library with 20
 #: make check-warnings  compile everything with each of COMPILERS, fortified, with warnings as errors
 #: make purity          protocol/ uses no clock, I/O, heap, thread, global or floating-point number
 #: make golden          rewrite golden digests and data files: then read the diff
@@ -307,6 +308,7 @@ LONG_SCRIPTS = $(ONLY_LONG) $(shell grep -lE 'is_slow|IS_SLOW|by_tier|ZKSIM_SLOW
 try = $(SUBMAKE) -k -Otarget $(1:%=try-%)
 PROGRAM := build/zksim
 ARGUMENT_readme.sh :=
+ARGUMENT_flaws.sh = $(PROGRAM) 20
 ARGUMENT_installed.sh := build/installed/usr
 ARGUMENT_completion.sh := build/installed/usr
 ARGUMENT_manual.sh := build/installed/usr
@@ -318,9 +320,9 @@ try-tests/%: FORCE
 try-run-tests: FORCE
 	@$(B)/run-tests > $(B)/run-tests.log 2>&1 || { cat $(B)/run-tests.log; exit 1; }
 
-.PHONY: check-long long-tests
+.PHONY: check-long long-tests many-seeds
 LONG_CHECKS := long-tests determinism sanitized fuzz check-container
-SLOW_CHECKS := apache kazoo check-report check-clusters check-install check-arm64
+SLOW_CHECKS := apache kazoo check-report check-clusters check-install check-arm64 many-seeds
 # $(call in_turn,TARGETS): each of them uses all cores.  One that fails does not keep the others from running.
 in_turn = failed=; for target in $(1); do \
 	start=$$(date +%s); $(MAKE) -s --no-print-directory $$target || failed="$$failed $$target"; \
@@ -330,12 +332,21 @@ check-long:
 check-slow:
 	@$(call in_turn,$(SLOW_CHECKS))
 
+# $(call sweep,ARGUMENTS)
+sweep = $(FASTEST) sweep $(1) $(JOBS) > $(B)/sweep.log 2>&1 && echo "sweep $(1): $$(grep 'not as expected,' $(B)/sweep.log)" || { cat $(B)/sweep.log; exit 1; }
+
 # With the program that users install.
 long-tests: setup-libraft
 	@$(SUBMAKE) all $(B)/run-tests $(FASTEST)
 	@ZKSIM_SLOW=1 $(call try,run-tests $(LONG_SCRIPTS)) PROGRAM=$(FASTEST)
-	@$(FASTEST) sweep scenarios/ --seeds 1..20 --strict $(JOBS)
-	@$(FASTEST) sweep scenarios/chaos.scn --seeds 1..1000 $(JOBS)
+	@$(call sweep,scenarios/ --seeds 1..4 --strict)
+	@$(call sweep,scenarios/chaos.scn --seeds 1..1000)
+
+# The seeds for which CI has no time.
+many-seeds: setup-libraft
+	@$(SUBMAKE) $(FASTEST)
+	@$(call try,tests/cli/flaws.sh) ARGUMENT_flaws.sh='$(FASTEST) 200'
+	@$(call sweep,scenarios/ --seeds 5..20 --strict)
 
 golden: setup
 	@$(SUBMAKE) all $(B)/run-tests
