@@ -1,19 +1,15 @@
 #include "sim/cmd/shrink/attempt.h"
 
-#include <errno.h>
 #include <fcntl.h>
-#include <signal.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "checker/passes/check_all.h"
 #include "checker/shrink/signature.h"
 #include "protocol/base/ensure.h"
-
-#define STATUS_SAME 42
+#include "sim/cmd/shrink/workers.h"
 
 bool attempt_run(const char *text, uint64_t seed, const struct run_options *options, struct record *record,
                  GError **error)
@@ -52,32 +48,7 @@ static G_GNUC_NORETURN void answer(const struct attempt *attempt, const char *te
         command_machine_failed(error->message);
     }
     *events = record->run.events;
-    bool same = ran && has_signature(record, attempt->signature);
-    _exit(same ? STATUS_SAME : 0);
-}
-
-static bool end_of(pid_t pid, unsigned *killed)
-{
-    int status = 0;
-    while (waitpid(pid, &status, 0) < 0 && errno == EINTR) {
-    }
-    if (WIFEXITED(status) && WEXITSTATUS(status) == STATUS_WORKER_MACHINE) {
-        command_machine_failed(ENSURE_MEMORY);
-    }
-    *killed += WIFSIGNALED(status) && (WTERMSIG(status) == SIGXCPU || WTERMSIG(status) == SIGKILL);
-    return WIFEXITED(status) && WEXITSTATUS(status) == STATUS_SAME;
-}
-
-/* Ends those that nobody asks for any more. */
-static void end_others(const pid_t *children, guint started)
-{
-    unsigned killed = 0;
-    for (guint i = 0; i < started; i++) {
-        if (children[i] > 0) {
-            kill(children[i], SIGKILL);
-            end_of(children[i], &killed);
-        }
-    }
+    worker_exit(ran && has_signature(record, attempt->signature));
 }
 
 int attempt_first(struct attempt *attempt, const GPtrArray *texts, const GArray *seeds, uint64_t *events)
@@ -87,31 +58,23 @@ int attempt_first(struct attempt *attempt, const GPtrArray *texts, const GArray 
     if (shared == MAP_FAILED) {
         command_machine_failed(ENSURE_MEMORY);
     }
-    pid_t *children = g_new0(pid_t, texts->len + 1);
-    pid_t parent = getpid();
-    guint started = 0;
+    struct workers workers = {.count = texts->len, .jobs = attempt->jobs};
     int found = -1;
     for (guint i = 0; i < texts->len && found == -1; i++) {
-        for (; started < texts->len && started < i + attempt->jobs; started++) {
-            children[started] = fork();
-            if (children[started] == 0) {
-                command_be_worker(parent);
-                answer(attempt, texts->pdata[started], g_array_index(seeds, uint64_t, started), &shared[started]);
-            }
-            if (children[started] < 0) {
-                command_machine_failed("cannot start a process");
-            }
+        if (workers_fork(&workers)) {
+            size_t own = workers.started;
+            answer(attempt, texts->pdata[own], g_array_index(seeds, uint64_t, own), &shared[own]);
         }
         if (attempt->until_us != 0 && g_get_monotonic_time() > attempt->until_us) {
             found = -2;
-        } else if (children[i] > 0) {
-            found = end_of(children[i], &attempt->killed) ? (int)i : -1;
-            children[i] = 0;
+        } else {
+            enum worker_answer same = workers_wait(&workers);
+            attempt->killed += same == WORKER_KILLED;
+            found = same == WORKER_YES ? (int)i : -1;
         }
     }
-    end_others(children, started);
+    workers_end(&workers);
     memcpy(events, shared, texts->len * sizeof *events);
     munmap(shared, size);
-    g_free(children);
     return found;
 }

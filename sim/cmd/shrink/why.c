@@ -1,27 +1,23 @@
 /* When did the violation become inevitable?  The failing run goes on as it was up to a time; from there on copies of it, each in a
  * process of its own, draw everything that is still open anew.  The share of them that breaks the guarantee is its probability then. */
-#include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "checker/guarantee.h"
 #include "checker/passes/check_all.h"
 #include "checker/shrink/signature.h"
-#include "protocol/base/ensure.h"
 #include "protocol/base/hash.h"
 #include "sim/cmd/cli/choice.h"
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/cli/terminal.h"
 #include "sim/cmd/plot/plot.h"
 #include "sim/cmd/render/diagram/diagram.h"
+#include "sim/cmd/shrink/workers.h"
 #include "sim/words/output_file.h"
 
 #define STEPS_MAX 500U
 #define SAMPLES_MAX 10000U
-#define STATUS_BROKE 42
 #define BAR 40
 
 struct point {
@@ -40,19 +36,6 @@ struct why {
 
 /* ---- copies ------------------------------------------------------------------------------------------------------------ */
 
-static bool end_of(pid_t pid)
-{
-    int status = 0;
-    while (waitpid(pid, &status, 0) < 0 && errno == EINTR) {
-    }
-    if (!WIFEXITED(status) || (WEXITSTATUS(status) != STATUS_BROKE && WEXITSTATUS(status) != 0)) {
-        command_machine_failed(WIFEXITED(status) && WEXITSTATUS(status) == STATUS_WORKER_MACHINE
-                                   ? ENSURE_MEMORY
-                                   : "a copy of the run died, so its result is unknown");
-    }
-    return WEXITSTATUS(status) == STATUS_BROKE;
-}
-
 static uint64_t seed_of(const struct why *why, int64_t at_ns, uint64_t sample)
 {
     return hash_finish(hash_mix(hash_mix(hash_mix(HASH_START, why->seed), (uint64_t)at_ns), sample));
@@ -62,31 +45,26 @@ static uint64_t seed_of(const struct why *why, int64_t at_ns, uint64_t sample)
 static void sample_here(void *self, struct simulation *simulation, int64_t at_ns)
 {
     struct why *why = self;
+    if (why->is_copy) {
+        return;
+    }
     struct point point = {.time_ns = at_ns, .samples = why->samples};
-    pid_t *copies = why->is_copy ? NULL : g_new0(pid_t, why->samples);
-    pid_t parent = getpid();
-    uint64_t started = 0;
-    for (uint64_t i = 0; !why->is_copy && i < why->samples; i++) {
-        for (; started < why->samples && started < i + why->jobs; started++) {
-            copies[started] = fork();
-            if (copies[started] == 0) {
-                command_be_worker(parent);
-                why->is_copy = true;
-                simulation_reseed(simulation, seed_of(why, at_ns, started));
-                g_free(copies);
-                return;
-            }
-            if (copies[started] < 0) {
-                command_machine_failed("cannot start a process");
-            }
+    struct workers copies = {.count = why->samples, .jobs = why->jobs};
+    while (copies.finished < copies.count) {
+        if (workers_fork(&copies)) {
+            why->is_copy = true;
+            simulation_reseed(simulation, seed_of(why, at_ns, copies.started));
+            return;
         }
-        point.broke += end_of(copies[i]);
+        enum worker_answer broke = workers_wait(&copies);
+        if (broke != WORKER_YES && broke != WORKER_NO) {
+            command_machine_failed("a copy of the run died, so its result is unknown");
+        }
+        point.broke += broke == WORKER_YES;
         terminal_progress("%u of %" G_GUINT64_FORMAT " times tried", why->points->len, why->steps + why->steps / 2);
     }
-    if (!why->is_copy) {
-        g_array_append_val(why->points, point);
-        g_free(copies);
-    }
+    workers_end(&copies);
+    g_array_append_val(why->points, point);
 }
 
 /* Runs the scenario; copies never come back from here. */
@@ -115,7 +93,7 @@ static bool run(struct why *why, struct record *record, const int64_t *pauses_ns
         command_machine_failed((*error)->message);
     }
     if (why->is_copy) {
-        _exit(violation_of(record, why->guarantee) != NULL ? STATUS_BROKE : 0);
+        worker_exit(violation_of(record, why->guarantee) != NULL);
     }
     scenario_free(scenario);
     return ok;
