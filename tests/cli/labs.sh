@@ -87,6 +87,27 @@ done
 sed -i 's/Your number/My number/' "$scratch/given-0/register.c"
 expect 1 "put that line back" "$zksim" lab check "$scratch/given-0"
 
+# ---- a grade does not depend on the explorer's wording ----
+own=$scratch/own
+limits=$own/share/zksim/scenarios/labs/1-limits
+mkdir -p "$own/bin" "$limits/start"
+touch "$limits/start/limits.c"
+printf '[lab]\ntitle=Limits\nminutes=1\nfile=limits.c\n' > "$limits/lab.ini"
+points=1
+for limit in 'states 50' 'depth 2' 'time 1ms'; do # only the last one depends on the machine, and earns nothing
+    printf '[%s]\ntitle=%s\npoints=%d\n' "${limit% *}" "$limit" $points >> "$limits/lab.ini"
+    printf 'servers 3\nrun for 10s\nexplore crashes 2\nexplore %s\n' "$limit" > "$limits/${limit% *}.scn"
+    points=$((points * 2))
+done
+cp "$zksim" "$own/bin/zksim"
+expect 1 '3 of 7 points' "$own/bin/zksim" lab check "$limits/start"
+# In the program itself, so each new sentence is as long as the old one.
+LC_ALL=C sed -i 's/the search reached its time limit/it has reached its depth limit.../
+    s/the search reached its limit of states/no more states were allowed by the lab/' "$own/bin/zksim"
+expect 0 'by the lab", "end_reason": "states"' "$own/bin/zksim" explore "$limits/states.scn" --format json
+expect 0 'depth limit...", "end_reason": "time"' "$own/bin/zksim" explore "$limits/time.scn" --format json
+expect 1 '3 of 7 points' "$own/bin/zksim" lab check "$limits/start"
+
 # ---- a class ----
 class=$scratch/class
 mkdir -p "$class"/{anna,bert,cleo,dora,emil,gina,=sum,nobody}
@@ -133,7 +154,7 @@ expect 0 '<testsuite name="zksim" tests="' grade --format junit
 mv "$scratch/out" "$scratch/junit.xml"
 expect 0 '<failure message="Every request is answered, though connections break">rules is violated' cat "$scratch/junit.xml"
 expect 0 '<testcase classname="anna" name="Requests are answered while nothing goes wrong"/>' cat "$scratch/junit.xml"
-expect 2 "'lab grade' writes JUnit" "$zksim" lab check "$class/anna" --format junit
+expect 0 'failures="0"' "$zksim" lab check "$class/anna" --format junit
 expect 2 "one for each student is needed" "$zksim" lab grade "$class/anna"
 expect 2 "there is no lab 99" "$zksim" lab start 99
 expect 2 "one of list, start, check, hint and grade" "$zksim" lab

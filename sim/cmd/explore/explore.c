@@ -271,6 +271,27 @@ static void print_text(GString *out, const struct found *found)
     }
 }
 
+/* Scripts and the grader of labs read these names, so they never change; end_text() may. */
+static const char *end_reason(enum search_end end)
+{
+    static const char *const names[] = {
+        [SEARCH_COMPLETE] = "complete",
+        [SEARCH_VIOLATION] = "violation",
+        [SEARCH_DEPTH] = "depth",
+        [SEARCH_STATES] = "states",
+        [SEARCH_MEMORY] = "memory",
+        [SEARCH_TIME] = "time",
+        [SEARCH_INTERRUPTED] = "interrupted",
+        [SEARCH_OVERFLOW] = "overflow",
+        [SEARCH_WALKED] = "walks",
+        [SEARCH_DISK] = "disk",
+        [SEARCH_PAUSED] = "paused",
+        [SEARCH_DIED] = "died",
+    };
+    ensure(end < ARRAY_LENGTH(names) && names[end] != NULL);
+    return names[end];
+}
+
 static void print_json(GString *out, const struct found *found)
 {
     const struct explorer *explorer = found->explorer;
@@ -287,6 +308,7 @@ static void print_json(GString *out, const struct found *found)
     json_uint(out, "depth", violation == NULL ? search_depth(explorer->search) : violation->depth);
     json_bool(out, "complete", explorer->end == SEARCH_COMPLETE);
     json_string(out, "end", end);
+    json_string(out, "end_reason", end_reason(explorer->end));
     json_double(out, "seconds", "%.3f", explorer->seconds);
     json_double(out, "cpu_seconds", "%.3f", explorer->cpu_seconds);
     json_uint(out, "memory", search_memory(explorer->search));

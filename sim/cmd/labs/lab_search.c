@@ -1,10 +1,9 @@
 /* A test that tries all orders of events: `zksim explore` searches, and `zksim replay` tells what it found. */
-#include <string.h>
-
 #include <glib/gstdio.h>
 
 #include "sim/cmd/cli/installed.h"
 #include "sim/cmd/labs/lab.h"
+#include "sim/cmd/render/json.h"
 
 /* What the command prints, in a new string; NULL with an error when it could not do its work. */
 static char *output_of(const char *const *arguments, GError **error)
@@ -32,11 +31,17 @@ static char *output_of(const char *const *arguments, GError **error)
     return output;
 }
 
+#define IS_VIOLATED "SELECT 1 FROM json_each(?1, '$.verdicts') WHERE json_extract(value, '$.verdict') = 'violated'"
+
 /* A limit that the scenario sets ends a search on every machine alike.  Out of memory or time, it says nothing. */
-static bool is_conclusive(const char *json)
+#define IS_CONCLUSIVE "SELECT 1 WHERE json_extract(?1, '$.end_reason') IN ('complete', 'states', 'depth')"
+
+static bool matches(const char *json, const char *sql)
 {
-    return strstr(json, "\"complete\": true") != NULL || strstr(json, "reached its limit of states") != NULL ||
-           strstr(json, "reached its depth limit") != NULL;
+    sqlite3_stmt *rows = json_query(json, sql);
+    bool has_row = sqlite3_step(rows) == SQLITE_ROW;
+    json_query_end(rows);
+    return has_row;
 }
 
 static bool tell(const struct lab_test *test, const char *schedule, const char *page, struct lab_result *result,
@@ -64,9 +69,9 @@ bool lab_search(const struct lab_test *test, struct lab_result *result, GError *
     char *json =
         output_of((const char *const[]){"explore", test->scenario, "--format", "json", "-o", schedule, NULL}, error);
     bool ok = json != NULL;
-    if (ok && strstr(json, "\"verdict\": \"violated\"") != NULL) {
+    if (ok && matches(json, IS_VIOLATED)) {
         ok = tell(test, schedule, page, result, error);
-    } else if (ok && !is_conclusive(json)) {
+    } else if (ok && !matches(json, IS_CONCLUSIVE)) {
         g_set_error(error, COMMAND_ERROR, 0, "the search did not come to an end: %s", json);
         ok = false;
     }

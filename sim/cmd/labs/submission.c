@@ -6,10 +6,10 @@
 
 #include <gio/gio.h>
 #include <glib/gstdio.h>
-#include <sqlite3.h>
 
 #include "sim/cmd/cli/installed.h"
 #include "sim/cmd/labs/lab.h"
+#include "sim/cmd/render/json.h"
 
 #define MEMORY_OCTETS (UINT64_C(4) << 30)
 #define FILE_OCTETS (UINT64_C(64) << 20)
@@ -107,22 +107,11 @@ static char **command_for(const struct checking *checking, const char *folder, c
 
 /* ---- its answer ---------------------------------------------------------------------------------------------------------- */
 
-/* SQLite reads the JSON. */
-static sqlite3_stmt *ask(sqlite3 *database, const char *json, const char *query)
+static void read_tests(const char *json, GPtrArray *tests)
 {
-    sqlite3_stmt *statement = NULL;
-    if (sqlite3_prepare_v2(database, query, -1, &statement, NULL) == SQLITE_OK) {
-        sqlite3_bind_text(statement, 1, json, -1, SQLITE_STATIC);
-    }
-    return statement;
-}
-
-static void read_tests(sqlite3 *database, const char *json, GPtrArray *tests)
-{
-    sqlite3_stmt *rows =
-        ask(database, json,
-            "SELECT json_extract(value, '$.title'), json_extract(value, '$.why'), json_extract(value, '$.points'), "
-            "json_extract(value, '$.most') FROM json_each(?1, '$.tests')");
+    sqlite3_stmt *rows = json_query(
+        json, "SELECT json_extract(value, '$.title'), json_extract(value, '$.why'), json_extract(value, '$.points'), "
+              "json_extract(value, '$.most') FROM json_each(?1, '$.tests')");
     while (sqlite3_step(rows) == SQLITE_ROW) {
         struct submission_test *test = g_new0(struct submission_test, 1);
         test->title = g_strdup((const char *)sqlite3_column_text(rows, 0));
@@ -131,28 +120,24 @@ static void read_tests(sqlite3 *database, const char *json, GPtrArray *tests)
         test->most = sqlite3_column_int(rows, 3);
         g_ptr_array_add(tests, test);
     }
-    sqlite3_finalize(rows);
+    json_query_end(rows);
 }
 
 static bool read_answer(const char *json, struct submission *submission)
 {
-    sqlite3 *database = NULL;
-    bool ok = sqlite3_open(":memory:", &database) == SQLITE_OK;
     sqlite3_stmt *row =
-        ask(database, json,
-            "SELECT json_extract(?1, '$.points'), json_extract(?1, '$.most'), json_extract(?1, '$.page'), "
-            "json_extract(?1, '$.lab') "
-            "WHERE json_valid(?1)");
-    ok = ok && sqlite3_step(row) == SQLITE_ROW;
+        json_query(json, "SELECT json_extract(?1, '$.points'), json_extract(?1, '$.most'), json_extract(?1, '$.page'), "
+                         "json_extract(?1, '$.lab') "
+                         "WHERE json_valid(?1)");
+    bool ok = sqlite3_step(row) == SQLITE_ROW;
     if (ok) {
         submission->points = sqlite3_column_int(row, 0);
         submission->most = sqlite3_column_int(row, 1);
         submission->text = g_strdup((const char *)sqlite3_column_text(row, 2));
         submission->lab = sqlite3_column_int(row, 3);
-        read_tests(database, json, submission->tests);
+        read_tests(json, submission->tests);
     }
-    sqlite3_finalize(row);
-    sqlite3_close(database);
+    json_query_end(row);
     return ok;
 }
 

@@ -1,4 +1,4 @@
-/* json.h -- Writes JSON to a string, one value at a time and one top-level object a line.
+/* json.h -- Writes JSON to a string, one value at a time and one top-level object a line; reads it with SQLite.
  *
  * `key` is the name of a member of an object; it is NULL for an element of an array and for a top-level value.  The
  * writer sees from the end of `out` whether a comma is due, so it has no state of its own.
@@ -10,6 +10,7 @@
 #include <stdint.h>
 
 #include <glib.h>
+#include <sqlite3.h>
 
 void json_object(GString *out, const char *key);
 void json_object_end(GString *out);
@@ -35,5 +36,10 @@ void json_hex(GString *out, const char *key, uint64_t value);
 
 /* Only the quoted string, for callers that write their own punctuation. */
 void json_add_string(GString *out, const char *bytes, size_t length);
+
+/* A query with SQLite's JSON functions, in which ?1 is `json`.  NULL if SQLite cannot prepare it; sqlite3_step() then
+ * gives no row.  `json` must live until json_query_end(). */
+sqlite3_stmt *json_query(const char *json, const char *sql);
+void json_query_end(sqlite3_stmt *query);
 
 #endif
