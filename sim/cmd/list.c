@@ -7,6 +7,7 @@
 #include "sim/cmd/cli/scenario_files.h"
 #include "sim/cmd/cli/terminal.h"
 #include "sim/cmd/plot/plot.h"
+#include "sim/cmd/render/json.h"
 #include "sim/words/printable.h"
 #include "sim/words/text_file.h"
 #include "sim/world/fault.h"
@@ -118,25 +119,22 @@ static int list_flaws(void)
     return STATUS_AS_EXPECTED;
 }
 
-static void print_field(const char *name, const char *text, const char *end)
-{
-    char *escaped = g_strescape(text, NULL);
-    printf("\"%s\": \"%s\"%s", name, escaped, end);
-    g_free(escaped);
-}
-
 /* An object per line. */
 static int list_flaws_json(void)
 {
+    GString *out = g_string_new(NULL);
     for (size_t i = 0; i < FLAW_COUNT; i++) {
         const struct flaw_info *info = flaw_info((enum flaw)i);
-        putchar('{');
-        print_field("name", info->name, ", ");
-        print_field("origin", info->origin, ", ");
-        print_field("guarantee", info->guarantee, ", ");
-        print_field("mechanism", info->mechanism, ", ");
-        print_field("configuration", info->configuration, "}\n");
+        json_object(out, NULL);
+        json_string(out, "name", info->name);
+        json_string(out, "origin", info->origin);
+        json_string(out, "guarantee", info->guarantee);
+        json_string(out, "mechanism", info->mechanism);
+        json_string(out, "configuration", info->configuration);
+        json_line_end(out);
     }
+    command_print(out->str);
+    g_string_free(out, TRUE);
     return STATUS_AS_EXPECTED;
 }
 

@@ -104,8 +104,8 @@ expect 1 '3 of 7 points' "$own/bin/zksim" lab check "$limits/start"
 # In the program itself, so each new sentence is as long as the old one.
 LC_ALL=C sed -i 's/the search reached its time limit/it has reached its depth limit.../
     s/the search reached its limit of states/no more states were allowed by the lab/' "$own/bin/zksim"
-expect 0 'by the lab", "end_reason": "states"' "$own/bin/zksim" explore "$limits/states.scn" --format json
-expect 0 'depth limit...", "end_reason": "time"' "$own/bin/zksim" explore "$limits/time.scn" --format json
+expect 1 'by the lab", "end_reason": "states"' "$own/bin/zksim" explore "$limits/states.scn" --format json
+expect 1 'depth limit...", "end_reason": "time"' "$own/bin/zksim" explore "$limits/time.scn" --format json
 expect 1 '3 of 7 points' "$own/bin/zksim" lab check "$limits/start"
 
 # ---- a class ----

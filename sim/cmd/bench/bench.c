@@ -279,7 +279,7 @@ int command_bench(int argc, char **argv)
         } else if (bench.format == FORMAT_JUNIT) {
             status = command_usage("bench", "use --format text or --format json");
         } else if (explores) {
-            status = bench_explore((unsigned)repetitions);
+            status = bench_explore((unsigned)repetitions, bench.format);
         } else {
             bench.repetitions = (unsigned)repetitions;
             status = run_cases(&bench, is_long);

@@ -7,6 +7,7 @@
 #include "checker/explore/store/states.h"
 #include "sim/cmd/bench/bench.h"
 #include "sim/cmd/cli/command.h"
+#include "sim/cmd/render/json.h"
 
 #define STATES_MAX 3000000U
 #define REPETITIONS_MAX 100U
@@ -63,10 +64,25 @@ static int compare_rates(const void *a, const void *b)
     return (left > right) - (left < right);
 }
 
-static void print_rates(uint32_t jobs, unsigned repetitions, struct rates *rates)
+static void print_json(uint32_t jobs, unsigned repetitions, const struct rates *rates)
 {
-    qsort(rates->transitions, repetitions, sizeof rates->transitions[0], compare_rates);
-    qsort(rates->states, repetitions, sizeof rates->states[0], compare_rates);
+    GString *out = g_string_new(NULL);
+    json_object(out, NULL);
+    json_uint(out, "jobs", jobs);
+    json_double(out, "transitions_per_second", "%.0f", rates->transitions[repetitions / 2]);
+    json_double(out, "least", "%.0f", rates->transitions[0]);
+    json_double(out, "most", "%.0f", rates->transitions[repetitions - 1]);
+    json_double(out, "states_per_second", "%.0f", rates->states[repetitions / 2]);
+    json_double(out, "bytes_per_state", "%.1f", rates->octets_per_state);
+    json_uint(out, "steps_run", rates->run);
+    json_uint(out, "steps_remembered", rates->remembered);
+    json_line_end(out);
+    command_print(out->str);
+    g_string_free(out, TRUE);
+}
+
+static void print_text(uint32_t jobs, unsigned repetitions, const struct rates *rates)
+{
     printf("-j %u  %6.2f M transitions/s (%.2f .. %.2f)  %4.0f k new states/s (%.0f .. %.0f)  %5.1f bytes per state  "
            "%.2f %% of the steps run\n",
            jobs, rates->transitions[repetitions / 2] / 1e6, rates->transitions[0] / 1e6,
@@ -76,7 +92,7 @@ static void print_rates(uint32_t jobs, unsigned repetitions, struct rates *rates
     fflush(stdout);
 }
 
-int bench_explore(unsigned repetitions)
+int bench_explore(unsigned repetitions, enum format format)
 {
     GError *error = NULL;
     struct scenario *scenario =
@@ -86,15 +102,20 @@ int bench_explore(unsigned repetitions)
     }
     static struct rates rates;
     int status = STATUS_AS_EXPECTED;
-    printf("3 servers, 1 client, 2 writes, 1 crash, no prompt moves except boot; %u states; all guarantees watched\n-j "
-           "1 per second of CPU time, -j 2 per second of real time; median of %u runs (lowest .. highest)\n\n",
-           STATES_MAX, repetitions);
+    if (format == FORMAT_TEXT) {
+        printf(
+            "3 servers, 1 client, 2 writes, 1 crash, no prompt moves except boot; %u states; all guarantees watched\n"
+            "-j 1 per second of CPU time, -j 2 per second of real time; median of %u runs (lowest .. highest)\n\n",
+            STATES_MAX, repetitions);
+    }
     for (uint32_t jobs = 1; jobs <= 2 && status == STATUS_AS_EXPECTED; jobs++) {
         for (unsigned i = 0; i < repetitions && status == STATUS_AS_EXPECTED; i++) {
             status = measure_once(scenario, jobs, i, &rates, &error) ? STATUS_AS_EXPECTED : command_fail(error);
         }
         if (status == STATUS_AS_EXPECTED) {
-            print_rates(jobs, repetitions, &rates);
+            qsort(rates.transitions, repetitions, sizeof rates.transitions[0], compare_rates);
+            qsort(rates.states, repetitions, sizeof rates.states[0], compare_rates);
+            (format == FORMAT_JSON ? print_json : print_text)(jobs, repetitions, &rates);
         }
     }
     scenario_free(scenario);

@@ -6,7 +6,7 @@
 
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/plot/plot.h"
-#include "sim/cmd/render/json.h"
+#include "sim/cmd/render/results.h"
 #include "sim/run/ensemble.h"
 #include "sim/world/role.h"
 
@@ -152,16 +152,16 @@ static const char *bottleneck(const struct cell *cell)
     return others_are_full && cell->servers > 1 ? "the other servers' processors" : "nothing";
 }
 
-static void print_head(void)
+static void add_head(GString *out)
 {
-    printf("%7s %6s %11s   %-17s %s\n%7s %6s %11s %10s %6s %10s %6s   %s\n", "", "", "", "     leader",
-           "  other servers", "servers", "reads", "requests/s", "processor", "card", "processor", "card", "full");
+    g_string_append_printf(out, "%7s %6s %11s   %-17s %s\n%7s %6s %11s %10s %6s %10s %6s   %s\n", "", "", "",
+                           "     leader", "  other servers", "servers", "reads", "requests/s", "processor", "card",
+                           "processor", "card", "full");
 }
 
-static void print_cell(const struct cell *cell, enum format format)
+static void add_cell(GString *out, const struct cell *cell, enum format format)
 {
     if (format == FORMAT_JSON) {
-        GString *out = g_string_new(NULL);
         json_object(out, NULL);
         json_int(out, "servers", cell->servers);
         json_int(out, "reads_percent", cell->reads);
@@ -172,14 +172,22 @@ static void print_cell(const struct cell *cell, enum format format)
         json_double(out, "others_card_percent", "%.1f", cell->others.card);
         json_string(out, "full", bottleneck(cell));
         json_line_end(out);
-        command_print(out->str);
-        g_string_free(out, TRUE);
     } else {
-        printf("%7" G_GINT64_FORMAT " %5" G_GINT64_FORMAT "%% %11.0f %9.0f%% %5.0f%% %9.0f%% %5.0f%%   %s\n",
-               cell->servers, cell->reads, cell->rate, cell->leader.processor, cell->leader.card,
-               cell->others.processor, cell->others.card, bottleneck(cell));
+        g_string_append_printf(
+            out, "%7" G_GINT64_FORMAT " %5" G_GINT64_FORMAT "%% %11.0f %9.0f%% %5.0f%% %9.0f%% %5.0f%%   %s\n",
+            cell->servers, cell->reads, cell->rate, cell->leader.processor, cell->leader.card, cell->others.processor,
+            cell->others.card, bottleneck(cell));
     }
-    fflush(stdout);
+}
+
+/* A cell takes seconds, so each is shown at once; JUnit is one document and has to wait for the last. */
+static void print_so_far(GString *out, enum format format)
+{
+    if (format != FORMAT_JUNIT) {
+        command_print(out->str);
+        fflush(stdout);
+        g_string_truncate(out, 0);
+    }
 }
 
 /* A line for each size, over the share of reads. */
@@ -227,20 +235,25 @@ static void print_chart(const struct table *table, const GArray *cells)
 static bool run_table(const struct table *table, GString *points, GError **error)
 {
     GArray *cells = g_array_new(FALSE, FALSE, sizeof(struct cell));
-    if (table->options.format == FORMAT_TEXT && !table->is_chart) {
-        print_head();
+    GString *out = g_string_new(NULL);
+    enum format format = table->options.format;
+    if (format != FORMAT_JSON && !table->is_chart) {
+        add_head(out);
+        print_so_far(out, format);
     }
     for (guint i = 0; i < table->reads->len; i++) {
         for (guint k = 0; k < table->servers->len; k++) {
             struct cell cell = {.servers = g_array_index(table->servers, int64_t, k),
                                 .reads = g_array_index(table->reads, int64_t, i)};
             if (!run_cell(table, &cell, error)) {
+                g_string_free(out, TRUE);
                 g_array_free(cells, TRUE);
                 return false;
             }
             g_array_append_val(cells, cell);
             if (!table->is_chart) {
-                print_cell(&cell, table->options.format);
+                add_cell(out, &cell, format);
+                print_so_far(out, format);
             }
             g_string_append_printf(points, "%" G_GINT64_FORMAT "\t%" G_GINT64_FORMAT "\t%.0f\n", cell.servers,
                                    cell.reads, cell.rate);
@@ -248,7 +261,10 @@ static bool run_table(const struct table *table, GString *points, GError **error
     }
     if (table->is_chart) {
         print_chart(table, cells);
+    } else {
+        report_print_text(format, table->scenario, "throughput", "", out->str);
     }
+    g_string_free(out, TRUE);
     g_array_free(cells, TRUE);
     return true;
 }

@@ -394,8 +394,8 @@ static int report(const struct order *order, const struct search_options *search
     }
     GString *out = g_string_new(NULL);
     (order->run.format == FORMAT_JSON ? print_json : print_text)(out, &found);
-    command_print(out->str);
-    if (order->run.format == FORMAT_JSON) {
+    report_print_text(order->run.format, explorer->scenario->name, "explore", unmet->str, out->str);
+    if (order->run.format != FORMAT_TEXT) {
         char *shown = printable_text(note->str, note->len);
         fputs(shown, stderr);
         g_free(shown);

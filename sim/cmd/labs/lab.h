@@ -95,7 +95,7 @@ bool lab_search(const struct lab_test *test, struct lab_result *result, GError *
 void lab_judge(const struct lab *lab, struct lab_score *score);
 void lab_score_clear(const struct lab *lab, struct lab_score *score);
 
-/* The points of each test, then the story of the first one that failed and how to repeat it; or one JSON object. */
+/* The points of each test, then the story of the first one that failed and how to repeat it; or JSON or JUnit. */
 void lab_print(const struct lab *lab, const struct lab_score *score, enum format format);
 
 /* Writes the page of the first test that failed there; false if there is none, or with an error if that is impossible. */

@@ -8,6 +8,7 @@
 #include "sim/cmd/cli/installed.h"
 #include "sim/cmd/labs/grade.h"
 #include "sim/cmd/labs/lab.h"
+#include "sim/cmd/render/results.h"
 
 #define LOOK_US 200000 /* between two looks whether the file was saved */
 
@@ -15,21 +16,44 @@ struct call {
     GPtrArray *labs;
     const char *what, *first, *second; /* the arguments; NULL: not given */
     enum format format;
+    const char *format_name;
     uint64_t student; /* chooses a mistake; 0: chance does */
     bool watches;
     const char *page; /* where the run that failed goes as HTML */
     struct grading grading;
 };
 
+/* Frees `out`, which is empty after an error. */
+static void print_result(const struct call *call, GString *out)
+{
+    if (out->len > 0) {
+        report_print_text(call->format, "lab", call->what, "", out->str);
+    }
+    g_string_free(out, TRUE);
+}
+
 static int list(const struct call *call, GError **error)
 {
     (void)error;
-    printf("%3s  %-36s %7s  %s\n", "lab", "title", "minutes", "file");
+    GString *out = g_string_new(NULL);
+    if (call->format != FORMAT_JSON) {
+        g_string_printf(out, "%3s  %-36s %7s  %s\n", "lab", "title", "minutes", "file");
+    }
     for (guint i = 0; i < call->labs->len; i++) {
         const struct lab *lab = g_ptr_array_index(call->labs, i);
-        printf("%3" G_GUINT64_FORMAT "  %-36s %7" G_GUINT64_FORMAT "  %s\n", lab->number, lab->title, lab->minutes,
-               lab->file);
+        if (call->format == FORMAT_JSON) {
+            json_object(out, NULL);
+            json_uint(out, "lab", lab->number);
+            json_string(out, "title", lab->title);
+            json_uint(out, "minutes", lab->minutes);
+            json_string(out, "file", lab->file);
+            json_line_end(out);
+        } else {
+            g_string_append_printf(out, "%3" G_GUINT64_FORMAT "  %-36s %7" G_GUINT64_FORMAT "  %s\n", lab->number,
+                                   lab->title, lab->minutes, lab->file);
+        }
     }
+    print_result(call, out);
     return STATUS_AS_EXPECTED;
 }
 
@@ -90,14 +114,22 @@ static int start(const struct call *call, GError **error)
     }
     ok = ok && (!lab->is_mistaken || write_mistaken(lab, call, folder, error));
     ok = ok && copy(lab->folder, "README.md", folder, error);
-    if (ok) {
+    GString *out = g_string_new(NULL);
+    if (ok && call->format == FORMAT_JSON) {
+        json_object(out, NULL);
+        json_uint(out, "lab", lab->number);
+        json_string(out, "folder", folder);
+        json_line_end(out);
+    } else if (ok) {
         char *files = g_strjoinv(" and ", lab->files);
-        printf("%s has README.md, which says what to do, %s%s%s, which you complete.\n"
-               "In that folder, 'zksim lab check' gives points and 'zksim lab hint 1' the first hint.\n",
-               folder, lab->is_mistaken ? lab->file : "", lab->is_mistaken ? ", which has a mistake, and " : "and ",
-               files);
+        g_string_printf(out,
+                        "%s has README.md, which says what to do, %s%s%s, which you complete.\n"
+                        "In that folder, 'zksim lab check' gives points and 'zksim lab hint 1' the first hint.\n",
+                        folder, lab->is_mistaken ? lab->file : "",
+                        lab->is_mistaken ? ", which has a mistake, and " : "and ", files);
         g_free(files);
     }
+    print_result(call, out);
     g_free(source);
     g_free(name);
     return ok ? STATUS_AS_EXPECTED : STATUS_USAGE;
@@ -107,9 +139,6 @@ static int start(const struct call *call, GError **error)
 
 static int check(const struct call *call, GError **error)
 {
-    if (call->format == FORMAT_JUNIT) {
-        return command_usage("lab", "check: use --format text or --format json; 'lab grade' writes JUnit");
-    }
     if (call->first != NULL && chdir(call->first) != 0) {
         g_set_error(error, COMMAND_ERROR, 0, "%s: %s", call->first, g_strerror(errno));
         return STATUS_USAGE;
@@ -158,17 +187,19 @@ static int watch(const struct call *call, GError **error)
     char *program = installed_program();
     char lab_word[] = "lab";
     char check_word[] = "check";
-    char *arguments[] = {program, lab_word, check_word, NULL};
+    char *format = g_strconcat("--format=", call->format_name, NULL);
+    char *arguments[] = {program, lab_word, check_word, format, NULL};
     bool ok = lab != NULL;
     while (ok) {
         int64_t seen = saved_at(lab);
         ok = g_spawn_sync(NULL, arguments, NULL, G_SPAWN_CHILD_INHERITS_STDIN, NULL, NULL, NULL, NULL, NULL, error);
-        printf("\nWaiting until you save a file; Ctrl-C ends.\n\n");
+        fputs("\nWaiting until you save a file; Ctrl-C ends.\n\n", call->format == FORMAT_TEXT ? stdout : stderr);
         fflush(stdout);
         while (ok && saved_at(lab) == seen) {
             g_usleep(LOOK_US);
         }
     }
+    g_free(format);
     g_free(program);
     return STATUS_USAGE;
 }
@@ -193,9 +224,19 @@ static int hint(const struct call *call, GError **error)
         g_set_error(error, COMMAND_ERROR, 0, "this lab has %" G_GUINT64_FORMAT " hints", count);
         ok = false;
     }
-    if (ok) {
-        printf("Hint %" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT ": %s\n", number, count, g_strstrip(hints[number]));
+    GString *out = g_string_new(NULL);
+    if (ok && call->format == FORMAT_JSON) {
+        json_object(out, NULL);
+        json_uint(out, "lab", lab->number);
+        json_uint(out, "hint", number);
+        json_uint(out, "hints", count);
+        json_string(out, "text", g_strstrip(hints[number]));
+        json_line_end(out);
+    } else if (ok) {
+        g_string_printf(out, "Hint %" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT ": %s\n", number, count,
+                        g_strstrip(hints[number]));
     }
+    print_result(call, out);
     g_strfreev(hints);
     g_free(text);
     g_free(path);
@@ -246,7 +287,7 @@ int command_lab(int argc, char **argv)
          "DIR"},
         {"jobs", 'j', 0, G_OPTION_ARG_STRING, &jobs, "grade: Number of submissions checked at once (default 1)", "N"},
         {"time-limit", 0, 0, G_OPTION_ARG_STRING, &seconds, "grade: Seconds for each submission (default 60)", "S"},
-        {"format", 0, 0, G_OPTION_ARG_STRING, &format, "text (default) or json; grade: junit, too", "FORMAT"},
+        {"format", 0, 0, G_OPTION_ARG_STRING, &format, "text (default), json or junit", "FORMAT"},
         {0},
     };
     int status = STATUS_AS_EXPECTED;
@@ -258,6 +299,7 @@ int command_lab(int argc, char **argv)
         struct call call = {.what = argc > 1 ? argv[1] : NULL,
                             .first = argc > 2 ? argv[2] : NULL,
                             .second = argc > 3 ? argv[3] : NULL,
+                            .format_name = format == NULL ? "text" : format,
                             .watches = watches,
                             .page = page == NULL ? "failure.html" : absolute,
                             .grading = {.output = output, .jobs = 1, .seconds = 60}};

@@ -227,14 +227,24 @@ static void add_json(const struct lab *lab, const struct lab_score *score, GStri
     g_string_free(page, TRUE);
 }
 
+static void add_junit(const struct lab *lab, const struct lab_score *score, GString *out)
+{
+    uint64_t failures = 0;
+    for (guint i = 0; i < lab->tests->len; i++) {
+        failures += !score->results[i].passed;
+    }
+    report_junit_begin(out, lab->tests->len, failures, 0);
+    for (guint i = 0; i < lab->tests->len; i++) {
+        const struct lab_test *test = g_ptr_array_index(lab->tests, i);
+        report_junit_case(out, lab->title, test->title, score->results[i].why);
+    }
+    report_junit_end(out);
+}
+
 void lab_print(const struct lab *lab, const struct lab_score *score, enum format format)
 {
     GString *out = g_string_new(NULL);
-    if (format == FORMAT_JSON) {
-        add_json(lab, score, out);
-    } else {
-        add_text(lab, score, out);
-    }
+    (format == FORMAT_JSON ? add_json : format == FORMAT_JUNIT ? add_junit : add_text)(lab, score, out);
     command_print(out->str);
     g_string_free(out, TRUE);
 }

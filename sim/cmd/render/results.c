@@ -367,6 +367,30 @@ void report_junit_error(GString *out, const char *class_name, const char *name, 
 
 /* ---- printing ------------------------------------------------------------------------------------------------------ */
 
+void report_print_text(enum format format, const char *class_name, const char *name, const char *unmet,
+                       const char *text)
+{
+    if (format != FORMAT_JUNIT) {
+        command_print(text);
+        return;
+    }
+    char *parts[] = {printable_xml(class_name, strlen(class_name)), printable_xml(name, strlen(name)),
+                     printable_xml(unmet, strlen(unmet)), printable_xml(text, strlen(text))};
+    GString *out = g_string_new(NULL);
+    report_junit_begin(out, 1, *unmet != '\0', 0);
+    g_string_append_printf(out, "  <testcase classname=\"%s\" name=\"%s\">\n", parts[0], parts[1]);
+    if (*unmet != '\0') {
+        g_string_append_printf(out, "    <failure message=\"%s\">%s</failure>\n", parts[2], parts[2]);
+    }
+    g_string_append_printf(out, "    <system-out>%s</system-out>\n  </testcase>\n", parts[3]);
+    report_junit_end(out);
+    command_print(out->str);
+    g_string_free(out, TRUE);
+    for (size_t i = 0; i < ARRAY_LENGTH(parts); i++) {
+        g_free(parts[i]);
+    }
+}
+
 void report_print(const struct report_of_run *report, enum format format)
 {
     GString *out = g_string_new(NULL);

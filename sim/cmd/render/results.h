@@ -37,6 +37,10 @@ void report_junit_case(GString *out, const char *class_name, const char *name, c
 /* A <testcase> without a result. */
 void report_junit_error(GString *out, const char *class_name, const char *name, const char *message, const char *text);
 
+/* Prints `text` as it is, or for JUnit as the output of a suite's only test case, which fails unless `unmet` is "". */
+void report_print_text(enum format format, const char *class_name, const char *name, const char *unmet,
+                       const char *text);
+
 /* On stdout, in that format; as JUnit a suite of its own. */
 void report_print(const struct report_of_run *report, enum format format);
 

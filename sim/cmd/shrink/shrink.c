@@ -404,16 +404,19 @@ static void write_json(const struct shrink_outcome *outcome, double seconds)
     g_string_free(out, TRUE);
 }
 
-static int write_outcome(const struct shrink_outcome *outcome, const char *path, bool is_json, double seconds)
+static int write_outcome(const struct shrink_outcome *outcome, const struct shrink_order *order, const char *path,
+                         double seconds)
 {
     GError *error = NULL;
     if (path != NULL && !output_write(path, OUTPUT_SCENARIO, outcome->text, strlen(outcome->text), &error)) {
         return command_fail(error);
     }
-    if (is_json) {
+    enum format format = order->options->format;
+    if (format == FORMAT_JSON) {
         write_json(outcome, seconds);
     } else {
-        command_print(path == NULL ? outcome->text : "");
+        report_print_text(format, order->path, "shrink", "",
+                          path == NULL || format == FORMAT_JUNIT ? outcome->text : "");
         write_text(outcome);
     }
     warn(outcome);
@@ -433,10 +436,11 @@ static int shrink_file(struct shrink_order *order, const char *output)
         fprintf(stderr, "zksim: there is nothing to shrink: with this seed, %s%s\n",
                 order->guarantee == NULL ? "no guarantee" : order->guarantee,
                 order->guarantee == NULL ? " is violated" : " is not violated");
+        report_print_text(order->options->format, order->path, "shrink", "there is nothing to shrink", "");
         status = STATUS_BROKEN;
     } else {
         double seconds = (double)(g_get_monotonic_time() - start_us) / 1e6;
-        status = write_outcome(&outcome, output, order->options->format == FORMAT_JSON, seconds);
+        status = write_outcome(&outcome, order, output, seconds);
     }
     shrink_outcome_clear(&outcome);
     return status;

@@ -13,6 +13,7 @@
 #include "sim/cmd/cli/terminal.h"
 #include "sim/cmd/plot/plot.h"
 #include "sim/cmd/render/diagram/diagram.h"
+#include "sim/cmd/render/results.h"
 #include "sim/cmd/shrink/workers.h"
 #include "sim/words/output_file.h"
 
@@ -190,6 +191,37 @@ static void print_points(const struct why *why, const struct record *record, GSt
     }
 }
 
+static void print_json(const struct why *why, const struct record *record, GString *out)
+{
+    json_object(out, NULL);
+    json_string(out, "scenario", why->path);
+    json_uint(out, "seed", why->seed);
+    json_string(out, "guarantee", why->guarantee);
+    json_uint(out, "samples", why->samples);
+    json_array(out, "points");
+    for (guint i = 0; i < why->points->len; i++) {
+        json_object(out, NULL);
+        json_int(out, "time_ns", point_at(why, i)->time_ns);
+        json_uint(out, "violated", point_at(why, i)->broke);
+        json_object_end(out);
+    }
+    json_array_end(out);
+    guint at = steepest(why);
+    if (at == 0) {
+        json_string(out, "step", NULL);
+    } else {
+        GString *timeline = g_string_new(NULL);
+        timeline_text(record, point_at(why, at - 1)->time_ns, point_at(why, at)->time_ns, timeline);
+        json_object(out, "step");
+        json_int(out, "from_ns", point_at(why, at - 1)->time_ns);
+        json_int(out, "until_ns", point_at(why, at)->time_ns);
+        json_string(out, "timeline", timeline->str);
+        json_object_end(out);
+        g_string_free(timeline, TRUE);
+    }
+    json_line_end(out);
+}
+
 static bool plot_points(const struct why *why, const char *output, int *status, GError **error)
 {
     char *path = NULL;
@@ -245,6 +277,7 @@ static bool answer(struct why *why, const char *output, int *status, GError **er
     if (ok && row == NULL) {
         fprintf(stderr, "zksim: there is nothing to explain: with this seed, %s violated\n",
                 why->guarantee == NULL ? "no guarantee is" : "this guarantee is not");
+        report_print_text(why->options->format, why->path, "why", "there is nothing to explain", "");
         *status = STATUS_BROKEN;
     } else if (ok) {
         struct bytes name = record_octets(record, row->guarantee);
@@ -255,8 +288,8 @@ static bool answer(struct why *why, const char *output, int *status, GError **er
     terminal_progress_end();
     if (ok && row != NULL) {
         GString *out = g_string_new(NULL);
-        print_points(why, record, out);
-        command_print(out->str);
+        (why->options->format == FORMAT_JSON ? print_json : print_points)(why, record, out);
+        report_print_text(why->options->format, why->path, "why", "", out->str);
         g_string_free(out, TRUE);
         ok = output == NULL || plot_points(why, output, status, error);
     }
