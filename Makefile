@@ -41,7 +41,7 @@ OPTIMISE_release := -O2 -g
 OPTIMISE_debug := -O0 -g -DZKSIM_CHECK_STEPS
 OPTIMISE_asan := -O1 -g -DZKSIM_CHECK_STEPS -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer
 OPTIMISE_coverage := -O0 -g --coverage
-OPTIMISE_fuzz := $(OPTIMISE_asan) -fsanitize=fuzzer-no-link
+OPTIMISE_fuzz := $(OPTIMISE_asan) -gline-tables-only -fsanitize=fuzzer-no-link
 # At fixed addresses: the explorer's checkpoints hold addresses of code (checker/explore/store/checkpoint.h), and calls cost less.
 OPTIMISE := $(OPTIMISE_$(MODE)) -fno-pie
 LINK := -no-pie $(LDFLAGS)
@@ -112,7 +112,7 @@ help:
 #:   make check-clusters  the recipes for GNU parallel and Slurm, on loopback (installs an sshd, which Debian starts)
 #:   make check-install   the package in a bare Debian, and a clone: each installed, and tried from another folder
 #:   make check-arm64     cross-built and run under qemu, with 48 and 39 address bits
-#:   make many-seeds      every flaw with 200 seeds, and the library with 20
+#:   make many-seeds      every flaw with 200 seeds, the library with 20, and the long walks of the explorer
 #: make check-warnings  compile everything with each of COMPILERS, fortified, with warnings as errors
 #: make purity          protocol/ uses no clock, I/O, heap, thread, global or floating-point number
 #: make golden          rewrite golden digests and data files: then read the diff
@@ -304,6 +304,8 @@ INSTALL_SCRIPTS := tests/install/installed.sh tests/install/completion.sh tests/
 # Those that do more with ZKSIM_SLOW=1, and those that are long as a whole.
 LONG_SCRIPTS = $(ONLY_LONG) $(shell grep -lE 'is_slow|IS_SLOW|by_tier|ZKSIM_SLOW' $(SCRIPTS))
 
+LONG_SUITES = $(subst _,-,$(patsubst test_%.c,%,$(notdir $(shell grep -l tier_is_slow tests/unit/*/*.c))))
+
 # $(call try,TESTS): what a test prints is shown whole if it fails, and otherwise its last line and what it skipped.
 try = $(SUBMAKE) -k -Otarget $(1:%=try-%)
 PROGRAM := build/zksim
@@ -317,18 +319,20 @@ try-tests/%: FORCE
 	env -u MAKEFLAGS -u MAKELEVEL -u MODE -u PROGRAM tests/$* $(if $(filter undefined,$(origin ARGUMENT_$(*F))),$(PROGRAM),$(ARGUMENT_$(*F))) \
 	    > $$log 2>&1 || { cat $$log; exit 1; }; \
 	sed '$$d' $$log | grep SKIPPED; echo "$*, $$(($$(date +%s) - start)) s: $$(tail -n 1 $$log)"
+UNIT_LOG = $(B)/run-tests$(if $(SUITES),-long).log
 try-run-tests: FORCE
-	@$(B)/run-tests > $(B)/run-tests.log 2>&1 || { cat $(B)/run-tests.log; exit 1; }
+	@$(B)/run-tests $(SUITES) > $(UNIT_LOG) 2>&1 || { cat $(UNIT_LOG); exit 1; }
 
 .PHONY: check-long long-tests many-seeds
-LONG_CHECKS := long-tests determinism sanitized fuzz check-container
+LONG_CHECKS := long-tests determinism sanitized fuzz
 SLOW_CHECKS := apache kazoo check-report check-clusters check-install check-arm64 many-seeds
 # $(call in_turn,TARGETS): each of them uses all cores.  One that fails does not keep the others from running.
 in_turn = failed=; for target in $(1); do \
 	start=$$(date +%s); $(MAKE) -s --no-print-directory $$target || failed="$$failed $$target"; \
 	echo "== make $$target: $$(($$(date +%s) - start)) s"; done; [ -z "$$failed" ] || { echo "FAILED:$$failed"; exit 1; }
-check-long:
-	@$(call in_turn,$(LONG_CHECKS))
+# The container's set-up mostly waits for downloads, so it runs beside the others.
+check-long: setup-slow
+	@($(call in_turn,check-container)) & ($(call in_turn,$(LONG_CHECKS))); status=$$?; wait $$! && exit $$status
 check-slow:
 	@$(call in_turn,$(SLOW_CHECKS))
 
@@ -338,14 +342,14 @@ sweep = $(FASTEST) sweep $(1) $(JOBS) > $(B)/sweep.log 2>&1 && echo "sweep $(1):
 # With the program that users install.
 long-tests: setup-libraft
 	@$(SUBMAKE) all $(B)/run-tests $(FASTEST)
-	@ZKSIM_SLOW=1 $(call try,run-tests $(LONG_SCRIPTS)) PROGRAM=$(FASTEST)
+	@ZKSIM_SLOW=1 $(call try,run-tests $(LONG_SCRIPTS)) PROGRAM=$(FASTEST) SUITES='$(filter-out explore-lockstep,$(LONG_SUITES))'
 	@$(call sweep,scenarios/ --seeds 1..4 --strict)
 	@$(call sweep,scenarios/chaos.scn --seeds 1..1000)
 
 # The seeds for which CI has no time.
 many-seeds: setup-libraft
-	@$(SUBMAKE) $(FASTEST)
-	@$(call try,tests/cli/flaws.sh) ARGUMENT_flaws.sh='$(FASTEST) 200'
+	@$(SUBMAKE) $(B)/run-tests $(FASTEST)
+	@ZKSIM_SLOW=1 $(call try,run-tests tests/cli/flaws.sh) SUITES=explore-lockstep ARGUMENT_flaws.sh='$(FASTEST) 200'
 	@$(call sweep,scenarios/ --seeds 5..20 --strict)
 
 golden: setup
