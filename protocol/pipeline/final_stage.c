@@ -6,11 +6,11 @@
 #include "protocol/base/hash.h"
 #include "protocol/pipeline/access.h"
 #include "protocol/pipeline/answer.h"
-#include "protocol/server/reconfig/activation.h"
 #include "protocol/server/clients/client_port.h"
-#include "protocol/server/sessions/local_sessions.h"
+#include "protocol/server/reconfig/activation.h"
 #include "protocol/server/replica.h"
 #include "protocol/server/server_state.h"
+#include "protocol/server/sessions/local_sessions.h"
 #include "protocol/zab/relay.h"
 
 void final_stage_init(struct final_stage *final)

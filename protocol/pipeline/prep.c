@@ -4,8 +4,8 @@
 
 #include "protocol/base/ensure.h"
 #include "protocol/base/hash.h"
-#include "protocol/server/sessions/local_sessions.h"
 #include "protocol/server/server_state.h"
+#include "protocol/server/sessions/local_sessions.h"
 
 void prep_init(struct prep *prep)
 {

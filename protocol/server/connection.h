@@ -13,9 +13,9 @@
 #include <sys/queue.h>
 
 #include "protocol/node.h"
-#include "protocol/server/sessions/expiry.h"
-#include "protocol/server/clients/identity.h"
 #include "protocol/server/admin/statistics.h"
+#include "protocol/server/clients/identity.h"
+#include "protocol/server/sessions/expiry.h"
 
 struct handler;
 struct server;

@@ -33,9 +33,9 @@
 #include <sys/queue.h>
 
 #include "protocol/server/connection.h"
+#include "protocol/server/reconfig/verifier.h"
 #include "protocol/server/request.h"
 #include "protocol/server/server.h"
-#include "protocol/server/reconfig/verifier.h"
 
 enum leader_state {
     LEADER_DISCOVERY,

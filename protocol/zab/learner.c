@@ -4,8 +4,8 @@
 
 #include "protocol/base/ensure.h"
 #include "protocol/base/hash.h"
-#include "protocol/server/reconfig/activation.h"
 #include "protocol/server/clients/client_port.h"
+#include "protocol/server/reconfig/activation.h"
 #include "protocol/server/server_state.h"
 #include "protocol/zab/relay.h"
 

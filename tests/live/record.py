@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """tests/live/record.py ZKSIM [NAME...]: `zksim record` between clients of the protocol's own octets and servers on loopback.
 
-The servers are `zksim serve`, or mocks of a few lines where a real one would not do what is needed.  As in tests/live/serve.py nothing waits for a time to pass.
+The servers are `zksim serve`, or mocks of a few lines where a real one would not do what is needed.
+As in tests/live/serve.py, nothing waits for a time to pass.
 """
 import os
 import re

@@ -4,14 +4,14 @@
 
 #include "protocol/base/ensure.h"
 #include "protocol/pipeline/answer.h"
-#include "protocol/server/clients/authenticate.h"
 #include "protocol/server/admin/four_letter.h"
-#include "protocol/server/sessions/local_sessions.h"
-#include "protocol/server/sessions/password.h"
+#include "protocol/server/clients/authenticate.h"
 #include "protocol/server/clients/read_only.h"
 #include "protocol/server/clients/remote_address.h"
-#include "protocol/server/server_state.h"
 #include "protocol/server/clients/throttle.h"
+#include "protocol/server/server_state.h"
+#include "protocol/server/sessions/local_sessions.h"
+#include "protocol/server/sessions/password.h"
 #include "protocol/wire/frame.h"
 
 #define SESSIONLESS_TIMEOUT_MS 10000

@@ -4,8 +4,8 @@
 #include "protocol/pipeline/answer.h"
 #include "protocol/server/clients/client_port.h"
 #include "protocol/server/lifecycle.h"
-#include "protocol/server/sessions/password.h"
 #include "protocol/server/server_state.h"
+#include "protocol/server/sessions/password.h"
 
 #define GRACE_MS_MIN 2000U
 

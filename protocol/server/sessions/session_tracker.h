@@ -12,8 +12,8 @@
 #define PROTOCOL_SERVER_SESSIONS_SESSION_TRACKER_H
 
 #include "protocol/base/table.h"
-#include "protocol/server/sessions/expiry.h"
 #include "protocol/server/request.h"
+#include "protocol/server/sessions/expiry.h"
 #include "protocol/wire/packet.h"
 
 struct tracked_session {

@@ -6,9 +6,9 @@
 #include <unistd.h>
 
 #include "sim/cmd/cli/choice.h"
-#include "sim/cmd/sweep/ci.h"
 #include "sim/cmd/cli/interrupt.h"
 #include "sim/cmd/cli/scenario_files.h"
+#include "sim/cmd/sweep/ci.h"
 #include "sim/cmd/sweep/sweep_summary.h"
 #include "sim/cmd/sweep/sweep_team.h"
 #include "sim/words/output_file.h"

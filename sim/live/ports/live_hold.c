@@ -3,9 +3,9 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/live/io/live_words.h"
 #include "sim/live/ports/live_peer.h"
 #include "sim/live/tap/live_sessions.h"
-#include "sim/live/io/live_words.h"
 #include "sim/record/record.h"
 
 struct hold {

@@ -12,9 +12,9 @@
 
 #include <sys/queue.h>
 
+#include "sim/live/io/live_socket.h"
 #include "sim/live/ports/live_port.h"
 #include "sim/live/tap/live_secret.h"
-#include "sim/live/io/live_socket.h"
 
 struct port {
     server_id_t server;

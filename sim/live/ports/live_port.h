@@ -20,8 +20,8 @@
 #include <gio/gio.h>
 
 #include "sim/live/auth/live_sasl.h"
-#include "sim/live/tap/live_tap.h"
 #include "sim/live/auth/live_tls.h"
+#include "sim/live/tap/live_tap.h"
 
 #define LIVE_SERVERS_MAX 16
 

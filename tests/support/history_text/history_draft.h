@@ -10,8 +10,8 @@
 
 #include <glib.h>
 
-#include "tests/support/history_text/history_words.h"
 #include "sim/record/record.h"
+#include "tests/support/history_text/history_words.h"
 
 #define LINE_NS ((int64_t)NS_PER_MS)
 

@@ -3,13 +3,13 @@
 #include <stddef.h>
 #include <string.h>
 
-#include "tests/support/history_text/history_draft.h"
-#include "tests/support/history_text/history_plugin.h"
-#include "tests/support/history_text/history_operation.h"
-#include "tests/support/history_text/history_site.h"
 #include "protocol/node.h"
 #include "protocol/wire/op.h"
 #include "sim/world/fault.h"
+#include "tests/support/history_text/history_draft.h"
+#include "tests/support/history_text/history_operation.h"
+#include "tests/support/history_text/history_plugin.h"
+#include "tests/support/history_text/history_site.h"
 
 /* ---- clients ------------------------------------------------------------------------------------------------------- */
 
