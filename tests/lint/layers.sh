@@ -65,5 +65,5 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
     from == to || $3 !~ /\// || to ~ /^protocol/ || (from ~ /^sim\/cmd/ && to !~ /^sim\/cmd/) { next }
     from ~ /^protocol/ { print $1 " includes " $3 ": protocol/ may include nothing else"; next }
     !(from in may) { print $1 ": " from " has no row in tests/lint/layers.sh"; next }
-    index(" " may[from] " ", " " to " ") == 0 { print $1 " includes " $3 ": " from " may include " (may[from] == "" ? "nothing of sim/ and checker/" : may[from]) }
+    index(" " may[from] " ", " " to " ") == 0 { print $1 " includes " $3 ": " from " may include " (may[from] != "" ? may[from] : from ~ /^sim\/cmd/ ? "no other folder of sim/cmd" : "nothing of sim/ and checker/") }
 ' | sort -u | { ! grep . >&2; }
