@@ -20,7 +20,8 @@ for flaw in $("$zksim" list flaws | awk '/^[^ ]/ {print $1}'); do
     want=$(awk '$1 == "expect" && $2 == "violated" {print $3}' "$scenario")
     counts=$("$zksim" sweep "$scenario" --seeds "1..$seeds" -j2 --format json 2>/dev/null | tail -1)
     caught=$(printf '%s' "$counts" | grep -o "\"guarantee\": \"$want\", \"holds\": [0-9]*, \"violated\": [0-9]*" | grep -o '[0-9]*$')
-    grep -vE '^(flaw|expect +violated)' "$scenario" > "$scratch/$flaw.scn"
+    # Only a server with a wrong tree reports a digest mismatch, so that goes with the flaw.
+    grep -vE '^(flaw|expect +violated|expect +observed +digest-mismatch)' "$scenario" > "$scratch/$flaw.scn"
     "$zksim" sweep "$scratch/$flaw.scn" --seeds "1..$seeds" -j2 > "$scratch/log" 2>&1
     clean=$?
     printf '%-26s %-30s caught by %s of %s seeds; without it %s\n' "$flaw" "$want" "${caught:-0}" "$seeds" \
