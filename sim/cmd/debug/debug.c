@@ -92,7 +92,7 @@ static void print_summary(const struct record *record)
     printf("%" G_GUINT64_FORMAT " events in %.3f s", record->run.events, (double)record->run.simulated_ns / 1e9);
     if (first != NULL) {
         struct bytes name = record_octets(record, first->guarantee);
-        printf("; %.*s is violated", name.length, (const char *)name.data);
+        printf("; %.*s is violated", name.length, name.data == NULL ? "" : (const char *)name.data);
     }
     if (others > 0) {
         printf(", and %u more", others);
