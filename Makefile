@@ -112,7 +112,7 @@ help:
 #:   make check-clusters  the recipes for GNU parallel and Slurm, on loopback (installs an sshd, which Debian starts)
 #:   make check-install   the package in a bare Debian, and a clone: each installed, and tried from another folder
 #:   make check-arm64     cross-built and run under qemu, with 48 and 39 address bits
-#:   make many-seeds      every flaw with 200 seeds, the library with 20, and the long walks of the explorer
+#:   make many-seeds      every flaw with 200 seeds, the library with 20, and the parts of tests that need ZKSIM_SLOW=2
 #: make check-warnings  compile everything with each of COMPILERS, fortified, with warnings as errors
 #: make purity          protocol/ uses no clock, I/O, heap, thread, global or floating-point number
 #: make golden          rewrite golden digests and data files: then read the diff
@@ -302,7 +302,7 @@ LONGEST := tests/cli/plugins.sh tests/cli/cli.sh tests/cli/labs.sh tests/compat/
 SCRIPTS := $(LONGEST) $(filter-out $(LONGEST) $(ONLY_LONG) tests/cli/browser.py tests/cli/protocol.sh,$(sort $(wildcard tests/live/*.py tests/cli/*.sh tests/cli/*.py)))
 INSTALL_SCRIPTS := tests/install/installed.sh tests/install/completion.sh tests/install/manual.sh tests/install/version.sh tests/install/setup.sh
 # Those that do more with ZKSIM_SLOW=1, and those that are long as a whole.
-LONG_SCRIPTS = $(ONLY_LONG) $(shell grep -lE 'is_slow|IS_SLOW|by_tier|ZKSIM_SLOW' $(SCRIPTS))
+LONG_SCRIPTS = $(ONLY_LONG) $(shell grep -lE '(is_slow|IS_SLOW|by_tier)\b' $(SCRIPTS))
 
 LONG_SUITES = $(subst _,-,$(patsubst test_%.c,%,$(notdir $(shell grep -l tier_is_slow tests/unit/*/*.c))))
 
@@ -349,7 +349,8 @@ long-tests: setup-libraft
 # The seeds for which CI has no time.
 many-seeds: setup-libraft
 	@$(SUBMAKE) $(B)/run-tests $(FASTEST)
-	@ZKSIM_SLOW=1 $(call try,run-tests tests/cli/flaws.sh) SUITES=explore-lockstep ARGUMENT_flaws.sh='$(FASTEST) 200'
+	@ZKSIM_SLOW=2 $(call try,run-tests tests/cli/flaws.sh $(shell grep -li is_slowest $(SCRIPTS))) PROGRAM=$(FASTEST) SUITES=explore-lockstep \
+	    ARGUMENT_flaws.sh='$(FASTEST) 200'
 	@$(call sweep,scenarios/ --seeds 5..20 --strict)
 
 golden: setup

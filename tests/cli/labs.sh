@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # tests/cli/labs.sh ZKSIM: a lab's solution gets all points, its beginning does not, and its typical mistakes fail the tests that their
 # patches name, and no other.  Then a small class is graded, with submissions that loop, use up memory, do not compile, and are missing.
-# That is tried for two labs and the mistakes of the first; with ZKSIM_SLOW=1 for all, whose solutions also pass every scenario with 200 seeds.
+# That is tried for two labs and the mistakes of the first; with ZKSIM_SLOW=1 for all.  With ZKSIM_SLOW=2, solutions also run with 200 seeds.
 # What it tries lies in build/labs/LAB/ afterwards: the solution, and each mistake made by its patch.
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 1
@@ -54,7 +54,7 @@ for lab in "$labs"/[0-9]*; do
     build_submissions "$lab"
     is_slow || [[ $name = [14]-* ]] || continue
     if is_slow || [[ $name = 1-* ]]; then try_mistakes "$lab"; fi
-    if is_slow; then try_seeds "$lab"; fi
+    if is_slowest; then try_seeds "$lab"; fi
     expect 0 "100 of 100 points" "$zksim" lab check "$built/$name/solution"
     expect 0 "which you complete" "$zksim" lab start "${name%%-*}" "$scratch/$name"
     expect 1 ": fails with seed 1" "$zksim" lab check "$scratch/$name"

@@ -2,7 +2,7 @@
 """tests/cli/pairs.py ZKSIM: explores each operation of one client beside each operation of another, in every order of events.
 
 Nobody has to think of the pair that goes wrong.  A server crashes or loses a connection at any point; three servers lag behind each
-other, and with ZKSIM_SLOW=1 a connection breaks there, too.  Every guarantee must hold, and every search must come to its end.
+other, and with ZKSIM_SLOW=2 a connection breaks there, too.  Every guarantee must hold, and every search must come to its end.
 Without ZKSIM_SLOW=1 it takes a sample, in which each client does each operation in each world.
 """
 import concurrent.futures
@@ -11,7 +11,7 @@ import subprocess
 import sys
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
-from harness import IS_SLOW, ZKSIM, check, run_tests
+from harness import IS_SLOW, IS_SLOWEST, ZKSIM, check, run_tests
 
 OPERATIONS = [
     "create /a/n 1",
@@ -68,7 +68,7 @@ def explore(job):
 
 
 def test_pairs(folder):
-    pairs = list(scenarios(WORLDS | SLOW) if IS_SLOW else sample())
+    pairs = list(scenarios(WORLDS | SLOW if IS_SLOWEST else WORLDS) if IS_SLOW else sample())
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         failures = [failure for failure in pool.map(explore, ((ZKSIM, folder, number, pair) for number, pair in enumerate(pairs))) if failure is not None]
     check(pairs and not failures, "\n".join(failures))

@@ -19,8 +19,9 @@ expect() {
     fi
 }
 
-# ZKSIM_SLOW=1 asks for the long parts of a test, too.
-is_slow() { [ "${ZKSIM_SLOW:-}" = 1 ]; }
+# ZKSIM_SLOW=1 asks for the long parts of a test, too, and ZKSIM_SLOW=2 also for those for which CI has no time.
+is_slow() { [ "${ZKSIM_SLOW:-}" = 1 ] || is_slowest; }
+is_slowest() { [ "${ZKSIM_SLOW:-}" = 2 ]; }
 # by_tier QUICK SLOW: prints the one that applies.
 by_tier() { if is_slow; then echo "$2"; else echo "$1"; fi; }
 

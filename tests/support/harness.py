@@ -13,7 +13,8 @@ from pathlib import Path
 ZKSIM = os.path.abspath(sys.argv[1] if len(sys.argv) > 1 else "build/zksim")
 TOP = str(Path(__file__).resolve().parents[2])
 SCRATCH = tempfile.TemporaryDirectory()
-IS_SLOW = os.environ.get("ZKSIM_SLOW") == "1"
+IS_SLOWEST = os.environ.get("ZKSIM_SLOW") == "2"
+IS_SLOW = os.environ.get("ZKSIM_SLOW") == "1" or IS_SLOWEST
 # These only end a test that hangs, so they are far off even for a busy machine.
 PATIENCE = 120  # seconds, for an answer that has to come
 TEST_SECONDS = 900  # for a test, whatever it waits for

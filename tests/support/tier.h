@@ -1,4 +1,4 @@
-/* tier.h -- How much a test tries: a small case, or with ZKSIM_SLOW=1 all of it. */
+/* tier.h -- How much a test tries: a small case, or with ZKSIM_SLOW=1 or 2 all of it. */
 #ifndef TESTS_SUPPORT_TIER_H
 #define TESTS_SUPPORT_TIER_H
 
@@ -9,7 +9,7 @@
 static inline bool tier_is_slow(void)
 {
     const char *slow = getenv("ZKSIM_SLOW");
-    return slow != NULL && strcmp(slow, "1") == 0;
+    return slow != NULL && (strcmp(slow, "1") == 0 || strcmp(slow, "2") == 0);
 }
 
 #endif
