@@ -17,7 +17,7 @@ IS_SLOWEST = os.environ.get("ZKSIM_SLOW") == "2"
 IS_SLOW = os.environ.get("ZKSIM_SLOW") == "1" or IS_SLOWEST
 # These only end a test that hangs, so they are far off even for a busy machine.
 PATIENCE = 120  # seconds, for an answer that has to come
-TEST_SECONDS = 900  # for a test, whatever it waits for
+TEST_SECONDS = 7200 if IS_SLOWEST else 900  # for a test, whatever it waits for
 
 
 def check(condition, what):
