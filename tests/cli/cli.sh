@@ -359,7 +359,8 @@ if [ "$mounted" = yes ]; then
 fi
 
 # A worker that is killed ends the search at once. One that had just done its work can no longer be killed: the next is.
-"$zksim" explore "$space" -j2 --crashes 3 --restarts 3 > /dev/null 2> "$scratch/died" &
+# A sanitizer looks for leaks in a child process, and would wait for ever if that one were killed.
+LSAN_OPTIONS=detect_leaks=0 "$zksim" explore "$space" -j2 --crashes 3 --restarts 3 > /dev/null 2> "$scratch/died" &
 search=$!
 while kill -0 $search 2> /dev/null; do
     worker=$(ps -o pid= --ppid $search | head -1)
