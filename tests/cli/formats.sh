@@ -55,7 +55,7 @@ prints() {
     serve:j* | record:j*) sed -i -n '/^[{<]/,$p' printed && [ -s printed ] || return 1 ;;
     esac
     case $2 in
-    json) python3 -m json.tool --json-lines printed ;;
+    json) python3 -c 'import json; [json.loads(line) for line in open("printed")]' ;;
     junit) python3 -c 'import xml.etree.ElementTree as xml
 suite = xml.parse("printed").getroot()
 assert int(suite.get("tests")) == len(suite.findall("testcase")) > 0
