@@ -232,7 +232,7 @@ awk 'BEGIN { for (i = 0; i < 300000; i++) { p = i % 2; print p "\t:invoke\t:writ
 expect 0 'linearizable: holds' "$zksim" check "$scratch/long.txt"
 expect 3 'unknown: the memory limit was reached' "$zksim" check --memory-limit 30 "$scratch/long.txt"
 # A sanitizer's own memory is not within the limit.
-ldd "$zksim" | grep -q libasan || expect 0 '' python3 - "$zksim" "$scratch/long.txt" << 'END'
+[[ $(ldd "$zksim") = *libasan* ]] || expect 0 '' python3 - "$zksim" "$scratch/long.txt" << 'END'
 import resource, subprocess, sys
 for limit in (20, 30, 40, 50, 60):
     subprocess.run([sys.argv[1], "check", "--memory-limit", str(limit), sys.argv[2]], stdout=subprocess.DEVNULL)
