@@ -10,16 +10,17 @@ bare_debian "$release"
 get() { # PACKAGE...
     inside apt-get install -y -qq --no-install-recommends "$@" > build/apt.log 2>&1 || { tail -5 build/apt.log >&2; exit 1; }
 }
-mkdir "$root/try"
-cp tests/support/expect.sh tests/install/installed.sh tests/install/completion.sh "$root/try"
+mkdir -p "$root/try/install" "$root/try/support"
+cp tests/support/expect.sh "$root/try/support"
+cp tests/install/installed.sh tests/install/completion.sh "$root/try/install"
 cp "$1" "$root/try/zksim.deb"
 inside apt-get update -qq
 get /try/zksim.deb
-inside /try/installed.sh /usr
+inside /try/install/installed.sh /usr
 inside zksim sweep chaos --seeds 1..100 -j"$(nproc)" 2> /dev/null | tail -1
 get gnuplot-nox sqlite3 gcc libc6-dev make python3
-inside /try/installed.sh /usr
-inside /try/completion.sh /usr
+inside /try/install/installed.sh /usr
+inside /try/install/completion.sh /usr
 tests/install/manual.sh "$root/usr"
 inside test -s /usr/share/man/man1/zksim.1.gz
 inside apt-get purge -y -qq zksim > build/apt.log 2>&1
