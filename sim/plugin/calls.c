@@ -348,7 +348,8 @@ static void call_become(int state)
     uint32_t index = check(state, program()->states.count, "state");
     if (index != step.self->state) {
         step.self->state = index;
-        observe(program()->observations.count + index, nothing);
+        const struct plugin_program *protocol = step.self->config.protocol; /* the record has its names */
+        observe((protocol != NULL ? protocol : program())->observations.count + index, nothing);
     }
 }
 

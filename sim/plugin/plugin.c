@@ -146,7 +146,9 @@ static void receive(struct plugin *self, const struct input *input, struct outpu
     if (self->connections[call.from] == CONN_NONE) {
         self->connections[call.from] = input->received.conn;
     }
-    enter(self, &call, input, outputs);
+    if (call.number >= 0) { /* a node that runs another file may know more messages */
+        enter(self, &call, input, outputs);
+    }
 }
 
 static void receive_loopback(struct plugin *self, const struct input *input, struct outputs *outputs)

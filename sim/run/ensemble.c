@@ -366,7 +366,8 @@ static const char *ask_invariant(const struct world *world)
     uint32_t count = 0;
     for (uint32_t i = 0; i < world->node_count; i++) {
         const struct world_node *node = &world->nodes[i];
-        if (node->kind == NODE_PLUGIN && node->life == LIFE_UP) {
+        if (node->kind == NODE_PLUGIN && node->life == LIFE_UP &&
+            ((const struct plugin_config *)node->config)->protocol == NULL) {
             plugins[count++] = node->node;
         }
     }
@@ -392,8 +393,7 @@ static struct rare_paths rare_paths_of(const struct ensemble *ensemble)
 static void add_plugins(struct ensemble *ensemble, const struct scenario *scenario, const struct flaws *flaws)
 {
     const struct scenario_plugins *plugins = &scenario->plugins;
-    struct plugin_config config = {
-        .program = plugins->program, .mistakes = plugins->mistakes, .roster = plugins->roster};
+    struct plugin_config config = {.mistakes = plugins->mistakes, .roster = plugins->roster};
     config.is_explored = ensemble->world->timeless;
     memcpy(config.settings, plugins->settings, sizeof config.settings);
     config.sends_datagrams = ensemble->settings.value[SETTING_DATAGRAMS] == 1;
@@ -406,7 +406,10 @@ static void add_plugins(struct ensemble *ensemble, const struct scenario *scenar
     ensemble->world->inspector = has_invariant ? ask_invariant : NULL;
     ensemble->plugin_count = plugins->roster.count;
     for (uint32_t i = 0; i < plugins->roster.count; i++) {
+        const struct plugin_program *other = plugins->role_files[plugins->roster.seats[i].role];
         config.number = i;
+        config.program = other != NULL ? other : plugins->program;
+        config.protocol = other != NULL ? plugins->program : NULL;
         ensemble->plugins[i] = world_add_node(
             ensemble->world,
             &(struct node_spec){.name = g_string_chunk_insert(ensemble->names, plugins->roster.seats[i].name),

@@ -26,6 +26,7 @@ void plan_plugins_keep(struct plan_plugins *plugins, const struct scenario *scen
     if (plugins->program == NULL) {
         return;
     }
+    memcpy(plugins->role_files, scenario->plugins.role_files, sizeof plugins->role_files);
     for (uint32_t seat = 0; seat < plugins->roster.count; seat++) {
         if (scenario_plugin_serves(&scenario->plugins, seat)) {
             node_set_add(&plugins->serving, seat);
@@ -85,7 +86,9 @@ void plan_plugins_print(const struct plan_plugins *plugins, const struct node_se
         uint32_t role = plugins->roster.seats[i].role;
         uint32_t left = place_of(plugins, removed, role, plugins->roster.count);
         if (plugins->roster.seats[i].place == 0 && left > 0) {
-            g_string_append_printf(out, "nodes    %u %s\n", left, plugins->program->roles.items[role]);
+            const struct plugin_program *file = plugins->role_files[role];
+            g_string_append_printf(out, "nodes    %u %s%s%s\n", left, plugins->program->roles.items[role],
+                                   file == NULL ? "" : " from ", file == NULL ? "" : file->path);
         }
     }
     g_string_append(out, plugins->lines);

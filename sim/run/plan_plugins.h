@@ -7,6 +7,7 @@
 
 struct plan_plugins {
     const struct plugin_program *program; /* NULL: there is none */
+    const struct plugin_program *role_files[PROGRAM_NAMES_MAX];
     struct plugin_roster roster;
     struct node_set serving; /* scenario_plugin_serves() */
     char *lines;             /* `flaw`, `set`, `ask` and `always`, as the scenario has them */

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/scenario/role_file.h"
 #include "sim/words/printable.h"
 
 #define LIBRARY "scenarios/"
@@ -130,8 +131,9 @@ char *protocol_path_relocate(const char *text, const char *file)
     /* Under the address sanitizer, g_strsplit() takes quadratic time, and a schedule can be long. */
     g_auto(GStrv) lines = g_strsplit_set(text, "\n", -1);
     for (char **line = lines; *line != NULL; line++) {
-        if (g_str_has_prefix(*line, "protocol ") || g_str_has_prefix(*line, "| protocol ")) {
-            const char *path = strstr(*line, "protocol ") + strlen("protocol ");
+        const char *start = *line + (g_str_has_prefix(*line, "| ") ? 2 : 0);
+        const char *path = g_str_has_prefix(start, "protocol ") ? start + strlen("protocol ") : role_file_in(start);
+        if (path != NULL) {
             g_autofree char *name = name_in(file, path);
             g_autofree char *before = *line;
             bool is_readable = strstr(name, " #") == NULL && strchr(name, '\n') == NULL; /* # begins a comment */

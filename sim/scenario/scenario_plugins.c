@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/scenario/protocol_path.h"
+#include "sim/scenario/role_file.h"
 #include "sim/scenario/scenario_plugin_words.h"
 #include "sim/scenario/scenario_progress.h"
 #include "sim/scenario/scenario_words.h"
@@ -97,6 +98,9 @@ void scenario_parse_nodes(struct scenario_line *line, struct scenario *scenario)
     }
     if (roster->count + count > PLUGIN_NODES_MAX) {
         line_fail(line, 0, "more than %d nodes", PLUGIN_NODES_MAX);
+    }
+    if (!line->failed && line_accept(line, "from")) {
+        scenario->plugins.role_files[role] = role_file_take(line, program);
     }
     for (uint32_t i = 0; i < count && !line->failed; i++) {
         struct plugin_seat *seat = &roster->seats[roster->count++];
@@ -480,14 +484,30 @@ void scenario_plugins_print_mistakes(const struct scenario_plugins *plugins, GSt
     }
 }
 
+/* Returns the file of the first role from that seat on that has one, and moves on to the next role. */
+static const char *next_role_file(const struct scenario_plugins *plugins, uint32_t *seat)
+{
+    while (*seat < plugins->roster.count) {
+        const struct plugin_seat *one = &plugins->roster.seats[(*seat)++];
+        if (one->place == 0 && plugins->role_files[one->role] != NULL) {
+            return plugins->role_files[one->role]->full_path;
+        }
+    }
+    return "";
+}
+
 char *scenario_plugins_text(const struct scenario *scenario)
 {
+    uint32_t seat = 0;
     char **lines = g_strsplit(scenario->text, "\n", -1);
     for (char **line = lines; scenario->plugins.program != NULL && *line != NULL; line++) {
         const char *start = *line + strspn(*line, " \t");
         if (strncmp(start, "protocol", 8) == 0 && strchr(" \t", start[8]) != NULL) {
             g_free(*line);
             *line = g_strdup_printf("protocol %s", scenario->plugins.program->full_path);
+        } else if ((start = role_file_in(*line)) != NULL) {
+            g_autofree char *before = *line;
+            *line = g_strdup_printf("%.*s%s", (int)(start - before), before, next_role_file(&scenario->plugins, &seat));
         }
     }
     char *text = g_strjoinv("\n", lines);

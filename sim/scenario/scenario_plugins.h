@@ -30,8 +30,9 @@ struct final_reads_plan {
 };
 
 struct scenario_plugins {
-    const struct plugin_program *program; /* NULL: the scenario has none */
-    uint64_t mistakes;                    /* bit per mistake that is switched on */
+    const struct plugin_program *program;                       /* NULL: the scenario has none */
+    const struct plugin_program *role_files[PROGRAM_NAMES_MAX]; /* by role (role_file.h); NULL: it runs `program` */
+    uint64_t mistakes;                                          /* bit per mistake that is switched on */
     int64_t settings[PROGRAM_SETTINGS_MAX];
     struct plugin_roster roster;
     struct ask asks[PLUGIN_ASKS_MAX];

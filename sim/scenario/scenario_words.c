@@ -603,7 +603,9 @@ const struct statement statements[] = {
      false, scenario_parse_protocol},
     {"sanitize", "sanitize", "compiles your own protocol with the sanitizers, as `--sanitize` does", true,
      scenario_parse_sanitize},
-    {"nodes", "nodes N ROLE", "number of nodes of your own protocol with this role", true, scenario_parse_nodes},
+    {"nodes", "nodes N ROLE [from FILE]",
+     "number of nodes of your own protocol with this role, and the file that they run if it is another", true,
+     scenario_parse_nodes},
     {"datagrams", "datagrams [loss=PERCENT] [duplicate=PERCENT] [reorder=PERCENT] [delay=TIME]",
      "the network loses, duplicates and reorders single messages of your own protocol; the keys stand for the settings "
      "`datagramLoss`, `datagramDuplicate`, `datagramReorder` and `datagramDelay`",

@@ -1,0 +1,73 @@
+#include "sim/scenario/role_file.h"
+
+#include <string.h>
+
+#include "sim/scenario/protocol_path.h"
+
+/* The protocol may have more names at the end. */
+static void check_names(struct scenario_line *line, uint32_t word, const struct plugin_program *protocol,
+                        const struct plugin_program *other)
+{
+    const struct {
+        const char *list;
+        const struct program_names *own, *other;
+    } lists[] = {
+        {"roles", &protocol->roles, &other->roles},
+        {"operations", &protocol->operations, &other->operations},
+        {"observations", &protocol->observations, &other->observations},
+        {"states", &protocol->states, &other->states},
+        {"mistakes", &protocol->mistakes, &other->mistakes},
+        {"settings", &protocol->settings, &other->settings},
+    };
+    for (size_t i = 0; i < ARRAY_LENGTH(lists); i++) {
+        for (uint32_t k = 0; k < lists[i].other->count; k++) {
+            if (program_find(lists[i].own, lists[i].other->items[k]) != (int)k) {
+                g_autofree char *names = g_strjoinv(" ", lists[i].other->items);
+                g_autofree char *file = g_path_get_basename(protocol->path);
+                line_fail(line, word,
+                          "in %.100s, .%s must begin with \"%.200s\", as in this file; add names at the end", file,
+                          lists[i].list, names);
+                return;
+            }
+        }
+    }
+}
+
+const struct plugin_program *role_file_take(struct scenario_line *line, const struct plugin_program *protocol)
+{
+    uint32_t word = line->next;
+    line_take(line, "a file, such as store.c");
+    if (line->failed) {
+        return NULL;
+    }
+    const char *name = line->raw + line->words[word].column - 1; /* it may contain blanks */
+    line->next = line->count;
+    g_autofree char *path = protocol_path_find(line->file, name);
+    if (path == NULL) {
+        line_fail(line, word, "there is no file '%.200s' beside the scenario or in the current folder", name);
+        return NULL;
+    }
+    line->words[word].text = ""; /* the file exists, so its name needs no diagnosis */
+    g_autoptr(GError) problem = NULL;
+    const struct plugin_program *program = program_load(path, &problem);
+    if (program == NULL) {
+        line_fail(line, word, "%s", problem->message);
+        return NULL;
+    }
+    check_names(line, word, protocol, program);
+    return line->failed ? NULL : program;
+}
+
+const char *role_file_in(const char *line)
+{
+    static const char *const words[] = {"nodes", NULL, NULL, "from"};
+    for (size_t i = 0; i < ARRAY_LENGTH(words); i++) {
+        line += strspn(line, " \t");
+        size_t length = strcspn(line, " \t#");
+        if (length == 0 || (words[i] != NULL && (length != strlen(words[i]) || strncmp(line, words[i], length) != 0))) {
+            return NULL;
+        }
+        line += length;
+    }
+    return line + strspn(line, " \t");
+}
