@@ -5,6 +5,7 @@
 
 #include "sim/cmd/cli/command.h"
 #include "sim/scenario/protocol_path.h"
+#include "sim/scenario/role_file.h"
 #include "sim/words/lookalike.h"
 #include "sim/words/text_file.h"
 
@@ -17,6 +18,17 @@ static char *read_text(const char *path, GError **error)
     return octets == NULL ? NULL : text_decode(path, octets, length, SCENARIO_OCTETS_MAX, error);
 }
 
+static char *without_comment(const char *text)
+{
+    char *rest = g_strdup(text);
+    for (char *at = rest; *at != '\0'; at++) {
+        if (g_ascii_isspace(at[0]) && at[1] == '#') {
+            at[1] = '\0';
+        }
+    }
+    return g_strstrip(rest);
+}
+
 /* Returns the file that a `protocol` line names as a new string, or NULL for another line. */
 static char *protocol_in(const char *line)
 {
@@ -26,13 +38,7 @@ static char *protocol_in(const char *line)
     if (!g_str_has_prefix(rest, STATEMENT) || !g_ascii_isspace(rest[strlen(STATEMENT)])) {
         return NULL;
     }
-    rest += strlen(STATEMENT);
-    for (char *at = rest; *at != '\0'; at++) {
-        if (g_ascii_isspace(at[0]) && at[1] == '#') {
-            at[1] = '\0';
-        }
-    }
-    return g_strdup(g_strstrip(rest));
+    return without_comment(rest + strlen(STATEMENT));
 }
 
 /* The folder may be another checkout of the whole project, or only the one that holds the protocol. */
@@ -101,6 +107,19 @@ static bool set_protocol(char **line, const char *scenario, const char *name, co
     return true;
 }
 
+/* Both sides run the same file there.  If it is missing, the sides say so. */
+static void set_role_file(char **line, const char *scenario)
+{
+    const char *start = role_file_in(*line);
+    g_autofree char *name = start == NULL ? NULL : without_comment(start);
+    g_autofree char *file = name == NULL ? NULL : protocol_path_find(scenario, name);
+    if (file != NULL) {
+        g_autofree char *path = absolute_path(file);
+        g_autofree char *before = *line;
+        *line = g_strdup_printf("%.*s%s", (int)(start - before), before, path);
+    }
+}
+
 static bool prepare(struct comparison *comparison, guint scenario, const char *text, guint which, GError **error)
 {
     const char *path = comparison->order->scenarios[scenario];
@@ -113,6 +132,7 @@ static bool prepare(struct comparison *comparison, guint scenario, const char *t
         if (name != NULL && !set_protocol(line, path, name, side, named, error)) {
             return false;
         }
+        set_role_file(line, path);
         has_protocol = has_protocol || name != NULL;
     }
     if (named != NULL && !has_protocol) {
