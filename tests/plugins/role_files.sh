@@ -22,11 +22,10 @@ END
 cat > own.c <<'END'
 #include <assert.h>
 #include <zksim.h>
-static int is_player;
-static void start(void)
+static void start(void) { zksim_arm(0, 100); }
+static void timer(int timer)
 {
-    is_player = zksim_role(zksim_self()) == 1;
-    if (is_player) {
+    if (zksim_role(zksim_self()) == 1) {
         zksim_send(0, 0, NULL, 0);
         zksim_send(0, 1, &(int){zksim_self()}, sizeof(int));
     }
@@ -34,14 +33,14 @@ static void start(void)
 static void message(int from, int message, const void *data, size_t size) { zksim_observe(0, 100); }
 static void invariant(void) { assert(!zksim_visit(0) || zksim_setting(0) == 1); }
 ZKSIM_PROTOCOL(.roles = "judge player", .messages = "bribe move", .observations = "scored(points) extra", .states = "idle busy",
-               .settings = "alone=0", .start = start, .message = message, .invariant = invariant);
+               .timers = "move", .settings = "alone=0", .start = start, .timer = timer, .message = message, .invariant = invariant);
 END
 scenario() { printf '%s\n' 'protocol own.c' "nodes 1 judge$2" 'nodes 2 player' 'always same points in scored' 'run for 1s' "${@:3}" > "$1.scn"; }
 scenario own '' 'set alone 1'
 scenario given ' from the given/judge.c  # not a part of the name' 'at 900ms pause player-1 for 10ms'
 expect 0 '' "$zksim" run own.scn
 expect 1 'always same points in scored' "$zksim" run given.scn --history run.db
-expect 0 'busy scored scored' sqlite3 run.db "SELECT group_concat(type, ' ') FROM observation_log WHERE node = 'judge-1'"
+expect 0 'busy scored scored' sqlite3 run.db "SELECT group_concat(name, ' ') FROM observations JOIN observation_types t ON t.code = type WHERE node = 0"
 
 expect 0 '' "$zksim" shrink given.scn --seed 1 -o ../elsewhere/small.scn
 expect 0 'nodes    1 judge from ../lab/the given/judge.c' cat ../elsewhere/small.scn
@@ -49,7 +48,7 @@ expect 1 '' "$zksim" explore given.scn -o ../elsewhere/found.schedule
 cd ../elsewhere || exit
 expect 0 'violated' "$zksim" run small.scn
 expect 1 'always same points in scored' "$zksim" replay found.schedule
-expect 0 'same' "$zksim" compare ../lab/given.scn --seeds 1..2 --changed-protocol ../lab/own.c --same
+expect 0 'Same: ' "$zksim" compare ../lab/given.scn --seeds 1..2 --base-protocol ../lab/own.c --same
 cd ../lab || exit
 
 scenario bad ' from'

@@ -1,0 +1,180 @@
+#!/usr/bin/python3
+"""Measures whether the tests of a lab tell right work from wrong work.  docs/guides/writing-labs.md says what a lab's folder holds.
+
+mistakes   each patch in mistakes/ fails the tests that it names and no other, on each range of seeds
+solutions  solution/, alternative/ and each patch in variants/ get all points on each range of seeds
+mutants    which changes of one line, among the lines that the solution adds to start/, keep all points
+
+The submissions stay in build/labs/LAB/, ready for `zksim lab check`.  The status is 1 if a mistake or a solution gets other points than it should.
+"""
+import argparse
+import concurrent.futures
+import configparser
+import difflib
+import json
+import os
+import pathlib
+import random
+import shutil
+import subprocess
+import sys
+import tempfile
+
+from mutations import ROOT, Mutant, is_code, mutants_in_line
+
+BUILT = ROOT / "build/labs"
+RANGE_DISTANCE = 100000
+
+
+# ---- submissions --------------------------------------------------------------------------------------------------
+
+
+def find_lab(name):
+    found = [pathlib.Path(name).resolve()] if (pathlib.Path(name) / "lab.ini").exists() else list(ROOT.glob(f"scenarios/labs/{name}-*"))
+    return found[0] if found else sys.exit(f"{name} is neither the number of a lab nor its folder")
+
+
+def file_of(lab):
+    ini = configparser.ConfigParser(interpolation=None, inline_comment_prefixes="#")
+    ini.read(lab / "lab.ini")
+    return ini["lab"]["file"]
+
+
+def copy_of(lab, origin, name):
+    """A scenario that `origin` lacks comes from the solution."""
+    folder = BUILT / lab.name / name
+    shutil.rmtree(folder, ignore_errors=True)
+    shutil.copytree(lab / "solution", folder)
+    shutil.copytree(lab / origin, folder, dirs_exist_ok=True)
+    return folder
+
+
+def patched(lab, patch):
+    text = patch.read_text()
+    folder = copy_of(lab, "start" if "\n--- start/" in text else "solution", patch.stem)
+    done = subprocess.run(["patch", "-s", "-p1", "-F0", "--no-backup-if-mismatch", "-d", folder], input=text, text=True, check=False)
+    return folder if done.returncode == 0 else sys.exit(f"{patch} does not apply")
+
+
+def chosen(paths, options):
+    return sorted(path for path in paths if not options.only or path.stem in options.only)
+
+
+# ---- checking -----------------------------------------------------------------------------------------------------
+
+
+def check(options, lab, folder, *more):
+    """The JSON of `lab check`, with the CPU seconds and the names of the tests that failed."""
+    command = [options.zksim, "lab", "check", folder, "--lab", lab, "--format", "json", *more]
+    with tempfile.TemporaryFile("w+") as said, subprocess.Popen(command, stdout=subprocess.PIPE, stderr=said, text=True) as process:
+        output = process.stdout.read()
+        _, status, usage = os.wait4(process.pid, 0)
+        process.returncode = os.waitstatus_to_exitcode(status)
+        if process.returncode not in (0, 1):
+            said.seek(0)
+            sys.exit(f"{folder}: status {process.returncode}: {said.read()}")
+    result = json.loads(output)
+    return result | {"seconds": usage.ru_utime + usage.ru_stime, "failed": [test["name"] for test in result["tests"] if test["points"] < test["most"]]}
+
+
+def check_ranges(options, lab, folder):
+    """The first range is the one that students try."""
+    numbers = range(options.first_range, options.first_range + options.ranges)
+    return [check(options, lab, folder, *(["--seed", str(RANGE_DISTANCE * number + 1)] if number > 0 else [])) for number in numbers]
+
+
+def report(lab, folder, results, is_right):
+    points = " ".join(str(result["points"]) for result in results)
+    seconds = sum(result["seconds"] for result in results) / len(results)
+    print(f"{lab.name}/{folder.name}: {points} points, {seconds:.1f} CPU s each", flush=True)
+    wrong = [(number, result) for number, result in enumerate(results) if not is_right(result)]
+    for number, result in wrong:
+        print(f"    NOT AS EXPECTED in range {number + 1} of these: " + (f"Fails: {' '.join(result['failed'])}" if result["compiles"] else "does not compile"))
+    return not wrong
+
+
+def measure_mistakes(options, lab, pool):
+    patches = chosen(lab.glob("mistakes/*.patch"), options)
+    folders = [patched(lab, patch) for patch in patches]
+    rows = zip(patches, folders, pool.map(lambda folder: check_ranges(options, lab, folder), folders))
+
+    def names(patch):
+        return sorted(patch.read_text().splitlines()[1].removeprefix("Fails:").split())
+
+    return all([report(lab, folder, results, lambda result, patch=patch: result["compiles"] and sorted(result["failed"]) == names(patch))
+                for patch, folder, results in rows])
+
+
+def measure_solutions(options, lab, pool):
+    folders = [copy_of(lab, origin.name, origin.name) for origin in chosen([lab / "solution", *lab.glob("alternative")], options)]
+    folders += [patched(lab, patch) for patch in chosen(lab.glob("variants/*.patch"), options)]
+    rows = zip(folders, pool.map(lambda folder: check_ranges(options, lab, folder), folders))
+    return all([report(lab, folder, results, lambda result: result["points"] == result["most"]) for folder, results in rows])
+
+
+# ---- mutants ------------------------------------------------------------------------------------------------------
+
+
+def list_mutants(lab, name):
+    """Where the students get a whole file with a mistake, every line counts."""
+    lines = (lab / "solution" / name).read_text().splitlines()
+    given = (lab / "start" / name).read_text().splitlines() if (lab / "start" / name).exists() else []
+    changes = difflib.SequenceMatcher(None, given, lines, autojunk=False).get_opcodes()
+    numbers = [number for kind, _, _, first, end in changes if kind != "equal" for number in range(first, end)]
+    return [Mutant(name, number, kind, lines[number], after)
+            for number in numbers if is_code(lines[number].replace('"', "")) for kind, after in mutants_in_line(lines[number])]
+
+
+def check_mutant(options, lab, mutant):
+    with tempfile.TemporaryDirectory() as name:
+        folder = pathlib.Path(shutil.copytree(lab / "solution", pathlib.Path(name) / "mutant"))
+        lines = (folder / mutant.file).read_text().splitlines()
+        lines[mutant.line] = mutant.after
+        (folder / mutant.file).write_text("\n".join(lines) + "\n")
+        return check(options, lab, folder, "--fail-fast")
+
+
+def measure_mutants(options, lab, pool):
+    memory = BUILT / lab.name / "survivors.json"
+    mutants = list_mutants(lab, file_of(lab))
+    possible = len(mutants)
+    if options.survivors:
+        known = json.loads(memory.read_text())
+        mutants = [mutant for mutant in mutants if [mutant.before, mutant.after] in known]
+    if options.only:
+        mutants = [mutant for mutant in mutants if str(mutant.line + 1) in options.only]
+    mutants = sorted(random.Random(options.seed).sample(mutants, min(len(mutants), options.count or len(mutants))))
+    survivors, tried = [], 0
+    for mutant, result in zip(mutants, pool.map(lambda mutant: check_mutant(options, lab, mutant), mutants)):
+        tried += result["compiles"]
+        if not result["failed"]:
+            survivors.append([mutant.before, mutant.after])
+            print(f"{lab.name}/solution/{mutant.file}:{mutant.line + 1}: survives\n    - {mutant.before.strip()}\n    + {mutant.after.strip()}", flush=True)
+    if not options.only:
+        memory.parent.mkdir(parents=True, exist_ok=True)
+        memory.write_text(json.dumps(survivors))
+    print(f"{lab.name}: {tried - len(survivors)} of {tried} mutants that compile lose points; {len(mutants)} of {possible} were drawn")
+    return True
+
+
+def main():
+    measures = {"mistakes": measure_mistakes, "solutions": measure_solutions, "mutants": measure_mutants}
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("zksim")
+    parser.add_argument("measure", choices=measures)
+    parser.add_argument("labs", nargs="*", metavar="LAB", help="a number or a folder (default: all)")
+    parser.add_argument("--only", type=lambda text: text.split(","), help="names of submissions, or lines of mutants, with commas between them")
+    parser.add_argument("--ranges", type=int, default=1, help="so many ranges of seeds")
+    parser.add_argument("--first-range", type=int, default=0, help="0 is the range that students try")
+    parser.add_argument("--count", type=int, help="a sample of so many mutants (default: all)")
+    parser.add_argument("--seed", type=int, default=1, help="draws another sample")
+    parser.add_argument("--survivors", action="store_true", help="only the mutants that survived the last time")
+    parser.add_argument("-j", type=int, default=1, dest="jobs")
+    options = parser.parse_intermixed_args()
+    labs = [find_lab(name) for name in options.labs] or sorted(ROOT.glob("scenarios/labs/[0-9]*"))
+    with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
+        return not all([measures[options.measure](options, lab, pool) for lab in labs])
+
+
+if __name__ == "__main__":
+    sys.exit(main())
