@@ -53,6 +53,7 @@ also 'with simulation 1'
 want 1 'violated committed-never-truncated' zksim run shrunk-0951bb3e.scn --regression
 also 'with simulation 2'
 want '0|1' 'digest' zksim run shrunk-37d30921.scn
+want '0|1' 'digest' zksim run shrunk-10085f75.scn
 want 0 'is violated' zksim run failures/blackout-4-linearizable-writes/shrunk.scn
 want 1 'linearizable-writes is violated' zksim check failures/blackout-4-linearizable-writes/history.db
 want 1 'linearizable-writes is violated' bash failures/blackout-4-linearizable-writes/command.txt

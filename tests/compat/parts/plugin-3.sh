@@ -31,3 +31,6 @@ want 0 'a keeper forgot an element' zksim explore explored.scn -o again.schedule
 for schedule in found walked; do
     want 0 'a keeper forgot an element' zksim replay $schedule.schedule
 done
+
+want 0 'Same' zksim compare gossip.scn --seeds 1..1 --base-protocol gossip.so --new-protocol gossip.so --same
+want 1 'Not compared' zksim guard gossip.scn --revision HEAD --only compare # there is no repository

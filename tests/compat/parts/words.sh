@@ -4,7 +4,7 @@
 . "$(dirname "$0")/../common.sh"
 cd "$compat/words" || exit 2
 
-for scenario in faults targets observations messages guarantees flaws statements chaos scripts 37d30921 commit-2pc commit-3pc commit-quorum commit-zookeeper; do
+for scenario in faults targets observations messages guarantees flaws statements chaos scripts 37d30921 10085f75 commit-2pc commit-3pc commit-quorum commit-zookeeper; do
     want '0|1' 'digest' zksim run ./$scenario.scn
 done
 want '0|1' 'distinct' zksim explore ./explore.scn
