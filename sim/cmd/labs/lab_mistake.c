@@ -1,4 +1,5 @@
-/* Labs whose file has a mistake that the student finds: one of mistakes/, chosen by the number that stands in the file. */
+/* Labs whose file has a mistake that the student finds: the number that stands in the file chooses one of given/.  A lab without that
+ * folder makes the file from solution/ and a patch of mistakes/, so its students can read both. */
 #include <stdio.h>
 #include <string.h>
 
@@ -15,26 +16,24 @@ static gint compare_texts(gconstpointer a, gconstpointer b)
     return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
-/* The path of the patch with that number, counted round and round; NULL with an error. */
-static char *find_patch(const struct lab *lab, uint64_t number, GError **error)
+/* The path of the file with that number among those with the suffix, counted round and round; NULL with an error. */
+static char *find_numbered(const char *folder, const char *suffix, uint64_t number, GError **error)
 {
-    char *folder = g_build_filename(lab->folder, "mistakes", NULL);
     GDir *dir = g_dir_open(folder, 0, error);
     GPtrArray *names = g_ptr_array_new_with_free_func(g_free);
     const char *name;
     while (dir != NULL && (name = g_dir_read_name(dir)) != NULL) {
-        if (g_str_has_suffix(name, ".patch")) {
+        if (g_str_has_suffix(name, suffix)) {
             g_ptr_array_add(names, g_strdup(name));
         }
     }
     g_ptr_array_sort(names, compare_texts);
     char *path = names->len == 0 ? NULL : g_build_filename(folder, g_ptr_array_index(names, number % names->len), NULL);
     if (dir != NULL && path == NULL) {
-        g_set_error(error, COMMAND_ERROR, 0, "%s has no patch", folder);
+        g_set_error(error, COMMAND_ERROR, 0, "%s has no file whose name ends in %s", folder, suffix);
     }
     g_clear_pointer(&dir, g_dir_close);
     g_ptr_array_free(names, TRUE);
-    g_free(folder);
     return path;
 }
 
@@ -65,24 +64,42 @@ static char *apply(const char *patch, const char *file, GError **error)
     return text;
 }
 
-char *lab_mistaken_file(const struct lab *lab, uint64_t number, GError **error)
+static char *patch_solution(const struct lab *lab, const char *patch, GError **error)
 {
-    char *patch = find_patch(lab, number, error);
     char *relative = g_build_filename(lab->folder, "solution", lab->file, NULL);
     char *file = g_canonicalize_filename(relative, NULL);
-    char *text = patch == NULL ? NULL : apply(patch, file, error);
+    char *text = apply(patch, file, error);
+    g_free(file);
+    g_free(relative);
+    return text;
+}
+
+char *lab_mistaken_file(const struct lab *lab, uint64_t number, GError **error)
+{
+    char *given = g_build_filename(lab->folder, "given", NULL);
+    char *mistakes = g_build_filename(lab->folder, "mistakes", NULL);
+    bool is_whole = g_file_test(given, G_FILE_TEST_IS_DIR);
+    const char *suffix = strrchr(lab->file, '.');
+    char *file = is_whole ? find_numbered(given, suffix == NULL ? "" : suffix, number, error)
+                          : find_numbered(mistakes, ".patch", number, error);
+    char *text = NULL;
+    if (file != NULL && is_whole) {
+        g_file_get_contents(file, &text, NULL, error);
+    } else if (file != NULL) {
+        text = patch_solution(lab, file, error);
+    }
     char *mark = text == NULL ? NULL : strstr(text, NUMBER);
     GString *out = mark == NULL ? NULL : g_string_new_len(text, mark - text);
     if (out != NULL) {
         g_string_append_printf(out, NUMBER "%" G_GUINT64_FORMAT "%s", number,
                                mark + strlen(NUMBER) + strspn(mark + strlen(NUMBER), "0123456789"));
     } else if (text != NULL) {
-        g_set_error(error, COMMAND_ERROR, 0, "%s does not say '%s'", file, NUMBER);
+        g_set_error(error, COMMAND_ERROR, 0, "the file that comes from %s does not say '%s'", file, NUMBER);
     }
     g_free(text);
     g_free(file);
-    g_free(relative);
-    g_free(patch);
+    g_free(mistakes);
+    g_free(given);
     return out == NULL ? NULL : g_string_free(out, FALSE);
 }
 
