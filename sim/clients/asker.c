@@ -3,11 +3,14 @@
 #include <string.h>
 
 #include "protocol/base/ensure.h"
+#include "protocol/base/hash.h"
 #include "protocol/wire/op.h"
 #include "sim/draws/draws.h"
 #include "sim/record/final_read.h"
 
 #define TAG_WAKE_UP 1
+#define HALF_BITS 15U
+#define ROUNDS 6U
 #define NUMBERS_PER_LIFE 1000000U /* each life begins at a round number, unless the one before needed more */
 
 /* ---- requests ---- */
@@ -18,13 +21,34 @@ static uint64_t draw_alternative(struct random *random, uint64_t count)
     return count > 1 ? draws_below(random, count) : random_below(random, 1);
 }
 
-/* One of `a|b|c`, with `$` filled in. */
-static void add_argument(GString *text, const char *argument, struct random *random, uint64_t number)
+/* Permutes the numbers of 30 bits with a Feistel network, whose keys come from the seed.  Different numbers therefore
+ * stay different, and no value tells the next.  One more bit gives all results ten digits and keeps them apart from
+ * `$`. */
+static uint64_t unguessable(const struct world *world, uint64_t number)
+{
+    const uint64_t mask = (UINT64_C(1) << HALF_BITS) - 1;
+    uint64_t left = number >> HALF_BITS & mask, right = number & mask;
+    struct random keys;
+    world_stream(world, "values", 0, &keys);
+    for (unsigned round = 0; round < ROUNDS; round++) {
+        uint64_t next = left ^ (hash_finish(hash_mix(random_below(&keys, UINT64_MAX), right)) & mask);
+        left = right;
+        right = next;
+    }
+    return UINT64_C(1) << 2 * HALF_BITS | left << HALF_BITS | right;
+}
+
+/* One of `a|b|c`, with `$` and `$$` filled in. */
+static void add_argument(GString *text, const char *argument, struct random *random, const struct world *world,
+                         uint64_t number)
 {
     char **choices = g_strsplit(argument, "|", -1);
     const char *chosen = choices[draw_alternative(random, g_strv_length(choices))];
     for (; chosen != NULL && *chosen != '\0'; chosen++) {
-        if (*chosen == '$') {
+        if (chosen[0] == '$' && chosen[1] == '$') {
+            g_string_append_printf(text, "%" G_GUINT64_FORMAT, unguessable(world, number));
+            chosen++;
+        } else if (*chosen == '$') {
             g_string_append_printf(text, "%" G_GUINT64_FORMAT, number);
         } else {
             g_string_append_c(text, *chosen);
@@ -34,13 +58,14 @@ static void add_argument(GString *text, const char *argument, struct random *ran
 }
 
 /* Each argument is terminated by a zero byte. */
-static GString *arguments_of(struct asker *asker, const struct ask_entry *entry, uint64_t number)
+static GString *arguments_of(const struct world *world, struct asker *asker, const struct ask_entry *entry,
+                             uint64_t number)
 {
     GString *text = g_string_new(NULL);
     char **arguments = g_strsplit(entry->arguments, " ", -1);
     for (char **argument = arguments; *argument != NULL; argument++) {
         if (**argument != '\0') {
-            add_argument(text, *argument, &asker->random, number);
+            add_argument(text, *argument, &asker->random, world, number);
             g_string_append_c(text, '\0');
         }
     }
@@ -119,7 +144,7 @@ static void send_request(struct world *world, uint32_t node, struct asker *asker
 static void ask_for(struct world *world, uint32_t node, struct asker *asker, const struct ask_entry *entry)
 {
     uint64_t number = next_number(world, node);
-    send_request(world, node, asker, number, entry->operation, arguments_of(asker, entry, number));
+    send_request(world, node, asker, number, entry->operation, arguments_of(world, asker, entry, number));
 }
 
 static void pause_before_next(struct world *world, uint32_t node, struct asker *asker)

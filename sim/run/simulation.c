@@ -144,14 +144,32 @@ static void extend_for_final_reads(struct simulation *simulation, struct final_r
     perform_due(simulation);
 }
 
+static bool is_over_limit(const struct simulation *simulation)
+{
+    uint64_t most = simulation->options->events_most;
+    return most != 0 && simulation->world->counts.events + simulation->record->observations->len >= most;
+}
+
+/* Nodes can keep each other busy while no time passes, so a limit is looked at after each event. */
+static void run_until(struct simulation *simulation, instant_ns until)
+{
+    struct clockwork *clockwork = simulation->ensemble->clockwork;
+    if (simulation->options->events_most == 0) {
+        clockwork_run_until(clockwork, until);
+        return;
+    }
+    while (!simulation->world->interrupted && !is_over_limit(simulation) && clockwork_step(clockwork, until)) {
+    }
+    simulation->world->interrupted = false;
+}
+
 static bool run_to_end(struct simulation *simulation, struct settling *settling, struct final_reads **reads,
                        GError **error)
 {
     struct checkup checkup = {0};
     while (simulation->world->now < simulation->end && !settling_is_done(settling)) {
-        clockwork_run_until(simulation->ensemble->clockwork,
-                            earliest(next_stop(simulation), settling_next_look(settling)));
-        if (ensemble_note_livelock(simulation->ensemble, simulation->record)) {
+        run_until(simulation, earliest(next_stop(simulation), settling_next_look(settling)));
+        if (ensemble_note_livelock(simulation->ensemble, simulation->record) || is_over_limit(simulation)) {
             return true;
         }
         checkup_if_due(&checkup, simulation->world);
@@ -495,10 +513,11 @@ bool simulation_run(const struct scenario *scenario, const struct simulation_opt
     struct final_reads *reads = NULL;
     bool ok = simulation_flush(simulation, 0, error) && run_to_end(simulation, settling, &reads, error) &&
               simulation_dump_disks(simulation, error);
+    bool was_stopped = is_over_limit(simulation);
     final_reads_free(reads);
     settling_free(settling);
     step_checker_free(checker);
-    if (ok) {
+    if (ok && !was_stopped) {
         checkup_now(simulation->world);
         run_conformance_tests(simulation->ensemble, record);
         operator_looks(simulation->ensemble, record);
@@ -507,6 +526,6 @@ bool simulation_run(const struct scenario *scenario, const struct simulation_opt
         simulation_record_fates(simulation, record);
     }
     simulation_free(simulation);
-    record->run.finished = ok;
+    record->run.finished = ok && !was_stopped;
     return ok;
 }

@@ -85,6 +85,7 @@ struct simulation_options {
     const struct application_calls *foreign_calls; /* of their nodes (external.h) */
     const void *foreign_setting;
     bool live;                     /* see world.h; `run for` is not obeyed */
+    uint64_t events_most;          /* after so many events and observations it stops, unfinished; 0: never */
     instant_ns epoch;              /* the true time at virtual time 0; 0: CLOCK_EPOCH_NS */
     simulation_progress *progress; /* NULL: nobody asks */
     simulation_action *on_action;  /* NULL: nobody asks */

@@ -166,7 +166,7 @@ static void judge_verdicts(const struct scenario *scenario, const struct record 
     g_ptr_array_free(unknown, TRUE);
 }
 
-static bool was_observed(const struct record *record, const struct observation_match *match)
+bool judge_was_observed(const struct record *record, const struct observation_match *match)
 {
     for (guint i = 0; i < record->observations->len; i++) {
         if (observation_matches(match, &g_array_index(record->observations, struct observation_row, i).observation)) {
@@ -180,7 +180,7 @@ void judge_observations(const struct scenario *scenario, const struct record *re
 {
     for (guint i = 0; i < scenario->expectations->len; i++) {
         const struct expectation *expectation = &g_array_index(scenario->expectations, struct expectation, i);
-        if (expectation->kind == EXPECT_OBSERVED && !was_observed(record, &expectation->observation)) {
+        if (expectation->kind == EXPECT_OBSERVED && !judge_was_observed(record, &expectation->observation)) {
             complain(why, "never observed %s", expectation->name);
         }
     }

@@ -20,6 +20,8 @@
 /* True as expected; otherwise `why` says what is not, in one line without a newline. */
 bool judge(const struct scenario *scenario, const struct record *record, GString *why);
 
+bool judge_was_observed(const struct record *record, const struct observation_match *match);
+
 /* Adds each `expect observed` that nobody said to `why`. */
 void judge_observations(const struct scenario *scenario, const struct record *record, GString *why);
 

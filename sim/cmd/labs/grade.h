@@ -5,7 +5,9 @@
 #include "sim/cmd/labs/lab.h"
 
 struct grading {
-    const char *output; /* a folder for grades.csv and, by student, a text and a page; NULL: none */
+    const char *output;    /* a folder for grades.csv and, by student, a text and a page; NULL: none */
+    const struct lab *lab; /* that --lab names; NULL: none */
+    uint64_t seed;         /* where the ranges of seeds begin; 0: as lab.ini says */
     uint64_t jobs, seconds;
     enum format format;
 };

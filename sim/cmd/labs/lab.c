@@ -1,154 +1,18 @@
+/* Finds the lab that is meant: among the installed ones, or in a lecturer's folder. */
 #include "sim/cmd/labs/lab.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "sim/cmd/cli/installed.h"
 
 #define LABS "scenarios/labs"
-#define START "start"
-
-/* ---- reading a lab's folder --------------------------------------------------------------------------------------------- */
-
-static void free_test(gpointer at)
-{
-    struct lab_test *test = at;
-    g_free(test->name);
-    g_free(test->scenario);
-    g_free(test->title);
-    g_free(test->frame);
-    g_strfreev(test->faults);
-    g_free(test);
-}
 
 static void free_lab(gpointer at)
 {
-    struct lab *lab = at;
-    g_free(lab->folder);
-    g_free(lab->title);
-    g_free(lab->file);
-    g_strfreev(lab->files);
-    g_ptr_array_free(lab->tests, TRUE);
-    g_free(lab);
-}
-
-/* "1..40" */
-static bool read_seeds(GKeyFile *file, const char *group, struct lab_test *test, GError **error)
-{
-    char *text = g_key_file_get_string(file, group, "seeds", error);
-    char **ends = g_strsplit(text == NULL ? "" : text, "..", 2);
-    bool ok = text != NULL && g_strv_length(ends) == 2 &&
-              command_parse_number(ends[0], "seeds", 0, UINT64_MAX, &test->first_seed, error) &&
-              command_parse_number(ends[1], "seeds", test->first_seed, UINT64_MAX, &test->last_seed, error);
-    if (!ok && error != NULL && *error == NULL) {
-        g_set_error(error, COMMAND_ERROR, 0, "[%s] seeds=%s: A..B is needed", group, text);
-    }
-    g_strfreev(ends);
-    g_free(text);
-    return ok;
-}
-
-static void name_scenario(const struct lab *lab, const char *group, struct lab_test *test)
-{
-    char *name = g_strconcat(group, ".scn", NULL);
-    test->frame = test->faults == NULL ? NULL : g_build_filename(lab->folder, START, name, NULL);
-    test->scenario = test->faults == NULL ? g_build_filename(lab->folder, name, NULL) : g_strdup(name);
-    g_free(name);
-}
-
-static bool read_after(GKeyFile *file, const struct lab *lab, struct lab_test *test, GError **error)
-{
-    char *name = g_key_file_get_string(file, test->name, "after", NULL);
-    for (guint i = 0; name != NULL && i < lab->tests->len - 1; i++) {
-        const struct lab_test *before = g_ptr_array_index(lab->tests, i);
-        test->after = strcmp(before->name, name) == 0 ? before : test->after;
-    }
-    bool ok = name == NULL || test->after != NULL;
-    if (!ok) {
-        g_set_error(error, COMMAND_ERROR, 0, "[%s] after=%s: no test of that name stands before it", test->name, name);
-    }
-    g_free(name);
-    return ok;
-}
-
-static bool read_test(GKeyFile *file, const char *group, struct lab *lab, GError **error)
-{
-    struct lab_test *test = g_new0(struct lab_test, 1);
-    g_ptr_array_add(lab->tests, test);
-    test->name = g_strdup(group);
-    char *faults = g_key_file_get_string(file, group, "faults", NULL);
-    test->faults = faults == NULL ? NULL : g_strsplit(faults, " ", -1);
-    g_free(faults);
-    name_scenario(lab, group, test);
-    test->explores = !g_key_file_has_key(file, group, "seeds", NULL);
-    test->title = g_key_file_get_string(file, group, "title", error);
-    char *points = test->title == NULL ? NULL : g_key_file_get_string(file, group, "points", error);
-    uint64_t number = 0;
-    bool ok = points != NULL && command_parse_number(points, "points", 1, 1000, &number, error) &&
-              (test->explores || read_seeds(file, group, test, error)) && read_after(file, lab, test, error);
-    test->points = (unsigned)number;
-    g_free(points);
-    return ok;
-}
-
-static bool read_lab(GKeyFile *file, struct lab *lab, GError **error)
-{
-    lab->title = g_key_file_get_string(file, "lab", "title", error);
-    lab->file = lab->title == NULL ? NULL : g_key_file_get_string(file, "lab", "file", error);
-    char *minutes = lab->file == NULL ? NULL : g_key_file_get_string(file, "lab", "minutes", error);
-    bool ok = minutes != NULL && command_parse_number(minutes, "minutes", 1, 1000, &lab->minutes, error);
-    g_free(minutes);
-    lab->is_mistaken = g_key_file_get_boolean(file, "lab", "mistaken", NULL);
-    char **groups = g_key_file_get_groups(file, NULL);
-    for (size_t i = 0; ok && groups[i] != NULL; i++) {
-        ok = strcmp(groups[i], "lab") == 0 || read_test(file, groups[i], lab, error);
-    }
-    g_strfreev(groups);
-    return ok;
-}
-
-static gint compare_texts(gconstpointer a, gconstpointer b)
-{
-    return strcmp(*(char *const *)a, *(char *const *)b);
-}
-
-static char **files_to_start(const struct lab *lab, GError **error)
-{
-    char *folder = g_build_filename(lab->folder, START, NULL);
-    GDir *dir = g_dir_open(folder, 0, error);
-    GPtrArray *names = g_ptr_array_new();
-    const char *name;
-    while (dir != NULL && (name = g_dir_read_name(dir)) != NULL) {
-        g_ptr_array_add(names, g_strdup(name));
-    }
-    g_ptr_array_sort(names, compare_texts);
-    g_ptr_array_add(names, NULL);
-    if (dir != NULL && names->len == 1) {
-        g_set_error(error, COMMAND_ERROR, 0, "%s has no file", folder);
-    }
-    g_clear_pointer(&dir, g_dir_close);
-    g_free(folder);
-    return (char **)g_ptr_array_free(names, FALSE);
-}
-
-static struct lab *open_lab(const char *folder, const char *name, GError **error)
-{
-    struct lab *lab = g_new0(struct lab, 1);
-    lab->folder = g_build_filename(folder, name, NULL);
-    lab->number = g_ascii_strtoull(name, NULL, 10);
-    lab->tests = g_ptr_array_new_with_free_func(free_test);
-    char *path = g_build_filename(lab->folder, "lab.ini", NULL);
-    GKeyFile *file = g_key_file_new();
-    bool ok = g_key_file_load_from_file(file, path, G_KEY_FILE_NONE, error) && read_lab(file, lab, error);
-    g_key_file_free(file);
-    lab->files = ok ? files_to_start(lab, error) : NULL;
-    ok = ok && lab->files[0] != NULL;
-    if (!ok) {
-        g_prefix_error(error, "%s: ", path);
-        free_lab(lab);
-    }
-    g_free(path);
-    return ok ? lab : NULL;
+    lab_free(at);
 }
 
 static gint compare_labs(gconstpointer a, gconstpointer b)
@@ -165,7 +29,8 @@ GPtrArray *labs_read(GError **error)
     GPtrArray *labs = g_ptr_array_new_with_free_func(free_lab);
     const char *name;
     while (dir != NULL && labs != NULL && (name = g_dir_read_name(dir)) != NULL) {
-        struct lab *lab = g_ascii_isdigit(name[0]) ? open_lab(folder, name, error) : NULL;
+        g_autofree char *path = g_build_filename(folder == NULL ? LABS : folder, name, NULL);
+        struct lab *lab = g_ascii_isdigit(name[0]) ? lab_read(path, error) : NULL;
         if (lab != NULL) {
             g_ptr_array_add(labs, lab);
         } else if (*error != NULL) {
@@ -190,14 +55,51 @@ const struct lab *lab_numbered(const GPtrArray *labs, const char *text, GError *
     if (!command_parse_number(text, "the number of the lab", 1, 1000, &number, error)) {
         return NULL;
     }
+    const struct lab *found = NULL;
     for (guint i = 0; i < labs->len; i++) {
         const struct lab *lab = g_ptr_array_index(labs, i);
-        if (lab->number == number) {
+        if (lab->number == number && found != NULL) {
+            g_set_error(error, COMMAND_ERROR, 0, "%s and %s have the same number; name one with --lab FOLDER",
+                        found->folder, lab->folder);
+            return NULL;
+        }
+        found = lab->number == number ? lab : found;
+    }
+    if (found == NULL) {
+        g_set_error(error, COMMAND_ERROR, 0, "there is no lab %s; 'zksim lab list' shows them", text);
+    }
+    return found;
+}
+
+static bool is_same_folder(const char *one, const char *other)
+{
+    struct stat a, b;
+    return stat(one, &a) == 0 && stat(other, &b) == 0 && a.st_dev == b.st_dev && a.st_ino == b.st_ino;
+}
+
+const struct lab *lab_named(GPtrArray *labs, const char *text, GError **error)
+{
+    if (text[strspn(text, "0123456789")] == '\0') {
+        return lab_numbered(labs, text, error);
+    }
+    for (guint i = 0; i < labs->len; i++) {
+        const struct lab *lab = g_ptr_array_index(labs, i);
+        if (is_same_folder(lab->folder, text)) {
             return lab;
         }
     }
-    g_set_error(error, COMMAND_ERROR, 0, "there is no lab %s; 'zksim lab list' shows them", text);
-    return NULL;
+    char *folder = realpath(text, NULL);
+    g_autofree char *ini = g_build_filename(text, "lab.ini", NULL);
+    bool is_lab = folder != NULL && g_file_test(ini, G_FILE_TEST_IS_REGULAR);
+    struct lab *lab = is_lab ? lab_read(folder, error) : NULL;
+    free(folder);
+    if (!is_lab) {
+        g_set_error(error, COMMAND_ERROR, 0, "--lab '%s': a lab's number or a folder with lab.ini is needed", text);
+    } else if (lab != NULL) {
+        lab->is_copy = true;
+        g_ptr_array_add(labs, lab);
+    }
+    return lab;
 }
 
 /* The first whose file is there; NULL: none. */
@@ -213,12 +115,57 @@ static const struct lab *lab_in(const GPtrArray *labs, const char *folder)
     return found;
 }
 
+/* Whether the present folder has the name that `lab start` gives it, or lies in the lab's own. */
+static bool is_folder_of(const struct lab *lab)
+{
+    g_autofree char *here = g_get_current_dir();
+    g_autofree char *name = g_path_get_basename(here);
+    g_autofree char *usual = g_path_get_basename(lab->folder);
+    return strcmp(name, usual) == 0 || is_same_folder("..", lab->folder);
+}
+
+/* A copy among the installed labs has the same file as its original. */
+static const struct lab *choose_among_alike(const GPtrArray *labs, const struct lab *first, GError **error)
+{
+    const struct lab *other = NULL;
+    for (guint i = 0; i < labs->len; i++) {
+        const struct lab *lab = g_ptr_array_index(labs, i);
+        if (strcmp(lab->file, first->file) == 0 && is_folder_of(lab)) {
+            return lab;
+        }
+        other = lab != first && strcmp(lab->file, first->file) == 0 ? lab : other;
+    }
+    if (other != NULL) {
+        g_set_error(error, COMMAND_ERROR, 0,
+                    "the labs %" G_GUINT64_FORMAT " and %" G_GUINT64_FORMAT " both have a file %s; name one with --lab",
+                    first->number, other->number, first->file);
+    }
+    return other == NULL ? first : NULL;
+}
+
+/* What lies in or beside a student's folder may be the student's own, so it never chooses a lab that is not installed. */
 const struct lab *lab_of_folder(const GPtrArray *labs, GError **error)
 {
     const struct lab *lab = lab_in(labs, ".");
+    if (g_file_test(LAB_COPY_MARK, G_FILE_TEST_EXISTS)) {
+        g_set_error_literal(error, COMMAND_ERROR, 0,
+                            "this folder belongs to a lab that is not installed (see " LAB_COPY_MARK
+                            "); name that lab with --lab FOLDER");
+        return NULL;
+    }
     if (lab == NULL) {
         g_set_error_literal(error, COMMAND_ERROR, 0,
                             "this folder has no file of a lab, such as exactly-once.c; 'zksim lab start N' makes one");
+        return NULL;
+    }
+    lab = choose_among_alike(labs, lab, error);
+    bool is_in_copy =
+        lab != NULL && (g_file_test("lab.ini", G_FILE_TEST_EXISTS) ||
+                        (g_file_test("../lab.ini", G_FILE_TEST_EXISTS) && !is_same_folder("..", lab->folder)));
+    if (is_in_copy) {
+        fprintf(stderr,
+                "zksim: the installed lab %" G_GUINT64_FORMAT " is used; for your copy of it, add --lab FOLDER\n",
+                lab->number);
     }
     return lab;
 }

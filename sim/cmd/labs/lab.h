@@ -1,18 +1,11 @@
 /* lab.h -- Exercises: a file to complete, a text, hints, and the scenarios that judge it.
  *
- * A lab is data.  Its folder in scenarios/labs has
- *   lab.ini      [lab] title, minutes, file (the one that tells this lab's folders from others); then a group for each test: title, points, and
- *                seeds (A..B): it runs GROUP.scn with each; without seeds it tries all orders of events
- *                after: it counts only if that test, which stands before it, passes
- *                faults: the student adds faults of these kinds to GROUP.scn, which must show what it expects
- *   In [lab], mistaken=true: the student gets FILE of solution/ with one of the mistakes, and a test with `faults` runs with that one
- *   README.md    what the student reads
- *   start/       the files that the student completes; `zksim lab start` copies them
- *   hints.md     one hint under each heading "## ..."
- *   GROUP.scn    a test: its line `protocol FILE` finds the student's file in the present folder.  With `faults` it lies in start/
- *   solution/FILE, mistakes/NAME.patch   for the tests of zksim; never copied.  A patch of the solution begins with two lines: what is wrong, and
- *                which tests fail ("Fails: GROUP GROUP")
- * The folder's name begins with the lab's number: 1-exactly-once.
+ * A lab is data: docs/guides/writing-labs.md describes its folder and lab.ini.  The folder's name begins with the
+ * lab's number, as in 1-exactly-once.  A scenario's line `protocol FILE` finds the student's file in the present folder.
+ *
+ *   lab_ini.c     reads one lab             lab_trial.c   runs one test, and with it the student's code
+ *   lab.c         finds the lab that is meant   lab_judge.c   turns the results into points
+ *   lab_story.c   tells of a run that failed    lab_print.c   prints them
  */
 #ifndef SIM_CMD_LABS_LAB_H
 #define SIM_CMD_LABS_LAB_H
@@ -21,24 +14,37 @@
 
 #include "sim/cmd/cli/command.h"
 
-struct lab_test {
-    char *name, *scenario, *title;
-    char *frame;                  /* what the student began the scenario with; NULL: the scenario is the lab's */
-    char **faults;                /* that the student may add; NULL without a frame */
-    const struct lab_test *after; /* must pass, too; NULL: none */
-    bool explores;                /* all orders of events; there are no seeds */
+/* One of the scenarios of a test. */
+struct lab_part {
+    char *scenario; /* its path; that of a student's scenario is relative to the student's folder */
+    char *frame;    /* what the student began the scenario with; NULL: the scenario is the lab's */
+    char *stricter; /* the lab's scenario that runs instead, with the student's faults; NULL: there is none */
+    bool explores;  /* all orders of events; there are no seeds */
     uint64_t first_seed, last_seed;
+};
+
+struct lab_test {
+    char *name, *title;
+    GArray *parts;        /* struct lab_part; all must pass */
+    char **faults;        /* that the student may add to each scenario; NULL: the scenarios are the lab's */
+    GArray *after;        /* guint: the indices of the earlier tests that must pass, too */
+    uint64_t events_most; /* of one run */
     unsigned points;
 };
 
 struct lab {
-    uint64_t number;
+    uint64_t number; /* 0: the name of a copy's folder has none */
     char *folder, *title, *file;
     char **files; /* in start/, in the order of their names; NULL after the last */
     uint64_t minutes;
     bool is_mistaken; /* the file has a mistake, and the student finds it */
+    bool is_copy;     /* it is not installed */
     GPtrArray *tests; /* struct lab_test */
 };
+
+/* The lab in that folder; NULL with an error. */
+struct lab *lab_read(const char *folder, GError **error);
+void lab_free(struct lab *lab);
 
 /* All labs (struct lab) in the order of their numbers; NULL with an error if one cannot be read. */
 GPtrArray *labs_read(GError **error);
@@ -46,7 +52,13 @@ GPtrArray *labs_read(GError **error);
 /* The lab with that number; NULL with an error. */
 const struct lab *lab_numbered(const GPtrArray *labs, const char *text, GError **error);
 
-/* The lab whose file lies in the present folder; NULL with an error. */
+/* The lab that --lab names by its number or its folder; NULL with an error.  A copy is added to `labs`. */
+const struct lab *lab_named(GPtrArray *labs, const char *text, GError **error);
+
+/* `lab start` leaves this file in the folder of a lab that is not installed.  It holds the name of the lab's folder. */
+#define LAB_COPY_MARK ".zksim-lab"
+
+/* The lab whose file lies in the present folder; NULL with an error if there is none, or if it may be another. */
 const struct lab *lab_of_folder(const GPtrArray *labs, GError **error);
 
 /* The folder itself, or the only one in it with the file of a lab, as an unpacked archive has it; in a new string. */
@@ -62,40 +74,78 @@ char *lab_mistaken_file(const struct lab *lab, uint64_t number, GError **error);
 char *lab_open_given(const struct lab *lab, const char *scenario, GError **error);
 void lab_close_given(const struct lab *lab, const char *scenario, char *folder);
 
-/* ---- judging ---- */
+/* ---- running one test ---- */
+
+struct lab_options {
+    uint64_t seed;               /* where the ranges of the lab's own scenarios begin; 0: as lab.ini says */
+    bool fails_fast;             /* no test runs after one that has failed */
+    bool wants_all_pages;        /* otherwise only the first test that fails gets one */
+    const struct lab_test *only; /* runs only this test and those that it counts after; NULL: all */
+};
 
 struct lab_result {
+    /* The caller of lab_try() sets these two. */
     bool hurries; /* another test has shown that a function does not return: here, none is waited for as long */
-    bool
-        is_cut_short; /* one was ended early.  Perhaps it would have returned, so the test says nothing, and gives no points */
+    bool wants_page;
+
+    bool has_run;      /* false: it counts after a test that failed, or the options left it out */
+    bool has_loop;     /* a function did not return */
+    bool is_cut_short; /* one was ended early.  Perhaps it would have returned, so the test gives no points */
+    bool is_unable;    /* the file does not compile, or a scenario cannot be read */
     bool passed;
     uint64_t seed; /* the first that failed; of a search: 0 */
-    char *why;     /* what broke, or why nothing ran */
+    char *why;     /* what broke, or why nothing ran; NULL if it passed */
     char *page;    /* the run that failed as HTML; NULL: there is none */
+    char *notes;   /* lines for the lab's author about what no run tried; NULL: none */
 };
+
+/* Runs the student's code from the present folder on one test.  Nothing else of a lab runs that code. */
+void lab_try(const struct lab *lab, const struct lab_test *test, const struct lab_options *options,
+             struct lab_result *result);
+
+/* Loads a student's scenario from `path`.  It must be the frame with some faults of the kinds that the test allows;
+ * otherwise the result is NULL, and `why` names the line that is not.  NULL with an error if it cannot be parsed. */
+struct scenario *lab_load_own(const struct lab_test *test, const struct lab_part *part, const char *path, uint64_t seed,
+                              GString *why, GError **error);
+
+/* A run that has cost points. */
+struct lab_failure {
+    const struct scenario *scenario;
+    uint64_t seed;
+    uint64_t events_most; /* the story ends after so many */
+    const char *repeat;   /* the command that repeats it */
+    const char *reason;   /* sentences; NULL: a violation says it all */
+    const char *rule;     /* whose violation is told; NULL: the main one */
+};
+
+/* Runs it again with all messages, and fills result->why and result->page.  False with an error when it could not
+ * run. */
+bool lab_tell(const struct lab_failure *failure, struct lab_result *result, GError **error);
+
+/* Searches for an order of events that breaks a guarantee, and tells it as lab_tell() does.  False with an error when
+ * it could not search. */
+bool lab_search(const struct lab_part *part, const struct scenario *scenario, struct lab_result *result,
+                GError **error);
+
+/* ---- points ---- */
 
 struct lab_score {
     unsigned points, most;
-    bool does_run;              /* false: the file does not compile; why stands in each result */
+    bool does_run;              /* false: some test was unable to run */
     struct lab_result *results; /* by test */
 };
 
-/* The student's scenario is the lab's with some faults of the kinds that the test allows; otherwise `why` names the line that is not. */
-bool lab_scenario_fits(const struct lab_test *test, const struct scenario *scenario, GString *why);
-
-/* Runs it again with all messages, and tells what broke in result->why and result->page.  False with an error when it could not run. */
-bool lab_tell(const struct scenario *scenario, uint64_t seed, const char *repeat, struct lab_result *result,
-              GError **error);
-
-/* Searches for an order of events that breaks a guarantee, and tells it as lab_tell() does.  False with an error when it could not
- * search. */
-bool lab_search(const struct lab_test *test, struct lab_result *result, GError **error);
-
-/* Tries the file in the present folder on all tests; lab_score_clear() frees what the score holds. */
-void lab_judge(const struct lab *lab, struct lab_score *score);
+/* Tries the file in the present folder on the tests; lab_score_clear() frees what the score holds. */
+void lab_judge(const struct lab *lab, const struct lab_options *options, struct lab_score *score);
 void lab_score_clear(const struct lab *lab, struct lab_score *score);
 
-/* The points of each test, then the story of the first one that failed and how to repeat it; or JSON or JUnit. */
+/* The first test that this one counts after and that has not passed, or NULL. */
+const struct lab_test *lab_awaited(const struct lab *lab, const struct lab_score *score, const struct lab_test *test);
+
+/* Appends the points of each test, and then the story of the first one that failed, or of each. */
+void lab_add_text(const struct lab *lab, const struct lab_score *score, bool tells_all, GString *out);
+
+/* Prints that text with one story, or JSON or JUnit with all. */
 void lab_print(const struct lab *lab, const struct lab_score *score, enum format format);
 
 /* Writes the page of the first test that failed there; false if there is none, or with an error if that is impossible. */

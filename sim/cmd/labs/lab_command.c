@@ -17,6 +17,9 @@ struct call {
     const char *what, *first, *second; /* the arguments; NULL: not given */
     enum format format;
     const char *format_name;
+    const struct lab *lab; /* that --lab names; NULL: none */
+    const char *test;      /* that --test names; NULL: none */
+    struct lab_options options;
     uint64_t student; /* chooses a mistake; 0: chance does */
     bool watches;
     const char *page; /* where the run that failed goes as HTML */
@@ -95,15 +98,37 @@ static bool write_mistaken(const struct lab *lab, const struct call *call, const
     return ok;
 }
 
+/* The usual name of the student's folder is that of the lab, and a copy may lie in the present folder. */
+static bool is_no_lab(const char *folder, GError **error)
+{
+    g_autofree char *ini = g_build_filename(folder, "lab.ini", NULL);
+    bool is_lab = g_file_test(ini, G_FILE_TEST_EXISTS);
+    if (is_lab) {
+        g_set_error(error, COMMAND_ERROR, 0, "%s is a lab itself; name another folder", folder);
+    }
+    return !is_lab;
+}
+
+static bool mark_copy(const struct lab *lab, const char *folder, GError **error)
+{
+    g_autofree char *path = g_build_filename(folder, LAB_COPY_MARK, NULL);
+    g_autofree char *text = g_strconcat(lab->folder, "\n", NULL);
+    return g_file_set_contents(path, text, -1, error);
+}
+
 static int start(const struct call *call, GError **error)
 {
-    const struct lab *lab = call->first == NULL ? NULL : lab_numbered(call->labs, call->first, error);
-    if (call->first == NULL) {
+    if (call->lab == NULL && call->first == NULL) {
         return command_usage("lab", "start: the number of a lab is needed; 'zksim lab list' shows them");
     }
+    if (call->lab != NULL && call->second != NULL) {
+        return command_usage("lab", "start: --lab names the lab, so only a folder may follow");
+    }
+    const struct lab *lab = call->lab != NULL ? call->lab : lab_numbered(call->labs, call->first, error);
     char *name = lab == NULL ? NULL : g_path_get_basename(lab->folder);
-    const char *folder = call->second == NULL ? name : call->second;
-    bool ok = lab != NULL;
+    const char *folder = call->lab != NULL ? call->first : call->second;
+    folder = folder == NULL ? name : folder;
+    bool ok = lab != NULL && is_no_lab(folder, error);
     if (ok && g_mkdir_with_parents(folder, 0755) != 0) {
         g_set_error(error, COMMAND_ERROR, 0, "cannot make the folder %s: %s", folder, g_strerror(errno));
         ok = false;
@@ -113,7 +138,7 @@ static int start(const struct call *call, GError **error)
         ok = copy(source, *file, folder, error);
     }
     ok = ok && (!lab->is_mistaken || write_mistaken(lab, call, folder, error));
-    ok = ok && copy(lab->folder, "README.md", folder, error);
+    ok = ok && copy(lab->folder, "README.md", folder, error) && (!lab->is_copy || mark_copy(lab, folder, error));
     GString *out = g_string_new(NULL);
     if (ok && call->format == FORMAT_JSON) {
         json_object(out, NULL);
@@ -127,6 +152,7 @@ static int start(const struct call *call, GError **error)
                         "In that folder, 'zksim lab check' gives points and 'zksim lab hint 1' the first hint.\n",
                         folder, lab->is_mistaken ? lab->file : "",
                         lab->is_mistaken ? ", which has a mistake, and " : "and ", files);
+        g_string_append(out, lab->is_copy ? "Both need the same --lab as this command.\n" : "");
         g_free(files);
     }
     print_result(call, out);
@@ -137,25 +163,60 @@ static int start(const struct call *call, GError **error)
 
 /* ---- check ----------------------------------------------------------------------------------------------------------------- */
 
-static int check(const struct call *call, GError **error)
+/* Goes to the student's folder, and returns its lab; NULL with an error. */
+static const struct lab *enter(const struct call *call, GError **error)
 {
     if (call->first != NULL && chdir(call->first) != 0) {
         g_set_error(error, COMMAND_ERROR, 0, "%s: %s", call->first, g_strerror(errno));
-        return STATUS_USAGE;
+        return NULL;
     }
-    const struct lab *lab = lab_of_folder(call->labs, error);
-    if (lab == NULL) {
+    if (call->lab != NULL && !g_file_test(call->lab->file, G_FILE_TEST_IS_REGULAR)) {
+        g_set_error(error, COMMAND_ERROR, 0, "this folder has no file %s, which the lab needs", call->lab->file);
+        return NULL;
+    }
+    return call->lab != NULL ? call->lab : lab_of_folder(call->labs, error);
+}
+
+static bool find_test(const struct lab *lab, const char *name, const struct lab_test **found, GError **error)
+{
+    g_autoptr(GString) names = g_string_new(NULL);
+    for (guint i = 0; i < lab->tests->len; i++) {
+        *found = g_ptr_array_index(lab->tests, i);
+        if (strcmp((*found)->name, name) == 0) {
+            return true;
+        }
+        g_string_append_printf(names, "%s%s", i == 0 ? "" : ", ", (*found)->name);
+    }
+    g_set_error(error, COMMAND_ERROR, 0, "--test '%s': the tests of this lab are %s", name, names->str);
+    return false;
+}
+
+static bool has_failed(const struct lab *lab, const struct lab_score *score)
+{
+    for (guint i = 0; i < lab->tests->len; i++) {
+        if (score->results[i].has_run && !score->results[i].passed) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static int check(const struct call *call, GError **error)
+{
+    const struct lab *lab = enter(call, error);
+    struct lab_options options = call->options;
+    if (lab == NULL || (call->test != NULL && !find_test(lab, call->test, &options.only, error))) {
         return STATUS_USAGE;
     }
     struct lab_score score;
-    lab_judge(lab, &score);
+    lab_judge(lab, &options, &score);
     lab_print(lab, &score, call->format);
     if (lab_write_page(lab, &score, call->page, error) && call->format == FORMAT_TEXT) {
         char *page = call->first == NULL ? g_strdup(call->page) : g_canonicalize_filename(call->page, NULL);
         printf("%s shows that run in your browser.\n", page);
         g_free(page);
     }
-    int status = *error != NULL ? STATUS_USAGE : score.points == score.most ? STATUS_AS_EXPECTED : STATUS_BROKEN;
+    int status = *error != NULL ? STATUS_USAGE : has_failed(lab, &score) ? STATUS_BROKEN : STATUS_AS_EXPECTED;
     lab_score_clear(lab, &score);
     return status;
 }
@@ -176,20 +237,32 @@ static int64_t saved_at(const struct lab *lab)
     return latest;
 }
 
+static void add_option(GStrvBuilder *words, const char *name, const char *value)
+{
+    if (value != NULL) {
+        g_strv_builder_add_many(words, name, value, NULL);
+    }
+}
+
+/* The command that checks once, in the student's folder. */
+static char **command_to_check(const struct call *call, const struct lab *lab)
+{
+    g_autoptr(GStrvBuilder) words = g_strv_builder_new();
+    g_autofree char *program = installed_program();
+    g_autofree char *seed = g_strdup_printf("%" G_GUINT64_FORMAT, call->options.seed);
+    g_strv_builder_add_many(words, program, "lab", "check", "--format", call->format_name, "--lab", lab->folder,
+                            "--report", call->page, call->options.fails_fast ? "--fail-fast" : NULL, NULL);
+    add_option(words, "--seed", call->options.seed == 0 ? NULL : seed);
+    add_option(words, "--test", call->test);
+    return g_strv_builder_end(words);
+}
+
 /* Each time in a process of its own: a compiled file stays in the one that loaded it. */
 static int watch(const struct call *call, GError **error)
 {
-    if (call->first != NULL && chdir(call->first) != 0) {
-        g_set_error(error, COMMAND_ERROR, 0, "%s: %s", call->first, g_strerror(errno));
-        return STATUS_USAGE;
-    }
-    const struct lab *lab = lab_of_folder(call->labs, error);
-    char *program = installed_program();
-    char lab_word[] = "lab";
-    char check_word[] = "check";
-    char *format = g_strconcat("--format=", call->format_name, NULL);
-    char *arguments[] = {program, lab_word, check_word, format, NULL};
+    const struct lab *lab = enter(call, error);
     bool ok = lab != NULL;
+    g_auto(GStrv) arguments = ok ? command_to_check(call, lab) : NULL;
     while (ok) {
         int64_t seen = saved_at(lab);
         ok = g_spawn_sync(NULL, arguments, NULL, G_SPAWN_CHILD_INHERITS_STDIN, NULL, NULL, NULL, NULL, NULL, error);
@@ -199,8 +272,6 @@ static int watch(const struct call *call, GError **error)
             g_usleep(LOOK_US);
         }
     }
-    g_free(format);
-    g_free(program);
     return STATUS_USAGE;
 }
 
@@ -209,8 +280,9 @@ static int watch(const struct call *call, GError **error)
 /* The text below the n-th heading "## ". */
 static int hint(const struct call *call, GError **error)
 {
-    const struct lab *lab =
-        call->second == NULL ? lab_of_folder(call->labs, error) : lab_numbered(call->labs, call->second, error);
+    const struct lab *lab = call->lab != NULL      ? call->lab
+                            : call->second == NULL ? lab_of_folder(call->labs, error)
+                                                   : lab_numbered(call->labs, call->second, error);
     uint64_t number = 1;
     char *text = NULL;
     char *path = lab == NULL ? NULL : g_build_filename(lab->folder, "hints.md", NULL);
@@ -276,8 +348,17 @@ int command_lab(int argc, char **argv)
     char *output = NULL;
     char *page = NULL;
     char *student = NULL;
+    g_autofree char *lab = NULL;
+    g_autofree char *seed = NULL;
+    g_autofree char *test = NULL;
     gboolean watches = FALSE;
+    gboolean fails_fast = FALSE;
     const GOptionEntry entries[] = {
+        {"lab", 0, 0, G_OPTION_ARG_FILENAME, &lab, "The lab that is meant: its number, or the folder of your copy",
+         "LAB"},
+        {"seed", 0, 0, G_OPTION_ARG_STRING, &seed, "check, grade: Begin the lab's ranges of seeds at N", "N"},
+        {"test", 0, 0, G_OPTION_ARG_STRING, &test, "check: Run only this test, and those that it counts after", "NAME"},
+        {"fail-fast", 0, 0, G_OPTION_ARG_NONE, &fails_fast, "check: Stop after the first test that fails", NULL},
         {"watch", 0, 0, G_OPTION_ARG_NONE, &watches, "check: Check again each time the file is saved", NULL},
         {"student", 0, 0, G_OPTION_ARG_STRING, &student,
          "start: Number that chooses the mistake, in labs where you look for one", "N"},
@@ -301,6 +382,8 @@ int command_lab(int argc, char **argv)
                             .second = argc > 3 ? argv[3] : NULL,
                             .format_name = format == NULL ? "text" : format,
                             .watches = watches,
+                            .test = test,
+                            .options = {.fails_fast = fails_fast},
                             .page = page == NULL ? "failure.html" : absolute,
                             .grading = {.output = output, .jobs = 1, .seconds = 60}};
         bool ok =
@@ -309,7 +392,11 @@ int command_lab(int argc, char **argv)
             (student == NULL || command_parse_number(student, "--student", 1, UINT64_MAX, &call.student, &error)) &&
             (seconds == NULL ||
              command_parse_number(seconds, "--time-limit", 1, 86400, &call.grading.seconds, &error)) &&
-            (call.labs = labs_read(&error)) != NULL;
+            (seed == NULL || command_parse_number(seed, "--seed", 1, UINT64_MAX / 2, &call.options.seed, &error)) &&
+            (call.labs = labs_read(&error)) != NULL &&
+            (lab == NULL || (call.lab = lab_named(call.labs, lab, &error)) != NULL);
+        call.grading.lab = call.lab;
+        call.grading.seed = call.options.seed;
         call.grading.format = call.format;
         status = ok ? carry_out(&call, &error) : STATUS_USAGE;
         if (error != NULL) {

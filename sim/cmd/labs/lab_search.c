@@ -45,7 +45,7 @@ static bool matches(const char *json, const char *sql)
     return has_row;
 }
 
-static bool tell(const struct lab_test *test, const char *schedule, const char *page, struct lab_result *result,
+static bool tell(const struct lab_part *part, const char *schedule, const char *page, struct lab_result *result,
                  GError **error)
 {
     char *story = output_of((const char *const[]){"replay", schedule, "--report", page, NULL}, error);
@@ -53,7 +53,7 @@ static bool tell(const struct lab_test *test, const char *schedule, const char *
         return false;
     }
     GString *path = g_string_new(NULL);
-    shell_add_path(path, test->scenario);
+    shell_add_path(path, part->scenario);
     result->why = g_strdup_printf("%s\nTo see it again, in the folder of your file:\n  zksim explore%s -o "
                                   "found.schedule\n  zksim replay found.schedule\n",
                                   story, path->str);
@@ -62,8 +62,9 @@ static bool tell(const struct lab_test *test, const char *schedule, const char *
     return g_file_get_contents(page, &result->page, NULL, error);
 }
 
-bool lab_search(const struct lab_test *test, struct lab_result *result, GError **error)
+bool lab_search(const struct lab_part *part, const struct scenario *scenario, struct lab_result *result, GError **error)
 {
+    (void)scenario;
     char *folder = g_dir_make_tmp("zksim-XXXXXX", error);
     if (folder == NULL) {
         return false;
@@ -71,10 +72,10 @@ bool lab_search(const struct lab_test *test, struct lab_result *result, GError *
     char *schedule = g_build_filename(folder, "found.schedule", NULL);
     char *page = g_build_filename(folder, "found.html", NULL);
     char *json =
-        output_of((const char *const[]){"explore", test->scenario, "--format", "json", "-o", schedule, NULL}, error);
+        output_of((const char *const[]){"explore", part->scenario, "--format", "json", "-o", schedule, NULL}, error);
     bool ok = json != NULL;
     if (ok && matches(json, IS_VIOLATED)) {
-        ok = tell(test, schedule, page, result, error);
+        ok = tell(part, schedule, page, result, error);
     } else if (ok && !matches(json, IS_CONCLUSIVE)) {
         g_set_error(error, COMMAND_ERROR, 0, "the search did not come to an end: %s", json);
         ok = false;

@@ -10,6 +10,7 @@
 #include "sim/world/fault.h"
 
 #define WIDTH 100
+#define END_ROWS 12U
 
 static void add_names(GString *out, const char *what, const struct program_names *names, uint64_t used,
                       const char *never)
@@ -81,23 +82,74 @@ static void add_violation(GString *out, const struct record *record, const struc
     diagram_free(slide);
 }
 
-bool lab_tell(const struct scenario *scenario, uint64_t seed, const char *repeat, struct lab_result *result,
-              GError **error)
+/* The last things that happened show what went on when the run ended or was stopped. */
+static void add_end(GString *out, const struct record *record)
 {
-    const struct simulation_options options = {.seed = seed, .level = RECORD_MESSAGES, .version = program_version};
+    const struct diagram_choice choice = {
+        .until_ns = RECORD_NEVER, .rows_max = END_ROWS, .keep_ns = MAX(record->run.simulated_ns, 1)};
+    struct diagram *diagram = diagram_new(record, &choice, NULL);
+    if (diagram != NULL && diagram->rows->len > 0) {
+        g_string_append(out, record->run.finished ? "\nThe end of the run:\n" : "\nA part of the run:\n");
+        diagram->left_out_before = diagram->left_out = 0; /* their line names options of `zksim show` */
+        diagram_text(diagram, WIDTH, out);
+    }
+    g_clear_pointer(&diagram, diagram_free);
+}
+
+static void add_warnings(GString *out, const struct record *record)
+{
+    for (guint i = 0; i < record->warnings->len; i++) {
+        g_autofree char *text = record_copy(record, g_array_index(record->warnings, struct warning_row, i).text);
+        g_string_append_printf(out, "  %s\n", text);
+    }
+}
+
+static void add_story(GString *out, const struct lab_failure *failure, const struct record *record, bool is_whole)
+{
+    const struct verdict_row *violation = is_whole ? main_violation(record, failure->rule) : NULL;
+    if (failure->reason != NULL) {
+        g_string_append(out, failure->reason);
+        add_warnings(out, record);
+    }
+    if (violation != NULL) {
+        g_string_append(out, failure->reason == NULL ? "" : "\n");
+        add_violation(out, record, violation);
+    } else {
+        g_string_append(out,
+                        failure->reason == NULL ? "A rule was violated, but not when the run was repeated.\n" : "");
+        add_end(out, record);
+    }
+    if (is_whole && failure->scenario->plugins.program != NULL) {
+        add_remarks(out, failure->scenario->plugins.program, record);
+    }
+    if (is_whole) { /* `zksim run` has no limit of events */
+        g_string_append_printf(out, "\nTo see that run again, in the folder of your file:\n  %s\n", failure->repeat);
+    }
+}
+
+bool lab_tell(const struct lab_failure *failure, struct lab_result *result, GError **error)
+{
+    const struct simulation_options options = {.seed = failure->seed,
+                                               .level = RECORD_MESSAGES,
+                                               .version = program_version,
+                                               .events_most = failure->events_most};
     struct record *record = record_new();
     plugin_take_armed();
     contain_hurry(result->hurries);
-    bool ok = simulation_run(scenario, &options, record, error);
+    bool ok = simulation_run(failure->scenario, &options, record, error);
     if (ok) {
-        check_run(scenario, &options, record);
+        check_run(failure->scenario, &options, record);
         GString *out = g_string_new(NULL);
-        GString *page = g_string_new(NULL);
-        add_violation(out, record, main_violation(record, NULL));
-        add_remarks(out, scenario->plugins.program, record);
-        g_string_append_printf(out, "\nTo see that run again, in the folder of your file:\n  %s\n", repeat);
-        page_add(page, record, repeat);
+        add_story(out, failure, record, record->run.finished);
         result->why = g_string_free(out, FALSE);
+    }
+    if (ok && result->wants_page) {
+        GString *page = g_string_new(NULL);
+        if (failure->reason != NULL) {
+            g_autofree char *reason = g_strdelimit(g_strchomp(g_strdup(failure->reason)), "\n", ' ');
+            record_warn(record, reason);
+        }
+        page_add(page, record, failure->repeat);
         result->page = g_string_free(page, FALSE);
     }
     record_free(record);

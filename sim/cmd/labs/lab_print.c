@@ -1,0 +1,168 @@
+/* Prints the points of a submission, and why some are missing. */
+#include <string.h>
+
+#include "sim/cmd/labs/lab.h"
+#include "sim/cmd/render/results.h"
+#include "sim/words/output_file.h"
+#include "sim/words/shell_word.h"
+
+/* The index of the next test that ran and failed, or the number of tests. */
+static guint next_failure(const struct lab *lab, const struct lab_score *score, guint index)
+{
+    while (index < lab->tests->len && (score->results[index].passed || !score->results[index].has_run)) {
+        index++;
+    }
+    return index;
+}
+
+static void add_seed(const struct lab_result *result, GString *out)
+{
+    if (result->seed > 0) {
+        g_string_append_printf(out, " with seed %" G_GUINT64_FORMAT, result->seed);
+    }
+}
+
+/* A file that does not compile gives all tests the same reason, which is told once. */
+static void add_obstacles(const struct lab *lab, const struct lab_score *score, GString *out)
+{
+    for (guint i = 0; i < lab->tests->len; i++) {
+        const struct lab_result *result = &score->results[i];
+        const char *place_ends = result->is_unable ? strstr(result->why, ": ") : NULL;
+        if (result->is_unable && strstr(out->str, place_ends == NULL ? result->why : place_ends) == NULL) {
+            g_string_append_printf(out, "%s\n\n", result->why);
+        }
+    }
+}
+
+static void add_points(const struct lab *lab, const struct lab_score *score, guint index, GString *out)
+{
+    const struct lab_test *test = g_ptr_array_index(lab->tests, index);
+    const struct lab_test *awaited = lab_awaited(lab, score, test);
+    const struct lab_result *result = &score->results[index];
+    g_string_append_printf(out, "%4u/%-3u  %s", result->passed ? test->points : 0, test->points, test->title);
+    if (awaited != NULL) {
+        g_string_append_printf(out, ": counts after '%s'", awaited->title);
+    } else if (!result->has_run) {
+        g_string_append(out, ": not run");
+    } else if (result->is_cut_short) {
+        g_string_append(out, ": not run to its end, because a function does not return");
+    } else if (!result->passed && !result->is_unable) {
+        g_string_append(out, ": fails");
+        add_seed(result, out);
+    }
+    g_string_append_c(out, '\n');
+}
+
+static void add_stories(const struct lab *lab, const struct lab_score *score, bool tells_all, GString *out)
+{
+    g_autoptr(GString) others = g_string_new(NULL);
+    guint first = next_failure(lab, score, 0);
+    for (guint i = first; i < lab->tests->len; i = next_failure(lab, score, i + 1)) {
+        const struct lab_test *test = g_ptr_array_index(lab->tests, i);
+        const struct lab_result *result = &score->results[i];
+        if (result->is_unable) {
+            continue;
+        }
+        if (tells_all || i == first) {
+            g_string_append_printf(out, "\n%s: what happened", test->title);
+            add_seed(result, out);
+            g_string_append_printf(out, "\n\n%s%s", result->why, g_str_has_suffix(result->why, "\n") ? "" : "\n");
+        } else {
+            g_string_append(others, "  --test");
+            shell_add_word(others, test->name);
+            g_string_append_c(others, '\n');
+        }
+    }
+    if (others->len > 0) {
+        g_string_append_printf(out, "\nFor the story and page of another test, add one of these to the command:\n%s\n",
+                               others->str);
+    }
+}
+
+static void add_notes(const struct lab *lab, const struct lab_score *score, GString *out)
+{
+    const char *heading = "\nFor the author of the lab; this costs no points:\n";
+    for (guint i = 0; i < lab->tests->len; i++) {
+        if (score->results[i].notes != NULL) {
+            g_string_append_printf(out, "%s%s", heading, score->results[i].notes);
+            heading = "";
+        }
+    }
+}
+
+void lab_add_text(const struct lab *lab, const struct lab_score *score, bool tells_all, GString *out)
+{
+    if (lab->number > 0) {
+        g_string_append_printf(out, "Lab %" G_GUINT64_FORMAT ": ", lab->number);
+    }
+    g_string_append_printf(out, "%s\n\n", lab->title);
+    add_obstacles(lab, score, out);
+    for (guint i = 0; i < lab->tests->len; i++) {
+        add_points(lab, score, i, out);
+    }
+    g_string_append_printf(out, "%4u of %u points\n", score->points, score->most);
+    add_notes(lab, score, out);
+    add_stories(lab, score, tells_all, out);
+}
+
+static void add_json(const struct lab *lab, const struct lab_score *score, GString *out)
+{
+    json_object(out, NULL);
+    json_uint(out, "lab", lab->number);
+    json_uint(out, "points", score->points);
+    json_uint(out, "most", score->most);
+    json_bool(out, "compiles", score->does_run);
+    json_array(out, "tests");
+    for (guint i = 0; i < lab->tests->len; i++) {
+        const struct lab_test *test = g_ptr_array_index(lab->tests, i);
+        const struct lab_result *result = &score->results[i];
+        json_object(out, NULL);
+        json_string(out, "name", test->name);
+        json_string(out, "title", test->title);
+        json_uint(out, "points", result->passed ? test->points : 0);
+        json_uint(out, "most", test->points);
+        json_string(out, "why", result->why == NULL ? "" : result->why);
+        json_bool(out, "ran", result->has_run);
+        json_string(out, "notes", result->notes == NULL ? "" : result->notes);
+        json_object_end(out);
+    }
+    json_array_end(out);
+    GString *page = g_string_new(NULL);
+    lab_add_text(lab, score, true, page);
+    json_string(out, "page", page->str);
+    json_line_end(out);
+    g_string_free(page, TRUE);
+}
+
+static void add_junit(const struct lab *lab, const struct lab_score *score, GString *out)
+{
+    uint64_t failures = 0;
+    for (guint i = 0; i < lab->tests->len; i++) {
+        failures += !score->results[i].passed;
+    }
+    report_junit_begin(out, lab->tests->len, failures, 0);
+    for (guint i = 0; i < lab->tests->len; i++) {
+        const struct lab_test *test = g_ptr_array_index(lab->tests, i);
+        report_junit_case(out, lab->title, test->title, score->results[i].why);
+    }
+    report_junit_end(out);
+}
+
+void lab_print(const struct lab *lab, const struct lab_score *score, enum format format)
+{
+    GString *out = g_string_new(NULL);
+    if (format == FORMAT_TEXT) {
+        lab_add_text(lab, score, false, out);
+    } else {
+        (format == FORMAT_JSON ? add_json : add_junit)(lab, score, out);
+    }
+    command_print(out->str);
+    g_string_free(out, TRUE);
+}
+
+bool lab_write_page(const struct lab *lab, const struct lab_score *score, const char *path, GError **error)
+{
+    guint index = next_failure(lab, score, 0);
+    const char *page = index == lab->tests->len ? NULL : score->results[index].page;
+    return page != NULL && output_write(path, OUTPUT_PAGE, page, strlen(page), error);
+}
