@@ -9,13 +9,14 @@ BUILD_PACKAGES := gcc,gcc,gcc,gcc,cc libc6-dev,glibc-devel,glibc,glibc-devel,std
     libgsasl-dev,libgsasl-devel,gsasl,libgsasl-devel,libgsasl.pc \
     libsqlite3-dev,sqlite-devel,sqlite,sqlite3-devel,sqlite3.pc \
     libdw-dev,elfutils-devel,libelf,libdw-devel,libdw.pc \
+    libarchive-dev,libarchive-devel,libarchive,libarchive-devel,archive.h \
     uthash-dev,uthash-devel,uthash,uthash-devel,uthash.h
 PLOT_PACKAGES := gnuplot-nox,gnuplot,gnuplot,gnuplot,gnuplot sqlite3,sqlite,sqlite,sqlite3,sqlite3
-# manual pages, and lab 9
-INSTALL_PACKAGES := help2man,help2man,help2man,help2man,help2man patch,patch,patch,patch,patch
+# manual pages
+INSTALL_PACKAGES := help2man,help2man,help2man,help2man,help2man
 # `make guard` keeps the objects of both versions there
 GUARD_PACKAGES := ccache,ccache,ccache,ccache,ccache
-TEST_PACKAGES := libcunit1-dev,CUnit-devel,cunit,cunit-devel,CUnit/CUnit.h python3 python3-yaml openssl glib-networking clang parallel gdb procps
+TEST_PACKAGES := libcunit1-dev,CUnit-devel,cunit,cunit-devel,CUnit/CUnit.h python3 python3-yaml openssl glib-networking clang parallel gdb procps patch
 LINT_PACKAGES := clang-format clang-tidy cppcheck mypy flake8 shellcheck eslint node-typescript
 # libFuzzer and the sanitizers of clang (those of gcc come with gcc); a bare Debian
 SLOW_PACKAGES := libclang-rt-dev debootstrap
@@ -102,7 +103,8 @@ help:
 #: make test            set up, build, and run every quick test
 #: make guard           what the edits since BASE=HEAD broke and changed, within BUDGET=120 seconds; GUARD=OPTIONS of zksim guard
 #: make install         the trained build into $(DESTDIR)$(PREFIX), /usr/local by default
-#: make package         the same files as a Debian package, in build/package/
+#: make install-lecturers  after that, the labs' solutions and mistakes, which students must not see
+#: make package         the same files as two Debian packages, in build/package/
 #: make setup           install the Debian packages that the quick tests need (as root or with sudo)
 #: make clean           remove build/
 #:
@@ -138,6 +140,7 @@ help:
 #: make bench-store     how fast the explorer's store is
 #: make bench-judge     how fast others' histories are judged
 #: make bench-apache    throughput and latency beside Apache ZooKeeper
+#: make bench-class     how long a class of 60 takes in each form of export; CLASS='--busy 2' repeats it on a busy machine
 #: make bench-record    what `zksim record` costs
 #:
 #: MODE=debug or MODE=asan builds into build/MODE instead; CC=clang into build/MODE-clang.  WERROR=1 makes warnings errors.
@@ -303,7 +306,7 @@ setup-libraft: setup
 JOBS := -j$(shell nproc 2>/dev/null || echo 1)
 SUBMAKE = $(MAKE) -s --no-print-directory $(JOBS)
 
-.PHONY: demo test golden check-slow check-install determinism sanitized fuzz apache kazoo bench bench-store bench-apache lint format install install-files package
+.PHONY: demo test golden check-slow check-install determinism sanitized fuzz apache kazoo bench bench-store bench-apache lint format install install-files install-lecturers package
 demo: setup-demo
 	@$(SUBMAKE) all
 	@build/zksim demo build/demo
@@ -329,7 +332,7 @@ ONLY_LONG := tests/cli/flaws.sh tests/cli/explore_whole.sh
 # The tests of the program as users run it.  They run side by side, so the longest stand first.
 LONGEST := tests/plugins/plugins.sh tests/cli/cli.sh tests/cli/labs.sh tests/compat/check.sh tests/cli/foreign.sh tests/live/serve.py
 SCRIPTS := $(LONGEST) $(filter-out $(LONGEST) $(ONLY_LONG) tests/cli/browser.py,$(sort $(wildcard tests/live/*.py tests/cli/*.sh tests/cli/*.py tests/plugins/*.sh)))
-INSTALL_SCRIPTS := tests/install/installed.sh tests/install/completion.sh tests/install/manual.sh tests/install/version.sh tests/install/setup.sh
+INSTALL_SCRIPTS := tests/install/installed.sh tests/install/completion.sh tests/install/manual.sh tests/install/version.sh tests/install/setup.sh tests/install/lecturers.sh
 # Those that do more with ZKSIM_SLOW=1, and those that are long as a whole.
 LONG_SCRIPTS = $(ONLY_LONG) $(shell grep -lE '(is_slow|IS_SLOW|by_tier)\b' $(SCRIPTS))
 
@@ -343,6 +346,7 @@ ARGUMENT_flaws.sh = $(PROGRAM) 20
 ARGUMENT_installed.sh := build/installed/usr
 ARGUMENT_completion.sh := build/installed/usr
 ARGUMENT_manual.sh := build/installed/usr
+ARGUMENT_lecturers.sh := build/installed/usr
 argument = $(if $(filter undefined,$(origin ARGUMENT_$(1))),$(PROGRAM),$(ARGUMENT_$(1)))
 try-tests/%: FORCE
 	@log=$(B)/logs/$*.log; mkdir -p $$(dirname $$log); start=$$(date +%s); \
@@ -490,8 +494,8 @@ check-container: setup-slow
 	@$(SUDO) env WERROR=$(WERROR) tests/install/container.sh
 
 check-install: package
-	@$(SUDO) tests/install/package.sh build/package/*.deb
-	@$(SUDO) tests/install/package.sh build/package/*.deb trixie
+	@$(SUDO) tests/install/package.sh build/package/zksim_*.deb
+	@$(SUDO) tests/install/package.sh build/package/zksim_*.deb trixie
 	@tests/install/clone.sh
 
 bench: setup
@@ -527,6 +531,11 @@ bench-apache: setup-apache
 bench-record: setup-apache
 	@$(SUBMAKE) $(FASTEST) $(B)/load
 	@tests/bench/record.py $(FASTEST) $(B)/load
+
+.PHONY: bench-class
+bench-class: setup
+	@$(SUBMAKE) $(FASTEST)
+	@tests/bench/class.py $(FASTEST) $(CLASS)
 
 .PHONY: bench-growth
 bench-growth: setup
@@ -595,14 +604,19 @@ lint-scripts:
 # Where zsh looks, below PREFIX; Debian has another folder for packages.
 ZSH_COMPLETIONS ?= share/zsh/site-functions
 SHARED := $(DESTDIR)$(PREFIX)/share
+# These folders of a lab give its solution away.
+LECTURERS_FOLDERS := solution alternative variants mistakes
+LECTURERS_PATHS = $(wildcard $(LECTURERS_FOLDERS:%=scenarios/labs/*/%))
+# sudo, unless this user may write where the files go.
+SUDO_TO_INSTALL = there='$(DESTDIR)$(PREFIX)'; while [ ! -e "$$there" ]; do there=$$(dirname "$$there"); done; \
+	sudo=$$([ -w "$$there" ] || echo $(SUDO))
 
 build/man/zksim.1: $(FASTEST) sim/cmd/package/man.sh
 	@sim/cmd/package/man.sh $< $(@D)
 
 # sudo is called only where this user may not write, or for a package without which zksim cannot be built.
 install:
-	@there='$(DESTDIR)$(PREFIX)'; while [ ! -e "$$there" ]; do there=$$(dirname "$$there"); done; \
-	sudo=$$([ -w "$$there" ] || echo $(SUDO)); \
+	@$(SUDO_TO_INSTALL); \
 	$(SETUP) $(BUILD_PACKAGES) $$([ -n "$$sudo" ] || echo --optional) $(PLOT_PACKAGES) $(INSTALL_PACKAGES) && \
 	$(SUBMAKE) $(FASTEST) $(B)/libzksim.a $$(command -v help2man > /dev/null && echo build/man/zksim.1) && \
 	$$sudo $(MAKE) -s --no-print-directory install-files DESTDIR='$(DESTDIR)' PREFIX='$(PREFIX)' \
@@ -619,8 +633,9 @@ install-files:
 	@install -D -m 644 -t $(DESTDIR)$(PREFIX)/lib/zksim sim/plugin/inside/exports.map $(B)/empty/libstdc++.a
 	@mkdir -p $(SHARED)/pkgconfig
 	@sed 's|@PREFIX@|$(PREFIX)|; s|@VERSION@|$(VERSION)|' sim/plugin/zksim.pc.in > $(SHARED)/pkgconfig/zksim.pc
-	@find docs scenarios -name '*.scn' -o -name '*.md' -o -name '*.[ch]' -o -name 'lab.ini' -o -name '*.patch' | \
-	    xargs -I {} install -D -m 644 {} $(SHARED)/zksim/{}
+	@find docs scenarios -name '*.scn' -o -name '*.md' -o -name '*.[ch]' -o -name '*.sql' -o -name 'lab.ini' | \
+	    grep -v $(LECTURERS_FOLDERS:%=-e '^scenarios/labs/[^/]*/%/') | xargs -I {} install -D -m 644 {} $(SHARED)/zksim/{}
+	@sim/cmd/package/withdraw.sh $(SHARED)/zksim $(LECTURERS_FOLDERS)
 	@mkdir -p $(SHARED)/doc/zksim && ln -sfn ../../zksim/docs $(SHARED)/doc/zksim/manual
 	@install -D -t $(SHARED)/zksim/scenarios scenarios/demo.sh
 	@if [ -e build/man/zksim.1 ]; then install -D -m 644 -t $(SHARED)/man/man1 build/man/*.1; \
@@ -628,7 +643,11 @@ install-files:
 	@install -D -m 644 sim/cmd/package/completion.bash $(SHARED)/bash-completion/completions/zksim
 	@install -D -m 644 sim/cmd/package/completion.zsh $(DESTDIR)$(PREFIX)/$(ZSH_COMPLETIONS)/_zksim
 
-# build/package/zksim_VERSION_ARCHITECTURE.deb
+install-lecturers:
+	@$(SUDO_TO_INSTALL); find $(LECTURERS_PATHS) -type f | $$sudo xargs -I {} install -D -m 644 {} $(SHARED)/zksim/{}
+	@echo "installed: the solutions and mistakes in $(SHARED)/zksim/scenarios/labs, where every user of this machine can read them"
+
+# build/package/zksim_VERSION_ARCHITECTURE.deb and zksim-lecturers_VERSION_all.deb
 PACKAGED := build/package/zksim
 package: setup-package
 	@rm -rf build/package && mkdir -p $(PACKAGED)

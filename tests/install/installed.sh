@@ -98,10 +98,12 @@ status=0
 wait $server || status=$?
 expect 0 '' test $status = 0
 expect 0 'as expected' tail -3 served.txt
-if command -v patch > /dev/null; then
-    expect 0 'which has a mistake' "$zksim" lab start 9 --student 7
-else
-    expect 2 'Debian package: patch' "$zksim" lab start 9 --student 7
+
+# ---- the labs start and are checked, and no solution comes with them ----
+expect 1 '' sh -c "find '$library/labs' | grep -E '/(solution|alternative|variants|mistakes)(/|$)|[.]patch$'"
+expect 0 'which has a mistake' "$zksim" lab start 9 ninth --student 7
+if command -v cc > /dev/null; then
+    expect 1 '"compiles": true' "$zksim" lab check ninth --format json --fail-fast
 fi
 
 # ---- and the same from a test in Python ----

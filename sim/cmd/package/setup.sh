@@ -46,7 +46,7 @@ done
 sudo=()
 [ "$(id -u)" = 0 ] || sudo=(sudo)
 if [ ${#needed[@]} = 0 ] && { [ ${#optional[@]} = 0 ] || [ ${#sudo[@]} != 0 ] || [ "$installer" != apt-get ]; }; then
-    [ ${#optional[@]} = 0 ] || echo "not installed, and needed only for figures, manual pages and lab 9: ${optional[*]}" >&2
+    [ ${#optional[@]} = 0 ] || echo "not installed, and needed only for figures and manual pages: ${optional[*]}" >&2
     exit 0
 fi
 
