@@ -1,4 +1,4 @@
-/* grade.h -- A class of submissions (submission.h): a folder for each student, with the file of a lab. */
+/* grade.h -- Grades a class: a folder or an archive with the work of each student (class.h). */
 #ifndef SIM_CMD_LABS_GRADE_H
 #define SIM_CMD_LABS_GRADE_H
 
@@ -10,9 +10,10 @@ struct grading {
     uint64_t seed;         /* where the ranges of seeds begin; 0: as lab.ini says */
     uint64_t jobs, seconds;
     enum format format;
+    bool is_for_gradescope; /* the class is one submission, and the format is that of results.json */
 };
 
-/* An exit status, or STATUS_USAGE with an error. */
-int grade_class(const GPtrArray *labs, const char *folder, const struct grading *grading, GError **error);
+/* STATUS_BROKEN if a student could not be graded, or STATUS_USAGE with an error. */
+int grade_class(const GPtrArray *labs, const char *path, const struct grading *grading, GError **error);
 
 #endif

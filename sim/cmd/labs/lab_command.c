@@ -320,7 +320,7 @@ static int hint(const struct call *call, GError **error)
 static int grade(const struct call *call, GError **error)
 {
     if (call->first == NULL) {
-        return command_usage("lab", "grade: the folder of the class is needed, with a folder for each student");
+        return command_usage("lab", "grade: the class is needed: an export, or a folder with one for each student");
     }
     return grade_class(call->labs, call->first, &call->grading, error);
 }
@@ -337,6 +337,16 @@ static int carry_out(const struct call *call, GError **error)
         }
     }
     return command_usage("lab", "one of list, start, check, hint and grade is needed");
+}
+
+static bool read_format(const char *text, struct call *call, GError **error)
+{
+    call->grading.is_for_gradescope = g_strcmp0(text, "gradescope") == 0;
+    if (call->grading.is_for_gradescope && g_strcmp0(call->what, "grade") != 0) {
+        g_set_error_literal(error, COMMAND_ERROR, 0, "--format gradescope is only for 'zksim lab grade'");
+        return false;
+    }
+    return command_parse_format(call->grading.is_for_gradescope ? "json" : text, &call->format, error);
 }
 
 int command_lab(int argc, char **argv)
@@ -364,16 +374,16 @@ int command_lab(int argc, char **argv)
          "start: Number that chooses the mistake, in labs where you look for one", "N"},
         {"report", 0, 0, G_OPTION_ARG_FILENAME, &page,
          "check: Write a page about the first run that failed to FILE (default failure.html)", "FILE"},
-        {"out", 0, 0, G_OPTION_ARG_FILENAME, &output, "grade: Write grades.csv and a page for each student there",
-         "DIR"},
+        {"out", 0, 0, G_OPTION_ARG_FILENAME, &output,
+         "grade: Write grades.csv, and texts and pages for the students, there", "DIR"},
         {"jobs", 'j', 0, G_OPTION_ARG_STRING, &jobs, "grade: Number of submissions checked at once (default 1)", "N"},
-        {"time-limit", 0, 0, G_OPTION_ARG_STRING, &seconds, "grade: Seconds for each submission (default 60)", "S"},
-        {"format", 0, 0, G_OPTION_ARG_STRING, &format, "text (default), json or junit", "FORMAT"},
+        {"time-limit", 0, 0, G_OPTION_ARG_STRING, &seconds, "grade: CPU seconds for each submission (default 60)", "S"},
+        {"format", 0, 0, G_OPTION_ARG_STRING, &format, "text (default), json, junit or gradescope (grade)", "FORMAT"},
         {0},
     };
     int status = STATUS_AS_EXPECTED;
     GError *error = NULL;
-    if (command_parse(&argc, &argv, "list | start LAB [DIR] | check [DIR] | hint [N] [LAB] | grade FOLDER",
+    if (command_parse(&argc, &argv, "list | start LAB [DIR] | check [DIR] | hint [N] [LAB] | grade CLASS",
                       "Exercises about distributed protocols: start one, check your work, grade a class.", entries,
                       &status)) {
         char *absolute = page == NULL ? NULL : g_canonicalize_filename(page, NULL); /* check goes to another folder */
@@ -387,7 +397,7 @@ int command_lab(int argc, char **argv)
                             .page = page == NULL ? "failure.html" : absolute,
                             .grading = {.output = output, .jobs = 1, .seconds = 60}};
         bool ok =
-            command_parse_format(format, &call.format, &error) &&
+            read_format(format, &call, &error) &&
             (jobs == NULL || command_parse_number(jobs, "-j", 1, 256, &call.grading.jobs, &error)) &&
             (student == NULL || command_parse_number(student, "--student", 1, UINT64_MAX, &call.student, &error)) &&
             (seconds == NULL ||

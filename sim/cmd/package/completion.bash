@@ -14,7 +14,7 @@ _zksim_options() {
 # What the help of an option names: "text (default), json or junit".
 _zksim_choices() {
     local command=run
-    case ${COMP_WORDS[1]} in compare | guard | drawn) command=${COMP_WORDS[1]} ;; esac
+    case ${COMP_WORDS[1]} in compare | guard | drawn | lab) command=${COMP_WORDS[1]} ;; esac
     "${COMP_WORDS[0]}" "$command" --help | sed -n "s/^  $1=[^ ]* *//p" | sed 's/.*: //; s/([a-z]*)//g; s/,//g; s/ or / /g'
 }
 
