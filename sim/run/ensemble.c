@@ -564,6 +564,17 @@ static struct ensemble *make_ensemble(const struct scenario *scenario, const str
     return ensemble;
 }
 
+/* A query rule may need messages that nobody else asks for.  Their fields are then read only if it needs them too. */
+static void set_record(struct world *world, const struct scenario *scenario, const struct simulation_options *options,
+                       struct record *record)
+{
+    bool is_raised = record != NULL && scenario->plugins.needs_messages && options->level != RECORD_MESSAGES;
+    world_set_record(world, record, (int)(is_raised ? RECORD_MESSAGES : options->level));
+    if (is_raised && !scenario->plugins.needs_fields) {
+        world->reader = NULL;
+    }
+}
+
 struct ensemble *ensemble_new(const struct scenario *scenario, const struct simulation_options *options,
                               struct record *record, GError **error)
 {
@@ -571,7 +582,7 @@ struct ensemble *ensemble_new(const struct scenario *scenario, const struct simu
     if (ensemble == NULL) {
         return NULL;
     }
-    world_set_record(ensemble->world, record, (int)options->level);
+    set_record(ensemble->world, scenario, options, record);
     world_set_gate(ensemble->world, options->gate, options->gate_self);
     world_start(ensemble->world);
     for (uint32_t i = 0; options->epoch != 0 && i < ensemble->world->node_count; i++) {
@@ -599,7 +610,7 @@ struct ensemble *ensemble_new_timeless(const struct scenario *scenario, const st
     }
     struct ensemble *ensemble = make_ensemble(scenario, options, true, error);
     if (ensemble != NULL) {
-        world_set_record(ensemble->world, record, (int)options->level);
+        set_record(ensemble->world, scenario, options, record);
         ensemble->world->timers_move_clocks = options->timers_move_clocks;
         ensemble->world->reseeds = options->reseeds;
         world_set_gate(ensemble->world, options->gate, options->gate_self);

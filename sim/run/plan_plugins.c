@@ -2,7 +2,9 @@
 
 #include <string.h>
 
-/* Returns the scenario's lines that begin with one of these words. */
+#include "sim/words/query_text.h"
+
+/* Returns the scenario's lines that begin with one of these words, and the text of its queries. */
 static char *lines_about(const char *text)
 {
     static const char *const words[] = {"ask", "always", NULL};
@@ -11,7 +13,7 @@ static char *lines_about(const char *text)
     for (char **line = lines; *line != NULL; line++) {
         char *start = g_strstrip(*line);
         char *word = g_strndup(start, strcspn(start, " \t"));
-        if (g_strv_contains(words, word)) {
+        if (g_strv_contains(words, word) || g_str_has_prefix(start, QUERY_TEXT_MARK)) {
             g_string_append_printf(kept, "%s\n", start);
         }
         g_free(word);

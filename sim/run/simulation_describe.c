@@ -65,7 +65,7 @@ void simulation_describe(const struct scenario *scenario, const struct simulatio
     run->simulation = SIMULATION_VERSION;
     run->has_real_data = options->live || options->load_disks != NULL;
     run->seed = options->seed;
-    run->level = options->level;
+    run->level = scenario->plugins.needs_messages ? RECORD_MESSAGES : options->level;
     run->quiet_from_ns = scenario->quiet_from_ns == 0 ? RECORD_NEVER : scenario->quiet_from_ns;
     run->available_within_ns = scenario->available_within_ns;
     if (scenario->plugins.program != NULL) {

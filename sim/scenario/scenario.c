@@ -427,8 +427,9 @@ struct scenario *scenario_parse(const char *name, const char *text, size_t lengt
         .error = &problem,
     };
     parser.scenario->name = g_strdup(name);
-    parser.scenario->text = clean;
+    parser.scenario->text = g_strdup(clean); /* a query rule adds to it */
     parse_text(&parser, clean, strlen(clean));
+    g_free(clean);
     if (problem == NULL) {
         check_scenario(&parser);
     }

@@ -6,6 +6,7 @@
 #include "sim/scenario/role_file.h"
 #include "sim/scenario/scenario_plugin_words.h"
 #include "sim/scenario/scenario_progress.h"
+#include "sim/scenario/scenario_query.h"
 #include "sim/scenario/scenario_words.h"
 #include "sim/words/rule.h"
 
@@ -297,6 +298,10 @@ void scenario_parse_always(struct scenario_line *line, struct scenario *scenario
         return;
     }
     if (line->failed || rule.kind == RULE_ANSWERED) {
+        return;
+    }
+    if (rule.kind == RULE_QUERY) {
+        scenario_take_query(line, rule.other.word, scenario);
         return;
     }
     if (rule.kind == RULE_SUCCEED || rule.kind == RULE_AGREE) {

@@ -115,6 +115,13 @@ static void read_agreement(struct scenario_line *line, struct rule *rule)
     take_ignored(line, rule);
 }
 
+/* An observation may be called `query` too. */
+static bool is_query(const struct scenario_line *line)
+{
+    return line->next + 1 < line->count && strcmp(line_peek(line), "query") == 0 && !is_after_next(line, "leads") &&
+           !is_after_next(line, "excludes") && !is_after_next(line, "agree");
+}
+
 void rule_read(struct scenario_line *line, struct rule *rule)
 {
     *rule = (struct rule){.kind = RULE_AT_MOST};
@@ -123,6 +130,14 @@ void rule_read(struct scenario_line *line, struct rule *rule)
         rule->kind = is_linearizable ? RULE_LINEARIZABLE : RULE_SEQUENTIAL;
         rule->other = take_name(line, "a model, such as kv");
         take_ignored(line, rule);
+        return;
+    }
+    if (is_query(line)) {
+        line->next++;
+        rule->other = take_name(line, "a file");
+        expect(line, "finds");
+        expect(line, "nothing");
+        rule->kind = RULE_QUERY;
         return;
     }
     rule->is_some = is_after_next(line, "requests") && line_accept(line, "some");

@@ -24,8 +24,8 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
         may["sim/plugin/inside"] = ""
         may["sim/step_checks"] = may["sim/time"] = may["sim/conformance"] = may["sim/store"] = may["sim/clients"] = sim
         may["sim/chaos"] = sim " sim/time"
-        may["sim/scenario"] = sim " sim/plugin sim/plugin/inside sim/time sim/clients sim/chaos"
-        may["sim/run"] = may["sim/scenario"] " sim/scenario sim/store sim/conformance sim/step_checks"
+        may["sim/scenario"] = sim " sim/plugin sim/plugin/inside sim/time sim/clients sim/chaos sim/store"
+        may["sim/run"] = may["sim/scenario"] " sim/scenario sim/conformance sim/step_checks"
         run = may["sim/run"] " sim/run"
         may["sim/live/io"] = may["sim/live/tap"] = run
         may["sim/live/auth"] = run " sim/live/io"
@@ -45,7 +45,7 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
         may["checker/judge/formats"] = may["checker/judge/models"] = "checker/judge/history sim/words"
         may["checker/judge/methods"] = "checker/judge/history checker/judge/models"
         may["checker/judge"] = may["checker/judge/formats"] " checker/judge/models checker/judge/formats checker/judge/methods checker checker/history sim/record"
-        may["checker/passes/rules"] = pass " checker/judge checker/judge/history checker/judge/models sim/words"
+        may["checker/passes/rules"] = pass " checker/judge checker/judge/history checker/judge/models sim/words sim/store"
         may["checker/shrink"] = run " checker"
         may["checker/explore/store"] = "sim/addresses"
         may["checker/explore/monitors"] = "checker checker/history checker/passes/rules sim/record"

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "sim/store/query.h"
 #include "sim/world/fault.h"
 
 /* The rest of the fault's detail, which says why and where, if it is an exit for this reason; otherwise NULL. */
@@ -87,6 +88,9 @@ static void judge_rule(struct history *history, const struct bound_rule *rule)
     case RULE_AGREE:
         rules_judge_agreement(history, rule, report);
         break;
+    case RULE_QUERY:
+        rules_judge_query(history->record, rule, report);
+        break;
     }
     if (report->checked == 0 && !rule->may_be_idle) {
         rules_idle(report, "nothing that it is about happened");
@@ -106,4 +110,5 @@ void pass_rules(struct history *history)
     for (uint32_t i = 0; i < rules.count; i++) {
         judge_rule(history, &rules.all[i]);
     }
+    query_forget();
 }

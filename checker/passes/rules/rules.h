@@ -28,6 +28,9 @@ void rules_judge_successes(struct history *history, const struct bound_rule *rul
 /* `NODES agree in the end`. */
 void rules_judge_agreement(struct history *history, const struct bound_rule *rule, struct report *report);
 
+/* `query FILE finds nothing`.  query_forget() has to follow the last one of a record. */
+void rules_judge_query(const struct record *record, const struct bound_rule *rule, struct report *report);
+
 /* What users asked for and were told, as the model of the first such rule sees it; nothing without a protocol of one's own.  False with an error if that
  * has no such rule.  `warning` gets a new string if the model leaves out or misreads requests. */
 bool rules_read_requests(const struct record *record, struct foreign_history *history, char **warning, GError **error);

@@ -1,0 +1,171 @@
+/* `always query FILE finds nothing`: each row that the file's SELECTs return is a violation. */
+#include <string.h>
+
+#include "checker/history/requests.h"
+#include "checker/passes/rules/rules.h"
+#include "sim/record/record_names.h"
+#include "sim/store/query.h"
+#include "sim/words/query_text.h"
+#include "sim/world/fault.h"
+
+#define VIOLATIONS_MAX 1000 /* more are not counted */
+#define SENTENCE_OCTETS_MAX 1000
+
+/* ---- evidence: each function looks in one table for the row with this `seq` ---- */
+
+static bool cite_operation(struct report *report, uint64_t seq)
+{
+    const GArray *rows = report->record->operations;
+    for (guint i = 0; i < rows->len; i++) {
+        const struct operation_row *row = &g_array_index(rows, struct operation_row, i);
+        if (row->invoked_seq != seq && row->returned_seq != seq) {
+            continue;
+        }
+        if (operation_is_users(row)) {
+            finding_request(report->finding, i);
+        } else {
+            g_autofree char *name = record_word(report->record, WORD_OPERATION, row->opcode);
+            g_autofree char *path = record_copy(report->record, row->path);
+            finding_moment(report->finding, row->client, row->invoked_seq == seq ? row->invoked_ns : row->returned_ns,
+                           "%s %s %s", row->invoked_seq == seq ? "asks ZooKeeper:" : "gets the answer to", name, path);
+        }
+        return true;
+    }
+    return false;
+}
+
+static bool cite_observation(struct report *report, uint64_t seq)
+{
+    const GArray *rows = report->record->observations;
+    for (guint i = 0; i < rows->len; i++) {
+        if (g_array_index(rows, struct observation_row, i).seq == seq) {
+            rules_tell_observation(report, i);
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool cite_fault(struct report *report, uint64_t seq)
+{
+    const GArray *rows = report->record->faults;
+    for (guint i = 0; i < rows->len; i++) {
+        const struct fault_row *row = &g_array_index(rows, struct fault_row, i);
+        if (row->seq == seq && row->node >= 0) {
+            const char *name = fault_info((enum fault_kind)row->kind)->name;
+            finding_cite(report->finding, EVIDENCE_FAULT, i, name);
+            finding_detail(report->finding, "%s at %s: fault '%s'", finding_name(report->finding, row->node),
+                           finding_instant(report->finding, row->time_ns), name);
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool cite_message(struct report *report, uint64_t seq)
+{
+    const GArray *rows = report->record->messages;
+    struct finding *finding = report->finding;
+    for (guint i = 0; i < rows->len; i++) {
+        const struct message_row *row = &g_array_index(rows, struct message_row, i);
+        if (row->seq == seq) {
+            finding_moment(finding, row->from, row->sent_ns, "sends to %s", finding_name(finding, row->to));
+            return true;
+        }
+        if (row->delivered_seq == seq) {
+            finding_moment(finding, row->to, row->delivered_ns, "receives from %s", finding_name(finding, row->from));
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool cite_disk(struct report *report, uint64_t seq)
+{
+    const GArray *rows = report->record->disks;
+    for (guint i = 0; i < rows->len; i++) {
+        const struct disk_row *row = &g_array_index(rows, struct disk_row, i);
+        if (row->seq == seq) {
+            finding_moment(report->finding, row->node,
+                           row->finished_ns == RECORD_NEVER ? row->started_ns : row->finished_ns, "disk: %s",
+                           disk_operation_name(row->operation));
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool cite_watch_event(struct report *report, uint64_t seq)
+{
+    const GArray *rows = report->record->events;
+    for (guint i = 0; i < rows->len; i++) {
+        const struct event_row *row = &g_array_index(rows, struct event_row, i);
+        if (row->seq == seq) {
+            g_autofree char *path = record_copy(report->record, row->path);
+            finding_moment(report->finding, row->client, row->time_ns, "its watch on %s fires", path);
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool cite_session(struct report *report, uint64_t seq)
+{
+    const GArray *rows = report->record->sessions;
+    for (guint i = 0; i < rows->len; i++) {
+        const struct session_row *row = &g_array_index(rows, struct session_row, i);
+        if (row->seq == seq) {
+            finding_moment(report->finding, row->client, row->time_ns, "session %s", session_state_name(row->state));
+            return true;
+        }
+    }
+    return false;
+}
+
+static void cite(struct report *report, uint64_t seq)
+{
+    static bool (*const tables[])(struct report *, uint64_t) = {
+        cite_operation, cite_observation, cite_fault, cite_message, cite_disk, cite_watch_event, cite_session};
+    for (size_t i = 0; i < ARRAY_LENGTH(tables) && !tables[i](report, seq); i++) {
+    }
+}
+
+/* ---- the verdict ---- */
+
+static bool take_row(sqlite3_stmt *row, void *self)
+{
+    struct report *report = self;
+    if (!rules_blame(report)) {
+        return report->violations < VIOLATIONS_MAX;
+    }
+    const char *text = (const char *)sqlite3_column_text(row, 0);
+    g_autofree char *cut =
+        g_strndup(text == NULL || *text == '\0' ? "The query found a row." : text, SENTENCE_OCTETS_MAX);
+    g_autofree char *sentence = g_utf8_make_valid(cut, -1);
+    finding_summary(report->finding, "%s", g_strdelimit(sentence, "\n", ' '));
+    for (int i = 1; i < sqlite3_column_count(row); i++) {
+        if (strstr(sqlite3_column_name(row, i), "seq") != NULL && sqlite3_column_int64(row, i) > 0) {
+            cite(report, (uint64_t)sqlite3_column_int64(row, i));
+        }
+    }
+    return true;
+}
+
+void rules_judge_query(const struct record *record, const struct bound_rule *rule, struct report *report)
+{
+    g_auto(GStrv) words = g_strsplit(rule->text, " ", 4); /* always query FILE finds nothing */
+    g_autofree char *scenario = record_copy(record, record->run.scenario_text);
+    g_autofree char *sql = query_text_find(scenario, words[2]);
+    g_autoptr(GError) error = NULL;
+    const struct query *query = sql == NULL ? NULL : query_prepare(sql, &error);
+    if (sql == NULL) {
+        report->unknown = "the history lacks the text of the query";
+    } else if (query != NULL && query_reads_messages(query) && record->run.level != RECORD_MESSAGES) {
+        report->unknown = "the query reads messages, and they were not recorded";
+    } else if (query != NULL && query_run(query, record, take_row, report, &error)) {
+        report->checked = 1;
+    } else {
+        g_autofree char *why = g_strdup_printf("the query failed: %s", error->message);
+        report->unknown = g_intern_string(why);
+    }
+}

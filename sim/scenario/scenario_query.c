@@ -1,0 +1,71 @@
+#include "sim/scenario/scenario_query.h"
+
+#include <string.h>
+
+#include "sim/store/query.h"
+#include "sim/words/lookalike.h"
+#include "sim/words/query_text.h"
+#include "sim/words/text_file.h"
+
+#define QUERY_OCTETS_MAX (32U << 10) /* so that all rules together fit into a scenario */
+#define QUERY_LINE_OCTETS_MAX 800U   /* so that a line and its mark fit into a scenario's line */
+#define QUERY_LINES_MAX 1000U
+
+static void check_size(struct scenario_line *line, uint32_t word, const char *sql)
+{
+    for (unsigned number = 1; *sql != '\0' && !line->failed; number++) {
+        size_t length = strcspn(sql, "\n");
+        if (length > QUERY_LINE_OCTETS_MAX || number > QUERY_LINES_MAX) {
+            line_fail(line, word, "%s:%u: a query may have %u lines of %u bytes", line->words[word].text, number,
+                      QUERY_LINES_MAX, QUERY_LINE_OCTETS_MAX);
+        }
+        sql += length + (sql[length] == '\n');
+    }
+}
+
+static void add_file(struct scenario_line *line, uint32_t word, struct scenario *scenario)
+{
+    const char *name = line->words[word].text;
+    g_autofree char *folder = g_path_get_dirname(line->file);
+    g_autofree char *path = g_build_filename(folder, name, NULL);
+    if (strchr(name, '/') != NULL || !g_file_test(path, G_FILE_TEST_IS_REGULAR)) {
+        line_fail(line, word, "there is no file '%.200s' in the folder of the scenario", name);
+        return;
+    }
+    g_autoptr(GError) problem = NULL;
+    gsize length = 0;
+    g_autofree char *octets = text_file_read(path, QUERY_OCTETS_MAX, &length, &problem);
+    g_autofree char *sql = octets == NULL ? NULL : text_decode(name, octets, length, QUERY_OCTETS_MAX, &problem);
+    if (sql == NULL) {
+        line_fail(line, word, "%s", problem->message);
+        return;
+    }
+    text_plain_blanks(sql); /* as it will happen to the scenario's text when that is read again */
+    check_size(line, word, sql);
+    GString *text = g_string_new(scenario->text);
+    query_text_add(text, name, sql);
+    g_free(scenario->text);
+    scenario->text = g_string_free(text, FALSE);
+}
+
+void scenario_take_query(struct scenario_line *line, uint32_t word, struct scenario *scenario)
+{
+    if (scenario->text == NULL) { /* the parser tries an alternative */
+        line_fail(line, word, "a query rule cannot leave a word to 'choose'; write the rule out");
+        return;
+    }
+    const char *name = line->words[word].text;
+    g_autofree char *sql = query_text_find(scenario->text, name);
+    if (sql == NULL) {
+        add_file(line, word, scenario);
+        sql = query_text_find(scenario->text, name);
+    }
+    g_autoptr(GError) problem = NULL;
+    const struct query *query = line->failed ? NULL : query_prepare(sql == NULL ? "" : sql, &problem);
+    if (problem != NULL) {
+        line_fail(line, word, "%s:%s", name, g_strdelimit(problem->message, "\n", ' '));
+    } else if (query != NULL) {
+        scenario->plugins.needs_messages |= query_reads_messages(query);
+        scenario->plugins.needs_fields |= query_reads_fields(query);
+    }
+}

@@ -1,0 +1,10 @@
+/* scenario_query.h -- Reads and checks the file of `always query FILE finds nothing`. */
+#ifndef SIM_SCENARIO_SCENARIO_QUERY_H
+#define SIM_SCENARIO_SCENARIO_QUERY_H
+
+#include "sim/scenario/scenario.h"
+
+/* The line's word number `word` names the file.  If the scenario's text lacks the query, it is added there. */
+void scenario_take_query(struct scenario_line *line, uint32_t word, struct scenario *scenario);
+
+#endif

@@ -1,0 +1,19 @@
+/* query_text.h -- Keeps the file of a query rule in the scenario's text, so that histories, schedules and shrunk
+ * scenarios need no other file.  Each of its lines becomes a comment:
+ *
+ *   #sql votes.sql| SELECT 'Somebody voted twice.' FROM ...
+ */
+#ifndef SIM_WORDS_QUERY_TEXT_H
+#define SIM_WORDS_QUERY_TEXT_H
+
+#include <glib.h>
+
+#define QUERY_TEXT_MARK "#sql "
+
+/* Appends the lines of `sql` under that name. */
+void query_text_add(GString *scenario, const char *name, const char *sql);
+
+/* Returns the lines of that name in a new string; NULL if there are none. */
+char *query_text_find(const char *scenario, const char *name);
+
+#endif
