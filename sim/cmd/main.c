@@ -13,6 +13,8 @@
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/cli/installed.h"
 #include "sim/cmd/cli/terminal.h"
+#include "sim/cmd/labs/sandbox/judge.h"
+#include "sim/cmd/labs/sandbox/runner_main.h"
 #include "sim/plugin/contain.h"
 #include "sim/run/simulation_version.h"
 #include "sim/scenario/protocol_path.h"
@@ -210,6 +212,8 @@ int main(int argc, char **argv)
     keep_standard_files_apart();
     protocol_path_set_library(installed_path("scenarios"));
     g_log_set_handler("GLib", G_LOG_LEVEL_ERROR | G_LOG_FLAG_FATAL | G_LOG_FLAG_RECURSION, fatal_message, NULL);
+    runner_main(&argc, &argv);
+    judge_begin(argc, argv);
     if (argc < 2) {
         print_usage(stderr);
         return STATUS_USAGE;

@@ -91,6 +91,57 @@ static bool make(const struct compiler *compiler, const char *options, GStrvBuil
     return ok;
 }
 
+/* ---- foreign files ---- */
+
+static bool refuses_foreign_files;
+
+void compile_refuse_foreign_files(void)
+{
+    refuses_foreign_files = true;
+}
+
+static bool lies_below(const char *real, const char *folder)
+{
+    g_autofree char *top = realpath(folder, NULL);
+    return top != NULL && g_str_has_prefix(real, top) && real[strlen(top)] == '/';
+}
+
+static bool check_origin(const struct job *job, const char *path, GError **error)
+{
+    g_autofree char *real = refuses_foreign_files ? realpath(path, NULL) : NULL;
+    bool is_compilers = real != NULL && (g_str_has_suffix(real, ".a")
+                                             ? g_str_has_prefix(real, "/usr/lib")
+                                             : strstr(real, "/include") != NULL && !g_str_has_suffix(real, ".c"));
+    if (!refuses_foreign_files || is_compilers ||
+        (real != NULL && (lies_below(real, ".") || lies_below(real, job->parts)))) {
+        return true;
+    }
+    g_set_error(error, PROGRAM_ERROR, PROGRAM_ERROR_FILE, "%s uses %s, which lies outside its folder", job->source,
+                path);
+    return false;
+}
+
+/* The preprocessor marks the beginning of each included file:  # 1 "log.h" 1 */
+static bool check_includes(const struct job *job, const char *text, GError **error)
+{
+    static const char mark[] = "\n# 1 \"";
+    bool ok = true;
+    for (const char *at = text; ok && refuses_foreign_files && (at = strchr(at, '\n')) != NULL; at++) {
+        if (strncmp(at, mark, strlen(mark)) != 0) {
+            continue;
+        }
+        g_autofree char *name = g_strndup(at + strlen(mark), strcspn(at + strlen(mark), "\n"));
+        char *end = strrchr(name, '"');
+        if (end != NULL && g_str_has_prefix(end, "\" 1")) {
+            *end = '\0';
+            g_autofree char *path = g_strcompress(name);
+            ok = strcmp(path, "<built-in>") == 0 || strcmp(path, "<command line>") == 0 ||
+                 check_origin(job, path, error);
+        }
+    }
+    return ok;
+}
+
 /* ---- sources ---- */
 
 static struct unit *unit_new(const struct job *job, const char *source)
@@ -231,7 +282,7 @@ static bool add_source(struct job *job, const struct unit *by, const char *name,
                     "%s has ZKSIM_SOURCE(\"%s\"), but there is no file %s; give its path from the folder of %s",
                     by->source, name, path, job->source);
     }
-    ok = ok && add_unit(job, path, error);
+    ok = ok && check_origin(job, path, error) && add_unit(job, path, error);
     g_free(path);
     return ok;
 }
@@ -271,7 +322,7 @@ static bool add_library(struct job *job, const struct unit *by, const char *name
                     "in the folder of %s, or remove ZKSIM_LIBRARY(\"%s\")",
                     by->source, file, job->source, name);
     }
-    ok = path != NULL && add_archive(job, path, error);
+    ok = path != NULL && check_origin(job, path, error) && add_archive(job, path, error);
     g_free(path);
     g_free(file);
     return ok;
@@ -298,7 +349,8 @@ static bool gather(struct job *job, GError **error)
     for (guint i = 0; ok && i < job->units->len; i++) {
         struct unit *unit = g_ptr_array_index(job->units, i);
         char *text = read_unit(job, unit, error);
-        ok = text != NULL && add_marked(job, unit, text, SOURCE_MARK, add_source, error) &&
+        ok = text != NULL && check_includes(job, text, error) &&
+             add_marked(job, unit, text, SOURCE_MARK, add_source, error) &&
              add_marked(job, unit, text, LIBRARY_MARK, add_library, error);
         g_string_append(job->digests, ok ? unit->object : "");
         g_free(text);

@@ -15,4 +15,7 @@
  * that of C++ is one of them. */
 char *compile_plugin(const char *source, uint64_t address, bool is_sanitized, bool *has_libraries, GError **error);
 
+/* From now on, sources, headers and libraries must lie below the current folder or belong to the compiler. */
+void compile_refuse_foreign_files(void);
+
 #endif

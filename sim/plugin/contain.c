@@ -103,6 +103,12 @@ bool contain_has_cut_short(void)
     return hurry.has_cut_short;
 }
 
+void contain_adopt_hurry(bool is_hurrying, bool has_cut_short)
+{
+    hurry.is_on = is_hurrying;
+    hurry.has_cut_short = hurry.has_cut_short || has_cut_short;
+}
+
 _Noreturn void contain_lose_patience(const void *place)
 {
     hurry.has_cut_short = hurry.has_cut_short || hurry.is_on;

@@ -38,6 +38,8 @@ void contain_hurry(bool at_once);
 bool contain_is_hurrying(void);
 /* Whether a call was aborted after HURRIED_BLOCKS since contain_hurry().  It might have returned later. */
 bool contain_has_cut_short(void);
+/* Takes both over from the process that has made the call. */
+void contain_adopt_hurry(bool is_hurrying, bool has_cut_short);
 
 /* What is left of PATIENCE_BLOCKS. */
 extern uint64_t contain_patience;

@@ -90,5 +90,6 @@ const char *invariant_ask(const struct node *const *plugins, uint32_t count)
         return NULL;
     }
     visit((int)first); /* so that nothing depends on which node took the last step */
-    return contain(asked.program, call, NULL);
+    const char *why = contain(asked.program, call, NULL);
+    return plugin_is_remote(asked.program) ? plugin_remote->invariant(why) : why;
 }

@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "sim/plugin/plugin_internal.h"
+
 #define FILES_OF_OTHERS                                                                                                \
     "(^|/)(inside(_\\w+)?\\.[ch]|refused\\.h|zksim\\.h):|/include/(\\S+/)?c\\+\\+/|/libstdc\\+\\+-v3/|/libgcc/|"       \
     "(^|/)library/(core|alloc|std|panic_\\w+)/|^/rust/deps/|/hashbrown[^/]*/src/"
@@ -47,6 +49,9 @@ const char *place_describe(const struct plugin_program *program, const uintptr_t
     static GHashTable *known;
     if (places[0] == 0) {
         return "";
+    }
+    if (plugin_remote != NULL && plugin_remote->describe_place != NULL) {
+        return plugin_remote->describe_place(program, places);
     }
     known = known == NULL ? g_hash_table_new(g_str_hash, g_str_equal) : known;
     GStrvBuilder *builder = g_strv_builder_new();

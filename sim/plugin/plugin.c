@@ -15,6 +15,8 @@
 #define RESERVE_OCTETS ((uint64_t)64 << 10)
 #define ARGUMENTS_MAX 16U
 
+const struct plugin_remote *plugin_remote;
+
 /* ---- calls into the plug-in
  * ---------------------------------------------------------------------------------------------- */
 
@@ -69,19 +71,25 @@ static void end(struct outputs *outputs, enum exit_reason reason, const char *wh
 }
 
 /* The node's variables are in place only during the call. */
-static void enter(struct plugin *self, struct call *call, const struct input *input, struct outputs *outputs)
+static const char *run_call(struct plugin *self, void *call)
 {
     const struct plugin_program *program = self->config.program;
-    call->program = program;
-    call->type = input->type;
-    plugin_calls_for(self, input, outputs);
-    printed_begin(outputs);
     program_put_variables(program, self->data);
     const char *why = contain(program, make_call, call);
     program_get_variables(program, self->data);
     printed_end();
     sanitizer_finish_step();
-    why = self->has_called_exit ? why : heap_finish_step(why);
+    return self->has_called_exit ? why : heap_finish_step(why);
+}
+
+static void enter(struct plugin *self, struct call *call, const struct input *input, struct outputs *outputs)
+{
+    call->program = self->config.program;
+    call->type = input->type;
+    plugin_calls_for(self, input, outputs);
+    printed_begin(outputs);
+    const char *why =
+        plugin_is_remote(call->program) ? plugin_remote->step(self, run_call, call) : run_call(self, call);
     if (why != NULL) {
         end(outputs, self->has_called_exit ? EXIT_ON_PURPOSE : EXIT_BROKEN, why);
     }
@@ -290,9 +298,11 @@ static uint64_t plugin_digest(const struct node *node)
     hash = loopback_digest(&self->loopback, hash);
     hash = hash_octets(hash, &self->random, sizeof self->random);
     hash = hash_octets(hash, self->connections, self->config.roster.count * sizeof self->connections[0]);
-    hash = hash_octets(hash, self->data, program_variable_octets(self->config.program));
+    bool is_remote = plugin_is_remote(self->config.program);
+    hash = is_remote ? hash_mix(hash, plugin_remote->digest(self))
+                     : hash_octets(hash, self->data, program_variable_octets(self->config.program));
     hash = self->zookeeper == NULL ? hash : hash_mix(hash, node_digest(zookeeper_client(self)));
-    return hash_finish(heap_digest(self->heap, hash));
+    return hash_finish(is_remote ? hash : heap_digest(self->heap, hash));
 }
 
 /* The last state in the table is the leader's. */

@@ -39,4 +39,42 @@ void *plugin_lend(size_t *used, const uint8_t *octets, size_t size);
 void plugin_tell(struct plugin *self, zksim_zk_function *function, const struct zksim_zk *news,
                  const struct input *input, struct outputs *outputs);
 
+/* ---- programs whose code runs in another process (remote/transcript.h) ---- */
+
+struct scenario;
+struct simulation_options;
+
+/* Both processes set this.  The functions from `step` on are called only for programs that `covers` accepts. */
+struct plugin_remote {
+    /* These replace compile_plugin() and program_open(). */
+    char *(*find_object)(const char *path, uint64_t address, bool is_sanitized, bool *has_libraries, GError **error);
+    bool (*open)(struct plugin_program *program, GError **error);
+    /* These may be NULL.  The first replaces place_describe(), and the others surround simulation_run(). */
+    const char *(*describe_place)(const struct plugin_program *program, const uintptr_t *places);
+    void (*begin_run)(const struct scenario *scenario, const struct simulation_options *options);
+    void (*end_run)(void);
+
+    bool (*covers)(const struct plugin_program *program);
+    /* Returns why the callback failed, or NULL.  run(self, call) would run it in this process. */
+    const char *(*step)(struct plugin *self, const char *(*run)(struct plugin *, void *), void *call);
+    /* These get what this process has found, and return what counts.  The fields begin at `start`. */
+    const char *(*invariant)(const char *why);
+    bool (*fields)(GString *json, size_t start, bool has_fields);
+    /* Stands for the node's variables and heap. */
+    uint64_t (*digest)(const struct plugin *self);
+};
+
+extern const struct plugin_remote *plugin_remote; /* NULL: all code runs in this process */
+
+static inline bool plugin_is_remote(const struct plugin_program *program)
+{
+    return plugin_remote != NULL && plugin_remote->covers(program);
+}
+
+/* Loads program->object and reads its table. */
+bool program_open(struct plugin_program *program, GError **error);
+
+/* Takes the names and the settings from program->protocol. */
+bool program_read_table(struct plugin_program *program, GError **error);
+
 #endif

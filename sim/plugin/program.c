@@ -190,6 +190,20 @@ static bool read_settings(struct plugin_program *program, GError **error)
     return true;
 }
 
+bool program_read_table(struct plugin_program *program, GError **error)
+{
+    const struct zksim_protocol *protocol = program->protocol;
+    program->roles = split(protocol->roles);
+    program->messages = split(protocol->messages);
+    program->timers = split(protocol->timers);
+    program->operations = split(protocol->operations);
+    program->observations = split(protocol->observations);
+    program->states = split(protocol->states);
+    program->files = split(protocol->files);
+    program->mistakes = split(protocol->mistakes);
+    return check_table(program, error) && read_settings(program, error);
+}
+
 /* Returns a shared object that this one needs besides the C library, if there is one. */
 static const char *find_shared(void *object)
 {
@@ -261,23 +275,14 @@ static bool attach_to(struct plugin_program *program, void *object, GError **err
         return refuse(program->path, "is not linked with zksim's library; 'pkg-config --libs zksim' prints the options",
                       error);
     }
-    const struct zksim_protocol *protocol = program->protocol;
-    program->roles = split(protocol->roles);
-    program->messages = split(protocol->messages);
-    program->timers = split(protocol->timers);
-    program->operations = split(protocol->operations);
-    program->observations = split(protocol->observations);
-    program->states = split(protocol->states);
-    program->files = split(protocol->files);
-    program->mistakes = split(protocol->mistakes);
-    if (!check_table(program, error) || !read_settings(program, error)) {
+    if (!program_read_table(program, error)) {
         return false;
     }
     dl_iterate_phdr(find_data, program);
     if (!check_variables(program, object, error) || !bind_imports(program, object, error)) {
         return false;
     }
-    program->invariant = protocol->version < 2 ? NULL : protocol->invariant;
+    program->invariant = program->protocol->version < 2 ? NULL : program->protocol->invariant;
     program->attach = attach;
     attach(&plugin_calls);
     keep_initial_variables(program, object);
@@ -307,7 +312,7 @@ static bool fail_to_load(const struct plugin_program *program, GError **error)
     return false;
 }
 
-static bool load(struct plugin_program *program, GError **error)
+bool program_open(struct plugin_program *program, GError **error)
 {
     void *object = dlopen(program->object, RTLD_NOW | RTLD_LOCAL);
     return object == NULL ? fail_to_load(program, error) : attach_to(program, object, error);
@@ -377,8 +382,10 @@ static const struct plugin_program *load_once(const char *path, bool is_sanitize
     }
     bool has_libraries = false;
     uint64_t address = addresses()->plugins + program_count * addresses()->plugin_step;
-    char *object = is_object ? g_canonicalize_filename(path, NULL)
-                             : compile_plugin(path, address, is_sanitized, &has_libraries, error);
+    char *object = plugin_remote != NULL
+                       ? plugin_remote->find_object(path, address, is_sanitized, &has_libraries, error)
+                   : is_object ? g_canonicalize_filename(path, NULL)
+                               : compile_plugin(path, address, is_sanitized, &has_libraries, error);
     if (object == NULL) {
         return NULL;
     }
@@ -387,7 +394,9 @@ static const struct plugin_program *load_once(const char *path, bool is_sanitize
                                        .object = object,
                                        .is_foreign = is_object || has_libraries,
                                        .is_sanitized = is_sanitized};
-    if ((is_object && !check_object(program, error)) || !load(program, error)) {
+    bool ok = plugin_remote != NULL ? plugin_remote->open(program, error)
+                                    : (!is_object || check_object(program, error)) && program_open(program, error);
+    if (!ok) {
         return NULL;
     }
     program_count++;

@@ -159,6 +159,7 @@ void reading_variables(const struct node *node, GString *json)
     struct node_memory self = memory_of(plugin->config.program, node->arena);
     const GArray *variables = self.memory.info->variables;
     int values = 0;
+    size_t start = json->len;
     self.plugin = plugin;
     g_string_append_c(json, '{');
     for (guint i = 0; i < variables->len; i++) {
@@ -171,6 +172,9 @@ void reading_variables(const struct node *node, GString *json)
         }
     }
     g_string_append_c(json, '}');
+    if (plugin_is_remote(plugin->config.program)) {
+        plugin_remote->fields(json, start, true);
+    }
 }
 
 bool reading_message(const struct plugin_config *config, const struct arena *arena, struct bytes octets, GString *json)
@@ -179,8 +183,9 @@ bool reading_message(const struct plugin_config *config, const struct arena *are
     size_t head = strnlen((const char *)octets.data, bytes_size(octets)) + MESSAGE_OVERHEAD;
     int message = head > bytes_size(octets) ? -1 : program_find(&config->program->messages, (const char *)octets.data);
     const struct type *type = message < 0 ? NULL : self.description->payloads[message];
+    size_t start = json->len;
     if (type != NULL) {
         value_add_payload(json, &self.memory, type, octets.data + head, bytes_size(octets) - head);
     }
-    return type != NULL;
+    return plugin_is_remote(config->program) ? plugin_remote->fields(json, start, type != NULL) : type != NULL;
 }

@@ -8,7 +8,7 @@
 #include "sim/chaos/chaos_quorum.h"
 #include "sim/clients/asker.h"
 #include "sim/conformance/suite.h"
-#include "sim/plugin/plugin.h"
+#include "sim/plugin/plugin_internal.h"
 #include "sim/run/checkup.h"
 #include "sim/run/final_reads.h"
 #include "sim/run/operator.h"
@@ -499,8 +499,8 @@ static void run_conformance_tests(const struct ensemble *ensemble, struct record
     }
 }
 
-bool simulation_run(const struct scenario *scenario, const struct simulation_options *options, struct record *record,
-                    GError **error)
+static bool run_whole(const struct scenario *scenario, const struct simulation_options *options, struct record *record,
+                      GError **error)
 {
     struct scenario own = *scenario; /* nothing is added to its faults */
     struct simulation *simulation = simulation_new(&own, options, record, error);
@@ -527,5 +527,17 @@ bool simulation_run(const struct scenario *scenario, const struct simulation_opt
     }
     simulation_free(simulation);
     record->run.finished = ok && !was_stopped;
+    return ok;
+}
+
+bool simulation_run(const struct scenario *scenario, const struct simulation_options *options, struct record *record,
+                    GError **error)
+{
+    if (plugin_remote == NULL || plugin_remote->begin_run == NULL) {
+        return run_whole(scenario, options, record, error);
+    }
+    plugin_remote->begin_run(scenario, options);
+    bool ok = run_whole(scenario, options, record, error);
+    plugin_remote->end_run();
     return ok;
 }

@@ -20,6 +20,7 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
         may["sim/fields"] = "sim/words sim/record"
         may["sim/world"] = "sim/addresses sim/draws sim/words sim/record"
         may["sim/plugin"] = "sim/addresses sim/draws sim/plugin/inside sim/plugin/values sim/words"
+        may["sim/plugin/remote"] = "sim/fields sim/plugin"
         may["sim/plugin/values"] = "sim/fields"
         may["sim/plugin/inside"] = ""
         may["sim/step_checks"] = may["sim/time"] = may["sim/conformance"] = may["sim/store"] = may["sim/clients"] = sim
@@ -60,11 +61,13 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
         command = may["sim/cmd/render"] " sim/cmd/render sim/cmd/render/page sim/cmd/expect"
         may["sim/cmd/compare"] = may["sim/cmd/plot"] = may["sim/cmd/explore"] = command
         may["sim/cmd/bench"] = may["sim/cmd/shrink"] = command " sim/cmd/plot"
-        may["sim/cmd/debug"] = may["sim/cmd/labs"] = may["sim/cmd/sweep"] = command " sim/cmd/shrink"
+        may["sim/cmd/debug"] = may["sim/cmd/sweep"] = command " sim/cmd/shrink"
+        may["sim/cmd/labs/sandbox"] = "sim/cmd/cli"
+        may["sim/cmd/labs"] = command " sim/cmd/shrink sim/cmd/labs/sandbox"
         may["sim/cmd/drawn"] = command " sim/cmd/explore"
         may["sim/cmd/guard"] = command " sim/cmd/compare"
         may["sim/cmd/live"] = command " sim/cmd/sweep"
-        may["sim/cmd"] = command " sim/cmd/plot sim/cmd/shrink sim/cmd/sweep"
+        may["sim/cmd"] = command " sim/cmd/plot sim/cmd/shrink sim/cmd/sweep sim/cmd/labs/sandbox"
     }
     { from = $1; to = $3; sub(/\/[^\/]*$/, "", from); sub(/\/[^\/]*$/, "", to) }
     from == to || $3 !~ /\// || to ~ /^protocol/ || (from ~ /^sim\/cmd/ && to !~ /^sim\/cmd/) { next }

@@ -50,32 +50,39 @@ static GPtrArray *find_submissions(const char *class, GError **error)
     return found;
 }
 
-static void check_one(gpointer submission, gpointer checking)
+struct work {
+    const GPtrArray *labs;
+    const struct lab *lab;
+    const char *class;
+    const struct checking *checking;
+};
+
+static void check_one(gpointer at, gpointer self)
 {
-    submission_check(submission, checking);
+    struct submission *submission = at;
+    const struct work *work = self;
+    g_autofree char *own = g_build_filename(work->class, submission->name, NULL);
+    g_autofree char *folder = lab_find_folder(work->labs, own);
+    const struct lab *lab = work->lab;
+    for (guint i = 0; lab == NULL && i < work->labs->len; i++) {
+        const struct lab *one = g_ptr_array_index(work->labs, i);
+        g_autofree char *file = g_build_filename(folder, one->file, NULL);
+        lab = g_file_test(file, G_FILE_TEST_EXISTS) ? one : NULL;
+    }
+    if (lab == NULL) {
+        submission->text = g_strdup("It could not be checked: this folder has no file of a lab\n");
+    } else {
+        submission_check(submission, work->checking, lab, folder);
+    }
 }
 
-static void check_all_of(GPtrArray *submissions, struct checking *checking, uint64_t jobs)
+static void check_all_of(GPtrArray *submissions, struct work *work, uint64_t jobs)
 {
-    GThreadPool *pool = g_thread_pool_new(check_one, checking, (int)jobs, FALSE, NULL);
+    GThreadPool *pool = g_thread_pool_new(check_one, work, (int)jobs, FALSE, NULL);
     for (guint i = 0; i < submissions->len; i++) {
         g_thread_pool_push(pool, g_ptr_array_index(submissions, i), NULL);
     }
     g_thread_pool_free(pool, FALSE, TRUE);
-}
-
-/* The path of bubblewrap, in a new string; NULL if there is none, or if this machine does not let it work, as in some containers. */
-static char *find_sandbox(void)
-{
-    char *path = g_find_program_in_path("bwrap");
-    const char *const words[] = {path, "--unshare-all", "--ro-bind", "/", "/", "--proc", "/proc", "true", NULL};
-    GSubprocess *trial = path == NULL ? NULL : g_subprocess_newv(words, G_SUBPROCESS_FLAGS_STDERR_SILENCE, NULL);
-    bool works = trial != NULL && g_subprocess_wait_check(trial, NULL, NULL);
-    g_clear_object(&trial);
-    if (!works) {
-        g_clear_pointer(&path, g_free);
-    }
-    return path;
 }
 
 /* ---- its files ------------------------------------------------------------------------------------------------------------- */
@@ -122,9 +129,7 @@ static bool write_files(const GPtrArray *submissions, const char *folder, GError
             g_string_append_printf(table, "%d", submission->lab);
         }
         g_string_append(table, "\r\n");
-        ok = write_file(folder, submission->name, ".txt", OUTPUT_GRADES, submission->text, error) &&
-             (submission->page == NULL ||
-              write_file(folder, submission->name, ".html", OUTPUT_PAGE, submission->page, error));
+        ok = write_file(folder, submission->name, ".txt", OUTPUT_GRADES, submission->text, error);
     }
     ok = ok && write_file(folder, "grades", ".csv", OUTPUT_GRADES, table->str, error);
     g_string_free(table, TRUE);
@@ -205,16 +210,13 @@ static void print_class(const GPtrArray *submissions, enum format format)
 int grade_class(const GPtrArray *labs, const char *folder, const struct grading *grading, GError **error)
 {
     char *class = g_canonicalize_filename(folder, NULL);
-    char *program = installed_program();
-    char *sandbox = find_sandbox();
     GPtrArray *submissions = find_submissions(class, error);
-    bool ok = submissions != NULL;
+    struct checking *checking = submissions == NULL ? NULL : checking_open(grading->seconds, grading->seed, error);
+    bool ok = checking != NULL;
     if (ok) {
-        fputs(sandbox != NULL
-                  ? "Each submission runs in a sandbox (bubblewrap).\n"
-                  : "Submissions run with limits, but without a sandbox: bubblewrap is missing or may not work here.\n",
-              stderr);
-        check_all_of(submissions, &(struct checking){labs, class, program, sandbox, grading->seconds}, grading->jobs);
+        fputs(checking_describe(checking), stderr);
+        check_all_of(submissions, &(struct work){labs, grading->lab, class, checking}, grading->jobs);
+        checking_close(checking);
         if (grading->format == FORMAT_JUNIT) {
             print_junit(submissions);
         } else {
@@ -223,8 +225,6 @@ int grade_class(const GPtrArray *labs, const char *folder, const struct grading 
         ok = grading->output == NULL || write_files(submissions, grading->output, error);
         g_ptr_array_unref(submissions);
     }
-    g_free(sandbox);
-    g_free(program);
     g_free(class);
     return ok ? STATUS_AS_EXPECTED : STATUS_USAGE;
 }

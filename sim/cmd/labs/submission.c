@@ -1,26 +1,38 @@
 #include "sim/cmd/labs/submission.h"
 
-#include <stdbool.h>
+#include <errno.h>
+#include <signal.h>
+#include <stdlib.h>
 #include <string.h>
-#include <sys/resource.h>
+#include <sys/wait.h>
 
-#include <gio/gio.h>
 #include <glib/gstdio.h>
 
+#include "protocol/base/ensure.h"
 #include "sim/cmd/cli/installed.h"
 #include "sim/cmd/labs/lab.h"
+#include "sim/cmd/labs/sandbox/runner.h"
 #include "sim/cmd/render/json.h"
 
-#define MEMORY_OCTETS (UINT64_C(4) << 30)
-#define FILE_OCTETS (UINT64_C(64) << 20)
-#define PROCESSES 256
-#define PAGE "failure.html"
+#define TRIAL_MS 60000
+#define PAGES "pages"
+
+/* A judge also checks the histories, which can cost several times as much as running them. */
+#define JUDGE_SECONDS(of_runners) (4 * (of_runners) + 30)
+
+struct checking {
+    char *folder; /* holds the work folders, and a cache for the labs' own programs that only judges can reach */
+    struct grading_state start;
+    uint64_t first_seed;
+};
 
 static void free_test(gpointer at)
 {
     struct submission_test *test = at;
+    g_free(test->name);
     g_free(test->title);
     g_free(test->why);
+    g_free(test->page);
     g_free(test);
 }
 
@@ -37,160 +49,249 @@ void submission_free(struct submission *submission)
     g_ptr_array_free(submission->tests, TRUE);
     g_free(submission->name);
     g_free(submission->text);
-    g_free(submission->page);
     g_free(submission);
 }
 
-/* ---- its process --------------------------------------------------------------------------------------------------------- */
+/* ---- work folders ---- */
 
-static void limit(__rlimit_resource_t what, rlim_t most)
+static void remove_tree(const char *path)
 {
-    const struct rlimit both = {most, most};
-    setrlimit(what, &both);
-}
-
-/* Between fork and exec. */
-static void set_limits(gpointer seconds)
-{
-    limit(RLIMIT_CPU, *(const uint64_t *)seconds);
-#ifndef __SANITIZE_ADDRESS__ /* which reserves terabytes of addresses */
-    limit(RLIMIT_AS, MEMORY_OCTETS);
-#endif
-    limit(RLIMIT_FSIZE, FILE_OCTETS);
-    limit(RLIMIT_NPROC, PROCESSES);
-    limit(RLIMIT_CORE, 0);
-}
-
-static void add(GPtrArray *arguments, const char *const *words)
-{
-    for (; *words != NULL; words++) {
-        g_ptr_array_add(arguments, g_strdup(*words));
+    g_autoptr(GDir) folder = g_file_test(path, G_FILE_TEST_IS_SYMLINK) ? NULL : g_dir_open(path, 0, NULL);
+    for (const char *name; folder != NULL && (name = g_dir_read_name(folder)) != NULL;) {
+        g_autofree char *entry = g_build_filename(path, name, NULL);
+        remove_tree(entry);
     }
+    g_remove(path);
 }
 
-/* The program and what comes with it are seen wherever they are, also in /tmp. */
-static void add_program(GPtrArray *arguments, const char *program)
+static bool fail_at(const char *path, GError **error)
 {
-    char *folder = g_path_get_dirname(program);
-    char *scenarios = installed_path("scenarios");
-    add(arguments, (const char *const[]){"--ro-bind", folder, folder, NULL});
-    if (scenarios != NULL) {
-        add(arguments, (const char *const[]){"--ro-bind", scenarios, scenarios, NULL});
-    }
-    g_free(scenarios);
-    g_free(folder);
+    g_set_error(error, COMMAND_ERROR, 0, "%s: %s", path, g_strerror(errno));
+    return false;
 }
 
-/* The page is the only thing that leaves the sandbox, by a folder of its own. */
-static char **command_for(const struct checking *checking, const char *folder, const char *page)
+static bool resolve(const char *path, char *real, GError **error)
 {
-    GPtrArray *arguments = g_ptr_array_new();
-    char *seconds = g_strdup_printf("%" G_GUINT64_FORMAT, checking->seconds);
-    add(arguments, (const char *const[]){"timeout", "-k", "1", seconds, NULL});
-    if (checking->sandbox != NULL) {
-        char *own = g_path_get_dirname(page);
-        add(arguments,
-            (const char *const[]){checking->sandbox, "--unshare-all", "--die-with-parent", "--new-session", NULL});
-        add(arguments, (const char *const[]){"--ro-bind", "/", "/", "--dev", "/dev", "--proc", "/proc", NULL});
-        add(arguments, (const char *const[]){"--tmpfs", "/tmp", "--bind", own, own, NULL});
-        add_program(arguments, checking->program);
-        add(arguments, (const char *const[]){"--tmpfs", checking->class, NULL});
-        add(arguments, (const char *const[]){"--ro-bind", folder, folder, "--setenv", "XDG_CACHE_HOME", "/tmp", NULL});
-        g_free(own);
-    }
-    add(arguments,
-        (const char *const[]){checking->program, "lab", "check", "--format", "json", "--report", page, folder, NULL});
-    g_ptr_array_add(arguments, NULL);
-    g_free(seconds);
-    return (char **)g_ptr_array_free(arguments, FALSE);
+    return realpath(path, real) != NULL || fail_at(path, error);
 }
 
-/* ---- its answer ---------------------------------------------------------------------------------------------------------- */
-
-static void read_tests(const char *json, GPtrArray *tests)
+static bool make_work_folder(const struct checking *checking, struct grading_state *state, GError **error)
 {
-    sqlite3_stmt *rows = json_query(
-        json, "SELECT json_extract(value, '$.title'), json_extract(value, '$.why'), json_extract(value, '$.points'), "
-              "json_extract(value, '$.most') FROM json_each(?1, '$.tests')");
-    while (sqlite3_step(rows) == SQLITE_ROW) {
-        struct submission_test *test = g_new0(struct submission_test, 1);
-        test->title = g_strdup((const char *)sqlite3_column_text(rows, 0));
-        test->why = g_strdup((const char *)sqlite3_column_text(rows, 1));
-        test->points = sqlite3_column_int(rows, 2);
-        test->most = sqlite3_column_int(rows, 3);
-        g_ptr_array_add(tests, test);
+    static const char *const names[] = {GRADING_OBJECTS, GRADING_TEMPORARY, GRADING_SCRATCH, PAGES};
+    g_autofree char *work = g_build_filename(checking->folder, "XXXXXX", NULL);
+    bool ok = (g_mkdtemp(work) != NULL || fail_at(work, error)) && resolve(work, state->work, error);
+    for (size_t i = 0; ok && i < G_N_ELEMENTS(names); i++) {
+        g_autofree char *path = g_build_filename(work, names[i], NULL);
+        ok = g_mkdir(path, 0700) == 0 || fail_at(path, error);
     }
-    json_query_end(rows);
-}
-
-static bool read_answer(const char *json, struct submission *submission)
-{
-    sqlite3_stmt *row =
-        json_query(json, "SELECT json_extract(?1, '$.points'), json_extract(?1, '$.most'), json_extract(?1, '$.page'), "
-                         "json_extract(?1, '$.lab') "
-                         "WHERE json_valid(?1)");
-    bool ok = sqlite3_step(row) == SQLITE_ROW;
-    if (ok) {
-        submission->points = sqlite3_column_int(row, 0);
-        submission->most = sqlite3_column_int(row, 1);
-        submission->text = g_strdup((const char *)sqlite3_column_text(row, 2));
-        submission->lab = sqlite3_column_int(row, 3);
-        read_tests(json, submission->tests);
-    }
-    json_query_end(row);
     return ok;
 }
 
-static char *why_nothing(GSubprocess *process, uint64_t seconds, const char *said)
+/* ---- choosing the confinement ---- */
+
+/* A compiler has to work in it. */
+static bool does_work(const struct grading_state *start)
 {
-    bool is_late = g_subprocess_get_if_signaled(process) || g_subprocess_get_exit_status(process) == 124 ||
-                   g_subprocess_get_exit_status(process) == 137;
-    return is_late ? g_strdup_printf("It was stopped after %" G_GUINT64_FORMAT " seconds.\n", seconds)
-                   : g_strdup_printf("It could not be checked: %s", *said == '\0' ? "its process died\n" : said);
+    g_autofree struct grading_state *state = g_memdup2(start, sizeof *start);
+    g_autofree struct runner *runner = g_new(struct runner, 1);
+    state->limit_ms = TRIAL_MS;
+    g_snprintf(state->submission, sizeof state->submission, "%s/" GRADING_OBJECTS, start->work);
+    runner_start(runner, state, (const char *const[]){"try", NULL}, (const char *const[]){NULL}, true);
+    bool works = transcript_take_number(&runner->reader, 1) == 1;
+    runner_stop(runner);
+    return works;
 }
 
-static void run(struct submission *submission, char **arguments, uint64_t seconds)
+static void choose_confinement(struct grading_state *state)
 {
-    GSubprocessLauncher *launcher =
-        g_subprocess_launcher_new(G_SUBPROCESS_FLAGS_STDOUT_PIPE | G_SUBPROCESS_FLAGS_STDERR_PIPE);
-    GError *error = NULL;
-    char *answer = NULL;
-    char *said = NULL;
-    g_subprocess_launcher_set_child_setup(launcher, set_limits, &seconds, NULL);
-    GSubprocess *process = g_subprocess_launcher_spawnv(launcher, (const char *const *)arguments, &error);
-    bool ran = process != NULL && g_subprocess_communicate_utf8(process, NULL, NULL, &answer, &said, &error);
-    if (!ran) {
-        submission->text = g_strdup_printf("It could not be checked: %s\n", error->message);
-        g_error_free(error);
-    } else if (!read_answer(answer, submission)) {
-        submission->text = why_nothing(process, seconds, said);
+    g_autofree char *bubblewrap = g_find_program_in_path("bwrap");
+    bool has_bubblewrap = bubblewrap != NULL && resolve(bubblewrap, state->bubblewrap, NULL);
+    state->confinement = has_bubblewrap ? CONFINED_BY_BUBBLEWRAP : CONFINED_BY_LANDLOCK;
+    while (!does_work(state)) {
+        if (state->confinement == CONFINED_BY_LIMITS) {
+            g_strlcpy(state->fault, "no C compiler works here; install gcc and libc6-dev, or name one with CC=NAME",
+                      sizeof state->fault);
+            return;
+        }
+        state->confinement++;
     }
-    g_clear_object(&process);
-    g_object_unref(launcher);
-    g_free(answer);
-    g_free(said);
+    if (!g_file_test("/proc/self/stat", G_FILE_TEST_EXISTS)) {
+        g_strlcpy(state->fault, "CPU time cannot be counted without /proc; mount it", sizeof state->fault);
+    }
 }
 
-void submission_check(struct submission *submission, const struct checking *checking)
+struct checking *checking_open(uint64_t cpu_seconds, uint64_t first_seed, GError **error)
 {
-    GError *error = NULL;
-    char *own = g_dir_make_tmp("zksim-XXXXXX", &error);
-    if (own == NULL) {
-        submission->text = g_strdup_printf("It could not be checked: %s\n", error->message);
-        g_error_free(error);
-        return;
+    char *folder = g_dir_make_tmp("zksim-XXXXXX", error);
+    if (folder == NULL) {
+        return NULL;
     }
-    char *page = g_build_filename(own, PAGE, NULL);
-    char *own_folder = g_build_filename(checking->class, submission->name, NULL);
-    char *folder = lab_find_folder(checking->labs, own_folder);
-    char **arguments = command_for(checking, folder, page);
-    run(submission, arguments, checking->seconds);
-    g_file_get_contents(page, &submission->page, NULL, NULL); /* there is none when all passed */
-    g_unlink(page);
-    g_rmdir(own);
-    g_strfreev(arguments);
+    struct checking *checking = g_new0(struct checking, 1);
+    checking->folder = g_canonicalize_filename(folder, NULL);
+    checking->first_seed = first_seed;
+    checking->start.limit_ms = cpu_seconds * 1000;
     g_free(folder);
-    g_free(own_folder);
-    g_free(page);
-    g_free(own);
+    if (!make_work_folder(checking, &checking->start, error)) {
+        checking_close(checking);
+        return NULL;
+    }
+    choose_confinement(&checking->start);
+    checking->start.work[0] = '\0';
+    return checking;
+}
+
+void checking_close(struct checking *checking)
+{
+    remove_tree(checking->folder);
+    g_free(checking->folder);
+    g_free(checking);
+}
+
+#define WITHOUT_SANDBOX                                                                                                \
+    "Submissions run with limits, but without a sandbox: bubblewrap is missing or may not work here."
+
+const char *checking_describe(const struct checking *checking)
+{
+    static const char *const lines[] = {
+        [CONFINED_BY_BUBBLEWRAP] = "Each submission runs in a sandbox (bubblewrap).\n",
+        [CONFINED_BY_LANDLOCK] = WITHOUT_SANDBOX "  Landlock keeps them from other files.\n",
+        [CONFINED_BY_LIMITS] = WITHOUT_SANDBOX "  They can read your files.\n",
+    };
+    return lines[checking->start.confinement];
+}
+
+/* ---- the judge's answer ---- */
+
+static struct submission_test *add_test(struct submission *submission, const struct lab_test *of, int points,
+                                        const char *why)
+{
+    struct submission_test *test = g_new(struct submission_test, 1);
+    *test = (struct submission_test){.name = g_strdup(of->name),
+                                     .title = g_strdup(of->title),
+                                     .why = g_strdup(why),
+                                     .points = points,
+                                     .most = (int)of->points};
+    g_ptr_array_add(submission->tests, test);
+    submission->points += points;
+    submission->most += test->most;
+    return test;
+}
+
+static bool read_answer(struct submission *submission, const struct lab *lab, const char *json, const char *work)
+{
+    sqlite3_stmt *rows = json_query(json, "SELECT json_extract(value, '$.points'), json_extract(value, '$.why'), "
+                                          "json_extract(?1, '$.page') FROM json_each(?1, '$.tests')");
+    for (guint i = 0; i < lab->tests->len && sqlite3_step(rows) == SQLITE_ROW; i++) {
+        g_autofree char *page = g_strdup_printf("%s/" PAGES "/%u.html", work, i + 1);
+        struct submission_test *test =
+            add_test(submission, g_ptr_array_index(lab->tests, i), sqlite3_column_int(rows, 0),
+                     (const char *)sqlite3_column_text(rows, 1));
+        g_file_get_contents(page, &test->page, NULL, NULL);
+        submission->text = i == 0 ? g_strdup((const char *)sqlite3_column_text(rows, 2)) : submission->text;
+    }
+    json_query_end(rows);
+    return submission->text != NULL;
+}
+
+static void give_nothing(struct submission *submission, const struct lab *lab, const char *why)
+{
+    for (guint i = 0; i < lab->tests->len; i++) {
+        add_test(submission, g_ptr_array_index(lab->tests, i), 0, why);
+    }
+    g_autofree char *number = lab->number == 0 ? g_strdup("") : g_strdup_printf("Lab %d: ", submission->lab);
+    submission->text = g_strdup_printf("%s%s\n\n   0 of %d points\n\n%s\n", number, lab->title, submission->most, why);
+}
+
+static void leave_ungraded(struct submission *submission, const char *why)
+{
+    submission->text = g_strdup_printf("It could not be graded: %s%s", why, g_str_has_suffix(why, "\n") ? "" : "\n");
+}
+
+/* A judge without an answer has met its own limits, which only the student's nodes can drive it to, or has a fault. */
+static void explain_silence(struct submission *submission, const struct lab *lab, int status, const char *said)
+{
+    bool has_no_memory = WIFEXITED(status) && WEXITSTATUS(status) == STATUS_MACHINE &&
+                         (strstr(said, ENSURE_MEMORY) != NULL || strstr(said, "failed to allocate") != NULL);
+    if (has_no_memory) {
+        give_nothing(submission, lab,
+                     "Its nodes do so much that their history needs more than the " G_STRINGIFY(
+                         CONFINE_MEMORY_GIB) " GiB of memory that a submission may use.");
+    } else if (WIFSIGNALED(status) && WTERMSIG(status) == SIGXCPU) {
+        give_nothing(submission, lab,
+                     "Its nodes do so much that checking their history needs more CPU time than a submission may use.");
+    } else {
+        leave_ungraded(submission, *said != '\0'         ? said
+                                   : WIFSIGNALED(status) ? strsignal(WTERMSIG(status))
+                                                         : "its judge gave no answer");
+    }
+}
+
+/* ---- the judge ---- */
+
+static void limit_judge(gpointer state)
+{
+    confine_limit(JUDGE_SECONDS(((const struct grading_state *)state)->limit_ms / 1000));
+}
+
+static char **command_of_judge(const struct checking *checking, const struct grading_state *state)
+{
+    g_autoptr(GStrvBuilder) words = g_strv_builder_new();
+    g_autofree char *program = installed_program();
+    g_autofree char *pages = g_build_filename(state->work, PAGES, NULL);
+    g_autofree char *page = g_build_filename(pages, "first.html", NULL);
+    g_autofree char *seed = g_strdup_printf("--seed=%" G_GUINT64_FORMAT, checking->first_seed);
+    g_strv_builder_add_many(words, program, "lab", "check", "--lab", state->lab, "--format", "json", "--report", page,
+                            checking->first_seed == 0 ? NULL : seed, NULL);
+    return g_strv_builder_end(words);
+}
+
+static char **environment_of_judge(const struct checking *checking, const struct grading_state *state)
+{
+    g_autofree char *temporary = g_build_filename(state->work, GRADING_TEMPORARY, NULL);
+    char **environment = g_environ_setenv(confine_environment(), GRADING_VARIABLE, state->work, TRUE);
+    environment = g_environ_setenv(environment, "TMPDIR", temporary, TRUE);
+    return g_environ_setenv(environment, "XDG_CACHE_HOME", checking->folder, TRUE);
+}
+
+static bool run_judge(struct submission *submission, const struct checking *checking, const struct lab *lab,
+                      struct grading_state *state, GError **error)
+{
+    g_auto(GStrv) words = command_of_judge(checking, state);
+    g_auto(GStrv) environment = environment_of_judge(checking, state);
+    g_autofree char *file = g_build_filename(state->work, GRADING_STATE, NULL);
+    g_autofree char *answer = NULL;
+    g_autofree char *said = NULL;
+    g_autofree char *after = NULL;
+    int status = 0;
+    if (!g_file_set_contents_full(file, (const char *)state, sizeof *state, G_FILE_SET_CONTENTS_NONE, 0600, error) ||
+        !g_spawn_sync(state->submission, words, environment, G_SPAWN_DEFAULT, limit_judge, state, &answer, &said,
+                      &status, error) ||
+        !g_file_get_contents(file, &after, NULL, error)) {
+        return false;
+    }
+    const char *fault = after + offsetof(struct grading_state, fault);
+    if (*fault != '\0') {
+        leave_ungraded(submission, fault);
+    } else if (!WIFEXITED(status) || WEXITSTATUS(status) > STATUS_BROKEN ||
+               !read_answer(submission, lab, answer, state->work)) {
+        explain_silence(submission, lab, status, said);
+    }
+    return true;
+}
+
+void submission_check(struct submission *submission, const struct checking *checking, const struct lab *lab,
+                      const char *folder)
+{
+    g_autofree struct grading_state *state = g_memdup2(&checking->start, sizeof checking->start);
+    g_autoptr(GError) error = NULL;
+    submission->lab = (int)lab->number;
+    if (state->fault[0] != '\0') {
+        leave_ungraded(submission, state->fault);
+    } else if (!resolve(lab->folder, state->lab, &error) || !resolve(folder, state->submission, &error) ||
+               !make_work_folder(checking, state, &error) || !run_judge(submission, checking, lab, state, &error)) {
+        leave_ungraded(submission, error->message);
+    }
+    if (state->work[0] != '\0') {
+        remove_tree(state->work);
+    }
 }

@@ -1,7 +1,6 @@
 /* submission.h -- What one student handed in, and what came of it.
  *
- * It is checked by a process of its own with limits of time, memory and file size, so wrong code costs its author points and nothing else.
- * In a sandbox (bubblewrap) that process also sees no network and no other submission, and can write nowhere but in a folder that ends with it.
+ * A process that never loads the student's code computes the points (sandbox/grading_state.h).
  */
 #ifndef SIM_CMD_LABS_SUBMISSION_H
 #define SIM_CMD_LABS_SUBMISSION_H
@@ -10,32 +9,40 @@
 
 #include <glib.h>
 
+struct lab;
+
 struct submission_test {
-    char *title, *why; /* why "": it passed */
+    char *name, *title;
+    char *why;  /* "": it passed */
+    char *page; /* the run that failed as HTML; NULL: there is none */
     int points, most;
 };
 
 struct submission {
-    char *name;       /* of the student's folder */
+    char *name;       /* of the student */
     int lab;          /* its number */
-    int points, most; /* most 0: nothing could be checked */
+    int points, most; /* most 0: it could not be graded, which is not the student's fault */
     char *text;       /* what `zksim lab check` says, or why it said nothing */
-    char *page;       /* the first run that failed as HTML; NULL: there is none */
-    GPtrArray *tests; /* struct submission_test */
-};
-
-/* How all of a class are checked. */
-struct checking {
-    const GPtrArray *labs;
-    const char *class; /* its folder, an absolute path */
-    const char *program;
-    const char *sandbox; /* the path of bubblewrap; NULL: none */
-    uint64_t seconds;
+    GPtrArray *tests; /* struct submission_test, in the order of the lab's */
 };
 
 struct submission *submission_new(const char *name);
 void submission_free(struct submission *submission);
 
-void submission_check(struct submission *submission, const struct checking *checking);
+/* How all of a class are checked. */
+struct checking;
+
+/* Finds the strongest confinement that works on this machine.  `first_seed` is 0 for the lab's own seeds.  Returns NULL
+ * with an error if there is no temporary folder. */
+struct checking *checking_open(uint64_t cpu_seconds, uint64_t first_seed, GError **error);
+void checking_close(struct checking *checking);
+
+/* Returns a line that says how submissions are confined. */
+const char *checking_describe(const struct checking *checking);
+
+/* The folder holds only regular files and folders, and all of it is visible to the student's code.  Several threads may
+ * call this at once. */
+void submission_check(struct submission *submission, const struct checking *checking, const struct lab *lab,
+                      const char *folder);
 
 #endif

@@ -1,0 +1,304 @@
+#include "sim/cmd/labs/sandbox/judge.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <unistd.h>
+
+#include "sim/cmd/cli/command.h"
+#include "sim/cmd/labs/sandbox/runner.h"
+#include "sim/plugin/compile.h"
+#include "sim/plugin/contain.h"
+#include "sim/plugin/remote/play_back.h"
+#include "sim/run/simulation.h"
+
+#define OBJECT_OCTETS ((size_t)64 << 20)
+#define TABLE_OCTETS ((size_t)1 << 20)
+#define TABLE_ENDING ".table"
+#define REFUSAL_ENDING ".refused"
+
+static struct {
+    struct grading_state *state;
+    char *objects, *temporary;
+    char **command;     /* that its runner repeats; NULL: the runner is told of each run */
+    GPtrArray *sources; /* of the lab's own programs, which a runner's scenarios name */
+    struct runner runner;
+    bool is_in_run; /* of the student's program */
+    struct plugin_remote remote, playing;
+} judge;
+
+static bool lies_below(const char *path, const char *folder)
+{
+    return g_str_has_prefix(path, folder) && path[strlen(folder)] == '/';
+}
+
+static _Noreturn void give_up(const char *why)
+{
+    g_strlcpy(judge.state->fault, why, sizeof judge.state->fault);
+    exit(STATUS_MACHINE);
+}
+
+static void keep(const char *object, const char *ending, const char *octets, size_t size)
+{
+    g_autofree char *path = g_strconcat(object, ending, NULL);
+    g_autoptr(GError) error = NULL;
+    if (!g_file_set_contents_full(path, octets, (gssize)size, G_FILE_SET_CONTENTS_NONE, 0700, &error)) {
+        give_up(error->message);
+    }
+}
+
+static char *recall(const char *object, const char *ending, gsize *size)
+{
+    g_autofree char *path = g_strconcat(object, ending, NULL);
+    char *octets = NULL;
+    g_file_get_contents(path, &octets, size, NULL);
+    return octets;
+}
+
+static char *object_of(const char *source, bool is_sanitized, bool has_libraries)
+{
+    g_autofree char *name = runner_name_object(source, is_sanitized, has_libraries);
+    return g_build_filename(judge.objects, name, NULL);
+}
+
+/* ---- the student's programs ---- */
+
+/* Returns NULL, or why there is no result in a new string. */
+static char *take_result(struct runner *runner, const char *source, bool may_blame_machine)
+{
+    g_autoptr(GString) said = g_string_new(NULL);
+    uint64_t result = transcript_take_number(&runner->reader, PROGRAM_ERROR_MACHINE + 1);
+    if (result > 0) {
+        transcript_take_octets(&runner->reader, TRANSCRIPT_TEXT_MAX, said);
+    }
+    if (runner->reader.failed) {
+        return g_strdup_printf("While it is compiled and loaded, %s %s.", source, runner_explain(runner));
+    }
+    if (may_blame_machine && result == PROGRAM_ERROR_MACHINE + 1) {
+        give_up(said->str);
+    }
+    if (strstr(said->str, "No such file") != NULL || strstr(said->str, "not found") != NULL ||
+        strstr(said->str, "Permission denied") != NULL || strstr(said->str, "there is no file") != NULL) {
+        g_string_append(
+            said, "\nThe grader gives the compiler only the submission's own files, zksim.h and the system's headers.");
+    }
+    return result == 0 ? NULL : g_utf8_make_valid(said->str, -1);
+}
+
+/* The object, its table or the refusal stay in the work folder, so that the other judges need not compile again. */
+static void have_compiled(const char *source, uint64_t address, bool is_sanitized, const char *name)
+{
+    g_autofree struct runner *runner = g_new(struct runner, 1);
+    g_autofree char *number = g_strdup_printf("%" G_GUINT64_FORMAT, address);
+    g_autoptr(GString) octets = g_string_new(NULL);
+    const char *const arguments[] = {"compile", source, number, is_sanitized ? "1" : "0", NULL};
+    runner_start(runner, judge.state, arguments, (const char *const[]){NULL}, true);
+    g_autofree char *why = take_result(runner, source, true);
+    if (why == NULL) {
+        g_autofree char *object = object_of(source, is_sanitized, transcript_take_number(&runner->reader, 1) == 1);
+        transcript_take_octets(&runner->reader, OBJECT_OCTETS, octets);
+        keep(object, "", octets->str, octets->len);
+        why = take_result(runner, source, false); /* by now the student's code may have run */
+    }
+    if (why == NULL) {
+        transcript_take_octets(&runner->reader, TABLE_OCTETS, octets);
+        keep(name, TABLE_ENDING, octets->str, octets->len);
+    } else {
+        keep(name, REFUSAL_ENDING, why, strlen(why));
+    }
+    runner_stop(runner);
+}
+
+static char *find_students_object(const char *source, uint64_t address, bool is_sanitized, GError **error)
+{
+    g_autofree char *name = object_of(source, is_sanitized, false);
+    g_autofree char *table = recall(name, TABLE_ENDING, NULL);
+    g_autofree char *why = recall(name, REFUSAL_ENDING, NULL);
+    if (table == NULL && why == NULL) {
+        have_compiled(source, address, is_sanitized, name);
+        why = recall(name, REFUSAL_ENDING, NULL);
+    }
+    if (why != NULL) {
+        g_set_error_literal(error, PROGRAM_ERROR, PROGRAM_ERROR_FILE, why);
+        return NULL;
+    }
+    return g_steal_pointer(&name);
+}
+
+/* ---- the lab's programs ---- */
+
+/* A compiler looks into the current folder, so that must not be the student's. */
+static char *compile_labs_own(const char *full, uint64_t address, bool is_sanitized, bool *has_libraries)
+{
+    g_autoptr(GError) error = NULL;
+    g_autofree char *octets = NULL;
+    gsize size = 0;
+    char *object =
+        chdir(judge.state->work) == 0 ? compile_plugin(full, address, is_sanitized, has_libraries, &error) : NULL;
+    if (object == NULL || !g_file_get_contents(object, &octets, &size, &error) || chdir(judge.state->submission) != 0) {
+        give_up(error != NULL ? error->message : g_strerror(errno));
+    }
+    g_autofree char *copy = object_of(full, is_sanitized, *has_libraries);
+    keep(copy, "", octets, size);
+    if (lies_below(full, judge.state->lab)) {
+        g_ptr_array_add(judge.sources, g_strdup(full));
+        runner_stop(&judge.runner); /* it does not see that file */
+    }
+    return object;
+}
+
+static bool is_students(const char *full)
+{
+    return lies_below(full, judge.state->submission);
+}
+
+/* A file that a student was given is written into the temporary folder (lab_open_given()). */
+static char *find_object(const char *path, uint64_t address, bool is_sanitized, bool *has_libraries, GError **error)
+{
+    g_autofree char *full = g_canonicalize_filename(path, NULL);
+    if (is_students(full)) {
+        return find_students_object(path, address, is_sanitized, error);
+    }
+    if (lies_below(full, judge.state->lab) || lies_below(full, judge.temporary)) {
+        return compile_labs_own(full, address, is_sanitized, has_libraries);
+    }
+    g_set_error(error, PROGRAM_ERROR, PROGRAM_ERROR_FILE, "%s belongs neither to the submission nor to the lab", path);
+    return NULL;
+}
+
+static bool open_program(struct plugin_program *program, GError **error)
+{
+    if (!is_students(program->full_path)) {
+        return program_open(program, error);
+    }
+    gsize size = 0;
+    g_autofree char *table = recall(program->object, TABLE_ENDING, &size);
+    return play_back_program(program, table == NULL ? "" : table, size, error);
+}
+
+/* ---- runners ---- */
+
+/* A runner needs the scenarios, their queries and the lab's programs.  The solution is in a folder of its own. */
+static GStrvBuilder *list_readable(void)
+{
+    GStrvBuilder *paths = g_strv_builder_new();
+    g_autoptr(GDir) folder = g_dir_open(judge.state->lab, 0, NULL);
+    g_strv_builder_add(paths, judge.objects);
+    for (const char *name; folder != NULL && (name = g_dir_read_name(folder)) != NULL;) {
+        g_autofree char *path = g_build_filename(judge.state->lab, name, NULL);
+        if ((g_str_has_suffix(name, ".scn") || g_str_has_suffix(name, ".sql")) &&
+            g_file_test(path, G_FILE_TEST_IS_REGULAR)) {
+            g_strv_builder_add(paths, path);
+        }
+    }
+    for (guint i = 0; i < judge.sources->len; i++) {
+        g_strv_builder_add(paths, g_ptr_array_index(judge.sources, i));
+    }
+    return paths;
+}
+
+/* A command's runner may read the files that the command is given, and its results go nowhere. */
+static void start_runner(void)
+{
+    g_autoptr(GStrvBuilder) paths = list_readable();
+    g_autoptr(GStrvBuilder) words = g_strv_builder_new();
+    g_strv_builder_add_many(words, judge.command == NULL ? "simulate" : "command", judge.objects, NULL);
+    for (char **word = judge.command; word != NULL && *word != NULL; word++) {
+        bool is_file = lies_below(*word, judge.temporary) || lies_below(*word, judge.state->lab);
+        bool exists = is_file && g_file_test(*word, G_FILE_TEST_IS_REGULAR);
+        if (exists) {
+            g_strv_builder_add(paths, *word);
+        }
+        g_strv_builder_add(words, is_file && !exists ? "/dev/null" : *word);
+    }
+    g_auto(GStrv) readable = g_strv_builder_end(paths);
+    g_auto(GStrv) arguments = g_strv_builder_end(words);
+    runner_start(&judge.runner, judge.state, (const char *const *)arguments, (const char *const *)readable, false);
+}
+
+static void begin_run(const struct scenario *scenario, const struct simulation_options *options)
+{
+    judge.is_in_run = scenario->plugins.program != NULL && plugin_is_remote(scenario->plugins.program);
+    if (!judge.is_in_run) {
+        return;
+    }
+    if (judge.runner.pid == 0) {
+        start_runner();
+    }
+    g_autoptr(GString) run = g_string_new(NULL);
+    transcript_put_text(run, scenario->name);
+    transcript_put_octets(run, scenario->text, strlen(scenario->text));
+    transcript_put_number(run, options->seed);
+    transcript_put_number(run, options->level);
+    transcript_put_number(run, options->events_most);
+    transcript_put_number(run, contain_is_hurrying());
+    runner_send(&judge.runner, run);
+}
+
+/* After a runner has failed, the next run gets a new one. */
+static void end_run(void)
+{
+    if (judge.is_in_run && transcript_take_number(&judge.runner.reader, ENTRY_RUN_ENDS) != ENTRY_RUN_ENDS) {
+        runner_stop(&judge.runner);
+    }
+}
+
+/* The runner of a command starts with the first step, when all programs are known. */
+static const char *step_of_command(struct plugin *self, const char *(*run)(struct plugin *, void *), void *call)
+{
+    start_runner();
+    judge.remote.step = judge.playing.step;
+    return judge.remote.step(self, run, call);
+}
+
+static const char *explain(void)
+{
+    return runner_explain(&judge.runner);
+}
+
+static void stop_runner(void)
+{
+    runner_stop(&judge.runner);
+}
+
+static struct grading_state *map_state(const char *work)
+{
+    g_autofree char *path = g_build_filename(work, GRADING_STATE, NULL);
+    int file = open(path, O_RDWR | O_CLOEXEC);
+    void *state = file < 0 ? MAP_FAILED : mmap(NULL, sizeof *judge.state, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+    if (state == MAP_FAILED) {
+        command_machine_failed("the folder that " GRADING_VARIABLE " names is not one of 'zksim lab grade'");
+    }
+    close(file);
+    return state;
+}
+
+void judge_begin(int argc, char **argv)
+{
+    const char *work = g_getenv(GRADING_VARIABLE);
+    if (work == NULL || argc < 2) {
+        return;
+    }
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+    judge.state = map_state(work);
+    judge.objects = g_build_filename(work, GRADING_OBJECTS, NULL);
+    judge.temporary = g_build_filename(work, GRADING_TEMPORARY, NULL);
+    judge.sources = g_ptr_array_new();
+    play_back_begin(&judge.playing, &judge.runner.reader, explain);
+    judge.remote = judge.playing;
+    judge.remote.find_object = find_object;
+    judge.remote.open = open_program;
+    if (strcmp(argv[1], "lab") == 0) {
+        judge.remote.begin_run = begin_run;
+        judge.remote.end_run = end_run;
+    } else {
+        judge.command = g_strdupv(argv + 1);
+        judge.remote.step = step_of_command;
+    }
+    plugin_remote = &judge.remote;
+    atexit(stop_runner);
+}

@@ -1,0 +1,14 @@
+/* system_calls.h -- Leaves a process only the system calls that a simulation needs (seccomp).
+ *
+ * It can then read files, use memory and its open descriptors, and exit.  It cannot write to a file, sleep, open a
+ * socket, start a process or a thread, or signal another.  Such a call fails with EPERM.
+ */
+#ifndef SIM_CMD_LABS_SANDBOX_SYSTEM_CALLS_H
+#define SIM_CMD_LABS_SANDBOX_SYSTEM_CALLS_H
+
+#include <stdbool.h>
+
+/* Returns false if the kernel does not offer that. */
+bool system_calls_restrict(void);
+
+#endif
