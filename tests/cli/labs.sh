@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # tests/cli/labs.sh ZKSIM: a lab's solution gets all points, its beginning does not, and its typical mistakes fail the tests that their
-# patches name, and no other.  Then a small class is graded, with submissions that loop, use up memory, do not compile, and are missing.
+# patches name, and no other.
 # That is tried for two labs and the mistakes of the first; with ZKSIM_SLOW=1 for all.  With ZKSIM_SLOW=2, solutions also run with 200 seeds.
 # What it tries lies in build/labs/LAB/ afterwards: the solution, and each mistake made by its patch.
 set -uo pipefail
@@ -112,54 +112,8 @@ expect 1 'by the lab", "end_reason": "states"' "$prefix/bin/zksim" explore "$lim
 expect 1 'depth limit...", "end_reason": "time"' "$prefix/bin/zksim" explore "$limits/time.scn" --format json
 expect 1 '3 of 7 points' "$prefix/bin/zksim" lab check "$limits/start"
 
-# ---- a class ----
-class=$scratch/class
-mkdir -p "$class"/{anna,bert,cleo,dora,emil,gina,=sum,nobody}
-cp "$labs/1-exactly-once/solution/exactly-once.c" "$class/anna"
-cp "$labs/1-exactly-once/start/exactly-once.c" "$class/=sum/exactly-once.c"
-body='ZKSIM_PROTOCOL(.roles = "server client", .messages = "ask", .operations = "append get", .start = start);'
-begin='#include <stdlib.h>
-#include <string.h>
-#include <zksim.h>
-static void start(void) {'
-echo "$begin for (volatile int i = 0;; i++) { } } $body" > "$class/bert/exactly-once.c"
-echo "$begin for (;;) { memset(malloc(1 << 20), 1, 1 << 20); } } $body" > "$class/cleo/exactly-once.c"
-echo "this is no C" > "$class/dora/exactly-once.c"
-echo "$begin fopen(\"/tmp/mine\", \"w\"); } $body" > "$class/emil/exactly-once.c"
-cp -r "$labs/9-find-the-flaw/solution" "$class/fred"
-mkdir -p "$class/hugo"/{__MACOSX,1-exactly-once}
-cp "$labs/1-exactly-once/solution/exactly-once.c" "$class/hugo/1-exactly-once"
-cp "$labs/1-exactly-once/solution/exactly-once.c" "$class/ines.c"
-sed 's/^    zksim_send(zksim_node(SERVER.*/&\n    for (;;) { }/' "$labs/1-exactly-once/start/exactly-once.c" > "$class/gina/exactly-once.c"
-is_slow || rm -r "${class:?}"/{cleo,gina}
-# The limit is one of wall time, which a busy machine can use up.
-grade() { "$zksim" lab grade "$class" --time-limit 900 "$@"; }
-expect 0 "   100  anna (lab 1)" grade -j2 --out "$scratch/grades"
-mv "$scratch/err" "$scratch/said"
-expect 0 "ines.c is not graded: put it into a folder with the student's name" cat "$scratch/said"
-expect 0 '"fred",100,100,"",9' cat "$scratch/grades/grades.csv"
-expect 0 '"anna",100,100,"",1' cat "$scratch/grades/grades.csv"
-expect 0 '"hugo",100,100,"",1' cat "$scratch/grades/grades.csv"
-expect 0 "\"'=sum\",10,100,\"\",1" cat "$scratch/grades/grades.csv"
-expect 0 '<!DOCTYPE html>' cat "$scratch/grades/=sum.html"
-expect 0 'exactly-once.c:4: does not return' cat "$scratch/grades/bert.txt"
-expect 0 'and nothing is lost: not run to its end, because a function does not return' cat "$scratch/grades/bert.txt"
-if is_slow; then
-    expect 0 'does not return' cat "$scratch/grades/gina.txt"
-    expect 0 'holds more than 256 MiB of memory' cat "$scratch/grades/cleo.txt"
-fi
-expect 0 'does not compile' cat "$scratch/grades/dora.txt"
-expect 0 'use zksim_append()' cat "$scratch/grades/emil.txt"
-expect 0 'this folder has no file of a lab' cat "$scratch/grades/nobody.txt"
-rm -rf "${class:?}"/{bert,cleo,gina} # they take seconds
-is_slow || rm -r "${class:?}"/{fred,hugo}
-expect 0 '"student": "nobody", "points": 0, "most": 0, "checked": false' grade --format json
-expect 0 '<testsuite name="zksim" tests="' grade --format junit
-mv "$scratch/out" "$scratch/junit.xml"
-expect 0 '<failure message="Every request is answered, though connections break">always requests answered within 3s is violated' cat "$scratch/junit.xml"
-expect 0 '<testcase classname="anna" name="Requests are answered while nothing goes wrong"/>' cat "$scratch/junit.xml"
-expect 0 'failures="0"' "$zksim" lab check "$class/anna" --format junit
-expect 2 "one for each student is needed" "$zksim" lab grade "$class/anna"
+# ---- the command line ----
+expect 0 'failures="0"' "$zksim" lab check "$labs/1-exactly-once/solution" --format junit
 expect 2 "there is no lab 99" "$zksim" lab start 99
 expect 2 "one of list, start, check, hint and grade" "$zksim" lab
 

@@ -9,6 +9,7 @@
 #include "tests/support/test.h"
 
 extern const struct test_suite test_suite_access;
+extern const struct test_suite test_suite_class_names;
 extern const struct test_suite test_suite_jaas;
 extern const struct test_suite test_suite_json;
 extern const struct test_suite test_suite_fields;
@@ -99,6 +100,7 @@ extern const struct test_suite test_suite_world;
 /* clang-format off */
 static const struct test_suite *const suites[] = {
     &test_suite_access,
+    &test_suite_class_names,
     &test_suite_jaas,
     &test_suite_json,
     &test_suite_fields,

@@ -1,230 +1,113 @@
 #include "sim/cmd/labs/grade.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
-#include <gio/gio.h>
+#include "sim/cmd/cli/interrupt.h"
+#include "sim/cmd/cli/terminal.h"
+#include "sim/cmd/labs/class.h"
+#include "sim/words/folder.h"
 
-#include "sim/cmd/cli/installed.h"
-#include "sim/cmd/labs/submission.h"
-#include "sim/cmd/render/results.h"
-#include "sim/words/output_file.h"
-
-/* ---- the class ------------------------------------------------------------------------------------------------------------- */
-
-static void free_submission(gpointer at)
-{
-    submission_free(at);
-}
-
-static gint compare_names(gconstpointer a, gconstpointer b)
-{
-    return strcmp((*(struct submission *const *)a)->name, (*(struct submission *const *)b)->name);
-}
-
-/* By folder names; NULL with an error if there are none. */
-static GPtrArray *find_submissions(const char *class, GError **error)
-{
-    GDir *dir = g_dir_open(class, 0, error);
-    if (dir == NULL) {
-        return NULL;
-    }
-    GPtrArray *found = g_ptr_array_new_with_free_func(free_submission);
-    const char *name;
-    while ((name = g_dir_read_name(dir)) != NULL) {
-        char *path = g_build_filename(class, name, NULL);
-        if (name[0] != '.' && g_file_test(path, G_FILE_TEST_IS_DIR)) {
-            g_ptr_array_add(found, submission_new(name));
-        } else if (g_str_has_suffix(name, ".c")) {
-            g_printerr("zksim: %s is not graded: put it into a folder with the student's name\n", path);
-        }
-        g_free(path);
-    }
-    g_dir_close(dir);
-    g_ptr_array_sort(found, compare_names);
-    if (found->len == 0) {
-        g_set_error(error, COMMAND_ERROR, 0, "%s has no folders: one for each student is needed", class);
-        g_clear_pointer(&found, g_ptr_array_unref);
-    }
-    return found;
-}
+#define LOOK_US 200000 /* between two looks whether the user has interrupted */
+#define INTERRUPTED "zksim: interrupted; no grades were written\n"
 
 struct work {
-    const GPtrArray *labs;
-    const struct lab *lab;
-    const char *class;
     const struct checking *checking;
+    GAsyncQueue *done; /* struct student */
 };
 
-static void check_one(gpointer at, gpointer self)
+/* The submission is checked in a folder of copies, so that nothing else of the student's is ever opened. */
+static void check(struct student *student, const struct checking *checking)
 {
-    struct submission *submission = at;
-    const struct work *work = self;
-    g_autofree char *own = g_build_filename(work->class, submission->name, NULL);
-    g_autofree char *folder = lab_find_folder(work->labs, own);
-    const struct lab *lab = work->lab;
-    for (guint i = 0; lab == NULL && i < work->labs->len; i++) {
-        const struct lab *one = g_ptr_array_index(work->labs, i);
-        g_autofree char *file = g_build_filename(folder, one->file, NULL);
-        lab = g_file_test(file, G_FILE_TEST_EXISTS) ? one : NULL;
+    g_autoptr(GError) error = NULL;
+    g_autofree char *folder = g_dir_make_tmp("zksim-XXXXXX", &error);
+    if (folder != NULL && student_copy(student, folder, &error)) {
+        student->submission = submission_new(student->name);
+        submission_check(student->submission, checking, student->lab, folder);
     }
-    if (lab == NULL) {
-        submission->text = g_strdup("It could not be checked: this folder has no file of a lab\n");
-    } else {
-        submission_check(submission, work->checking, lab, folder);
+    if (!student_is_graded(student)) {
+        g_autofree char *why = g_strstrip(g_strdup(error == NULL ? student->submission->text : error->message));
+        student_note(student, "%s", why);
+    }
+    if (folder != NULL) {
+        folder_remove(folder);
     }
 }
 
-static void check_all_of(GPtrArray *submissions, struct work *work, uint64_t jobs)
+static void work_on(gpointer at, gpointer data)
 {
-    GThreadPool *pool = g_thread_pool_new(check_one, work, (int)jobs, FALSE, NULL);
-    for (guint i = 0; i < submissions->len; i++) {
-        g_thread_pool_push(pool, g_ptr_array_index(submissions, i), NULL);
+    struct student *student = at;
+    const struct work *work = data;
+    if (student->lab != NULL && interrupt_came() == 0) {
+        check(student, work->checking);
     }
+    g_async_queue_push(work->done, student);
+}
+
+static void check_all_of(GPtrArray *students, const struct checking *checking, uint64_t jobs)
+{
+    struct work work = {checking, g_async_queue_new()};
+    GThreadPool *pool = g_thread_pool_new(work_on, &work, (int)jobs, FALSE, NULL);
+    for (guint i = 0; i < students->len; i++) {
+        g_thread_pool_push(pool, g_ptr_array_index(students, i), NULL);
+    }
+    for (guint done = 0; done < students->len; done += g_async_queue_timeout_pop(work.done, LOOK_US) != NULL) {
+        terminal_progress("%u of %u submissions", done, students->len);
+        if (interrupt_came() != 0) {
+            interrupt_may_end(INTERRUPTED);
+        }
+    }
+    terminal_progress_end();
     g_thread_pool_free(pool, FALSE, TRUE);
+    g_async_queue_unref(work.done);
 }
 
-/* ---- its files ------------------------------------------------------------------------------------------------------------- */
-
-/* A cell that no spreadsheet takes for a formula. */
-static void add_cell(GString *out, const char *text)
+/* A lecturer's copy takes the place of the lab that has the same file. */
+static GPtrArray *labs_with(const GPtrArray *labs, const struct lab *wanted)
 {
-    g_string_append_c(out, '"');
-    if (strchr("=+-@\t\r", text[0]) != NULL && text[0] != '\0') {
-        g_string_append_c(out, '\'');
-    }
-    for (; *text != '\0'; text++) {
-        g_string_append(out, *text == '"' ? "\"" : "");
-        g_string_append_c(out, *text);
-    }
-    g_string_append_c(out, '"');
-}
-
-static bool write_file(const char *folder, const char *name, const char *ending, enum output_kind kind,
-                       const char *text, GError **error)
-{
-    char *file = g_strconcat(name, ending, NULL);
-    char *path = g_build_filename(folder, file, NULL);
-    bool ok = output_write(path, kind, text, strlen(text), error);
-    g_free(path);
-    g_free(file);
-    return ok;
-}
-
-static bool write_files(const GPtrArray *submissions, const char *folder, GError **error)
-{
-    if (g_mkdir_with_parents(folder, 0755) != 0) {
-        g_set_error(error, COMMAND_ERROR, 0, "cannot make the folder %s: %s", folder, g_strerror(errno));
-        return false;
-    }
-    GString *table = g_string_new("\"student\",\"points\",\"most\",\"note\",\"lab\"\r\n");
-    bool ok = true;
-    for (guint i = 0; ok && i < submissions->len; i++) {
-        const struct submission *submission = g_ptr_array_index(submissions, i);
-        add_cell(table, submission->name);
-        g_string_append_printf(table, ",%d,%d,\"%s\",", submission->points, submission->most,
-                               submission->most == 0 ? "not checked" : "");
-        if (submission->most > 0) {
-            g_string_append_printf(table, "%d", submission->lab);
-        }
-        g_string_append(table, "\r\n");
-        ok = write_file(folder, submission->name, ".txt", OUTPUT_GRADES, submission->text, error);
-    }
-    ok = ok && write_file(folder, "grades", ".csv", OUTPUT_GRADES, table->str, error);
-    g_string_free(table, TRUE);
-    return ok;
-}
-
-/* ---- what is printed --------------------------------------------------------------------------------------------------------- */
-
-static void add_text(GString *out, const struct submission *submission)
-{
-    char *name = command_printable(submission->name);
-    g_string_append_printf(out, "%6d  %s", submission->points, name);
-    if (submission->most > 0) {
-        g_string_append_printf(out, " (lab %d)\n", submission->lab);
-    } else {
-        g_string_append(out, ": could not be checked\n");
-    }
-    g_free(name);
-}
-
-static void add_json(GString *out, const struct submission *submission)
-{
-    json_object(out, NULL);
-    json_string(out, "student", submission->name);
-    json_int(out, "points", submission->points);
-    json_int(out, "most", submission->most);
-    json_bool(out, "checked", submission->most > 0);
-    json_int(out, "lab", submission->lab);
-    json_line_end(out);
-}
-
-/* A test case for each student and test. */
-static void add_junit(GString *out, const struct submission *submission)
-{
-    if (submission->most == 0) {
-        report_junit_error(out, submission->name, "lab check", "could not be checked", submission->text);
-    }
-    for (guint i = 0; i < submission->tests->len; i++) {
-        const struct submission_test *test = g_ptr_array_index(submission->tests, i);
-        report_junit_case(out, submission->name, test->title, test->points == test->most ? NULL : test->why);
-    }
-}
-
-static void print_junit(const GPtrArray *submissions)
-{
-    GString *out = g_string_new(NULL);
-    uint64_t tests = 0;
-    uint64_t failures = 0;
-    uint64_t errors = 0;
-    for (guint i = 0; i < submissions->len; i++) {
-        const struct submission *submission = g_ptr_array_index(submissions, i);
-        errors += submission->most == 0;
-        tests += MAX(submission->tests->len, 1);
-        for (guint k = 0; k < submission->tests->len; k++) {
-            const struct submission_test *test = g_ptr_array_index(submission->tests, k);
-            failures += test->points < test->most;
+    GPtrArray *known = g_ptr_array_new();
+    for (guint i = 0; i < labs->len; i++) {
+        struct lab *lab = g_ptr_array_index(labs, i);
+        if (wanted == NULL || strcmp(lab->file, wanted->file) != 0) {
+            g_ptr_array_add(known, lab);
         }
     }
-    report_junit_begin(out, tests, failures, errors);
-    for (guint i = 0; i < submissions->len; i++) {
-        add_junit(out, g_ptr_array_index(submissions, i));
+    if (wanted != NULL) {
+        g_ptr_array_insert(known, 0, GSIZE_TO_POINTER(GPOINTER_TO_SIZE(wanted))); /* GLib's arrays know no const */
     }
-    report_junit_end(out);
-    command_print(out->str);
-    g_string_free(out, TRUE);
+    return known;
 }
 
-static void print_class(const GPtrArray *submissions, enum format format)
+int grade_class(const GPtrArray *labs, const char *path, const struct grading *grading, GError **error)
 {
-    GString *out = g_string_new(format == FORMAT_JSON ? "" : "points  student\n");
-    for (guint i = 0; i < submissions->len; i++) {
-        (format == FORMAT_JSON ? add_json : add_text)(out, g_ptr_array_index(submissions, i));
+    g_autoptr(GPtrArray) known = labs_with(labs, grading->lab);
+    g_autoptr(GPtrArray) students = class_read(known, path, grading, error);
+    if (students == NULL) {
+        return STATUS_USAGE;
     }
-    command_print(out->str);
-    g_string_free(out, TRUE);
-}
-
-int grade_class(const GPtrArray *labs, const char *folder, const struct grading *grading, GError **error)
-{
-    char *class = g_canonicalize_filename(folder, NULL);
-    GPtrArray *submissions = find_submissions(class, error);
-    struct checking *checking = submissions == NULL ? NULL : checking_open(grading->seconds, grading->seed, error);
-    bool ok = checking != NULL;
-    if (ok) {
-        fputs(checking_describe(checking), stderr);
-        check_all_of(submissions, &(struct work){labs, grading->lab, class, checking}, grading->jobs);
-        checking_close(checking);
-        if (grading->format == FORMAT_JUNIT) {
-            print_junit(submissions);
-        } else {
-            print_class(submissions, grading->format);
-        }
-        ok = grading->output == NULL || write_files(submissions, grading->output, error);
-        g_ptr_array_unref(submissions);
+    class_choose(students, known, grading->lab);
+    bool may_write = grading->output == NULL || class_out_check(students, grading, error);
+    struct checking *checking = may_write ? checking_open(grading->seconds, grading->seed, error) : NULL;
+    if (checking == NULL) {
+        return STATUS_USAGE;
     }
-    g_free(class);
-    return ok ? STATUS_AS_EXPECTED : STATUS_USAGE;
+    fputs(checking_describe(checking), stderr);
+    interrupt_heed();
+    check_all_of(students, checking, grading->jobs);
+    checking_close(checking);
+    if (interrupt_came() != 0) {
+        fputs(INTERRUPTED, stderr);
+        return STATUS_BROKEN;
+    }
+    /* The files come first: a reader of stdout may go away, and that ends the program. */
+    bool is_written = grading->output == NULL || class_out_write(students, grading, error);
+    class_print(students, grading);
+    if (is_written && grading->output != NULL && grading->seed != 0) {
+        fputs("The students' texts and pages show the seeds.  Choose another --seed for later work.\n", stderr);
+    }
+    bool are_all_graded = true;
+    for (guint i = 0; i < students->len; i++) {
+        are_all_graded = are_all_graded && student_is_graded(g_ptr_array_index(students, i));
+    }
+    return !is_written ? STATUS_USAGE : are_all_graded ? STATUS_AS_EXPECTED : STATUS_BROKEN;
 }

@@ -198,7 +198,7 @@ static void give_nothing(struct submission *submission, const struct lab *lab, c
     for (guint i = 0; i < lab->tests->len; i++) {
         add_test(submission, g_ptr_array_index(lab->tests, i), 0, why);
     }
-    g_autofree char *number = lab->number == 0 ? g_strdup("") : g_strdup_printf("Lab %d: ", submission->lab);
+    g_autofree char *number = lab->number == 0 ? g_strdup("Lab: ") : g_strdup_printf("Lab %d: ", submission->lab);
     submission->text = g_strdup_printf("%s%s\n\n   0 of %d points\n\n%s\n", number, lab->title, submission->most, why);
 }
 
