@@ -14,7 +14,7 @@ want 0 '' test -s grades/ann.txt -a -s grades/bob.txt -a -s grades/bob.html
 keep lab-check.json 1 zksim lab check class/bob/1-exactly-once --report bob.html --format json
 want 0 '</html>' cat bob.html
 mkdir -p absent/eve
-keep lab-grade.xml 0 zksim lab grade absent --jobs 1 --format junit
+keep lab-grade.xml 1 zksim lab grade absent --jobs 1 --format junit
 want 0 '' zksim lab start 9 ninth --student 7
 want 0 '' test -s ninth/register.c -a -s ninth/found.scn
 want 0 '' zksim lab hint 1 1
