@@ -20,8 +20,8 @@ struct letter {
     int state; /* enum state, at the sender */
 };
 
-static struct letter mine; /* the latest transaction */
-static bool takes_part;    /* whoever died stays out */
+static struct letter mine = {0, ABORTED}; /* the latest transaction; before the first, nothing is open */
+static bool takes_part;                   /* whoever died stays out */
 
 static void decide(int state)
 {
