@@ -15,12 +15,13 @@
 
 /* ---- the names of the files ------------------------------------------------------------------------------------------------- */
 
-/* In a new string, cut between two characters. */
+/* In a new string, cut between two characters, and without those that would disturb a listing of the folder. */
 static char *shortened(const char *text, gsize most)
 {
     const char *end;
-    g_utf8_validate(text, (gssize)MIN(strlen(text), most), &end);
-    return g_strdelimit(g_strndup(text, (gsize)(end - text)), "/", '-');
+    g_autofree char *shown = command_printable(text);
+    g_utf8_validate(shown, (gssize)MIN(strlen(shown), most), &end);
+    return g_strdelimit(g_strndup(shown, (gsize)(end - shown)), "/", '-');
 }
 
 /* A name that no other file has, also where the file system ignores letter case; in a new string. */
