@@ -275,10 +275,18 @@ const struct verdict_row *verdict_named(const struct record *record, const char 
     return NULL;
 }
 
+/* Every loop over the verdicts asks for this row at each turn, so its usual place is tried before a search. */
+static const struct verdict_row *sum_of_rules(const struct record *record)
+{
+    const char *name = catalogue[GUARANTEE_RULES].name;
+    bool is_in_place =
+        record->verdicts->len > GUARANTEE_RULES && verdict_is_named(record, verdict_at(record, GUARANTEE_RULES), name);
+    return is_in_place ? verdict_at(record, GUARANTEE_RULES) : verdict_named(record, name);
+}
+
 const struct verdict_row *verdict_shown(const struct record *record, guint index)
 {
-    const struct verdict_row *sum =
-        record->rules->len == 0 ? NULL : verdict_named(record, catalogue[GUARANTEE_RULES].name);
+    const struct verdict_row *sum = record->rules->len == 0 ? NULL : sum_of_rules(record);
     if (sum != NULL && !verdict_is_of_rule(record, sum) && index >= (guint)(sum - verdict_at(record, 0))) {
         guint rule = index - (guint)(sum - verdict_at(record, 0));
         if (rule < record->rules->len) {

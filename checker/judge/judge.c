@@ -230,11 +230,13 @@ static bool is_decided_by_parts(struct verdict_on_history *verdict, value_t init
     struct budget *budget = verdict->history->budget;
     int64_t end_us = budget->end_us;
     budget->end_us -= (end_us - g_get_monotonic_time()) / 2;
-    budget->readings_max = model_is_for_each_key(verdict->model.model) ? UINT64_MAX : budget->readings + SHORT_LOOK;
+    uint64_t readings_max = budget->readings_max;
+    uint64_t half = (readings_max - MIN(budget->readings, readings_max)) / 2;
+    budget->readings_max = budget->readings + (model_is_for_each_key(verdict->model.model) ? half : SHORT_LOOK);
     judge_by_parts(verdict, initial);
     bool is_decided = verdict->judgement == JUDGEMENT_HOLDS || verdict->reason != NULL || verdict->history->is_partial;
     budget->end_us = end_us;
-    budget->readings_max = UINT64_MAX;
+    budget->readings_max = readings_max;
     budget->is_out_of_time = false;
     return is_decided || budget->is_out_of_memory;
 }
@@ -245,9 +247,10 @@ static void judge_sessions(struct verdict_on_history *verdict, value_t initial)
 {
     struct budget *budget = verdict->history->budget;
     struct judge_finding finding;
+    uint64_t readings_max = budget->readings_max;
     budget->readings_max = budget->readings + SHORT_LOOK + sessions_readings(verdict->history);
     judge_together(verdict, initial, method_sessions, &finding);
-    budget->readings_max = UINT64_MAX;
+    budget->readings_max = readings_max;
     budget->is_out_of_time = false;
     if (finding.judgement != JUDGEMENT_HOLDS && !budget->is_out_of_memory) {
         struct judge_finding of_one;

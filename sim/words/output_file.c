@@ -38,7 +38,7 @@ static const struct {
                        "\\A(\\{:type :invoke, :process 0, :f |\\{\"type\": \"invoke\", \"process\": 0, \"f\": )"},
     [OUTPUT_COMMAND] = {"a command of zksim", "\\Azksim run "},
     [OUTPUT_GRADES] = {"what zksim said of a class",
-                       "\\A(Lab \\d+: |It was stopped after |It could not be checked: |\"student\",\"points\"|"
+                       "\\A(Lab( \\d+)?: |It was stopped after |It could not be checked: |\"student\",\"points\"|"
                        "\\{\"graded_by\": \"zksim\")"},
 };
 

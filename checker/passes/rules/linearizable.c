@@ -7,7 +7,9 @@
 #include "checker/passes/rules/model_fit.h"
 #include "checker/passes/rules/rules.h"
 
-#define TIME_US (10 * INT64_C(1000000))
+/* The limit counts work, about twenty seconds of it, because a verdict must be the same on a busy machine. */
+#define READINGS_MAX 100000U
+#define TIME_US (INT64_MAX / 4)
 #define OCTETS_MAX (UINT64_C(1) << 30)
 
 /* One end of an operation. */
@@ -237,6 +239,7 @@ void rules_judge_order(struct history *history, const struct bound_rule *rule, s
     struct verdict_on_history *verdict = g_new0(struct verdict_on_history, 1);
     verdict->promise = rule->kind == RULE_SEQUENTIAL ? PROMISE_SEQUENTIAL : PROMISE_LINEARIZABLE;
     budget_init(&verdict->budget, TIME_US, OCTETS_MAX);
+    verdict->budget.readings_max = READINGS_MAX;
     verdict->history = foreign_new("the record", &verdict->budget);
     if (!read_requests(record, rule, verdict->history, NULL) ||
         !model_bind(&verdict->model, rule->model, verdict->history, NULL)) {

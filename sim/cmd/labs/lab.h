@@ -108,6 +108,9 @@ void lab_try(const struct lab *lab, const struct lab_test *test, const struct la
 struct scenario *lab_load_own(const struct lab_test *test, const struct lab_part *part, const char *path, uint64_t seed,
                               GString *why, GError **error);
 
+/* A sentence about a name that the student has added and that changes what the scenario means, or NULL. */
+char *lab_find_hiding_name(const struct lab *lab, const struct scenario *scenario);
+
 /* A run that has cost points. */
 struct lab_failure {
     const struct scenario *scenario;
@@ -122,10 +125,10 @@ struct lab_failure {
  * run. */
 bool lab_tell(const struct lab_failure *failure, struct lab_result *result, GError **error);
 
-/* Searches for an order of events that breaks a guarantee, and tells it as lab_tell() does.  False with an error when
- * it could not search. */
-bool lab_search(const struct lab_part *part, const struct scenario *scenario, struct lab_result *result,
-                GError **error);
+/* Searches for an order of events that breaks a guarantee, and tells it as lab_tell() does.  If the test fails without
+ * one, `reason` gets sentences.  False with an error when it could not search. */
+bool lab_search(const struct lab_part *part, const struct scenario *scenario, GString *reason, GString *notes,
+                struct lab_result *result, GError **error);
 
 /* ---- points ---- */
 
@@ -150,5 +153,8 @@ void lab_print(const struct lab *lab, const struct lab_score *score, enum format
 
 /* Writes the page of the first test that failed there; false if there is none, or with an error if that is impossible. */
 bool lab_write_page(const struct lab *lab, const struct lab_score *score, const char *path, GError **error);
+
+/* Writes a page into that folder for each test that has not passed: 1.html for the first test, and so on. */
+bool lab_write_pages(const struct lab *lab, const struct lab_score *score, const char *folder, GError **error);
 
 #endif

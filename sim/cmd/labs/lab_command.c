@@ -19,6 +19,7 @@ struct call {
     const char *format_name;
     const struct lab *lab; /* that --lab names; NULL: none */
     const char *test;      /* that --test names; NULL: none */
+    const char *pages;     /* a folder for the pages of all tests that failed; NULL: none */
     struct lab_options options;
     uint64_t student; /* chooses a mistake; 0: chance does */
     bool watches;
@@ -216,6 +217,9 @@ static int check(const struct call *call, GError **error)
         printf("%s shows that run in your browser.\n", page);
         g_free(page);
     }
+    if (*error == NULL && call->pages != NULL) {
+        lab_write_pages(lab, &score, call->pages, error);
+    }
     int status = *error != NULL ? STATUS_USAGE : has_failed(lab, &score) ? STATUS_BROKEN : STATUS_AS_EXPECTED;
     lab_score_clear(lab, &score);
     return status;
@@ -254,6 +258,7 @@ static char **command_to_check(const struct call *call, const struct lab *lab)
                             "--report", call->page, call->options.fails_fast ? "--fail-fast" : NULL, NULL);
     add_option(words, "--seed", call->options.seed == 0 ? NULL : seed);
     add_option(words, "--test", call->test);
+    add_option(words, "--pages", call->pages);
     return g_strv_builder_end(words);
 }
 
@@ -361,6 +366,7 @@ int command_lab(int argc, char **argv)
     g_autofree char *lab = NULL;
     g_autofree char *seed = NULL;
     g_autofree char *test = NULL;
+    g_autofree char *pages = NULL;
     gboolean watches = FALSE;
     gboolean fails_fast = FALSE;
     const GOptionEntry entries[] = {
@@ -374,6 +380,7 @@ int command_lab(int argc, char **argv)
          "start: Number that chooses the mistake, in labs where you look for one", "N"},
         {"report", 0, 0, G_OPTION_ARG_FILENAME, &page,
          "check: Write a page about the first run that failed to FILE (default failure.html)", "FILE"},
+        {"pages", 0, 0, G_OPTION_ARG_FILENAME, &pages, "check: Write a page for each test that failed to DIR", "DIR"},
         {"out", 0, 0, G_OPTION_ARG_FILENAME, &output,
          "grade: Write grades.csv, and texts and pages for the students, there", "DIR"},
         {"jobs", 'j', 0, G_OPTION_ARG_STRING, &jobs, "grade: Number of submissions checked at once (default 1)", "N"},
@@ -387,13 +394,15 @@ int command_lab(int argc, char **argv)
                       "Exercises about distributed protocols: start one, check your work, grade a class.", entries,
                       &status)) {
         char *absolute = page == NULL ? NULL : g_canonicalize_filename(page, NULL); /* check goes to another folder */
+        g_autofree char *all_pages = pages == NULL ? NULL : g_canonicalize_filename(pages, NULL);
         struct call call = {.what = argc > 1 ? argv[1] : NULL,
                             .first = argc > 2 ? argv[2] : NULL,
                             .second = argc > 3 ? argv[3] : NULL,
                             .format_name = format == NULL ? "text" : format,
                             .watches = watches,
                             .test = test,
-                            .options = {.fails_fast = fails_fast},
+                            .pages = all_pages,
+                            .options = {.fails_fast = fails_fast, .wants_all_pages = pages != NULL},
                             .page = page == NULL ? "failure.html" : absolute,
                             .grading = {.output = output, .jobs = 1, .seconds = 60}};
         bool ok =

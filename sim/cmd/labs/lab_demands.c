@@ -5,6 +5,7 @@
 #include "checker/guarantee.h"
 #include "sim/cmd/expect/expect.h"
 #include "sim/cmd/expect/service.h"
+#include "sim/world/fault.h"
 
 /* ---- one run ---- */
 
@@ -88,6 +89,38 @@ static void add_unbroken(const struct scenario *scenario, const struct record *r
     }
 }
 
+/* Whether the node does not run again after that fault. */
+static bool stays_down(const struct record *record, guint fault)
+{
+    int32_t node = g_array_index(record->faults, struct fault_row, fault).node;
+    for (guint i = fault + 1; i < record->faults->len; i++) {
+        const struct fault_row *row = &g_array_index(record->faults, struct fault_row, i);
+        if (row->kind == FAULT_RESTART && row->node == node) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* The rules excuse the requests of a node that has ended, so a submission could end its way out of a hard run. */
+static void add_deserter(const struct scenario *scenario, const struct record *record, GString *reason)
+{
+    const char *mark = exit_reason_name(EXIT_ON_PURPOSE);
+    bool is_supervised = scenario->settings.value[SETTING_SUPERVISOR] > 0;
+    for (guint i = 0; i < record->faults->len && reason->len == 0; i++) {
+        const struct fault_row *row = &g_array_index(record->faults, struct fault_row, i);
+        bool has_users = row->kind == FAULT_EXIT && (uint32_t)row->node < scenario->plugins.roster.count &&
+                         scenario->plugins.ask_of[row->node] != 0;
+        g_autofree char *detail = has_users && !is_supervised ? record_copy(record, row->detail) : NULL;
+        if (detail != NULL && g_str_has_prefix(detail, mark) && stays_down(record, i)) {
+            g_string_append_printf(reason,
+                                   "%s ended itself at %.3f s, and nothing starts it again, so its users get no more "
+                                   "answers:\n  %s\n",
+                                   scenario->plugins.roster.seats[row->node].name, (double)row->time_ns / 1e9, detail);
+        }
+    }
+}
+
 bool lab_meets_demands(const struct scenario *scenario, const struct record *record, const struct lab_demands *demands,
                        GString *reason, const char **rule)
 {
@@ -104,6 +137,7 @@ bool lab_meets_demands(const struct scenario *scenario, const struct record *rec
     } else if (wants_violation) {
         add_unbroken(scenario, record, demands, reason);
     }
+    add_deserter(scenario, record, reason);
     add_unobserved(scenario, record, reason);
     if (!wants_violation) {
         add_unknown(record, is_as_expected, reason);
@@ -241,9 +275,8 @@ char *lab_tally_missing(const struct lab_tally *tally, const struct lab_part **p
     return NULL;
 }
 
-char *lab_tally_notes(const struct lab_tally *tally)
+void lab_tally_add_notes(const struct lab_tally *tally, GString *notes)
 {
-    GString *notes = g_string_new(NULL);
     for (guint i = 0; i < tally->warnings->len; i++) {
         const struct entry *entry = &g_array_index(tally->warnings, struct entry, i);
         if (entry->runs > entry->part->last_seed - entry->part->first_seed) {
@@ -251,5 +284,4 @@ char *lab_tally_notes(const struct lab_tally *tally)
             g_string_append_printf(notes, "  %s, with every seed: %s\n", name, entry->text);
         }
     }
-    return g_string_free(notes, notes->len == 0);
 }

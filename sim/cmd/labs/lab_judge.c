@@ -1,4 +1,6 @@
 /* Decides which tests run, and turns their results into points. */
+#include <string.h>
+
 #include "sim/cmd/labs/lab.h"
 
 const struct lab_test *lab_awaited(const struct lab *lab, const struct lab_score *score, const struct lab_test *test)
@@ -26,10 +28,26 @@ static bool *find_wanted(const struct lab *lab, const struct lab_options *option
     return wanted;
 }
 
+/* Options such as -DNDEBUG would make a grade depend on who checks.  The choice of the compiler stays. */
+static void forget_compiler_options(void)
+{
+    static const char *const variables[][2] = {{"CC", "CFLAGS"}, {"CXX", "CXXFLAGS"}};
+    for (size_t i = 0; i < G_N_ELEMENTS(variables); i++) {
+        const char *command = g_getenv(variables[i][0]);
+        const char *options = command == NULL ? NULL : strstr(command, " -");
+        if (options != NULL) {
+            g_autofree char *compiler = g_strndup(command, (gsize)(options - command));
+            g_setenv(variables[i][0], compiler, TRUE);
+        }
+        g_unsetenv(variables[i][1]);
+    }
+}
+
 void lab_judge(const struct lab *lab, const struct lab_options *options, struct lab_score *score)
 {
     *score = (struct lab_score){.does_run = true, .results = g_new0(struct lab_result, lab->tests->len)};
     g_autofree bool *wanted = find_wanted(lab, options);
+    forget_compiler_options();
     bool has_loop = false, has_failed = false;
     for (guint i = 0; i < lab->tests->len; i++) {
         const struct lab_test *test = g_ptr_array_index(lab->tests, i);

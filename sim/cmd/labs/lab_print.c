@@ -1,7 +1,9 @@
 /* Prints the points of a submission, and why some are missing. */
+#include <errno.h>
 #include <string.h>
 
 #include "sim/cmd/labs/lab.h"
+#include "sim/cmd/render/page/page.h"
 #include "sim/cmd/render/results.h"
 #include "sim/words/output_file.h"
 #include "sim/words/shell_word.h"
@@ -92,10 +94,11 @@ static void add_notes(const struct lab *lab, const struct lab_score *score, GStr
 
 void lab_add_text(const struct lab *lab, const struct lab_score *score, bool tells_all, GString *out)
 {
+    g_string_append(out, "Lab");
     if (lab->number > 0) {
-        g_string_append_printf(out, "Lab %" G_GUINT64_FORMAT ": ", lab->number);
+        g_string_append_printf(out, " %" G_GUINT64_FORMAT, lab->number);
     }
-    g_string_append_printf(out, "%s\n\n", lab->title);
+    g_string_append_printf(out, ": %s\n\n", lab->title);
     add_obstacles(lab, score, out);
     for (guint i = 0; i < lab->tests->len; i++) {
         add_points(lab, score, i, out);
@@ -165,4 +168,25 @@ bool lab_write_page(const struct lab *lab, const struct lab_score *score, const 
     guint index = next_failure(lab, score, 0);
     const char *page = index == lab->tests->len ? NULL : score->results[index].page;
     return page != NULL && output_write(path, OUTPUT_PAGE, page, strlen(page), error);
+}
+
+bool lab_write_pages(const struct lab *lab, const struct lab_score *score, const char *folder, GError **error)
+{
+    bool ok = g_mkdir_with_parents(folder, 0755) == 0;
+    if (!ok) {
+        g_set_error(error, COMMAND_ERROR, 0, "cannot make the folder %s: %s", folder, g_strerror(errno));
+    }
+    for (guint i = 0; ok && i < lab->tests->len; i++) {
+        const struct lab_result *result = &score->results[i];
+        if (result->passed) {
+            continue;
+        }
+        g_autoptr(GString) page = g_string_new(result->page);
+        if (result->page == NULL) {
+            page_add_plain(page, ((const struct lab_test *)lab->tests->pdata[i])->title, result->why);
+        }
+        g_autofree char *path = g_strdup_printf("%s/%u.html", folder, i + 1);
+        ok = output_write(path, OUTPUT_PAGE, page->str, page->len, error);
+    }
+    return ok;
 }

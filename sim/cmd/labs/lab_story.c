@@ -127,6 +127,15 @@ static void add_story(GString *out, const struct lab_failure *failure, const str
     }
 }
 
+/* A page begins with the main violation, which may be the one that the scenario expects. */
+static char *reason_of(const struct lab_failure *failure, const struct record *record)
+{
+    const struct verdict_row *own = failure->rule == NULL ? NULL : main_violation(record, failure->rule);
+    return own != NULL && own != main_violation(record, NULL)
+               ? g_strdup_printf("It violates '%s', which has to hold in this run too.", failure->rule)
+               : g_strdup(failure->reason);
+}
+
 bool lab_tell(const struct lab_failure *failure, struct lab_result *result, GError **error)
 {
     const struct simulation_options options = {.seed = failure->seed,
@@ -145,11 +154,8 @@ bool lab_tell(const struct lab_failure *failure, struct lab_result *result, GErr
     }
     if (ok && result->wants_page) {
         GString *page = g_string_new(NULL);
-        if (failure->reason != NULL) {
-            g_autofree char *reason = g_strdelimit(g_strchomp(g_strdup(failure->reason)), "\n", ' ');
-            record_warn(record, reason);
-        }
-        page_add(page, record, failure->repeat);
+        g_autofree char *reason = reason_of(failure, record);
+        page_add_failed(page, record, record->run.finished ? failure->repeat : NULL, reason);
         result->page = g_string_free(page, FALSE);
     }
     record_free(record);

@@ -15,6 +15,7 @@ struct trial {
     struct lab_result *result;
     struct lab_tally *tally;
     struct record *record;
+    GString *notes;
     bool runs_given; /* the file that the student was given runs, and not the student's own */
 };
 
@@ -23,6 +24,7 @@ struct run {
     const struct lab_part *part;
     const char *path; /* from where the scenario is read */
     uint64_t seed;
+    bool is_first; /* of its scenario */
 };
 
 static struct scenario *load(const struct run *run, GError **error)
@@ -77,6 +79,19 @@ static bool simulate(const struct trial *trial, const struct run *run, const str
     return true;
 }
 
+/* A search that found no violation has no run of its own to show, so the story shows a simulated one. */
+static bool search(const struct trial *trial, const struct run *run, const struct scenario *scenario, GError **error)
+{
+    g_autoptr(GString) reason = g_string_new(NULL);
+    if (!lab_search(run->part, scenario, reason, trial->notes, trial->result, error)) {
+        return false;
+    }
+    bool ok =
+        reason->len == 0 || tell(trial, run, (struct lab_failure){.scenario = scenario, .reason = reason->str}, error);
+    trial->result->seed = 0;
+    return ok;
+}
+
 /* False with an error when the file does not compile or the test cannot run. */
 static bool try_run(const struct trial *trial, const struct run *run, GError **error)
 {
@@ -89,8 +104,11 @@ static bool try_run(const struct trial *trial, const struct run *run, GError **e
         trial->result->why = g_strdup_printf("%s: %s\n", part->scenario, unfit->str);
         return true;
     }
-    bool ok = scenario != NULL && (part->explores ? lab_search(part, scenario, trial->result, error)
-                                                  : simulate(trial, run, scenario, error));
+    if (scenario != NULL && run->is_first && part->frame == NULL) {
+        trial->result->why = lab_find_hiding_name(trial->lab, scenario);
+    }
+    bool ok = scenario != NULL &&
+              (trial->result->why != NULL || (part->explores ? search : simulate)(trial, run, scenario, error));
     scenario_free(scenario);
     return ok;
 }
@@ -100,7 +118,7 @@ static bool try_seeds(const struct trial *trial, const struct lab_part *part, co
 {
     bool ok = true;
     for (uint64_t i = 0; ok && i <= part->last_seed - part->first_seed && trial->result->why == NULL; i++) {
-        ok = try_run(trial, &(struct run){part, path, first_seed + i}, error);
+        ok = try_run(trial, &(struct run){part, path, first_seed + i, i == 0}, error);
     }
     return ok;
 }
@@ -124,7 +142,7 @@ static bool try_part(const struct trial *trial, const struct lab_part *part, uin
         return try_given(trial, part, error);
     }
     if (part->explores) {
-        return try_run(trial, &(struct run){part, part->scenario, 1}, error);
+        return try_run(trial, &(struct run){part, part->scenario, 1, true}, error);
     }
     /* A student's scenario keeps the seeds that the student could try. */
     return try_seeds(trial, part, part->scenario, seed == 0 || part->frame != NULL ? part->first_seed : seed, error);
@@ -136,7 +154,7 @@ static bool judge_all_runs(const struct trial *trial, GError **error)
     struct run run = {0};
     g_autofree char *reason = lab_tally_missing(trial->tally, &run.part, &run.seed);
     if (reason == NULL) {
-        trial->result->notes = lab_tally_notes(trial->tally);
+        lab_tally_add_notes(trial->tally, trial->notes);
         return true;
     }
     run.path = run.part->scenario;
@@ -151,7 +169,7 @@ void lab_try(const struct lab *lab, const struct lab_test *test, const struct la
              struct lab_result *result)
 {
     const struct trial trial = {
-        lab, test, result, lab_tally_new(), record_new(), lab->is_mistaken && test->faults != NULL};
+        lab, test, result, lab_tally_new(), record_new(), g_string_new(NULL), lab->is_mistaken && test->faults != NULL};
     g_autoptr(GError) error = NULL;
     bool ok = true;
     for (guint i = 0; ok && i < test->parts->len && result->why == NULL; i++) {
@@ -164,6 +182,7 @@ void lab_try(const struct lab *lab, const struct lab_test *test, const struct la
         result->is_unable = true;
     }
     result->passed = result->why == NULL;
+    result->notes = g_string_free(trial.notes, trial.notes->len == 0);
     record_free(trial.record);
     lab_tally_free(trial.tally);
 }

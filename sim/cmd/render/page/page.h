@@ -15,4 +15,10 @@ bool page_is_meant(const char *path);
 /* Of a checked record.  `repeat` is the command that shows the run again. */
 void page_add(GString *out, const struct record *record, const char *repeat);
 
+/* The same for a run that fails a test for another reason than a violation.  `reason` stands at the top. */
+void page_add_failed(GString *out, const struct record *record, const char *repeat, const char *reason);
+
+/* A page that has no run to show. */
+void page_add_plain(GString *out, const char *title, const char *text);
+
 #endif

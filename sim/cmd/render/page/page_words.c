@@ -333,14 +333,15 @@ static void add_run(GString *out, const struct record *record)
     g_free(title);
 }
 
-void page_add_words(GString *out, const struct record *record, const char *repeat)
+void page_add_words(GString *out, const struct record *record, const char *repeat, bool has_heading)
 {
     const struct verdict_row *first = main_violation(record, NULL);
-    g_string_append(out, "<h1>");
     if (first != NULL) {
-        add_pooled(out, record, first->guarantee);
+        add_pooled(g_string_append(out, "<h1>"), record, first->guarantee);
+        g_string_append(out, " is violated</h1>\n");
+    } else if (!has_heading) {
+        g_string_append(out, "<h1>No guarantee is violated</h1>\n");
     }
-    g_string_append(out, first == NULL ? "No guarantee is violated</h1>\n" : " is violated</h1>\n");
     add_run(out, record);
     add_warnings(out, record);
     if (first != NULL) {

@@ -5,7 +5,7 @@
 #include "sim/record/record.h"
 
 /* HTML.  Each time ("3.031682 s") is a link to its moment. */
-void page_add_words(GString *out, const struct record *record, const char *repeat);
+void page_add_words(GString *out, const struct record *record, const char *repeat, bool has_heading);
 
 /* "ac-agreement is violated, 3pc-partition seed 1", in a new string. */
 char *page_title(const struct record *record);

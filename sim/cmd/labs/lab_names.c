@@ -1,0 +1,128 @@
+/* A protocol's own names come before zksim's in a scenario.  A submission must not use that to turn the faults and
+ * settings of a test aside, for example with a state `majority` that no node ever enters. */
+#include <string.h>
+
+#include "sim/cmd/labs/lab.h"
+
+/* Whether the word stands in the text, without letters, digits or hyphens next to it. */
+static bool has_word(const char *text, const char *word)
+{
+    size_t length = strlen(word);
+    for (const char *at = text; length > 0 && (at = strstr(at, word)) != NULL; at++) {
+        bool begins = at == text || !(g_ascii_isalnum(at[-1]) || at[-1] == '-');
+        if (begins && !g_ascii_isalnum(at[length]) && at[length] != '-') {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The lists of names in the table of the file that students get, in a new string. */
+static char *given_names(const struct lab *lab)
+{
+    g_autofree char *path = g_build_filename(lab->folder, "start", lab->file, NULL);
+    g_autofree char *text = lab->is_mistaken ? lab_mistaken_file(lab, 1, NULL) : NULL;
+    if (text == NULL && !g_file_get_contents(path, &text, NULL, NULL)) {
+        return NULL;
+    }
+    const char *table = strstr(text, "ZKSIM_PROTOCOL");
+    g_auto(GStrv) pieces = g_strsplit_set(table == NULL ? text : table, "\"", -1);
+    GString *names = g_string_new(NULL);
+    for (guint i = 1, count = g_strv_length(pieces); i < count; i += 2) {
+        g_string_append_printf(names, "%s ", pieces[i]);
+    }
+    return g_string_free(names, FALSE);
+}
+
+static void add_line(struct scenario_line *line, void *words)
+{
+    g_string_append_printf(words, "%s\n", line->raw);
+}
+
+/* The lines of the scenario that name targets, settings or flaws, in a new string. */
+static char *used_words(const struct scenario *scenario)
+{
+    static const char *const statements[] = {"at", "every", "when", "whenever", "ask", "set", "flaw"};
+    const struct bytes text = {(const uint8_t *)scenario->text, (int32_t)strlen(scenario->text)};
+    GString *words = g_string_new(NULL);
+    for (size_t i = 0; i < G_N_ELEMENTS(statements); i++) {
+        rule_each_line(text, statements[i], add_line, words);
+    }
+    return g_string_free(words, FALSE);
+}
+
+/* Many correct protocols have a leader and followers of their own, so those names stay free. */
+static bool is_target(const char *word)
+{
+    const char *name, *help;
+    bool is_known = false;
+    for (size_t i = 0; !is_known && scenario_target(i, &name, &help); i++) {
+        is_known = has_word(name, word);
+    }
+    return is_known && !g_str_has_prefix(word, "leader") && !g_str_has_prefix(word, "follower");
+}
+
+/* Whether the word is a name of the list other than `own`, or the plural of one. */
+static bool names_other(const struct program_names *names, const char *own, const char *word)
+{
+    for (uint32_t i = 0; i < names->count; i++) {
+        g_autofree char *plural = g_strconcat(names->items[i], "s", NULL);
+        if (names->items[i] != own && (strcmp(word, names->items[i]) == 0 || strcmp(word, plural) == 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool hides_target(const struct plugin_program *program, const char *name, bool is_role, const char *used)
+{
+    g_autofree char *plural = g_strconcat(name, "s", NULL);
+    const char *words[] = {name, plural};
+    for (size_t i = 0; i < G_N_ELEMENTS(words); i++) {
+        bool is_taken = is_target(words[i]) || (is_role && names_other(&program->roles, name, words[i])) ||
+                        names_other(&program->states, name, words[i]);
+        if (is_taken && has_word(used, words[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool hides(const struct plugin_program *program, const struct program_names *list, const char *name,
+                  const char *used)
+{
+    enum setting setting;
+    enum flaw flaw;
+    if (list == &program->settings || list == &program->mistakes) {
+        return (list == &program->settings ? setting_find(name, &setting) : flaw_find(name, &flaw)) &&
+               has_word(used, name);
+    }
+    return hides_target(program, name, list == &program->roles, used);
+}
+
+char *lab_find_hiding_name(const struct lab *lab, const struct scenario *scenario)
+{
+    const struct plugin_program *program = scenario->plugins.program;
+    g_autofree char *given = program == NULL ? NULL : given_names(lab);
+    if (given == NULL) {
+        return NULL;
+    }
+    g_autofree char *used = used_words(scenario);
+    const struct {
+        const char *kind;
+        const struct program_names *names;
+    } lists[] = {{"role", &program->roles},
+                 {"state", &program->states},
+                 {"setting", &program->settings},
+                 {"mistake", &program->mistakes}};
+    for (size_t i = 0; i < G_N_ELEMENTS(lists); i++) {
+        for (uint32_t k = 0; k < lists[i].names->count; k++) {
+            const char *name = lists[i].names->items[k];
+            if (!has_word(given, name) && hides(program, lists[i].names, name, used)) {
+                return g_strdup_printf("Your %s '%s' has a name that this test needs for something else.  Rename it.\n",
+                                       lists[i].kind, name);
+            }
+        }
+    }
+    return NULL;
+}
