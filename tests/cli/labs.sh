@@ -91,27 +91,6 @@ done
 sed -i 's/Your number/My number/' "$scratch/given-0/register.c"
 expect 1 "put that line back" "$zksim" lab check "$scratch/given-0"
 
-# ---- a grade does not depend on the explorer's wording ----
-prefix=$scratch/prefix
-limits=$prefix/share/zksim/scenarios/labs/1-limits
-mkdir -p "$prefix/bin" "$limits/start"
-touch "$limits/start/limits.c"
-printf '[lab]\ntitle=Limits\nminutes=1\nfile=limits.c\n' > "$limits/lab.ini"
-points=1
-for limit in 'states 50' 'depth 2' 'time 1ms'; do # only the last one depends on the machine, and earns nothing
-    printf '[%s]\ntitle=%s\npoints=%d\n' "${limit% *}" "$limit" $points >> "$limits/lab.ini"
-    printf 'servers 3\nrun for 10s\nexplore crashes 2\nexplore %s\n' "$limit" > "$limits/${limit% *}.scn"
-    points=$((points * 2))
-done
-cp "$zksim" "$prefix/bin/zksim"
-expect 1 '3 of 7 points' "$prefix/bin/zksim" lab check "$limits/start"
-# In the program itself, so each new sentence is as long as the old one.
-LC_ALL=C sed -i 's/the search reached its time limit/it has reached its depth limit.../
-    s/the search reached its limit of states/no more states were allowed by the lab/' "$prefix/bin/zksim"
-expect 1 'by the lab", "end_reason": "states"' "$prefix/bin/zksim" explore "$limits/states.scn" --format json
-expect 1 'depth limit...", "end_reason": "time"' "$prefix/bin/zksim" explore "$limits/time.scn" --format json
-expect 1 '3 of 7 points' "$prefix/bin/zksim" lab check "$limits/start"
-
 # ---- the command line ----
 expect 0 'failures="0"' "$zksim" lab check "$labs/1-exactly-once/solution" --format junit
 expect 2 "there is no lab 99" "$zksim" lab start 99

@@ -102,15 +102,13 @@ const struct lab *lab_named(GPtrArray *labs, const char *text, GError **error)
     return lab;
 }
 
-/* The first whose file is there; NULL: none. */
-static const struct lab *lab_in(const GPtrArray *labs, const char *folder)
+/* The first whose file is in the present folder; NULL: none. */
+static const struct lab *first_here(const GPtrArray *labs)
 {
     const struct lab *found = NULL;
     for (guint i = 0; i < labs->len && found == NULL; i++) {
         const struct lab *lab = g_ptr_array_index(labs, i);
-        char *path = g_build_filename(folder, lab->file, NULL);
-        found = g_file_test(path, G_FILE_TEST_IS_REGULAR) ? lab : NULL;
-        g_free(path);
+        found = g_file_test(lab->file, G_FILE_TEST_IS_REGULAR) ? lab : NULL;
     }
     return found;
 }
@@ -146,7 +144,7 @@ static const struct lab *choose_among_alike(const GPtrArray *labs, const struct 
 /* What lies in or beside a student's folder may be the student's own, so it never chooses a lab that is not installed. */
 const struct lab *lab_of_folder(const GPtrArray *labs, GError **error)
 {
-    const struct lab *lab = lab_in(labs, ".");
+    const struct lab *lab = first_here(labs);
     if (g_file_test(LAB_COPY_MARK, G_FILE_TEST_EXISTS)) {
         g_set_error_literal(error, COMMAND_ERROR, 0,
                             "this folder belongs to a lab that is not installed (see " LAB_COPY_MARK
@@ -168,27 +166,4 @@ const struct lab *lab_of_folder(const GPtrArray *labs, GError **error)
                 lab->number);
     }
     return lab;
-}
-
-char *lab_find_folder(const GPtrArray *labs, const char *folder)
-{
-    GDir *dir = lab_in(labs, folder) == NULL ? g_dir_open(folder, 0, NULL) : NULL;
-    char *found = NULL;
-    guint count = 0;
-    const char *name;
-    while (dir != NULL && (name = g_dir_read_name(dir)) != NULL) {
-        char *path = g_build_filename(folder, name, NULL);
-        if (lab_in(labs, path) != NULL) {
-            g_free(found);
-            found = g_strdup(path);
-            count++;
-        }
-        g_free(path);
-    }
-    g_clear_pointer(&dir, g_dir_close);
-    if (count != 1) {
-        g_free(found);
-        found = g_strdup(folder);
-    }
-    return found;
 }

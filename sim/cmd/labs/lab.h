@@ -61,9 +61,6 @@ const struct lab *lab_named(GPtrArray *labs, const char *text, GError **error);
 /* The lab whose file lies in the present folder; NULL with an error if there is none, or if it may be another. */
 const struct lab *lab_of_folder(const GPtrArray *labs, GError **error);
 
-/* The folder itself, or the only one in it with the file of a lab, as an unpacked archive has it; in a new string. */
-char *lab_find_folder(const GPtrArray *labs, const char *folder);
-
 /* ---- labs with a mistake to find ---- */
 
 /* The file that a student with that number gets, in a new string; NULL with an error. */

@@ -241,7 +241,7 @@ static char **command_of_judge(const struct checking *checking, const struct gra
     g_autofree char *page = g_build_filename(pages, "first.html", NULL);
     g_autofree char *seed = g_strdup_printf("--seed=%" G_GUINT64_FORMAT, checking->first_seed);
     g_strv_builder_add_many(words, program, "lab", "check", "--lab", state->lab, "--format", "json", "--report", page,
-                            checking->first_seed == 0 ? NULL : seed, NULL);
+                            "--pages", pages, checking->first_seed == 0 ? NULL : seed, NULL);
     return g_strv_builder_end(words);
 }
 
