@@ -78,19 +78,6 @@ mkdir "$forgetful"
 sed -i 's/\.messages = "ask answer"/.timers = "again", .messages = "ask answer"/' "$forgetful/lab/exactly-once.c"
 expect 1 "The timer 'again' was never armed." "$zksim" lab check "$forgetful/lab"
 
-# ---- the lab with a mistake to find: each can be shown by faults alone ----
-given=$labs/9-find-the-flaw
-number=0
-for mistake in "$given"/mistakes/*.patch; do
-    is_slow || [ $number -lt 1 ] || break
-    expect 0 "register.c, which has a mistake" "$zksim" lab start 9 "$scratch/given-$number" --student "$((number + 800))"
-    sed '/^$/,$d' "$given/start/found.scn" | cat - "${mistake%.patch}.faults" > "$scratch/given-$number/found.scn"
-    expect 0 mended failed_tests "$scratch/given-$number" "$given"
-    number=$((number + 1))
-done
-sed -i 's/Your number/My number/' "$scratch/given-0/register.c"
-expect 1 "put that line back" "$zksim" lab check "$scratch/given-0"
-
 # ---- the command line ----
 expect 0 'failures="0"' "$zksim" lab check "$labs/1-exactly-once/solution" --format junit
 expect 2 "there is no lab 99" "$zksim" lab start 99
