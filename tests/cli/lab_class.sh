@@ -15,9 +15,9 @@ printf '%s\n' '[lab]' title=Echo minutes=1 file=echo.c '[calm]' 'title=<b>Calm</
     '[again]' title=Again points=2 seeds=1..1 > 12-echo/lab.ini
 printf '%s\n' 'protocol echo.c' 'nodes 1 server' 'nodes 1 client' 'ask clients every 100ms: echo hello' 'run for 2s' \
     'always requests answered within 1s' 'expect all guarantees' | tee 12-echo/calm.scn > 12-echo/again.scn
-echo '#error the start file' > 12-echo/start/echo.c
 right=$(cat "$sources/protocols/echo.c")
 wrong=${right/zksim_send(from, REPLY, data, size);/}
+echo "$wrong" > 12-echo/start/echo.c
 
 put() { mkdir -p "$(dirname "$1")" && printf '%s\n' "${2-#error from ${1##*/}}" > "$1"; } # FILE [TEXT]
 pack() { (cd "$2" && python3 -m zipfile -c "$scratch/$1" ./*) && rm -r "$2"; }            # ARCHIVE FOLDER
@@ -59,10 +59,10 @@ expect 2 "only for 'zksim lab grade'" "$zksim" lab list --format gradescope
 
 # Nothing is left of the first grading, and nothing foreign is touched.
 rm -r class/anna
-put class/=sum/echo.c
+put class/=sum/echo.c "$right"
 put marks/mine.txt mine
 expect 1 '"student": "nobody", "points": 0, "most": 0, "checked": false' grade class --lab 12-echo --out marks --format json
-expect 0 '<=sum.txt grades.csv grades.txt grading.json mine.txt nobody.txt>' echo "<$(find marks -type f -printf '%f\n' | LC_ALL=C sort | paste -sd ' ')>"
+expect 0 '<=sum.txt grades.again.html grades.csv grades.html grades.txt grading.json mine.txt nobody.txt>' echo "<$(find marks -type f -printf '%f\n' | LC_ALL=C sort | paste -sd ' ')>"
 rm -r class/=sum
 cp -r 12-echo mine
 for _ in first second; do
@@ -116,7 +116,7 @@ expect 2 'no whole zip or tar file' grade 12-echo/lab.ini
 put class/clone/echo.c '#error the top'
 put class/clone/old/echo.c
 put class/clone/.git/echo.c
-put class/changed/echo.c '#error the start file'
+put class/changed/echo.c "$wrong"
 put 'class/changed/echo (2).c'
 put class/twice/a/echo.c '#error a'
 put class/twice/b/echo.c '#error b'
