@@ -10,6 +10,7 @@
 
 extern const struct test_suite test_suite_access;
 extern const struct test_suite test_suite_class_names;
+extern const struct test_suite test_suite_query;
 extern const struct test_suite test_suite_jaas;
 extern const struct test_suite test_suite_json;
 extern const struct test_suite test_suite_fields;
@@ -101,6 +102,7 @@ extern const struct test_suite test_suite_world;
 static const struct test_suite *const suites[] = {
     &test_suite_access,
     &test_suite_class_names,
+&test_suite_query,
     &test_suite_jaas,
     &test_suite_json,
     &test_suite_fields,

@@ -17,7 +17,7 @@ static bool has_word(const char *text, const char *word)
     return false;
 }
 
-/* The lists of names in the table of the file that students get, in a new string. */
+/* The lists of names in the table of the file that students get, in a new string; NULL if it has no table. */
 static char *given_names(const struct lab *lab)
 {
     g_autofree char *path = g_build_filename(lab->folder, "start", lab->file, NULL);
@@ -26,7 +26,10 @@ static char *given_names(const struct lab *lab)
         return NULL;
     }
     const char *table = strstr(text, "ZKSIM_PROTOCOL");
-    g_auto(GStrv) pieces = g_strsplit_set(table == NULL ? text : table, "\"", -1);
+    if (table == NULL) {
+        return NULL;
+    }
+    g_auto(GStrv) pieces = g_strsplit_set(table, "\"", -1);
     GString *names = g_string_new(NULL);
     for (guint i = 1, count = g_strv_length(pieces); i < count; i += 2) {
         g_string_append_printf(names, "%s ", pieces[i]);
@@ -100,6 +103,17 @@ static bool hides(const struct plugin_program *program, const struct program_nam
     return hides_target(program, name, list == &program->roles, used);
 }
 
+/* A lab may leave it to the student to declare a role that its scenarios have nodes of. */
+static bool has_nodes(const struct scenario_plugins *plugins, const struct program_names *list, uint32_t index)
+{
+    for (uint32_t i = 0; list == &plugins->program->roles && i < plugins->roster.count; i++) {
+        if (plugins->roster.seats[i].role == index) {
+            return true;
+        }
+    }
+    return false;
+}
+
 char *lab_find_hiding_name(const struct lab *lab, const struct scenario *scenario)
 {
     const struct plugin_program *program = scenario->plugins.program;
@@ -118,7 +132,8 @@ char *lab_find_hiding_name(const struct lab *lab, const struct scenario *scenari
     for (size_t i = 0; i < G_N_ELEMENTS(lists); i++) {
         for (uint32_t k = 0; k < lists[i].names->count; k++) {
             const char *name = lists[i].names->items[k];
-            if (!has_word(given, name) && hides(program, lists[i].names, name, used)) {
+            if (!has_word(given, name) && !has_nodes(&scenario->plugins, lists[i].names, k) &&
+                hides(program, lists[i].names, name, used)) {
                 return g_strdup_printf("Your %s '%s' has a name that this test needs for something else.  Rename it.\n",
                                        lists[i].kind, name);
             }
