@@ -105,8 +105,13 @@ void plugin_tell(struct plugin *self, zksim_zk_function *function, const struct 
 void *plugin_lend(size_t *used, const uint8_t *octets, size_t size)
 {
     static _Alignas(16) uint8_t lent[PLUGIN_OCTETS_MAX + 1];
+    static size_t written;
     uint8_t *place = lent + *used;
     ensure(size <= PLUGIN_OCTETS_MAX - *used);
+    if (plugin_remote != NULL) { /* a node that reads too far must find the same when it runs alone */
+        memset(place, 0, written - MIN(written, *used));
+        written = *used + size;
+    }
     if (size > 0) {
         memcpy(place, octets, size);
     }
@@ -241,6 +246,9 @@ static void take(struct plugin *self, const struct input *input, struct outputs 
 static void plugin_step(struct node *node, const struct input *input, struct outputs *outputs)
 {
     struct plugin *self = (struct plugin *)node;
+    if (plugin_remote != NULL && plugin_remote->note_input != NULL) {
+        plugin_remote->note_input(self, input);
+    }
     if (zookeeper_takes(self, input)) {
         zookeeper_step(self, input, outputs);
     } else {

@@ -52,7 +52,9 @@ struct plugin_remote {
     /* These may be NULL.  The first replaces place_describe(), and the others surround simulation_run(). */
     const char *(*describe_place)(const struct plugin_program *program, const uintptr_t *places);
     void (*begin_run)(const struct scenario *scenario, const struct simulation_options *options);
-    void (*end_run)(void);
+    bool (*end_run)(GError **error);
+    /* This may be NULL too.  It sees each input before a node of any program takes it. */
+    void (*note_input)(const struct plugin *self, const struct input *input);
 
     bool (*covers)(const struct plugin_program *program);
     /* Returns why the callback failed, or NULL.  run(self, call) would run it in this process. */

@@ -538,6 +538,5 @@ bool simulation_run(const struct scenario *scenario, const struct simulation_opt
     }
     plugin_remote->begin_run(scenario, options);
     bool ok = run_whole(scenario, options, record, error);
-    plugin_remote->end_run();
-    return ok;
+    return plugin_remote->end_run(ok ? error : NULL) && ok;
 }

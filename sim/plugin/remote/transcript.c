@@ -42,6 +42,9 @@ uint64_t transcript_take_number(struct transcript_reader *reader, uint64_t most)
     uint64_t number = 0;
     for (unsigned shift = 0; shift < 64 && has_more(reader); shift += BITS) {
         uint8_t octet = *reader->at++;
+        if (reader->copy != NULL) {
+            g_string_append_c(reader->copy, (char)octet);
+        }
         number |= (uint64_t)(octet & ~MORE) << shift;
         if (number > most) {
             break;
@@ -56,12 +59,19 @@ uint64_t transcript_take_number(struct transcript_reader *reader, uint64_t most)
 
 const char *transcript_take_octets(struct transcript_reader *reader, size_t most, GString *into)
 {
-    size_t size = transcript_take_number(reader, most);
+    return transcript_take_exactly(reader, transcript_take_number(reader, most), into);
+}
+
+const char *transcript_take_exactly(struct transcript_reader *reader, size_t size, GString *into)
+{
     g_string_truncate(into, 0);
     while (into->len < size && has_more(reader)) {
         size_t part = MIN(size - into->len, (size_t)(reader->end - reader->at));
         g_string_append_len(into, (const char *)reader->at, (gssize)part);
         reader->at += part;
+    }
+    if (reader->copy != NULL) {
+        g_string_append_len(reader->copy, into->str, (gssize)into->len);
     }
     return reader->failed ? g_string_truncate(into, 0)->str : into->str;
 }

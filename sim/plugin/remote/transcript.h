@@ -65,7 +65,8 @@ struct transcript_reader {
     size_t (*fill)(void *source, uint8_t *buffer, size_t room);
     void *source;
     const uint8_t *at, *end;
-    bool failed; /* it ended early or held nonsense; from then on numbers are 0 and texts are empty */
+    GString *copy; /* gets all that is taken; NULL: nothing does */
+    bool failed;   /* it ended early or held nonsense; from then on numbers are 0 and texts are empty */
     uint8_t buffer[TRANSCRIPT_BUFFER_OCTETS];
 };
 
@@ -74,5 +75,8 @@ uint64_t transcript_take_number(struct transcript_reader *reader, uint64_t most)
 
 /* Replaces what `into` holds, and returns its bytes.  Memory grows only with the bytes that really arrive. */
 const char *transcript_take_octets(struct transcript_reader *reader, size_t most, GString *into);
+
+/* The same for bytes without a count before them. */
+const char *transcript_take_exactly(struct transcript_reader *reader, size_t size, GString *into);
 
 #endif

@@ -9,7 +9,9 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
+#include "protocol/base/hash.h"
 #include "sim/cmd/cli/command.h"
+#include "sim/cmd/labs/sandbox/lives.h"
 #include "sim/cmd/labs/sandbox/runner.h"
 #include "sim/plugin/compile.h"
 #include "sim/plugin/contain.h"
@@ -18,6 +20,8 @@
 
 #define OBJECT_OCTETS ((size_t)64 << 20)
 #define TABLE_OCTETS ((size_t)1 << 20)
+#define LIVES_OF_A_RUN 8U /* that are repeated alone */
+#define SAMPLED_ONE_IN 128U
 #define TABLE_ENDING ".table"
 #define REFUSAL_ENDING ".refused"
 
@@ -27,7 +31,10 @@ static struct {
     char **command;     /* that its runner repeats; NULL: the runner is told of each run */
     GPtrArray *sources; /* of the lab's own programs, which a runner's scenarios name */
     struct runner runner;
-    bool is_in_run; /* of the student's program */
+    bool is_in_run;        /* of the student's program */
+    GHashTable *scenarios; /* the names of those that have run */
+    struct lives *lives;   /* of the present run; NULL: they are not repeated */
+    uint64_t seed;
     struct plugin_remote remote, playing;
 } judge;
 
@@ -220,6 +227,73 @@ static void start_runner(void)
     runner_start(&judge.runner, judge.state, (const char *const *)arguments, (const char *const *)readable, false);
 }
 
+/* ---- lives that are repeated alone ---- */
+
+static void note_input(const struct plugin *self, const struct input *input)
+{
+    if (judge.lives != NULL && plugin_is_remote(self->config.program)) {
+        lives_add_input(judge.lives, self, input);
+    }
+}
+
+/* A run in which a node breaks has failed anyway, and has a better story. */
+static const char *step_of_run(struct plugin *self, const char *(*run)(struct plugin *, void *), void *call)
+{
+    const struct life *life = judge.lives == NULL ? NULL : judge.lives->present[self->config.number];
+    judge.runner.reader.copy = life == NULL ? NULL : life->transcript;
+    const char *why = judge.playing.step(self, run, call);
+    judge.runner.reader.copy = NULL;
+    if (why != NULL && !self->has_called_exit) {
+        g_clear_pointer(&judge.lives, lives_free);
+    }
+    return why;
+}
+
+static bool is_repeated_alone(const struct life *life, GError **error)
+{
+    g_autofree struct runner *runner = g_new(struct runner, 1);
+    g_autoptr(GString) task = g_string_new(NULL);
+    transcript_put_octets(task, life->inputs->str, life->inputs->len);
+    runner_start(runner, judge.state, (const char *const[]){"life", judge.objects, NULL},
+                 (const char *const[]){judge.objects, NULL}, false);
+    runner_send(runner, task);
+    bool ok = life_is_repeated(life, &runner->reader);
+    runner_stop(runner);
+    if (!ok && judge.state->stopped[0] != '\0') {
+        g_set_error(error, COMMAND_ERROR, 0, "%s %s.", life->name, judge.state->stopped);
+    } else if (!ok) {
+        g_set_error(error, COMMAND_ERROR, 0,
+                    "With seed %" G_GUINT64_FORMAT
+                    ", %s acts differently when it gets the same inputs in a process of its own.\n"
+                    "So it reads memory that is not its own: either nodes share data without messages and files, or it "
+                    "sends or stores more bytes than a variable has.\n"
+                    "'zksim run --sanitize' finds the second kind.",
+                    judge.seed, life->name);
+    }
+    return ok;
+}
+
+/* The last lives come first, because they follow the faults. */
+static bool repeat_lives(GError **error)
+{
+    const GPtrArray *all = judge.lives->all;
+    bool ok = true;
+    for (guint i = 0; ok && i < MIN(all->len, LIVES_OF_A_RUN); i++) {
+        ok = is_repeated_alone(g_ptr_array_index(all, all->len - 1 - i), error);
+    }
+    g_clear_pointer(&judge.lives, lives_free);
+    return ok;
+}
+
+static bool is_sampled(const struct scenario *scenario, const struct simulation_options *options)
+{
+    bool is_first = g_hash_table_add(judge.scenarios, g_strdup(scenario->name));
+    uint64_t lot = hash_finish(hash_mix(options->seed, g_hash_table_size(judge.scenarios)));
+    return is_first || lot % SAMPLED_ONE_IN == 0;
+}
+
+/* ---- runs ---- */
+
 static void begin_run(const struct scenario *scenario, const struct simulation_options *options)
 {
     judge.is_in_run = scenario->plugins.program != NULL && plugin_is_remote(scenario->plugins.program);
@@ -229,6 +303,8 @@ static void begin_run(const struct scenario *scenario, const struct simulation_o
     if (judge.runner.pid == 0) {
         start_runner();
     }
+    judge.lives = is_sampled(scenario, options) ? lives_new() : NULL;
+    judge.seed = options->seed;
     g_autoptr(GString) run = g_string_new(NULL);
     transcript_put_text(run, scenario->name);
     transcript_put_octets(run, scenario->text, strlen(scenario->text));
@@ -240,11 +316,12 @@ static void begin_run(const struct scenario *scenario, const struct simulation_o
 }
 
 /* After a runner has failed, the next run gets a new one. */
-static void end_run(void)
+static bool end_run(GError **error)
 {
     if (judge.is_in_run && transcript_take_number(&judge.runner.reader, ENTRY_RUN_ENDS) != ENTRY_RUN_ENDS) {
         runner_stop(&judge.runner);
     }
+    return judge.lives == NULL || repeat_lives(error);
 }
 
 /* The runner of a command starts with the first step, when all programs are known. */
@@ -295,6 +372,9 @@ void judge_begin(int argc, char **argv)
     if (strcmp(argv[1], "lab") == 0) {
         judge.remote.begin_run = begin_run;
         judge.remote.end_run = end_run;
+        judge.remote.note_input = note_input;
+        judge.remote.step = step_of_run;
+        judge.scenarios = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     } else {
         judge.command = g_strdupv(argv + 1);
         judge.remote.step = step_of_command;

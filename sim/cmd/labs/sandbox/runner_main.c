@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "sim/cmd/cli/command.h"
+#include "sim/cmd/labs/sandbox/lives.h"
 #include "sim/cmd/labs/sandbox/runner.h"
 #include "sim/cmd/labs/sandbox/system_calls.h"
 #include "sim/plugin/compile.h"
@@ -245,6 +246,17 @@ static _Noreturn void simulate(void)
     }
 }
 
+static _Noreturn void repeat_life(void)
+{
+    static struct transcript_reader reader = {.fill = receive, .source = &own.judge};
+    GString *inputs = g_string_new(NULL);
+    transcript_take_octets(&reader, SIZE_MAX, inputs);
+    if (!reader.failed) {
+        life_repeat(inputs);
+    }
+    finish();
+}
+
 /* What zksim or the student prints is lost, and does not get into the transcript. */
 static void greet_judge(void)
 {
@@ -274,6 +286,9 @@ void runner_main(int *argc, char ***argv)
     } else if (strcmp(words[TASK], "simulate") == 0 && *argc > FIRST) {
         prepare_to_run(words[FIRST]);
         simulate();
+    } else if (strcmp(words[TASK], "life") == 0 && *argc > FIRST) {
+        prepare_to_run(words[FIRST]);
+        repeat_life();
     } else if (strcmp(words[TASK], "command") == 0 && *argc > SECOND) {
         prepare_to_run(words[FIRST]);
         atexit(finish);

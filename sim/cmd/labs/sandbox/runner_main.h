@@ -2,10 +2,11 @@
  *
  * The arguments after RUNNER_OPTION are `strict` or `lax`, and then a task:
  *
- *   try                                 sends 1 if a compiler works
- *   compile SOURCE ADDRESS SANITIZED    sends a result with whether it has libraries and the object, then one with its table
- *   simulate OBJECTS                    reads runs (name, text, seed, level, events_most, hurry), and sends their transcripts
- *   command OBJECTS ARGUMENT...         sends the transcript of that command of zksim
+ *   try                               sends 1 if a compiler works
+ *   compile SOURCE ADDRESS SANITIZED  sends a result with the object, and then one with its table
+ *   simulate OBJECTS                  reads runs, and sends their transcripts
+ *   life OBJECTS                      reads the inputs of one node (lives.h), and sends its transcript
+ *   command OBJECTS ARGUMENT...       sends the transcript of that command of zksim
  *
  * A result is 0 and its values, or a PROGRAM_ERROR's code plus 1 and its message.  A `lax` runner goes on if the kernel
  * cannot restrict its system calls.
