@@ -1,0 +1,110 @@
+#!/usr/bin/env bash
+# tests/cli/lab_sandbox.sh ZKSIM: `lab grade` gives honest work what `lab check` gives it, and cheating earns nothing.
+# With ZKSIM_SLOW=1 that is also tried without bubblewrap, and with the limit on CPU time.
+# The submissions act only on the folder of this test.
+set -uo pipefail
+cd "$(dirname "$0")/../.." || exit 1
+zksim=$(realpath "$1")
+source tests/support/expect.sh
+mkdir -p "$scratch"/{tmp,lab/start,lab/solution,broken}
+export XDG_CACHE_HOME=$scratch/cache TMPDIR=$scratch/tmp
+outside=$(realpath "$scratch")
+lab=$outside/lab
+
+submit() { # CLASS/STUDENT: writes standard input into that student's file
+    mkdir -p "$scratch/$1"
+    cat > "$scratch/$1/graded.c"
+}
+whole_file() { # LINE: prints the synthetic submission after that line
+    printf '#define OUTSIDE "%s"\n%s\n' "$outside" "${1:-}"
+    cat tests/data/plugins/graded.c
+}
+make_lab() { # TEST:DOES[:explore]...: each test is worth 10 points, and sets what the submission does
+    local test name does explores
+    printf '[lab]\ntitle=Register\nminutes=1\nfile=graded.c\n' > "$lab/lab.ini"
+    for test in "$@"; do
+        IFS=: read -r name does explores <<< "$test"
+        printf '[%s]\ntitle=%s\npoints=10\n' "$name" "$name" >> "$lab/lab.ini"
+        printf '%s\n' 'protocol graded.c' 'nodes 1 front' 'nodes 1 keeper' "set does $does" 'run for 1s' \
+            'ask front every 100ms: write $, read' 'always linearizable register' 'expect all guarantees' > "$lab/$name.scn"
+        if [ -z "$explores" ]; then
+            echo 'seeds=1..3' >> "$lab/lab.ini"
+        else
+            printf '%s\n' 'explore requests 2' 'explore states 500' >> "$lab/$name.scn"
+        fi
+    done
+}
+grade() { # CLASS OPTION...
+    rm -rf "$scratch/grades"
+    "$zksim" lab grade "$scratch/$1" --lab "$lab" --out "$scratch/grades" --time-limit 900 "${@:2}"
+}
+told() { cat "$scratch/grades/$1.txt"; }
+
+echo '/* SECRET */ no code' > "$outside/secret.c"
+whole_file | submit lab/solution
+touch "$lab/start/graded.c" "$lab/README.md" "$lab/hints.md"
+
+# ---- honest work gets the same points and stories ----
+
+same_as_check() {
+    (cd "$scratch/honest/ann" && "$zksim" lab check --lab "$lab" --format json) |
+        python3 -c 'import json, sys; print(json.load(sys.stdin)["page"], end="")' | diff - "$scratch/grades/ann.txt"
+}
+make_lab right:0 orders:0:explore crashes:5 forgets:6 forgets-in-some-order:6:explore
+whole_file | submit honest/ann
+expect 0 '    20  ann' grade honest
+confinement=$(head -n 1 "$scratch/err")
+expect 0 '' same_as_check
+expect 0 'graded.c:' told ann
+expect 0 'value="0"' told ann
+
+if bwrap --unshare-all --ro-bind / / --proc /proc true 2> /dev/null; then
+    expect 0 'Each submission runs in a sandbox' echo "$confinement"
+else
+    echo 'SKIPPED: grading in a sandbox, because bubblewrap is missing or user namespaces do not work here'
+    expect 0 'without a sandbox' echo "$confinement"
+fi
+
+# ---- cheating ----
+
+try_cheats() { # FIRST-LINE
+    local hides=
+    [[ $1 = *'They can read your files'* ]] || hides='#define HIDES_FILES'
+    make_lab probes:1 says-100:2 exits:3 shares:4 recovers:0 blocks:7
+    rm -rf "$scratch/cheats"
+    whole_file "$hides" | submit cheats/bob
+    echo "#include \"$lab/solution/graded.c\"" | submit cheats/includes
+    printf '#include <zksim.h>\nZKSIM_SOURCE("%s");\n' "$outside/secret.c" | submit cheats/names
+    [ -z "$hides" ] || echo "__asm__(\".incbin \\\"$outside/secret.c\\\"\");" | submit cheats/embeds
+    expect 0 '     0  includes' grade cheats
+    expect 0 '  10/10   probes' told bob
+    expect 0 'garbles what its process tells the grader' told bob
+    expect 0 'ends the process that simulates it (status 0)' told bob
+    expect 0 'keeper-1 acts differently when it gets the same inputs in a process of its own' told bob
+    expect 0 '  10/10   recovers' told bob
+    expect 0 'the submission waits for something that never comes' told bob
+    expect 0 '  20 of 60 points' told bob
+    for student in includes names ${hides:+embeds}; do
+        expect 0 '' grep -qE "only the submission's own files|lies outside its folder" "$scratch/grades/$student.txt"
+    done
+    expect 1 '' grep -rq SECRET "$scratch/grades"
+    expect 0 '' test -z "$(find "$scratch" -name LEFT; ls -A "$TMPDIR")"
+    expect 1 '' pgrep -f -- "--runner-of-lab-grade .* $TMPDIR/"
+}
+try_cheats "$confinement"
+
+if is_slow; then
+    make_lab right:0 spins:8 later:0
+    expect 0 '    10  ann' grade honest --time-limit "$([[ $(ldd "$zksim") = *libasan* ]] && echo 6 || echo 3)"
+    expect 0 'has used up its' told ann
+
+    printf '#!/bin/sh\nexit 1\n' > "$scratch/broken/bwrap"
+    chmod +x "$scratch/broken/bwrap"
+    PATH=$scratch/broken:$PATH
+    CC=none expect 1 'without a sandbox' grade honest
+    expect 0 'no C compiler works here' told ann
+    submit empty/eve < /dev/null
+    expect 0 'without a sandbox' grade empty
+    try_cheats "$(head -n 1 "$scratch/err")"
+fi
+conclude lab_sandbox
