@@ -46,9 +46,11 @@ touch "$lab/start/graded.c" "$lab/README.md" "$lab/hints.md"
 
 # ---- honest work gets the same points and stories ----
 
+without_path() { sed 's|^/.*/found.schedule|found.schedule|'; }
 same_as_check() {
     (cd "$scratch/honest/ann" && "$zksim" lab check --lab "$lab" --format json) |
-        python3 -c 'import json, sys; print(json.load(sys.stdin)["page"], end="")' | diff - "$scratch/grades/ann.txt"
+        python3 -c 'import json, sys; print(json.load(sys.stdin)["page"], end="")' | without_path |
+        diff - <(told ann | without_path)
 }
 make_lab right:0 orders:0:explore crashes:5 forgets:6 forgets-in-some-order:6:explore
 whole_file | submit honest/ann

@@ -14,6 +14,7 @@ extern const struct test_suite test_suite_query;
 extern const struct test_suite test_suite_jaas;
 extern const struct test_suite test_suite_json;
 extern const struct test_suite test_suite_fields;
+extern const struct test_suite test_suite_transcript;
 extern const struct test_suite test_suite_authenticate;
 extern const struct test_suite test_suite_subject;
 extern const struct test_suite test_suite_acl;
@@ -106,6 +107,7 @@ static const struct test_suite *const suites[] = {
     &test_suite_jaas,
     &test_suite_json,
     &test_suite_fields,
+    &test_suite_transcript,
     &test_suite_authenticate,
     &test_suite_subject,
     &test_suite_settling,

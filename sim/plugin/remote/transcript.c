@@ -59,11 +59,7 @@ uint64_t transcript_take_number(struct transcript_reader *reader, uint64_t most)
 
 const char *transcript_take_octets(struct transcript_reader *reader, size_t most, GString *into)
 {
-    return transcript_take_exactly(reader, transcript_take_number(reader, most), into);
-}
-
-const char *transcript_take_exactly(struct transcript_reader *reader, size_t size, GString *into)
-{
+    size_t size = transcript_take_number(reader, most);
     g_string_truncate(into, 0);
     while (into->len < size && has_more(reader)) {
         size_t part = MIN(size - into->len, (size_t)(reader->end - reader->at));

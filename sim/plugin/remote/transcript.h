@@ -76,7 +76,4 @@ uint64_t transcript_take_number(struct transcript_reader *reader, uint64_t most)
 /* Replaces what `into` holds, and returns its bytes.  Memory grows only with the bytes that really arrive. */
 const char *transcript_take_octets(struct transcript_reader *reader, size_t most, GString *into);
 
-/* The same for bytes without a count before them. */
-const char *transcript_take_exactly(struct transcript_reader *reader, size_t size, GString *into);
-
 #endif

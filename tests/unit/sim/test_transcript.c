@@ -56,7 +56,8 @@ static void put_numbers(GString *out, const uint64_t *numbers, size_t count)
     }
 }
 
-#define PUT(out, ...) put_numbers(out, (const uint64_t[]){__VA_ARGS__}, sizeof(uint64_t[]){__VA_ARGS__} / sizeof(uint64_t))
+#define PUT(out, ...)                                                                                                  \
+    put_numbers(out, (const uint64_t[]){__VA_ARGS__}, sizeof(uint64_t[]){__VA_ARGS__} / sizeof(uint64_t))
 
 /* Writes a step of random calls, and returns how many observations it makes. */
 static size_t put_step(GRand *random, GString *out)
@@ -102,7 +103,8 @@ static size_t count_observations(const struct outputs *outputs)
 static bool is_garbled(const struct outputs *outputs)
 {
     const struct output *last = outputs->count == 0 ? NULL : &outputs->items[outputs->count - 1];
-    return last != NULL && last->type == OUTPUT_EXIT && strstr((const char *)last->exit.detail.data, STAND_IN_REASON) != NULL;
+    return last != NULL && last->type == OUTPUT_EXIT &&
+           strstr((const char *)last->exit.detail.data, STAND_IN_REASON) != NULL;
 }
 
 static void check_damage(void)

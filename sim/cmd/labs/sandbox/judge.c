@@ -31,9 +31,10 @@ static struct {
     char **command;     /* that its runner repeats; NULL: the runner is told of each run */
     GPtrArray *sources; /* of the lab's own programs, which a runner's scenarios name */
     struct runner runner;
-    bool is_in_run;        /* of the student's program */
-    GHashTable *scenarios; /* the names of those that have run */
-    struct lives *lives;   /* of the present run; NULL: they are not repeated */
+    struct runner repeater; /* of lives */
+    bool is_in_run;         /* of the student's program */
+    GHashTable *scenarios;  /* the names of those that have run */
+    struct lives *lives;    /* of the present run; NULL: they are not repeated */
     uint64_t seed;
     struct plugin_remote remote, playing;
 } judge;
@@ -208,6 +209,17 @@ static GStrvBuilder *list_readable(void)
     return paths;
 }
 
+/* Returns a link to /dev/null with the same name, since a command chooses the format of a result by its ending. */
+static char *make_nowhere(const char *result)
+{
+    g_autofree char *name = g_path_get_basename(result);
+    char *link = g_build_filename(judge.objects, name, NULL);
+    if (symlink("/dev/null", link) != 0 && errno != EEXIST) {
+        give_up(g_strerror(errno));
+    }
+    return link;
+}
+
 /* A command's runner may read the files that the command is given, and its results go nowhere. */
 static void start_runner(void)
 {
@@ -220,7 +232,8 @@ static void start_runner(void)
         if (exists) {
             g_strv_builder_add(paths, *word);
         }
-        g_strv_builder_add(words, is_file && !exists ? "/dev/null" : *word);
+        g_autofree char *nowhere = is_file && !exists ? make_nowhere(*word) : NULL;
+        g_strv_builder_add(words, nowhere != NULL ? nowhere : *word);
     }
     g_auto(GStrv) readable = g_strv_builder_end(paths);
     g_auto(GStrv) arguments = g_strv_builder_end(words);
@@ -251,14 +264,18 @@ static const char *step_of_run(struct plugin *self, const char *(*run)(struct pl
 
 static bool is_repeated_alone(const struct life *life, GError **error)
 {
-    g_autofree struct runner *runner = g_new(struct runner, 1);
-    g_autoptr(GString) task = g_string_new(NULL);
-    transcript_put_octets(task, life->inputs->str, life->inputs->len);
-    runner_start(runner, judge.state, (const char *const[]){"life", judge.objects, NULL},
-                 (const char *const[]){judge.objects, NULL}, false);
-    runner_send(runner, task);
-    bool ok = life_is_repeated(life, &runner->reader);
-    runner_stop(runner);
+    g_autoptr(GString) octets = g_string_new(NULL);
+    transcript_put_octets(octets, life->inputs->str, life->inputs->len);
+    if (judge.repeater.pid == 0) {
+        runner_start(&judge.repeater, judge.state, (const char *const[]){"lives", judge.objects, NULL},
+                     (const char *const[]){judge.objects, NULL}, false);
+    }
+    runner_send(&judge.repeater, octets);
+    transcript_take_octets(&judge.repeater.reader, LIFE_TRANSCRIPT_MAX, octets);
+    if (judge.repeater.reader.failed) {
+        runner_explain(&judge.repeater);
+    }
+    bool ok = !judge.repeater.reader.failed && life_is_repeated(life, octets);
     if (!ok && judge.state->stopped[0] != '\0') {
         g_set_error(error, COMMAND_ERROR, 0, "%s %s.", life->name, judge.state->stopped);
     } else if (!ok) {
@@ -337,8 +354,9 @@ static const char *explain(void)
     return runner_explain(&judge.runner);
 }
 
-static void stop_runner(void)
+static void stop_runners(void)
 {
+    runner_stop(&judge.repeater);
     runner_stop(&judge.runner);
 }
 
@@ -380,5 +398,5 @@ void judge_begin(int argc, char **argv)
         judge.remote.step = step_of_command;
     }
     plugin_remote = &judge.remote;
-    atexit(stop_runner);
+    atexit(stop_runners);
 }

@@ -169,11 +169,9 @@ static bool is_within_addresses(const GString *first, const GString *second, siz
     return false;
 }
 
-bool life_is_repeated(const struct life *life, struct transcript_reader *reader)
+bool life_is_repeated(const struct life *life, const GString *again)
 {
-    g_autoptr(GString) again = g_string_new(NULL);
-    transcript_take_exactly(reader, life->transcript->len, again);
-    bool is_same = !reader->failed;
+    bool is_same = again->len == life->transcript->len;
     for (size_t at = 0; is_same && at < again->len; at++) {
         is_same = again->str[at] == life->transcript->str[at] || is_within_addresses(life->transcript, again, at);
     }

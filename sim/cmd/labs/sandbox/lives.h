@@ -1,7 +1,7 @@
 /* lives.h -- Shows that a node acts only on its inputs, by running its life again alone.
  *
  * The nodes of a runner share one process, so a submission could keep its data where all nodes find it and no crash
- * reaches it.  A life is what one node gets and does from its start to its end.  A new runner that gets only those inputs
+ * reaches it.  A life is what one node gets and does from its start to its end.  A new process that gets only those inputs
  * has to do the same.
  */
 #ifndef SIM_CMD_LABS_SANDBOX_LIVES_H
@@ -9,6 +9,8 @@
 
 #include "sim/plugin/plugin_internal.h"
 #include "sim/plugin/remote/transcript.h"
+
+#define LIFE_TRANSCRIPT_MAX ((size_t)256 << 20)
 
 struct life {
     char name[PLUGIN_NAME_MAX];
@@ -28,10 +30,10 @@ void lives_free(struct lives *lives);
 /* Keeps an input that the node is about to take. */
 void lives_add_input(struct lives *lives, const struct plugin *node, const struct input *input);
 
-/* In a new runner: makes the node and gives it the inputs.  */
+/* In a new process: makes the node and gives it the inputs.  */
 void life_repeat(const GString *inputs);
 
-/* Reads as many bytes as the life's transcript has, and compares them. */
-bool life_is_repeated(const struct life *life, struct transcript_reader *reader);
+/* Whether that new process has done the same. */
+bool life_is_repeated(const struct life *life, const GString *again);
 
 #endif

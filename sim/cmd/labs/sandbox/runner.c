@@ -107,12 +107,11 @@ static void look(struct runner *runner)
     }
 }
 
-/* Returns the status of the first process.  Orphans become children of this process (runner_start()). */
+/* Returns the status of the first process.  The time since the last look is not charged.
+ *  Orphans become children of this process (runner_start()). */
 static int end_family(struct runner *runner)
 {
-    g_autoptr(GArray) family = find_family(runner->pid);
     int status = 0;
-    count_time(runner, family);
     kill(-runner->pid, SIGKILL);
     while (waitpid(runner->pid, &status, 0) < 0 && errno == EINTR) {
     }
@@ -250,7 +249,7 @@ static bool await_end(struct runner *runner)
 static void explain_end(struct runner *runner, int status)
 {
     int code = WIFEXITED(status) ? WEXITSTATUS(status) : STATUS_OF_SIGNAL + WTERMSIG(status);
-    if (code == STATUS_OF_SIGNAL + SIGXCPU || runner->state->used_ms > runner->state->limit_ms) {
+    if (code == STATUS_OF_SIGNAL + SIGXCPU) {
         stop_for_time(runner->state);
     } else if (code == STATUS_OF_SIGNAL + SIGKILL) {
         blame_machine(runner, "its process was killed", "perhaps the machine is short of memory");

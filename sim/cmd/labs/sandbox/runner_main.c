@@ -2,9 +2,11 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "sim/cmd/cli/command.h"
@@ -246,13 +248,60 @@ static _Noreturn void simulate(void)
     }
 }
 
-static _Noreturn void repeat_life(void)
+/* The judge blames the machine for a runner that is killed. */
+static void require_of_machine(bool condition)
+{
+    if (!condition) {
+        raise(SIGKILL);
+    }
+}
+
+/* The child can reach neither the judge nor the next life. */
+static void repeat_in_child(const char *objects, const GString *inputs, GString *transcript)
+{
+    int ends[2];
+    require_of_machine(pipe(ends) == 0);
+    pid_t pid = fork();
+    require_of_machine(pid >= 0);
+    if (pid == 0) {
+        close(ends[0]);
+        dup2(ends[1], own.judge);
+        close(ends[1]);
+        prepare_to_run(objects);
+        life_repeat(inputs);
+        finish();
+    }
+    close(ends[1]);
+    static uint8_t buffer[TRANSCRIPT_BUFFER_OCTETS];
+    for (size_t size; transcript->len < LIFE_TRANSCRIPT_MAX - sizeof buffer &&
+                      (size = receive(&ends[0], buffer, sizeof buffer)) > 0;) {
+        g_string_append_len(transcript, (const char *)buffer, (gssize)size);
+    }
+    close(ends[0]);
+    kill(pid, SIGKILL);
+    waitpid(pid, NULL, 0);
+}
+
+/* Each life is read by a new process, so that this one has nothing that a later life could inherit. */
+static _Noreturn void repeat_lives(const char *objects)
 {
     static struct transcript_reader reader = {.fill = receive, .source = &own.judge};
-    GString *inputs = g_string_new(NULL);
-    transcript_take_octets(&reader, SIZE_MAX, inputs);
-    if (!reader.failed) {
-        life_repeat(inputs);
+    for (int status = 0; status == 0;) {
+        pid_t pid = fork();
+        require_of_machine(pid >= 0);
+        if (pid == 0) {
+            GString *inputs = g_string_new(NULL);
+            GString *transcript = g_string_new(NULL);
+            transcript_take_octets(&reader, SIZE_MAX, inputs);
+            if (reader.failed) {
+                _exit(STATUS_USAGE);
+            }
+            repeat_in_child(objects, inputs, transcript);
+            transcript_put_octets(own.out, transcript->str, transcript->len);
+            finish();
+        }
+        waitpid(pid, &status, 0);
+        require_of_machine(!WIFSIGNALED(status) || WTERMSIG(status) != SIGKILL);
     }
     finish();
 }
@@ -286,9 +335,8 @@ void runner_main(int *argc, char ***argv)
     } else if (strcmp(words[TASK], "simulate") == 0 && *argc > FIRST) {
         prepare_to_run(words[FIRST]);
         simulate();
-    } else if (strcmp(words[TASK], "life") == 0 && *argc > FIRST) {
-        prepare_to_run(words[FIRST]);
-        repeat_life();
+    } else if (strcmp(words[TASK], "lives") == 0 && *argc > FIRST) {
+        repeat_lives(words[FIRST]);
     } else if (strcmp(words[TASK], "command") == 0 && *argc > SECOND) {
         prepare_to_run(words[FIRST]);
         atexit(finish);

@@ -5,7 +5,7 @@
  *   try                               sends 1 if a compiler works
  *   compile SOURCE ADDRESS SANITIZED  sends a result with the object, and then one with its table
  *   simulate OBJECTS                  reads runs, and sends their transcripts
- *   life OBJECTS                      reads the inputs of one node (lives.h), and sends its transcript
+ *   lives OBJECTS                     reads the inputs of lives (lives.h), and sends their transcripts
  *   command OBJECTS ARGUMENT...       sends the transcript of that command of zksim
  *
  * A result is 0 and its values, or a PROGRAM_ERROR's code plus 1 and its message.  A `lax` runner goes on if the kernel
