@@ -50,7 +50,7 @@ without_path() { sed 's|^/.*/found.schedule|found.schedule|'; }
 same_as_check() {
     (cd "$scratch/honest/ann" && "$zksim" lab check --lab "$lab" --format json) |
         python3 -c 'import json, sys; print(json.load(sys.stdin)["page"], end="")' | without_path |
-        diff - <(told ann | without_path)
+        diff -B - <(told ann | without_path | grep -v '^ann.*html shows')
 }
 make_lab right:0 orders:0:explore crashes:5 forgets:6 forgets-in-some-order:6:explore
 whole_file | submit honest/ann

@@ -95,7 +95,7 @@ static size_t count_observations(const struct outputs *outputs)
 {
     size_t count = 0;
     for (size_t i = 0; i < outputs->count; i++) {
-        count += outputs->items[i].type == OUTPUT_OBSERVE && outputs->items[i].observe.type >= OBSERVE_PLUGIN_FIRST;
+        count += outputs->items[i].type == OUTPUT_OBSERVE && outputs->items[i].observation.type >= OBSERVE_PLUGIN_FIRST;
     }
     return count;
 }
