@@ -194,6 +194,17 @@ static void fail_at(const char *text, const char *at, const char *why, GError **
     g_set_error(error, STORE_ERROR, STORE_ERROR_CORRUPT, "%u: %s", line, why);
 }
 
+/* Older versions of SQLite do not tell where in a statement the error is. */
+static const char *place_of_error(const char *statement)
+{
+#if SQLITE_VERSION_NUMBER >= 3038000
+    int offset = sqlite3_error_offset(memory.database);
+    return statement + strnlen(statement, (size_t)MAX(offset, 0));
+#else
+    return statement;
+#endif
+}
+
 static bool add_statement(struct query *query, const char *text, const char **at, GError **error)
 {
     const char *start = *at;
@@ -203,9 +214,7 @@ static bool add_statement(struct query *query, const char *text, const char **at
     memory.preparing = NULL;
     g_autofree char *refusal = g_steal_pointer(&memory.refusal);
     if (result != SQLITE_OK) {
-        int offset = MAX(sqlite3_error_offset(memory.database), 0);
-        fail_at(text, start + MIN((size_t)offset, strlen(start)),
-                refusal != NULL ? refusal : sqlite3_errmsg(memory.database), error);
+        fail_at(text, place_of_error(start), refusal != NULL ? refusal : sqlite3_errmsg(memory.database), error);
         return false;
     }
     g_ptr_array_add(query->statements, statement);
