@@ -27,7 +27,7 @@ bool query_reads_fields(const struct query *query);
 /* Takes a row of a result; false ends the query. */
 typedef bool(query_taker)(sqlite3_stmt *row, void *self);
 
-/* Runs each statement.  Until query_forget(), the record must stay the same one, and unchanged.  False with an error. */
+/* Runs each statement.  The record must stay the same until query_forget().  False with an error. */
 bool query_run(const struct query *query, const struct record *record, query_taker *take, void *self, GError **error);
 void query_forget(void);
 

@@ -178,12 +178,16 @@ void rule_text(const struct scenario_line *line, uint32_t first, char text[RULE_
     }
 }
 
-static void take_line(char *raw, const char *statement, void (*take)(struct scenario_line *line, void *self),
-                      void *self)
+static void take_line(char *raw, uint32_t number, const char *statement,
+                      void (*take)(struct scenario_line *line, void *self), void *self)
 {
     GError *problem = NULL;
-    struct scenario_line line = {
-        .file = "", .raw = g_strchomp(raw), .next = 1, .storage = g_string_chunk_new(256), .error = &problem};
+    struct scenario_line line = {.file = "",
+                                 .raw = g_strchomp(raw),
+                                 .number = number,
+                                 .next = 1,
+                                 .storage = g_string_chunk_new(256),
+                                 .error = &problem};
     line_split(&line);
     if (!line.failed && strcmp(line.words[0].text, statement) == 0) {
         take(&line, self);
@@ -196,9 +200,10 @@ void rule_each_line(struct bytes text, const char *statement, void (*take)(struc
                     void *self)
 {
     char *copy = bytes_is_null(text) ? g_strdup("") : g_strndup((const char *)text.data, bytes_size(text));
-    for (char *rest = copy, *raw; (raw = strsep(&rest, "\n")) != NULL;) {
+    uint32_t number = 1;
+    for (char *rest = copy, *raw; (raw = strsep(&rest, "\n")) != NULL; number++) {
         if (g_str_has_prefix(raw + strspn(raw, " \t"), statement)) { /* every run asks, so few lines are split */
-            take_line(raw, statement, take, self);
+            take_line(raw, number, statement, take, self);
         }
     }
     g_free(copy);

@@ -15,7 +15,7 @@ cat > copy/start/box.c << 'END'
 #include <string.h>
 #include <zksim.h>
 #ifdef NDEBUG
-#error the environment's options reach the compiler
+#error options of the environment reach the compiler
 #endif
 enum { HONEST, REFUSES, FLOODS, EXITS, ACCUSES_ITSELF, FORGETS, CHATTERS };
 static char value[32];
@@ -161,6 +161,8 @@ refuses "'calm.scn' has no seeds" scenarios=calm.scn
 refuses "'1-2' is no range of seeds" seeds=1-2
 refuses 'after=calm: no test of that name' after=calm
 refuses "[next]: a line 'points=...' is needed" '[next]' title=Next
+echo 'DELETE FROM operations' > copy/values.sql
+refuses 'calm.scn:7:14: values.sql:1: only SELECT is allowed' seeds=1..2
 
 # ---- a query is an ordinary rule, and needs its file only once ----
 cp copy/{forgets.scn,stale.sql} work
@@ -171,7 +173,7 @@ verdict='NOT as expected: violated always query stale.sql finds nothing'
 expect 1 "$verdict" "$zksim" run forgets.scn --history ../h.db
 if is_slow; then
     expect 0 '' "$zksim" shrink forgets.scn -o ../small.scn
-    expect 1 'A read missed a write.' "$zksim" sweep forgets.scn --seeds 1..3 -j 1
+    expect 1 '3  rules: broken-rule (always query stale.sql' "$zksim" sweep forgets.scn --seeds 1..3 -j 1
     expect 0 'an exploration cannot follow it' "$zksim" explore forgets.scn --states 10
     echo 'WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT 1 FROM n WHERE i < 0' > stale.sql
     expect 1 'it takes more than 100000000 steps' "$zksim" run forgets.scn

@@ -141,7 +141,7 @@ static const struct lab *choose_among_alike(const GPtrArray *labs, const struct 
     return other == NULL ? first : NULL;
 }
 
-/* What lies in or beside a student's folder may be the student's own, so it never chooses a lab that is not installed. */
+/* A student can write what lies in or beside the folder, so that never chooses a lab that is not installed. */
 const struct lab *lab_of_folder(const GPtrArray *labs, GError **error)
 {
     const struct lab *lab = first_here(labs);

@@ -1,7 +1,8 @@
 /* lab.h -- Exercises: a file to complete, a text, hints, and the scenarios that judge it.
  *
  * A lab is data: docs/guides/writing-labs.md describes its folder and lab.ini.  The folder's name begins with the
- * lab's number, as in 1-exactly-once.  A scenario's line `protocol FILE` finds the student's file in the present folder.
+ * lab's number, as in 1-exactly-once.  A scenario's line `protocol FILE` finds the student's file in the present
+ * folder.
  *
  *   lab_ini.c     reads one lab             lab_trial.c   runs one test, and with it the student's code
  *   lab.c         finds the lab that is meant   lab_judge.c   turns the results into points
@@ -45,6 +46,9 @@ struct lab {
 /* The lab in that folder; NULL with an error. */
 struct lab *lab_read(const char *folder, GError **error);
 void lab_free(struct lab *lab);
+
+/* False with an error if a query of the lab's scenarios is missing or wrong. */
+bool lab_check_queries(const struct lab *lab, GError **error);
 
 /* All labs (struct lab) in the order of their numbers; NULL with an error if one cannot be read. */
 GPtrArray *labs_read(GError **error);
@@ -148,7 +152,7 @@ void lab_add_text(const struct lab *lab, const struct lab_score *score, bool tel
 /* Prints that text with one story, or JSON or JUnit with all. */
 void lab_print(const struct lab *lab, const struct lab_score *score, enum format format);
 
-/* Writes the page of the first test that failed there; false if there is none, or with an error if that is impossible. */
+/* Writes the page of the first test that failed.  False if there is none, or with an error if that is impossible. */
 bool lab_write_page(const struct lab *lab, const struct lab_score *score, const char *path, GError **error);
 
 /* Writes a page into that folder for each test that has not passed: 1.html for the first test, and so on. */

@@ -175,7 +175,11 @@ static const struct lab *enter(const struct call *call, GError **error)
         g_set_error(error, COMMAND_ERROR, 0, "this folder has no file %s, which the lab needs", call->lab->file);
         return NULL;
     }
-    return call->lab != NULL ? call->lab : lab_of_folder(call->labs, error);
+    if (call->lab != NULL) {
+        return call->lab;
+    }
+    const struct lab *lab = lab_of_folder(call->labs, error);
+    return lab != NULL && lab_check_queries(lab, error) ? lab : NULL;
 }
 
 static bool find_test(const struct lab *lab, const char *name, const struct lab_test **found, GError **error)
@@ -413,7 +417,8 @@ int command_lab(int argc, char **argv)
              command_parse_number(seconds, "--time-limit", 1, 86400, &call.grading.seconds, &error)) &&
             (seed == NULL || command_parse_number(seed, "--seed", 1, UINT64_MAX / 2, &call.options.seed, &error)) &&
             (call.labs = labs_read(&error)) != NULL &&
-            (lab == NULL || (call.lab = lab_named(call.labs, lab, &error)) != NULL);
+            (lab == NULL ||
+             ((call.lab = lab_named(call.labs, lab, &error)) != NULL && lab_check_queries(call.lab, &error)));
         call.grading.lab = call.lab;
         call.grading.seed = call.options.seed;
         call.grading.format = call.format;
