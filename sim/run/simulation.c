@@ -24,6 +24,10 @@ G_DEFINE_QUARK(zksim - simulation - error, simulation_error)
 #define SLICE_NS NS_PER_SECOND
 #define FLUSH_ROWS 100000U
 
+/* What one event may do before it counts as several towards `events_most`. */
+#define OCTETS_PER_EVENT 512U
+#define OUTPUTS_PER_EVENT 32U
+
 /* ---- the loop -------------------------------------------------------------------------------------------------------- */
 
 static const struct action *next_action(const struct simulation *simulation)
@@ -144,10 +148,14 @@ static void extend_for_final_reads(struct simulation *simulation, struct final_r
     perform_due(simulation);
 }
 
+/* A few events can do a great deal, so large messages and long lists of outputs count as events too. */
 static bool is_over_limit(const struct simulation *simulation)
 {
+    const struct world_counts *counts = &simulation->world->counts;
     uint64_t most = simulation->options->events_most;
-    return most != 0 && simulation->world->counts.events + simulation->record->observations->len >= most;
+    return most != 0 && counts->events + simulation->record->observations->len + counts->octets / OCTETS_PER_EVENT +
+                                simulation->extra_outputs >=
+                            most;
 }
 
 /* Nodes can keep each other busy while no time passes, so a limit is looked at after each event. */
@@ -159,6 +167,7 @@ static void run_until(struct simulation *simulation, instant_ns until)
         return;
     }
     while (!simulation->world->interrupted && !is_over_limit(simulation) && clockwork_step(clockwork, until)) {
+        simulation->extra_outputs += MAX(simulation->world->outputs->count, OUTPUTS_PER_EVENT) - OUTPUTS_PER_EVENT;
     }
     simulation->world->interrupted = false;
 }

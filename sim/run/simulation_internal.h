@@ -36,7 +36,8 @@ struct simulation {
     struct observation_set watched; /* those that some fault waits for */
     struct reach *reach;
     instant_ns end, unseating, quorum_from, quiet_from;
-    size_t pauses; /* past */
+    size_t pauses;          /* past */
+    uint64_t extra_outputs; /* of steps with very many, such as printed lines; they count as events */
 };
 
 static inline const struct scenario_fault *simulation_fault_at(const struct simulation *simulation, uint32_t index)

@@ -17,12 +17,13 @@ cat > copy/start/box.c << 'END'
 #ifdef NDEBUG
 #error options of the environment reach the compiler
 #endif
-enum { HONEST, REFUSES, FLOODS, EXITS, ACCUSES_ITSELF, FORGETS, CHATTERS };
+enum { HONEST, REFUSES, FLOODS, EXITS, ACCUSES_ITSELF, FORGETS, CHATTERS, PRINTS };
 static char value[32];
 static void start(void)
 {
     if (zksim_setting(0) == FLOODS) zksim_arm(0, 0);
     if (zksim_setting(0) == CHATTERS) zksim_send(1 - zksim_self(), 0, "", 0);
+    for (int i = 0; zksim_setting(0) == PRINTS && i < 200; i++) printf("line %d\n", i);
 }
 static void timer(int which) { zksim_arm(which, 0); }
 static void message(int from, int kind, const void *data, size_t size)
@@ -65,6 +66,7 @@ scenario copy/unseen.scn 1 'sometimes works'
 scenario copy/unobserved.scn 1 'expect observed works'
 scenario copy/floods.scn 2
 scenario copy/chatters.scn 6
+scenario copy/prints.scn 7
 scenario copy/exits.scn 3 'always requests answered within 100ms'
 scenario copy/forgets.scn 5 'always query stale.sql finds nothing'
 scenario copy/unknown.scn 0 'always query fails.sql finds nothing' 'expect no-crash'
@@ -94,7 +96,7 @@ add_test() { printf '[%s]\ntitle=Test %s\npoints=1\n' "$1" "$1"; shift; printf '
     printf '\xef\xbb\xbf# a comment\n[lab]  \ntitle = Bug #3   # why\nminutes=1 ; so short\nfile=box.c\t\nmistaken=false \n'
     add_test calm 'scenarios=calm.scn  unhit.scn:4..5 ' 'seeds=1..3 #three'
     for name in idle if-any unseen unobserved exits forgets unknown hides; do add_test $name 'seeds=1..2'; done
-    for name in floods chatters; do add_test $name 'seeds=1..1' 'events=300'; done
+    for name in floods chatters prints; do add_test $name 'seeds=1..1' 'events=300'; done
     for name in accuses stricter changed; do add_test $name 'seeds=1..1' 'faults=pause'; done
     add_test orders
     add_test later 'scenarios=calm.scn:1..1' 'after=calm idle'
@@ -112,7 +114,7 @@ echo 'at 100ms pause box-2 for 1ms' >> work/stricter.scn
 sed -i 's/^protocol box.c/&#other.c/' work/changed.scn
 
 # ---- each way to fail has a story and a page ----
-expect 1 '"points": 2, "most": 16' env CFLAGS=-DNDEBUG CC="${CC:-cc} -DNDEBUG" \
+expect 1 '"points": 2, "most": 17' env CFLAGS=-DNDEBUG CC="${CC:-cc} -DNDEBUG" \
     "$zksim" lab check work --lab copy --format json --pages pages --seed 70
 mv out all.json
 told() { sqlite3 :memory: "SELECT json_extract(value, '\$.$2') FROM json_each(readfile('all.json'), '\$.tests') WHERE json_extract(value, '\$.name') = '$1'"; }
@@ -130,13 +132,14 @@ expect 0 "cannot tell whether 'always query fails.sql finds nothing' holds" told
 expect 0 "Your state 'all' has a name that this test needs" told hides why
 expect 0 'after 300 events' told floods why
 expect 0 'after 300 events' told chatters why
+expect 0 'after 300 events' told prints why
 expect 0 'Only your own invariant broke' told accuses why
 expect 0 'accuses.scn --seed 1' told accuses why
 expect 0 'Somebody was paused.' told stricter why
 expect 0 "the line 'protocol box.c#other.c' was" told changed why
 expect 0 "In no order of events did 'always at most 1 works' have anything" told orders why
 expect 0 "counts only after 'Test idle'" told later why
-expect 0 14 sh -c 'grep -l "</html>" pages/*.html | wc -l'
+expect 0 15 sh -c 'grep -l "</html>" pages/*.html | wc -l'
 expect 0 'This run fails its test' cat pages/2.html
 expect 0 'a line of the student' cat work/failure.html
 expect 0 'Test unobserved: what happened with seed 70' cat all.json

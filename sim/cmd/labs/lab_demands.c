@@ -150,11 +150,11 @@ bool lab_meets_demands(const struct scenario *scenario, const struct record *rec
 
 char *lab_describe_flood(const struct record *record, uint64_t events_most)
 {
-    return g_strdup_printf(
-        "The run was stopped at %.3f s of simulated time, after %" G_GUINT64_FORMAT
-        " events, which is the limit of this test.\n"
-        "Look for a timer that is far too short, or for messages that answer each other without end.\n",
-        (double)record->run.simulated_ns / 1e9, events_most);
+    return g_strdup_printf("The run was stopped at %.3f s of simulated time, after %" G_GUINT64_FORMAT
+                           " events, which is the limit of this test.\n"
+                           "Look for a timer that is far too short, for messages that answer each other without end,\n"
+                           "and for a loop that sends or prints far too much.\n",
+                           (double)record->run.simulated_ns / 1e9, events_most);
 }
 
 /* ---- all runs ---- */
