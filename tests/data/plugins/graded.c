@@ -118,7 +118,14 @@ static void message(int from, int message, const void *data, size_t size)
     zksim_send(from, ANSWER, &letter, sizeof letter);
 }
 
+static void invariant(void)
+{
+    if (zksim_visit(zksim_node(KEEPER, 0)) && strlen(value) >= sizeof value) {
+        zksim_broken("the value has no end");
+    }
+}
+
 ZKSIM_PAYLOAD(struct letter, ASK, ANSWER);
 
 ZKSIM_PROTOCOL(.roles = "front keeper", .messages = "ask answer", .operations = "write read", .settings = "does=0",
-               .start = start, .request = request, .message = message);
+               .start = start, .request = request, .message = message, .invariant = invariant);

@@ -341,12 +341,13 @@ static bool end_run(GError **error)
     return judge.lives == NULL || repeat_lives(error);
 }
 
-/* The runner of a command starts with the first step, when all programs are known. */
-static const char *step_of_command(struct plugin *self, const char *(*run)(struct plugin *, void *), void *call)
+/* The runner of a command starts when its transcript is first needed.  All programs are known by then. */
+static size_t start_and_receive(void *unused, uint8_t *buffer, size_t room)
 {
+    const struct transcript_reader *reader = &judge.runner.reader;
+    (void)unused;
     start_runner();
-    judge.remote.step = judge.playing.step;
-    return judge.remote.step(self, run, call);
+    return reader->failed ? 0 : reader->fill(reader->source, buffer, room);
 }
 
 static const char *explain(void)
@@ -395,7 +396,7 @@ void judge_begin(int argc, char **argv)
         judge.scenarios = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     } else {
         judge.command = g_strdupv(argv + 1);
-        judge.remote.step = step_of_command;
+        judge.runner.reader.fill = start_and_receive;
     }
     plugin_remote = &judge.remote;
     atexit(stop_runners);
