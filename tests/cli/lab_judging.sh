@@ -93,7 +93,7 @@ echo "SELECT 'Somebody was paused.', seq FROM v_faults WHERE fault = 'pause'" > 
 
 add_test() { printf '[%s]\ntitle=Test %s\npoints=1\n' "$1" "$1"; shift; printf '%s\n' "$@"; }
 {
-    printf '\xef\xbb\xbf# a comment\n[lab]  \ntitle = Bug #3   # why\nminutes=1 ; so short\nfile=box.c\t\nmistaken=false \n'
+    printf '\xef\xbb\xbf# a comment\n[lab]  \ntitle = Bug #3   # why\nminutes=1 ; so short\nfile=box.c\t\nmistaken=False\xc2\xa0\n'
     add_test calm 'scenarios=calm.scn  unhit.scn:4..5 ' 'seeds=1..3 #three'
     for name in idle if-any unseen unobserved exits forgets unknown hides; do add_test $name 'seeds=1..2'; done
     for name in floods chatters prints; do add_test $name 'seeds=1..1' 'events=300'; done
@@ -163,7 +163,7 @@ refuses "the lab has no scenario 'gone.scn'" scenarios=gone.scn:1..2
 refuses "'calm.scn' has no seeds" scenarios=calm.scn
 refuses "'1-2' is no range of seeds" seeds=1-2
 refuses 'after=calm: no test of that name' after=calm
-refuses "[next]: a line 'points=...' is needed" '[next]' title=Next
+refuses "[next]: a line 'points=...' is needed" '[next]' title=Next points=
 echo 'DELETE FROM operations' > copy/values.sql
 refuses 'calm.scn:7:14: values.sql:1: only SELECT is allowed' seeds=1..2
 

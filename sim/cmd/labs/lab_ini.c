@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "sim/cmd/labs/lab.h"
+#include "sim/words/lookalike.h"
 #include "sim/words/text_file.h"
 
 #define START "start"
@@ -62,6 +63,7 @@ static bool load(GKeyFile *file, const char *path, GError **error)
     if (text == NULL) {
         return false;
     }
+    text_plain_blanks(text);
     g_auto(GStrv) lines = g_strsplit_set(text, "\n", -1);
     for (char **line = lines; *line != NULL; line++) {
         cut_comment(g_strchug(*line));
@@ -91,7 +93,8 @@ static bool has_only(GKeyFile *file, const char *group, const char *keys_known, 
 
 static bool read_text(GKeyFile *file, const char *group, const char *key, char **text, GError **error)
 {
-    if (!g_key_file_has_key(file, group, key, NULL)) {
+    g_autofree char *raw = g_key_file_get_value(file, group, key, NULL);
+    if (raw == NULL || *raw == '\0') {
         g_set_error(error, COMMAND_ERROR, 0, "a line '%s=...' is needed", key);
         return false;
     }
@@ -247,13 +250,12 @@ static bool read_head(GKeyFile *file, struct lab *lab, GError **error)
     bool ok = has_only(file, "lab", keys, error) && read_text(file, "lab", "title", &lab->title, error) &&
               read_text(file, "lab", "file", &lab->file, error) &&
               read_number(file, "lab", "minutes", 1000, &lab->minutes, error);
-    if (ok && g_key_file_has_key(file, "lab", "mistaken", NULL)) {
-        g_autoptr(GError) problem = NULL;
-        lab->is_mistaken = g_key_file_get_boolean(file, "lab", "mistaken", &problem);
-        if (problem != NULL) {
-            g_set_error_literal(error, COMMAND_ERROR, 0, "'mistaken' must be true or false");
-            return false;
-        }
+    g_autofree char *value = g_key_file_get_value(file, "lab", "mistaken", NULL);
+    g_autofree char *mistaken = g_ascii_strdown(value == NULL ? "false" : value, -1);
+    lab->is_mistaken = strcmp(mistaken, "true") == 0 || strcmp(mistaken, "1") == 0;
+    if (ok && !lab->is_mistaken && strcmp(mistaken, "false") != 0 && strcmp(mistaken, "0") != 0) {
+        g_set_error_literal(error, COMMAND_ERROR, 0, "'mistaken' must be true or false");
+        return false;
     }
     return ok;
 }
