@@ -108,14 +108,14 @@ static inline void become(int new_state)
     }
 }
 
-/* Everything up to this entry is committed: users get their answers. */
+/* Everything up to this entry is committed: users get their answers.  An empty entry has no user. */
 static inline void commit_to(int index)
 {
     while (commit < index) {
         const struct entry *entry = &disk.log[++commit];
         zksim_observe(COMMITTED, commit, entry->term);
         value = entry->operation == WRITE ? entry->value : value;
-        if (state == LEADER) {
+        if (state == LEADER && entry->operation != HELLO) {
             post(entry->client, ANSWER, (struct letter){.ok = true, .index = value, .entry = *entry});
         }
     }
