@@ -7,7 +7,8 @@ WITH times AS MATERIALIZED (
     FROM faults f JOIN fault_kinds k ON k.code = f.kind
 ), workers AS MATERIALIZED (
     SELECT id, name,
-           min(coalesce((SELECT min(time_ns) FROM session_changes WHERE client = n.id AND state = 1) + 5e8, 3e9), 3e9) AS ready_ns
+           min(coalesce((SELECT min(time_ns) FROM session_changes WHERE client = n.id AND state = 1) + 5e8, 1e18),
+               (SELECT last_fault_ns FROM times) + 3e9) AS ready_ns
     FROM nodes n
     WHERE name LIKE 'worker-%' AND id NOT IN (SELECT node FROM faults WHERE kind = (SELECT code FROM fault_kinds WHERE name = 'kill'))
 ), requests AS (
