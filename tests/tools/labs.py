@@ -56,8 +56,17 @@ def patched(lab, patch):
     return folder if done.returncode == 0 else sys.exit(f"{patch} does not apply")
 
 
-def chosen(paths, options):
-    return sorted(path for path in paths if not options.only or path.stem in options.only)
+def sample_of(items, options):
+    count = len(items) if options.count is None else min(len(items), options.count)
+    return sorted(random.Random(options.seed).sample(sorted(items), count))
+
+
+def chosen(folders, options):
+    """Every submission is made, so a patch that no longer applies is noticed even if it is not checked."""
+    named = [folder for folder in folders if not options.only or folder.name in options.only]
+    if missing := set(options.only or []) - {folder.name for folder in named}:
+        sys.exit(f"there is no submission {', '.join(sorted(missing))}")
+    return sample_of(named, options)
 
 
 # ---- checking -----------------------------------------------------------------------------------------------------
@@ -94,20 +103,18 @@ def report(lab, folder, results, is_right):
 
 
 def measure_mistakes(options, lab, pool):
-    patches = chosen(lab.glob("mistakes/*.patch"), options)
-    folders = [patched(lab, patch) for patch in patches]
-    rows = zip(patches, folders, pool.map(lambda folder: check_ranges(options, lab, folder), folders))
+    def is_right(folder):
+        names = (lab / f"mistakes/{folder.name}.patch").read_text().splitlines()[1].removeprefix("Fails:").split()
+        return lambda result: result["compiles"] and sorted(result["failed"]) == sorted(names)
 
-    def names(patch):
-        return sorted(patch.read_text().splitlines()[1].removeprefix("Fails:").split())
-
-    return all([report(lab, folder, results, lambda result, patch=patch: result["compiles"] and sorted(result["failed"]) == names(patch))
-                for patch, folder, results in rows])
+    folders = chosen([patched(lab, patch) for patch in lab.glob("mistakes/*.patch")], options)
+    rows = zip(folders, pool.map(lambda folder: check_ranges(options, lab, folder), folders))
+    return all([report(lab, folder, results, is_right(folder)) for folder, results in rows])
 
 
 def measure_solutions(options, lab, pool):
-    folders = [copy_of(lab, origin.name, origin.name) for origin in chosen([lab / "solution", *lab.glob("alternative")], options)]
-    folders += [patched(lab, patch) for patch in chosen(lab.glob("variants/*.patch"), options)]
+    folders = [copy_of(lab, origin.name, origin.name) for origin in [lab / "solution", *lab.glob("alternative")]]
+    folders = chosen(folders + [patched(lab, patch) for patch in lab.glob("variants/*.patch")], options)
     rows = zip(folders, pool.map(lambda folder: check_ranges(options, lab, folder), folders))
     return all([report(lab, folder, results, lambda result: result["points"] == result["most"]) for folder, results in rows])
 
@@ -143,7 +150,7 @@ def measure_mutants(options, lab, pool):
         mutants = [mutant for mutant in mutants if [mutant.before, mutant.after] in known]
     if options.only:
         mutants = [mutant for mutant in mutants if str(mutant.line + 1) in options.only]
-    mutants = sorted(random.Random(options.seed).sample(mutants, min(len(mutants), options.count or len(mutants))))
+    mutants = sample_of(mutants, options)
     survivors, tried = [], 0
     for mutant, result in zip(mutants, pool.map(lambda mutant: check_mutant(options, lab, mutant), mutants)):
         tried += result["compiles"]
@@ -166,7 +173,7 @@ def main():
     parser.add_argument("--only", type=lambda text: text.split(","), help="names of submissions, or lines of mutants, with commas between them")
     parser.add_argument("--ranges", type=int, default=1, help="so many ranges of seeds")
     parser.add_argument("--first-range", type=int, default=0, help="0 is the range that students try")
-    parser.add_argument("--count", type=int, help="a sample of so many mutants (default: all)")
+    parser.add_argument("--count", type=int, help="a sample of so many submissions or mutants of each lab (default: all)")
     parser.add_argument("--seed", type=int, default=1, help="draws another sample")
     parser.add_argument("--survivors", action="store_true", help="only the mutants that survived the last time")
     parser.add_argument("-j", type=int, default=1, dest="jobs")
