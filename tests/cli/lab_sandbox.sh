@@ -48,7 +48,7 @@ touch "$lab/start/graded.c" "$lab/README.md" "$lab/hints.md"
 
 without_path() { sed 's|^/.*/found.schedule|found.schedule|'; }
 same_as_check() {
-    (cd "$scratch/honest/ann" && "$zksim" lab check --lab "$lab" --format json) |
+    (cd "$scratch/honest/ann" && ! "$zksim" lab check --lab "$lab" --format json) |
         python3 -c 'import json, sys; print(json.load(sys.stdin)["page"], end="")' | without_path |
         diff -B - <(told ann | without_path | grep -v '^ann.*html shows')
 }
@@ -100,13 +100,22 @@ if is_slow; then
     expect 0 '    10  ann' grade honest --time-limit "$([[ $(ldd "$zksim") = *libasan* ]] && echo 6 || echo 3)"
     expect 0 'has used up its' told ann
 
+    # A header that the compiler can read is still refused, as it is where nothing hides files.
+    echo '#include "/usr/lib/os-release"' | submit foreign/eve
+    CC=$scratch/absent expect 0 "$confinement" grade foreign
+    [ ! -f /usr/lib/os-release ] || expect 0 'lies outside its folder' told eve
+
+    if [[ $confinement = Each* ]]; then # a sandbox that works only at first is the machine's fault
+        printf '#!/bin/sh\ncase "$*" in *" try") exec %s "$@" ;; esac\necho no room >&2\n' "$(command -v bwrap)" > "$scratch/broken/bwrap"
+        chmod +x "$scratch/broken/bwrap"
+        PATH=$scratch/broken:$PATH expect 1 'Not graded' grade foreign
+        expect 0 'does not start: no room' told eve
+    fi
+
     printf '#!/bin/sh\nexit 1\n' > "$scratch/broken/bwrap"
     chmod +x "$scratch/broken/bwrap"
     PATH=$scratch/broken:$PATH
-    CC=none expect 1 'without a sandbox' grade honest
-    expect 0 'no C compiler works here' told ann
-    submit empty/eve < /dev/null
-    expect 0 'without a sandbox' grade empty
+    expect 0 'without a sandbox' grade foreign
     try_cheats "$(head -n 1 "$scratch/err")"
 fi
 conclude lab_sandbox

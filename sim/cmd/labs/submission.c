@@ -102,12 +102,23 @@ static bool does_work(const struct grading_state *start)
     return works;
 }
 
+/* All compilers give the same runs, so the system's is better than a weaker confinement. */
+static bool does_work_somehow(struct grading_state *state)
+{
+    state->ignores_cc = false;
+    if (does_work(state)) {
+        return true;
+    }
+    state->ignores_cc = g_getenv("CC") != NULL && state->confinement != CONFINED_BY_LIMITS;
+    return state->ignores_cc && does_work(state);
+}
+
 static void choose_confinement(struct grading_state *state)
 {
     g_autofree char *bubblewrap = g_find_program_in_path("bwrap");
     bool has_bubblewrap = bubblewrap != NULL && resolve(bubblewrap, state->bubblewrap, NULL);
     state->confinement = has_bubblewrap ? CONFINED_BY_BUBBLEWRAP : CONFINED_BY_LANDLOCK;
-    while (!does_work(state)) {
+    while (!does_work_somehow(state)) {
         if (state->confinement == CONFINED_BY_LIMITS) {
             g_strlcpy(state->fault, "no C compiler works here; install gcc and libc6-dev, or name one with CC=NAME",
                       sizeof state->fault);
@@ -249,6 +260,7 @@ static char **environment_of_judge(const struct checking *checking, const struct
 {
     g_autofree char *temporary = g_build_filename(state->work, GRADING_TEMPORARY, NULL);
     char **environment = g_environ_setenv(confine_environment(), GRADING_VARIABLE, state->work, TRUE);
+    environment = state->ignores_cc ? g_environ_unsetenv(environment, "CC") : environment;
     environment = g_environ_setenv(environment, "TMPDIR", temporary, TRUE);
     return g_environ_setenv(environment, "XDG_CACHE_HOME", checking->folder, TRUE);
 }

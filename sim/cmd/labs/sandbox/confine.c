@@ -86,6 +86,9 @@ char **confine_environment(void)
 static char **environment_for(const struct grading_state *state, const char *scratch)
 {
     char **environment = confine_environment();
+    if (state->ignores_cc) {
+        environment = g_environ_unsetenv(g_environ_unsetenv(environment, "CC"), "CXX");
+    }
     if (state->confinement != CONFINED_BY_LIMITS) {
         environment = g_environ_unsetenv(g_environ_setenv(environment, "PATH", SYSTEM_PATH, TRUE), "LD_LIBRARY_PATH");
     }

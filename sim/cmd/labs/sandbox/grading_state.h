@@ -9,6 +9,7 @@
 #define SIM_CMD_LABS_SANDBOX_GRADING_STATE_H
 
 #include <limits.h>
+#include <stdbool.h>
 #include <stdint.h>
 
 /* This variable of the environment names the work folder, and makes a process a judge. */
@@ -31,6 +32,7 @@ enum confinement {
 /* All paths are absolute and have no links. */
 struct grading_state {
     enum confinement confinement;
+    bool ignores_cc; /* the compiler that CC names does not work in that confinement */
     char bubblewrap[PATH_MAX];
     char work[PATH_MAX], lab[PATH_MAX], submission[PATH_MAX];
     uint64_t limit_ms, used_ms;        /* CPU time of all runners */

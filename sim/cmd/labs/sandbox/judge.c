@@ -35,6 +35,7 @@ static struct {
     bool is_in_run;         /* of the student's program */
     GHashTable *scenarios;  /* the names of those that have run */
     struct lives *lives;    /* of the present run; NULL: they are not repeated */
+    const char *scenario;   /* of that run */
     uint64_t seed;
     struct plugin_remote remote, playing;
 } judge;
@@ -279,13 +280,14 @@ static bool is_repeated_alone(const struct life *life, GError **error)
     if (!ok && judge.state->stopped[0] != '\0') {
         g_set_error(error, COMMAND_ERROR, 0, "%s %s.", life->name, judge.state->stopped);
     } else if (!ok) {
+        g_autofree char *scenario = g_path_get_basename(judge.scenario);
         g_set_error(error, COMMAND_ERROR, 0,
-                    "With seed %" G_GUINT64_FORMAT
+                    "In %s with seed %" G_GUINT64_FORMAT
                     ", %s acts differently when it gets the same inputs in a process of its own.\n"
                     "So it reads memory that is not its own: either nodes share data without messages and files, or it "
                     "sends or stores more bytes than a variable has.\n"
                     "'zksim run --sanitize' finds the second kind.",
-                    judge.seed, life->name);
+                    scenario, judge.seed, life->name);
     }
     return ok;
 }
@@ -321,6 +323,7 @@ static void begin_run(const struct scenario *scenario, const struct simulation_o
         start_runner();
     }
     judge.lives = is_sampled(scenario, options) ? lives_new() : NULL;
+    judge.scenario = scenario->name;
     judge.seed = options->seed;
     g_autoptr(GString) run = g_string_new(NULL);
     transcript_put_text(run, scenario->name);
