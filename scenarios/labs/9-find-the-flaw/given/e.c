@@ -76,7 +76,9 @@ static void wake_up(void)
 {
     size_t extent;
     const Cell *survivor = zksim_read(CELL_FILE, &extent);
-    cell = survivor == NULL ? (Cell){0} : *survivor;
+    if (survivor != NULL) {
+        cell = *survivor;
+    }
 }
 
 /*
