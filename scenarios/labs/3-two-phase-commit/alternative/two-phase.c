@@ -203,7 +203,8 @@ static void start_participant(void)
 
 static void prepare(const struct letter *letter)
 {
-    if (now.promised.tx != 0 || zksim_random(10) == 0) {
+    /* What is appended while the journal is being replaced could be lost with the old file. */
+    if (now.promised.tx != 0 || syncs > 0 || zksim_random(10) == 0) {
         known = (struct letter){letter->tx, 0};
         tell_coordinator(NO, letter);
         return;
