@@ -61,6 +61,7 @@ static int term, vote = NOBODY;
 static struct entry *entries; /* from 1 */
 static int last;
 static int written, syncing, durable; /* numbers of records */
+static struct record *waiting;        /* they wait until the disk has finished its last write */
 static struct held_letter *first_held, *last_held;
 
 static unsigned sum_of(const struct record *record)
@@ -86,8 +87,8 @@ static void write_record(int index)
 {
     struct record record = {.term = term, .vote = vote, .index = index, .entry = entries[index]};
     record.sum = sum_of(&record);
-    zksim_append(JOURNAL, &record, sizeof record);
-    written++;
+    waiting = realloc(waiting, (size_t)(written - syncing + 1) * sizeof record);
+    waiting[written++ - syncing] = record;
 }
 
 /* A power loss may have left half a record, so the journal is written again without it. */
@@ -132,6 +133,7 @@ static void settle(void)
         free(held);
     }
     if (syncing == durable && written > durable) {
+        zksim_append(JOURNAL, waiting, (size_t)(written - syncing) * sizeof *waiting);
         syncing = written;
         zksim_sync(JOURNAL);
     }
