@@ -94,7 +94,7 @@ static struct file *find_or_create(struct disk *disk, struct file_name name)
     return file;
 }
 
-void disk_append(struct disk *disk, struct file_name name, struct bytes octets)
+static void append_now(struct disk *disk, struct file_name name, struct bytes octets)
 {
     struct file *file = find_or_create(disk, name);
     disk->appended = (uint32_t)(file - disk->files);
@@ -108,6 +108,29 @@ void disk_append(struct disk *disk, struct file_name name, struct bytes octets)
     }
     file_append(disk->arena, file, octets);
     disk->octets_written += bytes_size(octets);
+}
+
+static struct disk_operation *last_save(const struct disk *disk, struct file_name name)
+{
+    for (uint32_t i = disk->operation_count; i-- > 0;) {
+        if (disk->operations[i].type == OUTPUT_SAVE && compare_names(disk->operations[i].file, name) == 0) {
+            return &disk->operations[i];
+        }
+    }
+    return NULL;
+}
+
+void disk_append(struct disk *disk, struct file_name name, struct bytes octets)
+{
+    struct disk_operation *save = last_save(disk, name);
+    if (save == NULL) {
+        append_now(disk, name, octets);
+        return;
+    }
+    if (save->appended == NULL) {
+        save->appended = arena_alloc(disk->arena, sizeof *save->appended);
+    }
+    file_append(disk->arena, save->appended, octets);
 }
 
 void disk_delete(struct disk *disk, struct file_name name)
@@ -139,7 +162,9 @@ void disk_start(struct disk *disk, const struct output *output, instant_ns now)
         .started_ns = now,
     };
     if (output->type == OUTPUT_FSYNC) {
-        operation->length = find_or_create(disk, output->disk.file)->length;
+        const struct disk_operation *save = last_save(disk, output->disk.file);
+        const struct file *file = find_or_create(disk, output->disk.file);
+        operation->length = save == NULL ? file->length : save->appended == NULL ? 0 : save->appended->length;
     } else if (output->type == OUTPUT_SAVE) {
         operation->octets = arena_copy_bytes(disk->arena, output->disk.octets);
     }
@@ -227,6 +252,25 @@ static enum disk_result finish_save(struct disk *disk, const struct disk_operati
     return DISK_OK;
 }
 
+/* The fsyncs that wait for this save have counted only what was appended after it. */
+static void append_after_save(struct disk *disk, const struct disk_operation *save)
+{
+    const struct file *file = disk_find(disk, save->file);
+    uint64_t length = file == NULL ? 0 : file->length;
+    for (size_t i = (size_t)(save - disk->operations) + 1; i < disk->operation_count; i++) {
+        struct disk_operation *later = &disk->operations[i];
+        if (compare_names(later->file, save->file) == 0 && later->type == OUTPUT_SAVE) {
+            break;
+        }
+        later->length += compare_names(later->file, save->file) == 0 && later->type == OUTPUT_FSYNC ? length : 0;
+    }
+    for (uint64_t at = 0; save->appended != NULL && at < save->appended->length;) {
+        struct bytes piece = file_piece(save->appended, at);
+        append_now(disk, save->file, piece);
+        at += bytes_size(piece);
+    }
+}
+
 static void make_deletes_durable(struct disk *disk)
 {
     for (uint32_t i = 0; i < disk->deleted_count; i++) {
@@ -244,7 +288,9 @@ static enum disk_result take_effect(struct disk *disk, const struct disk_operati
         return finish_truncate(disk, operation);
     }
     if (operation->type == OUTPUT_SAVE) {
-        return finish_save(disk, operation);
+        enum disk_result result = finish_save(disk, operation);
+        append_after_save(disk, operation);
+        return result;
     }
     ensure(operation->type == OUTPUT_LOAD);
     return DISK_OK;
@@ -253,6 +299,10 @@ static enum disk_result take_effect(struct disk *disk, const struct disk_operati
 static void take_out_operation(struct disk *disk, uint32_t position)
 {
     arena_free_bytes(disk->arena, disk->operations[position].octets);
+    if (disk->operations[position].appended != NULL) {
+        file_free(disk->arena, disk->operations[position].appended);
+        arena_free(disk->arena, disk->operations[position].appended, sizeof(struct file));
+    }
     disk->operation_count--;
     memmove(disk->operations + position, disk->operations + position + 1,
             (disk->operation_count - position) * sizeof(struct disk_operation));
@@ -263,12 +313,13 @@ enum disk_result disk_finish(struct disk *disk, uint32_t position, struct disk_o
     ensure(position < disk->operation_count);
     ensure(disk_may_finish(disk, position));
     *finished = disk->operations[position];
-    enum disk_result result = take_effect(disk, finished);
+    enum disk_result result = take_effect(disk, &disk->operations[position]);
     if (result == DISK_OK && finished->type != OUTPUT_LOAD) {
         make_deletes_durable(disk);
     }
     take_out_operation(disk, position);
     finished->octets = bytes_null();
+    finished->appended = NULL;
     return result;
 }
 
@@ -445,6 +496,7 @@ uint64_t disk_digest(const struct disk *disk)
         hash = hash_mix(hash, operation->op);
         hash = hash_mix(hash, operation->length);
         hash = hash_bytes(hash, operation->octets);
+        hash = operation->appended == NULL ? hash : file_hash(hash, operation->appended);
     }
     return hash_finish(hash);
 }

@@ -6,6 +6,7 @@
  * Model:  appends and deletes take effect at once for the process and become durable later: appends with an fsync of their file, deletes with
  *         the next completion.  fsync, truncate, save and load are operations that wait in a queue and take effect when they finish, one file's in
  *         their order.  The order in which operations on different files finish is the scheduler's choice.
+ *         An append waits for a save of its file that is under way, which would otherwise overwrite it.
  * Crash:  a crash of the process keeps the page cache; a running truncate or save may or may not have happened.  A power loss
  *         also takes from each file some suffix of the unsynced part (octet by octet, so a record may be torn), may take
  *         back the creation of files never synced and undo deletes not yet durable.
@@ -25,9 +26,10 @@
 struct disk_operation {
     enum output_type type; /* OUTPUT_FSYNC, OUTPUT_TRUNCATE, OUTPUT_SAVE, OUTPUT_LOAD */
     struct file_name file;
-    uint64_t op;         /* the node's name for it */
-    uint64_t length;     /* fsync: what becomes durable; truncate: what stays */
-    struct bytes octets; /* save */
+    uint64_t op;           /* the node's name for it */
+    uint64_t length;       /* fsync: what becomes durable; truncate: what stays */
+    struct bytes octets;   /* save */
+    struct file *appended; /* save: what was appended since it began; NULL: nothing */
     instant_ns started_ns;
 };
 

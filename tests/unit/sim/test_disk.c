@@ -356,6 +356,29 @@ static void a_large_file_is_read_as_one_and_goes_on_growing(void)
     free(bench.arena);
 }
 
+static void appends_follow_a_save_that_is_under_way(void)
+{
+    static const char *const wanted[] = {"savedab", "an old textab"};
+    for (uint64_t fails = 0; fails < 2; fails++) {
+        struct bench bench = bench_new();
+        struct disk_file files[1];
+        disk_append(&bench.disk, log_1, text("an old text"));
+        start(&bench, OUTPUT_SAVE, log_1, 0);
+        uint64_t digest = disk_digest(&bench.disk);
+        disk_append(&bench.disk, log_1, text("a"));
+        CHECK(disk_digest(&bench.disk) != digest);
+        start(&bench, OUTPUT_FSYNC, log_1, 0);
+        disk_append(&bench.disk, log_1, text("b"));
+        bench.disk.failing_fsyncs = fails;
+        CHECK_INT(finish(&bench), fails ? DISK_FAILED : DISK_OK);
+        CHECK_INT(finish(&bench), DISK_OK);
+        disk_image(&bench.disk, files);
+        CHECK_OCTETS(files[0].octets, files[0].length, wanted[fails], strlen(wanted[fails]));
+        CHECK_INT(disk_find(&bench.disk, log_1)->durable, strlen(wanted[fails]) - 1);
+        free(bench.arena);
+    }
+}
+
 static const struct test_case cases[] = {
     {"appends are seen at once and durable after an fsync", appends_are_seen_at_once_and_durable_after_fsync},
     {"the image is in order of kind and zxid", the_image_is_in_order},
@@ -365,6 +388,7 @@ static const struct test_case cases[] = {
     {"unsynced creations and deletes may be undone", unsynced_creations_and_deletes_may_be_undone},
     {"a delete is durable with the next completion", a_delete_is_durable_with_the_next_completion},
     {"save and truncate happen when they finish", save_and_truncate_happen_when_they_finish},
+    {"appends follow a save that is under way", appends_follow_a_save_that_is_under_way},
     {"what runs at a crash happens or does not", what_runs_at_a_crash_happens_or_not},
     {"what was written back survives a power loss", what_was_written_back_survives_a_power_loss},
     {"a full disk fails at fsync", a_full_disk_fails_at_fsync},
