@@ -148,7 +148,7 @@ struct scenario {
     int64_t quiet_from_ns; /* 0: never */
     int64_t run_for_ns;
     struct explore_plan explore; /* for the explorer; a run with time leaves it alone */
-    GArray *explore_start;       /* char *: what happens before it (sim/run/explore_start.h) */
+    GArray *explore_start;       /* char *: what happens before it (sim/schedules/explore_start.h) */
     bool has_seeds;              /* it says for which seeds it is as expected */
     uint64_t first_seed, last_seed;
     uint32_t simulation;         /* the version of the simulation that those seeds were found with; 0: not said */

@@ -2,7 +2,7 @@
  *
  * Model:  a cursor over words.  line_take_...() consumes one; the first problem is kept as the line's error and makes every later call
  *         return something harmless, so that parse functions need no branches: test line->failed once at the end.
- * The scenario*.c files use this, and the lines of schedules (sim/world/move_text.c, sim/run/schedule.c).
+ * The scenario*.c files use this, and the lines of schedules (sim/world/move_text.c, sim/schedules/schedule.c).
  */
 #ifndef SIM_WORDS_SCENARIO_LINE_H
 #define SIM_WORDS_SCENARIO_LINE_H

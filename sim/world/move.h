@@ -2,7 +2,7 @@
  *
  * A world_event (sim/world/world.h) names connections by slots and serial numbers, which depend on how a state was reached.  A move
  * names a connection by who dialed whom on which channel, and by its place among the live ones between the same two in the order of dialing.  The
- * explorer, a schedule (sim/run/schedule.h) and the interactive walk speak of moves.
+ * explorer, a schedule (sim/schedules/schedule.h) and the interactive walk speak of moves.
  *
  *   kind                    node      peer       others
  *   MOVE_DELIVER            dialer    listener   channel, ordinal; back: the link from the listener to the dialer

@@ -27,7 +27,8 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
         may["sim/chaos"] = sim " sim/time"
         may["sim/scenario"] = sim " sim/plugin sim/plugin/inside sim/time sim/clients sim/chaos sim/store"
         may["sim/run"] = may["sim/scenario"] " sim/scenario sim/conformance sim/step_checks"
-        run = may["sim/run"] " sim/run"
+        may["sim/schedules"] = may["sim/run"] " sim/run"
+        run = may["sim/schedules"] " sim/schedules"
         may["sim/live/io"] = may["sim/live/tap"] = run
         may["sim/live/auth"] = run " sim/live/io"
         may["sim/live/ports"] = may["sim/live/auth"] " sim/live/auth sim/live/tap"

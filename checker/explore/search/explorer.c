@@ -10,7 +10,7 @@
 #include "protocol/recipes/barrier.h"
 #include "protocol/recipes/group.h"
 #include "sim/clients/script.h"
-#include "sim/run/schedule.h"
+#include "sim/schedules/schedule.h"
 
 #define MEMORY_DEFAULT (UINT64_C(8) << 30)
 #define NOT_ENOUGH_TO_BEGIN "the memory limit is too low to begin; raise it with --memory"

@@ -2,7 +2,7 @@
 
 #include "sim/cmd/cli/recorded.h"
 #include "sim/cmd/render/saved.h"
-#include "sim/run/replay.h"
+#include "sim/schedules/replay.h"
 #include "sim/words/text_file.h"
 
 static void refuse(GError **error, const char *path, const char *why)

@@ -3,7 +3,7 @@
 #define SIM_CMD_DEBUG_COURSE_H
 
 #include "sim/cmd/cli/command.h"
-#include "sim/run/schedule.h"
+#include "sim/schedules/schedule.h"
 
 struct course {
     struct scenario *scenario; /* NULL: `schedule` */

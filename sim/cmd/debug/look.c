@@ -9,7 +9,7 @@
 #include "protocol/wire/log_record.h"
 #include "sim/fields/fields_text.h"
 #include "sim/record/record_names.h"
-#include "sim/run/walk_view.h"
+#include "sim/schedules/walk_view.h"
 
 #define ZNODES_MAX 200U
 #define RECORDS_MAX 20U /* of a log: the last ones */

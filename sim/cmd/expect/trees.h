@@ -6,8 +6,8 @@
 #ifndef SIM_CMD_EXPECT_TREES_H
 #define SIM_CMD_EXPECT_TREES_H
 
-#include "sim/run/replay.h"
 #include "sim/run/simulation.h"
+#include "sim/schedules/replay.h"
 
 /* These are check_all() for the record that simulation_run() or replay_run() has made of the same arguments. */
 void check_run(const struct scenario *scenario, const struct simulation_options *options, struct record *record);

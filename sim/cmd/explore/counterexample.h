@@ -7,7 +7,7 @@
 #define SIM_CMD_EXPLORE_COUNTEREXAMPLE_H
 
 #include "checker/explore/search/explorer.h"
-#include "sim/run/schedule.h"
+#include "sim/schedules/schedule.h"
 
 struct counterexamples {
     struct search_violation first;

@@ -14,8 +14,8 @@
 #include "sim/cmd/explore/explore_keep.h"
 #include "sim/cmd/explore/explore_order.h"
 #include "sim/cmd/explore/explore_report.h"
-#include "sim/run/walk.h"
 #include "sim/scenario/explore_defaults.h"
+#include "sim/schedules/walk.h"
 #include "sim/words/output_file.h"
 #include "sim/words/printable.h"
 

@@ -10,7 +10,7 @@
 #include "sim/cmd/render/page/story_file.h"
 #include "sim/cmd/render/results.h"
 #include "sim/cmd/render/saved.h"
-#include "sim/run/replay.h"
+#include "sim/schedules/replay.h"
 #include "sim/store/store.h"
 #include "sim/words/output_file.h"
 

@@ -1,9 +1,9 @@
-#include "sim/run/schedule.h"
+#include "sim/schedules/schedule.h"
 
 #include <string.h>
 
-#include "sim/run/replay.h"
-#include "sim/run/stage.h"
+#include "sim/schedules/replay.h"
+#include "sim/schedules/stage.h"
 #include "tests/support/test.h"
 
 static const char *const guarantees[] = {"integrity", "total-order", NULL};

@@ -1,4 +1,4 @@
-#include "sim/run/stage.h"
+#include "sim/schedules/stage.h"
 
 #include <string.h>
 

@@ -4,9 +4,9 @@
 #include "sim/fields/fields_text.h"
 #include "sim/plugin/plugin.h"
 #include "sim/record/record_names.h"
-#include "sim/run/schedule.h"
-#include "sim/run/stage.h"
-#include "sim/run/walk_view.h"
+#include "sim/schedules/schedule.h"
+#include "sim/schedules/stage.h"
+#include "sim/schedules/walk_view.h"
 #include "sim/world/datagram.h"
 
 #define CHANGES_MAX 160U

@@ -1,4 +1,4 @@
-#include "sim/run/explore_start.h"
+#include "sim/schedules/explore_start.h"
 
 #include <string.h>
 

@@ -7,8 +7,8 @@
  *
  * Each is followed by what is prompt.  Nothing of it uses up a budget.  A counterexample's schedule contains these moves.
  */
-#ifndef SIM_RUN_EXPLORE_START_H
-#define SIM_RUN_EXPLORE_START_H
+#ifndef SIM_SCHEDULES_EXPLORE_START_H
+#define SIM_SCHEDULES_EXPLORE_START_H
 
 #include "sim/scenario/explore_plan.h"
 #include "sim/scenario/scenario.h"

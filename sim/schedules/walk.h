@@ -4,12 +4,12 @@
  * plan would not allow), and back, forward, list, world, random N, save FILE, help, quit.  When the input is no terminal it is shown
  * after the prompt, so that a session reads as it was.
  */
-#ifndef SIM_RUN_WALK_H
-#define SIM_RUN_WALK_H
+#ifndef SIM_SCHEDULES_WALK_H
+#define SIM_SCHEDULES_WALK_H
 
 #include <stdio.h>
 
-#include "sim/run/schedule.h"
+#include "sim/schedules/schedule.h"
 
 /* Until `quit` or the end of the input.  False with an error when the scenario cannot be built. */
 bool walk(const struct scenario *scenario, const struct simulation_options *options, const struct explore_plan *plan,

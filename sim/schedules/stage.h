@@ -2,8 +2,8 @@
  *
  * A schedule that is replayed begins with the same world: everything here is fixed by the scenario, the seed and the plan's `from`.
  */
-#ifndef SIM_RUN_STAGE_H
-#define SIM_RUN_STAGE_H
+#ifndef SIM_SCHEDULES_STAGE_H
+#define SIM_SCHEDULES_STAGE_H
 
 #include "sim/run/ensemble.h"
 

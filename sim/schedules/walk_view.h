@@ -1,6 +1,6 @@
 /* walk_view.h -- A world at rest as text: every node, what it knows and what is under way. */
-#ifndef SIM_RUN_WALK_VIEW_H
-#define SIM_RUN_WALK_VIEW_H
+#ifndef SIM_SCHEDULES_WALK_VIEW_H
+#define SIM_SCHEDULES_WALK_VIEW_H
 
 #include <glib.h>
 

@@ -1,4 +1,4 @@
-#include "sim/run/walk.h"
+#include "sim/schedules/walk.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -6,10 +6,10 @@
 
 #include "protocol/base/ensure.h"
 #include "sim/draws/draws.h"
-#include "sim/run/explore_start.h"
-#include "sim/run/stage.h"
-#include "sim/run/walk_view.h"
 #include "sim/scenario/protocol_path.h"
+#include "sim/schedules/explore_start.h"
+#include "sim/schedules/stage.h"
+#include "sim/schedules/walk_view.h"
 #include "sim/words/input_file.h"
 #include "sim/words/output_file.h"
 

@@ -1,4 +1,4 @@
-#include "sim/run/schedule.h"
+#include "sim/schedules/schedule.h"
 
 #include <stdio.h>
 #include <string.h>

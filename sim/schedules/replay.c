@@ -1,8 +1,8 @@
-#include "sim/run/replay.h"
+#include "sim/schedules/replay.h"
 
 #include "protocol/base/hash.h"
 #include "protocol/inventory.h"
-#include "sim/run/stage.h"
+#include "sim/schedules/stage.h"
 #include "sim/step_checks/step_checker.h"
 
 #define FLUSH_MOVES 10000U

@@ -1,8 +1,8 @@
-#include "sim/run/stage.h"
+#include "sim/schedules/stage.h"
 
 #include "protocol/base/ensure.h"
 #include "protocol/client/client.h"
-#include "sim/run/explore_start.h"
+#include "sim/schedules/explore_start.h"
 #include "sim/world/role.h"
 
 #define MOVES_MAX 20000U

@@ -1,4 +1,4 @@
-#include "sim/run/walk_view.h"
+#include "sim/schedules/walk_view.h"
 
 #include <inttypes.h>
 #include <string.h>

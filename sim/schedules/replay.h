@@ -3,10 +3,10 @@
  * Each move takes 1 ms of virtual time, so that a history has an order to show; the nodes see the same clocks as in the
  * explorer.  With `settle` everything heals after the last move, clocks run, and the clockwork goes on from there.
  */
-#ifndef SIM_RUN_REPLAY_H
-#define SIM_RUN_REPLAY_H
+#ifndef SIM_SCHEDULES_REPLAY_H
+#define SIM_SCHEDULES_REPLAY_H
 
-#include "sim/run/schedule.h"
+#include "sim/schedules/schedule.h"
 
 struct replay_options {
     enum record_level level;

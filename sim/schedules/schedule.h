@@ -26,8 +26,8 @@
  * Errors:  "FILE:LINE:COLUMN: ..." for everything that is wrong, also inside the scenario.
  * Memory:  one struct, freed with schedule_free().
  */
-#ifndef SIM_RUN_SCHEDULE_H
-#define SIM_RUN_SCHEDULE_H
+#ifndef SIM_SCHEDULES_SCHEDULE_H
+#define SIM_SCHEDULES_SCHEDULE_H
 
 #include "sim/run/ensemble.h"
 
