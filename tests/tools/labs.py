@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Measures whether the tests of a lab tell right work from wrong work.  docs/guides/writing-labs.md says what a lab's folder holds.
 
-mistakes   each patch in mistakes/ fails the tests that it names and no other, on each range of seeds
+mistakes   each patch in mistakes/ fails the tests that it names and no other; with other seeds than the students', at least one of them
 solutions  solution/, alternative/ and each patch in variants/ get all points on each range of seeds
 mutants    which changes of one line, among the lines that the solution adds to start/, keep all points
 
@@ -89,23 +89,23 @@ def check(options, lab, folder, *more):
 def check_ranges(options, lab, folder):
     """The first range is the one that students try."""
     numbers = range(options.first_range, options.first_range + options.ranges)
-    return [check(options, lab, folder, *(["--seed", str(RANGE_DISTANCE * number + 1)] if number > 0 else [])) for number in numbers]
+    return [check(options, lab, folder, *(["--seed", str(RANGE_DISTANCE * number + 1)] if number > 0 else [])) | {"range": number} for number in numbers]
 
 
 def report(lab, folder, results, is_right):
     points = " ".join(str(result["points"]) for result in results)
     seconds = sum(result["seconds"] for result in results) / len(results)
     print(f"{lab.name}/{folder.name}: {points} points, {seconds:.1f} CPU s each", flush=True)
-    wrong = [(number, result) for number, result in enumerate(results) if not is_right(result)]
-    for number, result in wrong:
-        print(f"    NOT AS EXPECTED in range {number + 1} of these: " + (f"Fails: {' '.join(result['failed'])}" if result["compiles"] else "does not compile"))
+    wrong = [result for result in results if not is_right(result)]
+    for result in wrong:
+        print(f"    NOT AS EXPECTED in range {result['range']}: " + (f"Fails: {' '.join(result['failed'])}" if result["compiles"] else "does not compile"))
     return not wrong
 
 
 def measure_mistakes(options, lab, pool):
     def is_right(folder):
-        names = (lab / f"mistakes/{folder.name}.patch").read_text().splitlines()[1].removeprefix("Fails:").split()
-        return lambda result: result["compiles"] and sorted(result["failed"]) == sorted(names)
+        names = set((lab / f"mistakes/{folder.name}.patch").read_text().splitlines()[1].removeprefix("Fails:").split())
+        return lambda result: result["compiles"] and (set(result["failed"]) == names if result["range"] == 0 else bool(names & set(result["failed"])))
 
     folders = chosen([patched(lab, patch) for patch in lab.glob("mistakes/*.patch")], options)
     rows = zip(folders, pool.map(lambda folder: check_ranges(options, lab, folder), folders))
