@@ -203,6 +203,7 @@ cp "$zksim" "$own"
 LC_ALL=C sed -i 's/the search reached its limit of states/no more states were allowed by the lab/' "$own"
 expect 1 'by the lab", "end_reason": "states"' "$own" explore "$limits/states.scn" --format json
 expect 0 'states.scn: the search stopped at its limit of states' "$own" lab check "$limits/start"
+expect 3 'the search cannot start' env TMPDIR="$scratch/missing" "$own" lab check "$limits/start" # and no points are lost
 if is_slow; then
     sed -i '/depth/d' "$limits/depth.scn"
     expect 1 'ran out of CPU time' "$own" lab check "$limits/start"

@@ -89,10 +89,11 @@ struct lab_result {
     bool hurries; /* another test has shown that a function does not return: here, none is waited for as long */
     bool wants_page;
 
-    bool has_run;      /* false: it counts after a test that failed, or the options left it out */
-    bool has_loop;     /* a function did not return */
-    bool is_cut_short; /* one was ended early.  Perhaps it would have returned, so the test gives no points */
-    bool is_unable;    /* the file does not compile, or a scenario cannot be read */
+    bool has_run;          /* false: it counts after a test that failed, or the options left it out */
+    bool has_loop;         /* a function did not return */
+    bool is_cut_short;     /* one was ended early.  Perhaps it would have returned, so the test gives no points */
+    bool is_unable;        /* the file does not compile, or a scenario cannot be read */
+    bool is_machine_fault; /* the test says nothing about the student's work */
     bool passed;
     uint64_t seed; /* the first that failed; of a search: 0 */
     char *why;     /* what broke, or why nothing ran; NULL if it passed */

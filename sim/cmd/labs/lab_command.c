@@ -206,6 +206,17 @@ static bool has_failed(const struct lab *lab, const struct lab_score *score)
     return false;
 }
 
+static bool is_reliable(const struct lab *lab, const struct lab_score *score, GError **error)
+{
+    for (guint i = 0; i < lab->tests->len; i++) {
+        if (score->results[i].is_machine_fault) {
+            g_set_error_literal(error, SIMULATION_ERROR, SIMULATION_ERROR_MACHINE, score->results[i].why);
+            return false;
+        }
+    }
+    return true;
+}
+
 static int check(const struct call *call, GError **error)
 {
     const struct lab *lab = enter(call, error);
@@ -215,6 +226,10 @@ static int check(const struct call *call, GError **error)
     }
     struct lab_score score;
     lab_judge(lab, &options, &score);
+    if (!is_reliable(lab, &score, error)) {
+        lab_score_clear(lab, &score);
+        return STATUS_MACHINE;
+    }
     lab_print(lab, &score, call->format);
     if (lab_write_page(lab, &score, call->page, error) && call->format == FORMAT_TEXT) {
         char *page = call->first == NULL ? g_strdup(call->page) : g_canonicalize_filename(call->page, NULL);

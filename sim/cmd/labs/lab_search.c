@@ -21,6 +21,13 @@ static void limit_time(gpointer seconds)
     }
 }
 
+/* Takes over the problem, which is no fault of the student's. */
+static void blame_machine(GError *problem, GError **error)
+{
+    g_set_error(error, SIMULATION_ERROR, SIMULATION_ERROR_MACHINE, "the search cannot start: %s", problem->message);
+    g_error_free(problem);
+}
+
 /* What the command prints, in a new string; "" if it has used up its CPU seconds, where 0 is no limit.  NULL with an
  * error when it could not do its work. */
 static char *output_of(const char *const *arguments, rlim_t seconds, GError **error)
@@ -34,8 +41,10 @@ static char *output_of(const char *const *arguments, rlim_t seconds, GError **er
     g_auto(GStrv) command = g_strv_builder_end(words);
     g_autofree char *output = NULL;
     g_autofree char *said = NULL;
+    GError *problem = NULL;
     int status = 0;
-    if (!g_spawn_sync(NULL, command, NULL, G_SPAWN_DEFAULT, limit_time, &seconds, &output, &said, &status, error)) {
+    if (!g_spawn_sync(NULL, command, NULL, G_SPAWN_DEFAULT, limit_time, &seconds, &output, &said, &status, &problem)) {
+        blame_machine(problem, error);
         return NULL;
     }
     if (seconds > 0 && WIFSIGNALED(status) && WTERMSIG(status) == SIGXCPU) {
@@ -142,8 +151,10 @@ static void judge_without_violation(const struct lab_part *part, const struct sc
 bool lab_search(const struct lab_part *part, const struct scenario *scenario, GString *reason, GString *notes,
                 struct lab_result *result, GError **error)
 {
-    g_autofree char *folder = g_dir_make_tmp("zksim-XXXXXX", error);
+    GError *problem = NULL;
+    g_autofree char *folder = g_dir_make_tmp("zksim-XXXXXX", &problem);
     if (folder == NULL) {
+        blame_machine(problem, error);
         return false;
     }
     g_autofree char *schedule = g_build_filename(folder, "found.schedule", NULL);

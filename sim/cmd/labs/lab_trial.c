@@ -180,6 +180,7 @@ void lab_try(const struct lab *lab, const struct lab_test *test, const struct la
         g_free(result->why);
         result->why = g_strdup(error->message);
         result->is_unable = true;
+        result->is_machine_fault = command_status_of(error) == STATUS_MACHINE;
     }
     result->passed = result->why == NULL;
     result->notes = g_string_free(trial.notes, trial.notes->len == 0);
