@@ -78,9 +78,9 @@ $(B)/sim/cmd/main.o: build/version
 # These hold other files as texts.
 $(B)/sim/plugin/runtime.o: $(wildcard sim/plugin/inside/*)
 $(B)/sim/cmd/new.o: scenarios/protocols/echo.c scenarios/protocols/echo.scn
-$(B)/sim/cmd/render/page/page.o: $(wildcard plots/page*)
+$(B)/sim/cmd/render/page/page_frame.o: $(wildcard plots/page*)
 # ccache would not notice that those files have changed.
-$(addprefix $(B)/sim/,plugin/runtime.o cmd/new.o cmd/render/page/page.o): export CCACHE_DISABLE := 1
+$(addprefix $(B)/sim/,plugin/runtime.o cmd/new.o cmd/render/page/page_frame.o): export CCACHE_DISABLE := 1
 
 PROTOCOL := $(shell find protocol -name '*.c' | sort)
 SIM := $(shell find sim -name '*.c' -not -path 'sim/cmd/*' -not -path 'sim/plugin/inside/*' | sort)

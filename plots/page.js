@@ -18,6 +18,7 @@ function show() {
     describeCursor();
     believe();
     drawOverview();
+    for (const picture of pictures) picture.draw();
 }
 
 /** @param {number} index  of an item */
@@ -87,9 +88,6 @@ const fold = /** @type {HTMLSelectElement} */ (element("select", {}, element("op
         rows.some((row) => row.flags & CHANGE) ? "every message and change" : "every message")));
 fold.addEventListener("change", () => { view.fold = fold.value; chooseAgain(); });
 
-/** @param {string} text @param {string} title @param {() => void} click */
-const button = (text, title, click) => element("button", {type: "button", title, "aria-label": title, click}, text);
-
 const nodeButtons = nodes.map((node, index) => {
     const made = element("button", {type: "button", "aria-pressed": "true", title: `show or hide ${node.name}`, click: () => {
         view.shown[index] = !view.shown[index];
@@ -99,8 +97,7 @@ const nodeButtons = nodes.map((node, index) => {
     return made;
 });
 
-/** @type {Record<string, () => void>} */
-const keys = {
+Object.assign(keys, {
     "n": () => jump(1, goal.value), "p": () => jump(-1, goal.value),
     "f": () => jump(1, "fault"), "F": () => jump(-1, "fault"),
     "l": () => jump(1, "leader change"), "L": () => jump(-1, "leader change"),
@@ -111,7 +108,7 @@ const keys = {
     "+": () => zoom(1.25), "-": () => zoom(0.8),
     "/": () => searchField.focus(),
     "Escape": () => { searchField.value = ""; searchFor(""); },
-};
+});
 /** @type {Record<string, number>} while the diagram or the overview has the focus */
 const steps = {ArrowDown: 1, ArrowRight: 1, ArrowUp: -1, ArrowLeft: -1, PageDown: 20, PageUp: -20, Home: -Infinity, End: Infinity};
 
@@ -157,6 +154,7 @@ window.addEventListener("afterprint", draw);
 
 /** What is not in the page, in words. */
 function limits() {
+    if (!data.limits) return "";
     const {what, rows: all, kept, near, blur} = data.limits;
     const left = kept < all ? `${kept} of ${all} ${what} are in this page: those of rare kinds, and all within ${roughly(near)} of the events of the story (◆). ` : "";
     return left + (blur > 0 ? `Farther away, what lasted less than ${roughly(blur)} is left out of what nodes believe, and values may be as old as that.` : "");
@@ -175,15 +173,16 @@ function legend() {
 }
 
 const live = /** @type {HTMLElement} */ (document.getElementById("live"));
-live.append(
-    element("div", {class: "tools"}, clock, button("◆ violation", "to the violation (v)", () => goTo(data.opens)),
-        button("◀", "back to the one before (p)", () => jump(-1, goal.value)), goal, button("▶", "to the next (n)", () => jump(1, goal.value)), answer),
-    /** @type {any} */ (overview),
+timeTools.prepend(clock, button("◆ violation", "to the violation (v)", () => goTo(data.opens)));
+timeTools.append(button("◀", "back to the one before (p)", () => jump(-1, goal.value)), goal, button("▶", "to the next (n)", () => jump(1, goal.value)), answer);
+live.append(timeTools, overview,
+    ...pictures.map((picture) => element("section", {id: picture.name}, element("h2", {}, picture.title), picture.content)),
     element("div", {class: "tools"}, searchField, fold, button("−", "smaller (-)", () => zoom(0.8)), button("+", "larger (+)", () => zoom(1.25)), ...nodeButtons),
     element("p", {class: "quiet"}, limits()),
     element("div", {class: "parts"}, element("div", {}, message, diagram), element("div", {class: "beliefs"}, element("h2", {}, "What every node believes now"), beliefPanel)),
     legend(),
     element("p", {class: "quiet help"}, "Keys: arrows move the cursor in the diagram; n and p go to the next and back; f faults, l leaders, s the story, t this transaction, z this znode (capitals go back); v the violation; / searches; + and − zoom."));
+document.getElementById("pictures")?.append(...pictures.flatMap((picture) => picture.harm ? [element("figure", {class: "harm"}, picture.harm())] : []));
 choose();
 goTo(data.opens);
 followLink();

@@ -2,17 +2,6 @@
 
 /* ---- what the reader wants to see ---------------------------------------------------------------------------------- */
 
-const view = {
-    time: /** @type {number} */ (data.opens),
-    /** @type {Row | null} the row that was chosen last */ row: null,
-    search: "",
-    fold: "repeats",
-    zoom: 1,
-    shown: nodes.map(() => true),
-    /** @type {Item[]} */ items: [],
-    at: 0, /* the item of the cursor */
-};
-
 /** A path, or anything below it; a session, a zxid; else words.
  * @param {Row} row @param {string} search */
 function isFound(row, search) {

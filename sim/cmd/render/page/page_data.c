@@ -161,32 +161,43 @@ static void add_texts(struct page_data *data)
     page_end_array(data);
 }
 
+void page_data_begin(struct page_data *data, GArray *moments, int64_t end_ns, int64_t opens_ns)
+{
+    *data = (struct page_data){.texts = g_ptr_array_new_with_free_func(g_free),
+                               .numbers = g_hash_table_new(g_str_hash, g_str_equal),
+                               .printed = g_array_new(FALSE, TRUE, sizeof(guint)),
+                               .order = g_array_new(FALSE, FALSE, sizeof(guint)),
+                               .moments = moments,
+                               .near_ns = RECORD_NEVER,
+                               .json = g_string_new(NULL)};
+    g_ptr_array_add(data->texts, g_strdup(""));
+    g_string_append_printf(data->json, "{\"end\":%" G_GINT64_FORMAT ",\"opens\":%" G_GINT64_FORMAT, end_ns / NS_PER_US,
+                           opens_ns / NS_PER_US);
+    add_moments(data);
+}
+
+char *page_data_end(struct page_data *data)
+{
+    add_texts(data);
+    g_string_append_c(data->json, '}');
+    /* Only texts contain "<".  "</script>" or "<!--" in one of them would end the script. */
+    g_string_replace(data->json, "<", "\\u003c", 0);
+    g_hash_table_destroy(data->numbers);
+    g_array_free(data->printed, TRUE);
+    g_array_free(data->order, TRUE);
+    g_ptr_array_free(data->texts, TRUE);
+    return g_string_free(data->json, FALSE);
+}
+
 char *page_data_json(const struct record *record, GArray *moments, int64_t opens_ns)
 {
-    struct page_data data = {.record = record,
-                             .texts = g_ptr_array_new_with_free_func(g_free),
-                             .numbers = g_hash_table_new(g_str_hash, g_str_equal),
-                             .printed = g_array_new(FALSE, TRUE, sizeof(guint)),
-                             .order = g_array_new(FALSE, FALSE, sizeof(guint)),
-                             .moments = moments,
-                             .near_ns = RECORD_NEVER,
-                             .json = g_string_new(NULL)};
-    g_ptr_array_add(data.texts, g_strdup(""));
-    g_string_append_printf(data.json, "{\"end\":%" G_GINT64_FORMAT ",\"opens\":%" G_GINT64_FORMAT,
-                           record->run.simulated_ns / NS_PER_US, opens_ns / NS_PER_US);
+    struct page_data data;
+    page_data_begin(&data, moments, record->run.simulated_ns, opens_ns);
+    data.record = record;
     add_nodes(&data);
-    add_moments(&data);
     page_add_rows(&data);
     page_add_beliefs(&data);
     page_add_world(&data);
     add_limits(&data);
-    add_texts(&data);
-    g_string_append_c(data.json, '}');
-    g_string_replace(data.json, "<", "\\u003c",
-                     0); /* only texts have one; "</script>" and "<!--" would end the script */
-    g_hash_table_destroy(data.numbers);
-    g_array_free(data.printed, TRUE);
-    g_array_free(data.order, TRUE);
-    g_ptr_array_free(data.texts, TRUE);
-    return g_string_free(data.json, FALSE);
+    return page_data_end(&data);
 }

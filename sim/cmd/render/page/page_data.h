@@ -104,6 +104,10 @@ void page_add_world(struct page_data *data); /* cuts and clocks */
 /* Adds the spans of watches that are armed. */
 void page_tell_watches(struct page_data *data, GArray *spans);
 
+/* A page without a record adds its own arrays between these two calls.  The scripts take a missing array as empty. */
+void page_data_begin(struct page_data *data, GArray *moments, int64_t end_ns, int64_t opens_ns);
+char *page_data_end(struct page_data *data); /* the JSON, in a new string */
+
 /* All of it, as JSON that can stand inside a <script>, in a new string.  `moments`: int64_t, ns, in order; the page opens at `opens_ns`. */
 char *page_data_json(const struct record *record, GArray *moments, int64_t opens_ns);
 

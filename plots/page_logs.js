@@ -1,0 +1,1 @@
+/* The logs of the servers, side by side. */

@@ -1,0 +1,96 @@
+#include "sim/cmd/render/page/page_frame.h"
+
+#include <string.h>
+
+#include "sim/plugin/embed.h"
+#include "sim/words/printable.h"
+
+EMBED(page_data_script, "plots/page_data.js");
+EMBED(page_view_script, "plots/page_view.js");
+EMBED(page_ring_script, "plots/page_ring.js");
+EMBED(page_logs_script, "plots/page_logs.js");
+EMBED(page_bars_script, "plots/page_bars.js");
+EMBED(page_diagram_script, "plots/page_diagram.js");
+EMBED(page_beliefs_script, "plots/page_beliefs.js");
+EMBED(page_main_script, "plots/page.js");
+EMBED(page_main_style, "plots/page.css");
+EMBED(page_ring_style, "plots/page_ring.css");
+EMBED(page_logs_style, "plots/page_logs.css");
+EMBED(page_bars_style, "plots/page_bars.css");
+
+/* The scripts share one scope.  Their pictures stand on the page in this order. */
+static const char *const scripts[] = {page_data_script, page_view_script,    page_ring_script,    page_logs_script,
+                                      page_bars_script, page_diagram_script, page_beliefs_script, page_main_script};
+static const char *const styles[] = {page_main_style, page_ring_style, page_logs_style, page_bars_style};
+
+void page_add_escaped(GString *out, const char *text)
+{
+    g_autofree char *escaped = printable_xml(text, strlen(text));
+    g_string_append(out, escaped);
+}
+
+void page_add_element(GString *out, const char *tag, const char *attributes, const char *text)
+{
+    if (text != NULL) {
+        g_string_append_printf(out, "<%s%s>", tag, attributes);
+        page_add_escaped(out, text);
+        g_string_append_printf(out, "</%s>\n", tag);
+    }
+}
+
+/* The policy keeps the page from ever asking the network for anything, whatever stands in it. */
+void page_frame_begin(GString *out, const char *title)
+{
+    g_string_append(out, "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
+                         "<meta name=\"generator\" content=\"zksim\">\n"
+                         "<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; "
+                         "script-src 'unsafe-inline'; style-src 'unsafe-inline'\">\n"
+                         "<meta name=\"viewport\" content=\"width=device-width\">\n");
+    page_add_element(out, "title", "", title);
+    g_string_append(out, "<style>\n");
+    for (size_t i = 0; i < G_N_ELEMENTS(styles); i++) {
+        g_string_append(out, styles[i]);
+    }
+    g_string_append(out, "</style>\n</head>\n<body>\n<main id=\"words\">\n");
+}
+
+static void add_pictures(GString *out, const struct page_first_screen *first)
+{
+    g_string_append(out, "<div id=\"pictures\">\n");
+    if (first->picture != NULL) {
+        g_string_append_printf(out, "<figure class=\"slide%s\">\n%s</figure>\n", first->narrow != NULL ? " wide" : "",
+                               first->picture);
+    }
+    if (first->narrow != NULL) {
+        g_string_append_printf(out, "<figure class=\"slide narrow\">\n%s</figure>\n", first->narrow);
+    }
+    g_string_append(out, "</div>\n");
+}
+
+void page_frame_add_first_screen(GString *out, const struct page_first_screen *first)
+{
+    g_string_append(out, "<header id=\"first\">\n");
+    page_add_element(out, "p", " class=\"subject\"", first->subject);
+    page_add_element(out, "h1", "", first->sentence);
+    page_add_element(out, "p", " class=\"also\"", first->also);
+    g_string_append(out, first->warnings != NULL ? first->warnings : "");
+    add_pictures(out, first);
+    page_add_element(out, "pre", " id=\"repeat\"", first->command);
+    g_string_append(out, "</header>\n");
+}
+
+void page_frame_end(GString *out, const char *json)
+{
+    g_string_append(out, "</main>\n");
+    if (json != NULL) {
+        g_string_append(out, "<noscript><p>The pictures of the whole run need JavaScript.</p></noscript>\n"
+                             "<div id=\"live\"></div>\n<script type=\"application/json\" id=\"data\">");
+        g_string_append(out, json);
+        g_string_append(out, "</script>\n<script>\n");
+        for (size_t i = 0; i < G_N_ELEMENTS(scripts); i++) {
+            g_string_append(out, scripts[i]);
+        }
+        g_string_append(out, "</script>\n");
+    }
+    g_string_append(out, "</body>\n</html>\n");
+}

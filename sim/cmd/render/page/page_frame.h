@@ -1,0 +1,33 @@
+/* page_frame.h -- What all pages have in common: the head, the style sheets, the first screen and the scripts.
+ *
+ * A page is written in this order: page_frame_begin(), page_frame_add_first_screen(), further HTML, page_frame_end().
+ */
+#ifndef SIM_CMD_RENDER_PAGE_PAGE_FRAME_H
+#define SIM_CMD_RENDER_PAGE_PAGE_FRAME_H
+
+#include <glib.h>
+
+/* The first screen needs no script.  Only `sentence` is required. */
+struct page_first_screen {
+    const char *subject;  /* a small line above the sentence, which names the run or the history */
+    const char *sentence; /* what broke */
+    const char *also;     /* one line for the guarantees that broke as a consequence */
+    const char *warnings; /* HTML */
+    const char *picture;  /* SVG, at most 900 x 600 pixels */
+    const char *narrow;   /* SVG that replaces `picture` on a phone, at most 366 x 520 pixels */
+    const char *command;  /* shows it again */
+};
+
+void page_frame_begin(GString *out, const char *title);
+void page_frame_add_first_screen(GString *out, const struct page_first_screen *first);
+
+/* `json` comes from page_data_end().  With NULL the page has no scripts. */
+void page_frame_end(GString *out, const char *json);
+
+/* Adds plain text to HTML. */
+void page_add_escaped(GString *out, const char *text);
+
+/* Adds nothing if `text` is NULL.  `attributes` begins with a blank, or is empty. */
+void page_add_element(GString *out, const char *tag, const char *attributes, const char *text);
+
+#endif
