@@ -191,6 +191,33 @@ bool zksim_rarely(const char *name);
 #define ZKSIM_PAYLOAD_NAME(number) ZKSIM_PAYLOAD_PASTE(number)
 #define ZKSIM_PAYLOAD_PASTE(number) zksim_payload_##number
 
+/* Says which variables hold a replicated log, so that `zksim report` draws the nodes' logs side by side:
+ *
+ *     ZKSIM_REPLICATED_LOG(.entries = "disk.log", .term = "term", .last = "disk.last", .committed = "commit");
+ *
+ * Only `entries` is needed.  An index is a variable, a number, or both: "disk.base + 1".  An element that is all zero
+ * is no entry.  The line costs nothing at run time.  C++ needs the fields in their order. */
+struct zksim_replicated_log {
+    const char *entries; /* the variable: an array, a pointer, a linked list or a container of C++ */
+
+    /* members of an entry */
+    const char *term;    /* its term, epoch or ballot */
+    const char *value;   /* what it says; without this, all of it */
+    const char *index;   /* its index, where its place does not tell it, as in a ring buffer */
+    const char *decided; /* is not zero once this entry is committed, as in Paxos; a struct is the chosen value */
+
+    /* indices */
+    const char *first;     /* of element 0; without this, 0.  A snapshot has the entries before it */
+    const char *last;      /* of the last entry */
+    const char *committed; /* of the last committed entry */
+    const char *durable;   /* of the last entry that is on disk */
+
+    /* Without `durable`, an entry is durable after the next sync or replace of this file, or else of any file. */
+    const char *file;
+};
+#define ZKSIM_REPLICATED_LOG(...)                                                                                      \
+    static ZKSIM_INTERNAL_CONST struct zksim_replicated_log zksim_log_layout __attribute__((used)) = {__VA_ARGS__}
+
 /* ---- ZooKeeper ----
  *
  * If the scenario also has ZooKeeper servers (`servers 3`), each node can be their client.  A call returns at once,
