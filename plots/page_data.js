@@ -16,7 +16,7 @@ const LINE = 24, MARGIN = 92, RIGHT = 64, GAP_US = 50000;
 /* ---- the data ------------------------------------------------------------------------------------------------------ */
 
 /* The page of a history from another tool has only some of the arrays. */
-const data = {nodes: [], rows: [], states: [], spans: [], clocks: [], cuts: [],
+const data = {nodes: [], matter: [], rows: [], states: [], spans: [], clocks: [], cuts: [],
               ...JSON.parse(/** @type {HTMLElement} */ (document.getElementById("data")).textContent || "{}")};
 /** @type {string[]} */
 const texts = data.texts;

@@ -10,7 +10,7 @@
 #include "sim/cmd/cli/recorded.h"
 #include "sim/cmd/cli/terminal.h"
 #include "sim/cmd/render/diagram/diagram.h"
-#include "sim/cmd/render/page/page_words.h"
+#include "sim/cmd/render/page/page_focus.h"
 #include "sim/store/store.h"
 #include "sim/words/output_file.h"
 
@@ -93,7 +93,7 @@ static struct diagram *diagram_of(const struct record *record, const struct show
         return slide_of(record, error);
     }
     if (texts->from == NULL && main_violation(record, NULL) != NULL) {
-        g_array_free(page_moments(record, &choice.keep_ns), TRUE);
+        choice.keep_ns = page_opens_ns(record);
     }
     return diagram_new(record, &choice, error);
 }

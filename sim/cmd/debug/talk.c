@@ -9,7 +9,7 @@
 #include "sim/cmd/debug/happenings.h"
 #include "sim/cmd/debug/look.h"
 #include "sim/cmd/render/diagram/diagram.h"
-#include "sim/cmd/render/page/page_words.h"
+#include "sim/cmd/render/page/page_focus.h"
 #include "sim/fields/fields_text.h"
 #include "sim/words/input_file.h"
 #include "sim/words/quantity.h"
@@ -119,12 +119,11 @@ static void stay_before_faults(struct talk *talk, int64_t since_ns)
 
 static void go_to_violation(struct talk *talk)
 {
-    int64_t opens_ns;
     if (main_violation(talk->record, NULL) == NULL) {
         puts("no guarantee is violated");
         return;
     }
-    g_array_free(page_moments(talk->record, &opens_ns), TRUE);
+    int64_t opens_ns = page_opens_ns(talk->record);
     go(talk, GOAL_TIME, (uint64_t)opens_ns + 1000); /* it is told in microseconds */
     stay_before_faults(talk, opens_ns - 1000);
     print_last(talk);

@@ -1,5 +1,6 @@
 #include "sim/cmd/render/page/page.h"
 
+#include "checker/guarantee.h"
 #include "sim/cmd/render/page/page_data.h"
 #include "sim/cmd/render/page/page_frame.h"
 #include "sim/cmd/render/page/page_words.h"
@@ -24,17 +25,17 @@ void page_add(GString *out, const struct record *record, const char *repeat)
 
 void page_add_failed(GString *out, const struct record *record, const char *repeat, const char *reason)
 {
-    int64_t opens_ns;
-    GArray *moments = page_moments(record, &opens_ns);
-    char *json = page_data_json(record, moments, opens_ns);
+    struct page_focus focus;
+    page_focus_init(&focus, record, main_violation(record, NULL));
+    char *json = page_data_json(record, &focus, G_MAXSIZE);
     g_autofree char *title = reason == NULL ? page_title(record) : g_strdup("This run fails its test");
     page_frame_begin(out, title);
     if (reason != NULL) {
         page_add_element(out, "h1", "", title);
         page_add_element(out, "p", "", reason);
     }
-    page_add_words(out, record, repeat, reason != NULL);
+    page_add_words(out, record, &focus, repeat, reason != NULL);
     page_frame_end(out, json);
     g_free(json);
-    g_array_free(moments, TRUE);
+    page_focus_clear(&focus);
 }

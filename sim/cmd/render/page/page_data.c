@@ -7,6 +7,7 @@
 
 #define NS_PER_US 1000
 #define TEXT_OCTETS_MAX 2000U
+#define HALVINGS_MAX 6U
 
 /* ---- texts --------------------------------------------------------------------------------------------------------- */
 
@@ -130,6 +131,15 @@ static void add_nodes(struct page_data *data)
     page_end_array(data);
 }
 
+static void add_matter(struct page_data *data, const GArray *nodes)
+{
+    page_begin_array(data, "matter");
+    for (guint i = 0; i < nodes->len; i++) {
+        page_add_number(data, g_array_index(nodes, int32_t, i));
+    }
+    page_end_array(data);
+}
+
 static void add_moments(struct page_data *data)
 {
     int64_t before_us = 0;
@@ -189,15 +199,30 @@ char *page_data_end(struct page_data *data)
     return g_string_free(data->json, FALSE);
 }
 
-char *page_data_json(const struct record *record, GArray *moments, int64_t opens_ns)
+static char *json_of(const struct record *record, const struct page_focus *focus, guint halvings)
 {
     struct page_data data;
-    page_data_begin(&data, moments, record->run.simulated_ns, opens_ns);
+    page_data_begin(&data, focus->moments, record->run.simulated_ns, focus->opens_ns);
     data.record = record;
+    data.violation = focus->violation;
+    data.halvings = halvings;
     add_nodes(&data);
+    add_matter(&data, focus->nodes);
     page_add_rows(&data);
     page_add_beliefs(&data);
     page_add_world(&data);
     add_limits(&data);
     return page_data_end(&data);
+}
+
+char *page_data_json(const struct record *record, const struct page_focus *focus, gsize room)
+{
+    for (guint halvings = 0; halvings <= HALVINGS_MAX; halvings++) {
+        char *json = json_of(record, focus, halvings);
+        if (strlen(json) <= room) {
+            return json;
+        }
+        g_free(json);
+    }
+    return NULL;
 }

@@ -2,6 +2,7 @@
  *
  *   texts      every text, once; elsewhere stands its number, and 0 is none
  *   nodes      [name, kind] as texts
+ *   matter     the nodes that matter, the most important first
  *   rows       the diagram:             time, kind, from, to, label, detail, subject, class, flags       (enum page_row_kind, page_flag)
  *   subjects   what rows are about:     zxid, session, paths separated by newlines
  *   states     until the next of the same node and field:   time, node, field, text                     (enum page_field)
@@ -16,6 +17,7 @@
 #ifndef SIM_CMD_RENDER_PAGE_PAGE_DATA_H
 #define SIM_CMD_RENDER_PAGE_PAGE_DATA_H
 
+#include "sim/cmd/render/page/page_focus.h"
 #include "sim/record/record.h"
 
 enum page_row_kind {
@@ -66,8 +68,10 @@ struct page_state {
 
 struct page_data {
     const struct record *record;
-    GPtrArray *texts;      /* char *, by number; 0 is "" */
-    GHashTable *numbers;   /* of texts */
+    const struct verdict_row *violation; /* the one that the page explains, or NULL */
+    guint halvings;                      /* see page_most() */
+    GPtrArray *texts;                    /* char *, by number; 0 is "" */
+    GHashTable *numbers;                 /* of texts */
     GArray *printed;       /* guint: the number that a text has in the page, by its own; 0: it is not there so far */
     GArray *order;         /* guint: the texts of the page */
     GArray *moments;       /* int64_t, ns, in order */
@@ -83,6 +87,12 @@ struct page_data {
 guint page_text(struct page_data *data, const char *text);
 guint page_text_printf(struct page_data *data, const char *format, ...) G_GNUC_PRINTF(2, 3);
 char *page_pooled(const struct record *record, struct pool_text text); /* a new string; "" for null */
+
+/* A limit on what goes into the page.  If the page gets too large all the same, it is made again with all limits halved. */
+static inline guint page_most(const struct page_data *data, guint most)
+{
+    return MAX(most >> data->halvings, 1);
+}
 
 /* How far a time is from the nearest moment. */
 int64_t page_distance(const struct page_data *data, int64_t time_ns);
@@ -108,7 +118,7 @@ void page_tell_watches(struct page_data *data, GArray *spans);
 void page_data_begin(struct page_data *data, GArray *moments, int64_t end_ns, int64_t opens_ns);
 char *page_data_end(struct page_data *data); /* the JSON, in a new string */
 
-/* All of it, as JSON that can stand inside a <script>, in a new string.  `moments`: int64_t, ns, in order; the page opens at `opens_ns`. */
-char *page_data_json(const struct record *record, GArray *moments, int64_t opens_ns);
+/* All of it, as JSON that can stand inside a <script>, in a new string.  Returns NULL if it cannot be cut down to `room` bytes. */
+char *page_data_json(const struct record *record, const struct page_focus *focus, gsize room);
 
 #endif

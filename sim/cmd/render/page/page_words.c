@@ -68,65 +68,6 @@ static void add_line(GString *out, const struct finding *finding, const struct f
     g_free(escaped);
 }
 
-/* ---- moments ------------------------------------------------------------------------------------------------------- */
-
-static void add_moments_of(GArray *moments, const struct finding *finding)
-{
-    for (guint i = 0; finding != NULL && i < finding->times->len; i++) {
-        g_array_append_val(moments, g_array_index(finding->times, struct finding_time, i).ns);
-    }
-}
-
-static gint compare_times(gconstpointer a, gconstpointer b)
-{
-    int64_t left = *(const int64_t *)a;
-    int64_t right = *(const int64_t *)b;
-    return (left > right) - (left < right);
-}
-
-static void add_moments_of_peace(const struct record *record, GArray *moments)
-{
-    for (guint i = 0; i < record->faults->len; i++) {
-        g_array_append_val(moments, g_array_index(record->faults, struct fault_row, i).time_ns);
-    }
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *said = &g_array_index(record->observations, struct observation_row, i);
-        if (said->observation.type == OBSERVE_ESTABLISHED) {
-            g_array_append_val(moments, said->time_ns);
-        }
-    }
-    if (moments->len == 0) {
-        int64_t beginning = 0;
-        g_array_append_val(moments, beginning);
-    }
-}
-
-GArray *page_moments(const struct record *record, int64_t *opens_ns)
-{
-    GArray *moments = g_array_new(FALSE, FALSE, sizeof(int64_t));
-    const struct verdict_row *first = main_violation(record, NULL);
-    const struct verdict_row *row;
-    for (guint i = 0; (row = verdict_shown(record, i)) != NULL; i++) {
-        if (row->verdict == VERDICT_VIOLATED && row != first) {
-            add_moments_of(moments, finding_of(record, row));
-        }
-    }
-    guint others = moments->len;
-    if (first != NULL) {
-        add_moments_of(moments, finding_of(record, first));
-    }
-    bool has_story = moments->len > 0;
-    if (!has_story) {
-        add_moments_of_peace(record, moments);
-    }
-    *opens_ns = g_array_index(moments, int64_t, has_story ? moments->len - 1 : 0);
-    for (guint i = others; has_story && i < moments->len; i++) { /* where the last piece falls into place */
-        *opens_ns = MAX(*opens_ns, g_array_index(moments, int64_t, i));
-    }
-    g_array_sort(moments, compare_times);
-    return moments;
-}
-
 /* ---- what broke ---------------------------------------------------------------------------------------------------- */
 
 static void add_violation(GString *out, const struct record *record, const struct verdict_row *row)
@@ -197,13 +138,10 @@ static void add_others(GString *out, const struct record *record, const struct v
 }
 
 /* Lists an own protocol's variables at the violation, or else at the end. */
-static void add_variables(GString *out, const struct record *record)
+static void add_variables(GString *out, const struct record *record, const struct page_focus *focus)
 {
-    int64_t time_ns = record->run.simulated_ns;
+    int64_t time_ns = focus->violation != NULL ? focus->opens_ns : record->run.simulated_ns;
     GString *values = g_string_new(NULL);
-    if (main_violation(record, NULL) != NULL) {
-        g_array_free(page_moments(record, &time_ns), TRUE);
-    }
     g_string_append_printf(out, "<details id=\"variables\"><summary>The nodes' variables at %.6f s</summary>\n",
                            diagram_seconds(time_ns));
     for (guint node = 0; node < record->nodes->len; node++) {
@@ -333,7 +271,8 @@ static void add_run(GString *out, const struct record *record)
     g_free(title);
 }
 
-void page_add_words(GString *out, const struct record *record, const char *repeat, bool has_heading)
+void page_add_words(GString *out, const struct record *record, const struct page_focus *focus, const char *repeat,
+                    bool has_heading)
 {
     const struct verdict_row *first = main_violation(record, NULL);
     if (first != NULL) {
@@ -350,7 +289,7 @@ void page_add_words(GString *out, const struct record *record, const char *repea
         add_others(out, record, first);
     }
     if (record->variables->len > 0) {
-        add_variables(out, record);
+        add_variables(out, record, focus);
     }
     add_table(out, record);
     if (repeat != NULL) {

@@ -2,16 +2,13 @@
 #ifndef SIM_CMD_RENDER_PAGE_PAGE_WORDS_H
 #define SIM_CMD_RENDER_PAGE_PAGE_WORDS_H
 
-#include "sim/record/record.h"
+#include "sim/cmd/render/page/page_focus.h"
 
 /* HTML.  Each time ("3.031682 s") is a link to its moment. */
-void page_add_words(GString *out, const struct record *record, const char *repeat, bool has_heading);
+void page_add_words(GString *out, const struct record *record, const struct page_focus *focus, const char *repeat,
+                    bool has_heading);
 
 /* "ac-agreement is violated, 3pc-partition seed 1", in a new string. */
 char *page_title(const struct record *record);
-
-/* The times that the story names, int64_t ns in order; without a violation those of faults and leaders.  Never empty.  The page is to open at
- * `opens_ns`. */
-GArray *page_moments(const struct record *record, int64_t *opens_ns);
 
 #endif

@@ -1,0 +1,117 @@
+#include "sim/cmd/render/page/page_focus.h"
+
+#include "checker/finding.h"
+
+static void add_moments_of(GArray *moments, const struct finding *finding)
+{
+    for (guint i = 0; finding != NULL && i < finding->times->len; i++) {
+        g_array_append_val(moments, g_array_index(finding->times, struct finding_time, i).ns);
+    }
+}
+
+static gint compare_times(gconstpointer a, gconstpointer b)
+{
+    int64_t left = *(const int64_t *)a;
+    int64_t right = *(const int64_t *)b;
+    return (left > right) - (left < right);
+}
+
+static void add_moments_of_peace(const struct record *record, GArray *moments)
+{
+    for (guint i = 0; i < record->faults->len; i++) {
+        g_array_append_val(moments, g_array_index(record->faults, struct fault_row, i).time_ns);
+    }
+    for (guint i = 0; i < record->observations->len; i++) {
+        const struct observation_row *said = &g_array_index(record->observations, struct observation_row, i);
+        if (said->observation.type == OBSERVE_ESTABLISHED) {
+            g_array_append_val(moments, said->time_ns);
+        }
+    }
+    if (moments->len == 0) {
+        int64_t beginning = 0;
+        g_array_append_val(moments, beginning);
+    }
+}
+
+static int64_t latest(const GArray *moments)
+{
+    int64_t latest_ns = 0;
+    for (guint i = 0; i < moments->len; i++) {
+        latest_ns = MAX(latest_ns, g_array_index(moments, int64_t, i));
+    }
+    return latest_ns;
+}
+
+static void add_moments_of_story(struct page_focus *focus, const struct record *record)
+{
+    add_moments_of(focus->moments, finding_of(record, focus->violation));
+    focus->opens_ns = latest(focus->moments);
+    bool has_time = focus->moments->len > 0;
+    for (guint i = 0; i < focus->slide->rows->len; i++) {
+        g_array_append_val(focus->moments, diagram_row_at(focus->slide, i)->time_ns);
+    }
+    if (!has_time) {
+        focus->opens_ns = latest(focus->moments);
+    }
+    const struct verdict_row *row;
+    for (guint i = 0; (row = verdict_shown(record, i)) != NULL; i++) {
+        if (row->verdict == VERDICT_VIOLATED && row != focus->violation) {
+            add_moments_of(focus->moments, finding_of(record, row));
+        }
+    }
+}
+
+static void add_node(GArray *nodes, int32_t node)
+{
+    for (guint i = 0; i < nodes->len; i++) {
+        if (g_array_index(nodes, int32_t, i) == node) {
+            return;
+        }
+    }
+    if (node >= 0) {
+        g_array_append_val(nodes, node);
+    }
+}
+
+static void add_nodes_of_story(struct page_focus *focus, const struct finding *finding)
+{
+    for (guint i = 0; finding != NULL && i < finding->evidence->len; i++) {
+        add_node(focus->nodes, finding_evidence_at(finding, i)->node);
+    }
+    for (guint i = 0; i < focus->slide->columns->len; i++) {
+        add_node(focus->nodes, g_array_index(focus->slide->columns, int32_t, i));
+    }
+}
+
+void page_focus_init(struct page_focus *focus, const struct record *record, const struct verdict_row *violation)
+{
+    *focus = (struct page_focus){.violation = violation,
+                                 .moments = g_array_new(FALSE, FALSE, sizeof(int64_t)),
+                                 .nodes = g_array_new(FALSE, FALSE, sizeof(int32_t))};
+    if (violation != NULL) {
+        focus->slide = slide_new(record, violation);
+        add_moments_of_story(focus, record);
+        add_nodes_of_story(focus, finding_of(record, violation));
+    }
+    if (focus->moments->len == 0) {
+        add_moments_of_peace(record, focus->moments);
+        focus->opens_ns = g_array_index(focus->moments, int64_t, 0);
+    }
+    g_array_sort(focus->moments, compare_times);
+}
+
+void page_focus_clear(struct page_focus *focus)
+{
+    g_clear_pointer(&focus->slide, diagram_free);
+    g_array_free(focus->moments, TRUE);
+    g_array_free(focus->nodes, TRUE);
+}
+
+int64_t page_opens_ns(const struct record *record)
+{
+    struct page_focus focus;
+    page_focus_init(&focus, record, main_violation(record, NULL));
+    int64_t opens_ns = focus.opens_ns;
+    page_focus_clear(&focus);
+    return opens_ns;
+}
