@@ -1,4 +1,5 @@
 /* What the record says of a run before anything happens. */
+#include "sim/record/own_words.h"
 #include "sim/run/simulation.h"
 #include "sim/run/simulation_version.h"
 
@@ -46,6 +47,7 @@ static void add_words(const struct plugin_program *program, struct record *recor
     for (int32_t code = OBSERVE_PLUGIN_FIRST; (name = program_observation_name(program, code)) != NULL; code++) {
         record_add_word(record, WORD_OBSERVATION, code, name, program_observation_fields(program, code));
     }
+    own_states_add(record, (const char *const *)program->states.items, program->states.count);
     for (uint32_t i = 0; i < program->operations.count; i++) {
         record_add_word(record, WORD_OPERATION, OBSERVE_PLUGIN_FIRST + (int32_t)i, program->operations.items[i], NULL);
     }

@@ -6,6 +6,7 @@
 #include "protocol/node.h"
 #include "sim/cmd/render/json.h"
 #include "sim/fields/fields.h"
+#include "sim/record/own_words.h"
 #include "sim/world/fault.h"
 
 struct visit {
@@ -95,19 +96,11 @@ static uint64_t hash_payload(const struct visit *visit, const struct message_row
     return hash_mix(hash_mix(name, hash_fields(json)), hash_in_any_order(octets));
 }
 
-/* The record keeps a printed line as a message that reaches its sender before anything else happens. */
-static bool is_printed_line(const struct record *record, const struct message_row *row)
-{
-    static const char name[] = "log";
-    return row->from == row->to && row->delivered_seq == row->seq + 1 && row->octets.length >= (int32_t)sizeof name &&
-           memcmp(record_octets(record, row->octets).data, name, sizeof name) == 0;
-}
-
 static void add_messages(struct visit *visit)
 {
     for (guint i = 0; i < visit->record->messages->len; i++) {
         const struct message_row *row = &g_array_index(visit->record->messages, struct message_row, i);
-        if (is_printed_line(visit->record, row)) {
+        if (own_is_printed_line(visit->record, row)) {
             continue;
         }
         uint64_t by_bytes = hash_text(visit, hash_mix(HASH_START, (uint64_t)row->channel), row->octets);

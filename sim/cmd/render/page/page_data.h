@@ -4,6 +4,7 @@
  *   nodes      [name, kind] as texts
  *   matter     the nodes that matter, the most important first
  *   rows       the diagram:             time, kind, from, to, label, detail, subject, class, flags       (enum page_row_kind, page_flag)
+ *   flights    for each row:            how long it travels (0: it is no departure, -1: for ever), 1 if it is routine
  *   subjects   what rows are about:     zxid, session, paths separated by newlines
  *   states     until the next of the same node and field:   time, node, field, text                     (enum page_field)
  *   spans      several at once:         time, how long (-1: to the end), node, field, text
@@ -47,8 +48,9 @@ enum page_field {
     PAGE_FIELD_HOLDS,
     PAGE_FIELD_WAITS,
     PAGE_FIELD_WATCHES,
+    PAGE_FIELD_SAID, /* the last observation of an own protocol's node whose role is its state */
 };
-#define PAGE_FIELD_COUNT 10
+#define PAGE_FIELD_COUNT 11
 
 struct page_row {
     int64_t time_ns;
@@ -56,6 +58,8 @@ struct page_row {
     int32_t kind, from, to;
     guint label, detail, subject, class_name;
     int32_t flags;
+    int64_t flight_ns; /* until the message arrives; 0: the row is no departure; RECORD_NEVER: it is lost */
+    bool is_routine;   /* a heartbeat or a repetition, which the ring passes over */
 };
 
 struct page_state {
