@@ -108,6 +108,26 @@ const char *diagram_detail_of(const struct diagram_row *row)
     return detail;
 }
 
+char *diagram_describe_row(const struct diagram *diagram, const struct diagram_row *row)
+{
+    const struct record *record = diagram->record;
+    GString *text = g_string_new(NULL);
+    if (row->kind != DIAGRAM_BAND) {
+        g_autofree char *from = record_copy(record, g_array_index(record->nodes, struct node_row, row->from).name);
+        g_string_append(text, from);
+    }
+    if (row->kind == DIAGRAM_ARROW) {
+        g_autofree char *to = record_copy(record, g_array_index(record->nodes, struct node_row, row->to).name);
+        g_string_append_printf(text, " to %s", to);
+    }
+    g_string_append_printf(text, "%s%s", text->len == 0 ? "" : ": ", row->label);
+    if (row->shows_detail) {
+        g_string_append_printf(text, " %s", diagram_detail_of(row));
+    }
+    g_string_append(text, row->is_lost ? " (lost)" : row->is_late ? " (late)" : "");
+    return g_string_free(text, FALSE);
+}
+
 char *diagram_column_name(const struct diagram *diagram, guint column)
 {
     int32_t node = g_array_index(diagram->columns, int32_t, column);

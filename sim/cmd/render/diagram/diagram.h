@@ -27,6 +27,18 @@ enum diagram_row_kind {
     DIAGRAM_BAND, /* across: a fault */
 };
 
+/* What a row means to a slide.  Where room is short, the first ones are left out first. */
+enum diagram_rank {
+    RANK_NONE,    /* the diagram is no slide */
+    RANK_NEAR,    /* it is listed around the violation, but not drawn */
+    RANK_DETAIL,  /* a further step back, or the end of a fault */
+    RANK_CONTEXT, /* a message on the way, or an earlier leader */
+    RANK_LINK,    /* the evidence follows from it directly */
+    RANK_EVIDENCE,
+    RANK_CAUSE,
+    RANK_HARM, /* the violating event */
+};
+
 struct diagram_row {
     enum diagram_row_kind kind;
     int64_t time_ns;
@@ -41,6 +53,9 @@ struct diagram_row {
     bool is_duplicate; /* the arrival of a datagram's copy, which has no other row */
     uint64_t copied;   /* seq of the moment when that copy was made */
     bool has_fields;   /* the detail is the label and then fields or changes, which deserve their own lines */
+    bool shows_detail; /* the detail is short and belongs to the label, also in figures */
+    bool is_turn;      /* of a slide: a leader begins or ends, or a log is cut */
+    enum diagram_rank rank;
 };
 
 struct diagram {
@@ -59,6 +74,20 @@ void diagram_free(struct diagram *diagram);
 /* The messages, faults and beliefs that led to the evidence of a violation, with the values written and read. */
 struct diagram *slide_new(const struct record *record, const struct verdict_row *violation);
 
+struct finding;
+struct diagram *slide_of_finding(const struct finding *finding);
+
+/* The faults and changes of leaders that are near a violation and concern its nodes, as a few bands and notes. */
+struct diagram *surroundings_new(const struct record *record, const struct verdict_row *violation);
+
+/* Leaves out the row that matters least, or all rows of such a node.  The violating event stays: false if only it is
+ * left. */
+bool slide_drop_row(struct diagram *slide);
+bool slide_drop_column(struct diagram *slide);
+
+/* Sorts the rows, and joins those that show one message to several nodes. */
+void slide_settle(struct diagram *slide);
+
 /* Adds the variables that the drawn nodes have at the time of the last row. */
 void diagram_add_variables(struct diagram *diagram);
 
@@ -75,6 +104,9 @@ static inline const struct diagram_row *diagram_row_at(const struct diagram *dia
     return &g_array_index(diagram->rows, struct diagram_row, index);
 }
 
+/* A row in words, in a new string: "server-1 to server-2: TRUNC to 0x5", "server-2: truncated its log" or a fault. */
+char *diagram_describe_row(const struct diagram *diagram, const struct diagram_row *row);
+
 /* What the detail says beyond the label. */
 const char *diagram_detail_of(const struct diagram_row *row);
 
@@ -82,6 +114,14 @@ const char *diagram_detail_of(const struct diagram_row *row);
 void diagram_text(const struct diagram *diagram, int width, GString *out);
 
 void diagram_svg(const struct diagram *diagram, GString *out);
+
+enum figure_form {
+    FIGURE_WIDE,   /* at most 900 x 600 pixels */
+    FIGURE_NARROW, /* at most 366 x 500, for a phone */
+};
+
+/* A slide for a page: without its words, and with as many of its rows and nodes as the form has room for. */
+void diagram_svg_inline(const struct diagram *slide, enum figure_form form, GString *out);
 
 /* A sequence diagram as Mermaid reads it, which GitHub and GitLab draw between ```mermaid and ```. */
 void diagram_mermaid(const struct diagram *diagram, GString *out);
@@ -114,6 +154,13 @@ char *diagram_describe_changes(const struct record *record, guint row);
 /* What a client asked for: `setData /x = "5"`, and what it was told: `ok, version 3`.  In new strings. */
 char *diagram_describe_request(const struct record *record, const struct operation_row *operation);
 char *diagram_describe_reply(const struct record *record, const struct operation_row *operation);
+
+/* The same for a request to an own protocol: `write 5`, and `5`, `nothing`, `ok` or `refused`. */
+char *diagram_describe_own_request(const struct record *record, const struct operation_row *request);
+char *diagram_describe_own_answer(const struct record *record, const struct operation_row *request);
+
+/* Whether such a request only asks for a value, as far as its name tells. */
+bool diagram_is_own_read(const struct record *record, const struct operation_row *request);
 
 /* What a message of that name does in its protocol: "ask", "answer", "propose", "agree", "decide" or "synchronise". */
 const char *diagram_class_of(const char *name, bool from_server);

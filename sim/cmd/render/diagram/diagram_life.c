@@ -106,15 +106,14 @@ void figure_add_life(struct figure *figure, int32_t node, int x)
     add_state(figure, x, look, from, figure->bottom);
 }
 
-void figure_add_life_legend(struct figure *figure, int x, int y)
+void figure_add_life_legend(struct figure *figure)
 {
     for (size_t i = LOOK_USUAL + 1; i < LOOK_COUNT; i++) {
         if (figure->shown[i]) {
+            int x = figure_add_legend_entry(figure, styles[i].name);
             g_string_append_printf(figure->out,
                                    "<rect x=\"%d\" y=\"%d\" width=\"12\" height=\"12\" fill=\"%s\" stroke=\"%s\"/>\n",
-                                   x, y - 6, styles[i].colour, i == LOOK_DOWN ? "#c0392b" : "none");
-            figure_add_text(figure, x + 18, y + 4, "legend", styles[i].name);
-            x += 36 + figure_text_width(styles[i].name);
+                                   x + 6, figure->bottom - 6, styles[i].colour, i == LOOK_DOWN ? "#c0392b" : "none");
         }
     }
 }

@@ -51,6 +51,9 @@ static void add_row(const struct diagram *diagram, const struct diagram_row *row
         break;
     }
     add_escaped(out, row->label);
+    if (row->shows_detail) {
+        add_escaped(g_string_append_c(out, ' '), diagram_detail_of(row));
+    }
     g_string_append(out, row->is_late ? " (late)" : row->is_duplicate ? " (duplicate)" : "");
     char **lines = fields_wrap(row->has_fields ? diagram_detail_of(row) : "", FIELDS_CHARACTERS);
     for (char **line = lines; *line != NULL; line++) {

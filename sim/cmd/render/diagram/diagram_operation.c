@@ -1,11 +1,15 @@
 /* An operation of a client as two arrows: what it asked for, and what it was told. */
+#include <string.h>
+
 #include "checker/history/explain.h"
 #include "protocol/wire/op.h"
 #include "sim/cmd/render/diagram/diagram.h"
+#include "sim/fields/fields_text.h"
 #include "sim/words/printable.h"
 
 #define PATH_SHOWN_MAX 400U
 #define VALUE_MAX 24
+#define OWN_TEXT_MAX 40U
 
 static void add_value(GString *text, const struct record *record, struct pool_text value)
 {
@@ -43,6 +47,41 @@ char *diagram_describe_reply(const struct record *record, const struct operation
     if (operation->stat >= 0) {
         const struct stat_row *stat = &g_array_index(record->stats, struct stat_row, operation->stat);
         g_string_append_printf(text, ", version %d", stat->version);
+    }
+    return g_string_free(text, FALSE);
+}
+
+static void add_own_text(GString *text, const struct record *record, struct pool_text pooled)
+{
+    g_autofree char *words = record_copy(record, pooled);
+    gsize start = text->len;
+    g_string_append_printf(text, "%s%s", start == 0 || *words == '\0' ? "" : " ", g_strdelimit(words, "\n", ' '));
+    fields_cut(text, start, OWN_TEXT_MAX);
+}
+
+char *diagram_describe_own_request(const struct record *record, const struct operation_row *request)
+{
+    g_autofree char *name = record_word(record, WORD_OPERATION, request->opcode);
+    GString *text = g_string_new(name);
+    add_own_text(text, record, request->path);
+    add_own_text(text, record, request->data);
+    return g_string_free(text, FALSE);
+}
+
+bool diagram_is_own_read(const struct record *record, const struct operation_row *request)
+{
+    g_autofree char *name = record_word(record, WORD_OPERATION, request->opcode);
+    return strcmp(name, "read") == 0 || strcmp(name, "get") == 0;
+}
+
+char *diagram_describe_own_answer(const struct record *record, const struct operation_row *request)
+{
+    GString *text = g_string_new(request->outcome == OUTCOME_OK       ? ""
+                                 : request->outcome == OUTCOME_FAILED ? "refused"
+                                                                      : "maybe");
+    add_own_text(text, record, request->result_data);
+    if (text->len == 0) {
+        g_string_append(text, diagram_is_own_read(record, request) ? "nothing" : "ok");
     }
     return g_string_free(text, FALSE);
 }

@@ -5,10 +5,10 @@
 
 #include "sim/cmd/render/diagram/mishaps.h"
 #include "sim/cmd/render/diagram/slide_story.h"
+#include "sim/cmd/render/diagram/summary.h"
 
 #define BEFORE_NS (2 * INT64_C(1000000000))
-#define TOGETHER_NS INT64_C(1000000) /* the same message to several nodes within this time is one row */
-#define TURNS_MAX 6U                 /* faults, and as many changes of leaders */
+#define TURNS_MAX 6U /* faults, and as many changes of leaders */
 #define LOST_MAX 2U
 #define MISHAPS_MAX 4U /* of datagrams */
 #define EFFORTS_MAX 4U /* and of what it sends meanwhile */
@@ -139,19 +139,6 @@ static bool is_told(const struct story *story, const struct diagram_row *row)
     return false;
 }
 
-static void join_rows(struct diagram *slide)
-{
-    for (guint i = 1; i < slide->rows->len; i++) {
-        const struct diagram_row *before = diagram_row_at(slide, i - 1);
-        struct diagram_row *row = &g_array_index(slide->rows, struct diagram_row, i);
-        row->joins = row->kind == DIAGRAM_ARROW && before->kind == DIAGRAM_ARROW && row->from == before->from &&
-                     row->to != before->to && row->is_lost == before->is_lost && row->is_late == before->is_late &&
-                     row->is_duplicate == before->is_duplicate && strcmp(row->label, before->label) == 0 &&
-                     (!row->has_fields || strcmp(row->detail, before->detail) == 0) &&
-                     row->time_ns - before->time_ns < TOGETHER_NS;
-    }
-}
-
 static void pick(struct story *story)
 {
     const struct diagram_choice choice = {
@@ -197,13 +184,13 @@ static void add_words(struct diagram *slide, const struct finding *finding)
         }
     }
     slide->title = g_strdup_printf("%s is violated", finding_subject(finding));
-    slide->words = g_strdup(finding_headline(finding));
+    slide->words = summary_sentence(finding->record, finding);
     slide->judgement = g_string_free(judgement, judgement->len == 0);
 }
 
-struct diagram *slide_new(const struct record *record, const struct verdict_row *violation)
+struct diagram *slide_of_finding(const struct finding *finding)
 {
-    const struct finding *finding = finding_of(record, violation);
+    const struct record *record = finding->record;
     struct story story = {.record = record,
                           .slide = diagram_empty(record),
                           .notes = g_array_new(FALSE, FALSE, sizeof(struct diagram_row)),
@@ -217,10 +204,25 @@ struct diagram *slide_new(const struct record *record, const struct verdict_row 
         story_widen(&story, record->run.simulated_ns);
     }
     pick(&story);
-    diagram_settle(story.slide);
-    join_rows(story.slide);
+    slide_settle(story.slide);
     g_array_free(story.notes, TRUE);
     g_array_free(story.zxids, TRUE);
     g_array_free(story.waits, TRUE);
     return story.slide;
+}
+
+struct diagram *slide_new(const struct record *record, const struct verdict_row *violation)
+{
+    return slide_of_finding(finding_of(record, violation));
+}
+
+struct diagram *surroundings_new(const struct record *record, const struct verdict_row *violation)
+{
+    struct diagram *slide = slide_new(record, violation);
+    for (guint i = slide->rows->len; i-- > 0;) {
+        if (diagram_row_at(slide, i)->kind != DIAGRAM_BAND && !diagram_is_turn(diagram_row_at(slide, i))) {
+            g_array_remove_index(slide->rows, i);
+        }
+    }
+    return slide;
 }

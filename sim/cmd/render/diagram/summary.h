@@ -1,0 +1,13 @@
+/* summary.h -- What broke in one sentence, and what else broke in one line. */
+#ifndef SIM_CMD_RENDER_DIAGRAM_SUMMARY_H
+#define SIM_CMD_RENDER_DIAGRAM_SUMMARY_H
+
+#include "checker/finding.h"
+
+/* In a new string.  A rule's own sentence is the same for every protocol, so its evidence is added. */
+char *summary_sentence(const struct record *record, const struct finding *finding);
+
+/* "Also violated: agreement, total-order." in a new string; NULL if nothing but `first` is violated. */
+char *summary_consequences(const struct record *record, const struct verdict_row *first);
+
+#endif
