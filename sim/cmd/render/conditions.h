@@ -3,7 +3,7 @@
 #define SIM_CMD_RENDER_CONDITIONS_H
 
 #include "checker/passes/servers/electorate.h"
-#include "sim/cmd/render/links.h"
+#include "sim/cmd/render/diagram/links.h"
 
 struct node_condition {
     const struct fault_row *end;      /* of its process; NULL: it runs */

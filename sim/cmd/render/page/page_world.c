@@ -1,6 +1,6 @@
 /* What the network and the clocks are at any instant, told from the faults in the order of the record. */
 #include "sim/cmd/render/clock_errors.h"
-#include "sim/cmd/render/links.h"
+#include "sim/cmd/render/diagram/links.h"
 #include "sim/cmd/render/page/page_data.h"
 
 #define NS_PER_US 1000

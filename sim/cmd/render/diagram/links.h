@@ -2,8 +2,8 @@
  *
  * A fault's row has no sets of nodes, so they are read from its text.
  */
-#ifndef SIM_CMD_RENDER_LINKS_H
-#define SIM_CMD_RENDER_LINKS_H
+#ifndef SIM_CMD_RENDER_DIAGRAM_LINKS_H
+#define SIM_CMD_RENDER_DIAGRAM_LINKS_H
 
 #include "sim/record/record.h"
 

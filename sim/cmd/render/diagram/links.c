@@ -1,4 +1,4 @@
-#include "sim/cmd/render/links.h"
+#include "sim/cmd/render/diagram/links.h"
 
 #include <string.h>
 
