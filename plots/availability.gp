@@ -14,4 +14,4 @@ set yrange [0 : 108]
 set arrow from first word(longest, 1) + 0, 104 to first word(longest, 1) + word(longest, 2), 104 heads size screen 0.005, 90 lw 3 lc rgb "#ee6677"
 set boxwidth part
 plot share with boxes fs solid 0.7 noborder lc rgb "#228833" title (has_users ? "succeeded" : "answered, also with an error such as NONODE"), \
-    silent with boxes fs pattern 4 noborder lc rgb "#999999" title "nobody asked"
+    silent with boxes fs pattern 4 noborder lc rgb "#999999" title "no new request"

@@ -4,7 +4,7 @@ load system("printf %s \"$ZKSIM_COMMON\"")
 series = system("printf %s \"$ZKSIM_SERIES\"")
 stats series using 1:2 nooutput
 unset object
-set title heading . "   errors of the clocks" noenhanced
+set title heading . "\nerrors of the clocks" noenhanced
 set ylabel "ahead (ms)"
 set key autotitle columnhead noenhanced
 plot 0 with lines lc rgb "#888888" notitle, \

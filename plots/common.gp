@@ -1,5 +1,5 @@
-# What the figures of a history share.  `zksim plot KIND FILE -o OUT` runs KIND.gp, which loads this, without the settings of the user, with three environment variables:
-# ZKSIM_HISTORY (the file), ZKSIM_OUTPUT, ZKSIM_TERMINAL (a gnuplot terminal).  All data comes from the history by SQL.
+# What the figures of a history share.  `zksim plot KIND FILE -o OUT` runs KIND.gp, which loads this, without the settings of the user, with these environment variables:
+# ZKSIM_HISTORY (the file), ZKSIM_HEADING, ZKSIM_OUTPUT, ZKSIM_TERMINAL (a gnuplot terminal).  The data comes from the history by SQL, or from ZKSIM_SERIES.
 
 # The SQL passes through a shell, so it must contain no text from the history.  Without trusted_schema, the views of a file cannot call those functions
 # of sqlite3 that write files or start programs.
@@ -12,7 +12,7 @@ set datafile separator "\t"
 set encoding utf8
 
 end = answer("SELECT max(simulated_s, 0.001) FROM v_run") + 0
-heading = answer("SELECT substr(scenario, -90) || '   seed ' || seed FROM v_run")
+heading = system("printf %s \"$ZKSIM_HEADING\"")
 quiet = answer("SELECT min(coalesce(quiet_from_ns, 9e18), simulated_ns) / 1e9 FROM run") + 0 # from here on there are no faults
 part = end / 120 # of the time axis: what is counted together
 parts = "WITH RECURSIVE parts(part) AS (SELECT 0 UNION ALL SELECT part + 1 FROM parts WHERE part < 119), "

@@ -9,6 +9,7 @@
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/cli/installed.h"
 #include "sim/cmd/cli/recorded.h"
+#include "sim/cmd/plot/leaders.h"
 #include "sim/cmd/plot/plot.h"
 #include "sim/cmd/render/clock_errors.h"
 #include "sim/cmd/render/outage.h"
@@ -18,14 +19,16 @@
 #include "sim/words/output_file.h"
 #include "sim/words/printable.h"
 
+#define TITLE_MAX 140 /* characters that fit above a figure */
+
 /* What a history must have, or there is nothing to draw. */
 enum subject {
     SUBJECT_ANY,
     SUBJECT_OPERATIONS,
     SUBJECT_ANSWERS,
-    SUBJECT_SERVERS,
     SUBJECT_MESSAGES,
-    SUBJECT_CLOCKS, /* what clock_errors.h tells, which no SQL can */
+    SUBJECT_LEADERS, /* what leaders.h tells */
+    SUBJECT_CLOCKS,  /* what clock_errors.h tells, which no SQL can */
 };
 
 struct figure {
@@ -39,7 +42,7 @@ static const struct figure figures[] = {
      SUBJECT_ANSWERS},
     {"availability", "availability.gp",
      "the share of operations that are answered, and the longest time without an answer", SUBJECT_OPERATIONS},
-    {"leaders", "leaders.gp", "what each server is, and how long each election took", SUBJECT_SERVERS},
+    {"leaders", "leaders.gp", "who leads and who follows, and how long each election took", SUBJECT_LEADERS},
     {"messages", "messages.gp", "messages per second, by kind", SUBJECT_MESSAGES},
     {"clocks", "clocks.gp", "how wrong the clock of each node is", SUBJECT_CLOCKS},
     {"why", NULL, "when the violation became inevitable; runs the scenario many times, as 'zksim why' does",
@@ -148,6 +151,20 @@ static bool write_figure(GBytes *figure, const char *output, GError **error)
     return ok;
 }
 
+void plot_set_heading(const char *title, const char *path, uint64_t seed)
+{
+    g_autofree char *name = g_path_get_basename(path);
+    if (g_str_has_suffix(name, ".scn")) {
+        name[strlen(name) - strlen(".scn")] = '\0';
+    }
+    g_autofree char *line = command_printable(title != NULL ? title : name);
+    bool is_long = g_utf8_strlen(line, -1) > TITLE_MAX;
+    int length = (int)(is_long ? (size_t)(g_utf8_offset_to_pointer(line, TITLE_MAX) - line) : strlen(line));
+    g_autofree char *heading =
+        g_strdup_printf("%.*s%s (seed %" G_GUINT64_FORMAT ")", length, line, is_long ? "…" : "", seed);
+    g_setenv("ZKSIM_HEADING", heading, TRUE);
+}
+
 int plot_with(const char *name, const char *input, const char *output)
 {
     if (!has_tools()) {
@@ -206,20 +223,27 @@ static char *clock_series(const struct record *record)
 }
 
 /* By a file that is gone afterwards. */
-static int plot_clocks(const struct record *record, const char *script, const char *history, const char *output)
+static int plot_series(const struct figure *figure, const struct record *record, const char *history,
+                       const char *output)
 {
+    bool is_clocks = figure->subject == SUBJECT_CLOCKS;
     GError *error = NULL;
     char *path = NULL;
-    char *series = clock_series(record);
+    char *series = is_clocks ? clock_series(record) : leaders_series(record);
     int status = STATUS_USAGE;
-    int file = *series == '\0' ? -1 : g_file_open_tmp("zksim-clocks-XXXXXX", &path, &error);
-    if (*series == '\0') {
+    int file = *series == '\0' ? -1 : g_file_open_tmp("zksim-series-XXXXXX", &path, &error);
+    if (*series == '\0' && is_clocks) {
         fputs("zksim: every clock of this run is right\n", stderr);
+    } else if (*series == '\0') {
+        fprintf(stderr,
+                "zksim: %s: this run has no servers of ZooKeeper, and its history tells of no node that changed its "
+                "state\n",
+                history);
     } else if (file < 0 || !g_file_set_contents(path, series, -1, &error)) {
         status = command_fail(error);
     } else {
         g_setenv("ZKSIM_SERIES", path, TRUE);
-        status = plot_with(script, history, output);
+        status = plot_with(figure->script, history, output);
     }
     if (file >= 0) {
         close(file);
@@ -293,16 +317,6 @@ static bool has_answers(const struct record *record)
     return false;
 }
 
-static bool has_servers(const struct record *record)
-{
-    for (guint i = 0; i < record->nodes->len; i++) {
-        if (g_array_index(record->nodes, struct node_row, i).is_server) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Why there is nothing to draw; NULL if there is. */
 static const char *what_lacks(const struct record *record, enum subject subject)
 {
@@ -311,12 +325,11 @@ static const char *what_lacks(const struct record *record, enum subject subject)
         return record->operations->len > 0 ? NULL : "no client asked for anything in this run";
     case SUBJECT_ANSWERS:
         return has_answers(record) ? NULL : "no client got an answer in this run";
-    case SUBJECT_SERVERS:
-        return has_servers(record) ? NULL : "this run has no servers of ZooKeeper";
     case SUBJECT_MESSAGES:
         return record->messages->len > 0 ? NULL
                                          : "this history has no messages; the option '--record messages' keeps them";
     case SUBJECT_ANY:
+    case SUBJECT_LEADERS:
     case SUBJECT_CLOCKS:
         break;
     }
@@ -347,8 +360,12 @@ static int draw_figure(const struct figure *figure, const struct record *record,
     if (figure->subject == SUBJECT_OPERATIONS) {
         export_outage(record);
     }
-    return figure->subject == SUBJECT_CLOCKS ? plot_clocks(record, figure->script, history, output)
-                                             : plot_with(figure->script, history, output);
+    struct scenario *scenario = recorded_expectations(record);
+    g_autofree char *path = record_copy(record, record->run.scenario);
+    plot_set_heading(scenario->title, path, record->run.seed);
+    scenario_free(scenario);
+    bool has_series = figure->subject == SUBJECT_CLOCKS || figure->subject == SUBJECT_LEADERS;
+    return has_series ? plot_series(figure, record, history, output) : plot_with(figure->script, history, output);
 }
 
 /* A file that cannot be read as a history is refused before gnuplot sees it. */

@@ -83,6 +83,7 @@ static bool run(struct why *why, struct record *record, const int64_t *pauses_ns
         return false;
     }
     why->saved_simulation = simulation_of_scenario(scenario);
+    plot_set_heading(scenario->title, scenario->name, why->seed);
     bool is_shown = count == 0 && scenario->plugins.program != NULL; /* see print_own_words() */
     const struct simulation_options options = {
         .seed = why->seed,
