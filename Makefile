@@ -633,7 +633,7 @@ install-files:
 	@install -D -m 644 -t $(DESTDIR)$(PREFIX)/lib/zksim sim/plugin/inside/exports.map $(B)/empty/libstdc++.a
 	@mkdir -p $(SHARED)/pkgconfig
 	@sed 's|@PREFIX@|$(PREFIX)|; s|@VERSION@|$(VERSION)|' sim/plugin/zksim.pc.in > $(SHARED)/pkgconfig/zksim.pc
-	@find docs scenarios -name '*.scn' -o -name '*.md' -o -name '*.[ch]' -o -name '*.sql' -o -name 'lab.ini' | \
+	@find docs scenarios -name '*.scn' -o -name '*.md' -o -name '*.[ch]' -o -name '*.sql' -o -name '*.ini' | \
 	    grep -v $(LECTURERS_FOLDERS:%=-e '^scenarios/labs/[^/]*/%/') | xargs -I {} install -D -m 644 {} $(SHARED)/zksim/{}
 	@sim/cmd/package/withdraw.sh $(SHARED)/zksim $(LECTURERS_FOLDERS)
 	@mkdir -p $(SHARED)/doc/zksim && ln -sfn ../../zksim/docs $(SHARED)/doc/zksim/manual
