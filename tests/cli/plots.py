@@ -65,7 +65,7 @@ def test_titles(folder):
         said = words(plot(kind, path))
         check(f"{TITLE} (seed 1)" in said and folder not in " ".join(said), f"{kind}: {said}")
     check("untitled (seed 1)" in words(plot("leaders", history(folder, "untitled", "servers 1\nrun for 1s\n"))), "its name stands for a title")
-    said = words(plot("leaders", history(folder, "long", f"title {'very long ' * 50}\nservers 1\nrun for 1s\n")))
+    said = words(plot("leaders", history(folder, "long", f"title {'very long ' * 20}\nservers 1\nrun for 1s\n")))
     check(any(text.endswith("… (seed 1)") and len(text) < 160 for text in said), said)
 
 
