@@ -83,7 +83,7 @@ const char *finding_bytes(struct finding *finding, struct bytes bytes)
     return finding_take(finding, text);
 }
 
-static void explain_request(GString *story, const struct record *record, const struct operation_row *operation)
+void explain_call(GString *story, const struct record *record, const struct operation_row *operation)
 {
     explain_opcode(story, operation->opcode);
     struct bytes path = record_octets(record, operation->path);
@@ -110,7 +110,7 @@ static void explain_request(GString *story, const struct record *record, const s
     }
 }
 
-static void explain_result(GString *story, const struct record *record, const struct operation_row *operation)
+void explain_returned(GString *story, const struct record *record, const struct operation_row *operation)
 {
     struct bytes path = record_octets(record, operation->result_path);
     if (!bytes_is_null(path)) {
@@ -150,7 +150,7 @@ static void explain_outcome(GString *story, struct finding *finding, const struc
     case OUTCOME_OK:
     case OUTCOME_FAILED:
         explain_error(story, operation->error);
-        explain_result(story, finding->record, operation);
+        explain_returned(story, finding->record, operation);
         if (operation->parent == 0) {
             g_string_append_printf(story, ", zxid 0x%" PRIx64, (uint64_t)operation->zxid);
         }
@@ -165,7 +165,7 @@ void finding_operation(struct finding *finding, int64_t index)
 {
     const struct operation_row *operation = &g_array_index(finding->record->operations, struct operation_row, index);
     GString *words = g_string_new(NULL);
-    explain_request(words, finding->record, operation);
+    explain_call(words, finding->record, operation);
     if (operation->parent == 0) {
         g_string_append_printf(words, " at %s -> ", finding_instant(finding, operation->invoked_ns));
     } else {

@@ -8,6 +8,10 @@
 void explain_octets(GString *story, struct bytes octets); /* "x", cut after 40 octets */
 void explain_error(GString *story, int32_t error);        /* NONODE */
 void explain_stat(GString *story, const struct stat_row *stat);
+/* setData /a "x" if version 3 */
+void explain_call(GString *story, const struct record *record, const struct operation_row *operation);
+/* What follows the error code of an answer: , data "x", version 4 */
+void explain_returned(GString *story, const struct record *record, const struct operation_row *operation);
 
 /* The same as parts of a finding's lines. */
 const char *finding_bytes(struct finding *finding, struct bytes bytes);

@@ -6,6 +6,7 @@
 #include "sim/cmd/check_foreign.h"
 #include "sim/cmd/cli/recorded.h"
 #include "sim/cmd/expect/expect.h"
+#include "sim/cmd/render/page/story_file.h"
 #include "sim/cmd/render/results.h"
 #include "sim/cmd/render/saved.h"
 #include "sim/cmd/sweep/ci.h"
@@ -37,6 +38,7 @@ static void compare(const struct record *record, const GArray *before, GString *
 
 struct check_options {
     char *format_text;
+    const char *report;
     enum format format;
     enum ci_service ci;
     gboolean strict, is_verbose;
@@ -62,6 +64,10 @@ static int check_record(struct record *record, const char *path, const struct ch
         &(struct report_of_run){record, scenario->title, unmet->str, repeat, options->is_verbose, &saved, NULL},
         options->format, path);
     int status = unmet->len == 0 ? STATUS_AS_EXPECTED : STATUS_BROKEN;
+    GError *error = NULL;
+    if (!story_write(options->report, record, repeat, &error)) {
+        status = command_fail(error);
+    }
     g_string_free(unmet, TRUE);
     g_free(repeat);
     g_array_free(before, TRUE);
@@ -73,7 +79,8 @@ static int check_file(const char *path, struct check_options *options)
 {
     GError *error = NULL;
     if (!ci_take_format(&options->format_text, &options->ci, &error) ||
-        !command_parse_format(options->format_text, &options->format, &error)) {
+        !command_parse_format(options->format_text, &options->format, &error) ||
+        !output_check(options->report, story_kind(options->report), &error)) {
         return command_fail(error);
     }
     struct record *record = recorded_load(path, &error);
@@ -85,50 +92,31 @@ static int check_file(const char *path, struct check_options *options)
     return status;
 }
 
-/* Options that only say how to judge what clients saw, which a history of ours is not judged by unless somebody asks for it. */
-static const char *option_in_vain(const struct foreign_options *options)
-{
-    return options->promise != NULL   ? NULL
-           : options->svg != NULL     ? "--svg"
-           : options->model != NULL   ? "--model"
-           : options->initial != NULL ? "--initial"
-                                      : NULL;
-}
-
-static int check_own(const char *path, struct check_options *options, const struct foreign_options *foreign)
-{
-    const char *in_vain = option_in_vain(foreign);
-    if (!g_file_test(path, G_FILE_TEST_EXISTS)) {
-        return check_file(path, options); /* which says so */
-    }
-    if (foreign->from != NULL) {
-        return command_usage("check", "--from is for histories of other tools, and this one is zksim's own");
-    }
-    if (in_vain != NULL) {
-        return command_usage("check", "%s is for judging what clients saw, so it also needs --promise zookeeper",
-                             in_vain);
-    }
-    return foreign->promise != NULL ? check_foreign(path, &options->format_text, foreign) : check_file(path, options);
-}
-
 int command_check(int argc, char **argv)
 {
     struct check_options options = {0};
     struct foreign_options foreign = {0};
-    GOptionEntry entries[FOREIGN_ENTRY_COUNT + 4] = {
+    GOptionEntry entries[FOREIGN_ENTRY_COUNT + 6] = {
         {"strict", 0, 0, G_OPTION_ARG_NONE, &options.strict, command_strict_help, NULL},
         {"verbose", 'v', 0, G_OPTION_ARG_NONE, &options.is_verbose, command_verbose_help, NULL},
         {"format", 0, 0, G_OPTION_ARG_STRING, &options.format_text, ci_format_help, "FORMAT"},
+        {"report", 0, 0, G_OPTION_ARG_FILENAME, &foreign.report,
+         "Write a report to FILE: a page if its name ends in .html, otherwise text", "FILE"},
+        {"svg", 0, 0, G_OPTION_ARG_FILENAME, &foreign.svg, "Draw what is wrong to OUT", "OUT"},
     };
-    foreign_entries(&foreign, entries + 3);
+    foreign_entries(&foreign, entries + 5);
     int status;
     if (command_parse(&argc, &argv, "FILE",
                       "Checks a history that 'zksim run --history' or 'zksim sweep --out' has written, or one that "
                       "another tool has recorded.\n- means standard input.",
                       entries, &status)) {
-        status = argc != 2             ? command_usage("check", "expected one FILE")
-                 : is_foreign(argv[1]) ? check_foreign(argv[1], &options.format_text, &foreign)
-                                       : check_own(argv[1], &options, &foreign);
+        options.report = foreign.report;
+        if (argc != 2) {
+            status = command_usage("check", "expected one FILE");
+        } else if (foreign_options_apply("check", argv[1], &foreign, &status)) {
+            status = is_foreign(argv[1], &foreign) ? check_foreign(argv[1], &options.format_text, &foreign)
+                                                   : check_file(argv[1], &options);
+        }
     }
     foreign_free_options(&foreign);
     g_free(options.format_text);

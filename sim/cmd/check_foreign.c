@@ -7,10 +7,14 @@
 #include "sim/cmd/cli/choice.h"
 #include "sim/cmd/cli/recorded.h"
 #include "sim/cmd/render/foreign_story.h"
+#include "sim/cmd/render/page/page.h"
+#include "sim/cmd/render/page/page_foreign.h"
+#include "sim/cmd/render/page/story_file.h"
 #include "sim/cmd/render/results.h"
 #include "sim/cmd/sweep/ci.h"
 #include "sim/words/output_file.h"
 #include "sim/words/printable.h"
+#include "sim/words/shell_word.h"
 
 #define TIME_LIMIT_S 60U
 #define MEMORY_LIMIT_MB 2048U
@@ -44,7 +48,6 @@ void foreign_entries(struct foreign_options *options, GOptionEntry *entries)
         {"time-limit", 0, 0, G_OPTION_ARG_STRING, &options->time_limit, "Give up after S seconds (default 60)", "S"},
         {"memory-limit", 0, 0, G_OPTION_ARG_STRING, &options->memory_limit,
          "Use at most this much memory, in MB (default 2048)", "MB"},
-        {"svg", 0, 0, G_OPTION_ARG_FILENAME, &options->svg, "Draw what is wrong to OUT", "OUT"},
     };
     memcpy(entries, all, sizeof all);
 }
@@ -52,13 +55,13 @@ void foreign_entries(struct foreign_options *options, GOptionEntry *entries)
 void foreign_free_options(struct foreign_options *options)
 {
     char *texts[] = {options->from,       options->model,        options->promise, options->initial,
-                     options->time_limit, options->memory_limit, options->svg};
+                     options->time_limit, options->memory_limit, options->svg,     options->report};
     for (size_t i = 0; i < G_N_ELEMENTS(texts); i++) {
         g_free(texts[i]);
     }
 }
 
-bool is_foreign(const char *path)
+static bool is_from_another_tool(const char *path)
 {
     static const char sqlite[] = "SQLite format 3";
     if (g_str_equal(path, "-")) {
@@ -72,6 +75,35 @@ bool is_foreign(const char *path)
     size_t length = fread(begin, 1, sizeof begin, file);
     fclose(file);
     return length < sizeof sqlite || memcmp(begin, sqlite, sizeof sqlite) != 0;
+}
+
+bool is_foreign(const char *path, const struct foreign_options *options)
+{
+    return is_from_another_tool(path) || (options->promise != NULL && g_file_test(path, G_FILE_TEST_EXISTS));
+}
+
+/* Options that only say how to judge what clients saw, which a history of ours is not judged by unless somebody asks for it. */
+static const char *option_in_vain(const struct foreign_options *options)
+{
+    return options->promise != NULL   ? NULL
+           : options->svg != NULL     ? "--svg"
+           : options->model != NULL   ? "--model"
+           : options->initial != NULL ? "--initial"
+                                      : NULL;
+}
+
+bool foreign_options_apply(const char *command, const char *path, const struct foreign_options *options, int *status)
+{
+    const char *in_vain = option_in_vain(options);
+    if (is_from_another_tool(path) || !g_file_test(path, G_FILE_TEST_EXISTS) ||
+        (options->from == NULL && in_vain == NULL)) {
+        return true;
+    }
+    *status = options->from != NULL
+                  ? command_usage(command, "--from is for histories of other tools, and this one is zksim's own")
+                  : command_usage(command, "%s is for judging what clients saw, so it also needs --promise zookeeper",
+                                  in_vain);
+    return false;
 }
 
 /* ---- text --------------------------------------------------------------------------------------------------- */
@@ -284,19 +316,74 @@ static bool write_figure(const struct foreign_story *story, const char *path, GE
     return ok;
 }
 
+/* Returns the command that judges the history in the same way, as a new string. */
+static char *command_of(const char *path, const struct foreign_options *typed)
+{
+    const char *const options[][2] = {
+        {"--from", typed->from},       {"--model", typed->model},           {"--promise", typed->promise},
+        {"--initial", typed->initial}, {"--time-limit", typed->time_limit}, {"--memory-limit", typed->memory_limit}};
+    GString *line = g_string_new("zksim check");
+    (g_str_equal(path, "-") ? shell_add_word : shell_add_path)(line, path);
+    for (size_t i = 0; i < G_N_ELEMENTS(options); i++) {
+        if (options[i][1] != NULL) {
+            shell_add_word(line, options[i][0]);
+            shell_add_word(line, options[i][1]);
+        }
+    }
+    return g_string_free(line, FALSE);
+}
+
+static bool write_report(const struct foreign_story *story, const char *path, const struct foreign_options *typed,
+                         GError **error)
+{
+    g_autofree char *command = command_of(path, typed);
+    g_autoptr(GString) text = g_string_new(NULL);
+    g_autoptr(GString) out = g_string_new(NULL);
+    add_text(text, story);
+    if (page_is_meant(typed->report)) {
+        page_add_foreign(out, story, text->str, command);
+    } else {
+        g_string_printf(out, "%s\nTo check it again:\n  %s\n", text->str, command);
+    }
+    g_autofree char *printable = printable_text(out->str, out->len);
+    return output_write(typed->report, story_kind(typed->report), printable, strlen(printable), error);
+}
+
 /* Prints the verdict and returns the exit status that it stands for. */
-static int tell(struct verdict_on_history *verdict, enum format format, enum ci_service ci, const char *svg)
+static int tell(struct verdict_on_history *verdict, const char *path, enum format format, enum ci_service ci,
+                const struct foreign_options *typed)
 {
     static const int statuses[] = {[JUDGEMENT_HOLDS] = STATUS_AS_EXPECTED,
                                    [JUDGEMENT_VIOLATED] = STATUS_BROKEN,
                                    [JUDGEMENT_UNKNOWN] = STATUS_MACHINE};
     GError *error = NULL;
     struct foreign_story story;
-    foreign_story_begin(&story, verdict, svg != NULL);
+    foreign_story_begin(&story, verdict, typed->svg != NULL);
     print(&story, format, ci);
-    bool ok = svg == NULL || write_figure(&story, svg, &error);
+    bool ok = (typed->svg == NULL || write_figure(&story, typed->svg, &error)) &&
+              (typed->report == NULL || write_report(&story, path, typed, &error));
     foreign_story_end(&story);
     return ok ? statuses[verdict->judgement] : command_fail(error);
+}
+
+/* Refuses bad options and files that may not be overwritten before it begins. */
+static struct verdict_on_history *judge_as_typed(const char *path, const struct foreign_options *typed, GError **error)
+{
+    struct judge_options options;
+    if (!parse_options(typed, &options, error) || !output_check(typed->svg, OUTPUT_FIGURE, error) ||
+        !output_check(typed->report, story_kind(typed->report), error)) {
+        return NULL;
+    }
+    if (is_from_another_tool(path)) {
+        return judge_file(path, &options, error);
+    }
+    struct record *record = recorded_load(path, error);
+    if (record == NULL) {
+        return NULL;
+    }
+    struct verdict_on_history *verdict = judge_record(record, path, &options, error);
+    record_free(record);
+    return verdict;
 }
 
 int check_foreign(const char *path, char **format_text, const struct foreign_options *typed)
@@ -304,22 +391,29 @@ int check_foreign(const char *path, char **format_text, const struct foreign_opt
     GError *error = NULL;
     enum format format;
     enum ci_service ci;
-    struct judge_options options;
-    if (!ci_take_format(format_text, &ci, &error) || !command_parse_format(*format_text, &format, &error) ||
-        !parse_options(typed, &options, &error) || !output_check(typed->svg, OUTPUT_FIGURE, &error)) {
+    if (!ci_take_format(format_text, &ci, &error) || !command_parse_format(*format_text, &format, &error)) {
         return command_fail(error);
     }
-    struct record *record = is_foreign(path) ? NULL : recorded_load(path, &error);
-    struct verdict_on_history *verdict = record != NULL  ? judge_record(record, path, &options, &error)
-                                         : error == NULL ? judge_file(path, &options, &error)
-                                                         : NULL;
-    if (record != NULL) {
-        record_free(record);
-    }
+    struct verdict_on_history *verdict = judge_as_typed(path, typed, &error);
     if (verdict == NULL) {
         return command_fail(error);
     }
-    int status = tell(verdict, format, ci, typed->svg);
+    int status = tell(verdict, path, format, ci, typed);
+    judge_free(verdict);
+    return status;
+}
+
+int report_foreign(const char *path, const struct foreign_options *typed)
+{
+    GError *error = NULL;
+    struct verdict_on_history *verdict = judge_as_typed(path, typed, &error);
+    if (verdict == NULL) {
+        return command_fail(error);
+    }
+    struct foreign_story story;
+    foreign_story_begin(&story, verdict, false);
+    int status = write_report(&story, path, typed, &error) ? STATUS_AS_EXPECTED : command_fail(error);
+    foreign_story_end(&story);
     judge_free(verdict);
     return status;
 }

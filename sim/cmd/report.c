@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "checker/passes/check_all.h"
+#include "sim/cmd/check_foreign.h"
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/cli/recorded.h"
 #include "sim/cmd/render/page/page.h"
@@ -53,21 +54,33 @@ static int report_on(const char *path, const char *output)
     return status;
 }
 
+static int report_on_file(const char *path, struct foreign_options *options)
+{
+    int status;
+    if (!foreign_options_apply("report", path, options, &status)) {
+        return status;
+    }
+    if (options->report == NULL) {
+        options->report = g_strdup(STANDARD_OUTPUT);
+    }
+    return is_foreign(path, options) ? report_foreign(path, options) : report_on(path, options->report);
+}
+
 int command_report(int argc, char **argv)
 {
-    char *output = NULL;
-    const GOptionEntry entries[] = {
-        {"output", 'o', 0, G_OPTION_ARG_FILENAME, &output,
+    struct foreign_options options = {0};
+    GOptionEntry entries[FOREIGN_ENTRY_COUNT + 2] = {
+        {"output", 'o', 0, G_OPTION_ARG_FILENAME, &options.report,
          "Write to OUT: a page if its name ends in .html, otherwise text (default: text on standard output)", "OUT"},
-        {0},
     };
+    foreign_entries(&options, entries + 1);
     int status;
     if (command_parse(&argc, &argv, "FILE",
-                      "Explains what broke in a history, as text or on a page that opens in any browser.", entries,
-                      &status)) {
-        status = argc == 2 ? report_on(argv[1], output == NULL ? STANDARD_OUTPUT : output)
-                           : command_usage("report", "expected one FILE");
+                      "Explains what broke in a history, as text or on a page that opens in any browser.\n"
+                      "The history may come from another tool, as for 'zksim check'.  - means standard input.",
+                      entries, &status)) {
+        status = argc == 2 ? report_on_file(argv[1], &options) : command_usage("report", "expected one FILE");
     }
-    g_free(output);
+    foreign_free_options(&options);
     return status;
 }

@@ -18,7 +18,7 @@
 
 G_DEFINE_QUARK(zksim - output - error, output_error)
 
-#define REPORT "\\A[^\\n]*, seed \\d+, zksim [^\\n]+\\n\\n"
+#define REPORT "\\A[^\\n]*, (seed \\d+, zksim [^\\n]+\\n|\\d+ answered; judged as \\S+)\\n"
 
 /* How a kind is called, and what its first octets match. */
 static const struct {

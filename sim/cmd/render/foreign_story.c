@@ -57,14 +57,13 @@ void foreign_story_operation(const struct foreign_history *history, uint32_t ind
     }
 }
 
-/* " (lines 5 to 6, time 4000 to 5000)"; of runs of ours " (operation 12, time 0.004000 s to 0.005000 s)" */
-static void add_place(const struct foreign_history *history, uint32_t index, GString *out)
+void foreign_story_place(const struct foreign_history *history, uint32_t index, GString *out)
 {
     const struct foreign_place *place = &history->places[index];
     bool is_answered = history->operations[index].outcome == FOREIGN_OUTCOME_OK;
     bool has_two_lines = is_answered && place->returned_line != place->invoked_line;
     const char *what = history->clock == FOREIGN_CLOCK_SECONDS ? "operation" : has_two_lines ? "lines" : "line";
-    g_string_append_printf(out, " (%s %u", what, place->invoked_line);
+    g_string_append_printf(out, "%s %u", what, place->invoked_line);
     if (has_two_lines) {
         g_string_append_printf(out, " to %u", place->returned_line);
     }
@@ -76,7 +75,6 @@ static void add_place(const struct foreign_history *history, uint32_t index, GSt
         g_string_append(out, " to ");
         foreign_print_time(history, place->returned_time, out);
     }
-    g_string_append_c(out, ')');
 }
 
 static void add_order(const struct foreign_history *history, uint32_t wrong, GString *out)
@@ -156,8 +154,8 @@ static void add_excerpt(const struct foreign_history *history, const struct exce
         add_bar(&history->operations[excerpt->operations[i]], events, count, out);
         g_string_append_c(out, ' ');
         foreign_story_operation(history, excerpt->operations[i], out);
-        add_place(history, excerpt->operations[i], out);
-        g_string_append_c(out, '\n');
+        foreign_story_place(history, excerpt->operations[i], g_string_append(out, " ("));
+        g_string_append(out, ")\n");
     }
     if (excerpt->wrong != FOREIGN_OPEN && !excerpt->is_smallest) {
         g_string_append(out, "  and all updates as they happened\n");

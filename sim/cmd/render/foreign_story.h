@@ -36,6 +36,8 @@ void foreign_story_svg(const struct foreign_story *story, GString *out);
 
 /* "process 0: :read gave 2" */
 void foreign_story_operation(const struct foreign_history *history, uint32_t index, GString *out);
+/* "lines 5 to 6, time 4000 to 5000"; of runs of ours "operation 12, time 0.004000 s to 0.005000 s" */
+void foreign_story_place(const struct foreign_history *history, uint32_t index, GString *out);
 /* "allowed: 1 or 2" behind `before`; nothing if that is not known. */
 void foreign_story_allowed(const struct foreign_history *history, const struct excerpt *excerpt, const char *before,
                            GString *out);

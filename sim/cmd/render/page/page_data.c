@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "sim/cmd/render/page/page_bars.h"
 #include "sim/cmd/render/results.h"
 #include "sim/words/printable.h"
 
@@ -211,6 +212,7 @@ static char *json_of(const struct record *record, const struct page_focus *focus
     page_add_rows(&data);
     page_add_beliefs(&data);
     page_add_world(&data);
+    page_add_bars_of_run(&data, focus->opens_ns);
     add_limits(&data);
     return page_data_end(&data);
 }

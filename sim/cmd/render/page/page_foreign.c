@@ -1,0 +1,233 @@
+#include "sim/cmd/render/page/page_foreign.h"
+
+#include <string.h>
+
+#include "sim/cmd/render/foreign_bars.h"
+#include "sim/cmd/render/page/page_bars.h"
+#include "sim/cmd/render/page/page_frame.h"
+#include "sim/words/printable.h"
+
+#define BARS_BYTES_MAX 600000U
+#define TEXT_BYTES_MAX 16000U
+#define VALUE_LETTERS 36 /* of a value or a request in the sentence */
+#define NAME_LETTERS 80
+#define UPDATES_MAX 3U /* that are drawn before operations which do not explain themselves */
+
+/* The page is about one finding. */
+struct page {
+    const struct verdict_on_history *verdict;
+    struct judge_finding finding;
+    struct excerpt excerpt;
+};
+
+static int weight_of(const struct judge_finding *finding)
+{
+    return finding->judgement == JUDGEMENT_VIOLATED  ? 3
+           : finding->judgement == JUDGEMENT_UNKNOWN ? 2
+                                                     : finding->is_allowed;
+}
+
+/* Chooses the first of the gravest findings. */
+static struct page page_of(const struct foreign_story *story)
+{
+    struct page page = {story->verdict, {.judgement = JUDGEMENT_HOLDS, .key = FOREIGN_NO_KEY}, {.wrong = FOREIGN_OPEN}};
+    const struct excerpt *told = NULL;
+    for (size_t i = 0; i < story->verdict->finding_count; i++) {
+        if (weight_of(&story->verdict->findings[i]) > weight_of(&page.finding)) {
+            page.finding = story->verdict->findings[i];
+            told = foreign_story_excerpt(story, i);
+        }
+    }
+    if (told != NULL && told->count > 0) {
+        page.excerpt = *told;
+    } else {
+        page.excerpt.count = MIN(page.finding.operation_count, EXCERPT_OPERATIONS_MAX);
+        memcpy(page.excerpt.operations, page.finding.operations, page.excerpt.count * sizeof *page.excerpt.operations);
+    }
+    return page;
+}
+
+/* ---- words ---------------------------------------------------------------------------------------------------- */
+
+/* Frees `text`. */
+static void add_shortened(GString *out, GString *text)
+{
+    g_autofree char *shortened = bars_shorten(text->str, VALUE_LETTERS);
+    g_string_append(out, shortened);
+    g_string_free(text, TRUE);
+}
+
+static void add_value(GString *out, const struct foreign_history *history, value_t value)
+{
+    GString *text = g_string_new(NULL);
+    value_show(&history->values, value, text);
+    add_shortened(out, text);
+}
+
+/* "process 0's :read returned 1 where 2 was allowed" */
+static void add_wrong_answer(GString *out, const struct page *page)
+{
+    const struct foreign_history *history = page->verdict->history;
+    const struct foreign_operation *wrong = &history->operations[page->excerpt.wrong];
+    GString *call = g_string_new(NULL), *allowed = g_string_new(NULL);
+    foreign_print_call(history, wrong, call);
+    foreign_story_allowed(history, &page->excerpt, "", allowed);
+    add_value(g_string_append(out, "process "), history, history->processes[wrong->process]);
+    add_shortened(g_string_append(out, "'s "), call);
+    add_value(g_string_append(out, " returned "), history, wrong->output);
+    add_shortened(g_string_append(out, ", but the other operations allow "),
+                  g_string_truncate(allowed, allowed->len - 1));
+}
+
+static char *sentence_of(const struct page *page)
+{
+    static const char *const promises[][2] = {
+        [PROMISE_LINEARIZABLE] = {"is not linearizable", "is linearizable"},
+        [PROMISE_ZOOKEEPER] = {"breaks ZooKeeper's promise", "keeps ZooKeeper's promise"},
+        [PROMISE_SEQUENTIAL] = {"is not sequentially consistent", "is sequentially consistent"}};
+    const struct verdict_on_history *verdict = page->verdict;
+    const char *reason = verdict->reason != NULL ? verdict->reason : page->finding.reason;
+    GString *out =
+        g_string_new(verdict->judgement == JUDGEMENT_UNKNOWN ? "It is unknown whether the history " : "The history ");
+    g_string_append(out, promises[verdict->promise][verdict->judgement != JUDGEMENT_VIOLATED]);
+    if (verdict->judgement == JUDGEMENT_HOLDS) {
+        g_string_append(out, page->finding.is_allowed ? ", although it is not linearizable"
+                                                      : ": one order of its operations explains every answer");
+    } else if (verdict->judgement == JUDGEMENT_VIOLATED && page->excerpt.allowed_count > 0) {
+        add_wrong_answer(g_string_append(out, ": "), page);
+    } else if (reason != NULL) {
+        g_string_append_printf(out, ": %s", reason);
+    }
+    return g_string_free(g_string_append_c(out, '.'), FALSE);
+}
+
+/* Returns what else a reader must know of the verdict, or NULL. */
+static char *remarks_of(const struct page *page)
+{
+    const struct verdict_on_history *verdict = page->verdict;
+    size_t counts[3] = {0};
+    for (size_t i = 0; i < verdict->finding_count; i++) {
+        counts[verdict->findings[i].judgement]++;
+    }
+    GString *out = g_string_new(NULL);
+    if (page->finding.key != FOREIGN_NO_KEY && page->excerpt.count > 0) {
+        add_value(g_string_append(out, "The picture shows key "), verdict->history,
+                  verdict->history->keys[page->finding.key]);
+        g_string_append(out, ". ");
+    }
+    if (verdict->finding_count > 1) {
+        g_string_append_printf(out, "The promise holds for %zu of %zu keys", counts[JUDGEMENT_HOLDS],
+                               verdict->finding_count);
+        if (counts[JUDGEMENT_UNKNOWN] > 0) {
+            g_string_append_printf(out, ", and is undecided for %zu", counts[JUDGEMENT_UNKNOWN]);
+        }
+        g_string_append(out, ". ");
+    }
+    if (judge_unchecked(verdict) != NULL) {
+        g_string_append_printf(out, "Not checked: %s.", judge_unchecked(verdict));
+    }
+    return g_string_free(out, out->len == 0);
+}
+
+static struct bars_legend legend_of(const struct page *page)
+{
+    const struct excerpt *excerpt = &page->excerpt;
+    if (page->finding.judgement == JUDGEMENT_UNKNOWN) {
+        return (struct bars_legend){.named = "the search did not get past this answer"};
+    }
+    if (page->finding.is_allowed) {
+        return (struct bars_legend){.named = "a linearizable service could not give all these answers",
+                                    .wrong = "an old answer, which the promise allows"};
+    }
+    bool needs_updates = excerpt->wrong != FOREIGN_OPEN && !excerpt->is_smallest;
+    return (struct bars_legend){.named = needs_updates ? "cannot all be true if the updates happened as recorded"
+                                                       : "cannot all be true",
+                                .wrong = "the first answer that no order of the operations explains"};
+}
+
+/* ---- bars ----------------------------------------------------------------------------------------------------- */
+
+/* A wrong answer that stands alone is understood only beside the latest updates before it. */
+static void add_updates(struct bars *bars, const struct page *page)
+{
+    const struct foreign_history *history = page->verdict->history;
+    const struct excerpt *excerpt = &page->excerpt;
+    if (excerpt->wrong == FOREIGN_OPEN || (excerpt->is_smallest && excerpt->count > 1)) {
+        return;
+    }
+    const struct foreign_operation *wrong = &history->operations[excerpt->wrong];
+    guint most = MIN(bars->all->len + UPDATES_MAX, EXCERPT_OPERATIONS_MAX);
+    for (uint32_t i = (uint32_t)history->count; i-- > 0 && bars->all->len < most;) {
+        const struct foreign_operation *operation = &history->operations[i];
+        if (operation->invoked < wrong->returned &&
+            (page->finding.key == FOREIGN_NO_KEY || operation->key == page->finding.key) &&
+            model_role(&page->verdict->model, operation) != ROLE_READ) {
+            bars_add(bars, i, BAR_PLAIN);
+        }
+    }
+}
+
+/* Returns HTML, or NULL if nothing is marked. */
+static char *picture_of(const struct page *page, const struct bars_legend *legend)
+{
+    if (page->excerpt.count == 0) {
+        return NULL;
+    }
+    struct foreign_bars few;
+    foreign_bars_begin(&few, page->verdict->history, page->finding.key, &page->excerpt);
+    add_updates(&few.bars, page);
+    bars_arrange(&few.bars);
+    GString *out = g_string_new(NULL);
+    page_add_still_bars(out, &few.bars, legend);
+    bars_end(&few.bars);
+    return g_string_free(out, FALSE);
+}
+
+static char *json_of(const struct page *page, const struct bars_legend *legend)
+{
+    const struct foreign_history *history = page->verdict->history;
+    struct foreign_bars all;
+    foreign_bars_begin(&all, history, page->finding.key, &page->excerpt);
+    uint64_t opens = 0;
+    for (guint i = 0; i < all.bars.all->len; i++) {
+        const struct bar *bar = bar_at(&all.bars, i);
+        opens = MAX(opens, bar->ends == BAR_OPEN ? bar->begins : bar->ends);
+    }
+    bars_add_nearest(&all.bars, opens, BARS_BYTES_MAX);
+    bars_arrange(&all.bars);
+    struct page_data data;
+    GArray *moments = g_array_new(FALSE, FALSE, sizeof(int64_t));
+    page_data_begin(&data, moments, (int64_t)foreign_bars_position(history->event_count) * FOREIGN_NS_PER_POSITION,
+                    (int64_t)opens * FOREIGN_NS_PER_POSITION);
+    page_add_bars(&data, &all.bars, legend);
+    bars_end(&all.bars);
+    char *json = page_data_end(&data);
+    g_array_free(moments, TRUE);
+    return json;
+}
+
+void page_add_foreign(GString *out, const struct foreign_story *story, const char *text, const char *command)
+{
+    const struct foreign_history *history = story->verdict->history;
+    const struct page page = page_of(story);
+    const struct bars_legend legend = legend_of(&page);
+    g_autofree char *name = bars_shorten(history->name, NAME_LETTERS);
+    g_autofree char *subject =
+        g_strdup_printf("%s: %zu operations, judged as %s", name, history->count, story->verdict->model.model->name);
+    g_autofree char *sentence = sentence_of(&page);
+    g_autofree char *remarks = remarks_of(&page);
+    g_autofree char *picture = picture_of(&page, &legend);
+    g_autofree char *json = history->count == 0 ? NULL : json_of(&page, &legend);
+    g_autofree char *title = g_strdup_printf("%s: %s", name, judgement_name(story->verdict->judgement));
+    page_frame_begin(out, title);
+    page_frame_add_first_screen(
+        out, &(struct page_first_screen){
+                 .subject = subject, .sentence = sentence, .also = remarks, .picture = picture, .command = command});
+    GString *printed = g_string_new(text);
+    printable_shorten(printed, 0, TEXT_BYTES_MAX);
+    g_string_append(out, "<details><summary>What that command prints</summary>\n");
+    page_add_element(out, "pre", "", printed->str);
+    g_string_append(out, "</details>\n");
+    g_string_free(printed, TRUE);
+    page_frame_end(out, json);
+}
