@@ -1,23 +1,25 @@
-/* The live part of the page that `zksim report` writes: moving through the run, and the tools above the diagram.
+/* The part of a page that shows the whole run: it moves the cursor, takes the keys, and lays out the pictures.
  *
- * It comes after three others, in one script (PAGE_SCRIPTS in the Makefile):
- *   page_data.js     numbers -> rows, and what each node believes, by field
- *   page_diagram.js  choose(): rows that the reader wants to see -> items, one for each line; draw(): those in view, and a cursor
- *   page_beliefs.js  believe(): the side panel; drawOverview(): the whole run
- * Everything that is shown was decided and decoded by zksim.  Texts go into the page as text (textContent), never as HTML.  All of it follows `view`;
- * who changes it calls show().  `make lint` checks the types in the comments. */
+ * This is the last of the scripts that sim/cmd/render/page/page_frame.c lists, and they share one scope.  zksim has decided and decoded everything
+ * that they show.  Texts go into the page as text (textContent), never as HTML.  Every picture follows `view`, so whoever changes it calls show().
+ * `make lint` checks the types in the comments. */
 
 /* ---- moving -------------------------------------------------------------------------------------------------------- */
 
-const clock = element("output", {class: "clock"});
+const clock = element("span", {class: "clock", role: "timer"});
+
+/** The page of a history from another tool has no nodes, and so no messages and no overview. */
+const hasNodes = nodes.length > 0;
 
 function show() {
     clock.textContent = seconds(view.time);
-    scrollToCursor();
-    draw();
-    describeCursor();
-    believe();
-    drawOverview();
+    if (hasNodes) {
+        scrollToCursor();
+        draw();
+        describeCursor();
+        believe();
+        drawOverview();
+    }
     for (const picture of pictures) picture.draw();
 }
 
@@ -26,6 +28,7 @@ function goToItem(index) {
     view.at = Math.min(Math.max(index, 0), Math.max(view.items.length - 1, 0));
     if (view.items[view.at]) view.time = view.items[view.at].time;
     show();
+    if (view.items[view.at]) announcement.textContent = describe(view.items[view.at].rows[0]);
 }
 
 /** The cursor stands on what the story names at that instant, or else on the last item that is not later.
@@ -37,32 +40,20 @@ function goTo(time) {
     show();
 }
 
-/** @type {Record<string, (item: Item, here: Item) => boolean>} what `next` and `back` look for */
-const goals = {
-    "fault": (item) => item.rows[0].kind === FAULT,
-    "leader change": (item) => item.rows.some((row) => row.flags & LEADER),
-    "event of the story": (item) => item.rows.some((row) => row.flags & STORY),
-    "lost message": (item) => item.rows.some((row) => row.flags & LOST),
-    "message of this transaction": (item, here) => here.rows[0].zxid !== "" && item.rows.some((row) => row.zxid === here.rows[0].zxid),
-    "message about this znode": (item, here) => item.rows.some((row) => row.paths.some((path) => here.rows[0].paths.includes(path))),
-};
+/** A screen reader reads out each step that the reader takes, but not the many steps of playing. */
+const announcement = element("p", {class: "unseen", role: "status"});
 
-const goal = /** @type {HTMLSelectElement} */ (element("select", {"aria-label": "What to jump to"}, ...Object.keys(goals).map((name) => element("option", {}, name))));
-const answer = element("span", {class: "quiet", role: "status"});
-
-/** @param {number} way  1 or -1 @param {string} name  of a goal */
-function jump(way, name) {
-    goal.value = name;
-    const here = view.items[view.at];
+/** @param {number} way  1 or -1 @param {(row: Row) => boolean} isGoal */
+function jump(way, isGoal) {
     let index = view.at + way;
-    while (here && view.items[index] && !goals[name](view.items[index], here)) index += way;
-    answer.textContent = here && view.items[index] ? "" : `no ${way > 0 ? "later" : "earlier"} ${name}`;
-    if (here && view.items[index]) goToItem(index);
+    while (view.items[index] && !view.items[index].rows.some(isGoal)) index += way;
+    if (view.items[index]) goToItem(index);
 }
 
 /** Whatever is chosen or left out, the reader stays at the same instant. */
 function chooseAgain() {
     choose();
+    allNodes.hidden = nodes.length <= lanesThatFit();
     goTo(view.time);
 }
 
@@ -72,67 +63,12 @@ function searchFor(search) {
     chooseAgain();
 }
 
-/** @param {number} factor */
-function zoom(factor) {
-    view.zoom = Math.min(Math.max(view.zoom * factor, 0.4), 4);
-    draw();
-}
-
-/* ---- the tools ----------------------------------------------------------------------------------------------------- */
-
-const searchField = /** @type {HTMLInputElement} */ (element("input", {type: "search", placeholder: "/znode, 0x… or a word", "aria-label": "Show only a znode, transaction, session or word"}));
-searchField.addEventListener("input", () => searchFor(searchField.value));
-
-const fold = /** @type {HTMLSelectElement} */ (element("select", {}, element("option", {value: "repeats"}, "fold what repeats"),
-    element("option", {value: "requests"}, "a line for each request"), element("option", {value: "nothing"},
-        rows.some((row) => row.flags & CHANGE) ? "every message and change" : "every message")));
-fold.addEventListener("change", () => { view.fold = fold.value; chooseAgain(); });
-
-const nodeButtons = nodes.map((node, index) => {
-    const made = element("button", {type: "button", "aria-pressed": "true", title: `show or hide ${node.name}`, click: () => {
-        view.shown[index] = !view.shown[index];
-        made.setAttribute("aria-pressed", String(view.shown[index]));
-        chooseAgain();
-    }}, node.name);
-    return made;
-});
-
-Object.assign(keys, {
-    "n": () => jump(1, goal.value), "p": () => jump(-1, goal.value),
-    "f": () => jump(1, "fault"), "F": () => jump(-1, "fault"),
-    "l": () => jump(1, "leader change"), "L": () => jump(-1, "leader change"),
-    "s": () => jump(1, "event of the story"), "S": () => jump(-1, "event of the story"),
-    "t": () => jump(1, "message of this transaction"), "T": () => jump(-1, "message of this transaction"),
-    "z": () => jump(1, "message about this znode"), "Z": () => jump(-1, "message about this znode"),
-    "v": () => goTo(data.opens),
-    "+": () => zoom(1.25), "-": () => zoom(0.8),
-    "/": () => searchField.focus(),
-    "Escape": () => { searchField.value = ""; searchFor(""); },
-});
-/** @type {Record<string, number>} while the diagram or the overview has the focus */
-const steps = {ArrowDown: 1, ArrowRight: 1, ArrowUp: -1, ArrowLeft: -1, PageDown: 20, PageUp: -20, Home: -Infinity, End: Infinity};
-
-document.addEventListener("keydown", (event) => {
-    const target = /** @type {HTMLElement} */ (event.target);
-    const isTyping = target instanceof HTMLInputElement || target instanceof HTMLSelectElement;
-    const step = target === diagram || /** @type {Element} */ (target) === overview ? steps[event.key] : undefined;
-    if (event.ctrlKey || event.metaKey || event.altKey || (isTyping && event.key !== "Escape")) return;
-    if (step !== undefined) goToItem(view.at + step); else if (keys[event.key]) keys[event.key](); else return;
-    event.preventDefault();
-});
-
-diagram.addEventListener("scroll", draw);
-diagram.addEventListener("click", (event) => {
-    const item = /** @type {Element} */ (event.target).closest("[data-index]");
-    if (item) goToItem(Number(item.getAttribute("data-index")));
-});
-window.addEventListener("resize", show);
-
 /** "#t=3.031682": a moment that the words name. */
 function followLink() {
     const found = /^#t=([0-9.]+)$/.exec(location.hash);
     if (found) {
         goTo(Math.round(Number(found[1]) * 1e6));
+        live.focus({preventScroll: true});
         live.scrollIntoView();
     }
 }
@@ -142,47 +78,129 @@ document.addEventListener("click", (event) => {
     if (link && link.getAttribute("href") === location.hash) followLink(); /* the same again changes nothing */
 });
 
-/* On paper a screenful around the cursor stands for the whole diagram. */
+/* ---- the controls of the message diagram --------------------------------------------------------------------------- */
+
+const searchField = /** @type {HTMLInputElement} */ (element("input", {type: "search", placeholder: "/znode, 0x… or a word", "aria-label": "Show only a znode, transaction, session or word"}));
+searchField.addEventListener("input", () => searchFor(searchField.value));
+
+/** @param {string} text @param {"showsAllMessages" | "showsAllNodes"} setting */
+const checkbox = (text, setting) => element("label", {}, element("input", {type: "checkbox", id: setting, change: () => {
+    view[setting] = !view[setting];
+    chooseAgain();
+}}), text);
+
+const allNodes = checkbox(`all ${nodes.length} nodes`, "showsAllNodes");
+
+diagram.addEventListener("scroll", draw);
+diagram.addEventListener("click", (event) => {
+    const item = /** @type {Element} */ (event.target).closest("[data-index]");
+    if (item) goToItem(Number(item.getAttribute("data-index")));
+});
+
+/* ---- keys ---------------------------------------------------------------------------------------------------------- */
+
+/** @type {Record<string, (row: Row) => boolean>} what a key goes to; its capital goes back */
+const goals = {f: (row) => row.kind === FAULT, l: (row) => (row.flags & LEADER) !== 0, s: (row) => (row.flags & STORY) !== 0};
+for (const [key, isGoal] of Object.entries(goals)) {
+    keys[key] = () => jump(1, isGoal);
+    keys[key.toUpperCase()] = () => jump(-1, isGoal);
+}
+keys["v"] = () => goTo(data.opens);
+keys["/"] = () => searchField.focus();
+keys["Escape"] = () => { searchField.value = ""; searchFor(""); };
+
+/** @type {Record<string, number>} while the diagram or the overview has the focus */
+const steps = {ArrowDown: 1, ArrowRight: 1, ArrowUp: -1, ArrowLeft: -1, PageDown: 20, PageUp: -20, Home: -Infinity, End: Infinity};
+
+/** Whether the key already means something to the element that has the focus.
+ * @param {KeyboardEvent} event */
+function isTaken(event) {
+    const target = /** @type {Element} */ (event.target);
+    if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey) return true;
+    if (event.key === " ") return !live.contains(target) || target.matches("button, input, select, summary"); /* above the run it scrolls */
+    return event.key !== "Escape" && target.matches("input[type=search], select");
+}
+
+document.addEventListener("keydown", (event) => {
+    const step = event.target === diagram || event.target === overview ? steps[event.key] : undefined;
+    if (isTaken(event)) return;
+    if (step !== undefined) goToItem(view.at + step); else if (keys[event.key]) keys[event.key](); else return;
+    event.preventDefault();
+});
+
+/* ---- on paper ------------------------------------------------------------------------------------------------------ */
+
+/* A screenful around the cursor stands for the whole diagram. */
 window.addEventListener("beforeprint", () => {
     const from = Math.max(view.at - 25, 0);
-    drawItems(from, Math.min(from + 40, view.items.length));
+    drawItems(from, Math.min(from + 32, view.items.length));
     const drawing = /** @type {SVGElement} */ (room.firstChild);
     drawing.style.top = "0";
     room.style.height = drawing.getAttribute("height") + "px";
 });
-window.addEventListener("afterprint", draw);
+window.addEventListener("afterprint", show);
+
+/* ---- the layout ---------------------------------------------------------------------------------------------------- */
 
 /** What is not in the page, in words. */
 function limits() {
-    if (!data.limits) return "";
     const {what, rows: all, kept, near, blur} = data.limits;
-    const left = kept < all ? `${kept} of ${all} ${what} are in this page: those of rare kinds, and all within ${roughly(near)} of the events of the story (◆). ` : "";
-    return left + (blur > 0 ? `Farther away, what lasted less than ${roughly(blur)} is left out of what nodes believe, and values may be as old as that.` : "");
+    return [
+        what === "operations" ? "This run was recorded without its messages. The option --record messages keeps them." : "",
+        kept < all ? `${kept} of ${all} ${what} are in this page: those of rare kinds, and all within ${roughly(near)} of the events of the story (◆).` : "",
+        blur > 0 ? `Farther away, what lasted less than ${roughly(blur)} is left out of what nodes believe, and values may be as old as that.` : "",
+    ].join(" ");
 }
 
-/** What the looks of life lines and arrows mean: those that occur. */
+/** What the looks of life lines and the marks mean: those that occur. */
 function legend() {
     const looks = new Set(nodes.flatMap((_, node) => beliefs[node * FIELDS + LOOK].values).filter((look) => look !== "" && look !== "usual"));
-    const arrows = new Set(rows.filter((row) => row.kind === MESSAGE).map((row) => row.look));
     /** @param {string} text @param {SVGElement} sample */
-    const entry = (text, sample) => element("span", {class: "entry"}, /** @type {any} */ (shape("svg", {width: 24, height: 12}, sample)), text);
+    const entry = (text, sample) => element("span", {class: "entry"}, shape("svg", {width: 24, height: 14, "aria-hidden": "true"}, sample), text);
     return element("p", {class: "quiet legend"},
-        ...[...looks].map((look) => entry(look, shape("rect", {x: 1, y: look === "leads" || look === "holds" ? 1 : 3, width: 20, height: look === "leads" || look === "holds" ? 10 : 6, class: `life ${look}`}))),
-        ...[...arrows].map((look) => entry(look, shape("path", {d: "M1,6 h20", class: `arrow ${look}`}))),
-        entry("lost", shape("path", {d: "M1,6 h20", class: "arrow lost"})), entry("the story names it", shape("path", {d: "M6,6 l5,-5 l5,5 l-5,5 z", class: "story"})));
+        ...[...looks].map((look) => entry(look, shape("rect", {x: 1, y: 7 - widthOfLife(look) / 2, width: 20, height: widthOfLife(look), class: `life ${look}`}))),
+        ...rows.some((row) => row.flags & LOST) ? [entry("lost", shape("path", {d: "M1,7 h16 m-3,-4 l8,8 m0,-8 l-8,8", class: "arrow lost"}))] : [],
+        ...cuts.length > 0 ? [entry("cut", shape("path", {d: "M12,0 v14", class: "wall"}))] : [],
+        entry("event of the story", shape("path", {d: "M6,7 l5,-5 l5,5 l-5,5 z", class: "story"})));
+}
+
+/** Life lines of the same width differ by a pattern as well as by their colour.  The style sheet refers to these. */
+function lifePatterns() {
+    const strokes = {holds: "M0,3 h6 M3,0 v6", committed: "M2,3 h2", aborted: "M0,0 l6,6 M0,6 l6,-6", uncertain: "M0,6 l6,-6", prepared: "M3,0 v6", paused: "M0,3 h6"};
+    return shape("svg", {class: "unseen", "aria-hidden": "true"}, ...Object.entries(strokes).map(([look, d]) =>
+        shape("pattern", {id: `pattern-${look}`, width: 6, height: 6, patternUnits: "userSpaceOnUse"},
+              shape("rect", {width: 6, height: 6, class: look}), shape("path", {d, class: "hatch"}))));
+}
+
+function messageSection() {
+    const title = data.limits.what === "operations" ? "Operations and events" : "Messages";
+    return element("section", {id: "messages", class: "parts"},
+        element("div", {}, element("div", {class: "tools"}, element("h2", {}, title), searchField, checkbox("every row", "showsAllMessages"), allNodes),
+                diagram, message, legend(), element("p", {class: "quiet"}, limits())),
+        element("div", {class: "beliefs", tabindex: 0, role: "group", "aria-label": "What the nodes believe"}, element("h2", {}, "What the nodes believe"), beliefPanel));
 }
 
 const live = /** @type {HTMLElement} */ (document.getElementById("live"));
-timeTools.prepend(clock, button("◆ violation", "to the violation (v)", () => goTo(data.opens)));
-timeTools.append(button("◀", "back to the one before (p)", () => jump(-1, goal.value)), goal, button("▶", "to the next (n)", () => jump(1, goal.value)), answer);
-live.append(timeTools, overview,
-    ...pictures.map((picture) => element("section", {id: picture.name}, element("h2", {}, picture.title), picture.content)),
-    element("div", {class: "tools"}, searchField, fold, button("−", "smaller (-)", () => zoom(0.8)), button("+", "larger (+)", () => zoom(1.25)), ...nodeButtons),
-    element("p", {class: "quiet"}, limits()),
-    element("div", {class: "parts"}, element("div", {}, message, diagram), element("div", {class: "beliefs"}, element("h2", {}, "What every node believes now"), beliefPanel)),
-    legend(),
-    element("p", {class: "quiet help"}, "Keys: arrows move the cursor in the diagram; n and p go to the next and back; f faults, l leaders, s the story, t this transaction, z this znode (capitals go back); v the violation; / searches; + and − zoom."));
-document.getElementById("pictures")?.append(...pictures.flatMap((picture) => picture.harm ? [element("figure", {class: "harm"}, picture.harm())] : []));
-choose();
-goTo(data.opens);
-followLink();
+
+function layOut() {
+    const harm = pictures.find((picture) => picture.harm)?.harm;
+    if (harm) document.getElementById("pictures")?.append(element("figure", {class: "harm"}, harm()));
+    timeTools.id = "time";
+    timeTools.prepend(clock);
+    if (document.querySelector("#pictures figure")) timeTools.append(button("◆ violation", "Go to the violation (v)", keys["v"]));
+    live.tabIndex = -1;
+    live.append(timeTools, ...hasNodes ? [overview] : [],
+                element("div", {class: "sections"}, ...pictures.map((picture) => element("section", {id: picture.name}, element("h2", {}, picture.title), picture.content))));
+    if (hasNodes) {
+        live.append(messageSection(), announcement, lifePatterns(), element("p", {class: "quiet help"},
+            "Keys: the arrows move the cursor in the overview and in the diagram. f goes to the next fault, l to the next leader, s to the next event of the story; "
+            + "with Shift they go back. v goes to the violation, and / searches."));
+    }
+}
+
+if (hasNodes || pictures.length > 0) {
+    layOut();
+    chooseAgain();
+    followLink();
+    window.addEventListener("resize", chooseAgain);
+}

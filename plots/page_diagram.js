@@ -13,8 +13,7 @@ function isFound(row, search) {
 
 /** @param {Row} row */
 function isWanted(row) {
-    if (view.fold !== "nothing" && row.flags & ALIVE) return false;
-    if (view.fold !== "nothing" && view.search === "" && row.flags & CHANGE) return false;
+    if (!view.showsAllMessages && (row.flags & ALIVE || (view.search === "" && row.flags & CHANGE))) return false;
     const isShown = row.kind === FAULT || (view.shown[row.from] && (row.to < 0 || view.shown[row.to]));
     return isShown && isFound(row, view.search);
 }
@@ -27,26 +26,23 @@ function repeats(row, before) {
     return isSame && (row.from === before.from || row.to === before.to || (row.from === before.to && row.to === before.from));
 }
 
-/** @param {Row} row  what it is about, or "" */
-const subjectOf = (row) => row.kind === MESSAGE && row.flags === 0 && (row.paths.length > 0 || row.zxid !== "") ? `${row.zxid} ${row.session} ${row.paths.join(" ")}` : "";
+/** The nodes by importance: those that the violation concerns, then servers, then clients. */
+function rankedNodes() {
+    const all = nodes.map((_, node) => node);
+    return [...new Set([...data.matter, ...all.filter((node) => nodes[node].kind !== "client"), ...all])];
+}
 
 function choose() {
+    const fitting = rankedNodes().slice(0, view.showsAllNodes ? nodes.length : lanesThatFit());
+    view.shown = nodes.map((_, node) => fitting.includes(node));
     /** @type {Item[]} */
     const items = [];
-    /** @type {Map<string, Item>} */
-    const requests = new Map();
     for (const row of rows.filter(isWanted)) {
         const last = items[items.length - 1];
-        const subject = view.fold === "requests" ? subjectOf(row) : "";
-        const request = requests.get(subject);
-        if (subject !== "" && request && row.time - request.rows[request.rows.length - 1].time < GAP_US) {
-            request.rows.push(row);
-        } else if (view.fold !== "nothing" && last && last.rows[0].kind === MESSAGE && repeats(row, last.rows[last.rows.length - 1])) {
+        if (!view.showsAllMessages && last && repeats(row, last.rows[last.rows.length - 1])) {
             last.rows.push(row);
         } else {
-            const item = {time: row.time, rows: [row], gap: last ? row.time - last.time : 0};
-            items.push(item);
-            if (subject !== "") requests.set(subject, item);
+            items.push({time: row.time, rows: [row], gap: last ? row.time - last.time : 0});
         }
     }
     view.items = items;
@@ -54,19 +50,21 @@ function choose() {
 
 /* ---- the diagram --------------------------------------------------------------------------------------------------- */
 
-const diagram = element("div", {class: "diagram", tabindex: 0, role: "listbox", "aria-label": "Messages and events; arrow keys move the cursor"});
-const heads = shape("svg", {class: "heads", height: 26});
+const diagram = element("div", {class: "diagram", tabindex: 0, role: "group", "aria-label": "Messages and events; the arrow keys move the cursor"});
+const heads = shape("svg", {class: "heads", height: 36});
 const room = element("div", {class: "room"});
 diagram.append(heads, room);
 
 /** Nodes that have a lane, in order. */
 const lanes = () => nodes.map((_, node) => node).filter((node) => view.shown[node]);
 
-function laneWidth() {
-    const fitting = (diagram.clientWidth - MARGIN - RIGHT) / Math.max(lanes().length, 1);
-    const longest = Math.max(...lanes().map((node) => nodes[node].name.length), 8);
-    return Math.max(fitting, 9 * longest) * view.zoom;
-}
+/** The pixels to the left of the lanes, which hold the times, and those to their right. */
+const leftOfLanes = () => isNarrow() ? 58 : MARGIN;
+const rightOfLanes = () => isNarrow() ? 0 : RIGHT;
+const widthOfLanes = () => diagram.clientWidth - leftOfLanes() - rightOfLanes();
+const narrowestLane = () => isNarrow() ? 58 : 72;
+const lanesThatFit = () => Math.max(Math.floor(widthOfLanes() / narrowestLane()), 2);
+const laneWidth = () => Math.max(widthOfLanes() / Math.max(lanes().length, 1), narrowestLane());
 
 /** @param {SVGElement} into @param {Row} row @param {number} x1 @param {number} x2 @param {number} y */
 function drawArrow(into, row, x1, x2, y) {
@@ -79,35 +77,40 @@ function drawArrow(into, row, x1, x2, y) {
                        : shape("path", {d: `M${stop},${y} l${-9 * way},-4 v8 z`, class: `head ${look}`}));
 }
 
+const BOLD = 1.25; /* how much wider bold text is */
+
 /** @param {string} text @param {number} pixels  as many of its words as fit */
 function fitted(text, pixels) {
     const most = Math.max(Math.floor(pixels / 6.5), 12);
     return text.length <= most ? text : text.slice(0, most - 1).replace(/ [^ ]*$/, "") + " …";
 }
 
-/** @param {Item} item  what stands on its arrow */
-function labelOf(item) {
-    const row = item.rows[0];
-    const more = item.rows.length > 1 ? ` ×${item.rows.length}` : "";
-    const isRequest = view.fold === "requests" && subjectOf(row) !== "";
-    return `${row.label}${isRequest && row.paths.length > 0 ? " " + row.paths[0] : ""}${more}${row.flags & LATE ? " (late)" : ""}`;
+/** A name loses its middle, because the names of nodes differ at their ends.
+ * @param {string} name @param {number} pixels */
+function fittedName(name, pixels) {
+    const most = Math.floor(pixels / 6.2);
+    return name.length <= most ? name : `${name.slice(0, most - 3)}…${name.slice(-2)}`;
 }
+
+/** @param {Item} item  what stands on its arrow */
+const labelOf = (item) => item.rows[0].label + (item.rows.length > 1 ? ` ×${item.rows.length}` : "") + (item.rows[0].flags & LATE ? " (late)" : "");
 
 /** @param {Item} item @param {number} index @param {(node: number) => number} x @param {number} width */
 function drawItem(item, index, x, width) {
-    const y = index * LINE + LINE / 2;
+    const y = index * LINE + LINE / 2, left = leftOfLanes();
     const row = item.rows[0];
-    const drawn = shape("g", {class: "item", role: "option", "data-index": index, "aria-selected": String(index === view.at)},
+    const drawn = shape("g", {class: "item", "data-index": index},
         shape("title", {}, item.rows.slice(0, 12).map(describe).join("\n") + (item.rows.length > 12 ? `\nand ${item.rows.length - 12} more` : "")),
-        shape("rect", {x: 0, y: index * LINE, width, height: LINE, class: index === view.at ? "here" : "hit"}));
+        shape("rect", {x: 1, y: index * LINE, width: width - 2, height: LINE, class: index === view.at ? "here" : "hit"}));
     if (row.kind === FAULT) {
-        drawn.append(shape("rect", {x: MARGIN, y: y - 9, width: width - MARGIN, height: 18, class: "band"}),
-                     shape("text", {x: MARGIN + 8, y: y + 4, class: "fault"}, "⚡ " + row.label));
+        drawn.append(shape("rect", {x: left, y: y - 9, width: width - left, height: 18, class: "band"}),
+                     shape("text", {x: left + 8, y: y + 4, class: "fault"}, fitted(row.label, (width - left - 8) / BOLD)));
     } else if (row.kind === NOTE) {
-        drawn.append(shape("circle", {cx: x(row.from), cy: y, r: 4}));
-        const isRight = x(row.from) > width - 160;
-        drawn.append(shape("text", {x: x(row.from) + (isRight ? -9 : 9), y: y + 4, class: row.flags & CHANGE ? "note change" : "note", "text-anchor": isRight ? "end" : "start"},
-                           row.flags & CHANGE ? fitted(row.label, isRight ? x(row.from) - MARGIN : width - x(row.from)) : row.label));
+        const toLeft = x(row.from) - left, toRight = width - x(row.from);
+        const isLeft = toRight < 8 * row.label.length + 9 && toLeft > toRight;
+        drawn.append(shape("circle", {cx: x(row.from), cy: y, r: 4}),
+                     shape("text", {x: x(row.from) + (isLeft ? -9 : 9), y: y + 4, class: row.flags & CHANGE ? "note change" : "note", "text-anchor": isLeft ? "end" : "start"},
+                           fitted(row.label, ((isLeft ? toLeft : toRight) - 9) / (row.flags & CHANGE ? 1 : BOLD))));
     } else {
         const seen = new Set();
         for (const one of item.rows) {
@@ -115,21 +118,25 @@ function drawItem(item, index, x, width) {
             if (!seen.has(ends)) drawArrow(drawn, one, x(one.from), x(one.to), y);
             seen.add(ends);
         }
-        const middle = (x(row.from) + x(row.to)) / 2;
-        const label = shape("text", {x: middle, y: y - 3, class: "label"}, labelOf(item));
-        const spare = 2 * Math.min(middle - MARGIN, width - middle) - 8 * labelOf(item).length;
-        if (row.flags & HAS_FIELDS) label.append(shape("tspan", {class: "fields"}, fitted(row.detail.slice(row.label.length), spare)));
+        const text = fitted(labelOf(item), width - left), half = 3.5 * text.length;
+        const middle = Math.min(Math.max((x(row.from) + x(row.to)) / 2, left + half), width - half);
+        const label = shape("text", {x: middle, y: y - 3, class: "label"}, text);
+        const spare = 2 * (Math.min(middle - left, width - middle) - half);
+        if (row.flags & HAS_FIELDS && spare > 80) label.append(shape("tspan", {class: "fields"}, fitted(row.detail.slice(row.label.length), spare)));
         drawn.append(label);
     }
     const isStory = item.rows.some((one) => one.flags & STORY);
     if (isStory) drawn.append(shape("path", {d: `M3,${y} l5,-5 l5,5 l-5,5 z`, class: "story"}));
-    drawn.append(shape("text", {x: MARGIN - 10, y: y + 4, class: "time"}, (item.time / 1e6).toFixed(6)));
+    drawn.append(shape("text", {x: left - 2, y: y + 4, class: "time"}, (item.time / 1e6).toFixed(isNarrow() ? 3 : 6)));
     if (item.gap >= GAP_US) {
-        drawn.append(shape("line", {x1: MARGIN, y1: index * LINE, x2: width, y2: index * LINE, class: "gap"}),
-                     shape("text", {x: width - 4, y: index * LINE + 4, class: "time"}, `+ ${roughly(item.gap)}`));
+        drawn.append(shape("line", {x1: left, y1: index * LINE, x2: width, y2: index * LINE, class: "gap"}));
+        if (!isNarrow()) drawn.append(shape("text", {x: width - 4, y: index * LINE + 4, class: "time"}, `+ ${roughly(item.gap)}`));
     }
     return drawn;
 }
+
+/** @param {string} look */
+const widthOfLife = (look) => ["leads", "holds", "committed", "aborted"].includes(look) ? 10 : look === "" || look === "usual" ? 2 : 6;
 
 /** Wide where it leads or holds, dotted where it is down; walls stand between neighbours that cannot reach each other.
  * @param {SVGElement} into @param {number} index @param {(node: number) => number} x */
@@ -138,7 +145,7 @@ function drawLives(into, index, x) {
     const shown = lanes();
     shown.forEach((node, lane) => {
         const look = belief(node, LOOK, time);
-        const wide = look === "leads" || look === "holds" || look === "committed" || look === "aborted" ? 9 : look === "" || look === "usual" ? 2 : 6;
+        const wide = widthOfLife(look);
         into.append(shape("rect", {x: x(node) - wide / 2, y: index * LINE, width: wide, height: LINE, class: `life ${look}`}));
         const next = shown[lane + 1];
         if (next !== undefined && (isBlocked(node, next, time) || isBlocked(next, node, time))) {
@@ -148,19 +155,29 @@ function drawLives(into, index, x) {
     });
 }
 
-/** Half a screen more than there are lines: the last ones can come up, too. */
 function measureRoom() {
-    room.style.height = `${view.items.length * LINE + window.innerHeight / 2}px`;
+    room.style.height = `${view.items.length * LINE}px`;
+}
+
+/** Each lane's name, and under it in a word what the look of its life line says at the cursor.
+ * @param {(node: number) => number} x @param {number} width */
+function drawHeads(x, width) {
+    heads.replaceChildren(...lanes().flatMap((node) => [
+        shape("text", {x: x(node), y: 15, class: "name"}, fittedName(nodes[node].name, laneWidth())),
+        shape("text", {x: x(node), y: 30, class: "look"}, belief(node, LOOK, view.time).replace("usual", ""))]));
+    heads.setAttribute("width", String(width));
+    heads.setAttribute("viewBox", `0 0 ${width} 36`);
 }
 
 /** @param {number} from @param {number} until  items */
 function drawItems(from, until) {
     const lane = laneWidth();
     const shown = lanes();
-    const width = MARGIN + shown.length * lane + RIGHT;
+    const width = Math.floor(leftOfLanes() + shown.length * lane + rightOfLanes());
     /** @param {number} node */
-    const x = (node) => MARGIN + lane * (shown.indexOf(node) + 0.5);
-    const drawing = shape("svg", {width, height: (until - from) * LINE, viewBox: `0 ${from * LINE} ${width} ${(until - from) * LINE}`});
+    const x = (node) => leftOfLanes() + lane * (shown.indexOf(node) + 0.5);
+    const drawing = shape("svg", {width, height: (until - from) * LINE, viewBox: `0 ${from * LINE} ${width} ${(until - from) * LINE}`,
+                                  preserveAspectRatio: "xMinYMin", "aria-hidden": "true"});
     const items = [];
     for (let index = from; index < until; index++) {
         items.push(drawItem(view.items[index], index, x, width));
@@ -169,8 +186,7 @@ function drawItems(from, until) {
     for (let index = from; index < until; index++) drawLives(drawing, index, x);
     drawing.append(...items);
     drawing.style.top = from * LINE + "px";
-    heads.replaceChildren(...shown.map((node) => shape("text", {x: x(node), y: 17, class: "name"}, nodes[node].name)));
-    heads.setAttribute("width", String(width));
+    drawHeads(x, width);
     measureRoom();
     room.style.width = width + "px";
     room.replaceChildren(drawing);
@@ -181,20 +197,16 @@ function draw() {
     drawItems(Math.min(from, view.items.length), Math.min(from + Math.ceil(diagram.clientHeight / LINE) + 22, view.items.length));
 }
 
-/** Into the part of the diagram that the window shows: on the first screen the words leave it little room. */
+/** The cursor comes to stand near the bottom, because what led there tells more than what follows. */
 function scrollToCursor() {
     measureRoom();
     const y = view.at * LINE;
-    const left = window.innerHeight - diagram.getBoundingClientRect().top;
-    const seen = Math.min(Math.max(left, 8 * LINE), diagram.clientHeight);
-    if (y < diagram.scrollTop + LINE || y > diagram.scrollTop + seen - 4 * LINE) {
-        diagram.scrollTop = y - seen * 0.75; /* what led here tells more than what follows */
-    }
+    if (y < diagram.scrollTop + LINE || y > diagram.scrollTop + diagram.clientHeight - 3 * LINE) diagram.scrollTop = y - diagram.clientHeight * 0.75;
 }
 
 /* ---- the chosen message -------------------------------------------------------------------------------------------- */
 
-const message = element("div", {class: "message", "aria-live": "polite"});
+const message = element("div", {class: "message"});
 
 /** @param {Row} row */
 function describe(row) {
@@ -205,19 +217,19 @@ function describe(row) {
 }
 
 /** @param {string} text @param {string} search */
-const searchButton = (text, search) => element("button", {type: "button", click: () => { searchField.value = search; searchFor(search); }}, text);
+const searchButton = (text, search) => element("button", {type: "button", click: () => { searchField.value = search; searchFor(search); diagram.focus(); }}, text);
 
 function describeCursor() {
     const item = view.items[view.at];
     message.replaceChildren();
     if (!item) {
-        message.append("Nothing here is like that.");
+        message.append("Nothing matches the search.");
         return;
     }
-    for (const row of item.rows.slice(0, 8)) message.append(element("div", {}, describe(row)));
-    if (item.rows.length > 8) message.append(element("div", {}, `and ${item.rows.length - 8} more`));
+    for (const row of item.rows.slice(0, 3)) message.append(element("div", {}, describe(row)));
+    if (item.rows.length > 3) message.append(element("div", {}, `and ${item.rows.length - 3} more`));
     const row = item.rows[0];
-    for (const path of row.paths.slice(0, 3)) message.append(searchButton(`only znode ${path}`, path));
+    for (const path of row.paths.slice(0, 1)) message.append(searchButton(`only znode ${path}`, path));
     if (row.zxid !== "") message.append(searchButton(`only transaction ${row.zxid}`, row.zxid));
     if (row.session !== "") message.append(searchButton(`only session ${row.session}`, row.session));
 }

@@ -2,10 +2,9 @@
 
 const view = {
     time: /** @type {number} */ (data.opens),
-    /** @type {Row | null} the row that was chosen last */ row: null,
     search: "",
-    fold: "repeats",
-    zoom: 1,
+    showsAllMessages: false, /* also pings, changes of variables, and each of several equal messages */
+    showsAllNodes: false, /* also those for which the window has no room */
     shown: nodes.map(() => true),
     /** @type {Item[]} */ items: [],
     at: 0, /* the item of the cursor */

@@ -3,8 +3,10 @@
 import html.parser
 import json
 import os
+import re
 import subprocess
 import sys
+from pathlib import Path
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
 from harness import TOP, ZKSIM, check, run_tests
@@ -31,7 +33,8 @@ class Page(html.parser.HTMLParser):
         self.elements, self.words, self.raw, self.inside = [], "", "", []
         with open(path, encoding="utf-8") as file:
             text = file.read()
-        check(len(text) < OCTETS_MAX, f"{path}: {len(text)} octets")
+        check(os.path.getsize(path) < OCTETS_MAX, f"{path}: {os.path.getsize(path)} octets")
+        self.html = text
         self.feed(text)
         self.close()
         self.data = json.loads(self.raw)
@@ -126,6 +129,31 @@ def test_violation(folder):
     check(roles == {"coordinator": "committed", "A": "committed", "B": "aborted", "C": "aborted", "D": "aborted"}, f"it opens where {roles}")
     links = [attributes["href"] for tag, attributes in page.elements if tag == "a"]
     check("#t=3.032409" in links, f"times are links: {links}")
+
+
+def heading(page):
+    return re.search(r'<p class="subject">(.*?)</p>\n<h1>(.*?)</h1>', page.html, re.S).groups()
+
+
+def test_first_screen(folder):
+    """The sentence, the picture and the command come first and in this order.  Consequences take one line."""
+    page = write(folder, "zab.html", "run", "scenarios/flaws/ack-before-fsync.scn", "--report")
+    first = page.html[page.html.index("<header"):page.html.index("</header>")]
+    parts = re.findall(r'<h1>|class="also"|<figure|<script|<details|id="repeat"', first)
+    check(parts == ["<h1>", 'class="also"', "<figure", "<figure", 'id="repeat"'], f"the first screen has {parts}")
+    check("is violated, as the scenario expects" in heading(page)[0], heading(page))
+    check(page.html.count("<details") == 1, "one fold holds all other verdicts")
+
+
+def test_no_violation(folder):
+    """A run without a violation has no first picture, and never reads as a pass if it is none."""
+    scenario, path = os.path.join(folder, "calm.scn"), os.path.join(folder, "calm.html")
+    for more, sentence in (("", "No guarantee is violated."),
+                           ("expect violated agreement\n", "No guarantee is violated, although the scenario expects a violation of agreement.")):
+        Path(scenario).write_text("servers 1\nclients 1\nscript client 1: create /x\nrun for 1s\n" + more, encoding="utf-8")
+        subprocess.run([ZKSIM, "run", scenario, "--report", path], capture_output=True, timeout=300, check=False)
+        page = Page(path)
+        check(heading(page)[1] == sentence and "figure" not in [tag for tag, _ in page.elements], heading(page))
 
 
 def test_history(folder):

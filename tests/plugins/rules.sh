@@ -81,7 +81,7 @@ rules=('ask nodes: write $, read, ping' "$two" "$one" "$same")
 scenario 2 "${rules[@]}"
 expect 1 "NOT as expected: violated $one" "$zksim" run s.scn --history one.db --report one.html
 also "$one is violated:"
-expect 0 "<h1>$one is violated" cat one.html
+expect 0 "<b>$one is violated" cat one.html
 expect 0 "invariant holds 1, $two holds 0, $one violated 1, $same holds 1" \
     sqlite3 one.db "SELECT group_concat(rule || ' ' || verdict || ' ' || (checked > 1), ', ') FROM v_rules"
 expect 0 violated sqlite3 one.db "SELECT verdict FROM v_verdicts WHERE guarantee = 'rules'"

@@ -127,15 +127,6 @@ static void add_story(GString *out, const struct lab_failure *failure, const str
     }
 }
 
-/* A page begins with the main violation, which may be the one that the scenario expects. */
-static char *reason_of(const struct lab_failure *failure, const struct record *record)
-{
-    const struct verdict_row *own = failure->rule == NULL ? NULL : main_violation(record, failure->rule);
-    return own != NULL && own != main_violation(record, NULL)
-               ? g_strdup_printf("It violates '%s', which has to hold in this run too.", failure->rule)
-               : g_strdup(failure->reason);
-}
-
 bool lab_tell(const struct lab_failure *failure, struct lab_result *result, GError **error)
 {
     const struct simulation_options options = {.seed = failure->seed,
@@ -154,8 +145,11 @@ bool lab_tell(const struct lab_failure *failure, struct lab_result *result, GErr
     }
     if (ok && result->wants_page) {
         GString *page = g_string_new(NULL);
-        g_autofree char *reason = reason_of(failure, record);
-        page_add_failed(page, record, record->run.finished ? failure->repeat : NULL, reason);
+        page_add_failed(page, record,
+                        &(struct page_failure){.title = failure->scenario->title,
+                                               .reason = failure->reason,
+                                               .rule = failure->rule,
+                                               .repeat = record->run.finished ? failure->repeat : NULL});
         result->page = g_string_free(page, FALSE);
     }
     record_free(record);

@@ -1,8 +1,8 @@
 /* page.h -- The page of a run: one HTML file that explains it in any browser, without a network.
  *
- * At the top it says in words what was promised and what happened; below stand the messages, and what every node believes at the instant that
- * the reader chooses.  C decides and decodes everything (page_data.h); the scripts plots/page*.js only show it, and plots/page.css makes it look so.
- * Both are part of the program (Makefile).
+ * The first screen has one sentence, a picture and a command, and needs no script.  Below it, pictures of the whole run
+ * follow one time cursor.  C decides and decodes everything (page_data.h), and the scripts plots/page*.js only show it.
+ * The scripts and style sheets are part of the program (page_frame.h).
  */
 #ifndef SIM_CMD_RENDER_PAGE_PAGE_H
 #define SIM_CMD_RENDER_PAGE_PAGE_H
@@ -15,10 +15,17 @@ bool page_is_meant(const char *path);
 /* Of a checked record.  `repeat` is the command that shows the run again. */
 void page_add(GString *out, const struct record *record, const char *repeat);
 
-/* The same for a run that fails a test for another reason than a violation.  `reason` stands at the top. */
-void page_add_failed(GString *out, const struct record *record, const char *repeat, const char *reason);
+/* Why a run fails the test of a lab.  Each part may be NULL. */
+struct page_failure {
+    const char *title;  /* of the scenario */
+    const char *reason; /* if it is not just a violation; its first line becomes the page's sentence */
+    const char *rule;   /* the violation to explain, if it is not the main one */
+    const char *repeat;
+};
 
-/* A page that has no run to show. */
+void page_add_failed(GString *out, const struct record *record, const struct page_failure *failure);
+
+/* The page of a failed test that has no run to show. */
 void page_add_plain(GString *out, const char *title, const char *text);
 
 #endif

@@ -5,6 +5,10 @@
 #include "sim/plugin/embed.h"
 #include "sim/words/printable.h"
 
+#define PAGE_MAX 1000000U /* bytes */
+#define TAGS_MAX 1000U    /* bytes of the tags around the data and the scripts */
+#define TEXT_MAX 2000U
+
 EMBED(page_data_script, "plots/page_data.js");
 EMBED(page_view_script, "plots/page_view.js");
 EMBED(page_ring_script, "plots/page_ring.js");
@@ -29,11 +33,18 @@ void page_add_escaped(GString *out, const char *text)
     g_string_append(out, escaped);
 }
 
+void page_add_short(GString *out, const char *text)
+{
+    g_autoptr(GString) shown = g_string_new(text);
+    printable_shorten(shown, 0, TEXT_MAX);
+    page_add_escaped(out, shown->str);
+}
+
 void page_add_element(GString *out, const char *tag, const char *attributes, const char *text)
 {
     if (text != NULL) {
         g_string_append_printf(out, "<%s%s>", tag, attributes);
-        page_add_escaped(out, text);
+        page_add_short(out, text);
         g_string_append_printf(out, "</%s>\n", tag);
     }
 }
@@ -70,13 +81,29 @@ static void add_pictures(GString *out, const struct page_first_screen *first)
 void page_frame_add_first_screen(GString *out, const struct page_first_screen *first)
 {
     g_string_append(out, "<header id=\"first\">\n");
-    page_add_element(out, "p", " class=\"subject\"", first->subject);
+    g_string_append(out, "<p class=\"subject\">");
+    page_add_element(out, "b", "", first->verdict);
+    page_add_element(out, "span", "", first->subject);
+    g_string_append(out, "</p>\n");
     page_add_element(out, "h1", "", first->sentence);
     page_add_element(out, "p", " class=\"also\"", first->also);
     g_string_append(out, first->warnings != NULL ? first->warnings : "");
     add_pictures(out, first);
-    page_add_element(out, "pre", " id=\"repeat\"", first->command);
+    if (first->command != NULL) { /* a command that is shortened would not work */
+        page_add_escaped(g_string_append(out, "<div class=\"repeat\">To see it again: <pre id=\"repeat\">"),
+                         first->command);
+        g_string_append(out, "</pre></div>\n");
+    }
     g_string_append(out, "</header>\n");
+}
+
+gsize page_frame_room(const GString *out)
+{
+    gsize used = out->len + TAGS_MAX;
+    for (size_t i = 0; i < G_N_ELEMENTS(scripts); i++) {
+        used += strlen(scripts[i]);
+    }
+    return PAGE_MAX - MIN(used, PAGE_MAX);
 }
 
 void page_frame_end(GString *out, const char *json)

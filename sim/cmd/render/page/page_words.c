@@ -3,33 +3,30 @@
 #include <string.h>
 
 #include "checker/finding.h"
-#include "sim/cmd/render/diagram/diagram.h"
+#include "sim/cmd/cli/scenario_files.h"
 #include "sim/cmd/render/outage.h"
 #include "sim/cmd/render/page/page_data.h"
-#include "sim/cmd/render/saved.h"
+#include "sim/cmd/render/page/page_frame.h"
 #include "sim/fields/fields_text.h"
 #include "sim/fields/recorded_fields.h"
 #include "sim/record/record_names.h"
-#include "sim/words/printable.h"
 
-#define EVENTS_MAX 12U       /* lines of the list of faults and leaders */
+#define WORDS_END 200000U    /* lists stop when the page has this many bytes */
 #define VARIABLES_MAX 60000U /* bytes for all nodes together */
+#define WARNINGS_MAX 5U
 #define NS_PER_S 1e9
 
 /* ---- texts as HTML ------------------------------------------------------------------------------------------------- */
 
-static void add_escaped(GString *out, const char *text)
+static bool has_room(const GString *out)
 {
-    char *escaped = printable_xml(text, strlen(text));
-    g_string_append(out, escaped);
-    g_free(escaped);
+    return out->len < WORDS_END;
 }
 
 static void add_pooled(GString *out, const struct record *record, struct pool_text text)
 {
-    char *pooled = page_pooled(record, text);
-    add_escaped(out, pooled);
-    g_free(pooled);
+    g_autofree char *pooled = page_pooled(record, text);
+    page_add_short(out, pooled);
 }
 
 static void add_link(GString *out, const char *seconds, int length)
@@ -54,10 +51,11 @@ static int length_of_time(const struct finding *finding, const char *text)
 /* A line of a finding, in which each of its times is a link to that moment. */
 static void add_line(GString *out, const struct finding *finding, const struct finding_line *line)
 {
-    char *escaped = printable_xml(line->text, strlen(line->text));
+    g_autoptr(GString) escaped = g_string_new(NULL);
+    page_add_short(escaped, line->text);
     g_string_append(out, finding_label(line->role));
-    for (const char *at = escaped; *at != '\0';) {
-        int length = g_ascii_isdigit(*at) && (at == escaped || at[-1] == ' ') ? length_of_time(finding, at) : 0;
+    for (const char *at = escaped->str; *at != '\0';) {
+        int length = g_ascii_isdigit(*at) && (at == escaped->str || at[-1] == ' ') ? length_of_time(finding, at) : 0;
         if (length > 0) {
             add_link(out, at, length);
             at += length + 2;
@@ -65,23 +63,22 @@ static void add_line(GString *out, const struct finding *finding, const struct f
             g_string_append_c(out, *at++);
         }
     }
-    g_free(escaped);
 }
 
 /* ---- what broke ---------------------------------------------------------------------------------------------------- */
 
-static void add_violation(GString *out, const struct record *record, const struct verdict_row *row)
+/* `sentence` stands on the page already, so it is not said again. */
+static void add_evidence(GString *out, const struct finding *finding, const char *sentence)
 {
-    const struct finding *finding = finding_of(record, row);
-    g_string_append(out, "<p class=\"promise\"><b>Promised:</b> ");
     bool is_line = finding->rule != NULL && strcmp(finding->rule, RECORD_INVARIANT) != 0;
-    add_escaped(out, is_line ? finding->rule : guarantee_info(finding->guarantee)->statement);
+    g_string_append(out, "<p class=\"promise\"><b>Promised:</b> ");
+    page_add_short(out, is_line ? finding->rule : guarantee_info(finding->guarantee)->statement);
     g_string_append(out, ". <small>");
-    add_escaped(out, guarantee_info(finding->guarantee)->source);
-    g_string_append(out, "</small></p>\n<p class=\"what\"><b>What happened:</b> ");
-    add_line(out, finding, finding_line_at(finding, 0));
-    g_string_append(out, "</p>\n<ol class=\"events\">\n");
-    for (guint i = 1; i < finding->lines->len; i++) {
+    page_add_short(out, guarantee_info(finding->guarantee)->source);
+    g_string_append(out, "</small></p>\n<ol class=\"events\">\n");
+    bool is_said =
+        strstr(sentence, finding_headline(finding)) != NULL && finding_line_at(finding, 0)->role == LINE_SUMMARY;
+    for (guint i = is_said ? 1 : 0; i < finding->lines->len && has_room(out); i++) {
         const struct finding_line *line = finding_line_at(finding, i);
         bool is_judgement = line->role == LINE_ALLOWED || line->role == LINE_SEEN;
         g_string_append(out, is_judgement ? "<li class=\"judgement\">" : "<li>");
@@ -94,57 +91,30 @@ static void add_violation(GString *out, const struct record *record, const struc
     g_string_append(out, "</ol>\n");
 }
 
-/* Faults and leaders around it. */
-static void add_surroundings(GString *out, const struct record *record, const struct verdict_row *row)
+static void add_surroundings(GString *out, const struct record *record, const struct verdict_row *violation)
 {
-    int64_t from_ns, until_ns;
-    finding_window(finding_of(record, row), &from_ns, &until_ns);
-    GString *timeline = g_string_new(NULL);
-    timeline_text(record, from_ns, until_ns, timeline);
-    char **lines = g_strsplit(timeline->str, "\n", -1);
-    guint count = g_strv_length(lines);
-    if (timeline->len > 0) {
-        g_string_append(out, "<p><b>Around it:</b></p>\n<ul class=\"events\">\n");
-    }
-    for (guint i = 0; i < count && *lines[i] != '\0'; i++) {
-        if (i == EVENTS_MAX) {
-            g_string_append_printf(out, "<li>and %u more, in the diagram</li>\n", count - 1 - i);
-            break;
-        }
-        const char *line = g_strchug(lines[i]); /* the first column is the time */
-        size_t length = strcspn(line, " ");
+    struct diagram *around = surroundings_new(record, violation);
+    g_string_append(out, around->rows->len > 0 ? "<div id=\"around\"><h2>Around it</h2>\n<ul class=\"events\">\n" : "");
+    for (guint i = 0; i < around->rows->len; i++) {
+        const struct diagram_row *row = diagram_row_at(around, i);
+        g_autofree char *seconds = g_strdup_printf("%.6f", diagram_seconds(row->time_ns));
         g_string_append(out, "<li>");
-        add_link(out, line, (int)length);
-        add_escaped(out, line + MIN(length + strlen(" s"), strlen(line)));
+        add_link(out, seconds, (int)strlen(seconds));
+        g_autofree char *words = diagram_describe_row(around, row);
+        page_add_short(g_string_append_c(out, ' '), words);
         g_string_append(out, "</li>\n");
     }
-    g_string_append(out, timeline->len > 0 ? "</ul>\n" : "");
-    g_strfreev(lines);
-    g_string_free(timeline, TRUE);
+    g_string_append(out, around->rows->len > 0 ? "</ul></div>\n" : "");
+    diagram_free(around);
 }
 
-static void add_others(GString *out, const struct record *record, const struct verdict_row *first)
-{
-    const struct verdict_row *row;
-    for (guint i = 0; (row = verdict_shown(record, i)) != NULL; i++) {
-        if (row->verdict == VERDICT_VIOLATED && row != first) {
-            g_string_append(out, "<details><summary>");
-            add_pooled(out, record, row->guarantee);
-            g_string_append(out, " is also violated</summary>\n");
-            add_violation(out, record, row);
-            g_string_append(out, "</details>\n");
-        }
-    }
-}
-
-/* Lists an own protocol's variables at the violation, or else at the end. */
+/* Lists an own protocol's variables at the violation, or else at the end.  With scripts, the panel shows them. */
 static void add_variables(GString *out, const struct record *record, const struct page_focus *focus)
 {
     int64_t time_ns = focus->violation != NULL ? focus->opens_ns : record->run.simulated_ns;
-    GString *values = g_string_new(NULL);
-    g_string_append_printf(out, "<details id=\"variables\"><summary>The nodes' variables at %.6f s</summary>\n",
-                           diagram_seconds(time_ns));
-    for (guint node = 0; node < record->nodes->len; node++) {
+    g_autoptr(GString) values = g_string_new(NULL);
+    g_string_append_printf(out, "<noscript><h2>The nodes' variables at %.6f s</h2>\n", diagram_seconds(time_ns));
+    for (guint node = 0; node < record->nodes->len && has_room(out); node++) {
         /* A moment is known to the microsecond. */
         variables_print_at(record, (int32_t)node, MIN(time_ns, INT64_MAX - 999) / 1000 * 1000 + 999,
                            g_string_truncate(values, 0));
@@ -152,154 +122,127 @@ static void add_variables(GString *out, const struct record *record, const struc
         if (values->len > 0) {
             g_string_append(out, "<pre><b>");
             add_pooled(out, record, g_array_index(record->nodes, struct node_row, node).name);
-            add_escaped(g_string_append(out, "</b>\n"), values->str);
+            page_add_escaped(g_string_append(out, "</b>\n"), values->str);
             g_string_append(out, "</pre>\n");
         }
     }
-    g_string_append(out, "</details>\n");
-    g_string_free(values, TRUE);
+    g_string_append(out, "</noscript>\n");
 }
 
-/* ---- what did not ---------------------------------------------------------------------------------------------------- */
+/* ---- all verdicts -------------------------------------------------------------------------------------------------- */
 
-static guint count_verdicts(const struct record *record, enum verdict verdict, bool is_idle)
+struct page_verdicts page_count_verdicts(const struct record *record)
 {
-    guint count = 0;
+    struct page_verdicts count = {0};
     const struct verdict_row *row;
     for (guint i = 0; (row = verdict_shown(record, i)) != NULL; i++) {
-        count += row->verdict == verdict && (verdict != VERDICT_HOLDS || (row->checked == 0) == is_idle);
+        count.violated += row->verdict == VERDICT_VIOLATED;
+        count.unknown += row->verdict == VERDICT_UNKNOWN;
+        count.held += row->verdict == VERDICT_HOLDS && row->checked > 0;
+        count.idle += row->verdict == VERDICT_HOLDS && row->checked == 0;
     }
     return count;
 }
 
+static void add_other_violations(GString *out, const struct record *record, const struct verdict_row *first)
+{
+    const struct verdict_row *row;
+    for (guint i = 0; has_room(out) && (row = verdict_shown(record, i)) != NULL; i++) {
+        if (row->verdict == VERDICT_VIOLATED && row != first) {
+            add_pooled(g_string_append(out, "<h3>"), record, row->guarantee);
+            g_string_append(out, " is violated too</h3>\n");
+            add_evidence(out, finding_of(record, row), "");
+        }
+    }
+}
+
 static void add_table(GString *out, const struct record *record)
 {
-    guint unknown = count_verdicts(record, VERDICT_UNKNOWN, false);
-    g_string_append_printf(out, "<details><summary>%u guarantees hold, %u had nothing to check",
-                           count_verdicts(record, VERDICT_HOLDS, false), count_verdicts(record, VERDICT_HOLDS, true));
-    if (unknown > 0) {
-        g_string_append_printf(out, ", <b>%u are unknown</b>", unknown);
-    }
-    g_string_append(out, "</summary>\n<table><tr><th>guarantee</th><th>verdict</th><th>checked</th></tr>\n");
+    g_string_append(out, "<table><tr><th>guarantee</th><th>verdict</th><th>checked</th></tr>\n");
     const struct verdict_row *row;
-    for (guint i = 0; (row = verdict_shown(record, i)) != NULL; i++) {
-        g_string_append(out, "<tr><td>");
-        add_pooled(out, record, row->guarantee);
+    for (guint i = 0; has_room(out) && (row = verdict_shown(record, i)) != NULL; i++) {
+        add_pooled(g_string_append(out, "<tr><td>"), record, row->guarantee);
         g_string_append_printf(out, "</td><td>%s", record_verdict_name((int32_t)row->verdict));
         if (row->verdict == VERDICT_UNKNOWN) {
-            g_string_append(out, ": ");
-            add_pooled(out, record, row->explanation);
+            add_pooled(g_string_append(out, ": "), record, row->explanation);
         }
         g_string_append_printf(out, "</td><td>%" G_GINT64_FORMAT "</td></tr>\n", row->checked);
     }
-    for (guint i = 0; i < record->sometimes->len; i++) {
+    for (guint i = 0; has_room(out) && i < record->sometimes->len; i++) {
         const struct sometimes_row *sometimes = &g_array_index(record->sometimes, struct sometimes_row, i);
-        g_string_append(out, "<tr><td>");
-        add_pooled(out, record, sometimes->line);
+        add_pooled(g_string_append(out, "<tr><td>"), record, sometimes->line);
         g_string_append_printf(out, "</td><td>%s</td><td>%" G_GINT64_FORMAT "</td></tr>\n",
                                sometimes->seen > 0 ? "seen" : "not seen", sometimes->seen);
     }
-    g_string_append(out, "</table></details>\n");
+    g_string_append(out, "</table>\n");
 }
+
+static void add_verdicts(GString *out, const struct record *record, const struct verdict_row *first)
+{
+    struct page_verdicts count = page_count_verdicts(record);
+    g_string_append_printf(out, "<details id=\"verdicts\"><summary>All guarantees: %u violated, ", count.violated);
+    if (count.unknown > 0) {
+        g_string_append_printf(out, "<b>%u unknown</b>, ", count.unknown);
+    }
+    g_string_append_printf(out, "%u held, %u with nothing to check</summary>\n", count.held, count.idle);
+    add_other_violations(out, record, first);
+    add_table(out, record);
+    g_string_append(out, "</details>\n");
+}
+
+/* ---- the run ------------------------------------------------------------------------------------------------------- */
 
 static void add_warnings(GString *out, const struct record *record)
 {
-    for (guint i = 0; i < record->warnings->len; i++) {
+    for (guint i = 0; i < MIN(record->warnings->len, WARNINGS_MAX); i++) {
         g_string_append(out, "<p class=\"warning\"><b>Warning:</b> ");
         add_pooled(out, record, g_array_index(record->warnings, struct warning_row, i).text);
         g_string_append(out, "</p>\n");
     }
-    if (!record->run.finished) {
-        g_string_append(out,
-                        "<p class=\"warning\"><b>This run was stopped half way.</b> The page shows what was recorded "
-                        "until then.</p>\n");
+    if (record->warnings->len > WARNINGS_MAX) {
+        g_string_append_printf(out, "<p class=\"warning\">The command prints all %u warnings.</p>\n",
+                               record->warnings->len);
     }
 }
 
-/* ---- all of it ------------------------------------------------------------------------------------------------------- */
-
-/* What the scenario calls itself. */
-static char *title_of_scenario(const struct record *record)
+char *page_scenario_name(const struct record *record)
 {
-    char *text = page_pooled(record, record->run.scenario_text);
-    char **lines = g_strsplit(text, "\n", -1);
-    char *title = NULL;
-    for (char **line = lines; *line != NULL && title == NULL; line++) {
-        if (g_str_has_prefix(*line, "title ")) {
-            title = g_strdup(g_strstrip(*line + 6));
-        }
-    }
-    g_strfreev(lines);
-    g_free(text);
-    return title;
-}
-
-char *page_title(const struct record *record)
-{
-    const struct verdict_row *first = main_violation(record, NULL);
-    char *scenario = page_pooled(record, record->run.scenario);
-    char *name = first == NULL ? g_strdup("No guarantee") : page_pooled(record, first->guarantee);
-    char *title = g_strdup_printf("%s is violated: %s, seed %" G_GUINT64_FORMAT, name, scenario, record->run.seed);
-    g_free(name);
-    g_free(scenario);
-    return title;
+    g_autofree char *path = page_pooled(record, record->run.scenario);
+    return scenario_to_type(path);
 }
 
 static void add_run(GString *out, const struct record *record)
 {
-    char *title = title_of_scenario(record);
-    if (title != NULL) {
-        g_string_append(out, "<p class=\"scenario\">");
-        add_escaped(out, title);
-        g_string_append(out, "</p>\n");
-    }
-    g_string_append(out, "<p class=\"run\">");
-    add_pooled(out, record, record->run.scenario);
+    g_autofree char *scenario = page_scenario_name(record);
+    page_add_short(g_string_append(out, "<p class=\"run\">"), scenario);
     g_string_append_printf(out, ", seed %" G_GUINT64_FORMAT ", %.3f s simulated, zksim ", record->run.seed,
                            (double)record->run.simulated_ns / NS_PER_S);
     add_pooled(out, record, record->run.version);
     if (record->run.flaws.length > 0) {
-        g_string_append(out, ", with these bugs built in: ");
-        add_pooled(out, record, record->run.flaws);
+        add_pooled(g_string_append(out, ", with these bugs built in: "), record, record->run.flaws);
     }
+    g_autofree char *outage = outage_text(record);
+    page_add_short(g_string_append(out, "; "), outage);
     g_string_append(out, "</p>\n");
-    char *outage = outage_text(record);
-    g_string_append(out, "<p class=\"run\">");
-    add_escaped(out, outage);
-    g_string_append(out, "</p>\n");
-    g_free(outage);
-    g_free(title);
 }
 
-void page_add_words(GString *out, const struct record *record, const struct page_focus *focus, const char *repeat,
-                    bool has_heading)
+void page_add_words(GString *out, const struct record *record, const struct page_focus *focus, const char *sentence)
 {
-    const struct verdict_row *first = main_violation(record, NULL);
-    if (first != NULL) {
-        add_pooled(g_string_append(out, "<h1>"), record, first->guarantee);
-        g_string_append(out, " is violated</h1>\n");
-    } else if (!has_heading) {
-        g_string_append(out, "<h1>No guarantee is violated</h1>\n");
+    add_warnings(out, record);
+    if (focus->violation != NULL) {
+        g_string_append(out, "<div class=\"columns\"><div id=\"evidence\"><h2>What the check found</h2>\n");
+        add_evidence(out, finding_of(record, focus->violation), sentence);
+        g_string_append(out, "</div>\n");
+        add_surroundings(out, record, focus->violation);
+        g_string_append(out, "</div>\n");
     }
     add_run(out, record);
-    add_warnings(out, record);
-    if (first != NULL) {
-        add_violation(out, record, first);
-        add_surroundings(out, record, first);
-        add_others(out, record, first);
+    add_verdicts(out, record, focus->violation);
+    if (!has_room(out)) {
+        g_string_append(out,
+                        "<p class=\"warning\">The lists above are cut short. The command prints all verdicts.</p>\n");
     }
     if (record->variables->len > 0) {
         add_variables(out, record, focus);
-    }
-    add_table(out, record);
-    if (repeat != NULL) {
-        char *caveat = saved_caveat(record);
-        if (caveat != NULL) {
-            g_string_append_printf(out, "<p class=\"warning\">%s</p>\n", caveat);
-        }
-        g_free(caveat);
-        g_string_append(out, "<p><b>To reproduce it:</b></p>\n<pre id=\"repeat\">");
-        add_escaped(out, repeat);
-        g_string_append(out, "</pre>\n");
     }
 }

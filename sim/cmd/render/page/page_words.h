@@ -1,14 +1,20 @@
-/* page_words.h -- What a page says in words, readable without its script: the promise, what happened, how to see it again. */
+/* page_words.h -- What a page says in words below its first screen: the evidence, what happened around it, and all verdicts. */
 #ifndef SIM_CMD_RENDER_PAGE_PAGE_WORDS_H
 #define SIM_CMD_RENDER_PAGE_PAGE_WORDS_H
 
 #include "sim/cmd/render/page/page_focus.h"
 
-/* HTML.  Each time ("3.031682 s") is a link to its moment. */
-void page_add_words(GString *out, const struct record *record, const struct page_focus *focus, const char *repeat,
-                    bool has_heading);
+/* HTML that needs no script.  Each time ("3.031682 s") is a link to its moment.  `sentence` is the first screen's. */
+void page_add_words(GString *out, const struct record *record, const struct page_focus *focus, const char *sentence);
 
-/* "ac-agreement is violated, 3pc-partition seed 1", in a new string. */
-char *page_title(const struct record *record);
+/* In a new string.  A scenario that came with zksim is named without the folder in which it is installed. */
+char *page_scenario_name(const struct record *record);
+
+struct page_verdicts {
+    guint violated, unknown, held;
+    guint idle; /* had nothing to check; these do not count as held */
+};
+
+struct page_verdicts page_count_verdicts(const struct record *record);
 
 #endif
