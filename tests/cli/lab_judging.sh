@@ -141,6 +141,9 @@ expect 0 "In no order of events did 'always at most 1 works' have anything" told
 expect 0 "counts only after 'Test idle'" told later why
 expect 0 15 sh -c 'grep -l "</html>" pages/*.html | wc -l'
 expect 0 'This run fails its test' cat pages/2.html
+expect 0 'sometimes works' grep '^<h1>The test demands' pages/4.html
+expect 0 'Somebody was paused.' grep '^<h1>' pages/14.html
+expect 0 'Test idle' grep '^<h1>.*counts only after' pages/17.html
 expect 0 'a line of the student' cat work/failure.html
 expect 0 'Test unobserved: what happened with seed 70' cat all.json
 
