@@ -6,6 +6,7 @@
 #include "sim/cmd/check_foreign.h"
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/cli/recorded.h"
+#include "sim/cmd/gallery/gallery.h"
 #include "sim/cmd/render/page/page.h"
 #include "sim/cmd/render/page/story_file.h"
 #include "sim/cmd/render/saved.h"
@@ -69,17 +70,28 @@ static int report_on_file(const char *path, struct foreign_options *options)
 int command_report(int argc, char **argv)
 {
     struct foreign_options options = {0};
-    GOptionEntry entries[FOREIGN_ENTRY_COUNT + 2] = {
+    g_autofree char *gallery = NULL;
+    GOptionEntry entries[FOREIGN_ENTRY_COUNT + 3] = {
         {"output", 'o', 0, G_OPTION_ARG_FILENAME, &options.report,
          "Write to OUT: a page if its name ends in .html, otherwise text (default: text on standard output)", "OUT"},
+        {"gallery", 0, 0, G_OPTION_ARG_FILENAME, &gallery,
+         "Instead of reading FILE, run the classic failures and their cures, and write their pages into DIR", "DIR"},
     };
-    foreign_entries(&options, entries + 1);
+    foreign_entries(&options, entries + 2);
     int status;
     if (command_parse(&argc, &argv, "FILE",
                       "Explains what broke in a history, as text or on a page that opens in any browser.\n"
                       "The history may come from another tool, as for 'zksim check'.  - means standard input.",
                       entries, &status)) {
-        status = argc == 2 ? report_on_file(argv[1], &options) : command_usage("report", "expected one FILE");
+        if (gallery == NULL) {
+            status = argc == 2 ? report_on_file(argv[1], &options) : command_usage("report", "expected one FILE");
+        } else if (argc > 1 || options.report != NULL || options.from != NULL || options.model != NULL ||
+                   options.promise != NULL || options.initial != NULL || options.time_limit != NULL ||
+                   options.memory_limit != NULL) {
+            status = command_usage("report", "--gallery takes no FILE and no other option");
+        } else {
+            status = gallery_write(gallery);
+        }
     }
     foreign_free_options(&options);
     return status;

@@ -14,12 +14,7 @@
 #define FAILS "This run fails its test"
 #define PLAIN_MAX 100000U /* bytes; escaping can make six of one */
 
-/* The words above the picture.  All are new strings, or NULL. */
-struct heading {
-    char *verdict, *sentence, *also;
-};
-
-static void heading_clear(struct heading *heading)
+static void heading_clear(struct page_heading *heading)
 {
     g_free(heading->verdict);
     g_free(heading->sentence);
@@ -45,18 +40,18 @@ static const char *expected_name(const struct scenario *scenario, const struct r
     return NULL;
 }
 
-static struct heading heading_of_violation(const struct record *record, const struct verdict_row *violation,
-                                           bool is_expected)
+static struct page_heading heading_of_violation(const struct record *record, const struct verdict_row *violation,
+                                                bool is_expected)
 {
     g_autofree char *name = page_pooled(record, violation->guarantee);
-    return (struct heading){
+    return (struct page_heading){
         .verdict = g_strdup_printf("%s is violated%s", name, is_expected ? ", as the scenario expects" : ""),
         .sentence = summary_sentence(record, finding_of(record, violation)),
         .also = summary_consequences(record, violation)};
 }
 
 /* What was not judged must not read as a pass. */
-static struct heading heading_of_peace(const struct record *record, const char *missed)
+static struct page_heading heading_of_peace(const struct record *record, const char *missed)
 {
     struct page_verdicts count = page_count_verdicts(record);
     GString *sentence = g_string_new("No guarantee is violated");
@@ -67,7 +62,7 @@ static struct heading heading_of_peace(const struct record *record, const char *
     } else if (count.held == 0) {
         g_string_append(sentence, ", but none had anything to check");
     }
-    return (struct heading){.sentence = g_string_free(g_string_append_c(sentence, '.'), FALSE)};
+    return (struct page_heading){.sentence = g_string_free(g_string_append_c(sentence, '.'), FALSE)};
 }
 
 /* Returns the first line in a new string, and points `rest` to what follows it. */
@@ -78,14 +73,14 @@ static char *first_line(const char *text, const char **rest)
     return g_strndup(text, length);
 }
 
-static struct heading heading_of_reason(const struct record *record, const struct verdict_row *violation,
-                                        const char *reason)
+static struct page_heading heading_of_reason(const struct record *record, const struct verdict_row *violation,
+                                             const char *reason)
 {
     const char *rest;
-    struct heading heading = {.verdict = g_strdup(FAILS), .sentence = first_line(reason, &rest)};
+    struct page_heading heading = {.verdict = g_strdup(FAILS), .sentence = first_line(reason, &rest)};
     GString *also = g_string_new(rest);
     if (violation != NULL) {
-        struct heading broken = heading_of_violation(record, violation, false);
+        struct page_heading broken = heading_of_violation(record, violation, false);
         g_string_append_printf(also, "%s: %s", broken.verdict, broken.sentence);
         heading_clear(&broken);
     }
@@ -118,7 +113,7 @@ static char *caveats_of(const struct record *record, const char *repeat)
 }
 
 static void add_first_screen(GString *out, const struct record *record, const struct page_focus *focus,
-                             const struct heading *heading, const char *title, const char *repeat)
+                             const struct page_heading *heading, const char *title, const char *repeat)
 {
     g_autofree char *scenario = page_scenario_name(record);
     g_autofree char *name = g_strdup_printf("%s: %s, seed %" G_GUINT64_FORMAT,
@@ -128,6 +123,7 @@ static void add_first_screen(GString *out, const struct record *record, const st
     g_autofree char *wide = picture_of(focus->slide, FIGURE_WIDE);
     g_autofree char *narrow = picture_of(focus->slide, FIGURE_NARROW);
     page_frame_begin(out, name);
+    g_string_append(out, heading->navigation != NULL ? heading->navigation : "");
     page_frame_add_first_screen(out, &(struct page_first_screen){.verdict = heading->verdict,
                                                                  .subject = title != NULL ? title : scenario,
                                                                  .sentence = heading->sentence,
@@ -140,20 +136,26 @@ static void add_first_screen(GString *out, const struct record *record, const st
 
 /* ---- whole pages --------------------------------------------------------------------------------------------------- */
 
-static void add_page(GString *out, const struct record *record, const struct verdict_row *violation,
-                     const struct heading *heading, const char *title, const char *repeat)
+void page_add_focused(GString *out, const struct record *record, const struct page_focus *focus,
+                      const struct page_heading *heading, const char *title, const char *repeat)
 {
-    struct page_focus focus;
-    page_focus_init(&focus, record, violation);
-    add_first_screen(out, record, &focus, heading, title, repeat);
-    page_add_words(out, record, &focus, heading->sentence);
-    g_autofree char *json = page_data_json(record, &focus, page_frame_room(out));
+    add_first_screen(out, record, focus, heading, title, repeat);
+    page_add_words(out, record, focus, heading->sentence);
+    g_autofree char *json = page_data_json(record, focus, page_frame_room(out));
     if (json == NULL) {
         page_add_element(
             out, "p", " class=\"warning\"",
             "The pictures of the whole run do not fit into a page. 'zksim show' draws any part of a history.");
     }
     page_frame_end(out, json);
+}
+
+static void add_page(GString *out, const struct record *record, const struct verdict_row *violation,
+                     const struct page_heading *heading, const char *title, const char *repeat)
+{
+    struct page_focus focus;
+    page_focus_init(&focus, record, violation);
+    page_add_focused(out, record, &focus, heading, title, repeat);
     page_focus_clear(&focus);
 }
 
@@ -163,7 +165,7 @@ void page_add(GString *out, const struct record *record, const char *repeat)
     const struct verdict_row *violation = main_violation(record, NULL);
     const char *missed = expected_name(scenario, record, false);
     bool is_expected = missed == NULL && expected_name(scenario, record, true) != NULL;
-    struct heading heading =
+    struct page_heading heading =
         violation != NULL ? heading_of_violation(record, violation, is_expected) : heading_of_peace(record, missed);
     add_page(out, record, violation, &heading, scenario->title, repeat);
     heading_clear(&heading);
@@ -173,7 +175,7 @@ void page_add(GString *out, const struct record *record, const char *repeat)
 void page_add_failed(GString *out, const struct record *record, const struct page_failure *failure)
 {
     const struct verdict_row *violation = main_violation(record, failure->rule);
-    struct heading heading =
+    struct page_heading heading =
         failure->reason != NULL ? heading_of_reason(record, violation, failure->reason)
         : violation != NULL
             ? heading_of_violation(record, violation, false)

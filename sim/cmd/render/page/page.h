@@ -15,6 +15,17 @@ bool page_is_meant(const char *path);
 /* Of a checked record.  `repeat` is the command that shows the run again. */
 void page_add(GString *out, const struct record *record, const char *repeat);
 
+/* What stands above the picture.  Only `sentence` is required. */
+struct page_heading {
+    char *verdict, *sentence, *also;
+    const char *navigation; /* HTML with links to other pages */
+};
+
+/* The caller chooses the picture and the words.  `title` names the run. */
+struct page_focus;
+void page_add_focused(GString *out, const struct record *record, const struct page_focus *focus,
+                      const struct page_heading *heading, const char *title, const char *repeat);
+
 /* Why a run fails the test of a lab.  Each part may be NULL. */
 struct page_failure {
     const char *title;  /* of the scenario */

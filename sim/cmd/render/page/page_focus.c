@@ -100,6 +100,20 @@ void page_focus_init(struct page_focus *focus, const struct record *record, cons
     g_array_sort(focus->moments, compare_times);
 }
 
+void page_focus_init_with(struct page_focus *focus, struct diagram *picture, int64_t opens_ns)
+{
+    *focus = (struct page_focus){.slide = picture,
+                                 .moments = g_array_new(FALSE, FALSE, sizeof(int64_t)),
+                                 .opens_ns = opens_ns,
+                                 .nodes = g_array_new(FALSE, FALSE, sizeof(int32_t))};
+    g_array_append_val(focus->moments, opens_ns);
+    for (guint i = 0; i < picture->rows->len; i++) {
+        g_array_append_val(focus->moments, diagram_row_at(picture, i)->time_ns);
+    }
+    g_array_sort(focus->moments, compare_times);
+    add_nodes_of_story(focus, NULL);
+}
+
 void page_focus_clear(struct page_focus *focus)
 {
     g_clear_pointer(&focus->slide, diagram_free);
