@@ -64,19 +64,34 @@ static void add_value(GString *out, const struct foreign_history *history, value
     add_shortened(out, text);
 }
 
-/* "process 0's :read returned 1 where 2 was allowed" */
-static void add_wrong_answer(GString *out, const struct page *page)
+/* "process 0's :read" */
+static void add_wrong_call(GString *out, const struct page *page)
 {
     const struct foreign_history *history = page->verdict->history;
     const struct foreign_operation *wrong = &history->operations[page->excerpt.wrong];
-    GString *call = g_string_new(NULL), *allowed = g_string_new(NULL);
+    GString *call = g_string_new(NULL);
     foreign_print_call(history, wrong, call);
-    foreign_story_allowed(history, &page->excerpt, "", allowed);
     add_value(g_string_append(out, "process "), history, history->processes[wrong->process]);
     add_shortened(g_string_append(out, "'s "), call);
-    add_value(g_string_append(out, " returned "), history, wrong->output);
-    add_shortened(g_string_append(out, ", but the other operations allow "),
-                  g_string_truncate(allowed, allowed->len - 1));
+}
+
+/* " returned 1, but the other operations allow 2 or 3" */
+static void add_allowed(GString *out, const struct page *page)
+{
+    const struct foreign_history *history = page->verdict->history;
+    GString *allowed = g_string_new(NULL);
+    foreign_story_allowed(history, &page->excerpt, "", allowed);
+    add_value(g_string_append(out, " returned "), history, history->operations[page->excerpt.wrong].output);
+    g_string_append(out, ", but the other operations allow ");
+    if (allowed->len <= VALUE_LETTERS) {
+        g_string_append(out, g_strchomp(allowed->str));
+    } else {
+        add_value(out, history, page->excerpt.allowed[0]);
+        g_string_append(out, page->excerpt.allowed_count > 1 ? ", among others"
+                             : page->excerpt.allows_more     ? ", perhaps others"
+                                                             : "");
+    }
+    g_string_free(allowed, TRUE);
 }
 
 static char *sentence_of(const struct page *page)
@@ -94,8 +109,12 @@ static char *sentence_of(const struct page *page)
         g_string_append(out, page->finding.is_allowed ? ", although it is not linearizable"
                                                       : ": one order of its operations explains every answer");
     } else if (verdict->judgement == JUDGEMENT_VIOLATED && page->excerpt.allowed_count > 0) {
-        add_wrong_answer(g_string_append(out, ": "), page);
+        add_wrong_call(g_string_append(out, ": "), page);
+        add_allowed(out, page);
     } else if (reason != NULL) {
+        if (verdict->judgement == JUDGEMENT_VIOLATED && page->excerpt.wrong != FOREIGN_OPEN) {
+            add_wrong_call(g_string_append(out, " at "), page);
+        }
         g_string_append_printf(out, ": %s", reason);
     }
     return g_string_free(g_string_append_c(out, '.'), FALSE);
@@ -147,21 +166,37 @@ static struct bars_legend legend_of(const struct page *page)
 
 /* ---- bars ----------------------------------------------------------------------------------------------------- */
 
-/* A wrong answer that stands alone is understood only beside the latest updates before it. */
+static bool is_update(const struct page *page, uint32_t index)
+{
+    enum role role = model_role(&page->verdict->model, &page->verdict->history->operations[index]);
+    return role != ROLE_READ && role != ROLE_EVENT;
+}
+
+/* Whether the excerpt leaves out the updates that make its answer wrong. */
+static bool lacks_updates(const struct page *page)
+{
+    const struct excerpt *excerpt = &page->excerpt;
+    bool lacks = excerpt->wrong != FOREIGN_OPEN && (!excerpt->is_smallest || excerpt->count == 1);
+    for (uint32_t i = 0; i < excerpt->count; i++) {
+        lacks = lacks && (excerpt->operations[i] == excerpt->wrong || !is_update(page, excerpt->operations[i]));
+    }
+    return lacks;
+}
+
+/* Adds the latest updates before the wrong answer, and the latest one that failed to write what was seen. */
 static void add_updates(struct bars *bars, const struct page *page)
 {
     const struct foreign_history *history = page->verdict->history;
-    const struct excerpt *excerpt = &page->excerpt;
-    if (excerpt->wrong == FOREIGN_OPEN || (excerpt->is_smallest && excerpt->count > 1)) {
-        return;
-    }
-    const struct foreign_operation *wrong = &history->operations[excerpt->wrong];
-    guint most = MIN(bars->all->len + UPDATES_MAX, EXCERPT_OPERATIONS_MAX);
-    for (uint32_t i = (uint32_t)history->count; i-- > 0 && bars->all->len < most;) {
+    const struct foreign_operation *wrong = &history->operations[page->excerpt.wrong];
+    uint32_t updates = 0, failures = 0;
+    for (uint32_t i = (uint32_t)history->count; i-- > 0 && bars->all->len < EXCERPT_OPERATIONS_MAX;) {
         const struct foreign_operation *operation = &history->operations[i];
-        if (operation->invoked < wrong->returned &&
-            (page->finding.key == FOREIGN_NO_KEY || operation->key == page->finding.key) &&
-            model_role(&page->verdict->model, operation) != ROLE_READ) {
+        if (i == page->excerpt.wrong || operation->invoked >= wrong->returned || operation->key != wrong->key ||
+            !is_update(page, i)) {
+            continue;
+        }
+        if (operation->outcome == FOREIGN_OUTCOME_FAILED ? operation->input == wrong->output && failures++ == 0
+                                                         : updates++ < UPDATES_MAX) {
             bars_add(bars, i, BAR_PLAIN);
         }
     }
@@ -175,7 +210,9 @@ static char *picture_of(const struct page *page, const struct bars_legend *legen
     }
     struct foreign_bars few;
     foreign_bars_begin(&few, page->verdict->history, page->finding.key, &page->excerpt);
-    add_updates(&few.bars, page);
+    if (lacks_updates(page)) {
+        add_updates(&few.bars, page);
+    }
     bars_arrange(&few.bars);
     GString *out = g_string_new(NULL);
     page_add_still_bars(out, &few.bars, legend);
