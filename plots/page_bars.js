@@ -95,7 +95,7 @@ function barsNote(bars) {
     const all = data.bars.total;
     const where = bars.some((bar) => bar.mark > 0) ? "the marked ones" : "where the page opens";
     return "The axis keeps the order of events, not their distances in time. Click a bar, or use the arrow keys." +
-        (bars.length < all ? ` The page has ${bars.length} of ${all} operations, those nearest to ${where}.` : "") +
+        (bars.length < all ? ` The page has ${bars.length} of ${all} operations: those nearest to ${where}, up to ${data.bars.atOnce} at once for a client.` : "") +
         (bars.some((bar) => bar.followsGap) ? " A double line stands where many are left out." : "") +
         (data.bars.lanes.length > BARS_LANES_MAX ? " Only clients with a bar in view are listed." : "");
 }

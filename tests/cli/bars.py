@@ -78,7 +78,7 @@ def test_each_verdict_has_its_sentence():
             ("store-buffer.edn --promise sequential", "is not sequentially consistent", True),
             ("locked-twice.edn", "not linearizable at process 1's :acquire", True),
             ("left-over.edn --initial 9", "The history is linearizable", False),
-            ("zookeeper-log-back.jsonl --promise zookeeper", "breaks ZooKeeper's promise", True)):
+            ("own-write.edn --promise zookeeper", "breaks ZooKeeper's promise", True)):
         page = report(f"'{FOREIGN}'/{arguments}")
         check(words in page.sentence, f"{arguments}: {page.sentence}")
         check(any("harm" in classes for classes, _ in page.still) == bool(page.marked) == has_picture, f"{arguments}: {page.still}")
@@ -135,7 +135,7 @@ def test_a_stale_read_is_marked():
 def test_users_come_before_zookeepers_clients():
     sh(f"zksim run '{TOP}/scenarios/protocols/chunks.scn' --report p.html", 0, 1)
     clients = [bar.client for bar in sorted(Page().bars, key=lambda bar: bar.lane)]
-    is_user = [client.startswith("client") for client in clients]
+    is_user = [not client.endswith("(ZooKeeper)") for client in clients]
     check(is_user[0] and not is_user[-1] and is_user == sorted(is_user, reverse=True), sorted(set(clients)))
 
 

@@ -5,8 +5,7 @@
 #include "sim/words/printable.h"
 
 #define WORDS_MAX 400 /* letters */
-#define NAME_MAX_LETTERS 24
-#define LANES_MAX 6U      /* of one client */
+#define NAME_MAX_LETTERS 32
 #define STEP 2            /* the least number of columns from one event to the next */
 #define PADDING 4         /* columns beside a label, for the border and a sign */
 #define GAP_MIN 20U       /* operations in a row that must be missing for a gap to be drawn */
@@ -226,7 +225,7 @@ static void add_lanes(struct bars *bars, const struct group *group)
         while (lane < ends->len && g_array_index(ends, uint64_t, lane) >= bar->begins) {
             lane++;
         }
-        if (lane == ends->len && lane >= LANES_MAX && !bar->is_kept) {
+        if (lane == ends->len && lane >= BAR_LANES_MAX && !bar->is_kept) {
             bar->lane = -1;
             continue;
         }

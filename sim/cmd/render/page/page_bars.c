@@ -54,6 +54,7 @@ void page_add_bars(struct page_data *data, const struct bars *bars, const struct
     }
     g_string_append_printf(data->json, ",\n\"bars\":{\"total\":%u,\"right\":%d,\"timed\":%s,\"harm\":%s", bars->total,
                            bars->right, data->record != NULL ? "true" : "false", legend->is_harm ? "true" : "false");
+    g_string_append_printf(data->json, ",\"atOnce\":%u", BAR_LANES_MAX);
     page_begin_array(data, "meanings");
     page_add_text(data, page_text(data, legend->named));
     page_add_text(data, page_text(data, legend->wrong));

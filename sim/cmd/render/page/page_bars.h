@@ -5,6 +5,7 @@
  *   right     the column of the right edge
  *   timed     whether the times are those of a run; otherwise they only keep the order
  *   harm      whether the marked bars belong on the first screen
+ *   atOnce    how many simultaneous operations of one client are kept
  *   meanings  what the marks BAR_NAMED and BAR_WRONG mean, as texts
  *   lanes     the name of each lane's client
  *   ticks     column, text

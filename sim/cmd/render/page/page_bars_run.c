@@ -1,7 +1,6 @@
 /* The operations of a run as bars: those of ZooKeeper's clients, and the requests of an own protocol's users. */
 #include "checker/history/explain.h"
-#include "checker/history/requests.h"
-#include "protocol/wire/op.h"
+#include "sim/cmd/render/diagram/diagram.h"
 #include "sim/cmd/render/page/page_bars.h"
 #include "sim/world/fault.h"
 
@@ -84,18 +83,12 @@ static bool measure(const void *context, struct bar *bar)
     return row->parent == 0;
 }
 
-static void add_users_request(GString *words, const struct record *record, const struct operation_row *row)
-{
-    g_autofree char *name = record_word(record, WORD_OPERATION, row->opcode);
-    g_autofree char *arguments = request_arguments(record, row);
-    g_string_append_printf(words, "%s%s%s", name, *arguments == '\0' ? "" : " ", g_strchug(arguments));
-}
-
 static void add_request(GString *words, const struct record *record, uint32_t index)
 {
     const struct operation_row *row = row_at(record, index);
     if (operation_is_users(row)) {
-        add_users_request(words, record, row);
+        g_autofree char *request = diagram_describe_own_request(record, row);
+        g_string_append(words, request);
         return;
     }
     explain_call(words, record, row);
@@ -114,9 +107,8 @@ static void add_request(GString *words, const struct record *record, uint32_t in
 static void add_answer(GString *words, const struct record *record, const struct operation_row *row)
 {
     if (operation_is_users(row)) {
-        g_autofree char *answer = record_copy(record, row->result_data);
-        g_string_append(words, row->outcome == OUTCOME_FAILED ? "refused" : *answer == '\0' ? "ok" : "");
-        g_string_append_printf(words, "%s%s", row->outcome == OUTCOME_FAILED && *answer != '\0' ? ": " : "", answer);
+        g_autofree char *answer = diagram_describe_own_answer(record, row);
+        g_string_append(words, answer);
     } else {
         explain_error(words, row->error);
         explain_returned(words, record, row);
@@ -136,7 +128,8 @@ static void describe(const void *context, struct bar *bar)
                                : row->outcome == OUTCOME_NOT_SENT ? ", never sent"
                                                                   : ", outcome unknown");
     }
-    bar->client_name = record_copy(record, g_array_index(record->nodes, struct node_row, row->client).name);
+    g_autofree char *name = record_copy(record, g_array_index(record->nodes, struct node_row, row->client).name);
+    bar->client_name = g_strconcat(name, bar->is_secondary ? " (ZooKeeper)" : "", NULL);
     bar->words = g_string_free(words, FALSE);
     bar->start = g_strdup_printf("%.6f s", (double)row->invoked_ns / NS_PER_S);
 }
