@@ -18,6 +18,7 @@ const BARS_OUTCOMES = ["ok", "failed", "unknown", "pending"];
 const BARS_OUTCOME_MEANINGS = ["", "failed, so it had no effect", "it may take effect, even later", "never answered"];
 const BARS_MARKS = ["", "bars-named", "bars-wrong"];
 const BARS_STILL_MARKS = ["", "cause", "harm"];
+const BARS_STILL_LETTERS = 50; /* so many fit side by side next to the first picture */
 const BARS_LANES_MAX = 14; /* with more, a lane is hidden while none of its bars is in view */
 
 /** @returns {Bar[]} in the order of invocation */
@@ -59,11 +60,17 @@ function barsLegend(bars, more) {
  * @param {Bar[]} marked */
 function barsStill(marked) {
     const columns = [...new Set(marked.flatMap((bar) => [bar.from, bar.to]))].sort((a, b) => a - b);
+    const lanes = [...new Set(marked.map((bar) => bar.lane))].sort((a, b) => a - b);
+    const clients = lanes.map((lane, row) =>
+        element("li", {class: "bars-client", style: `--lane:${row + 1}`, "aria-hidden": "true"}, element("b", {}, texts[data.bars.lanes[lane]])));
     const items = marked.map((bar) => element("li",
-        {class: `${barsClasses(bar)} ${BARS_STILL_MARKS[bar.mark]}`, style: `--from:${columns.indexOf(bar.from)};--to:${columns.indexOf(bar.to)}`},
-        element("b", {}, barsClient(bar)), " ", element("span", {}, marked.length > 4 ? bar.label : bar.words), " ",
-        element("small", {}, seconds(bar.time)), element("i")));
-    return element("div", {}, element("ol", {class: "bars-still", style: `--intervals:${columns.length - 1}`}, ...items),
+        {class: `${barsClasses(bar)} ${BARS_STILL_MARKS[bar.mark]}`,
+         style: `--lane:${lanes.indexOf(bar.lane) + 1};--from:${columns.indexOf(bar.from)};--to:${columns.indexOf(bar.to)}`},
+        element("div", {}, element("b", {}, barsClient(bar)), " ", element("span", {}, marked.length > 4 ? bar.label : bar.words), " ",
+            element("small", {}, seconds(bar.time))), element("i")));
+    const fitsLanes = marked.reduce((sum, bar) => sum + bar.words.length, 0) <= BARS_STILL_LETTERS;
+    return element("div", {},
+        element("ol", {class: `bars-still${fitsLanes ? " bars-lanes" : ""}`, style: `--intervals:${columns.length - 1}`}, ...clients, ...items),
         barsLegend(marked, "Each bar runs from invocation to return."));
 }
 

@@ -100,13 +100,13 @@ static void add_still_bar(GString *out, const struct bars *bars, const struct ba
     /* Where no single answer is to blame, the named operations are the violation together. */
     bool is_harm_too = bar->mark == BAR_NAMED && count_marks(bars, BAR_WRONG) == 0;
     g_autofree char *words = bars_shorten(bar->words, STILL_LETTERS / (long)bars->all->len);
-    g_string_append_printf(out, "<li class=\"bars-%s%s%s\" style=\"--lane:%d;--from:%d;--to:%d\">",
+    g_string_append_printf(out, "<li class=\"bars-%s%s%s\" style=\"--lane:%d;--from:%d;--to:%d\"><div>",
                            outcomes[bar->outcome], marks[bar->mark], is_harm_too ? " harm" : "", bar->lane + 1,
                            events_before(bars, bar->from), events_before(bars, bar->to));
     page_add_element(out, "b", "", bar->client_name);
     page_add_element(out, "span", "", words);
     page_add_element(out, "small", "", bar->start);
-    g_string_append(out, "<i></i></li>\n");
+    g_string_append(out, "</div><i></i></li>\n");
 }
 
 void page_add_still_bars(GString *out, const struct bars *bars, const struct bars_legend *legend)

@@ -214,7 +214,7 @@ void page_add_bars_of_run(struct page_data *data, int64_t opens_ns)
     bars_arrange(&bars);
     page_add_bars(
         data, &bars,
-        &(struct bars_legend){named, contradict ? "the last of them" : wrong, contradict && finding == explained});
+        &(struct bars_legend){named, contradict ? "the violation shows here" : wrong, contradict && finding == explained});
     bars_end(&bars);
     g_array_free(run.process_ends, TRUE);
 }

@@ -71,6 +71,9 @@ static void add_wrong_call(GString *out, const struct page *page)
     const struct foreign_operation *wrong = &history->operations[page->excerpt.wrong];
     GString *call = g_string_new(NULL);
     foreign_print_call(history, wrong, call);
+    if (call->len > VALUE_LETTERS) { /* the picture has its arguments */
+        value_show(&history->values, history->functions[wrong->function], g_string_truncate(call, 0));
+    }
     add_value(g_string_append(out, "process "), history, history->processes[wrong->process]);
     add_shortened(g_string_append(out, "'s "), call);
 }
