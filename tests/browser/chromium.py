@@ -56,6 +56,9 @@ class Browser:
         found = self.ask("POST", "/element", {"using": "css selector", "value": selector})
         self.ask("POST", f"/element/{found[ELEMENT]}/click", {})
 
+    def focus(self, selector):
+        self.run("document.querySelector(arguments[0]).focus()", selector)
+
     def text(self, selector):
         return self.run("return document.querySelector(arguments[0]).textContent", selector)
 

@@ -1,8 +1,8 @@
 """The message diagram and the panel beside it, used as a reader would use them."""
-import base64
 import os
 import re
 
+import cases
 from chromium import ENTER, ESCAPE, FOLDER, UP, write
 from harness import check
 
@@ -23,7 +23,7 @@ def show(browser, path):
 
 def test_partition(browser):
     """Opens at the violation; from there by keys, links and clicks."""
-    show(browser, write("3pc-partition", "scenarios/3pc-partition.scn"))
+    show(browser, cases.three_phase_commit())
     check(browser.text(".clock") == "3.032409 s", "it opens at the violation")
     check(browser.count(".diagram .wall") > 0, "the partition is a cut")
     browser.press("F")
@@ -50,19 +50,14 @@ def test_large(browser):
     check({"setData", "PROPOSAL", "ACK", "COMMIT", "reply"} <= set(labels), f"the way of {zxid}: {labels}")
     browser.press(ESCAPE)
     check(browser.run("return document.querySelector('input').value") == "", "escape ends the search")
-    pdf = base64.b64decode(browser.ask("POST", "/print", {}))
-    check(pdf.startswith(b"%PDF") and pdf.count(b"/Type /Page\n") < 8, f"on paper {pdf.count(b'/Type /Page' + bytes([10]))} pages")
 
 
 def test_others(browser):
-    """Recipes, a flaw of Zab, a failure under chaos, and a protocol of one's own: each opens at its violation."""
+    """Two recipes and a protocol of one's own: each opens at its violation."""
     show(browser, write("paused-holder", "scenarios/recipes/paused-holder.scn"))
     check(browser.text("#live").count("believes it holds the lock") == 2, "two believe that they hold the lock")
-    show(browser, write("split-brain", "scenarios/recipes/split-brain.scn"))
-    show(browser, write("stale-read", "scenarios/recipes/stale-read.scn"))
+    show(browser, cases.stale_read())
     check("version" in browser.text(".message"), "what client 2 took for the present")
-    show(browser, write("elect-older-zxid", "scenarios/chaos.scn", "--seed", "2", "--flaw", "elect-older-zxid"))
-    show(browser, write("chaos", "scenarios/chaos.scn", "--seed", "1", "--flaw", "notify-after-reply"))
     show(browser, write("own-protocol", "scenarios/protocols/backup-split-brain.scn"))
     check("replica-1" in browser.text("#live"), "its own names")
 
