@@ -1,10 +1,13 @@
 #include "sim/cmd/render/story.h"
 
+#include <string.h>
+
 #include "checker/finding.h"
 #include "sim/cmd/cli/own_protocol.h"
 #include "sim/cmd/render/diagram/chosen.h"
 #include "sim/cmd/render/diagram/diagram.h"
 #include "sim/cmd/render/diagram/mishaps.h"
+#include "sim/cmd/render/diagram/summary.h"
 #include "sim/cmd/render/outage.h"
 #include "sim/cmd/render/saved.h"
 
@@ -24,6 +27,17 @@ static int64_t last_evidence_ns(const struct finding *finding, int64_t otherwise
     return last_ns < 0 ? otherwise_ns : last_ns;
 }
 
+static void add_surroundings(GString *out, const struct record *record, const struct verdict_row *violation)
+{
+    struct diagram *around = surroundings_new(record, violation);
+    g_string_append(out, around->rows->len > 0 ? "\nFaults and leaders around it:\n" : "");
+    for (guint i = 0; i < around->rows->len; i++) {
+        g_autofree char *line = diagram_describe_row(around, diagram_row_at(around, i));
+        g_string_append_printf(out, "  %10.6f s  %s\n", diagram_seconds(diagram_row_at(around, i)->time_ns), line);
+    }
+    diagram_free(around);
+}
+
 static void add_violation(GString *out, const struct record *record, const struct verdict_row *row)
 {
     char *name = pooled(record, row->guarantee);
@@ -31,20 +45,22 @@ static void add_violation(GString *out, const struct record *record, const struc
     enum guarantee_id id;
     int64_t from_ns, until_ns;
     finding_window(finding_of(record, row), &from_ns, &until_ns);
-    g_string_append_printf(out, "\n%s is violated\n\n", name);
+    g_autofree char *sentence = summary_sentence(record, finding_of(record, row));
+    g_string_append_printf(out, "\n%s is violated\n", name);
+    if (strcmp(sentence, finding_headline(finding_of(record, row))) != 0) { /* which "What happened" begins with */
+        g_string_append_printf(out, "%s\n", sentence);
+    }
+    g_string_append_c(out, '\n');
     if (guarantee_find(name, &id)) {
         g_string_append_printf(out, "The guarantee:\n  %s\n  Source: %s\n\n", guarantee_info(id)->statement,
                                guarantee_info(id)->source);
     }
     g_string_append_printf(out, "What happened:\n  %s\n", explanation);
-    const char *listed = own_protocol_ran_alone(record) ? "Faults" : "Faults and leaders";
-    if (until_ns == RECORD_NEVER) {
-        g_string_append_printf(out, "\n%s of the whole run:\n", listed);
-    } else {
-        g_string_append_printf(out, "\n%s around it, from %.3f s to %.3f s:\n", listed, (double)from_ns / 1e9,
-                               (double)until_ns / 1e9);
+    g_autofree char *others = summary_consequences(record, row);
+    if (others != NULL) {
+        g_string_append_printf(out, "\n%s\n", others);
     }
-    timeline_text(record, from_ns, until_ns, out);
+    add_surroundings(out, record, row);
     if (mishaps_are_possible(record)) {
         g_string_append(out, "\nDatagrams that were lost, late or duplicated before it:\n");
         mishaps_text(record, from_ns, last_evidence_ns(finding_of(record, row), until_ns), out);
@@ -79,17 +95,12 @@ void story_add(GString *out, const struct record *record, const char *repeat)
     char *scenario = g_strdelimit(pooled(record, record->run.scenario), "\n", ' ');
     char *version = pooled(record, record->run.version);
     char *flaws = pooled(record, record->run.flaws);
-    guint violated = 0;
     g_string_append_printf(out, "%s, seed %" G_GUINT64_FORMAT ", zksim %s%s%s\n", scenario, record->run.seed, version,
                            *flaws == '\0' ? "" : ", flaws: ", flaws);
-    const struct verdict_row *row;
-    for (guint i = 0; (row = verdict_shown(record, i)) != NULL; i++) {
-        if (row->verdict == VERDICT_VIOLATED) {
-            add_violation(out, record, row);
-            violated++;
-        }
-    }
-    if (violated == 0) {
+    const struct verdict_row *first = main_violation(record, NULL);
+    if (first != NULL) {
+        add_violation(out, record, first);
+    } else {
         g_string_append(out, "\nNo guarantee is violated.\n");
     }
     char *outage = outage_text(record);

@@ -6,7 +6,7 @@
 
 #include "sim/record/record.h"
 
-/* Of every violated guarantee of a checked record; says so if there is none. */
+/* Of the main violation of a checked record, with one line for the others; says so if there is none. */
 void story_add(GString *out, const struct record *record, const char *repeat);
 
 #endif

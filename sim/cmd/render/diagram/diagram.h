@@ -96,8 +96,15 @@ struct diagram *diagram_empty(const struct record *record);
 void diagram_add(struct diagram *diagram, const struct diagram_row *row);
 void diagram_settle(struct diagram *diagram);
 
-/* A client's operation with the values that it wrote and read; false if it is there already. */
-bool diagram_add_operation(struct diagram *diagram, const struct operation_row *operation);
+/* A message; of a late one also its arrival, if that is no later than `until_ns`. */
+void diagram_add_message(struct diagram *diagram, const struct message_row *message, bool is_overtaken,
+                         int64_t until_ns);
+
+/* Whether a message arrives, but long after it was sent or after a later one. */
+bool diagram_is_late(const struct message_row *message, bool is_overtaken);
+
+/* A client's operation with the values that it wrote and read. */
+void diagram_add_operation(struct diagram *diagram, const struct operation_row *operation);
 
 static inline const struct diagram_row *diagram_row_at(const struct diagram *diagram, guint index)
 {
@@ -164,9 +171,6 @@ bool diagram_is_own_read(const struct record *record, const struct operation_row
 
 /* What a message of that name does in its protocol: "ask", "answer", "propose", "agree", "decide" or "synchronise". */
 const char *diagram_class_of(const char *name, bool from_server);
-
-/* Whether a row tells that a leader begins or ends, or that a log is cut. */
-bool diagram_is_turn(const struct diagram_row *row);
 
 /* Leaders with their epochs, and faults, one line each, from..until. */
 void timeline_text(const struct record *record, int64_t from_ns, int64_t until_ns, GString *out);

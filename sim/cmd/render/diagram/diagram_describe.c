@@ -158,6 +158,43 @@ static char *shorten_rows(const char *text)
     return g_string_free(out, FALSE);
 }
 
+/* Chaos ends a fault's text with its bare value.  Returns the text with a unit, and frees the one it got. */
+static char *with_unit(char *text, int32_t kind)
+{
+    char *blank = strrchr(text, ' ');
+    gint64 value;
+    if (blank == NULL || strstr(text, ": ") != NULL ||
+        !g_ascii_string_to_signed(blank + 1, 10, G_MININT64, G_MAXINT64, &value, NULL)) {
+        return text;
+    }
+    g_autofree char *head = g_strndup(text, (gsize)(blank - text));
+    char *readable;
+    switch (kind) {
+    case FAULT_CLOCK_OFFSET:
+    case FAULT_CLOCK_JUMP:
+        readable = g_strdup_printf("%s %+.3f s", head, (double)value / 1e9);
+        break;
+    case FAULT_DISK_STALL:
+    case FAULT_DELAY:
+        readable = g_strdup_printf("%s for %.3f s", head, (double)value / 1e9);
+        break;
+    case FAULT_CLOCK_DRIFT:
+    case FAULT_LOSS:
+    case FAULT_FLAKY:
+    case FAULT_TORN_BATCH:
+        readable = g_strdup_printf("%s %g%%", head, (double)value / 1e4);
+        break;
+    case FAULT_SLOW_LINK:
+    case FAULT_SLOW_CPU:
+        readable = g_strdup_printf("%s %" G_GINT64_FORMAT "%%", head, value);
+        break;
+    default:
+        return text;
+    }
+    g_free(text);
+    return readable;
+}
+
 char *diagram_describe_fault(const struct record *record, const struct fault_row *fault)
 {
     char *chosen = chosen_describe(record, fault);
@@ -168,6 +205,7 @@ char *diagram_describe_fault(const struct record *record, const struct fault_row
     char *detail = octets.data == NULL ? g_strdup("") : g_strndup((const char *)octets.data, (gsize)octets.length);
     const char *name = fault_info((enum fault_kind)fault->kind)->name;
     char *text = strstr(detail, name) != NULL ? g_strdup(detail) : g_strdup_printf("%s %s", name, detail);
+    text = with_unit(text, fault->kind);
     cut_repetition(text);
     char *shorter = shorten_rows(text);
     g_free(text);

@@ -117,24 +117,10 @@ static void add_reply(struct diagram *diagram, const struct operation_row *opera
     g_free(label);
 }
 
-static bool is_there(const struct diagram *diagram, uint64_t seq)
+void diagram_add_operation(struct diagram *diagram, const struct operation_row *operation)
 {
-    for (guint i = 0; i < diagram->rows->len; i++) {
-        if (diagram_row_at(diagram, i)->seq == seq) {
-            return true;
-        }
-    }
-    return false;
-}
-
-bool diagram_add_operation(struct diagram *diagram, const struct operation_row *operation)
-{
-    if (is_there(diagram, operation->invoked_seq)) {
-        return false;
-    }
     add_request(diagram, operation);
     if (is_answered(operation)) {
         add_reply(diagram, operation);
     }
-    return true;
 }

@@ -9,6 +9,7 @@
 #include "sim/cmd/render/diagram/diagram.h"
 #include "sim/cmd/render/diagram/mishaps.h"
 #include "sim/fields/recorded_fields.h"
+#include "sim/record/own_words.h"
 #include "sim/world/fault.h"
 
 #define LATE_NS (200 * INT64_C(1000000))
@@ -82,13 +83,25 @@ static void add_message(struct picker *picker, const struct message_row *message
     }
 }
 
+bool diagram_is_late(const struct message_row *message, bool is_overtaken)
+{
+    return is_overtaken || (message->delivered_seq != 0 && message->delivered_ns - message->sent_ns > LATE_NS);
+}
+
 static void pick_message(struct picker *picker, const struct message_row *message, bool is_overtaken)
 {
     const struct record *record = picker->record;
     bool is_lost = message->delivered_seq == 0;
     bool is_seen = is_in_window(picker, message->sent_ns) || (!is_lost && is_in_window(picker, message->delivered_ns));
-    if (!is_seen || (is_lost && message_is_duplicate(message)) ||
-        !(picker->is_chosen[message->from] && picker->is_chosen[message->to])) {
+    if (!is_seen || (is_lost && message_is_duplicate(message))) {
+        return;
+    }
+    g_autofree char *printed = own_printed_line(record, message);
+    if (printed != NULL) {
+        if (is_wanted_message(picker, message, "")) {
+            diagram_add(picker->diagram, &(struct diagram_row){DIAGRAM_NOTE, message->sent_ns, message->seq,
+                                                               message->from, -1, .label = printed});
+        }
         return;
     }
     const char *name = diagram_name_message(record, message);
@@ -106,7 +119,7 @@ static void pick_message(struct picker *picker, const struct message_row *messag
             .from = message->from,
             .to = message->to,
             .is_lost = is_lost,
-            .is_late = is_overtaken || (!is_lost && message->delivered_ns - message->sent_ns > LATE_NS),
+            .is_late = diagram_is_late(message, is_overtaken),
             .is_duplicate = message_is_duplicate(message),
             .copied = message->seq,
             .arrives = message->delivered_seq,
@@ -118,6 +131,13 @@ static void pick_message(struct picker *picker, const struct message_row *messag
     }
     g_free(label);
     g_free(detail);
+}
+
+void diagram_add_message(struct diagram *diagram, const struct message_row *message, bool is_overtaken,
+                         int64_t until_ns)
+{
+    const struct diagram_choice choice = {.until_ns = MAX(until_ns, message->sent_ns), .with_pings = true};
+    pick_message(&(struct picker){diagram->record, &choice, diagram, .client = -1}, message, is_overtaken);
 }
 
 /* What a reader wants to see at a life line. */
@@ -301,7 +321,10 @@ static void pick_all(struct picker *picker)
     struct diagram *diagram = picker->diagram;
     g_autofree bool *is_overtaken = mishaps_find_overtaken(record);
     for (guint i = 0; i < record->messages->len; i++) {
-        pick_message(picker, &g_array_index(record->messages, struct message_row, i), is_overtaken[i]);
+        const struct message_row *message = &g_array_index(record->messages, struct message_row, i);
+        if (picker->is_chosen[message->from] && picker->is_chosen[message->to]) {
+            pick_message(picker, message, is_overtaken[i]);
+        }
     }
     for (guint i = 0; record->messages->len == 0 && i < record->operations->len; i++) {
         pick_operation(picker, &g_array_index(record->operations, struct operation_row, i));
@@ -332,7 +355,8 @@ struct diagram *diagram_new(const struct record *record, const struct diagram_ch
 
 /* ---- the timeline ------------------------------------------------------------------------------------------------------ */
 
-bool diagram_is_turn(const struct diagram_row *row)
+/* Whether a row tells that a leader begins or ends, or that a log is cut. */
+static bool is_turn(const struct diagram_row *row)
 {
     static const char *const turns[] = {"established ", "stepped-down ", "truncated "};
     for (size_t i = 0; row->kind == DIAGRAM_NOTE && i < ARRAY_LENGTH(turns); i++) {
@@ -354,7 +378,7 @@ void timeline_text(const struct record *record, int64_t from_ns, int64_t until_n
     diagram_settle(diagram);
     for (guint i = 0; i < diagram->rows->len; i++) {
         const struct diagram_row *row = diagram_row_at(diagram, i);
-        if (row->kind == DIAGRAM_BAND || diagram_is_turn(row)) {
+        if (row->kind == DIAGRAM_BAND || is_turn(row)) {
             char *name =
                 row->kind == DIAGRAM_BAND ? g_strdup("fault") : pooled(record, node_at(record, row->from)->name);
             g_string_append_printf(out, "  %10.6f s  %-12s %s\n", diagram_seconds(row->time_ns), name, row->label);

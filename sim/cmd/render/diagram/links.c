@@ -4,11 +4,6 @@
 
 #include "sim/world/fault.h"
 
-enum side {
-    SIDE_A = 1,
-    SIDE_B = 2,
-};
-
 static char *pooled(const struct record *record, struct pool_text text)
 {
     struct bytes octets = record_octets(record, text);
@@ -44,7 +39,7 @@ static const char *after_colon(const char *detail)
 }
 
 /* A node's name, "client-1..client-9", or the "rest" of a schedule. */
-static bool read_members(const struct links *links, const char *word, enum side side, guint8 *sides)
+static bool read_members(const struct links *links, const char *word, enum link_side side, guint8 *sides)
 {
     bool is_rest = side == SIDE_B && strcmp(word, "rest") == 0;
     char **ends = g_strsplit(word, "..", 2);
@@ -67,7 +62,7 @@ static unsigned read_sides(const struct links *links, const struct fault_row *fa
     unsigned found = 0;
     for (guint i = 0; groups[i] != NULL; i++) {
         char **words = g_strsplit(groups[i], " ", -1);
-        enum side side = i == 0 ? SIDE_A : SIDE_B;
+        enum link_side side = i == 0 ? SIDE_A : SIDE_B;
         for (char **word = words; *word != NULL; word++) {
             found |= read_members(links, *word, side, sides) ? side : 0;
         }
@@ -76,6 +71,18 @@ static unsigned read_sides(const struct links *links, const struct fault_row *fa
     g_strfreev(groups);
     g_free(detail);
     return found;
+}
+
+guint8 *links_sides(const struct links *links, const struct fault_row *fault)
+{
+    guint8 *sides = g_new0(guint8, links->count + 1);
+    if ((guint)fault->node < links->count && (guint)fault->peer < links->count) {
+        sides[fault->node] |= SIDE_A;
+        sides[fault->peer] |= SIDE_B;
+    } else {
+        read_sides(links, fault, sides);
+    }
+    return sides;
 }
 
 /* The end of a scenario's line, a line with the normal value, or the names and that value. */

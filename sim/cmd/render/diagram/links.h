@@ -17,6 +17,13 @@ enum link_state {
     LINK_CUT = LINK_BLOCKED | LINK_CLOGGED,
 };
 
+#define LINK_STATE_COUNT 6U
+
+enum link_side {
+    SIDE_A = 1,
+    SIDE_B = 2,
+};
+
 struct links {
     const struct record *record;
     GHashTable *nodes; /* name -> id + 1 */
@@ -31,6 +38,14 @@ void links_clear(struct links *links);
 
 /* Returns the states that this kind of fault sets or ends; 0 if it does not concern links. */
 unsigned links_apply(struct links *links, const struct fault_row *fault);
+
+/* Returns a new array with each node's sides in a fault between two groups. */
+guint8 *links_sides(const struct links *links, const struct fault_row *fault);
+
+static inline bool links_are_opposite(unsigned one, unsigned other)
+{
+    return ((one & SIDE_A) != 0 && (other & SIDE_B) != 0) || ((one & SIDE_B) != 0 && (other & SIDE_A) != 0);
+}
 
 /* Tells whether the row ends a slowdown or a loss by setting the normal value again. */
 bool fault_row_restores(const struct record *record, const struct fault_row *fault);

@@ -14,9 +14,17 @@ static bool is_same_message(const struct diagram_row *before, const struct diagr
            row->time_ns - before->time_ns < TOGETHER_NS;
 }
 
+/* A state that a finding names has a time, but no number of its own. */
+static gint compare_times(gconstpointer a, gconstpointer b)
+{
+    const struct diagram_row *left = a, *right = b;
+    return (left->time_ns > right->time_ns) - (left->time_ns < right->time_ns);
+}
+
 void slide_settle(struct diagram *slide)
 {
     diagram_settle(slide);
+    g_array_sort(slide->rows, compare_times);
     for (guint i = 0; i < slide->rows->len; i++) {
         struct diagram_row *row = &g_array_index(slide->rows, struct diagram_row, i);
         row->joins = i > 0 && is_same_message(row - 1, row) && (row->rank < RANK_CAUSE || row->rank == row[-1].rank);

@@ -1,36 +1,75 @@
 #include "sim/cmd/render/diagram/slide_story.h"
 
+#include <string.h>
+
 #include "protocol/wire/op.h"
 
 #define RECENT_NS INT64_C(1000000000)
-#define ZXIDS_MAX 3U
-#define WAIT_NS INT64_C(1000000000) /* what is shown of a node that waits for ever */
+#define ZXIDS_MAX 2U
+#define EVIDENCE_FIRST 6U /* of long evidence, a slide takes the first pieces and the last */
+#define EVIDENCE_LAST 10U
 
-void story_widen(struct story *story, int64_t time_ns)
+/* ---- rows -------------------------------------------------------------------------------------------------------- */
+
+static bool is_same_event(const struct diagram_row *kept, const struct diagram_row *row)
 {
+    if (kept->kind == DIAGRAM_BAND && row->kind == DIAGRAM_BAND) { /* a fault has a row for each node */
+        return kept->time_ns == row->time_ns && strcmp(kept->label, row->label) == 0;
+    }
+    return kept->seq == row->seq && kept->from == row->from && kept->time_ns == row->time_ns;
+}
+
+void story_keep(struct story *story, const struct diagram_row *row)
+{
+    for (guint i = 0; i < story->slide->rows->len; i++) {
+        struct diagram_row *kept = &g_array_index(story->slide->rows, struct diagram_row, i);
+        if (is_same_event(kept, row)) {
+            kept->rank = MAX(kept->rank, row->rank);
+            kept->is_turn |= row->is_turn;
+            return;
+        }
+    }
+    diagram_add(story->slide, row);
+}
+
+void story_involve(struct story *story, int32_t node, int64_t time_ns, uint64_t seq)
+{
+    story->last_act[node] = MAX(story->last_act[node], MAX(seq, 1));
     story->from_ns = MIN(story->from_ns, time_ns);
     story->until_ns = MAX(story->until_ns, time_ns);
 }
 
 static void add_zxid(struct story *story, int64_t zxid)
 {
-    if (zxid > 0 && story->zxids->len < ZXIDS_MAX) {
+    bool is_known = story->zxids->len > 0 && g_array_index(story->zxids, int64_t, 0) == zxid;
+    if (zxid > 0 && !is_known && story->zxids->len < ZXIDS_MAX) {
         g_array_append_val(story->zxids, zxid);
     }
 }
 
-static void add_operation(struct story *story, const struct operation_row *operation)
+/* The answer gets the rank.  A write's way through the ensemble matters if something else depends on it. */
+static void add_operation(struct story *story, const struct operation_row *operation, enum diagram_rank rank)
 {
-    bool is_answered = operation->server >= 0 && operation->returned_ns != RECORD_NEVER;
-    if (!diagram_add_operation(story->slide, operation)) {
-        return;
+    struct diagram *rows = diagram_empty(story->record);
+    diagram_add_operation(rows, operation);
+    for (guint i = 0; i < rows->rows->len; i++) {
+        struct diagram_row row = *diagram_row_at(rows, i);
+        row.rank = i + 1 == rows->rows->len ? rank : MIN(rank, RANK_EVIDENCE);
+        story_keep(story, &row);
+        story_involve(story, row.from, row.time_ns, row.seq);
     }
-    story->has_servers = true;
-    story_widen(story, operation->invoked_ns);
-    if (is_answered) {
-        story_widen(story, operation->returned_ns);
+    bool is_answered = rows->rows->len > 1;
+    if (is_answered && rank != RANK_HARM && !opcode_is_read(operation->opcode)) {
+        add_zxid(story, operation->zxid);
     }
-    add_zxid(story, is_answered && !opcode_is_read(operation->opcode) ? operation->zxid : 0);
+    if (rank == RANK_HARM) {
+        story->harmed = is_answered ? operation->server : operation->client;
+        story->waiting = is_answered ? -1 : operation->client;
+    }
+    if (story->sessions[operation->client] == 0) {
+        story->sessions[operation->client] = operation->session;
+    }
+    diagram_free(rows);
 }
 
 /* A client knows what it was told last. */
@@ -42,133 +81,197 @@ static void add_cause_of_belief(struct story *story, const struct diagram_row *n
         const struct operation_row *operation = &g_array_index(operations, struct operation_row, i);
         if (operation->client == note->from && operation->parent == 0 && operation->server >= 0 &&
             operation->returned_seq <= note->seq && operation->returned_ns > note->time_ns - RECENT_NS &&
-            (last == NULL || operation->returned_seq > last->returned_seq)) {
+            operation->returned_ns != RECORD_NEVER && (last == NULL || operation->returned_seq > last->returned_seq)) {
             last = operation;
         }
     }
     if (last != NULL) {
-        add_operation(story, last);
+        add_operation(story, last, RANK_LINK);
     }
 }
 
-static void add_note(struct story *story, int32_t node, int64_t time_ns, uint64_t seq, const char *label)
+/* Several notes may stand for one moment, so only the same words make the same note. */
+static void add_note(struct story *story, struct diagram_row note, const char *words)
 {
-    const struct diagram_row row = {DIAGRAM_NOTE, time_ns, seq, node, -1, .label = g_strdup(label)};
-    g_array_append_vals(story->notes, &row, 1);
-    story->has_servers |= story_is_server(story, node);
-    story_widen(story, time_ns);
+    g_autofree char *label = g_strdup(words);
+    bool is_known = false;
+    for (guint i = 0; i < story->slide->rows->len; i++) {
+        const struct diagram_row *kept = diagram_row_at(story->slide, i);
+        is_known |= is_same_event(kept, &note) && strcmp(kept->label, label) == 0;
+    }
+    note.label = label;
+    if (is_known) {
+        story_keep(story, &note);
+    } else {
+        diagram_add(story->slide, &note);
+    }
+    story_involve(story, note.from, note.time_ns, note.seq);
+    story->is_about_servers |= story_is_server(story, note.from);
+    story->harmed = note.rank == RANK_HARM ? note.from : story->harmed;
 }
 
 /* A note of what a node did or concluded; of a client also the answer that led to it. */
-static void add_belief(struct story *story, int32_t node, int64_t time_ns, uint64_t seq, const char *label)
+static void add_belief(struct story *story, struct diagram_row note, const char *words)
 {
-    add_note(story, node, time_ns, seq, label);
-    if (!story_is_server(story, node)) {
-        add_cause_of_belief(story, &g_array_index(story->notes, struct diagram_row, story->notes->len - 1));
+    add_note(story, note, words);
+    if (!story_is_server(story, note.from)) {
+        add_cause_of_belief(story, &note);
     }
 }
 
-/* A note where the node said this for the last time before that number. */
-static void add_last(struct story *story, int32_t node, enum observation_type type, uint64_t before, const char *label)
+static struct diagram_row note_at(int32_t node, int64_t time_ns, uint64_t seq, enum diagram_rank rank)
 {
-    const struct observation_row *last = NULL;
-    for (guint i = 0; i < story->record->observations->len; i++) {
-        const struct observation_row *said = &g_array_index(story->record->observations, struct observation_row, i);
+    return (struct diagram_row){DIAGRAM_NOTE, time_ns, seq, node, -1, .rank = rank};
+}
+
+/* ---- where evidence stands --------------------------------------------------------------------------------------- */
+
+static const struct observation_row *last_said(const struct story *story, int32_t node, enum observation_type type,
+                                               uint64_t before)
+{
+    for (guint i = story->record->observations->len; i-- > 0;) {
+        const struct observation_row *said = story_observation(story, i);
         if (said->node == node && said->observation.type == type && said->seq < before) {
-            last = said;
+            return said;
         }
     }
-    if (last != NULL) {
-        add_belief(story, node, last->time_ns, last->seq, label);
-    }
+    return NULL;
 }
 
-/* ---- by the kind of evidence ------------------------------------------------------------------------------------- */
-
-static void read_operation(struct story *story, const struct evidence *evidence)
+/* The number of the last thing that happened until then. */
+static uint64_t seq_at(const struct story *story, int64_t time_ns)
 {
-    const struct operation_row *row = &g_array_index(story->record->operations, struct operation_row, evidence->row);
-    if (evidence->part != PART_REQUEST) {
-        if (row->parent == 0) {
-            add_operation(story, row);
-        }
-    } else if (row->returned_ns != RECORD_NEVER) {
-        add_belief(story, row->client, row->returned_ns, row->returned_seq, evidence->words);
-    } else {
-        add_belief(story, row->client, row->invoked_ns, row->invoked_seq, evidence->words);
-        g_array_append_vals(story->waits, &(struct wait){row->client, row->invoked_seq}, 1);
-        story_widen(story, row->invoked_ns + WAIT_NS);
-    }
-}
-
-static void read_observation(struct story *story, const struct evidence *evidence)
-{
-    uint64_t seq = g_array_index(story->record->observations, struct observation_row, evidence->row).seq;
-    add_belief(story, evidence->node, evidence->time_ns, seq, evidence->words);
-    if (evidence->part == PART_DELIVERY) {
-        add_zxid(story, evidence->zxid);
-    } else if (evidence->part == PART_BLOCKED) { /* since its vote it is bound to what others decide */
-        add_last(story, evidence->node, OBSERVE_COMMIT_VOTED, seq, "votes yes");
-    }
-}
-
-/* The number of the last thing that the node said or asked until then; 0 if there is none. */
-static uint64_t last_seq(const struct record *record, int32_t node, int64_t time_ns)
-{
+    const struct record *record = story->record;
     uint64_t seq = 0;
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
-        seq = row->node == node && row->time_ns <= time_ns ? MAX(seq, row->seq) : seq;
+    for (guint i = 0; i < record->observations->len && story_observation(story, i)->time_ns <= time_ns; i++) {
+        seq = story_observation(story, i)->seq;
     }
     for (guint i = 0; i < record->operations->len; i++) {
         const struct operation_row *row = &g_array_index(record->operations, struct operation_row, i);
-        if (row->client == node && row->invoked_ns <= time_ns) {
-            seq = MAX(seq, row->returned_ns <= time_ns ? row->returned_seq : row->invoked_seq);
-        }
+        seq = MAX(seq, row->returned_ns <= time_ns  ? row->returned_seq
+                       : row->invoked_ns <= time_ns ? row->invoked_seq
+                                                    : 0);
+    }
+    for (guint i = 0; i < record->messages->len; i++) {
+        const struct message_row *row = &g_array_index(record->messages, struct message_row, i);
+        seq = MAX(seq, row->delivered_ns <= time_ns ? row->delivered_seq : row->sent_ns <= time_ns ? row->seq : 0);
     }
     return seq;
 }
 
-static void read_node(struct story *story, const struct evidence *evidence)
+/* Evidence without a time holds at the last time that the finding names, or else at the end of the run. */
+static int64_t time_of_state(const struct story *story)
 {
-    if (evidence->part == PART_WAITING) {
-        add_last(story, evidence->node, OBSERVE_WAITING, UINT64_MAX, evidence->words);
-    } else if (evidence->time_ns != RECORD_NEVER) {
-        add_belief(story, evidence->node, evidence->time_ns, last_seq(story->record, evidence->node, evidence->time_ns),
-                   evidence->words);
+    const GArray *times = story->finding->times;
+    int64_t time_ns = story->from_ns == RECORD_NEVER ? -1 : story->until_ns;
+    for (guint i = 0; i < times->len; i++) {
+        time_ns = MAX(time_ns, g_array_index(times, struct finding_time, i).ns);
+    }
+    return time_ns < 0 ? story->record->run.simulated_ns : MIN(time_ns, story->record->run.simulated_ns);
+}
+
+static bool has_node(const struct story *story, const struct evidence *evidence)
+{
+    return evidence->node >= 0 && (guint)evidence->node < story->record->nodes->len;
+}
+
+/* The violating event is the piece of evidence that begins last.  One without a time counts only if all are such. */
+static guint find_harm(const struct story *story)
+{
+    guint harm = 0;
+    int64_t last_ns = -1;
+    for (guint i = 0; i < story->finding->evidence->len; i++) {
+        const struct evidence *evidence = finding_evidence_at(story->finding, i);
+        int64_t time_ns = evidence->time_ns == RECORD_NEVER ? -1 : evidence->time_ns;
+        time_ns = evidence->part == PART_WAITING ? RECORD_NEVER : time_ns;
+        if (has_node(story, evidence) && time_ns >= last_ns) {
+            harm = i;
+            last_ns = time_ns;
+        }
+    }
+    return harm;
+}
+
+/* ---- by the kind of evidence ------------------------------------------------------------------------------------- */
+
+static void read_operation(struct story *story, const struct evidence *evidence, enum diagram_rank rank)
+{
+    const GArray *operations = story->record->operations;
+    const struct operation_row *row = &g_array_index(operations, struct operation_row, evidence->row);
+    if (evidence->part == PART_REQUEST) {
+        story_add_request(story, row, rank);
+    } else if (row->parent > 0 && row->parent <= evidence->row) {
+        add_operation(story, &g_array_index(operations, struct operation_row, row->parent - 1), rank);
+    } else {
+        add_operation(story, row, rank);
     }
 }
 
-static void read_evidence(struct story *story, const struct evidence *evidence)
+static void read_observation(struct story *story, const struct evidence *evidence, enum diagram_rank rank)
 {
-    const struct record *record = story->record;
-    if (evidence->node < 0 || (guint)evidence->node >= record->nodes->len) {
+    uint64_t seq = story_observation(story, (guint)evidence->row)->seq;
+    add_belief(story, note_at(evidence->node, evidence->time_ns, seq, rank), evidence->words);
+    if (evidence->part == PART_DELIVERY) {
+        add_zxid(story, evidence->zxid);
+    } else if (evidence->part == PART_BLOCKED) { /* since its vote it is bound to what others decide */
+        const struct observation_row *vote = last_said(story, evidence->node, OBSERVE_COMMIT_VOTED, seq);
+        if (vote != NULL) {
+            add_belief(story, note_at(vote->node, vote->time_ns, vote->seq, RANK_LINK), "votes yes");
+        }
+    }
+}
+
+static void read_node(struct story *story, const struct evidence *evidence, enum diagram_rank rank)
+{
+    const struct observation_row *begin =
+        evidence->part == PART_WAITING ? last_said(story, evidence->node, OBSERVE_WAITING, UINT64_MAX) : NULL;
+    if (begin != NULL) {
+        add_belief(story, note_at(begin->node, begin->time_ns, begin->seq, rank), evidence->words);
         return;
     }
+    int64_t time_ns = evidence->time_ns == RECORD_NEVER ? time_of_state(story) : evidence->time_ns;
+    add_belief(story, note_at(evidence->node, time_ns, seq_at(story, time_ns), rank), evidence->words);
+    if (rank == RANK_HARM && evidence->time_ns == RECORD_NEVER && !story_is_server(story, evidence->node)) {
+        story->waiting = evidence->node;
+    }
+}
+
+static void read_evidence(struct story *story, const struct evidence *evidence, enum diagram_rank rank)
+{
+    const struct record *record = story->record;
+    struct diagram_row note = note_at(evidence->node, evidence->time_ns, 0, rank);
     switch (evidence->kind) {
     case EVIDENCE_OPERATION:
-        read_operation(story, evidence);
+        read_operation(story, evidence, rank);
         break;
     case EVIDENCE_OBSERVATION:
-        read_observation(story, evidence);
+        read_observation(story, evidence, rank);
         break;
     case EVIDENCE_EVENT:
-        add_note(story, evidence->node, evidence->time_ns,
-                 g_array_index(record->events, struct event_row, evidence->row).seq, evidence->words);
+        note.seq = g_array_index(record->events, struct event_row, evidence->row).seq;
+        add_note(story, note, evidence->words);
         break;
     case EVIDENCE_FAULT:
-        add_belief(story, evidence->node, evidence->time_ns,
-                   g_array_index(record->faults, struct fault_row, evidence->row).seq, evidence->words);
+        note.seq = g_array_index(record->faults, struct fault_row, evidence->row).seq;
+        add_belief(story, note, evidence->words);
         break;
     case EVIDENCE_NODE:
-        read_node(story, evidence);
+        read_node(story, evidence, rank);
         break;
     }
 }
 
-void story_read(struct story *story, const struct finding *finding)
+void story_add_evidence(struct story *story)
 {
-    for (guint i = 0; i < finding->evidence->len; i++) {
-        read_evidence(story, finding_evidence_at(finding, i));
+    guint count = story->finding->evidence->len, harm = find_harm(story);
+    for (guint i = 0; i < count; i++) {
+        const struct evidence *evidence = finding_evidence_at(story->finding, i);
+        if (has_node(story, evidence) && (i < EVIDENCE_FIRST || i + EVIDENCE_LAST >= count || i == harm)) {
+            read_evidence(story, evidence, i == harm ? RANK_HARM : RANK_EVIDENCE);
+        }
+    }
+    if (story->from_ns == RECORD_NEVER) { /* it names no node: then it is about the whole run */
+        story->from_ns = 0;
+        story->until_ns = story->record->run.simulated_ns;
     }
 }

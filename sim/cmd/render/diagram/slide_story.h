@@ -1,26 +1,31 @@
-/* slide_story.h -- The evidence of a finding as rows of a diagram, for slide.c, which picks the rows that led to it. */
+/* slide_story.h -- A slide while its rows are chosen.  Each step adds what the rows before it depend on:
+ *
+ *   slide_story.c      the evidence of the finding
+ *   slide_messages.c   the messages that led to what a site or a plug-in did, and those that failed to arrive
+ *   slide_zab.c        the way of a transaction, and how a server came by its history
+ *   slide_leaders.c    who led
+ *   slide_faults.c     the faults that lost those messages or stopped those nodes
+ */
 #ifndef SIM_CMD_RENDER_DIAGRAM_SLIDE_STORY_H
 #define SIM_CMD_RENDER_DIAGRAM_SLIDE_STORY_H
 
 #include "checker/finding.h"
 #include "sim/cmd/render/diagram/diagram.h"
 
-/* A node that waits for an answer that never comes. */
-struct wait {
-    int32_t node;
-    uint64_t seq;
-};
+#define STORY_BEFORE_NS (2 * INT64_C(1000000000)) /* how far a step looks back beyond the first evidence */
 
 struct story {
     const struct record *record;
+    const struct finding *finding;
     struct diagram *slide;
-    const struct diagram *all; /* every row around it */
-    bool *is_kept;             /* by row of `all` */
-    GArray *notes;             /* struct diagram_row */
-    GArray *zxids;             /* int64_t */
-    GArray *waits;             /* struct wait: requests without an answer */
-    bool has_servers;          /* it is about the ensemble, not only about its clients */
-    int64_t from_ns, until_ns;
+    bool *is_overtaken;        /* by message */
+    uint64_t *last_act;        /* by node: the seq of its last part in the evidence; 0: it has none */
+    int64_t *sessions;         /* by node: that of its first operation in the evidence, or 0 */
+    GArray *zxids;             /* int64_t: the transactions that the evidence names */
+    int32_t harmed;            /* the node whose state or answer is wrong; -1: none */
+    int32_t waiting;           /* the node whose vain wait is the violation; -1: none */
+    bool is_about_servers;     /* the evidence is what ZooKeeper's servers did, not only what clients saw */
+    int64_t from_ns, until_ns; /* of the evidence */
 };
 
 static inline bool story_is_server(const struct story *story, int32_t node)
@@ -28,10 +33,27 @@ static inline bool story_is_server(const struct story *story, int32_t node)
     return g_array_index(story->record->nodes, struct node_row, (guint)node).is_server;
 }
 
-/* Adds its notes, operations, transactions and waits to the story, and widens its time to hold them all. */
-void story_read(struct story *story, const struct finding *finding);
+static inline const struct observation_row *story_observation(const struct story *story, guint index)
+{
+    return &g_array_index(story->record->observations, struct observation_row, index);
+}
 
-/* Makes from_ns..until_ns hold that time, too. */
-void story_widen(struct story *story, int64_t time_ns);
+/* Adds a copy of the row.  If the slide has that event already, its rank only rises. */
+void story_keep(struct story *story, const struct diagram_row *row);
+void story_keep_message(struct story *story, const struct message_row *message, enum diagram_rank rank);
+
+/* Notes that the node has a part in the evidence. */
+void story_involve(struct story *story, int32_t node, int64_t time_ns, uint64_t seq);
+
+/* Returns the index of the first message that was sent at that time or later. */
+guint story_first_message(const struct story *story, int64_t time_ns);
+
+void story_add_evidence(struct story *story);
+/* Adds a request to an own protocol and its answer, which gets the rank. */
+void story_add_request(struct story *story, const struct operation_row *request, enum diagram_rank rank);
+void story_add_messages(struct story *story);
+void story_add_zab(struct story *story);
+void story_add_leaders(struct story *story);
+void story_add_faults(struct story *story);
 
 #endif

@@ -1,0 +1,378 @@
+/* The faults that a slide's rows depend on.  Each fault is weighed by what it did to those rows and their nodes. */
+#include <string.h>
+
+#include "sim/cmd/render/diagram/links.h"
+#include "sim/cmd/render/diagram/slide_story.h"
+#include "sim/world/fault.h"
+
+#define DRAWN_MAX 4U
+#define LISTED_MAX 8U
+#define FLIGHT_NS INT64_C(1000000000) /* a fault may lose a message that was sent this long before it */
+#define WALL_CLOCK_DIGITS 13U         /* of milliseconds since 1970 */
+
+enum weight {
+    WEIGHT_NONE,
+    WEIGHT_NEAR,        /* it hit a node of the slide at about that time */
+    WEIGHT_POSSIBLE,    /* it is drawn only if no fault weighs more */
+    WEIGHT_MEANWHILE,   /* it hit a node of the evidence between its first and its last piece */
+    WEIGHT_IN_FORCE,    /* it lasts until the violation */
+    WEIGHT_INTERRUPTS,  /* it is the last one that took a node's memory or connection before the node's evidence */
+    WEIGHT_ENDS_LEADER, /* it is the first one that stopped a leader of the slide */
+    WEIGHT_HOLDS_UP,    /* it lost or delayed a message of the slide */
+};
+
+/* What a fault did to one node, or to the way from one node to another. */
+struct hit {
+    const struct fault_row *fault;
+    const struct fault_row *end; /* NULL: it lasts; the fault itself: it has no duration */
+    int32_t node, peer;          /* the peer is -1 for a fault of a node */
+    enum weight weight;
+};
+
+struct weighing {
+    struct story *story;
+    GArray *nodes; /* int32_t: those whose faults count */
+    bool *serves;  /* by node: it is no client, and no user asks it anything */
+    GArray *hits;
+    guint *open; /* by pair of `nodes` and state of the link: the index of the hit that set it */
+};
+
+static const struct fault_row *fault_at(const struct story *story, guint index)
+{
+    return &g_array_index(story->record->faults, struct fault_row, index);
+}
+
+static bool is_clock(int32_t kind)
+{
+    return kind == FAULT_CLOCK_OFFSET || kind == FAULT_CLOCK_DRIFT || kind == FAULT_CLOCK_JUMP;
+}
+
+static bool stops(int32_t kind)
+{
+    return fault_ends_process(kind) || kind == FAULT_PAUSE;
+}
+
+/* ---- who was hit ------------------------------------------------------------------------------------------------- */
+
+/* Where a request waits in vain, any node that serves may be the reason. */
+static void choose_nodes(struct weighing *weighing)
+{
+    const struct story *story = weighing->story;
+    const struct record *record = story->record;
+    g_autofree bool *is_drawn = g_new0(bool, record->nodes->len + 1);
+    memset(weighing->serves, true, record->nodes->len);
+    for (guint i = 0; i < record->operations->len; i++) {
+        weighing->serves[g_array_index(record->operations, struct operation_row, i).client] = false;
+    }
+    for (guint i = 0; i < story->slide->rows->len; i++) {
+        const struct diagram_row *row = diagram_row_at(story->slide, i);
+        is_drawn[row->from] |= row->rank > RANK_NEAR;
+        is_drawn[row->kind == DIAGRAM_ARROW ? row->to : row->from] |= row->rank > RANK_NEAR;
+    }
+    bool wants_all = story->waiting >= 0 || story->is_about_servers || story->harmed < 0;
+    for (int32_t node = 0; node < (int32_t)record->nodes->len; node++) {
+        if (is_drawn[node] || (wants_all && weighing->serves[node])) {
+            g_array_append_val(weighing->nodes, node);
+        }
+    }
+}
+
+static void add_hit(struct weighing *weighing, const struct fault_row *fault, bool lasts, int32_t node, int32_t peer)
+{
+    g_array_append_vals(weighing->hits, &(struct hit){fault, lasts ? NULL : fault, node, peer, WEIGHT_NONE}, 1);
+}
+
+/* Compares one way before and after a fault of links. */
+static void follow_way(struct weighing *weighing, const struct fault_row *fault, guint pair, unsigned state)
+{
+    guint count = weighing->nodes->len;
+    for (guint bit = 0; bit < LINK_STATE_COUNT; bit++) {
+        guint *open = &weighing->open[pair * LINK_STATE_COUNT + bit];
+        if ((state >> bit & 1U) != 0 && *open == 0) {
+            add_hit(weighing, fault, true, g_array_index(weighing->nodes, int32_t, pair / count),
+                    g_array_index(weighing->nodes, int32_t, pair % count));
+            *open = weighing->hits->len;
+        } else if ((state >> bit & 1U) == 0 && *open != 0) {
+            g_array_index(weighing->hits, struct hit, *open - 1).end = fault;
+            *open = 0;
+        }
+    }
+}
+
+static void follow_network(struct weighing *weighing, struct links *links, const struct fault_row *fault)
+{
+    guint count = weighing->nodes->len;
+    bool lasts = links_apply(links, fault) != 0;
+    g_autofree guint8 *sides = lasts ? NULL : links_sides(links, fault);
+    for (guint pair = 0; pair < count * count; pair++) {
+        int32_t from = g_array_index(weighing->nodes, int32_t, pair / count);
+        int32_t to = g_array_index(weighing->nodes, int32_t, pair % count);
+        if (lasts) {
+            follow_way(weighing, fault, pair, links_state(links, (guint)from, (guint)to));
+        } else if (from != to && links_are_opposite(sides[from], sides[to])) {
+            add_hit(weighing, fault, false, from, to);
+        }
+    }
+}
+
+static bool ends(const struct fault_row *fault, int32_t kind)
+{
+    return (fault->kind == FAULT_RESTART && stops(kind)) || (fault->kind == FAULT_RESUME && kind == FAULT_PAUSE) ||
+           (fault->kind == FAULT_DISK_FREE && kind == FAULT_DISK_FULL);
+}
+
+/* `lasting` has the indexes of the node's hits that have not ended. */
+static void follow_node(struct weighing *weighing, const struct fault_row *fault, GArray *lasting)
+{
+    for (guint i = lasting->len; i-- > 0;) {
+        struct hit *hit = &g_array_index(weighing->hits, struct hit, g_array_index(lasting, guint, i));
+        if (hit->node == fault->node && ends(fault, hit->fault->kind)) {
+            hit->end = fault;
+            g_array_remove_index_fast(lasting, i);
+        }
+    }
+    bool lasts = stops(fault->kind) || fault->kind == FAULT_DISK_FULL;
+    bool is_end = fault->kind == FAULT_RESTART || fault->kind == FAULT_RESUME || fault->kind == FAULT_DISK_FREE ||
+                  ((fault->kind == FAULT_SLOW_CPU || is_clock(fault->kind)) &&
+                   fault_row_restores(weighing->story->record, fault));
+    for (guint i = 0; i < weighing->nodes->len && !is_end; i++) {
+        if (g_array_index(weighing->nodes, int32_t, i) == fault->node) {
+            g_array_append_vals(lasting, &weighing->hits->len, lasts ? 1 : 0);
+            add_hit(weighing, fault, lasts, fault->node, -1);
+        }
+    }
+}
+
+static void find_hits(struct weighing *weighing)
+{
+    const struct story *story = weighing->story;
+    g_autoptr(GArray) lasting = g_array_new(FALSE, FALSE, sizeof(guint));
+    struct links links;
+    links_init(&links, story->record);
+    for (guint i = 0; i < story->record->faults->len && fault_at(story, i)->time_ns <= story->until_ns; i++) {
+        const struct fault_row *fault = fault_at(story, i);
+        bool is_of_node =
+            fault->kind != FAULT_ISOLATE && fault_info((enum fault_kind)fault->kind)->targets == FAULT_TARGETS_NODES;
+        if (is_of_node) {
+            follow_node(weighing, fault, lasting);
+        } else {
+            follow_network(weighing, &links, fault);
+        }
+    }
+    links_clear(&links);
+}
+
+/* ---- what it weighs ---------------------------------------------------------------------------------------------- */
+
+static int64_t end_ns(const struct hit *hit)
+{
+    return hit->end == NULL ? RECORD_NEVER : hit->end->time_ns;
+}
+
+static bool holds_up(const struct hit *hit, const struct diagram_row *row)
+{
+    int32_t kind = hit->fault->kind;
+    bool is_on_way =
+        hit->peer >= 0 ? row->from == hit->node && row->to == hit->peer : row->to == hit->node && stops(kind);
+    if (row->kind != DIAGRAM_ARROW || !is_on_way || (hit->end != NULL && hit->end->seq < row->seq)) {
+        return false;
+    }
+    bool only_delays = kind == FAULT_SLOW_LINK || kind == FAULT_LOSS || kind == FAULT_DELAY;
+    bool only_breaks = kind == FAULT_RESET || kind == FAULT_FLAKY || kind == FAULT_TORN_BATCH;
+    return row->is_lost ? !only_delays && hit->fault->time_ns <= row->time_ns + FLIGHT_NS
+                        : row->is_late && !only_breaks && hit->fault->seq < row->arrives;
+}
+
+static bool stops_between(const struct story *story, int32_t node, uint64_t after, uint64_t before)
+{
+    guint low = 0, high = story->record->faults->len;
+    while (low < high) {
+        guint middle = low + (high - low) / 2;
+        if (fault_at(story, middle)->seq <= after) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    for (guint i = low; i < story->record->faults->len && fault_at(story, i)->seq < before; i++) {
+        if (fault_at(story, i)->node == node && stops(fault_at(story, i)->kind)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A leader's end matters only if it came before the next leader of the slide. */
+static bool ends_leader(const struct story *story, const struct hit *hit)
+{
+    const struct diagram_row *last = NULL;
+    for (guint i = 0; i < story->slide->rows->len; i++) {
+        const struct diagram_row *row = diagram_row_at(story->slide, i);
+        if (row->is_turn && row->kind == DIAGRAM_NOTE && row->rank > RANK_DETAIL && row->seq < hit->fault->seq &&
+            (last == NULL || row->seq > last->seq)) {
+            last = row;
+        }
+    }
+    return last != NULL && last->from == hit->node && !stops_between(story, hit->node, last->seq, hit->fault->seq);
+}
+
+static bool carries_wall_time(const struct diagram_row *row)
+{
+    for (const char *at = row->has_fields ? strchr(row->detail, '=') : NULL; at != NULL; at = strchr(at + 1, '=')) {
+        if (strspn(at + 1, "0123456789") == WALL_CLOCK_DIGITS) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Chaos sets every clock wrong in many runs, and few protocols notice.  So a clock counts if a line of the scenario
+ * sets it, if the slide's messages carry its time, or if it drifts under a rule about leases. */
+static enum weight weigh_clock(const struct story *story, const struct hit *hit)
+{
+    g_autofree char *detail = record_copy(story->record, hit->fault->detail);
+    const char *rule = story->finding->rule;
+    bool is_drift = hit->fault->kind == FAULT_CLOCK_DRIFT;
+    bool is_used = is_drift && rule != NULL && strstr(rule, " excludes ") != NULL;
+    for (guint i = 0; i < story->slide->rows->len && !is_drift; i++) {
+        is_used |=
+            diagram_row_at(story->slide, i)->from == hit->node && carries_wall_time(diagram_row_at(story->slide, i));
+    }
+    return strstr(detail, ": ") != NULL ? WEIGHT_MEANWHILE : is_used ? WEIGHT_POSSIBLE : WEIGHT_NONE;
+}
+
+static enum weight weigh_node(const struct story *story, const struct hit *hit)
+{
+    uint64_t act = story->last_act[hit->node];
+    if (!stops(hit->fault->kind)) {
+        return act > hit->fault->seq ? WEIGHT_MEANWHILE : hit->end == NULL ? WEIGHT_POSSIBLE : WEIGHT_NEAR;
+    }
+    if (ends_leader(story, hit)) {
+        return WEIGHT_ENDS_LEADER;
+    }
+    if (act > hit->fault->seq) {
+        return stops_between(story, hit->node, hit->fault->seq, act) ? WEIGHT_POSSIBLE : WEIGHT_INTERRUPTS;
+    }
+    bool is_sender = false;
+    for (guint i = 0; i < story->slide->rows->len; i++) {
+        const struct diagram_row *row = diagram_row_at(story->slide, i);
+        is_sender |= row->from == hit->node && row->rank >= RANK_LINK && row->seq < hit->fault->seq;
+    }
+    return hit->end == NULL && (is_sender || story->waiting >= 0) ? WEIGHT_IN_FORCE : WEIGHT_POSSIBLE;
+}
+
+static enum weight weigh_way(const struct weighing *weighing, const struct hit *hit)
+{
+    const struct story *story = weighing->story;
+    bool is_used_before = false;
+    for (guint i = 0; i < story->slide->rows->len; i++) {
+        const struct diagram_row *row = diagram_row_at(story->slide, i);
+        is_used_before |= row->kind == DIAGRAM_ARROW && row->from == hit->node && row->to == hit->peer &&
+                          row->rank >= RANK_LINK && row->seq < hit->fault->seq;
+    }
+    int32_t kind = hit->fault->kind;
+    bool cuts = kind == FAULT_PARTITION || kind == FAULT_ONE_WAY || kind == FAULT_ISOLATE || kind == FAULT_CLOG;
+    bool is_among_servers = weighing->serves[hit->node] && weighing->serves[hit->peer];
+    bool is_involved = story->last_act[hit->node] != 0 || story->last_act[hit->peer] != 0;
+    bool keeps_waiting =
+        story->waiting >= 0 && weighing->serves[hit->peer] && (is_among_servers || hit->node == story->waiting);
+    if (is_used_before && story->sessions[hit->node] != 0 && !story->is_about_servers &&
+        (cuts || kind == FAULT_RESET)) {
+        return WEIGHT_INTERRUPTS;
+    }
+    bool has_replicas = story->is_about_servers || !story_is_server(story, hit->node);
+    if (cuts && (is_used_before || keeps_waiting || (is_among_servers && is_involved && has_replicas))) {
+        return hit->end == NULL ? WEIGHT_IN_FORCE : WEIGHT_MEANWHILE;
+    }
+    return is_among_servers || keeps_waiting ? WEIGHT_POSSIBLE : is_used_before ? WEIGHT_NEAR : WEIGHT_NONE;
+}
+
+static enum weight weigh(const struct weighing *weighing, const struct hit *hit)
+{
+    const struct story *story = weighing->story;
+    if (is_clock(hit->fault->kind)) {
+        return weigh_clock(story, hit);
+    }
+    for (guint i = 0; i < story->slide->rows->len; i++) {
+        const struct diagram_row *row = diagram_row_at(story->slide, i);
+        if (holds_up(hit, row)) {
+            return row->rank > RANK_DETAIL ? WEIGHT_HOLDS_UP : WEIGHT_MEANWHILE;
+        }
+    }
+    /* A server or a wait may still suffer from a fault that is over. */
+    bool looks_back = story->waiting >= 0 || story->is_about_servers || story->harmed < 0;
+    if (end_ns(hit) < story->from_ns - STORY_BEFORE_NS && story->waiting < 0) {
+        return WEIGHT_NONE;
+    }
+    enum weight weight = hit->peer < 0 ? weigh_node(story, hit) : weigh_way(weighing, hit);
+    weight = end_ns(hit) < story->from_ns ? MIN(weight, WEIGHT_POSSIBLE) : weight;
+    bool is_own = story->harmed >= 0 && !story_is_server(story, story->harmed) && story->sessions[story->harmed] == 0;
+    return weight == WEIGHT_POSSIBLE && !looks_back && !is_own ? WEIGHT_NEAR : weight;
+}
+
+/* ---- the choice -------------------------------------------------------------------------------------------------- */
+
+/* The heaviest comes first, and of equal ones the latest. */
+static gint compare_hits(gconstpointer a, gconstpointer b)
+{
+    const struct hit *left = a, *right = b;
+    if (left->weight != right->weight) {
+        return left->weight > right->weight ? -1 : 1;
+    }
+    return (left->fault->seq < right->fault->seq) - (left->fault->seq > right->fault->seq);
+}
+
+/* Returns whether the slide lacked it. */
+static bool keep_fault(struct story *story, const struct fault_row *fault, enum diagram_rank rank)
+{
+    g_autofree char *label = diagram_describe_fault(story->record, fault);
+    guint count = story->slide->rows->len;
+    story_keep(story, &(struct diagram_row){DIAGRAM_BAND, fault->time_ns, fault->seq, fault->node, fault->peer,
+                                            .label = label, .rank = rank});
+    return story->slide->rows->len > count;
+}
+
+static void keep_heaviest(struct weighing *weighing)
+{
+    guint count = 0;
+    for (guint i = 0; i < weighing->hits->len && count < LISTED_MAX; i++) {
+        const struct hit *hit = &g_array_index(weighing->hits, struct hit, i);
+        bool is_drawn =
+            hit->weight > WEIGHT_POSSIBLE ? count < DRAWN_MAX : hit->weight == WEIGHT_POSSIBLE && count == 0;
+        bool is_near = end_ns(hit) >= weighing->story->until_ns - STORY_BEFORE_NS || hit->weight > WEIGHT_POSSIBLE;
+        if (hit->weight == WEIGHT_NONE || (!is_drawn && !is_near)) {
+            continue;
+        }
+        enum diagram_rank rank = !is_drawn                        ? RANK_NEAR
+                                 : hit->weight == WEIGHT_POSSIBLE ? RANK_CONTEXT
+                                 : count == 0                     ? RANK_CAUSE
+                                 : hit->weight >= WEIGHT_IN_FORCE ? RANK_LINK
+                                                                  : RANK_CONTEXT;
+        if (keep_fault(weighing->story, hit->fault, rank)) {
+            count++;
+            if (is_drawn && hit->end != NULL && hit->end != hit->fault) {
+                keep_fault(weighing->story, hit->end, RANK_DETAIL);
+            }
+        }
+    }
+}
+
+void story_add_faults(struct story *story)
+{
+    struct weighing weighing = {story, g_array_new(FALSE, FALSE, sizeof(int32_t)),
+                                g_new(bool, story->record->nodes->len + 1),
+                                g_array_new(FALSE, FALSE, sizeof(struct hit)), NULL};
+    choose_nodes(&weighing);
+    weighing.open = g_new0(guint, (gsize)weighing.nodes->len * weighing.nodes->len * LINK_STATE_COUNT + 1);
+    find_hits(&weighing);
+    for (guint i = 0; i < weighing.hits->len; i++) {
+        struct hit *hit = &g_array_index(weighing.hits, struct hit, i);
+        hit->weight = weigh(&weighing, hit);
+    }
+    g_array_sort(weighing.hits, compare_hits);
+    keep_heaviest(&weighing);
+    g_array_free(weighing.nodes, TRUE);
+    g_array_free(weighing.hits, TRUE);
+    g_free(weighing.serves);
+    g_free(weighing.open);
+}

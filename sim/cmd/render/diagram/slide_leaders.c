@@ -1,0 +1,149 @@
+/* Who led, and in which epoch or term, when the evidence came about. */
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/cmd/render/diagram/slide_story.h"
+#include "sim/record/own_words.h"
+
+#define BETWEEN_MAX 2U   /* leaders that no evidence depends on */
+#define NAMESAKES_MAX 4U /* pieces of evidence whose term is looked up */
+
+struct leaders {
+    struct story *story;
+    int32_t type;     /* of the observation by which a node says that it leads */
+    bool is_state;    /* it is a state of an own protocol */
+    GPtrArray *turns; /* those observations until the violation */
+};
+
+/* An own protocol's observation such as `leads(term)` tells more than its leading state, so it comes first. */
+static void choose_type(struct leaders *leaders)
+{
+    const struct record *record = leaders->story->record;
+    struct own_states states = own_states_of(record);
+    leaders->is_state = states.count > 0;
+    leaders->type = states.count > 0 ? states.first + states.count - 1 : OBSERVE_ESTABLISHED;
+    for (guint i = 0; i < record->words->len; i++) {
+        const struct word_row *word = &g_array_index(record->words, struct word_row, i);
+        g_autofree char *name = record_copy(record, word->name);
+        if (word->kind == WORD_OBSERVATION && word->code >= OBSERVE_PLUGIN_FIRST && word->meaning.length > 0 &&
+            g_str_has_prefix(name, "lead")) {
+            leaders->type = word->code;
+            leaders->is_state = false;
+            return;
+        }
+    }
+}
+
+static void keep_turn(struct leaders *leaders, const struct observation_row *turn, enum diagram_rank rank)
+{
+    g_autofree char *words = diagram_describe_observation(leaders->story->record, &turn->observation);
+    g_autofree char *label = leaders->type == OBSERVE_ESTABLISHED
+                                 ? g_strdup_printf("leads epoch %" PRId64, turn->observation.value[0])
+                                 : g_strconcat(leaders->is_state ? "becomes " : "", words, NULL);
+    story_keep(leaders->story, &(struct diagram_row){DIAGRAM_NOTE, turn->time_ns, turn->seq, turn->node, -1,
+                                                     .label = label, .is_turn = true, .rank = rank});
+}
+
+/* The last one before that number, of one node unless that is -1. */
+static const struct observation_row *last_turn(const struct leaders *leaders, int32_t node, uint64_t seq)
+{
+    for (guint i = leaders->turns->len; i-- > 0;) {
+        const struct observation_row *turn = g_ptr_array_index(leaders->turns, i);
+        if (turn->seq <= seq && (node < 0 || turn->node == node)) {
+            return turn;
+        }
+    }
+    return NULL;
+}
+
+/* The first messages of a leader that were lost tell why others lack what it had. */
+static void keep_first_losses(struct story *story, const struct observation_row *turn, uint64_t until)
+{
+    const GArray *messages = story->record->messages;
+    int64_t lost_ns = RECORD_NEVER;
+    for (guint i = story_first_message(story, turn->time_ns); i < messages->len; i++) {
+        const struct message_row *message = &g_array_index(messages, struct message_row, i);
+        if (message->seq > until || message->sent_ns > lost_ns) {
+            return;
+        }
+        if (message->from == turn->node && message->seq > turn->seq && message->delivered_seq == 0) {
+            story_keep_message(story, message, RANK_DETAIL);
+            lost_ns = message->sent_ns;
+        }
+    }
+}
+
+/* An observation that shares a field with the leaders', such as `term`, depends on the leader with that value. */
+static void keep_namesake(struct leaders *leaders, const struct observation_row *said)
+{
+    struct story *story = leaders->story;
+    g_autofree char *own_meaning = record_meaning(story->record, (int32_t)said->observation.type);
+    g_autofree char *meaning = record_meaning(story->record, leaders->type);
+    g_auto(GStrv) fields = g_strsplit(own_meaning, ", ", G_N_ELEMENTS(said->observation.value));
+    meaning[strcspn(meaning, ",")] = '\0';
+    for (guint field = 0; fields[field] != NULL; field++) {
+        for (guint i = 0; strcmp(fields[field], meaning) == 0 && i < leaders->turns->len; i++) {
+            const struct observation_row *turn = g_ptr_array_index(leaders->turns, i);
+            if (turn->seq >= said->seq || turn->observation.value[0] != said->observation.value[field]) {
+                continue;
+            }
+            keep_turn(leaders, turn, RANK_EVIDENCE);
+            const struct observation_row *next =
+                i + 1 < leaders->turns->len ? g_ptr_array_index(leaders->turns, i + 1) : NULL;
+            if (next != NULL && next->seq < said->seq) {
+                keep_first_losses(story, turn, next->seq);
+                story->from_ns = MIN(story->from_ns, turn->time_ns);
+            }
+            return;
+        }
+    }
+}
+
+/* For each piece of evidence, the newest leader.  A node that answers may also still believe that it leads. */
+static void keep_leaders_of_evidence(struct leaders *leaders, enum diagram_rank rank)
+{
+    struct story *story = leaders->story;
+    guint count = story->slide->rows->len;
+    for (guint i = 0; i < count; i++) {
+        const struct diagram_row row = *diagram_row_at(story->slide, i);
+        const struct observation_row *newest = last_turn(leaders, -1, row.seq);
+        const struct observation_row *own = last_turn(leaders, row.from, row.seq);
+        if (row.rank >= RANK_EVIDENCE && !row.is_turn && newest != NULL) {
+            keep_turn(leaders, newest, rank);
+        }
+        if (row.rank >= RANK_EVIDENCE && row.kind == DIAGRAM_ARROW && own != NULL &&
+            leaders->type != OBSERVE_ESTABLISHED) {
+            keep_turn(leaders, own, rank);
+        }
+    }
+}
+
+void story_add_leaders(struct story *story)
+{
+    struct leaders leaders = {story, .turns = g_ptr_array_new()};
+    choose_type(&leaders);
+    const struct observation_row *said;
+    for (guint i = 0;
+         i < story->record->observations->len && (said = story_observation(story, i))->time_ns <= story->until_ns;
+         i++) {
+        if ((int32_t)said->observation.type == leaders.type) {
+            g_ptr_array_add(leaders.turns, &g_array_index(story->record->observations, struct observation_row, i));
+        }
+    }
+    bool is_own = leaders.type != OBSERVE_ESTABLISHED;
+    bool matters = is_own || story->is_about_servers || story->waiting >= 0;
+    keep_leaders_of_evidence(&leaders, is_own ? RANK_LINK : matters ? RANK_CONTEXT : RANK_NEAR);
+    for (guint i = 0; is_own && !leaders.is_state && i < story->finding->evidence->len; i++) {
+        const struct evidence *evidence = finding_evidence_at(story->finding, i);
+        if (evidence->kind == EVIDENCE_OBSERVATION && i < NAMESAKES_MAX) {
+            keep_namesake(&leaders, story_observation(story, (guint)evidence->row));
+        }
+    }
+    for (guint i = leaders.turns->len, kept = 0; i-- > 0 && kept < BETWEEN_MAX; kept++) {
+        const struct observation_row *turn = g_ptr_array_index(leaders.turns, i);
+        if (turn->time_ns >= story->from_ns) {
+            keep_turn(&leaders, turn, matters ? RANK_DETAIL : RANK_NEAR);
+        }
+    }
+    g_ptr_array_free(leaders.turns, TRUE);
+}
