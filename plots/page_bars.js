@@ -168,12 +168,14 @@ function barsAdd() {
         const isSame = view.time === shownTime && frame.clientWidth === shownWidth;
         [shownTime, shownWidth] = [view.time, frame.clientWidth];
         if (isSame || isChoosing) return;
-        const event = events[Math.max(countUntil(times, view.time) - 1, 0)];
+        const passed = countUntil(times, view.time), event = events[Math.max(passed - 1, 0)], next = events[passed];
+        const isOutside = passed === 0 || !next || (bars[next.index].followsGap && next.column === bars[next.index].from);
         const column = event.column + Math.sign(view.time - event.time); /* between two events, unless it is at one */
         /* Where the page opens, the view shows as many of the marked bars as fit. */
         const shown = marked.length > 0 && Math.abs(view.time - data.opens) <= 1 ? marked : [];
         if (shown.length === 0) {
             point(event.index, column);
+            if (isOutside && view.time !== event.time && bars.length < data.bars.total) status.textContent = "The page has no operations at the cursor.";
             reveal(column - 1, column + 1);
             return;
         }

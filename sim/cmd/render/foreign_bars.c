@@ -51,8 +51,9 @@ static bool repeats_request(const struct values *values, const struct foreign_op
     return asked == answered && asked > 0 && value_kind(values, steps[0]) == VALUE_KIND_LIST;
 }
 
-static char *words_of(const struct foreign_history *history, const struct bar *bar)
+static char *words_of(const struct foreign_bars *made, const struct bar *bar)
 {
+    const struct foreign_history *history = made->history;
     static const char *const endings[] = {[BAR_OK] = "",
                                           [BAR_FAILED] = ", failed",
                                           [BAR_UNKNOWN] = ", outcome unknown",
@@ -64,8 +65,9 @@ static char *words_of(const struct foreign_history *history, const struct bar *b
     }
     GString *text = g_string_new(NULL);
     foreign_print_call(history, &operation, text);
-    if (has_result &&
-        (operation.output == VALUE_NIL ? operation.input == VALUE_NIL : operation.output != operation.input)) {
+    /* An update that returns nil or its own argument tells nothing new. */
+    if (has_result && (operation.output == VALUE_NIL ? model_role(made->model, &operation) == ROLE_READ
+                                                     : operation.output != operation.input)) {
         g_string_append(text, " returned ");
         value_show(&history->values, operation.output, text);
     }
@@ -79,17 +81,17 @@ static void describe(const void *context, struct bar *bar)
     value_show(&history->values, history->processes[bar->client], name);
     foreign_story_place(history, bar->operation, place);
     bar->client_name = g_string_free(name, FALSE);
-    bar->words = words_of(history, bar);
+    bar->words = words_of(context, bar);
     bar->start = g_strdup_printf("%s %u", history->clock == FOREIGN_CLOCK_SECONDS ? "operation" : "line",
                                  history->places[bar->operation].invoked_line);
     bar->place = g_string_free(place, FALSE);
 }
 
-void foreign_bars_begin(struct foreign_bars *made, const struct foreign_history *history, uint32_t key,
+void foreign_bars_begin(struct foreign_bars *made, const struct verdict_on_history *verdict, uint32_t key,
                         const struct excerpt *excerpt)
 {
-    *made = (struct foreign_bars){.history = history, .key = key};
-    bars_begin(&made->bars, &(struct bar_source){made, (uint32_t)history->count, measure, describe});
+    *made = (struct foreign_bars){.history = verdict->history, .model = &verdict->model, .key = key};
+    bars_begin(&made->bars, &(struct bar_source){made, (uint32_t)made->history->count, measure, describe});
     for (uint32_t i = 0; i < excerpt->count; i++) {
         bars_add(&made->bars, excerpt->operations[i], excerpt->operations[i] == excerpt->wrong ? BAR_WRONG : BAR_NAMED);
     }

@@ -17,11 +17,12 @@ static inline uint64_t foreign_bars_position(uint32_t event)
 struct foreign_bars {
     struct bars bars;
     const struct foreign_history *history;
+    const struct bound_model *model;
     uint32_t key; /* operations on other keys are secondary */
 };
 
 /* Begins with the operations of the excerpt, which it marks.  bars_end() frees them. */
-void foreign_bars_begin(struct foreign_bars *made, const struct foreign_history *history, uint32_t key,
+void foreign_bars_begin(struct foreign_bars *made, const struct verdict_on_history *verdict, uint32_t key,
                         const struct excerpt *excerpt);
 
 #endif

@@ -145,7 +145,7 @@ void foreign_story_svg(const struct foreign_story *story, GString *out)
                             .allowance = judge_allowance(story->verdict->promise),
                             .bars = &made.bars,
                             .out = out};
-    foreign_bars_begin(&made, figure.history, figure.finding->key, figure.excerpt);
+    foreign_bars_begin(&made, story->verdict, figure.finding->key, figure.excerpt);
     add_order(&made.bars, figure.excerpt);
     bars_arrange(&made.bars);
     int bottom = TOP + (int)made.bars.lanes->len * LANE;

@@ -212,9 +212,9 @@ void page_add_bars_of_run(struct page_data *data, int64_t opens_ns)
     g_autofree char *wrong = g_strdup_printf("here “%s” is violated", subject);
     bars_add_nearest(&bars, opens, page_most(data, BYTES_MAX));
     bars_arrange(&bars);
-    page_add_bars(
-        data, &bars,
-        &(struct bars_legend){named, contradict ? "the violation shows here" : wrong, contradict && finding == explained});
+    page_add_bars(data, &bars,
+                  &(struct bars_legend){named, contradict ? "the violation shows here" : wrong,
+                                        contradict && finding == explained});
     bars_end(&bars);
     g_array_free(run.process_ends, TRUE);
 }

@@ -47,6 +47,23 @@ static struct page page_of(const struct foreign_story *story)
     return page;
 }
 
+static bool is_update(const struct page *page, uint32_t index)
+{
+    enum role role = model_role(&page->verdict->model, &page->verdict->history->operations[index]);
+    return role != ROLE_READ && role != ROLE_EVENT;
+}
+
+/* Whether the excerpt leaves out the updates that make its answer wrong. */
+static bool lacks_updates(const struct page *page)
+{
+    const struct excerpt *excerpt = &page->excerpt;
+    bool lacks = excerpt->wrong != FOREIGN_OPEN && (!excerpt->is_smallest || excerpt->count == 1);
+    for (uint32_t i = 0; i < excerpt->count; i++) {
+        lacks = lacks && (excerpt->operations[i] == excerpt->wrong || !is_update(page, excerpt->operations[i]));
+    }
+    return lacks;
+}
+
 /* ---- words ---------------------------------------------------------------------------------------------------- */
 
 /* Frees `text`. */
@@ -162,44 +179,29 @@ static struct bars_legend legend_of(const struct page *page)
                                     .wrong = "an old answer, which the promise allows"};
     }
     bool needs_updates = excerpt->wrong != FOREIGN_OPEN && !excerpt->is_smallest;
-    return (struct bars_legend){.named = needs_updates ? "cannot all be true if the updates happened as recorded"
-                                                       : "cannot all be true",
-                                .wrong = "the first answer that no order of the operations explains"};
+    return (struct bars_legend){
+        .named = needs_updates ? "cannot all be true if the updates happened as recorded" : "cannot all be true",
+        .wrong = lacks_updates(page) ? "the updates until then, taken together, rule out this answer"
+                                     : "the first answer that no order of the operations explains"};
 }
 
 /* ---- bars ----------------------------------------------------------------------------------------------------- */
 
-static bool is_update(const struct page *page, uint32_t index)
-{
-    enum role role = model_role(&page->verdict->model, &page->verdict->history->operations[index]);
-    return role != ROLE_READ && role != ROLE_EVENT;
-}
-
-/* Whether the excerpt leaves out the updates that make its answer wrong. */
-static bool lacks_updates(const struct page *page)
-{
-    const struct excerpt *excerpt = &page->excerpt;
-    bool lacks = excerpt->wrong != FOREIGN_OPEN && (!excerpt->is_smallest || excerpt->count == 1);
-    for (uint32_t i = 0; i < excerpt->count; i++) {
-        lacks = lacks && (excerpt->operations[i] == excerpt->wrong || !is_update(page, excerpt->operations[i]));
-    }
-    return lacks;
-}
-
-/* Adds the latest updates before the wrong answer, and the latest one that failed to write what was seen. */
+/* Adds the latest updates before and during the wrong operation, and the latest that failed to write what it saw. */
 static void add_updates(struct bars *bars, const struct page *page)
 {
     const struct foreign_history *history = page->verdict->history;
     const struct foreign_operation *wrong = &history->operations[page->excerpt.wrong];
-    uint32_t updates = 0, failures = 0;
+    uint32_t before = 0, during = 0, failures = 0;
     for (uint32_t i = (uint32_t)history->count; i-- > 0 && bars->all->len < EXCERPT_OPERATIONS_MAX;) {
         const struct foreign_operation *operation = &history->operations[i];
         if (i == page->excerpt.wrong || operation->invoked >= wrong->returned || operation->key != wrong->key ||
             !is_update(page, i)) {
             continue;
         }
-        if (operation->outcome == FOREIGN_OUTCOME_FAILED ? operation->input == wrong->output && failures++ == 0
-                                                         : updates++ < UPDATES_MAX) {
+        bool was_seen = operation->input == wrong->output && wrong->output != VALUE_NIL;
+        uint32_t *count = operation->returned < wrong->invoked ? &before : &during;
+        if (operation->outcome == FOREIGN_OUTCOME_FAILED ? was_seen && failures++ == 0 : (*count)++ < UPDATES_MAX) {
             bars_add(bars, i, BAR_PLAIN);
         }
     }
@@ -212,7 +214,7 @@ static char *picture_of(const struct page *page, const struct bars_legend *legen
         return NULL;
     }
     struct foreign_bars few;
-    foreign_bars_begin(&few, page->verdict->history, page->finding.key, &page->excerpt);
+    foreign_bars_begin(&few, page->verdict, page->finding.key, &page->excerpt);
     if (lacks_updates(page)) {
         add_updates(&few.bars, page);
     }
@@ -227,7 +229,7 @@ static char *json_of(const struct page *page, const struct bars_legend *legend)
 {
     const struct foreign_history *history = page->verdict->history;
     struct foreign_bars all;
-    foreign_bars_begin(&all, history, page->finding.key, &page->excerpt);
+    foreign_bars_begin(&all, page->verdict, page->finding.key, &page->excerpt);
     uint64_t opens = 0;
     for (guint i = 0; i < all.bars.all->len; i++) {
         const struct bar *bar = bar_at(&all.bars, i);
