@@ -15,19 +15,62 @@ function clockError(node, time) {
 /** @param {number} node @param {number} field @param {number} time */
 const spansOf = (node, field, time) => spans.filter((span) => span.node === node && span.field === field && span.from <= time && time < span.until);
 
+/** "leader, term 3".  The roles of ZooKeeper's servers name their epochs themselves.
+ * @param {number} node @param {number} time */
+function roleWithTerm(node, time) {
+    const role = belief(node, ROLE, time), term = belief(node, EPOCH, time);
+    return nodes[node].kind === "server" || term === "" || belief(node, LOOK, time) === "down" ? role : `${role}, ${term}`;
+}
+
+/** @type {Map<string, Series>[]} by node and name; the value "" is left out */
+const variables = nodes.map(() => new Map());
+groups(data.variables, 4, (time, at) => {
+    const [, node, name, value] = data.variables.slice(at, at + 4);
+    const series = variables[node].get(texts[name]) || {times: [], values: []};
+    series.times.push(time);
+    series.values.push(texts[value]);
+    variables[node].set(texts[name], series);
+});
+
+/** The line of an array has assignments of its own.
+ * @param {string} name @param {string} value */
+const assignment = (name, value) => `${name}${/^(… )?\[.*\].*=/.test(value) ? ": " : "="}${value}`;
+
+/** What the node's last step changed comes first, and has its old value if that is short.
+ * @param {number} node @param {number} time */
+function variableList(node, time) {
+    const lines = [...variables[node]].filter(([, series]) => series.times[0] <= time).map(([name, series]) => {
+        const at = countUntil(series.times, time) - 1;
+        return {name, since: series.times[at], value: series.values[at], old: series.values[at - 1] || ""};
+    }).sort((a, b) => Number(a.value.length > 24) - Number(b.value.length > 24) || (a.name < b.name ? -1 : 1));
+    const known = lines.filter((line) => line.value !== "");
+    const latest = Math.max(0, ...lines.map((line) => line.since));
+    const changed = known.filter((line) => line.since === latest && latest > 0);
+    const missing = lines.filter((line) => line.value === "").map((line) => line.name);
+    const list = element("div", {class: "variables"});
+    if (changed.length > 0) {
+        list.append(element("div", {}, element("span", {class: "quiet"}, `changed at ${seconds(latest)}:`), ...changed.map(({name, value, old}) =>
+            element("span", {class: "new"}, `${assignment(name, value)}${old !== "" && old.length <= 12 && old !== value ? ` (was ${old})` : ""}`))));
+    }
+    list.append(...known.filter((line) => !changed.includes(line)).map(({name, value}) => element("span", {}, assignment(name, value))));
+    if (missing.length > 0) list.append(element("div", {class: "quiet"}, `not in the page for this time: ${missing.join(" ")}`));
+    return list;
+}
+
 /** @param {number} node @param {number} time @param {number} before  the instant to compare with */
 function nodeCard(node, time, before) {
     const peer = belief(node, PEER, time);
     const peers = nodes.map((_, other) => other).filter((other) => belief(other, PEER, time) === String(node + 1));
     const silent = nodes.map((_, other) => other).filter((other) => other !== node && isBlocked(node, other, time));
     const lines = /** @type {[string, string, boolean][]} */ ([
-        ["epoch ", belief(node, EPOCH, time), belief(node, EPOCH, before) !== belief(node, EPOCH, time)],
+        ["", belief(node, EPOCH, time), belief(node, EPOCH, before) !== belief(node, EPOCH, time)],
         ["last logged ", belief(node, LOGGED, time), belief(node, LOGGED, before) !== belief(node, LOGGED, time)],
         ["last committed ", belief(node, COMMITTED, time), belief(node, COMMITTED, before) !== belief(node, COMMITTED, time)],
         ["session ", belief(node, SESSION, time), belief(node, SESSION, before) !== belief(node, SESSION, time)],
         ["connected to ", peer === "" ? "" : nodes[Number(peer) - 1].name, false],
         ["serves ", peers.map((other) => nodes[other].name).join(" "), false],
         ["", belief(node, HOLDS, time), false],
+        ["", belief(node, SAID, time), belief(node, SAID, before) !== belief(node, SAID, time)],
         ["", clockError(node, time), false],
     ]).filter(([, value]) => value !== "");
     const role = belief(node, ROLE, time);
@@ -40,37 +83,16 @@ function nodeCard(node, time, before) {
             + (found.length > 3 ? ` and ${found.length - 3} more` : "")));
     }
     if (silent.length > 0) card.append(element("div", {class: "never"}, `✂ cannot reach ${silent.map((other) => nodes[other].name).join(" ")}`));
+    if (variables[node].size > 0) card.append(variableList(node, time));
     return card;
-}
-
-/** Servers that can reach each other, some way; clients stand beside the server that they are connected to, or can reach.
- * @param {number} time @returns {number[][]} */
-function islands(time) {
-    /** @type {number[][]} */
-    const found = [];
-    /** @param {number} a @param {number} b */
-    const reaches = (a, b) => !isBlocked(a, b, time) && !isBlocked(b, a, time);
-    for (let node = 0; node < nodes.length; node++) {
-        const isServer = nodes[node].kind !== "client";
-        const peer = Number(belief(node, PEER, time)) - 1;
-        const near = found.filter((island) => island.some((other) => isServer || nodes[other].kind !== "client" ? reaches(node, other) : false));
-        if (isServer) {
-            found.splice(0, found.length, ...found.filter((island) => !near.includes(island)), [...near.flat(), node]);
-        } else {
-            const home = near.find((island) => island.includes(peer)) || near[0];
-            if (home) home.push(node); else found.push([node]);
-        }
-    }
-    return found.map((island) => island.sort((a, b) => a - b)).sort((a, b) => a[0] - b[0]);
 }
 
 function believe() {
     const before = view.at > 0 && view.items[view.at] ? view.items[view.at - 1].time : view.time;
-    beliefPanel.replaceChildren();
-    islands(view.time).forEach((island, index) => {
-        if (index > 0) beliefPanel.append(element("div", {class: "cut"}, "✂ cut: nothing passes"));
-        beliefPanel.append(element("div", {class: "island"}, ...island.filter((node) => view.shown[node]).map((node) => nodeCard(node, view.time, before))));
-    });
+    const order = [...new Set([...[...data.matter].sort((a, b) => a - b), ...nodes.keys()])];
+    const leftOut = [[data.variablesLeftOut, "variables"], [data.clocksLeftOut, "clocks"]].filter(([count]) => count > 0);
+    beliefPanel.replaceChildren(...order.map((node) => nodeCard(node, view.time, before)),
+        ...leftOut.map(([count, what]) => element("p", {class: "quiet"}, `This page leaves out ${count} changes of ${what}, the farthest from the events of the story.`)));
 }
 
 /* ---- the whole run at a glance ------------------------------------------------------------------------------------- */
@@ -78,39 +100,68 @@ function believe() {
 const overview = shape("svg", {class: "overview", tabindex: 0, role: "slider", "aria-label": "Time", "aria-valuemin": 0, "aria-valuemax": end / 1e6, preserveAspectRatio: "none"});
 const cursorLine = shape("line", {class: "cursor", y1: 0});
 
-function drawOverview() {
-    const width = Math.max(overview.clientWidth, 300);
-    const left = MARGIN, lane = 13;
-    const told = nodes.map((_, node) => node).filter((node) => beliefs[node * FIELDS + LOOK].values.some((look) => look !== "usual" && look !== ""));
-    const height = 30 + lane * told.length;
-    /** @param {number} time */
-    const x = (time) => left + (width - left - 4) * time / end;
+const OVERVIEW_LANES_MAX = 32;
+
+/** Every node of an own protocol, and those of ZooKeeper that ever have a role.  Of too many, those that matter come first. */
+const overviewNodes = [...new Set([...data.matter, ...nodes.keys()])]
+    .filter((node) => nodes[node].kind === "site" || beliefs[node * FIELDS + LOOK].values.some((look) => look !== "usual" && look !== ""));
+
+/** A bar for each role, with its words if they fit, and a tick for each thing that an own protocol's node reports.
+ * @param {number} node @param {(time: number) => number} x @param {number} y @returns {SVGElement[]} */
+function drawOverviewLane(node, x, y) {
+    const series = beliefs[node * FIELDS + LOOK];
+    const bars = [shape("rect", {x: x(0), y: y + 6, width: x(end) - x(0), height: 1, class: "life"})];
+    /** @type {SVGElement[]} */
+    const labels = [];
+    for (let at = 0, next = 1; at < series.times.length; at = next++) {
+        const look = series.values[at], from = series.times[at];
+        while (series.values[next] === look) next++;
+        const until = series.times[next] ?? end, width = x(until) - x(from);
+        if (look === "usual" || look === "" || width < 0.3) continue;
+        const tall = look === "leads" || look === "holds" ? 12 : 6;
+        const words = roleWithTerm(node, Math.min(from + 1, until));
+        bars.push(shape("rect", {x: x(from), y: y + 6.5 - tall / 2, width, height: tall, class: `life ${look}`}, shape("title", {}, words)));
+        const fitting = [words, look === "leads" ? belief(node, EPOCH, Math.min(from + 1, until)) : look].find((text) => 6 * text.length + 4 < width);
+        if (look === "follows" || !fitting) continue;
+        labels.push(shape("rect", {x: x(from) + 2, y: y + 1.5, width: 6 * fitting.length, height: 10, class: "under-role"}), shape("text", {x: x(from) + 4, y: y + 10, class: "role"}, fitting));
+    }
+    const ticks = new Set(rows.filter((row) => nodes[node].kind === "site" && row.kind === NOTE && row.from === node && !(row.flags & CHANGE)).map((row) => Math.round(x(row.time))));
+    const path = [...ticks].map((at) => `M${at},${y + 11} v4 h1 v-4 z`).join("");
+    return [shape("text", {x: x(0) - 8, y: y + 10, class: "time"}, nodes[node].name), ...bars, shape("path", {d: path}), ...labels];
+}
+
+/** @param {number} width @param {(time: number) => number} x */
+function drawOverviewLanes(width, x) {
+    const lane = 16;
+    const told = overviewNodes.slice(0, OVERVIEW_LANES_MAX).sort((a, b) => a - b), more = overviewNodes.length - told.length;
+    const height = 32 + lane * (told.length + Number(more > 0));
     overview.setAttribute("viewBox", `0 0 ${width} ${height}`);
     overview.style.height = height + "px";
-    overview.replaceChildren();
+    overview.replaceChildren(...told.flatMap((node, index) => drawOverviewLane(node, x, 12 + lane * index)));
+    if (more > 0) overview.append(shape("text", {x: x(0), y: 22 + lane * told.length, class: "role"}, `and ${more} more nodes`));
     for (const row of rows) {
-        if (row.kind === FAULT) overview.append(shape("rect", {x: x(row.time) - 1, y: 0, width: 2, height: 9, class: "aborted"}));
+        if (row.kind === FAULT) overview.append(shape("rect", {x: x(row.time) - 1, y: 0, width: 2, height: 9, class: "aborted"}, shape("title", {}, row.label)));
     }
-    told.forEach((node, index) => {
-        const series = beliefs[node * FIELDS + LOOK];
-        const y = 13 + lane * index;
-        overview.append(shape("text", {x: left - 8, y: y + 9, class: "time"}, nodes[node].name));
-        series.times.forEach((time, at) => {
-            const until = at + 1 < series.times.length ? series.times[at + 1] : end;
-            const look = series.values[at];
-            const tall = look === "usual" || look === "" ? 1 : look === "leads" || look === "holds" ? 10 : 6;
-            if (x(until) - x(time) >= 0.3) overview.append(shape("rect", {x: x(time), y: y + 5.5 - tall / 2, width: x(until) - x(time), height: tall, class: `life ${look}`}));
-        });
-    });
-    for (const moment of moments) overview.append(shape("path", {d: `M${x(moment)},${height - 17} l4,4 l-4,4 l-4,-4 z`, class: "story"}));
+    for (const moment of moments) overview.append(shape("path", {d: `M${x(moment)},${height - 19} l4,4 l-4,4 l-4,-4 z`, class: "story"}));
     for (let part = 0; part <= 4; part++) {
         const anchor = part === 0 ? "start" : part === 4 ? "end" : "middle";
         overview.append(shape("text", {x: x(end * part / 4), y: height - 1, class: "time", style: `text-anchor:${anchor}`}, `${Number((end * part / 4e6).toPrecision(4))} s`));
     }
     cursorLine.setAttribute("y2", String(height - 10));
+    overview.append(cursorLine);
+}
+
+let overviewWidth = 0;
+
+function drawOverview() {
+    const width = Math.max(overview.clientWidth, 300);
+    const left = MARGIN;
+    /** @param {number} time */
+    const x = (time) => left + (width - left - 4) * time / end;
+    if (width !== overviewWidth) drawOverviewLanes(width, x);
+    overviewWidth = width;
     cursorLine.setAttribute("x1", String(x(view.time)));
     cursorLine.setAttribute("x2", String(x(view.time)));
-    overview.append(cursorLine);
     overview.setAttribute("aria-valuenow", String(view.time / 1e6));
     overview.setAttribute("aria-valuetext", seconds(view.time));
     overview.onclick = (event) => {

@@ -16,7 +16,7 @@ const LINE = 24, MARGIN = 92, RIGHT = 64, GAP_US = 50000;
 /* ---- the data ------------------------------------------------------------------------------------------------------ */
 
 /* The page of a history from another tool has only some of the arrays. */
-const data = {nodes: [], matter: [], rows: [], states: [], spans: [], clocks: [], cuts: [],
+const data = {nodes: [], matter: [], rows: [], states: [], spans: [], clocks: [], cuts: [], flights: [], places: [], variables: [],
               ...JSON.parse(/** @type {HTMLElement} */ (document.getElementById("data")).textContent || "{}")};
 /** @type {string[]} */
 const texts = data.texts;
@@ -92,7 +92,7 @@ const cutTimes = cuts.map((cut) => cut.time);
  * @param {number} from @param {number} to @param {number} time */
 function isBlocked(from, to, time) {
     const count = countUntil(cutTimes, time);
-    const digits = count === 0 ? "0" : cuts[count - 1].blocked[from];
+    const digits = count === 0 ? "0" : cuts[count - 1].blocked[from] || "0";
     return (parseInt(digits[digits.length - 1 - (to >> 2)] || "0", 16) >> (to & 3) & 1) === 1;
 }
 

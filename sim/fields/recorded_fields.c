@@ -157,8 +157,7 @@ struct course {
     bool has_been_used; /* it was not always 0 */
 };
 
-/* Sorts log[9] before log[10]. */
-static gint compare_paths(gconstpointer a, gconstpointer b, gpointer unused)
+gint variables_compare_paths(gconstpointer a, gconstpointer b, gpointer unused)
 {
     const char *left = a, *right = b;
     (void)unused;
@@ -171,7 +170,7 @@ static gint compare_paths(gconstpointer a, gconstpointer b, gpointer unused)
 
 static GTree *courses_of(const struct record *record, int32_t node, int64_t from_ns, int64_t until_ns)
 {
-    GTree *courses = g_tree_new_full(compare_paths, NULL, g_free, g_free);
+    GTree *courses = g_tree_new_full(variables_compare_paths, NULL, g_free, g_free);
     for (guint i = 0; i < record->variables->len && variable_at(record, i)->time_ns <= until_ns; i++) {
         const struct variable_row *row = variable_at(record, i);
         if (row->node != node) {

@@ -24,6 +24,9 @@ static inline const struct variable_row *variable_at(const struct record *record
     return &g_array_index(record->variables, struct variable_row, row);
 }
 
+/* Sorts log[9] before log[10].  It is a GCompareDataFunc for strings. */
+gint variables_compare_paths(gconstpointer a, gconstpointer b, gpointer unused);
+
 /* Returns the first row of the next step. */
 guint variables_next_step(const struct record *record, guint row);
 

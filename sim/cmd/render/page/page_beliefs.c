@@ -1,9 +1,16 @@
 /* What every node believes at any instant: its role, how far its log and its state are, whom it is connected to, what it waits for. */
+#include <string.h>
+
 #include "protocol/belief.h"
 #include "protocol/node.h"
+#include "protocol/wire/jute.h"
 #include "protocol/wire/op.h"
 #include "sim/cmd/render/diagram/diagram.h"
 #include "sim/cmd/render/page/page_data.h"
+#include "sim/cmd/render/page/page_ring.h"
+#include "sim/cmd/render/page/page_term.h"
+#include "sim/fields/recorded_fields.h"
+#include "sim/record/own_words.h"
 #include "sim/record/record_names.h"
 #include "sim/world/fault.h"
 
@@ -17,6 +24,9 @@ struct life {
     guint role; /* text */
     bool is_paused, is_down;
     int64_t epoch, promised, logged, committed;
+    bool has_states; /* some node of its role in an own protocol changes its state */
+    bool awaits_term;
+    int64_t took_over_ns;
 };
 
 struct teller {
@@ -25,6 +35,8 @@ struct teller {
     struct life *lives;     /* by node */
     int64_t time_ns;        /* of what is being told */
     uint64_t seq;
+    struct own_states own_states;
+    char *term_path; /* the variable that holds an own protocol's term, or NULL */
 };
 
 /* ---- states -------------------------------------------------------------------------------------------------------- */
@@ -69,9 +81,9 @@ static void tell_epoch(struct teller *teller, int32_t node)
     const struct life *life = &teller->lives[node];
     tell(teller, node, PAGE_FIELD_EPOCH,
          life->promised > life->epoch
-             ? page_text_printf(teller->data, "%" G_GINT64_FORMAT ", promised %" G_GINT64_FORMAT, life->epoch,
+             ? page_text_printf(teller->data, "epoch %" G_GINT64_FORMAT ", promised %" G_GINT64_FORMAT, life->epoch,
                                 life->promised)
-             : page_text_printf(teller->data, "%" G_GINT64_FORMAT, life->epoch));
+             : page_text_printf(teller->data, "epoch %" G_GINT64_FORMAT, life->epoch));
 }
 
 /* The node that has this server id; -1 if there is none. */
@@ -241,12 +253,94 @@ static bool tell_of_holder(struct teller *teller, int32_t node, const struct obs
     return true;
 }
 
-/* What it means only its protocol knows; so the node is what it said last, in its own words. */
+/* ---- what the nodes of an own protocol say ------------------------------------------------------------------------- */
+
+/* Like a ZooKeeper server that looks for a leader, a node between the first and the last state has the usual look. */
+static void tell_own_state(struct teller *teller, int32_t node, int32_t state)
+{
+    const struct own_states *states = &teller->own_states;
+    g_autofree char *name = record_word(teller->data->record, WORD_OBSERVATION, state);
+    enum look look = state == states->first + states->count - 1 ? LOOK_LEADS
+                     : state == states->first                   ? LOOK_FOLLOWS
+                                                                : LOOK_USUAL;
+    become_words(teller, node, look_name(look), name);
+    if (teller->term_path == NULL) {
+        tell(teller, node, PAGE_FIELD_EPOCH, 0);
+    }
+}
+
+/* The record does not say for which roles the states are meant.  A client that never changes is no follower. */
+static void tell_first_states(struct teller *teller)
+{
+    const struct record *record = teller->data->record;
+    g_autoptr(GHashTable) roles = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    for (guint i = 0; teller->own_states.count > 0 && i < record->observations->len; i++) {
+        const struct observation_row *said = &g_array_index(record->observations, struct observation_row, i);
+        if ((int32_t)said->observation.type >= teller->own_states.first) {
+            g_hash_table_add(roles, page_role_of(record, (guint)said->node));
+        }
+    }
+    for (guint node = 0; node < record->nodes->len; node++) {
+        g_autofree char *role = page_role_of(record, node);
+        if (!g_array_index(record->nodes, struct node_row, node).is_server && g_hash_table_contains(roles, role)) {
+            teller->lives[node].has_states = true;
+            tell_own_state(teller, (int32_t)node, teller->own_states.first);
+        }
+    }
+}
+
+/* Without such a variable, a leader's term is the one that it names when it takes over.  Later observations may name
+ * the term of something else, such as a log entry. */
+static void tell_observed_term(struct teller *teller, int32_t node, const struct observation *said)
+{
+    struct life *life = &teller->lives[node];
+    if (teller->term_path == NULL && life->took_over_ns == teller->time_ns && life->awaits_term) {
+        g_autofree char *term = page_term_in(teller->data->record, said);
+        life->awaits_term = term == NULL;
+        tell(teller, node, PAGE_FIELD_EPOCH, page_text(teller->data, term));
+    }
+}
+
+static void tell_stored_terms(struct teller *teller)
+{
+    const struct record *record = teller->data->record;
+    for (guint i = 0; teller->term_path != NULL && i < record->variables->len; i++) {
+        const struct variable_row *row = variable_at(record, i);
+        if (teller->lives[row->node].has_states &&
+            bytes_equal(record_octets(record, row->name), bytes_of(teller->term_path))) {
+            g_autofree char *term = page_term_of(record, row);
+            teller->time_ns = row->time_ns;
+            teller->seq = row->seq;
+            tell(teller, row->node, PAGE_FIELD_EPOCH, page_text(teller->data, term));
+        }
+    }
+}
+
+/* Only its protocol knows what an observation means.  A node without states is therefore what it said last.  The names
+ * "acquired" and "released" mean what they mean for ZooKeeper's locks. */
 static void tell_of_plugin(struct teller *teller, int32_t node, const struct observation *said)
 {
-    char *words = diagram_describe_observation(teller->data->record, said);
-    become(teller, node, "usual", page_text_printf(teller->data, "said last: %s", words));
-    g_free(words);
+    const struct record *record = teller->data->record;
+    const struct own_states *states = &teller->own_states;
+    struct life *life = &teller->lives[node];
+    if (life->has_states && (int32_t)said->type >= states->first) {
+        life->took_over_ns = teller->time_ns;
+        life->awaits_term = (int32_t)said->type == states->first + states->count - 1;
+        tell_own_state(teller, node, (int32_t)said->type);
+        return;
+    }
+    g_autofree char *name = record_word(record, WORD_OBSERVATION, (int32_t)said->type);
+    g_autofree char *words = diagram_describe_observation(record, said);
+    guint text = page_text_printf(teller->data, "said last: %s", words);
+    if (life->has_states) {
+        tell(teller, node, PAGE_FIELD_SAID, text);
+        tell_observed_term(teller, node, said);
+    } else if (strcmp(name, observation_name(OBSERVE_ACQUIRED)) == 0) {
+        become(teller, node, "holds", text);
+    } else {
+        bool keeps_look = life->class_name != NULL && strcmp(name, observation_name(OBSERVE_RELEASED)) != 0;
+        become(teller, node, keeps_look ? life->class_name : "usual", text);
+    }
 }
 
 static void tell_observation(struct teller *teller, const struct observation_row *row)
@@ -276,8 +370,14 @@ static void tell_fault(struct teller *teller, const struct fault_row *row)
         life->is_down = true;
         life->is_paused = false;
         tell_peer(teller, row->node, -1);
+    } else if (row->kind == FAULT_RESTART && life->has_states) {
+        *life = (struct life){.has_states = true};
+        tell_own_state(teller, row->node, teller->own_states.first);
+        return;
     } else if (row->kind == FAULT_RESTART) {
-        *life = (struct life){.class_name = "usual", .role = page_text(teller->data, "starts")};
+        bool is_server = g_array_index(teller->data->record->nodes, struct node_row, row->node).is_server;
+        *life = (struct life){.class_name = "usual",
+                              .role = page_text(teller->data, is_server ? "starts" : "has restarted")};
     } else if (row->kind == FAULT_PAUSE || row->kind == FAULT_RESUME) {
         life->is_paused = row->kind == FAULT_PAUSE;
     } else {
@@ -418,7 +518,7 @@ static void thin(struct teller *teller)
 {
     struct page_data *data = teller->data;
     int64_t blur_ns = 0;
-    while ((teller->states->len > STATES_MAX || teller->spans->len > SPANS_MAX) &&
+    while ((teller->states->len > page_most(data, STATES_MAX) || teller->spans->len > page_most(data, SPANS_MAX)) &&
            blur_ns < data->record->run.simulated_ns) {
         blur_ns = blur_ns == 0 ? data->record->run.simulated_ns / BLUR_PARTS + 1 : blur_ns * 2;
         thin_states(teller, blur_ns);
@@ -451,8 +551,12 @@ void page_add_beliefs(struct page_data *data)
     struct teller teller = {.data = data,
                             .states = g_array_new(FALSE, FALSE, sizeof(struct page_state)),
                             .spans = g_array_new(FALSE, FALSE, sizeof(struct page_state)),
-                            .lives = g_new0(struct life, data->record->nodes->len + 1)};
+                            .lives = g_new0(struct life, data->record->nodes->len + 1),
+                            .own_states = own_states_of(data->record),
+                            .term_path = page_term_path(data->record)};
+    tell_first_states(&teller);
     tell_lives(&teller);
+    tell_stored_terms(&teller);
     tell_sessions(&teller);
     tell_calls(&teller);
     page_tell_watches(data, teller.spans);
@@ -462,6 +566,7 @@ void page_add_beliefs(struct page_data *data)
     thin(&teller);
     print(data, "states", teller.states, false);
     print(data, "spans", teller.spans, true);
+    g_free(teller.term_path);
     g_free(teller.lives);
     g_array_free(teller.states, TRUE);
     g_array_free(teller.spans, TRUE);

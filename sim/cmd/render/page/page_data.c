@@ -3,6 +3,8 @@
 #include <string.h>
 
 #include "sim/cmd/render/page/page_bars.h"
+#include "sim/cmd/render/page/page_ring.h"
+#include "sim/cmd/render/page/page_variables.h"
 #include "sim/cmd/render/results.h"
 #include "sim/words/printable.h"
 
@@ -213,6 +215,8 @@ static char *json_of(const struct record *record, const struct page_focus *focus
     page_add_beliefs(&data);
     page_add_world(&data);
     page_add_bars_of_run(&data, focus->opens_ns);
+    page_add_places(&data);
+    page_add_variables(&data);
     add_limits(&data);
     return page_data_end(&data);
 }

@@ -8,7 +8,7 @@
  *   subjects   what rows are about:     zxid, session, paths separated by newlines
  *   states     until the next of the same node and field:   time, node, field, text                     (enum page_field)
  *   spans      several at once:         time, how long (-1: to the end), node, field, text
- *   cuts       who cannot reach whom:   time, text: a hexadecimal number for each node, bit k is node k; separated by blanks
+ *   cuts       who cannot reach whom:   time, text: a hexadecimal number for each node, bit k is node k; separated by blanks; none: left out
  *   clocks     time, node, error in us, drift in ppm: the error from then on
  * Times are microseconds; in arrays that begin with a time each stands for the difference to the one before.  Nodes count from 0; -1 is none.
  *

@@ -11,6 +11,7 @@
 
 EMBED(page_data_script, "plots/page_data.js");
 EMBED(page_view_script, "plots/page_view.js");
+EMBED(page_play_script, "plots/page_play.js");
 EMBED(page_ring_script, "plots/page_ring.js");
 EMBED(page_logs_script, "plots/page_logs.js");
 EMBED(page_bars_script, "plots/page_bars.js");
@@ -24,8 +25,9 @@ EMBED(page_bars_style, "plots/page_bars.css");
 EMBED(page_gallery_style, "plots/page_gallery.css");
 
 /* The scripts share one scope.  Their pictures stand on the page in this order. */
-static const char *const scripts[] = {page_data_script, page_view_script,    page_ring_script,    page_logs_script,
-                                      page_bars_script, page_diagram_script, page_beliefs_script, page_main_script};
+static const char *const scripts[] = {page_data_script,    page_view_script,    page_play_script,
+                                      page_ring_script,    page_logs_script,    page_bars_script,
+                                      page_diagram_script, page_beliefs_script, page_main_script};
 static const char *const styles[] = {page_main_style, page_ring_style, page_logs_style, page_bars_style,
                                      page_gallery_style};
 

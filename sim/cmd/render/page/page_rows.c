@@ -6,9 +6,11 @@
 #include "sim/cmd/render/diagram/diagram.h"
 #include "sim/cmd/render/diagram/mishaps.h"
 #include "sim/cmd/render/page/page_data.h"
+#include "sim/cmd/render/page/page_nearest.h"
 #include "sim/cmd/render/page/page_subjects.h"
 #include "sim/fields/fields_text.h"
 #include "sim/fields/recorded_fields.h"
+#include "sim/record/own_words.h"
 #include "sim/record/record_names.h"
 #include "sim/world/fault.h"
 
@@ -16,6 +18,7 @@
 #define RARE_MAX 1000U /* of them of rare kinds, wherever they are */
 #define OTHERS_MAX 2000U
 #define LATE_NS (200 * INT64_C(1000000))
+#define NS_PER_US 1000
 #define DETAIL_MAX 400
 #define CHANGES_MAX 600U /* steps that change variables */
 #define FIELDS_MAX 170U  /* bytes of a message's fields, or of a step's changes */
@@ -26,6 +29,15 @@ struct picker {
     GArray *rows;        /* struct page_row */
     GHashTable *is_rare; /* names of messages; NULL: all are wanted */
     int64_t others_ns;   /* notes and faults this close to a moment are wanted */
+    GHashTable *streams; /* "FROM TO NAME" -> struct stream */
+};
+
+/* The messages with one name from one node to another. */
+struct stream {
+    const struct message_row *last;
+    guint row;     /* of the last one */
+    int32_t fate;  /* PAGE_LOST, PAGE_LATE or 0 */
+    guint repeats; /* how many in a row had the bytes and the fate of the one before */
 };
 
 static const struct node_row *node_at(const struct record *record, int32_t node)
@@ -57,7 +69,7 @@ static guint choose_rare(struct picker *picker)
     picker->is_rare = g_hash_table_new(g_str_hash, g_str_equal);
     for (GList *name = names; name != NULL; name = name->next) {
         chosen += GPOINTER_TO_UINT(g_hash_table_lookup(counts, name->data));
-        if (chosen > RARE_MAX) {
+        if (chosen > page_most(picker->data, RARE_MAX)) {
             chosen -= GPOINTER_TO_UINT(g_hash_table_lookup(counts, name->data));
             break;
         }
@@ -68,25 +80,11 @@ static guint choose_rare(struct picker *picker)
     return chosen;
 }
 
-static gint compare_times(gconstpointer a, gconstpointer b)
-{
-    int64_t left = *(const int64_t *)a;
-    int64_t right = *(const int64_t *)b;
-    return (left > right) - (left < right);
-}
-
-/* So far from a moment are the nearest `most` of these distances, which it sorts. */
-static int64_t radius_of(GArray *distances, guint most)
-{
-    g_array_sort(distances, compare_times);
-    return distances->len <= most ? RECORD_NEVER : most == 0 ? 0 : g_array_index(distances, int64_t, most - 1);
-}
-
 static void choose_messages(struct picker *picker)
 {
     struct page_data *data = picker->data;
     const struct record *record = data->record;
-    if (record->messages->len <= ROWS_MAX) {
+    if (record->messages->len <= page_most(data, ROWS_MAX)) {
         return;
     }
     guint rare = choose_rare(picker);
@@ -98,7 +96,7 @@ static void choose_messages(struct picker *picker)
             g_array_append_val(distances, distance);
         }
     }
-    data->near_ns = radius_of(distances, ROWS_MAX - rare);
+    data->near_ns = page_radius_of(distances, page_most(data, ROWS_MAX) - rare);
     g_array_free(distances, TRUE);
 }
 
@@ -111,7 +109,7 @@ static void choose_operations(struct picker *picker)
         int64_t distance = page_distance(data, g_array_index(operations, struct operation_row, i).invoked_ns);
         g_array_append_val(distances, distance);
     }
-    data->near_ns = radius_of(distances, ROWS_MAX / 2); /* each has two rows */
+    data->near_ns = page_radius_of(distances, page_most(data, ROWS_MAX) / 2); /* each has two rows */
     g_array_free(distances, TRUE);
 }
 
@@ -158,6 +156,46 @@ static bool is_sign_of_life(const char *name)
     return strcmp(name, "PING") == 0 || strcmp(name, "ping") == 0 || strcmp(name, "heartbeat") == 0;
 }
 
+/* A heartbeat is routine, and so is any message from the third equal one on.  Where their fate changes, the last one
+ * before and the first one after are not.  The row is the next one that is added. */
+static bool is_routine(struct picker *picker, const struct message_row *message, const struct page_row *row)
+{
+    const struct record *record = picker->data->record;
+    g_autofree char *key = g_strdup_printf("%d %d %u", row->from, row->to, row->label);
+    struct stream *stream = g_hash_table_lookup(picker->streams, key);
+    if (stream == NULL) {
+        stream = g_new0(struct stream, 1);
+        g_hash_table_insert(picker->streams, g_steal_pointer(&key), stream);
+    }
+    int32_t fate = row->flags & (PAGE_LOST | PAGE_LATE);
+    bool is_alike = fate == stream->fate;
+    bool is_equal = is_alike && stream->last != NULL &&
+                    bytes_equal(record_octets(record, stream->last->octets), record_octets(record, message->octets));
+    if (!is_alike && stream->last != NULL && stream->fate == 0) {
+        g_array_index(picker->rows, struct page_row, stream->row).is_routine = false;
+    }
+    *stream = (struct stream){message, picker->rows->len, fate, is_equal ? stream->repeats + 1 : 0};
+    bool is_repeated = (row->flags & PAGE_ALIVE) != 0 ? is_alike : stream->repeats >= 2;
+    return is_repeated && !page_is_moment(picker->data, row->time_ns);
+}
+
+/* Frees the line. */
+static void pick_printed_line(struct picker *picker, const struct message_row *message, char *line)
+{
+    guint text = number_of_fields(picker->data, line);
+    struct page_row row = {
+        .time_ns = message->sent_ns,
+        .seq = message->seq,
+        .kind = PAGE_ROW_NOTE,
+        .from = message->from,
+        .to = -1,
+        .label = page_text_printf(picker->data, "“%s”", (char *)picker->data->texts->pdata[text]),
+        .class_name = page_text(picker->data, "printed"),
+    };
+    add_row(picker, &row);
+    picker->data->rows_kept++;
+}
+
 static void pick_message(struct picker *picker, const struct message_row *message, bool is_overtaken)
 {
     struct page_data *data = picker->data;
@@ -165,6 +203,11 @@ static void pick_message(struct picker *picker, const struct message_row *messag
     const char *name = diagram_name_message(record, message);
     if (picker->is_rare != NULL && !g_hash_table_contains(picker->is_rare, name) &&
         !page_is_near(data, message->sent_ns)) {
+        return;
+    }
+    char *printed = own_printed_line(record, message);
+    if (printed != NULL) {
+        pick_printed_line(picker, message, printed);
         return;
     }
     const struct operation_row *operation;
@@ -184,16 +227,19 @@ static void pick_message(struct picker *picker, const struct message_row *messag
         .class_name = page_text(data, diagram_class_of(name, node_at(record, message->from)->is_server)),
         .flags = (is_lost ? PAGE_LOST : 0) | (is_late ? PAGE_LATE : 0) | (is_sign_of_life(name) ? PAGE_ALIVE : 0) |
                  (message->fields.length > 0 ? PAGE_FIELDS : 0),
+        .flight_ns = is_lost ? RECORD_NEVER : MAX(message->delivered_ns - message->sent_ns, NS_PER_US),
     };
     if (is_duplicate) {
         row.label = page_text_printf(data, "%s (duplicate)", name);
     } else {
+        row.is_routine = is_routine(picker, message, &row);
         add_row(picker, &row);
     }
     data->rows_kept++;
     if (is_late || (is_duplicate && !is_lost)) {
         row.time_ns = message->delivered_ns;
         row.seq = message->delivered_seq;
+        row.flight_ns = 0;
         row.flags &= PAGE_ALIVE | PAGE_FIELDS;
         row.detail = page_text_printf(data, "%s, sent at %.6f s", (char *)data->texts->pdata[row.detail],
                                       (double)message->sent_ns / 1e9);
@@ -261,9 +307,11 @@ static bool tells_much(enum observation_type type)
     return true;
 }
 
-static bool changes_leader(enum observation_type type)
+static bool changes_leader(const struct picker *picker, enum observation_type type)
 {
-    return type == OBSERVE_ESTABLISHED || type == OBSERVE_STEPPED_DOWN || type == OBSERVE_LEADING ||
+    struct own_states states = own_states_of(picker->data->record);
+    bool is_own_leader = states.count > 0 && (int32_t)type == states.first + states.count - 1;
+    return is_own_leader || type == OBSERVE_ESTABLISHED || type == OBSERVE_STEPPED_DOWN || type == OBSERVE_LEADING ||
            type == OBSERVE_RESIGNED || type == OBSERVE_SERVES_ALONE;
 }
 
@@ -314,7 +362,7 @@ static void pick_observation(struct picker *picker, const struct observation_row
         .label = page_text(picker->data, words),
         .detail = is_own ? 0 : describe_values(picker->data, &said->observation),
         .subject = is_telling ? 0 : page_subject_of_zxid(picker->subjects, said->observation.value[0]),
-        .flags = (changes_leader(said->observation.type) ? PAGE_LEADER : 0) | (is_story ? PAGE_STORY : 0),
+        .flags = (changes_leader(picker, said->observation.type) ? PAGE_LEADER : 0) | (is_story ? PAGE_STORY : 0),
     };
     add_row(picker, &row);
     g_free(words);
@@ -330,8 +378,9 @@ static void pick_changes(struct picker *picker)
         int64_t distance = page_distance(data, variable_at(record, i)->time_ns);
         g_array_append_val(distances, distance);
     }
-    int64_t radius_ns = radius_of(distances, CHANGES_MAX);
-    for (guint i = 0, kept = 0; i < record->variables->len && kept < CHANGES_MAX; i = variables_next_step(record, i)) {
+    guint most = page_most(data, CHANGES_MAX);
+    int64_t radius_ns = page_radius_of(distances, most);
+    for (guint i = 0, kept = 0; i < record->variables->len && kept < most; i = variables_next_step(record, i)) {
         const struct variable_row *first = variable_at(record, i);
         if (page_distance(data, first->time_ns) <= radius_ns) {
             guint words = number_of_fields(data, diagram_describe_changes(record, i));
@@ -384,7 +433,7 @@ static void choose_others(struct picker *picker)
         int64_t distance = page_distance(picker->data, g_array_index(record->faults, struct fault_row, i).time_ns);
         g_array_append_val(distances, distance);
     }
-    picker->others_ns = radius_of(distances, OTHERS_MAX);
+    picker->others_ns = page_radius_of(distances, page_most(picker->data, OTHERS_MAX));
     picker->data->others_ns = picker->others_ns;
     g_array_free(distances, TRUE);
 }
@@ -416,13 +465,23 @@ static void print_rows(const struct picker *picker)
         page_add_number(data, row->flags);
     }
     page_end_array(data);
+    page_begin_array(data, "flights");
+    for (guint i = 0; i < picker->rows->len; i++) {
+        const struct page_row *row = &g_array_index(picker->rows, struct page_row, i);
+        bool is_lost = row->flight_ns == RECORD_NEVER;
+        page_add_number(data, is_lost ? -1 : (row->time_ns + row->flight_ns) / NS_PER_US - row->time_ns / NS_PER_US);
+        page_add_number(data, row->is_routine);
+    }
+    page_end_array(data);
 }
 
 void page_add_rows(struct page_data *data)
 {
     const struct record *record = data->record;
-    struct picker picker = {
-        .data = data, .subjects = page_subjects_new(data), .rows = g_array_new(FALSE, FALSE, sizeof(struct page_row))};
+    struct picker picker = {.data = data,
+                            .subjects = page_subjects_new(data),
+                            .rows = g_array_new(FALSE, FALSE, sizeof(struct page_row)),
+                            .streams = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free)};
     bool has_messages = record->messages->len > 0;
     data->has_messages = has_messages;
     data->rows = has_messages ? record->messages->len : record->operations->len;
@@ -453,5 +512,6 @@ void page_add_rows(struct page_data *data)
     if (picker.is_rare != NULL) {
         g_hash_table_destroy(picker.is_rare);
     }
+    g_hash_table_destroy(picker.streams);
     g_array_free(picker.rows, TRUE);
 }
