@@ -14,7 +14,7 @@ struct exhibit {
     char *scenario;  /* as a user types it */
     char *guarantee; /* a classic breaks it, and a cure keeps it */
     bool without_flaws;
-    char **shows;    /* of a cure: the events of its picture, in order, as "WHAT" or "WHAT by NODE" */
+    char **shows;    /* of a cure: the events of its picture, in order, as "WHAT", "WHAT by NODE" or a fault */
     int64_t from_ns; /* of a cure: earlier events do not count */
 
     char *page, *wide, *narrow; /* HTML and two SVG pictures, once it has run */

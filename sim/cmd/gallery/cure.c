@@ -9,6 +9,7 @@
 struct search {
     const struct record *record;
     struct finding *events;
+    GPtrArray *faults; /* struct fault_row of the record */
     int64_t from_ns;
     uint64_t after_seq;
 };
@@ -21,6 +22,12 @@ static bool is_called(const struct record *record, enum word_kind kind, int32_t 
     return strcmp(event, what) == 0 || strcmp(event, with_node) == 0;
 }
 
+/* The diagram's words for these leave the token out. */
+static bool has_token(enum observation_type type)
+{
+    return type == OBSERVE_ACQUIRED || type == OBSERVE_ACCESSED;
+}
+
 static bool cite_observation(struct search *search, const char *event)
 {
     const struct record *record = search->record;
@@ -29,7 +36,12 @@ static bool cite_observation(struct search *search, const char *event)
         if (row->seq > search->after_seq && row->time_ns >= search->from_ns &&
             is_called(record, WORD_OBSERVATION, (int32_t)row->observation.type, row->node, event)) {
             g_autofree char *words = diagram_describe_observation(record, &row->observation);
-            finding_observation(search->events, row, "%s", words);
+            if (has_token(row->observation.type)) {
+                finding_observation(search->events, row, "%s with token 0x%" G_GINT64_MODIFIER "x", words,
+                                    row->observation.value[1]);
+            } else {
+                finding_observation(search->events, row, "%s", words);
+            }
             search->after_seq = row->seq;
             return true;
         }
@@ -52,30 +64,81 @@ static bool cite_operation(struct search *search, const char *event)
     return false;
 }
 
-/* A slide marks a cause and a violation, but this run has neither. */
-static void remove_blame(struct diagram *picture)
+static bool cite_fault(struct search *search, const char *event)
+{
+    const struct record *record = search->record;
+    for (guint i = 0; i < record->faults->len; i++) {
+        struct fault_row *row = &g_array_index(record->faults, struct fault_row, i);
+        g_autofree char *words = diagram_describe_fault(record, row);
+        if (row->seq > search->after_seq && row->time_ns >= search->from_ns && *event != '\0' &&
+            g_str_has_prefix(words, event)) {
+            g_ptr_array_add(search->faults, row);
+            search->after_seq = row->seq;
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A slide leaves out a fault that had no effect, but for a cure that can be the point. */
+static void add_fault(struct diagram *picture, const struct fault_row *fault)
 {
     for (guint i = 0; i < picture->rows->len; i++) {
+        const struct diagram_row *row = diagram_row_at(picture, i);
+        if (row->kind == DIAGRAM_BAND && row->time_ns == fault->time_ns) {
+            g_array_remove_index(picture->rows, i);
+            break;
+        }
+    }
+    g_autofree char *words = diagram_describe_fault(picture->record, fault);
+    diagram_add(picture, &(struct diagram_row){DIAGRAM_BAND, fault->time_ns, fault->seq, fault->node, fault->peer,
+                                               .label = words, .rank = RANK_EVIDENCE});
+}
+
+/* The moment is no event of this run, so it borrows the number of the row before it. */
+static void add_moment(struct diagram *picture, const char *guarantee, int64_t time_ns)
+{
+    g_autofree char *words = g_strdup_printf("the failure's run breaks %s here", guarantee);
+    struct diagram_row moment = {DIAGRAM_BAND, time_ns, 0, -1, -1, .label = words, .rank = RANK_EVIDENCE};
+    for (guint i = 0; i < picture->rows->len; i++) {
+        const struct diagram_row *row = diagram_row_at(picture, i);
+        moment.seq = row->time_ns <= time_ns ? MAX(moment.seq, row->seq) : moment.seq;
+    }
+    diagram_add(picture, &moment);
+}
+
+static struct diagram *draw(const struct search *search, const char *broken, int64_t wrong_ns)
+{
+    struct diagram *picture = slide_of_finding(search->events);
+    for (guint i = 0; i < picture->rows->len; i++) { /* this run has no violation to mark, and no cause of one */
         struct diagram_row *row = &g_array_index(picture->rows, struct diagram_row, i);
         row->rank = MIN(row->rank, RANK_EVIDENCE);
     }
+    for (guint i = 0; i < search->faults->len; i++) {
+        add_fault(picture, search->faults->pdata[i]);
+    }
+    add_moment(picture, broken, wrong_ns);
+    slide_settle(picture);
+    return picture;
 }
 
-struct diagram *cure_picture(const struct exhibit *cure, const struct record *record, GError **error)
+struct diagram *cure_picture(const struct classic *classic, const struct record *record, int64_t wrong_ns,
+                             GError **error)
 {
+    g_autoptr(GPtrArray) faults = g_ptr_array_new();
     /* A finding is how the slides are told which events to explain.  This one is never reported. */
-    struct search search = {record, finding_new(record, GUARANTEE_RULES, "cure"), cure->from_ns, 0};
-    finding_summary(search.events, "%s", cure->text);
-    char **event = cure->shows;
-    while (*event != NULL && (cite_observation(&search, *event) || cite_operation(&search, *event))) {
+    struct search search = {record, finding_new(record, GUARANTEE_RULES, "cure"), faults, classic->cure.from_ns, 0};
+    finding_summary(search.events, "%s", classic->cure.text);
+    char **event = classic->cure.shows;
+    while (*event != NULL &&
+           (cite_observation(&search, *event) || cite_operation(&search, *event) || cite_fault(&search, *event))) {
         event++;
     }
     struct diagram *picture = NULL;
     if (*event != NULL) {
         g_set_error(error, COMMAND_ERROR, 0, "its picture needs the event '%s', which did not happen", *event);
     } else {
-        picture = slide_of_finding(search.events);
-        remove_blame(picture);
+        picture = draw(&search, classic->failure.guarantee, wrong_ns);
     }
     finding_free(search.events);
     return picture;

@@ -5,7 +5,8 @@
 #include "sim/cmd/gallery/classics.h"
 #include "sim/cmd/render/diagram/diagram.h"
 
-/* Returns those events and what led to them, or NULL with an error if one of them did not happen. */
-struct diagram *cure_picture(const struct exhibit *cure, const struct record *record, GError **error);
+/* Returns those events, what led to them, and a band at `wrong_ns`, when the failure's run went wrong.  It returns NULL with an error if an event did not happen. */
+struct diagram *cure_picture(const struct classic *classic, const struct record *record, int64_t wrong_ns,
+                             GError **error);
 
 #endif
