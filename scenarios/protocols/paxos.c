@@ -285,6 +285,8 @@ static void message(int from, int message, const void *data, size_t size)
 
 ZKSIM_PAYLOAD(struct letter, PREPARE, PROMISE, ACCEPT, ACCEPTED, REFUSE, DECIDE);
 
+ZKSIM_REPLICATED_LOG(.entries = "slots", .term = "accepted", .value = "command", .decided = "decided");
+
 ZKSIM_PROTOCOL(.roles = "server", .messages = "prepare promise accept accepted refuse decide", .timers = "retry",
                .operations = "write read", .observations = "decided(slot,command)", .files = "log",
                .mistakes = "forgets-promise no-fsync takes-first-value counts-twice", .start = start,

@@ -663,6 +663,9 @@ static void stored(int file, bool ok)
 ZKSIM_PAYLOAD(struct letter, ASK_VOTE, VOTE, APPEND, APPENDED, REQUEST, REPLY, ELSEWHERE);
 ZKSIM_PAYLOAD(struct snapshot, SNAPSHOT);
 
+ZKSIM_REPLICATED_LOG(.entries = "disk.log", .term = "term", .value = "wish", .first = "disk.base + 1",
+                     .last = "disk.last", .committed = "commit");
+
 ZKSIM_PROTOCOL(.roles = "server client", .messages = "ask-vote vote append appended snapshot request reply elsewhere",
                .timers = "election heartbeat retry", .operations = "write read toggle",
                .observations = "leads(term) applied(index,term)", .states = "follower candidate leader",

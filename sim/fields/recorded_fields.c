@@ -5,6 +5,7 @@
 #include "protocol/wire/jute.h"
 #include "sim/fields/changes.h"
 #include "sim/fields/fields_text.h"
+#include "sim/fields/log_layout.h"
 
 #define POOL_OCTETS_MAX (UINT32_C(1) << 30) /* long paths and values must not fill the pool */
 
@@ -131,6 +132,11 @@ void variables_record(struct record *record, uint32_t node, int64_t time_ns, con
 
 /* ---- reading them ---- */
 
+bool variables_is_log_layout(const struct record *record, const struct variable_row *row)
+{
+    return bytes_equal(record_octets(record, row->name), bytes_of(LOG_LAYOUT_ROW));
+}
+
 guint variables_next_step(const struct record *record, guint row)
 {
     uint64_t seq = variable_at(record, row)->seq;
@@ -145,7 +151,9 @@ void variables_print_step(const struct record *record, guint row, GString *out)
     struct change_text text = change_text_new();
     for (guint end = variables_next_step(record, row); row < end; row++) {
         char *name = record_copy(record, variable_at(record, row)->name);
-        change_text_add(&text, name, record_octets(record, variable_at(record, row)->value));
+        if (!variables_is_log_layout(record, variable_at(record, row))) {
+            change_text_add(&text, name, record_octets(record, variable_at(record, row)->value));
+        }
         g_free(name);
     }
     change_text_finish(&text, out);
@@ -173,7 +181,7 @@ static GTree *courses_of(const struct record *record, int32_t node, int64_t from
     GTree *courses = g_tree_new_full(variables_compare_paths, NULL, g_free, g_free);
     for (guint i = 0; i < record->variables->len && variable_at(record, i)->time_ns <= until_ns; i++) {
         const struct variable_row *row = variable_at(record, i);
-        if (row->node != node) {
+        if (row->node != node || variables_is_log_layout(record, row)) {
             continue;
         }
         char *name = record_copy(record, row->name);

@@ -27,6 +27,9 @@ static inline const struct variable_row *variable_at(const struct record *record
 /* Sorts log[9] before log[10].  It is a GCompareDataFunc for strings. */
 gint variables_compare_paths(gconstpointer a, gconstpointer b, gpointer unused);
 
+/* Such a row holds no variable, but the declaration of the node's log (log_layout.h). */
+bool variables_is_log_layout(const struct record *record, const struct variable_row *row);
+
 /* Returns the first row of the next step. */
 guint variables_next_step(const struct record *record, guint row);
 

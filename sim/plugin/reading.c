@@ -6,7 +6,7 @@
 
 #include "sim/plugin/heap_internal.h"
 #include "sim/plugin/plugin_internal.h"
-#include "sim/plugin/values/value.h"
+#include "sim/plugin/values/declared_log.h"
 
 #define SEGMENTS_MAX 8U
 
@@ -172,6 +172,18 @@ void reading_variables(const struct node *node, GString *json)
         }
     }
     g_string_append_c(json, '}');
+    if (plugin_is_remote(plugin->config.program)) {
+        plugin_remote->fields(json, start, true);
+    }
+}
+
+void reading_log_layout(const struct node *node, GString *json)
+{
+    const struct plugin *plugin = (const struct plugin *)node;
+    struct node_memory self = memory_of(plugin->config.program, node->arena);
+    size_t start = json->len;
+    self.plugin = plugin;
+    declared_log_add(json, &self.memory, plugin->config.program->protocol->files);
     if (plugin_is_remote(plugin->config.program)) {
         plugin_remote->fields(json, start, true);
     }

@@ -13,6 +13,9 @@
 /* Appends an object with the node's static variables.  It is empty without debugging information. */
 void reading_variables(const struct node *node, GString *json);
 
+/* Appends an object with the layout of the node's log (sim/fields/log_layout.h).  It is empty if none is declared. */
+void reading_log_layout(const struct node *node, GString *json);
+
 /* Appends the fields of a message as it is on the network, or returns false if its payload's type is not known.
  * `config` and `arena` are the sender's, which need not be running. */
 bool reading_message(const struct plugin_config *config, const struct arena *arena, struct bytes octets, GString *json);

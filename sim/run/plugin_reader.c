@@ -1,6 +1,6 @@
 #include "sim/run/plugin_reader.h"
 
-#include "sim/fields/fields.h"
+#include "sim/fields/log_layout.h"
 #include "sim/fields/recorded_fields.h"
 #include "sim/plugin/reading.h"
 
@@ -11,13 +11,51 @@ void plugin_reader_skip_variables(void)
     skips_variables = true;
 }
 
+/* All nodes of a protocol report the same mistake. */
+static void warn_once(struct record *record, const char *text)
+{
+    for (guint i = 0; i < record->warnings->len; i++) {
+        g_autofree char *earlier = record_copy(record, g_array_index(record->warnings, struct warning_row, i).text);
+        if (g_str_equal(earlier, text)) {
+            return;
+        }
+    }
+    record_warn(record, text);
+}
+
+/* The row joins those of the node's first step, which begin with `first_row`.  So no other row gets another seq. */
+static void read_log_layout(const struct world *world, uint32_t node, guint first_row)
+{
+    struct record *record = world->record;
+    g_autoptr(GString) json = g_string_new(NULL);
+    reading_log_layout(world->nodes[node].node, json);
+    if (g_str_equal(json->str, "{}")) {
+        return;
+    }
+    struct variable_row row = {.node = (int32_t)node, .time_ns = (int64_t)world->now};
+    row.seq = first_row < record->variables->len ? variable_at(record, first_row)->seq : record_next_seq(record);
+    row.name = record_string(record, LOG_LAYOUT_ROW);
+    row.value = record_text(record, fields_of(json));
+    g_array_append_val(record->variables, row);
+    g_autofree char *error = log_layout_text(fields_of(json), "error");
+    if (error != NULL) {
+        warn_once(record, error);
+    }
+}
+
 static void read_variables(const struct world *world, uint32_t node)
 {
     if (!skips_variables && variables_are_wanted(world->record, node)) {
         GString *json = g_string_sized_new(2000);
+        const GPtrArray *states = world->record->states;
+        bool is_first = node >= states->len || states->pdata[node] == NULL;
+        guint first_row = world->record->variables->len;
         reading_variables(world->nodes[node].node, json);
         variables_record(world->record, node, (int64_t)world->now, json);
         g_string_free(json, TRUE);
+        if (is_first) {
+            read_log_layout(world, node, first_row);
+        }
     }
 }
 

@@ -7,6 +7,7 @@
 
 #define NESTING_MAX 64
 #define PAYLOAD_PREFIX "zksim_payload_"
+#define LOG_NAME "zksim_log_layout"
 
 struct scan {
     struct debug_info *info;
@@ -242,7 +243,8 @@ static void add_variable(struct scan *scan, struct found *found, GHashTable *add
     struct variable variable = {
         .name = g_intern_string(dwarf_diename(entry)), .scope = scope_of(scan, entry), .file = found->file};
     bool is_payload = variable.name != NULL && g_str_has_prefix(variable.name, PAYLOAD_PREFIX);
-    if (variable.name == NULL || !(is_payload || is_of_user(scan, found, &variable))) {
+    bool is_log = g_strcmp0(variable.name, LOG_NAME) == 0;
+    if (variable.name == NULL || !(is_payload || is_log || is_of_user(scan, found, &variable))) {
         return;
     }
     dwarf_decl_line(entry, &variable.line);
@@ -251,7 +253,8 @@ static void add_variable(struct scan *scan, struct found *found, GHashTable *add
     if (read_pieces(entry, variable.type->size, variable.pieces) && is_in_memory(variable.pieces)) {
         const struct piece *first = &g_array_index(variable.pieces, struct piece, 0);
         if (first->kind != PIECE_STORED || g_hash_table_add(addresses, GSIZE_TO_POINTER(first->address))) {
-            g_array_append_val(is_payload ? scan->info->payloads : scan->info->variables, variable);
+            GArray *declarations = is_log ? scan->info->logs : scan->info->payloads;
+            g_array_append_val(is_payload || is_log ? declarations : scan->info->variables, variable);
             return;
         }
     }
@@ -302,6 +305,7 @@ static void read_all(struct debug_info *info, Dwarf *dwarf)
     }
     g_array_sort(info->variables, compare_variables);
     g_array_sort(info->payloads, compare_variables);
+    g_array_sort(info->logs, compare_variables);
     name_variables(info->variables);
     g_hash_table_destroy(addresses);
     g_hash_table_destroy(scan.source.scopes);
@@ -314,6 +318,7 @@ const struct debug_info *debug_info_read(const char *path)
     struct debug_info *info = g_new(struct debug_info, 1);
     *info = (struct debug_info){.variables = g_array_new(FALSE, FALSE, sizeof(struct variable)),
                                 .payloads = g_array_new(FALSE, FALSE, sizeof(struct variable)),
+                                .logs = g_array_new(FALSE, FALSE, sizeof(struct variable)),
                                 .functions = g_hash_table_new(NULL, NULL),
                                 .types = g_hash_table_new(NULL, NULL)};
     int file = open(path, O_RDONLY | O_CLOEXEC);

@@ -1,5 +1,5 @@
 /* debug_info.h -- What an object's debugging information (DWARF) says about a protocol: its static variables, its
- * functions, and the payloads that ZKSIM_PAYLOAD() declares.
+ * functions, and what ZKSIM_PAYLOAD() and ZKSIM_REPLICATED_LOG() declare.
  *
  * Only C and C++ are read.  The variables of zksim's runtime and of the system's headers are left out.  All addresses
  * are those of the object's file.
@@ -35,6 +35,7 @@ struct variable {
 struct debug_info {
     GArray *variables;     /* struct variable, in the order of the source */
     GArray *payloads;      /* struct variable: those that ZKSIM_PAYLOAD() defines */
+    GArray *logs;          /* struct variable: those that ZKSIM_REPLICATED_LOG() defines */
     GHashTable *functions; /* their names as JSON strings, by address */
     GHashTable *types;     /* keeps them */
 };

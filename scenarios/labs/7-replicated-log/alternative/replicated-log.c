@@ -491,6 +491,8 @@ static void stored(int file, bool ok)
 
 ZKSIM_PAYLOAD(struct letter, ASK_VOTE, VOTE, APPEND, APPENDED, REQUEST, ANSWER, ASK_PRE_VOTE, PRE_VOTE);
 
+ZKSIM_REPLICATED_LOG(.entries = "entries", .term = "term", .last = "last", .committed = "commit");
+
 ZKSIM_PROTOCOL(.roles = "server client",
                .messages = "ask-vote vote append appended request answer ask-pre-vote pre-vote",
                .timers = "election heartbeat patience quorum", .operations = "hello write read",

@@ -444,6 +444,9 @@ static void stored(int file, bool ok)
 
 ZKSIM_PAYLOAD(struct letter, ASK_VOTE, VOTE, APPEND, APPENDED, REQUEST, ANSWER);
 
+/* The page of a failed test draws the logs from these variables. */
+ZKSIM_REPLICATED_LOG(.entries = "disk.log", .term = "term", .last = "disk.last", .committed = "commit");
+
 ZKSIM_PROTOCOL(.roles = "server client", .messages = "ask-vote vote append appended request answer",
                .timers = "election heartbeat patience", .operations = "hello write read",
                .observations = "leads(term) committed(index,term)", .states = "follower candidate leader",

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/cmd/render/page/page_bars.h"
+#include "sim/cmd/render/page/page_logs.h"
 #include "sim/cmd/render/page/page_ring.h"
 #include "sim/cmd/render/page/page_variables.h"
 #include "sim/cmd/render/results.h"
@@ -214,6 +215,7 @@ static char *json_of(const struct record *record, const struct page_focus *focus
     page_add_rows(&data);
     page_add_beliefs(&data);
     page_add_world(&data);
+    page_add_logs(&data, focus->opens_ns);
     page_add_bars_of_run(&data, focus->opens_ns);
     page_add_places(&data);
     page_add_variables(&data);

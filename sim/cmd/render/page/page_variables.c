@@ -75,7 +75,8 @@ static void find_changes(struct panel *panel)
     for (guint i = 0; i < record->variables->len; i++) {
         const struct variable_row *row = variable_at(record, i);
         struct line *line = line_of(panel, row);
-        line->is_used |= row->value.length > 0 && !fields_are_zero(record_octets(record, row->value));
+        line->is_used |= row->value.length > 0 && !variables_is_log_layout(record, row) &&
+                         !fields_are_zero(record_octets(record, row->value));
         struct change *before = line->last == 0 ? NULL : change_at(panel, line->last - 1);
         if (before != NULL && variable_at(record, before->row)->seq == row->seq) {
             before->row = i;

@@ -1,0 +1,46 @@
+"""The logs side by side, as a reader sees them."""
+import cases
+from chromium import DESKTOP, PHONE
+from harness import check
+
+# The rows of a table as text.  A removed entry follows the one that is held, with an "x" if its loss is harm.
+ROWS = """
+return [...document.querySelectorAll(arguments[0] + " tr")].filter((row) => row.querySelector("th[scope=row]")).map((row) =>
+    [...row.querySelectorAll("td:not(.logs-between)")].map((cell) => [...cell.children].map((box) =>
+        box.textContent + (box.matches(".logs-destroyed") ? "x" : box.matches(".logs-committed") ? "!" : "")).join("/") || "-").join(" "));
+"""
+FITS = "return [...document.querySelectorAll('.logs-table')].every((table) => table.getBoundingClientRect().right <= innerWidth)"
+
+
+def test_logs_of_figure_8(browser):
+    browser.open(cases.figure_8())
+    stages = browser.run(ROWS, "#pictures .logs-table")
+    check(stages == ["1 1 1! 1!", "- - 1 2/1x", "- 2 2 2!"], f"the stages of the paper: {stages}")
+    check(browser.run(ROWS, "#logs") == ["1!", "2/1x", "2!"], "the logs at the violation")
+    browser.run("goTo(0)")
+    check(browser.count("#logs .logs-table .logs-box") == 0, "the logs follow the cursor")
+
+
+def test_logs_with_a_truncated_commit(browser):
+    for size in (DESKTOP, PHONE):
+        browser.open(cases.under_chaos("elect-older-zxid", 2), size)
+        for place in ("#pictures", "#logs"):
+            rows = browser.run(ROWS, place + " .logs-table")
+            check(len(rows) == 3 and all(row.startswith("⋯") for row in rows) and sum("5! 5x" in row for row in rows) == 1, f"{place}: {rows}")
+        check(browser.run(FITS), f"the logs fit {size}")
+        check("acknowledged to its client" in browser.text("#logs"), "the loss is told in words")
+        browser.run("goTo(end)")
+        check(browser.count("#logs .logs-table .logs-destroyed") > 0, "the lost entries stay visible to the end")
+        browser.run("document.querySelector('#logs li.logs-bad a').click()")
+        check(browser.text(".clock") == "5.095673 s", "a link leads to the truncation")
+
+
+def test_logs_of_a_lab(browser):
+    """The judge makes this page from a transcript."""
+    browser.open(cases.lab_7())
+    check(browser.count("#logs .logs-table .logs-committed") > 0 and browser.count("#pictures .logs-table .logs-destroyed") > 0, "the logs show the harm")
+
+
+def test_no_logs_without_a_log(browser):
+    browser.open(cases.three_phase_commit())
+    check(browser.count("#logs") == 0, "there is nothing to show")
