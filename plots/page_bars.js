@@ -199,6 +199,10 @@ function barsAdd() {
         const bar = bars[chosen];
         reveal(bar.from, bar.until === Infinity ? bar.from + bar.label.length + 4 : bar.to);
     });
+    /* A reader who has scrolled away may ask for the same time again. */
+    const forgetTime = () => { shownTime = NaN; };
+    timeTools.addEventListener("click", forgetTime, true);
+    document.addEventListener("keydown", forgetTime, true);
     if (isCrowded) frame.addEventListener("scroll", hideEmptyLanes);
     document.body.classList.toggle("bars-untimed", !data.bars.timed);
     addPicture({name: "bars", title: "Operations of the clients", draw: drawCursor, harm: data.bars.harm ? () => barsStill(marked) : undefined,

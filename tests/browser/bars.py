@@ -2,11 +2,12 @@
 import os
 import subprocess
 
-from chromium import DESKTOP, FOLDER, LEFT, PHONE, write
+from chromium import DESKTOP, FOLDER, PHONE, RIGHT, write
 from harness import ZKSIM, check
 from registers import EVERY_OUTCOME, stale_read, write_events
 
-IS_IN_FRAME = """const bar = document.querySelector(arguments[0]).getBoundingClientRect(), frame = document.querySelector(".bars-frame").getBoundingClientRect();
+IS_IN_FRAME = """const bar = document.querySelector(arguments[0]).getBoundingClientRect();
+const frame = document.querySelector(".bars-frame").getBoundingClientRect();
 return bar.height > 0 && bar.right > frame.left && bar.right <= frame.right && bar.top >= frame.top && bar.bottom <= frame.bottom"""
 
 
@@ -22,16 +23,20 @@ def test_bars_follow_and_move_the_cursor(browser):
     violation = browser.text(".clock")
     check(browser.run(IS_IN_FRAME, "#bars li.bars-wrong.bars-chosen"), "the view begins at the wrong answer")
     check(browser.count("#pictures .bars-still li:not(.bars-client)") == browser.count("#bars li.bars-named") + 1, "the marked bars are on the first screen")
+    browser.run("document.querySelector('#bars li.bars-named').scrollIntoView({block: 'center', inline: 'center'})")
     browser.click("#bars li.bars-named")
     earlier = browser.text(".clock")
     check(earlier != violation and "cannot all be true" in browser.text(".bars-status"), "a click moves the cursor")
     browser.run("document.querySelector('.bars-frame').focus()")
-    browser.press(LEFT)
+    browser.press(RIGHT)
     check(browser.text(".clock") != earlier and browser.run(IS_IN_FRAME, ".bars-chosen"), "so does an arrow key")
     browser.run("goTo(end)")
     check(browser.run(IS_IN_FRAME, ".bars-cursor") and not browser.run(IS_IN_FRAME, "#bars li.bars-wrong"), "the view follows the cursor")
     browser.press("v")
     check(browser.run(IS_IN_FRAME, "#bars li.bars-wrong.bars-chosen"), "and comes back")
+    browser.run("document.querySelector('.bars-frame').scrollLeft = 1e6")
+    browser.press("v")
+    check(browser.run(IS_IN_FRAME, "#bars li.bars-wrong"), "also if the reader has only scrolled")
 
 
 def test_bars_differ_without_colour(browser):

@@ -137,8 +137,8 @@ def test_endless_input_ends():
              ("zksim explore small.scn --resume pipe", "refused"),
              ("zksim debug small.scn < /dev/zero > /dev/null", "longer than"),
              ("zksim explore calm --interactive < /dev/zero > /dev/null", "longer than"),
-             *((f"zksim {command} pipe", "nobody writes") for command in ("check", "merge", "run", "replay", "debug")),
-             *((f"zksim {command} {file}", "not a regular file") for command in ("show", "report") for file in ("pipe", "/dev/zero"))]
+             *((f"zksim {command} pipe", "nobody writes") for command in ("check", "report", "merge", "run", "replay", "debug")),
+             *((f"zksim show {file}", "not a regular file") for file in ("pipe", "/dev/zero"))]
     if IS_SLOW:
         cases += [("yes '' | zksim merge /dev/stdin", "has not ended"), ("yes | zksim debug small.scn > /dev/null", "has not ended"),
                   ("zksim replay /dev/zero", "larger than")]

@@ -263,8 +263,12 @@ void page_add_foreign(GString *out, const struct foreign_story *story, const cha
     g_autofree char *title = g_strdup_printf("%s: %s", name, judgement_name(story->verdict->judgement));
     page_frame_begin(out, title);
     page_frame_add_first_screen(
-        out, &(struct page_first_screen){
-                 .subject = subject, .sentence = sentence, .also = remarks, .picture = picture, .command = command});
+        out, &(struct page_first_screen){.verdict = story->verdict->judgement == JUDGEMENT_VIOLATED ? "violated" : NULL,
+                                         .subject = subject,
+                                         .sentence = sentence,
+                                         .also = remarks,
+                                         .picture = picture,
+                                         .command = command});
     GString *printed = g_string_new(text);
     printable_shorten(printed, 0, TEXT_BYTES_MAX);
     g_string_append(out, "<details><summary>What that command prints</summary>\n");
