@@ -18,7 +18,7 @@
 #include <glib.h>
 
 #define BAR_OPEN UINT64_MAX /* the end of a bar that runs to the right edge */
-#define BAR_LABEL_MAX 48    /* letters */
+#define BAR_LABEL_MAX 68    /* letters */
 #define BAR_LANES_MAX 12U   /* of one client */
 
 /* plots/page_bars.js has the numbers of both enums too. */

@@ -1,4 +1,6 @@
 /* The operations of a run as bars: those of ZooKeeper's clients, and the requests of an own protocol's users. */
+#include <string.h>
+
 #include "checker/history/explain.h"
 #include "sim/cmd/render/diagram/diagram.h"
 #include "sim/cmd/render/page/page_bars.h"
@@ -110,8 +112,12 @@ static void add_answer(GString *words, const struct record *record, const struct
         g_autofree char *answer = diagram_describe_own_answer(record, row);
         g_string_append(words, answer);
     } else {
+        gsize start = words->len;
         explain_error(words, row->error);
         explain_returned(words, record, row);
+        if (g_str_has_prefix(words->str + start, "ok, ")) { /* a result implies it, and a bar has little room */
+            g_string_erase(words, (gssize)start, (gssize)strlen("ok, "));
+        }
     }
 }
 
