@@ -123,7 +123,7 @@ function drawOverviewLane(node, x, y) {
         bars.push(shape("rect", {x: x(from), y: y + 6.5 - tall / 2, width, height: tall, class: `life ${look}`}, shape("title", {}, words)));
         const fitting = [words, look === "leads" ? belief(node, EPOCH, Math.min(from + 1, until)) : look].find((text) => 6 * text.length + 4 < width);
         if (look === "follows" || !fitting) continue;
-        labels.push(shape("rect", {x: x(from) + 2, y: y + 1.5, width: 6 * fitting.length, height: 10, class: "under-role"}), shape("text", {x: x(from) + 4, y: y + 10, class: "role"}, fitting));
+        labels.push(shape("rect", {x: x(from) + 2, y: y + 1.5, width: 5.2 * fitting.length + 8, height: 10, class: "under-role"}), shape("text", {x: x(from) + 4, y: y + 10, class: "role"}, fitting));
     }
     const ticks = new Set(rows.filter((row) => nodes[node].kind === "site" && row.kind === NOTE && row.from === node && !(row.flags & CHANGE)).map((row) => Math.round(x(row.time))));
     const path = [...ticks].map((at) => `M${at},${y + 11} v4 h1 v-4 z`).join("");

@@ -96,7 +96,7 @@ const ringCut = (text, most) => text.length <= most ? text : text.slice(0, most 
 /** @param {string} text @param {number} most  letters in a line @param {number} count  of lines @returns {string[]} */
 function ringLines(text, most, count) {
     const lines = [""];
-    for (const word of text.split(" ")) {
+    for (const word of text.split(/ (?!\d{1,4}\b)/)) {
         const last = lines[lines.length - 1];
         if (last !== "" && last.length + word.length >= most && lines.length < count) lines.push(word); else lines[lines.length - 1] = `${last} ${word}`.trim();
     }
@@ -232,34 +232,52 @@ function flightsAt(time) {
     return [...found.values()];
 }
 
-/** @param {Flight} flight @param {Point[]} way @param {number} stop  the part of the way where it is held or lost @param {number} time @param {boolean} hasLabel */
-function drawFlight(flight, [from, to], stop, time, hasLabel) {
-    const {row, sent, arrives} = flight;
-    const isLost = arrives === Infinity, out = Math.min((time - sent) / usualFlight, 1), onward = Math.max(1 - (arrives - time) / usualFlight, 0);
-    const start = player.isPlaying && !prefersStill() ? 0.08 : 0.4; /* a still picture has to show where it goes */
-    const moved = flight.isHeld ? stop * (start + (1 - start) * out) + (1 - stop) * onward : start + (1 - start) * (time - sent) / (arrives - sent);
-    const isStopped = flight.isHeld && onward === 0 && (out === 1 || !player.isPlaying);
-    const at = pointBetween(from, to, isStopped ? stop : moved);
-    const turn = Math.atan2(to.y - from.y, to.x - from.x) * 180 / Math.PI;
-    const drawn = shape("g", {class: `ring-message ${isLost && isStopped ? "is-lost" : `is-${row.look}`}`}, shape("title", {}, describe(row)), ringLine(from, at, "ring-trail"),
-        shape("path", {d: isLost && isStopped ? "M-12,-6 l12,12 m0,-12 l-12,12" : "M0,0 l-13,-6 v12 z", transform: `translate(${at.x} ${at.y}) rotate(${turn})`}));
-    const label = pointBetween(from, at, 0.6);
-    const words = ringCut(row.label, 18) + (!isStopped ? "" : isLost ? " (lost)" : " (delayed)");
-    if (hasLabel) drawn.append(shape("text", {x: label.x, y: label.y + (to.x < from.x ? -7 : 15)}, words));
-    return drawn;
+/** The part of its way that a message has covered.  It is `stop` while the message is held there, and once it is lost.
+ * @param {Flight} flight @param {number} stop @param {number} time */
+function partFlown({sent, arrives, isHeld}, stop, time) {
+    const isMoving = player.isPlaying && !prefersStill();
+    const start = isMoving ? 0.08 : 0.5; /* a still picture has to show where it goes */
+    if (!isHeld) return start + (1 - start) * (time - sent) / (arrives - sent);
+    if (arrives - time < usualFlight) return 1 - (1 - stop) * (arrives - time) / usualFlight;
+    return isMoving && time - sent < usualFlight ? stop * (start + (1 - start) * (time - sent) / usualFlight) : stop;
 }
 
-/** A message to several nodes has one label.
+/** A place beside the arrow where the words cover nothing in `taken`, to which it adds them; else the first choice.
+ * @param {string} words @param {Point} from @param {Point} to @param {Seat[]} taken @returns {Point} */
+function placeLabel(words, from, to, taken) {
+    const size = {width: words.length * (LETTER + 0.5), height: 13, isCard: false}, side = to.x < from.x ? -1 : 1;
+    const choices = [11, -11, 44, -44].flatMap((aside) => [0.6, 0.9, 0.3].map((part) => {
+        const point = pointBetween(from, to, part);
+        return {...size, x: point.x, y: point.y + side * aside};
+    }));
+    const place = choices.find((a) => taken.every((b) => 2 * Math.abs(a.x - b.x) > a.width + b.width || 2 * Math.abs(a.y - b.y) > a.height + b.height)) || choices[0];
+    taken.push(place);
+    return place;
+}
+
+/** A message stops at a cut, or else just before a receiver that does not run.  One to several nodes has one label, on its longest arrow.
  * @param {RingPlan} plan @param {Point[]} walls @param {number} time @returns {SVGElement[]} */
 function drawFlights(plan, walls, time) {
-    const labelled = new Set();
-    return flightsAt(time).reverse().flatMap((flight) => {
-        const {from, to, label} = flight.row;
-        const way = ringWay(plan, from, to, 5), key = `${from} ${label} ${flight.isHeld}`;
+    const arrows = flightsAt(time).flatMap((flight) => {
+        const {row} = flight, way = ringWay(plan, row.from, row.to, 5);
         if (!way) return [];
-        const hasLabel = !labelled.has(key) && labelled.size < RING_LABELS_MAX;
-        labelled.add(key);
-        return [drawFlight(flight, way, partBeforeWall(way, plan.centre, walls), time, hasLabel)];
+        const waitsThere = !isBlocked(row.from, row.to, time) && ["paused", "down"].includes(belief(row.to, LOOK, time));
+        const stop = waitsThere ? 0.95 : partBeforeWall(way, plan.centre, walls) - 0.02, part = partFlown(flight, stop, time);
+        const isStopped = flight.isHeld && part === stop;
+        return [{row, from: way[0], at: pointBetween(way[0], way[1], part), to: way[1], fate: !isStopped ? "" : flight.arrives === Infinity ? " (lost)" : " (delayed)"}];
+    }).sort((a, b) => Math.hypot(b.at.x - b.from.x, b.at.y - b.from.y) - Math.hypot(a.at.x - a.from.x, a.at.y - a.from.y));
+    const labelled = new Set(), taken = [...plan.seats.values()];
+    return arrows.map(({row, from, at, to, fate}) => {
+        const isLost = fate === " (lost)", words = ringCut(row.label, 18) + fate;
+        const turn = Math.atan2(to.y - from.y, to.x - from.x) * 180 / Math.PI;
+        const drawn = shape("g", {class: `ring-message is-${isLost ? "lost" : row.look}`}, shape("title", {}, describe(row)), ringLine(from, at, "ring-trail"),
+            shape("path", {d: isLost ? "M-14,-6 l12,12 m0,-12 l-12,12" : "M0,0 l-13,-6 v12 z", transform: `translate(${at.x} ${at.y}) rotate(${turn})`}));
+        if (labelled.size < RING_LABELS_MAX && !labelled.has(`${row.from} ${words}`)) {
+            const place = placeLabel(words, from, at, taken);
+            labelled.add(`${row.from} ${words}`);
+            drawn.append(shape("text", {x: place.x, y: place.y + 4}, words));
+        }
+        return drawn;
     });
 }
 
@@ -275,7 +293,7 @@ const ringStage = element("div", {class: "ring-stage", tabindex: 0, role: "group
 const isProjected = () => ringStage.classList.contains("is-projected");
 const playedTimes = playedRows.map((row) => row.time);
 
-/** The last events in words, oldest first.  Equal messages of one step share a line.
+/** The last events in words, oldest first.  Equal messages of one step share a line.  An event of the story hides what follows in its step.
  * @param {number} time @returns {HTMLElement[]} */
 function describeLastEvents(time) {
     /** @type {Row[][]} */
@@ -283,11 +301,14 @@ function describeLastEvents(time) {
     for (let at = countUntil(playedTimes, time) - 1; at >= 0; at--) {
         const row = playedRows[at], next = lines[0]?.[0];
         const isSame = next && row.kind === MESSAGE && ["kind", "time", "from", "label", "flags"].every((key) => Reflect.get(row, key) === Reflect.get(next, key));
-        if (isSame) lines[0].unshift(row); else if (lines.length < 3) lines.unshift([row]); else break;
+        if (isSame) lines[0].unshift(row);
+        else if (lines.length < 3) lines.unshift([row]);
+        else if (row.time !== lines[2][0].time) break;
+        else if (row.flags & STORY && !lines.some((line) => line[0].flags & STORY)) lines.splice(0, 3, [row]);
     }
     return lines.map((line) => {
-        const row = line[0];
-        const message = () => `${nodes[row.from].name} → ${ringNames(line.map((one) => one.to))}: ${row.detail.startsWith(row.label) ? row.detail : row.label}`;
+        const row = line[0], hasDetail = row.detail.startsWith(row.label) && line.every((one) => one.detail === row.detail);
+        const message = () => `${nodes[row.from].name} → ${ringNames([...new Set(line.map((one) => one.to))])}: ${hasDetail ? row.detail : row.label}`;
         const words = row.kind === FAULT ? `⚡ ${row.label}` : row.kind === NOTE ? `${nodes[row.from].name}: ${row.label}` : message();
         return element("div", {class: row.kind === FAULT ? "ring-fault" : ""}, element("small", {}, seconds(row.time)), row.flags & STORY ? " ◆ " : " ", row.flags & LOST ? "(lost) " : "", words);
     });
@@ -298,12 +319,13 @@ function describeRingLimits(plan, time) {
     const unseated = nodes.map((_, node) => node).filter((node) => !plan.seats.has(node));
     const crowded = unseated.filter((node) => data.places[node] <= OUTSIDE), idle = unseated.filter((node) => data.places[node] > OUTSIDE);
     const signed = [...plan.seats].filter(([node, seat]) => !seat.isCard && ringSigns[belief(node, LOOK, time)]).map(([node]) => node);
-    const roles = [...new Set(signed.map((node) => `${ringSigns[belief(node, LOOK, time)]} ${roleWithTerm(node, time)}`))];
+    const roles = [...new Set(signed.map((node) => `${ringSigns[belief(node, LOOK, time)]} ${roleWithTerm(node, time)}.`))];
+    const hasConnections = plan.members.some((node) => nodes[node].kind === "server");
     const {what, near} = data.limits;
     const isThinned = near >= 0 && moments.every((moment) => Math.abs(moment - time) > near);
-    return [roles.slice(0, 8).join(" · "), crowded.length > 0 ? `No room for ${ringNames(crowded)}.` : "",
+    return [...roles.slice(0, 8), hasConnections ? "A grey line is a connection, as a client or a follower sees it." : "", crowded.length > 0 ? `No room for ${ringNames(crowded)}.` : "",
         idle.length > 0 ? `Not drawn, because no client uses them: ${ringNames(idle)}.` : "",
-        what !== "messages" ? "This history has no messages; --record messages keeps them." : isThinned ? "At this time the page has only messages of rare kinds." : ""].join(" ").trim();
+        what !== "messages" ? "This history has no messages; --record messages keeps them." : isThinned ? "At this time the page has only messages of rare kinds." : ""].filter((note) => note !== "").join(" ");
 }
 
 /** @param {HTMLElement} target @param {HTMLElement[]} lines */

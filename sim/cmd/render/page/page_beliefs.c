@@ -9,6 +9,7 @@
 #include "sim/cmd/render/page/page_data.h"
 #include "sim/cmd/render/page/page_ring.h"
 #include "sim/cmd/render/page/page_term.h"
+#include "sim/cmd/render/restarts.h"
 #include "sim/fields/recorded_fields.h"
 #include "sim/record/own_words.h"
 #include "sim/record/record_names.h"
@@ -390,12 +391,13 @@ static void tell_fault(struct teller *teller, const struct fault_row *row)
 static void tell_lives(struct teller *teller)
 {
     const struct record *record = teller->data->record;
+    g_autoptr(GArray) all = faults_with_restarts(record);
     guint faults = 0;
     for (guint i = 0; i <= record->observations->len; i++) {
         const struct observation_row *said =
             i == record->observations->len ? NULL : &g_array_index(record->observations, struct observation_row, i);
-        for (; faults < record->faults->len; faults++) {
-            const struct fault_row *fault = &g_array_index(record->faults, struct fault_row, faults);
+        for (; faults < all->len; faults++) {
+            const struct fault_row *fault = &g_array_index(all, struct fault_row, faults);
             if (said != NULL && fault->seq > said->seq) {
                 break;
             }
