@@ -64,7 +64,7 @@ def test_pages(folder):
         check(data_of(cure)["opens"] == data_of(failure)["opens"] > 0, f"{name}: both open at the violation")
         marks = [bool(re.search(r'<g [^>]*class="[^"]*harm', page)) for page in (failure, cure)]
         check(marks == [True, False] and cure.count(" data-t=") >= 8, f"{name}: only the failure's picture marks a violation")
-        moment = rf'data-t="{data_of(failure)["opens"] / 1e6:.6f}">((?!</g>).)*run breaks'
+        moment = rf'data-t="{data_of(failure)["opens"] / 1e6:.6f}">((?!</g>).)*went wrong'
         check(len(re.findall(moment, cure, re.DOTALL)) == 2, f"{name}: both pictures of the cure show that moment")
 
 

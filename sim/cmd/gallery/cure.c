@@ -95,10 +95,12 @@ static void add_fault(struct diagram *picture, const struct fault_row *fault)
                                                .label = words, .rank = RANK_EVIDENCE});
 }
 
-/* The moment is no event of this run, so it borrows the number of the row before it. */
-static void add_moment(struct diagram *picture, const char *guarantee, int64_t time_ns)
+/* The moment is no event of this run, so it borrows the number of the row before it.  It is known to the microsecond, and
+ * follows all rows of that microsecond. */
+static void add_moment(struct diagram *picture, int64_t wrong_ns)
 {
-    g_autofree char *words = g_strdup_printf("the failure's run breaks %s here", guarantee);
+    char words[] = "here the failure's run went wrong";
+    int64_t time_ns = wrong_ns / 1000 * 1000 + 999;
     struct diagram_row moment = {DIAGRAM_BAND, time_ns, 0, -1, -1, .label = words, .rank = RANK_EVIDENCE};
     for (guint i = 0; i < picture->rows->len; i++) {
         const struct diagram_row *row = diagram_row_at(picture, i);
@@ -107,7 +109,7 @@ static void add_moment(struct diagram *picture, const char *guarantee, int64_t t
     diagram_add(picture, &moment);
 }
 
-static struct diagram *draw(const struct search *search, const char *broken, int64_t wrong_ns)
+static struct diagram *draw(const struct search *search, int64_t wrong_ns)
 {
     struct diagram *picture = slide_of_finding(search->events);
     for (guint i = 0; i < picture->rows->len; i++) { /* this run has no violation to mark, and no cause of one */
@@ -117,19 +119,18 @@ static struct diagram *draw(const struct search *search, const char *broken, int
     for (guint i = 0; i < search->faults->len; i++) {
         add_fault(picture, search->faults->pdata[i]);
     }
-    add_moment(picture, broken, wrong_ns);
+    add_moment(picture, wrong_ns);
     slide_settle(picture);
     return picture;
 }
 
-struct diagram *cure_picture(const struct classic *classic, const struct record *record, int64_t wrong_ns,
-                             GError **error)
+struct diagram *cure_picture(const struct exhibit *cure, const struct record *record, int64_t wrong_ns, GError **error)
 {
     g_autoptr(GPtrArray) faults = g_ptr_array_new();
     /* A finding is how the slides are told which events to explain.  This one is never reported. */
-    struct search search = {record, finding_new(record, GUARANTEE_RULES, "cure"), faults, classic->cure.from_ns, 0};
-    finding_summary(search.events, "%s", classic->cure.text);
-    char **event = classic->cure.shows;
+    struct search search = {record, finding_new(record, GUARANTEE_RULES, "cure"), faults, cure->from_ns, 0};
+    finding_summary(search.events, "%s", cure->text);
+    char **event = cure->shows;
     while (*event != NULL &&
            (cite_observation(&search, *event) || cite_operation(&search, *event) || cite_fault(&search, *event))) {
         event++;
@@ -138,7 +139,7 @@ struct diagram *cure_picture(const struct classic *classic, const struct record 
     if (*event != NULL) {
         g_set_error(error, COMMAND_ERROR, 0, "its picture needs the event '%s', which did not happen", *event);
     } else {
-        picture = draw(&search, classic->failure.guarantee, wrong_ns);
+        picture = draw(&search, wrong_ns);
     }
     finding_free(search.events);
     return picture;

@@ -6,7 +6,6 @@
 #include "sim/cmd/render/diagram/diagram.h"
 
 /* Returns those events, what led to them, and a band at `wrong_ns`, when the failure's run went wrong.  It returns NULL with an error if an event did not happen. */
-struct diagram *cure_picture(const struct classic *classic, const struct record *record, int64_t wrong_ns,
-                             GError **error);
+struct diagram *cure_picture(const struct exhibit *cure, const struct record *record, int64_t wrong_ns, GError **error);
 
 #endif

@@ -144,7 +144,7 @@ static bool make_exhibit(struct gallery *gallery, guint pair, bool is_cure, int6
     struct diagram *picture = NULL;
     bool ok = run_exhibit(gallery, exhibit, is_cure ? VERDICT_HOLDS : VERDICT_VIOLATED, &run, error);
     if (ok && is_cure) {
-        picture = cure_picture(classic, run.record, *wrong_ns, error);
+        picture = cure_picture(exhibit, run.record, *wrong_ns, error);
         ok = picture != NULL;
         gallery->is_untrue = !ok;
     }
