@@ -104,6 +104,8 @@ def test_a_long_history_keeps_the_neighbours():
     wrong = next(index for index, bar in enumerate(page.bars) if bar.mark == WRONG)
     check(page.data["total"] == count + 1 and 1000 < wrong < len(page.bars) - 1000 < count - 1000, f"{wrong} of {len(page.bars)}")
     check(all(bar.lane < 3 for bar in page.bars if bar.mark != PLAIN), "the marked clients come first")
+    page = report("h.jsonl --memory-limit 1")
+    check(page.sentence.startswith("It is unknown") and "only the beginning of the file" in page.text, page.sentence)
 
 
 def test_text_stays_text():

@@ -162,6 +162,9 @@ static char *remarks_of(const struct page *page)
         }
         g_string_append(out, ". ");
     }
+    if (verdict->history->is_partial) {
+        g_string_append(out, "zksim read only the beginning of the file. ");
+    }
     if (judge_unchecked(verdict) != NULL) {
         g_string_append_printf(out, "Not checked: %s.", judge_unchecked(verdict));
     }
