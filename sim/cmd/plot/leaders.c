@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "protocol/belief.h"
+#include "sim/cmd/render/restarts.h"
 #include "sim/record/own_words.h"
 #include "sim/world/fault.h"
 
@@ -29,8 +30,10 @@ struct label {
 
 struct table {
     const struct record *record;
+    GArray *faults; /* struct fault_row */
     GString *out;
     guint rows, all_rows;
+    bool has_both; /* servers of ZooKeeper, and an own protocol with states */
     bool is_own;   /* the rows that are being added belong to an own protocol */
     GArray *leads; /* struct period, of those rows */
 };
@@ -132,8 +135,8 @@ static void add_node(struct table *table, int32_t node)
     for (guint i = 0; i <= record->observations->len; i++) {
         const struct observation_row *said =
             i < record->observations->len ? &g_array_index(record->observations, struct observation_row, i) : NULL;
-        for (; faults < record->faults->len; faults++) {
-            const struct fault_row *fault = &g_array_index(record->faults, struct fault_row, faults);
+        for (; faults < table->faults->len; faults++) {
+            const struct fault_row *fault = &g_array_index(table->faults, struct fault_row, faults);
             if (said != NULL && fault->seq > said->seq) {
                 break;
             }
@@ -212,7 +215,8 @@ static void add_elections(struct table *table)
         }
         led_until_ns = MAX(led_until_ns, lead->until_ns);
     }
-    g_string_append_printf(table->out, "summary\t%u election%s", gaps->len, gaps->len == 1 ? "" : "s");
+    const char *whose = !table->has_both ? "" : table->is_own ? "the protocol: " : "ZooKeeper: ";
+    g_string_append_printf(table->out, "summary\t%s%u election%s", whose, gaps->len, gaps->len == 1 ? "" : "s");
     if (gaps->len > 0) {
         g_string_append_printf(table->out, ", %s took %.3f s", gaps->len == 1 ? "which" : "the longest",
                                seconds(longest_ns));
@@ -259,8 +263,10 @@ char *leaders_series(const struct record *record)
     g_autoptr(GArray) servers = nodes_of(record, false);
     g_autoptr(GArray) own = nodes_of(record, true);
     g_autoptr(GArray) leads = g_array_new(FALSE, FALSE, sizeof(struct period));
-    struct table table = {.record = record, .out = g_string_new(NULL), .leads = leads};
-    table.all_rows = servers->len + own->len + (servers->len > 0 && own->len > 0 ? 4 : 2);
+    g_autoptr(GArray) faults = faults_with_restarts(record);
+    struct table table = {.record = record, .faults = faults, .out = g_string_new(NULL), .leads = leads};
+    table.has_both = servers->len > 0 && own->len > 0;
+    table.all_rows = servers->len + own->len + (table.has_both ? 4 : 2);
     add_group(&table, servers, false);
     add_group(&table, own, true);
     return g_string_free(table.out, FALSE);
