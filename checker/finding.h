@@ -39,7 +39,7 @@ struct evidence {
     int64_t row; /* index into the record's table of that kind, or -1 */
     int32_t node;
     int64_t time_ns, until_ns; /* until_ns: when an operation returned; RECORD_NEVER: there is no such time */
-    int64_t zxid;              /* of a delivery */
+    int64_t zxid;              /* of a delivery, or the transaction that an observation is about; or 0 */
     const char *words;         /* what the node did */
 };
 

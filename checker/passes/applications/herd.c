@@ -6,6 +6,8 @@
 #include "protocol/wire/jute.h"
 #include "protocol/wire/op.h"
 
+#define WOKEN_CITED 3
+
 /* A znode at whose events waiters were woken. */
 struct woken {
     struct bytes path;
@@ -94,6 +96,33 @@ static void count_creations(const struct history *history, const struct herd *he
     }
 }
 
+/* Cites the last deletion before that time, and the first of the events that it caused. */
+static void cite_deletion(const struct history *history, struct finding *finding, struct bytes path, int64_t until_ns)
+{
+    const struct record *record = history->record;
+    int64_t from_ns = RECORD_NEVER, count = 0;
+    for (guint i = record->operations->len; i-- > 0 && from_ns == RECORD_NEVER;) {
+        const struct operation_row *row = operation_at(history, i);
+        if (row->opcode == OP_DELETE && row->outcome == OUTCOME_OK && row->invoked_ns < until_ns &&
+            bytes_equal(record_octets(record, row->path), path)) {
+            finding_cite(finding, EVIDENCE_OPERATION, i, "deleted it");
+            from_ns = row->invoked_ns;
+        }
+    }
+    guint first[WOKEN_CITED];
+    for (guint i = 0; i < record->events->len; i++) {
+        const struct event_row *event = &g_array_index(record->events, struct event_row, i);
+        if (event->time_ns >= from_ns && event->time_ns <= until_ns &&
+            bytes_equal(record_octets(record, event->path), path) && count++ < WOKEN_CITED) {
+            first[count - 1] = i;
+        }
+    }
+    for (int64_t i = 0; i < MIN(count - 1, WOKEN_CITED); i++) {
+        g_autofree char *words = g_strdup_printf("is woken, as number %" PRId64 " of %" PRId64, i + 1, count);
+        finding_cite(finding, EVIDENCE_EVENT, first[i], words);
+    }
+}
+
 static void report_herd(struct history *history, const struct woken *woken)
 {
     struct report *report = &history->reports[GUARANTEE_NO_HERD];
@@ -104,6 +133,7 @@ static void report_herd(struct history *history, const struct woken *woken)
                         "%" PRId64
                         " waiting clients were woken by deleting %s, but each time only one of them could continue.",
                         woken->count, finding_bytes(report->finding, woken->path));
+        cite_deletion(history, report->finding, woken->path, observation_at(history, woken->last_row)->time_ns);
         finding_observation(report->finding, observation_at(history, woken->last_row), "was the last one woken");
         finding_allowed(report->finding, "%" PRId64 ", one for each deletion", allowed);
     }

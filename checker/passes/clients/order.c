@@ -122,6 +122,15 @@ static void walk_operation(struct walk *walk, int32_t index)
     }
 }
 
+static void explain_opening(struct finding *finding, const struct change *change)
+{
+    const char *transaction = finding_transaction(finding, change);
+    finding_seen(finding, "%s", transaction);
+    if (change->observation != NO_INDEX) {
+        finding_cite(finding, EVIDENCE_OBSERVATION, change->observation, transaction);
+    }
+}
+
 /* ---- one session, one client ---------------------------------------------------------------------------------- */
 
 static void check_opened_once(struct history *history)
@@ -139,8 +148,8 @@ static void check_opened_once(struct history *history)
             g_hash_table_insert(opened, (void *)(uintptr_t)&change->session, (void *)(uintptr_t)change);
         } else if (report_violation(report, "session-id-reused")) {
             finding_summary(report->finding, "Session 0x%" PRIx64 " was opened twice.", (uint64_t)change->session);
-            finding_seen(report->finding, "%s", finding_transaction(report->finding, before));
-            finding_seen(report->finding, "%s", finding_transaction(report->finding, change));
+            explain_opening(report->finding, before);
+            explain_opening(report->finding, change);
             finding_allowed(report->finding, "each createSession gets a new id");
         }
     }

@@ -99,8 +99,7 @@ static void report_result(struct history *history, const struct change *change, 
         return;
     }
     finding_summary(report->finding,
-                    "The specification replays all transactions in zxid order; at 0x%" PRIx64
-                    " it gives this write another result.",
+                    "The write 0x%" PRIx64 " got a result that the transactions before it do not allow.",
                     (uint64_t)change->zxid);
     finding_operation(report->finding, index);
     explain_result(report->finding, history, index, result);

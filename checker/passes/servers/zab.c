@@ -158,7 +158,8 @@ static void report_mismatch(struct history *history, int32_t observation, const 
     finding_summary(report->finding,
                     "After transaction 0x%" PRIx64 ", a server's tree is not the one that its digest stands for.",
                     (uint64_t)value[0]);
-    finding_observation(report->finding, observation_at(history, observation), "reported a digest mismatch");
+    finding_observation(report->finding, observation_at(history, observation), "reported a digest mismatch")->zxid =
+        value[0];
     finding_allowed(report->finding, "its znodes add up to the checksum in the log or the snapshot (digest.enabled)");
     finding_seen(report->finding, "they do not, although no two trees that could be compared have differed");
 }
@@ -363,8 +364,9 @@ static void check_entry(struct zab *zab, const struct server *server, int32_t ob
         }
         finding_summary(report->finding,
                         "A server began to serve in an epoch before it had everything from earlier epochs.");
-        finding_node(report->finding, server->node, "began to serve in epoch %" PRId64 " while it was at 0x%" PRIx64,
-                     value[0], (uint64_t)value[2]);
+        explain_first_delivery(report->finding, history, change);
+        finding_moment(report->finding, server->node, observation_at(history, observation)->time_ns,
+                       "began to serve in epoch %" PRId64 " while it was at 0x%" PRIx64, value[0], (uint64_t)value[2]);
         finding_allowed(report->finding, "a server serves only after it has applied %s",
                         finding_transaction(report->finding, change));
         return;

@@ -155,6 +155,9 @@ char *diagram_describe_message(const struct record *record, const struct message
 char *diagram_describe_observation(const struct record *record, const struct observation *observation);
 char *diagram_describe_fault(const struct record *record, const struct fault_row *fault);
 
+/* Only its kind, whom it hit and its value: "kill server-3" for the line "kill leader for 2s".  In a new string. */
+char *diagram_describe_fault_briefly(const struct record *record, const struct fault_row *fault);
+
 /* What the step that begins with this row of the variables changed: "sets commit=4".  In a new string. */
 char *diagram_describe_changes(const struct record *record, guint row);
 

@@ -212,3 +212,28 @@ char *diagram_describe_fault(const struct record *record, const struct fault_row
     g_free(detail);
     return shorter;
 }
+
+/* A shrunk scenario may give a duration in nanoseconds. */
+static gboolean to_seconds(const GMatchInfo *match, GString *out, gpointer unused)
+{
+    (void)unused;
+    g_autofree char *digits = g_match_info_fetch(match, 1);
+    g_string_append_printf(out, "%.3f s", g_ascii_strtod(digits, NULL) / 1e9);
+    return FALSE;
+}
+
+char *diagram_describe_fault_briefly(const struct record *record, const struct fault_row *fault)
+{
+    const struct fault_info *info = fault_info((enum fault_kind)fault->kind);
+    g_autofree char *text = g_strchomp(diagram_describe_fault(record, fault));
+    const char *who = g_strrstr(text, ": ");
+    if (fault->kind == FAULT_EXIT && g_str_has_prefix(text, "exit ") && (guint)fault->node < record->nodes->len) {
+        g_autofree char *name = record_copy(record, node_at(record, fault->node)->name);
+        return g_strdup_printf("%s exits: %s", name, text + strlen("exit "));
+    }
+    if (who != NULL && info->value == NULL && fault_is_injected(fault->kind)) {
+        return g_strdup_printf("%s %s", info->name, who + 2);
+    }
+    g_autoptr(GRegex) nanoseconds = g_regex_new("([0-9]{7,})ns", G_REGEX_RAW, 0, NULL);
+    return g_regex_replace_eval(nanoseconds, text, -1, 0, 0, to_seconds, NULL, NULL);
+}

@@ -1,5 +1,6 @@
 /* Life lines that show what a node takes itself for at the time. */
 #include "sim/cmd/render/diagram/figure.h"
+#include "sim/record/own_words.h"
 #include "sim/world/fault.h"
 
 static const struct {
@@ -20,8 +21,12 @@ static const struct {
 };
 
 /* LOOK_COUNT: it stays what it is. */
-static enum look after_observation(const struct observation *observation)
+static enum look after_observation(struct own_states states, const struct observation *observation)
 {
+    int32_t state = (int32_t)observation->type - states.first;
+    if (state >= 0 && state < states.count) {
+        return state + 1 == states.count ? LOOK_LEADS : LOOK_USUAL;
+    }
     struct belief belief;
     return belief_after(observation, &belief) && !belief.is_about_waiting ? belief.look : LOOK_COUNT;
 }
@@ -69,10 +74,25 @@ static void add_state(struct figure *figure, int x, enum look look, int from, in
     figure->shown[look] = true;
 }
 
+/* A replayed schedule has no row for a restart.  So a node is down only until a row shows that it runs. */
+static void add_span(struct figure *figure, int32_t node, int x, enum look look, int from, int until)
+{
+    int runs = until;
+    for (guint i = figure->diagram->rows->len; look == LOOK_DOWN && i-- > 0;) {
+        const struct diagram_row *row = diagram_row_at(figure->diagram, i);
+        bool receives = row->kind == DIAGRAM_ARROW && row->to == node && !row->is_lost && !row->is_late;
+        bool acts = row->kind != DIAGRAM_BAND && row->from == node && !row->is_arrival && row->rank != RANK_HARM;
+        runs = (acts || receives) && figure->y[i] > from && figure->y[i] < runs ? figure->y[i] : runs;
+    }
+    add_state(figure, x, look, from, runs);
+    add_state(figure, x, LOOK_USUAL, runs, until);
+}
+
 /* What happened to one node, in the order of the record: faults and observations are each in it already. */
 void figure_add_life(struct figure *figure, int32_t node, int x)
 {
     const struct record *record = figure->diagram->record;
+    struct own_states states = own_states_of(record);
     enum look look = LOOK_USUAL;
     enum look before_pause = LOOK_USUAL;
     int from = figure->top;
@@ -89,7 +109,7 @@ void figure_add_life(struct figure *figure, int32_t node, int x)
             next = fault->node == node ? after_fault(fault->kind, before_pause) : LOOK_COUNT;
             faults++;
         } else {
-            next = said->node == node ? after_observation(&said->observation) : LOOK_COUNT;
+            next = said->node == node ? after_observation(states, &said->observation) : LOOK_COUNT;
             observations++;
         }
         if (next == LOOK_COUNT || next == look) {
@@ -98,12 +118,12 @@ void figure_add_life(struct figure *figure, int32_t node, int x)
         int until = y_of(figure, seq);
         bool is_before = figure->diagram->rows->len == 0 || seq < diagram_row_at(figure->diagram, 0)->seq;
         until = is_before ? from : until;
-        add_state(figure, x, look, from, until);
+        add_span(figure, node, x, look, from, until);
         before_pause = next == LOOK_PAUSED ? look : before_pause;
         look = next;
         from = until;
     }
-    add_state(figure, x, look, from, figure->bottom);
+    add_span(figure, node, x, look, from, figure->bottom);
 }
 
 void figure_add_life_legend(struct figure *figure)

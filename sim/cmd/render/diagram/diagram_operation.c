@@ -8,6 +8,7 @@
 #include "sim/words/printable.h"
 
 #define PATH_SHOWN_MAX 400U
+#define NAME_SHOWN_MAX 60
 #define VALUE_MAX 24
 #define OWN_TEXT_MAX 40U
 
@@ -91,10 +92,23 @@ static bool is_answered(const struct operation_row *operation)
     return operation->server >= 0 && operation->returned_ns != RECORD_NEVER;
 }
 
+/* A multi is named with its first part, which is the next row. */
+static char *describe_whole_request(const struct record *record, const struct operation_row *operation)
+{
+    int64_t id = operation - &g_array_index(record->operations, struct operation_row, 0) + 1;
+    if (id == record->operations->len || operation[1].parent != id) {
+        return diagram_describe_request(record, operation);
+    }
+    g_autofree char *first = diagram_describe_request(record, operation + 1);
+    return g_strdup_printf("multi: %s%s", first,
+                           id + 1 < record->operations->len && operation[2].parent == id ? ", ..." : "");
+}
+
 static void add_request(struct diagram *diagram, const struct operation_row *operation)
 {
-    char *request = diagram_describe_request(diagram->record, operation);
-    char *label = g_strdup_printf("%s%s", request, is_answered(operation) ? "" : ": no answer");
+    char *request = describe_whole_request(diagram->record, operation);
+    char *label = g_strdup_printf("%s%s%s", request, operation->watch ? " with a watch" : "",
+                                  is_answered(operation) ? "" : ": no answer");
     struct diagram_row row = {is_answered(operation) ? DIAGRAM_ARROW : DIAGRAM_NOTE,
                               operation->invoked_ns,
                               operation->invoked_seq,
@@ -109,7 +123,11 @@ static void add_request(struct diagram *diagram, const struct operation_row *ope
 
 static void add_reply(struct diagram *diagram, const struct operation_row *operation)
 {
-    char *label = diagram_describe_reply(diagram->record, operation);
+    g_autofree char *reply = diagram_describe_reply(diagram->record, operation);
+    g_autofree char *made = record_copy(diagram->record, operation->result_path);
+    bool is_new_name = operation->result_path.length > operation->path.length && strrchr(made, '/') != NULL;
+    char *label =
+        is_new_name ? g_strdup_printf("%s, made %.*s", reply, NAME_SHOWN_MAX, strrchr(made, '/') + 1) : g_strdup(reply);
     struct diagram_row row = {DIAGRAM_ARROW,     operation->returned_ns, operation->returned_seq,
                               operation->server, operation->client,      .arrives = operation->returned_seq,
                               .label = label};

@@ -23,10 +23,11 @@ static void add_words(struct diagram *slide, const struct finding *finding)
     slide->judgement = g_string_free(judgement, judgement->len == 0);
 }
 
-/* Without a fault or a decisive message, the cause is the last step of the evidence before the violation that is not
- * the violating operation's own request. */
-static void mark_cause(struct diagram *slide)
+/* Without a fault or a decisive message, the cause is the write that the violation contradicts.  Without that, it is
+ * the most important row before the violation, except for the violating operation's own request. */
+static void mark_cause(const struct story *story)
 {
+    struct diagram *slide = story->slide;
     struct diagram_row *cause = NULL;
     const struct diagram_row *harm = NULL;
     for (guint i = 0; i < slide->rows->len; i++) {
@@ -40,6 +41,10 @@ static void mark_cause(struct diagram *slide)
         struct diagram_row *row = &g_array_index(slide->rows, struct diagram_row, i);
         if (row >= harm) {
             continue;
+        }
+        if (row->seq == story->written_seq) {
+            cause = row;
+            break;
         }
         if (seeks_request && row->kind == DIAGRAM_ARROW && row->from == harm->to && row->to == harm->from) {
             seeks_request = false;
@@ -72,7 +77,7 @@ static struct diagram *choose_rows(const struct finding *finding)
     story_add_leaders(&story);
     story_add_faults(&story);
     slide_settle(story.slide);
-    mark_cause(story.slide);
+    mark_cause(&story);
     g_free(story.is_overtaken);
     g_free(story.last_act);
     g_free(story.sessions);

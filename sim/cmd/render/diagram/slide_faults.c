@@ -3,6 +3,7 @@
 
 #include "sim/cmd/render/diagram/links.h"
 #include "sim/cmd/render/diagram/slide_story.h"
+#include "sim/words/quantity.h"
 #include "sim/world/fault.h"
 
 #define DRAWN_MAX 4U
@@ -24,8 +25,9 @@ enum weight {
 /* What a fault did to one node, or to the way from one node to another. */
 struct hit {
     const struct fault_row *fault;
-    const struct fault_row *end; /* NULL: it lasts; the fault itself: it has no duration */
+    const struct fault_row *end; /* the row that ends it, or NULL */
     int32_t node, peer;          /* the peer is -1 for a fault of a node */
+    int64_t until_ns;            /* when its effect ends, or RECORD_NEVER */
     enum weight weight;
 };
 
@@ -52,9 +54,15 @@ static bool stops(int32_t kind)
     return fault_ends_process(kind) || kind == FAULT_PAUSE;
 }
 
+/* A wait, a server or a plug-in may suffer from a fault of any node that serves, even from one that is over.  What
+ * ZooKeeper's clients saw is explained by the nodes and the time of their operations. */
+static bool looks_back(const struct story *story)
+{
+    return story->waiting >= 0 || story->is_about_servers || story->harmed < 0 || story_is_about_peers(story);
+}
+
 /* ---- who was hit ------------------------------------------------------------------------------------------------- */
 
-/* Where a request waits in vain, any node that serves may be the reason. */
 static void choose_nodes(struct weighing *weighing)
 {
     const struct story *story = weighing->story;
@@ -69,17 +77,39 @@ static void choose_nodes(struct weighing *weighing)
         is_drawn[row->from] |= row->rank > RANK_NEAR;
         is_drawn[row->kind == DIAGRAM_ARROW ? row->to : row->from] |= row->rank > RANK_NEAR;
     }
-    bool wants_all = story->waiting >= 0 || story->is_about_servers || story->harmed < 0;
+
     for (int32_t node = 0; node < (int32_t)record->nodes->len; node++) {
-        if (is_drawn[node] || (wants_all && weighing->serves[node])) {
+        if (is_drawn[node] || (looks_back(story) && weighing->serves[node])) {
             g_array_append_val(weighing->nodes, node);
         }
     }
 }
 
+/* A stall has no row at its end.  Its text has the duration: as the scenario wrote it, or last, in nanoseconds. */
+static int64_t duration_of_stall(const struct record *record, const struct fault_row *fault)
+{
+    g_autofree char *detail = record_copy(record, fault->detail);
+    g_auto(GStrv) words = g_strsplit_set(detail, " :", -1);
+    int64_t length_ns = 0;
+    for (char **word = words; *word != NULL && length_ns == 0; word++) {
+        if (!quantity_parse(QUANTITY_DURATION, *word, &length_ns)) {
+            length_ns = word[1] == NULL ? g_ascii_strtoll(*word, NULL, 10) : 0;
+        }
+    }
+    return CLAMP(length_ns, 0, record->run.simulated_ns);
+}
+
+static void end_hit(struct hit *hit, const struct fault_row *end)
+{
+    hit->end = end;
+    hit->until_ns = end->time_ns;
+}
+
 static void add_hit(struct weighing *weighing, const struct fault_row *fault, bool lasts, int32_t node, int32_t peer)
 {
-    g_array_append_vals(weighing->hits, &(struct hit){fault, lasts ? NULL : fault, node, peer, WEIGHT_NONE}, 1);
+    int64_t until_ns = lasts ? RECORD_NEVER : fault->time_ns;
+    until_ns += fault->kind == FAULT_DISK_STALL ? duration_of_stall(weighing->story->record, fault) : 0;
+    g_array_append_vals(weighing->hits, &(struct hit){fault, NULL, node, peer, until_ns, WEIGHT_NONE}, 1);
 }
 
 /* Compares one way before and after a fault of links. */
@@ -93,7 +123,7 @@ static void follow_way(struct weighing *weighing, const struct fault_row *fault,
                     g_array_index(weighing->nodes, int32_t, pair % count));
             *open = weighing->hits->len;
         } else if ((state >> bit & 1U) == 0 && *open != 0) {
-            g_array_index(weighing->hits, struct hit, *open - 1).end = fault;
+            end_hit(&g_array_index(weighing->hits, struct hit, *open - 1), fault);
             *open = 0;
         }
     }
@@ -118,7 +148,8 @@ static void follow_network(struct weighing *weighing, struct links *links, const
 static bool ends(const struct fault_row *fault, int32_t kind)
 {
     return (fault->kind == FAULT_RESTART && stops(kind)) || (fault->kind == FAULT_RESUME && kind == FAULT_PAUSE) ||
-           (fault->kind == FAULT_DISK_FREE && kind == FAULT_DISK_FULL);
+           (fault->kind == FAULT_DISK_FREE && kind == FAULT_DISK_FULL) ||
+           (fault->kind == kind && (is_clock(kind) || kind == FAULT_SLOW_CPU));
 }
 
 /* `lasting` has the indexes of the node's hits that have not ended. */
@@ -127,11 +158,12 @@ static void follow_node(struct weighing *weighing, const struct fault_row *fault
     for (guint i = lasting->len; i-- > 0;) {
         struct hit *hit = &g_array_index(weighing->hits, struct hit, g_array_index(lasting, guint, i));
         if (hit->node == fault->node && ends(fault, hit->fault->kind)) {
-            hit->end = fault;
+            end_hit(hit, fault);
             g_array_remove_index_fast(lasting, i);
         }
     }
-    bool lasts = stops(fault->kind) || fault->kind == FAULT_DISK_FULL;
+    bool lasts =
+        stops(fault->kind) || is_clock(fault->kind) || fault->kind == FAULT_DISK_FULL || fault->kind == FAULT_SLOW_CPU;
     bool is_end = fault->kind == FAULT_RESTART || fault->kind == FAULT_RESUME || fault->kind == FAULT_DISK_FREE ||
                   ((fault->kind == FAULT_SLOW_CPU || is_clock(fault->kind)) &&
                    fault_row_restores(weighing->story->record, fault));
@@ -149,7 +181,13 @@ static void find_hits(struct weighing *weighing)
     g_autoptr(GArray) lasting = g_array_new(FALSE, FALSE, sizeof(guint));
     struct links links;
     links_init(&links, story->record);
-    for (guint i = 0; i < story->record->faults->len && fault_at(story, i)->time_ns <= story->until_ns; i++) {
+    uint64_t last_act = story->harmed < 0 ? UINT64_MAX : 0;
+    for (guint node = 0; node < story->record->nodes->len; node++) {
+        last_act = MAX(last_act, story->last_act[node]);
+    }
+    for (guint i = 0; i < story->record->faults->len && fault_at(story, i)->time_ns <= story->until_ns &&
+                      fault_at(story, i)->seq <= last_act;
+         i++) {
         const struct fault_row *fault = fault_at(story, i);
         bool is_of_node =
             fault->kind != FAULT_ISOLATE && fault_info((enum fault_kind)fault->kind)->targets == FAULT_TARGETS_NODES;
@@ -164,9 +202,9 @@ static void find_hits(struct weighing *weighing)
 
 /* ---- what it weighs ---------------------------------------------------------------------------------------------- */
 
-static int64_t end_ns(const struct hit *hit)
+static bool is_in_force(const struct story *story, const struct hit *hit)
 {
-    return hit->end == NULL ? RECORD_NEVER : hit->end->time_ns;
+    return hit->until_ns > story->until_ns;
 }
 
 static bool holds_up(const struct hit *hit, const struct diagram_row *row)
@@ -174,7 +212,9 @@ static bool holds_up(const struct hit *hit, const struct diagram_row *row)
     int32_t kind = hit->fault->kind;
     bool is_on_way =
         hit->peer >= 0 ? row->from == hit->node && row->to == hit->peer : row->to == hit->node && stops(kind);
-    if (row->kind != DIAGRAM_ARROW || !is_on_way || (hit->end != NULL && hit->end->seq < row->seq)) {
+    const struct fault_row *last = hit->until_ns == hit->fault->time_ns && hit->end == NULL ? hit->fault : hit->end;
+    bool has_ended = last != NULL && last->seq < row->seq;
+    if (row->kind != DIAGRAM_ARROW || !is_on_way || has_ended) {
         return false;
     }
     bool only_delays = kind == FAULT_SLOW_LINK || kind == FAULT_LOSS || kind == FAULT_DELAY;
@@ -244,8 +284,18 @@ static enum weight weigh_clock(const struct story *story, const struct hit *hit)
 static enum weight weigh_node(const struct story *story, const struct hit *hit)
 {
     uint64_t act = story->last_act[hit->node];
+    bool is_sender = false;
+    for (guint i = 0; i < story->slide->rows->len; i++) {
+        const struct diagram_row *row = diagram_row_at(story->slide, i);
+        is_sender |= row->from == hit->node && !row->is_turn &&
+                     row->rank >= (row->seq < hit->fault->seq ? RANK_LINK : RANK_CONTEXT);
+    }
+    enum weight lasting = is_sender || story->waiting >= 0 ? WEIGHT_IN_FORCE : WEIGHT_POSSIBLE;
     if (!stops(hit->fault->kind)) {
-        return act > hit->fault->seq ? WEIGHT_MEANWHILE : hit->end == NULL ? WEIGHT_POSSIBLE : WEIGHT_NEAR;
+        return !looks_back(story)        ? WEIGHT_NEAR
+               : is_in_force(story, hit) ? lasting
+               : act > hit->fault->seq   ? WEIGHT_MEANWHILE
+                                         : WEIGHT_NEAR;
     }
     if (ends_leader(story, hit)) {
         return WEIGHT_ENDS_LEADER;
@@ -253,12 +303,7 @@ static enum weight weigh_node(const struct story *story, const struct hit *hit)
     if (act > hit->fault->seq) {
         return stops_between(story, hit->node, hit->fault->seq, act) ? WEIGHT_POSSIBLE : WEIGHT_INTERRUPTS;
     }
-    bool is_sender = false;
-    for (guint i = 0; i < story->slide->rows->len; i++) {
-        const struct diagram_row *row = diagram_row_at(story->slide, i);
-        is_sender |= row->from == hit->node && row->rank >= RANK_LINK && row->seq < hit->fault->seq;
-    }
-    return hit->end == NULL && (is_sender || story->waiting >= 0) ? WEIGHT_IN_FORCE : WEIGHT_POSSIBLE;
+    return is_in_force(story, hit) ? lasting : WEIGHT_POSSIBLE;
 }
 
 static enum weight weigh_way(const struct weighing *weighing, const struct hit *hit)
@@ -282,7 +327,7 @@ static enum weight weigh_way(const struct weighing *weighing, const struct hit *
     }
     bool has_replicas = story->is_about_servers || !story_is_server(story, hit->node);
     if (cuts && (is_used_before || keeps_waiting || (is_among_servers && is_involved && has_replicas))) {
-        return hit->end == NULL ? WEIGHT_IN_FORCE : WEIGHT_MEANWHILE;
+        return is_in_force(story, hit) ? WEIGHT_IN_FORCE : WEIGHT_MEANWHILE;
     }
     return is_among_servers || keeps_waiting ? WEIGHT_POSSIBLE : is_used_before ? WEIGHT_NEAR : WEIGHT_NONE;
 }
@@ -291,7 +336,7 @@ static enum weight weigh(const struct weighing *weighing, const struct hit *hit)
 {
     const struct story *story = weighing->story;
     if (is_clock(hit->fault->kind)) {
-        return weigh_clock(story, hit);
+        return hit->until_ns < story->from_ns ? WEIGHT_NONE : weigh_clock(story, hit);
     }
     for (guint i = 0; i < story->slide->rows->len; i++) {
         const struct diagram_row *row = diagram_row_at(story->slide, i);
@@ -299,15 +344,13 @@ static enum weight weigh(const struct weighing *weighing, const struct hit *hit)
             return row->rank > RANK_DETAIL ? WEIGHT_HOLDS_UP : WEIGHT_MEANWHILE;
         }
     }
-    /* A server or a wait may still suffer from a fault that is over. */
-    bool looks_back = story->waiting >= 0 || story->is_about_servers || story->harmed < 0;
-    if (end_ns(hit) < story->from_ns - STORY_BEFORE_NS && story->waiting < 0) {
+    if (hit->until_ns < story->from_ns - STORY_BEFORE_NS && story->waiting < 0) {
         return WEIGHT_NONE;
     }
     enum weight weight = hit->peer < 0 ? weigh_node(story, hit) : weigh_way(weighing, hit);
-    weight = end_ns(hit) < story->from_ns ? MIN(weight, WEIGHT_POSSIBLE) : weight;
-    bool is_own = story->harmed >= 0 && !story_is_server(story, story->harmed) && story->sessions[story->harmed] == 0;
-    return weight == WEIGHT_POSSIBLE && !looks_back && !is_own ? WEIGHT_NEAR : weight;
+    bool has_lost_memory = weight == WEIGHT_INTERRUPTS && fault_ends_process(hit->fault->kind) && looks_back(story);
+    weight = hit->until_ns < story->from_ns && !has_lost_memory ? MIN(weight, WEIGHT_POSSIBLE) : weight;
+    return weight == WEIGHT_POSSIBLE && !looks_back(story) ? WEIGHT_NEAR : weight;
 }
 
 /* ---- the choice -------------------------------------------------------------------------------------------------- */
@@ -325,7 +368,7 @@ static gint compare_hits(gconstpointer a, gconstpointer b)
 /* Returns whether the slide lacked it. */
 static bool keep_fault(struct story *story, const struct fault_row *fault, enum diagram_rank rank)
 {
-    g_autofree char *label = diagram_describe_fault(story->record, fault);
+    g_autofree char *label = diagram_describe_fault_briefly(story->record, fault);
     guint count = story->slide->rows->len;
     story_keep(story, &(struct diagram_row){DIAGRAM_BAND, fault->time_ns, fault->seq, fault->node, fault->peer,
                                             .label = label, .rank = rank});
@@ -339,7 +382,7 @@ static void keep_heaviest(struct weighing *weighing)
         const struct hit *hit = &g_array_index(weighing->hits, struct hit, i);
         bool is_drawn =
             hit->weight > WEIGHT_POSSIBLE ? count < DRAWN_MAX : hit->weight == WEIGHT_POSSIBLE && count == 0;
-        bool is_near = end_ns(hit) >= weighing->story->until_ns - STORY_BEFORE_NS || hit->weight > WEIGHT_POSSIBLE;
+        bool is_near = hit->until_ns >= weighing->story->until_ns - STORY_BEFORE_NS || hit->weight > WEIGHT_POSSIBLE;
         if (hit->weight == WEIGHT_NONE || (!is_drawn && !is_near)) {
             continue;
         }
@@ -350,7 +393,7 @@ static void keep_heaviest(struct weighing *weighing)
                                                                   : RANK_CONTEXT;
         if (keep_fault(weighing->story, hit->fault, rank)) {
             count++;
-            if (is_drawn && hit->end != NULL && hit->end != hit->fault) {
+            if (is_drawn && hit->end != NULL) {
                 keep_fault(weighing->story, hit->end, RANK_DETAIL);
             }
         }

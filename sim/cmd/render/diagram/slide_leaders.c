@@ -5,7 +5,8 @@
 #include "sim/cmd/render/diagram/slide_story.h"
 #include "sim/record/own_words.h"
 
-#define BETWEEN_MAX 2U   /* leaders that no evidence depends on */
+#define BETWEEN_MAX 2U /* leaders that no evidence depends on */
+#define STATES_MAX 3U
 #define NAMESAKES_MAX 4U /* pieces of evidence whose term is looked up */
 
 struct leaders {
@@ -56,19 +57,41 @@ static const struct observation_row *last_turn(const struct leaders *leaders, in
     return NULL;
 }
 
-/* The first messages of a leader that were lost tell why others lack what it had. */
-static void keep_first_losses(struct story *story, const struct observation_row *turn, uint64_t until)
+static guint count_of(const struct record *record, const struct message_row *message, const char *field)
+{
+    g_autofree char *fields = record_copy(record, message->fields);
+    guint count = 0;
+    for (const char *at = strstr(fields, field); at != NULL; at = strstr(at + 1, field)) {
+        count += !g_ascii_isdigit(at[strlen(field)]);
+    }
+    return count;
+}
+
+/* A leader's lost messages tell why others lack what it had.  One that has the leader's term twice carries something
+ * of that term, so it is preferred to a heartbeat. */
+static void keep_losses(struct story *story, const struct observation_row *turn, const char *name, uint64_t until)
 {
     const GArray *messages = story->record->messages;
-    int64_t lost_ns = RECORD_NEVER;
-    for (guint i = story_first_message(story, turn->time_ns); i < messages->len; i++) {
+    g_autofree char *field = g_strdup_printf("\"%s\":%" PRId64, name, turn->observation.value[0]);
+    guint first = 0, most = 0;
+    for (guint i = story_first_message(story, turn->time_ns); i < messages->len && most < 2; i++) {
         const struct message_row *message = &g_array_index(messages, struct message_row, i);
-        if (message->seq > until || message->sent_ns > lost_ns) {
-            return;
+        if (message->seq > until) {
+            break;
         }
-        if (message->from == turn->node && message->seq > turn->seq && message->delivered_seq == 0) {
+        guint count =
+            message->from == turn->node && message->delivered_seq == 0 ? count_of(story->record, message, field) : 0;
+        first = count > most ? i : first;
+        most = MAX(most, count);
+    }
+    for (guint i = first; most > 0 && i < messages->len; i++) {
+        const struct message_row *message = &g_array_index(messages, struct message_row, i);
+        if (message->from != turn->node ||
+            message->sent_ns != g_array_index(messages, struct message_row, first).sent_ns) {
+            break;
+        }
+        if (message->delivered_seq == 0) {
             story_keep_message(story, message, RANK_DETAIL);
-            lost_ns = message->sent_ns;
         }
     }
 }
@@ -91,7 +114,7 @@ static void keep_namesake(struct leaders *leaders, const struct observation_row 
             const struct observation_row *next =
                 i + 1 < leaders->turns->len ? g_ptr_array_index(leaders->turns, i + 1) : NULL;
             if (next != NULL && next->seq < said->seq) {
-                keep_first_losses(story, turn, next->seq);
+                keep_losses(story, turn, meaning, next->seq);
                 story->from_ns = MIN(story->from_ns, turn->time_ns);
             }
             return;
@@ -114,6 +137,28 @@ static void keep_leaders_of_evidence(struct leaders *leaders, enum diagram_rank 
         if (row.rank >= RANK_EVIDENCE && row.kind == DIAGRAM_ARROW && own != NULL &&
             leaders->type != OBSERVE_ESTABLISHED) {
             keep_turn(leaders, own, rank);
+        }
+    }
+}
+
+/* While a request waits, the states that the other nodes came to last tell whether anybody could serve it. */
+static void keep_last_states(struct story *story)
+{
+    struct own_states states = own_states_of(story->record);
+    g_autofree bool *is_known = g_new0(bool, story->record->nodes->len + 1);
+    for (guint i = story->record->observations->len, kept = 0; i-- > 0 && kept < STATES_MAX;) {
+        const struct observation_row *said = story_observation(story, i);
+        int32_t state = (int32_t)said->observation.type - states.first;
+        if (said->time_ns > story->until_ns || state < 0 || state >= states.count || is_known[said->node]) {
+            continue;
+        }
+        is_known[said->node] = true;
+        if (said->time_ns >= story->from_ns && state + 1 < states.count) {
+            g_autofree char *name = record_word(story->record, WORD_OBSERVATION, (int32_t)said->observation.type);
+            g_autofree char *label = g_strconcat("becomes ", name, NULL);
+            story_keep(story, &(struct diagram_row){DIAGRAM_NOTE, said->time_ns, said->seq, said->node, -1,
+                                                    .label = label, .rank = RANK_CONTEXT});
+            kept++;
         }
     }
 }
@@ -144,6 +189,9 @@ void story_add_leaders(struct story *story)
         if (turn->time_ns >= story->from_ns) {
             keep_turn(&leaders, turn, matters ? RANK_DETAIL : RANK_NEAR);
         }
+    }
+    if (story->waiting >= 0) {
+        keep_last_states(story);
     }
     g_ptr_array_free(leaders.turns, TRUE);
 }

@@ -1,5 +1,7 @@
 /* The messages on a slide of sites, recipes or an own protocol: those that the evidence follows from, and those that
  * failed to arrive before it. */
+#include "checker/history/history.h"
+#include "protocol/wire/jute.h"
 #include "sim/cmd/render/diagram/mishaps.h"
 #include "sim/cmd/render/diagram/slide_story.h"
 
@@ -157,6 +159,24 @@ static void add_wait(struct story *story, const struct operation_row *request, c
     story->waiting = request->client;
 }
 
+/* The checks of an order of requests give a reason in place of a summary. */
+static bool is_about_order(const struct story *story)
+{
+    return finding_line_at(story->finding, 0)->role != LINE_SUMMARY;
+}
+
+static bool is_update(const struct story *story, const struct operation_row *request)
+{
+    return request->outcome == OUTCOME_OK && !diagram_is_own_read(story->record, request);
+}
+
+static void note_update(struct story *story, const struct operation_row *request, uint64_t seq, enum diagram_rank rank)
+{
+    if (rank != RANK_HARM && is_update(story, request)) {
+        story->written_seq = seq;
+    }
+}
+
 /* Draws the message that made the node answer, and the node's last one to its sender.  False if there are none. */
 static bool add_round_trip(struct story *story, const struct operation_row *request, const char *asked, char *answer,
                            enum diagram_rank rank)
@@ -173,6 +193,7 @@ static bool add_round_trip(struct story *story, const struct operation_row *requ
                                  : g_strdup_printf("%s (since %.3f s)", asked, diagram_seconds(request->invoked_ns));
     keep_as(story, sent, label, RANK_EVIDENCE);
     keep_as(story, reply, answer, rank);
+    note_update(story, request, reply->seq, rank);
     const struct message_row *cause = cause_of(story, reply);
     if (cause->from != request->client && rank == RANK_HARM) {
         keep_exchange(story, cause, RANK_CONTEXT);
@@ -180,22 +201,42 @@ static bool add_round_trip(struct story *story, const struct operation_row *requ
     return true;
 }
 
-void story_add_request(struct story *story, const struct operation_row *request, enum diagram_rank rank)
+static void add_request(struct story *story, const struct operation_row *request, enum diagram_rank rank)
 {
     g_autofree char *asked = diagram_describe_own_request(story->record, request);
     g_autofree char *answer = diagram_describe_own_answer(story->record, request);
     bool is_answered = request->returned_ns != RECORD_NEVER;
-    bool is_about_order = finding_line_at(story->finding, 0)->role != LINE_SUMMARY;
+
     bool is_slow =
         !is_answered || request->outcome != OUTCOME_OK || request->returned_ns - request->invoked_ns > WAIT_NS;
     g_autofree char *label = g_strdup_printf("%s -> %s", asked, is_answered ? answer : "no answer");
-    if (rank == RANK_HARM && is_slow && !is_about_order) {
+
+    if (rank == RANK_HARM && is_slow && !is_about_order(story)) {
         add_wait(story, request, asked, answer);
     } else if (!is_answered) {
         keep_note(story, request->client, request->invoked_ns, request->invoked_seq, label, rank);
     } else if (!add_round_trip(story, request, asked, label, rank)) {
         keep_note(story, request->client, request->returned_ns, request->returned_seq, label, rank);
+        note_update(story, request, request->returned_seq, rank);
     }
+}
+
+/* An answer that no order explains may be all the evidence.  The last update before it shows what it should build on. */
+void story_add_request(struct story *story, const struct operation_row *request, enum diagram_rank rank)
+{
+    const struct record *record = story->record;
+    bool is_alone = story->finding->evidence->len == 1 && is_about_order(story);
+    for (guint i = record->operations->len; is_alone && i-- > 0;) {
+        const struct operation_row *row = &g_array_index(record->operations, struct operation_row, i);
+        bool is_same_key = !diagram_is_own_read(record, request) || request->path.length <= 0 ||
+                           bytes_equal(record_octets(record, row->path), record_octets(record, request->path));
+        if (operation_is_users(row) && row->returned_seq < request->invoked_seq && is_same_key &&
+            is_update(story, row)) {
+            add_request(story, row, RANK_EVIDENCE);
+            break;
+        }
+    }
+    add_request(story, request, rank);
 }
 
 /* ---- notes ------------------------------------------------------------------------------------------------------- */

@@ -60,6 +60,7 @@ static void add_operation(struct story *story, const struct operation_row *opera
     }
     bool is_answered = rows->rows->len > 1;
     if (is_answered && rank != RANK_HARM && !opcode_is_read(operation->opcode)) {
+        story->written_seq = story->written_seq == 0 ? operation->returned_seq : story->written_seq;
         add_zxid(story, operation->zxid);
     }
     if (rank == RANK_HARM) {
@@ -211,9 +212,8 @@ static void read_observation(struct story *story, const struct evidence *evidenc
 {
     uint64_t seq = story_observation(story, (guint)evidence->row)->seq;
     add_belief(story, note_at(evidence->node, evidence->time_ns, seq, rank), evidence->words);
-    if (evidence->part == PART_DELIVERY) {
-        add_zxid(story, evidence->zxid);
-    } else if (evidence->part == PART_BLOCKED) { /* since its vote it is bound to what others decide */
+    add_zxid(story, evidence->zxid);
+    if (evidence->part == PART_BLOCKED) { /* since its vote it is bound to what others decide */
         const struct observation_row *vote = last_said(story, evidence->node, OBSERVE_COMMIT_VOTED, seq);
         if (vote != NULL) {
             add_belief(story, note_at(vote->node, vote->time_ns, vote->seq, RANK_LINK), "votes yes");
@@ -261,6 +261,29 @@ static void read_evidence(struct story *story, const struct evidence *evidence, 
     }
 }
 
+/* A transaction means more to a reader as the request that it came from. */
+static void add_request_of(struct story *story, int64_t zxid)
+{
+    for (guint i = 0; i < story->record->operations->len; i++) {
+        const struct operation_row *row = &g_array_index(story->record->operations, struct operation_row, i);
+        if (row->zxid == zxid && row->parent == 0 && row->server >= 0 && !opcode_is_read(row->opcode) &&
+            row->opcode != OP_SYNC && row->returned_ns <= story->until_ns) {
+            add_operation(story, row, RANK_LINK);
+            return;
+        }
+    }
+}
+
+/* A finding such as a query's count may cite no node.  Its violation is then about the whole run. */
+static void add_verdict(struct story *story)
+{
+    g_autofree char *label = g_strdup(finding_headline(story->finding));
+    story->from_ns = 0;
+    story->until_ns = story->record->run.simulated_ns;
+    story_keep(story, &(struct diagram_row){DIAGRAM_BAND, story->until_ns, UINT64_MAX, -1, -1, .label = label,
+                                            .rank = RANK_HARM});
+}
+
 void story_add_evidence(struct story *story)
 {
     guint count = story->finding->evidence->len, harm = find_harm(story);
@@ -270,8 +293,9 @@ void story_add_evidence(struct story *story)
             read_evidence(story, evidence, i == harm ? RANK_HARM : RANK_EVIDENCE);
         }
     }
-    if (story->from_ns == RECORD_NEVER) { /* it names no node: then it is about the whole run */
-        story->from_ns = 0;
-        story->until_ns = story->record->run.simulated_ns;
+    if (story->from_ns == RECORD_NEVER) {
+        add_verdict(story);
+    } else if (story->zxids->len > 0 && story->written_seq == 0) {
+        add_request_of(story, g_array_index(story->zxids, int64_t, 0));
     }
 }

@@ -22,6 +22,7 @@ struct story {
     uint64_t *last_act;        /* by node: the seq of its last part in the evidence; 0: it has none */
     int64_t *sessions;         /* by node: that of its first operation in the evidence, or 0 */
     GArray *zxids;             /* int64_t: the transactions that the evidence names */
+    uint64_t written_seq;      /* of the answer to the write that the violation contradicts; 0: none */
     int32_t harmed;            /* the node whose state or answer is wrong; -1: none */
     int32_t waiting;           /* the node whose vain wait is the violation; -1: none */
     bool is_about_servers;     /* the evidence is what ZooKeeper's servers did, not only what clients saw */
@@ -31,6 +32,12 @@ struct story {
 static inline bool story_is_server(const struct story *story, int32_t node)
 {
     return g_array_index(story->record->nodes, struct node_row, (guint)node).is_server;
+}
+
+/* Whether the wrong node is a site or a plug-in, and so neither a server of ZooKeeper nor one of its clients. */
+static inline bool story_is_about_peers(const struct story *story)
+{
+    return story->harmed >= 0 && !story_is_server(story, story->harmed) && story->sessions[story->harmed] == 0;
 }
 
 static inline const struct observation_row *story_observation(const struct story *story, guint index)

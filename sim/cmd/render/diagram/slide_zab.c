@@ -103,6 +103,7 @@ static void keep_transaction(struct story *story, int64_t zxid, enum diagram_ran
     const struct observation_row *proposed = last_about(story, OBSERVE_PROPOSED, zxid);
     const struct observation_row *committed = last_about(story, OBSERVE_COMMITTED, zxid);
     if (proposed != NULL) {
+        story->from_ns = MIN(story->from_ns, proposed->time_ns);
         keep_way(story, proposed, rank);
     }
     if (committed != NULL && story->is_about_servers) {
@@ -173,6 +174,12 @@ static const struct observation_row *last_replacement(const struct story *story,
     return NULL;
 }
 
+/* Neither side had a transaction. */
+static bool is_first_sync(const struct observation_row *sync)
+{
+    return zxid_counter(sync->observation.value[2]) == 0 && sync->observation.value[3] == 0;
+}
+
 static void keep_history(struct story *story, int32_t server)
 {
     uint64_t until = story->last_act[server];
@@ -181,7 +188,7 @@ static void keep_history(struct story *story, int32_t server)
     if (is_harmed) {
         keep_election(story, server, until);
     }
-    if (sync == NULL || (sync->observation.value[2] == 0 && sync->observation.value[3] == 0)) {
+    if (sync == NULL || is_first_sync(sync)) {
         return;
     }
     if (sync->time_ns >= story->from_ns) {
@@ -191,12 +198,23 @@ static void keep_history(struct story *story, int32_t server)
         keep_sync(story, sync, RANK_LINK);
     }
     const struct observation_row *replacement = is_harmed ? last_replacement(story, server, until) : NULL;
-    if (replacement != NULL && (story->zxids->len == 0 || replacement->time_ns >= story->from_ns)) {
+    if (replacement != NULL && !is_first_sync(replacement) &&
+        (story->zxids->len == 0 || replacement->time_ns >= story->from_ns)) {
         keep_sync(story, replacement, RANK_CONTEXT);
     }
 }
 
 /* ---- a client's session ------------------------------------------------------------------------------------------ */
+
+static bool was_drawn_before(const struct story *story, int32_t node, uint64_t seq)
+{
+    for (guint i = 0; i < story->slide->rows->len; i++) {
+        if (diagram_row_at(story->slide, i)->from == node && diagram_row_at(story->slide, i)->seq < seq) {
+            return true;
+        }
+    }
+    return false;
+}
 
 static void keep_session(struct story *story, int32_t client)
 {
@@ -209,8 +227,8 @@ static void keep_session(struct story *story, int32_t client)
     for (guint i = record->sessions->len; i-- > 0;) {
         const struct session_row *row = &g_array_index(record->sessions, struct session_row, i);
         if (row->client == client && row->server >= 0 && (guint)row->server < record->nodes->len &&
-            row->state == SESSION_CONNECTED && row->time_ns > story->from_ns && row->seq < story->last_act[client] &&
-            row->session == story->sessions[client] && !story->is_about_servers) {
+            row->state == SESSION_CONNECTED && was_drawn_before(story, client, row->seq) &&
+            row->seq < story->last_act[client] && row->session == story->sessions[client] && !story->is_about_servers) {
             g_autofree char *server =
                 record_copy(record, g_array_index(record->nodes, struct node_row, row->server).name);
             g_autofree char *label = g_strdup_printf("connects to %s", server);
@@ -223,7 +241,7 @@ static void keep_session(struct story *story, int32_t client)
 
 void story_add_zab(struct story *story)
 {
-    for (guint i = 0; i < story->zxids->len; i++) {
+    for (guint i = 0; i < story->zxids->len && (i == 0 || story->is_about_servers); i++) {
         keep_transaction(story, g_array_index(story->zxids, int64_t, i), i == 0 ? RANK_CONTEXT : RANK_DETAIL);
     }
     for (int32_t node = 0; node < (int32_t)story->record->nodes->len; node++) {

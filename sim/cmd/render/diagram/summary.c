@@ -76,7 +76,11 @@ static void add_evidence(GString *out, const struct finding *finding, guint inde
     if (request->returned_ns == RECORD_NEVER) {
         g_string_append(out, "was never answered");
     } else {
-        g_string_append_printf(out, "%s %s", request->outcome == OUTCOME_FAILED ? "was" : "returned", answer);
+        g_string_append_printf(out, "%s %s",
+                               request->outcome == OUTCOME_FAILED ? "was"
+                               : request->outcome == OUTCOME_OK   ? "returned"
+                                                                  : "was answered with",
+                               answer);
     }
 }
 

@@ -1,0 +1,122 @@
+#!/usr/bin/python3
+"""tests/cli/slides.py ZKSIM: the picture of a violation holds its cause and its harm, and no fault that has nothing to do with them."""
+import os
+import re
+import shutil
+import subprocess
+import sys
+import xml.etree.ElementTree
+
+sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
+from harness import TOP, ZKSIM, check, run_tests, zksim
+
+SVG = "{http://www.w3.org/2000/svg}"
+FORMS = {"wide": (900, 600), "narrow": (366, 500)}
+IS_SLOW = os.environ.get("ZKSIM_SLOW", "0") not in ("", "0")
+
+
+def record(folder, name, *arguments):
+    path = os.path.join(folder, name + ".db")
+    subprocess.run([ZKSIM, *arguments, "--record", "messages", "--history", path], cwd=TOP, capture_output=True, timeout=300, check=False)
+    return path
+
+
+def rows_of(figure):
+    """Each row as its mark and its words: "cause: crash server-1"."""
+    rows = []
+    for group in figure.iter(SVG + "g"):
+        words = [text.text for text in group.iter(SVG + "text") if not text.get("class").startswith("time")]
+        rows.append(f"{group.get('class')}: {' '.join(words)}")
+    return rows
+
+
+def slide(path):
+    zksim("show", path, "--violation", "--svg", path + ".svg")
+    return xml.etree.ElementTree.parse(path + ".svg").getroot()
+
+
+def check_story(path, marked, others=(), faults=()):
+    """The marked rows are in each form of the page too.  `faults` are all that the slide may show, besides their ends."""
+    whole = slide(path)
+    rows = rows_of(whole)
+    for wanted in (*marked, *others):
+        check(any(re.search(wanted, row) for row in rows), f"no row '{wanted}' in {rows}")
+    for text in whole.iter(SVG + "text"):
+        if text.get("class") == "fault":
+            check(re.match("|".join(("restart", "heal", "resume", *faults)), text.text), f"the fault '{text.text}' is unrelated")
+    zksim("report", path, "-o", path + ".html")
+    with open(path + ".html", encoding="utf-8") as file:
+        page = file.read()
+    for form, (width, height) in FORMS.items():
+        figure = xml.etree.ElementTree.fromstring(re.search(f'<svg[^>]*class="slide {form}".*?</svg>', page, re.DOTALL)[0])
+        check(int(figure.get("width")) <= width and int(figure.get("height")) <= height, f"{form}: {figure.attrib}")
+        for wanted in marked:
+            check(any(re.search(wanted, row) for row in rows_of(figure)), f"{form}: no row '{wanted}' in {rows_of(figure)}")
+    return rows
+
+
+def lab_7(folder, mistake, scenario):
+    lab, work = os.path.join(TOP, "scenarios/labs/7-replicated-log"), os.path.join(folder, mistake)
+    shutil.copytree(lab, work)
+    shutil.copy(os.path.join(lab, "solution/replicated-log.c"), work)
+    subprocess.run(["patch", "-s", "-p1", "-d", work, "-i", f"mistakes/{mistake}.patch"], check=True, timeout=60)
+    return os.path.join(work, scenario)
+
+
+def test_classics(folder):
+    path = record(folder, "3pc", "run", "scenarios/3pc-partition.scn")
+    check_story(path, ["cause: partition coordinator A . B C D", "harm: decided to abort", "decided to commit"], ["precommit"], ["partition"])
+    path = record(folder, "stale", "run", "scenarios/recipes/stale-read.scn")  # the partitions of its clients are still in force
+    check_story(path, ["cause: partition server-3 ", "harm: has read version"], [r"PROPOSAL \(late\)", "setData"], ["partition server-3 "])
+    path = record(folder, "paused", "run", "scenarios/recipes/paused-holder.scn")
+    check_story(path, ["cause: pause client-1", "expires the session of client-1", "harm: believes it holds"], faults=["pause client-1"])
+
+
+def test_herd(folder):
+    check_story(record(folder, "herd", "run", "scenarios/recipes/herd.scn"), ["harm: was the last one woken"], ["delete /", r"is woken, as number 2 of \d\d"])
+
+
+def test_truncation(folder):
+    path = record(folder, "older", "run", "scenarios/chaos.scn", "--seed", "2", "--flaw", "elect-older-zxid")
+    check_story(path, ["cause: TRUNC to 0x", "cause: is elected without it", "harm: truncated its log"], ["commits 0x", "leads epoch"], ["crash"])
+    report = zksim("report", path)
+    check(len(re.findall("(?m) is violated$", report)) == 1 and re.search(r"(?m)^Also violated: [a-z-]+, [a-z, -]+\.$", report), report)
+    around = [float(time) for time in re.findall(r"(?m)^ +([0-9.]+) s  ", report.split("around it:\n")[1].split("\n\n")[0])]
+    check(0 < len(around) <= 8 and around[-1] - around[0] < 3 and "TRUNC" in report, report)
+
+
+def test_unrelated_faults(folder):
+    """A watch fires late whatever the other servers suffer."""
+    path = record(folder, "watch", "run", "scenarios/chaos.scn", "--seed", "1", "--flaw", "notify-after-reply")
+    check_story(path, ["harm: event Node", "cause: ok"], ["with a watch"])
+
+
+def test_missed_write(folder):
+    path = record(folder, "raft", "run", "scenarios/protocols/raft.scn", "--seed", "1", "--flaw", "reads-alone")
+    check_story(path, ["harm: read -> nothing", "write 2 -> ok", "cause: kill server-1", "leads term=2"], ["leads term=1"], ["kill"])
+    check("'read' returned nothing, although client-2's 'write 2' had succeeded" in zksim("report", path), "the sentence")
+    check(re.search(r"clock-offset server-1 \+0\.\d{3} s\n", zksim("show", path, "--timeline")), "an offset has a unit")
+
+
+def test_waiting_request(folder):
+    path = record(folder, "waits", "run", lab_7(folder, "deposed-leader-waits", "higher-term.scn"), "--seed", "1")
+    check_story(path, [r"harm: .*: no answer after 30\.000 s", "cause: kill server-2"], faults=["kill", "partition", "isolate"])
+
+
+def test_query(folder):
+    if IS_SLOW:
+        path = record(folder, "disks", "run", lab_7(folder, "answers-before-disk", "alone-disks.scn"), "--seed", "2")
+        check_story(path, [r"harm: write \d+ -> ok", "cause: disk-stall"], faults=["disk-stall server 1 "])
+        path = record(folder, "count", "run", lab_7(folder, "followers-never-commit", "commits.scn"), "--seed", "1")
+        check_story(path, ["harm: Entry"], faults=["Entry", ".* by the end"])  # its query cites no row
+
+
+def test_figure_8(folder):
+    if IS_SLOW:
+        schedule = os.path.join(folder, "8.schedule")
+        zksim("explore", "scenarios/protocols/explore/raft-figure-8.scn", "-j", "1", "-o", schedule)
+        marked = ["applied index=1 term=1", "harm: applied index=1 term=2", "leads term=1", "leads term=2", "cause: crash"]
+        check_story(record(folder, "8", "replay", schedule), marked, ["leads term=3", "leads term=4"], ["crash", "reset"])
+
+
+run_tests(globals())
