@@ -8,11 +8,10 @@ import sys
 import xml.etree.ElementTree
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
-from harness import TOP, ZKSIM, check, run_tests, zksim
+from harness import IS_SLOW, TOP, ZKSIM, check, run_tests, zksim
 
 SVG = "{http://www.w3.org/2000/svg}"
 FORMS = {"wide": (900, 600), "narrow": (366, 500)}
-IS_SLOW = os.environ.get("ZKSIM_SLOW", "0") not in ("", "0")
 
 
 def record(folder, name, *arguments):

@@ -74,8 +74,10 @@ static void choose_nodes(struct weighing *weighing)
     }
     for (guint i = 0; i < story->slide->rows->len; i++) {
         const struct diagram_row *row = diagram_row_at(story->slide, i);
-        is_drawn[row->from] |= row->rank > RANK_NEAR;
-        is_drawn[row->kind == DIAGRAM_ARROW ? row->to : row->from] |= row->rank > RANK_NEAR;
+        if (row->kind != DIAGRAM_BAND && row->rank > RANK_NEAR) {
+            is_drawn[row->from] = true;
+            is_drawn[row->kind == DIAGRAM_ARROW ? row->to : row->from] = true;
+        }
     }
 
     for (int32_t node = 0; node < (int32_t)record->nodes->len; node++) {
