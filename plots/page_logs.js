@@ -18,6 +18,8 @@ const logsChanges = groups(logsData.runs, 7, (time, at) => {
     const [, line, from, count, term, variant, marks] = logsData.runs.slice(at, at + 7);
     return {time, line, run: {from, until: from + count, term, variant, marks}};
 });
+/** Terms get their colours in turn, so that neighbours differ. */
+const logsTerms = [...new Set(logsChanges.filter(({run}) => run.variant > 0).map(({run}) => run.term))].sort((a, b) => a - b);
 const logsTimes = logsChanges.map((change) => change.time);
 
 /** @type {LogEvent[]} */
@@ -179,7 +181,7 @@ function logsSays(run, column) {
 
 /** @param {string[]} kinds @param {number} term @param {string} text @param {Record<string, string>} attributes */
 const logsBox = (kinds, term, text, attributes = {}) => element("span", {
-    class: ["logs-box", `logs-tint-${Math.abs(term) % 6}`, ...kinds.map((kind) => `logs-${kind}`), text.length > 2 ? "logs-long" : ""].join(" "),
+    class: ["logs-box", `logs-tint-${Math.max(logsTerms.indexOf(term), 0) % 6}`, ...kinds.map((kind) => `logs-${kind}`), text.length > 2 ? "logs-long" : ""].join(" "),
     ...attributes}, text);
 
 /** @param {number} node @param {LogColumn} column @param {Set<string>} used  gets the kinds of its boxes */

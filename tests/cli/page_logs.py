@@ -199,8 +199,9 @@ def test_layouts_in_cpp(folder):
     history, out = run(folder, "cpp", f"protocol {TOP}/tests/data/plugins/logs.cpp\nnodes 3 server\nrun for 1s\n")
     check("ZKSIM_REPLICATED_LOG" not in out, out)
     logs, both = Logs(history), DURABLE | COMMITTED
-    check(logs.at(HELD)[0] == {1: (1, both), 2: (1, both), 3: (2, both | HARM), 4: (2, DURABLE), 5: (2, 0)}, f"only the log's file counts: {logs.at(HELD)}")
+    check(logs.at(HELD)[0] == {1: (1, both), 2: (1, both), 3: (2, both), 4: (2, DURABLE), 5: (2, 0)}, f"only the log's file counts: {logs.at(HELD)}")
     check(logs.at(LOST)[2][3] == (2, both | HARM) and any("<b>1" in text for text in logs.texts), logs.at(LOST))
+    check(logs.at(HELD)[2][3] == (3, 0), "a commit index that stands still commits nothing new")
     layouts = [{"entries": "by_index", "term": "term"}, {"entries": "batches", "term": "term", "value": "values", "first": "1"},
                {"entries": "terms", "last": "count"}, {"entries": "ring", "term": "term", "index": "number", "first": "oldest", "last": "count"},
                {"entries": "list", "term": "term", "first": "1"}, {"entries": "block", "term": "term", "first": "1", "last": "count + 0"}]
@@ -226,7 +227,8 @@ def test_wrong_declarations(folder):
         history, out = run(folder, "wrong", f"protocol wrong{number}.c\nnodes 3 server\nrun for 1s\n")
         lines = [line for line in out.splitlines() if "ZKSIM_REPLICATED_LOG" in line]
         check(len(lines) == 1 and words in lines[0], out)
-        check(Logs(history).data is None and "ZKSIM_REPLICATED_LOG" in Path(history + ".html").read_text(encoding="utf-8").split("<script")[0], "the page warns")
+        check(Logs(history).data is None, "there are no logs")
+        check("ZKSIM_REPLICATED_LOG" in Path(history + ".html").read_text(encoding="utf-8").split("<script")[0], "the page warns")
 
 
 run_tests(globals())

@@ -36,6 +36,7 @@ struct replica {
     GHashTable *more; /* paths under which a limit has cut the log short */
     GArray *writes;   /* struct write: those that are not durable, oldest first */
     guint first;      /* the column of element 0 in the last step */
+    guint committed;  /* the first column beyond its commit index in that step */
 };
 
 static void add_note(struct logs *logs, const char *note)
@@ -269,6 +270,27 @@ static void put_elements(struct logs *logs, struct replica *replica, int32_t nod
     }
 }
 
+/* An entry that replaces a committed one lies below the node's commit index, but the node has not committed it. */
+static void take_commits(struct logs *logs, struct replica *replica, int32_t node, GHashTable *seen)
+{
+    struct log_node *log = &logs->nodes[node];
+    guint end = is_given(replica, LOG_PART_COMMITTED) ? column_of(index_of(replica, LOG_PART_COMMITTED) + 1) : 0;
+    for (; log->committed < MIN(MAX(end, replica->first), log->end); log->committed++) {
+        if (log->committed >= replica->committed || logs_committed_entry(logs, log->committed) == 0 ||
+            logs_entry(logs, logs_held(logs, node, log->committed).entry)->is_committed) {
+            logs_commit(logs, node, log->committed);
+        }
+    }
+    log->committed = MIN(log->committed, MAX(end, replica->first));
+    replica->committed = end;
+    for (guint column = replica->first; column < log->end && is_given(replica, LOG_PART_DECIDED); column++) {
+        const struct element *element = g_hash_table_lookup(seen, GUINT_TO_POINTER(column));
+        if (element != NULL && element->is_decided) {
+            logs_commit(logs, node, column);
+        }
+    }
+}
+
 static void update_log(struct logs *logs, struct replica *replica, int32_t node)
 {
     struct log_node *log = &logs->nodes[node];
@@ -294,16 +316,7 @@ static void update_log(struct logs *logs, struct replica *replica, int32_t node)
         logs_secure_before(logs, node, has_restarted ? log->end : column_of(index_of(replica, LOG_PART_DURABLE) + 1));
         g_array_set_size(replica->writes, 0);
     }
-    guint end = is_given(replica, LOG_PART_COMMITTED) ? column_of(index_of(replica, LOG_PART_COMMITTED) + 1) : 0;
-    for (; log->committed < MIN(MAX(end, first), log->end); log->committed++) {
-        logs_commit(logs, node, log->committed);
-    }
-    for (guint column = first; column < log->end && is_given(replica, LOG_PART_DECIDED); column++) {
-        const struct element *element = g_hash_table_lookup(seen, GUINT_TO_POINTER(column));
-        if (element != NULL && element->is_decided) {
-            logs_commit(logs, node, column);
-        }
-    }
+    take_commits(logs, replica, node, seen);
 }
 
 /* A node that is down takes no step, so its next one is a start. */
