@@ -13,6 +13,7 @@ const logsData = data.logs || {nodes: [], runs: [], epochs: [], entries: [], eve
 /** @type {number[]} */
 const logsNodes = logsData.nodes;
 const logsTerm = texts[logsData.term[0]];
+const logsTermIsNoun = /^(term|epoch|ballot|view|round)$/.test(logsTerm);
 
 const logsChanges = groups(logsData.runs, 7, (time, at) => {
     const [, line, from, count, term, variant, marks] = logsData.runs.slice(at, at + 7);
@@ -171,10 +172,13 @@ const LOGS_WORDS = {
  * @param {LogRun} run */
 const logsNumber = (run) => (run.term === 0 && !logsHaveZxids ? "·" : run.term) + "′".repeat(Math.min(run.variant - 1, 2));
 
+/** @param {LogRun} run */
+const logsOfTerm = (run) => logsTermIsNoun ? ` of ${logsTerm} ${logsNumber(run)}` : logsTerm ? ` with ${logsTerm}=${logsNumber(run)}` : "";
+
 /** @param {LogRun} run @param {number} column */
 function logsSays(run, column) {
     const text = logsTexts.get([column, run.term, run.variant].join());
-    return `${logsName(column).long}${logsTerm ? ` of ${logsTerm} ${run.term}` : ""}${text ? ` (${text})` : ""}`;
+    return `${logsName(column).long}${logsOfTerm(run)}${text ? ` (${text})` : ""}`;
 }
 
 /* ---- the picture --------------------------------------------------------------------------------------------------- */
@@ -212,7 +216,7 @@ function logsHead(node, time) {
 /** @param {Set<string>} used */
 function logsLegend(used) {
     const kinds = Object.keys(LOGS_WORDS).filter((kind) => used.has(kind) || ["written", "durable", "committed"].includes(kind));
-    return element("p", {class: "legend logs-legend"}, ...logsTerm ? [element("span", {}, `The number is the ${logsTerm}.`)] : [],
+    return element("p", {class: "legend logs-legend"}, ...logsTerm ? [element("span", {}, `The number is the ${logsTermIsNoun ? logsTerm : `member “${logsTerm}”`}.`)] : [],
         ...kinds.map((kind) => element("span", {class: "entry"}, logsBox([kind], 0, "", {"aria-hidden": "true"}), LOGS_WORDS[kind])));
 }
 
@@ -326,7 +330,7 @@ function logsStagePicture(column, stages, width) {
     const clause = (some, verb, object) => some.length === 0 ? [] :
         [`${some.length > 3 ? `${some.length} nodes` : some.map((node) => nodes[node].name).join(" and ")} ${verb}${some.length === 1 ? "s" : ""} ${object}`];
     const lines = stages.map((stage, at) => {
-        const entry = `${logsName(column).long}${logsTerm ? ` of ${logsTerm} ${logsNumber(stage.run)}` : ""}`;
+        const entry = `${logsName(column).long}${logsOfTerm(stage.run)}`;
         const clauses = [...clause(stage.gets, "write", entry), ...clause(stage.commits, "commit", stage.gets.length > 0 ? "it" : entry)];
         return element("li", {}, element("b", {}, letter(at)), ` By ${seconds(stage.time)}, ${clauses.join(", and ")}.`);
     });

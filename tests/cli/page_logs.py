@@ -139,8 +139,9 @@ def test_zookeeper_logs_are_those_on_disk(folder):
 
 
 def test_correct_servers_come_to_no_harm(folder):
-    for seed in range(1, 41 if IS_SLOWEST else 3 if IS_SLOW else 1):
-        logs = check_disks(folder, "chaos", "scenarios/chaos.scn", "--seed", str(seed), level="ops" if seed % 2 else "messages")
+    """Seeds 13 and 18 have so many faults that the page cannot follow them all."""
+    for seed in range(1, 41) if IS_SLOWEST else (13, 18) if IS_SLOW else ():
+        logs = check_disks(folder, "chaos", "scenarios/chaos.scn", "--seed", str(seed), level="messages" if seed % 3 else "ops")
         check(not any(marks & HARM for layer in (HELD, LOST) for log in logs.at(layer).values() for _, marks in log.values()), f"seed {seed}")
 
 

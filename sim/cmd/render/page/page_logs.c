@@ -14,10 +14,13 @@
 #define HARMS_MAX 8U /* near the first ones, all changes are kept */
 #define FINEST 1024
 #define COARSEST 4
+#define FURTHEST_PART 8 /* of the run: no time counts as further away when changes are merged */
 
 struct printer {
     struct page_data *data;
     const struct logs *logs;
+    int64_t opens_ns;
+    bool follows_moments; /* otherwise only the opening and harm matter */
     int64_t harms_ns[HARMS_MAX];
     guint harm_count;
     guint focus;      /* the column that matters most */
@@ -37,15 +40,17 @@ static bool is_state(const struct log_change *change)
 
 static int64_t distance_of(const struct printer *printer, int64_t time_ns)
 {
-    int64_t distance = MIN(page_distance(printer->data, time_ns), printer->data->record->run.simulated_ns);
+    int64_t distance = ABS(time_ns - printer->opens_ns);
+    distance = printer->follows_moments ? MIN(distance, page_distance(printer->data, time_ns)) : distance;
     for (guint i = 0; i < printer->harm_count; i++) {
         distance = MIN(distance, ABS(time_ns - printer->harms_ns[i]));
     }
     return distance;
 }
 
-static void find_focus(struct printer *printer, int64_t opens_ns)
+static void find_focus(struct printer *printer)
 {
+    int64_t opens_ns = printer->opens_ns;
     for (guint i = 0; i < printer->logs->events->len && printer->harm_count < HARMS_MAX; i++) {
         const struct log_event *event = &g_array_index(printer->logs->events, struct log_event, i);
         if (event->is_harm) {
@@ -121,6 +126,12 @@ static void add_epochs(struct printer *printer)
     page_end_array(printer->data);
 }
 
+static bool may_merge(const struct printer *printer, int64_t since_ns, int64_t time_ns)
+{
+    int64_t distance = MIN(distance_of(printer, time_ns), printer->data->record->run.simulated_ns / FURTHEST_PART);
+    return printer->fineness != 0 && time_ns - since_ns < distance / printer->fineness;
+}
+
 /* Returns false, and adds nothing, if they take too much room. */
 static bool add_runs(struct printer *printer)
 {
@@ -137,8 +148,7 @@ static bool add_runs(struct printer *printer)
             continue;
         }
         if (merged->len > 0 && change->time_ns / NS_PER_US != last_ns / NS_PER_US &&
-            (printer->fineness == 0 ||
-             change->time_ns - since_ns >= distance_of(printer, change->time_ns) / printer->fineness)) {
+            !may_merge(printer, since_ns, change->time_ns)) {
             add_merged(printer, merged, last_ns, &before_us);
         }
         since_ns = merged->len == 0 ? change->time_ns : since_ns;
@@ -152,13 +162,16 @@ static bool add_runs(struct printer *printer)
     return fits;
 }
 
-/* In the end only the columns are left to give up, and then the times between the moments. */
+/* Gives up the times between the moments, then the moments, and then columns. */
 static void fit_runs(struct printer *printer)
 {
     while (!add_runs(printer)) {
         guint half = (printer->end - printer->first) / 2;
         if (printer->fineness == 0 || printer->fineness > COARSEST) {
             printer->fineness = printer->fineness == 0 ? FINEST : printer->fineness / 2;
+        } else if (printer->follows_moments) {
+            printer->follows_moments = false;
+            printer->fineness = FINEST;
         } else if (half > 0) {
             printer->first = CLAMP(printer->focus - MIN(printer->focus, half / 2), printer->first, printer->end - half);
             printer->end = printer->first + half;
@@ -260,7 +273,8 @@ static void add_note(struct printer *printer, struct logs *logs, bool has_all_ev
 void page_add_logs(struct page_data *data, int64_t opens_ns)
 {
     struct logs *logs = logs_of(data->record);
-    struct printer printer = {.data = data, .logs = logs, .end = logs->latest->len};
+    struct printer printer = {
+        .data = data, .logs = logs, .opens_ns = opens_ns, .follows_moments = true, .end = logs->latest->len};
     if (logs->entries->len > 1 || logs->note != NULL) {
         g_string_append_printf(data->json, ",\n\"logs\":{\"harm\":%s", data->violation != NULL ? "true" : "false");
         page_begin_array(data, "nodes");
@@ -270,7 +284,7 @@ void page_add_logs(struct page_data *data, int64_t opens_ns)
             }
         }
         page_end_array(data);
-        find_focus(&printer, opens_ns);
+        find_focus(&printer);
         fit_runs(&printer);
         add_entries(&printer);
         add_note(&printer, logs, add_events(&printer));

@@ -10,7 +10,8 @@
  *   harm      whether the run has a violation
  *
  * If there are too many runs, changes are merged the more, the further they are from a moment or from harm.  If that is
- * not enough, only the columns around the first harm or the page's opening are kept.
+ * not enough, the page's opening stands for all moments.  At last only the columns around the first harm or the
+ * opening are kept.
  */
 #ifndef SIM_CMD_RENDER_PAGE_PAGE_LOGS_H
 #define SIM_CMD_RENDER_PAGE_PAGE_LOGS_H
