@@ -20,11 +20,15 @@ const usualFlight = (() => {
     return lengths[lengths.length >> 1] || 100;
 })();
 
+/** A message that the end of the run catches on its way is not lost.
+ * @param {Row} row */
+const isLostRow = (row) => (row.flags & LOST) !== 0 && row.time + usualFlight <= end;
+
 /** @type {Flight[]} */
 const flights = rows.flatMap((row, index) => {
-    const length = data.flights[2 * index];
-    if (!length || row.from === row.to) return [];
-    return [{row, sent: row.time, arrives: length < 0 ? Infinity : row.time + length, isHeld: length < 0 || length > 12 * usualFlight, isRoutine: isRoutineRow(index)}];
+    const length = isLostRow(row) ? Infinity : row.flags & LOST ? usualFlight : data.flights[2 * index];
+    if (!data.flights[2 * index] || row.from === row.to) return [];
+    return [{row, sent: row.time, arrives: row.time + length, isHeld: length > 12 * usualFlight, isRoutine: isRoutineRow(index)}];
 });
 
 /** The rows that playing stops for. */

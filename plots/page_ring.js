@@ -216,7 +216,7 @@ function describeCuts(time) {
 
 /* ---- messages ------------------------------------------------------------------------------------------------------ */
 
-/** The latest message on each way that is in flight.  A lost one stays where it ended until the next events, or as long as the cut.
+/** The latest message on each way that is in flight.  A lost one stays where it ended for a moment, or as long as the cut.
  * @param {number} time @returns {Flight[]} */
 function flightsAt(time) {
     /** @type {Map<string, Flight>} */
@@ -225,7 +225,7 @@ function flightsAt(time) {
         if (flight.sent > time) break;
         const {from, to} = flight.row;
         if (flight.arrives < time || (flight.isRoutine && player.isPlaying && !flight.isHeld)) continue;
-        const isOver = flight.arrives === Infinity && time > flight.sent + 4 * usualFlight
+        const isOver = flight.arrives === Infinity && time > flight.sent + 2 * usualFlight
             && !(isBlocked(from, to, time) && countUntil(cutTimes, time) === countUntil(cutTimes, flight.sent + usualFlight));
         if (!isOver) found.set(`${from} ${to}`, flight);
     }
@@ -262,7 +262,7 @@ function drawFlights(plan, walls, time) {
         const {row} = flight, way = ringWay(plan, row.from, row.to, 5);
         if (!way) return [];
         const waitsThere = !isBlocked(row.from, row.to, time) && ["paused", "down"].includes(belief(row.to, LOOK, time));
-        const stop = waitsThere ? 0.95 : partBeforeWall(way, plan.centre, walls) - 0.02, part = partFlown(flight, stop, time);
+        const stop = waitsThere ? 0.95 : partBeforeWall(way, plan.centre, walls) - 0.04, part = partFlown(flight, stop, time);
         const isStopped = flight.isHeld && part === stop;
         return [{row, from: way[0], at: pointBetween(way[0], way[1], part), to: way[1], fate: !isStopped ? "" : flight.arrives === Infinity ? " (lost)" : " (delayed)"}];
     }).sort((a, b) => Math.hypot(b.at.x - b.from.x, b.at.y - b.from.y) - Math.hypot(a.at.x - a.from.x, a.at.y - a.from.y));
@@ -271,7 +271,7 @@ function drawFlights(plan, walls, time) {
         const isLost = fate === " (lost)", words = ringCut(row.label, 18) + fate;
         const turn = Math.atan2(to.y - from.y, to.x - from.x) * 180 / Math.PI;
         const drawn = shape("g", {class: `ring-message is-${isLost ? "lost" : row.look}`}, shape("title", {}, describe(row)), ringLine(from, at, "ring-trail"),
-            shape("path", {d: isLost ? "M-14,-6 l12,12 m0,-12 l-12,12" : "M0,0 l-13,-6 v12 z", transform: `translate(${at.x} ${at.y}) rotate(${turn})`}));
+            shape("path", {d: isLost ? "M-6,-6 l12,12 m0,-12 l-12,12" : "M0,0 l-13,-6 v12 z", transform: `translate(${at.x} ${at.y}) rotate(${isLost ? 0 : turn})`}));
         if (labelled.size < RING_LABELS_MAX && !labelled.has(`${row.from} ${words}`)) {
             const place = placeLabel(words, from, at, taken);
             labelled.add(`${row.from} ${words}`);
@@ -310,7 +310,7 @@ function describeLastEvents(time) {
         const row = line[0], hasDetail = row.detail.startsWith(row.label) && line.every((one) => one.detail === row.detail);
         const message = () => `${nodes[row.from].name} → ${ringNames([...new Set(line.map((one) => one.to))])}: ${hasDetail ? row.detail : row.label}`;
         const words = row.kind === FAULT ? `⚡ ${row.label}` : row.kind === NOTE ? `${nodes[row.from].name}: ${row.label}` : message();
-        return element("div", {class: row.kind === FAULT ? "ring-fault" : ""}, element("small", {}, seconds(row.time)), row.flags & STORY ? " ◆ " : " ", row.flags & LOST ? "(lost) " : "", words);
+        return element("div", {class: row.kind === FAULT ? "ring-fault" : ""}, element("small", {}, seconds(row.time)), row.flags & STORY ? " ◆ " : " ", isLostRow(row) ? "(lost) " : "", words);
     });
 }
 

@@ -59,7 +59,8 @@ def test_ring_plays(browser):
     browser.press(".")
     check(browser.text(".clock") == "3.032409 s", "and a step leads back")
     browser.press("r")
-    check(browser.run("return document.querySelector('.ring-stage').clientWidth === innerWidth") and browser.count(".ring-stage .play-tools") == 1, "full screen")
+    check(browser.run("return document.querySelector('.ring-stage').clientWidth === innerWidth"), "full screen")
+    check(browser.count(".ring-stage .play-tools") == 1, "the controls come along")
     browser.screenshot("ring-3pc-projected")
     browser.press(RIGHT)
     check(browser.text(".clock") != "3.032409 s", "the arrow keys step there")
@@ -91,6 +92,15 @@ def test_ring_classics(browser):
     check(roles.count("believes it holds the lock") == 2 and browser.run(OVERLAPS) == 0, f"two clients believe that they hold the lock: {roles}")
 
 
+def test_ring_busy(browser):
+    """Thousands of messages lie between the cause and the violation, and playing still gets there soon."""
+    browser.open(write("elect-older-zxid", "scenarios/chaos.scn", "--seed", "2", "--flaw", "elect-older-zxid"))
+    opens = browser.text(".clock")
+    look(browser, "ring-busy")
+    seen = browser.run(PLAY, 250)
+    check(browser.text(".clock") == opens and 8 < len(seen) < 4 * 90, f"it plays for {len(seen) / 4} s")
+
+
 def test_ring_faults(browser):
     browser.open(write_text("ring-faults", """servers 5
 clients 2
@@ -102,7 +112,8 @@ at 2s kill server 5
 run for 3s
 """))
     browser.run("location.hash = '#t=2.5'; followLink()")
-    check([browser.count(f".ring-{part}") for part in ("wall", "cut", "cut.is-one-way", "node.is-paused", "node.is-down")] == [0, 2, 1, 1, 1], "each fault has a sign")
+    signs = [browser.count(f".ring-{part}") for part in ("wall", "cut", "cut.is-one-way", "node.is-paused", "node.is-down")]
+    check(signs == [0, 2, 1, 1, 1], f"each fault has a sign: {signs}")
     check("nothing gets from server-3 to server-1" in browser.text(".ring-caption"), browser.text(".ring-caption"))
     look(browser, "ring-faults")
 
@@ -137,4 +148,5 @@ def test_ring_schedule(browser):
     seen = browser.run(PLAY, 100)
     check(len({frame["places"] for frame in seen if "vote" in frame["labels"]}) >= 5, "a vote travels")
     check(browser.count(".ring-node.is-down") == 0 and "leader, term 1" in browser.text(".ring-node.is-leads"), "the crashed server runs again")
+    check("(lost) server-3" not in browser.text(".ring-caption"), "what is sent in the last move is not lost")
     look(browser, "ring-schedule")
