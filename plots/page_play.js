@@ -8,15 +8,15 @@ const FLIGHT_MS = 900, IDLE_MS = 900, STEP_MS = 100, CHANGE_MS = 350, KEY_MS = 1
 const HEAD_MS = 3000, TAIL_MS = 7000, HURRY_MS = 2000;
 const OTHER_PICTURES_MS = 120;
 
-/** @param {number} index  of a row */
-const isRoutineRow = (index) => data.flights[2 * index + 1] === 1;
+/** @type {Map<Row, {length: number, isRoutine: boolean}>} */
+const journeys = new Map(rows.filter((row) => row.kind === MESSAGE).map((row, at) => [row, {length: Math.floor(data.flights[at] / 2), isRoutine: data.flights[at] % 2 === 1}]));
 
 /** @param {number[]} times */
 const sortedOnce = (times) => [...new Set(times)].sort((a, b) => a - b);
 
 /** The median, in µs.  A message that is lost or held back travels as long before it stops. */
 const usualFlight = (() => {
-    const lengths = rows.map((_, index) => data.flights[2 * index]).filter((length) => length > 0).sort((a, b) => a - b);
+    const lengths = [...journeys.values()].map((journey) => journey.length).filter((length) => length > 0).sort((a, b) => a - b);
     return lengths[lengths.length >> 1] || 100;
 })();
 
@@ -25,14 +25,14 @@ const usualFlight = (() => {
 const isLostRow = (row) => (row.flags & LOST) !== 0 && row.time + usualFlight <= end;
 
 /** @type {Flight[]} */
-const flights = rows.flatMap((row, index) => {
-    const length = isLostRow(row) ? Infinity : row.flags & LOST ? usualFlight : data.flights[2 * index];
-    if (!data.flights[2 * index] || row.from === row.to) return [];
-    return [{row, sent: row.time, arrives: row.time + length, isHeld: length > 12 * usualFlight, isRoutine: isRoutineRow(index)}];
+const flights = [...journeys].flatMap(([row, journey]) => {
+    const length = isLostRow(row) ? Infinity : row.flags & LOST ? usualFlight : journey.length;
+    if (length === 0 || row.from === row.to) return [];
+    return [{row, sent: row.time, arrives: row.time + length, isHeld: length > 12 * usualFlight, isRoutine: journey.isRoutine}];
 });
 
 /** The rows that playing stops for. */
-const playedRows = rows.filter((row, index) => !isRoutineRow(index) && !(row.flags & CHANGE));
+const playedRows = rows.filter((row) => !journeys.get(row)?.isRoutine && !(row.flags & CHANGE));
 const lookChanges = nodes.flatMap((_, node) => {
     const looks = beliefs[node * FIELDS + LOOK];
     return looks.times.filter((_, at) => looks.values[at] !== looks.values[at - 1]);

@@ -10,7 +10,8 @@ import sys
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
 from harness import TOP, ZKSIM, check, run_tests
 
-NOTE, LOOK, ROLE, EPOCH = 1, 0, 1, 2
+MESSAGE, NOTE = 0, 1
+LOOK, ROLE, EPOCH = 0, 1, 2
 PROTOCOL = r"""
 #include <stdio.h>
 #include <zksim.h>
@@ -64,13 +65,13 @@ class Data:
 
     def flights(self, label):
         """Time, length and routine of the rows with that label."""
-        flights = self.json["flights"]
-        return [(row[0], flights[2 * at], flights[2 * at + 1]) for at, row in enumerate(self.timed("rows", 9)) if self.texts[row[4]] == label]
+        messages = [row for row in self.timed("rows", 9) if row[1] == MESSAGE]
+        return [(row[0], *divmod(flight, 2)) for row, flight in zip(messages, self.json["flights"], strict=True) if self.texts[row[4]] == label]
 
 
 def test_flights(folder):
     data = Data(folder, "run", "scenarios/3pc-partition.scn", "--report")
-    check([length for _, length, _ in data.flights("precommit")] == [82, -1, -1, -1], f"one arrives: {data.flights('precommit')}")
+    check([length for _, length, _ in data.flights("precommit")] == [82, 0, 0, 0], f"one arrives: {data.flights('precommit')}")
     data = Data(folder, "run", "scenarios/recipes/split-brain.scn", "--report")
     check(data.json["places"] == [2, 2, 2, 0, 0], f"the clients are the cluster: {data.json['places']}")
     shown = [length for time, length, routine in data.flights("heartbeat") if not routine and length != 0 and 1e6 < time < 7e6]
@@ -90,7 +91,7 @@ def test_own_protocol(folder):
     check(any(row[1] == NOTE and data.texts[row[4]] == "“I lead <b>7”" for row in data.timed("rows", 9)) and not data.flights("log"), "the printed line")
     check(Data(folder, "report", history, "-o").json == data.json, "the history knows the states too")
 
-    check(data.json["variablesLeftOut"] > 0 and len(json.dumps(data.json["variables"])) < 56_000, "the variables do not all fit")
+    check(data.json["variablesLeftOut"] > 0 and len(json.dumps(data.json["variables"])) < 40_000, "the variables do not all fit")
     check([value for _, value in data.variable(0, "disk.currentTerm")] == ["0", "7", "0", "7"], "one that seldom changes is always known")
     with sqlite3.connect(history) as database:
         stored = database.execute("SELECT time_ns / 1000, value FROM variables WHERE node = 1 AND name = 'ticks' ORDER BY seq").fetchall()

@@ -16,6 +16,7 @@
 #include "sim/world/fault.h"
 
 #define STATES_MAX 12000U
+#define OWN_STATES_MAX 8000U /* leaves room for an own protocol's variables */
 #define SPANS_MAX 3000U
 #define BLUR_PARTS 4096 /* what lasts a shorter part of the run is left out first */
 
@@ -519,8 +520,9 @@ static void thin_spans(struct teller *teller, int64_t blur_ns)
 static void thin(struct teller *teller)
 {
     struct page_data *data = teller->data;
+    guint states_max = page_most(data, data->record->variables->len > 0 ? OWN_STATES_MAX : STATES_MAX);
     int64_t blur_ns = 0;
-    while ((teller->states->len > page_most(data, STATES_MAX) || teller->spans->len > page_most(data, SPANS_MAX)) &&
+    while ((teller->states->len > states_max || teller->spans->len > page_most(data, SPANS_MAX)) &&
            blur_ns < data->record->run.simulated_ns) {
         blur_ns = blur_ns == 0 ? data->record->run.simulated_ns / BLUR_PARTS + 1 : blur_ns * 2;
         thin_states(teller, blur_ns);

@@ -4,7 +4,7 @@
  *   nodes      [name, kind] as texts
  *   matter     the nodes that matter, the most important first
  *   rows       the diagram:             time, kind, from, to, label, detail, subject, class, flags       (enum page_row_kind, page_flag)
- *   flights    for each row:            how long it travels (0: it is no departure, -1: for ever), 1 if it is routine
+ *   flights    for each message row:    twice the time until it arrives (0: it is lost, or no departure), plus 1 if it is routine
  *   subjects   what rows are about:     zxid, session, paths separated by newlines
  *   states     until the next of the same node and field:   time, node, field, text                     (enum page_field)
  *   spans      several at once:         time, how long (-1: to the end), node, field, text

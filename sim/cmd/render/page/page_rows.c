@@ -347,7 +347,7 @@ static guint describe_values(struct page_data *data, const struct observation *o
 static void pick_observation(struct picker *picker, const struct observation_row *said)
 {
     bool is_telling = tells_much(said->observation.type);
-    bool is_story = page_is_moment(picker->data, said->time_ns);
+    bool is_story = said->observation.type != OBSERVE_REACH && page_is_moment(picker->data, said->time_ns);
     if (!is_story && (!is_telling || page_distance(picker->data, said->time_ns) > picker->others_ns)) {
         return;
     }
@@ -468,9 +468,10 @@ static void print_rows(const struct picker *picker)
     page_begin_array(data, "flights");
     for (guint i = 0; i < picker->rows->len; i++) {
         const struct page_row *row = &g_array_index(picker->rows, struct page_row, i);
-        bool is_lost = row->flight_ns == RECORD_NEVER;
-        page_add_number(data, is_lost ? -1 : (row->time_ns + row->flight_ns) / NS_PER_US - row->time_ns / NS_PER_US);
-        page_add_number(data, row->is_routine);
+        if (row->kind == PAGE_ROW_MESSAGE) {
+            int64_t arrival_ns = row->flight_ns == RECORD_NEVER ? row->time_ns : row->time_ns + row->flight_ns;
+            page_add_number(data, 2 * (arrival_ns / NS_PER_US - row->time_ns / NS_PER_US) + row->is_routine);
+        }
     }
     page_end_array(data);
 }

@@ -6,7 +6,7 @@
 #include "sim/fields/fields_text.h"
 #include "sim/fields/recorded_fields.h"
 
-#define OCTETS_MAX 56000U
+#define OCTETS_MAX 40000U
 #define ENTRY_OCTETS 18U /* the numbers of one change, with a share of the entries that say "left out" */
 #define LINE_OCTETS 150U
 #define VALUE_OCTETS 110U
