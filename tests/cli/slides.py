@@ -77,7 +77,7 @@ def test_herd(folder):
 
 def test_truncation(folder):
     path = record(folder, "older", "run", "scenarios/chaos.scn", "--seed", "2", "--flaw", "elect-older-zxid")
-    check_story(path, ["cause: TRUNC to 0x", "cause: is elected without it", "harm: truncated its log"], ["commits 0x", "leads epoch"], ["crash"])
+    check_story(path, ["cause: TRUNC from 0x", "cause: is elected without it", "harm: truncated its log"], ["commits 0x", "leads epoch"], ["crash"])
     report = zksim("report", path)
     check(len(re.findall("(?m) is violated$", report)) == 1 and re.search(r"(?m)^Also violated: [a-z-]+, [a-z, -]+\.$", report), report)
     around = [float(time) for time in re.findall(r"(?m)^ +([0-9.]+) s  ", report.split("around it:\n")[1].split("\n\n")[0])]
@@ -87,7 +87,7 @@ def test_truncation(folder):
 def test_unrelated_faults(folder):
     """A watch fires late whatever the other servers suffer."""
     path = record(folder, "watch", "run", "scenarios/chaos.scn", "--seed", "1", "--flaw", "notify-after-reply")
-    check_story(path, ["harm: event Node", "cause: ok"], ["with a watch"])
+    check_story(path, ["harm: event Node", "cause: setData /mixed/watch"], ["with a watch"])
 
 
 def test_missed_write(folder):

@@ -1,7 +1,7 @@
 /* diagram.h -- The story of a history as rows over the nodes' life lines: messages, faults, what nodes say of themselves.
  *
  *   diagram_new()   picks the rows of a window of time, of some nodes, of one transaction or one operation
- *   slide_new()     picks the few that tell how a guarantee broke
+ *   slide_new()     picks the few that tell how a guarantee broke (slide_story.h)
  *   diagram_text()  draws them for a terminal, diagram_svg() as a figure; diagram_mermaid() and diagram_shiviz() write them for other tools
  * A history recorded at level `ops` has no messages: then the clients' operations are drawn in their place.
  */
@@ -9,6 +9,8 @@
 #define SIM_CMD_RENDER_DIAGRAM_DIAGRAM_H
 
 #include "sim/record/record.h"
+
+struct finding;
 
 struct diagram_choice {
     int64_t from_ns, until_ns;
@@ -73,8 +75,6 @@ void diagram_free(struct diagram *diagram);
 
 /* The messages, faults and beliefs that led to the evidence of a violation, with the values written and read. */
 struct diagram *slide_new(const struct record *record, const struct verdict_row *violation);
-
-struct finding;
 struct diagram *slide_of_finding(const struct finding *finding);
 
 /* The faults and changes of leaders that are near a violation and concern its nodes, as a few bands and notes. */
@@ -111,7 +111,7 @@ static inline const struct diagram_row *diagram_row_at(const struct diagram *dia
     return &g_array_index(diagram->rows, struct diagram_row, index);
 }
 
-/* A row in words, in a new string: "server-1 to server-2: TRUNC to 0x5", "server-2: truncated its log" or a fault. */
+/* A row in words, in a new string: "server-1 to server-2: TRUNC from 0x7 to 0x5", "server-2: truncated its log" or a fault. */
 char *diagram_describe_row(const struct diagram *diagram, const struct diagram_row *row);
 
 /* What the detail says beyond the label. */

@@ -202,7 +202,7 @@ static const struct {
 } looks[] = {
     {"ask", "#5b6770", "request"},     {"answer", "#8a6d3b", "reply"},    {"propose", "#1f5fa8", "proposal"},
     {"agree", "#3a8a3a", "vote, ack"}, {"decide", "#c2410c", "decision"}, {"synchronise", "#7b3fa0", "synchronisation"},
-    {"lost", "#c0392b", "lost"},
+    {"lost", "#c0392b", "lost"},       {"tell", "#5b6770", "message"},
 };
 
 static const char *look_of(struct figure *figure, const struct diagram_row *row)
@@ -214,6 +214,7 @@ static const char *look_of(struct figure *figure, const struct diagram_row *row)
                        : from_server == to_server ? diagram_class_of(row->label, from_server)
                        : from_server              ? "answer"
                                                   : "ask";
+    name = !from_server && !to_server && strcmp(name, "ask") == 0 ? "tell" : name; /* its meaning is not known */
     for (size_t i = 0; i < G_N_ELEMENTS(looks); i++) {
         figure->used[i] |= strcmp(looks[i].name, name) == 0;
     }

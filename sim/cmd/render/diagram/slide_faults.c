@@ -377,13 +377,22 @@ static bool keep_fault(struct story *story, const struct fault_row *fault, enum 
     return story->slide->rows->len > count;
 }
 
+/* Where the servers' own steps explain the violation twice over, one fault tells how they came to them. */
+static guint room_for_faults(const struct story *story)
+{
+    guint causes = 0;
+    for (guint i = 0; i < story->slide->rows->len; i++) {
+        causes += diagram_row_at(story->slide, i)->rank == RANK_CAUSE;
+    }
+    return causes > 1 ? 1 : DRAWN_MAX - causes;
+}
+
 static void keep_heaviest(struct weighing *weighing)
 {
-    guint count = 0;
+    guint count = 0, room = room_for_faults(weighing->story);
     for (guint i = 0; i < weighing->hits->len && count < LISTED_MAX; i++) {
         const struct hit *hit = &g_array_index(weighing->hits, struct hit, i);
-        bool is_drawn =
-            hit->weight > WEIGHT_POSSIBLE ? count < DRAWN_MAX : hit->weight == WEIGHT_POSSIBLE && count == 0;
+        bool is_drawn = hit->weight > WEIGHT_POSSIBLE ? count < room : hit->weight == WEIGHT_POSSIBLE && count == 0;
         bool is_near = hit->until_ns >= weighing->story->until_ns - STORY_BEFORE_NS || hit->weight > WEIGHT_POSSIBLE;
         if (hit->weight == WEIGHT_NONE || (!is_drawn && !is_near)) {
             continue;

@@ -60,7 +60,7 @@ static void add_operation(struct story *story, const struct operation_row *opera
     }
     bool is_answered = rows->rows->len > 1;
     if (is_answered && rank != RANK_HARM && !opcode_is_read(operation->opcode)) {
-        story->written_seq = story->written_seq == 0 ? operation->returned_seq : story->written_seq;
+        story->written_seq = story->written_seq == 0 ? operation->invoked_seq : story->written_seq;
         add_zxid(story, operation->zxid);
     }
     if (rank == RANK_HARM) {
@@ -211,7 +211,9 @@ static void read_operation(struct story *story, const struct evidence *evidence,
 static void read_observation(struct story *story, const struct evidence *evidence, enum diagram_rank rank)
 {
     uint64_t seq = story_observation(story, (guint)evidence->row)->seq;
-    add_belief(story, note_at(evidence->node, evidence->time_ns, seq, rank), evidence->words);
+    g_autofree char *delivery = g_strdup_printf("delivered 0x%" G_GINT64_MODIFIER "x", (uint64_t)evidence->zxid);
+    add_belief(story, note_at(evidence->node, evidence->time_ns, seq, rank),
+               evidence->part == PART_DELIVERY ? delivery : evidence->words);
     add_zxid(story, evidence->zxid);
     if (evidence->part == PART_BLOCKED) { /* since its vote it is bound to what others decide */
         const struct observation_row *vote = last_said(story, evidence->node, OBSERVE_COMMIT_VOTED, seq);

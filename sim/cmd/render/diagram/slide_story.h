@@ -22,7 +22,7 @@ struct story {
     uint64_t *last_act;        /* by node: the seq of its last part in the evidence; 0: it has none */
     int64_t *sessions;         /* by node: that of its first operation in the evidence, or 0 */
     GArray *zxids;             /* int64_t: the transactions that the evidence names */
-    uint64_t written_seq;      /* of the answer to the write that the violation contradicts; 0: none */
+    uint64_t written_seq;      /* of the row that tells the write which the violation contradicts; 0: none */
     int32_t harmed;            /* the node whose state or answer is wrong; -1: none */
     int32_t waiting;           /* the node whose vain wait is the violation; -1: none */
     bool is_about_servers;     /* the evidence is what ZooKeeper's servers did, not only what clients saw */

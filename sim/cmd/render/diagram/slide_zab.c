@@ -70,7 +70,7 @@ static void keep_loss(struct story *story, int32_t server, const struct observat
          said < story_observation(story, story->record->observations->len) && said->time_ns <= story->until_ns;
          said++) {
         if (said->node == server && said->observation.type == OBSERVE_RECOVERED && said->observation.value[0] < zxid) {
-            keep_said(story, said, RANK_CAUSE, "starts without it, at 0x%" PRIx64,
+            keep_said(story, said, RANK_CAUSE, "starts without it; its log ends at 0x%" PRIx64,
                       (uint64_t)said->observation.value[0]);
             return;
         }
@@ -91,7 +91,12 @@ static void keep_way(struct story *story, const struct observation_row *proposed
             continue;
         }
         bool is_missed = message->delivered_ns > story->until_ns;
-        story_keep_message(story, message, !is_involved ? RANK_DETAIL : is_missed ? RANK_LINK : rank);
+        const char *name = diagram_name_message(story->record, message);
+        bool makes_quorum = strcmp(name, "PROPOSAL") == 0 || strcmp(name, "ACK") == 0;
+        story_keep_message(story, message,
+                           is_involved && is_missed      ? RANK_LINK
+                           : is_involved || makes_quorum ? rank
+                                                         : RANK_DETAIL);
         if (story->is_about_servers && message->from == learner) {
             keep_loss(story, learner, proposed);
         }
@@ -139,7 +144,7 @@ static void keep_election(struct story *story, int32_t leader, uint64_t until)
             named = story->zxids->len == 0 ? 0 : g_array_index(story->zxids, int64_t, 0);
     const struct observation_row *committed = last < named ? last_about(story, OBSERVE_COMMITTED, named) : NULL;
     bool lacks = committed != NULL && committed->seq < elected->seq;
-    keep_said(story, elected, lacks ? RANK_CAUSE : RANK_CONTEXT, "is elected%s, at 0x%" PRIx64,
+    keep_said(story, elected, lacks ? RANK_CAUSE : RANK_CONTEXT, "is elected%s; its log ends at 0x%" PRIx64,
               lacks ? " without it" : "", (uint64_t)last);
 }
 
@@ -153,8 +158,7 @@ static void keep_sync(struct story *story, const struct observation_row *sync, e
     }
     g_autofree char *label = g_strdup(name);
     g_autofree char *detail =
-        g_strdup_printf("%s 0x%" PRIx64 " (it was at 0x%" PRIx64 ")", value[1] == PACKET_SNAP ? "of" : "to",
-                        (uint64_t)value[2], (uint64_t)value[3]);
+        g_strdup_printf("from 0x%" PRIx64 " to 0x%" PRIx64, (uint64_t)value[3], (uint64_t)value[2]);
     story_keep(story, &(struct diagram_row){DIAGRAM_ARROW, sync->time_ns, sync->seq, leader, sync->node,
                                             .arrives = sync->seq, .label = label, .detail = detail,
                                             .shows_detail = true, .is_turn = value[1] == PACKET_TRUNC, .rank = rank});
