@@ -105,7 +105,9 @@ const player = {
     request: 0,
 };
 
-const playButton = button("▶ Play", "play or pause (k)", () => player.isPlaying ? pausePlaying() : startPlaying());
+const playButton = button("", "play or pause (k)", () => player.isPlaying ? pausePlaying() : startPlaying());
+const labelPlayButton = () => playButton.replaceChildren(player.isPlaying ? "❚❚" : "▶", element("span", {}, player.isPlaying ? " Pause" : " Play"));
+labelPlayButton();
 const playSpeed = /** @type {HTMLSelectElement} */ (element("select", {"aria-label": "Speed", title: "speed; slow shows every message", change: () => player.isPlaying && playFrom(player.time, 0)},
     element("option", {value: 0.5}, "slow"), element("option", {value: 1, selected: ""}, "normal"), element("option", {value: 3}, "fast")));
 const playTools = element("span", {class: "play-tools"}, button("❘◀", "one event back (,)", () => playStep(-1)), playButton,
@@ -130,7 +132,7 @@ function followCursor() {
 function stopFrames() {
     cancelAnimationFrame(player.request);
     player.isPlaying = player.isHurried = false;
-    playButton.textContent = "▶ Play";
+    labelPlayButton();
 }
 
 function pausePlaying() {
@@ -178,7 +180,7 @@ function playFrom(time, leadIn) {
     };
     cancelAnimationFrame(player.request);
     player.isPlaying = true;
-    playButton.textContent = "❚❚ Pause";
+    labelPlayButton();
     frame();
 }
 

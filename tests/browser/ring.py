@@ -88,6 +88,7 @@ def test_ring_classics(browser):
     check("heartbeat" in labels and len(labels) > 1, f"the last heartbeat that arrives, and the first that does not: {labels}")
     browser.open(write("paused-holder", "scenarios/recipes/paused-holder.scn"), PHONE)
     look(browser, "ring-paused-holder-phone")
+    check(browser.run("return document.querySelector('#time').offsetHeight") < 60, "the controls share one line")
     roles = browser.run("return document.querySelector('.ring-drawing').getAttribute('aria-label')")
     check(roles.count("believes it holds the lock") == 2 and browser.run(OVERLAPS) == 0, f"two clients believe that they hold the lock: {roles}")
 
