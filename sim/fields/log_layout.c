@@ -2,8 +2,8 @@
 
 #include <string.h>
 
-const char *const log_part_names[LOG_PART_COUNT] = {"entries", "term", "value",     "index",  "decided",
-                                                    "first",   "last", "committed", "durable"};
+const char *const log_part_names[LOG_PART_COUNT] = {"entries", "term",      "value",   "index", "decided", "first",
+                                                    "last",    "committed", "durable", "front", "back"};
 
 char *log_layout_text(struct bytes json, const char *name)
 {

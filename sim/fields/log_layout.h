@@ -22,8 +22,11 @@ enum log_part {
     LOG_PART_LAST,
     LOG_PART_COMMITTED,
     LOG_PART_DURABLE,
+    /* positions in a ring buffer */
+    LOG_PART_FRONT,
+    LOG_PART_BACK,
 };
-#define LOG_PART_COUNT 9
+#define LOG_PART_COUNT 11
 
 extern const char *const log_part_names[LOG_PART_COUNT];
 

@@ -205,6 +205,7 @@ def test_layouts_in_cpp(folder):
     check(logs.at(HELD)[2][3] == (3, 0), "a commit index that stands still commits nothing new")
     layouts = [{"entries": "by_index", "term": "term"}, {"entries": "batches", "term": "term", "value": "values", "first": "1"},
                {"entries": "terms", "last": "count"}, {"entries": "ring", "term": "term", "index": "number", "first": "oldest", "last": "count"},
+               {"entries": "ring", "term": "term", "first": "oldest", "last": "count", "front": "front"},
                {"entries": "list", "term": "term", "first": "1"}, {"entries": "block", "term": "term", "first": "1", "last": "count + 0"}]
     for layout in layouts:
         layout.update(committed="raft::server->committed", durable="raft::server->synced")

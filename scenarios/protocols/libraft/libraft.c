@@ -333,6 +333,10 @@ static void stored(int file, bool ok)
 ZKSIM_PAYLOAD(struct wish, REQUEST);
 ZKSIM_PAYLOAD(struct reply, REPLY);
 
+ZKSIM_REPLICATED_LOG(.entries = "raft.log.entries", .term = "term", .value = "type", .first = "raft.log.offset + 1",
+                     .committed = "raft.commit_index", .durable = "raft.last_stored", .front = "raft.log.front",
+                     .back = "raft.log.back");
+
 ZKSIM_PROTOCOL(.roles = "server client", .messages = "request append appended ask-vote vote snapshot timeout-now reply",
                .timers = "tick retry", .operations = "write read change",
                .observations = "leads(term) applied(index,value)", .states = "follower candidate leader",

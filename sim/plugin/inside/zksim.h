@@ -203,7 +203,7 @@ struct zksim_replicated_log {
     /* members of an entry */
     const char *term;    /* its term, epoch or ballot */
     const char *value;   /* what it says; without this, all of it */
-    const char *index;   /* its index, where its place does not tell it, as in a ring buffer */
+    const char *index;   /* its index, where its place does not tell it */
     const char *decided; /* is not zero once this entry is committed, as in Paxos; a struct is the chosen value */
 
     /* indices */
@@ -214,6 +214,9 @@ struct zksim_replicated_log {
 
     /* Without `durable`, an entry is durable after the next sync or replace of this file, or else of any file. */
     const char *file;
+
+    /* In a ring buffer: the position of the entry with the index `first`, and the position after the last entry. */
+    const char *front, *back;
 };
 #define ZKSIM_REPLICATED_LOG(...)                                                                                      \
     static ZKSIM_INTERNAL_CONST struct zksim_replicated_log zksim_log_layout __attribute__((used)) = {__VA_ARGS__}

@@ -43,7 +43,7 @@ int terms[100];
 Numbered ring[4];
 Link *list;
 Numbered *block; /* it keeps what lies beyond `count` */
-int count, oldest = 1;
+int count, oldest = 1, front = 1;
 
 static void put(int index, int term)
 {
@@ -57,6 +57,7 @@ static void put(int index, int term)
     terms[index] = term;
     ring[index % 4] = {index, term};
     oldest = index - 3 > oldest ? index - 3 : oldest;
+    front = oldest % 4;
     if (index > count) {
         block = static_cast<Numbered *>(realloc(block, index * sizeof *block));
     }

@@ -35,6 +35,7 @@ struct replica {
     int64_t indices[LOG_PART_COUNT];
     GHashTable *more; /* paths under which a limit has cut the log short */
     GArray *writes;   /* struct write: those that are not durable, oldest first */
+    int64_t highest;  /* the highest place of an element, in the current step */
     guint first;      /* the column of element 0 in the last step */
     guint committed;  /* the first column beyond its commit index in that step */
 };
@@ -172,6 +173,7 @@ static void change_element(struct replica *replica, const char *rest, struct byt
         return;
     }
     rest = end != NULL ? end + 1 : rest;
+    place = CLAMP(place, INT32_MIN, INT32_MAX);
     struct element *element = g_tree_lookup(replica->elements, &place);
     if (element == NULL) {
         element = g_new(struct element, 1);
@@ -201,7 +203,11 @@ static bool take_change(struct logs *logs, struct replica *replica, const char *
         change_element(replica, rest, says_more(value) ? bytes_null() : value);
     }
     for (int part = LOG_PART_FIRST; part < LOG_PART_COUNT; part++) {
-        if (g_strcmp0(path, replica->layout.parts[part].path) == 0 && !bytes_is_null(value)) {
+        bool is_index = g_strcmp0(path, replica->layout.parts[part].path) == 0;
+        if (is_index && bytes_is_null(value)) {
+            add_note(logs,
+                     logs_text(logs, "The logs may be out of date, because the history lacks %s at times.", path));
+        } else if (is_index) {
             concerns = true;
             if (!log_layout_number(value, &replica->indices[part])) {
                 replica->indices[part] = -1; /* an unsigned index often says "none" with its highest value */
@@ -244,18 +250,32 @@ static bool take_snapshot(struct logs *logs, struct replica *replica, int32_t no
     return is_foreign;
 }
 
+/* Returns how many entries come before this element; a negative number if it is outside the used part of a ring.
+ * A ring that wraps is full up to its last element. */
+static int64_t rank_of(const struct replica *replica, int64_t place)
+{
+    int64_t front = CLAMP(index_of(replica, LOG_PART_FRONT), 0, INT32_MAX), back = index_of(replica, LOG_PART_BACK);
+    if (!is_given(replica, LOG_PART_FRONT) || (is_given(replica, LOG_PART_BACK) && front <= back)) {
+        return is_given(replica, LOG_PART_BACK) && place >= back ? -1 : place - front;
+    }
+    bool is_unused = is_given(replica, LOG_PART_BACK) && place >= back;
+    return place >= front ? place - front : is_unused ? -1 : MAX(replica->highest + 1 - front, 0) + place;
+}
+
 /* Puts the entries that the variables now hold, and adds their columns to `seen`. */
 static void put_elements(struct logs *logs, struct replica *replica, int32_t node, GHashTable *seen)
 {
     int64_t first = index_of(replica, LOG_PART_FIRST);
     int64_t last = is_given(replica, LOG_PART_LAST) ? index_of(replica, LOG_PART_LAST) : INT64_MAX;
     for (GTreeNode *at = g_tree_node_first(replica->elements); at != NULL; at = g_tree_node_next(at)) {
+        replica->highest = *(const int64_t *)g_tree_node_key(at);
+    }
+    for (GTreeNode *at = g_tree_node_first(replica->elements); at != NULL; at = g_tree_node_next(at)) {
         struct element *element = g_tree_node_value(at);
         if (!element->is_read) {
             read_element(logs, replica, element);
         }
-        int64_t index =
-            is_given(replica, LOG_PART_INDEX) ? element->index : first + CLAMP(element->place, INT32_MIN, INT32_MAX);
+        int64_t index = is_given(replica, LOG_PART_INDEX) ? element->index : first + rank_of(replica, element->place);
         if (!element->is_entry || index < first || index > last) {
             continue;
         }
