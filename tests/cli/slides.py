@@ -51,7 +51,6 @@ def check_story(path, marked, others=(), faults=()):
         check(int(figure.get("width")) <= width and int(figure.get("height")) <= height, f"{form}: {figure.attrib}")
         for wanted in marked:
             check(any(re.search(wanted, row) for row in rows_of(figure)), f"{form}: no row '{wanted}' in {rows_of(figure)}")
-    return rows
 
 
 def lab_7(folder, mistake, scenario):
@@ -69,6 +68,8 @@ def test_classics(folder):
     check_story(path, ["cause: partition server-3 ", "harm: has read version"], [r"PROPOSAL \(late\)", "setData"], ["partition server-3 "])
     path = record(folder, "paused", "run", "scenarios/recipes/paused-holder.scn")
     check_story(path, ["cause: pause client-1", "expires the session of client-1", "harm: believes it holds"], faults=["pause client-1"])
+    path = record(folder, "ignorant", "run", "scenarios/recipes/ignorant-leader.scn")
+    check_story(path, ["cause: isolate client-1", "harm: believes it is the leader"], faults=["isolate client-1"])
 
 
 def test_herd(folder):
@@ -85,14 +86,16 @@ def test_truncation(folder):
 
 
 def test_unrelated_faults(folder):
-    """A watch fires late whatever the other servers suffer."""
+    """These flaws show without any fault, although chaos made some shortly before."""
     path = record(folder, "watch", "run", "scenarios/chaos.scn", "--seed", "1", "--flaw", "notify-after-reply")
     check_story(path, ["harm: event Node", "cause: setData /mixed/watch"], ["with a watch"])
+    path = record(folder, "ephemeral", "run", "scenarios/chaos.scn", "--seed", "1", "--flaw", "keep-ephemerals")
+    check_story(path, ["harm: reported a digest mismatch"], ["commits 0x"])
 
 
 def test_missed_write(folder):
     path = record(folder, "raft", "run", "scenarios/protocols/raft.scn", "--seed", "1", "--flaw", "reads-alone")
-    check_story(path, ["harm: read -> nothing", "write 2 -> ok", "cause: kill server-1", "leads term=2"], ["leads term=1"], ["kill"])
+    check_story(path, ["harm: read -> nothing", "cause: write 2 -> ok", "cause: kill server-1", "leads term=2"], ["leads term=1"], ["kill"])
     check("'read' returned nothing, although client-2's 'write 2' had succeeded" in zksim("report", path), "the sentence")
     check(re.search(r"clock-offset server-1 \+0\.\d{3} s\n", zksim("show", path, "--timeline")), "an offset has a unit")
 
@@ -114,8 +117,8 @@ def test_figure_8(folder):
     if IS_SLOW:
         schedule = os.path.join(folder, "8.schedule")
         zksim("explore", "scenarios/protocols/explore/raft-figure-8.scn", "-j", "1", "-o", schedule)
-        marked = ["applied index=1 term=1", "harm: applied index=1 term=2", "leads term=1", "leads term=2", "cause: crash"]
-        check_story(record(folder, "8", "replay", schedule), marked, ["leads term=3", "leads term=4"], ["crash", "reset"])
+        marked = ["cause: applied index=1 term=1", "cause: leads term=4", "harm: applied index=1 term=2", "leads term=1", "leads term=2", "cause: crash"]
+        check_story(record(folder, "8", "replay", schedule), marked, ["leads term=3", "restart server-1"], ["crash", "reset"])
 
 
 run_tests(globals())

@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "protocol/belief.h"
-#include "sim/cmd/render/restarts.h"
+#include "sim/cmd/render/diagram/restarts.h"
 #include "sim/record/own_words.h"
 #include "sim/world/fault.h"
 

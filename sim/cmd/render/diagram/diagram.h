@@ -52,11 +52,12 @@ struct diagram_row {
     bool joins;       /* the same as the row before, to another node */
     uint64_t arrives; /* seq of an arrow's arrival; 0: never, or it is a late one's own row */
     char *label, *detail;
-    bool is_duplicate; /* the arrival of a datagram's copy, which has no other row */
-    uint64_t copied;   /* seq of the moment when that copy was made */
-    bool has_fields;   /* the detail is the label and then fields or changes, which deserve their own lines */
-    bool shows_detail; /* the detail is short and belongs to the label, also in figures */
-    bool is_turn;      /* of a slide: a leader begins or ends, or a log is cut */
+    bool is_duplicate;    /* the arrival of a datagram's copy, which has no other row */
+    uint64_t copied;      /* seq of the moment when that copy was made */
+    bool has_fields;      /* the detail is the label and then fields or changes, which deserve their own lines */
+    bool shows_detail;    /* the detail is short and belongs to the label, also in figures */
+    bool is_turn;         /* of a slide: a leader begins or ends, or a log is cut */
+    bool is_contradicted; /* of a slide: the violating event cannot be true together with this one */
     enum diagram_rank rank;
 };
 

@@ -231,6 +231,12 @@ char *diagram_describe_fault_briefly(const struct record *record, const struct f
         g_autofree char *name = record_copy(record, node_at(record, fault->node)->name);
         return g_strdup_printf("%s exits: %s", name, text + strlen("exit "));
     }
+    if (fault->kind == FAULT_RESTART && (guint)fault->node < record->nodes->len) {
+        g_autofree char *name = record_copy(record, node_at(record, fault->node)->name);
+        if (strstr(text, name) == NULL) {
+            return g_strdup_printf("restart %s", name);
+        }
+    }
     if (who != NULL && info->value == NULL && fault_is_injected(fault->kind)) {
         return g_strdup_printf("%s %s", info->name, who + 2);
     }

@@ -74,20 +74,6 @@ static void add_state(struct figure *figure, int x, enum look look, int from, in
     figure->shown[look] = true;
 }
 
-/* A replayed schedule has no row for a restart.  So a node is down only until a row shows that it runs. */
-static void add_span(struct figure *figure, int32_t node, int x, enum look look, int from, int until)
-{
-    int runs = until;
-    for (guint i = figure->diagram->rows->len; look == LOOK_DOWN && i-- > 0;) {
-        const struct diagram_row *row = diagram_row_at(figure->diagram, i);
-        bool receives = row->kind == DIAGRAM_ARROW && row->to == node && !row->is_lost && !row->is_late;
-        bool acts = row->kind != DIAGRAM_BAND && row->from == node && !row->is_arrival && row->rank != RANK_HARM;
-        runs = (acts || receives) && figure->y[i] > from && figure->y[i] < runs ? figure->y[i] : runs;
-    }
-    add_state(figure, x, look, from, runs);
-    add_state(figure, x, LOOK_USUAL, runs, until);
-}
-
 /* What happened to one node, in the order of the record: faults and observations are each in it already. */
 void figure_add_life(struct figure *figure, int32_t node, int x)
 {
@@ -98,11 +84,11 @@ void figure_add_life(struct figure *figure, int32_t node, int x)
     int from = figure->top;
     guint faults = 0;
     guint observations = 0;
-    while (faults < record->faults->len || observations < record->observations->len) {
-        const struct fault_row *fault = &g_array_index(record->faults, struct fault_row, faults);
+    while (faults < figure->faults->len || observations < record->observations->len) {
+        const struct fault_row *fault = &g_array_index(figure->faults, struct fault_row, faults);
         const struct observation_row *said = &g_array_index(record->observations, struct observation_row, observations);
         bool is_fault =
-            observations == record->observations->len || (faults < record->faults->len && fault->seq < said->seq);
+            observations == record->observations->len || (faults < figure->faults->len && fault->seq < said->seq);
         enum look next = LOOK_COUNT;
         uint64_t seq = is_fault ? fault->seq : said->seq;
         if (is_fault) {
@@ -118,12 +104,12 @@ void figure_add_life(struct figure *figure, int32_t node, int x)
         int until = y_of(figure, seq);
         bool is_before = figure->diagram->rows->len == 0 || seq < diagram_row_at(figure->diagram, 0)->seq;
         until = is_before ? from : until;
-        add_span(figure, node, x, look, from, until);
+        add_state(figure, x, look, from, until);
         before_pause = next == LOOK_PAUSED ? look : before_pause;
         look = next;
         from = until;
     }
-    add_span(figure, node, x, look, from, figure->bottom);
+    add_state(figure, x, look, from, figure->bottom);
 }
 
 void figure_add_life_legend(struct figure *figure)

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "sim/cmd/render/diagram/figure.h"
+#include "sim/cmd/render/diagram/restarts.h"
 #include "sim/fields/fields_text.h"
 #include "sim/words/printable.h"
 
@@ -69,6 +70,25 @@ static bool is_note_right(const struct figure *figure, const struct diagram_row 
     return is_right;
 }
 
+/* Breaks a word only if it is longer than a line. */
+static char **wrap_words(const char *text, gsize width)
+{
+    g_autoptr(GStrvBuilder) lines = g_strv_builder_new();
+    while (*text != '\0') {
+        g_auto(GStrv) parts = fields_wrap(text, width);
+        const char *blank = strrchr(parts[0], ' ');
+        gsize length = strlen(parts[0]);
+        if (text[length] != ' ' && text[length] != '\0' && blank != NULL &&
+            strcspn(text + (blank - parts[0]) + 1, " ") <= width) {
+            length = (gsize)(blank - parts[0]);
+        }
+        parts[0][length] = '\0';
+        g_strv_builder_add(lines, parts[0]);
+        text += length + (text[length] == ' ' ? 1U : 0U);
+    }
+    return g_strv_builder_end(lines);
+}
+
 /* Returns the lines of the row's label. */
 static char **label_of_row(const struct figure *figure, const struct diagram_row *row)
 {
@@ -84,7 +104,7 @@ static char **label_of_row(const struct figure *figure, const struct diagram_row
     }
     g_string_append(text, row->is_late ? " (late)" : row->is_duplicate ? " (duplicate)" : "");
     fields_cut(text, 0, LABEL_LINES * (gsize)characters);
-    return fields_wrap(text->str, (gsize)characters);
+    return wrap_words(text->str, (gsize)characters);
 }
 
 /* Fields that are zero or empty take the room of those that tell something. */
@@ -322,7 +342,10 @@ static void add_row(struct figure *figure, guint index)
                 23 + above + below + (row->has_fields ? 2 : 0), "mark");
     }
     if (!row->joins) {
-        add_time(figure, index, row->rank == RANK_HARM ? "violation" : mark);
+        add_time(figure, index,
+                 row->rank == RANK_HARM                 ? "violation"
+                 : mark != NULL && row->is_contradicted ? "conflict"
+                                                        : mark);
     }
     switch (row->kind) {
     case DIAGRAM_ARROW:
@@ -402,7 +425,7 @@ static void add_legend(struct figure *figure)
 
 /* Each rule is bound to the class of the figure, because in a page it would apply to everything else too. */
 static const char *const style[] = {
-    "text{paint-order:stroke;stroke:white;stroke-width:3px;stroke-linejoin:round;fill:#111}",
+    "text{paint-order:stroke;stroke:white;stroke-width:3px;stroke-linejoin:round;fill:#111;font-size:inherit}",
     ".time{fill:#555;font-size:11px;text-anchor:end}",
     ".later{fill:#767676;font-size:11px;text-anchor:end}",
     ".gap{stroke:#bbb;stroke-dasharray:1 4}",
@@ -438,9 +461,9 @@ static char *alternative_of(const struct diagram *diagram)
         if (row->rank >= RANK_EVIDENCE && !row->joins) {
             g_autofree char *line = diagram_describe_row(diagram, row);
             g_string_append_printf(text, " %s%s.",
-                                   row->rank == RANK_HARM    ? "Violation: "
-                                   : row->rank == RANK_CAUSE ? "Cause: "
-                                                             : "",
+                                   row->rank == RANK_HARM                             ? "Violation: "
+                                   : row->rank == RANK_CAUSE && !row->is_contradicted ? "Cause: "
+                                                                                      : "",
                                    line);
         }
     }
@@ -457,6 +480,7 @@ static void add_head(const struct figure *figure, GString *out)
                            "aria-label=\"%s\">\n<style>",
                            figure->layout->name, figure->width, figure->bottom, figure->width, figure->bottom,
                            figure->layout->font, alternative);
+    g_string_append_printf(out, "svg.slide.%s{font:%dpx sans-serif}", figure->layout->name, figure->layout->font);
     for (size_t i = 0; i < G_N_ELEMENTS(style); i++) {
         g_string_append_printf(out, ".slide %s", style[i]);
     }
@@ -474,7 +498,7 @@ static bool are_names_tight(const struct figure *figure)
     for (guint i = 1; i < figure->diagram->columns->len; i++) {
         g_autofree char *left = diagram_column_name(figure->diagram, i - 1);
         g_autofree char *right = diagram_column_name(figure->diagram, i);
-        are_tight |= bold_width_of(figure, left) + bold_width_of(figure, right) > 2 * figure->column - 4;
+        are_tight |= bold_width_of(figure, left) + bold_width_of(figure, right) > 2 * figure->column - 10;
     }
     return are_tight;
 }
@@ -482,6 +506,7 @@ static bool are_names_tight(const struct figure *figure)
 static void add_nodes(struct figure *figure)
 {
     bool are_tight = are_names_tight(figure);
+    figure->faults = faults_with_restarts(figure->diagram->record);
     for (guint i = 0; i < figure->diagram->columns->len; i++) {
         int32_t node = g_array_index(figure->diagram->columns, int32_t, i);
         g_autofree char *name = diagram_column_name(figure->diagram, i);
@@ -490,6 +515,7 @@ static void add_nodes(struct figure *figure)
                         figure->top - 8 - (are_tight && i % 2 == 0 ? LINE : 0), "name", name);
         figure_add_life(figure, node, x_of(figure, node));
     }
+    g_array_free(figure->faults, TRUE);
 }
 
 /* The names begin at that height. */

@@ -1,5 +1,6 @@
 /* How a guarantee broke, in a few rows: the evidence of its finding, and what that depends on (slide_story.h). */
 #include "sim/cmd/render/diagram/mishaps.h"
+#include "sim/cmd/render/diagram/restarts.h"
 #include "sim/cmd/render/diagram/slide_story.h"
 #include "sim/cmd/render/diagram/summary.h"
 
@@ -57,6 +58,34 @@ static void mark_cause(const struct story *story)
     }
 }
 
+/* A rule of an own protocol is broken by two events: a write and the read that misses it, or two observations.  This
+ * marks the first, and the last leader that began between the two. */
+static void mark_conflict(const struct story *story)
+{
+    const struct finding *finding = story->finding;
+    uint64_t first_seq = story->waiting < 0 ? story->written_seq : 0;
+    if (finding->evidence->len == 2 && finding_evidence_at(finding, 0)->kind == EVIDENCE_OBSERVATION &&
+        finding_evidence_at(finding, 1)->kind == EVIDENCE_OBSERVATION) {
+        first_seq = story_observation(
+                        story, (guint)MIN(finding_evidence_at(finding, 0)->row, finding_evidence_at(finding, 1)->row))
+                        ->seq;
+    }
+    struct diagram_row *leader = NULL;
+    for (guint i = 0;
+         finding->rule != NULL && !summary_is_of_query(finding) && first_seq != 0 && i < story->slide->rows->len; i++) {
+        struct diagram_row *row = &g_array_index(story->slide->rows, struct diagram_row, i);
+        if (row->seq == first_seq && row->kind != DIAGRAM_BAND && row->rank != RANK_HARM) {
+            row->is_contradicted = true;
+            row->rank = RANK_CAUSE;
+        } else if (row->is_turn && row->seq > first_seq && row->rank >= RANK_LINK && row->rank != RANK_HARM) {
+            leader = row;
+        }
+    }
+    if (leader != NULL) {
+        leader->rank = RANK_CAUSE;
+    }
+}
+
 /* All rows that have a rank, in their order. */
 static struct diagram *choose_rows(const struct finding *finding)
 {
@@ -64,6 +93,7 @@ static struct diagram *choose_rows(const struct finding *finding)
     struct story story = {.record = record,
                           .finding = finding,
                           .slide = diagram_empty(record),
+                          .faults = faults_with_restarts(record),
                           .is_overtaken = mishaps_find_overtaken(record),
                           .last_act = g_new0(uint64_t, record->nodes->len + 1),
                           .sessions = g_new0(int64_t, record->nodes->len + 1),
@@ -78,6 +108,8 @@ static struct diagram *choose_rows(const struct finding *finding)
     story_add_faults(&story);
     slide_settle(story.slide);
     mark_cause(&story);
+    mark_conflict(&story);
+    g_array_free(story.faults, TRUE);
     g_free(story.is_overtaken);
     g_free(story.last_act);
     g_free(story.sessions);

@@ -41,7 +41,7 @@ struct weighing {
 
 static const struct fault_row *fault_at(const struct story *story, guint index)
 {
-    return &g_array_index(story->record->faults, struct fault_row, index);
+    return &g_array_index(story->faults, struct fault_row, index);
 }
 
 static bool is_clock(int32_t kind)
@@ -74,7 +74,7 @@ static void choose_nodes(struct weighing *weighing)
     }
     for (guint i = 0; i < story->slide->rows->len; i++) {
         const struct diagram_row *row = diagram_row_at(story->slide, i);
-        if (row->kind != DIAGRAM_BAND && row->rank > RANK_NEAR) {
+        if (row->kind == DIAGRAM_ARROW || (row->kind == DIAGRAM_NOTE && row->rank > RANK_NEAR)) {
             is_drawn[row->from] = true;
             is_drawn[row->kind == DIAGRAM_ARROW ? row->to : row->from] = true;
         }
@@ -187,7 +187,7 @@ static void find_hits(struct weighing *weighing)
     for (guint node = 0; node < story->record->nodes->len; node++) {
         last_act = MAX(last_act, story->last_act[node]);
     }
-    for (guint i = 0; i < story->record->faults->len && fault_at(story, i)->time_ns <= story->until_ns &&
+    for (guint i = 0; i < story->faults->len && fault_at(story, i)->time_ns <= story->until_ns &&
                       fault_at(story, i)->seq <= last_act;
          i++) {
         const struct fault_row *fault = fault_at(story, i);
@@ -227,7 +227,7 @@ static bool holds_up(const struct hit *hit, const struct diagram_row *row)
 
 static bool stops_between(const struct story *story, int32_t node, uint64_t after, uint64_t before)
 {
-    guint low = 0, high = story->record->faults->len;
+    guint low = 0, high = story->faults->len;
     while (low < high) {
         guint middle = low + (high - low) / 2;
         if (fault_at(story, middle)->seq <= after) {
@@ -236,7 +236,7 @@ static bool stops_between(const struct story *story, int32_t node, uint64_t afte
             high = middle;
         }
     }
-    for (guint i = low; i < story->record->faults->len && fault_at(story, i)->seq < before; i++) {
+    for (guint i = low; i < story->faults->len && fault_at(story, i)->seq < before; i++) {
         if (fault_at(story, i)->node == node && stops(fault_at(story, i)->kind)) {
             return true;
         }
@@ -315,7 +315,7 @@ static enum weight weigh_way(const struct weighing *weighing, const struct hit *
     for (guint i = 0; i < story->slide->rows->len; i++) {
         const struct diagram_row *row = diagram_row_at(story->slide, i);
         is_used_before |= row->kind == DIAGRAM_ARROW && row->from == hit->node && row->to == hit->peer &&
-                          row->rank >= RANK_LINK && row->seq < hit->fault->seq;
+                          (row->rank >= RANK_LINK || row->rank == RANK_NEAR) && row->seq < hit->fault->seq;
     }
     int32_t kind = hit->fault->kind;
     bool cuts = kind == FAULT_PARTITION || kind == FAULT_ONE_WAY || kind == FAULT_ISOLATE || kind == FAULT_CLOG;
@@ -350,6 +350,9 @@ static enum weight weigh(const struct weighing *weighing, const struct hit *hit)
         return WEIGHT_NONE;
     }
     enum weight weight = hit->peer < 0 ? weigh_node(story, hit) : weigh_way(weighing, hit);
+    if (hit->until_ns < story->from_ns && story->zxids->len > 0 && story->waiting < 0) {
+        return MIN(weight, WEIGHT_NEAR); /* the way of the transaction begins after it */
+    }
     bool has_lost_memory = weight == WEIGHT_INTERRUPTS && fault_ends_process(hit->fault->kind) && looks_back(story);
     weight = hit->until_ns < story->from_ns && !has_lost_memory ? MIN(weight, WEIGHT_POSSIBLE) : weight;
     return weight == WEIGHT_POSSIBLE && !looks_back(story) ? WEIGHT_NEAR : weight;
@@ -372,8 +375,14 @@ static bool keep_fault(struct story *story, const struct fault_row *fault, enum 
 {
     g_autofree char *label = diagram_describe_fault_briefly(story->record, fault);
     guint count = story->slide->rows->len;
-    story_keep(story, &(struct diagram_row){DIAGRAM_BAND, fault->time_ns, fault->seq, fault->node, fault->peer,
-                                            .label = label, .rank = rank});
+    struct diagram_row row = {DIAGRAM_BAND, fault->time_ns, fault->seq,  fault->node,
+                              fault->peer,  .label = label, .rank = rank};
+    if (fault->detail.length <
+        0) { /* an inferred restart has the number of the node's first step, and belongs before it */
+        row.seq--;
+        row.from = -1;
+    }
+    story_keep(story, &row);
     return story->slide->rows->len > count;
 }
 

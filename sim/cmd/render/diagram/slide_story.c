@@ -87,7 +87,9 @@ static void add_cause_of_belief(struct story *story, const struct diagram_row *n
         }
     }
     if (last != NULL) {
-        add_operation(story, last, RANK_LINK);
+        /* A recipe reads its own empty znode only to see that it exists.  That tells its server, and nothing to a reader. */
+        bool is_routine = last->opcode == OP_GET_DATA && last->outcome == OUTCOME_OK && last->result_data.length <= 0;
+        add_operation(story, last, is_routine ? RANK_NEAR : RANK_LINK);
     }
 }
 

@@ -18,6 +18,7 @@ struct story {
     const struct record *record;
     const struct finding *finding;
     struct diagram *slide;
+    GArray *faults;            /* with the restarts that a replayed schedule lacks */
     bool *is_overtaken;        /* by message */
     uint64_t *last_act;        /* by node: the seq of its last part in the evidence; 0: it has none */
     int64_t *sessions;         /* by node: that of its first operation in the evidence, or 0 */

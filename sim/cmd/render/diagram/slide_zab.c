@@ -135,8 +135,9 @@ static int32_t node_of_server(const struct story *story, int64_t server)
 /* The election matters most if its winner lacks a transaction of the evidence that had been committed by then. */
 static void keep_election(struct story *story, int32_t leader, uint64_t until)
 {
+    int64_t since_ns = story->from_ns - (story->zxids->len == 0 ? STORY_BEFORE_NS : 0);
     const struct observation_row *elected = last_of_node(story, leader, OBSERVE_ELECTED, until);
-    if (elected == NULL || elected->time_ns < story->from_ns ||
+    if (elected == NULL || elected->observation.value[2] == 0 || elected->time_ns < since_ns ||
         node_of_server(story, elected->observation.value[1]) != leader) {
         return;
     }

@@ -108,13 +108,16 @@ static void add_all_evidence(GString *sentence, const struct finding *finding)
     }
 }
 
+bool summary_is_of_query(const struct finding *finding)
+{
+    return finding->rule != NULL && g_str_has_prefix(finding->rule, "always query ");
+}
+
 char *summary_sentence(const struct record *record, const struct finding *finding)
 {
     GString *sentence = g_string_new(finding_headline(finding));
     fields_cut(sentence, 0, HEADLINE_MAX);
-    bool is_query =
-        finding->rule != NULL && g_str_has_prefix(finding->rule, "always query "); /* it has its own words */
-    if (finding->rule == NULL || is_query || !has_only_nodes(finding)) {
+    if (finding->rule == NULL || summary_is_of_query(finding) || !has_only_nodes(finding)) {
         return g_string_free(sentence, FALSE);
     }
     if (finding_line_at(finding, 0)->role != LINE_SUMMARY) { /* the reason why no order of the requests exists */

@@ -7,6 +7,9 @@
 /* In a new string.  A rule's own sentence is the same for every protocol, so its evidence is added. */
 char *summary_sentence(const struct record *record, const struct finding *finding);
 
+/* Whether a query found it.  A query has its own sentence, and may cite any rows. */
+bool summary_is_of_query(const struct finding *finding);
+
 /* "Also violated: agreement, total-order." in a new string; NULL if nothing but `first` is violated. */
 char *summary_consequences(const struct record *record, const struct verdict_row *first);
 

@@ -9,7 +9,7 @@
 #include "sim/cmd/render/page/page_data.h"
 #include "sim/cmd/render/page/page_ring.h"
 #include "sim/cmd/render/page/page_term.h"
-#include "sim/cmd/render/restarts.h"
+#include "sim/cmd/render/diagram/restarts.h"
 #include "sim/fields/recorded_fields.h"
 #include "sim/record/own_words.h"
 #include "sim/record/record_names.h"

@@ -1,6 +1,6 @@
 /* restarts.h -- Finds when nodes run again in a replayed schedule, whose record has their crashes but no restarts. */
-#ifndef SIM_CMD_RENDER_RESTARTS_H
-#define SIM_CMD_RENDER_RESTARTS_H
+#ifndef SIM_CMD_RENDER_DIAGRAM_RESTARTS_H
+#define SIM_CMD_RENDER_DIAGRAM_RESTARTS_H
 
 #include "sim/record/record.h"
 

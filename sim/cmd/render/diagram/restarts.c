@@ -1,4 +1,4 @@
-#include "sim/cmd/render/restarts.h"
+#include "sim/cmd/render/diagram/restarts.h"
 
 #include "sim/cmd/render/diagram/mishaps.h"
 #include "sim/world/fault.h"
