@@ -11,6 +11,9 @@ const clock = element("span", {class: "clock", role: "timer"});
 /** The page of a history from another tool has no nodes, and so no messages and no overview. */
 const hasNodes = nodes.length > 0;
 
+/** Without a violation, the page keeps the surroundings of faults and new leaders instead, and marks no events. */
+const hasStory = document.querySelector("#pictures figure") !== null;
+
 function show() {
     clock.textContent = seconds(view.time);
     if (hasNodes) {
@@ -145,9 +148,10 @@ window.addEventListener("afterprint", show);
 /** What is not in the page, in words. */
 function limits() {
     const {what, rows: all, kept, near, blur} = data.limits;
+    const centre = hasStory ? "the events of the story (◆)" : "a fault or a new leader";
     return [
         what === "operations" ? "This run was recorded without its messages. The option --record messages keeps them." : "",
-        kept < all ? `${kept} of ${all} ${what} are in this page: those of rare kinds, and all within ${roughly(near)} of the events of the story (◆).` : "",
+        kept < all ? `${kept} of ${all} ${what} are in this page: those of rare kinds, and all within ${roughly(near)} of ${centre}.` : "",
         blur > 0 ? `Farther away, what lasted less than ${roughly(blur)} is left out of what nodes believe, and values may be as old as that.` : "",
     ].join(" ");
 }
@@ -161,7 +165,7 @@ function legend() {
         ...[...looks].map((look) => entry(look, shape("rect", {x: 1, y: 7 - widthOfLife(look) / 2, width: 20, height: widthOfLife(look), class: `life ${look}`}))),
         ...rows.some((row) => row.flags & LOST) ? [entry("lost", shape("path", {d: "M1,7 h16 m-3,-4 l8,8 m0,-8 l-8,8", class: "arrow lost"}))] : [],
         ...cuts.length > 0 ? [entry("cut", shape("path", {d: "M12,0 v14", class: "wall"}))] : [],
-        entry("event of the story", shape("path", {d: "M6,7 l5,-5 l5,5 l-5,5 z", class: "story"})));
+        ...hasStory ? [entry("event of the story", shape("path", {d: "M6,7 l5,-5 l5,5 l-5,5 z", class: "story"}))] : []);
 }
 
 /** Life lines of the same width differ by a pattern as well as by their colour.  The style sheet refers to these. */
@@ -187,7 +191,9 @@ function layOut() {
     if (harm) document.getElementById("pictures")?.append(element("figure", {class: "harm"}, harm()));
     timeTools.id = "time";
     timeTools.prepend(clock);
-    if (document.querySelector("#pictures figure")) timeTools.append(button("◆ violation", "Go to the violation (v)", keys["v"]));
+    live.classList.toggle("no-story", !hasStory);
+    const goal = document.querySelector(".subject b") && document.querySelector(".slide .harm") ? "violation" : "picture";
+    if (hasStory) timeTools.append(button(`◆ ${goal}`, `Go to the moment of the ${goal} (v)`, keys["v"]));
     live.tabIndex = -1;
     live.append(timeTools, ...hasNodes ? [overview] : [],
                 element("div", {class: "sections"}, ...pictures.map((picture) => element("section", {id: picture.name}, element("h2", {}, picture.title), picture.content))));

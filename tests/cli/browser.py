@@ -8,7 +8,7 @@ import tempfile
 from pathlib import Path
 
 TESTS = Path(__file__).resolve().parents[1]
-sys.path += [str(TESTS / "support"), str(TESTS / "browser")]
+sys.path[:0] = [str(TESTS / "support"), str(TESTS / "browser")]
 from chromium import FOLDER, Browser
 from harness import check, run_tests
 

@@ -1,9 +1,11 @@
 #!/usr/bin/python3
 """tests/cli/page.py ZKSIM: the page of a run without a browser: what its data say, and that users' text in it stays text."""
+import contextlib
 import html.parser
 import json
 import os
 import re
+import sqlite3
 import subprocess
 import sys
 from pathlib import Path
@@ -154,6 +156,17 @@ def test_no_violation(folder):
         subprocess.run([ZKSIM, "run", scenario, "--report", path], capture_output=True, timeout=300, check=False)
         page = Page(path)
         check(heading(page)[1] == sentence and "figure" not in [tag for tag, _ in page.elements], heading(page))
+
+
+def test_size(folder):
+    """Long texts that all differ would fill megabytes, so the page keeps fewer rows and says so."""
+    scenario, history = os.path.join(folder, "long.scn"), os.path.join(folder, "long.db")
+    Path(scenario).write_text("servers 1\nclients 2\nworkload register path=/x rate=100/s\nrun for 4s\n", encoding="utf-8")
+    subprocess.run([ZKSIM, "run", scenario, "--history", history], capture_output=True, timeout=300, check=True)
+    with contextlib.closing(sqlite3.connect(history)) as database, database:
+        database.execute("UPDATE operations SET path = '/' || id || ?", ["<" * 800])
+    limits = write(folder, "long.html", "report", history, "-o").data["limits"]
+    check(0 < limits["kept"] < limits["rows"] < 1000, f"{limits}")
 
 
 def test_history(folder):

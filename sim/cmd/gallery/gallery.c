@@ -128,8 +128,10 @@ static void make_page(struct exhibit *exhibit, const struct run *run, const stru
         is_cure ? g_strdup(exhibit->text) : summary_sentence(record, finding_of(record, focus->violation));
     g_autofree char *also = is_cure ? price_of(record) : summary_consequences(record, focus->violation);
     g_autoptr(GString) out = g_string_new(NULL);
-    page_add_focused(out, record, focus, &(struct page_heading){verdict, sentence, also, navigation}, exhibit->title,
-                     run->command);
+    page_add_focused(
+        out, record, focus,
+        &(struct page_heading){.verdict = verdict, .sentence = sentence, .also = also, .navigation = navigation},
+        exhibit->title, run->command);
     exhibit->page = printable_text(out->str, out->len);
     exhibit->wide = draw(focus->slide, FIGURE_WIDE);
     exhibit->narrow = draw(focus->slide, FIGURE_NARROW);

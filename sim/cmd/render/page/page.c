@@ -131,7 +131,8 @@ static void add_first_screen(GString *out, const struct record *record, const st
                                                                  .warnings = caveats,
                                                                  .picture = wide,
                                                                  .narrow = narrow,
-                                                                 .command = repeat});
+                                                                 .command = repeat,
+                                                                 .folder = heading->folder});
 }
 
 /* ---- whole pages --------------------------------------------------------------------------------------------------- */
@@ -180,6 +181,7 @@ void page_add_failed(GString *out, const struct record *record, const struct pag
         : violation != NULL
             ? heading_of_violation(record, violation, false)
             : heading_of_reason(record, NULL, "A rule was violated, but not when the run was repeated.");
+    heading.folder = "the folder of your file";
     add_page(out, record, violation, &heading, failure->title, failure->repeat);
     heading_clear(&heading);
 }

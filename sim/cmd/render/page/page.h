@@ -19,6 +19,7 @@ void page_add(GString *out, const struct record *record, const char *repeat);
 struct page_heading {
     char *verdict, *sentence, *also;
     const char *navigation; /* HTML with links to other pages */
+    const char *folder;     /* where the command has to be run, or NULL */
 };
 
 /* The caller chooses the picture and the words.  `title` names the run. */

@@ -190,17 +190,31 @@ void page_data_begin(struct page_data *data, GArray *moments, int64_t end_ns, in
     add_moments(data);
 }
 
+/* Only texts contain "<".  "</script>" or "<!--" in one of them would end the script.  g_string_replace() would take quadratic time. */
+static char *for_script(const char *json)
+{
+    GString *out = g_string_new(NULL);
+    for (const char *at = json; *at != '\0'; at++) {
+        if (*at == '<') {
+            g_string_append(out, "\\u003c");
+        } else {
+            g_string_append_c(out, *at);
+        }
+    }
+    return g_string_free(out, FALSE);
+}
+
 char *page_data_end(struct page_data *data)
 {
     add_texts(data);
     g_string_append_c(data->json, '}');
-    /* Only texts contain "<".  "</script>" or "<!--" in one of them would end the script. */
-    g_string_replace(data->json, "<", "\\u003c", 0);
     g_hash_table_destroy(data->numbers);
     g_array_free(data->printed, TRUE);
     g_array_free(data->order, TRUE);
     g_ptr_array_free(data->texts, TRUE);
-    return g_string_free(data->json, FALSE);
+    char *json = for_script(data->json->str);
+    g_string_free(data->json, TRUE);
+    return json;
 }
 
 static char *json_of(const struct record *record, const struct page_focus *focus, guint halvings)

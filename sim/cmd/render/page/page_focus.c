@@ -2,6 +2,8 @@
 
 #include "checker/finding.h"
 
+#define MOMENTS_MAX 2000U /* of a run without a violation; later faults and leaders are no moments */
+
 static void add_moments_of(GArray *moments, const struct finding *finding)
 {
     for (guint i = 0; finding != NULL && i < finding->times->len; i++) {
@@ -18,10 +20,10 @@ static gint compare_times(gconstpointer a, gconstpointer b)
 
 static void add_moments_of_peace(const struct record *record, GArray *moments)
 {
-    for (guint i = 0; i < record->faults->len; i++) {
+    for (guint i = 0; i < MIN(record->faults->len, MOMENTS_MAX); i++) {
         g_array_append_val(moments, g_array_index(record->faults, struct fault_row, i).time_ns);
     }
-    for (guint i = 0; i < record->observations->len; i++) {
+    for (guint i = 0; i < record->observations->len && moments->len < MOMENTS_MAX; i++) {
         const struct observation_row *said = &g_array_index(record->observations, struct observation_row, i);
         if (said->observation.type == OBSERVE_ESTABLISHED) {
             g_array_append_val(moments, said->time_ns);
@@ -31,6 +33,19 @@ static void add_moments_of_peace(const struct record *record, GArray *moments)
         int64_t beginning = 0;
         g_array_append_val(moments, beginning);
     }
+}
+
+/* Little is to be seen before the first request.  Faults come first among these moments, so a fault is preferred. */
+static int64_t first_busy_moment(const struct record *record, const GArray *moments)
+{
+    int64_t busy_ns =
+        record->operations->len == 0 ? 0 : g_array_index(record->operations, struct operation_row, 0).invoked_ns;
+    for (guint i = 0; i < moments->len; i++) {
+        if (g_array_index(moments, int64_t, i) >= busy_ns) {
+            return g_array_index(moments, int64_t, i);
+        }
+    }
+    return busy_ns;
 }
 
 static int64_t latest(const GArray *moments)
@@ -95,7 +110,7 @@ void page_focus_init(struct page_focus *focus, const struct record *record, cons
     }
     if (focus->moments->len == 0) {
         add_moments_of_peace(record, focus->moments);
-        focus->opens_ns = g_array_index(focus->moments, int64_t, 0);
+        focus->opens_ns = first_busy_moment(record, focus->moments);
     }
     g_array_sort(focus->moments, compare_times);
 }

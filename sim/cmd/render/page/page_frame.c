@@ -94,8 +94,11 @@ void page_frame_add_first_screen(GString *out, const struct page_first_screen *f
     g_string_append(out, first->warnings != NULL ? first->warnings : "");
     add_pictures(out, first);
     if (first->command != NULL) { /* a command that is shortened would not work */
-        page_add_escaped(g_string_append(out, "<div class=\"repeat\">To see it again: <pre id=\"repeat\">"),
-                         first->command);
+        g_string_append(out, "<div class=\"repeat\">To see it again");
+        if (first->folder != NULL) {
+            page_add_escaped(g_string_append(out, ", in "), first->folder);
+        }
+        page_add_escaped(g_string_append(out, ": <pre id=\"repeat\">"), first->command);
         g_string_append(out, "</pre></div>\n");
     }
     g_string_append(out, "</header>\n");

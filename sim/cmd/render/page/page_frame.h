@@ -14,9 +14,10 @@ struct page_first_screen {
     const char *sentence; /* what broke */
     const char *also;     /* one line for the guarantees that broke as a consequence */
     const char *warnings; /* HTML */
-    const char *picture;  /* SVG, at most 900 x 600 pixels */
-    const char *narrow;   /* SVG that replaces `picture` on a phone, at most 366 x 520 pixels */
+    const char *picture;  /* SVG or HTML, at most 900 x 600 pixels */
+    const char *narrow;   /* SVG that replaces `picture` on a phone, at most 366 x 500 pixels */
     const char *command;  /* shows it again */
+    const char *folder;   /* where the command has to be run, if that matters: "the folder of your file" */
 };
 
 void page_frame_begin(GString *out, const char *title);

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "checker/finding.h"
+#include "sim/cmd/cli/own_protocol.h"
 #include "sim/cmd/cli/scenario_files.h"
 #include "sim/cmd/render/outage.h"
 #include "sim/cmd/render/page/page_data.h"
@@ -73,9 +74,9 @@ static void add_evidence(GString *out, const struct finding *finding, const char
     bool is_line = finding->rule != NULL && strcmp(finding->rule, RECORD_INVARIANT) != 0;
     g_string_append(out, "<p class=\"promise\"><b>Promised:</b> ");
     page_add_short(out, is_line ? finding->rule : guarantee_info(finding->guarantee)->statement);
-    g_string_append(out, ". <small>");
-    page_add_short(out, guarantee_info(finding->guarantee)->source);
-    g_string_append(out, "</small></p>\n<ol class=\"events\">\n");
+    g_string_append(out, ". ");
+    page_add_element(out, "small", "", is_line ? NULL : guarantee_info(finding->guarantee)->source);
+    g_string_append(out, "</p>\n<ol class=\"events\">\n");
     bool is_said =
         strstr(sentence, finding_headline(finding)) != NULL && finding_line_at(finding, 0)->role == LINE_SUMMARY;
     for (guint i = is_said ? 1 : 0; i < finding->lines->len && has_room(out); i++) {
@@ -131,6 +132,14 @@ static void add_variables(GString *out, const struct record *record, const struc
 
 /* ---- all verdicts -------------------------------------------------------------------------------------------------- */
 
+/* ZooKeeper's guarantees say nothing about an own protocol that ran alone. */
+static bool is_listed(const struct record *record, const struct verdict_row *row)
+{
+    g_autofree char *name = page_pooled(record, row->guarantee);
+    return row->verdict != VERDICT_HOLDS || row->checked > 0 || verdict_is_of_rule(record, row) ||
+           !own_protocol_ran_alone(record) || own_protocol_has_guarantee(name);
+}
+
 struct page_verdicts page_count_verdicts(const struct record *record)
 {
     struct page_verdicts count = {0};
@@ -139,7 +148,7 @@ struct page_verdicts page_count_verdicts(const struct record *record)
         count.violated += row->verdict == VERDICT_VIOLATED;
         count.unknown += row->verdict == VERDICT_UNKNOWN;
         count.held += row->verdict == VERDICT_HOLDS && row->checked > 0;
-        count.idle += row->verdict == VERDICT_HOLDS && row->checked == 0;
+        count.idle += row->verdict == VERDICT_HOLDS && row->checked == 0 && is_listed(record, row);
     }
     return count;
 }
@@ -161,6 +170,9 @@ static void add_table(GString *out, const struct record *record)
     g_string_append(out, "<table><tr><th>guarantee</th><th>verdict</th><th>checked</th></tr>\n");
     const struct verdict_row *row;
     for (guint i = 0; has_room(out) && (row = verdict_shown(record, i)) != NULL; i++) {
+        if (!is_listed(record, row)) {
+            continue;
+        }
         add_pooled(g_string_append(out, "<tr><td>"), record, row->guarantee);
         g_string_append_printf(out, "</td><td>%s", record_verdict_name((int32_t)row->verdict));
         if (row->verdict == VERDICT_UNKNOWN) {
