@@ -101,7 +101,8 @@ static void add_moment(struct diagram *picture, int64_t wrong_ns)
 {
     char words[] = "here the failure's run went wrong";
     int64_t time_ns = wrong_ns / 1000 * 1000 + 999;
-    struct diagram_row moment = {DIAGRAM_BAND, time_ns, 0, -1, -1, .label = words, .rank = RANK_EVIDENCE};
+    struct diagram_row moment = {DIAGRAM_BAND,         time_ns, 0, -1, -1, .label = words, .is_remark = true,
+                                 .rank = RANK_EVIDENCE};
     for (guint i = 0; i < picture->rows->len; i++) {
         const struct diagram_row *row = diagram_row_at(picture, i);
         moment.seq = row->time_ns <= time_ns ? MAX(moment.seq, row->seq) : moment.seq;

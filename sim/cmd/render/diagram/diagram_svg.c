@@ -295,8 +295,8 @@ static void add_box(struct figure *figure, int x, int top, int height, const cha
 static void add_band(struct figure *figure, const struct diagram_row *row, int y, int below)
 {
     g_auto(GStrv) label = label_of_row(figure, row);
-    add_box(figure, figure->layout->left, y - 9, 18 + below, "band");
-    add_texts(figure, figure->layout->left + 6, y + 4, "fault", label);
+    add_box(figure, figure->layout->left, y - 9, 18 + below, row->is_remark ? "remark" : "band");
+    add_texts(figure, figure->layout->left + 6, y + 4, row->is_remark ? "aside" : "fault", label);
 }
 
 static void add_gap(struct figure *figure, guint index, int y)
@@ -432,6 +432,8 @@ static const char *const style[] = {
     ".label{text-anchor:middle}",
     ".name{text-anchor:middle;font-weight:bold}",
     ".band{fill:#fbdada}",
+    ".remark{fill:#e4e7eb}",
+    ".aside{fill:#333;stroke:none;font-style:italic}",
     ".fault{fill:#a11;stroke:none}",
     ".down{stroke:#c0392b;stroke-dasharray:2 4}",
     ".lost{stroke:#c0392b;fill:none;stroke-width:1.5}",
