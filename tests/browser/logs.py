@@ -1,7 +1,11 @@
 """The logs side by side, as a reader sees them."""
+import os
+import tempfile
+from pathlib import Path
+
 import cases
-from chromium import DESKTOP, PHONE
-from harness import check
+from chromium import DESKTOP, FOLDER, PHONE
+from harness import check, zksim
 
 # The rows of a table as text.  A removed entry follows the one that is held, with an "x" if its loss is harm.
 ROWS = """
@@ -9,6 +13,7 @@ return [...document.querySelectorAll(arguments[0] + " tr")].filter((row) => row.
     [...row.querySelectorAll("td:not(.logs-between)")].map((cell) => [...cell.children].map((box) =>
         box.textContent + (box.matches(".logs-destroyed") ? "x" : box.matches(".logs-committed") ? "!" : "")).join("/") || "-").join(" "));
 """
+VOTES = "return letter->index_term != entries[last].term"  # the comparison of logs before a vote
 FITS = "return [...document.querySelectorAll('.logs-table')].every((table) => table.getBoundingClientRect().right <= innerWidth)"
 
 
@@ -36,9 +41,19 @@ def test_logs_with_a_truncated_commit(browser):
 
 
 def test_logs_of_a_lab(browser):
-    """The judge makes this page from a transcript."""
     browser.open(cases.lab_7())
     check(browser.count("#logs .logs-table .logs-committed") > 0 and browser.count("#pictures .logs-table .logs-destroyed") > 0, "the logs show the harm")
+
+
+def test_logs_of_a_lab_with_its_own_layout(browser):
+    """No convention fits these variables, so the declaration must have reached the judge."""
+    source, page = Path(cases.LAB_7, "alternative/replicated-log.c").read_text(encoding="utf-8"), os.path.join(FOLDER, "lab-7-alternative.html")
+    with tempfile.TemporaryDirectory() as folder:
+        zksim("lab", "start", "7", folder + "/work")
+        Path(folder, "work/replicated-log.c").write_text(source.replace(VOTES, "return true; // " + VOTES), "utf-8")
+        zksim("lab", "check", folder + "/work", "--test", "cut-off", "--report", page, status=1)
+    browser.open(page)
+    check(browser.count("#logs .logs-table .logs-committed") > 0, "the page has logs")
 
 
 def test_no_logs_without_a_log(browser):

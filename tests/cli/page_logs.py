@@ -127,20 +127,23 @@ def test_zookeeper_logs_are_those_on_disk(folder):
     logs = check_disks(folder, "apart", DIVERGING.format(kept=500, later="", end=3500))
     held = [set(log) for log in logs.at(HELD).values()]
     check(any(a - b and b - a for a in held for b in held), "two logs go different ways")
-    for level in ("messages", "ops"):
+    for level in ("messages", "ops") if IS_SLOW else ("messages",):
         logs = check_disks(folder, "healed", DIVERGING.format(kept=2, later="at 3500ms heal\nat 5s kill followers for 300ms", end=7000), level=level)
         check(any(re.match("loads the leader's snapshot and loses 0x1", text) for text in logs.events()), f"the snapshot is told: {logs.events()}")
         check("loses power" in logs.events(), "the power loss is told")
         check(any(first > 0 for first, _ in logs.at(STATE).values()), "entries are in a snapshot")
         check(sorted(life for _, life in logs.at(STATE, 5_100_000).values()) == [0, 2, 2], "two servers are down")
         check(not logs.has_harm(), "the loss of what was never committed is no harm")
+
+
+def slow_test_harmless_truncation(folder):
     logs = check_disks(folder, "truncated", "scenarios/follower-trunc.scn")
     check(any(text.startswith("truncates its log") for text in logs.events()) and not logs.has_harm(), f"a harmless truncation: {logs.events()}")
 
 
-def test_correct_servers_come_to_no_harm(folder):
+def slow_test_correct_servers_come_to_no_harm(folder):
     """Seeds 13 and 18 have so many faults that the page cannot follow them all."""
-    for seed in range(1, 41) if IS_SLOWEST else (13, 18) if IS_SLOW else ():
+    for seed in range(1, 41) if IS_SLOWEST else (13, 18):
         logs = check_disks(folder, "chaos", "scenarios/chaos.scn", "--seed", str(seed), level="messages" if seed % 3 else "ops")
         check(not any(marks & HARM for layer in (HELD, LOST) for log in logs.at(layer).values() for _, marks in log.values()), f"seed {seed}")
 
@@ -188,7 +191,7 @@ def test_lab_with_and_without_declaration(folder):
         check(Logs(history).data["runs"] == (logs.data["runs"] if version == "solution" else []), f"{version}, begun from the released file")
 
 
-def test_paxos_slots(folder):
+def slow_test_paxos_slots(folder):
     history, _ = run(folder, "paxos", "scenarios/protocols/paxos.scn", "--seed", "1")
     logs = Logs(history)
     slots = {slot for _, slot, _ in observed(history, "decided")}
@@ -217,6 +220,20 @@ def test_layouts_in_cpp(folder):
         check(logs.at(LOST)[2][3] == (2, both | HARM), f"{layout}: {logs.at(LOST)}")
 
 
+def slow_test_log_beyond_the_limit(folder):
+    """What the history no longer keeps is not shown as lost."""
+    Path(folder, "long.c").write_text("""#include <zksim.h>
+struct { struct { int term, a, b, c, d; } log[1000]; int last; } disk;
+int commit;
+static void start(void) { zksim_arm(0, 100); }
+static void timer(int timer) { for (int i = 0; i < 300 && commit < 900; i++) disk.log[disk.last = ++commit].term = 1; start(); }
+ZKSIM_REPLICATED_LOG(.entries = "disk.log", .term = "term", .last = "disk.last", .committed = "commit");
+ZKSIM_PROTOCOL(.roles = "server", .timers = "step", .start = start, .timer = timer);
+""", encoding="utf-8")
+    logs = Logs(run(folder, "long", "protocol long.c\nnodes 1 server\nrun for 1s\n")[0])
+    check(600 <= len(logs.at(HELD)[0]) < 900 and logs.at(LOST) == {0: {}} and "longer than a history keeps" in logs.note(), logs.note())
+
+
 def test_wrong_declarations(folder):
     cases = [('.entries = "log", .term = "trem"', "has .term = 'trem', but an entry has no member 'trem'"),
              ('.entries = "lgo"', "has .entries = 'lgo', but there is no static variable 'lgo'"),
@@ -233,4 +250,4 @@ def test_wrong_declarations(folder):
         check("ZKSIM_REPLICATED_LOG" in Path(history + ".html").read_text(encoding="utf-8").split("<script")[0], "the page warns")
 
 
-run_tests(globals())
+run_tests({name.removeprefix("slow_") if IS_SLOW else name: test for name, test in globals().items()})

@@ -6,6 +6,7 @@
 #include "protocol/base/ensure.h"
 #include "sim/fields/changes.h"
 #include "sim/fields/fields_text.h"
+#include "sim/fields/log_layout.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -35,7 +36,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     fields_add_string(out, (const char *)data, size);
     ensure(fields_are_valid(fields_of(out)));
     if (fields_are_valid(first)) {
+        struct log_layout layout;
         print_in_all_ways(first, g_string_truncate(out, 0));
+        ensure(log_layout_read(&layout, first) != NULL || *layout.parts[LOG_PART_ENTRIES].path != '\0');
+        log_layout_clear(&layout);
     }
     if (fields_are_valid(first) && fields_are_valid(second)) {
         struct change_text text = change_text_new();

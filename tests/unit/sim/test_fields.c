@@ -4,6 +4,7 @@
 #include "protocol/wire/jute.h"
 #include "sim/fields/changes.h"
 #include "sim/fields/fields_text.h"
+#include "sim/fields/log_layout.h"
 #include "sim/fields/recorded_fields.h"
 #include "tests/support/test.h"
 
@@ -150,11 +151,39 @@ static void check_record(void)
     record_free(record);
 }
 
+static void check_log_layout(void)
+{
+    static const char *const paths[][2] = {{"", ""}, {"last", "last"}, {"a::b->c.d", "a::b.c.d"}};
+    GRand *random = g_rand_new_with_seed(1);
+    for (int round = 0; round < 300; round++) {
+        const char *const *path = paths[g_rand_int_range(random, 0, G_N_ELEMENTS(paths))];
+        int addend = (int)g_rand_int(random) / 2;
+        const char *blank = g_rand_boolean(random) ? " " : "";
+        const char *junk = g_rand_int_range(random, 0, 3) == 0 ? "+x" : "";
+        bool is_index = g_rand_boolean(random);
+        g_autofree char *json =
+            g_strdup_printf("{\"entries\":\"log\",\"%s\":\"%s%s%c%s%d%s\"}", is_index ? "last" : "term", path[0], blank,
+                            addend < 0 ? '-' : '+', blank, ABS(addend), junk);
+        struct log_layout layout;
+        const char *wrong = log_layout_read(&layout, bytes_of(json));
+        if (is_index && *junk == '\0') {
+            CHECK(wrong == NULL && layout.file == -1 && layout.parts[LOG_PART_FIRST].path == NULL);
+            CHECK_TEXT(layout.parts[LOG_PART_LAST].path, path[1]);
+            CHECK_INT(layout.parts[LOG_PART_LAST].addend, addend);
+        } else {
+            CHECK(g_strcmp0(wrong, is_index ? "last" : "term") == 0);
+        }
+        log_layout_clear(&layout);
+    }
+    g_rand_free(random);
+}
+
 static const struct test_case cases[] = {
     {"damaged JSON is refused exactly when SQLite refuses it", check_validity},
     {"the changes between random states add up to the last state", check_changes},
     {"text is quoted where it could be misread, and escaped", check_text},
     {"a record keeps only changes, and says when it is full", check_record},
+    {"only an index of a log may add a number to its variable", check_log_layout},
     {NULL, NULL},
 };
 
