@@ -72,6 +72,18 @@ def test_classics(folder):
     check_story(path, ["cause: isolate client-1", "harm: believes it is the leader"], faults=["isolate client-1"])
 
 
+def test_without_messages(folder):
+    path = os.path.join(folder, "operations.db")
+    zksim("run", "scenarios/recipes/stale-read.scn", "--history", path)
+    check_story(path, ["cause: partition server-3 ", "harm: has read version"], faults=["partition server-3 "])
+
+
+def test_long_label(folder):
+    """No arrow head overwrites a request that has no room on its arrow."""
+    text = zksim("show", record(folder, "label", "run", "scenarios/regressions/elect-older-zxid.scn"), "--violation", "--width", "120")
+    check(re.search(r'setData /mixed/register/r0 = "[0-9.]+"', text), text)
+
+
 def test_herd(folder):
     check_story(record(folder, "herd", "run", "scenarios/recipes/herd.scn"), ["harm: was the last one woken"], ["delete /", r"is woken, as number 2 of \d\d"])
 
@@ -103,6 +115,14 @@ def test_missed_write(folder):
 def test_waiting_request(folder):
     path = record(folder, "waits", "run", lab_7(folder, "deposed-leader-waits", "higher-term.scn"), "--seed", "1")
     check_story(path, [r"harm: .*: no answer after 30\.000 s", "cause: kill server-2"], faults=["kill", "partition", "isolate"])
+
+
+def test_late_acknowledgement(folder):
+    """Servers that acknowledge a transaction only after their restart have not lost it, and its delivery is no harm."""
+    if IS_SLOW:
+        path = record(folder, "entry", "run", "scenarios/chaos.scn", "--seed", "1", "--flaw", "zk-4685")
+        check_story(path, ["harm: began to serve", "cause: DIFF"], faults=["crash"])
+        check("starts without it" not in zksim("show", path, "--violation"), "a server is blamed")
 
 
 def test_query(folder):

@@ -113,12 +113,12 @@ static GString *life_lines(const struct canvas *canvas)
     return line;
 }
 
-/* The name of the message on its arrow or, where that is too short, beside it. */
-static void put_label(const struct canvas *canvas, GString *line, const struct diagram_row *row, int left, int right)
+/* The name of the message on its arrow or, where that is too short, beside it.  False if neither has room. */
+static bool put_label(const struct canvas *canvas, GString *line, const struct diagram_row *row, int left, int right)
 {
     int length = (int)strlen(row->label);
     int inside = right - left - 1;
-    char *label = g_strdup_printf(length + 5 <= inside ? " %s " : "%s", row->label);
+    g_autofree char *label = g_strdup_printf(length + 5 <= inside ? " %s " : "%s", row->label);
     int middle = left + 1 + inside / 2;
     bool leads_right = diagram_column_of(canvas->diagram, row->to) > diagram_column_of(canvas->diagram, row->from);
     if (length + 5 <= inside) {
@@ -127,10 +127,12 @@ static void put_label(const struct canvas *canvas, GString *line, const struct d
         put(line, leads_right ? right - 1 - length : left + 2, label);
     } else if (right + 2 + length <= right_edge(canvas)) {
         put(line, right + 2, label);
+    } else if (left - 1 - length >= MARGIN) {
+        put(line, left - 1 - length, label);
     } else {
-        put(line, greatest_of(left - 1 - length, MARGIN), label);
+        return false;
     }
-    g_free(label);
+    return true;
 }
 
 /* Puts the fields at `beside` if they fit there.  Otherwise they follow on further lines, from `below` on if those are
@@ -170,11 +172,12 @@ static void put_arrow(const struct canvas *canvas, GString *line, const struct d
     for (int i = left + 1; i < right; i++) {
         put(line, i, row->is_late || row->is_lost ? ((i - left) % 2 == 0 ? "-" : " ") : "-");
     }
-    put_label(canvas, line, row, left, right);
+    bool is_named = put_label(canvas, line, row, left, right);
     const char *head = row->is_lost ? "x" : from < to ? ">" : "<";
     put(line, from < to ? right - 1 : left + 1, head);
-    char *detail = g_strdup_printf("%s%s", wait_word(row), diagram_detail_of(row));
-    if (row->has_fields) {
+    char *detail = g_strdup_printf("%s%s%s%s", is_named ? "" : row->label, is_named ? "" : " ", wait_word(row),
+                                   diagram_detail_of(row));
+    if (row->has_fields || !is_named) {
         put_fields(canvas, line, g_strchomp(detail), right_of(canvas, line), left + 2);
     } else {
         put_words(canvas, line, right_of(canvas, line), g_strchomp(detail));

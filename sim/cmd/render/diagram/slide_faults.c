@@ -327,8 +327,10 @@ static enum weight weigh_way(const struct weighing *weighing, const struct hit *
         (cuts || kind == FAULT_RESET)) {
         return WEIGHT_INTERRUPTS;
     }
-    bool has_replicas = story->is_about_servers || !story_is_server(story, hit->node);
-    if (cuts && (is_used_before || keeps_waiting || (is_among_servers && is_involved && has_replicas))) {
+    /* What ZooKeeper's clients saw depends on a cut only if it held up a message, which not every history can tell. */
+    bool may_matter =
+        story->is_about_servers || !story_is_server(story, hit->node) || story->record->messages->len == 0;
+    if (cuts && (is_used_before || keeps_waiting || (is_among_servers && is_involved && may_matter))) {
         return is_in_force(story, hit) ? WEIGHT_IN_FORCE : WEIGHT_MEANWHILE;
     }
     return is_among_servers || keeps_waiting ? WEIGHT_POSSIBLE : is_used_before ? WEIGHT_NEAR : WEIGHT_NONE;

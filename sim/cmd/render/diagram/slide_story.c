@@ -178,14 +178,16 @@ static bool has_node(const struct story *story, const struct evidence *evidence)
     return evidence->node >= 0 && (guint)evidence->node < story->record->nodes->len;
 }
 
-/* The violating event is the piece of evidence that begins last.  One without a time counts only if all are such. */
+/* The violating event is the piece of evidence that begins last.  One without a time counts only if all are such.
+ * So does a delivery at the head of the evidence, which only shows that its transaction was committed. */
 static guint find_harm(const struct story *story)
 {
     guint harm = 0;
     int64_t last_ns = -1;
     for (guint i = 0; i < story->finding->evidence->len; i++) {
         const struct evidence *evidence = finding_evidence_at(story->finding, i);
-        int64_t time_ns = evidence->time_ns == RECORD_NEVER ? -1 : evidence->time_ns;
+        bool is_premise = i == 0 && evidence->part == PART_DELIVERY;
+        int64_t time_ns = evidence->time_ns == RECORD_NEVER || is_premise ? -1 : evidence->time_ns;
         time_ns = evidence->part == PART_WAITING ? RECORD_NEVER : time_ns;
         if (has_node(story, evidence) && time_ns >= last_ns) {
             harm = i;

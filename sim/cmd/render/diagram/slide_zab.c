@@ -62,14 +62,14 @@ static bool names_zxid(const struct story *story, const struct message_row *mess
     return at != NULL && !g_ascii_isxdigit(at[strlen(wanted)]);
 }
 
-/* A server that had acknowledged the transaction and starts without it has lost it. */
-static void keep_loss(struct story *story, int32_t server, const struct observation_row *proposed)
+/* A server that acknowledged the transaction at `seq` and later starts without it has lost it. */
+static void keep_loss(struct story *story, int32_t server, int64_t zxid, uint64_t seq)
 {
-    int64_t zxid = proposed->observation.value[0];
-    for (const struct observation_row *said = proposed;
-         said < story_observation(story, story->record->observations->len) && said->time_ns <= story->until_ns;
-         said++) {
-        if (said->node == server && said->observation.type == OBSERVE_RECOVERED && said->observation.value[0] < zxid) {
+    for (guint i = 0; i < story->record->observations->len && story_observation(story, i)->time_ns <= story->until_ns;
+         i++) {
+        const struct observation_row *said = story_observation(story, i);
+        if (said->seq > seq && said->node == server && said->observation.type == OBSERVE_RECOVERED &&
+            said->observation.value[0] < zxid) {
             keep_said(story, said, RANK_CAUSE, "starts without it; its log ends at 0x%" PRIx64,
                       (uint64_t)said->observation.value[0]);
             return;
@@ -97,8 +97,8 @@ static void keep_way(struct story *story, const struct observation_row *proposed
                            is_involved && is_missed      ? RANK_LINK
                            : is_involved || makes_quorum ? rank
                                                          : RANK_DETAIL);
-        if (story->is_about_servers && message->from == learner) {
-            keep_loss(story, learner, proposed);
+        if (story->is_about_servers && strcmp(name, "ACK") == 0) {
+            keep_loss(story, message->from, proposed->observation.value[0], message->seq);
         }
     }
 }
@@ -115,7 +115,7 @@ static void keep_transaction(struct story *story, int64_t zxid, enum diagram_ran
         int64_t acks = committed->observation.value[1];
         keep_said(story, committed, rank + 1, "commits 0x%" PRIx64 " with %" PRId64 " ACK%s", (uint64_t)zxid, acks,
                   acks == 1 ? "" : "s");
-        keep_loss(story, committed->node, committed);
+        keep_loss(story, committed->node, zxid, committed->seq);
     }
 }
 
