@@ -69,7 +69,7 @@ static bool cite_fault(struct search *search, const char *event)
     const struct record *record = search->record;
     for (guint i = 0; i < record->faults->len; i++) {
         struct fault_row *row = &g_array_index(record->faults, struct fault_row, i);
-        g_autofree char *words = diagram_describe_fault(record, row);
+        g_autofree char *words = diagram_describe_fault_briefly(record, row);
         if (row->seq > search->after_seq && row->time_ns >= search->from_ns && *event != '\0' &&
             g_str_has_prefix(words, event)) {
             g_ptr_array_add(search->faults, row);
@@ -90,7 +90,7 @@ static void add_fault(struct diagram *picture, const struct fault_row *fault)
             break;
         }
     }
-    g_autofree char *words = diagram_describe_fault(picture->record, fault);
+    g_autofree char *words = diagram_describe_fault_briefly(picture->record, fault);
     diagram_add(picture, &(struct diagram_row){DIAGRAM_BAND, fault->time_ns, fault->seq, fault->node, fault->peer,
                                                .label = words, .rank = RANK_EVIDENCE});
 }
