@@ -121,8 +121,15 @@ def test_late_acknowledgement(folder):
     """Servers that acknowledge a transaction only after their restart have not lost it, and its delivery is no harm."""
     if IS_SLOW:
         path = record(folder, "entry", "run", "scenarios/chaos.scn", "--seed", "1", "--flaw", "zk-4685")
-        check_story(path, ["harm: began to serve", "cause: DIFF"], faults=["crash"])
+        check_story(path, ["harm: began to serve", "cause: DIFF"], faults=["crash", "partition server-3"])
         check("starts without it" not in zksim("show", path, "--violation"), "a server is blamed")
+
+
+def test_waiting_client(folder):
+    """The other clients' requests are cited only as circumstances."""
+    if IS_SLOW:
+        path = record(folder, "unconnected", "run", "scenarios/bugs/ZOOKEEPER-1863.scn")
+        check(any(row.startswith("harm: had no connection") for row in rows_of(slide(path))), rows_of(slide(path)))
 
 
 def test_query(folder):

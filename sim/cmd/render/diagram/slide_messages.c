@@ -221,7 +221,7 @@ static void add_request(struct story *story, const struct operation_row *request
     }
 }
 
-/* An answer that no order explains may be all the evidence.  The last update before it shows what it should build on. */
+/* An answer that no order explains may be all the evidence.  Then the last update before it is added. */
 void story_add_request(struct story *story, const struct operation_row *request, enum diagram_rank rank)
 {
     const struct record *record = story->record;

@@ -65,7 +65,8 @@ static void add_operation(struct story *story, const struct operation_row *opera
     }
     if (rank == RANK_HARM) {
         story->harmed = is_answered ? operation->server : operation->client;
-        story->waiting = is_answered ? -1 : operation->client;
+        bool is_late = story->finding->guarantee == GUARANTEE_AVAILABLE_AFTER_HEAL;
+        story->waiting = is_answered && !is_late ? -1 : operation->client;
     }
     if (story->sessions[operation->client] == 0) {
         story->sessions[operation->client] = operation->session;
@@ -87,7 +88,7 @@ static void add_cause_of_belief(struct story *story, const struct diagram_row *n
         }
     }
     if (last != NULL) {
-        /* A recipe reads its own empty znode only to see that it exists.  That tells its server, and nothing to a reader. */
+        /* A recipe reads its empty znode only to see that it exists.  That only tells which server it uses. */
         bool is_routine = last->opcode == OP_GET_DATA && last->outcome == OUTCOME_OK && last->result_data.length <= 0;
         add_operation(story, last, is_routine ? RANK_NEAR : RANK_LINK);
     }
@@ -179,7 +180,8 @@ static bool has_node(const struct story *story, const struct evidence *evidence)
 }
 
 /* The violating event is the piece of evidence that begins last.  One without a time counts only if all are such.
- * So does a delivery at the head of the evidence, which only shows that its transaction was committed. */
+ * So does a delivery at the head of the evidence, which only shows that its transaction was committed.  A node
+ * at the head is what the finding is about, and the rest describes its circumstances. */
 static guint find_harm(const struct story *story)
 {
     guint harm = 0;
@@ -188,7 +190,8 @@ static guint find_harm(const struct story *story)
         const struct evidence *evidence = finding_evidence_at(story->finding, i);
         bool is_premise = i == 0 && evidence->part == PART_DELIVERY;
         int64_t time_ns = evidence->time_ns == RECORD_NEVER || is_premise ? -1 : evidence->time_ns;
-        time_ns = evidence->part == PART_WAITING ? RECORD_NEVER : time_ns;
+        bool is_subject = i == 0 && evidence->kind == EVIDENCE_NODE && evidence->time_ns == RECORD_NEVER;
+        time_ns = evidence->part == PART_WAITING || is_subject ? RECORD_NEVER : time_ns;
         if (has_node(story, evidence) && time_ns >= last_ns) {
             harm = i;
             last_ns = time_ns;
