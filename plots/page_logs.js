@@ -52,6 +52,7 @@ function logsOverwrite(runs, run) {
 }
 
 let logsApplied = 0;
+let logsAnchor = {time: -1, column: 0}; /* the latest harm */
 /** @type {LogRun[][]} by node and layer */
 let logsLines = [];
 
@@ -61,9 +62,13 @@ function logsMoveTo(time) {
     if (count < logsApplied || logsLines.length === 0) {
         logsLines = Array.from({length: nodes.length * LOGS_LAYERS}, () => []);
         logsApplied = 0;
+        logsAnchor = {time: -1, column: 0};
     }
     for (; logsApplied < count; logsApplied++) {
-        const {line, run} = logsChanges[logsApplied];
+        const {time: since, line, run} = logsChanges[logsApplied];
+        if (line % LOGS_LAYERS !== LOGS_STATE && logsIsHarm(run) && (since > logsAnchor.time || run.from < logsAnchor.column)) {
+            logsAnchor = {time: since, column: run.from};
+        }
         logsLines[line] = line % LOGS_LAYERS === LOGS_STATE ? [run] : logsOverwrite(logsLines[line], run);
     }
 }
@@ -79,6 +84,11 @@ const logsAllRuns = () => logsLines.filter((_, line) => line % LOGS_LAYERS !== L
 
 /** @param {LogRun} run */
 const logsIsHarm = (run) => (run.marks & LOGS_HARM) !== 0;
+
+/** The latest harm comes first, then what follows it, and then earlier harm.
+ * @template {{from: number, until: number}} T @param {T[]} harm */
+const logsFromAnchor = (harm) => [...harm.filter((part) => part.until > logsAnchor.column).sort((a, b) => a.from - b.from),
+                                  ...harm.filter((part) => part.until <= logsAnchor.column).sort((a, b) => b.from - a.from)];
 
 /* ---- which columns are shown --------------------------------------------------------------------------------------- */
 
@@ -99,7 +109,7 @@ function logsStretches() {
 function logsByImportance(stretches, room) {
     /** @param {{from: number, until: number}} stretch @param {number} count */
     const last = (stretch, count) => Array.from({length: Math.min(count, stretch.until - stretch.from)}, (_, i) => stretch.until - 1 - i);
-    const newest = [...stretches].reverse(), harm = stretches.filter((stretch) => stretch.isHarm);
+    const newest = [...stretches].reverse(), harm = logsFromAnchor(stretches.filter((stretch) => stretch.isHarm));
     const around = harm.slice(0, 1).flatMap((first) => {
         const at = stretches.indexOf(first), next = stretches.slice(at).find((stretch) => !stretch.isHarm);
         return [first.from, ...last(stretches[Math.max(at - 1, 0)], 1), ...last(first, 1), ...next ? [next.from] : []];
@@ -193,8 +203,8 @@ function logsCell(node, column, used) {
     return element("td", {}, ...[LOGS_HELD, LOGS_LOST].flatMap((layer) => {
         const runs = logsWithin(node, layer, column), run = runs[0];
         if (column.isFold) {
-            const isHarm = runs.some(logsIsHarm), hasOthers = logsWithin(node, LOGS_HELD, column).length > 0;
-            const isShown = layer === LOGS_HELD ? hasOthers : isHarm;
+            const isHarm = [...runs, ...logsWithin(node, LOGS_LOST, column)].some(logsIsHarm);
+            const isShown = layer === LOGS_HELD && (isHarm || runs.length > 0);
             const title = isHarm ? "more entries, with harm" : "more entries";
             return isShown ? [element("span", {class: `logs-fold${isHarm ? " logs-bad" : ""}`, title}, isHarm ? "✕⋯" : "⋯")] : [];
         }
@@ -237,12 +247,12 @@ function logsTable(width, time) {
     return [table, logsLegend(used)];
 }
 
-/** What the first entries with harm say.  One that a client was told of comes first. */
+/** What the entries of the latest harm say.  One that a client was told of comes first. */
 function logsHarmed() {
-    const runs = logsAllRuns().filter(logsIsHarm);
+    const runs = logsAllRuns().filter((run) => logsIsHarm(run) && run.until > logsAnchor.column);
     const wasTold = (/** @type {LogRun} */ run) => (run.marks & LOGS_ACKNOWLEDGED) !== 0;
     runs.sort((a, b) => Number(wasTold(b)) - Number(wasTold(a)) || a.from - b.from || a.term - b.term);
-    const column = runs.length === 0 ? 0 : wasTold(runs[0]) ? runs[0].until - 1 : runs[0].from;
+    const column = runs.length === 0 ? 0 : wasTold(runs[0]) ? runs[0].until - 1 : Math.max(runs[0].from, logsAnchor.column);
     const said = runs.filter((run) => run.from <= column && column < run.until)
         .map((run) => `${logsSays(run, column)} was committed${wasTold(run) ? " and acknowledged to its client" : ""}.`);
     return [...new Set(said)].slice(0, 2).map((text) => element("li", {}, text[0].toUpperCase() + text.slice(1)));
@@ -260,10 +270,10 @@ const logsEventList = element("ul", {class: "logs-events"});
 const logsEventLines = new Map(logsEvents.map((event) => [event, logsEventLine(event)]));
 let logsDrawn = "";
 
-/** The list has the first harm, the latest events before the cursor, and the next one. */
+/** The list has the harm before the violation, the latest events before the cursor, and the next one. */
 function logsListEvents() {
     const count = logsEvents.filter((event) => event.time <= view.time).length;
-    const harm = logsEvents.filter((event) => event.isHarm).slice(0, 2);
+    const harm = logsEvents.filter((event) => event.isHarm && event.time <= data.opens).slice(-2);
     logsEvents.forEach((event, at) => {
         const line = /** @type {HTMLElement} */ (logsEventLines.get(event));
         line.hidden = !harm.includes(event) && (at < count - 3 || at > count);
@@ -342,12 +352,12 @@ function logsStagePicture(column, stages, width) {
 function logsHarmPicture() {
     logsMoveTo(data.opens);
     const width = Math.min(460, window.innerWidth - 28);
-    const column = Math.min(...logsAllRuns().filter(logsIsHarm).map((run) => run.from)), stages = logsStages(column).slice(-5);
+    const column = logsAnchor.column, stages = logsStages(column).slice(-5);
     if (stages.length > 1) return logsStagePicture(column, stages, width);
-    const first = logsEvents.filter((event) => event.isHarm && event.time <= data.opens).slice(0, 1)
+    const latest = logsEvents.filter((event) => event.isHarm && event.time <= data.opens).slice(-1)
         .map((event) => element("li", {class: "logs-bad"}, `◆ At ${seconds(event.time)}, ${nodes[event.node].name} ${event.text}.`));
     return element("div", {class: "logs-still"}, element("b", {}, `The logs at ${seconds(data.opens)}`),
-        ...logsTable(width, data.opens), element("ul", {class: "logs-events"}, ...logsHarmed(), ...first));
+        ...logsTable(width, data.opens), element("ul", {class: "logs-events"}, ...logsHarmed(), ...latest));
 }
 
 if (data.logs) {

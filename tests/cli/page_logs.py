@@ -160,6 +160,12 @@ def test_truncated_commit_is_what_the_checker_names(folder):
     check(logs.data["harm"] and any(text.startswith("begins to lead without the committed") for text in logs.events()), logs.events())
 
 
+def slow_test_last_copy_lost(folder):
+    logs = Logs(run(folder, "unsynced", "scenarios/power-failure.scn", "--flaw", "ack-before-fsync")[0])
+    lost = [[marks for _, marks in log.values()] for log in logs.at(LOST, logs.page["opens"]).values()]
+    check(all(marks and all(mark == COMMITTED | ACKNOWLEDGED | HARM for mark in marks) for marks in lost), f"no server had it durably: {lost}")
+
+
 def check_applied(history, observation):
     """Whatever a node says it has committed, the page shows so."""
     logs = Logs(history)

@@ -206,6 +206,12 @@ void logs_remove(struct logs *logs, int32_t node, guint column)
     if ((cell_at(logs, node, LOG_LOST, column).marks & LOG_HARM) == 0) {
         set_cell(logs, node, LOG_LOST, column, cell);
     }
+    for (int32_t other = 0; other < (int32_t)logs->record->nodes->len && (cell.marks & LOG_HARM) != 0; other++) {
+        struct log_cell lost = cell_at(logs, other, LOG_LOST, column); /* this may have been the last copy */
+        if (is_same(logs, lost.entry, cell.entry)) {
+            set_cell(logs, other, LOG_LOST, column, (struct log_cell){lost.entry, judge_loss(logs, lost)});
+        }
+    }
     logs->lost.first = logs->lost.count == 0 ? column : MIN(logs->lost.first, column);
     logs->lost.last = logs->lost.count == 0 ? column : MAX(logs->lost.last, column);
     logs->lost.count++;

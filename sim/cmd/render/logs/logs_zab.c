@@ -366,8 +366,8 @@ static void take_answer(struct zab_reader *reader, const struct operation_row *o
             g_autofree char *path = record_copy(record, operation->path);
             g_autofree char *client =
                 record_copy(record, g_array_index(record->nodes, struct node_row, operation->client).name);
-            logs_entry(logs, entry)->text =
-                logs_text(logs, "%s%s%s by %s", name, *path == '\0' ? "" : " ", path, client);
+            logs_entry(logs, entry)->text = logs_text(logs, "%s%s%s by %s%s", name, *path == '\0' ? "" : " ", path,
+                                                      client, operation->outcome == OUTCOME_OK ? "" : ", which failed");
             logs_acknowledge(logs, entry);
         }
     }
@@ -391,7 +391,7 @@ static GArray *inputs_of(const struct record *record)
     }
     for (guint i = 0; i < record->operations->len; i++) {
         const struct operation_row *operation = &g_array_index(record->operations, struct operation_row, i);
-        if (operation->outcome == OUTCOME_OK && operation->parent == 0) {
+        if ((operation->outcome == OUTCOME_OK || operation->outcome == OUTCOME_FAILED) && operation->parent == 0) {
             logs_add_input(inputs, operation->returned_seq, OPERATION, i);
         }
     }

@@ -11,7 +11,7 @@
 #define ENTRIES_OCTETS_MAX 24000U
 #define ENTRY_OCTETS_MAX 120U
 #define EVENTS_MAX 150U
-#define HARMS_MAX 8U /* near the first ones, all changes are kept */
+#define HARMS_MAX 4U /* near so many, all changes are kept */
 #define FINEST 1024
 #define COARSEST 4
 #define FURTHEST_PART 8 /* of the run: no time counts as further away when changes are merged */
@@ -48,20 +48,22 @@ static int64_t distance_of(const struct printer *printer, int64_t time_ns)
     return distance;
 }
 
+/* The harm that matters is the latest when the page opens. */
 static void find_focus(struct printer *printer)
 {
-    int64_t opens_ns = printer->opens_ns;
-    for (guint i = 0; i < printer->logs->events->len && printer->harm_count < HARMS_MAX; i++) {
+    int64_t opens_us = printer->opens_ns / NS_PER_US;
+    bool has_harm = false;
+    for (guint i = printer->logs->events->len; i-- > 0 && printer->harm_count < HARMS_MAX;) {
         const struct log_event *event = &g_array_index(printer->logs->events, struct log_event, i);
-        if (event->is_harm) {
+        if (event->is_harm && event->time_ns / NS_PER_US <= opens_us) {
             printer->harms_ns[printer->harm_count++] = event->time_ns;
         }
     }
-    for (guint i = 0; i < printer->logs->changes->len && change_at(printer, i)->time_ns <= opens_ns + NS_PER_US; i++) {
+    for (guint i = 0; i < printer->logs->changes->len && change_at(printer, i)->time_ns / NS_PER_US <= opens_us; i++) {
         const struct log_change *change = change_at(printer, i);
-        printer->focus = is_state(change) ? printer->focus : change->column;
-        if (!is_state(change) && (change->cell.marks & LOG_HARM) != 0) {
-            break;
+        if (!is_state(change) && (!has_harm || (change->cell.marks & LOG_HARM) != 0)) {
+            printer->focus = change->column;
+            has_harm = (change->cell.marks & LOG_HARM) != 0;
         }
     }
 }

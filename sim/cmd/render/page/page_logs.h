@@ -10,7 +10,7 @@
  *   harm      whether the run has a violation
  *
  * If there are too many runs, changes are merged the more, the further they are from a moment or from harm.  If that is
- * not enough, the page's opening stands for all moments.  At last only the columns around the first harm or the
+ * not enough, the page's opening stands for all moments.  At last only the columns around the latest harm or the
  * opening are kept.
  */
 #ifndef SIM_CMD_RENDER_PAGE_PAGE_LOGS_H
