@@ -247,11 +247,11 @@ function logsTable(width, time) {
     return [table, logsLegend(used)];
 }
 
-/** What the entries of the latest harm say.  One that a client was told of comes first. */
+/** What the entries of the latest harm say.  The last one that a client was told of comes first. */
 function logsHarmed() {
     const runs = logsAllRuns().filter((run) => logsIsHarm(run) && run.until > logsAnchor.column);
     const wasTold = (/** @type {LogRun} */ run) => (run.marks & LOGS_ACKNOWLEDGED) !== 0;
-    runs.sort((a, b) => Number(wasTold(b)) - Number(wasTold(a)) || a.from - b.from || a.term - b.term);
+    runs.sort((a, b) => Number(wasTold(b)) - Number(wasTold(a)) || (wasTold(a) ? b.until - a.until : a.from - b.from) || a.term - b.term);
     const column = runs.length === 0 ? 0 : wasTold(runs[0]) ? runs[0].until - 1 : Math.max(runs[0].from, logsAnchor.column);
     const said = runs.filter((run) => run.from <= column && column < run.until)
         .map((run) => `${logsSays(run, column)} was committed${wasTold(run) ? " and acknowledged to its client" : ""}.`);
