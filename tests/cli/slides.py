@@ -97,10 +97,17 @@ def test_truncation(folder):
     check(0 < len(around) <= 8 and around[-1] - around[0] < 3 and "TRUNC" in report, report)
 
 
+def test_no_quorum(folder):
+    path = record(folder, "alone", "run", "scenarios/chaos.scn", "--seed", "1", "--flaw", "commit-without-quorum")
+    check_story(path, ["cause: commits 0x.* with 1 ACK", "cause: TRUNC", "harm: truncated"], ["reset server-3"], ["reset server-3"])
+
+
 def test_unrelated_faults(folder):
     """These flaws show without any fault, although chaos made some shortly before."""
     path = record(folder, "watch", "run", "scenarios/chaos.scn", "--seed", "1", "--flaw", "notify-after-reply")
     check_story(path, ["harm: event Node", "cause: setData /mixed/watch"], ["with a watch"])
+    if not IS_SLOW:
+        return
     path = record(folder, "ephemeral", "run", "scenarios/chaos.scn", "--seed", "1", "--flaw", "keep-ephemerals")
     check_story(path, ["harm: reported a digest mismatch"], ["commits 0x"])
 

@@ -130,8 +130,8 @@ static void report_herd(struct history *history, const struct woken *woken)
     report->checked += woken->count;
     if (woken->count > allowed && report_violation(report, "herd-effect")) {
         finding_summary(report->finding,
-                        "%" PRId64
-                        " waiting clients were woken by deleting %s, but each time only one of them could continue.",
+                        "Waiting clients were woken %" PRId64
+                        " times by deleting %s, but after each deletion only one could continue.",
                         woken->count, finding_bytes(report->finding, woken->path));
         cite_deletion(history, report->finding, woken->path, observation_at(history, woken->last_row)->time_ns);
         finding_observation(report->finding, observation_at(history, woken->last_row), "was the last one woken");

@@ -16,6 +16,7 @@
 #define LEGEND_LINES 3 /* that a figure of limited height keeps room for */
 #define LABEL_LINES 3U
 #define FIELDS_CHARACTERS 76
+#define LONG_NS (1000 * INT64_C(1000000000)) /* such a time has no room for its unit */
 #define JUMP_NS (50 * INT64_C(1000000))
 
 static const struct figure_layout whole = {
@@ -318,7 +319,7 @@ static void add_time(struct figure *figure, guint index, const char *word)
     int x = figure->layout->left - 6, y = figure->y[index] - (row->kind == DIAGRAM_ARROW && word != NULL ? 4 : 0);
     if (index == 0 || word != NULL || row->time_ns != row_at(figure, index - 1)->time_ns) {
         g_autofree char *time = g_strdup_printf("%.*f%s", figure->layout->decimals, diagram_seconds(row->time_ns),
-                                                figure->layout->decimals < 6 ? "" : " s");
+                                                figure->layout->decimals < 6 || row->time_ns >= LONG_NS ? "" : " s");
         figure_add_text(figure, x, word == NULL ? y + 4 : y - 1, "time", time);
     }
     if (word != NULL) {

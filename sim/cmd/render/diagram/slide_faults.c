@@ -336,6 +336,15 @@ static enum weight weigh_way(const struct weighing *weighing, const struct hit *
     return is_among_servers || keeps_waiting ? WEIGHT_POSSIBLE : is_used_before ? WEIGHT_NEAR : WEIGHT_NONE;
 }
 
+static guint count_causes(const struct story *story)
+{
+    guint causes = 0;
+    for (guint i = 0; i < story->slide->rows->len; i++) {
+        causes += diagram_row_at(story->slide, i)->rank == RANK_CAUSE;
+    }
+    return causes;
+}
+
 static enum weight weigh(const struct weighing *weighing, const struct hit *hit)
 {
     const struct story *story = weighing->story;
@@ -353,7 +362,8 @@ static enum weight weigh(const struct weighing *weighing, const struct hit *hit)
     }
     enum weight weight = hit->peer < 0 ? weigh_node(story, hit) : weigh_way(weighing, hit);
     if (hit->until_ns < story->from_ns && story->zxids->len > 0 && story->waiting < 0) {
-        return MIN(weight, WEIGHT_NEAR); /* the way of the transaction begins after it */
+        /* It was over before the transaction began, so it matters only if a server then took a wrong step. */
+        return MIN(weight, count_causes(story) > 0 ? WEIGHT_POSSIBLE : WEIGHT_NEAR);
     }
     bool has_lost_memory = weight == WEIGHT_INTERRUPTS && fault_ends_process(hit->fault->kind) && looks_back(story);
     weight = hit->until_ns < story->from_ns && !has_lost_memory ? MIN(weight, WEIGHT_POSSIBLE) : weight;
@@ -391,10 +401,7 @@ static bool keep_fault(struct story *story, const struct fault_row *fault, enum 
 /* Where the servers' own steps explain the violation twice over, one fault tells how they came to them. */
 static guint room_for_faults(const struct story *story)
 {
-    guint causes = 0;
-    for (guint i = 0; i < story->slide->rows->len; i++) {
-        causes += diagram_row_at(story->slide, i)->rank == RANK_CAUSE;
-    }
+    guint causes = count_causes(story);
     return causes > 1 ? 1 : DRAWN_MAX - causes;
 }
 

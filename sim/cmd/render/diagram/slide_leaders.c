@@ -177,6 +177,13 @@ void story_add_leaders(struct story *story)
     }
     bool is_own = leaders.type != OBSERVE_ESTABLISHED;
     bool matters = is_own || story->is_about_servers || story->waiting >= 0;
+    bool uses_servers = false;
+    for (guint node = 0; node < story->record->nodes->len; node++) {
+        uses_servers |= story->last_act[node] != 0 && story_is_server(story, (int32_t)node);
+    }
+    if (!matters && !uses_servers) {
+        g_ptr_array_set_size(leaders.turns, 0);
+    }
     keep_leaders_of_evidence(&leaders, is_own ? RANK_LINK : matters ? RANK_CONTEXT : RANK_NEAR);
     for (guint i = 0; is_own && !leaders.is_state && i < story->finding->evidence->len; i++) {
         const struct evidence *evidence = finding_evidence_at(story->finding, i);

@@ -103,6 +103,16 @@ static void keep_way(struct story *story, const struct observation_row *proposed
     }
 }
 
+static guint count_voters(const struct story *story)
+{
+    guint count = 0;
+    for (guint i = 0; i < story->record->nodes->len; i++) {
+        const struct node_row *node = &g_array_index(story->record->nodes, struct node_row, i);
+        count += node->is_server && !node->is_observer;
+    }
+    return count;
+}
+
 static void keep_transaction(struct story *story, int64_t zxid, enum diagram_rank rank)
 {
     const struct observation_row *proposed = last_about(story, OBSERVE_PROPOSED, zxid);
@@ -113,8 +123,8 @@ static void keep_transaction(struct story *story, int64_t zxid, enum diagram_ran
     }
     if (committed != NULL && story->is_about_servers) {
         int64_t acks = committed->observation.value[1];
-        keep_said(story, committed, rank + 1, "commits 0x%" PRIx64 " with %" PRId64 " ACK%s", (uint64_t)zxid, acks,
-                  acks == 1 ? "" : "s");
+        keep_said(story, committed, acks == 1 && count_voters(story) > 2 ? RANK_CAUSE : rank + 1,
+                  "commits 0x%" PRIx64 " with %" PRId64 " ACK%s", (uint64_t)zxid, acks, acks == 1 ? "" : "s");
         keep_loss(story, committed->node, zxid, committed->seq);
     }
 }
@@ -200,7 +210,7 @@ static void keep_history(struct story *story, int32_t server)
         keep_sync(story, sync, is_harmed ? RANK_CAUSE : RANK_CONTEXT);
     } else if (is_harmed && (story->zxids->len == 0 || sync->time_ns >= story->from_ns - RECENT_NS)) {
         story->from_ns = sync->time_ns;
-        keep_sync(story, sync, RANK_LINK);
+        keep_sync(story, sync, sync->observation.value[1] == PACKET_TRUNC ? RANK_CAUSE : RANK_LINK);
     }
     const struct observation_row *replacement = is_harmed ? last_replacement(story, server, until) : NULL;
     if (replacement != NULL && !is_first_sync(replacement) &&
