@@ -83,6 +83,8 @@ def test_life_lines_differ_without_colour(browser):
     looks = "usual follows leads holds uncertain prepared committed aborted paused down".split()
     drawn = {look: browser.run(LIFE_WITHOUT_COLOUR, look) for look in looks}
     check(len(set(drawn.values())) == len(looks), f"some look alike: {drawn}")
+    stripes = browser.run("return [...document.querySelectorAll('svg.wide path[stroke=white]')].map((path) => path.getAttribute('stroke-dasharray'))")
+    check(len(set(stripes)) == 4, f"the first picture shows four states of sites, with the stripes {set(stripes)}")
 
 
 def luminance(colour):

@@ -7,17 +7,19 @@ static const struct {
     const char *name;
     const char *colour;
     int width;
+    int stripe;         /* the width of a white line along it, which tells it from others without its colour */
+    const char *dashes; /* of that line */
 } styles[LOOK_COUNT] = {
-    [LOOK_USUAL] = {NULL, "#bbbbbb", 1},
-    [LOOK_FOLLOWS] = {"follows", "#a9cdea", 7},
-    [LOOK_LEADS] = {"leads", "#2a6fb0", 9},
-    [LOOK_HOLDS] = {"holds the lock", "#2a9d8f", 9},
-    [LOOK_UNCERTAIN] = {"uncertain", "#f2d45c", 7},
-    [LOOK_PREPARED] = {"prepared", "#f4a259", 7},
-    [LOOK_COMMITTED] = {"committed", "#3a9a4b", 9},
-    [LOOK_ABORTED] = {"aborted", "#c0392b", 9},
-    [LOOK_PAUSED] = {"paused", "#d7b8e8", 7},
-    [LOOK_DOWN] = {"down", "#ffffff", 5},
+    [LOOK_USUAL] = {NULL, "#bbbbbb", 1, 0, NULL},
+    [LOOK_FOLLOWS] = {"follows", "#a9cdea", 7, 0, NULL},
+    [LOOK_LEADS] = {"leads", "#2a6fb0", 9, 0, NULL},
+    [LOOK_HOLDS] = {"holds the lock", "#2a9d8f", 9, 2, "6 3"},
+    [LOOK_UNCERTAIN] = {"uncertain", "#f2d45c", 7, 2, "2 2"},
+    [LOOK_PREPARED] = {"prepared", "#f4a259", 7, 2, "none"},
+    [LOOK_COMMITTED] = {"committed", "#3a9a4b", 9, 3, "3 4"},
+    [LOOK_ABORTED] = {"aborted", "#c0392b", 9, 9, "2 5"},
+    [LOOK_PAUSED] = {"paused", "#d7b8e8", 7, 7, "3 3"},
+    [LOOK_DOWN] = {"down", "#ffffff", 5, 0, NULL},
 };
 
 /* LOOK_COUNT: it stays what it is. */
@@ -59,6 +61,15 @@ static int y_of(const struct figure *figure, uint64_t seq)
     return figure->bottom;
 }
 
+static void add_stripe(struct figure *figure, int x, enum look look, int from, int until)
+{
+    if (styles[look].stripe > 0) {
+        g_string_append_printf(
+            figure->out, "<path d=\"M%d.5,%d V%d\" stroke=\"white\" stroke-width=\"%d\" stroke-dasharray=\"%s\"/>\n", x,
+            from, until, styles[look].stripe, styles[look].dashes);
+    }
+}
+
 static void add_state(struct figure *figure, int x, enum look look, int from, int until)
 {
     if (until <= from) {
@@ -67,6 +78,7 @@ static void add_state(struct figure *figure, int x, enum look look, int from, in
     int width = styles[look].width;
     g_string_append_printf(figure->out, "<rect x=\"%d\" y=\"%d\" width=\"%d\" height=\"%d\" fill=\"%s\"/>\n",
                            x - width / 2, from, width, until - from, styles[look].colour);
+    add_stripe(figure, x, look, from, until);
     if (look == LOOK_DOWN) {
         g_string_append_printf(figure->out, "<line x1=\"%d\" y1=\"%d\" x2=\"%d\" y2=\"%d\" class=\"down\"/>\n", x, from,
                                x, until);
@@ -120,6 +132,7 @@ void figure_add_life_legend(struct figure *figure)
             g_string_append_printf(figure->out,
                                    "<rect x=\"%d\" y=\"%d\" width=\"12\" height=\"12\" fill=\"%s\" stroke=\"%s\"/>\n",
                                    x + 6, figure->bottom - 6, styles[i].colour, i == LOOK_DOWN ? "#c0392b" : "none");
+            add_stripe(figure, x + 11, (enum look)i, figure->bottom - 6, figure->bottom + 6);
         }
     }
 }
