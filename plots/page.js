@@ -34,10 +34,10 @@ function goToItem(index) {
     if (view.items[view.at]) announcement.textContent = describe(view.items[view.at].rows[0]);
 }
 
-/** The cursor stands on what the story names at that instant, or else on the last item that is not later.
+/** The cursor stands on the last thing that the story names at that instant, or else on the last item that is not later.
  * @param {number} time */
 function goTo(time) {
-    const told = view.items.findIndex((item) => Math.abs(item.time - time) <= 1 && item.rows.some((row) => row.flags & STORY));
+    const told = view.items.map((item) => Math.abs(item.time - time) <= 1 && item.rows.some((row) => row.flags & STORY)).lastIndexOf(true);
     view.at = told >= 0 ? told : Math.max(countUntil(view.items.map((item) => item.time), time) - 1, 0);
     view.time = told >= 0 ? view.items[told].time : Math.round(time);
     show();
