@@ -55,7 +55,7 @@ def test_large(browser):
 def test_others(browser):
     """Two recipes and a protocol of one's own: each opens at its violation."""
     show(browser, write("paused-holder", "scenarios/recipes/paused-holder.scn"))
-    check(browser.text("#live").count("believes it holds the lock") == 2, "two believe that they hold the lock")
+    check(browser.text(".beliefs").count("believes it holds the lock") == 2, "two believe that they hold the lock")
     show(browser, cases.stale_read())
     check("version" in browser.text(".message"), "what client 2 took for the present")
     show(browser, write("own-protocol", "scenarios/protocols/backup-split-brain.scn"))
