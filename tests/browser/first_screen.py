@@ -86,3 +86,4 @@ def test_first_lab_7(browser):
 
 def test_first_jepsen(browser):
     check_first_screen(browser, cases.jepsen(), "not linearizable", ":read returned 2", ":read returned 1")
+    check(":write 2" in seen(browser, "figure.slide", "jepsen"), "the picture lacks the write whose value was read")

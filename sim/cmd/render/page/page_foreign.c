@@ -210,6 +210,29 @@ static void add_updates(struct bars *bars, const struct page *page)
     }
 }
 
+static bool writes_answer(const struct page *page, uint32_t index, const struct foreign_operation *read)
+{
+    const struct foreign_operation *update = &page->verdict->history->operations[index];
+    return is_update(page, index) && update->outcome != FOREIGN_OUTCOME_FAILED && update->key == read->key &&
+           update->input == read->output && update->invoked < read->returned;
+}
+
+/* A reader asks where each value came from.  Adds the latest write of a value that was read, unless one is drawn. */
+static void add_source(struct bars *bars, const struct page *page, const struct foreign_operation *read)
+{
+    for (guint i = 0; i < bars->all->len; i++) {
+        if (writes_answer(page, bar_at(bars, i)->operation, read)) {
+            return;
+        }
+    }
+    for (uint32_t i = (uint32_t)page->verdict->history->count; i-- > 0 && bars->all->len < EXCERPT_OPERATIONS_MAX;) {
+        if (writes_answer(page, i, read)) {
+            bars_add(bars, i, BAR_PLAIN);
+            return;
+        }
+    }
+}
+
 /* Returns HTML, or NULL if nothing is marked. */
 static char *picture_of(const struct page *page, const struct bars_legend *legend)
 {
@@ -220,6 +243,12 @@ static char *picture_of(const struct page *page, const struct bars_legend *legen
     foreign_bars_begin(&few, page->verdict, page->finding.key, &page->excerpt);
     if (lacks_updates(page)) {
         add_updates(&few.bars, page);
+    }
+    for (uint32_t i = 0; i < page->excerpt.count; i++) {
+        const struct foreign_operation *operation = &page->verdict->history->operations[page->excerpt.operations[i]];
+        if (!is_update(page, page->excerpt.operations[i]) && operation->output != VALUE_NIL) {
+            add_source(&few.bars, page, operation);
+        }
     }
     bars_arrange(&few.bars);
     GString *out = g_string_new(NULL);
