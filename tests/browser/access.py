@@ -100,6 +100,9 @@ def test_contrast(browser):
     for scheme in "dark", "light":
         browser.devtools("Emulation.setEmulatedMedia", features=[{"name": "prefers-color-scheme", "value": scheme}])
         browser.open(cases.three_phase_commit())
+        browser.screenshot(scheme)
+        outlines = browser.run("return [...document.querySelectorAll('svg.wide text')].map((text) => getComputedStyle(text).stroke)")
+        check(set(outlines) == {"none", "rgb(255, 255, 255)"}, f"{scheme}: the dark words of the first picture have the outlines {set(outlines)}")
         levels = {name: luminance(browser.run(COLOUR, name)) for name in {name for pair in pairs for name in pair}}
         papers.append(levels["paper"])
         browser.devtools("Emulation.setEmulatedMedia", features=[])

@@ -74,3 +74,11 @@ def test_hostile(browser):
     browser.run("document.querySelector('g.item').dispatchEvent(new MouseEvent('click', {bubbles: true}))")
     check(HOSTILE in browser.text(".message"), "the znode's name")
     check(browser.count("img") == 0, "no element came of it")
+
+
+def test_level_ops(browser):
+    """Without messages, the first picture and the diagram show operations, and the page says how to get more."""
+    show(browser, write("stale-read-ops", "scenarios/recipes/stale-read.scn", "--record", "ops"))
+    browser.screenshot("stale-read-ops")
+    check("getData" in browser.text("figure.wide") and "version 125" in browser.text("figure.wide .harm"), browser.text("figure.wide"))
+    check("--record messages" in browser.text("#messages"), "the remedy")

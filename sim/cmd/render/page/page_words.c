@@ -77,8 +77,9 @@ static void add_evidence(GString *out, const struct finding *finding, const char
     g_string_append(out, ". ");
     page_add_element(out, "small", "", is_line ? NULL : guarantee_info(finding->guarantee)->source);
     g_string_append(out, "</p>\n<ol class=\"events\">\n");
-    bool is_said =
-        strstr(sentence, finding_headline(finding)) != NULL && finding_line_at(finding, 0)->role == LINE_SUMMARY;
+    const char *headline = finding_headline(finding); /* the sentence may go on in place of its full stop */
+    bool is_said = finding_line_at(finding, 0)->role == LINE_SUMMARY &&
+                   strncmp(sentence, headline, MAX(strlen(headline), 1) - 1) == 0;
     for (guint i = is_said ? 1 : 0; i < finding->lines->len && has_room(out); i++) {
         const struct finding_line *line = finding_line_at(finding, i);
         bool is_judgement = line->role == LINE_ALLOWED || line->role == LINE_SEEN;
