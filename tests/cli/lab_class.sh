@@ -41,7 +41,7 @@ expect 0 '"grades",0,3,"",12,0,0' row marks grades
 expect 0 '"nobody",0,0,"not checked: It has no echo.c;' row marks nobody
 says grades 'does not compile'
 says '=sum' 'Again: what happened with seed 4711'
-says '=sum' "=sum.again.html shows the run of 'Again'"
+says '=sum' "=sum.again.html shows why 'Again' earns no points"
 expect 0 '<!DOCTYPE html>' cat marks/=sum.html marks/=sum.again.html
 expect 0 "\"seed\": \"4711\", \"time_limit\": 60, \"labs\": [{\"lab\": 12, \"folder\": \"$scratch/12-echo\"}]" cat marks/grading.json
 
@@ -89,7 +89,9 @@ put export/lab/leeann_LATE_3_31_mine-1.h
 put 'export/lab/Bo Wu - echo (1).c'
 put export/__MACOSX/lab/._echo.c
 put inner/lab/echo.c '#include "parts/a.h"'
-put inner/lab/parts/a.h '#include "../b.h"'
+put inner/lab/parts/a.h $'#include <zksim.h>\nZKSIM_SOURCE( "more.c" );'
+put inner/lab/more.c '#include "parts/c.h"'
+put inner/lab/parts/c.h '#include "../b.h"'
 put inner/lab/b.h
 put inner/__MACOSX/lab/echo.c
 mkdir outer "export/lab/Cy_4$moodle"
@@ -127,7 +129,8 @@ mkdir class/{hard,fifo,large,damaged,packed-link,above,bomb,nested,many}
 ln -s ../../neighbour/echo.c class/link/echo.c
 ln -s ../../neighbour class/link/lab
 ln -s ../neighbour class/linked
-ln neighbour/echo.c class/hard/echo.c
+put class/hard/echo.c '#error with two names'
+ln class/hard/echo.c neighbour/copy.c
 mkfifo class/fifo/{echo.c,lab.zip}
 truncate -s 2M class/large/echo.c
 head -c 300 export.zip > class/damaged/lab.zip
@@ -151,7 +154,7 @@ for _ in range(4):
     name, octets = "lab.zip", outer.getvalue()
 open("class/nested/lab.zip", "wb").write(octets)
 END
-expect 1 'Not graded: 14 of 16' grade class --lab 12-echo --out marks
+expect 1 'Not graded: 13 of 16' grade class --lab 12-echo --out marks
 says clone 'error the top'
 says clone 'echo.c counts, and not old/echo.c, which lies in a folder below it.'
 says changed 'echo (2).c counts, and not echo.c, which is the unchanged start file.'
@@ -160,7 +163,7 @@ says other 'It has no echo.c, but work for lab 5'
 says link 'lab is left out: it is a symbolic link.'
 says linked 'is a symbolic link'
 says packed-link 'lab.tar/echo.c is left out: it is a symbolic link.'
-says hard 'is a hard link'
+says hard 'error with two names'
 says fifo 'lab.zip is left out: it is not a regular file.'
 says large 'has more than 1 MiB'
 says damaged 'cannot be read'
@@ -171,6 +174,18 @@ says bomb 'more than 256 MiB in archives'
 says nested 'lies in 3 other archives'
 expect 0 '' test -z "$(find "$TMPDIR" -mindepth 1; find . -name escaped)"
 rm -r class
+
+if [ "$(id -u)" = 0 ]; then # a student who links to a neighbour's file gets nothing, and takes nothing from the neighbour
+    put class/owner/echo.c '#error of the owner'
+    mkdir class/linker
+    ln class/owner/echo.c class/linker/
+    chown -R 1001 class/owner
+    chown 1002 class/linker
+    expect 1 'Not graded: 1 of 2' grade class --lab 12-echo --out marks
+    says owner 'error of the owner'
+    says linker "is a hard link to another user's file"
+    rm -r class
+fi
 
 # ---- without --lab ----
 put "class/Ann_1$moodle/takeover.c"

@@ -5,7 +5,7 @@
 #include "sim/cmd/labs/class.h"
 #include "sim/cmd/labs/class_names.h"
 
-#define INCLUDE "^[ \\t]*#[ \\t]*include[ \\t]*\"([^\"\\n\\x00]{1,255})\""
+#define INCLUDE "^[ \\t]*(?:#[ \\t]*include|(ZKSIM_SOURCE)[ \\t]*\\()[ \\t]*\"([^\"\\n\\x00]{1,255})\""
 #define INCLUDES 200U /* of one student */
 
 static size_t folder_length(const struct handed_file *file)
@@ -178,8 +178,9 @@ static void choose_included(struct student *student, const struct lab *lab, cons
         const char *text = g_bytes_get_data(file->octets, &length);
         g_regex_match_full(pattern, length == 0 ? "" : text, (gssize)length, 0, 0, &match, NULL);
         for (; g_match_info_matches(match) && !student->is_refused; g_match_info_next(match, NULL)) {
-            g_autofree char *name = g_match_info_fetch(match, 1);
-            g_autofree char *path = path_within(folder, name);
+            g_autofree char *macro = g_match_info_fetch(match, 1); /* its paths begin at the protocol's file */
+            g_autofree char *name = g_match_info_fetch(match, 2);
+            g_autofree char *path = path_within(*macro == '\0' ? folder : "", name);
             struct handed_file *included = NULL;
             if (++count > INCLUDES) {
                 student_note(student, "It has more than %u lines that include its own files.", INCLUDES);

@@ -145,7 +145,8 @@ static bool write_student(const char *folder, const struct student *student, con
         const struct submission_test *test = g_ptr_array_index(student->submission->tests, i);
         const char *name = g_ptr_array_index(names, is_first ? NAME_OF_FIRST_PAGE : NAME_OF_TEST_PAGE + i);
         if (test->page != NULL) {
-            g_string_append_printf(text, "%s%s shows the run of '%s'.\n", is_first ? "\n" : "", name, test->title);
+            g_string_append_printf(text, "%s%s shows why '%s' earns no points.\n", is_first ? "\n" : "", name,
+                                   test->title);
             json_string(record, NULL, name);
             ok = write_file(folder, name, test->page, error);
             is_first = false;

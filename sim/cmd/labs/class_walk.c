@@ -66,7 +66,7 @@ static bool unreadable(const char *why, GError **error)
 
 /* ---- entries ---------------------------------------------------------------------------------------------------------------- */
 
-static const char *refusal_of(mode_t mode, bool has_other_name)
+static const char *refusal_of(mode_t mode)
 {
     if (S_ISDIR(mode)) {
         return NULL;
@@ -74,7 +74,17 @@ static const char *refusal_of(mode_t mode, bool has_other_name)
     if (S_ISLNK(mode)) {
         return "is a symbolic link";
     }
-    return has_other_name ? "is a hard link" : S_ISREG(mode) ? NULL : "is not a regular file";
+    return S_ISREG(mode) ? NULL : "is not a regular file";
+}
+
+/* Some systems let a student link to a file that the student may not read.  Copies by `cp -l` and stores that merge
+ * equal files make links too, but those have the folder's owner, or lie in a folder of the lecturer's. */
+static const char *refusal_in_folder(int folder, const struct stat *file)
+{
+    struct stat above;
+    bool is_foreign = S_ISREG(file->st_mode) && file->st_nlink > 1 &&
+                      (fstat(folder, &above) != 0 || (above.st_uid != file->st_uid && above.st_uid != geteuid()));
+    return is_foreign ? "is a hard link to another user's file" : refusal_of(file->st_mode);
 }
 
 /* The entry is looked at again, since it may have been replaced after the first look. */
@@ -85,7 +95,8 @@ static int open_entry(const struct entry *entry, GError **error)
     struct stat status;
     if (file < 0) {
         unreadable(g_strerror(errno), error);
-    } else if (fstat(file, &status) != 0 || !S_ISREG(status.st_mode) || status.st_nlink > 1) {
+    } else if (fstat(file, &status) != 0 || !S_ISREG(status.st_mode) ||
+               refusal_in_folder(entry->folder, &status) != NULL) {
         unreadable("it has just been replaced", error);
         close(file);
         file = -1;
@@ -134,12 +145,13 @@ static enum walk_on visit_header(struct archive *archive, struct archive_entry *
     mode_t mode = lib.entry_filetype(header);
     const struct entry entry = {.path = path == NULL ? relative : path,
                                 .is_folder = S_ISDIR(mode),
-                                .refusal = name == NULL                  ? "has a name that cannot be read"
-                                           : strlen(typed) > PATH_OCTETS ? "has too long a name"
-                                           : path == NULL                ? "has .. in its path"
-                                           : lib.entry_is_encrypted(header) != 0
-                                               ? "needs a password"
-                                               : refusal_of(mode, lib.entry_hardlink(header) != NULL),
+                                .refusal = name == NULL                          ? "has a name that cannot be read"
+                                           : strlen(typed) > PATH_OCTETS         ? "has too long a name"
+                                           : path == NULL                        ? "has .. in its path"
+                                           : lib.entry_is_encrypted(header) != 0 ? "needs a password"
+                                           : lib.entry_hardlink(header) != NULL
+                                               ? "is a hard link; unpack the archive first"
+                                               : refusal_of(mode),
                                 .octets = (uint64_t)MAX(lib.entry_size(header), 0),
                                 .archive = archive};
     /* The top folder has no name of its own, but it counts against the limits like any other entry. */
@@ -225,7 +237,7 @@ static enum walk_on read_folder(int folder, const char *front, walk_visit visit,
                                     .is_folder = S_ISDIR(status.st_mode),
                                     .refusal = !is_known || (S_ISDIR(status.st_mode) && inner < 0)
                                                    ? "cannot be opened"
-                                                   : refusal_of(status.st_mode, status.st_nlink > 1),
+                                                   : refusal_in_folder(folder, &status),
                                     .octets = (uint64_t)status.st_size,
                                     .folder = folder};
         on = visit(&entry, data);

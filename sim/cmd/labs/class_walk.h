@@ -1,6 +1,6 @@
 /* class_walk.h -- Goes through what students handed in, in a folder or an archive, and trusts none of it.
  *
- * Only regular files with one name are opened; links, FIFOs and devices are shown with the reason why they are not.  Archives (zip and tar) are read in
+ * Only regular files are opened; links, FIFOs and devices are shown with the reason why they are not.  Archives (zip and tar) are read in
  * memory, so nothing in them can reach the disk.
  */
 #ifndef SIM_CMD_LABS_CLASS_WALK_H
