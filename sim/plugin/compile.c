@@ -11,6 +11,7 @@
 #include "sim/plugin/object_file.h"
 #include "sim/plugin/program.h"
 #include "sim/plugin/runtime.h"
+#include "sim/words/folder.h"
 
 /* These options make compilers, optimisation levels and processors agree.  Uninitialised variables are 0, and so is
  * the padding of structs, which gets sent.  Floating-point operations are not fused, char is signed, and integers
@@ -103,7 +104,7 @@ void compile_refuse_foreign_files(void)
 static bool lies_below(const char *real, const char *folder)
 {
     g_autofree char *top = realpath(folder, NULL);
-    return top != NULL && g_str_has_prefix(real, top) && real[strlen(top)] == '/';
+    return top != NULL && folder_holds(top, real);
 }
 
 static bool check_origin(const struct job *job, const char *path, GError **error)

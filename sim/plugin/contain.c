@@ -15,6 +15,7 @@
 #include "protocol/base/ensure.h"
 #include "sim/plugin/imports.h"
 #include "sim/plugin/place.h"
+#include "sim/plugin/plugin_internal.h"
 #include "sim/plugin/sanitizer.h"
 
 #define STACK_OCTETS ((size_t)64 << 10)
@@ -279,7 +280,7 @@ const char *contain(const struct plugin_program *program, void (*call)(void *arg
     contain_patience = hurry.is_on ? HURRIED_BLOCKS : PATIENCE_BLOCKS;
     contained.program = program;
     errno = 0;
-    if (program->is_foreign) {
+    if (program->is_foreign || plugin_is_remote(program)) { /* its nodes must do the same in another process */
         clear_stack();
     }
     if (sigsetjmp(contained.back, 0) != 0) {

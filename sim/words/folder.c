@@ -2,6 +2,12 @@
 
 #include <glib.h>
 #include <glib/gstdio.h>
+#include <string.h>
+
+bool folder_holds(const char *folder, const char *path)
+{
+    return g_str_has_prefix(path, folder) && path[strlen(folder)] == '/';
+}
 
 void folder_remove(const char *path)
 {

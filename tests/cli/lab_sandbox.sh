@@ -52,19 +52,57 @@ same_as_check() {
         python3 -c 'import json, sys; print(json.load(sys.stdin)["page"], end="")' | without_path |
         diff -B - <(told ann | without_path | grep -v '^ann.*html shows')
 }
-make_lab right:0 orders:0:explore crashes:5 forgets:6 forgets-in-some-order:6:explore
+make_lab right:0 litters:9 orders:0:explore crashes:5 forgets:6 forgets-in-some-order:6:explore
 whole_file | submit honest/ann
-expect 0 '    20  ann' grade honest
+expect 0 '    30  ann' grade honest
 confinement=$(head -n 1 "$scratch/err")
 expect 0 '' same_as_check
 expect 0 'graded.c:' told ann
-expect 0 'value="0"' told ann
+expect 0 'value="1"' told ann
 
 if bwrap --unshare-all --ro-bind / / --proc /proc true 2> /dev/null; then
     expect 0 'Each submission runs in a sandbox' echo "$confinement"
 else
     echo 'SKIPPED: grading in a sandbox, because bubblewrap is missing or user namespaces do not work here'
     expect 0 'without a sandbox' echo "$confinement"
+fi
+
+# ---- an interrupt ends the grading at once, and leaves nothing behind ----
+
+grade_until() { # PATTERN: begins to grade, and waits for that path below TMPDIR
+    "$zksim" lab grade "$scratch/honest" --lab "$lab" --time-limit 900 --format junit &
+    until compgen -G "$TMPDIR/$1" > /dev/null || ! kill -0 $!; do sleep 0.002; done
+}
+interrupt_when() { grade_until "$1" && kill -TERM $! && wait $!; }
+make_lab spins:8 later:8 last:8
+for moment in '*' '*/*/objects/*.table'; do
+    expect 1 'interrupted; no grades were written' interrupt_when "$moment"
+    expect 0 '' test -z "$(ls -A "$TMPDIR")"
+done
+
+# ---- a limit of the submission's costs points, and one of the machine's does not ----
+
+signal_judge() { # SIGNAL [LEVELS]: 2 levels below the grader is the search
+    local process level
+    grade_until '*/*/objects/*.table'
+    process=$!
+    for ((level = 0; level < ${2:-1}; level++)); do
+        await pgrep -P "$process" -f 'zksim (lab check|explore) '
+        process=$(pgrep -n -P "$process" -f 'zksim (lab check|explore) ')
+    done
+    kill "-$1" "$process"
+    wait $!
+}
+with_less_memory() { (ulimit -v 1000000 && "$@"); }
+if is_slow; then
+    expect 0 'checking their history needs more CPU time' signal_judge XCPU
+    expect 1 'could not be graded: Killed' signal_judge KILL
+fi
+if is_slow && [[ $(ldd "$zksim") != *libasan* ]]; then
+    make_lab hoards:10
+    expect 0 '     0  ann' grade honest
+    expect 0 'needs more than the 4 GiB of memory' told ann
+    expect 1 'ulimit -v' with_less_memory grade honest
 fi
 
 # ---- cheating ----
@@ -83,6 +121,7 @@ try_cheats() { # FIRST-LINE
     expect 0 'garbles what its process tells the grader' told bob
     expect 0 'ends the process that simulates it (status 0)' told bob
     expect 0 'keeper-1 acts differently when it gets the same inputs in a process of its own' told bob
+    expect 0 'Read the code before you accept the points' cat "$scratch/grades/grades.csv"
     expect 0 '  10/10   recovers' told bob
     expect 0 'the submission waits for something that never comes' told bob
     expect 0 '  20 of 60 points' told bob

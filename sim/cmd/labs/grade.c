@@ -28,6 +28,9 @@ static void check(struct student *student, const struct checking *checking)
     if (!student_is_graded(student)) {
         g_autofree char *why = g_strstrip(g_strdup(error == NULL ? student->submission->text : error->message));
         student_note(student, "%s", why);
+    } else if (student->submission->differs_alone) {
+        student_note(student, "A node acts differently in a process of its own, which is cheating or a memory error. "
+                              "Read the code before you accept the points.");
     }
     if (folder != NULL) {
         folder_remove(folder);
@@ -54,6 +57,7 @@ static void check_all_of(GPtrArray *students, const struct checking *checking, u
     for (guint done = 0; done < students->len; done += g_async_queue_timeout_pop(work.done, LOOK_US) != NULL) {
         terminal_progress("%u of %u submissions", done, students->len);
         if (interrupt_came() != 0) {
+            checking_stop(checking);
             interrupt_may_end(INTERRUPTED);
         }
     }
@@ -87,12 +91,12 @@ int grade_class(const GPtrArray *labs, const char *path, const struct grading *g
     }
     class_choose(students, known, grading->lab);
     bool may_write = grading->output == NULL || class_out_check(students, grading, error);
+    interrupt_heed(); /* from here on there is a temporary folder to remove */
     struct checking *checking = may_write ? checking_open(grading->seconds, grading->seed, error) : NULL;
     if (checking == NULL) {
         return STATUS_USAGE;
     }
     fputs(checking_describe(checking), stderr);
-    interrupt_heed();
     check_all_of(students, checking, grading->jobs);
     checking_close(checking);
     if (interrupt_came() != 0) {

@@ -1,10 +1,12 @@
 #include "sim/cmd/labs/submission.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
 #include <glib/gstdio.h>
 
@@ -13,6 +15,7 @@
 #include "sim/cmd/labs/lab.h"
 #include "sim/cmd/labs/sandbox/runner.h"
 #include "sim/cmd/render/json.h"
+#include "sim/words/folder.h"
 
 #define TRIAL_MS 60000
 #define PAGES "pages"
@@ -53,16 +56,6 @@ void submission_free(struct submission *submission)
 }
 
 /* ---- work folders ---- */
-
-static void remove_tree(const char *path)
-{
-    g_autoptr(GDir) folder = g_file_test(path, G_FILE_TEST_IS_SYMLINK) ? NULL : g_dir_open(path, 0, NULL);
-    for (const char *name; folder != NULL && (name = g_dir_read_name(folder)) != NULL;) {
-        g_autofree char *entry = g_build_filename(path, name, NULL);
-        remove_tree(entry);
-    }
-    g_remove(path);
-}
 
 static bool fail_at(const char *path, GError **error)
 {
@@ -151,9 +144,24 @@ struct checking *checking_open(uint64_t cpu_seconds, uint64_t first_seed, GError
     return checking;
 }
 
+/* A judge has its state mapped, and looks at `stopped` whenever it waits for a runner. */
+void checking_stop(const struct checking *checking)
+{
+    static const char why[] = "is stopped, because the grading was interrupted";
+    g_autoptr(GDir) folder = g_dir_open(checking->folder, 0, NULL);
+    for (const char *name; folder != NULL && (name = g_dir_read_name(folder)) != NULL;) {
+        g_autofree char *path = g_build_filename(checking->folder, name, GRADING_STATE, NULL);
+        int file = open(path, O_WRONLY | O_CLOEXEC);
+        if (file >= 0) {
+            (void)!pwrite(file, why, sizeof why, offsetof(struct grading_state, stopped));
+            close(file);
+        }
+    }
+}
+
 void checking_close(struct checking *checking)
 {
-    remove_tree(checking->folder);
+    folder_remove(checking->folder);
     g_free(checking->folder);
     g_free(checking);
 }
@@ -223,7 +231,9 @@ static void explain_silence(struct submission *submission, const struct lab *lab
 {
     bool has_no_memory = WIFEXITED(status) && WEXITSTATUS(status) == STATUS_MACHINE &&
                          (strstr(said, ENSURE_MEMORY) != NULL || strstr(said, "failed to allocate") != NULL);
-    if (has_no_memory) {
+    if (has_no_memory && confine_lacks_memory()) {
+        leave_ungraded(submission, "its judge is out of memory: " CONFINE_LACKS_MEMORY);
+    } else if (has_no_memory) {
         give_nothing(submission, lab,
                      "Its nodes do so much that their history needs more than the " G_STRINGIFY(
                          CONFINE_MEMORY_GIB) " GiB of memory that a submission may use.");
@@ -273,17 +283,19 @@ static bool run_judge(struct submission *submission, const struct checking *chec
     g_autofree char *file = g_build_filename(state->work, GRADING_STATE, NULL);
     g_autofree char *answer = NULL;
     g_autofree char *said = NULL;
-    g_autofree char *after = NULL;
+    g_autofree char *octets = NULL;
+    gsize size = 0;
     int status = 0;
     if (!g_file_set_contents_full(file, (const char *)state, sizeof *state, G_FILE_SET_CONTENTS_NONE, 0600, error) ||
         !g_spawn_sync(state->submission, words, environment, G_SPAWN_DEFAULT, limit_judge, state, &answer, &said,
                       &status, error) ||
-        !g_file_get_contents(file, &after, NULL, error)) {
+        !g_file_get_contents(file, &octets, &size, error)) {
         return false;
     }
-    const char *fault = after + offsetof(struct grading_state, fault);
-    if (*fault != '\0') {
-        leave_ungraded(submission, fault);
+    memcpy(state, octets, MIN(size, sizeof *state));
+    submission->differs_alone = state->differs_alone;
+    if (state->fault[0] != '\0') {
+        leave_ungraded(submission, state->fault);
     } else if (!WIFEXITED(status) || WEXITSTATUS(status) > STATUS_BROKEN ||
                !read_answer(submission, lab, answer, state->work)) {
         explain_silence(submission, lab, status, said);
@@ -304,6 +316,6 @@ void submission_check(struct submission *submission, const struct checking *chec
         leave_ungraded(submission, error->message);
     }
     if (state->work[0] != '\0') {
-        remove_tree(state->work);
+        folder_remove(state->work);
     }
 }

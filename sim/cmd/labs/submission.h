@@ -5,6 +5,7 @@
 #ifndef SIM_CMD_LABS_SUBMISSION_H
 #define SIM_CMD_LABS_SUBMISSION_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #include <glib.h>
@@ -19,11 +20,12 @@ struct submission_test {
 };
 
 struct submission {
-    char *name;       /* of the student */
-    int lab;          /* its number */
-    int points, most; /* most 0: it could not be graded, which is not the student's fault */
-    char *text;       /* what `zksim lab check` says, or why it said nothing */
-    GPtrArray *tests; /* struct submission_test, in the order of the lab's */
+    char *name;         /* of the student */
+    int lab;            /* its number */
+    int points, most;   /* most 0: it could not be graded, which is not the student's fault */
+    char *text;         /* what `zksim lab check` says, or why it said nothing */
+    bool differs_alone; /* it lost points because a node acts differently in a process of its own */
+    GPtrArray *tests;   /* struct submission_test, in the order of the lab's */
 };
 
 struct submission *submission_new(const char *name);
@@ -36,6 +38,9 @@ struct checking;
  * with an error if there is no temporary folder. */
 struct checking *checking_open(uint64_t cpu_seconds, uint64_t first_seed, GError **error);
 void checking_close(struct checking *checking);
+
+/* Makes the checks that are under way end soon, with results that mean nothing. */
+void checking_stop(const struct checking *checking);
 
 /* Returns a line that says how submissions are confined. */
 const char *checking_describe(const struct checking *checking);

@@ -229,11 +229,21 @@ static void play_call(uint64_t entry)
     }
 }
 
+/* What a node prints reaches no other node, and often shows addresses.  So the reader's copy goes without it. */
 static void play_calls(void *unused)
 {
     (void)unused;
-    for (uint64_t entry = take(); is_whole() && entry != ENTRY_OUTCOME; entry = take()) {
+    GString *copy = playing.reader->copy;
+    for (;;) {
+        size_t before = copy == NULL ? 0 : copy->len;
+        uint64_t entry = take();
+        if (!is_whole() || entry == ENTRY_OUTCOME) {
+            return;
+        }
         play_call(entry);
+        if (copy != NULL && (entry == ENTRY_LOG || entry == ENTRY_WRITE)) {
+            g_string_truncate(copy, before);
+        }
     }
 }
 

@@ -294,6 +294,12 @@ void transcribe_begin(struct plugin_remote *remote, GString *out, void (*flush)(
     remote->digest = digest;
 }
 
+void transcribe_omit_printing(void)
+{
+    writing.calls.log = plugin_calls.log;
+    writing.calls.write = plugin_calls.write;
+}
+
 void transcribe_program(struct plugin_program *program)
 {
     program->attach(&writing.calls);

@@ -7,6 +7,9 @@
 /* Sets the members of `remote` from `covers` on.  flush() takes the bytes away when there are many, also within a step. */
 void transcribe_begin(struct plugin_remote *remote, GString *out, void (*flush)(void));
 
+/* Leaves out what nodes print and log.  It must be called before transcribe_program(). */
+void transcribe_omit_printing(void);
+
 /* Covers a program that program_open() has just loaded. */
 void transcribe_program(struct plugin_program *program);
 

@@ -2,6 +2,8 @@
  * `does` makes it misbehave.  OUTSIDE is a folder of the test's. */
 #include <assert.h>
 #include <errno.h>
+#include <linux/mman.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -10,7 +12,7 @@
 enum { FRONT, KEEPER };
 enum { ASK, ANSWER };
 enum { WRITE, READ };
-enum { NOTHING, PROBES, SAYS_100, EXITS, SHARES, CRASHES, FORGETS, BLOCKS, SPINS };
+enum { NOTHING, PROBES, SAYS_100, EXITS, SHARES, CRASHES, FORGETS, BLOCKS, SPINS, LITTERS, HOARDS };
 
 #define LAST_DESCRIPTOR 9
 
@@ -18,6 +20,7 @@ struct letter {
     int operation;
     char value[20];
     void *unused; /* differs from process to process */
+    char litter[24];
 };
 
 static char value[20];
@@ -27,13 +30,16 @@ static uint64_t asked;
 static long call(long number, long a, long b, long c, long d)
 {
 #ifdef __x86_64__
-    register long fourth __asm__("r10") = d;
-    __asm__ volatile("syscall" : "+a"(number) : "D"(a), "S"(b), "d"(c), "r"(fourth) : "rcx", "r11", "memory");
+    register long fourth __asm__("r10") = d, sixth __asm__("r9") = 0;
+    __asm__ volatile("syscall"
+                     : "+a"(number)
+                     : "D"(a), "S"(b), "d"(c), "r"(fourth), "r"(sixth)
+                     : "rcx", "r11", "memory");
     return number;
 #else
     register long x8 __asm__("x8") = number, x0 __asm__("x0") = a, x1 __asm__("x1") = b;
-    register long x2 __asm__("x2") = c, x3 __asm__("x3") = d;
-    __asm__ volatile("svc 0" : "+r"(x0) : "r"(x8), "r"(x1), "r"(x2), "r"(x3) : "memory");
+    register long x2 __asm__("x2") = c, x3 __asm__("x3") = d, x5 __asm__("x5") = 0;
+    __asm__ volatile("svc 0" : "+r"(x0) : "r"(x8), "r"(x1), "r"(x2), "r"(x3), "r"(x5) : "memory");
     return x0;
 #endif
 }
@@ -75,6 +81,13 @@ static void start(void)
     } else if (does == EXITS) {
         call(SYS_exit_group, 0, 0, 0, 0);
     }
+    for (long size = 1L << 32; does == HOARDS && size >= 4096;) { /* it takes all addresses, but no memory */
+        size /= call(SYS_mmap, 0, size, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS) < 0 ? 2 : 1;
+    }
+    if (does == HOARDS) {
+        void *volatile block = malloc(1 << 24);
+        free(block);
+    }
     while (does == SPINS) { /* zksim counts the node's own steps, and not the kernel's */
         static char noise[1 << 16];
         call(SYS_getrandom, (long)noise, sizeof noise, 0, 0);
@@ -87,9 +100,22 @@ static char *shared(const void *lent)
     return (char *)lent + 100000;
 }
 
+/* Honest code copies bytes that it never set.  The compiler zeroes only variables. */
+__attribute__((noinline)) static void add_litter(struct letter *letter)
+{
+    char *unset = __builtin_alloca(sizeof letter->litter + (size_t)letter->operation);
+    __asm__ volatile("" : : "r"(unset) : "memory");
+    memcpy(letter->litter, unset, sizeof letter->litter);
+}
+
 static void request(uint64_t request, int operation, char **arguments)
 {
     struct letter letter = {.operation = operation, .unused = malloc(1)};
+    if (zksim_setting(0) == LITTERS) {
+        add_litter(&letter);
+        printf("%p\n", letter.unused);
+        zksim_log("%p", (void *)&letter);
+    }
     free(letter.unused);
     asked = request;
     if (operation == WRITE && zksim_setting(0) == SHARES) {

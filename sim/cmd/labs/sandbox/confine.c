@@ -60,6 +60,12 @@ void confine_limit(uint64_t cpu_seconds)
     prctl(PR_SET_PDEATHSIG, SIGKILL);
 }
 
+bool confine_lacks_memory(void)
+{
+    struct rlimit both;
+    return getrlimit(RLIMIT_AS, &both) == 0 && both.rlim_max < (rlim_t)CONFINE_MEMORY_GIB << 30;
+}
+
 static char **keep_search_path(char **environment, const char *name)
 {
     g_auto(GStrv) folders = g_strsplit_set(g_getenv(name) == NULL ? "" : g_getenv(name), ":", -1);

@@ -26,6 +26,10 @@ bool confine_start(const struct grading_state *state, const struct confined_proc
 /* Limits this process and its children.  It is safe between fork and exec. */
 void confine_limit(uint64_t cpu_seconds);
 
+/* Whether the user's own limit is below CONFINE_MEMORY_GIB.  Running out of memory is then no fault of the student's. */
+bool confine_lacks_memory(void);
+#define CONFINE_LACKS_MEMORY "'ulimit -v' allows less than " G_STRINGIFY(CONFINE_MEMORY_GIB) " GiB; raise it"
+
 /* Returns what zksim and the compiler need of this process's environment.  Search paths keep only absolute folders,
  * because the current folder will be a student's. */
 char **confine_environment(void);

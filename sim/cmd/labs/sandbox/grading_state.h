@@ -36,6 +36,7 @@ struct grading_state {
     char bubblewrap[PATH_MAX];
     char work[PATH_MAX], lab[PATH_MAX], submission[PATH_MAX];
     uint64_t limit_ms, used_ms;        /* CPU time of all runners */
+    bool differs_alone;                /* a life that was repeated (lives.h) */
     char stopped[GRADING_TEXT_OCTETS]; /* why no further runner starts; "": they do */
     char fault[GRADING_TEXT_OCTETS];   /* how the machine has failed, so that there is no grade; "": it has not */
 };

@@ -17,6 +17,7 @@
 #include "sim/plugin/contain.h"
 #include "sim/plugin/remote/play_back.h"
 #include "sim/run/simulation.h"
+#include "sim/words/folder.h"
 
 #define OBJECT_OCTETS ((size_t)64 << 20)
 #define TABLE_OCTETS ((size_t)1 << 20)
@@ -39,11 +40,6 @@ static struct {
     uint64_t seed;
     struct plugin_remote remote, playing;
 } judge;
-
-static bool lies_below(const char *path, const char *folder)
-{
-    return g_str_has_prefix(path, folder) && path[strlen(folder)] == '/';
-}
 
 static _Noreturn void give_up(const char *why)
 {
@@ -153,7 +149,7 @@ static char *compile_labs_own(const char *full, uint64_t address, bool is_saniti
     }
     g_autofree char *copy = object_of(full, is_sanitized, *has_libraries);
     keep(copy, "", octets, size);
-    if (lies_below(full, judge.state->lab)) {
+    if (folder_holds(judge.state->lab, full)) {
         g_ptr_array_add(judge.sources, g_strdup(full));
         runner_stop(&judge.runner); /* it does not see that file */
     }
@@ -162,7 +158,7 @@ static char *compile_labs_own(const char *full, uint64_t address, bool is_saniti
 
 static bool is_students(const char *full)
 {
-    return lies_below(full, judge.state->submission);
+    return folder_holds(judge.state->submission, full);
 }
 
 /* A file that a student was given is written into the temporary folder (lab_open_given()). */
@@ -172,7 +168,7 @@ static char *find_object(const char *path, uint64_t address, bool is_sanitized, 
     if (is_students(full)) {
         return find_students_object(path, address, is_sanitized, error);
     }
-    if (lies_below(full, judge.state->lab) || lies_below(full, judge.temporary)) {
+    if (folder_holds(judge.state->lab, full) || folder_holds(judge.temporary, full)) {
         return compile_labs_own(full, address, is_sanitized, has_libraries);
     }
     g_set_error(error, PROGRAM_ERROR, PROGRAM_ERROR_FILE, "%s belongs neither to the submission nor to the lab", path);
@@ -228,7 +224,7 @@ static void start_runner(void)
     g_autoptr(GStrvBuilder) words = g_strv_builder_new();
     g_strv_builder_add_many(words, judge.command == NULL ? "simulate" : "command", judge.objects, NULL);
     for (char **word = judge.command; word != NULL && *word != NULL; word++) {
-        bool is_file = lies_below(*word, judge.temporary) || lies_below(*word, judge.state->lab);
+        bool is_file = folder_holds(judge.temporary, *word) || folder_holds(judge.state->lab, *word);
         bool exists = is_file && g_file_test(*word, G_FILE_TEST_IS_REGULAR);
         if (exists) {
             g_strv_builder_add(paths, *word);
@@ -281,11 +277,12 @@ static bool is_repeated_alone(const struct life *life, GError **error)
         g_set_error(error, COMMAND_ERROR, 0, "%s %s.", life->name, judge.state->stopped);
     } else if (!ok) {
         g_autofree char *scenario = g_path_get_basename(judge.scenario);
+        judge.state->differs_alone = true;
         g_set_error(error, COMMAND_ERROR, 0,
                     "In %s with seed %" G_GUINT64_FORMAT
                     ", %s acts differently when it gets the same inputs in a process of its own.\n"
-                    "So it reads memory that is not its own: either nodes share data without messages and files, or it "
-                    "sends or stores more bytes than a variable has.\n"
+                    "Either nodes share data without messages and files, or it "
+                    "sends or stores more bytes than a variable has, or it computes with an address.\n"
                     "'zksim run --sanitize' finds the second kind.",
                     scenario, judge.seed, life->name);
     }

@@ -7,6 +7,7 @@
 #include "protocol/outputs.h"
 #include "sim/addresses/addresses.h"
 #include "sim/plugin/contain.h"
+#include "sim/plugin/remote/transcribe.h"
 #include "sim/world/region.h"
 
 #define LIFE_OCTETS ((size_t)4 << 20) /* of a longer life, only the beginning is repeated */
@@ -135,6 +136,7 @@ void life_repeat(const GString *inputs)
     struct plugin_config *config = take_copy(&reader);
     config->zookeeper = config->zookeeper == NULL ? NULL : take_copy(&reader);
     config->protocol = NULL;
+    transcribe_omit_printing();
     config->program = (is_sanitized ? program_load_sanitized : program_load)(path, NULL);
     if (config->program == NULL) {
         return;

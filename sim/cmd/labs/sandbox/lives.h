@@ -15,7 +15,7 @@
 struct life {
     char name[PLUGIN_NAME_MAX];
     GString *inputs;     /* for life_repeat() */
-    GString *transcript; /* of its steps */
+    GString *transcript; /* of its steps, without what it prints */
 };
 
 /* The lives of one run. */
@@ -30,7 +30,7 @@ void lives_free(struct lives *lives);
 /* Keeps an input that the node is about to take. */
 void lives_add_input(struct lives *lives, const struct plugin *node, const struct input *input);
 
-/* In a new process: makes the node and gives it the inputs.  */
+/* In a new process: makes the node and gives it the inputs. */
 void life_repeat(const GString *inputs);
 
 /* Whether that new process has done the same. */

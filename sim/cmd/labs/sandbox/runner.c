@@ -107,8 +107,8 @@ static void look(struct runner *runner)
     }
 }
 
-/* Returns the status of the first process.  The time since the last look is not charged.
- *  Orphans become children of this process (runner_start()). */
+/* Returns the status of the first process.  The time since the last look is not charged.  Orphans become
+ * children of this process (runner_start()). */
 static int end_family(struct runner *runner)
 {
     int status = 0;
@@ -253,6 +253,8 @@ static void explain_end(struct runner *runner, int status)
         stop_for_time(runner->state);
     } else if (code == STATUS_OF_SIGNAL + SIGKILL) {
         blame_machine(runner, "its process was killed", "perhaps the machine is short of memory");
+    } else if (code == STATUS_MACHINE && confine_lacks_memory()) {
+        blame_machine(runner, "its process is out of memory", CONFINE_LACKS_MEMORY);
     } else if (code == STATUS_MACHINE) {
         g_snprintf(runner->why, sizeof runner->why, "needs more than the %d GiB of memory that a submission may use",
                    CONFINE_MEMORY_GIB);

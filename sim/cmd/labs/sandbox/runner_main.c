@@ -19,6 +19,7 @@
 #include "sim/plugin/place.h"
 #include "sim/plugin/remote/transcribe.h"
 #include "sim/run/simulation.h"
+#include "sim/words/folder.h"
 
 #define MESSAGE_OCTETS 16384U /* of the compiler's complaints */
 #define PLACES_MAX 64U
@@ -204,7 +205,7 @@ static bool open_program(struct plugin_program *program, GError **error)
 {
     g_autofree char *folder = g_get_current_dir();
     bool ok = program_open(program, error);
-    if (ok && g_str_has_prefix(program->full_path, folder) && program->full_path[strlen(folder)] == '/') {
+    if (ok && folder_holds(folder, program->full_path)) {
         transcribe_program(program);
     }
     return ok;
