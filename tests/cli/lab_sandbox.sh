@@ -138,6 +138,9 @@ if is_slow; then
     make_lab right:0 spins:8 later:0
     expect 0 '    10  ann' grade honest --time-limit "$([[ $(ldd "$zksim") = *libasan* ]] && echo 6 || echo 3)"
     expect 0 'has used up its' told ann
+    make_lab {a,b,c,d}:11 # processes that live for a short time count too
+    expect 0 '     0  ann' grade honest --time-limit 1
+    expect 0 'has used up its' told ann
 
     # A header that the compiler can read is still refused, as it is where nothing hides files.
     echo '#include "/usr/lib/os-release"' | submit foreign/eve

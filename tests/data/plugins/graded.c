@@ -12,7 +12,7 @@
 enum { FRONT, KEEPER };
 enum { ASK, ANSWER };
 enum { WRITE, READ };
-enum { NOTHING, PROBES, SAYS_100, EXITS, SHARES, CRASHES, FORGETS, BLOCKS, SPINS, LITTERS, HOARDS };
+enum { NOTHING, PROBES, SAYS_100, EXITS, SHARES, CRASHES, FORGETS, BLOCKS, SPINS, LITTERS, HOARDS, BURNS };
 
 #define LAST_DESCRIPTOR 9
 
@@ -87,6 +87,12 @@ static void start(void)
     if (does == HOARDS) {
         void *volatile block = malloc(1 << 24);
         free(block);
+    }
+    for (struct timespec used = {0}; does == BURNS;) { /* it ends its process after a fifth of a CPU second */
+        call(SYS_clock_gettime, CLOCK_PROCESS_CPUTIME_ID, (long)&used, 0, 0);
+        if (used.tv_sec > 0 || used.tv_nsec > 200000000) {
+            call(SYS_exit_group, 0, 0, 0, 0);
+        }
     }
     while (does == SPINS) { /* zksim counts the node's own steps, and not the kernel's */
         static char noise[1 << 16];

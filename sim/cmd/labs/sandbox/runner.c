@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -69,6 +70,13 @@ static GArray *find_family(int first)
     return family;
 }
 
+/* `ms` is what the runner has used since its start. */
+static void charge(struct runner *runner, uint64_t ms)
+{
+    runner->state->used_ms += ms - MIN(ms, runner->counted_ms);
+    runner->counted_ms = MAX(ms, runner->counted_ms);
+}
+
 /* Charges the submission for the CPU time since the last count.  Returns whether any process works or wants to. */
 static bool count_time(struct runner *runner, const GArray *family)
 {
@@ -79,10 +87,9 @@ static bool count_time(struct runner *runner, const GArray *family)
         ticks += process->ticks;
         is_working = is_working || (process->state != 'S' && process->state != 'Z');
     }
-    uint64_t ms = MAX(ticks * 1000 / (uint64_t)sysconf(_SC_CLK_TCK), runner->counted_ms);
+    uint64_t ms = ticks * 1000 / (uint64_t)sysconf(_SC_CLK_TCK);
     is_working = is_working || ms > runner->counted_ms;
-    runner->state->used_ms += ms - runner->counted_ms;
-    runner->counted_ms = ms;
+    charge(runner, ms);
     return is_working;
 }
 
@@ -107,16 +114,28 @@ static void look(struct runner *runner)
     }
 }
 
-/* Returns the status of the first process.  The time since the last look is not charged.  Orphans become
- * children of this process (runner_start()). */
+static uint64_t ms_of_reaped_children(void)
+{
+    struct rusage usage;
+    getrusage(RUSAGE_CHILDREN, &usage);
+    return (uint64_t)((usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) * 1000 +
+                      (usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1000);
+}
+
+/* Returns the status of the first process.  Orphans become children of this process (runner_start()).  Their time is
+ * known only when they are reaped, and that of processes which die with their sandbox only before. */
 static int end_family(struct runner *runner)
 {
     int status = 0;
+    g_autoptr(GArray) family = find_family(runner->pid);
+    count_time(runner, family);
+    uint64_t before = ms_of_reaped_children();
     kill(-runner->pid, SIGKILL);
     while (waitpid(runner->pid, &status, 0) < 0 && errno == EINTR) {
     }
     while (waitpid(-runner->pid, NULL, 0) > 0 || errno == EINTR) {
     }
+    charge(runner, ms_of_reaped_children() - before);
     close(runner->channel);
     runner->pid = 0;
     return status;
@@ -201,6 +220,9 @@ void runner_start(struct runner *runner, struct grading_state *state, const char
                               .reader = {.fill = receive, .source = runner, .failed = true},
                               .looked_at_us = g_get_monotonic_time()};
     int ends[2];
+    if (state->used_ms > state->limit_ms) {
+        stop_for_time(state);
+    }
     if (state->stopped[0] != '\0') {
         return;
     }
