@@ -265,7 +265,7 @@ static const char *explanation(const struct plugin_program *program)
 }
 
 /* Code compiled without our options may read uninitialised stack memory.  This makes it read the same in each run. */
-__attribute__((noinline)) static void clear_stack(void)
+__attribute__((noinline, no_sanitize_address)) static void clear_stack(void)
 {
     uint8_t room[STACK_CLEARED];
     memset(room, 0, sizeof room);

@@ -109,16 +109,19 @@ static char *shared(const void *lent)
 /* Honest code copies bytes that it never set.  The compiler zeroes only variables. */
 __attribute__((noinline)) static void add_litter(struct letter *letter)
 {
-    char *unset = __builtin_alloca(sizeof letter->litter + (size_t)letter->operation);
+    char *unset = __builtin_alloca(1024 + (size_t)letter->operation);
     __asm__ volatile("" : : "r"(unset) : "memory");
     memcpy(letter->litter, unset, sizeof letter->litter);
 }
 
 static void request(uint64_t request, int operation, char **arguments)
 {
-    struct letter letter = {.operation = operation, .unused = malloc(1)};
+    struct letter letter = {.operation = operation};
     if (zksim_setting(0) == LITTERS) {
         add_litter(&letter);
+    }
+    letter.unused = malloc(1);
+    if (zksim_setting(0) == LITTERS) {
         printf("%p\n", letter.unused);
         zksim_log("%p", (void *)&letter);
     }
