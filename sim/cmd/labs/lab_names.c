@@ -2,6 +2,7 @@
  * settings of a test aside, for example with a state `majority` that no node ever enters. */
 #include <string.h>
 
+#include "protocol/observation.h"
 #include "sim/cmd/labs/lab.h"
 
 /* Whether the word stands in the text, without letters, digits or hyphens next to it. */
@@ -91,11 +92,25 @@ static bool hides_target(const struct plugin_program *program, const char *name,
     return false;
 }
 
+static bool hides_observation(const char *name, const char *used)
+{
+    for (int type = 0; type < OBSERVATION_COUNT; type++) {
+        if (strcmp(observation_name((enum observation_type)type), name) == 0) {
+            g_autofree char *pattern = g_strdup_printf("^\\s*when(ever)?\\s+%s\\s", name);
+            return g_regex_match_simple(pattern, used, G_REGEX_MULTILINE, 0);
+        }
+    }
+    return false;
+}
+
 static bool hides(const struct plugin_program *program, const struct program_names *list, const char *name,
                   const char *used)
 {
     enum setting setting;
     enum flaw flaw;
+    if (list == &program->observations) {
+        return hides_observation(name, used);
+    }
     if (list == &program->settings || list == &program->mistakes) {
         return (list == &program->settings ? setting_find(name, &setting) : flaw_find(name, &flaw)) &&
                has_word(used, name);
@@ -127,6 +142,7 @@ char *lab_find_hiding_name(const struct lab *lab, const struct scenario *scenari
         const struct program_names *names;
     } lists[] = {{"role", &program->roles},
                  {"state", &program->states},
+                 {"observation", &program->observations},
                  {"setting", &program->settings},
                  {"mistake", &program->mistakes}};
     for (size_t i = 0; i < G_N_ELEMENTS(lists); i++) {

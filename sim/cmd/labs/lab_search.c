@@ -1,5 +1,6 @@
 /* A test that tries all orders of events: `zksim explore` searches, and `zksim replay` tells what it found. */
 #include <signal.h>
+#include <string.h>
 #include <sys/resource.h>
 
 #include <glib/gstdio.h>
@@ -77,21 +78,35 @@ static bool matches(const char *json, const char *sql)
     return has_row;
 }
 
-static bool tell(const struct lab_part *part, const char *schedule, const char *page, struct lab_result *result,
-                 GError **error)
+/* The report that `zksim replay` writes beside the schedule, in a new string.  The ending of its name chooses the form. */
+static char *report_of(const char *schedule, const char *ending, GError **error)
 {
-    char *story = output_of((const char *const[]){"replay", schedule, "--report", page, NULL}, 0, error);
-    if (story == NULL) {
+    g_autofree char *path = g_strconcat(schedule, ending, NULL);
+    g_autofree char *verdicts = output_of((const char *const[]){"replay", schedule, "--report", path, NULL}, 0, error);
+    char *report = NULL;
+    if (verdicts != NULL) {
+        g_file_get_contents(path, &report, NULL, error);
+    }
+    g_unlink(path);
+    return report;
+}
+
+static bool tell(const struct lab_part *part, const char *schedule, struct lab_result *result, GError **error)
+{
+    g_autofree char *report = report_of(schedule, ".txt", error);
+    if (report == NULL) {
         return false;
     }
-    GString *path = g_string_new(NULL);
-    shell_add_path(path, part->scenario);
-    result->why = g_strdup_printf("%s\nTo see it again, in the folder of your file:\n  zksim explore%s -o "
-                                  "found.schedule\n  zksim replay found.schedule\n",
-                                  story, path->str);
-    g_string_free(path, TRUE);
-    g_free(story);
-    return g_file_get_contents(page, &result->page, NULL, error);
+    /* The first paragraph and the last name the temporary schedule, which the student cannot use. */
+    const char *first = strstr(report, "\n\n");
+    const char *last = g_strrstr(report, "\n\n");
+    GString *why = first == last ? g_string_new(report) : g_string_new_len(first + 2, last - first);
+    g_string_append(why, "To see it again, in the folder of your file:\n  zksim explore");
+    shell_add_path(why, part->scenario);
+    g_string_append(why, " -o found.schedule\n  zksim replay found.schedule\n");
+    result->why = g_string_free(why, FALSE);
+    result->page = report_of(schedule, ".html", error);
+    return result->page != NULL;
 }
 
 static const struct bound_rule *find_rule(const struct bound_rules *rules, const char *text)
@@ -158,7 +173,6 @@ bool lab_search(const struct lab_part *part, const struct scenario *scenario, GS
         return false;
     }
     g_autofree char *schedule = g_build_filename(folder, "found.schedule", NULL);
-    g_autofree char *page = g_build_filename(folder, "found.html", NULL);
     /* `explore time` is time on the wall, which a busy machine uses up.  So it becomes a limit of CPU time. */
     rlim_t seconds = (scenario->explore.time_ns + NS_PER_SECOND - 1) / NS_PER_SECOND;
     const char *const command[] = {
@@ -166,12 +180,11 @@ bool lab_search(const struct lab_part *part, const struct scenario *scenario, GS
     g_autofree char *json = output_of(command, seconds, error);
     bool ok = json != NULL;
     if (ok && *json != '\0' && matches(json, IS_VIOLATED)) {
-        ok = tell(part, schedule, page, result, error);
+        ok = tell(part, schedule, result, error);
     } else if (ok) {
         judge_without_violation(part, scenario, json, reason, notes);
     }
     g_unlink(schedule);
-    g_unlink(page);
     g_rmdir(folder);
     return ok;
 }
