@@ -116,6 +116,7 @@ static void answer(enum zksim_result result, const char *value)
     zksim_disarm(PATIENCE);
     zksim_answer(asked, result, value);
     asked = 0;
+    work.number++; /* so a late reply is not taken for one to the next request */
     if (operation == APPEND) {
         zksim_become(IDLE);
         unlock();
