@@ -46,11 +46,10 @@ touch "$lab/start/graded.c" "$lab/README.md" "$lab/hints.md"
 
 # ---- honest work gets the same points and stories ----
 
-without_path() { sed 's|^/.*/found.schedule|found.schedule|'; }
 same_as_check() {
     (cd "$scratch/honest/ann" && ! "$zksim" lab check --lab "$lab" --format json) |
-        python3 -c 'import json, sys; print(json.load(sys.stdin)["page"], end="")' | without_path |
-        diff -B - <(told ann | without_path | grep -v '^ann.*html shows')
+        python3 -c 'import json, sys; print(json.load(sys.stdin)["page"], end="")' |
+        diff -B - <(told ann | grep -v '^ann.*html shows')
 }
 make_lab right:0 litters:9 orders:0:explore crashes:5 forgets:6 forgets-in-some-order:6:explore
 whole_file | submit honest/ann
@@ -97,6 +96,8 @@ with_less_memory() { (ulimit -v 1000000 && "$@"); }
 if is_slow; then
     expect 0 'checking their history needs more CPU time' signal_judge XCPU
     expect 1 'could not be graded: Killed' signal_judge KILL
+    make_lab spins:8:explore
+    expect 1 'could not be graded' signal_judge KILL 2
 fi
 if is_slow && [[ $(ldd "$zksim") != *libasan* ]]; then
     make_lab hoards:10

@@ -6,6 +6,7 @@
 #include <glib/gstdio.h>
 
 #include "checker/explore/monitors/monitor.h"
+#include "protocol/base/ensure.h"
 #include "sim/cmd/cli/installed.h"
 #include "sim/cmd/labs/lab.h"
 #include "sim/cmd/render/json.h"
@@ -29,6 +30,13 @@ static void blame_machine(GError *problem, GError **error)
     g_error_free(problem);
 }
 
+/* A student's nodes can use up the memory, but they can neither kill the search nor fill the disk. */
+static bool is_machines_fault(int status, const char *said)
+{
+    return WIFSIGNALED(status) ? WTERMSIG(status) == SIGKILL
+                               : WEXITSTATUS(status) == STATUS_MACHINE && strstr(said, ENSURE_MEMORY) == NULL;
+}
+
 /* What the command prints, in a new string; "" if it has used up its CPU seconds, where 0 is no limit.  NULL with an
  * error when it could not do its work. */
 static char *output_of(const char *const *arguments, rlim_t seconds, GError **error)
@@ -50,6 +58,11 @@ static char *output_of(const char *const *arguments, rlim_t seconds, GError **er
     }
     if (seconds > 0 && WIFSIGNALED(status) && WTERMSIG(status) == SIGXCPU) {
         return g_strdup("");
+    }
+    if (is_machines_fault(status, said)) {
+        g_set_error(error, SIMULATION_ERROR, SIMULATION_ERROR_MACHINE, "the search has no result: %s",
+                    *said == '\0' ? "it was killed" : g_strchomp(said));
+        return NULL;
     }
     if (!WIFEXITED(status) || WEXITSTATUS(status) > STATUS_BROKEN || *output == '\0') {
         g_set_error_literal(error, COMMAND_ERROR, 0, *said == '\0' ? "the search died" : g_strchomp(said));
