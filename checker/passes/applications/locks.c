@@ -18,14 +18,23 @@ static bool is_held(const struct scan *scan, int32_t group)
     return false;
 }
 
+/* Most runs have only group 0, whose number would tell a reader nothing. */
+static void end_summary(struct finding *finding, int32_t group)
+{
+    if (group != 0) {
+        finding_append(finding, " (group %d)", group);
+    }
+    finding_append(finding, ".");
+}
+
 static void report_abandoned(struct scan *scan, int32_t number, const struct group *group, int64_t from, int64_t until)
 {
     struct report *report = report_of(scan, GUARANTEE_NO_ABANDONED_LOCK);
     if (!report_violation(report, "lock-abandoned")) {
         return;
     }
-    finding_summary(report->finding, "Clients were waiting for a lock that no client believed it held (group %d).",
-                    number);
+    finding_summary(report->finding, "Clients were waiting for a lock that no client believed it held");
+    end_summary(report->finding, number);
     finding_detail(report->finding, "waiting:");
     for (guint i = 0; i < group->waiters->len; i++) {
         int32_t waiter = g_array_index(group->waiters, int32_t, i);
@@ -156,10 +165,10 @@ static void report_conflict(struct scan *scan, const struct hold *old, const str
         return;
     }
     const char *what = fresh->is_leader ? "believes it is the leader" : "believes it holds the lock";
-    finding_summary(report->finding, "%s at the same time (group %d).",
+    finding_summary(report->finding, "%s at the same time",
                     fresh->is_leader ? "Two clients believed they were the leader"
-                                     : "More clients held a lock than it allows",
-                    fresh->group);
+                                     : "More clients held a lock than it allows");
+    end_summary(report->finding, fresh->group);
     finding_observation(report->finding, row_at(scan, old->row), "%s, token 0x%" PRIx64, what, old->token);
     finding_observation(report->finding, row_at(scan, fresh->row), "%s, token 0x%" PRIx64, what, fresh->token);
     finding_allowed(report->finding, "the first lets go before the second begins");

@@ -81,8 +81,11 @@ static void end_reading(struct registers *registers, const struct observation_ro
     reading->count++;
     report->checked++;
     if (row->observation.value[2] < reading->version && report_violation(report, "outdated-value")) {
-        finding_summary(report->finding, "A client took an outdated value of register %" PRId64 " for the current one.",
-                        row->observation.value[1]);
+        finding_summary(report->finding, "A client took an outdated value");
+        if (row->observation.value[1] != 0) { /* most runs have only this register */
+            finding_append(report->finding, " of register %" PRId64, row->observation.value[1]);
+        }
+        finding_append(report->finding, " for the current one.");
         finding_observation(report->finding, observation_at(registers->history, reading->row),
                             "knows that version %" PRId64 " has been written", reading->version);
         finding_observation(report->finding, row, "has read version %" PRId64 "; it asked at %s",

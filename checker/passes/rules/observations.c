@@ -8,9 +8,9 @@
 /* What was said with one value of the key. */
 struct case_state {
     int64_t key;
-    uint64_t nodes; /* at most: who said it; leads to: who waits */
-    int64_t last;   /* excludes: the observation of the holder, same: the first one; -1: none */
-    int64_t since[NODES_MAX];
+    uint64_t nodes;           /* at most: who said it; leads to: who waits */
+    int64_t last;             /* excludes: the observation of the holder, same: the first one; -1: none */
+    int64_t began[NODES_MAX]; /* leads to: the observation with which the node began to wait */
 };
 
 struct judging {
@@ -88,14 +88,19 @@ static void end_holding(struct judging *judging, const struct observation_row *r
     }
 }
 
-/* The bound counts from when nothing goes wrong any more. */
-static void begin_waiting(struct judging *judging, const struct observation_row *row)
+static void begin_waiting(struct judging *judging, const struct observation_row *row, int64_t index)
 {
     struct case_state *now = case_of(judging, rules_value(row, judging->rule->key));
     if ((now->nodes >> row->node & 1U) == 0) {
         now->nodes |= UINT64_C(1) << row->node;
-        now->since[row->node] = MAX(row->time_ns, history_calm_from(judging->history));
+        now->began[row->node] = index;
     }
+}
+
+/* The bound counts from when nothing goes wrong any more. */
+static int64_t waits_since(const struct judging *judging, const struct case_state *now, int32_t node)
+{
+    return MAX(observation_at(judging->history, now->began[node])->time_ns, history_calm_from(judging->history));
 }
 
 static void end_waiting(struct judging *judging, int32_t node, struct case_state *now, int64_t time_ns)
@@ -104,11 +109,13 @@ static void end_waiting(struct judging *judging, int32_t node, struct case_state
         return;
     }
     now->nodes &= ~(UINT64_C(1) << node);
-    if (time_ns - now->since[node] > judging->rule->within_ns && rules_blame(judging->report)) {
+    int64_t since_ns = waits_since(judging, now, node);
+    if (time_ns - since_ns > judging->rule->within_ns && rules_blame(judging->report)) {
         struct finding *finding = judging->report->finding;
         finding_summary(finding, "A node waited too long.");
-        finding_node(finding, node, "waits from %s until %s", finding_bound(finding, now->since[node]),
+        finding_node(finding, node, "waits from %s until %s", finding_bound(finding, since_ns),
                      finding_bound(finding, time_ns));
+        rules_tell_observation(judging->report, now->began[node]);
     }
 }
 
@@ -126,7 +133,7 @@ static void judge_observation(struct judging *judging, int64_t index)
         } else if (rule->kind == RULE_EXCLUDES) {
             judge_holding(judging, row, index);
         } else {
-            begin_waiting(judging, row);
+            begin_waiting(judging, row, index);
         }
     } else if (type == rule->other && rule->kind == RULE_EXCLUDES) {
         end_holding(judging, row);
@@ -139,10 +146,10 @@ static void judge_observation(struct judging *judging, int64_t index)
 static void give_up_waiting(struct judging *judging, int32_t node, struct case_state *now, int64_t time_ns)
 {
     bool is_waiting = (now->nodes >> node & 1U) != 0;
-    if (is_waiting && time_ns - now->since[node] <= judging->rule->within_ns) {
+    if (is_waiting && time_ns - waits_since(judging, now, node) <= judging->rule->within_ns) {
         judging->report->checked--;
         judging->is_due_at_end |= time_ns == judging->history->record->run.simulated_ns &&
-                                  time_ns - now->since[node] == judging->rule->within_ns;
+                                  time_ns - waits_since(judging, now, node) == judging->rule->within_ns;
     }
     end_waiting(judging, node, now, time_ns);
 }
