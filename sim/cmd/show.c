@@ -10,6 +10,7 @@
 #include "sim/cmd/cli/recorded.h"
 #include "sim/cmd/cli/terminal.h"
 #include "sim/cmd/render/diagram/diagram.h"
+#include "sim/cmd/render/diagram/summary.h"
 #include "sim/cmd/render/page/page_focus.h"
 #include "sim/store/store.h"
 #include "sim/words/output_file.h"
@@ -77,7 +78,7 @@ static bool check_svg(const char *path, GError **error)
 
 static struct diagram *slide_of(const struct record *record, GError **error)
 {
-    const struct verdict_row *violation = main_violation(record, NULL);
+    const struct verdict_row *violation = summary_violation(record);
     if (violation == NULL) {
         g_set_error(error, COMMAND_ERROR, 0, "--violation: no guarantee is violated in this history");
         return NULL;

@@ -55,6 +55,8 @@ def test_pages(folder):
             file, _, anchor = link.partition("#")
             check(anchor.startswith("t=") or (file or name) in site and (not anchor or f'id="{anchor}"' in site[file or name]), f"{name}: {link}")
     check(site["index.html"].count("<svg") == 28 and "<script" not in site["index.html"], "a wide and a narrow picture for each page")
+    check(data_of(site["2pc-blocked.html"])["opens"] < 5000000, "it opens where the sites block, not where the run ends")
+    check(not re.search(r"\(group 0\)|register 0", site["index.html"]), "a number that tells nothing")
     for name in SECTIONS.sections()[::2]:
         failure, cure = site[f"{name}.html"], site[f"{name}-cure.html"]
         check({f"{name}.html", f"{name}-cure.html"} <= set(links_of(site["index.html"])), f"the index links to {name}")

@@ -119,6 +119,47 @@ def test_missed_write(folder):
     check(re.search(r"clock-offset server-1 \+0\.\d{3} s\n", zksim("show", path, "--timeline")), "an offset has a unit")
 
 
+def test_suspect(folder):
+    """A single fault is called the cause.  One of many is only a suspect."""
+    def tags(*arguments):
+        return re.findall(r"(Cause|Suspect): ", slide(record(folder, "tags", "run", *arguments)).get("aria-label"))
+    check(tags("scenarios/3pc-partition.scn") == ["Cause"], "3PC has no certain cause")
+    check(tags("scenarios/protocols/paxos.scn", "--seed", "9", "--flaw", "no-fsync") == ["Suspect"], "one crash of many is blamed")
+
+
+def test_early_violation(folder):
+    """The tree is wrong from 4 s on.  That a snapshot of it fails 25 s later, after a TRUNC, is a consequence."""
+    path = record(folder, "early", "run", "scenarios/chaos.scn", "--seed", "9", "--flaw", "keep-ephemerals")
+    check_story(path, ["harm: reported a digest mismatch"], ["commits 0x100000214"])
+    check(re.search("Also violated: .*durable-server-state", zksim("report", path)), "the later violation is not named")
+
+
+def test_life_lines(folder):
+    """A fault of several nodes changes all their life lines at its band."""
+    figure = slide(record(folder, "lives", "run", "scenarios/flaws/ack-before-fsync.scn", "--seed", "1"))
+    downs = [(line.get("y1"), line.get("y2")) for line in figure.iter(SVG + "line") if line.get("class") == "down"]
+    check(len(downs) == 2 and downs[0][0] == downs[1][0], downs)
+
+
+def test_vain_wait(folder):
+    """The picture says what the node waits for, and since when."""
+    if IS_SLOW:
+        path = record(folder, "vain", "run", "scenarios/protocols/dynamo-drops-hints.scn", "--seed", "9")
+        check_story(path, ["harm: waits from"], ["misses cart="], ["kill"])
+
+
+def test_crash(folder):
+    """The messages that a crash loses are not its cause."""
+    if IS_SLOW:
+        for name in ("raft.c", "raft.scn"):
+            with open(os.path.join(TOP, "scenarios/protocols", name), encoding="utf-8") as file:
+                text = file.read()
+            with open(os.path.join(folder, name), "w", encoding="utf-8") as file:
+                file.write(text.replace("term_at(index) != entry->term ||", "(term_at(index) != entry->term && (__builtin_trap(), 1)) ||"))
+        rows = rows_of(slide(record(folder, "crash", "run", os.path.join(folder, "raft.scn"), "--seed", "2")))
+        check(any(row.startswith("cause: append ") for row in rows), rows)
+
+
 def test_waiting_request(folder):
     path = record(folder, "waits", "run", lab_7(folder, "deposed-leader-waits", "higher-term.scn"), "--seed", "1")
     check_story(path, [r"harm: .*: no answer after 30\.000 s", "cause: kill server-2"], faults=["kill", "partition", "isolate"])

@@ -97,7 +97,7 @@ void story_add(GString *out, const struct record *record, const char *repeat)
     char *flaws = pooled(record, record->run.flaws);
     g_string_append_printf(out, "%s, seed %" G_GUINT64_FORMAT ", zksim %s%s%s\n", scenario, record->run.seed, version,
                            *flaws == '\0' ? "" : ", flaws: ", flaws);
-    const struct verdict_row *first = main_violation(record, NULL);
+    const struct verdict_row *first = summary_violation(record);
     if (first != NULL) {
         add_violation(out, record, first);
     } else {

@@ -58,6 +58,7 @@ struct diagram_row {
     bool shows_detail;    /* the detail is short and belongs to the label, also in figures */
     bool is_turn;         /* of a slide: a leader begins or ends, or a log is cut */
     bool is_contradicted; /* of a slide: the violating event cannot be true together with this one */
+    bool is_suspect;      /* of a slide: a cause that is only the likeliest of several */
     bool is_remark;       /* a band that is no fault */
     enum diagram_rank rank;
 };

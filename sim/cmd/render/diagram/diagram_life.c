@@ -50,12 +50,17 @@ static enum look after_fault(int32_t kind, enum look before_pause)
     }
 }
 
-/* Where something of that number in the record stands between the rows; past the last one: the bottom. */
-static int y_of(const struct figure *figure, uint64_t seq)
+/* Where an event stands between the rows; past the last one: the bottom.  An event without a row stands at a row of
+ * the same time, such as the band of a fault that hits several nodes.  Otherwise it stands between two rows. */
+static int y_of(const struct figure *figure, uint64_t seq, int64_t time_ns)
 {
     for (guint i = 0; i < figure->diagram->rows->len; i++) {
-        if (diagram_row_at(figure->diagram, i)->seq >= seq) {
+        const struct diagram_row *row = diagram_row_at(figure->diagram, i);
+        if (row->seq >= seq && (i == 0 || row->seq == seq || row->time_ns == time_ns)) {
             return figure->y[i];
+        }
+        if (row->seq >= seq) {
+            return row[-1].time_ns == time_ns ? figure->y[i - 1] : (figure->y[i - 1] + figure->y[i]) / 2;
         }
     }
     return figure->bottom;
@@ -113,7 +118,7 @@ void figure_add_life(struct figure *figure, int32_t node, int x)
         if (next == LOOK_COUNT || next == look) {
             continue;
         }
-        int until = y_of(figure, seq);
+        int until = MAX(from, y_of(figure, seq, is_fault ? fault->time_ns : said->time_ns));
         bool is_before = figure->diagram->rows->len == 0 || seq < diagram_row_at(figure->diagram, 0)->seq;
         until = is_before ? from : until;
         add_state(figure, x, look, from, until);
@@ -126,9 +131,16 @@ void figure_add_life(struct figure *figure, int32_t node, int x)
 
 void figure_add_life_legend(struct figure *figure)
 {
+    /* The last state of an own protocol is drawn as a leader is, whatever it means there. */
+    const struct record *record = figure->diagram->record;
+    struct own_states states = own_states_of(record);
+    g_autofree char *last =
+        states.count == 0 ? NULL : record_word(record, WORD_OBSERVATION, states.first + states.count - 1);
+    g_autofree char *leading =
+        last == NULL ? NULL : g_strconcat(last, figure->shown[LOOK_FOLLOWS] ? ", or leads" : "", NULL);
     for (size_t i = LOOK_USUAL + 1; i < LOOK_COUNT; i++) {
         if (figure->shown[i]) {
-            int x = figure_add_legend_entry(figure, styles[i].name);
+            int x = figure_add_legend_entry(figure, i == LOOK_LEADS && leading != NULL ? leading : styles[i].name);
             g_string_append_printf(figure->out,
                                    "<rect x=\"%d\" y=\"%d\" width=\"12\" height=\"12\" fill=\"%s\" stroke=\"%s\"/>\n",
                                    x + 6, figure->bottom - 6, styles[i].colour, i == LOOK_DOWN ? "#c0392b" : "none");

@@ -346,6 +346,7 @@ static void add_row(struct figure *figure, guint index)
         add_time(figure, index,
                  row->rank == RANK_HARM                 ? "violation"
                  : mark != NULL && row->is_contradicted ? "conflict"
+                 : mark != NULL && row->is_suspect      ? "suspect"
                                                         : mark);
     }
     switch (row->kind) {
@@ -464,9 +465,10 @@ static char *alternative_of(const struct diagram *diagram)
         if (row->rank >= RANK_EVIDENCE && !row->joins) {
             g_autofree char *line = diagram_describe_row(diagram, row);
             g_string_append_printf(text, " %s%s.",
-                                   row->rank == RANK_HARM                             ? "Violation: "
-                                   : row->rank == RANK_CAUSE && !row->is_contradicted ? "Cause: "
-                                                                                      : "",
+                                   row->rank == RANK_HARM                            ? "Violation: "
+                                   : row->rank != RANK_CAUSE || row->is_contradicted ? ""
+                                   : row->is_suspect                                 ? "Suspect: "
+                                                                                     : "Cause: ",
                                    line);
         }
     }

@@ -40,7 +40,8 @@ static void mark_cause(const struct story *story)
     bool seeks_request = harm != NULL && harm->kind == DIAGRAM_ARROW;
     for (guint i = slide->rows->len; harm != NULL && i-- > 0;) {
         struct diagram_row *row = &g_array_index(slide->rows, struct diagram_row, i);
-        if (row >= harm) {
+        /* A node that crashes loses what is on its way to it, so that loss is an effect. */
+        if (row >= harm || (story->finding->guarantee == GUARANTEE_NO_CRASH && row->is_lost)) {
             continue;
         }
         if (row->seq == story->written_seq) {
@@ -55,6 +56,7 @@ static void mark_cause(const struct story *story)
     }
     if (cause != NULL) {
         cause->rank = RANK_CAUSE;
+        cause->is_suspect = cause->seq != story->written_seq;
     }
 }
 
@@ -83,6 +85,7 @@ static void mark_conflict(const struct story *story)
     }
     if (leader != NULL) {
         leader->rank = RANK_CAUSE;
+        leader->is_suspect = story->last_act[leader->from] == 0; /* it has no part in the evidence */
     }
 }
 

@@ -383,14 +383,14 @@ static gint compare_hits(gconstpointer a, gconstpointer b)
 }
 
 /* Returns whether the slide lacked it. */
-static bool keep_fault(struct story *story, const struct fault_row *fault, enum diagram_rank rank)
+static bool keep_fault(struct story *story, const struct fault_row *fault, enum diagram_rank rank, bool is_suspect)
 {
     g_autofree char *label = diagram_describe_fault_briefly(story->record, fault);
     guint count = story->slide->rows->len;
-    struct diagram_row row = {DIAGRAM_BAND, fault->time_ns, fault->seq,  fault->node,
-                              fault->peer,  .label = label, .rank = rank};
-    if (fault->detail.length <
-        0) { /* an inferred restart has the number of the node's first step, and belongs before it */
+    struct diagram_row row = {DIAGRAM_BAND,   fault->time_ns,           fault->seq,  fault->node, fault->peer,
+                              .label = label, .is_suspect = is_suspect, .rank = rank};
+    /* An inferred restart has the number of the node's first step, and belongs before it. */
+    if (fault->detail.length < 0) {
         row.seq--;
         row.from = -1;
     }
@@ -403,6 +403,18 @@ static guint room_for_faults(const struct story *story)
 {
     guint causes = count_causes(story);
     return causes > 1 ? 1 : DRAWN_MAX - causes;
+}
+
+/* The weights only order the faults.  They cannot show that another one, which may have mattered, did not. */
+static bool has_rival(const struct weighing *weighing, const struct hit *chosen)
+{
+    for (guint i = 0; i < weighing->hits->len; i++) {
+        const struct hit *hit = &g_array_index(weighing->hits, struct hit, i);
+        if (hit->weight >= WEIGHT_POSSIBLE && hit->fault->time_ns != chosen->fault->time_ns) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static void keep_heaviest(struct weighing *weighing)
@@ -420,10 +432,10 @@ static void keep_heaviest(struct weighing *weighing)
                                  : count == 0                     ? RANK_CAUSE
                                  : hit->weight >= WEIGHT_IN_FORCE ? RANK_LINK
                                                                   : RANK_CONTEXT;
-        if (keep_fault(weighing->story, hit->fault, rank)) {
+        if (keep_fault(weighing->story, hit->fault, rank, rank == RANK_CAUSE && has_rival(weighing, hit))) {
             count++;
             if (is_drawn && hit->end != NULL) {
-                keep_fault(weighing->story, hit->end, RANK_DETAIL);
+                keep_fault(weighing->story, hit->end, RANK_DETAIL, false);
             }
         }
     }

@@ -7,6 +7,7 @@
 
 #define SENTENCE_MAX 200U /* bytes; evidence that makes a sentence longer is left to the picture */
 #define HEADLINE_MAX 400U
+#define LONG_BEFORE_NS (5 * INT64_C(1000000000))
 
 static char *name_of(const struct record *record, int32_t node)
 {
@@ -19,6 +20,30 @@ static const struct operation_row *request_of(const struct finding *finding, gui
     return evidence->part == PART_REQUEST
                ? &g_array_index(finding->record->operations, struct operation_row, evidence->row)
                : NULL;
+}
+
+/* ---- which violation ---- */
+
+const struct verdict_row *summary_violation(const struct record *record)
+{
+    const struct verdict_row *shown = main_violation(record, NULL);
+    const struct finding *finding = shown == NULL ? NULL : finding_of(record, shown);
+    if (finding == NULL) {
+        return shown;
+    }
+    int64_t from_ns, until_ns;
+    finding_window(finding, &from_ns, &until_ns);
+    int64_t before_ns = from_ns - LONG_BEFORE_NS;
+    const struct verdict_row *row;
+    for (guint i = 0; (row = verdict_shown(record, i)) != NULL; i++) {
+        finding = finding_of(record, row);
+        if (finding != NULL) {
+            finding_window(finding, &from_ns, &until_ns);
+            shown = until_ns < before_ns ? row : shown;
+            before_ns = MIN(before_ns, until_ns);
+        }
+    }
+    return shown;
 }
 
 /* ---- a read that misses a write ---- */

@@ -4,6 +4,10 @@
 
 #include "checker/finding.h"
 
+/* The violation that a reader is shown, or NULL.  It is main_violation(), unless another was over long before that
+ * began.  The later one may then be a mere consequence, and the events around it explain nothing. */
+const struct verdict_row *summary_violation(const struct record *record);
+
 /* In a new string.  A rule's own sentence is the same for every protocol, so its evidence is added. */
 char *summary_sentence(const struct record *record, const struct finding *finding);
 

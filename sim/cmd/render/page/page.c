@@ -163,7 +163,7 @@ static void add_page(GString *out, const struct record *record, const struct ver
 void page_add(GString *out, const struct record *record, const char *repeat)
 {
     struct scenario *scenario = recorded_expectations(record);
-    const struct verdict_row *violation = main_violation(record, NULL);
+    const struct verdict_row *violation = summary_violation(record);
     const char *missed = expected_name(scenario, record, false);
     bool is_expected = missed == NULL && expected_name(scenario, record, true) != NULL;
     struct page_heading heading =

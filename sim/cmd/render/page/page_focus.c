@@ -1,6 +1,8 @@
 #include "sim/cmd/render/page/page_focus.h"
 
 #include "checker/finding.h"
+#include "sim/cmd/render/diagram/slide_story.h"
+#include "sim/cmd/render/diagram/summary.h"
 
 #define MOMENTS_MAX 2000U /* of a run without a violation; later faults and leaders are no moments */
 
@@ -67,6 +69,13 @@ static void add_moments_of_story(struct page_focus *focus, const struct record *
     }
     if (!has_time) {
         focus->opens_ns = latest(focus->moments);
+    }
+    /* A finding may also name the end of a wait, long after the event that the picture marks. */
+    for (guint i = 0; i < focus->slide->rows->len; i++) {
+        const struct diagram_row *row = diagram_row_at(focus->slide, i);
+        if (row->rank == RANK_HARM && row->kind == DIAGRAM_NOTE && row->time_ns < focus->opens_ns - STORY_BEFORE_NS) {
+            focus->opens_ns = row->time_ns / 1000 * 1000; /* as a finding's times */
+        }
     }
     const struct verdict_row *row;
     for (guint i = 0; (row = verdict_shown(record, i)) != NULL; i++) {
@@ -139,7 +148,7 @@ void page_focus_clear(struct page_focus *focus)
 int64_t page_opens_ns(const struct record *record)
 {
     struct page_focus focus;
-    page_focus_init(&focus, record, main_violation(record, NULL));
+    page_focus_init(&focus, record, summary_violation(record));
     int64_t opens_ns = focus.opens_ns;
     page_focus_clear(&focus);
     return opens_ns;
