@@ -39,7 +39,8 @@ static void judge_at_most(struct judging *judging, const struct observation_row 
     struct case_state *now = case_of(judging, rules_value(row, judging->rule->key));
     now->nodes |= UINT64_C(1) << row->node;
     if ((uint32_t)__builtin_popcountll(now->nodes) > judging->rule->most && rules_blame(judging->report)) {
-        finding_summary(judging->report->finding, "Too many nodes made this observation.");
+        g_autofree char *name = record_word(judging->history->record, WORD_OBSERVATION, judging->rule->observation);
+        finding_summary(judging->report->finding, "More nodes reported '%s' than the rule allows.", name);
         uint64_t told = 0; /* the first time that each node said it */
         for (int64_t i = 0; i <= index; i++) {
             const struct observation_row *said = observation_at(judging->history, i);
@@ -62,7 +63,8 @@ static void judge_same(struct judging *judging, const struct observation_row *ro
     }
     int64_t first = rules_value(observation_at(judging->history, now->last), judging->rule->field);
     if (first != rules_value(row, judging->rule->field) && rules_blame(judging->report)) {
-        finding_summary(judging->report->finding, "Two observations have different values.");
+        g_autofree char *name = record_word(judging->history->record, WORD_OBSERVATION, judging->rule->observation);
+        finding_summary(judging->report->finding, "Two reports of '%s' contradict each other.", name);
         rules_tell_observation(judging->report, now->last);
         rules_tell_observation(judging->report, index);
     }
