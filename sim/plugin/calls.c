@@ -336,20 +336,30 @@ static void observe(uint32_t index, const int64_t *values)
     outputs_observe(step.outputs, observation);
 }
 
+/* The record has the names of the scenario's protocol.  A node that runs another file is silent where it lacks one. */
+static int number_in_record(const struct program_names *own, const struct program_names *recorded, uint32_t index)
+{
+    return own == recorded ? (int)index : program_find(recorded, own->items[index]);
+}
+
 static void call_observe_values(const int64_t *values)
 {
     heap_check_observed(values + 1, 6);
-    observe(check((int)values[0], program()->observations.count, "observation"), values + 1);
+    uint32_t own = check((int)values[0], program()->observations.count, "observation");
+    int index = number_in_record(&program()->observations, &plugin_protocol(step.self)->observations, own);
+    if (index >= 0) {
+        observe((uint32_t)index, values + 1);
+    }
 }
 
 static void call_become(int state)
 {
     static const int64_t nothing[6];
-    uint32_t index = check(state, program()->states.count, "state");
-    if (index != step.self->state) {
-        step.self->state = index;
-        const struct plugin_program *protocol = step.self->config.protocol; /* the record has its names */
-        observe((protocol != NULL ? protocol : program())->observations.count + index, nothing);
+    const struct plugin_program *protocol = plugin_protocol(step.self);
+    int index = number_in_record(&program()->states, &protocol->states, check(state, program()->states.count, "state"));
+    if (index >= 0 && (uint32_t)index != step.self->state) {
+        step.self->state = (uint32_t)index;
+        observe(protocol->observations.count + (uint32_t)index, nothing);
     }
 }
 

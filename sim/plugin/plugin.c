@@ -317,14 +317,14 @@ static uint64_t plugin_digest(const struct node *node)
 static bool plugin_leads(const struct node *node)
 {
     const struct plugin *self = (const struct plugin *)node;
-    return self->state > 0 && self->state + 1 == self->config.program->states.count;
+    return self->state > 0 && self->state + 1 == plugin_protocol(self)->states.count;
 }
 
 /* Describes its declared state and its ZooKeeper session. */
 static void plugin_describe(const struct node *node, struct text_builder *text)
 {
     const struct plugin *self = (const struct plugin *)node;
-    const char *state = program_name_at(&self->config.program->states, self->state);
+    const char *state = program_name_at(&plugin_protocol(self)->states, self->state);
     const struct node *client = plugin_client_of(node);
     text_add(text, state == NULL ? "" : state);
     if (client != NULL) {

@@ -26,6 +26,12 @@ struct plugin {
     bool has_called_exit;
 };
 
+/* The scenario's protocol, even if this node runs another file.  Its names count in records and scenarios. */
+static inline const struct plugin_program *plugin_protocol(const struct plugin *self)
+{
+    return self->config.protocol != NULL ? self->config.protocol : self->config.program;
+}
+
 /* A message on the network holds its name, a zero byte, the sender's seat and the payload. */
 #define MESSAGE_OVERHEAD 2U
 

@@ -14,8 +14,6 @@ static void check_names(struct scenario_line *line, uint32_t word, const struct 
     } lists[] = {
         {"roles", &protocol->roles, &other->roles},
         {"operations", &protocol->operations, &other->operations},
-        {"observations", &protocol->observations, &other->observations},
-        {"states", &protocol->states, &other->states},
         {"mistakes", &protocol->mistakes, &other->mistakes},
         {"settings", &protocol->settings, &other->settings},
     };

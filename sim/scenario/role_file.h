@@ -1,7 +1,7 @@
 /* role_file.h -- `nodes 1 store from given.c`: the nodes of a role run another file than the scenario's protocol.
  *
- * A lab uses it for the code that it gives and that judges.  Histories, rules and faults use the names of the
- * protocol, so the other file must number them in the same way.  Messages travel by name.
+ * A lab uses it for the code that it gives and that judges.  Messages, observations and states are matched by
+ * name.  The other lists must be numbered as in the protocol.
  */
 #ifndef SIM_SCENARIO_ROLE_FILE_H
 #define SIM_SCENARIO_ROLE_FILE_H

@@ -18,7 +18,7 @@ static void message(int from, int message, const void *data, size_t size)
 }
 ZKSIM_PROTOCOL(.roles = "judge player", .messages = "move", .observations = "scored(points)", .states = "idle busy", .message = message);
 END
-# Its own judge gives full points.  It has one more message, before the others, and one more observation.
+# Its own judge gives full points.  It has one more message, observation and state, before the others.
 cat > own.c <<'END'
 #include <assert.h>
 #include <zksim.h>
@@ -30,9 +30,9 @@ static void timer(int timer)
         zksim_send(0, 1, &(int){zksim_self()}, sizeof(int));
     }
 }
-static void message(int from, int message, const void *data, size_t size) { zksim_observe(0, 100); }
+static void message(int from, int message, const void *data, size_t size) { zksim_observe(1, 100); }
 static void invariant(void) { assert(!zksim_visit(0) || zksim_setting(0) == 1); }
-ZKSIM_PROTOCOL(.roles = "judge player", .messages = "bribe move", .observations = "scored(points) extra", .states = "idle busy",
+ZKSIM_PROTOCOL(.roles = "judge player", .messages = "bribe move", .observations = "extra scored(points)", .states = "idle waiting busy",
                .timers = "move", .settings = "alone=0", .start = start, .timer = timer, .message = message, .invariant = invariant);
 END
 scenario() { printf '%s\n' 'protocol own.c' "nodes 1 judge$2" 'nodes 2 player' 'always same points in scored' 'run for 1s' "${@:3}" > "$1.scn"; }
@@ -55,7 +55,7 @@ scenario bad ' from'
 expect 2 'expected a file' "$zksim" run bad.scn
 scenario bad ' from nothing.c'
 expect 2 "bad.scn:2:20: there is no file 'nothing.c'" "$zksim" run bad.scn
-sed -i 's/"scored(points) extra"/"extra scored(points)"/' own.c
-expect 2 'in own.c, .observations must begin with "scored"' "$zksim" run given.scn
+sed -i 's/"judge player"/"player judge"/' own.c
+expect 2 'in own.c, .roles must begin with "judge player"' "$zksim" run given.scn
 
 conclude role_files
