@@ -63,6 +63,15 @@ def test_every_outcome_and_the_contradiction():
     check(Page("same.html").text == page.text, "`check --report` writes the same page")
 
 
+def test_the_printed_verdict_is_whole():
+    """Several violated keys make it longer than a page's other texts may be."""
+    events = [{"type": kind, "process": 0, "f": "read", "value": [key, 7 if kind == "ok" else None]} for key in range(9) for kind in ("invoke", "ok")]
+    Path("h.jsonl").write_text("".join(json.dumps(event) + "\n" for event in events), encoding="utf-8")
+    shown = html.unescape(re.search("prints</summary>.<pre>(.*?)</pre>", report("h.jsonl").text, re.S)[1])
+    printed = sh("zksim check h.jsonl", 1)
+    check(len(printed) > 2000 and shown.split() == printed.split(), (len(printed), shown, printed))
+
+
 def test_a_lone_wrong_answer_stands_beside_updates():
     write_events("h.jsonl", [("invoke", 1, "write", 5), ("fail", 1, "write", 5),
                              *(event for value in range(4) for event in answered(0, "write", value)), *answered(0, "read", 5)])

@@ -303,9 +303,9 @@ void page_add_foreign(GString *out, const struct foreign_story *story, const cha
                                          .command = command});
     GString *printed = g_string_new(text);
     printable_shorten(printed, 0, TEXT_BYTES_MAX);
-    g_string_append(out, "<details><summary>What that command prints</summary>\n");
-    page_add_element(out, "pre", "", printed->str);
-    g_string_append(out, "</details>\n");
+    g_string_append(out, "<details><summary>What that command prints</summary>\n<pre>");
+    page_add_escaped(out, printed->str);
+    g_string_append(out, "</pre>\n</details>\n");
     g_string_free(printed, TRUE);
     page_frame_end(out, json);
 }
