@@ -5,6 +5,7 @@
 #include "protocol/node.h"
 #include "sim/fields/fields.h"
 #include "sim/record/record_names.h"
+#include "sim/world/fault.h"
 
 /* ---- writing: the columns of one row, left to right -------------------------------------------------------- */
 
@@ -507,6 +508,9 @@ static void read_observation(struct row_reader *reader)
         row.observation.value[i] = take_integer(reader);
     }
     row.time_ns = take_integer(reader);
+    if (row.time_ns == RECORD_NEVER) { /* the checks would never get past it */
+        fail(reader, "its time is too large");
+    }
     row.seq = (uint64_t)take_integer(reader);
     g_array_append_val(reader->record->observations, row);
 }
@@ -703,6 +707,9 @@ static void read_fault(struct row_reader *reader)
     row.time_ns = take_integer(reader);
     row.seq = (uint64_t)take_integer(reader);
     row.kind = take_int32(reader);
+    if (row.kind < 0 || row.kind >= FAULT_KIND_COUNT) {
+        fail(reader, "there is no such fault");
+    }
     row.node = take_optional_node(reader);
     row.peer = take_optional_node(reader);
     row.detail = take_text(reader);

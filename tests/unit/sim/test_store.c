@@ -641,6 +641,17 @@ static void rows_that_refer_to_nothing_are_refused(void)
     g_array_index(record->operations, struct operation_row, 1).client = 5;
     write_file(path, record);
     check_load_error(path, STORE_ERROR_CORRUPT, ": damaged: row 2 of table operations: there is no such node");
+    g_array_index(record->operations, struct operation_row, 1).client = 0;
+    g_array_index(record->faults, struct fault_row, 1).kind = 900;
+    remove_file(path);
+    path = scratch_file();
+    write_file(path, record);
+    check_load_error(path, STORE_ERROR_CORRUPT, ": damaged: row 2 of table faults: there is no such fault");
+    g_array_index(record->observations, struct observation_row, 1).time_ns = RECORD_NEVER;
+    remove_file(path);
+    path = scratch_file();
+    write_file(path, record);
+    check_load_error(path, STORE_ERROR_CORRUPT, ": damaged: row 2 of table observations: its time is too large");
     record_free(record);
     remove_file(path);
 }
