@@ -21,6 +21,7 @@ struct letter {
     int number; /* from a client: of its request.  Between members: of a change */
     int ok;     /* ANSWER: it was done */
     int key, value;
+    int round; /* STOP, STOPPED: how often the leader has asked for this change */
 };
 
 static bool is_leader;
@@ -77,7 +78,7 @@ static struct {
     struct letter letter; /* for the members */
     int number;           /* of the client's request */
     unsigned awaited;     /* members that may still use the old value: a bit for each */
-    unsigned stopped;     /* those who said that they do not */
+    unsigned stopped;     /* those who have answered the latest STOP */
     bool is_stored;       /* or perhaps it is */
 } change;
 static bool is_busy;
@@ -119,6 +120,10 @@ static void ask_members(const struct zksim_zk *news)
         answer(change.client, change.number, false, 0);
         return;
     }
+    /* This STOP may arrive after the next leader's change.  A GO behind it would then bring an old value back.
+     * So only an answer to this STOP earns a GO. */
+    change.letter.round++;
+    change.stopped = 0;
     for (int i = 0; news->children[i] != NULL; i++) {
         alive |= 1U << zksim_find(news->children[i]);
     }
@@ -158,7 +163,7 @@ static void take_letter(int from, int message, const struct letter *letter)
         use_again(from, letter);
     } else if (message == STOPPED && is_busy && !change.is_stored && letter->number == change.letter.number) {
         change.awaited &= ~(1U << from);
-        change.stopped |= 1U << from;
+        change.stopped |= letter->round == change.letter.round ? 1U << from : 0;
         store_if_all_stopped();
     }
 }
