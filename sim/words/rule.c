@@ -38,6 +38,16 @@ static void take_ignored(struct scenario_line *line, struct rule *rule)
     rule->ignored_count = line->next - rule->ignored_word;
 }
 
+/* A good run may give the rule nothing to check.  The checker finds these words at the end of the rule's text. */
+static bool accept_if_any(struct scenario_line *line)
+{
+    if (!line_accept(line, "if")) {
+        return false;
+    }
+    expect(line, "any");
+    return true;
+}
+
 static void read_after_observation(struct scenario_line *line, struct rule *rule)
 {
     rule->observation = take_name(line, "what must always hold, such as 'at most 1 leads per term'");
@@ -129,7 +139,9 @@ void rule_read(struct scenario_line *line, struct rule *rule)
     if (is_linearizable || line_accept(line, "sequential")) {
         rule->kind = is_linearizable ? RULE_LINEARIZABLE : RULE_SEQUENTIAL;
         rule->other = take_name(line, "a model, such as kv");
-        take_ignored(line, rule);
+        if (!accept_if_any(line)) {
+            take_ignored(line, rule);
+        }
         return;
     }
     if (is_query(line)) {
@@ -164,9 +176,7 @@ void rule_read(struct scenario_line *line, struct rule *rule)
     if (line_accept(line, "per")) {
         rule->key = take_name(line, "a field of the observation");
     }
-    if (line_accept(line, "if")) { /* a run may lack the observation; this only turns off the checker's warning */
-        expect(line, "any");
-    }
+    accept_if_any(line);
 }
 
 void rule_text(const struct scenario_line *line, uint32_t first, char text[RULE_TEXT_MAX])

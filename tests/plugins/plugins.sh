@@ -260,6 +260,8 @@ printf '%s\n' '#include <zksim.h>' 'static void request(uint64_t request, int op
     'ZKSIM_PROTOCOL(.roles = "node", .operations = "get put", .request = request);' > "$scratch/refuses.c"
 printf '%s\n' 'protocol refuses.c' 'nodes 1 node' 'ask node every 10ms: get x, put x $' 'always linearizable kv' 'run for 1s' > "$scratch/refuses.scn"
 expect 1 'always linearizable kv is unknown: no request was done' "$zksim" run "$scratch/refuses.scn"
+sed 's/linearizable kv/& if any/' "$scratch/refuses.scn" > "$scratch/may-refuse.scn"
+expect 0 'as expected' "$zksim" run "$scratch/may-refuse.scn" --strict
 
 # ---- rules about time: judged in a run without faults, and with faults only when they end ----
 printf '%s\n' '#include <zksim.h>' 'static void request(uint64_t request, int operation, char **arguments) { zksim_observe(0, 1); }' \

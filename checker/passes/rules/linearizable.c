@@ -149,7 +149,8 @@ static void tell(struct history *history, struct report *report, const struct ve
     }
 }
 
-static void conclude(struct history *history, struct report *report, const struct verdict_on_history *verdict)
+static void conclude(struct history *history, const struct bound_rule *rule, struct report *report,
+                     const struct verdict_on_history *verdict)
 {
     for (size_t i = 0; i < verdict->finding_count; i++) {
         const struct judge_finding *finding = &verdict->findings[i];
@@ -160,7 +161,7 @@ static void conclude(struct history *history, struct report *report, const struc
         }
     }
     if (verdict->judgement == JUDGEMENT_UNKNOWN && verdict->history->answered == 0) {
-        report->unknown = "no request was done, so there was nothing to put in order";
+        report->unknown = rule->may_be_idle ? NULL : "no request was done, so there was nothing to put in order";
     } else if (verdict->judgement == JUDGEMENT_UNKNOWN) {
         report->unknown =
             "the search reached its limits before it found an order of the requests or proved that there is none";
@@ -248,9 +249,9 @@ void rules_judge_order(struct history *history, const struct bound_rule *rule, s
         conclude_without_order(record, report);
     } else {
         judge_history(verdict, model_initial(&verdict->model, verdict->history));
-        conclude(history, report, verdict);
+        conclude(history, rule, report, verdict);
         const char *reason = model_fit_idle_reason(record, rule);
-        if (reason != NULL) {
+        if (reason != NULL && !rule->may_be_idle) {
             rules_idle(report, "%s", reason);
         }
     }
