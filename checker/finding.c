@@ -249,6 +249,17 @@ struct evidence *finding_cite(struct finding *finding, enum evidence_kind kind, 
     return &g_array_index(finding->evidence, struct evidence, finding->evidence->len - 1);
 }
 
+void finding_remark(struct finding *finding, const char *remark)
+{
+    g_array_index(finding->evidence, struct evidence, finding->evidence->len - 1).remark = keep(finding, "%s", remark);
+}
+
+void finding_blame(struct finding *finding, const char *remark)
+{
+    finding_remark(finding, remark);
+    g_array_index(finding->evidence, struct evidence, finding->evidence->len - 1).is_blamed = true;
+}
+
 static void add_timed_line(struct finding *finding, const struct evidence *evidence)
 {
     finding_detail(finding, "%s at %s: %s", finding_name(finding, evidence->node),
@@ -301,6 +312,7 @@ void finding_merge(struct finding *finding, const struct finding *other)
     for (guint i = 0; i < other->evidence->len; i++) {
         struct evidence evidence = *finding_evidence_at(other, i);
         evidence.words = g_string_chunk_insert(finding->texts, evidence.words);
+        evidence.remark = evidence.remark == NULL ? NULL : g_string_chunk_insert(finding->texts, evidence.remark);
         g_array_append_val(finding->evidence, evidence);
     }
     g_array_append_vals(finding->times, other->times->data, other->times->len);

@@ -41,6 +41,8 @@ struct evidence {
     int64_t time_ns, until_ns; /* until_ns: when an operation returned; RECORD_NEVER: there is no such time */
     int64_t zxid;              /* of a delivery, or the transaction that an observation is about; or 0 */
     const char *words;         /* what the node did */
+    const char *remark;        /* for pictures: what it means for the violation; or NULL */
+    bool is_blamed;            /* it is the violating event */
 };
 
 enum line_role {
@@ -126,6 +128,11 @@ void finding_moment(struct finding *finding, int32_t node, int64_t time_ns, cons
 void finding_node(struct finding *finding, int32_t node, const char *format, ...) G_GNUC_PRINTF(3, 4);
 /* Without a line.  For EVIDENCE_NODE `index` is the node.  The result is valid until more evidence is added. */
 struct evidence *finding_cite(struct finding *finding, enum evidence_kind kind, int64_t index, const char *words);
+
+/* Says in a few words what the last piece of evidence means, where a picture of it would not. */
+void finding_remark(struct finding *finding, const char *remark);
+/* The same for the violating event. */
+void finding_blame(struct finding *finding, const char *remark);
 
 void finding_variant(struct finding *finding, const char *variant);
 

@@ -53,12 +53,16 @@ def check_story(path, marked, others=(), faults=()):
             check(any(re.search(wanted, row) for row in rows_of(figure)), f"{form}: no row '{wanted}' in {rows_of(figure)}")
 
 
-def lab_7(folder, mistake, scenario):
-    lab, work = os.path.join(TOP, "scenarios/labs/7-replicated-log"), os.path.join(folder, mistake)
+def mistaken(folder, name, mistake, scenario):
+    lab, work = os.path.join(TOP, "scenarios/labs", name), os.path.join(folder, mistake)
     shutil.copytree(lab, work)
-    shutil.copy(os.path.join(lab, "solution/replicated-log.c"), work)
+    shutil.copytree(os.path.join(lab, "solution"), work, dirs_exist_ok=True)
     subprocess.run(["patch", "-s", "-p1", "-d", work, "-i", f"mistakes/{mistake}.patch"], check=True, timeout=60)
     return os.path.join(work, scenario)
+
+
+def lab_7(folder, mistake, scenario):
+    return mistaken(folder, "7-replicated-log", mistake, scenario)
 
 
 def test_classics(folder):
@@ -105,11 +109,33 @@ def test_no_quorum(folder):
 def test_unrelated_faults(folder):
     """These flaws show without any fault, although chaos made some shortly before."""
     path = record(folder, "watch", "run", "scenarios/chaos.scn", "--seed", "1", "--flaw", "notify-after-reply")
-    check_story(path, ["harm: event Node", "cause: setData /mixed/watch"], ["with a watch"])
+    check_story(path, ["harm: event Node.*comes too late", "cause: setData /mixed/watch"], ["with a watch", "but no event came"])
     if not IS_SLOW:
         return
     path = record(folder, "ephemeral", "run", "scenarios/chaos.scn", "--seed", "1", "--flaw", "keep-ephemerals")
     check_story(path, ["harm: reported a digest mismatch"], ["commits 0x"])
+
+
+def test_lost_watch(folder):
+    path = record(folder, "forgotten", "run", "scenarios/chaos.scn", "--seed", "2", "--flaw", "forget-watches")
+    story = ["exists /mixed/watch/w3 with a watch", "reconnects to server-3", "delete /mixed/watch/w3", "this should fire the watch"]
+    check_story(path, ["harm: .*shows a later state, but no event came"], story, ["crash"])
+
+
+def test_retry(folder):
+    """A long answer keeps the value that the finding is about.  The first of two resets lost the answer."""
+    if IS_SLOW:
+        path = record(folder, "retry", "run", mistaken(folder, "1-exactly-once", "one-memory", "several.scn"), "--seed", "1")
+        check_story(path, [r"harm: get x -> \.\.\. (\d+\.) \.\.\. \1", "cause: reset server-1 . client-4"], [r"append x \d+\. \(again\)"], ["reset"])
+        text = zksim("show", path, "--violation")
+        check("(lost)" in text and re.findall(r"([0-9.]+) +~+ reset", text) == ["2.000000"], text)
+
+
+def test_overwritten(folder):
+    """A worker that was paused during a write undoes it afterwards."""
+    if IS_SLOW:
+        path = record(folder, "undone", "run", mistaken(folder, "5-locks", "trusts-the-lock", "sleeps.scn"), "--seed", "2")
+        check_story(path, [r"harm: append x 32\.", "cause: pause worker-1"], ["resume worker-1", "write token=18"], ["pause worker-1"])
 
 
 def test_missed_write(folder):
@@ -130,7 +156,7 @@ def test_suspect(folder):
 def test_early_violation(folder):
     """The tree is wrong from 4 s on.  That a snapshot of it fails 25 s later, after a TRUNC, is a consequence."""
     path = record(folder, "early", "run", "scenarios/chaos.scn", "--seed", "9", "--flaw", "keep-ephemerals")
-    check_story(path, ["harm: reported a digest mismatch"], ["commits 0x100000214"])
+    check_story(path, ["harm: reported a digest mismatch"], ["commits 0x100000214 .*closeSession of client-6"])
     check(re.search("Also violated: .*durable-server-state", zksim("report", path)), "the later violation is not named")
 
 
@@ -142,10 +168,11 @@ def test_life_lines(folder):
 
 
 def test_vain_wait(folder):
-    """The picture says what the node waits for, and since when."""
+    """The picture says what the node waits for, which write it misses, and what hit the server that took that write."""
     if IS_SLOW:
         path = record(folder, "vain", "run", "scenarios/protocols/dynamo-drops-hints.scn", "--seed", "9")
-        check_story(path, ["harm: waits from"], ["misses cart="], ["kill"])
+        check_story(path, ["harm: waits from", "cause: kill server-1"], ["misses cart=3", r"add \d+ 3 -> ok", "read 3 -> nothing"], ["kill server-1"])
+        check("Suspect: " in slide(path).get("aria-label"), "a guess is called the cause")
 
 
 def test_crash(folder):

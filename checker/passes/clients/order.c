@@ -27,6 +27,7 @@ static void explain_order(struct walk *walk, struct finding *finding, int32_t ea
 {
     finding_operation(finding, earlier);
     finding_operation(finding, later);
+    finding_blame(finding, "from an older state than the session had reached");
     finding_allowed(finding, "zxid 0x%" PRIx64 " or higher, because both belong to session 0x%" PRIx64, (uint64_t)zxid,
                     (uint64_t)operation_at(walk->history, later)->session);
     int32_t made = walk->history->change_made[later];
@@ -89,6 +90,7 @@ static void walk_answer(struct walk *walk, int32_t index)
         finding_summary(report->finding, "Two requests of one session were answered in the wrong order.");
         finding_operation(report->finding, walk->answered);
         finding_operation(report->finding, index);
+        finding_blame(report->finding, "answered out of order");
         finding_allowed(report->finding, "answers arrive in the order of the requests");
     }
     walk->answered = index;

@@ -166,6 +166,7 @@ static void explain_zombie(struct history *history, int32_t index, int64_t owner
     finding_summary(finding, "A client saw an ephemeral znode of session 0x%" PRIx64 " after that session was closed.",
                     (uint64_t)owner);
     finding_operation(finding, index);
+    finding_blame(finding, "shows a znode of a closed session");
     finding_allowed(
         finding,
         "transaction 0x%" PRIx64

@@ -95,6 +95,7 @@ static void report_result(struct history *history, const struct change *change, 
     if (id == GUARANTEE_ATOMIC_MULTI) {
         finding_summary(report->finding, "A multi failed, but one of its parts took effect.");
         finding_operation(report->finding, index);
+        finding_blame(report->finding, "yet a part took effect");
         finding_allowed(report->finding, "no part takes effect");
         return;
     }
@@ -102,6 +103,7 @@ static void report_result(struct history *history, const struct change *change, 
                     "The write 0x%" PRIx64 " got a result that the transactions before it do not allow.",
                     (uint64_t)change->zxid);
     finding_operation(report->finding, index);
+    finding_blame(report->finding, "the earlier transactions give another result");
     explain_result(report->finding, history, index, result);
     explain_history_of(report->finding, history, index);
 }

@@ -124,6 +124,7 @@ static void judge_suspect(struct replay *replay, const struct suspect *suspect, 
         finding_summary(report->finding, "A read shows an older state than the zxid of its reply promises.");
     }
     finding_operation(report->finding, suspect->operation);
+    finding_blame(report->finding, until == 0 ? "the znode never had this state" : "this state is out of date");
     if (is_first) {
         finding_allowed(report->finding, "at zxid 0x%" PRIx64 ": %s",
                         (uint64_t)operation_at(history, suspect->operation)->zxid, replay->expected->str);

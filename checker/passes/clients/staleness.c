@@ -189,6 +189,7 @@ static void check_session(struct staleness *staleness, const struct session_inde
         finding_operation(report->finding, promised);
         finding_operation(report->finding, sync);
         finding_operation(report->finding, index);
+        finding_blame(report->finding, "from a state before the write, despite the sync");
         finding_allowed(report->finding, "zxid 0x%" PRIx64 " or higher", (uint64_t)zxid_of(staleness, promised));
     }
 }

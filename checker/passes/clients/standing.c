@@ -263,6 +263,7 @@ static void explain_expected(const struct standing *standing, struct finding *fi
     size_t at = history_position(history, expected->zxid, 0);
     if (at > 0 && change_at(history, at - 1)->operation != NO_INDEX) {
         finding_operation(finding, change_at(history, at - 1)->operation);
+        finding_remark(finding, "this should fire the watch");
     }
 }
 
@@ -284,6 +285,7 @@ static void report_lost(struct standing *standing, const struct expected *expect
     if (shown_by != NO_INDEX) {
         finding_detail(report->finding, "this answer already shows the change:");
         finding_operation(report->finding, shown_by);
+        finding_blame(report->finding, "shows a later state, but no event came");
     }
     finding_allowed(report->finding,
                     "the client gets an event for each change while the watch is set and the client is connected");

@@ -129,14 +129,17 @@ static void explain_due(const struct follower *follower, struct finding *finding
                    table_name(watch->table), name.length, (const char *)name.data);
     if (at > 0 && change_at(history, at - 1)->operation != NO_INDEX) {
         finding_operation(finding, change_at(history, at - 1)->operation);
+        finding_remark(finding, "this should fire the watch");
     }
     const struct reply *shown = reply_at(follower, due->shown);
     if (shown == &follower->end) {
+        finding_blame(finding, "the watch's event never comes");
         finding_allowed(finding, "the event reaches the client soon after its server has applied the change");
         return;
     }
     finding_detail(finding, "this answer already shows the change:");
     finding_operation(finding, shown->operation);
+    finding_blame(finding, "shows a later state, but no event came");
     finding_allowed(finding, "the event reaches the client before that answer");
 }
 
@@ -176,6 +179,7 @@ static void judge_event(struct follower *follower, const struct watch *watch, co
         explain_due(follower, report->finding, watch, &due);
         finding_seen(report->finding, "it arrived later");
         finding_event(report->finding, event);
+        finding_blame(report->finding, "comes too late");
     }
 }
 
@@ -231,6 +235,7 @@ static void judge_read(const struct follower *follower, const struct reply *repl
     finding_event(report->finding,
                   &g_array_index(follower->history->record->events, struct event_row, follower->last_event_row));
     finding_operation(report->finding, reply->operation);
+    finding_blame(report->finding, "shows the state before the event");
     finding_allowed(report->finding, "zxid 0x%" PRIx64 " or higher", (uint64_t)follower->last_event);
     finding_seen(report->finding, "0x%" PRIx64, (uint64_t)reply->zxid);
 }
@@ -275,6 +280,7 @@ static void report_unasked(struct follower *follower, const struct event_row *ev
     if (!follower->session->inherits_watches && report_violation(report, "event-without-watch")) {
         finding_summary(report->finding, "A client got an event for which it had set no watch.");
         finding_event(report->finding, event);
+        finding_blame(report->finding, why);
         finding_allowed(report->finding, "each watch triggers one event");
         finding_seen(report->finding, "%s", why);
     }
@@ -353,6 +359,7 @@ static void follow_event(struct follower *follower, int32_t row, size_t replies_
         finding_event(order->finding,
                       &g_array_index(history->record->events, struct event_row, follower->last_event_row));
         finding_event(order->finding, event);
+        finding_blame(order->finding, "is about an earlier change");
     }
     if (event->zxid > 0) {
         follower->last_event = event->zxid;

@@ -20,6 +20,7 @@ static void check_real_time(struct history *history)
                                              "answered, but the second has the lower zxid.");
             finding_operation(report->finding, first);
             finding_operation(report->finding, index);
+            finding_blame(report->finding, "is ordered before the earlier write");
             finding_allowed(report->finding, "the second write has the higher zxid");
             finding_seen(report->finding, "it has 0x%" PRIx64, (uint64_t)change_at(history, i - 1)->zxid);
         }

@@ -70,6 +70,7 @@ static void report_skipped(struct zab *zab, const struct server *server, int32_t
         finding_delivery(report->finding, observation_at(zab->history, skipped->observation), skipped);
     }
     finding_delivery(report->finding, observation_at(zab->history, observation), change);
+    finding_blame(report->finding, "skips an earlier transaction");
     finding_allowed(report->finding, "it delivers 0x%" PRIx64 " first", (uint64_t)skipped->zxid);
     finding_seen(report->finding, "it was still at 0x%" PRIx64, (uint64_t)server->last);
 }

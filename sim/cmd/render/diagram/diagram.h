@@ -172,6 +172,13 @@ char *diagram_describe_reply(const struct record *record, const struct operation
 char *diagram_describe_own_request(const struct record *record, const struct operation_row *request);
 char *diagram_describe_own_answer(const struct record *record, const struct operation_row *request);
 
+/* Of a long answer this keeps the places that have the value, or else the end. */
+char *diagram_describe_own_answer_about(const struct record *record, const struct operation_row *request,
+                                        const char *value);
+
+/* The first place from `from` on where the text has the value, and not as a part of a longer word; or NULL. */
+const char *diagram_find_value(const char *text, const char *from, const char *value);
+
 /* Whether such a request only asks for a value, as far as its name tells. */
 bool diagram_is_own_read(const struct record *record, const struct operation_row *request);
 

@@ -87,6 +87,52 @@ char *diagram_describe_own_answer(const struct record *record, const struct oper
     return g_string_free(text, FALSE);
 }
 
+const char *diagram_find_value(const char *text, const char *from, const char *value)
+{
+    size_t length = strlen(value);
+    for (const char *at = length == 0 ? NULL : strstr(from, value); at != NULL; at = strstr(at + 1, value)) {
+        bool continues = at > text && g_ascii_isalnum(at[-1]) && g_ascii_isalnum(at[0]);
+        if (!continues && !(g_ascii_isalnum(at[length - 1]) && g_ascii_isalnum(at[length]))) {
+            return at;
+        }
+    }
+    return NULL;
+}
+
+/* The last characters of a long text; if possible they begin with a word. */
+static const char *end_of_text(const char *text)
+{
+    const char *least = g_utf8_find_next_char(text + strlen(text) - OWN_TEXT_MAX + strlen("... "), NULL);
+    const char *word = least;
+    while (*word != '\0' && g_ascii_isalnum(word[-1])) {
+        word = g_utf8_find_next_char(word, NULL);
+    }
+    return *word == '\0' ? least : word;
+}
+
+char *diagram_describe_own_answer_about(const struct record *record, const struct operation_row *request,
+                                        const char *value)
+{
+    g_autofree char *text = g_strdelimit(record_copy(record, request->result_data), "\n", ' ');
+    size_t length = strlen(value);
+    if (request->outcome != OUTCOME_OK || strlen(text) <= OWN_TEXT_MAX) {
+        return diagram_describe_own_answer(record, request);
+    }
+    const char *first = length > OWN_TEXT_MAX ? NULL : diagram_find_value(text, text, value);
+    if (first == NULL) {
+        return g_strconcat("... ", end_of_text(text), NULL);
+    }
+    const char *second = diagram_find_value(text, first + length, value), *end = first + length;
+    GString *out = g_string_new(first == text ? "" : "... ");
+    g_string_append(out, value);
+    if (second != NULL) {
+        g_string_append_printf(out, "%s%s", second == end ? "" : " ... ", value);
+        end = second + length;
+    }
+    g_string_append(out, *end == '\0' ? "" : " ...");
+    return g_string_free(out, FALSE);
+}
+
 static bool is_answered(const struct operation_row *operation)
 {
     return operation->server >= 0 && operation->returned_ns != RECORD_NEVER;

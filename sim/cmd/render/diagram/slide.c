@@ -101,10 +101,12 @@ static struct diagram *choose_rows(const struct finding *finding)
                           .last_act = g_new0(uint64_t, record->nodes->len + 1),
                           .sessions = g_new0(int64_t, record->nodes->len + 1),
                           .zxids = g_array_new(FALSE, FALSE, sizeof(int64_t)),
+                          .parts = g_new0(enum write_part, record->nodes->len + 1),
                           .harmed = -1,
                           .waiting = -1,
                           .from_ns = RECORD_NEVER};
     story_add_evidence(&story);
+    story_add_write(&story);
     story_add_messages(&story);
     story_add_zab(&story);
     story_add_leaders(&story);
@@ -116,6 +118,7 @@ static struct diagram *choose_rows(const struct finding *finding)
     g_free(story.is_overtaken);
     g_free(story.last_act);
     g_free(story.sessions);
+    g_free(story.parts);
     g_array_free(story.zxids, TRUE);
     return story.slide;
 }

@@ -18,6 +18,7 @@ enum weight {
     WEIGHT_MEANWHILE,   /* it hit a node of the evidence between its first and its last piece */
     WEIGHT_IN_FORCE,    /* it lasts until the violation */
     WEIGHT_INTERRUPTS,  /* it is the last one that took a node's memory or connection before the node's evidence */
+    WEIGHT_MEETS_WRITE, /* it hit a node that had a part in a missing write, when that was made or may have been lost */
     WEIGHT_ENDS_LEADER, /* it is the first one that stopped a leader of the slide */
     WEIGHT_HOLDS_UP,    /* it lost or delayed a message of the slide */
 };
@@ -345,7 +346,34 @@ static guint count_causes(const struct story *story)
     return causes;
 }
 
-static enum weight weigh(const struct weighing *weighing, const struct hit *hit)
+/* A holder loses a write when its process first ends afterwards.  A rival was paused while the write was made. */
+static bool meets_write(const struct story *story, const struct hit *hit)
+{
+    if (hit->peer >= 0 || story->parts[hit->node] == NO_PART_IN_WRITE) {
+        return false;
+    }
+    const struct operation_row *write = story->write;
+    if (hit->fault->seq < write->returned_seq) {
+        return hit->until_ns >= write->returned_ns && !is_clock(hit->fault->kind) && hit->fault->kind != FAULT_SLOW_CPU;
+    }
+    return story->parts[hit->node] == HOLDS_WRITE && fault_ends_process(hit->fault->kind) &&
+           !stops_between(story, hit->node, write->returned_seq, hit->fault->seq);
+}
+
+/* A message is lost only once: by the first of several faults of one kind. */
+static bool was_lost_before(const struct weighing *weighing, const struct hit *hit, const struct diagram_row *row)
+{
+    for (const struct hit *other = &g_array_index(weighing->hits, struct hit, 0); row->is_lost && other < hit;
+         other++) {
+        if (other->fault->kind == hit->fault->kind && other->fault->time_ns < hit->fault->time_ns &&
+            holds_up(other, row)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static enum weight weigh_by_rows(const struct weighing *weighing, const struct hit *hit)
 {
     const struct story *story = weighing->story;
     if (is_clock(hit->fault->kind)) {
@@ -353,7 +381,7 @@ static enum weight weigh(const struct weighing *weighing, const struct hit *hit)
     }
     for (guint i = 0; i < story->slide->rows->len; i++) {
         const struct diagram_row *row = diagram_row_at(story->slide, i);
-        if (holds_up(hit, row)) {
+        if (holds_up(hit, row) && !was_lost_before(weighing, hit, row)) {
             return row->rank > RANK_DETAIL ? WEIGHT_HOLDS_UP : WEIGHT_MEANWHILE;
         }
     }
@@ -368,6 +396,19 @@ static enum weight weigh(const struct weighing *weighing, const struct hit *hit)
     bool has_lost_memory = weight == WEIGHT_INTERRUPTS && fault_ends_process(hit->fault->kind) && looks_back(story);
     weight = hit->until_ns < story->from_ns && !has_lost_memory ? MIN(weight, WEIGHT_POSSIBLE) : weight;
     return weight == WEIGHT_POSSIBLE && !looks_back(story) ? WEIGHT_NEAR : weight;
+}
+
+static enum weight weigh(const struct weighing *weighing, const struct hit *hit)
+{
+    const struct story *story = weighing->story;
+    if (story->missed_seq != 0 && hit->fault->seq > story->missed_seq) {
+        return WEIGHT_NONE; /* the write was missing already */
+    }
+    enum weight weight = weigh_by_rows(weighing, hit);
+    if (meets_write(story, hit)) {
+        return MAX(weight, WEIGHT_MEETS_WRITE);
+    }
+    return story->missed_seq != 0 && weight < WEIGHT_HOLDS_UP ? MIN(weight, WEIGHT_POSSIBLE) : weight;
 }
 
 /* ---- the choice -------------------------------------------------------------------------------------------------- */
@@ -432,7 +473,8 @@ static void keep_heaviest(struct weighing *weighing)
                                  : count == 0                     ? RANK_CAUSE
                                  : hit->weight >= WEIGHT_IN_FORCE ? RANK_LINK
                                                                   : RANK_CONTEXT;
-        if (keep_fault(weighing->story, hit->fault, rank, rank == RANK_CAUSE && has_rival(weighing, hit))) {
+        bool is_guess = rank == RANK_CAUSE && (hit->weight == WEIGHT_MEETS_WRITE || has_rival(weighing, hit));
+        if (keep_fault(weighing->story, hit->fault, rank, is_guess)) {
             count++;
             if (is_drawn && hit->end != NULL) {
                 keep_fault(weighing->story, hit->end, RANK_DETAIL, false);

@@ -4,9 +4,11 @@
 #include "protocol/wire/jute.h"
 #include "sim/cmd/render/diagram/mishaps.h"
 #include "sim/cmd/render/diagram/slide_story.h"
+#include "sim/cmd/render/diagram/summary.h"
 
 #define LOST_MAX 2U
 #define MISHAPS_MAX 3U                 /* of datagrams */
+#define ATTEMPTS_MAX 2U                /* of a request, before the one that was answered */
 #define EFFORTS_MAX 3U                 /* messages to and from a node that waits */
 #define WAIT_NS INT64_C(1000000000)    /* an answer that takes longer is late */
 #define AT_ONCE_NS INT64_C(50000000)   /* a request that is sent later than this was repeated or held back */
@@ -177,8 +179,60 @@ static void note_update(struct story *story, const struct operation_row *request
     }
 }
 
+/* A repetition has the same bytes, or at least the same name and the user's value. */
+static bool is_attempt(const struct story *story, const struct operation_row *request,
+                       const struct message_row *message, const struct message_row *sent)
+{
+    const struct record *record = story->record;
+    if (message->from != sent->from || message->seq < request->invoked_seq || message_is_duplicate(message) ||
+        strcmp(diagram_name_message(record, message), diagram_name_message(record, sent)) != 0) {
+        return false;
+    }
+    g_autofree char *value = record_copy(record, request->data);
+    g_autofree char *fields = diagram_describe_message(record, message);
+    return bytes_equal(record_octets(record, message->octets), record_octets(record, sent->octets)) ||
+           diagram_find_value(fields, fields, value) != NULL;
+}
+
+/* The first message that the receiver of an attempt sent back before the answer that counted, or NULL. */
+static const struct message_row *answer_to(const struct message_row *attempt, const struct message_row *reply)
+{
+    for (const struct message_row *message = attempt; attempt->delivered_seq != 0 && message < reply; message++) {
+        if (message->from == attempt->to && message->to == attempt->from && message->seq > attempt->delivered_seq) {
+            return message;
+        }
+    }
+    return NULL;
+}
+
+/* Draws the earlier attempts whose answers failed to arrive, and returns whether there were any.  Otherwise it draws
+ * only the first attempt. */
+static bool keep_attempts(struct story *story, const struct operation_row *request, char *asked,
+                          const struct message_row *sent, const struct message_row *reply)
+{
+    const struct message_row *first = NULL;
+    guint kept = 0;
+    for (const struct message_row *message = message_at(story, story_first_message(story, request->invoked_ns));
+         message < sent && sent->sent_ns - message->sent_ns >= AT_ONCE_NS && kept < ATTEMPTS_MAX; message++) {
+        if (!is_attempt(story, request, message, sent)) {
+            continue;
+        }
+        first = first == NULL ? message : first;
+        const struct message_row *answer = answer_to(message, reply);
+        if (answer != NULL && fails(story, answer)) {
+            keep_as(story, message, asked, kept == 0 ? RANK_EVIDENCE : RANK_CONTEXT);
+            story_keep_message(story, answer, kept == 0 ? RANK_EVIDENCE : RANK_DETAIL);
+            kept++;
+        }
+    }
+    if (kept == 0 && first != NULL) {
+        story_keep_message(story, first, RANK_DETAIL);
+    }
+    return kept > 0;
+}
+
 /* Draws the message that made the node answer, and the node's last one to its sender.  False if there are none. */
-static bool add_round_trip(struct story *story, const struct operation_row *request, const char *asked, char *answer,
+static bool add_round_trip(struct story *story, const struct operation_row *request, char *asked, char *answer,
                            enum diagram_rank rank)
 {
     const struct message_row *reply =
@@ -188,7 +242,8 @@ static bool add_round_trip(struct story *story, const struct operation_row *requ
     if (sent == NULL || sent->seq < request->invoked_seq || request->returned_ns - reply->delivered_ns > AT_ONCE_NS) {
         return false;
     }
-    g_autofree char *label = sent->sent_ns - request->invoked_ns < AT_ONCE_NS
+    g_autofree char *label = keep_attempts(story, request, asked, sent, reply) ? g_strdup_printf("%s (again)", asked)
+                             : sent->sent_ns - request->invoked_ns < AT_ONCE_NS
                                  ? g_strdup(asked)
                                  : g_strdup_printf("%s (since %.3f s)", asked, diagram_seconds(request->invoked_ns));
     keep_as(story, sent, label, RANK_EVIDENCE);
@@ -201,16 +256,37 @@ static bool add_round_trip(struct story *story, const struct operation_row *requ
     return true;
 }
 
+/* The value of the last other update that the finding cites, or "".  Returns a new string. */
+static char *cited_value(const struct story *story, const struct operation_row *request)
+{
+    for (guint i = story->finding->evidence->len; i-- > 0;) {
+        const struct evidence *evidence = finding_evidence_at(story->finding, i);
+        const struct operation_row *row =
+            evidence->part != PART_REQUEST
+                ? request
+                : &g_array_index(story->record->operations, struct operation_row, evidence->row);
+        if (row != request && row->data.length > 0) {
+            return record_copy(story->record, row->data);
+        }
+    }
+    return g_strdup("");
+}
+
 static void add_request(struct story *story, const struct operation_row *request, enum diagram_rank rank)
 {
     g_autofree char *asked = diagram_describe_own_request(story->record, request);
-    g_autofree char *answer = diagram_describe_own_answer(story->record, request);
+    g_autofree char *value = cited_value(story, request);
+    g_autofree char *answer = diagram_describe_own_answer_about(story->record, request, value);
     bool is_answered = request->returned_ns != RECORD_NEVER;
 
     bool is_slow =
         !is_answered || request->outcome != OUTCOME_OK || request->returned_ns - request->invoked_ns > WAIT_NS;
     g_autofree char *label = g_strdup_printf("%s -> %s", asked, is_answered ? answer : "no answer");
 
+    if (is_update(story, request) &&
+        (rank != RANK_HARM || (story->write == NULL && summary_is_of_query(story->finding)))) {
+        story->write = request;
+    }
     if (rank == RANK_HARM && is_slow && !is_about_order(story)) {
         add_wait(story, request, asked, answer);
     } else if (!is_answered) {
@@ -237,6 +313,24 @@ void story_add_request(struct story *story, const struct operation_row *request,
         }
     }
     add_request(story, request, rank);
+}
+
+/* The holders are the node that answered the writer, and the one whose answer it got last during the write. */
+void story_find_holders(struct story *story)
+{
+    const struct operation_row *write = story->write;
+    const struct message_row *reply = last_arrival(story, -1, write->client, write->returned_ns, write->returned_seq);
+    if (reply == NULL || reply->seq < write->invoked_seq) {
+        return;
+    }
+    story->parts[reply->from] = HOLDS_WRITE;
+    const struct message_row *cause = cause_of(story, reply);
+    const struct message_row *question = cause == NULL ? NULL : cause_of(story, cause);
+    if (question != NULL && cause->from != write->client && question->from == reply->from &&
+        question->seq > write->invoked_seq) {
+        story->parts[cause->from] = HOLDS_WRITE;
+        story_keep_message(story, cause, story->missed_seq == 0 ? RANK_NEAR : RANK_LINK);
+    }
 }
 
 /* ---- notes ------------------------------------------------------------------------------------------------------- */

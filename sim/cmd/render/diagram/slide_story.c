@@ -179,7 +179,8 @@ static bool has_node(const struct story *story, const struct evidence *evidence)
     return evidence->node >= 0 && (guint)evidence->node < story->record->nodes->len;
 }
 
-/* The violating event is the piece of evidence that begins last.  One without a time counts only if all are such.
+/* Unless the check blames one, the violating event is the piece of evidence that begins last.
+ * One without a time counts only if all are such.
  * So does a delivery at the head of the evidence, which only shows that its transaction was committed.  A node
  * at the head is what the finding is about, and the rest describes its circumstances. */
 static guint find_harm(const struct story *story)
@@ -191,7 +192,7 @@ static guint find_harm(const struct story *story)
         bool is_premise = i == 0 && evidence->part == PART_DELIVERY;
         int64_t time_ns = evidence->time_ns == RECORD_NEVER || is_premise ? -1 : evidence->time_ns;
         bool is_subject = i == 0 && evidence->kind == EVIDENCE_NODE && evidence->time_ns == RECORD_NEVER;
-        time_ns = evidence->part == PART_WAITING || is_subject ? RECORD_NEVER : time_ns;
+        time_ns = evidence->part == PART_WAITING || is_subject || evidence->is_blamed ? RECORD_NEVER : time_ns;
         if (has_node(story, evidence) && time_ns >= last_ns) {
             harm = i;
             last_ns = time_ns;
@@ -293,6 +294,41 @@ static void add_verdict(struct story *story)
                                             .rank = RANK_HARM});
 }
 
+/* The number of the row that stands for a piece of evidence; of an operation that is its answer, if it has one. */
+static uint64_t seq_of(const struct story *story, const struct evidence *evidence)
+{
+    const struct record *record = story->record;
+    if (evidence->kind != EVIDENCE_OPERATION) {
+        return evidence->kind == EVIDENCE_EVENT ? g_array_index(record->events, struct event_row, evidence->row).seq
+               : evidence->kind == EVIDENCE_OBSERVATION ? story_observation(story, (guint)evidence->row)->seq
+                                                        : 0;
+    }
+    const struct operation_row *row = &g_array_index(record->operations, struct operation_row, evidence->row);
+    if (row->parent > 0 && row->parent <= evidence->row) {
+        row = &g_array_index(record->operations, struct operation_row, row->parent - 1);
+    }
+    return row->server >= 0 && row->returned_ns != RECORD_NEVER ? row->returned_seq : row->invoked_seq;
+}
+
+/* An operation may be cited twice in a row.  Then the later remark counts. */
+static void add_remarks(struct story *story)
+{
+    uint64_t later_seq = 0;
+    for (guint i = story->finding->evidence->len; i-- > 0;) {
+        const struct evidence *evidence = finding_evidence_at(story->finding, i);
+        uint64_t seq = evidence->remark == NULL ? 0 : seq_of(story, evidence);
+        for (guint j = 0; seq != 0 && seq != later_seq && j < story->slide->rows->len; j++) {
+            struct diagram_row *row = &g_array_index(story->slide->rows, struct diagram_row, j);
+            if (row->seq == seq && (row->from == evidence->node || row->to == evidence->node)) {
+                g_autofree char *label = row->label;
+                row->label = g_strdup_printf("%s: %s", label, evidence->remark);
+                break;
+            }
+        }
+        later_seq = seq;
+    }
+}
+
 void story_add_evidence(struct story *story)
 {
     guint count = story->finding->evidence->len, harm = find_harm(story);
@@ -302,6 +338,7 @@ void story_add_evidence(struct story *story)
             read_evidence(story, evidence, i == harm ? RANK_HARM : RANK_EVIDENCE);
         }
     }
+    add_remarks(story);
     if (story->from_ns == RECORD_NEVER) {
         add_verdict(story);
     } else if (story->zxids->len > 0 && story->written_seq == 0) {

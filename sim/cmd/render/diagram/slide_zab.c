@@ -4,10 +4,13 @@
 #include <string.h>
 
 #include "protocol/vocabulary.h"
+#include "protocol/wire/op.h"
 #include "protocol/wire/packet.h"
 #include "sim/cmd/render/diagram/slide_story.h"
+#include "sim/words/printable.h"
 
 #define WAY_NS (5 * INT64_C(1000000000)) /* from a proposal to the last message about it that is looked for */
+#define PATH_SHOWN_MAX 60
 #define WAY_MESSAGES 20000U
 #define RECENT_NS (5 * INT64_C(1000000000)) /* a DIFF that is older than this explains no later transaction */
 
@@ -113,6 +116,33 @@ static guint count_voters(const struct story *story)
     return count;
 }
 
+/* "create /a", or without a path "closeSession of client-3".  Returns a new string. */
+static char *name_transaction(const struct story *story, const struct observation_row *proposed)
+{
+    const struct record *record = story->record;
+    const int64_t *value = proposed->observation.value;
+    const char *known = opcode_name((int32_t)value[3]), *type = known == NULL ? "error" : known;
+    for (guint i = 0; i < record->operations->len; i++) {
+        const struct operation_row *row = &g_array_index(record->operations, struct operation_row, i);
+        if (row->session == value[1] && row->xid == value[2] && row->xid != 0 && row->path.length > 0) {
+            g_autofree char *path = record_copy(record, row->path);
+            g_autoptr(GString) name = g_string_new(NULL);
+            g_string_printf(name, "%s %s", type, path);
+            printable_shorten(name, 0, PATH_SHOWN_MAX);
+            return g_strdup(name->str);
+        }
+    }
+    for (guint i = 0; value[1] != 0 && i < record->sessions->len; i++) {
+        const struct session_row *row = &g_array_index(record->sessions, struct session_row, i);
+        if (row->session == value[1]) {
+            g_autofree char *client =
+                record_copy(record, g_array_index(record->nodes, struct node_row, row->client).name);
+            return g_strdup_printf("%s of %s", type, client);
+        }
+    }
+    return value[1] == 0 ? g_strdup(type) : g_strdup_printf("%s of session 0x%" PRIx64, type, (uint64_t)value[1]);
+}
+
 static void keep_transaction(struct story *story, int64_t zxid, enum diagram_rank rank)
 {
     const struct observation_row *proposed = last_about(story, OBSERVE_PROPOSED, zxid);
@@ -121,10 +151,15 @@ static void keep_transaction(struct story *story, int64_t zxid, enum diagram_ran
         story->from_ns = MIN(story->from_ns, proposed->time_ns);
         keep_way(story, proposed, rank);
     }
+    g_autofree char *name = proposed != NULL && story->is_about_servers ? name_transaction(story, proposed) : NULL;
+    if (committed == NULL && name != NULL) {
+        keep_said(story, proposed, rank + 1, "proposes 0x%" PRIx64 ": %s", (uint64_t)zxid, name);
+    }
     if (committed != NULL && story->is_about_servers) {
         int64_t acks = committed->observation.value[1];
         keep_said(story, committed, acks == 1 && count_voters(story) > 2 ? RANK_CAUSE : rank + 1,
-                  "commits 0x%" PRIx64 " with %" PRId64 " ACK%s", (uint64_t)zxid, acks, acks == 1 ? "" : "s");
+                  "commits 0x%" PRIx64 " with %" PRId64 " ACK%s%s%s", (uint64_t)zxid, acks, acks == 1 ? "" : "s",
+                  name == NULL ? "" : ": ", name == NULL ? "" : name);
         keep_loss(story, committed->node, zxid, committed->seq);
     }
 }
@@ -231,6 +266,34 @@ static bool was_drawn_before(const struct story *story, int32_t node, uint64_t s
     return false;
 }
 
+/* The first piece of evidence of these guarantees is the request that set the watch. */
+static bool is_watcher(const struct story *story, int32_t client)
+{
+    const struct finding *finding = story->finding;
+    return (finding->guarantee == GUARANTEE_NO_LOST_WATCH || finding->guarantee == GUARANTEE_WATCH_BEFORE_STATE) &&
+           finding_evidence_at(finding, 0)->kind == EVIDENCE_OPERATION &&
+           finding_evidence_at(finding, 0)->node == client;
+}
+
+/* The first new connection of a client while its watch is set.  There it has to set the watch again. */
+static void keep_reconnection(struct story *story, int32_t client)
+{
+    const struct record *record = story->record;
+    for (guint i = 0; i < record->sessions->len; i++) {
+        const struct session_row *row = &g_array_index(record->sessions, struct session_row, i);
+        if (row->client == client && (guint)row->server < record->nodes->len && row->state == SESSION_CONNECTED &&
+            row->session == story->sessions[client] && row->time_ns <= story->until_ns &&
+            row->time_ns > finding_evidence_at(story->finding, 0)->until_ns) {
+            g_autofree char *server =
+                record_copy(record, g_array_index(record->nodes, struct node_row, row->server).name);
+            g_autofree char *label = g_strdup_printf("reconnects to %s and still awaits the event", server);
+            story_keep(story, &(struct diagram_row){DIAGRAM_NOTE, row->time_ns, row->seq, client, -1, .label = label,
+                                                    .rank = RANK_EVIDENCE});
+            return;
+        }
+    }
+}
+
 static void keep_session(struct story *story, int32_t client)
 {
     const struct record *record = story->record;
@@ -238,6 +301,9 @@ static void keep_session(struct story *story, int32_t client)
     g_autofree char *name = record_copy(record, g_array_index(record->nodes, struct node_row, client).name);
     if (expired != NULL && expired->time_ns >= story->from_ns) {
         keep_said(story, expired, RANK_LINK, "expires the session of %s", name);
+    }
+    if (is_watcher(story, client)) {
+        keep_reconnection(story, client);
     }
     for (guint i = record->sessions->len; i-- > 0;) {
         const struct session_row *row = &g_array_index(record->sessions, struct session_row, i);
