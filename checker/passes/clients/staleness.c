@@ -97,6 +97,7 @@ static void check_serving(struct staleness *staleness, int32_t index)
     finding_summary(report->finding, "A server answered a client while it neither led nor followed.");
     finding_observation(report->finding, observation_at(staleness->history, asked->observation), "stepped down");
     finding_operation(report->finding, index);
+    finding_blame(report->finding, "from a server that neither leads nor follows");
     finding_allowed(report->finding, "it answers only when it leads or follows again");
 }
 
