@@ -1,4 +1,5 @@
 /* Lab 1, solved in another way: the server keeps its last reply to each client, and the client waits longer each time. */
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -33,7 +34,9 @@ static void serve(int client, int message, uint64_t id, const char *value)
     struct memory *memory = &memories[client];
     if (id > memory->id) {
         if (message == ADD) {
-            text = realloc(text, strlen(text) + strlen(value) + 1);
+            void *grown = realloc(text, strlen(text) + strlen(value) + 1);
+            assert(grown != NULL);
+            text = grown;
             strcat(text, value);
         }
         free(memory->reply);

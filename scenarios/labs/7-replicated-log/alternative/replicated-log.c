@@ -3,6 +3,7 @@
  * A server asks whether it would win before it raises its term (pre-vote).  A new leader appends an empty entry, sends
  * many entries at once, and steps down when it hears no majority.  It answers reads without the log (read index).  The
  * disk holds a journal that only grows.  Clients repeat writes, and servers skip the duplicates. */
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -77,7 +78,9 @@ static unsigned sum_of(const struct record *record)
 static void put_entry(int index, struct entry entry)
 {
     if (index % 64 == 0 && index >= last) {
-        entries = realloc(entries, (size_t)(index + 64) * sizeof entry);
+        void *grown = realloc(entries, (size_t)(index + 64) * sizeof entry);
+        assert(grown != NULL);
+        entries = grown;
     }
     entries[index] = entry;
     last = index;
@@ -87,7 +90,9 @@ static void write_record(int index)
 {
     struct record record = {.term = term, .vote = vote, .index = index, .entry = entries[index]};
     record.sum = sum_of(&record);
-    waiting = realloc(waiting, (size_t)(written - syncing + 1) * sizeof record);
+    void *grown = realloc(waiting, (size_t)(written - syncing + 1) * sizeof record);
+    assert(grown != NULL);
+    waiting = grown;
     waiting[written++ - syncing] = record;
 }
 
