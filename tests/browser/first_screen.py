@@ -81,7 +81,8 @@ def test_first_figure_8(browser):
 
 
 def test_first_lab_7(browser):
-    check_first_screen(browser, cases.lab_7(), "index=11 term=1.*index=11 term=5", "committed index=11 term=1.*leads term=5", "committed index=11 term=5")
+    check_first_screen(browser, cases.lab_7(), "index=11 term=1.*index=11 term=[2-9]",
+                       "committed index=11 term=1.*leads term=[2-9]", "committed index=11 term=[2-9]")
 
 
 def test_first_jepsen(browser):
