@@ -110,7 +110,9 @@ def test_a_long_history_keeps_the_neighbours():
     count = 200_000 if IS_SLOW else 12_000
     write_events("h.jsonl", stale_read(count, 300))
     page = report("h.jsonl")
-    wrong = next(index for index, bar in enumerate(page.bars) if bar.mark == WRONG)
+    wrong = next(index for index, bar in enumerate(page.bars) if bar.words.startswith('"read"'))
+    # In the larger history, the judge names the operations of a cycle and blames none of them alone.
+    check(page.bars[wrong].mark == (NAMED if IS_SLOW else WRONG) and len(page.marked) == 3, page.marked)
     check(page.data["total"] == count + 1 and 1000 < wrong < len(page.bars) - 1000 < count - 1000, f"{wrong} of {len(page.bars)}")
     check(all(bar.lane < 3 for bar in page.bars if bar.mark != PLAIN), "the marked clients come first")
     page = report("h.jsonl --memory-limit 1")
