@@ -1,4 +1,4 @@
-/* A synthetic submission for tests/cli/lab_sandbox.sh: a front node keeps a register on another node.  The setting
+/* A synthetic submission for tests/labs/lab_sandbox.sh: a front node keeps a register on another node.  The setting
  * `does` makes it misbehave.  OUTSIDE is a folder of the test's. */
 #include <assert.h>
 #include <errno.h>

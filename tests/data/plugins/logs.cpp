@@ -1,5 +1,5 @@
 /* Three nodes write five entries and commit three.  One node then replaces the committed entry 3.  Every node keeps
- * its log in several layouts, and tests/cli/page_logs.py reads one stored run with the declaration of each. */
+ * its log in several layouts, and tests/pages/page_logs.py reads one stored run with the declaration of each. */
 #include <cstdlib>
 #include <map>
 #include <memory>

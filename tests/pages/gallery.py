@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""tests/cli/gallery.py ZKSIM: `report --gallery`, from a copy that is laid out as an installed one."""
+"""tests/pages/gallery.py ZKSIM: `report --gallery`, from a copy that is laid out as an installed one."""
 import configparser
 import html
 import json

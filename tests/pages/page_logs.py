@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""tests/cli/page_logs.py ZKSIM: the logs on the page of a run, held against the servers' disks, the checker and the nodes' own words."""
+"""tests/pages/page_logs.py ZKSIM: the logs on the page of a run, held against the servers' disks, the checker and the nodes' own words."""
 import contextlib
 import json
 import os

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# tests/cli/lab_class.sh ZKSIM: `lab grade` finds the work in synthetic exports, tells what it could not grade from what earned 0, and writes its files.
+# tests/labs/lab_class.sh ZKSIM: `lab grade` finds the work in synthetic exports, tells what it could not grade from what earned 0, and writes its files.
 # Most submissions are one line of #error, which costs little and shows in the student's text which file was compiled.
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 1

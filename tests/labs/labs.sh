@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# tests/cli/labs.sh ZKSIM: correct solutions get all points, a lab's beginning does not, and a mistake fails the tests that its patch names.
+# tests/labs/labs.sh ZKSIM: correct solutions get all points, a lab's beginning does not, and a mistake fails the tests that its patch names.
 # That is tried with lab 1.  With ZKSIM_SLOW=1, each lab checks two solutions, the three idle submissions and two more mistakes.
 # With ZKSIM_SLOW=2, every submission is checked on two ranges of seeds.  They lie in build/labs/LAB/ afterwards.
 set -uo pipefail

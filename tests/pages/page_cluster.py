@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""tests/cli/page_cluster.py ZKSIM: what a page knows for its ring and its panel: flights, cuts, states, terms, variables and printed lines."""
+"""tests/pages/page_cluster.py ZKSIM: what a page knows for its ring and its panel: flights, cuts, states, terms, variables and printed lines."""
 import json
 import os
 import re

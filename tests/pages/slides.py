@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""tests/cli/slides.py ZKSIM: the picture of a violation holds its cause and its harm, and no fault that has nothing to do with them."""
+"""tests/pages/slides.py ZKSIM: the picture of a violation holds its cause and its harm, and no fault that has nothing to do with them."""
 import os
 import re
 import shutil

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# tests/cli/lab_caches.sh ZKSIM: the solution of lab 8 takes no old value when a repeated STOP arrives after the next leader's change.
+# tests/labs/lab_caches.sh ZKSIM: the solution of lab 8 takes no old value when a repeated STOP arrives after the next leader's change.
 # The lab does not test this, because submissions that follow the hints of earlier versions would lose points.
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 1

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# tests/cli/lab_flaw.sh ZKSIM: lab 9 starts and checks without its solution, and a comparison of its files does not point at a mistake.
+# tests/labs/lab_flaw.sh ZKSIM: lab 9 starts and checks without its solution, and a comparison of its files does not point at a mistake.
 # A number keeps its mistake: its file behaves as the solution does with that patch, and the faults beside the patch show it.
 # That is tried for one number; with ZKSIM_SLOW=1 for all.
 set -uo pipefail

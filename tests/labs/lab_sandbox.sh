@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# tests/cli/lab_sandbox.sh ZKSIM: `lab grade` gives honest work what `lab check` gives it, and cheating earns nothing.
+# tests/labs/lab_sandbox.sh ZKSIM: `lab grade` gives honest work what `lab check` gives it, and cheating earns nothing.
 # With ZKSIM_SLOW=1 that is also tried without bubblewrap, and with the limit on CPU time.
 # The submissions act only on the folder of this test.
 set -uo pipefail

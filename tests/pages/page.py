@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""tests/cli/page.py ZKSIM: the page of a run without a browser: what its data say, and that users' text in it stays text."""
+"""tests/pages/page.py ZKSIM: the page of a run without a browser: what its data say, and that users' text in it stays text."""
 import contextlib
 import html.parser
 import json

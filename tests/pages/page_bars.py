@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""tests/cli/page_bars.py ZKSIM: the bars in a page's data, and `zksim report` of histories from other tools."""
+"""tests/pages/page_bars.py ZKSIM: the bars in a page's data, and `zksim report` of histories from other tools."""
 import collections
 import html
 import itertools

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# tests/cli/lab_judging.sh ZKSIM: how `zksim lab check` reads a lab and judges its tests, and the query rule.
+# tests/labs/lab_judging.sh ZKSIM: how `zksim lab check` reads a lab and judges its tests, and the query rule.
 # The labs are synthetic.  One protocol serves all cases, and its setting `trick` chooses what it does.
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 1

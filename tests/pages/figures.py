@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""tests/cli/figures.py ZKSIM: what `show` draws and writes of a failure: the few messages that tell it, as text, SVG, Mermaid and for ShiViz."""
+"""tests/pages/figures.py ZKSIM: what `show` draws and writes of a failure: the few messages that tell it, as text, SVG, Mermaid and for ShiViz."""
 import contextlib
 import json
 import os
