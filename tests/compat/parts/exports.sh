@@ -42,3 +42,9 @@ mkdir -p etcd/client-1
 printf '{"ClientId": 1, "Input": {"Type": "range", "Range": {%s}}, "Call": 1, "Output": {%s}, "Return": 2}\n' \
     '"Start": "a", "End": "", "Limit": 0, "Revision": 0' '"Range": {"KVs": [], "Count": 0}, "Revision": 1, "Error": ""' > etcd/client-1/operations.json
 want 0 'linearizable: holds' zksim check etcd --from etcd --model etcd
+
+want 0 '' zksim check exports/own.jsonl --report checked.html
+want 0 '' zksim report exports/own.jsonl --from json --model register --promise linearizable --initial nil --time-limit 600 --memory-limit 500 -o own.html
+want 0 '</html>' cat own.html
+# A gallery takes seconds, so this only asks for one in a place where none can be.
+want 2 'own.html' zksim report --gallery own.html/gallery

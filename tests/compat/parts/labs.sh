@@ -18,3 +18,10 @@ keep lab-grade.xml 1 zksim lab grade absent --jobs 1 --format junit
 want 0 '' zksim lab start 9 ninth --student 7
 want 0 '' test -s ninth/register.c -a -s ninth/found.scn
 want 0 '' zksim lab hint 1 1
+
+# A lab that a lecturer wrote for e057d471.
+want 0 '' zksim lab start --lab own-lab trial
+cp class/ann/exactly-once.c trial
+want 0 '100' zksim lab check --lab own-lab trial --seed 5 --fail-fast --pages pages
+want '0|1' 'Requests are answered' zksim lab check --lab own-lab trial --test calm
+want 0 '"score"' zksim lab grade --lab own-lab trial --format gradescope

@@ -34,3 +34,7 @@ done
 
 want 0 'Same' zksim compare gossip.scn --seeds 1..1 --base-protocol gossip.so --new-protocol gossip.so --same
 want 1 'Not compared' zksim guard gossip.scn --revision HEAD --only compare # there is no repository
+
+# What e057d471 added.
+sed -e 's/^nodes .*/& from logged.c/' -e 's/^always   same.*/always   linearizable set if any/' -e '/^ask/d' -e '/^expect/d' gossip.scn > logged.scn
+want '0|1' 'digest' zksim run logged.scn

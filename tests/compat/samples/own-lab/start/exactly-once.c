@@ -1,0 +1,1 @@
+#error Write the protocol here.
