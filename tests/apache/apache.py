@@ -1,6 +1,7 @@
-"""apache.py -- The two services: Apache ZooKeeper from the Debian package, and `zksim serve`, on loopback; both a standalone server, or both
+"""apache.py -- The two services: Apache ZooKeeper in the release under test, and `zksim serve`, on loopback; both a standalone server, or both
 an ensemble of one or of three. Servers are numbered by their roles: the first leads, so that number 1 is a follower in either."""
 
+import functools
 import os
 import shutil
 import socket
@@ -10,7 +11,8 @@ import tempfile
 import time
 
 import loopback
-from ensembles import CLASS_PATH, free_ports
+from ensembles import free_ports
+from releases import CLASS_PATH, IMITATE, start_server
 
 SUPER_DIGEST = "super:D/InIHSb7yEEbrWz8b9l71RjZJU="  # of super:test
 NEVER_MS = 2 ** 31 - 1
@@ -115,9 +117,9 @@ class Service:
     def bring_back(self, roles):
         raise NotImplementedError
 
-    def spawn(self, server, command):
+    def spawn(self, server, command, start=loopback.start):
         with open(os.path.join(self.directory, "output-%d" % server), "a") as output:
-            self.processes[server] = loopback.start(command, stdin=subprocess.PIPE, stdout=output, stderr=output)
+            self.processes[server] = start(command, stdin=subprocess.PIPE, stdout=output, stderr=output)
 
     def await_all(self, patience=60):
         """All of them serve; then the roles are known."""
@@ -207,7 +209,8 @@ class Apache(Service):
                       "znode.container.checkIntervalMs": str(NEVER_MS), **self.kind.properties}
         self.spawn(server, ["java", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"] +
                    ["-D%s=%s" % pair for pair in properties.items()] +
-                   ["-cp", self.class_path, "org.apache.zookeeper.server.quorum.QuorumPeerMain", directory + "/zoo.cfg"])
+                   ["-cp", self.class_path, "org.apache.zookeeper.server.quorum.QuorumPeerMain", directory + "/zoo.cfg"],
+                   functools.partial(start_server, port=self.port_of(server)))
 
     def take_away(self, roles):
         for role in roles:
@@ -222,18 +225,17 @@ class Apache(Service):
 class Zksim(Service):
     name = "zksim serve"
 
-    def __init__(self, kind, program, version="3.8"):
+    def __init__(self, kind, program):
         super().__init__(kind)
         self.program = program
-        self.version = version
 
     def start(self, patience=60):
         first = self.first_port()
         self.clients = list(range(first, first + self.kind.servers))
         settings = ["tickTime=%dms" % self.kind.tick_ms, "initLimit=60", "syncLimit=60", "extendedTypesEnabled=1", "enforceQuota=1",
-                    "version=" + self.version, "standalone=%d" % self.kind.standalone, *self.kind.settings]
+                    "standalone=%d" % self.kind.standalone, *self.kind.settings]
         self.spawn(0, [self.program, "serve", "--servers", str(self.kind.servers), "--port", str(first),
-                       "--socket", self.directory + "/control", "--record-limit", "64", "--super", SUPER_DIGEST] +
+                       "--socket", self.directory + "/control", "--record-limit", "64", "--super", SUPER_DIGEST, *IMITATE] +
                    [word for setting in settings for word in ("--set", setting)])
         self.await_all(patience)
 

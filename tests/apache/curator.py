@@ -15,12 +15,12 @@ import sys
 import tempfile
 
 import mt_client
-from ensembles import CLASS_PATH
+from releases import CLASS_PATH
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../../sim/live/python"))
 import zksim  # noqa: E402
 
-JARS = [f"/usr/share/java/{name}.jar" for name in ("curator-client", "curator-framework", "curator-recipes", "zookeeper-jute", "guava", "slf4j-nop")]
+JARS = [f"/usr/share/java/{name}.jar" for name in ("curator-client", "curator-framework", "curator-recipes", "guava", "slf4j-nop")]
 
 
 def play_through_record(program, expected):

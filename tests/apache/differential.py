@@ -76,7 +76,7 @@ class Bench:
         if self.servers is None or not all(server.alive() for server in self.servers):
             self.stop()
             self.servers = [apache.Apache(self.kind, self.arguments.class_path),
-                            apache.Zksim(self.kind, self.arguments.zksim, self.arguments.version)]
+                            apache.Zksim(self.kind, self.arguments.zksim)]
             for server in self.servers:
                 server.start()
         return self.servers
@@ -241,7 +241,6 @@ def parse_arguments():
     parser.add_argument("--seeds", type=parse_seeds, metavar="A..B", help="(default: as many as the kind needs)")
     parser.add_argument("--operations", type=int, metavar="N", help="of a seed (default: the kind's)")
     parser.add_argument("--zksim", default="build/zksim", metavar="PROGRAM")
-    parser.add_argument("--version", default="3.8", help="what zksim behaves like (default 3.8, which Debian has)")
     parser.add_argument("--class-path", default=apache.CLASS_PATH + apache.LOGGERS, metavar="PATH", help="another build of Apache ZooKeeper")
     parser.add_argument("--show", action="store_true", help="all that was said")
     parser.add_argument("--coverage", action="store_true", help="say what was answered how often")

@@ -24,11 +24,11 @@ from kazoo.security import make_acl, make_digest_acl_credential
 
 from clients import connect
 from ensembles import Apache, Simulated
+from releases import IMITATE
 
 logging.getLogger("kazoo").setLevel(logging.CRITICAL)
 
 WORDS = "4lw.commands.whitelist=mntr\n"
-VERSION = ["--set", "version=3.8"]  # Apache's: what 3.9 logs for a create2 in a multi, 3.8 cannot apply
 SCENARIOS = {
     "calm": ("scenarios/calm.scn", ["--set", "sessionTimeout=40s"]),
     "crashes": ("scenarios/deposed-leader.scn", ["--set", "sessionTimeout=40s"]),
@@ -85,11 +85,11 @@ def compare(name, ours, theirs):
 def from_zksim(zksim, scratch, name):
     scenario, options = SCENARIOS[name]
     disks = os.path.join(scratch, name)
-    subprocess.run([zksim, "run", scenario, "--dump-disks", disks, *VERSION, *options], check=True, stdout=subprocess.DEVNULL)
+    subprocess.run([zksim, "run", scenario, "--dump-disks", disks, *IMITATE, *options], check=True, stdout=subprocess.DEVNULL)
     count = len(os.listdir(disks))
     copy = disks + "-apache"
     shutil.copytree(disks, copy)
-    simulated = Simulated(zksim, "--servers", str(count), "--load-disks", disks, "--words", "mntr", *VERSION)
+    simulated = Simulated(zksim, "--servers", str(count), "--load-disks", disks, "--words", "mntr", *IMITATE)
     apache = Apache(copy, count, config=WORDS)
     ours = tree_of(simulated.hosts)
     theirs = tree_of(apache.hosts)
@@ -119,10 +119,10 @@ def spoil_a_digest(folder):
 def notice_another_tree(zksim, scratch):
     """Both count a digest that is wrong: without this, no mismatch would prove nothing."""
     disks = os.path.join(scratch, "spoiled")
-    subprocess.run([zksim, "run", "scenarios/calm.scn", "--set", "standalone=1", "--set", "servers=1", *VERSION, "--dump-disks", disks],
+    subprocess.run([zksim, "run", "scenarios/calm.scn", "--set", "standalone=1", "--set", "servers=1", *IMITATE, "--dump-disks", disks],
                    check=True, stdout=subprocess.DEVNULL)
     spoil_a_digest(disks)
-    ours = subprocess.run([zksim, "run", "scenarios/calm.scn", "--set", "standalone=1", "--set", "servers=1", *VERSION, "--load-disks", disks],
+    ours = subprocess.run([zksim, "run", "scenarios/calm.scn", "--set", "standalone=1", "--set", "servers=1", *IMITATE, "--load-disks", disks],
                           check=False, stdout=subprocess.PIPE, text=True).stdout
     apache = Apache(disks, 1, config=WORDS)
     connect(apache.hosts[0]).stop()
@@ -163,7 +163,7 @@ def from_apache(zksim, scratch):
     theirs = tree_of(apache.hosts)
     apache.stop()
     writer.stop()
-    simulated = Simulated(zksim, "--servers", "3", "--load-disks", root, "--words", "mntr", *VERSION)
+    simulated = Simulated(zksim, "--servers", "3", "--load-disks", root, "--words", "mntr", *IMITATE)
     ours = tree_of(simulated.hosts)
     require_no_mismatch("zksim opens the data directories of Apache", simulated.hosts)
     simulated.stop()

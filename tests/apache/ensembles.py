@@ -1,4 +1,4 @@
-"""Ensembles on loopback: Apache ZooKeeper from the Debian package, and `zksim serve`."""
+"""Ensembles on loopback: Apache ZooKeeper in the release under test, and `zksim serve`."""
 import atexit
 import difflib
 import os
@@ -6,9 +6,7 @@ import signal
 import socket
 import subprocess
 
-import loopback
-
-CLASS_PATH = "/etc/zookeeper/conf:/usr/share/java/zookeeper.jar"
+from releases import CLASS_PATH, start_server
 
 
 def free_ports(count):
@@ -60,7 +58,7 @@ class Apache:
     def start(self, index):
         command = self.commands[index]
         with open(os.path.join(os.path.dirname(command[-1]), "server.log"), "ab") as log:
-            return loopback.start(command, stdout=log, stderr=log)
+            return start_server(command, int(self.hosts[index].rpartition(":")[2]), stdout=log, stderr=log)
 
     def restart(self, index):
         """As after a power failure."""

@@ -27,9 +27,8 @@ from kazoo.client import KazooClient
 from kazoo.exceptions import KazooException
 from kazoo.retry import KazooRetry
 
-import loopback
 from apache import LOGGERS, LOGGING, word
-from ensembles import CLASS_PATH
+from releases import CLASS_PATH, IMITATE, start_server
 
 logging.getLogger("kazoo").setLevel(logging.CRITICAL)
 
@@ -45,6 +44,7 @@ class Foreign:
 
     def __init__(self, root, number, lines):
         self.number, self.folder = number, os.path.join(root, "server-%d" % number)
+        self.port = int(re.search(r"^server\.%d=.*:(\d+)$" % number, lines, re.M).group(1))
         os.makedirs(self.folder)
         with open(os.path.join(self.folder, "myid"), "w", encoding="ascii") as myid:
             myid.write("%d\n" % number)
@@ -62,9 +62,9 @@ class Foreign:
         with open(logging_path, "w", encoding="ascii") as settings:
             settings.write(LOGGING.format(directory=self.folder, server=self.number))
         with open(os.path.join(self.folder, "server.log"), "ab") as log:
-            self.process = loopback.start(["java", "-Xmx256m", "-Dzookeeper.extendedTypesEnabled=true", "-Dlog4j.configuration=file:" + logging_path,
-                                           "-cp", CLASS_PATH + LOGGERS,
-                                           "org.apache.zookeeper.server.quorum.QuorumPeerMain", self.config], stdout=log, stderr=log)
+            self.process = start_server(["java", "-Xmx256m", "-Dzookeeper.extendedTypesEnabled=true", "-Dlog4j.configuration=file:" + logging_path,
+                                         "-cp", CLASS_PATH + LOGGERS, "org.apache.zookeeper.server.quorum.QuorumPeerMain", self.config],
+                                        self.port, stdout=log, stderr=log)
 
     def kill(self):
         self.process.kill()
@@ -80,7 +80,7 @@ class Ensemble:
         with open(self.report_path, "w", encoding="utf-8") as errors:
             self.process = subprocess.Popen(
                 [zksim, "serve", "--quorum", "--foreign", ",".join(map(str, foreign)), "--port", "0", "--quorum-port", "0", "--socket", self.socket,
-                 "--seed", str(seed), "--set", "version=3.8", "--set", "tickTime=%dms" % TICK_MS, "--set", "snapCount=500",
+                 "--seed", str(seed), *IMITATE, "--set", "tickTime=%dms" % TICK_MS, "--set", "snapCount=500",
                  "--history", os.path.join(root, "run.db"), *options],
                 stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=errors, text=True)
         self.hosts, self.heard, lines = [], [], []

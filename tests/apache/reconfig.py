@@ -20,9 +20,9 @@ import time
 from kazoo.exceptions import KazooException, ConnectionLoss, SessionExpiredError
 
 import clients
-import loopback
 from apache import SUPER_DIGEST, word
-from ensembles import CLASS_PATH, Simulated, free_ports, require_same
+from ensembles import Simulated, free_ports, require_same
+from releases import CLASS_PATH, IMITATE, start_server
 
 logging.getLogger("kazoo").setLevel(logging.CRITICAL)
 
@@ -57,10 +57,10 @@ class ApacheServers:
                           "maxClientCnxns=0\nadmin.enableServer=false\n4lw.commands.whitelist=*\n" +
                           "".join(self.spec(other, "participant") + "\n" for other in known))
             with open(os.path.join(folder, "server.log"), "wb") as log:
-                self.processes.append(loopback.start(
+                self.processes.append(start_server(
                     ["java", "-Xmx256m", f"-Dzookeeper.DigestAuthenticationProvider.superDigest={SUPER_DIGEST}",
                      "-cp", CLASS_PATH, "org.apache.zookeeper.server.quorum.QuorumPeerMain", path],
-                    stdout=log, stderr=log))
+                    self.client[server], stdout=log, stderr=log))
 
     def address(self, server, moves=False):
         ports = self.others if moves else self.peer
@@ -83,7 +83,7 @@ class ApacheServers:
 class SimulatedServers:
     def __init__(self, zksim):
         self.simulated = Simulated(zksim, "--set", "reconfigEnabled=1", "--set", "spares=2", "--set", "tickTime=1s",
-                                   "--super", SUPER_DIGEST)
+                                   "--super", SUPER_DIGEST, *IMITATE)
         self.hosts = dict(zip(SERVERS, self.simulated.hosts))
 
     @staticmethod

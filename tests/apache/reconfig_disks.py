@@ -24,11 +24,11 @@ import sys
 import tempfile
 import time
 
-import loopback
 from apache import SUPER_DIGEST, mode
 from clients import connect
 from disks import compare, tree_of, write_all_kinds
-from ensembles import CLASS_PATH, Simulated, free_ports
+from ensembles import Simulated, free_ports
+from releases import CLASS_PATH, IMITATE, start_server
 
 logging.getLogger("kazoo").setLevel(logging.CRITICAL)
 
@@ -75,10 +75,10 @@ class Apaches:
                 out.write(f"tickTime=1000\ninitLimit=30\nsyncLimit=30\ndataDir={folder}\nreconfigEnabled=true\nmaxClientCnxns=0\n"
                           "admin.enableServer=false\n4lw.commands.whitelist=*\n" + self.members(folder, server, places))
             with open(os.path.join(folder, "server.log"), "wb") as log:
-                self.processes[server] = loopback.start(
+                self.processes[server] = start_server(
                     ["java", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dzookeeper.extendedTypesEnabled=true",
                      f"-Dzookeeper.DigestAuthenticationProvider.superDigest={SUPER_DIGEST}",
-                     "-cp", CLASS_PATH, "org.apache.zookeeper.server.quorum.QuorumPeerMain", path], stdout=log, stderr=log)
+                     "-cp", CLASS_PATH, "org.apache.zookeeper.server.quorum.QuorumPeerMain", path], places.client[server], stdout=log, stderr=log)
 
     @staticmethod
     def members(folder, server, places):
@@ -105,7 +105,7 @@ class Simulation:
     def __init__(self, zksim, scratch, *arguments):
         self.zksim = zksim
         self.socket = os.path.join(scratch, "control")
-        self.simulated = Simulated(zksim, *SETTINGS, "--super", SUPER_DIGEST, "--socket", self.socket, *arguments)
+        self.simulated = Simulated(zksim, *SETTINGS, *IMITATE, "--super", SUPER_DIGEST, "--socket", self.socket, *arguments)
         self.hosts = dict(zip(SERVERS, self.simulated.hosts))
 
     def pause(self, servers):

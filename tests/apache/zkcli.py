@@ -14,8 +14,9 @@ import tempfile
 import time
 
 from ensembles import Apache, Simulated, require_same
+from releases import CLASS_PATH, IMITATE
 
-CLIENT = "/usr/share/zookeeper/bin/zkCli.sh"
+CLIENT = ["java", "-cp", CLASS_PATH, "org.apache.zookeeper.ZooKeeperMain"]  # what zkCli.sh runs
 COMMANDS = """
 create /a hello
 create /a again
@@ -103,7 +104,7 @@ def normalised(text):
 def said_of(host):
     deadline = time.monotonic() + 60
     while True:
-        done = subprocess.run([CLIENT, "-waitforconnection", "-server", host], input=COMMANDS, text=True,
+        done = subprocess.run([*CLIENT, "-waitforconnection", "-server", host], input=COMMANDS, text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
         if "WatchedEvent state:SyncConnected" in done.stdout:
             return normalised(done.stdout.replace(host, "HOST"))
@@ -119,7 +120,7 @@ def main():
         apache = Apache(scratch, 1)
         theirs = said_of(apache.hosts[0])
         apache.stop()
-        simulated = Simulated(sys.argv[1], "--servers", "1", "--set", "standalone=1", "--set", "extendedTypesEnabled=1")
+        simulated = Simulated(sys.argv[1], "--servers", "1", "--set", "standalone=1", "--set", "extendedTypesEnabled=1", *IMITATE)
         ours = said_of(simulated.hosts[0])
         simulated.stop()
         require_same("zkCli.sh", theirs, ours)
