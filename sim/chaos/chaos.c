@@ -335,6 +335,10 @@ static int64_t draw_value(struct random *random, enum fault_kind kind)
     case FAULT_EXIT:
     case FAULT_RARE_PATH:
     case FAULT_DATAGRAMS:
+    case FAULT_WIPE_DISK:
+    case FAULT_BACKUP_DISK:
+    case FAULT_RESTORE_DISK:
+    case FAULT_OLD_DISK:
         break;
     }
     return 0;

@@ -71,6 +71,37 @@ static void schedule_end(struct simulation *simulation, uint32_t index, const st
     simulation_schedule(simulation, action);
 }
 
+/* The running servers that have to stop for a fault that replaces their disks. */
+static struct node_set must_stop(const struct world *world, const struct fault *fault)
+{
+    struct node_set running = {{0}};
+    for (uint32_t i = node_set_next(&fault->a, 0); i != NODE_NONE; i = node_set_next(&fault->a, i + 1)) {
+        const struct world_node *node = &world->nodes[i];
+        bool has_other_disk = fault->kind == FAULT_WIPE_DISK || node->disk.backup != NULL;
+        if (node->life == LIFE_UP && node->kind != NODE_CLIENT && has_other_disk) {
+            node_set_add(&running, i);
+        }
+    }
+    return running;
+}
+
+/* The crash and the restart are faults of their own, so that every reader of the record sees them. */
+static uint32_t replace_disks(struct simulation *simulation, const struct fault *fault,
+                              const struct scenario_fault *source, bool is_triggered)
+{
+    struct fault process = {.kind = FAULT_CRASH, .a = must_stop(simulation->world, fault)};
+    bool stops = node_set_count(&process.a) > 0;
+    if (stops) {
+        apply(simulation, &process, "crash", is_triggered);
+    }
+    uint32_t effects = apply(simulation, fault, source->text, is_triggered);
+    if (stops && source->lasts.most == 0) {
+        process.kind = FAULT_RESTART;
+        apply(simulation, &process, "restart", is_triggered);
+    }
+    return effects;
+}
+
 static void perform_fault(struct simulation *simulation, uint32_t index)
 {
     const struct scenario_fault *source = simulation_fault_at(simulation, index);
@@ -80,7 +111,10 @@ static void perform_fault(struct simulation *simulation, uint32_t index)
     if (simulation_resolve(simulation, index, &fault)) {
         bool is_triggered = source->trigger != TRIGGER_AT && source->trigger != TRIGGER_EVERY;
         fate->had_targets = true;
-        fate->had_effect |= apply(simulation, &fault, source->text, is_triggered && source->after.most == 0) > 0;
+        bool is_at_once = is_triggered && source->after.most == 0;
+        uint32_t effects = fault_replaces_disk(fault.kind) ? replace_disks(simulation, &fault, source, is_at_once)
+                                                           : apply(simulation, &fault, source->text, is_at_once);
+        fate->had_effect |= effects > 0;
         schedule_end(simulation, index, &fault);
     }
     if (source->trigger == TRIGGER_EVERY) {

@@ -226,6 +226,8 @@ static const struct fault_form forms[FAULT_KIND_COUNT] = {
     [FAULT_DISK_FULL] = {.opposite = FAULT_DISK_FREE},
     [FAULT_FSYNC_FAIL] = {.value = VALUE_TIMES},
     [FAULT_FLIP_BIT] = {.value = VALUE_FILE},
+    [FAULT_WIPE_DISK] = {.opposite = FAULT_RESTART},
+    [FAULT_RESTORE_DISK] = {.opposite = FAULT_RESTART},
     [FAULT_CLOCK_OFFSET] = {VALUE_STEP, FAULT_CLOCK_OFFSET, 0, false},
     [FAULT_CLOCK_DRIFT] = {VALUE_DRIFT, FAULT_CLOCK_DRIFT, 0, false},
     [FAULT_CLOCK_JUMP] = {.value = VALUE_STEP},

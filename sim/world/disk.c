@@ -465,6 +465,59 @@ struct disk_image disk_image(struct disk *disk, struct disk_file *files)
     return (struct disk_image){files, disk->file_count};
 }
 
+/* ---- replacing the data ---- */
+
+static bool is_data(const struct file *file)
+{
+    return file->name.kind != FILE_CONFIG && file->name.kind != FILE_NEXT_CONFIG;
+}
+
+void disk_wipe(struct disk *disk)
+{
+    ensure(disk->operation_count == 0);
+    make_deletes_durable(disk);
+    for (uint32_t i = disk->file_count; i-- > 0;) {
+        if (is_data(&disk->files[i])) {
+            file_free(disk->arena, &disk->files[i]);
+            take_out_file(disk, &disk->files[i]);
+        }
+    }
+}
+
+static void copy_data(struct disk *to, const struct disk *from)
+{
+    disk_wipe(to);
+    for (uint32_t i = 0; i < from->file_count; i++) {
+        const struct file *file = &from->files[i];
+        if (!is_data(file)) {
+            continue;
+        }
+        struct file copy = {
+            .name = file->name, .durable = file->length, .entry_durable = true, .damaged = file->damaged};
+        while (copy.length < file->length) {
+            file_append(to->arena, &copy, file_piece(file, copy.length));
+        }
+        insert_file(to, &copy);
+    }
+}
+
+void disk_back_up(struct disk *disk)
+{
+    if (disk->backup == NULL) {
+        disk->backup = arena_alloc(disk->arena, sizeof *disk->backup);
+        disk_init(disk->backup, disk->arena);
+    }
+    copy_data(disk->backup, disk);
+}
+
+bool disk_restore(struct disk *disk)
+{
+    if (disk->backup != NULL) {
+        copy_data(disk, disk->backup);
+    }
+    return disk->backup != NULL;
+}
+
 /* ---- digest ---- */
 
 static uint64_t hash_file(uint64_t hash, const struct file *file)
@@ -483,6 +536,9 @@ uint64_t disk_digest(const struct disk *disk)
     hash = hash_mix(hash, disk->failing_fsyncs);
     for (uint32_t i = 0; i < disk->file_count; i++) {
         hash = hash_file(hash, &disk->files[i]);
+    }
+    for (uint32_t i = 0; disk->backup != NULL && i < disk->backup->file_count; i++) {
+        hash = hash_file(hash, &disk->backup->files[i]);
     }
     hash = hash_mix(hash, disk->deleted_count);
     for (uint32_t i = 0; i < disk->deleted_count; i++) {

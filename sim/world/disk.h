@@ -46,6 +46,7 @@ struct disk {
     bool is_short;           /* full for a moment: of what is appended next, half is written */
     uint64_t failing_fsyncs; /* that many next ones fail */
     uint64_t octets_written; /* in its life; for statistics */
+    struct disk *backup;     /* NULL: none was made */
 };
 
 /* What a power loss does to what was not durable. */
@@ -91,6 +92,11 @@ void disk_write_back(struct disk *disk);
 /* Flips one durable bit of a file of that kind, drawn; false if there is none.  A damaged snapshot stays as it is: its Adler-32 shows one
  * flipped bit for certain, but not three. */
 bool disk_flip_bit(struct disk *disk, enum file_kind kind, struct random *random);
+
+/* These three concern the data directory.  A dynamic configuration is kept beside zoo.cfg, so it stays as it is. */
+void disk_wipe(struct disk *disk);
+void disk_back_up(struct disk *disk); /* copies what a process would read now, in place of an earlier backup */
+bool disk_restore(struct disk *disk); /* false if there is no backup */
 
 /* Fills `files` (room for disk->file_count) with what a process reads: whole files, until they change. */
 struct disk_image disk_image(struct disk *disk, struct disk_file *files);

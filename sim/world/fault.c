@@ -63,6 +63,14 @@ static const struct fault_info infos[FAULT_KIND_COUNT] = {
     [FAULT_TORN_BATCH] = {"torn-batch",
                           "a connection between two groups may break after a message while the next one is on its way",
                           FAULT_TARGETS_PAIR, "per million; 0 is normal"},
+    [FAULT_WIPE_DISK] = {"wipe-disk", "the disk comes back empty; a running server stops for that and starts again",
+                         FAULT_TARGETS_NODES, NULL},
+    [FAULT_BACKUP_DISK] = {"backup-disk", "the disk is copied as it is now, for `restore-disk`", FAULT_TARGETS_NODES,
+                           NULL},
+    [FAULT_RESTORE_DISK] =
+        {"restore-disk", "the disk comes back from its last backup; a running server stops for that and starts again",
+         FAULT_TARGETS_NODES, NULL},
+    [FAULT_OLD_DISK] = {"old-disk", "a loaded disk is empty, or older than another", FAULT_TARGETS_NODES, NULL},
 };
 
 const struct fault_info *fault_info(enum fault_kind kind)
@@ -258,6 +266,16 @@ static bool apply_to_disk(struct world *world, uint32_t index, const struct faul
         return true;
     case FAULT_FLIP_BIT:
         return node->life != LIFE_UP && disk_flip_bit(&node->disk, (enum file_kind)fault->value, &world->crash_random);
+    case FAULT_BACKUP_DISK:
+        disk_back_up(&node->disk);
+        return true;
+    case FAULT_WIPE_DISK:
+        if (node->life != LIFE_UP) {
+            disk_wipe(&node->disk);
+        }
+        return node->life != LIFE_UP;
+    case FAULT_RESTORE_DISK:
+        return node->life != LIFE_UP && disk_restore(&node->disk);
     default:
         ensure(false && "a fault of disks");
         return false;
@@ -308,6 +326,9 @@ static bool apply_to_node(struct world *world, uint32_t index, const struct faul
     case FAULT_DISK_FREE:
     case FAULT_FSYNC_FAIL:
     case FAULT_FLIP_BIT:
+    case FAULT_WIPE_DISK:
+    case FAULT_BACKUP_DISK:
+    case FAULT_RESTORE_DISK:
         return world->nodes[index].kind != NODE_CLIENT &&
                apply_to_disk(world, index, fault); /* clients write nothing */
     case FAULT_TELL:
@@ -333,6 +354,7 @@ static bool apply_to_node(struct world *world, uint32_t index, const struct faul
     case FAULT_EXIT:
     case FAULT_RARE_PATH:
     case FAULT_DATAGRAMS:
+    case FAULT_OLD_DISK:
         break;
     }
     ensure(false && "a fault of nodes");

@@ -53,8 +53,14 @@ enum fault_kind {
     FAULT_DATAGRAMS = 30,
     /* network, again */
     FAULT_TORN_BATCH = 31, /* a, b, ppm: messages after which their connection breaks while the next is under way */
+    /* disks, again */
+    FAULT_WIPE_DISK = 32,    /* a: the data is gone; only while the process is not running */
+    FAULT_BACKUP_DISK = 33,  /* a: the data is copied as it is now */
+    FAULT_RESTORE_DISK = 34, /* a: the last copy replaces the data; only while the process is not running */
+    /* never applied, only recorded: a loaded disk lacks what the peer's disk shows to be committed (inheritance.h) */
+    FAULT_OLD_DISK = 35,
 };
-#define FAULT_KIND_COUNT 32
+#define FAULT_KIND_COUNT 36
 
 /* Sets of kinds are masks. */
 #define FAULT_BIT(kind) (UINT64_C(1) << (kind))
@@ -86,10 +92,16 @@ static inline bool fault_ends_process(int32_t kind)
     return kind == FAULT_CRASH || kind == FAULT_KILL || kind == FAULT_TORN_TAIL || kind == FAULT_EXIT;
 }
 
+/* Whether the node forgets what it had made durable, against which no protocol is proof. */
+static inline bool fault_replaces_disk(int32_t kind)
+{
+    return kind == FAULT_WIPE_DISK || kind == FAULT_RESTORE_DISK;
+}
+
 /* False for what a node or the network does by itself, which no scenario can name as a fault. */
 static inline bool fault_is_injected(int32_t kind)
 {
-    return kind != FAULT_EXIT && kind != FAULT_RARE_PATH && kind != FAULT_DATAGRAMS;
+    return kind != FAULT_EXIT && kind != FAULT_RARE_PATH && kind != FAULT_DATAGRAMS && kind != FAULT_OLD_DISK;
 }
 
 const struct fault_info *fault_info(enum fault_kind kind);

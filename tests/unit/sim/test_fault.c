@@ -577,7 +577,7 @@ static void every_fault_has_a_name_that_finds_it(void)
         const struct fault_info *info = fault_info((enum fault_kind)i);
         CU_ASSERT_FATAL(info->name != NULL && info->description != NULL);
         enum fault_kind found = FAULT_NONE;
-        bool is_only_recorded = i == FAULT_EXIT || i == FAULT_RARE_PATH || i == FAULT_DATAGRAMS;
+        bool is_only_recorded = i == FAULT_EXIT || i == FAULT_RARE_PATH || i == FAULT_DATAGRAMS || i == FAULT_OLD_DISK;
         CHECK_INT(fault_find(info->name, &found), !is_only_recorded);
         CHECK_INT(found, is_only_recorded ? FAULT_NONE : i);
     }
