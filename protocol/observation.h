@@ -165,7 +165,9 @@
     /* in the end: how many steps were checked, and which kinds of checks were left out (sim/record/step_check.h) */   \
     X(OBSERVE_STEPS_CHECKED, "steps-checked", "of clients, of servers, of sites, acknowledgements, skipped (mask)")    \
     /* the world drew a rare, long delay for a task or disk operation of this server, or for a message at its end */   \
-    X(OBSERVE_HELD_UP, "held-up", "ns, node at the other end or -1")
+    X(OBSERVE_HELD_UP, "held-up", "ns, node at the other end or -1")                                                   \
+    /* a server starts with a list of servers, or an id, that was configured for it alone */                           \
+    X(OBSERVE_SERVER_LIST, "server-list", "server whose id it uses, voters (mask), observers (mask)")
 
 #define MEMBER(member, ...) member,
 enum observation_type { OBSERVATIONS(MEMBER) };
@@ -222,6 +224,7 @@ enum exit_reason {
     EXIT_INVARIANT =
         12, /* after this plug-in's step what its protocol says of all nodes does not hold: the detail says what */
     EXIT_ON_PURPOSE = 13, /* a plug-in called exit(): the detail says where, and with which status */
+    EXIT_NOT_LISTED = 14, /* a server's list of servers lacks its own id, or has no voter */
 };
 
 enum step_down_reason {

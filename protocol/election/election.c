@@ -108,14 +108,15 @@ static uint32_t supporters(const struct server *server, const struct ballot *bal
 }
 
 /* During a reconfig the other one may take itself for a voter and answer what lags behind it, and two servers without a vote answer each other: the
- * same is not said twice, or the two would go on without pause. */
+ * same is not said twice, or the two would go on without pause.  Apache's servers do go on like that where their lists differ. */
 static bool has_said(const struct server *server, int peer, struct vote vote)
 {
     const struct link *link = &server->links.link[peer];
     const struct notification *last = &link->last;
-    return server->config.reconfig_enabled && link->state == LINK_UP && link->has_last && !link->waits &&
-           last->state == vote.state && last->leader == vote.leader && last->zxid == vote.zxid &&
-           last->election_epoch == vote.round && last->peer_epoch == vote.epoch;
+    bool may_disagree = server->config.reconfig_enabled || server->config.lists_may_differ;
+    return may_disagree && link->state == LINK_UP && link->has_last && !link->waits && last->state == vote.state &&
+           last->leader == vote.leader && last->zxid == vote.zxid && last->election_epoch == vote.round &&
+           last->peer_epoch == vote.epoch;
 }
 
 /* A reconfig that only some voters have heard of may give a vote to a server that the others do not send theirs.  It lacks them to follow the

@@ -27,7 +27,8 @@ int64_t server_digest_of(const struct server *server, const struct tree *tree)
         return 0; /* not told: it is the tree of no single moment */
     }
     uint64_t digest = tree_agreed_digest(tree);
-    const struct znode *config = server->config.reconfig_enabled ? tree_find(tree, bytes_of(PATH_CONFIG)) : NULL;
+    bool may_differ = server->config.reconfig_enabled || server->config.lists_may_differ;
+    const struct znode *config = may_differ ? tree_find(tree, bytes_of(PATH_CONFIG)) : NULL;
     return (int64_t)(config == NULL ? digest : digest - config->digest);
 }
 
@@ -197,10 +198,28 @@ static bool recover_epochs(struct server *server, struct disk_image image)
     return true;
 }
 
+/* A server does not start with a list that lacks it (QuorumPeer.start). */
+static bool accept_own_list(struct server *server)
+{
+    const struct verifier *verifier = &server->verifier;
+    if (verifier->quorum.count == 0 || (!server_is_voter(server, server->config.id) && !verifier->is_observer)) {
+        refuse(server, EXIT_NOT_LISTED);
+        return false;
+    }
+    uint64_t own = activation_ids(server, server_member_bit(server, server->config.id));
+    uint64_t voters = activation_ids(server, verifier->quorum.voters);
+    server_observe(server, (struct observation){OBSERVE_SERVER_LIST,
+                                                {__builtin_ctzll(own), (int64_t)voters, (int64_t)verifier->observers}});
+    return true;
+}
+
 void lifecycle_boot(struct server *server, const struct input *input)
 {
     struct recovery recovery;
     random_seed(&server->random, input->boot.seed);
+    if (server->config.has_own_list && !accept_own_list(server)) {
+        return;
+    }
     if (server->config.reconfig_enabled) {
         config_files_load(server, input->boot.disk);
     }

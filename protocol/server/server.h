@@ -35,6 +35,9 @@ struct server_config {
     size_t member_count;
     /* By member, of participants: group.N and weight.N.  Group 0: in none; all or nobody, and with nobody a majority decides. */
     int64_t group[SERVER_MEMBERS_MAX], weight[SERVER_MEMBERS_MAX];
+    bool lists_may_differ; /* the servers of this ensemble need not agree on these roles */
+    bool has_own_list;     /* the roles or the id were configured for this server alone */
+    bool has_other_id;     /* its id is that of another server, whose address the others dial */
     uint32_t tick_ms;
     uint32_t init_limit_ticks;
     uint32_t sync_limit_ticks;

@@ -1,5 +1,6 @@
 /* What holds in a leader between two steps: the picture in leader.h, state by state. */
 #include "protocol/base/ensure.h"
+#include "protocol/server/clients/remote_address.h"
 #include "protocol/server/server_state.h"
 #include "protocol/zab/leader.h"
 
@@ -66,7 +67,8 @@ static void check_is_only_one(const struct handler *handler)
     const struct handler *later = handler;
     while ((later = TAILQ_NEXT(later, in_leader)) != NULL) {
         bool both_are_known = handler->state != HANDLER_INFO && later->state != HANDLER_INFO;
-        ensure(later->learner != handler->learner || !both_are_known);
+        bool is_same_machine = remote_address_same_host(&later->connection->from, &handler->connection->from);
+        ensure(later->learner != handler->learner || !both_are_known || !is_same_machine);
     }
 }
 

@@ -1,5 +1,6 @@
 /* The leader's side of one learner: LearnerHandler.java's conversation. */
 #include "protocol/base/ensure.h"
+#include "protocol/server/clients/remote_address.h"
 #include "protocol/server/server_state.h"
 #include "protocol/wire/packet.h"
 #include "protocol/zab/leader.h"
@@ -128,13 +129,15 @@ void leader_send_uptodate(struct server *server, struct handler *handler)
 /* ---- receiving ---- */
 
 /* What a learner said before it came back no longer holds: it may be told to forget what it acknowledged on the older connection.
- * Apache goes on reading that connection until it breaks, see leader_sync.c. */
+ * Apache goes on reading that connection until it breaks, see leader_sync.c.  Two machines with one id both stay,
+ * and count as one. */
 static void drop_older_handlers(struct server *server, const struct handler *newest)
 {
     struct handler *handler = TAILQ_FIRST(&server->leader.handlers);
     while (handler != NULL && !server_flaw(server, FLAW_TRUNCATE_UNAPPLIED)) {
         struct handler *next = TAILQ_NEXT(handler, in_leader);
-        if (handler != newest && handler->learner == newest->learner) {
+        if (handler != newest && handler->learner == newest->learner &&
+            remote_address_same_host(&handler->connection->from, &newest->connection->from)) {
             leader_drop_handler(server, handler);
         }
         handler = next;

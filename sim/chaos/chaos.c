@@ -339,6 +339,7 @@ static int64_t draw_value(struct random *random, enum fault_kind kind)
     case FAULT_BACKUP_DISK:
     case FAULT_RESTORE_DISK:
     case FAULT_OLD_DISK:
+    case FAULT_CONFIGURE:
         break;
     }
     return 0;

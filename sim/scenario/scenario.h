@@ -89,6 +89,13 @@ struct observation_match {
     int64_t value;
 };
 
+/* One KEY=VALUE of `configure` (scenario_configure.h). */
+struct scenario_change {
+    int64_t value;    /* the key and its number, as the fault has them */
+    uint64_t servers; /* that it names; bit k is server k */
+};
+#define SCENARIO_CHANGES_MAX 8U
+
 struct scenario_fault {
     enum trigger trigger;
     int64_t at_ns; /* when: observations before do not count */
@@ -104,6 +111,8 @@ struct scenario_fault {
     enum fault_kind kind;
     struct targets a, b;
     int64_t value;
+    struct scenario_change changes[SCENARIO_CHANGES_MAX];
+    uint32_t change_count;
     struct span lasts; /* then its opposite follows; most 0: it has none */
     char *text;        /* of the fault, as written */
     uint32_t line;

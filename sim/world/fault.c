@@ -71,6 +71,9 @@ static const struct fault_info infos[FAULT_KIND_COUNT] = {
         {"restore-disk", "the disk comes back from its last backup; a running server stops for that and starts again",
          FAULT_TARGETS_NODES, NULL},
     [FAULT_OLD_DISK] = {"old-disk", "a loaded disk is empty, or older than another", FAULT_TARGETS_NODES, NULL},
+    [FAULT_CONFIGURE] = {"configure",
+                         "changes the settings, the list of servers or the id that a server reads at its next start",
+                         FAULT_TARGETS_NODES, NULL},
 };
 
 const struct fault_info *fault_info(enum fault_kind kind)
@@ -333,6 +336,8 @@ static bool apply_to_node(struct world *world, uint32_t index, const struct faul
                apply_to_disk(world, index, fault); /* clients write nothing */
     case FAULT_TELL:
         return tell(world, index);
+    case FAULT_CONFIGURE:
+        return world->nodes[index].kind == NODE_SERVER;
     case FAULT_CLOCK_OFFSET:
     case FAULT_CLOCK_DRIFT:
     case FAULT_CLOCK_JUMP:

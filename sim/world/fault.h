@@ -59,8 +59,10 @@ enum fault_kind {
     FAULT_RESTORE_DISK = 34, /* a: the last copy replaces the data; only while the process is not running */
     /* never applied, only recorded: a loaded disk lacks what the peer's disk shows to be committed (inheritance.h) */
     FAULT_OLD_DISK = 35,
+    /* a, one change (sim/scenario/scenario_configure.h), b: the servers that it names; sim/run/configure.c makes it */
+    FAULT_CONFIGURE = 36,
 };
-#define FAULT_KIND_COUNT 36
+#define FAULT_KIND_COUNT 37
 
 /* Sets of kinds are masks. */
 #define FAULT_BIT(kind) (UINT64_C(1) << (kind))

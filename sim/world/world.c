@@ -6,6 +6,7 @@
 
 #include "protocol/base/ensure.h"
 #include "protocol/base/hash.h"
+#include "protocol/server/server.h"
 #include "sim/record/record.h"
 #include "sim/record/trace.h"
 #include "sim/world/datagram.h"
@@ -317,6 +318,9 @@ void world_boot(struct world *world, uint32_t index)
     node->replica = (struct replica_notes){.applied = INT64_MAX};
     node->client = (struct client_notes){0};
     world->counts.restarts += node->boots > 1;
+    if (node->next_config != NULL) {
+        *(struct server_config *)node->config = *node->next_config;
+    }
     node->node = node->create(region_renew(node->region), node->config);
     world_announce(world, FRESH_LIFE, index);
     if (node->calls != NULL) {

@@ -158,6 +158,7 @@ struct world_node {
     struct arena *region;
     node_creator *create;
     void *config;
+    struct server_config *next_config;    /* replaces `config` at each start; NULL: it stays */
     const struct node_symmetry *symmetry; /* as in struct node_spec */
     instant_ns clock_floor;               /* the next boot must read more */
     uint64_t last_tag;                    /* of its application's latest request, in this life or an earlier one */
@@ -310,6 +311,9 @@ uint32_t world_add_client(struct world *world, const char *name, const struct cl
 
 /* A server's configuration, to be completed before its first boot. */
 struct server_config *world_server_config(struct world *world, uint32_t server);
+
+/* The configuration that a server reads at its next start, to be changed at any time. */
+struct server_config *world_next_server_config(struct world *world, uint32_t server);
 
 /* Makes the client run a recipe; of world_add_client(), before world_start(). */
 void world_set_recipe(struct world *world, uint32_t client, const struct recipe_setting *setting);

@@ -64,4 +64,7 @@ void world_record_disk(struct world *world, uint32_t node, const struct output *
 void world_record_disk_done(struct world *world, uint32_t node, const struct disk_operation *operation,
                             enum disk_result result);
 
+/* Simulated servers have no addresses.  One that uses another server's id gets one, so that a leader tells them apart. */
+struct remote_address world_address_of_dialer(const struct world *world, const struct connection *connection);
+
 #endif

@@ -3,7 +3,7 @@
 #include "protocol/client/client.h"
 #include "protocol/recipes/strawman.h"
 #include "protocol/server/server.h"
-#include "sim/world/world.h"
+#include "sim/world/world_internal.h"
 
 static struct node *make_server(struct arena *arena, const void *config)
 {
@@ -54,6 +54,29 @@ struct server_config *world_server_config(struct world *world, uint32_t server)
 {
     ensure(world->nodes[server].create == make_server && world->nodes[server].boots == 0);
     return world->nodes[server].config;
+}
+
+struct server_config *world_next_server_config(struct world *world, uint32_t server)
+{
+    struct world_node *node = &world->nodes[server];
+    ensure(node->create == make_server);
+    if (node->boots == 0) {
+        return node->config;
+    }
+    if (node->next_config == NULL) {
+        node->next_config = arena_alloc(world->arena, sizeof *node->next_config);
+        *node->next_config = *(const struct server_config *)node->config;
+    }
+    return node->next_config;
+}
+
+struct remote_address world_address_of_dialer(const struct world *world, const struct connection *connection)
+{
+    const struct world_node *dialer = &world->nodes[connection->ends[0].node];
+    if (dialer->create == make_server && ((const struct server_config *)dialer->config)->has_other_id) {
+        return (struct remote_address){{10, 0, 0, (uint8_t)dialer->server}, 4, 0};
+    }
+    return connection->from;
 }
 
 void world_set_recipe(struct world *world, uint32_t client, const struct recipe_setting *setting)

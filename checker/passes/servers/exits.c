@@ -45,6 +45,7 @@ static unsigned excuses_of(enum exit_reason reason)
     case EXIT_BROKEN:
     case EXIT_INVARIANT:
     case EXIT_ON_PURPOSE:
+    case EXIT_NOT_LISTED:
         return HARM_ANY; /* other guarantees judge it, or nobody told the reason */
     }
     return HARM_ANY;
