@@ -701,6 +701,17 @@ static const struct flaw_info infos[FLAW_COUNT] = {
             .configuration = "3 servers, 1 spare; the old voters acknowledge a reconfig and are cut off before they "
                              "hear of its commit",
         },
+
+    /* ---- recovery ---- */
+    [FLAW_OVERLOOK_GAP] =
+        {
+            .name = "overlook-gap",
+            .mechanism = "A server that cannot read its newest snapshot starts from an older one, although its logs "
+                         "lack transactions that came after that one.",
+            .origin = "found by zksim, reproduced on Apache ZooKeeper 3.8.0",
+            .guarantee = "replica-agreement",
+            .configuration = "3 servers, 1 client; one gets a snapshot, a bit flips in that file, and it restarts",
+        },
 };
 
 const struct flaw_info *flaw_info(enum flaw flaw)

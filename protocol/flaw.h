@@ -100,6 +100,9 @@ enum flaw {
     FLAW_COMMIT_BY_NEW_QUORUM, /* leader: counts by the new configuration alone as soon as it has proposed it */
     FLAW_ELECT_BY_OLD_QUORUM,  /* all servers: a leader needs no quorum of a configuration that is only proposed */
 
+    /* ---- ZooKeeper's own: recovery ---- */
+    FLAW_OVERLOOK_GAP, /* all servers: start from an older snapshot although the logs do not lead on from it */
+
     FLAW_COUNT
 };
 
@@ -137,6 +140,14 @@ static inline void flaws_add(struct flaws *flaws, const struct flaws *more)
 {
     for (int i = 0; i < FLAW_WORDS; i++) {
         flaws->bits[i] |= more->bits[i];
+    }
+}
+
+/* Turns off what is on in `fewer`. */
+static inline void flaws_remove(struct flaws *flaws, const struct flaws *fewer)
+{
+    for (int i = 0; i < FLAW_WORDS; i++) {
+        flaws->bits[i] &= ~fewer->bits[i];
     }
 }
 

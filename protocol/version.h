@@ -1,21 +1,64 @@
 /* version.h -- Which ZooKeeper a server or client behaves like, where others can tell.  docs/reference/versions.md has the table for users.
  *
- * New in 3.9, and where it is decided:
- *   ZOOKEEPER-2590         exists needs READ                                               pipeline/answer.c
- *   ZOOKEEPER-4655         watch events carry the transaction's zxid                       pipeline/answer.c
- *   ZOOKEEPER-4026         a multi knows create2, and cannot be decoded with a bad create  pipeline/prep_txn.c
- *   ZOOKEEPER-4240         ACLs may name IPv6 addresses                                    pipeline/access.c
- *   ZOOKEEPER-4466         watches of several modes on one path                            tree/watch.c
- *   ZOOKEEPER-4471, -4472  watches are removed by their mode                               tree/watch.c
- *   ZOOKEEPER-4508         a client that hears nothing ends its session                    client/link.c
- * Some of it also reached later releases of 3.8.
+ * Code asks version_has() for a change, never for a version: some changes reached later releases of 3.8, and some came during 3.9.  The bugs of a
+ * release are no part of its version; they are flaws (flaw_history.h).
  */
 #ifndef PROTOCOL_VERSION_H
 #define PROTOCOL_VERSION_H
 
+#include <stdbool.h>
+#include <stdint.h>
+
+/* The releases of a branch follow each other. */
 enum zookeeper_version {
     ZOOKEEPER_3_8, /* 3.8.0, as Debian ships it */
     ZOOKEEPER_3_9, /* the end of that branch */
+    ZOOKEEPER_3_8_0,
+    ZOOKEEPER_3_8_6 = ZOOKEEPER_3_8_0 + 6,
+    ZOOKEEPER_3_9_0,
+    ZOOKEEPER_3_9_6 = ZOOKEEPER_3_9_0 + 6,
 };
+
+enum version_change {
+    SINCE_EXISTS_NEEDS_READ,       /* ZOOKEEPER-2590 */
+    SINCE_EVENTS_HAVE_ZXID,        /* ZOOKEEPER-4655 */
+    SINCE_MULTI_KNOWS_CREATE2,     /* ZOOKEEPER-4026; a multi with a bad create cannot be decoded */
+    SINCE_ACLS_KNOW_IPV6,          /* ZOOKEEPER-4240 */
+    SINCE_WATCH_MODES_COEXIST,     /* ZOOKEEPER-4466; ZOOKEEPER-4471 and ZOOKEEPER-4472 remove watches by their mode */
+    SINCE_CLIENT_ENDS_SESSION,     /* ZOOKEEPER-4508 */
+    SINCE_WRITES_DECODED_FIRST,    /* before their session is checked */
+    SINCE_MISSED_EVENTS_NEED_READ, /* in setWatches */
+    SINCE_REPLAY_NOTICES_GAPS,     /* ZOOKEEPER-4925; only those between two transactions of one epoch */
+};
+
+/* The number of release 3.MINOR.PATCH. */
+#define RELEASE_3(minor, patch) (100 * (minor) + (patch))
+#define RELEASE_BRANCHES_MAX 4
+
+/* For each branch that got something, its first release with it, oldest first; unused places are 0.  Later branches began with it. */
+struct first_releases {
+    uint16_t numbers[RELEASE_BRANCHES_MAX];
+};
+
+bool releases_reach(const struct first_releases *first, uint16_t release);
+
+bool version_has(enum zookeeper_version version, enum version_change change);
+
+/* As RELEASE_3(). */
+uint16_t version_release(enum zookeeper_version version);
+
+/* "3.8", "3.9.3". */
+const char *version_name(enum zookeeper_version version);
+
+static inline bool version_is_release(enum zookeeper_version version)
+{
+    return version >= ZOOKEEPER_3_8_0;
+}
+
+/* ZOOKEEPER_3_8 or ZOOKEEPER_3_9. */
+static inline enum zookeeper_version version_branch(enum zookeeper_version version)
+{
+    return !version_is_release(version) ? version : version < ZOOKEEPER_3_9_0 ? ZOOKEEPER_3_8 : ZOOKEEPER_3_9;
+}
 
 #endif

@@ -28,7 +28,7 @@ static duration_ns expiry_timeout(const struct client *client)
 static bool may_expire(const struct client *client)
 {
     bool has_one = client->session != 0 || flaw_is_on(&client->config.flaws, FLAW_ZK_4921);
-    return client->config.version != ZOOKEEPER_3_8 && has_one;
+    return has_one && version_has(client->config.version, SINCE_CLIENT_ENDS_SESSION);
 }
 
 size_t link_deadlines(const struct client *client, struct deadline deadlines[LINK_DEADLINES_MAX])

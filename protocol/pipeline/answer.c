@@ -16,7 +16,7 @@ static struct connection *connection_of(const struct server *server, const struc
 void answer_event(struct server *server, const struct connection *connection, int32_t type, struct bytes path,
                   zxid_t zxid)
 {
-    zxid_t shown = server->config.version == ZOOKEEPER_3_8 ? -1 : zxid;
+    zxid_t shown = version_has(server->config.version, SINCE_EVENTS_HAVE_ZXID) ? zxid : -1;
     struct jute_writer writer = outputs_write(server->out);
     size_t mark = frame_begin(&writer);
     reply_header_write(&writer, (struct reply_header){XID_NOTIFICATION, ZOK, shown});
@@ -136,7 +136,8 @@ static int32_t read_exists(const struct read *read)
         return ZBADARGUMENTS;
     }
     const struct znode *node = tree_find(read->server->tree, read->body.path);
-    if (node != NULL && read->server->config.version != ZOOKEEPER_3_8 && !permits(read, node, ACL_READ)) {
+    if (node != NULL && version_has(read->server->config.version, SINCE_EXISTS_NEEDS_READ) &&
+        !permits(read, node, ACL_READ)) {
         return ZNOAUTH;
     }
     watch(read, WATCH_DATA);

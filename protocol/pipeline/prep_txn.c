@@ -518,7 +518,7 @@ static bool read_by_flags(const struct server *server, struct request_body *body
     }
     if (body->flags == MODE_CONTAINER) {
         body->opcode = OP_CREATE_CONTAINER;
-    } else if (had_ttl || server->config.version == ZOOKEEPER_3_8) {
+    } else if (had_ttl || !version_has(server->config.version, SINCE_MULTI_KNOWS_CREATE2)) {
         body->opcode = OP_CREATE;
     }
     return true;
@@ -550,7 +550,7 @@ bool prep_multi_has_bad_create(const struct server *server, const struct request
     while (!is_bad && multi_next_operation(&walk, &body)) {
         is_bad = is_bad_create(&body);
     }
-    return is_bad && server->config.version != ZOOKEEPER_3_8;
+    return is_bad && version_has(server->config.version, SINCE_MULTI_KNOWS_CREATE2);
 }
 
 #define PACKET_OVERHEAD 1024U /* of a PROPOSAL and the transaction's header, at most */
@@ -683,9 +683,9 @@ int32_t prep_txn(struct server *server, const struct request *request, zxid_t zx
         return ZSESSIONMOVED;
     }
     if (reader.failed) {
-        bool read_first = server->config.version != ZOOKEEPER_3_8 || opcode_is_create(request->opcode) ||
-                          request->opcode == OP_MULTI || request->opcode == OP_CREATE_SESSION ||
-                          request->opcode == OP_RECONFIG;
+        bool read_first = version_has(server->config.version, SINCE_WRITES_DECODED_FIRST) ||
+                          opcode_is_create(request->opcode) || request->opcode == OP_MULTI ||
+                          request->opcode == OP_CREATE_SESSION || request->opcode == OP_RECONFIG;
         int32_t error = read_first ? ZOK : prep_check_session(server, request);
         return error != ZOK ? error : ZMARSHALLINGERROR;
     }

@@ -134,7 +134,8 @@ static bool is_network(struct bytes text, enum zookeeper_version version)
 {
     struct address address;
     int64_t bits;
-    return parse_network(text, &address, &bits) && (address.length == IPV4_OCTETS || version != ZOOKEEPER_3_8);
+    return parse_network(text, &address, &bits) &&
+           (address.length == IPV4_OCTETS || version_has(version, SINCE_ACLS_KNOW_IPV6));
 }
 
 /* ---- names ---- */

@@ -91,11 +91,29 @@ static bool is_history_lost(const struct recovery *recovery, struct disk_image i
     return false;
 }
 
+/* Whether a flaw lets the server start although it has lost a part of its history.  In a release, FLAW_OVERLOOK_GAP alone stands for an unreadable
+ * snapshot, so that a verdict does not blame FLAW_ZK_5094 for one. */
+static bool overlooks_loss(const struct server *server, const struct recovery *recovery, bool skips_within_epoch)
+{
+    enum zookeeper_version version = server->config.version;
+    bool is_unreadable = recovery->skipped_snapshots > 0;
+    if (server_flaw(server, FLAW_ZK_2872) || server_flaw(server, FLAW_ZK_3701)) {
+        return true;
+    }
+    if (version_is_release(version) && skips_within_epoch && version_has(version, SINCE_REPLAY_NOTICES_GAPS)) {
+        return false;
+    }
+    return (server_flaw(server, FLAW_OVERLOOK_GAP) && is_unreadable) ||
+           (server_flaw(server, FLAW_ZK_5094) && !(version_is_release(version) && is_unreadable));
+}
+
 /* The tree, and the window of what was logged last. */
 static bool recover(struct server *server, struct recovery *recovery, struct disk_image image)
 {
     struct txn txn;
     struct bytes octets;
+    zxid_t last = 0;
+    bool skips_within_epoch = false;
     committed_log_clear(&server->committed);
     recovery_begin(recovery, server->arena, image);
     recovery->txn_max = server_packet_octets_max(server);
@@ -103,6 +121,9 @@ static bool recover(struct server *server, struct recovery *recovery, struct dis
     while (recovery_next_txn(recovery, &txn, &octets)) {
         struct proposal *proposal = proposal_create(server->arena, octets);
         ensure(proposal != NULL);
+        skips_within_epoch |=
+            last != 0 && zxid_epoch(last) == zxid_epoch(txn.header.zxid) && txn.header.zxid > last + 1;
+        last = txn.header.zxid;
         final_stage_remember(server, proposal);
         proposal_release(server->arena, proposal);
     }
@@ -111,8 +132,7 @@ static bool recover(struct server *server, struct recovery *recovery, struct dis
         return false;
     }
     bool is_lost = recovery->has_gap || is_history_lost(recovery, image);
-    if (is_lost && !server_flaw(server, FLAW_ZK_2872) && !server_flaw(server, FLAW_ZK_3701) &&
-        !server_flaw(server, FLAW_ZK_5094)) {
+    if (is_lost && !overlooks_loss(server, recovery, skips_within_epoch)) {
         refuse(server, recovery->skipped_snapshots > 0 ? EXIT_CORRUPT_SNAPSHOT : EXIT_CORRUPT_LOG);
         return false;
     }

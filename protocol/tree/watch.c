@@ -143,7 +143,7 @@ void watches_add(struct watches *watches, enum watch_table table, struct bytes p
         HASH_ADD(hh, watches->all, key, sizeof watch->key, watch);
         watches->count++;
     }
-    if (watches->version == ZOOKEEPER_3_8) {
+    if (!version_has(watches->version, SINCE_WATCH_MODES_COEXIST)) {
         watches->recursive_count -= (watch->modes & WATCH_RECURSIVE) != 0;
         watch->modes = 0;
     }
@@ -157,7 +157,7 @@ void watches_add_persistent(struct watches *watches, struct bytes path, conn_id 
 {
     enum watch_mode mode = recursive ? WATCH_RECURSIVE : WATCH_PERSISTENT;
     watches_add(watches, WATCH_DATA, path, conn, mode);
-    if (!recursive || watches->version == ZOOKEEPER_3_8) {
+    if (!recursive || !version_has(watches->version, SINCE_WATCH_MODES_COEXIST)) {
         watches_add(watches, WATCH_CHILD, path, conn, mode);
     }
 }
@@ -239,7 +239,8 @@ void watches_destroy(struct watches *watches)
 
 bool watches_know_type(const struct watches *watches, int32_t watcher_type)
 {
-    int32_t last = watches->version == ZOOKEEPER_3_8 ? WATCHER_ANY : WATCHER_PERSISTENT_RECURSIVE;
+    int32_t last =
+        version_has(watches->version, SINCE_WATCH_MODES_COEXIST) ? WATCHER_PERSISTENT_RECURSIVE : WATCHER_ANY;
     return watcher_type >= WATCHER_CHILDREN && watcher_type <= last;
 }
 
@@ -257,7 +258,7 @@ static unsigned modes_of(const struct watches *watches, int32_t watcher_type, en
         if (watcher_type != (table == WATCH_DATA ? WATCHER_DATA : WATCHER_CHILDREN)) {
             return 0;
         }
-        return watches->version == ZOOKEEPER_3_8 ? ALL_MODES : WATCH_STANDARD;
+        return version_has(watches->version, SINCE_WATCH_MODES_COEXIST) ? WATCH_STANDARD : ALL_MODES;
     }
 }
 

@@ -35,6 +35,20 @@ static bool settle_version(struct settings *settings, const char *scenario, GErr
     return true;
 }
 
+static bool check_release(const struct settings *settings, const char *scenario, GError **error)
+{
+    enum zookeeper_version release = settings_version(settings);
+    bool has_version = settings->given[SETTING_VERSION] || settings->value[SETTING_LAST_WATCH_MODE_WINS] == 1;
+    enum zookeeper_version version = (enum zookeeper_version)settings->value[SETTING_VERSION];
+    if (has_version && version_branch(release) != version) {
+        g_set_error(error, SIMULATION_ERROR, SIMULATION_ERROR_SCENARIO,
+                    "%s: release %s is not of version %s; leave one of them out, or set version %s", scenario,
+                    version_name(release), version_name(version), version_name(version_branch(release)));
+        return false;
+    }
+    return true;
+}
+
 static bool check_datagrams(const struct scenario *scenario, const struct settings *settings, GError **error)
 {
     const char *problem = scenario_datagrams_problem(scenario, settings);
@@ -55,7 +69,8 @@ static bool settle(struct ensemble *ensemble, const struct scenario *scenario, c
                     scenario->name, CHAOS_SERVERS_MAX);
         return false;
     }
-    if (!settle_version(settings, scenario->name, error) || !check_datagrams(scenario, settings, error)) {
+    if (!settle_version(settings, scenario->name, error) || !check_release(settings, scenario->name, error) ||
+        !check_datagrams(scenario, settings, error)) {
         return false;
     }
     int64_t members = settings->value[SETTING_SERVERS] + settings->value[SETTING_OBSERVERS];
@@ -176,7 +191,7 @@ static void configure_servers(const struct ensemble *ensemble, const struct flaw
     config->skip_acl = settings->value[SETTING_SKIP_ACL] == 1;
     g_strlcpy(config->words, ensemble->words, sizeof config->words);
     g_strlcpy(config->super_digest, ensemble->super_digest, sizeof config->super_digest);
-    config->version = (enum zookeeper_version)settings->value[SETTING_VERSION];
+    config->version = settings_version(settings);
     config->reconfig_enabled = settings->value[SETTING_RECONFIG_ENABLED] == 1;
     config->read_only_mode = settings->value[SETTING_READ_ONLY_MODE] == 1;
     config->observer_masters = settings->value[SETTING_OBSERVER_MASTERS] == 1;
@@ -536,8 +551,7 @@ static struct ensemble *make_ensemble(const struct scenario *scenario, const str
                                       bool timeless, GError **error)
 {
     struct ensemble *ensemble = g_new0(struct ensemble, 1);
-    struct flaws flaws = scenario->flaws;
-    flaws_add(&flaws, &options->flaws);
+    struct flaws flaws = simulation_flaws(scenario, options);
     ensemble->names = g_string_chunk_new(256);
     ensemble->scripts = g_array_new(FALSE, FALSE, sizeof(struct script));
     struct scenario calm = *scenario; /* only for the settings: nodes keep pointers into the scenario itself */

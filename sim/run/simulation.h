@@ -61,6 +61,7 @@ struct simulation_options {
     uint64_t seed;
     enum record_level level;
     struct flaws flaws;               /* besides the scenario's own */
+    struct flaws repaired;            /* the bugs of the release that stay off */
     const struct settings *settings;  /* those given overrule the scenario's; NULL: none */
     const char *version;              /* of the program, for the record; NULL: unknown */
     const char *command;              /* that repeats the run, for the record; NULL: none does */
@@ -131,6 +132,16 @@ void simulation_record_fates(const struct simulation *simulation, struct record 
 
 /* Completes the record and frees the simulation. */
 void simulation_free(struct simulation *simulation);
+
+/* The release that the options or the scenario set; false if they set none, or if the run has no ZooKeeper. */
+bool simulation_release(const struct scenario *scenario, const struct simulation_options *options,
+                        enum zookeeper_version *release);
+
+/* The flaws that are on: those of the scenario, the options and the release. */
+struct flaws simulation_flaws(const struct scenario *scenario, const struct simulation_options *options);
+
+/* The release that a recorded run had set; false if it had none. */
+bool simulation_recorded_release(const struct record *record, enum zookeeper_version *release);
 
 /* What the record says of a run before anything happens: scenario, flaws, seed, version. */
 void simulation_describe(const struct scenario *scenario, const struct simulation_options *options,

@@ -1,7 +1,50 @@
 /* What the record says of a run before anything happens. */
+#include <string.h>
+
+#include "protocol/flaw_history.h"
 #include "sim/record/own_words.h"
+#include "sim/run/drawn_settings.h"
 #include "sim/run/simulation.h"
 #include "sim/run/simulation_version.h"
+
+/* The last such comment in the recorded text of the scenario names the release of the run. */
+#define RELEASE_COMMENT "# --set release="
+
+bool simulation_release(const struct scenario *scenario, const struct simulation_options *options,
+                        enum zookeeper_version *release)
+{
+    bool is_overruled = options->settings != NULL && options->settings->given[SETTING_RELEASE];
+    *release = settings_version(is_overruled ? options->settings : &scenario->settings);
+    return version_is_release(*release) && drawn_settings_matter(scenario, SETTING_RELEASE);
+}
+
+struct flaws simulation_flaws(const struct scenario *scenario, const struct simulation_options *options)
+{
+    struct flaws flaws = {0};
+    enum zookeeper_version release;
+    if (!scenario->flaws_removed && simulation_release(scenario, options, &release)) {
+        flaws = flaws_of_release(release);
+        flaws_remove(&flaws, &options->repaired);
+    }
+    flaws_add(&flaws, &scenario->flaws);
+    flaws_add(&flaws, &options->flaws);
+    return flaws;
+}
+
+bool simulation_recorded_release(const struct record *record, enum zookeeper_version *release)
+{
+    g_autofree char *text = record_copy(record, record->run.scenario_text);
+    char *name = g_strrstr(text, RELEASE_COMMENT);
+    struct settings settings;
+    settings_default(&settings);
+    if (name != NULL) {
+        name += strlen(RELEASE_COMMENT);
+        name[strcspn(name, "\n")] = '\0';
+        settings_set(&settings, SETTING_RELEASE, name);
+    }
+    *release = settings_version(&settings);
+    return version_is_release(*release);
+}
 
 static struct pool_text flaw_names(struct record *record, const struct scenario *scenario, const struct flaws *flaws)
 {
@@ -17,24 +60,35 @@ static struct pool_text flaw_names(struct record *record, const struct scenario 
     return text;
 }
 
+static void add_comment(GString *text, const char *setting, const char *value)
+{
+    bool is_in_line = text->len > 0 && text->str[text->len - 1] != '\n';
+    g_string_append_printf(text, "%s# --set %s=%s\n", is_in_line ? "\n" : "", setting, value);
+}
+
 /* What was given on the command line follows as a comment, so that the file tells all about the run. */
 static struct pool_text text_with_overrides(struct record *record, const struct scenario *scenario,
-                                            const struct settings *settings)
+                                            const struct simulation_options *options)
 {
+    const struct settings *settings = options->settings;
     GString *text = g_string_new(scenario->text);
     for (size_t i = 0; settings != NULL && i < SETTING_COUNT; i++) {
         const struct setting_info *info = setting_info((enum setting)i);
         char number[QUANTITY_TEXT_MAX];
         const char *value = setting_choice((enum setting)i, (size_t)settings->value[i]);
-        if (!settings->given[i]) {
+        if (!settings->given[i] || i == SETTING_RELEASE) {
             continue;
         }
         if (info->type == SETTING_IS_QUANTITY) {
             quantity_print(info->quantity, settings->value[i], number);
             value = number;
         }
-        bool is_in_line = text->len > 0 && text->str[text->len - 1] != '\n';
-        g_string_append_printf(text, "%s# --set %s=%s\n", is_in_line ? "\n" : "", info->name, value);
+        add_comment(text, info->name, value);
+    }
+    enum zookeeper_version release;
+    bool has_release = simulation_release(scenario, options, &release);
+    if (has_release || strstr(text->str, RELEASE_COMMENT) != NULL) {
+        add_comment(text, "release", has_release ? version_name(release) : "none");
     }
     struct pool_text pooled = record_string(record, text->str);
     g_string_free(text, TRUE);
@@ -58,10 +112,9 @@ void simulation_describe(const struct scenario *scenario, const struct simulatio
 {
     struct run_info *run = &record->run;
     run->scenario = record_string(record, scenario->name);
-    run->scenario_text = text_with_overrides(record, scenario, options->settings);
+    run->scenario_text = text_with_overrides(record, scenario, options);
     run->version = record_string(record, options->version == NULL ? "unknown" : options->version);
-    struct flaws flaws = scenario->flaws;
-    flaws_add(&flaws, &options->flaws);
+    struct flaws flaws = simulation_flaws(scenario, options);
     run->flaws = flaw_names(record, scenario, &flaws);
     run->command = record_string(record, options->command);
     run->simulation = SIMULATION_VERSION;

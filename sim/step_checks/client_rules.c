@@ -327,7 +327,7 @@ static void check_timers(struct turn *turn)
         step_require_timer(turn->step, STEP_CHECK_TIMER, "its next ping", shadow->sent + silence / 2,
                            deadline_of(armed, count, TIMER_CLIENT_PING));
     } else if (shadow->line == LINE_DIALED || shadow->line == LINE_GREETED) {
-        bool may_expire = shadow->config->version != ZOOKEEPER_3_8 && shadow->session.id != 0;
+        bool may_expire = version_has(shadow->config->version, SINCE_CLIENT_ENDS_SESSION) && shadow->session.id != 0;
         instant_ns expiry = may_expire ? shadow->heard + timeout_ms * 4 / 3 * NS_PER_MS : INSTANT_NEVER;
         duration_ns share = timeout_ms / shadow->config->server_count * NS_PER_MS;
         step_require_timer(turn->step, STEP_CHECK_TIMER, "giving up on this server", shadow->sent + share,

@@ -119,8 +119,8 @@ static const struct setting_info infos[SETTING_COUNT] = {
                                       "part of its newest snapshot's size; "
                                       "0: any amount; negative: nothing",
                                       NUMBER(QUANTITY_FACTOR, -1000, 1000, 330)},
-    [SETTING_VERSION] = {"version", "the ZooKeeper release that servers and clients behave like", SETTING_IS_VERSION,
-                         QUANTITY_COUNT, 0, 0, ZOOKEEPER_3_9},
+    [SETTING_VERSION] = {"version", "the branch of ZooKeeper that servers and clients behave like, without its bugs",
+                         SETTING_IS_VERSION, QUANTITY_COUNT, 0, 0, ZOOKEEPER_3_9},
     [SETTING_LOCAL_SESSIONS] = {"localSessionsEnabled",
                                 "1: only the server that a client is connected to knows its session", SWITCH},
     [SETTING_LOCAL_SESSIONS_UPGRADING] =
@@ -168,6 +168,8 @@ static const struct setting_info infos[SETTING_COUNT] = {
     [SETTING_DATAGRAM_DELAY] = {"datagramDelay",
                                 "the longest delay of a datagram or its copy; most delays are much shorter",
                                 NUMBER(QUANTITY_DURATION, 0, 3600 * SECOND, 2 * SECOND)},
+    [SETTING_RELEASE] = {"release", "the release of Apache ZooKeeper to behave like, with its known bugs",
+                         SETTING_IS_RELEASE, QUANTITY_COUNT, 0, 0, 0},
 };
 
 static const struct disk_preset disks[] = {
@@ -180,8 +182,6 @@ static const struct disk_preset disks[] = {
      120000000},
     {"instant", {0, 0, 0, 0}, {0, 0, 0, 0}, {0, 0, 0, 0}, UINT64_C(1000000000000)},
 };
-
-static const char *const versions[] = {[ZOOKEEPER_3_8] = "3.8", [ZOOKEEPER_3_9] = "3.9"};
 
 static const struct pace fsyncs[PACE_COUNT] = {
     {"quick", {15000, 15000, 100, 1000000}},
@@ -228,6 +228,19 @@ const struct disk_preset *disk_preset_at(size_t index)
     return index < ARRAY_LENGTH(disks) ? &disks[index] : NULL;
 }
 
+#define RELEASE_COUNT ((size_t)ZOOKEEPER_3_9_6 - ZOOKEEPER_3_8_0 + 1)
+
+static enum zookeeper_version release_at(size_t choice)
+{
+    return (enum zookeeper_version)(ZOOKEEPER_3_8_0 + choice - 1);
+}
+
+enum zookeeper_version settings_version(const struct settings *settings)
+{
+    int64_t choice = settings->value[SETTING_RELEASE];
+    return choice != 0 ? release_at((size_t)choice) : (enum zookeeper_version)settings->value[SETTING_VERSION];
+}
+
 const char *setting_choice(enum setting setting, size_t index)
 {
     switch (setting_info(setting)->type) {
@@ -248,7 +261,9 @@ const char *setting_choice(enum setting setting, size_t index)
         return processor == NULL ? NULL : processor->name;
     }
     case SETTING_IS_VERSION:
-        return index < ARRAY_LENGTH(versions) ? versions[index] : NULL;
+        return index < ZOOKEEPER_3_8_0 ? version_name((enum zookeeper_version)index) : NULL;
+    case SETTING_IS_RELEASE:
+        return index == 0 ? "none" : index <= RELEASE_COUNT ? version_name(release_at(index)) : NULL;
     case SETTING_IS_QUANTITY:
         break;
     }

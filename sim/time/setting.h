@@ -9,6 +9,7 @@
 
 #include <glib.h>
 
+#include "protocol/version.h"
 #include "sim/time/distribution.h"
 #include "sim/words/quantity.h"
 
@@ -78,8 +79,9 @@ enum setting {
     SETTING_DATAGRAM_DUPLICATE,
     SETTING_DATAGRAM_REORDER,
     SETTING_DATAGRAM_DELAY,
+    SETTING_RELEASE,
 };
-#define SETTING_COUNT 65
+#define SETTING_COUNT 66
 
 enum setting_type {
     SETTING_IS_QUANTITY,
@@ -89,6 +91,7 @@ enum setting_type {
     SETTING_IS_TASK,      /* the name of a pace of tasks */
     SETTING_IS_PROCESSOR, /* the name of a processor */
     SETTING_IS_VERSION,   /* of ZooKeeper */
+    SETTING_IS_RELEASE,   /* of Apache ZooKeeper; the first choice is none */
 };
 
 struct setting_info {
@@ -132,6 +135,9 @@ const struct disk_preset *disk_preset_at(size_t index);
 
 /* Names that a preset setting takes, by index; NULL after the last. */
 const char *setting_choice(enum setting setting, size_t index);
+
+/* The release if one is set, and otherwise the version. */
+enum zookeeper_version settings_version(const struct settings *settings);
 
 void settings_default(struct settings *settings);
 

@@ -8,15 +8,17 @@
 #include "protocol/server/server_state.h"
 #include "protocol/tree/path.h"
 
-static const char *const versions[] = {
-    [ZOOKEEPER_3_8] = "3.8.0-zksim, built on 2022-02-25 08:49 UTC",
-    [ZOOKEEPER_3_9] = "3.9.5-zksim, built on 2026-02-11 20:15 UTC",
-};
-
-static const char *version_of(const struct four_letter *word)
+/* Clients parse the date, so a release has that of its branch. */
+static void line_version(const struct four_letter *word, const char *label)
 {
-    return versions[word->server->config.version];
+    enum zookeeper_version version = word->server->config.version;
+    bool is_old = version_branch(version) == ZOOKEEPER_3_8;
+    text_add(word->text, label);
+    text_add(word->text, version_is_release(version) ? version_name(version) : is_old ? "3.8.0" : "3.9.5");
+    text_add(word->text,
+             is_old ? "-zksim, built on 2022-02-25 08:49 UTC\n" : "-zksim, built on 2026-02-11 20:15 UTC\n");
 }
+
 #define LATENCY_PARTS 10000U /* an average has four places */
 
 /* ---- pieces ---- */
@@ -255,7 +257,7 @@ static void add_connections(const struct four_letter *word, bool brief)
 
 static void add_version(const struct four_letter *word)
 {
-    line_text(word->text, "Zookeeper version: ", version_of(word));
+    line_version(word, "Zookeeper version: ");
     if (word->server->state == PEER_LOOKING) {
         text_add(word->text, "READ-ONLY mode; serving only read-only clients\n");
     }
@@ -366,7 +368,7 @@ void four_letter_envi(const struct four_letter *word)
     };
     struct text_builder *text = word->text;
     text_add(text, "Environment:\n");
-    line_text(text, "zookeeper.version=", version_of(word));
+    line_version(word, "zookeeper.version=");
     line_text(text, "host.name=", "localhost");
     for (size_t i = 0; i < sizeof unknown / sizeof unknown[0]; i++) {
         line_text(text, unknown[i], "<NA>");
@@ -665,7 +667,7 @@ static void add_gauges(const struct four_letter *word)
 
 void four_letter_mntr(const struct four_letter *word)
 {
-    line_text(word->text, "zk_version\t", version_of(word));
+    line_version(word, "zk_version\t");
     line_text(word->text, "zk_server_state\t", four_letter_mode(word->server));
     if (word->server->config.standalone) {
         add_gauges(word);

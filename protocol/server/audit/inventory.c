@@ -164,7 +164,7 @@ static struct observation throttled_of(const struct server *server)
 
 static struct observation release_of(const struct server *server)
 {
-    int64_t minor = server->config.version == ZOOKEEPER_3_8 ? 8 : 9;
+    int64_t minor = version_branch(server->config.version) == ZOOKEEPER_3_8 ? 8 : 9;
     return (struct observation){OBSERVE_RELEASE, {minor, server->config.extended_types}};
 }
 
