@@ -1,0 +1,452 @@
+#include "sim/scenario/zoo_cfg.h"
+
+#include <stdarg.h>
+#include <string.h>
+
+#include "sim/scenario/zoo_cfg_internal.h"
+#include "sim/time/setting_spelling.h"
+#include "sim/words/lookalike.h"
+#include "sim/words/printable.h"
+#include "sim/words/scenario_line.h"
+#include "sim/words/text_file.h"
+
+#define KEY_OCTETS_MAX 100U
+#define APACHE_TICK_MS 3000
+#define MS ((int64_t)NS_PER_MS)
+
+/* ---- messages ---- */
+
+/* Knows the templates of Jinja, Go, ERB, the shell, Python and Autoconf. */
+static bool has_placeholder(const char *text)
+{
+    return strpbrk(text, "{<$%@") != NULL &&
+           g_regex_match_simple("\\{[{%#]|<[%A-Za-z]|\\$[{(A-Za-z_]|%[({]|\\{\\w*\\}|([@%])\\w+\\1", text, G_REGEX_RAW,
+                                0);
+}
+
+static char *placed(const struct cfg_reader *reader, const struct property *property, const char *message)
+{
+    g_autofree char *text = property == NULL ? g_strdup_printf("%s: %s", reader->path, message)
+                                             : g_strdup_printf("%s:%u: %s", reader->path, property->line, message);
+    return g_strdelimit(printable_text(text, strlen(text)), "\n", ' ');
+}
+
+bool cfg_fail(struct cfg_reader *reader, const struct property *property, const char *format, ...)
+{
+    if (reader->error != NULL) {
+        return false;
+    }
+    va_list arguments;
+    va_start(arguments, format);
+    g_autofree char *message = g_strdup_vprintf(format, arguments);
+    va_end(arguments);
+    const char *cause = message;
+    if (property != NULL && (has_placeholder(property->key) || has_placeholder(property->value))) {
+        cause = "this line holds the placeholder of a template; use the file that a server gets, or fill it in";
+    } else if (property != NULL && strstr(property->value, " #") != NULL) {
+        cause = "ZooKeeper reads a '#' after a value as part of the value; put the comment on a line of its own";
+    }
+    g_autofree char *text = placed(reader, property, cause);
+    g_set_error_literal(&reader->error, SCENARIO_ERROR, SCENARIO_ERROR_TEXT, text);
+    return false;
+}
+
+void cfg_remark(struct cfg_reader *reader, const struct property *property, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    g_autofree char *message = g_strdup_vprintf(format, arguments);
+    va_end(arguments);
+    g_ptr_array_add(reader->cfg->remarks, placed(reader, property, message));
+}
+
+/* ---- keys without an effect ---- */
+
+/* A line that is no KEY=VALUE may be the rest of a password, so only its number is told. */
+static bool may_be_named(const struct property *property)
+{
+    size_t length = strspn(property->key, G_CSET_A_2_Z G_CSET_a_2_z G_CSET_DIGITS ".-_");
+    bool is_whole = *property->value != '\0' || strchr(property->key, '.') != NULL;
+    return length > 0 && length <= KEY_OCTETS_MAX && property->key[length] == '\0' && is_whole;
+}
+
+/* These change what a real ensemble survives, so the list of ignored keys would say too little. */
+static const struct {
+    const char *key, *value, *remark; /* NULL: any value */
+} not_simulated[] = {
+    {"forceSync", "no",
+     "forceSync is off, but simulated servers always fsync; a power loss can cost the real ones acknowledged writes"},
+    {"leaderServes", "no", "leaderServes is off, but the simulated leader takes clients"},
+    {"syncEnabled", "false", "syncEnabled is off, but simulated observers write their log"},
+    {"oraclePath", NULL, "the oracle is not simulated, so a quorum needs a majority"},
+};
+
+/* Apache does not start with another kind of value in these. */
+static const char *const number_keys[] = {"clientPort",
+                                          "secureClientPort",
+                                          "clientPortListenBacklog",
+                                          "connectToLearnerMasterLimit",
+                                          "autopurge.purgeInterval",
+                                          "quorum.cnxn.threads.size",
+                                          NULL};
+static const char *const switch_keys[] = {"quorumListenOnAllIPs",
+                                          "syncEnabled",
+                                          "sslQuorum",
+                                          "portUnification",
+                                          "multiAddress.enabled",
+                                          "quorum.auth.enableSasl",
+                                          "quorum.auth.learnerRequireSasl",
+                                          "quorum.auth.serverRequireSasl",
+                                          NULL};
+
+static bool is_either(const char *value, const char *one, const char *other)
+{
+    return g_ascii_strcasecmp(value, one) == 0 || g_ascii_strcasecmp(value, other) == 0;
+}
+
+static void ignore(struct cfg_reader *reader, const struct property *property, const char *value)
+{
+    const char *key = property->key;
+    if (!may_be_named(property)) {
+        g_ptr_array_add(reader->cfg->ignored, g_strdup_printf("line %u", property->line));
+        return;
+    }
+    g_ptr_array_add(reader->cfg->ignored, g_strdup(key));
+    for (size_t i = 0; i < G_N_ELEMENTS(not_simulated); i++) {
+        const char *meant = not_simulated[i].value;
+        if (strcmp(key, not_simulated[i].key) == 0 && (meant == NULL || g_ascii_strcasecmp(value, meant) == 0)) {
+            cfg_remark(reader, property, "%s", not_simulated[i].remark);
+        }
+    }
+    if (g_strv_contains(number_keys, key) && !g_ascii_string_to_signed(value, 10, INT32_MIN, INT32_MAX, NULL, NULL)) {
+        cfg_remark(reader, property, "ZooKeeper would not start, because %s is not a number", key);
+    } else if (g_strv_contains(switch_keys, key) && !is_either(value, "true", "false")) {
+        cfg_remark(reader, property, "ZooKeeper would not start, because %s is neither true nor false", key);
+    }
+    for (size_t i = 0; spelling_at(i) != NULL; i++) {
+        const char *name = spelling_at(i)->name;
+        if (strcmp(key, name) != 0 && g_ascii_strcasecmp(key, name) == 0) {
+            cfg_remark(reader, property, "ZooKeeper does not know %s; did you mean %s?", key, name);
+        }
+    }
+}
+
+/* ---- settings ---- */
+
+/* Apache passes over a bad value of a system property: a switch is then off, and a number keeps its default. */
+static void pass_over(struct cfg_reader *reader, const struct property *property, const struct spelling *spelling,
+                      struct settings *settings)
+{
+    g_autofree char *expected = spelling_expected(spelling);
+    bool is_switch = spelling->form == SPELLING_TRUE || spelling->form == SPELLING_YES;
+    cfg_remark(reader, property, "%s is not %s, so %s, as in ZooKeeper", spelling->name, expected,
+               is_switch ? "it is off" : "it keeps its default");
+    if (is_switch) {
+        settings_set_number(settings, spelling->setting, 0);
+    }
+}
+
+/* Returns whether the key has an effect. */
+static bool read_setting(struct cfg_reader *reader, const struct property *property, const char *value,
+                         struct settings *settings)
+{
+    const struct spelling *spelling = spelling_find(property->key);
+    if (spelling == NULL) {
+        return false;
+    }
+    if (spelling->place == SPELLING_IN_JVM || spelling->place == SPELLING_IN_CLIENT) {
+        cfg_remark(reader, property, "ZooKeeper does not read %s from this file; if %s it, use 'set' or --set",
+                   spelling->name, spelling->place == SPELLING_IN_JVM ? "Java's options set" : "your clients ask for");
+        return false;
+    }
+    if (g_str_has_prefix(property->key, "zookeeper.")) {
+        cfg_remark(reader, property, "in this file, ZooKeeper reads %s only without 'zookeeper.' before it",
+                   spelling->name);
+        return false;
+    }
+    enum setting_result result = spelling_set(spelling, settings, value);
+    if (result == SETTING_OK || spelling->form == SPELLING_CLASS) {
+        return result == SETTING_OK;
+    }
+    if (result == SETTING_BAD_VALUE && spelling->place == SPELLING_IN_EITHER && !has_placeholder(value)) {
+        pass_over(reader, property, spelling, settings);
+        return true;
+    }
+    g_autofree char *expected = spelling_expected(spelling);
+    cfg_fail(reader, property, "%s must be %s", spelling->name, expected);
+    return true;
+}
+
+/* The command `conf` prints peerType as a number, and it alone prints serverId. */
+static void check_fixed_values(struct cfg_reader *reader, const GPtrArray *properties, const struct property *property,
+                               const char *value)
+{
+    if (strcmp(property->key, "electionAlg") == 0 && strcmp(value, "3") != 0) {
+        cfg_fail(reader, property, "ZooKeeper has only electionAlg 3 since release 3.6; remove this line");
+    } else if (strcmp(property->key, "peerType") == 0 && !is_either(value, "observer", "participant") &&
+               properties_find(properties, "serverId") == NULL) {
+        cfg_fail(reader, property, "peerType must be participant or observer");
+    }
+}
+
+static void remark_on_repeat(struct cfg_reader *reader, const struct property *property)
+{
+    if (property->overridden != 0) {
+        cfg_remark(reader, property, "line %u has the same key with another value; the last one counts",
+                   property->overridden);
+    }
+}
+
+static void read_keys(struct cfg_reader *reader, const GPtrArray *properties, struct settings *settings)
+{
+    for (guint i = 0; i < properties->len && reader->error == NULL; i++) {
+        const struct property *property = properties->pdata[i];
+        g_autofree char *value = g_strstrip(g_strdup(property->value));
+        check_fixed_values(reader, properties, property, value);
+        if (cfg_is_membership(property->key) || strcmp(property->key, "dynamicConfigFile") == 0 ||
+            read_setting(reader, property, value, settings)) {
+            remark_on_repeat(reader, property);
+        } else if (has_placeholder(property->key)) {
+            cfg_fail(reader, property, "expected a key");
+        } else {
+            ignore(reader, property, value);
+        }
+    }
+}
+
+/* ---- files ---- */
+
+static GPtrArray *parse_file(struct cfg_reader *reader, const char *octets, gsize length)
+{
+    g_autofree char *text = properties_decode(reader->path, octets, length, ZOO_CFG_OCTETS_MAX, &reader->error);
+    if (text == NULL) {
+        return NULL;
+    }
+    if (g_ascii_isalnum(*text) && *octets != *text) {
+        cfg_remark(reader, NULL, "ZooKeeper would misread the first key, because the file has a byte-order mark");
+    }
+    text_plain_blanks(text);
+    return properties_parse(reader->path, text, &reader->error);
+}
+
+/* The path is usually one of another machine, and this machine may have an ensemble of its own there.  So a copy beside
+ * the zoo.cfg comes first. */
+static char *find_dynamic_file(struct cfg_reader *reader, const struct property *property)
+{
+    g_autofree char *written = g_strdelimit(g_strstrip(g_strdup(property->value)), "\\", '/');
+    g_autofree char *name = g_path_get_basename(written);
+    g_autofree char *folder = g_path_get_dirname(reader->path);
+    g_autofree char *beside = g_build_filename(folder, name, NULL);
+    g_autofree char *below = g_build_filename(folder, written, NULL);
+    const char *places[] = {g_path_is_absolute(written) ? beside : below, beside, written};
+    for (size_t i = 0; i < G_N_ELEMENTS(places); i++) {
+        if (g_file_test(places[i], G_FILE_TEST_IS_REGULAR)) {
+            cfg_remark(reader, property, "the servers are those of %s", places[i]);
+            return g_strdup(places[i]);
+        }
+    }
+    cfg_fail(reader, property, "the servers are in '%.100s', which is not here; copy it beside this file", name);
+    return NULL;
+}
+
+static void read_dynamic_keys(struct cfg_reader *reader, const GPtrArray *properties)
+{
+    for (guint i = 0; i < properties->len; i++) {
+        const struct property *property = properties->pdata[i];
+        if (strcmp(property->key, "version") == 0) {
+            cfg_remark(reader, property, "ZooKeeper would not start, because the version belongs in the file's name");
+        } else if (!cfg_is_membership(property->key)) {
+            cfg_fail(reader, property, "a dynamic configuration holds only servers, groups and weights");
+        }
+        remark_on_repeat(reader, property);
+    }
+    if (cfg_read_servers(reader, properties) && reader->cfg->members->len == 0) {
+        cfg_fail(reader, NULL, "this dynamic configuration lists no server");
+    }
+}
+
+static void read_dynamic_file(struct cfg_reader *reader, const GPtrArray *properties, const struct property *pointer)
+{
+    for (guint i = 0; i < properties->len; i++) {
+        const struct property *property = properties->pdata[i];
+        if (cfg_is_membership(property->key)) {
+            cfg_fail(reader, property, "with dynamicConfigFile, servers, groups and weights belong into that file");
+            return;
+        }
+    }
+    g_autofree char *path = find_dynamic_file(reader, pointer);
+    gsize length = 0;
+    g_autofree char *octets = path == NULL ? NULL : text_file_read(path, ZOO_CFG_OCTETS_MAX, &length, &reader->error);
+    const char *static_path = reader->path;
+    reader->path = path;
+    g_autoptr(GPtrArray) dynamic = octets == NULL ? NULL : parse_file(reader, octets, length);
+    if (dynamic != NULL) {
+        read_dynamic_keys(reader, dynamic);
+    }
+    reader->path = static_path;
+}
+
+/* ---- the whole ---- */
+
+/* A file without any setting is a dynamic configuration. */
+static bool is_static(const GPtrArray *properties, const struct settings *settings)
+{
+    bool has_settings = false;
+    for (size_t i = 0; i < SETTING_COUNT; i++) {
+        has_settings = has_settings || settings->given[i];
+    }
+    return has_settings || properties_find(properties, "dataDir") != NULL ||
+           properties_find(properties, "clientPort") != NULL;
+}
+
+static void settle_roles(struct cfg_reader *reader, const GPtrArray *properties, struct settings *settings)
+{
+    GArray *members = reader->cfg->members;
+    guint voters = 0;
+    for (guint i = 0; i < members->len; i++) {
+        voters += g_array_index(members, struct zoo_cfg_member, i).is_observer ? 0 : 1;
+    }
+    bool may_stand_alone = settings->given[SETTING_STANDALONE] ? settings->value[SETTING_STANDALONE] != 0
+                                                               : is_static(properties, settings);
+    const struct property *type = properties_find(properties, "peerType");
+    if (voters == members->len && type != NULL && g_ascii_strncasecmp(type->value, "observer", 8) == 0) {
+        cfg_remark(reader, type, "no server's line ends in ':observer', and ZooKeeper goes by those, not by peerType");
+    }
+    if (members->len == 0 && !is_static(properties, settings)) {
+        cfg_fail(reader, NULL, "this is no configuration of ZooKeeper: it has no server.N, dataDir or clientPort");
+    } else if (voters == 0 && (members->len > 0 || !may_stand_alone)) {
+        cfg_fail(reader, NULL, "no server votes; add a participant as server.N=HOST:PORT:PORT");
+    } else if (voters == 1 && members->len > 1 && may_stand_alone) {
+        cfg_fail(reader, NULL, "a single participant runs standalone, without observers; add standaloneEnabled=false");
+    }
+    settings->given[SETTING_STANDALONE] = voters <= 1 && may_stand_alone;
+    settings->value[SETTING_STANDALONE] = settings->given[SETTING_STANDALONE];
+    if (members->len == 0) {
+        const struct zoo_cfg_member only = {.id = 1};
+        g_array_append_vals(members, &only, 1);
+        g_string_append(reader->lines, "member 1\n");
+    }
+    if (settings->given[SETTING_STANDALONE]) {
+        cfg_remark(reader, NULL, "there is no second server, so ZooKeeper runs standalone");
+    }
+}
+
+/* A file without dataDir cannot be all that a server reads, so what it lacks is assumed and not refused. */
+static void settle_ticks(struct cfg_reader *reader, const GPtrArray *properties, bool is_zoo_cfg,
+                         struct settings *settings)
+{
+    bool has_data_dir = properties_find(properties, "dataDir") != NULL;
+    if (!is_zoo_cfg) {
+        cfg_remark(reader, NULL,
+                   "this file lists only servers, so the defaults are tickTime=2000, initLimit=10 and syncLimit=5");
+    } else if (!has_data_dir) {
+        cfg_remark(reader, NULL, "ZooKeeper would not start, because dataDir is missing");
+    }
+    if (is_zoo_cfg && !settings->given[SETTING_TICK_TIME]) {
+        cfg_remark(reader, NULL, "tickTime is missing, so its default is ZooKeeper's %d", APACHE_TICK_MS);
+        settings->value[SETTING_TICK_TIME] = APACHE_TICK_MS * MS;
+    }
+    settings->given[SETTING_TICK_TIME] = true;
+    static const enum setting limits[] = {SETTING_INIT_LIMIT, SETTING_SYNC_LIMIT};
+    for (size_t i = 0; i < G_N_ELEMENTS(limits) && !settings->given[SETTING_STANDALONE]; i++) {
+        const struct setting_info *info = setting_info(limits[i]);
+        if (!settings->given[limits[i]] && has_data_dir) {
+            cfg_fail(reader, NULL, "ZooKeeper does not start an ensemble without %s; add %s=%d", info->name, info->name,
+                     (int)info->initial);
+        } else if (!settings->given[limits[i]] && is_zoo_cfg) {
+            cfg_remark(reader, NULL, "%s is missing, so its default is %d", info->name, (int)info->initial);
+        }
+        settings->given[limits[i]] = true;
+    }
+}
+
+static void check_times(struct cfg_reader *reader, const struct settings *settings)
+{
+    const int64_t *value = settings->value;
+    int64_t least = value[SETTING_MIN_SESSION_TIMEOUT];
+    int64_t most = value[SETTING_MAX_SESSION_TIMEOUT];
+    least = least != 0 ? least : 2 * value[SETTING_TICK_TIME];
+    most = most != 0 ? most : 20 * value[SETTING_TICK_TIME];
+    if (least > most) {
+        cfg_fail(reader, NULL,
+                 "minSessionTimeout (%d) is above maxSessionTimeout (%d); their defaults are 2 and 20 ticks",
+                 (int)(least / MS), (int)(most / MS));
+    } else if (settings_conflict(settings) != NULL) {
+        cfg_fail(reader, NULL, "%s", settings_conflict(settings));
+    }
+}
+
+static void add_settings(GString *lines, const struct settings *settings)
+{
+    for (size_t i = 0; i < SETTING_COUNT; i++) {
+        if (settings->given[i]) {
+            const struct setting_info *info = setting_info((enum setting)i);
+            char value[QUANTITY_TEXT_MAX];
+            quantity_print(info->quantity, settings->value[i], value);
+            g_string_append_printf(lines, "set %s %s\n", info->name, value);
+        }
+    }
+}
+
+static void read_properties(struct cfg_reader *reader, const GPtrArray *properties)
+{
+    struct settings settings;
+    settings_default(&settings);
+    read_keys(reader, properties, &settings);
+    const struct property *pointer = properties_find(properties, "dynamicConfigFile");
+    if (reader->error == NULL && pointer != NULL) {
+        read_dynamic_file(reader, properties, pointer);
+    } else if (reader->error == NULL) {
+        cfg_read_servers(reader, properties);
+    }
+    bool is_zoo_cfg = is_static(properties, &settings);
+    settle_roles(reader, properties, &settings);
+    settle_ticks(reader, properties, is_zoo_cfg, &settings);
+    check_times(reader, &settings);
+    add_settings(reader->lines, &settings);
+}
+
+static void clear_member(void *member)
+{
+    g_free(((struct zoo_cfg_member *)member)->host);
+}
+
+struct zoo_cfg *zoo_cfg_parse(const char *path, const char *octets, gsize length, GError **error)
+{
+    struct zoo_cfg *cfg = g_new0(struct zoo_cfg, 1);
+    cfg->members = g_array_new(FALSE, FALSE, sizeof(struct zoo_cfg_member));
+    g_array_set_clear_func(cfg->members, clear_member);
+    cfg->ignored = g_ptr_array_new_with_free_func(g_free);
+    cfg->remarks = g_ptr_array_new_with_free_func(g_free);
+    struct cfg_reader reader = {.path = path, .cfg = cfg, .lines = g_string_new(NULL)};
+    g_autoptr(GPtrArray) properties = parse_file(&reader, octets, length);
+    if (properties != NULL) {
+        read_properties(&reader, properties);
+    }
+    cfg->lines = g_string_free(reader.lines, FALSE);
+    if (reader.error != NULL) {
+        g_propagate_error(error, reader.error);
+        zoo_cfg_free(cfg);
+        return NULL;
+    }
+    return cfg;
+}
+
+struct zoo_cfg *zoo_cfg_read(const char *path, GError **error)
+{
+    gsize length = 0;
+    g_autofree char *octets = text_file_read(path, ZOO_CFG_OCTETS_MAX, &length, error);
+    return octets == NULL ? NULL : zoo_cfg_parse(path, octets, length, error);
+}
+
+void zoo_cfg_free(struct zoo_cfg *cfg)
+{
+    if (cfg == NULL) {
+        return;
+    }
+    g_array_unref(cfg->members);
+    g_ptr_array_unref(cfg->ignored);
+    g_ptr_array_unref(cfg->remarks);
+    g_free(cfg->lines);
+    g_free(cfg);
+}

@@ -1,0 +1,36 @@
+/* zoo_cfg.h -- Reads a zoo.cfg or a dynamic configuration of Apache ZooKeeper, and gives the lines of a scenario.
+ *
+ * A host is only a label: nothing is resolved or dialled.  The value of a key without an effect may be a password, so it
+ * appears in no result and in no error.  Nothing is printed.
+ * Errors:  SCENARIO_ERROR, as one line "FILE:LINE: ...".
+ */
+#ifndef SIM_SCENARIO_ZOO_CFG_H
+#define SIM_SCENARIO_ZOO_CFG_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include <glib.h>
+
+#define ZOO_CFG_OCTETS_MAX (1U << 20)
+
+struct zoo_cfg_member {
+    int64_t id;
+    char *host; /* NULL for the server of a file that lists none */
+    bool is_observer;
+};
+
+struct zoo_cfg {
+    GArray *members;    /* struct zoo_cfg_member, by ascending id; there is at least one */
+    char *lines;        /* `member`, `groups`, `weight` and `set` lines */
+    GPtrArray *ignored; /* char *: the keys without an effect on the simulation */
+    GPtrArray *remarks; /* char *: what was assumed, what is not simulated, and what Apache would not take */
+};
+
+/* These follow `dynamicConfigFile`, and return NULL with an error. */
+struct zoo_cfg *zoo_cfg_read(const char *path, GError **error);
+struct zoo_cfg *zoo_cfg_parse(const char *path, const char *octets, gsize length, GError **error);
+
+void zoo_cfg_free(struct zoo_cfg *cfg);
+
+#endif
