@@ -15,6 +15,8 @@ import time
 import apache
 import generator
 import kinds
+import releases
+import undecodable
 from player import Player
 
 
@@ -70,13 +72,13 @@ class Bench:
         self.kind = kind
         self.servers = None
         self.forgotten = 0
+        self.left_out = 0
         self.covered = (collections.Counter(), collections.Counter())  # (operation, outcome) -> how often, on each
 
     def start(self):
         if self.servers is None or not all(server.alive() for server in self.servers):
             self.stop()
-            self.servers = [apache.Apache(self.kind, self.arguments.class_path),
-                            apache.Zksim(self.kind, self.arguments.zksim)]
+            self.servers = [apache.Apache(self.kind), apache.Zksim(self.kind, self.arguments.zksim)]
             for server in self.servers:
                 server.start()
         return self.servers
@@ -141,6 +143,9 @@ def shown(steps, transcripts, first, last):
 def run_seed(bench, seed, operations):
     arguments = bench.arguments
     steps = bench.kind.generate(seed, operations)
+    if releases.since("3.9.0"):
+        steps, count = undecodable.leave_out(steps)
+        bench.left_out += count
     index, transcripts = bench.difference(steps)
     for _ in range(ATTEMPTS - 1):
         if index is not None and is_apaches_silence(index, transcripts):
@@ -217,9 +222,10 @@ def compare(name, arguments):
                 break
     finally:
         bench.stop()
-    print("differential %s: %d seeds of %d operations, %d replies, %d events, %d differ%s (%.0f s)%s" % (
-        name, done, operations, replies(bench.covered[1]), count_of(bench.covered[1], "event"), len(differing),
+    print("differential %s on %s: %d seeds of %d operations, %d replies, %d events, %d differ%s (%.0f s)%s%s" % (
+        name, releases.RELEASE, done, operations, replies(bench.covered[1]), count_of(bench.covered[1], "event"), len(differing),
         ": " + ", ".join(map(str, differing)) if differing else "", time.monotonic() - started,
+        "; %d undecodable writes left out" % bench.left_out if bench.left_out else "",
         "; Apache forgot to close %d connections" % bench.forgotten if bench.forgotten else ""))
     if arguments.coverage:
         show_coverage(bench.covered[1])
@@ -241,7 +247,6 @@ def parse_arguments():
     parser.add_argument("--seeds", type=parse_seeds, metavar="A..B", help="(default: as many as the kind needs)")
     parser.add_argument("--operations", type=int, metavar="N", help="of a seed (default: the kind's)")
     parser.add_argument("--zksim", default="build/zksim", metavar="PROGRAM")
-    parser.add_argument("--class-path", default=apache.CLASS_PATH + apache.LOGGERS, metavar="PATH", help="another build of Apache ZooKeeper")
     parser.add_argument("--show", action="store_true", help="all that was said")
     parser.add_argument("--coverage", action="store_true", help="say what was answered how often")
     parser.add_argument("--minimise", action="store_true", help="shrink what differs to the few steps that show it")
