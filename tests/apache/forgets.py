@@ -8,15 +8,15 @@ One server of Apache's (3) with two simulated ones, by `zksim serve --quorum`:
   2  B is cut off, and server 3 comes back.  A leads a new epoch and sends it the writes with a DIFF.
   3  The connection breaks as soon as server 3 has NEWLEADER.  It has entered the new epoch, but its vote names a log without the writes.
   4  A is cut off, and B comes back.  Server 3 wins by its epoch, and B must truncate its log.
-A server that logs the writes before it enters the epoch, as later versions do, keeps them.
+A release with the fix logs the writes before it enters the epoch.  Server 3 wins all the same, and has them.
 Needs the Debian packages zookeeper and python3-kazoo.  Takes half a minute.
 """
-import time
-
+from outcome import NotArranged, conclude
 from quorum import client_of, count_children, leader_and_other, play_with
 
 FOREIGN = 3
 WRITES = 50
+FIXED_IN = ("3.8.5", "3.9.2")
 
 
 def provoke(ensemble):
@@ -30,13 +30,14 @@ def provoke(ensemble):
     client.stop()
     ensemble.ctl("isolate server %d" % other)
     ensemble.ctl("when server %d receives NEWLEADER reset server %d | server %d" % (FOREIGN, FOREIGN, leader))
+    ensemble.ctl("when server %d receives NEWLEADER isolate server %d" % (FOREIGN, leader))  # so that there is no second DIFF
     ensemble.wait_for("^server-%d .*looking" % leader)
     ensemble.ctl("heal server %d | server %d" % (FOREIGN, leader))
-    while "reset server" not in ensemble.log():
-        time.sleep(0.01)
-    ensemble.ctl("heal")
-    ensemble.ctl("isolate server %d" % leader)
+    ensemble.wait_for("reset server", ensemble.log)
+    ensemble.ctl("heal server %d | server %d" % (FOREIGN, other))
     ensemble.wait_for("^server-%d .*(follows server-[0-9]|leads), epoch" % other)
+    if "follows server-%d" % FOREIGN not in ensemble.ctl("state"):
+        raise NotArranged("server %d did not win the election" % FOREIGN)
     ensemble.ctl("heal")
     return count_children(ensemble.hosts[other - 1], "/kept")
 
@@ -44,9 +45,8 @@ def provoke(ensemble):
 def main():
     left, status, report = play_with(provoke, FOREIGN)
     is_told = status == 1 and "agreement is violated" in report and "server-%d entered epoch" % FOREIGN in report
-    if (left < WRITES) != is_told:
-        raise SystemExit("%s\n%d of %d acknowledged writes are left, and zksim says something else" % (report, left, WRITES))
-    print("forgets: %d of %d acknowledged writes are left%s" % (left, WRITES, ", and zksim says why" if is_told else ""))
+    conclude("%d of %d acknowledged writes are left%s" % (left, WRITES, ", and zksim says why" if is_told else ""),
+             left == 0 and is_told, left == WRITES and status == 0, FIXED_IN, report)
 
 
 if __name__ == "__main__":

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Apache ZooKeeper 3.8.0 loses what it acknowledges after its disk was full for a moment (ZOOKEEPER-4882).
+"""Apache ZooKeeper loses what it acknowledges after its disk was full for a moment (ZOOKEEPER-4882).
 
     tests/apache/half_record.py build/zksim
 
@@ -14,6 +14,7 @@ import os
 import pathlib
 import resource
 
+from outcome import NotArranged, conclude
 from quorum import client_of, count_children, leader_and_other, play_with
 
 FOREIGN = 3
@@ -28,7 +29,7 @@ def log_end(server):
         if os.path.basename(os.readlink(descriptor)).startswith("log."):
             position = process.joinpath("fdinfo", descriptor.name).read_text("ascii").split()[1]
             return int(position)
-    raise SystemExit("half_record: server %d has no log" % server.number)
+    raise NotArranged("server %d has no log" % server.number)
 
 
 def limit_files(server, size):
@@ -58,9 +59,9 @@ def provoke(ensemble):
 
 def main():
     left, status, report = play_with(provoke, FOREIGN)
-    if left == WRITES or status != 1 or "agreement is violated" not in report:
-        raise SystemExit("%s\nhalf_record: %d of %d acknowledged writes are left; 3.8.0 lost them before, and zksim said so" % (report, left, WRITES))
-    print("half_record: %d of %d acknowledged writes are left, and zksim says that agreement is violated" % (left, WRITES))
+    is_told = status == 1 and "agreement is violated" in report
+    conclude("%d of %d acknowledged writes are left%s" % (left, WRITES, ", and zksim says that agreement is violated" if is_told else ""),
+             left < WRITES and is_told, report=report)
 
 
 if __name__ == "__main__":

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""A connection breaks while Apache ZooKeeper 3.8.0 is told to truncate its log, and after its next restart it lacks an acknowledged write: ZOOKEEPER-5094.
+"""A connection breaks while Apache ZooKeeper is told to truncate its log, and after its next restart it lacks an acknowledged write: ZOOKEEPER-5094.
 
     tests/apache/interrupted_trunc.py build/zksim
 
@@ -13,6 +13,7 @@ In step 2 the simulated leader chooses as Apache's does, which is part of the fl
 Needs the Debian packages zookeeper and python3-kazoo.  Takes twenty seconds.
 """
 
+from outcome import NotArranged, conclude
 from quorum import client_of, play_with
 
 FOREIGN = 3
@@ -47,6 +48,7 @@ def interrupt(ensemble, client, leader):
     for _ in range(READS):
         client.get_async("/kept")
     client.create("/missed")
+    ensemble.wait_for(f"reset server {FOREIGN}", ensemble.log)
     ensemble.wait_for(f"^server-{FOREIGN} .*follows")
 
 
@@ -76,10 +78,10 @@ def provoke(ensemble):
 def main():
     (before, after, whole), status, report = play_with(provoke, FOREIGN, OPTIONS)
     is_told = status == 1 and "read-your-writes is violated" in report
-    if before != whole or whole - after != {"missed"} or not is_told:
-        raise SystemExit(f"{report}\ninterrupted_trunc: server {FOREIGN} had {sorted(before)}, after its restart {sorted(after)}, and the leader has "
-                         f"{sorted(whole)}; 3.8.0 did otherwise before")
-    print("interrupted_trunc: after a restart the server lacks an acknowledged write, and zksim says so")
+    if "truncated" in whole:
+        raise NotArranged("the write that was to be truncated has been committed")
+    conclude(f"server {FOREIGN} had {sorted(before)}, after its restart {sorted(after)}, and the leader has {sorted(whole)}"
+             f"{'; zksim says that read-your-writes is violated' if is_told else ''}", before == whole and whole - after == {"missed"} and is_told, report=report)
 
 
 if __name__ == "__main__":

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""A client gives up a write and writes anew, and Apache ZooKeeper 3.8.0 lets the first one take effect behind the second.
+"""A client gives up a write and writes anew, and Apache ZooKeeper lets the first one take effect behind the second.
 
     tests/apache/late_write.py
 
@@ -19,6 +19,7 @@ import time
 
 import wire
 from ensembles import Apache, free_ports
+from outcome import NotArranged, conclude
 
 VOTERS, FIRST, SECOND = 2, 2, 3  # how many, and the observers' indexes
 PATIENCE = 60
@@ -107,7 +108,7 @@ class Client:
         answer = self.read()
         _, _, error = answer.int32(), answer.int64(), answer.int32()
         if error != 0:
-            raise SystemExit(f"late_write: {name}: {wire.ERRORS.get(error, error)}")
+            raise NotArranged(f"{name}: {wire.ERRORS.get(error, error)}")
         return answer
 
     def write(self, value):
@@ -126,7 +127,7 @@ def provoke(ensemble, relay, closes):
     relay.is_open.clear()
     client.send("setData", set_data(b"given up"))
     if not relay.holds.wait(PATIENCE):
-        raise SystemExit("late_write: the first write never left the observer")
+        raise NotArranged("the first write never left the observer")
     client.socket.close()
     client = Client(ensemble.hosts[SECOND], client.session, client.password)
     client.write(b"written later")
@@ -160,11 +161,9 @@ def run(with_masters=False, config="", closes=False):
 
 def main():
     seen = run(with_masters=True), run(config=LOCAL_SESSIONS, closes=True), run(closes=True), run(config=LOCAL_SESSIONS)
-    result = ("late_write: with observerMasterPort the register has what was {}; after the close of a session that was local what was {}, "
+    result = ("with observerMasterPort the register has what was {}; after the close of a session that was local what was {}, "
               "of an ordinary one what was {}; without a close what was {}").format(*seen)
-    if seen != ("given up", "given up", "written later", "written later"):
-        raise SystemExit(f"{result}; 3.8.0 did otherwise before")
-    print(result)
+    conclude(result, seen == ("given up", "given up", "written later", "written later"))
 
 
 if __name__ == "__main__":

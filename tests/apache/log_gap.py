@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""A server of Apache ZooKeeper 3.8.0 that once got a snapshot makes another server forget what was in it.  Nobody crashes, and no connection breaks while
+"""A server of Apache ZooKeeper that once got a snapshot makes another server forget what was in it.  Nobody crashes, and no connection breaks while
 anything is under way.
 
     tests/apache/log_gap.py build/zksim
@@ -11,6 +11,9 @@ One server of Apache's (3) with two simulated ones, by `zksim serve --quorum`:
      must truncate its log (ZOOKEEPER-2846).
 Needs the Debian packages zookeeper and python3-kazoo.  Takes half a minute.
 """
+import pathlib
+
+from outcome import NotArranged, conclude
 from quorum import client_of, count_children, leader_and_other, play_with
 
 FOREIGN = 3
@@ -33,6 +36,8 @@ def provoke(ensemble):
     write(client, "early", WRITES)
     ensemble.ctl("heal")
     ensemble.wait_for("^server-%d .*follows server-%d" % (FOREIGN, leader))
+    if all(path.name == "snapshot.0" for path in pathlib.Path(ensemble.foreign[FOREIGN].folder).glob("version-2/snapshot.*")):
+        raise NotArranged("server %d was sent no snapshot" % FOREIGN)
     ensemble.ctl("isolate server %d" % other)
     write(client, "late", LATER)
     client.stop()
@@ -47,9 +52,7 @@ def main():
     left, status, report = play_with(provoke, FOREIGN, ("--set", "commitLogCount=10", "--set", "snapshotSizeFactor=-1"))
     written = WRITES + LATER
     is_told = status == 1 and "server-%d left out transactions" % FOREIGN in report
-    if (left < written) != is_told:
-        raise SystemExit("%s\n%d of %d acknowledged writes are left, and zksim says something else" % (report, left, written))
-    print("log_gap: %d of %d acknowledged writes are left%s" % (left, written, ", and zksim says why" if is_told else ""))
+    conclude("%d of %d acknowledged writes are left%s" % (left, written, ", and zksim says why" if is_told else ""), left < written and is_told, report=report)
 
 
 if __name__ == "__main__":

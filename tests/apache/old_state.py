@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""A client gets an event from Apache ZooKeeper 3.8.0, loses the connection, and sees the state before the change at the next server.
+"""A client gets an event from Apache ZooKeeper, loses the connection, and sees the state before the change at the next server.
 
     tests/apache/old_state.py
 
@@ -22,6 +22,7 @@ from clients import connect
 from disks import monitor
 from ensembles import Apache
 from late_write import Client
+from outcome import NotArranged, conclude
 
 MANY = 20000  # znodes that a slow read counts
 BUSY_SECONDS = 10
@@ -73,7 +74,7 @@ def provoke(ensemble):
     writer.set("/other", b"1")
     writer.set("/register", b"new")
     if not told.wait(PATIENCE):
-        raise SystemExit("old_state: no event came")
+        raise NotArranged("no event came")
     ensemble.processes[first].kill()
     then = reader.retry(reader.get, "/register")[0].decode()
     reader.sync("/")
@@ -90,10 +91,7 @@ def main():
     finally:
         ensemble.kill()
         shutil.rmtree(root)
-    result = f"old_state: after the event that the znode has changed, the client read what was {then}, and then what was {later}"
-    if (then, later) != ("old", "new"):
-        raise SystemExit(f"{result}; 3.8.0 did otherwise before")
-    print(result)
+    conclude(f"after the event that the znode has changed, the client read what was {then}, and then what was {later}", (then, later) == ("old", "new"))
 
 
 if __name__ == "__main__":

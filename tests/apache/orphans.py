@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""A new Apache ZooKeeper 3.8.0 leader deletes ephemeral znodes that its followers keep for ever (ZOOKEEPER-5010).
+"""A new Apache ZooKeeper leader deletes ephemeral znodes that its followers keep for ever (ZOOKEEPER-5010).
 
     tests/apache/orphans.py build/zksim
 
@@ -15,8 +15,10 @@ import sys
 import tempfile
 
 from clients import connect
-from disks import VERSION, WORDS, monitor, tree_of
+from disks import WORDS, monitor, tree_of
 from ensembles import Apache
+from outcome import conclude
+from releases import IMITATE
 
 SCENARIO = "scenarios/bugs/ZOOKEEPER-1208.scn"
 
@@ -34,7 +36,7 @@ def main():
     root = tempfile.mkdtemp(prefix="zksim-orphans-")
     try:
         disks = os.path.join(root, "disks")
-        subprocess.run([sys.argv[1], "run", SCENARIO, *VERSION, "--dump-disks", disks], check=True, stdout=subprocess.DEVNULL)
+        subprocess.run([sys.argv[1], "run", SCENARIO, *IMITATE, "--dump-disks", disks], check=True, stdout=subprocess.DEVNULL)
         ensemble = Apache(disks, 3, config=WORDS)
         try:
             first, second = compare(ensemble.hosts)
@@ -42,9 +44,8 @@ def main():
             ensemble.kill()
     finally:
         shutil.rmtree(root)
-    if not first or first != second or not all(path.startswith("/ephemeral/") for path in first):
-        raise SystemExit(f"orphans: the followers have {first} and {second} that the leader has not; 3.8.0 did otherwise before")
-    print(f"orphans: both followers show {len(first)} ephemeral znodes that the leader has deleted")
+    conclude(f"the followers show {len(first)} and {len(second)} ephemeral znodes that the leader has deleted",
+             first and first == second and all(path.startswith("/ephemeral/") for path in first), report=f"{first}\n{second}")
 
 
 if __name__ == "__main__":

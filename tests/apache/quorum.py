@@ -28,6 +28,7 @@ from kazoo.exceptions import KazooException
 from kazoo.retry import KazooRetry
 
 from apache import LOGGERS, LOGGING, word
+from outcome import NotArranged
 from releases import CLASS_PATH, IMITATE, start_server
 
 logging.getLogger("kazoo").setLevel(logging.CRITICAL)
@@ -137,7 +138,7 @@ class Ensemble:
         end = time.monotonic() + PATIENCE
         while not re.search(pattern, ask(), re.M):
             if time.monotonic() > end:
-                raise SystemExit("never '%s':\n%s" % (pattern, ask()))
+                raise NotArranged("never '%s':\n%s" % (pattern, ask()))
             time.sleep(0.05)
 
     def stop(self):
