@@ -81,7 +81,8 @@ def main():
     if "truncated" in whole:
         raise NotArranged("the write that was to be truncated has been committed")
     conclude(f"server {FOREIGN} had {sorted(before)}, after its restart {sorted(after)}, and the leader has {sorted(whole)}"
-             f"{'; zksim says that read-your-writes is violated' if is_told else ''}", before == whole and whole - after == {"missed"} and is_told, report=report)
+             f"{'; zksim says that read-your-writes is violated' if is_told else ''}",
+             before == whole and whole - after == {"missed"} and is_told, report=report)
 
 
 if __name__ == "__main__":

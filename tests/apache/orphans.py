@@ -36,7 +36,7 @@ def main():
     root = tempfile.mkdtemp(prefix="zksim-orphans-")
     try:
         disks = os.path.join(root, "disks")
-        subprocess.run([sys.argv[1], "run", SCENARIO, *IMITATE, "--dump-disks", disks], check=True, stdout=subprocess.DEVNULL)
+        subprocess.run([sys.argv[1], "run", SCENARIO, *IMITATE, "--flaw", "zk-1208", "--dump-disks", disks], check=True, stdout=subprocess.DEVNULL)
         ensemble = Apache(disks, 3, config=WORDS)
         try:
             first, second = compare(ensemble.hosts)

@@ -18,7 +18,7 @@ import tempfile
 import threading
 import time
 
-import debian
+import debian_packages
 import loopback
 
 SUITES = {"3.8.0": "bookworm", "3.9.3": "trixie"}
@@ -28,10 +28,9 @@ UNPACKED = pathlib.Path(__file__).resolve().parents[2] / "build" / "apache"
 
 def installed():
     """Its number.  The other releases need it too, because they use the libraries that come with it."""
-    jar = INSTALLED / "zookeeper.jar"
-    if not jar.exists():
-        raise SystemExit(f"no {jar}: make setup-apache")
-    return jar.resolve().stem.removeprefix("zookeeper-")
+    for jar in INSTALLED.glob("zookeeper-[0-9]*.jar"):
+        return jar.stem.removeprefix("zookeeper-")
+    raise SystemExit(f"no ZooKeeper in {INSTALLED}: make setup-apache")
 
 
 def fetch(suite):
@@ -39,7 +38,7 @@ def fetch(suite):
     UNPACKED.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=UNPACKED) as scratch:
         os.chmod(scratch, 0o755)  # apt verifies as a user of its own
-        files, version = debian.unpack("libzookeeper-java", suite, pathlib.Path(scratch))
+        files, version = debian_packages.unpack("libzookeeper-java", suite, pathlib.Path(scratch))
         number = re.search(r"\d+\.\d+\.\d+", version).group()
         if not (UNPACKED / number).exists():
             (files / "usr/share/java").rename(UNPACKED / number)
@@ -57,7 +56,7 @@ def find(asked):
     suite = SUITES.get(asked, "testing")
     try:
         number = fetch(suite)
-    except debian.Unavailable as error:
+    except debian_packages.Unavailable as error:
         raise SystemExit(f"ZooKeeper {asked} cannot be had from Debian {suite}: {error}") from error
     if asked not in (number, "newest"):
         raise SystemExit(f"ZooKeeper {asked} cannot be had: Debian {suite} has {number}")
@@ -67,7 +66,8 @@ def find(asked):
 RELEASE, JARS = find(os.environ.get("APACHE_RELEASE") or installed())
 # zookeeper.jar names the installed zookeeper-jute.jar, so the release's own has to come first.
 CLASS_PATH = f"{JARS}/zookeeper-jute.jar:{JARS}/zookeeper.jar:/etc/zookeeper/conf"
-IMITATE = ["--set", "version=" + RELEASE.rpartition(".")[0]]  # options of zksim
+# With these options zksim answers as that release does.  It stays without the release's bugs, so that a violation is the fault of Apache's servers.
+IMITATE = ["--set", "release=" + RELEASE, "--without-flaws"]
 
 started, reported = threading.Event(), set()
 
