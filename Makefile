@@ -116,7 +116,7 @@ help:
 #:   make fuzz            each fuzz target for FUZZ_RUNS runs from FUZZ_SEED, or for FUZZ_SECONDS
 #:   make check-container the steps of .devcontainer/ in a bare Debian 13, then the golden digests and a lab
 #: make check-slow      what CI leaves out, because it takes too long or depends on real time or on other programs:
-#:   make apache          beside Apache ZooKeeper: the same disks, the same answers
+#:   make apache          beside Apache ZooKeeper 3.8.0, 3.9.3 and the newest, or only APACHE_RELEASE: the same disks, the same answers
 #:   make kazoo           kazoo's own tests against zksim serve
 #:   make check-guard     make guard on four changes: same, slower, broken and leaner
 #:   make check-report    the pages of some failures, opened and used in Chromium
@@ -455,8 +455,17 @@ APACHE_TESTS := disks zkcli sasl x509 reconfig reconfig_disks mt_client curator 
 ARGUMENT_apache-mt_client = $(PROGRAM) $(B)/mt_client
 ARGUMENT_apache-differential = --zksim $(PROGRAM) --minimise
 $(foreach test,flipped_bit late_write old_state,$(eval ARGUMENT_apache-$(test) :=))
+# $(call apache_number,RELEASE): gets the release, and prints its number.
+apache_number = APACHE_RELEASE=$(1) tests/apache/releases.py
 apache: setup-apache
 	@$(SUBMAKE) all $(B)/mt_client
+	@releases='$(APACHE_RELEASE)'; [ -n "$$releases" ] || { \
+	    newest=$$($(call apache_number,newest)) || trap 'echo "== NOT RUN: the tests with the newest ZooKeeper, which cannot be had"' EXIT; \
+	    releases=$$(printf '%s\n' 3.8.0 3.9.3 $$newest | uniq); }; \
+	$(call in_turn,$$(printf 'with-apache-%s ' $$releases))
+with-apache-%: FORCE
+	@number=$$($(call apache_number,$*)) && echo "== ZooKeeper $$number" && $(MAKE) -s --no-print-directory all-apache-tests APACHE_RELEASE=$$number
+all-apache-tests: FORCE
 	@$(call in_turn,$(APACHE_TESTS:%=apache-%))
 apache-%: FORCE
 	@/usr/bin/python3 tests/apache/$*.py $(call argument,$@)
