@@ -13,6 +13,12 @@ static struct connection *connection_of(const struct server *server, const struc
     return connections_find_serial(&server->connections, request->conn, request->conn_serial);
 }
 
+bool answer_may_tell(const struct server *server, const struct connection *connection, const struct watch_event *event)
+{
+    return event->node == NULL || server->config.skip_acl ||
+           access_permits(event->node->acl->acl, ACL_READ, identity_ids(connection->identity));
+}
+
 void answer_event(struct server *server, const struct connection *connection, int32_t type, struct bytes path,
                   zxid_t zxid)
 {
@@ -381,7 +387,9 @@ static int32_t set_watches(struct server *server, const struct connection *conne
     bool all = watches_set(server->watches, server->tree, connection->id, &body->set_watches);
     for (size_t i = 0; i < server->watches->event_count; i++) {
         const struct watch_event *event = &server->watches->events[i];
-        answer_event(server, connection, event->type, event->path, -1);
+        if (answer_may_tell(server, connection, event)) {
+            answer_event(server, connection, event->type, event->path, -1);
+        }
     }
     return all ? ZOK : ZMARSHALLINGERROR;
 }

@@ -9,6 +9,7 @@
 
 #include "protocol/server/connection.h"
 #include "protocol/server/request.h"
+#include "protocol/tree/watch.h"
 
 /* The transaction was just applied: its result is in the tree. */
 void answer_transaction(struct server *server, const struct request *request);
@@ -19,6 +20,10 @@ void answer_read(struct server *server, const struct request *request);
 /* FLAW_READ_AHEAD_OF_OWN_WRITE: executes a read before its turn and keeps the reply in the request; sends it in its turn. */
 void answer_read_early(struct server *server, struct request *request);
 void answer_ready(struct server *server, const struct request *request);
+
+/* An event is only for those who may read the znode it is about, or the parent whose children it is about.  The watch has fired all the
+ * same. */
+bool answer_may_tell(const struct server *server, const struct connection *connection, const struct watch_event *event);
 
 void answer_event(struct server *server, const struct connection *connection, int32_t type, struct bytes path,
                   zxid_t zxid);

@@ -440,9 +440,11 @@ static bool set_standard(struct watches *watches, const struct catching_up *up, 
         if (bytes_is_null(path)) {
             return false;
         }
-        int32_t type = missed(tree_find(up->tree, path), up->since);
+        const struct znode *node = tree_find(up->tree, path);
+        int32_t type = missed(node, up->since);
         if (type != EVENT_NONE) {
-            add_event(watches, (struct watch_event){up->conn, type, path, NULL});
+            bool needs_read = version_has(watches->version, SINCE_MISSED_EVENTS_NEED_READ);
+            add_event(watches, (struct watch_event){up->conn, type, path, needs_read ? node : NULL});
         } else {
             watches_add(watches, table, path, up->conn, WATCH_STANDARD);
         }

@@ -8,7 +8,9 @@
 #include "sim/cmd/cli/terminal.h"
 #include "sim/cmd/plot/plot.h"
 #include "sim/cmd/render/json.h"
+#include "sim/cmd/render/release_text.h"
 #include "sim/words/printable.h"
+#include "sim/words/release_words.h"
 #include "sim/words/text_file.h"
 #include "sim/world/fault.h"
 
@@ -114,6 +116,11 @@ static int list_flaws(void)
         printf("%-26s breaks %-30s %s\n", info->name, info->guarantee, info->origin);
         print_paragraph(info->mechanism);
         print_paragraph(least);
+        const struct flaw_history *history = flaw_history((enum flaw)i);
+        if (history != NULL) {
+            g_autofree char *releases = release_words_of_history(history);
+            print_paragraph(releases);
+        }
         g_free(least);
     }
     return STATUS_AS_EXPECTED;
@@ -131,6 +138,7 @@ static int list_flaws_json(void)
         json_string(out, "guarantee", info->guarantee);
         json_string(out, "mechanism", info->mechanism);
         json_string(out, "configuration", info->configuration);
+        release_json_of_flaw(out, (enum flaw)i);
         json_line_end(out);
     }
     command_print(out->str);

@@ -3,6 +3,7 @@
 
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/cli/terminal.h"
+#include "sim/cmd/expect/cause.h"
 #include "sim/cmd/expect/expect.h"
 #include "sim/cmd/expect/regression.h"
 #include "sim/cmd/expect/trees.h"
@@ -96,8 +97,8 @@ static char *repeat_of(const struct scenario *scenario, uint64_t seed, const str
                : command_line_of_run(scenario->name, seed, options);
 }
 
-static int report_on(const struct scenario *scenario, const struct record *record, const struct run_options *options,
-                     const struct run_output *output)
+static int report_on(const struct scenario *scenario, const struct simulation_options *simulation,
+                     const struct record *record, const struct run_options *options, const struct run_output *output)
 {
     GError *error = NULL;
     GString *unmet = g_string_new(NULL);
@@ -108,9 +109,11 @@ static int report_on(const struct scenario *scenario, const struct record *recor
     if (ok) {
         const char *failing = saved.failing_command != NULL ? saved.failing_command : repeat;
         char *drawn = drawn_settings_text(scenario, &options->settings, record->run.seed);
-        const struct report_of_run report = {record, scenario->title, unmet->str, failing, output->is_verbose, &saved,
-                                             drawn};
+        struct cause *cause = repeat == NULL ? NULL : cause_find(scenario, simulation, record, NULL);
+        const struct report_of_run report = {record, scenario->title, unmet->str, failing, output->is_verbose,
+                                             &saved, drawn,           cause};
         ci_print_report(output->ci, &report, options->format, scenario->name);
+        cause_free(cause);
         g_free(drawn);
         ok = story_write(output->report, record, repeat, &error);
     }
@@ -146,8 +149,9 @@ static int run_scenario(const struct scenario *scenario, const struct run_option
     char *repeat = repeat_of(scenario, seed, options, output);
     simulation.command = repeat;
     command_now_running(scenario->name, seed, options);
-    int status = run_and_check(scenario, &simulation, record, &error) ? report_on(scenario, record, options, output)
-                                                                      : command_fail(error);
+    int status = run_and_check(scenario, &simulation, record, &error)
+                     ? report_on(scenario, &simulation, record, options, output)
+                     : command_fail(error);
     command_now_running(NULL, 0, NULL);
     g_free(repeat);
     record_free(record);

@@ -59,7 +59,7 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
         may["sim/cmd/render/diagram"] = "sim/cmd/cli"
         may["sim/cmd/render/logs"] = ""
         may["sim/cmd/render/page"] = "sim/cmd/render/logs sim/cmd/cli sim/cmd/render/diagram sim/cmd/render"
-        may["sim/cmd/render"] = "sim/cmd/cli sim/cmd/render/diagram"
+        may["sim/cmd/render"] = "sim/cmd/cli sim/cmd/expect sim/cmd/render/diagram"
         command = may["sim/cmd/render"] " sim/cmd/render sim/cmd/render/page sim/cmd/expect"
         may["sim/cmd/compare"] = may["sim/cmd/gallery"] = may["sim/cmd/plot"] = may["sim/cmd/explore"] = command
         may["sim/cmd/bench"] = may["sim/cmd/shrink"] = command " sim/cmd/plot"

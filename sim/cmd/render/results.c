@@ -8,6 +8,7 @@
 #include "sim/cmd/render/diagram/chosen.h"
 #include "sim/cmd/render/finding_json.h"
 #include "sim/cmd/render/outage.h"
+#include "sim/cmd/render/release_text.h"
 #include "sim/cmd/render/rule_results.h"
 #include "sim/cmd/render/saved.h"
 #include "sim/record/record_names.h"
@@ -145,6 +146,10 @@ void report_json_members(GString *out, const struct report_of_run *report)
     json_uint(out, "seed", run->seed);
     add_pooled(out, "version", record, run->version);
     json_uint(out, "simulation", run->simulation);
+    const char *release = release_of_run(record);
+    if (release != NULL) {
+        json_string(out, "release", release);
+    }
     add_pooled(out, "flaws", record, run->flaws);
     if (report->drawn != NULL && *report->drawn != '\0') {
         json_string(out, "drawn", report->drawn);
@@ -158,6 +163,7 @@ void report_json_members(GString *out, const struct report_of_run *report)
         add_saved(out, report->saved);
     }
     report_json_verdicts(out, record);
+    cause_json(out, report->cause);
     add_json_skipped(out, record);
     json_array(out, "warnings");
     for (guint i = 0; i < record->warnings->len; i++) {
@@ -195,6 +201,10 @@ static void add_heading(GString *out, const struct report_of_run *report)
     const struct run_info *run = &record->run;
     g_string_append_printf(out, "%.*s  seed %" G_GUINT64_FORMAT, length_of(run->scenario),
                            octets_of(record, run->scenario), run->seed);
+    const char *release = release_of_run(record);
+    if (release != NULL) {
+        g_string_append_printf(out, "  release %s", release);
+    }
     if (length_of(run->flaws) > 0) {
         g_string_append_printf(out, "  flaws: %.*s", run->flaws.length, octets_of(record, run->flaws));
     }
@@ -445,6 +455,7 @@ void report_text(GString *out, const struct report_of_run *report)
     }
     add_skipped(out, record);
     add_warnings(out, record);
+    cause_text(out, report->cause);
     if (report->saved != NULL && report->saved->note != NULL) {
         g_string_append_printf(out, "\n%s\n", report->saved->note);
     }
@@ -484,6 +495,7 @@ static void add_junit_failure(GString *out, const struct report_of_run *report)
     g_string_append_printf(story, "%s\n%s\n", report->unmet, report->repeat == NULL ? "" : report->repeat);
     add_explanations(story, report->record, VERDICT_VIOLATED);
     add_reasons(story, report->record);
+    cause_text(story, report->cause);
     char *text = printable_xml(story->str, story->len);
     char *unmet = printable_xml(report->unmet, strlen(report->unmet));
     g_string_append_printf(out, "    <failure message=\"%s\">%s</failure>\n", unmet, text);

@@ -18,6 +18,8 @@ struct report_of_saved {
     char *failing_command; /* repeats that run; NULL: there is none */
 };
 
+struct cause;
+
 struct report_of_run {
     const struct record *record;
     const char *title;  /* of the scenario, or NULL */
@@ -26,6 +28,7 @@ struct report_of_run {
     bool is_verbose;    /* text: also what had nothing to check, and why each unknown verdict is unknown */
     const struct report_of_saved *saved; /* or NULL */
     const char *drawn;                   /* the settings that chaos drew (drawn_settings_text()), or NULL */
+    const struct cause *cause;           /* the bugs of its release that a violation needs, or NULL */
 };
 
 /* Heading, what is violated, verdict table, warnings, whether all is as expected, digest. */

@@ -1,4 +1,5 @@
 #include "sim/cmd/render/story.h"
+#include "sim/cmd/render/release_text.h"
 
 #include <string.h>
 
@@ -95,7 +96,9 @@ void story_add(GString *out, const struct record *record, const char *repeat)
     char *scenario = g_strdelimit(pooled(record, record->run.scenario), "\n", ' ');
     char *version = pooled(record, record->run.version);
     char *flaws = pooled(record, record->run.flaws);
-    g_string_append_printf(out, "%s, seed %" G_GUINT64_FORMAT ", zksim %s%s%s\n", scenario, record->run.seed, version,
+    const char *release = release_of_run(record);
+    g_string_append_printf(out, "%s, seed %" G_GUINT64_FORMAT ", zksim %s%s%s%s%s\n", scenario, record->run.seed,
+                           version, release == NULL ? "" : ", ZooKeeper ", release == NULL ? "" : release,
                            *flaws == '\0' ? "" : ", flaws: ", flaws);
     const struct verdict_row *first = summary_violation(record);
     if (first != NULL) {

@@ -8,6 +8,8 @@
 #include <unistd.h>
 
 #include "checker/guarantee.h"
+#include "sim/cmd/cli/interrupt.h"
+#include "sim/cmd/expect/cause.h"
 #include "sim/cmd/expect/trees.h"
 #include "sim/cmd/render/diagram/mishaps.h"
 #include "sim/cmd/render/page/story_file.h"
@@ -26,6 +28,7 @@ static void free_failure(gpointer at)
     g_free(failure->scenario);
     g_free(failure->signature);
     g_free(failure->command);
+    g_free(failure->cause);
     g_free(failure);
 }
 
@@ -70,6 +73,8 @@ void failures_add(GPtrArray *failures, const struct failure *one)
                 known->scenario = g_strdup(one->scenario);
                 g_free(known->command);
                 known->command = g_strdup(one->command);
+                g_free(known->cause);
+                known->cause = g_strdup(one->cause);
                 known->events = one->events;
                 known->seed = one->seed;
             }
@@ -81,6 +86,7 @@ void failures_add(GPtrArray *failures, const struct failure *one)
     kept->scenario = g_strdup(one->scenario);
     kept->signature = g_strdup(one->signature);
     kept->command = g_strdup(one->command);
+    kept->cause = g_strdup(one->cause);
     g_ptr_array_add(failures, kept);
 }
 
@@ -106,6 +112,34 @@ char *failure_repeat(const struct failure *failure)
                                     : g_strdup_printf("%s seed %" G_GUINT64_FORMAT, failure->scenario, failure->seed);
 }
 
+static void explain(struct failure *failure, const struct run_options *options)
+{
+    struct scenario *scenario = command_load_scenario(failure->scenario, failure->seed, options, NULL);
+    const struct simulation_options simulation = {
+        .seed = failure->seed, .flaws = options->flaws, .settings = &options->settings};
+    enum zookeeper_version release;
+    struct record *record = record_new();
+    if (scenario != NULL && simulation_release(scenario, &simulation, &release) &&
+        simulation_run(scenario, &simulation, record, NULL)) {
+        check_run(scenario, &simulation, record);
+        struct cause *cause = cause_find(scenario, &simulation, record, failure->signature);
+        failure->cause = cause == NULL ? NULL : cause_sentence(cause);
+        cause_free(cause);
+    }
+    record_free(record);
+    scenario_free(scenario);
+}
+
+void failures_explain(GPtrArray *failures, const struct run_options *options)
+{
+    for (guint i = 0; i < failures->len && interrupt_came() == 0; i++) {
+        struct failure *failure = failures->pdata[i];
+        if (failure->events > 0) { /* otherwise the program died, and would die here */
+            explain(failure, options);
+        }
+    }
+}
+
 void failures_text(const GPtrArray *failures, GString *out)
 {
     if (failures->len > 0) {
@@ -116,6 +150,10 @@ void failures_text(const GPtrArray *failures, GString *out)
         char *repeat = failure_repeat(failure);
         char *signature = command_printable(failure->signature);
         g_string_append_printf(out, "%6" G_GUINT64_FORMAT "  %s\n        %s\n", failure->count, signature, repeat);
+        if (failure->cause != NULL) {
+            g_autofree char *cause = command_printable(failure->cause);
+            g_string_append_printf(out, "        %s\n", cause);
+        }
         g_free(signature);
         g_free(repeat);
     }
@@ -134,6 +172,9 @@ void failures_json(const GPtrArray *failures, GString *out)
         json_uint(out, "count", failure->count);
         if (failure->command != NULL) {
             json_string(out, "command", failure->command);
+        }
+        if (failure->cause != NULL) {
+            json_string(out, "cause_summary", failure->cause);
         }
         json_object_end(out);
     }

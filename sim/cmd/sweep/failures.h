@@ -15,6 +15,7 @@ struct failure {
     char *signature;
     uint64_t seed, events, count;
     char *command; /* repeats that run; NULL: an older shard does not tell */
+    char *cause;   /* the bugs of its release that this run needs, in a sentence; NULL: it has no release */
 };
 
 /* GPtrArray of struct failure *. */
@@ -26,6 +27,10 @@ char *failure_repeat(const struct failure *failure);
 /* The most frequent first: the same order for a whole sweep and for its shards, joined. */
 void failures_sort(GPtrArray *failures);
 void failures_add(GPtrArray *failures, const struct failure *one);
+
+/* Finds the cause of each failure whose run has a release.  An interruption leaves the others without one. */
+void failures_explain(GPtrArray *failures, const struct run_options *options);
+
 void failures_text(const GPtrArray *failures, GString *out);
 void failures_json(const GPtrArray *failures, GString *out);
 

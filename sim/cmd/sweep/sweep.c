@@ -123,7 +123,7 @@ static void note_failure(struct sweep *sweep, const struct sweep_result *result)
     char *signature = g_utf8_make_valid(result->signature, -1);
     char *scenario = sweep->job.scenarios[task.scenario];
     char *command = command_line_of_run(scenario, task.seed, sweep->job.options);
-    const struct failure failure = {scenario, signature, task.seed, result->events, 1, command};
+    const struct failure failure = {scenario, signature, task.seed, result->events, 1, command, NULL};
     failures_add(sweep->summary.differences, &failure);
     g_free(command);
     g_free(signature);
@@ -323,6 +323,7 @@ static int run_sweep(struct sweep *sweep)
     }
     show_progress(sweep, true);
     failures_sort(sweep->summary.differences);
+    failures_explain(sweep->summary.differences, sweep->job.options);
     print_summary(sweep);
     print_end(sweep);
     int status = write_files(sweep);

@@ -38,8 +38,8 @@ static const char *const queries[QUERY_TOTAL] = {
         "SELECT json_extract(value, '$.signature'), json_extract(value, '$.scenario'), json_extract(value, '$.seed'), "
         "json_extract(value, '$.events'), json_extract(value, '$.count'), json_extract(value, '$.command'), "
         "(SELECT CASE WHEN count(DISTINCT json_extract(value, '$.options')) = 1 "
-        "THEN min(json_extract(value, '$.options')) END FROM json_each(?1, '$.parts')) "
-        "FROM json_each(?1, '$.different_failures')",
+        "THEN min(json_extract(value, '$.options')) END FROM json_each(?1, '$.parts')), "
+        "json_extract(value, '$.cause_summary') FROM json_each(?1, '$.different_failures')",
     [QUERY_PARTS] = "SELECT " MEMBER("scenarios") ", " MEMBER("options") ", " MEMBER("first_seed") ", " MEMBER(
         "last_seed") ", " MEMBER("shard") ", " MEMBER("shards") ", " MEMBER("due") ", " MEMBER("runs") //
     " FROM json_each(?1, '$.parts')",
@@ -194,8 +194,10 @@ static bool read_failures(struct sweep_json *json, const char *line, struct swee
         char *signature = g_strdup(text_of(row, 0));
         char *scenario = g_strdup(text_of(row, 1));
         char *command = read_command(row, scenario);
+        g_autofree char *cause = *text_of(row, 7) == '\0' ? NULL : g_strdup(text_of(row, 7));
         const struct failure failure = {
-            scenario, signature, number_of(row, 2, &ok), number_of(row, 3, &ok), number_of(row, 4, &ok), command};
+            scenario, signature, number_of(row, 2, &ok), number_of(row, 3, &ok), number_of(row, 4, &ok),
+            command,  cause};
         failures_add(summary->differences, &failure);
         g_free(command);
         g_free(scenario);

@@ -82,7 +82,7 @@ static void describe_run(struct sweep_worker *worker, const struct sweep_task *t
     char *repeat = command_line_of_run(path, task->seed, worker->job->options);
     const struct report_of_saved saved = {.simulation = simulation_of_scenario(scenario)};
     char *drawn = drawn_settings_text(scenario, &worker->job->options->settings, task->seed);
-    const struct report_of_run report = {worker->record, scenario->title, unmet, repeat, false, &saved, drawn};
+    const struct report_of_run report = {worker->record, scenario->title, unmet, repeat, false, &saved, drawn, NULL};
     if (*unmet != '\0') {
         log_failure(path, task->seed, unmet, repeat, answer->texts[SWEEP_TEXT_LOG]);
         report_drawn(answer->texts[SWEEP_TEXT_LOG], &report, "       ");

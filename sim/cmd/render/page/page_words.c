@@ -8,6 +8,7 @@
 #include "sim/cmd/render/outage.h"
 #include "sim/cmd/render/page/page_data.h"
 #include "sim/cmd/render/page/page_frame.h"
+#include "sim/cmd/render/release_text.h"
 #include "sim/fields/fields_text.h"
 #include "sim/fields/recorded_fields.h"
 #include "sim/record/record_names.h"
@@ -231,6 +232,10 @@ static void add_run(GString *out, const struct record *record)
     g_string_append_printf(out, ", seed %" G_GUINT64_FORMAT ", %.3f s simulated, zksim ", record->run.seed,
                            (double)record->run.simulated_ns / NS_PER_S);
     add_pooled(out, record, record->run.version);
+    const char *release = release_of_run(record);
+    if (release != NULL) {
+        g_string_append_printf(out, ", as ZooKeeper %s", release);
+    }
     if (record->run.flaws.length > 0) {
         add_pooled(g_string_append(out, ", with these bugs built in: "), record, record->run.flaws);
     }
