@@ -61,7 +61,7 @@ static int check_record(struct record *record, const char *path, const struct ch
     saved_tell(path, saved.simulation);
     ci_print_report(
         options->ci,
-        &(struct report_of_run){record, scenario->title, unmet->str, repeat, options->is_verbose, &saved, NULL},
+        &(struct report_of_run){record, scenario->title, unmet->str, repeat, options->is_verbose, &saved, NULL, NULL},
         options->format, path);
     int status = unmet->len == 0 ? STATUS_AS_EXPECTED : STATUS_BROKEN;
     GError *error = NULL;

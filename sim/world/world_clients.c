@@ -1,15 +1,23 @@
 /* Checks that a reconnecting client sends the latest zxid that its application has seen, and that a server which is
  * behind rejects it.  Otherwise a mistake would show only if the server were still behind at the first read. */
+#include "protocol/client/client.h"
 #include "protocol/wire/frame.h"
 #include "protocol/wire/record.h"
 #include "sim/world/world_internal.h"
+
+/* No client of a release counts events, so nearly every run would report it.  A read that then goes back in time is still found. */
+static bool must_count_events(const struct world *world, uint32_t index)
+{
+    const struct client_config *config = world_client_config(world, index);
+    return config == NULL || !version_is_release(config->version) || !flaw_is_on(&config->flaws, FLAW_FORGET_EVENTS);
+}
 
 void world_note_told(struct world *world, uint32_t index, const struct output *output)
 {
     struct client_notes *notes = &world->nodes[index].client;
     if (output->type == OUTPUT_ANSWER && output->answer.zxid > notes->seen) {
         notes->seen = output->answer.zxid;
-    } else if (output->type == OUTPUT_EVENT && output->event.zxid > notes->seen) {
+    } else if (output->type == OUTPUT_EVENT && output->event.zxid > notes->seen && must_count_events(world, index)) {
         notes->seen = output->event.zxid;
     } else if (output->type == OUTPUT_SESSION && output->session.state != SESSION_CONNECTING &&
                output->session.state != SESSION_DISCONNECTED) {

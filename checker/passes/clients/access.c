@@ -247,3 +247,69 @@ void access_judge(struct history *history, int32_t operation)
                "the list that was set");
     }
 }
+
+/* ---- events --------------------------------------------------------------------------------------------------------- */
+
+/* From this zxid on, a znode has the ACL that this operation asked for. */
+struct list_change {
+    zxid_t zxid;
+    int32_t operation;
+};
+
+static void note_list(const struct history *history, GHashTable *lists, zxid_t zxid, int32_t operation)
+{
+    int32_t opcode = operation_at(history, operation)->opcode;
+    if (!opcode_is_create(opcode) && opcode != OP_SET_ACL) {
+        return;
+    }
+    gpointer path = GINT_TO_POINTER(history->paths[operation]);
+    GArray *changes = g_hash_table_lookup(lists, path);
+    if (changes == NULL) {
+        changes = g_array_new(FALSE, FALSE, sizeof(struct list_change));
+        g_hash_table_insert(lists, path, changes);
+    }
+    g_array_append_vals(changes, &(struct list_change){zxid, operation}, 1);
+}
+
+GHashTable *access_lists_new(const struct history *history)
+{
+    GHashTable *lists = g_hash_table_new_full(NULL, NULL, NULL, (GDestroyNotify)g_array_unref);
+    int32_t count = (int32_t)history->record->operations->len;
+    for (guint i = 0; i < history->changes->len; i++) {
+        const struct change *change = change_at(history, i);
+        if (!change->effective || change->operation == NO_INDEX) {
+            continue;
+        }
+        note_list(history, lists, change->zxid, change->operation);
+        for (int32_t part = change->operation + 1;
+             part < count && operation_at(history, part)->parent == change->operation + 1; part++) {
+            note_list(history, lists, change->zxid, part);
+        }
+    }
+    return lists;
+}
+
+bool access_may_hide(const struct history *history, GHashTable *lists, int32_t operation, zxid_t from, zxid_t until)
+{
+    const GArray *changes = g_hash_table_lookup(lists, GINT_TO_POINTER(history->paths[operation]));
+    guint low = 0, high = changes == NULL ? 0 : changes->len;
+    while (low < high) {
+        guint middle = low + (high - low) / 2;
+        if (g_array_index(changes, struct list_change, middle).zxid <= from) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    for (guint i = low == 0 ? 0 : low - 1; changes != NULL && i < changes->len; i++) {
+        const struct list_change *change = &g_array_index(changes, struct list_change, i);
+        const struct spec_node node = {.acl = change->operation + 1};
+        if (change->zxid > until) {
+            break;
+        }
+        if (judge_list(history, operation_at(history, operation), &node, "r") != ACCESS_GRANTED) {
+            return true;
+        }
+    }
+    return false;
+}

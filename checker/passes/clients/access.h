@@ -10,4 +10,10 @@ struct bytes access_asked(const struct history *history, int64_t operation);
 /* An operation that was answered, when the specification is in the state in which the server looked at the ACL. */
 void access_judge(struct history *history, int32_t operation);
 
+/* Returns the ACLs that each path has had, for access_may_hide().  It is called after the replay. */
+GHashTable *access_lists_new(const struct history *history);
+
+/* Whether the client of `operation` may lack READ on its znode at some time from zxid `from` to `until`.  A server then owes it no event. */
+bool access_may_hide(const struct history *history, GHashTable *lists, int32_t operation, zxid_t from, zxid_t until);
+
 #endif

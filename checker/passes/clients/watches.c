@@ -14,16 +14,21 @@
  * again while an exists watch on its absence was away is never heard of.  A client library that sets none again says so with an event
  * of type EVENT_NONE (sim/live/tap/live_tap.h).
  *
+ * A server sends no event about a znode that the client may not read, so none is due then.
+ *
  * What a client watched at a server that served reads only, it goes on watching in its next session: an event there may
  * be for one of those.
  *
  * Standing watches, those of addWatch, are standing.c's; an event may be for one of them, for one of these, or for both.
  */
 #include <inttypes.h>
+#include <string.h>
 
 #include "checker/history/explain.h"
+#include "checker/passes/clients/access.h"
 #include "checker/passes/clients/idle.h"
 #include "checker/passes/clients/standing.h"
+#include "protocol/flaw.h"
 #include "protocol/node.h"
 #include "protocol/tree/path.h"
 #include "protocol/wire/jute.h"
@@ -53,8 +58,10 @@ struct follower {
     struct reply end;    /* of the run, as if it were an answer */
     GHashTable *by_path; /* path -> index + 1 into paths */
     GArray *paths;       /* struct watched_path */
+    GHashTable *lists;   /* access_lists_new(); NULL until an event is missing */
     zxid_t last_event;
     int32_t last_event_row;
+    bool dates_events; /* an event without a zxid counts as one of the first change that could fire its watch */
 };
 
 /* ---- when a watch had to be heard of ------------------------------------------------------------------------------- */
@@ -113,6 +120,22 @@ static bool find_due(const struct follower *follower, struct watch watch, struct
     }
 }
 
+/* A server that finds the change when the client sets its watches again goes by the ACL of that later time. */
+static bool may_be_hidden(struct follower *follower, const struct watch *watch, const struct due *due)
+{
+    const struct history *history = follower->history;
+    if (!history->enforces_acls) {
+        return false;
+    }
+    if (follower->lists == NULL) {
+        follower->lists = access_lists_new(history);
+    }
+    const struct reply *shown = reply_at(follower, due->shown);
+    bool reconnected = shown->connection != reply_at(follower, due->shown - 1)->connection;
+    return access_may_hide(history, follower->lists, follower->replies[watch->reply].operation, due->touch->zxid,
+                           reconnected ? shown->zxid_max : due->touch->zxid);
+}
+
 static const char *table_name(enum watch_table table)
 {
     return table == WATCH_TABLE_DATA ? "the znode" : "its children";
@@ -157,7 +180,7 @@ static void judge_end(struct follower *follower, const struct watch *watch)
     if (!is_end && operation_at(follower->history, shown->operation)->opcode == OP_CLOSE_SESSION) {
         return;
     }
-    if (report_violation(report, "lost-event")) {
+    if (!may_be_hidden(follower, watch, &due) && report_violation(report, "lost-event")) {
         finding_summary(report->finding, "A client set a watch, and the change happened, but the event never came.");
         explain_due(follower, report->finding, watch, &due);
         finding_seen(report->finding, "%s",
@@ -174,7 +197,7 @@ static void judge_event(struct follower *follower, const struct watch *watch, co
     if (!find_due(follower, *watch, &due) || event->seq < follower->replies[due.shown].seq) {
         return;
     }
-    if (report_violation(report, "late-event")) {
+    if (!may_be_hidden(follower, watch, &due) && report_violation(report, "late-event")) {
         finding_summary(report->finding, "A client saw a change before it got the event from its watch.");
         explain_due(follower, report->finding, watch, &due);
         finding_seen(report->finding, "it arrived later");
@@ -311,18 +334,40 @@ static bool was_reconfigured(const struct history *history, const struct watch *
     return false;
 }
 
+static bool reaches(int32_t event_type, enum watch_table table)
+{
+    return event_type == EVENT_NODE_DELETED ||
+           (event_type == EVENT_NODE_CHILDREN_CHANGED) == (table == WATCH_TABLE_CHILDREN);
+}
+
+/* The client has heard of one of the changes that fire these watches, so at least of the earliest. */
+static void date_event(struct follower *follower, const struct watched_path *watched, int32_t row)
+{
+    int32_t type = g_array_index(follower->history->record->events, struct event_row, row).type;
+    zxid_t earliest = 0;
+    for (enum watch_table table = WATCH_TABLE_DATA; table <= WATCH_TABLE_CHILDREN; table++) {
+        const struct watch *watch = &watched->tables[table];
+        const struct touch *touch = watch->set && reaches(type, table)
+                                        ? history_touch_after(follower->history, watch->path, table, watch->since)
+                                        : NULL;
+        earliest = touch != NULL && (earliest == 0 || touch->zxid < earliest) ? touch->zxid : earliest;
+    }
+    if (earliest > follower->last_event) {
+        follower->last_event = earliest;
+        follower->last_event_row = row;
+    }
+}
+
 /* Uses up what the event uses up; true if anything was. */
 static bool use_up(struct follower *follower, struct watched_path *watched, const struct event_row *event,
                    size_t replies_seen, bool is_told)
 {
-    bool reaches[2] = {event->type != EVENT_NODE_CHILDREN_CHANGED,
-                       event->type == EVENT_NODE_CHILDREN_CHANGED || event->type == EVENT_NODE_DELETED};
     bool used = false;
-    bool both = watched->tables[0].set && watched->tables[1].set && reaches[0] && reaches[1];
+    bool both = watched->tables[0].set && watched->tables[1].set && event->type == EVENT_NODE_DELETED;
     bool touched = false;
     for (enum watch_table table = WATCH_TABLE_DATA; table <= WATCH_TABLE_CHILDREN; table++) {
         struct watch *watch = &watched->tables[table];
-        if (!reaches[table] || !watch->set) {
+        if (!reaches(event->type, table) || !watch->set) {
             continue;
         }
         used = true;
@@ -376,6 +421,9 @@ static void follow_event(struct follower *follower, int32_t row, size_t replies_
     }
     if (watched == NULL) {
         return;
+    }
+    if (follower->dates_events && !covers) {
+        date_event(follower, watched, row);
     }
     bool second = event->type == EVENT_NODE_DELETED && watched->second_deleted_until == replies_seen + 1;
     if (!use_up(follower, watched, event, replies_seen, is_told) && !second && !is_told) {
@@ -438,6 +486,13 @@ static void follow_session(struct follower *follower)
     forget_watches(follower, follower->reply_count + (session->heard_until != 0 ? 1 : 0));
 }
 
+/* No event of 3.8 has a zxid, so a repaired client of 3.8 may go back behind one.  In a run with Apache's bug, the user asks to see it. */
+static bool dates_events(const struct history *history)
+{
+    g_autofree char *flaws = record_copy(history->record, history->record->run.flaws);
+    return history->release == 8 && strstr(flaws, flaw_info(FLAW_FORGET_EVENTS)->name) != NULL;
+}
+
 void pass_watches(struct history *history)
 {
     if (history->watching->len == 0 && history->record->events->len == 0) {
@@ -447,6 +502,7 @@ void pass_watches(struct history *history)
     struct follower follower = {
         .history = history,
         .standing = standing_new(history),
+        .dates_events = dates_events(history),
         .by_path = g_hash_table_new(NULL, NULL),
         .paths = g_array_new(FALSE, FALSE, sizeof(struct watched_path)),
     };
@@ -459,6 +515,7 @@ void pass_watches(struct history *history)
         g_hash_table_remove_all(follower.by_path);
         g_array_set_size(follower.paths, 0);
     }
+    g_clear_pointer(&follower.lists, g_hash_table_destroy);
     standing_free(follower.standing);
     g_hash_table_destroy(follower.by_path);
     g_array_free(follower.paths, TRUE);

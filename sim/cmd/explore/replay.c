@@ -71,8 +71,9 @@ static int report_on(const struct schedule *schedule, const struct record *recor
     const struct regression regression = {schedule->scenario, schedule->shows, stop};
     bool expected = is_as_expected(&regression, record, texts->wants_mended, unmet, &saved);
     int status = expected ? STATUS_AS_EXPECTED : STATUS_BROKEN;
-    report_print(&(struct report_of_run){record, schedule->title, unmet->str, repeat, texts->is_verbose, &saved, NULL},
-                 format);
+    report_print(
+        &(struct report_of_run){record, schedule->title, unmet->str, repeat, texts->is_verbose, &saved, NULL, NULL},
+        format);
     if (!story_write(texts->report, record, repeat, &error)) {
         status = command_fail(error);
     }

@@ -138,7 +138,7 @@ static int record_to_end(struct record_options *options)
     if (watch(options, record, unmet, &error)) {
         status = judge_live(scenario, record, unmet) ? STATUS_AS_EXPECTED : STATUS_BROKEN;
         ci_print_report(options->ci,
-                        &(struct report_of_run){record, scenario->title, unmet->str, NULL, false, NULL, NULL},
+                        &(struct report_of_run){record, scenario->title, unmet->str, NULL, false, NULL, NULL, NULL},
                         options->format, NULL);
     } else {
         status = command_fail(error);

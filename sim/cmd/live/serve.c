@@ -286,7 +286,7 @@ static int serve_scenario(struct scenario *scenario, struct serve_options *optio
     int status;
     if (serve(scenario, options, &simulation, record, unmet, &error)) {
         status = judge_live(scenario, record, unmet) ? STATUS_AS_EXPECTED : STATUS_BROKEN;
-        report_print(&(struct report_of_run){record, scenario->title, unmet->str, NULL, false, NULL, NULL},
+        report_print(&(struct report_of_run){record, scenario->title, unmet->str, NULL, false, NULL, NULL, NULL},
                      options->run.format);
     } else {
         status = command_fail(error);
