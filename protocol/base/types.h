@@ -13,7 +13,7 @@
 #include <stdint.h>
 
 typedef int64_t zxid_t;
-typedef int64_t server_id_t;  /* "myid"; 1..254 */
+typedef int64_t server_id_t;  /* "myid", from 0; outside a server it is its number, from 1 (server/server.h) */
 typedef int64_t session_id_t; /* 0 is no session */
 typedef int64_t epoch_t;
 typedef uint64_t instant_ns;
@@ -25,6 +25,7 @@ typedef uint32_t conn_id;
 #define NS_PER_MS UINT64_C(1000000)
 #define NS_PER_SECOND UINT64_C(1000000000)
 #define INSTANT_NEVER UINT64_MAX
+#define SERVER_NONE INT64_C(-1) /* in place of an id */
 
 #define ARRAY_LENGTH(a) (sizeof(a) / sizeof((a)[0]))
 

@@ -13,6 +13,7 @@ void election_init(struct server *server)
     size_t octets = server->config.member_count * sizeof(struct ballot);
     server->election.received = arena_alloc(server->arena, octets);
     server->election.outside = arena_alloc(server->arena, octets);
+    server->election.current.leader = SERVER_NONE;
 }
 
 static bool is_weightless(const struct server *server, const struct verifier *verifier, server_id_t id)
@@ -315,7 +316,7 @@ void election_start(struct server *server)
 {
     struct election *election = &server->election;
     ensure(election->state == ELECTION_IDLE);
-    if (election->current.leader == 0) {
+    if (election->current.leader == SERVER_NONE) {
         election->current = own_vote(server); /* QuorumPeer.startLeaderElection() */
     }
     election->state = ELECTION_VOTING;

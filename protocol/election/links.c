@@ -32,7 +32,8 @@ static void dial(struct server *server, int peer)
     change_state(&server->links, link, LINK_DIALING);
     link->conn = connection->id;
     link->dial_until = server->now + DIAL_TIMEOUT_NS;
-    outputs_open(server->out, connection->id, CHANNEL_ELECTION, connection->peer);
+    outputs_open(server->out, connection->id, CHANNEL_ELECTION,
+                 server_config_number(&server->config, connection->peer));
 }
 
 static void come_up(struct server *server, int peer, struct connection *connection)
@@ -149,7 +150,7 @@ static size_t receive_preface(struct server *server, struct connection *connecti
 
 size_t links_receive(struct server *server, struct connection *connection, struct bytes octets)
 {
-    if (connection->peer == 0) {
+    if (connection->peer == SERVER_NONE) {
         return receive_preface(server, connection, octets);
     }
     struct bytes frame;

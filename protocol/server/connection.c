@@ -52,6 +52,7 @@ static struct connection *add(struct connections *connections, conn_id id, enum 
     struct connection *connection = arena_alloc(connections->arena, sizeof *connection);
     connection->id = id;
     connection->channel = channel;
+    connection->peer = SERVER_NONE;
     connection->serial = ++connections->last_serial;
     connection->idle.subject = id;
     *slot = connection;

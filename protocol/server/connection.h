@@ -50,7 +50,7 @@ struct connection {
     struct connection_statistics statistics;
     struct expiry_entry idle;
     /* of an election connection */
-    server_id_t peer; /* 0: accepted, no preface yet */
+    server_id_t peer; /* SERVER_NONE: accepted, no preface yet */
     /* of a quorum connection at a leader */
     struct handler *handler;
 };

@@ -400,9 +400,9 @@ void server_stop(struct server *server, enum step_down_reason reason)
 
 static void settle(struct server *server)
 {
-    if (server->next_leader != 0) {
+    if (server->next_leader != SERVER_NONE) {
         server_id_t leader = server->next_leader;
-        server->next_leader = 0;
+        server->next_leader = SERVER_NONE;
         election_follow_designated(server, leader);
         return;
     }

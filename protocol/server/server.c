@@ -103,8 +103,13 @@ static struct bytes make_config_text(struct arena *arena, const struct server_co
         }
         text_add(&text, "server.");
         text_add_decimal(&text, config->members[i].id);
-        text_add(&text, "=10.0.0.");
-        text_add_decimal(&text, config->members[i].id);
+        if (config->hosts != NULL && config->hosts[i] != NULL) {
+            text_add_char(&text, '=');
+            text_add(&text, config->hosts[i]);
+        } else {
+            text_add(&text, "=10.0.0.");
+            text_add_decimal(&text, server_config_number(config, config->members[i].id));
+        }
         text_add(&text,
                  config->members[i].role == MEMBER_PARTICIPANT ? ":2888:3888:participant" : ":2888:3888:observer");
         if (config->client_addresses != NULL) {
@@ -153,6 +158,7 @@ struct node *server_create(struct arena *arena, const struct server_config *conf
     server->arena = arena;
     server->delay_until = INSTANT_NEVER;
     server->read_only_at = INSTANT_NEVER;
+    server->next_leader = SERVER_NONE;
     server->first_config_text = make_config_text(arena, config);
     server->links.link = arena_alloc(arena, config->member_count * sizeof(struct link));
     election_init(server);
@@ -553,8 +559,9 @@ static uint64_t learners_that_serve(const struct server *server)
     const struct handler *handler;
     TAILQ_FOREACH(handler, &server->leader.handlers, in_leader)
     {
-        bool serves = handler->state == HANDLER_BROADCAST && handler->learner > 0 && handler->learner < 64;
-        ids |= serves ? UINT64_C(1) << handler->learner : 0;
+        server_id_t number = server_config_number(&server->config, handler->learner);
+        bool serves = handler->state == HANDLER_BROADCAST && number > 0 && number < 64;
+        ids |= serves ? UINT64_C(1) << number : 0;
     }
     return ids;
 }
@@ -581,10 +588,10 @@ void server_status(const struct node *node, struct server_status *status)
         status->tree_digest = server->tree->digest;
     }
     if (server_is_leading(server)) {
-        status->leader = server->config.id;
+        status->leader = server_config_number(&server->config, server->config.id);
         status->led = learners_that_serve(server);
     } else if (server_is_learning(server)) {
-        status->leader = server->learner.leader;
+        status->leader = server_config_number(&server->config, server->learner.leader);
     }
 }
 

@@ -19,6 +19,8 @@ enum member_role {
     MEMBER_OUTSIDE, /* runs, but is not in the configuration */
 };
 
+/* Servers name each other by ids: in messages, in configurations and in session ids.  Their host knows them by small numbers, from 1: in
+ * outputs, observations and struct server_status. */
 struct member {
     server_id_t id;
     enum member_role role;
@@ -30,9 +32,10 @@ struct server_config {
     server_id_t id;
     enum zookeeper_version version;
     bool standalone; /* no quorum: no election, no epochs (zxids begin at 1), no configuration; the only member */
-    /* All servers that run, this one included; ascending ids.  Their roles are those of the configuration that this server begins with. */
+    /* All servers that run, this one included; ascending numbers.  Their roles are those of the configuration that this server begins with. */
     struct member members[SERVER_MEMBERS_MAX];
     size_t member_count;
+    bool numbers_are_places; /* a member's number is its index plus 1; otherwise it is its id */
     /* By member, of participants: group.N and weight.N.  Group 0: in none; all or nobody, and with nobody a majority decides. */
     int64_t group[SERVER_MEMBERS_MAX], weight[SERVER_MEMBERS_MAX];
     bool lists_may_differ; /* the servers of this ensemble need not agree on these roles */
@@ -82,11 +85,18 @@ struct server_config {
     const char *election_address; /* its own, "host:port" */
     /* By member, "host:port": where clients reach it, which the configuration then tells; NULL: it does not.  Likewise the host's. */
     const char *const *client_addresses;
+    const char *const *hosts; /* by member: its name in the configuration; NULL, or a NULL among them: it is made up */
     struct flaws flaws;
 };
 
 void server_config_default(struct server_config *config);
 bool server_config_has_groups(const struct server_config *config);
+
+/* Where numbers are places, an id that is no member's has the number -1.  Negative values stay as they are. */
+server_id_t server_config_number(const struct server_config *config, server_id_t id);
+
+/* A number that is no member's stays as it is. */
+server_id_t server_config_id(const struct server_config *config, server_id_t number);
 
 /* Makes a server in a fresh arena; its first input must be INPUT_BOOT. */
 struct node *server_create(struct arena *arena, const struct server_config *config);
@@ -109,7 +119,7 @@ struct server_status {
     epoch_t current_epoch;
     zxid_t last_processed;
     zxid_t last_logged;     /* appended, perhaps not durable */
-    server_id_t leader;     /* that it follows or is; 0 while looking */
+    server_id_t leader;     /* the number of whom it follows, or its own; 0 while looking */
     int64_t config_version; /* of the configuration in force; 0: that of the settings */
     uint64_t voters;        /* in it: bit k is server k */
     bool has_groups;        /* it is hierarchical */

@@ -24,6 +24,7 @@
 #include "protocol/election/election.h"
 #include "protocol/election/links.h"
 #include "protocol/node_internal.h"
+#include "protocol/observed_server.h"
 #include "protocol/outputs.h"
 #include "protocol/pipeline/commit_stage.h"
 #include "protocol/pipeline/final_stage.h"
@@ -105,8 +106,8 @@ struct server {
     struct config_files config_files;
     uint32_t masters_tried;   /* an observer's, modulo their number, see relay.h */
     uint32_t masters_refused; /* of them in a row, since one served it or it tried the leader */
-    server_id_t
-        next_leader; /* followed without an election when the role ends: whom a reconfig names, or who is to send a snapshot; 0 none */
+    /* followed without an election when the role ends: whom a reconfig names, or who is to send a snapshot; or SERVER_NONE */
+    server_id_t next_leader;
     struct tree *tree;
     struct watches *watches;
     struct connections connections;
@@ -134,6 +135,10 @@ static inline bool server_flaw(const struct server *server, enum flaw flaw)
 
 static inline void server_observe(struct server *server, struct observation observation)
 {
+    int index = observed_server_index(observation.type);
+    if (index >= 0) {
+        observation.value[index] = server_config_number(&server->config, observation.value[index]);
+    }
     outputs_observe(server->out, observation);
 }
 

@@ -440,14 +440,14 @@ static server_id_t commit_configuration(struct server *server, const struct outs
     return designated;
 }
 
-/* `designated` names the next leader with a reconfig, else 0. */
+/* `designated` names the next leader with a reconfig, else SERVER_NONE. */
 void leader_tell_committed(struct server *server, struct proposal *proposal, server_id_t designated)
 {
     struct leader *leader = &server->leader;
     struct handler *handler;
     TAILQ_FOREACH(handler, &leader->handlers, in_leader)
     {
-        if (handler->forwarding && designated != 0) {
+        if (handler->forwarding && designated != SERVER_NONE) {
             activate(server, handler, proposal, designated);
         } else if (handler->forwarding && handler->observer) {
             inform(server, handler, proposal);
@@ -471,7 +471,7 @@ static void commit(struct server *server, struct outstanding *outstanding)
         members_count(outstanding->acks & (outstanding->quorums[0].voters | outstanding->quorums[1].voters));
     server_observe(server, (struct observation){OBSERVE_COMMITTED, {zxid, acks}});
     bool is_reconfig = proposal->header.type == OP_RECONFIG;
-    server_id_t designated = is_reconfig ? commit_configuration(server, outstanding) : 0;
+    server_id_t designated = is_reconfig ? commit_configuration(server, outstanding) : SERVER_NONE;
     leader_tell_committed(server, proposal, designated);
     commit_stage_commit(server, proposal);
     answer_syncs(server, outstanding);

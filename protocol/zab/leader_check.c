@@ -11,7 +11,7 @@ static void check_handler_state(const struct server *server, const struct handle
     enum leader_state state = server->leader.state;
     switch (handler->state) {
     case HANDLER_INFO:
-        ensure(handler->learner == 0);
+        ensure(handler->learner == SERVER_NONE);
         break;
     case HANDLER_EPOCH:
         ensure(state < LEADER_EPOCH_ACKS); /* it gets LEADERINFO as soon as there is an epoch */

@@ -16,6 +16,7 @@ void leader_accept(struct server *server, struct connection *connection)
 {
     struct handler *handler = arena_alloc(server->arena, sizeof *handler);
     handler->connection = connection;
+    handler->learner = SERVER_NONE;
     handler->ack_until = INSTANT_NEVER;
     connection->handler = handler;
     read_within(server, handler, server->config.init_limit_ticks);

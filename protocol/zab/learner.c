@@ -41,7 +41,7 @@ static void dial(struct server *server)
     learner->attempts++;
     learner->connect_at = INSTANT_NEVER;
     learner->read_until = server->now + server_ticks_ns(server, server->config.init_limit_ticks);
-    outputs_open(server->out, connection->id, CHANNEL_QUORUM, learner->master);
+    outputs_open(server->out, connection->id, CHANNEL_QUORUM, server_config_number(&server->config, learner->master));
 }
 
 void learner_start(struct server *server, server_id_t leader)
@@ -251,7 +251,8 @@ static void receive_commit(struct server *server, zxid_t zxid, server_id_t desig
         return;
     }
     struct proposal *proposal = learner_take_pending(server, &server->learner.pending);
-    bool ends = designated != 0 && activation_commit(server, activation_text(proposal_octets(proposal)), designated);
+    bool ends =
+        designated != SERVER_NONE && activation_commit(server, activation_text(proposal_octets(proposal)), designated);
     relay_commit(server, proposal, designated);
     if (server_flaw(server, FLAW_APPLY_OUT_OF_ORDER)) {
         commit_out_of_order(server, proposal);
@@ -281,7 +282,8 @@ static void receive_inform(struct server *server, const struct quorum_packet *pa
     if (!server_is_observer(server) || !learner_take_proposal(server, packet, &proposal)) {
         return;
     }
-    bool ends = designated != 0 && activation_commit(server, activation_text(proposal_octets(proposal)), designated);
+    bool ends =
+        designated != SERVER_NONE && activation_commit(server, activation_text(proposal_octets(proposal)), designated);
     log_stage_add(server, proposal);
     commit_stage_commit(server, proposal);
     proposal_release(server->arena, proposal);
@@ -381,10 +383,10 @@ static void receive_broadcast(struct server *server, const struct quorum_packet 
         receive_proposal(server, packet);
         break;
     case PACKET_COMMIT:
-        receive_commit(server, packet->zxid, 0);
+        receive_commit(server, packet->zxid, SERVER_NONE);
         break;
     case PACKET_INFORM:
-        receive_inform(server, packet, 0);
+        receive_inform(server, packet, SERVER_NONE);
         break;
     case PACKET_COMMITANDACTIVATE:
     case PACKET_INFORMANDACTIVATE:

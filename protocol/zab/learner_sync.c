@@ -531,7 +531,7 @@ void learner_begin_broadcast(struct server *server)
         STAILQ_REMOVE_HEAD(&learner->committed, next);
         arena_free(server->arena, committed, sizeof *committed);
         struct proposal *proposal = learner_take_pending(server, &learner->pending);
-        relay_commit(server, proposal, 0);
+        relay_commit(server, proposal, SERVER_NONE);
         commit_stage_commit(server, proposal);
         proposal_release(server->arena, proposal);
     }
@@ -542,7 +542,7 @@ static bool complete_configuration(struct server *server)
 {
     struct bytes text = server->learner.config;
     server->learner.config = bytes_null();
-    bool ends = !bytes_is_null(text) && activation_complete(server, text, 0);
+    bool ends = !bytes_is_null(text) && activation_complete(server, text, SERVER_NONE);
     arena_free_bytes(server->arena, text);
     return ends;
 }

@@ -39,7 +39,7 @@ server_id_t relay_choose_master(struct server *server, server_id_t leader);
 /* A follower begins to serve; nothing without observer_masters. */
 void relay_start(struct server *server);
 
-/* The leader has committed it; `designated` names the next leader with a reconfig, else 0. */
+/* The leader has committed it; `designated` names the next leader with a reconfig, else SERVER_NONE. */
 void relay_commit(struct server *server, struct proposal *proposal, server_id_t designated);
 
 /* The final stage has applied it. */

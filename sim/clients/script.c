@@ -46,19 +46,29 @@ static struct operation operation_of(const struct script_operation *from)
     };
 }
 
-/* Where clients reach that server.  Real ones go where the configuration says, so it must not tell a simulated address, which may belong to
- * somebody's real server. */
-static const char *client_address(const struct world *world, guint64 server)
+/* Appends the server's line of a configuration, with the host that it has in the first one.  Real clients go where the configuration
+ * says, so it must not tell them a simulated address, which may belong to somebody's real server. */
+static void add_server(GString *text, const struct world *world, server_id_t id, guint64 port, const char *role)
 {
-    uint32_t node =
-        world != NULL && server < ARRAY_LENGTH(world->node_of_server) ? world->node_of_server[server] : NODE_NONE;
+    server_id_t number = world == NULL ? id : world_server_number(world, id);
+    bool is_known = world != NULL && number > 0 && number < (server_id_t)ARRAY_LENGTH(world->node_of_server);
+    uint32_t node = is_known ? world->node_of_server[number] : NODE_NONE;
     const struct server_config *config = node == NODE_NONE ? NULL : world->nodes[node].config;
-    for (size_t i = 0; config != NULL && config->client_addresses != NULL && i < config->member_count; i++) {
-        if (config->members[i].id == (server_id_t)server) {
-            return config->client_addresses[i];
+    const char *host = NULL;
+    const char *client = "2181";
+    for (size_t i = 0; config != NULL && i < config->member_count; i++) {
+        if (config->members[i].id == id) {
+            host = config->hosts == NULL ? NULL : config->hosts[i];
+            client = config->client_addresses == NULL ? client : config->client_addresses[i];
         }
     }
-    return "2181";
+    g_string_append_printf(text, "%sserver.%" PRId64 "=", text->len > 0 ? "," : "", id);
+    if (host != NULL) {
+        g_string_append(text, host);
+    } else {
+        g_string_append_printf(text, "10.0.0.%" PRId64, number > 0 ? number : id);
+    }
+    g_string_append_printf(text, ":%" PRIu64 ":%" PRIu64 ":%s;%s", port, port + 1000, role, client);
 }
 
 /* "4,5:observer" as what a reconfig request says, with the addresses that simulated servers have. */
@@ -70,9 +80,7 @@ static void add_servers(GString *text, const char *servers, const struct world *
         char *end;
         guint64 id = g_ascii_strtoull(words[i], &end, 10);
         guint64 port = *end == '@' ? g_ascii_strtoull(end + 1, NULL, 10) : QUORUM_PORT;
-        g_string_append_printf(text, "%sserver.%" PRIu64 "=10.0.0.%" PRIu64 ":%" PRIu64 ":%" PRIu64 ":%s;%s",
-                               text->len > 0 ? "," : "", id, id, port, port + 1000,
-                               observes ? "observer" : "participant", client_address(world, id));
+        add_server(text, world, (server_id_t)id, port, observes ? "observer" : "participant");
     }
     g_strfreev(words);
 }
@@ -364,7 +372,7 @@ static void print_operation(const struct script_operation *operation, GString *t
     }
 }
 
-void script_print(const struct script *script, GString *text)
+void script_print(const struct script *script, const server_id_t *ids, GString *text)
 {
     g_string_append(text, "script client");
     if (script->client == 0) {
@@ -373,7 +381,8 @@ void script_print(const struct script *script, GString *text)
         g_string_append_printf(text, " %u", script->client);
     }
     for (uint32_t i = 0; i < script->server_count; i++) {
-        g_string_append_printf(text, "%s%u", i == 0 ? " at " : ",", script->servers[i]);
+        server_id_t id = ids == NULL ? script->servers[i] : ids[script->servers[i] - 1];
+        g_string_append_printf(text, "%s%" PRId64, i == 0 ? " at " : ",", id);
     }
     g_string_append_printf(text, "%s%s:", script->pipelined ? " pipelined" : "", script->retried ? " retried" : "");
     uint32_t parts = 0;

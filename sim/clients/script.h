@@ -2,7 +2,7 @@
  *
  *   script client 1: create /a 1, set /a 2, get /a watch, sync /, delete /a, create /e ephemeral, close
  *
- * `wait TIME` is a pause, `reconfig add 4,5:observer remove 1` changes the ensemble: servers are named by their numbers, `4@2900` has the
+ * `wait TIME` is a pause, `reconfig add 4,5:observer remove 1` changes the ensemble: servers are named by their ids, `4@2900` has the
  * quorum port 2900 and the election port 3900 instead of 2888 and 3888; `reconfig to
  * 1,2,3,4 groups 1,2/3,4 weights 4=0` says all of it anew.
  *
@@ -52,7 +52,7 @@ struct script_operation {
 struct script {
     uint32_t client; /* number, from 1; 0: every client that has no script of its own */
     bool pipelined, retried;
-    uint8_t servers[SCRIPT_SERVERS_MAX]; /* `at 2,1`: the client tries only these, in this order */
+    uint8_t servers[SCRIPT_SERVERS_MAX]; /* `at 2,1`: the client tries only those with these numbers, in this order */
     uint32_t server_count;               /* 0: it tries all, in an order that the seed draws */
     uint32_t count;
     struct script_operation operations[SCRIPT_OPERATIONS_MAX];
@@ -73,8 +73,8 @@ void script_reconfig_body(const struct world *world, const struct script_operati
 struct operation script_reconfig(const struct world *world, const struct script_operation *from, GString *joining,
                                  GString *members);
 
-/* As a line of a scenario, with its end. */
-void script_print(const struct script *script, GString *text);
+/* As a line of a scenario, with its end.  `ids` has those of the servers, by number - 1; NULL: they are the numbers. */
+void script_print(const struct script *script, const server_id_t *ids, GString *text);
 
 /* Its setting is a struct script. */
 extern const struct application_calls script_application;

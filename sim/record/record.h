@@ -31,7 +31,8 @@ struct node_row {
     int32_t id; /* index in the world; what other rows call node */
     bool is_server;
     bool is_observer;
-    int64_t server; /* ZooKeeper's server id; 0 for a client */
+    int64_t server;    /* a server's or a site's number; 0 for a client */
+    int64_t id_offset; /* the id of a ZooKeeper server is its number plus this */
     struct pool_text name;
     bool may_be_renamed; /* while the run lasts */
 };
@@ -287,6 +288,9 @@ static inline struct bytes record_octets(const struct record *record, struct poo
 
 /* The text in a new string; "" for null. */
 char *record_copy(const struct record *record, struct pool_text text);
+
+/* The id of the server with this number, which is what a reader is shown.  Any other number stays as it is. */
+int64_t record_server_id(const struct record *record, int64_t number);
 
 void record_warn(struct record *record, const char *text);
 void record_add_word(struct record *record, enum word_kind kind, int32_t code, const char *name, const char *meaning);

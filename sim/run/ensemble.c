@@ -58,6 +58,21 @@ static bool check_datagrams(const struct scenario *scenario, const struct settin
     return problem == NULL;
 }
 
+/* `--set` must not contradict the members. */
+static bool check_members(const struct scenario *scenario, const struct settings *settings, GError **error)
+{
+    const struct scenario_members *members = &scenario->members;
+    bool agrees = settings->value[SETTING_SERVERS] == scenario_members_count(members, MEMBER_PARTICIPANT) &&
+                  settings->value[SETTING_OBSERVERS] == scenario_members_count(members, MEMBER_OBSERVER) &&
+                  settings->value[SETTING_SPARES] >= scenario_members_count(members, MEMBER_OUTSIDE);
+    if (members->count > 0 && !agrees) {
+        g_set_error(error, SIMULATION_ERROR, SIMULATION_ERROR_SCENARIO,
+                    "%s: the scenario lists its servers, so no option can change their number; change that list",
+                    scenario->name);
+    }
+    return members->count == 0 || agrees;
+}
+
 static bool settle(struct ensemble *ensemble, const struct scenario *scenario, const struct simulation_options *options,
                    GError **error)
 {
@@ -70,7 +85,7 @@ static bool settle(struct ensemble *ensemble, const struct scenario *scenario, c
         return false;
     }
     if (!settle_version(settings, scenario->name, error) || !check_release(settings, scenario->name, error) ||
-        !check_datagrams(scenario, settings, error)) {
+        !check_datagrams(scenario, settings, error) || !check_members(scenario, settings, error)) {
         return false;
     }
     int64_t members = settings->value[SETTING_SERVERS] + settings->value[SETTING_OBSERVERS];
@@ -90,9 +105,11 @@ static bool settle(struct ensemble *ensemble, const struct scenario *scenario, c
     uint32_t lacking = scenario_groups_lacks(&scenario->groups, (uint32_t)settings->value[SETTING_SERVERS]);
     if (lacking != 0) {
         g_set_error(error, SIMULATION_ERROR, SIMULATION_ERROR_SCENARIO,
-                    "%s: server %u votes but is in no group; add it to 'groups'", scenario->name, lacking);
+                    "%s: server %" G_GINT64_FORMAT " votes but is in no group; add it to 'groups'", scenario->name,
+                    scenario_members_id(&scenario->members, lacking));
         return false;
     }
+    ensemble->members = scenario->members;
     ensemble->groups = scenario->groups;
     ensemble->words = options->words == NULL ? "" : options->words;
     ensemble->super_digest = options->super_digest == NULL ? "" : options->super_digest;
@@ -156,8 +173,10 @@ static void configure_servers(const struct ensemble *ensemble, const struct flaw
     server_config_default(config);
     config->flaws = *flaws;
     config->member_count = ensemble->server_count;
+    config->numbers_are_places = ensemble->members.count > 0;
+    config->hosts = ensemble->members.count == 0 ? NULL : ensemble->members.hosts;
     for (uint32_t i = 0; i < ensemble->server_count; i++) {
-        config->members[i].id = (server_id_t)i + 1;
+        config->members[i].id = scenario_members_id(&ensemble->members, i + 1);
         config->members[i].role = i < ensemble->participant_count ? MEMBER_PARTICIPANT
                                   : i < ensemble->member_count    ? MEMBER_OBSERVER
                                                                   : MEMBER_OUTSIDE;
@@ -258,6 +277,7 @@ static void configure_clockwork(const struct ensemble *ensemble, struct clockwor
     const struct settings *settings = &ensemble->settings;
     clockwork_config_default(config);
     config->line = network_preset_at((size_t)settings->value[SETTING_NETWORK])->line;
+    config->distances = ensemble->distances;
     config->real_steps = ensemble->world->live;
     if (config->real_steps) {
         config->task_delay = (struct distribution){.least_ns = LIVE_TASK_DELAY_NS};
@@ -302,10 +322,10 @@ static void configure_clockwork(const struct ensemble *ensemble, struct clockwor
 
 /* ---- nodes --------------------------------------------------------------------------------------------------------- */
 
-static const char *name_of(struct ensemble *ensemble, const char *kind, uint32_t number)
+static const char *name_of(struct ensemble *ensemble, const char *kind, int64_t number)
 {
     char name[32];
-    g_snprintf(name, sizeof name, "%s-%u", kind, number);
+    g_snprintf(name, sizeof name, "%s-%" G_GINT64_FORMAT, kind, number);
     return g_string_chunk_insert(ensemble->names, name);
 }
 
@@ -325,12 +345,12 @@ static void add_nodes(struct ensemble *ensemble, const struct simulation_options
     configure_servers(ensemble, flaws, &server);
     configure_clients(ensemble, &server, &client);
     for (uint32_t i = 0; i < ensemble->server_count; i++) {
-        server.id = (server_id_t)i + 1;
+        server.id = server.members[i].id;
         const char *kind = i < ensemble->participant_count ? "server"
                            : i < ensemble->member_count    ? "observer"
                                                            : "spare";
-        const char *name = name_of(ensemble, kind, i + 1);
-        bool is_foreign = server.id < 64 && (ensemble->foreign >> server.id & 1U) != 0;
+        const char *name = name_of(ensemble, kind, server.id);
+        bool is_foreign = i + 1 < 64 && (ensemble->foreign >> (i + 1) & 1U) != 0;
         ensemble->servers[i] =
             is_foreign ? add_foreign(ensemble, options, name, i) : world_add_server(ensemble->world, name, &server);
     }
@@ -438,6 +458,32 @@ static void add_plugins(struct ensemble *ensemble, const struct scenario *scenar
     }
 }
 
+static void place_nodes(struct ensemble *ensemble, const struct scenario_datacenters *datacenters)
+{
+    if (datacenters->count == 0) {
+        return;
+    }
+    uint8_t *of_node = ensemble->datacenter;
+    for (uint32_t i = 0; i < ensemble->server_count; i++) {
+        uint8_t own = datacenters->of_server[i + 1];
+        of_node[ensemble->servers[i]] = own != 0 ? own : datacenters->of_servers;
+    }
+    for (uint32_t i = 0; i < ensemble->client_count; i++) {
+        uint8_t own = datacenters->of_client[i + 1];
+        of_node[ensemble->clients[i]] = own != 0 ? own : datacenters->of_clients;
+    }
+    for (uint32_t site = 1; site <= ensemble->site_count; site++) {
+        of_node[ensemble->sites[site]] = datacenters->of_site[site];
+    }
+    for (uint32_t i = 0; i < ensemble->plugin_count; i++) {
+        of_node[ensemble->plugins[i]] = datacenters->of_plugin[i];
+    }
+    if (ensemble->outside != NODE_NONE) {
+        of_node[ensemble->outside] = datacenters->of_clients;
+    }
+    ensemble->distances = (struct distances){of_node, datacenters->latency, scenario_datacenters_farthest(datacenters)};
+}
+
 /* Whom chaos takes for servers, in the order of its knobs. */
 static void list_struck(struct ensemble *ensemble)
 {
@@ -483,8 +529,9 @@ static uint32_t add_scripts(struct ensemble *ensemble, const struct scenario *sc
         for (uint32_t k = 0; k < script->server_count; k++) {
             if (script->servers[k] > ensemble->server_count) {
                 g_set_error(error, SIMULATION_ERROR, SIMULATION_ERROR_SCENARIO,
-                            "%s: a script is at server %u, but there are only %u servers", scenario->name,
-                            script->servers[k], ensemble->server_count);
+                            "%s: a script is at server %" G_GINT64_FORMAT ", but there are only %u servers",
+                            scenario->name, scenario_members_id(&ensemble->members, script->servers[k]),
+                            ensemble->server_count);
                 return UINT32_MAX;
             }
         }
@@ -571,6 +618,7 @@ static struct ensemble *make_ensemble(const struct scenario *scenario, const str
         ensemble->outside = world_add_external(ensemble->world, "outside");
         world_set_application(ensemble->world, ensemble->outside, options->outside, options->outside_setting);
     }
+    place_nodes(ensemble, &scenario->datacenters);
     if (!add_workloads(ensemble, scenario, error)) {
         ensemble_free(ensemble);
         return NULL;

@@ -13,10 +13,11 @@
 
 struct ensemble {
     struct world *world;
-    struct clockwork *clockwork;          /* NULL in a timeless world */
-    struct settings settings;             /* in effect */
-    struct chaos_knobs knobs;             /* with chaos */
-    uint32_t servers[SERVER_MEMBERS_MAX]; /* node indices in the order of their ids, participants first, spares last */
+    struct clockwork *clockwork; /* NULL in a timeless world */
+    struct settings settings;    /* in effect */
+    struct chaos_knobs knobs;    /* with chaos */
+    uint32_t
+        servers[SERVER_MEMBERS_MAX]; /* node indices in the order of their numbers: participants first, spares last */
     uint32_t server_count, member_count,
         participant_count; /* all, those in the first configuration, those who vote in it */
     uint64_t foreign;      /* servers that are not simulated: bit k is server k */
@@ -30,7 +31,10 @@ struct ensemble {
     struct client_config plugin_client;  /* how plug-ins are ZooKeeper's clients */
     uint32_t struck[SERVER_MEMBERS_MAX]; /* node indices of whom chaos takes for servers: ZooKeeper's, then plug-ins */
     uint32_t struck_count;
+    struct scenario_members members;
     struct scenario_groups groups;
+    uint8_t datacenter[WORLD_NODES_MAX]; /* by node; 0: none */
+    struct distances distances;
     const char *words, *super_digest; /* of the options */
     struct workload_plan plan;
     GArray *scripts; /* struct script */

@@ -84,8 +84,10 @@ void fates_record(const struct scenario *scenario, const struct ensemble *ensemb
         const struct scenario_fault *fault = &g_array_index(scenario->faults, struct scenario_fault, i);
         const struct selector *missing = missing_target(ensemble, fault);
         if (missing != NULL) {
-            char *what = g_strdup_printf("names %s %u, which does not exist",
-                                         missing->kind == SELECT_SERVER ? "server" : "client", missing->number);
+            bool is_server = missing->kind == SELECT_SERVER;
+            int64_t id = is_server ? scenario_members_id(&scenario->members, missing->number) : missing->number;
+            char *what = g_strdup_printf("names %s %" G_GINT64_FORMAT ", which does not exist",
+                                         is_server ? "server" : "client", id);
             warn(scenario, fault->line, what, record);
             g_free(what);
         } else if (!fates[i].had_effect) {

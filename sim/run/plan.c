@@ -12,6 +12,8 @@
 #include "sim/run/simulation_version.h"
 #include "sim/scenario/scenario_datagrams.h"
 
+#define NODES_PER_LINE 16U
+
 /* ---- from a run -------------------------------------------------------------------------------------------------------- */
 
 static bool is_same_side(const struct node_set *a, const struct node_set *b)
@@ -93,7 +95,17 @@ struct plan *plan_new(const struct scenario *scenario, const struct simulation_t
     g_array_append_vals(plan->scripts, scenario->scripts->data, scenario->scripts->len);
     plan->explore = scenario->explore;
     plan->commit = scenario->commit;
+    plan->sites_of_run = scenario->commit.sites;
     plan->groups = scenario->groups;
+    plan->members = scenario->members;
+    const int64_t *value = plan->settings.value;
+    scenario_members_add_spares(&plan->members,
+                                (uint32_t)(value[SETTING_SERVERS] + value[SETTING_OBSERVERS] + value[SETTING_SPARES]));
+    for (uint32_t i = 0; i < SERVER_MEMBERS_MAX; i++) {
+        plan->ids_of_run[i] = scenario_members_id(&plan->members, i + 1);
+    }
+    plan->datacenters = g_atomic_rc_box_new(struct scenario_datacenters);
+    *plan->datacenters = scenario->datacenters;
     plan_plugins_keep(&plan->plugins, scenario);
     for (guint i = 0; i < trail->names->len; i++) {
         g_ptr_array_add(plan->names, g_strdup(trail->names->pdata[i]));
@@ -121,6 +133,7 @@ struct plan *plan_copy(const struct plan *plan)
     copy->story = g_strdup(plan->story);
     copy->violated = g_strdup(plan->violated);
     copy->plugins.lines = g_strdup(plan->plugins.lines);
+    copy->datacenters = g_atomic_rc_box_acquire(plan->datacenters);
     copy->workloads = g_array_copy(plan->workloads);
     copy->scripts = g_array_copy(plan->scripts);
     copy->faults = g_array_copy(plan->faults);
@@ -138,6 +151,7 @@ void plan_free(struct plan *plan)
     g_free(plan->story);
     g_free(plan->violated);
     g_free(plan->plugins.lines);
+    g_atomic_rc_box_release(plan->datacenters);
     g_array_free(plan->workloads, TRUE);
     g_array_free(plan->scripts, TRUE);
     g_array_free(plan->faults, TRUE);
@@ -249,6 +263,9 @@ void plan_remove(struct plan *plan, uint32_t node)
     if (kind == PLAN_SERVER) {
         scenario_groups_remove(&plan->groups, place_of(plan, node));
     }
+    if (kind == PLAN_SERVER || kind == PLAN_OBSERVER || kind == PLAN_SPARE) {
+        scenario_members_remove(&plan->members, place_of(plan, node));
+    }
     if (kind == PLAN_SITE) {
         scenario_commit_remove(&plan->commit, scenario_commit_site(&plan->commit, plan->names->pdata[node]));
     } else if (kind != PLAN_PLUGIN) {
@@ -320,9 +337,55 @@ static void add_node(GString *out, const struct plan *plan, uint32_t node)
         plan_plugins_name(&plan->plugins, &plan->removed, node, out);
     } else if (kind == PLAN_SITE) {
         g_string_append_printf(out, " %s", (const char *)plan->names->pdata[node]);
+    } else if (kind == PLAN_CLIENT) {
+        g_string_append_printf(out, " client %u", place_of(plan, node));
     } else {
-        g_string_append_printf(out, " %s %u", kind == PLAN_CLIENT ? "client" : "server", place_of(plan, node));
+        g_string_append_printf(out, " server %" G_GINT64_FORMAT,
+                               scenario_members_id(&plan->members, place_of(plan, node)));
     }
+}
+
+/* The nodes of a run are its plug-ins, servers, clients and sites, in this order.  `before` counts the earlier ones by kind. */
+static uint8_t datacenter_of(const struct plan *plan, uint32_t node, uint32_t before[PLAN_PLUGIN + 1])
+{
+    const struct scenario_datacenters *datacenters = plan->datacenters;
+    const char *name = plan->names->pdata[node];
+    uint8_t own;
+    if (node < plan->plugins.roster.count) {
+        return datacenters->of_plugin[node];
+    }
+    if (node >= plan->names->len - plan->sites_of_run) {
+        return datacenters->of_site[++before[PLAN_SITE]];
+    }
+    if (begins_with_word(name, "client")) {
+        own = datacenters->of_client[++before[PLAN_CLIENT]];
+        return own != 0 ? own : datacenters->of_clients;
+    }
+    own = datacenters->of_server[++before[PLAN_SERVER]];
+    return own != 0 ? own : datacenters->of_servers;
+}
+
+/* A data centre with many nodes takes several lines. */
+static void add_datacenters(GString *out, const struct plan *plan)
+{
+    uint32_t inhabited = 0;
+    for (uint32_t datacenter = 1; datacenter <= plan->datacenters->count; datacenter++) {
+        uint32_t before[PLAN_PLUGIN + 1] = {0};
+        uint32_t count = 0;
+        for (uint32_t node = 0; node < plan->names->len; node++) {
+            if (datacenter_of(plan, node, before) != datacenter || node_set_has(&plan->removed, node)) {
+                continue;
+            }
+            if (count++ % NODES_PER_LINE == 0) {
+                g_string_append_printf(out, "%sdatacenter %s:", count > 1 ? "\n" : "",
+                                       plan->datacenters->names[datacenter]);
+            }
+            add_node(out, plan, node);
+        }
+        g_string_append(out, count > 0 ? "\n" : "");
+        inhabited |= count > 0 ? 1U << datacenter : 0;
+    }
+    scenario_latencies_print(plan->datacenters, inhabited, out);
 }
 
 static void add_side(GString *out, const struct plan *plan, const struct node_set *set)
@@ -379,7 +442,9 @@ static void add_settings(GString *out, const struct plan *plan)
         bool is_nobody = (i == SETTING_OBSERVERS && plan_count(plan, PLAN_OBSERVER) == 0) ||
                          (i == SETTING_SERVERS && plan_count(plan, PLAN_SERVER) == 0) ||
                          (i == SETTING_CLIENTS && plan_count(plan, PLAN_CLIENT) == 0);
-        if (is_nobody) {
+        bool is_listed =
+            plan->members.count > 0 && (i == SETTING_SERVERS || i == SETTING_OBSERVERS || i == SETTING_SPARES);
+        if (is_nobody || is_listed) {
             continue;
         }
         if (i < ARRAY_LENGTH(statements)) {
@@ -453,19 +518,21 @@ char *plan_text(const struct plan *plan)
 {
     GString *out = g_string_new(NULL);
     add_head(out, plan);
+    scenario_members_print(&plan->members, out);
     add_settings(out, plan);
     plan_plugins_print(&plan->plugins, &plan->removed, out);
     if (plan->settings.value[SETTING_DATAGRAMS] == 1) {
         scenario_print_datagrams(&plan->settings, out);
         g_string_append_c(out, '\n');
     }
-    scenario_groups_print(&plan->groups, plan_count(plan, PLAN_SERVER), out);
+    scenario_groups_print(&plan->groups, &plan->members, plan_count(plan, PLAN_SERVER), out);
     scenario_commit_print(&plan->commit, out);
+    add_datacenters(out, plan);
     for (guint i = 0; i < plan->workloads->len; i++) {
         add_workload(out, &g_array_index(plan->workloads, struct workload_setting, i));
     }
     for (guint i = 0; i < plan->scripts->len; i++) {
-        script_print(&g_array_index(plan->scripts, struct script, i), out);
+        script_print(&g_array_index(plan->scripts, struct script, i), plan->ids_of_run, out);
     }
     if (!explore_plan_is_default(&plan->explore)) {
         explore_plan_print(&plan->explore, out);

@@ -7,7 +7,7 @@
  * Times:   a fault that a message or an observation set off came right after it: the plan has it a nanosecond later, when the event of that
  *          instant is over.
  * Nodes:   keep the indices of the run; `removed` says who is gone, and the text numbers those who are left.
- * Memory:  a plan owns everything in it; plan_copy() shares nothing.
+ * Memory:  a plan owns everything in it; plan_copy() shares only what never changes.
  */
 #ifndef SIM_RUN_PLAN_H
 #define SIM_RUN_PLAN_H
@@ -32,11 +32,15 @@ struct plan {
     GArray *workloads; /* struct workload_setting; mixed ones are taken apart only by plan_unmix() */
     GArray *scripts;   /* struct script */
     struct explore_plan explore;
-    struct scenario_commit commit; /* without the sites that were taken out */
-    struct scenario_groups groups; /* without the servers that were */
-    struct plan_plugins plugins;   /* with those that were taken out */
-    GArray *faults;                /* struct plan_fault, by time */
-    GPtrArray *names;              /* char *: of the nodes */
+    struct scenario_commit commit;              /* without the sites that were taken out */
+    uint32_t sites_of_run;                      /* with them */
+    struct scenario_groups groups;              /* without the servers that were */
+    struct scenario_members members;            /* the same */
+    server_id_t ids_of_run[SERVER_MEMBERS_MAX]; /* by number - 1, with those that were: scripts keep their servers */
+    struct scenario_datacenters *datacenters;   /* by the numbers of the run; shared by all copies */
+    struct plan_plugins plugins;                /* with those that were taken out */
+    GArray *faults;                             /* struct plan_fault, by time */
+    GPtrArray *names;                           /* char *: of the nodes */
     struct node_set removed;
     int64_t quiet_from_ns; /* 0: never */
     int64_t run_for_ns;

@@ -60,6 +60,7 @@ static void record_settings(struct reach *reach)
     int64_t tick = server->tick_ms;
     int64_t asked = ensemble->settings.value[SETTING_SESSION_TIMEOUT] / MS;
     int64_t granted = granted_ms(server, asked);
+    int64_t far_ns = (int64_t)times->distances.farthest;
     int64_t write_ns = MAX(slow_ns(&times->fsync), slow_ns(&times->save)) + slow_ns(&times->task_delay);
     record_observe(reach->record, first, 0,
                    &(struct observation){OBSERVE_TIMEOUTS,
@@ -68,9 +69,9 @@ static void record_settings(struct reach *reach)
     record_observe(
         reach->record, first, 0,
         &(struct observation){OBSERVE_DELAYS,
-                              {usual_ns(&times->line.latency) / MS + 1, slow_ns(&times->line.latency) / MS + 1,
-                               write_ns / MS + 1, (int64_t)times->connect_timeout_ns / MS, MIN(asked, granted),
-                               MAX(asked, granted)}});
+                              {(usual_ns(&times->line.latency) + far_ns) / MS + 1,
+                               (slow_ns(&times->line.latency) + far_ns) / MS + 1, write_ns / MS + 1,
+                               (int64_t)times->connect_timeout_ns / MS, MIN(asked, granted), MAX(asked, granted)}});
 }
 
 static void add_servers(struct reach *reach, const uint32_t *nodes, uint32_t count)
@@ -92,7 +93,8 @@ struct reach *reach_new(const struct ensemble *ensemble, bool has_plugins, struc
     }
     add_servers(reach, ensemble->servers, ensemble->server_count);
     add_servers(reach, ensemble->plugins, has_plugins ? ensemble->plugin_count : 0);
-    reach->slow_message_ns = (duration_ns)slow_ns(&clockwork_config_of(ensemble->clockwork)->line.latency);
+    const struct clockwork_config *times = clockwork_config_of(ensemble->clockwork);
+    reach->slow_message_ns = (duration_ns)slow_ns(&times->line.latency) + times->distances.farthest;
     reach->told = g_new(struct condition, world->node_count);
     reach->found = g_new(struct condition, world->node_count);
     uint64_t all = (UINT64_MAX >> (63 - reach->server_count)) - 1;

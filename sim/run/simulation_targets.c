@@ -76,6 +76,11 @@ struct node_set simulation_candidates(const struct simulation *simulation, const
     case SELECT_PLUGINS_IN_STATE:
     case SELECT_ANY_PLUGIN_IN_STATE:
         return ensemble_plugins_that(ensemble, selector);
+    case SELECT_DATACENTER:
+        for (uint32_t node = 0; node < world->node_count; node++) {
+            add_node(&set, ensemble->datacenter[node] == selector->number ? node : NODE_NONE);
+        }
+        return set;
     case SELECT_ALL:
         return role_all(world);
     case SELECT_REST:

@@ -273,6 +273,8 @@ static void parse_line(struct parser *parser, const char *start, size_t length)
         .vocabulary = parser->vocabulary,
         .commit = &parser->scenario->commit,
         .plugins = &parser->scenario->plugins,
+        .members = &parser->scenario->members,
+        .datacenters = &parser->scenario->datacenters,
         .storage = g_string_chunk_new(SCENARIO_LINE_OCTETS_MAX),
         .error = parser->error,
     };
@@ -335,6 +337,8 @@ static void check_scenario(struct parser *parser)
         fail_on(parser, "chaos", "the run ends before that");
     } else if (scenario->quiet_from_ns != 0 && scenario->chaos_until_ns > scenario->quiet_from_ns) {
         fail_on(parser, "chaos", "chaos outlasts 'quiet from'");
+    } else if (scenario->members.count > 0 && settings[SETTING_SERVERS] == 0) {
+        fail_on(parser, "member", "no member votes; add one that is neither an observer nor a spare");
     } else if (servers > SERVER_MEMBERS_MAX) {
         fail_on(parser, "observers",
                 "servers, observers and spares together are more than " G_STRINGIFY(SERVER_MEMBERS_MAX));
@@ -347,7 +351,8 @@ static void check_scenario(struct parser *parser)
 /* A transaction of sites of its own is the whole world. */
 static void check_sites(struct parser *parser)
 {
-    static const char *const others[] = {"servers", "observers", "clients", "workload", "script", "chaos", "quorum"};
+    static const char *const others[] = {"servers",  "observers", "member", "clients",
+                                         "workload", "script",    "chaos",  "quorum"};
     if (parser->scenario->commit.means != COMMIT_BY_SITES) {
         return;
     }

@@ -20,7 +20,9 @@
 #include "sim/clients/workload.h"
 #include "sim/scenario/explore_plan.h"
 #include "sim/scenario/scenario_commit.h"
+#include "sim/scenario/scenario_datacenters.h"
 #include "sim/scenario/scenario_groups.h"
+#include "sim/scenario/scenario_members.h"
 #include "sim/scenario/scenario_plugins.h"
 #include "sim/time/setting.h"
 #include "sim/words/scenario_line.h"
@@ -33,7 +35,7 @@
 
 /* Whom a fault is about; resolved when it happens. */
 enum selector_kind {
-    SELECT_SERVER,  /* number: the server's id */
+    SELECT_SERVER,  /* number: the server's, see scenario_members.h */
     SELECT_CLIENT,  /* number, from 1 */
     SELECT_LEADER,  /* the serving leader of the highest epoch */
     SELECT_LEADERS, /* everyone who believes to be leading */
@@ -62,6 +64,7 @@ enum selector_kind {
     SELECT_ANY_PLUGIN,
     SELECT_PLUGINS_IN_STATE, /* number: the state that they are in now */
     SELECT_ANY_PLUGIN_IN_STATE,
+    SELECT_DATACENTER, /* number, from 1: every node in it */
 };
 
 struct selector {
@@ -143,6 +146,8 @@ struct scenario {
     struct flaws flaws;
     bool flaws_removed; /* scenario_remove_flaws() was called */
     struct scenario_commit commit;
+    struct scenario_members members;
+    struct scenario_datacenters datacenters;
     struct scenario_groups groups;
     struct scenario_plugins plugins;
     bool has_chaos;

@@ -19,7 +19,8 @@ struct target_word {
 
 static const struct target_word target_words[] = {
     {"server", SELECT_SERVER, true,
-     "the server with this id; the number alone means the same, and so does `server-2`, as results name it"},
+     "the server with this id; the id alone means the same, and so do its host name and `server-2`, as results name "
+     "it"},
     {"client", SELECT_CLIENT, true, "the client with this number, from 1"},
     {"leader", SELECT_LEADER, false, "the serving leader of the latest epoch"},
     {"leaders", SELECT_LEADERS, false, "every server that believes it is leading"},
@@ -42,6 +43,7 @@ static const struct target_word target_words[] = {
     {"majority without leader", SELECT_MAJORITY_WITHOUT_LEADER, false,
      "the smallest set of voting servers that is a quorum, without the leader"},
     {"all", SELECT_ALL, false, "every node, including clients"},
+    {"datacenter", SELECT_DATACENTER, false, "every node in this data centre, including its clients"},
     {"sites", SELECT_SITES, false, "every site of the atomic commit; each site's name is a target too"},
     {"any site", SELECT_ANY_SITE, false, "one site, chosen at random"},
     {"rest", SELECT_REST, false, "every node that is not on the other side"},
@@ -97,10 +99,11 @@ static const struct target_word *longest_target(const struct scenario_line *line
     return longest;
 }
 
-/* 0 is no id, but may be a value. */
-static bool is_number(const char *word)
+/* 0 may be a value, and is an id only where a member has it. */
+static bool is_number(const struct scenario_line *line, const char *word)
 {
-    return word != NULL && *word != '\0' && strcmp(word, "0") != 0 && strspn(word, "0123456789") == strlen(word);
+    bool is_digits = word != NULL && *word != '\0' && strspn(word, "0123456789") == strlen(word);
+    return is_digits && (strcmp(word, "0") != 0 || scenario_members_number(line->members, 0) != 0);
 }
 
 static bool read_site(struct scenario_line *line, struct selector *selector)
@@ -125,15 +128,23 @@ static bool read_node_name(struct scenario_line *line, struct selector *selector
     const char *word = line_peek(line);
     for (size_t i = 0; i < ARRAY_LENGTH(names); i++) {
         const char *number = word + strlen(names[i].before);
-        if (g_str_has_prefix(word, names[i].before) && is_number(number)) {
+        if (g_str_has_prefix(word, names[i].before) && is_number(line, number)) {
             guint64 value = g_ascii_strtoull(number, NULL, 10);
             selector->kind = names[i].kind;
-            selector->number = (uint32_t)MIN(value, WORLD_NODES_MAX);
+            bool is_member = selector->kind == SELECT_SERVER && line->members->count > 0;
+            selector->number =
+                is_member ? scenario_read_server(line, line->next, number) : (uint32_t)CLAMP(value, 1, WORLD_NODES_MAX);
             line->next++;
             return true;
         }
     }
     return false;
+}
+
+static bool read_server(struct scenario_line *line, struct selector *selector)
+{
+    *selector = (struct selector){SELECT_SERVER, scenario_take_server(line, WORLD_NODES_MAX)};
+    return true;
 }
 
 bool scenario_read_selector(struct scenario_line *line, struct selector *selector)
@@ -144,31 +155,42 @@ bool scenario_read_selector(struct scenario_line *line, struct selector *selecto
     if (scenario_read_plugin(line, selector)) {
         return true;
     }
-    if (is_number(line_peek(line))) {
-        selector->kind = SELECT_SERVER;
-        selector->number = (uint32_t)line_take_quantity(line, QUANTITY_COUNT, 1, WORLD_NODES_MAX);
-        return true;
+    if (is_number(line, line_peek(line))) {
+        return read_server(line, selector);
     }
     uint32_t words;
     const struct target_word *target = longest_target(line, &words);
     if (target == NULL) {
-        return read_site(line, selector) || read_node_name(line, selector);
+        return read_site(line, selector) || read_node_name(line, selector) ||
+               (scenario_members_have_host(line->members, line_peek(line)) && read_server(line, selector));
     }
     line->next += words;
     selector->kind = target->kind;
     selector->number = 0;
-    if (target->is_numbered) {
+    if (target->kind == SELECT_SERVER) {
+        return read_server(line, selector);
+    }
+    if (target->kind == SELECT_DATACENTER) {
+        selector->number = scenario_take_datacenter(line);
+    } else if (target->is_numbered) {
         selector->number = (uint32_t)line_take_quantity(line, QUANTITY_COUNT, 1, WORLD_NODES_MAX);
     }
     return true;
 }
 
-static void read_targets(struct scenario_line *line, struct targets *targets)
+/* A 0 after the targets is the fault's value, even where a server has that id. */
+static bool is_at_zero_value(const struct scenario_line *line, enum fault_kind kind)
+{
+    const char *after = line->next + 1 < line->count ? line->words[line->next + 1].text : "for";
+    return scenario_fault_value(kind) != NULL && g_strcmp0(line_peek(line), "0") == 0 && strcmp(after, "for") == 0;
+}
+
+static void read_targets(struct scenario_line *line, enum fault_kind kind, struct targets *targets)
 {
     struct selector selector;
     uint32_t word = line->next;
     targets->count = 0;
-    while (!line->failed && scenario_read_selector(line, &selector)) {
+    while (!line->failed && !is_at_zero_value(line, kind) && scenario_read_selector(line, &selector)) {
         if (targets->count == SCENARIO_SELECTORS_MAX) {
             line_fail(line, word, "more than %u targets", SCENARIO_SELECTORS_MAX);
             return;
@@ -367,7 +389,7 @@ static const char *fault_names(const void *self, size_t index)
 
 static void read_both_targets(struct scenario_line *line, struct scenario_fault *fault)
 {
-    read_targets(line, &fault->a);
+    read_targets(line, fault->kind, &fault->a);
     if (line->failed) {
         return;
     }
@@ -376,7 +398,7 @@ static void read_both_targets(struct scenario_line *line, struct scenario_fault 
         line_fail(line, line->next, "expected '%s' and the other targets", separator);
         return;
     }
-    read_targets(line, &fault->b);
+    read_targets(line, fault->kind, &fault->b);
 }
 
 static void read_all_targets(struct scenario_line *line, struct scenario_fault *fault)
@@ -385,7 +407,7 @@ static void read_all_targets(struct scenario_line *line, struct scenario_fault *
     case FAULT_TARGETS_NONE:
         return;
     case FAULT_TARGETS_NODES:
-        read_targets(line, &fault->a);
+        read_targets(line, fault->kind, &fault->a);
         return;
     case FAULT_TARGETS_PAIR:
         read_both_targets(line, fault);

@@ -13,11 +13,6 @@ void scenario_groups_default(struct scenario_groups *groups)
     }
 }
 
-static uint32_t take_server(struct scenario_line *line)
-{
-    return (uint32_t)line_take_quantity(line, QUANTITY_COUNT, 1, SERVER_MEMBERS_MAX);
-}
-
 void scenario_parse_groups(struct scenario_line *line, struct scenario *scenario)
 {
     struct scenario_groups *groups = &scenario->groups;
@@ -25,12 +20,13 @@ void scenario_parse_groups(struct scenario_line *line, struct scenario *scenario
         groups->count++;
         do {
             uint32_t word = line->next;
-            uint32_t server = take_server(line);
+            uint32_t server = scenario_take_server(line, SERVER_MEMBERS_MAX);
             if (line->failed) {
                 return;
             }
             if (groups->group[server] != 0) {
-                line_fail(line, word, "server %u is already in a group", server);
+                line_fail(line, word, "server %" G_GINT64_FORMAT " is already in a group",
+                          scenario_members_id(line->members, server));
                 return;
             }
             groups->group[server] = (uint8_t)groups->count;
@@ -40,7 +36,7 @@ void scenario_parse_groups(struct scenario_line *line, struct scenario *scenario
 
 void scenario_parse_weight(struct scenario_line *line, struct scenario *scenario)
 {
-    uint32_t server = take_server(line);
+    uint32_t server = scenario_take_server(line, SERVER_MEMBERS_MAX);
     int64_t weight = line_take_quantity(line, QUANTITY_COUNT, 0, INT32_MAX);
     if (!line->failed) {
         scenario->groups.weight[server] = weight;
@@ -85,14 +81,15 @@ void scenario_groups_remove(struct scenario_groups *groups, uint32_t server)
     groups->weight[SERVER_MEMBERS_MAX] = 1;
 }
 
-void scenario_groups_print(const struct scenario_groups *groups, uint32_t servers, GString *out)
+void scenario_groups_print(const struct scenario_groups *groups, const struct scenario_members *members,
+                           uint32_t servers, GString *out)
 {
     bool is_first = true;
     for (uint32_t group = 1; group <= groups->count; group++) {
         const char *before = is_first ? "groups  " : " |";
         for (uint32_t server = 1; server <= servers; server++) {
             if (groups->group[server] == group) {
-                g_string_append_printf(out, "%s %u", before, server);
+                g_string_append_printf(out, "%s %" G_GINT64_FORMAT, before, scenario_members_id(members, server));
                 before = "";
                 is_first = false;
             }
@@ -101,7 +98,8 @@ void scenario_groups_print(const struct scenario_groups *groups, uint32_t server
     g_string_append(out, is_first ? "" : "\n");
     for (uint32_t server = 1; server <= servers && groups->count > 0; server++) {
         if (groups->weight[server] != 1) {
-            g_string_append_printf(out, "weight   %u %" G_GINT64_FORMAT "\n", server, groups->weight[server]);
+            g_string_append_printf(out, "weight   %" G_GINT64_FORMAT " %" G_GINT64_FORMAT "\n",
+                                   scenario_members_id(members, server), groups->weight[server]);
         }
     }
 }

@@ -1,6 +1,6 @@
 /* scenario_groups.h -- Groups and weights of the servers that vote: hierarchical quorums (protocol/server/reconfig/hierarchy.h).
  *
- *   groups 1 2 3 | 4 5 6 | 7 8 9      servers by their numbers; every voter is in one group
+ *   groups 1 2 3 | 4 5 6 | 7 8 9      servers by their ids; every voter is in one group
  *   weight 4 0                        1 if nothing is said
  *
  * Without groups a majority decides.  Numbers of servers that the ensemble does not have are passed over, so that `--servers` can make it smaller.
@@ -15,10 +15,11 @@
 
 struct scenario;
 struct scenario_line;
+struct scenario_members;
 
 struct scenario_groups {
     uint32_t count;
-    uint8_t group[SERVER_MEMBERS_MAX + 1]; /* by server: from 1; 0: none */
+    uint8_t group[SERVER_MEMBERS_MAX + 1]; /* by the server's number: from 1; 0: none */
     int64_t weight[SERVER_MEMBERS_MAX + 1];
 };
 
@@ -39,6 +40,7 @@ bool scenario_groups_hierarchy(const struct scenario_groups *groups, uint32_t se
 void scenario_groups_remove(struct scenario_groups *groups, uint32_t server);
 
 /* The lines. */
-void scenario_groups_print(const struct scenario_groups *groups, uint32_t servers, GString *out);
+void scenario_groups_print(const struct scenario_groups *groups, const struct scenario_members *members,
+                           uint32_t servers, GString *out);
 
 #endif

@@ -83,7 +83,8 @@ static void add_targets(GString *out)
     const char *name, *help;
     for (size_t i = 0; scenario_target(i, &name, &help); i++) {
         bool is_numbered = strcmp(name, "server") == 0 || strcmp(name, "client") == 0;
-        g_string_append_printf(out, "| `%s%s` | %s |\n", name, is_numbered ? " N" : "", help);
+        const char *argument = strcmp(name, "datacenter") == 0 ? " NAME" : "";
+        g_string_append_printf(out, "| `%s%s` | %s |\n", name, is_numbered ? " N" : argument, help);
     }
 }
 

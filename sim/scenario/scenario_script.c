@@ -162,8 +162,8 @@ static void take_wait(struct scenario_line *line, bool *ended, struct script_ope
     g_free(text);
 }
 
-/* Numbers between commas, each with an optional "@PORT" and ":observer". */
-static bool are_servers(const char *text, bool with_roles)
+/* Ids between commas, each with an optional "@PORT" and ":observer". */
+static bool are_servers(const struct scenario_members *members, const char *text, bool with_roles)
 {
     char **servers = g_strsplit(text, ",", -1);
     bool ok = *text != '\0';
@@ -179,32 +179,34 @@ static bool are_servers(const char *text, bool with_roles)
         if (port != NULL) {
             *port = '\0';
         }
-        ok = ok && g_ascii_string_to_unsigned(servers[i], 10, 1, SERVER_MEMBERS_MAX, NULL, NULL);
+        guint64 id;
+        ok = ok && g_ascii_string_to_unsigned(servers[i], 10, 0, INT64_MAX, &id, NULL) &&
+             scenario_members_number(members, (server_id_t)id) != 0;
     }
     g_strfreev(servers);
     return ok;
 }
 
 /* Lists of servers between slashes. */
-static bool are_groups(const char *text)
+static bool are_groups(const struct scenario_members *members, const char *text)
 {
     char **groups = g_strsplit(text, "/", -1);
     bool ok = *text != '\0';
     for (size_t i = 0; groups[i] != NULL && ok; i++) {
-        ok = are_servers(groups[i], false);
+        ok = are_servers(members, groups[i], false);
     }
     g_strfreev(groups);
     return ok;
 }
 
 /* N=WEIGHT between commas. */
-static bool are_weights(const char *text)
+static bool are_weights(const struct scenario_members *members, const char *text)
 {
     char **weights = g_strsplit(text, ",", -1);
     bool ok = *text != '\0';
     for (size_t i = 0; weights[i] != NULL && ok; i++) {
         char **sides = g_strsplit(weights[i], "=", 2);
-        ok = g_strv_length(sides) == 2 && are_servers(sides[0], false) &&
+        ok = g_strv_length(sides) == 2 && are_servers(members, sides[0], false) &&
              g_ascii_string_to_unsigned(sides[1], 10, 0, INT32_MAX, NULL, NULL);
         g_strfreev(sides);
     }
@@ -212,14 +214,14 @@ static bool are_weights(const char *text)
     return ok;
 }
 
-static bool are_members(const char *text)
+static bool are_members(const struct scenario_members *members, const char *text)
 {
-    return are_servers(text, true);
+    return are_servers(members, text, true);
 }
 
-static bool are_leaving(const char *text)
+static bool are_leaving(const struct scenario_members *members, const char *text)
 {
-    return are_servers(text, false);
+    return are_servers(members, text, false);
 }
 
 /* add N,N:observer and remove N,N; or to N,N:observer with groups and weights */
@@ -229,7 +231,7 @@ static void take_members(struct scenario_line *line, bool *ended, struct script_
         const char *word;
         char *field;
         size_t room;
-        bool (*is_right)(const char *text);
+        bool (*is_right)(const struct scenario_members *members, const char *text);
     } parts[] = {
         {"add", operation->path, sizeof operation->path, are_members},
         {"remove", operation->data, sizeof operation->data, are_leaving},
@@ -245,11 +247,11 @@ static void take_members(struct scenario_line *line, bool *ended, struct script_
         while (i < ARRAY_LENGTH(parts) && strcmp(parts[i].word, what) != 0) {
             i++;
         }
-        if (!line->failed && (i == ARRAY_LENGTH(parts) || *parts[i].field != '\0' || !parts[i].is_right(text) ||
-                              strlen(text) >= parts[i].room)) {
+        if (!line->failed && (i == ARRAY_LENGTH(parts) || *parts[i].field != '\0' ||
+                              !parts[i].is_right(line->members, text) || strlen(text) >= parts[i].room)) {
             line_fail(line, word,
                       "expected 'add N,N:observer' or 'remove N,N', or 'to N,N' with 'groups N,N/N,N' and 'weights "
-                      "N=W', where N is a server's number");
+                      "N=W', where N is a server's id");
         } else if (!line->failed) {
             g_strlcpy(parts[i].field, text, parts[i].room);
         }
@@ -350,11 +352,12 @@ static void take_servers(struct scenario_line *line, bool *ended, struct script 
     uint32_t word = line->next;
     g_autofree char *text = *ended ? g_strdup("") : take_marked(line, "the numbers of servers", ':', ended);
     g_auto(GStrv) servers = g_strsplit_set(text, ",", SCRIPT_SERVERS_MAX + 1);
-    if (script->server_count > 0 || g_strv_length(servers) > SCRIPT_SERVERS_MAX || !are_servers(text, false)) {
+    if (script->server_count > 0 || g_strv_length(servers) > SCRIPT_SERVERS_MAX ||
+        (line->members->count == 0 && !are_servers(line->members, text, false)) || *text == '\0') {
         line_fail(line, word, "expected one list of at most %u servers after 'at', such as 2,1", SCRIPT_SERVERS_MAX);
     }
     for (size_t i = 0; !line->failed && servers[i] != NULL; i++) {
-        script->servers[script->server_count++] = (uint8_t)g_ascii_strtoull(servers[i], NULL, 10);
+        script->servers[script->server_count++] = (uint8_t)scenario_read_server(line, word, servers[i]);
     }
 }
 

@@ -144,8 +144,9 @@ static void on_observation(struct turn *turn, enum observation_type type, const 
         }
         turn->cues |= CUE_VOTED;
     } else if (type == OBSERVE_ELECTED) {
-        begin_stage(turn, value[1] == shadow->config->id ? SERVER_STAGE_GATHERS : SERVER_STAGE_JOINS);
-        turn->cues |= value[1] == shadow->config->id ? CUE_ELECTED | CUE_WAITS : 0;
+        begin_stage(turn, value[1] == turn->step->world->nodes[turn->step->index].server ? SERVER_STAGE_GATHERS
+                                                                                         : SERVER_STAGE_JOINS);
+        turn->cues |= value[1] == turn->step->world->nodes[turn->step->index].server ? CUE_ELECTED | CUE_WAITS : 0;
     } else if (type == OBSERVE_EPOCH_ACCEPTED) {
         turn->cues |= CUE_WAITS;
     } else if (type == OBSERVE_ESTABLISHED) {
@@ -290,7 +291,8 @@ static void check_learner(struct turn *turn, const struct tracked_learner *track
     instant_ns read_until = deadline_of(turn, TIMER_HANDLER_READ, tracked->conn);
     bool is_behind = tracked->proposed > shadow->vouched[(uint8_t)tracked->learner];
     step_require(turn->step, (turn->pinged >> (tracked - shadow->learners) & 1U) != 0, STEP_CHECK_LEADING,
-                 "it pings every learner", "it did not ping server %d", (int)tracked->learner);
+                 "it pings every learner", "it did not ping server %" PRId64,
+                 server_config_id(shadow->config, tracked->learner));
     if (!(tracked->receipts < RECEIPTS_WHOLE || read_until <= limit - (turn->step->input->now - tracked->heard))) {
         step_fail_timer(turn->step, STEP_CHECK_LEADING, "dropping a silent learner", "at most ",
                         limit - (turn->step->input->now - tracked->heard), read_until);

@@ -18,7 +18,7 @@
 #define MESSAGE_MAX 2048
 #define SHOWN_MAX 24 /* bytes of a message in a report */
 #define DEADLINES_MAX 256U
-#define UNKNOWN_SERVER 1000
+#define UNKNOWN_SERVER (INT64_MAX - 1) /* no member has so long an id */
 #define UNKNOWN_XID 0x7ffffff0
 #define FAR_AHEAD 0x7ffffff0 /* a counter that no leader has reached */
 
@@ -275,7 +275,7 @@ static enum step_check try_election(struct trials *trials, struct trial trial)
         return try_preface(trial, UNKNOWN_SERVER);
     }
     if (is_preface && is_due(trials, trial.world, trial.index, TRIAL_OF_OWN_ID)) {
-        return try_preface(trial, trial.world->nodes[trial.index].server);
+        return try_preface(trial, world_server_id(trial.world, trial.world->nodes[trial.index].server));
     }
     return STEP_CHECK_NONE;
 }

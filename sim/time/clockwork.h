@@ -16,6 +16,7 @@
 #ifndef SIM_TIME_CLOCKWORK_H
 #define SIM_TIME_CLOCKWORK_H
 
+#include "sim/time/distances.h"
 #include "sim/time/distribution.h"
 #include "sim/time/processor.h"
 #include "sim/world/world.h"
@@ -28,6 +29,7 @@ struct datagram_rates {
 
 struct clockwork_config {
     struct line_profile line; /* between any two nodes */
+    struct distances distances;
     struct distribution fsync, save, load;
     uint64_t disk_octets_per_second;
     struct distribution server_service; /* per step */

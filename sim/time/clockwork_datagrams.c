@@ -60,7 +60,9 @@ void clockwork_schedule_datagram(struct clockwork *clockwork, uint32_t slot)
     bool is_delayed = random_below(random, MILLION) < rates.reorder_ppm;
     duration_ns delay = draw_extra_delay(random, rates.delay_ns);
     duration_ns delay_of_copy = draw_extra_delay(random, rates.delay_ns);
-    duration_ns latency = distribution_draw(&clockwork->config.line.latency, random) * path->slow_percent / 100;
+    duration_ns distance = distance_between(&clockwork->config.distances, of->ends[0].node, of->ends[1].node);
+    duration_ns latency =
+        (distribution_draw(&clockwork->config.line.latency, random) + distance) * path->slow_percent / 100;
     instant_ns arrival = world->now + (bytes_size(datagram_octets(of)) * clockwork->ns_per_kib >> 10) + latency;
 
     if (is_lost) {

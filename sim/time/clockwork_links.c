@@ -22,6 +22,7 @@ static duration_ns draw_latency(struct clockwork *clockwork, uint32_t from, uint
                                 const struct path *path)
 {
     duration_ns latency = draw_delay(clockwork, &clockwork->config.line.latency, line, from, to);
+    latency += distance_between(&clockwork->config.distances, from, to);
     if (path->slow_percent != 100) {
         latency = latency * path->slow_percent / 100;
     }
@@ -161,7 +162,8 @@ void clockwork_schedule_links_to(struct clockwork *clockwork, uint32_t index, bo
 /* Each cut holds the stream up for one more `latency`.  The sum can be the cause of a timeout, like a single rare delay. */
 static void note_cut(struct clockwork *clockwork, uint32_t from, uint32_t to, bool was_rest, duration_ns latency)
 {
-    duration_ns least = clockwork->config.line.latency.least_ns;
+    duration_ns least =
+        clockwork->config.line.latency.least_ns + distance_between(&clockwork->config.distances, from, to);
     duration_ns *delay = &clockwork->in_pieces[network_pair(&clockwork->world->network, from, to)];
     *delay = (was_rest ? *delay : least) + latency;
     if (*delay >= least + HELD_UP_NS) {

@@ -44,9 +44,11 @@ struct scenario_line {
     uint32_t end_column;  /* just behind the last word */
     struct random random; /* for what this line leaves open */
     const struct scenario_vocabulary *vocabulary;
-    const struct scenario_commit *commit;   /* of the lines before: its sites are targets */
-    const struct scenario_plugins *plugins; /* the same: its nodes, and what its protocol calls things */
-    GStringChunk *storage;                  /* words made here */
+    const struct scenario_commit *commit;           /* of the lines before: its sites are targets */
+    const struct scenario_plugins *plugins;         /* the same: its nodes, and what its protocol calls things */
+    const struct scenario_members *members;         /* the same: the ids and hosts of its servers */
+    const struct scenario_datacenters *datacenters; /* the same */
+    GStringChunk *storage;                          /* words made here */
     bool failed;
     GError **error;
 };

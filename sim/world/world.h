@@ -76,7 +76,7 @@ struct node_spec {
     enum node_kind kind;
     bool is_observer;
     enum node_kind stands_for; /* of a plug-in: what faults take it for, NODE_SERVER or NODE_CLIENT */
-    server_id_t server;        /* where others reach it: a server's id, a site's number; 0 for a client */
+    server_id_t server;        /* where others reach it: a server's or a site's number; 0 for a client */
     node_creator *create;
     const void *config; /* copied */
     size_t config_octets;
@@ -311,6 +311,10 @@ uint32_t world_add_client(struct world *world, const char *name, const struct cl
 
 /* A server's configuration, to be completed before its first boot. */
 struct server_config *world_server_config(struct world *world, uint32_t server);
+
+/* Users and messages name a server by its id, and the world by its number (protocol/server/server.h). */
+server_id_t world_server_id(const struct world *world, server_id_t number);
+server_id_t world_server_number(const struct world *world, server_id_t id);
 
 /* The configuration that a server reads at its next start, to be changed at any time. */
 struct server_config *world_next_server_config(struct world *world, uint32_t server);

@@ -34,6 +34,7 @@ bool world_hear_vote(struct world *world, uint32_t node, uint32_t sender, struct
         return false;
     }
     if (vote.state == SERVER_FOLLOWING || vote.state == SERVER_LEADING) {
+        vote.leader = world_server_number(world, vote.leader);
         hear_settled(hearsay, world->nodes[sender].server, &vote);
     } else {
         hearsay->tellers = 0; /* this may end its wait for a better vote, during which it ignored worse ones */

@@ -32,11 +32,34 @@ uint32_t world_add_server(struct world *world, const char *name, const struct se
                                      .name = name,
                                      .kind = NODE_SERVER,
                                      .is_observer = is_observer(config),
-                                     .server = config->id,
+                                     .server = server_config_number(config, config->id),
                                      .create = make_server,
                                      .config = config,
                                      .config_octets = sizeof *config,
                                  });
+}
+
+/* Each of ZooKeeper's simulated servers knows all of them. */
+static const struct server_config *any_server_config(const struct world *world)
+{
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        if (world->nodes[i].create == make_server) {
+            return world->nodes[i].config;
+        }
+    }
+    return NULL;
+}
+
+server_id_t world_server_id(const struct world *world, server_id_t number)
+{
+    const struct server_config *config = any_server_config(world);
+    return config == NULL ? number : server_config_id(config, number);
+}
+
+server_id_t world_server_number(const struct world *world, server_id_t id)
+{
+    const struct server_config *config = any_server_config(world);
+    return config == NULL ? id : server_config_number(config, id);
 }
 
 uint32_t world_add_client(struct world *world, const char *name, const struct client_config *config)

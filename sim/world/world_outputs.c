@@ -371,6 +371,7 @@ void world_set_record(struct world *world, struct record *record, int level)
             .is_server = node->kind == NODE_SERVER,
             .is_observer = node->is_observer,
             .server = node->server,
+            .id_offset = node->kind == NODE_SERVER ? world_server_id(world, node->server) - node->server : 0,
             .name = record_string(record, node->name),
         };
         g_array_append_val(record->nodes, row);

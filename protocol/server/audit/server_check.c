@@ -17,12 +17,12 @@ static void check_phase(const struct server *server)
         ensure(server->state == PEER_LOOKING);
         ensure(server->election.state != ELECTION_IDLE);
         ensure(!server->config.standalone);
-        ensure(server->next_leader == 0); /* who was named is followed without an election */
+        ensure(server->next_leader == SERVER_NONE); /* who was named is followed without an election */
         ensure(!pauses);
         break;
     case PHASE_ACTIVE:
         ensure(server->state != PEER_LOOKING);
-        ensure(server->next_leader == 0 ||
+        ensure(server->next_leader == SERVER_NONE ||
                server->leader.retired); /* a leader that has named another waits to be left */
         ensure(!pauses);
         break;

@@ -16,7 +16,7 @@ void server_describe(const struct node *node, struct text_builder *text)
     text_add(text, states[status.state]);
     if (status.state == PEER_FOLLOWING || status.state == PEER_OBSERVING) {
         text_add_char(text, ' ');
-        text_add_decimal(text, status.leader);
+        text_add_decimal(text, ((const struct server *)(const void *)node)->learner.leader);
     }
     text_add(text, status.serving ? ", serving, epoch " : ", epoch ");
     text_add_decimal(text, status.current_epoch);

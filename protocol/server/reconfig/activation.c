@@ -11,14 +11,15 @@
 
 /* ---- verifiers ---- */
 
-static uint64_t id_bit(server_id_t id)
+static uint64_t number_bit(const struct server_config *config, server_id_t id)
 {
-    return id > 0 && id < ID_BITS ? UINT64_C(1) << id : 0;
+    server_id_t number = server_config_number(config, id);
+    return number > 0 && number < ID_BITS ? UINT64_C(1) << number : 0;
 }
 
 static void add_observer(const struct server_config *config, server_id_t id, struct verifier *verifier)
 {
-    verifier->observers |= id_bit(id);
+    verifier->observers |= number_bit(config, id);
     verifier->is_observer |= id == config->id;
 }
 
@@ -218,7 +219,7 @@ uint64_t activation_ids(const struct server *server, uint32_t members)
     uint64_t ids = 0;
     for (size_t i = 0; i < server->config.member_count; i++) {
         server_id_t id = server->config.members[i].id;
-        ids |= (members & member_bit((int)i)) != 0 ? id_bit(id) : 0;
+        ids |= (members & member_bit((int)i)) != 0 ? number_bit(&server->config, id) : 0;
     }
     return ids;
 }
@@ -284,9 +285,9 @@ bool activation_commit(struct server *server, struct bytes text, server_id_t des
     config_files_save(server);
     activation_observe(server);
     server_id_t leader = leader_of(server);
-    designated = server_member_index(server, designated) >= 0 ? designated : 0;
+    designated = server_member_index(server, designated) >= 0 ? designated : SERVER_NONE;
     bool role_changes = was_observer != server_is_observer(server);
-    bool leader_changes = designated != 0 ? designated != leader : !leader_stays(&before, &after, leader);
+    bool leader_changes = designated != SERVER_NONE ? designated != leader : !leader_stays(&before, &after, leader);
     bool ends = !membership_is_same(&before, &after) && (role_changes || leader_changes);
     leave_old_ports(server, &before, &after);
     arena_free_bytes(server->arena, old);
@@ -317,7 +318,7 @@ bool activation_hear(struct server *server, struct bytes text)
         return false;
     }
     bool is_same = membership_read(&before, server->verifier.text) && membership_is_same(&before, &after);
-    activation_complete(server, text, 0);
+    activation_complete(server, text, SERVER_NONE);
     return !is_same;
 }
 
@@ -331,6 +332,7 @@ uint64_t activation_digest(const struct server *server, uint64_t hash)
         hash = hash_bytes(hash_mix(hash, 1), server->last_seen.text);
     }
     uint64_t files = config_files_digest(&server->config_files);
-    return files == 0 && server->next_leader == 0 ? hash
-                                                  : hash_mix(hash_mix(hash, files), (uint64_t)server->next_leader);
+    return files == 0 && server->next_leader == SERVER_NONE
+               ? hash
+               : hash_mix(hash_mix(hash, files), (uint64_t)server->next_leader);
 }

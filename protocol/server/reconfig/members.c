@@ -33,6 +33,25 @@ void quorum_release(struct arena *arena, struct quorum quorum)
     }
 }
 
+server_id_t server_config_number(const struct server_config *config, server_id_t id)
+{
+    if (!config->numbers_are_places || id < 0) {
+        return id;
+    }
+    for (size_t i = 0; i < config->member_count; i++) {
+        if (config->members[i].id == id) {
+            return (server_id_t)i + 1;
+        }
+    }
+    return -1;
+}
+
+server_id_t server_config_id(const struct server_config *config, server_id_t number)
+{
+    bool is_place = config->numbers_are_places && number > 0 && number <= (server_id_t)config->member_count;
+    return is_place ? config->members[number - 1].id : number;
+}
+
 int server_member_index(const struct server *server, server_id_t id)
 {
     for (size_t i = 0; i < server->config.member_count; i++) {

@@ -382,7 +382,7 @@ static void who_is_designated_leads_without_an_election(void)
     CHECK(game.line->shut);
     CHECK_INT(status_of(&game).state, PEER_LEADING);
     CHECK_INT(server_of(&game)->election.round, 1);
-    CHECK_INT(server_of(&game)->next_leader, 0);
+    CHECK_INT(server_of(&game)->next_leader, SERVER_NONE);
     game_free(&game);
 }
 

@@ -496,7 +496,7 @@ static void who_leaves_names_who_has_the_most_and_commits_no_more(void)
     wait_ms(&game, 3000);
     CHECK_INT(server_of(&game)->state, PEER_FOLLOWING); /* without an election */
     CHECK_INT(server_of(&game)->learner.leader, 5);
-    CHECK_INT(server_of(&game)->next_leader, 0);
+    CHECK_INT(server_of(&game)->next_leader, SERVER_NONE);
     game_free(&game);
 }
 

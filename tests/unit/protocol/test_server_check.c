@@ -72,7 +72,7 @@ static void a_broken_election_is_noticed(void)
     struct server *server = server_of(host->node);
     struct election *election = &server->election;
     const struct plant plants[] = {
-        {&server->next_leader, "server->next_leader == 0"},
+        {&server->next_leader, "server->next_leader == SERVER_NONE"},
         {&election->proposal.round, "election->proposal.round == election->round"},
         {&election->proposal.state, "election->proposal.state == SERVER_LOOKING"},
         {&election->received[0].vote.round, "!received->present || received->vote.round == election->round"},

@@ -142,7 +142,7 @@ static void print_scenario(GString *out, const struct scenario *scenario)
         print_time(out, "chaos until", scenario->chaos_until_ns);
     }
     for (guint i = 0; i < scenario->scripts->len; i++) {
-        script_print(&g_array_index(scenario->scripts, struct script, i), out);
+        script_print(&g_array_index(scenario->scripts, struct script, i), NULL, out);
     }
     if (strstr(scenario->text, "explore") != NULL) {
         explore_plan_print(&scenario->explore, out);

@@ -1,0 +1,27 @@
+/* observed_server.h -- Which values of an observation name servers.  They hold the servers' numbers (server.h), and readers are shown ids. */
+#ifndef PROTOCOL_OBSERVED_SERVER_H
+#define PROTOCOL_OBSERVED_SERVER_H
+
+#include "protocol/observation.h"
+
+/* Returns the index of the value that names one server; -1: there is none. */
+static inline int observed_server_index(enum observation_type type)
+{
+    switch ((int)type) {
+    case OBSERVE_SYNC_SENT:
+    case OBSERVE_SYNC_RECEIVED:
+    case OBSERVE_LOG_SENT:
+    case OBSERVE_IGNORED:
+    case OBSERVE_UNCONVINCED:
+        return 0;
+    case OBSERVE_LOOKING:
+    case OBSERVE_ELECTED:
+    case OBSERVE_FOLLOWING:
+    case OBSERVE_SEAT:
+        return 1;
+    default:
+        return -1;
+    }
+}
+
+#endif
