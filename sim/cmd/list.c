@@ -9,6 +9,7 @@
 #include "sim/cmd/plot/plot.h"
 #include "sim/cmd/render/json.h"
 #include "sim/cmd/render/release_text.h"
+#include "sim/time/setting_spelling.h"
 #include "sim/words/printable.h"
 #include "sim/words/release_words.h"
 #include "sim/words/text_file.h"
@@ -180,6 +181,16 @@ static int list_faults(void)
     return STATUS_AS_EXPECTED;
 }
 
+static void add_spellings(GString *text, enum setting setting)
+{
+    const struct spelling *spelling;
+    for (size_t i = 0; (spelling = spelling_at(i)) != NULL; i++) {
+        if (spelling->setting == setting && strcmp(spelling->name, setting_info(setting)->name) != 0) {
+            g_string_append_printf(text, "; also as %s", spelling->name);
+        }
+    }
+}
+
 static int list_settings(void)
 {
     for (size_t i = 0; i < SETTING_COUNT; i++) {
@@ -194,6 +205,7 @@ static int list_settings(void)
             g_string_append_printf(text, ", %s", range);
             g_free(range);
         }
+        add_spellings(text, (enum setting)i);
         print_item(info->name, text->str);
         g_string_free(text, TRUE);
     }

@@ -10,6 +10,7 @@
 #include "sim/plugin/invariant.h"
 #include "sim/run/drawn_settings.h"
 #include "sim/scenario/scenario_datagrams.h"
+#include "sim/time/setting_spelling.h"
 #include "sim/world/external.h"
 
 #define CROWD 1000                           /* more clients than that */
@@ -96,6 +97,14 @@ static bool settle(struct ensemble *ensemble, const struct scenario *scenario, c
                     "%s: there are %d servers, observers and spares together; use at most %d%s", scenario->name,
                     (int)servers, (int)most, scenario->has_chaos ? " with chaos" : "");
         return false;
+    }
+    const char *conflict = settings_conflict(settings);
+    if (conflict != NULL) {
+        g_set_error(error, SIMULATION_ERROR, SIMULATION_ERROR_SCENARIO, "%s: %s", scenario->name, conflict);
+        return false;
+    }
+    if (settings->value[SETTING_STANDALONE] == STANDALONE_IF_ALONE) {
+        settings->value[SETTING_STANDALONE] = servers == 1;
     }
     if (settings->value[SETTING_STANDALONE] == 1 && servers != 1) {
         g_set_error(error, SIMULATION_ERROR, SIMULATION_ERROR_SCENARIO,

@@ -5,6 +5,7 @@
 #include "protocol/base/hash.h"
 #include "protocol/server/server.h"
 #include "sim/clients/script.h"
+#include "sim/scenario/scenario_ensemble.h"
 #include "sim/scenario/scenario_words.h"
 #include "sim/words/lookalike.h"
 #include "sim/words/text_file.h"
@@ -21,6 +22,7 @@ struct parser {
     uint32_t *said_on;       /* by statement: its first line, or 0 */
     GHashTable *occurrences; /* line text -> how often so far; only looked up */
     uint32_t number;         /* of the present line */
+    char **ensemble;         /* the lines that `ensemble` stands for; NULL without it */
     GError **error;
 };
 
@@ -293,6 +295,9 @@ static void parse_line(struct parser *parser, const char *start, size_t length)
         if (*parser->error == NULL) {
             parse_statement(parser, &chosen, parser->scenario);
         }
+        if (*parser->error == NULL && strcmp(chosen.words[0].text, "ensemble") == 0) {
+            parser->ensemble = scenario_ensemble_lines(&chosen, parser->scenario);
+        }
     }
     g_string_chunk_free(line.storage);
     g_free(raw);
@@ -402,6 +407,24 @@ static void check_plugins(struct parser *parser)
     }
 }
 
+/* Parses either the settings among the ensemble's lines or the others, as if they all stood on the line `ensemble`. */
+static void parse_ensemble(struct parser *parser, bool settings)
+{
+    uint32_t number = parser->number;
+    for (char **text = parser->ensemble; text != NULL && *text != NULL && *parser->error == NULL; text++) {
+        if (g_str_has_prefix(*text, "set ") != settings || scenario_ensemble_is_overridden(*text, parser->scenario)) {
+            continue;
+        }
+        parser->number = line_of(parser, "ensemble") - 1;
+        parse_line(parser, *text, strlen(*text));
+        if (*parser->error != NULL) {
+            g_autofree char *message = (*parser->error)->message;
+            (*parser->error)->message = g_strdup_printf("%s (the file gives '%.100s')", message, *text);
+        }
+    }
+    parser->number = number;
+}
+
 static void parse_text(struct parser *parser, const char *text, size_t length)
 {
     size_t start = 0;
@@ -409,8 +432,13 @@ static void parse_text(struct parser *parser, const char *text, size_t length)
         const char *end = memchr(text + start, '\n', length - start);
         size_t line_length = end == NULL ? length - start : (size_t)(end - text) - start;
         parse_line(parser, text + start, line_length);
+        if (parser->ensemble != NULL && line_of(parser, "ensemble") == parser->number) {
+            parse_ensemble(parser, false);
+        }
         start += line_length + 1;
     }
+    parse_ensemble(parser, true); /* last, so that the scenario's own settings win wherever they stand */
+    g_clear_pointer(&parser->ensemble, g_strfreev);
 }
 
 struct scenario *scenario_parse(const char *name, const char *text, size_t length, uint64_t seed,
@@ -510,6 +538,9 @@ struct scenario *scenario_load(const char *path, uint64_t seed, const struct sce
         return NULL;
     }
     struct scenario *scenario = scenario_parse(path, text, length, seed, vocabulary, error);
+    if (scenario == NULL) {
+        scenario_ensemble_advise(path, text, length, error);
+    }
     g_free(text);
     return scenario;
 }

@@ -6,6 +6,7 @@
 #include "sim/chaos/chaos.h"
 #include "sim/clients/workload_recipe.h"
 #include "sim/scenario/scenario_words.h"
+#include "sim/time/setting_spelling.h"
 
 static void add_statements(GString *out)
 {
@@ -106,6 +107,24 @@ static void add_settings(GString *out)
         }
         g_string_append_printf(out, "| `%s` | %s | %s |\n", info->name, info->description, possible->str);
         g_string_free(possible, TRUE);
+    }
+}
+
+static void add_spellings(GString *out)
+{
+    static const char *const places[] = {[SPELLING_IN_FILE] = "yes",
+                                         [SPELLING_IN_EITHER] = "yes",
+                                         [SPELLING_IN_JVM] = "no: it is an option of Java",
+                                         [SPELLING_IN_CLIENT] = "no: clients ask for it"};
+    g_string_append(
+        out, "\n### ZooKeeper's spellings\n\n`set` and `--set` also take these names and values, with or without "
+             "`zookeeper.` before the name. See [Your ensemble](../guides/ensemble.md#settings).\n\n"
+             "| name | setting | values | read from a zoo.cfg |\n|---|---|---|---|\n");
+    const struct spelling *spelling;
+    for (size_t i = 0; (spelling = spelling_at(i)) != NULL; i++) {
+        g_autofree char *expected = spelling_expected(spelling);
+        g_string_append_printf(out, "| `%s` | `%s` | %s | %s |\n", spelling->name,
+                               setting_info(spelling->setting)->name, expected, places[spelling->place]);
     }
 }
 
@@ -251,6 +270,7 @@ char *scenario_reference(void)
     add_tcp(out);
     add_targets(out);
     add_settings(out);
+    add_spellings(out);
     add_workloads(out);
     add_scripts(out);
     scenario_commit_explain(out);

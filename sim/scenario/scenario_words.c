@@ -6,10 +6,12 @@
 #include "protocol/recipes/recipe.h"
 #include "sim/chaos/chaos.h"
 #include "sim/scenario/scenario_datagrams.h"
+#include "sim/scenario/scenario_ensemble.h"
 #include "sim/scenario/scenario_fault.h"
 #include "sim/scenario/scenario_observation.h"
 #include "sim/scenario/scenario_plugin_words.h"
 #include "sim/scenario/scenario_rules.h"
+#include "sim/time/setting_spelling.h"
 
 /* ---- what there is --------------------------------------------------------------------------------------------- */
 
@@ -75,10 +77,35 @@ static void parse_disk(struct scenario_line *line, struct scenario *scenario)
     take_setting(line, scenario, SETTING_DISK);
 }
 
-static const char *setting_names(const void *self, size_t index)
+/* Consumes KEY, and an `=` behind it with or without blanks. */
+static void skip_key(struct scenario_line *line)
 {
-    (void)self;
-    return index < SETTING_COUNT ? setting_info((enum setting)index)->name : NULL;
+    line->next += strchr(line->words[line->next].text, '=') == NULL ? 1 : 0;
+    const char *text = line_peek(line);
+    uint32_t length = text == NULL ? 0 : (uint32_t)strcspn(text, "=");
+    if (text != NULL && text[length] == '=' && (line->next == 1 || length == 0)) {
+        line->words[line->next].text += length + 1;
+        line->words[line->next].column += length + 1;
+        line->next += text[length + 1] == '\0' ? 1 : 0;
+    }
+}
+
+/* Takes one value in any spelling.  Returns false for what take_setting() has to draw or to refuse. */
+static bool take_spelled(struct scenario_line *line, struct scenario *scenario, const char *name, enum setting setting)
+{
+    const char *text = line_peek(line);
+    if (text == NULL || strstr(text, "..") != NULL || scenario->settings.given[setting]) {
+        return false;
+    }
+    if (settings_set_spelled(&scenario->settings, name, text) == SETTING_OK) {
+        line->next++;
+        return true;
+    }
+    if (spelling_find(name) != NULL) {
+        g_autofree char *expected = setting_expected_spelled(name);
+        line_fail(line, line->next, "expected %s", expected);
+    }
+    return line->failed;
 }
 
 /* A protocol of one's own has names, too: those are meant unless one of ours is near. */
@@ -93,16 +120,20 @@ static void parse_set(struct scenario_line *line, struct scenario *scenario)
 {
     const struct plugin_program *program = line->plugins->program;
     uint32_t word = line->next;
-    const char *name = line_take(line, "a setting, such as tickTime");
-    enum setting setting;
-    if (line->failed || scenario_take_plugin_setting(line, name, scenario)) {
+    const char *pair = line_take(line, "a setting, such as tickTime");
+    g_autofree char *name = g_strndup(pair, strcspn(pair, "="));
+    enum setting setting = SETTING_SERVERS;
+    if (!setting_find_spelled(name, &setting) && (program == NULL || program_find(&program->settings, name) < 0)) {
+        fail_unknown(line, word, "setting", name, setting_spelled_names, program == NULL ? NULL : &program->settings);
+    }
+    if (line->failed) {
         return;
     }
-    if (!setting_find(name, &setting)) {
-        fail_unknown(line, word, "setting", name, setting_names, program == NULL ? NULL : &program->settings);
-        return;
+    line->next = word;
+    skip_key(line);
+    if (!scenario_take_plugin_setting(line, name, scenario) && !take_spelled(line, scenario, name, setting)) {
+        take_setting(line, scenario, setting);
     }
-    take_setting(line, scenario, setting);
 }
 
 static const char *flaw_names(const void *self, size_t index)
@@ -580,6 +611,10 @@ static void parse_expect(struct scenario_line *line, struct scenario *scenario)
 
 const struct statement statements[] = {
     {"title", "title TEXT", "what the scenario shows, in one sentence", false, parse_title},
+    {"ensemble", "ensemble FILE",
+     "takes the servers, groups, weights and settings from a zoo.cfg or a dynamic configuration; `set` overrides its "
+     "settings",
+     false, scenario_parse_ensemble},
     {"servers", "servers N", "number of servers that vote", false, parse_servers},
     {"observers", "observers N", "number of additional servers that follow without a vote", false, parse_observers},
     {"member", "member ID [HOST] [observer] | member ID [HOST] spare",
@@ -597,7 +632,8 @@ const struct statement statements[] = {
      "the one-way latency between two data centres, in both directions; it adds to that of `network`", true,
      scenario_parse_latency},
     {"disk", "disk PRESET", "the latency of every server's disk", false, parse_disk},
-    {"set", "set KEY VALUE", "changes a setting of the ensemble or the simulated world", true, parse_set},
+    {"set", "set KEY VALUE", "changes a setting of the ensemble or the simulated world; `set KEY=VALUE` is the same",
+     true, parse_set},
     {"flaw", "flaw NAME", "builds a known bug into every node", true, parse_flaw},
     {"workload", "workload NAME [KEY=VALUE...]", "makes clients run a workload", true, parse_workload},
     {"script", "script client N [at N,N] [pipelined] [retried]: OPERATION, OPERATION ... | script clients ...",

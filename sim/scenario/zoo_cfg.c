@@ -316,6 +316,8 @@ static void settle_roles(struct cfg_reader *reader, const GPtrArray *properties,
         cfg_fail(reader, NULL, "this is no configuration of ZooKeeper: it has no server.N, dataDir or clientPort");
     } else if (voters == 0 && (members->len > 0 || !may_stand_alone)) {
         cfg_fail(reader, NULL, "no server votes; add a participant as server.N=HOST:PORT:PORT");
+    } else if (voters > setting_info(SETTING_SERVERS)->most) {
+        cfg_fail(reader, NULL, "zksim simulates at most %d participants", (int)setting_info(SETTING_SERVERS)->most);
     } else if (voters == 1 && members->len > 1 && may_stand_alone) {
         cfg_fail(reader, NULL, "a single participant runs standalone, without observers; add standaloneEnabled=false");
     }

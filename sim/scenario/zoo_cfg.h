@@ -16,7 +16,7 @@
 
 struct zoo_cfg_member {
     int64_t id;
-    char *host; /* NULL for the server of a file that lists none */
+    char *host; /* an IPv6 address has brackets; NULL for the server of a file that lists none */
     bool is_observer;
 };
 

@@ -1,10 +1,9 @@
 /* The servers, groups and weights of a configuration. */
 #include <string.h>
 
-#include "protocol/server/server.h"
+#include "sim/scenario/scenario_members.h"
 #include "sim/scenario/zoo_cfg_internal.h"
 
-#define HOST_OCTETS_MAX 253U
 #define ID "%" G_GINT64_FORMAT
 
 enum role {
@@ -60,7 +59,8 @@ static void remark_on_blanks(struct cfg_reader *reader, const struct property *p
 static bool is_host(const char *host)
 {
     size_t length = strspn(host, G_CSET_A_2_Z G_CSET_a_2_z G_CSET_DIGITS ".-_:%");
-    return length > 0 && length <= HOST_OCTETS_MAX && host[length] == '\0' && *host != '%';
+    return length > 0 && length <= MEMBER_HOST_MAX && host[length] == '\0' &&
+           (strchr(host, '%') == NULL || strchr(host, ':') != NULL);
 }
 
 /* Returns what follows the host and its colon, or NULL.  An IPv6 address stands in brackets. */
@@ -141,6 +141,9 @@ static bool read_server(struct cfg_reader *reader, const struct property *proper
     if (!read_id(reader, property, &id)) {
         return false;
     }
+    if (id < 0 || id > MEMBER_ID_MAX) {
+        return cfg_fail(reader, property, "zksim takes ids from 0, with at most 18 digits");
+    }
     if (find_member(members, id) != NULL) {
         return cfg_fail(reader, property, "another key already names server " ID "; remove one of them", id);
     }
@@ -153,8 +156,8 @@ static bool read_server(struct cfg_reader *reader, const struct property *proper
     enum role role = ROLE_UNSAID;
     const char *problem = read_address(addresses[0] == NULL ? "" : addresses[0], &label, &role);
     for (guint i = 1; problem == NULL && addresses[i] != NULL; i++) {
-        g_autofree char *host = NULL;
-        problem = read_address(addresses[i], &host, &role);
+        g_autofree char *other = NULL;
+        problem = read_address(addresses[i], &other, &role);
     }
     if (problem == NULL && sides[1] != NULL && (sides[2] != NULL || !is_client_address(sides[1]))) {
         problem = "expected one PORT or HOST:PORT for clients after the ';'";
@@ -166,7 +169,8 @@ static bool read_server(struct cfg_reader *reader, const struct property *proper
         cfg_remark(reader, property, "server " ID " has several addresses, but the simulation has one network", id);
     }
     remark_on_blanks(reader, property);
-    struct zoo_cfg_member member = {id, g_steal_pointer(&label), role == ROLE_OBSERVER};
+    char *host = strchr(label, ':') != NULL ? g_strdup_printf("[%s]", label) : g_strdup(label);
+    struct zoo_cfg_member member = {id, host, role == ROLE_OBSERVER};
     g_array_insert_val(members, place_of(members, id), member);
     return true;
 }
@@ -290,8 +294,8 @@ bool cfg_read_servers(struct cfg_reader *reader, const GPtrArray *properties)
     }
     for (guint i = 0; i < reader->cfg->members->len; i++) {
         const struct zoo_cfg_member *member = &g_array_index(reader->cfg->members, struct zoo_cfg_member, i);
-        g_string_append_printf(reader->lines, "member " ID " %s%s\n", member->id, member->host,
-                               member->is_observer ? " observer" : "");
+        g_string_append_printf(reader->lines, "member " ID " %s %s\n", member->id, member->host,
+                               member->is_observer ? "observer" : "participant");
     }
     return read_hierarchy(reader, properties);
 }

@@ -205,6 +205,23 @@ enum setting_result settings_set_spelled(struct settings *settings, const char *
     return theirs == SETTING_BAD_VALUE ? settings_set(settings, spelling->setting, text) : theirs;
 }
 
+char *setting_expected_spelled(const char *name)
+{
+    enum setting setting = SETTING_SERVERS;
+    bool is_our_name = setting_find(name, &setting);
+    const struct spelling *spelling = spelling_find(name);
+    const struct setting_info *info = setting_info(setting);
+    if (spelling != NULL && (!is_our_name || info->quantity != QUANTITY_DURATION)) {
+        return spelling_expected(spelling);
+    }
+    if (info->type != SETTING_IS_QUANTITY) {
+        return NULL;
+    }
+    g_autofree char *range = setting_range(setting);
+    return g_strdup_printf("%s%s: %s", quantity_example(info->quantity),
+                           spelling == NULL ? "" : ", or a number of milliseconds", range);
+}
+
 const char *setting_spelled_names(const void *self, size_t index)
 {
     (void)self;

@@ -49,6 +49,9 @@ char *spelling_expected(const struct spelling *spelling);
 bool setting_find_spelled(const char *name, enum setting *setting);
 enum setting_result settings_set_spelled(struct settings *settings, const char *name, const char *text);
 
+/* Says what a setting of this known name takes, in a new string; NULL if it takes the names of presets. */
+char *setting_expected_spelled(const char *name);
+
 /* A name_list of our names, and then of Apache's. */
 const char *setting_spelled_names(const void *self, size_t index);
 

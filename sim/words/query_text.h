@@ -16,4 +16,8 @@ void query_text_add(GString *scenario, const char *name, const char *sql);
 /* Returns the lines of that name in a new string; NULL if there are none. */
 char *query_text_find(const char *scenario, const char *name);
 
+/* The same for the lines of other files, which begin with another mark. */
+void marked_text_add(GString *scenario, const char *mark, const char *name, const char *text);
+char *marked_text_find(const char *scenario, const char *mark, const char *name);
+
 #endif

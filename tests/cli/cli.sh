@@ -215,7 +215,7 @@ expect 2 'Unknown option --sed' "$zksim" run scenarios/calm.scn --sed 1
 expect 2 "--seed 'x'" "$zksim" run scenarios/calm.scn --seed x
 expect 2 "unknown flaw 'x'" "$zksim" run scenarios/calm.scn --flaw x
 expect 2 "unknown setting 'x'" "$zksim" run scenarios/calm.scn --set x=1
-expect 2 'from 1ms to 1min' "$zksim" run scenarios/calm.scn --set tickTime=2h
+expect 2 'from 1ms to 107374182ms' "$zksim" run scenarios/calm.scn --set tickTime=30h
 expect 2 "unknown level 'x'" "$zksim" run scenarios/calm.scn --record x
 expect 2 "unknown format 'x'" "$zksim" run scenarios/calm.scn --format x
 expect 2 'No such file' "$zksim" run "$scratch/missing.scn"

@@ -17,12 +17,6 @@ const char *choice_guarantees(const void *self, size_t index)
     return index < GUARANTEE_COUNT ? guarantee_info((enum guarantee_id)index)->name : NULL;
 }
 
-const char *choice_settings(const void *self, size_t index)
-{
-    (void)self;
-    return index < SETTING_COUNT ? setting_info((enum setting)index)->name : NULL;
-}
-
 bool choice_find(const char *what, const char *text, name_list *names, const void *self, size_t *index, GError **error)
 {
     const char *name;

@@ -10,6 +10,7 @@
 #include "sim/cmd/cli/terminal.h"
 #include "sim/record/record_names.h"
 #include "sim/store/data_directory.h"
+#include "sim/time/setting_spelling.h"
 #include "sim/words/lookalike.h"
 #include "sim/words/output_file.h"
 #include "sim/words/printable.h"
@@ -290,17 +291,14 @@ static const char *values_of(const void *self, size_t index)
     return setting_choice(*setting, index);
 }
 
-static void refuse_value(enum setting setting, const char *value, GError **error)
+static void refuse_value(enum setting setting, const char *name, const char *value, GError **error)
 {
-    const char *name = setting_info(setting)->name;
     char *message;
     if (setting_choice(setting, 0) != NULL) {
         message = unknown_name(name, value, values_of, &setting);
     } else {
-        char *range = setting_range(setting);
-        message = g_strdup_printf("--set %s=%s: %s: %s", name, value, quantity_example(setting_info(setting)->quantity),
-                                  range);
-        g_free(range);
+        g_autofree char *expected = setting_expected_spelled(name);
+        message = g_strdup_printf("--set %s=%s: %s", name, value, expected);
     }
     g_set_error_literal(error, COMMAND_ERROR, 0, message);
     g_free(message);
@@ -332,8 +330,9 @@ static bool check_setting(struct run_options *options, const char *pair, GError 
     bool ok = value != NULL;
     if (!ok) {
         g_set_error(error, COMMAND_ERROR, 0, "--set %s: expected KEY=VALUE", pair);
-    } else if (setting_find(name, &setting) && settings_set(&options->settings, setting, value + 1) != SETTING_OK) {
-        refuse_value(setting, value + 1, error);
+    } else if (setting_find_spelled(name, &setting) &&
+               settings_set_spelled(&options->settings, name, value + 1) != SETTING_OK) {
+        refuse_value(setting, name, value + 1, error);
         ok = false;
     }
     g_free(name);

@@ -2,12 +2,13 @@
 #include "sim/cmd/cli/choice.h"
 #include "sim/cmd/cli/command.h"
 #include "sim/scenario/scenario_datagrams.h"
+#include "sim/time/setting_spelling.h"
 
 /* Names that nobody has: those of the protocol are suggested, or ours without one. */
 static bool refuse(const struct plugin_program *program, const struct program_names *own, const char *what,
                    const char *name, GError **error)
 {
-    name_list *ours = strcmp(what, "flaw") == 0 ? choice_flaws : choice_settings;
+    name_list *ours = strcmp(what, "flaw") == 0 ? choice_flaws : setting_spelled_names;
     char *message =
         program == NULL ? unknown_name(what, name, ours, NULL) : unknown_name(what, name, program_name_at, own);
     if (program == NULL) {
@@ -50,7 +51,8 @@ static bool add_setting(struct scenario *scenario, const char *name, const char 
         g_set_error(error, COMMAND_ERROR, 0, "--set %s=%s: expected a whole number", name, value);
         return false;
     }
-    return refuse(program, program == NULL ? NULL : &program->settings, "setting", name, error);
+    return spelling_find(name) != NULL ||
+           refuse(program, program == NULL ? NULL : &program->settings, "setting", name, error);
 }
 
 bool command_add_own(struct scenario *scenario, const struct run_options *options, GError **error)

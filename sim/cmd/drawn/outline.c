@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "sim/time/setting_spelling.h"
+
 #define FAIR_BASE 40U
 #define FAIR_PER_REQUEST 12U /* events for each server */
 
@@ -49,11 +51,21 @@ void outline_unprepare(struct outline *outline)
     outline->features &= ~(FEATURE(FROM_FIRST_DOWN) | FEATURE(FROM_ALL_BEGUN));
 }
 
+/* Returns our name for the setting of KEY=VALUE, in a new string. */
+static char *setting_of(const char *pair)
+{
+    g_autofree char *name = g_strndup(pair, strcspn(pair, "="));
+    enum setting setting;
+    return g_strdup(setting_find_spelled(name, &setting) ? setting_info(setting)->name : name);
+}
+
 /* A scenario may set each key only once, whereas the last of several options wins. */
 static bool is_set_again(char *const *pair)
 {
+    g_autofree char *name = setting_of(*pair);
     for (char *const *later = pair + 1; *later != NULL; later++) {
-        if (strncmp(*pair, *later, strcspn(*pair, "=") + 1) == 0) {
+        g_autofree char *other = setting_of(*later);
+        if (strcmp(name, other) == 0) {
             return true;
         }
     }

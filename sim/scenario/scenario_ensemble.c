@@ -1,0 +1,119 @@
+#include "sim/scenario/scenario_ensemble.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "sim/scenario/zoo_cfg.h"
+#include "sim/words/printable.h"
+#include "sim/words/properties.h"
+#include "sim/words/query_text.h"
+#include "sim/words/shell_word.h"
+
+#define MARK "#ensemble "
+
+static void tell(const char *path, const struct zoo_cfg *cfg)
+{
+    g_autofree char *name = printable_text(path, strlen(path));
+    for (guint i = 0; i < cfg->ignored->len; i++) {
+        if (i == 0) {
+            fprintf(stderr, "zksim: %s: without an effect on the simulation: ", name);
+        }
+        fprintf(stderr, "%s%s", (const char *)cfg->ignored->pdata[i], i + 1 < cfg->ignored->len ? ", " : "\n");
+    }
+    for (guint i = 0; i < cfg->remarks->len; i++) {
+        fprintf(stderr, "zksim: %s\n", (const char *)cfg->remarks->pdata[i]);
+    }
+}
+
+/* A scenario is parsed again for each seed, and all seeds should get the same ensemble. */
+static const char *read_once(const char *path, GError **error)
+{
+    static GHashTable *known;
+    known = known != NULL ? known : g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    g_autofree char *key = g_canonicalize_filename(path, NULL);
+    char *lines = g_hash_table_lookup(known, key);
+    struct zoo_cfg *cfg = lines != NULL ? NULL : zoo_cfg_read(path, error);
+    if (cfg != NULL) {
+        tell(path, cfg);
+        lines = g_steal_pointer(&cfg->lines);
+        g_hash_table_insert(known, g_steal_pointer(&key), lines);
+        zoo_cfg_free(cfg);
+    }
+    return lines;
+}
+
+/* The name may contain blanks. */
+static const char *name_in(const struct scenario_line *line)
+{
+    return line->raw + line->words[1].column - 1;
+}
+
+static char *find(const char *scenario_file, const char *name)
+{
+    g_autofree char *folder = g_path_get_dirname(scenario_file);
+    g_autofree char *beside = g_build_filename(folder, name, NULL);
+    bool is_beside = !g_path_is_absolute(name) && strcmp(folder, ".") != 0 && g_file_test(beside, G_FILE_TEST_EXISTS);
+    return is_beside ? g_steal_pointer(&beside) : g_file_test(name, G_FILE_TEST_EXISTS) ? g_strdup(name) : NULL;
+}
+
+void scenario_parse_ensemble(struct scenario_line *line, struct scenario *scenario)
+{
+    line_take(line, "a file, such as zoo.cfg");
+    if (scenario->text == NULL) { /* the parser tries an alternative */
+        line_fail(line, 1, "'ensemble' cannot leave its file to 'choose'; name one");
+    }
+    if (line->failed) {
+        return;
+    }
+    line->next = line->count;
+    const char *name = name_in(line);
+    g_autofree char *kept = marked_text_find(scenario->text, MARK, name);
+    if (kept != NULL) {
+        return;
+    }
+    g_autofree char *path = find(line->file, name);
+    if (path == NULL) {
+        line_fail(line, 1, "there is no file '%.200s' beside the scenario or in the current folder", name);
+        return;
+    }
+    const char *lines = read_once(path, line->error);
+    if (lines == NULL) {
+        line->failed = true; /* the error names its place in that file */
+        return;
+    }
+    GString *text = g_string_new(scenario->text);
+    marked_text_add(text, MARK, name, lines);
+    g_free(scenario->text);
+    scenario->text = g_string_free(text, FALSE);
+}
+
+char **scenario_ensemble_lines(const struct scenario_line *line, const struct scenario *scenario)
+{
+    g_autofree char *lines = marked_text_find(scenario->text, MARK, name_in(line));
+    return g_strsplit_set(lines == NULL ? "" : lines, "\n", -1);
+}
+
+bool scenario_ensemble_is_overridden(const char *text, const struct scenario *scenario)
+{
+    g_auto(GStrv) words = g_strsplit_set(text, " ", 3);
+    enum setting setting;
+    return g_strv_length(words) == 3 && strcmp(words[0], "set") == 0 && setting_find(words[1], &setting) &&
+           scenario->settings.given[setting];
+}
+
+void scenario_ensemble_advise(const char *path, const char *octets, gsize length, GError **error)
+{
+    const GRegexCompileFlags flags = G_REGEX_MULTILINE | G_REGEX_RAW;
+    g_autofree char *text = properties_decode(path, octets, length, ZOO_CFG_OCTETS_MAX, NULL);
+    if (text == NULL || g_regex_match_simple("^[ \\t]*(run|ensemble|servers|workload)[ \\t]", text, flags, 0) ||
+        !g_regex_match_simple("^[ \\t]*(dataDir|clientPort|dynamicConfigFile|server\\.\\d+)\\b", text, flags, 0)) {
+        return;
+    }
+    g_autoptr(GString) word = g_string_new(NULL);
+    shell_add_path(word, path);
+    g_clear_error(error);
+    g_set_error(error, SCENARIO_ERROR, SCENARIO_ERROR_TEXT,
+                "%s is a configuration of ZooKeeper, not a scenario; try `zksim assess%s`, or write a scenario with "
+                "the line 'ensemble %s'",
+                path, word->str, path);
+}

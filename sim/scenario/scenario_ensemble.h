@@ -1,0 +1,25 @@
+/* scenario_ensemble.h -- The statement `ensemble FILE`, which stands for the lines that a zoo.cfg gives (zoo_cfg.h).
+ *
+ * Those lines are added to the scenario's text as comments, so that a history or a schedule needs no other file.  Where
+ * a text already has them, the file is not read.
+ *
+ *   #ensemble zoo.cfg| member 1 zk1.example.org participant
+ */
+#ifndef SIM_SCENARIO_SCENARIO_ENSEMBLE_H
+#define SIM_SCENARIO_SCENARIO_ENSEMBLE_H
+
+#include "sim/scenario/scenario.h"
+
+/* A process reads each file once, and then prints its ignored keys and its remarks on stderr. */
+void scenario_parse_ensemble(struct scenario_line *line, struct scenario *scenario);
+
+/* Returns the lines that this parsed statement stands for.  Free them with g_strfreev(). */
+char **scenario_ensemble_lines(const struct scenario_line *line, const struct scenario *scenario);
+
+/* Whether one of those lines sets what the scenario has set itself. */
+bool scenario_ensemble_is_overridden(const char *text, const struct scenario *scenario);
+
+/* If a file that is no scenario looks like ZooKeeper's configuration, replaces the error by what to do with it. */
+void scenario_ensemble_advise(const char *path, const char *octets, gsize length, GError **error);
+
+#endif
