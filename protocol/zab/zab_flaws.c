@@ -131,7 +131,10 @@ bool learner_flaw_writes_snapshot(struct server *server, struct file_name file, 
 bool learner_flaw_keeps_files(const struct server *server)
 {
     int32_t type = server->learner.sync_type;
-    bool keeps_logs = server_flaw(server, FLAW_OVERLOOK_GAP) || server_flaw(server, FLAW_ZK_2846) ||
+    /* In a release, a leader's snapshot outlives a SNAP by itself.  Otherwise a verdict would also blame a flaw that merely keeps the files. */
+    bool keeps_snapshots = version_is_release(server->config.version) &&
+                           (server_flaw(server, FLAW_ZK_1549) || server_flaw(server, FLAW_ZK_4837));
+    bool keeps_logs = keeps_snapshots || server_flaw(server, FLAW_OVERLOOK_GAP) || server_flaw(server, FLAW_ZK_2846) ||
                       server_flaw(server, FLAW_ZK_2872);
     return (server_flaw(server, FLAW_ZK_1489) && type == PACKET_TRUNC) || (keeps_logs && type == PACKET_SNAP);
 }

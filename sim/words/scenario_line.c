@@ -132,7 +132,8 @@ char *unknown_name(const char *what, const char *text, name_list *names, const v
     GString *message = g_string_new(NULL);
     g_string_printf(message, "unknown %s '%s'", what, quoted);
     char *typed = word_as_typed(text);
-    const char *near = nearest_name(typed, names, self);
+    bool is_release = strcmp(what, "release") == 0; /* one that is spelt alike has other bugs */
+    const char *near = is_release ? NULL : nearest_name(typed, names, self);
     g_free(typed);
     if (near != NULL) {
         g_string_append_printf(message, "; did you mean '%s'?", near);

@@ -288,7 +288,7 @@ enum request_kind {
     REQUEST_REFUSED, /* nothing a client may ask for */
 };
 
-/* Of what 3.8.0 takes from clients, check alone and deleteContainer are refused: it makes transactions of them that it cannot apply itself. */
+/* Every version refuses a check outside a multi, as Apache does from 3.8.5 and 3.9.3 on, and deleteContainer, as it does from 3.9.6 on. */
 static enum request_kind kind_of(int32_t opcode)
 {
     switch (opcode) {

@@ -27,14 +27,14 @@ static struct guard_target *target_new(const struct guard *guard, enum guard_par
                                        const struct scenario *scenario)
 {
     const struct plugin_program *program = scenario->plugins.program;
+    const struct flaws flaws = simulation_flaws(scenario, &(struct simulation_options){0});
     struct guard_target *target = g_new(struct guard_target, 1);
-    *target =
-        (struct guard_target){.part = part,
-                              .path = g_strdup(path),
-                              .protocol = program == NULL ? NULL : g_strdup(program->full_path),
-                              .removes_flaws = !flaws_are_off(&scenario->flaws) || scenario->plugins.mistakes != 0,
-                              .next_seed = guard->seed,
-                              .size = part == PART_EXPLORATIONS ? FIRST_STATES : 1};
+    *target = (struct guard_target){.part = part,
+                                    .path = g_strdup(path),
+                                    .protocol = program == NULL ? NULL : g_strdup(program->full_path),
+                                    .removes_flaws = !flaws_are_off(&flaws) || scenario->plugins.mistakes != 0,
+                                    .next_seed = guard->seed,
+                                    .size = part == PART_EXPLORATIONS ? FIRST_STATES : 1};
     return target;
 }
 

@@ -342,9 +342,34 @@ static void warn_of_seeds(const struct sweep_part *part, const struct scenario *
     }
 }
 
+/* Names the release and the flaws of a scenario, unless they are those of the one before it (`last`). */
+static void tell_release(const struct scenario *scenario, const struct run_options *options, GString *last)
+{
+    const struct simulation_options simulation = {.flaws = options->flaws, .settings = &options->settings};
+    enum zookeeper_version release;
+    if (!simulation_release(scenario, &simulation, &release)) {
+        return;
+    }
+    const struct flaws flaws = options->without_flaws ? options->flaws : simulation_flaws(scenario, &simulation);
+    g_autoptr(GString) line = g_string_new(NULL);
+    g_string_printf(line, "release %s%s", version_name(release), flaws_are_off(&flaws) ? "" : "  flaws:");
+    for (enum flaw flaw = 0; flaw < FLAW_COUNT; flaw++) {
+        if (flaw_is_on(&flaws, flaw)) {
+            g_string_append_printf(line, " %s", flaw_info(flaw)->name);
+        }
+    }
+    if (!g_string_equal(line, last)) {
+        FILE *log = options->format == FORMAT_TEXT ? stdout : stderr;
+        fprintf(log, "%s\n", line->str);
+        fflush(log); /* or each worker would print it again */
+        g_string_assign(last, line->str);
+    }
+}
+
 /* A scenario with a mistake is refused before anything runs. */
 static bool check_scenarios(const struct sweep *sweep, const struct run_options *options, GError **error)
 {
+    g_autoptr(GString) release = g_string_new(NULL);
     for (uint32_t i = 0; i < sweep->job.scenario_count; i++) {
         struct scenario *scenario =
             scenario_load(sweep->job.scenarios[i], sweep->part->first_seed, command_vocabulary(), error);
@@ -357,6 +382,7 @@ static bool check_scenarios(const struct sweep *sweep, const struct run_options 
         if (ok) {
             saved_tell(scenario->name, simulation_of_scenario(scenario));
             warn_of_seeds(sweep->part, scenario, sweep->job.scenarios[i]);
+            tell_release(scenario, options, release);
         }
         scenario_free(scenario);
         if (!ok) {

@@ -506,6 +506,11 @@ static void clients_see_the_version(void)
     } rows[] = {
         {ZOOKEEPER_3_8, -1, ZOK, OP_CREATE, ZOK},
         {ZOOKEEPER_3_9, 5, ZNOAUTH, OP_CREATE2, ZMARSHALLINGERROR},
+        {ZOOKEEPER_3_8_0, -1, ZOK, OP_CREATE, ZOK},
+        {ZOOKEEPER_3_8_0 + 2, -1, ZOK, OP_CREATE2, ZMARSHALLINGERROR},
+        {ZOOKEEPER_3_8_0 + 4, -1, ZNOAUTH, OP_CREATE2, ZMARSHALLINGERROR},
+        {ZOOKEEPER_3_9_0 + 1, 5, ZOK, OP_CREATE2, ZMARSHALLINGERROR},
+        {ZOOKEEPER_3_9_0 + 2, 5, ZNOAUTH, OP_CREATE2, ZMARSHALLINGERROR},
     };
     for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
         struct server_config config;

@@ -1,0 +1,105 @@
+#!/usr/bin/env bash
+# tests/ensembles/release.sh ZKSIM: a release has its behaviour and its bugs, and a verdict names the bug that it needs.
+set -uo pipefail
+cd "$(dirname "$0")/../.." || exit
+zksim=$1
+source tests/support/expect.sh
+slow=${ZKSIM_SLOW:-0}
+
+# unflawed SCENARIO FLAW prints the path of a copy without the line for that flaw.
+unflawed() {
+    grep -vE "^flaw +$2\$" "scenarios/$1.scn" > "$scratch/$2.scn"
+    echo "$scratch/$2.scn"
+}
+
+# ---- the setting ----
+printf '%s\n' 'clients 1' 'workload register rate=10/s' 'run for 2s' > "$scratch/calm.scn"
+calm=$scratch/calm.scn
+known='known: none, 3.8.0, 3.8.1, 3.8.2, 3.8.3, 3.8.4, 3.8.5, 3.8.6, 3.9.0, 3.9.1, 3.9.2, 3.9.3, 3.9.4, 3.9.5, 3.9.6'
+expect 2 "unknown release '3.9.7'; $known" "$zksim" run "$calm" --set release=3.9.7
+echo 'set release 3.8' | cat - "$calm" > "$scratch/short.scn"
+expect 2 "unknown release '3.8'; $known" "$zksim" run "$scratch/short.scn"
+expect 2 'release 3.9.3 is not of version 3.8' "$zksim" run "$calm" --set release=3.9.3 --set version=3.8
+expect 0 'release 3.8.5  flaws: zk-2846 zk-3023 zk-4394 zk-4712 zk-5094' "$zksim" run "$calm" --set release=3.8.5 --set version=3.8
+
+flaws='zk-2846 zk-5094 truncate-unapplied zk-1549 zk-4837 zk-4882 zk-5010 forget-moves forget-events overlook-gap'
+echo 'set release 3.9.6' | cat - "$calm" > "$scratch/new.scn"
+expect 0 "release 3.9.6  flaws: $flaws" "$zksim" run "$scratch/new.scn" --history "$scratch/new.db"
+expect 0 "release 3.9.6  flaws: $flaws" "$zksim" check "$scratch/new.db"
+expect 0 "release 3.9.6  flaws: $flaws" "$zksim" sweep "$scratch/new.scn" --seeds 1..2 -j 1
+expect 0 "\"release\": \"3.9.6\", \"flaws\": \"$flaws\"" "$zksim" run "$scratch/new.scn" --format json
+expect 0 '"release": "3.9.6", "flaws": ""' "$zksim" run "$scratch/new.scn" --format json --without-flaws
+"$zksim" run "$scratch/new.scn" --format json --set release=none > "$scratch/none.json"
+expect 1 '' grep -E '"release"|zk-2846' "$scratch/none.json"
+expect 0 '' "$zksim" report "$scratch/new.db" -o "$scratch/new.html"
+expect 0 '' grep -qF "as ZooKeeper 3.9.6, with these bugs built in: $flaws" "$scratch/new.html"
+
+# ---- the releases of flaws ----
+"$zksim" list flaws --json > "$scratch/flaws.json"
+expect 0 '"since": ["3.9.3"], "fixed_in": ["3.9.4"], "releases": ["3.9.3"]' grep '"name": "zk-4925"' "$scratch/flaws.json"
+expect 0 '"releases": ["3.8.0", "3.8.1", "3.8.2", "3.8.3", "3.8.4", "3.9.0", "3.9.1"]' grep '"name": "zk-4643"' "$scratch/flaws.json"
+expect 1 '' grep -vE '"origin": "classic|"fixed_in"' "$scratch/flaws.json"
+expect 0 'Releases: since 3.9.0; fixed in 3.9.4.' "$zksim" list flaws
+
+# ---- the eight bugs of docs/results/bugs.md ----
+forgets=$(unflawed bugs/ZOOKEEPER-4643 zk-4643)
+fixed='(fixed in 3.8.5 and 3.9.2)'
+expect 0 "committed-never-truncated needs either zk-4785 $fixed, or zk-4643 $fixed." "$zksim" run "$forgets" --set release=3.8.0
+for release in 3.8.5 3.9.3; do
+    expect 1 'holds committed-never-truncated (expected to be violated)' "$zksim" run "$forgets" --set release=$release
+done
+while read -r scenario flaw seed tier; do
+    for release in 3.8.0 3.9.3; do
+        if [ "$slow" -ge "$tier" ]; then
+            expect 0 "needs $flaw (no fix known)." "$zksim" run "$(unflawed "$scenario" "$flaw")" --seed "$seed" --set release=$release
+        fi
+    done
+done <<'END'
+bugs/ZOOKEEPER-4882 zk-4882       1  0
+flaws/overlook-gap  overlook-gap  1  0
+bugs/ZOOKEEPER-5094 zk-5094       1  1
+bugs/ZOOKEEPER-5010 zk-5010       1  1
+bugs/ZOOKEEPER-2846 zk-2846       1  1
+flaws/forget-moves  forget-moves  2  2
+flaws/forget-events forget-events 10 2
+END
+
+# ---- other answers ----
+expect 0 'is also violated without the bugs of 3.9.6.' "$zksim" run flaws/partial-multi --set release=3.9.6
+grep -v '^expect' "$(unflawed flaws/overlook-gap overlook-gap)" > "$scratch/gap.scn"
+expect 1 '"sufficient": [{"bugs": [{"name": "overlook-gap", "fixed_in": []}], "certain": true}], "complete": true' \
+    "$zksim" run "$scratch/gap.scn" --set release=3.9.6 --format json
+"$zksim" sweep "$scratch/gap.scn" --set release=3.9.6 --seeds 1..1 -j 1 --format json > "$scratch/shard.json" 2> "$scratch/log"
+expect 0 'needs overlook-gap (no fix known).' cat "$scratch/log"
+expect 1 'needs overlook-gap (no fix known).' "$zksim" merge "$scratch/shard.json"
+
+# From 3.9.4 on, a server refuses to start if the gap lies within one epoch.
+grep -v 'crash leader' "$scratch/gap.scn" > "$scratch/one-epoch.scn"
+expect 1 'needs overlook-gap' "$zksim" run "$scratch/one-epoch.scn" --set release=3.9.3
+expect 0 'as expected' "$zksim" run "$scratch/one-epoch.scn" --set release=3.9.4
+
+# ---- an event that a client missed needs READ from 3.9.6 on ----
+# watching PERMISSIONS FAULT writes a scenario in which a watched znode is created with these permissions.
+watching() {
+    printf '%s\n' 'servers 1' 'clients 2' 'script client 1 retried: exists /a watch, wait 6s, get /' \
+        "script client 2: wait 3s, create /a x acl $1" "$2" 'run for 12s' > "$scratch/watch.scn"
+}
+# events COUNT OPTION...: the run keeps every guarantee, and its clients get so many events.
+events() {
+    expect 0 'as expected' "$zksim" run "$scratch/watch.scn" --history "$scratch/watch.db" "${@:2}"
+    expect 0 "$1 events" sqlite3 "$scratch/watch.db" "SELECT count(*) || ' events' FROM events"
+}
+away=$'at 2s partition client 1 | servers for 3s\nat 2100ms reset client 1 | servers'
+watching w "$away"
+events 0
+events 0 --set release=3.9.6
+events 1 --set release=3.9.5
+events 1 --set version=3.8
+events 1 --set skipACL=1
+watching w ''
+events 0
+watching r "$away"
+events 1
+expect 1 'violated no-lost-watch' "$zksim" run "$scratch/watch.scn" --flaw forget-watches
+
+[ "$failures" = 0 ]
