@@ -87,7 +87,7 @@ watching() {
 # events COUNT OPTION...: the run keeps every guarantee, and its clients get so many events.
 events() {
     expect 0 'as expected' "$zksim" run "$scratch/watch.scn" --history "$scratch/watch.db" "${@:2}"
-    expect 0 "$1 events" sqlite3 "$scratch/watch.db" "SELECT count(*) || ' events' FROM events"
+    expect 0 "$1 events" sqlite3 "$scratch/watch.db" "SELECT count(*) || ' events' FROM event_types"
 }
 away=$'at 2s partition client 1 | servers for 3s\nat 2100ms reset client 1 | servers'
 watching w "$away"
@@ -102,4 +102,5 @@ watching r "$away"
 events 1
 expect 1 'violated no-lost-watch' "$zksim" run "$scratch/watch.scn" --flaw forget-watches
 
+echo "release: $checks checks, $failures failed"
 [ "$failures" = 0 ]
