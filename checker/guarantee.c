@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "checker/finding.h"
+
 static const struct guarantee catalogue[GUARANTEE_COUNT] = {
     [GUARANTEE_LINEARIZABLE_WRITES] =
         {"linearizable-writes",
@@ -329,6 +331,14 @@ const struct verdict_row *violation_of(const struct record *record, const char *
     return NULL;
 }
 
+/* After a lost disk, the lost data is the news; reused epochs and zxids only follow from it. */
+static const struct verdict_row *loss_with_disks(const struct record *record)
+{
+    const struct verdict_row *row = violation_of(record, catalogue[GUARANTEE_DURABLE_ACKNOWLEDGED_WRITES].name);
+    const struct finding *finding = row == NULL ? NULL : finding_of(record, row);
+    return finding != NULL && g_strcmp0(finding->variant, VARIANT_LOST_DISK) == 0 ? row : NULL;
+}
+
 const struct verdict_row *main_violation(const struct record *record, const char *guarantee)
 {
     static const enum guarantee_id first[] = {
@@ -343,7 +353,7 @@ const struct verdict_row *main_violation(const struct record *record, const char
         GUARANTEE_AGREEMENT,
         GUARANTEE_REPLICA_AGREEMENT,
     };
-    const struct verdict_row *row = NULL;
+    const struct verdict_row *row = guarantee == NULL ? loss_with_disks(record) : NULL;
     for (size_t i = 0; guarantee == NULL && row == NULL && i < ARRAY_LENGTH(first); i++) {
         row = violation_of(record, guarantee_info(first[i])->name);
     }

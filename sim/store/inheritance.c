@@ -1,18 +1,30 @@
 #include "sim/store/inheritance.h"
 
+#include <inttypes.h>
+
 #include "protocol/base/ensure.h"
+#include "protocol/server/server.h"
+#include "protocol/storage/epoch_file.h"
 #include "protocol/storage/recovery.h"
 #include "sim/record/record.h"
+#include "sim/store/log_proof.h"
+#include "sim/words/printable.h"
+#include "sim/world/fault.h"
 
 #define TREE_OCTETS (UINT64_C(1) << 36) /* at most */
+#define PATHS_SHOWN 5U
 
 /* The tree on a server's disk; shared by neighbours whose disks hold the same. */
 struct legacy {
     struct arena *arena; /* NULL: the one before has it */
     const struct tree *tree;
+    bool is_sound;    /* its server can start from it */
+    zxid_t committed; /* as far as its log proves */
+    epoch_t entered;  /* its current epoch */
 };
 
 struct inheritance {
+    struct world *world;
     struct legacy *legacies; /* by node */
     uint32_t count;
     guint looked_at; /* observations */
@@ -32,21 +44,25 @@ static bool are_equal(const struct tree *a, const struct tree *b)
 }
 
 /* A disk that the server itself will refuse gives what there is of it: that server will not lead. */
-static struct legacy legacy_of(struct disk *disk)
+static struct legacy legacy_of(struct disk *disk, const struct server_config *config)
 {
     struct arena *arena = region_new(&(struct region_place){NULL, 0}, TREE_OCTETS);
     ensure_memory(arena);
     struct disk_file *files = arena_alloc(arena, (disk->file_count + 1) * sizeof *files);
     struct recovery recovery;
     recovery_begin(&recovery, arena, disk_image(disk, files));
-    recovery_run(&recovery);
+    zxid_t committed = log_proof_recover(&recovery, config->tick_ms, config->sync_limit_ticks);
     tree_kill_orphans(recovery.tree);
-    return (struct legacy){arena, recovery.tree};
+    struct epochs epochs = {0};
+    bool has_epochs = epochs_load(&epochs, recovery.image, recovery.tree->last_processed) != EPOCH_BAD_FILE;
+    return (struct legacy){arena, recovery.tree, has_epochs && recovery.status == RECOVERY_OK, committed,
+                           MIN(epochs.current, epochs.accepted)};
 }
 
 struct inheritance *inheritance_take(struct world *world)
 {
     struct inheritance *inheritance = g_new0(struct inheritance, 1);
+    inheritance->world = world;
     inheritance->count = world->node_count;
     inheritance->legacies = g_new0(struct legacy, world->node_count);
     const struct tree *last = NULL;
@@ -55,7 +71,7 @@ struct inheritance *inheritance_take(struct world *world)
         if (world->nodes[i].kind != NODE_SERVER || world->nodes[i].disk.file_count == 0) {
             continue;
         }
-        *legacy = legacy_of(&world->nodes[i].disk);
+        *legacy = legacy_of(&world->nodes[i].disk, world_server_config(world, i));
         if (legacy->tree != NULL && are_equal(last, legacy->tree)) {
             release(legacy);
             legacy->tree = last;
@@ -84,6 +100,52 @@ static void record_znode(struct record *record, const struct znode *node)
     g_array_append_val(record->inherited, row);
 }
 
+/* Appends the znodes that were created or changed after that zxid, or whose children were; returns their number. */
+static uint64_t add_changes(GString *text, const struct tree *tree, zxid_t after)
+{
+    uint64_t count = 0;
+    for (const struct znode *node = tree->root; node != NULL; node = znode_next(node, tree->root)) {
+        if (MAX(node->stat.mzxid, node->stat.pzxid) > after && count++ < PATHS_SHOWN) {
+            char *path = printable_text((const char *)znode_path(node).data, bytes_size(znode_path(node)));
+            g_string_append_printf(text, "%s%s", count == 1 ? ", with changes of " : ", ", path);
+            g_free(path);
+        }
+    }
+    if (count > PATHS_SHOWN) {
+        g_string_append_printf(text, " and %" PRIu64 " more", count - PATHS_SHOWN);
+    }
+    return count;
+}
+
+/* A quorum had accepted every epoch that a server entered, so the next leader's is later unless disks were lost. */
+static void compare_with_leader(const struct inheritance *inheritance, uint32_t holder,
+                                const struct observation_row *established)
+{
+    const struct legacy *other = &inheritance->legacies[holder], *own = &inheritance->legacies[established->node];
+    zxid_t log = established->observation.value[1];
+    if (!other->is_sound || other->tree->last_processed <= log) {
+        return;
+    }
+    bool is_proved = other->committed > log || other->entered >= established->observation.value[0];
+    GString *text = g_string_new(NULL);
+    g_string_printf(text, "the disk of %s went on to 0x%" PRIx64, inheritance->world->nodes[holder].name,
+                    (uint64_t)other->tree->last_processed);
+    bool is_in_doubt = add_changes(text, other->tree, log) > 0 && other->entered >= own->entered;
+    if (is_proved || is_in_doubt) {
+        struct record *record = inheritance->world->record;
+        struct fault_row row = {
+            .time_ns = (int64_t)inheritance->world->now,
+            .seq = record_next_seq(record),
+            .kind = FAULT_OLD_DISK,
+            .node = established->node,
+            .peer = is_proved ? (int32_t)holder : -1,
+            .detail = record_string(record, text->str),
+        };
+        g_array_append_val(record->faults, row);
+    }
+    g_string_free(text, TRUE);
+}
+
 bool inheritance_record(struct inheritance *inheritance, struct record *record)
 {
     while (inheritance->looked_at < record->observations->len) {
@@ -98,6 +160,9 @@ bool inheritance_record(struct inheritance *inheritance, struct record *record)
         for (const struct znode *node = tree == NULL ? NULL : tree->root; node != NULL;
              node = znode_next(node, tree->root)) {
             record_znode(record, node);
+        }
+        for (uint32_t i = 0; row->observation.type == OBSERVE_ESTABLISHED && i < inheritance->count; i++) {
+            compare_with_leader(inheritance, i, row);
         }
         return true;
     }

@@ -6,6 +6,8 @@
  * Disks may differ at the start: a log may hold transactions that were never committed.  The history that counts is that of the first
  * leader that gets a quorum (Zab's initial history), or of a standalone server, so that disk is the one whose znodes are recorded.  Without
  * either nobody was answered, and nothing is.
+ * If that leader lacks changes that another disk holds, a row of FAULT_OLD_DISK names them.  Its peer is the server with that disk if the disks prove
+ * that something committed is among them, and otherwise nobody.
  * Memory: owns a copy of each different tree.
  */
 #ifndef SIM_STORE_INHERITANCE_H

@@ -1,7 +1,7 @@
 /* durable-server-state, of disks: a server would come back from a crash with what it holds (sim/world/world_disks.c notices where it would not).
  * And a server that does come back has all that it had on its disk, except what a leader has told it to drop.
  *
- * A disk on which a bit was flipped is not the server's fault.
+ * A disk on which a bit was flipped, or that was replaced, is not the server's fault.
  */
 #include <inttypes.h>
 
@@ -151,6 +151,8 @@ static void strike(void *context, const struct fault_row *row)
     const struct disks *disks = context;
     if (row->kind == FAULT_FLIP_BIT && row->node >= 0) {
         disks->is_damaged[row->node] = true;
+    } else if (fault_replaces_disk(row->kind) && row->node >= 0) {
+        disks->stored[row->node] = (struct stored){0};
     }
 }
 

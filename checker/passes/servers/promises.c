@@ -1,7 +1,7 @@
 /* server-conformance and durable-server-state, of epochs: a server promises an epoch to one leader only, and whoever leads has a vote.
  *
  * A promise is that the server's acceptedEpoch says so (ACKEPOCH, ZAB 1.0 phase 1): each is higher than the one before.  It still says so
- * after a crash, unless its disk was damaged; then what the disk says counts.
+ * after a crash, unless its disk was damaged or replaced; then what the disk says counts.
  */
 #include <inttypes.h>
 
@@ -64,6 +64,8 @@ static void strike(void *context, const struct fault_row *row)
     const struct promises *promises = context;
     if (row->kind == FAULT_FLIP_BIT && row->node >= 0) {
         promises->is_damaged[row->node] = true;
+    } else if (fault_replaces_disk(row->kind) && row->node >= 0) {
+        promises->last[row->node] = NULL;
     }
 }
 

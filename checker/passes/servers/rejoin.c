@@ -11,9 +11,13 @@
  *
  * It begins again whenever a server refuses a leader because it has accepted a later epoch, which Apache's servers do, too, until there
  * is another leader (Learner.registerWithLeader(): "Leaders epoch ... is less than accepted epoch").  That counts only while the latest
- * leader does serve, in an earlier epoch than the server has accepted.
+ * leader does serve, in an earlier epoch than the server has accepted.  Nor does it count if the server has entered
+ * that later epoch and the others have lost their disks: then it stays outside until an operator steps in.
  */
+#include <inttypes.h>
+
 #include "checker/history/explain.h"
+#include "checker/history/lost_disks.h"
 #include "checker/history/patience.h"
 #include "checker/history/walk.h"
 #include "checker/passes/servers/electorate.h"
@@ -25,6 +29,8 @@ struct place {
     int64_t since_ns;  /* up, and not serving */
     int64_t leads;     /* the epoch it has established, 0: it leads none */
     int64_t accepted;  /* what its disk says */
+    int64_t entered;   /* its current epoch */
+    int64_t refusals;  /* of leaders that have forgotten that epoch, since it last served */
     int64_t won;       /* the round in which it elected itself, until it steps down; 0: none */
     bool saw_crossing; /* since it is outside, two servers have won the same round */
 };
@@ -35,6 +41,7 @@ struct rejoin {
     int64_t bound_ns;                         /* of the run */
     struct place *places;                     /* by node */
     struct electorate electorate;
+    bool has_lost_disks;
     uint64_t servers_up; /* of those in it and others */
     int64_t quorum_ns;   /* since when there is one; RECORD_NEVER: there is none */
 };
@@ -60,6 +67,12 @@ static void report_outside(struct rejoin *rejoin, int32_t node, int64_t from, in
                     rejoin->electorate.is_hierarchical ? "quorum" : "majority");
     finding_node(report->finding, node, "was up but served no clients from %s to %s",
                  finding_bound(report->finding, from), finding_bound(report->finding, until));
+    if (rejoin->places[node].refusals > 0) {
+        finding_detail(report->finding,
+                       "it stepped down %" PRId64 " times, because it has been in epoch %" PRId64
+                       " and its leader's epoch is earlier",
+                       rejoin->places[node].refusals, rejoin->places[node].entered);
+    }
     finding_allowed(report->finding, "it leads, follows or observes again before %s",
                     finding_bound(report->finding, from + limit_ns(rejoin, node, from)));
 }
@@ -146,6 +159,7 @@ static void serve(struct rejoin *rejoin, int32_t node, int64_t now_ns, int64_t l
     rejoin->history->reports[GUARANTEE_AVAILABLE_AFTER_HEAL].checked +=
         place->up && !place->serves && now_ns >= rejoin->history->record->run.quiet_from_ns;
     place->serves = true;
+    place->refusals = 0;
     place->saw_crossing = false;
     place->leads = leads;
 }
@@ -163,14 +177,14 @@ static void win(struct rejoin *rejoin, int32_t node, int64_t round)
     }
 }
 
-/* It has to refuse the latest leader. */
-static bool is_ahead(const struct rejoin *rejoin, int32_t node)
+/* Whether the latest leader serves in an earlier epoch than that. */
+static bool is_ahead(const struct rejoin *rejoin, int64_t epoch)
 {
     int64_t latest = 0;
     for (guint i = 0; i < rejoin->history->record->nodes->len; i++) {
         latest = MAX(latest, rejoin->places[i].leads);
     }
-    return latest != 0 && latest < rejoin->places[node].accepted;
+    return latest != 0 && latest < epoch;
 }
 
 /* What two servers with nothing between them say to each other makes sense, or one of them is wrong; the next attempt may fail the same. */
@@ -197,7 +211,10 @@ static void step_down(struct rejoin *rejoin, int32_t node, int64_t now_ns, int64
     if (reason == STEP_DOWN_PROTOCOL && now_ns >= rejoin->history->record->run.quiet_from_ns) {
         report_misunderstanding(rejoin, node, now_ns);
     }
-    if (place->serves || (reason == STEP_DOWN_EPOCH_AHEAD && is_ahead(rejoin, node))) {
+    bool refuses = reason == STEP_DOWN_EPOCH_AHEAD && is_ahead(rejoin, place->accepted);
+    bool is_left_over = refuses && rejoin->has_lost_disks && is_ahead(rejoin, place->entered);
+    place->refusals += is_left_over;
+    if (place->serves || (refuses && !is_left_over)) {
         check_outside(rejoin, node, now_ns);
         place->serves = false;
         place->leads = 0;
@@ -215,6 +232,10 @@ static void hear(void *context, const struct observation_row *row)
     case OBSERVE_RECOVERED:
         go_up(rejoin, row->node, row->time_ns);
         rejoin->places[row->node].accepted = row->observation.value[1];
+        rejoin->places[row->node].entered = row->observation.value[2];
+        break;
+    case OBSERVE_EPOCH_CURRENT:
+        rejoin->places[row->node].entered = row->observation.value[0];
         break;
     case OBSERVE_REFUSED:
         go_down(rejoin, row->node, row->time_ns);
@@ -266,6 +287,7 @@ void pass_rejoin(struct history *history)
                             .crossed_patience_ns = patience_of_crossed(history),
                             .bound_ns = progress_bound_ns(history),
                             .places = g_new0(struct place, record->nodes->len),
+                            .has_lost_disks = lost_disks_exist(history),
                             .quorum_ns = RECORD_NEVER};
     electorate_init(&rejoin.electorate, record);
     history_walk(history, &walk, &rejoin);

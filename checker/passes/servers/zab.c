@@ -10,9 +10,11 @@
 #include <string.h>
 
 #include "checker/history/explain.h"
+#include "checker/history/lost_disks.h"
 #include "checker/history/tree_listing.h"
 #include "checker/passes/servers/electorate.h"
 #include "protocol/wire/op.h"
+#include "sim/world/fault.h"
 
 #define SERVERS_MAX 64
 
@@ -24,6 +26,7 @@ struct server {
     size_t said;      /* position it claimed silently, not confirmed by its next delivery or role yet */
     size_t prefix;    /* everything before this position it has, confirmed */
     zxid_t durable;   /* on its disk; of a foreign server everything, for all that anybody knows */
+    zxid_t lost;      /* on a disk that was taken from it, which is no fault of any server */
     bool replaced;    /* a loaded snapshot will take the place of what is on disk */
     int32_t delivery; /* its last one, an observation, or NO_INDEX */
 };
@@ -229,7 +232,7 @@ static bool quorum_holds(const struct zab *zab, const struct server *server, zxi
     uint64_t holders = 0;
     for (size_t i = 0; i < zab->server_count; i++) {
         const struct server *other = &zab->servers[i];
-        holders |= other != server && other->durable >= zxid ? other->bit : 0;
+        holders |= other != server && MAX(other->durable, other->lost) >= zxid ? other->bit : 0;
     }
     return electorate_holds(&zab->electorate, holders);
 }
@@ -451,10 +454,25 @@ static void find_servers(struct zab *zab)
     }
 }
 
+static void follow_fault(struct zab *zab, const struct fault_row *fault)
+{
+    if (fault_replaces_disk(fault->kind) && fault->node >= 0 && zab->server_of[fault->node] != NO_INDEX) {
+        struct server *server = &zab->servers[zab->server_of[fault->node]];
+        server->lost = MAX(server->lost, server->durable);
+        server->durable = 0;
+    }
+}
+
 static void follow_servers(struct zab *zab)
 {
     struct history *history = zab->history;
+    const GArray *faults = history->record->faults;
+    guint fault = 0;
     for (guint i = 0; i < history->record->observations->len; i++) {
+        while (fault < faults->len &&
+               g_array_index(faults, struct fault_row, fault).seq < observation_at(history, i)->seq) {
+            follow_fault(zab, &g_array_index(faults, struct fault_row, fault++));
+        }
         int32_t server = zab->server_of[observation_at(history, i)->node];
         if (server != NO_INDEX) {
             follow(zab, &zab->servers[server], (int32_t)i);
@@ -681,11 +699,19 @@ static void check_leaders_have(struct history *history, const GArray *acknowledg
             continue;
         }
         const struct acknowledgement *last = &g_array_index(acknowledgements, struct acknowledgement, next - 1);
-        if (last->zxid_max > leader->log && is_of_before(leader, last->zxid_max) &&
+        if (last->zxid_max <= leader->log) {
+            continue;
+        }
+        /* Servers that have lost their disks may take an old epoch again. */
+        bool follows_loss = lost_disks_precede(history, leader, operation_at(history, last->operation)->returned_seq);
+        if ((follows_loss || is_of_before(leader, last->zxid_max)) &&
             report_violation(report, "leader-lacks-acknowledged-write")) {
             finding_summary(report->finding, "A new leader lacks a write that had been acknowledged to a client.");
             finding_operation(report->finding, last->operation);
             explain_establishment(report->finding, history, leader);
+            if (follows_loss) {
+                lost_disks_explain_writes(report->finding, history, leader);
+            }
             finding_allowed(report->finding, "every later leader has every acknowledged write");
         }
     }

@@ -1,0 +1,167 @@
+#include "checker/history/lost_disks.h"
+
+#include <inttypes.h>
+
+#include "checker/history/explain.h"
+#include "protocol/wire/op.h"
+#include "sim/world/fault.h"
+
+#define DISKS_SHOWN 8U
+
+static const struct fault_row *fault_at(const struct history *history, guint index)
+{
+    return &g_array_index(history->record->faults, struct fault_row, index);
+}
+
+static bool is_of_server(const struct history *history, const struct fault_row *fault)
+{
+    return fault->node >= 0 && g_array_index(history->record->nodes, struct node_row, fault->node).is_server;
+}
+
+static bool is_lost_disk(const struct fault_row *fault)
+{
+    return fault_replaces_disk(fault->kind) || (fault->kind == FAULT_OLD_DISK && fault->peer >= 0);
+}
+
+bool lost_disks_exist(const struct history *history)
+{
+    bool exist = false;
+    for (guint i = 0; i < history->record->faults->len && !exist; i++) {
+        exist = is_lost_disk(fault_at(history, i));
+    }
+    return exist;
+}
+
+/* ---- disks that were lost in the run ---- */
+
+static uint64_t election_of(const struct history *history, const struct establishment *leader)
+{
+    const struct observation_row *established = observation_at(history, leader->observation);
+    for (int32_t i = leader->observation; i-- > 0;) {
+        const struct observation_row *row = observation_at(history, i);
+        if (row->node == established->node && row->observation.type == OBSERVE_ELECTED) {
+            return row->seq;
+        }
+    }
+    return established->seq;
+}
+
+bool lost_disks_precede(const struct history *history, const struct establishment *leader, uint64_t seq)
+{
+    uint64_t established = observation_at(history, leader->observation)->seq;
+    for (guint i = 0; i < history->record->faults->len && fault_at(history, i)->seq < established; i++) {
+        if (fault_replaces_disk(fault_at(history, i)->kind) && is_of_server(history, fault_at(history, i))) {
+            return election_of(history, leader) > seq;
+        }
+    }
+    return false;
+}
+
+void lost_disks_explain_writes(struct finding *finding, const struct history *history,
+                               const struct establishment *leader)
+{
+    uint64_t established = observation_at(history, leader->observation)->seq;
+    guint count = 0, first = 0;
+    for (guint i = 0; i < history->record->operations->len; i++) {
+        const struct operation_row *row = operation_at(history, i);
+        if (history_is_acknowledged(history, row) && row->opcode != OP_CLOSE_SESSION && row->zxid > leader->log &&
+            row->returned_seq < established) {
+            first = count++ == 0 || row->zxid < operation_at(history, first)->zxid ? i : first;
+        }
+    }
+    if (count > 0) {
+        finding_detail(finding, "it lacks %u acknowledged %s:", count,
+                       count == 1 ? "change of a znode" : "changes of znodes, beginning with");
+        finding_operation(finding, first);
+    }
+}
+
+/* ---- disks that were loaded ---- */
+
+static void report_loaded(struct history *history, guint index)
+{
+    struct report *report = &history->reports[GUARANTEE_DURABLE_ACKNOWLEDGED_WRITES];
+    const struct fault_row *fault = fault_at(history, index);
+    const struct establishment *leader = &g_array_index(history->establishments, struct establishment, 0);
+    report->checked++;
+    if (!report_violation(report, "leader-lacks-loaded-data")) {
+        return;
+    }
+    struct bytes detail = record_octets(history->record, fault->detail);
+    finding_summary(report->finding, "The first leader lacks data that had been committed before the run.");
+    finding_observation(report->finding, observation_at(history, leader->observation),
+                        "is the established leader of epoch %" PRId64 ", its log ends at 0x%" PRIx64, leader->epoch,
+                        (uint64_t)leader->log);
+    finding_allowed(report->finding, "every later leader has every acknowledged write");
+    finding_seen(report->finding, "%.*s", (int)bytes_size(detail), (const char *)detail.data);
+}
+
+void pass_loaded_disks(struct history *history)
+{
+    for (guint i = 0; i < history->record->faults->len && history->establishments->len > 0; i++) {
+        const struct fault_row *fault = fault_at(history, i);
+        if (fault->kind == FAULT_OLD_DISK && fault->peer >= 0) {
+            report_loaded(history, i);
+        } else if (fault->kind == FAULT_OLD_DISK) {
+            history->reports[GUARANTEE_DURABLE_ACKNOWLEDGED_WRITES].unknown =
+                "a loaded disk has changes that the first leader lacks, and no disk shows whether they were "
+                "acknowledged; the fault old-disk in the history names them";
+        }
+    }
+}
+
+/* ---- the remark ---- */
+
+/* A lost disk harms an ensemble through a leader that lacks a transaction or takes an epoch again. */
+static bool is_ensemble_harmed(const struct history *history)
+{
+    return history->reports[GUARANTEE_DURABLE_ACKNOWLEDGED_WRITES].violations > 0 ||
+           history->reports[GUARANTEE_COMMITTED_NEVER_TRUNCATED].violations > 0 ||
+           history->reports[GUARANTEE_ONE_LEADER_PER_EPOCH].violations > 0;
+}
+
+static void explain_disk(struct finding *finding, const struct fault_row *fault, guint index)
+{
+    const char *name = finding_name(finding, fault->node);
+    if (fault->kind == FAULT_OLD_DISK) {
+        finding_detail(finding, "%s and its quorum were loaded with empty or old disks", name);
+        return;
+    }
+    const char *words = fault->kind == FAULT_WIPE_DISK ? "got an empty disk" : "got its disk from a backup";
+    finding_cite(finding, EVIDENCE_FAULT, index, words);
+    finding_detail(finding, "%s at %s: %s", name, finding_instant(finding, fault->time_ns), words);
+}
+
+static void remark(const struct history *history, struct finding *finding)
+{
+    bool is_harmed = is_ensemble_harmed(history), has_server = false;
+    guint count = 0;
+    for (guint i = 0; i < history->record->faults->len && count < DISKS_SHOWN; i++) {
+        const struct fault_row *fault = fault_at(history, i);
+        bool is_told = fault->kind == FAULT_OLD_DISK && has_server; /* there is a row for each newer disk */
+        if (is_lost_disk(fault) && !is_told && (is_harmed || !is_of_server(history, fault))) {
+            explain_disk(finding, fault, i);
+            has_server |= is_of_server(history, fault);
+            count++;
+        }
+    }
+    if (count == 0) {
+        return;
+    }
+    finding_seen(finding, "stored data was lost with a disk, which lies outside what %s",
+                 has_server ? "ZooKeeper promises" : "a protocol that trusts its disks promises");
+    if (finding->variant == NULL) {
+        finding_variant(finding, VARIANT_LOST_DISK);
+    }
+}
+
+void lost_disks_remark(struct history *history)
+{
+    for (size_t i = 0; i < GUARANTEE_COUNT; i++) {
+        for (struct report *report = &history->reports[i]; report != NULL; report = report->next) {
+            if (report->violations > 0) {
+                remark(history, report->finding);
+            }
+        }
+    }
+}
