@@ -22,6 +22,7 @@ import kazoo.security
 
 import wire
 from ensembles import Apache, Simulated, require_same
+from releases import IMITATE
 from zkcli import CLIENT, normalised
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
@@ -97,11 +98,11 @@ class Session:
         answer = self.ask("sasl", wire.octets(token), "with a token" if token else f"with {token}", shown)
         return None if answer is None else wire.Reader(answer).octets()
 
-    def authenticate(self, user, password=None):
+    def authenticate(self, user, password=None, changes=None):
         challenge = self.sasl(b"", shown=False)
         if challenge is None:
             return
-        token, end = digest_md5.respond(challenge, user, PASSWORDS.get(user, "") if password is None else password)
+        token, end = digest_md5.respond(challenge, user, PASSWORDS.get(user, "") if password is None else password, changes)
         answer = self.sasl(token, shown=False)
         self.lines.append(f"  the server proves itself: {answer == end}")
 
@@ -165,6 +166,8 @@ STEPS = {
     "an end without a beginning": lambda session: session.ask("closeSession"),
     "an unknown request": lambda session: session.ask("nonsense"),
     "a ping": lambda session: session.ask("ping"),
+    **{f"a response with {changes}": lambda session, changes=changes: session.authenticate("ann", changes=changes)
+       for changes, _ in digest_md5.VARIANTS},
 }
 
 
@@ -251,7 +254,7 @@ def main():
                 theirs = said_to_all(apache.hosts[0], scratch, users)
             finally:
                 apache.kill()
-            simulated = Simulated(sys.argv[1], "--servers", "1", "--set", "standalone=1", "--set", "version=3.8",
+            simulated = Simulated(sys.argv[1], "--servers", "1", "--set", "standalone=1", *IMITATE,
                                   "--jaas", jaas, "--sasl-super", "root", *options)
             try:
                 ours = said_to_all(simulated.hosts[0], scratch, users)

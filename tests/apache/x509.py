@@ -4,6 +4,7 @@
     tests/apache/x509.py build/zksim
 
 Each subject below connects with TLS and says whoAmI, protects a znode and tries to read the others'. Each name is then set in an ACL, too.
+Certificates that are not meant for a client, or not valid, are refused by both, with a TLS alert.
 """
 import os
 import shutil
@@ -14,7 +15,11 @@ import tempfile
 
 import wire
 from ensembles import CLASS_PATH, Apache, free_ports, require_same
+from releases import IMITATE
 from sasl import Session, await_sessions, create, get
+
+sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
+import client_certificates
 
 
 SUBJECTS = [
@@ -81,6 +86,8 @@ def said_of(host, folder):
         create(session, "/names", ("x509", name))
         session.ask("delete", wire.text("/names") + wire.int32(-1))
     session.end()
+    for name in (None, *client_certificates.CASES):
+        lines.append(f"certificate {name}: {client_certificates.outcome(host, folder, name, ssl.TLSVersion.TLSv1_2)}")
     return lines
 
 
@@ -105,8 +112,9 @@ def main():
         folder = os.path.join(scratch, "certificates")
         os.mkdir(folder)
         make_certificates(folder)
+        client_certificates.make(folder)
         theirs = said_of_apache(scratch, folder)
-        process = subprocess.Popen([sys.argv[1], "serve", "--port", "0", "--servers", "1", "--set", "standalone=1", "--set", "version=3.8",
+        process = subprocess.Popen([sys.argv[1], "serve", "--port", "0", "--servers", "1", "--set", "standalone=1", *IMITATE,
                                     "--certificate", folder + "/0.pem", "--client-ca", folder + "/ca.pem"],
                                    stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True)
         try:

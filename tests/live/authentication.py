@@ -5,12 +5,14 @@ tests/apache/sasl.py and x509.py compare the same with Apache's servers.
 """
 import os
 import sqlite3
+import ssl
 import struct
 import subprocess
 import sys
 import tempfile
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
+import client_certificates
 import digest_md5
 import serve
 from serve import CREATE, GET, PATIENCE, ZKSIM, Client, Ensemble, check, frame, text
@@ -31,10 +33,10 @@ def users(folder, content=JAAS):
     return path
 
 
-def authenticate(client, user, password):
+def authenticate(client, user, password, changes=None):
     """The error, 0 for none."""
     _, challenge = client.do(SASL, text(b""))
-    token, end = digest_md5.respond(challenge[4:], user, password)
+    token, end = digest_md5.respond(challenge[4:], user, password, changes)
     error, body = client.do(SASL, text(token))
     check(error != 0 or body[4:] == end, "the server proves that it knows the password, too")
     return error
@@ -92,6 +94,15 @@ def test_who_does_not_know_it_loses_the_connection():
         ensemble.end()
 
 
+def test_a_response_must_be_meant_for_this_server():
+    with tempfile.TemporaryDirectory() as folder:
+        ensemble = Ensemble("--jaas", users(folder))
+        for changes, is_taken in digest_md5.VARIANTS:
+            error = authenticate(Client(ensemble.addresses[0]), "ann", ANN, changes)
+            check(error == (0 if is_taken else AUTHFAILED), "%s gives %d" % (changes, error))
+        ensemble.end()
+
+
 def test_everybody_has_to():
     with tempfile.TemporaryDirectory() as folder:
         ensemble = Ensemble("--jaas", users(folder), "--require-auth", "sasl")
@@ -121,6 +132,23 @@ def test_a_certificate_says_who_it_is():
         ensemble.end()
         with sqlite3.connect(history) as rows:
             check(rows.execute("SELECT scheme, name FROM identities").fetchall() == [("x509", name), ("x509", "CN=client")], "the record knows them")
+
+
+def test_a_certificate_must_be_meant_for_a_client():
+    with tempfile.TemporaryDirectory() as folder:
+        serve.make_certificates(folder)
+        client_certificates.make(folder)
+        ensemble = Ensemble("--certificate", folder + "/localhost.pem", "--client-ca", folder + "/ca.pem", settle=False)
+        secure = ensemble.await_line("with TLS ").split(",")[0]
+        ensemble.await_line("server-")
+        refusals = {None: "certificate", **{name: case[2] for name, case in client_certificates.CASES.items()}}
+        for version in (ssl.TLSVersion.TLSv1_2, ssl.TLSVersion.TLSv1_3):
+            for name, refusal in refusals.items():
+                outcome = client_certificates.outcome(secure, folder, name, version)
+                check(outcome == ("alert" if refusal else "served"), "%s with %s: %s" % (name, version.name, outcome))
+                line = refusal and ensemble.await_log("no TLS between")
+                check(not refusal or refusal.lower() in line.lower(), "%s: %s" % (name, line))
+        ensemble.end()
 
 
 def test_options_that_make_no_sense():

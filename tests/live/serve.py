@@ -785,6 +785,20 @@ def test_a_port_in_use():
     ensemble.end()
 
 
+def test_a_client_that_has_seen_more_is_told_of_once():
+    ensemble = Ensemble()
+    for zxid in [0x500000007] * 6 + list(range(0x600000001, 0x600000031)):
+        try:
+            Client(ensemble.addresses[zxid % 3], last_zxid=zxid)
+            check(False, "a client that has seen %#x was served" % zxid)
+        except Gone:
+            pass
+    Client(ensemble.addresses[0]).close()
+    lines = [line for line in ensemble.end()[1].splitlines() if "has seen zxid" in line]
+    check(len(lines) == 16 and sum("0x500000007" in line for line in lines) == 1, "retries and crowds do not flood: %s" % lines)
+    check("the server is at 0x" in lines[0] and "restart the client" in lines[0], lines[0])
+
+
 # ---- TLS --------------------------------------------------------------------------------------------------------
 
 def make_certificates(folder, **subjects):

@@ -12,10 +12,13 @@
 
 #define MECHANISM "DIGEST-MD5"
 #define REALM "zk-sasl-md5" /* Apache's */
+#define DIGEST_URI "zookeeper/" REALM
+#define DIRECTIVE "\\G[\\s,]*+([^\\s=,]++)\\s*+=\\s*+(?|\"([^\"]*+)\"|([^\\s,]*+))"
 
 struct live_sasl {
     Gsasl *library;
     GHashTable *passwords; /* by user */
+    GRegex *directive;     /* NAME=VALUE in a token */
 };
 
 struct conversation {
@@ -69,6 +72,7 @@ struct live_sasl *live_sasl_new(const char *jaas, GError **error)
     }
     struct live_sasl *sasl = g_new0(struct live_sasl, 1);
     sasl->passwords = passwords;
+    sasl->directive = g_regex_new(DIRECTIVE, G_REGEX_RAW, 0, NULL);
     int result = gsasl_init(&sasl->library);
     if (result != GSASL_OK || !gsasl_server_support_p(sasl->library, MECHANISM)) {
         g_set_error(error, G_IO_ERROR, G_IO_ERROR_NOT_SUPPORTED, "GNU SASL offers no " MECHANISM " on this machine");
@@ -93,6 +97,7 @@ void live_sasl_free(struct live_sasl *sasl)
     if (sasl->library != NULL) {
         gsasl_done(sasl->library);
     }
+    g_regex_unref(sasl->directive);
     g_hash_table_unref(sasl->passwords);
     g_free(sasl);
 }
@@ -121,6 +126,28 @@ void conversation_free(struct conversation *conversation)
     g_free(conversation);
 }
 
+/* The library takes a response for any service and any realm.  Java's takes only its own. */
+static bool is_for_zookeeper(const struct live_sasl *sasl, struct bytes token)
+{
+    bool has_uri = false, has_realm = false, has_other = false;
+    GMatchInfo *match = NULL;
+    g_regex_match_full(sasl->directive, (const char *)token.data, (gssize)bytes_size(token), 0, 0, &match, NULL);
+    for (; g_match_info_matches(match); g_match_info_next(match, NULL)) {
+        char *name = g_match_info_fetch(match, 1), *value = g_match_info_fetch(match, 2);
+        if (g_ascii_strcasecmp(name, "digest-uri") == 0) {
+            has_uri = true;
+            has_other |= g_ascii_strcasecmp(value, DIGEST_URI) != 0;
+        } else if (g_ascii_strcasecmp(name, "realm") == 0) {
+            has_realm = true;
+            has_other |= strcmp(value, REALM) != 0;
+        }
+        g_free(name);
+        g_free(value);
+    }
+    g_match_info_free(match);
+    return has_uri && has_realm && !has_other;
+}
+
 static int evaluate(struct conversation *conversation, struct bytes token, char **answer, size_t *length)
 {
     int result = GSASL_OK;
@@ -139,6 +166,9 @@ static bool pass_token(struct conversation *conversation, struct request_header 
     char *answer = NULL;
     size_t length = 0;
     int result = evaluate(conversation, token, &answer, &length);
+    if (result == GSASL_OK && !is_for_zookeeper(conversation->sasl, token)) {
+        result = GSASL_AUTHENTICATION_ERROR;
+    }
     struct sasl_step step = {SASL_FAILED, bytes_null(), bytes_null()};
     if (result == GSASL_OK || result == GSASL_NEEDS_MORE) {
         step.progress = result == GSASL_OK ? SASL_PROVED : SASL_GOES_ON;

@@ -1,6 +1,6 @@
 #include "sim/live/auth/live_subject.h"
 
-#include <gnutls/x509.h>
+#include <glib.h>
 #include <stdbool.h>
 #include <string.h>
 
@@ -124,21 +124,8 @@ static char *write_name(gnutls_x509_dn_t subject)
     return g_string_free(name, FALSE);
 }
 
-char *subject_of(GTlsCertificate *certificate)
+char *subject_of(gnutls_x509_crt_t certificate)
 {
-    GByteArray *der = NULL;
-    g_object_get(certificate, "certificate", &der, NULL);
-    gnutls_x509_crt_t read = NULL;
     gnutls_x509_dn_t subject;
-    char *name = NULL;
-    if (der != NULL && gnutls_x509_crt_init(&read) == GNUTLS_E_SUCCESS) {
-        const gnutls_datum_t octets = {der->data, der->len};
-        if (gnutls_x509_crt_import(read, &octets, GNUTLS_X509_FMT_DER) == GNUTLS_E_SUCCESS &&
-            gnutls_x509_crt_get_subject(read, &subject) == GNUTLS_E_SUCCESS) {
-            name = write_name(subject);
-        }
-        gnutls_x509_crt_deinit(read);
-    }
-    g_clear_pointer(&der, g_byte_array_unref);
-    return name;
+    return gnutls_x509_crt_get_subject(certificate, &subject) == GNUTLS_E_SUCCESS ? write_name(subject) : NULL;
 }

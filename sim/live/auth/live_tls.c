@@ -3,32 +3,52 @@
 #include <errno.h>
 #include <sys/queue.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
-#include "sim/live/auth/live_subject.h"
+#include "protocol/base/ensure.h"
+#include "sim/live/auth/live_trust.h"
 #include "sim/live/io/live_socket.h"
-#include "sim/words/input_file.h"
 #include "sim/words/text_file.h"
+#include "sim/world/region.h"
 
-#define PATIENCE_SECONDS 10 /* for a handshake, and for a shutdown */
-#define PIPED_OCTETS_MAX (1U << 20)
+#define PATIENCE_MS 10000 /* for a handshake, and for a shutdown */
+#define FAREWELL_MS 1000  /* for a client to read an alert, and for all when the ensemble ends */
+#define PEM_OCTETS_MAX (16U << 20)
 #define FLOW_OCTETS 16384 /* a TLS record */
-#define FAREWELL_MS 1000  /* for all, when the ensemble ends */
+#define OLD_VERSIONS "-VERS-TLS1.0:-VERS-TLS1.1"
 
+/* One direction of a tunnel. */
 struct flow {
-    struct tunnel *tunnel;
-    GInputStream *from;
-    GOutputStream *to;
+    size_t length, written;
+    bool has_ended;
     char octets[FLOW_OCTETS];
+};
+
+/* A descriptor and what is awaited of it. */
+struct end {
+    int fd;
+    gpointer poll; /* NULL: nothing is awaited */
+    unsigned condition;
+};
+
+enum stage {
+    STAGE_HANDSHAKE,
+    STAGE_REFUSED, /* the alert is sent; a close with unread octets would reset the connection and could lose it */
+    STAGE_OPEN,
+    STAGE_CLOSING,
+    STAGE_OVER,
 };
 
 struct tunnel {
     LIST_ENTRY(tunnel) in_list;
     struct live_tls *tls;
-    GIOStream *secure;
-    GIOStream *plain;          /* NULL during the handshake */
-    GCancellable *cancellable; /* of what it waits for now */
-    unsigned flowing;
+    enum stage stage;
+    gnutls_session_t session;
+    GSocket *socket;
+    GSource *source;
+    struct end secure, plain; /* plain.fd is -1 before STAGE_OPEN */
     struct flow to_server, to_client;
+    char *subject, *refusal; /* of the client's certificate; NULL: none */
     const struct live_tls_calls *calls;
     void *self;
     char name[64];
@@ -36,73 +56,70 @@ struct tunnel {
 };
 
 struct live_tls {
-    GTlsCertificate *certificate;
-    GTlsDatabase *authorities; /* NULL: clients need no certificate */
+    gnutls_certificate_credentials_t credentials;
+    bool needs_certificate;
     LIST_HEAD(, tunnel) tunnels;
     uint32_t handshakes;
 };
 
-/* ---- certificates
- * ------------------------------------------------------------------------------------------------------- */
+/* ---- certificates ---- */
 
-/* GIO would read to the end of what has none. */
-static GTlsCertificate *read_piped(const char *path, GError **error)
+static bool read_pem(const char *path, gnutls_datum_t *pem, GError **error)
 {
     gsize length = 0;
-    char *text = text_file_read(path, PIPED_OCTETS_MAX, &length, error);
-    GTlsCertificate *certificate = text == NULL ? NULL : g_tls_certificate_new_from_pem(text, (gssize)length, error);
-    g_free(text);
-    return certificate;
+    pem->data = (unsigned char *)text_file_read(path, PEM_OCTETS_MAX, &length, error);
+    pem->size = (unsigned)length;
+    return pem->data != NULL;
 }
 
-static GTlsCertificate *read_certificate(const char *path, GError **error)
+static bool has_part(const gnutls_datum_t *pem, const char *part)
 {
-    GTlsCertificate *certificate =
-        input_is_special(path) ? read_piped(path, error) : g_tls_certificate_new_from_file(path, error);
-    if (certificate == NULL) {
-        g_prefix_error(error, "%s: ", path);
-        return NULL;
+    return g_strstr_len((const char *)pem->data, pem->size, part) != NULL;
+}
+
+static bool read_certificate(struct live_tls *tls, const char *path, GError **error)
+{
+    gnutls_datum_t pem;
+    if (!read_pem(path, &pem, error)) {
+        return false;
     }
-    char *key = NULL;
-    g_object_get(certificate, "private-key-pem", &key, NULL);
-    if (key == NULL) {
+    int result = gnutls_certificate_set_x509_key_mem(tls->credentials, &pem, &pem, GNUTLS_X509_FMT_PEM);
+    if (result < 0 && has_part(&pem, "BEGIN CERTIFICATE-") && !has_part(&pem, "PRIVATE KEY-")) {
         g_set_error(error, G_IO_ERROR, G_IO_ERROR_INVALID_DATA,
                     "%s has no private key; put it into the same file, behind the certificate", path);
-        g_clear_object(&certificate);
+    } else if (result < 0) {
+        g_set_error(error, G_IO_ERROR, G_IO_ERROR_INVALID_DATA,
+                    "%s: expected a certificate and its unencrypted private key in PEM format: %s", path,
+                    gnutls_strerror(result));
     }
-    g_free(key);
-    return certificate;
+    g_free(pem.data);
+    return result >= 0;
 }
 
-static GTlsDatabase *read_authorities(const char *path, GError **error)
+static bool read_authorities(struct live_tls *tls, const char *path, GError **error)
 {
-    if (input_is_special(path)) {
-        g_set_error(error, G_IO_ERROR, G_IO_ERROR_NOT_REGULAR_FILE, "%s: not a regular file", path);
-        return NULL;
+    gnutls_datum_t pem;
+    if (!read_pem(path, &pem, error)) {
+        return false;
     }
-    char *full = g_canonicalize_filename(path, NULL);
-    GTlsDatabase *authorities = g_tls_file_database_new(full, error);
-    if (authorities == NULL) {
-        g_prefix_error(error, "%s: ", path);
+    int count = gnutls_certificate_set_x509_trust_mem(tls->credentials, &pem, GNUTLS_X509_FMT_PEM);
+    if (count <= 0) {
+        g_set_error(error, G_IO_ERROR, G_IO_ERROR_INVALID_DATA,
+                    "%s: expected the certificates of authorities in PEM format", path);
     }
-    g_free(full);
-    return authorities;
+    g_free(pem.data);
+    return count > 0;
 }
 
 struct live_tls *live_tls_new(const char *certificate, const char *authorities, GError **error)
 {
-    if (!g_tls_backend_supports_tls(g_tls_backend_get_default())) {
-        g_set_error(error, G_IO_ERROR, G_IO_ERROR_NOT_SUPPORTED,
-                    "GLib has no TLS library on this machine; install the package glib-networking");
-        return NULL;
-    }
     struct live_tls *tls = g_new0(struct live_tls, 1);
     LIST_INIT(&tls->tunnels);
-    tls->certificate = read_certificate(certificate, error);
-    if (tls->certificate != NULL && authorities != NULL) {
-        tls->authorities = read_authorities(authorities, error);
-    }
-    if (tls->certificate == NULL || (authorities != NULL && tls->authorities == NULL)) {
+    tls->needs_certificate = authorities != NULL;
+    gnutls_certificate_allocate_credentials(&tls->credentials);
+    ensure_memory(tls->credentials);
+    if (!read_certificate(tls, certificate, error) ||
+        (authorities != NULL && !read_authorities(tls, authorities, error))) {
         live_tls_free(tls);
         return NULL;
     }
@@ -114,215 +131,284 @@ uint32_t live_tls_handshakes(const struct live_tls *tls)
     return tls->handshakes;
 }
 
-static void set_timeout(const struct tunnel *tunnel, guint seconds)
+/* ---- waiting ---- */
+
+/* A descriptor of which nothing is awaited is not polled, because its hang-up would be reported again and again. */
+static void await(const struct tunnel *tunnel, struct end *end, unsigned condition)
 {
-    GIOStream *base = NULL;
-    g_object_get(tunnel->secure, "base-io-stream", &base, NULL);
-    g_socket_set_timeout(g_socket_connection_get_socket(G_SOCKET_CONNECTION(base)), seconds);
-    g_object_unref(base);
+    if (condition == end->condition) {
+        return;
+    }
+    if (end->poll != NULL) {
+        g_source_remove_unix_fd(tunnel->source, end->poll);
+    }
+    end->poll = condition == 0 ? NULL : g_source_add_unix_fd(tunnel->source, end->fd, (GIOCondition)condition);
+    end->condition = condition;
 }
 
-/* ---- the end of a tunnel
- * --------------------------------------------------------------------------------------------------- */
+static void await_library(struct tunnel *tunnel)
+{
+    await(tunnel, &tunnel->secure, gnutls_record_get_direction(tunnel->session) == 0 ? G_IO_IN : G_IO_OUT);
+}
+
+/* A patience of 0 has no end. */
+static void enter(struct tunnel *tunnel, enum stage stage, gint64 patience_ms)
+{
+    tunnel->stage = stage;
+    g_source_set_ready_time(tunnel->source, patience_ms == 0 ? -1 : g_get_monotonic_time() + patience_ms * 1000);
+}
+
+static bool must_wait(ssize_t result)
+{
+    return result < 0 && (errno == EAGAIN || errno == EINTR);
+}
+
+static bool library_must_wait(ssize_t result)
+{
+    return result < 0 && result != GNUTLS_E_REHANDSHAKE && gnutls_error_is_fatal((int)result) == 0;
+}
+
+/* ---- the end of a tunnel ---- */
 
 static void free_tunnel(struct tunnel *tunnel)
 {
     LIST_REMOVE(tunnel, in_list);
-    g_clear_object(&tunnel->plain);
-    g_clear_object(&tunnel->secure);
-    g_object_unref(tunnel->cancellable);
+    g_source_destroy(tunnel->source);
+    g_source_unref(tunnel->source);
+    if (tunnel->plain.fd < 0) {
+        tunnel->tls->handshakes--;
+    } else {
+        close(tunnel->plain.fd);
+    }
+    gnutls_deinit(tunnel->session);
+    g_object_unref(tunnel->socket);
+    g_free(tunnel->subject);
+    g_free(tunnel->refusal);
     g_free(tunnel);
 }
 
-static void closed(GObject *stream, GAsyncResult *result, gpointer self)
+static void say_goodbye(struct tunnel *tunnel)
 {
-    g_io_stream_close_finish(G_IO_STREAM(stream), result, NULL);
-    free_tunnel(self);
-}
-
-/* One direction has ended.  The client's last request may still get an answer, but nothing is awaited after the
- * server has closed. */
-static void end_flow(struct flow *flow)
-{
-    struct tunnel *tunnel = flow->tunnel;
-    if (flow == &tunnel->to_server) {
-        g_socket_shutdown(g_socket_connection_get_socket(G_SOCKET_CONNECTION(tunnel->plain)), FALSE, TRUE, NULL);
+    await(tunnel, &tunnel->plain, 0);
+    if (library_must_wait(gnutls_bye(tunnel->session, GNUTLS_SHUT_WR))) {
+        await_library(tunnel);
     } else {
-        g_cancellable_cancel(tunnel->cancellable);
-    }
-    if (--tunnel->flowing == 0) {
-        g_object_unref(tunnel->cancellable);
-        tunnel->cancellable = g_cancellable_new();
-        set_timeout(tunnel, PATIENCE_SECONDS);
-        g_io_stream_close_async(tunnel->secure, G_PRIORITY_DEFAULT, tunnel->cancellable, closed, tunnel);
+        tunnel->stage = STAGE_OVER;
     }
 }
 
-/* ---- octets
- * ------------------------------------------------------------------------------------------------------------- */
-
-static void read_more(struct flow *flow);
-
-static void octets_left(GObject *stream, GAsyncResult *result, gpointer self)
+static void discard_input(struct tunnel *tunnel)
 {
-    struct flow *flow = self;
-    if (g_output_stream_write_all_finish(G_OUTPUT_STREAM(stream), result, NULL, NULL)) {
-        read_more(flow);
-    } else {
-        end_flow(flow);
+    ssize_t length = recv(tunnel->secure.fd, tunnel->to_server.octets, FLOW_OCTETS, 0);
+    if (length <= 0 && !must_wait(length)) {
+        tunnel->stage = STAGE_OVER;
     }
 }
 
-static void octets_came(GObject *stream, GAsyncResult *result, gpointer self)
+/* ---- octets ---- */
+
+static bool is_empty(const struct flow *flow)
 {
-    struct flow *flow = self;
-    gssize length = g_input_stream_read_finish(G_INPUT_STREAM(stream), result, NULL);
-    if (length <= 0) {
-        end_flow(flow);
+    return flow->written == flow->length;
+}
+
+static void fill(struct flow *flow, ssize_t length, bool waits)
+{
+    flow->length = (size_t)MAX(length, 0);
+    flow->written = 0;
+    flow->has_ended = length <= 0 && !waits;
+}
+
+/* After the client's end, its last request may still get an answer. */
+static void pass_to_server(struct tunnel *tunnel)
+{
+    struct flow *flow = &tunnel->to_server;
+    do {
+        if (is_empty(flow) && !flow->has_ended) {
+            ssize_t length = gnutls_record_recv(tunnel->session, flow->octets, FLOW_OCTETS);
+            fill(flow, length, library_must_wait(length));
+            if (flow->has_ended) {
+                shutdown(tunnel->plain.fd, SHUT_WR);
+            }
+        }
+        if (is_empty(flow)) {
+            return;
+        }
+        ssize_t sent = send(tunnel->plain.fd, flow->octets + flow->written, flow->length - flow->written, MSG_NOSIGNAL);
+        flow->written += (size_t)MAX(sent, 0);
+        if (sent < 0 && !must_wait(sent)) {
+            fill(flow, 0, false);
+        }
+    } while (is_empty(flow) && gnutls_record_check_pending(tunnel->session) > 0);
+}
+
+static void pass_to_client(struct tunnel *tunnel)
+{
+    struct flow *flow = &tunnel->to_client;
+    if (is_empty(flow)) {
+        ssize_t length = recv(tunnel->plain.fd, flow->octets, FLOW_OCTETS, 0);
+        fill(flow, length, must_wait(length));
+    }
+    if (!is_empty(flow)) {
+        ssize_t sent = gnutls_record_send(tunnel->session, flow->octets + flow->written, flow->length - flow->written);
+        flow->written += (size_t)MAX(sent, 0);
+        flow->has_ended = sent < 0 && !library_must_wait(sent);
+    }
+}
+
+static unsigned condition_of(const struct flow *from_it, const struct flow *to_it)
+{
+    return (is_empty(from_it) && !from_it->has_ended ? G_IO_IN : 0U) | (is_empty(to_it) ? 0U : G_IO_OUT);
+}
+
+static void pass_octets(struct tunnel *tunnel)
+{
+    pass_to_server(tunnel);
+    pass_to_client(tunnel);
+    if (tunnel->to_client.has_ended) {
+        bool is_hurried = g_source_get_ready_time(tunnel->source) >= 0; /* by live_tls_free() */
+        enter(tunnel, STAGE_CLOSING, is_hurried ? FAREWELL_MS : PATIENCE_MS);
         return;
     }
-    g_output_stream_write_all_async(flow->to, flow->octets, (gsize)length, G_PRIORITY_DEFAULT,
-                                    flow->tunnel->cancellable, octets_left, flow);
+    await(tunnel, &tunnel->secure, condition_of(&tunnel->to_server, &tunnel->to_client));
+    await(tunnel, &tunnel->plain, condition_of(&tunnel->to_client, &tunnel->to_server));
 }
 
-static void read_more(struct flow *flow)
-{
-    g_input_stream_read_async(flow->from, flow->octets, sizeof flow->octets, G_PRIORITY_DEFAULT,
-                              flow->tunnel->cancellable, octets_came, flow);
-}
+/* ---- the beginning ---- */
 
-static void begin_flow(struct tunnel *tunnel, struct flow *flow, GIOStream *from, GIOStream *to)
-{
-    flow->tunnel = tunnel;
-    flow->from = g_io_stream_get_input_stream(from);
-    flow->to = g_io_stream_get_output_stream(to);
-    tunnel->flowing++;
-    read_more(flow);
-}
-
-/* ---- the beginning
- * ---------------------------------------------------------------------------------------------------------- */
-
-/* Creates a socket pair: the tunnel keeps one end, and the server's is returned.  Returns NULL if there are no more
- * descriptors. */
-static GSocket *open_plain(struct tunnel *tunnel, GError **error)
+/* Creates a socket pair: the tunnel keeps one end, and the server gets the other. */
+static void open_plain(struct tunnel *tunnel)
 {
     int ends[2];
-    if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
-        g_set_error(error, G_IO_ERROR, G_IO_ERROR_TOO_MANY_OPEN_FILES, "%s", g_strerror(errno));
-        return NULL;
-    }
-    GSocket *near = g_socket_new_from_fd(ends[0], NULL);
-    tunnel->plain = G_IO_STREAM(g_socket_connection_factory_create_connection(near));
-    g_object_unref(near);
-    return g_socket_new_from_fd(ends[1], NULL);
-}
-
-/* Returns a new string, or NULL if no certificate was required. */
-static char *subject_of_client(const struct tunnel *tunnel)
-{
-    GTlsCertificate *certificate = tunnel->tls->authorities == NULL
-                                       ? NULL
-                                       : g_tls_connection_get_peer_certificate(G_TLS_CONNECTION(tunnel->secure));
-    return certificate == NULL ? NULL : subject_of(certificate);
-}
-
-static void shaken(GObject *stream, GAsyncResult *result, gpointer self)
-{
-    struct tunnel *tunnel = self;
-    GError *error = NULL;
-    tunnel->tls->handshakes--;
-    bool is_done = g_tls_connection_handshake_finish(G_TLS_CONNECTION(stream), result, &error);
-    bool is_wanted = !g_cancellable_is_cancelled(tunnel->cancellable);
-    GSocket *plain = is_done && is_wanted ? open_plain(tunnel, &error) : NULL;
-    if (plain == NULL) {
-        if (is_wanted) {
-            tunnel->calls->failed(tunnel->self, tunnel->name, error->message);
-        }
-        g_clear_error(&error);
-        free_tunnel(tunnel);
+    if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, ends) != 0) {
+        tunnel->calls->failed(tunnel->self, tunnel->name, g_strerror(errno));
+        tunnel->stage = STAGE_OVER;
         return;
     }
-    set_timeout(tunnel, 0);
-    char *subject = subject_of_client(tunnel);
-    tunnel->calls->accepted(tunnel->self, plain, tunnel->name, &tunnel->from, subject);
-    g_free(subject);
-    begin_flow(tunnel, &tunnel->to_server, tunnel->secure, tunnel->plain);
-    begin_flow(tunnel, &tunnel->to_client, tunnel->plain, tunnel->secure);
+    tunnel->plain.fd = ends[0];
+    tunnel->tls->handshakes--;
+    enter(tunnel, STAGE_OPEN, 0);
+    tunnel->calls->accepted(tunnel->self, g_socket_new_from_fd(ends[1], NULL), tunnel->name, &tunnel->from,
+                            tunnel->subject);
 }
 
-static gboolean has_known_signer(GTlsConnection *connection, GTlsCertificate *certificate, GTlsCertificateFlags errors,
-                                 gpointer self)
+static void refuse(struct tunnel *tunnel, int result)
 {
-    (void)connection;
-    (void)certificate;
-    (void)self;
-    return errors == 0;
+    if (tunnel->refusal != NULL) {
+        gnutls_alert_send(tunnel->session, GNUTLS_AL_FATAL, GNUTLS_A_CERTIFICATE_UNKNOWN); /* as Java does */
+    } else if (result != GNUTLS_E_FATAL_ALERT_RECEIVED) {
+        gnutls_alert_send_appropriate(tunnel->session, result);
+    }
+    tunnel->calls->failed(tunnel->self, tunnel->name,
+                          tunnel->refusal != NULL ? tunnel->refusal : gnutls_strerror(result));
+    shutdown(tunnel->secure.fd, SHUT_WR);
+    await(tunnel, &tunnel->secure, G_IO_IN);
+    enter(tunnel, STAGE_REFUSED, FAREWELL_MS);
+}
+
+static void shake_hands(struct tunnel *tunnel)
+{
+    int result = gnutls_handshake(tunnel->session);
+    if (result == GNUTLS_E_SUCCESS) {
+        open_plain(tunnel);
+    } else if (library_must_wait(result)) {
+        await_library(tunnel);
+    } else {
+        refuse(tunnel, result);
+    }
+}
+
+static int verify(gnutls_session_t session)
+{
+    struct tunnel *tunnel = gnutls_session_get_ptr(session);
+    g_free(tunnel->subject);
+    tunnel->subject = trusted_subject(session, &tunnel->refusal);
+    return tunnel->subject == NULL ? GNUTLS_E_CERTIFICATE_ERROR : 0;
+}
+
+static gboolean dispatch(GSource *source, GSourceFunc callback, gpointer self)
+{
+    (void)callback;
+    struct tunnel *tunnel = self;
+    gint64 deadline = g_source_get_ready_time(source);
+    if (deadline >= 0 && g_source_get_time(source) >= deadline) {
+        if (tunnel->stage == STAGE_HANDSHAKE) {
+            tunnel->calls->failed(tunnel->self, tunnel->name, "the handshake timed out");
+        }
+        tunnel->stage = STAGE_OVER;
+    }
+    if (tunnel->stage == STAGE_HANDSHAKE) {
+        shake_hands(tunnel);
+    }
+    if (tunnel->stage == STAGE_REFUSED) {
+        discard_input(tunnel);
+    }
+    if (tunnel->stage == STAGE_OPEN) {
+        pass_octets(tunnel);
+    }
+    if (tunnel->stage == STAGE_CLOSING) {
+        say_goodbye(tunnel);
+    }
+    if (tunnel->stage == STAGE_OVER) {
+        free_tunnel(tunnel);
+    }
+    return G_SOURCE_CONTINUE;
+}
+
+static gnutls_session_t new_session(struct tunnel *tunnel)
+{
+    gnutls_session_t session = NULL;
+    bool is_made = gnutls_init(&session, GNUTLS_SERVER | GNUTLS_NONBLOCK | GNUTLS_NO_SIGNAL) >= 0 &&
+                   gnutls_set_default_priority_append(session, OLD_VERSIONS, NULL, 0) >= 0 &&
+                   gnutls_credentials_set(session, GNUTLS_CRD_CERTIFICATE, tunnel->tls->credentials) >= 0;
+    ensure(is_made);
+    gnutls_session_set_ptr(session, tunnel);
+    gnutls_transport_set_int(session, tunnel->secure.fd);
+    if (tunnel->tls->needs_certificate) {
+        gnutls_certificate_server_set_request(session, GNUTLS_CERT_REQUIRE);
+        gnutls_session_set_verify_function(session, verify);
+    }
+    return session;
 }
 
 void live_tls_accept(struct live_tls *tls, GSocket *socket, const struct live_tls_calls *calls, void *self)
 {
+    static GSourceFuncs functions = {.dispatch = dispatch};
     struct tunnel *tunnel = g_new0(struct tunnel, 1);
     tunnel->tls = tls;
     tunnel->calls = calls;
     tunnel->self = self;
-    tunnel->cancellable = g_cancellable_new();
+    tunnel->socket = socket;
+    tunnel->secure = (struct end){.fd = g_socket_get_fd(socket), .condition = G_IO_IN};
+    tunnel->plain.fd = -1;
     LIST_INSERT_HEAD(&tls->tunnels, tunnel, in_list);
     tls->handshakes++;
     live_socket_make_quick(socket);
     live_socket_describe(socket, tunnel->name, sizeof tunnel->name, &tunnel->from);
-    g_socket_set_timeout(socket, PATIENCE_SECONDS);
-    GSocketConnection *base = g_socket_connection_factory_create_connection(socket);
-    g_object_unref(socket);
-    tunnel->secure = g_tls_server_connection_new(G_IO_STREAM(base), tls->certificate, NULL);
-    g_object_unref(base);
-    GTlsConnection *connection = G_TLS_CONNECTION(tunnel->secure);
-    g_tls_connection_set_require_close_notify(connection, FALSE);
-    if (tls->authorities != NULL) {
-        g_tls_connection_set_database(connection, tls->authorities);
-        g_object_set(connection, "authentication-mode", G_TLS_AUTHENTICATION_REQUIRED, NULL);
-        g_signal_connect(connection, "accept-certificate", G_CALLBACK(has_known_signer), NULL);
-    }
-    g_tls_connection_handshake_async(connection, G_PRIORITY_DEFAULT, tunnel->cancellable, shaken, tunnel);
+    tunnel->session = new_session(tunnel);
+    tunnel->source = live_socket_watch(&functions, tunnel, socket, G_IO_IN, &tunnel->secure.poll);
+    enter(tunnel, STAGE_HANDSHAKE, PATIENCE_MS);
 }
 
 /* ---- shutdown ---- */
-
-static void cancel_tunnels(struct live_tls *tls, bool all)
-{
-    struct tunnel *tunnel;
-    LIST_FOREACH(tunnel, &tls->tunnels, in_list)
-    {
-        if (all || tunnel->plain == NULL) {
-            g_cancellable_cancel(tunnel->cancellable);
-        }
-    }
-}
-
-static gboolean time_is_up(gpointer self)
-{
-    cancel_tunnels(self, true);
-    return G_SOURCE_CONTINUE;
-}
-
-/* Aborts handshakes, and delivers what the servers have sent until the time is up. */
-static void end_tunnels(struct live_tls *tls)
-{
-    cancel_tunnels(tls, false);
-    guint timer = g_timeout_add(FAREWELL_MS, time_is_up, tls);
-    while (!LIST_EMPTY(&tls->tunnels)) {
-        g_main_context_iteration(NULL, TRUE);
-    }
-    g_source_remove(timer);
-}
 
 void live_tls_free(struct live_tls *tls)
 {
     if (tls == NULL) {
         return;
     }
-    end_tunnels(tls);
-    g_clear_object(&tls->certificate);
-    g_clear_object(&tls->authorities);
+    /* Handshakes are aborted.  What the servers have sent is delivered until the time is up. */
+    struct tunnel *tunnel;
+    LIST_FOREACH(tunnel, &tls->tunnels, in_list)
+    {
+        enter(tunnel, tunnel->plain.fd < 0 ? STAGE_OVER : tunnel->stage, FAREWELL_MS);
+        if (tunnel->stage == STAGE_OVER) {
+            g_source_set_ready_time(tunnel->source, 0);
+        }
+    }
+    while (!LIST_EMPTY(&tls->tunnels)) {
+        g_main_context_iteration(NULL, TRUE);
+    }
+    gnutls_certificate_free_credentials(tls->credentials);
     g_free(tls);
 }

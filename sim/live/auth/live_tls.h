@@ -6,8 +6,8 @@
  * before it.  A handshake may take PATIENCE_SECONDS.  If clients must show a certificate, it gives them their
  * identity.
  *
- * Setup fails if a file is not a certificate or lacks the private key, or if GIO has no TLS library.  After that,
- * only a client's own connection can fail, and the failure is reported.
+ * Setup fails if a file is not a certificate or lacks the private key.  After that, only a client's own connection can
+ * fail.  The failure is reported, and the client gets a TLS alert; GIO's TLS would send none.
  */
 #ifndef SIM_LIVE_AUTH_LIVE_TLS_H
 #define SIM_LIVE_AUTH_LIVE_TLS_H

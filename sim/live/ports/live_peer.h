@@ -13,6 +13,7 @@
 #include <sys/queue.h>
 
 #include "sim/live/io/live_socket.h"
+#include "sim/live/ports/live_later_zxid.h"
 #include "sim/live/ports/live_port.h"
 #include "sim/live/tap/live_secret.h"
 
@@ -67,6 +68,7 @@ struct live_ports {
     uint64_t outgoing; /* octets that wait to be written, of all */
     uint64_t refused, refused_said;
     uint64_t crowded; /* closed by a server for maxClientCnxns, since that was last said */
+    struct later_zxids later_zxids;
 };
 
 /* Takes the socket over, of the client with that name and address; `subject` as in live_tls.h. */

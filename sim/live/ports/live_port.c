@@ -219,6 +219,7 @@ static void on_answer(struct world *world, uint32_t node, void *state, const str
         break;
     case EXTERNAL_DOWN:
         ports->crowded += is_one_too_many(peer);
+        later_zxid_tell(peer);
         peer_forget_conn(peer);
         peer->over = true;
         peer->heard = g_get_monotonic_time();

@@ -47,6 +47,7 @@ struct tapped {
     bool resumed;       /* the session lived before this connection */
     bool has_requested; /* something besides the library's own, on this connection */
     session_id_t asked; /* by the ConnectRequest */
+    zxid_t seen;        /* by the client, as that request says */
     const char *unreadable;
     struct live_session *session;
     uint32_t turn;        /* of this connection among those of the session */
@@ -130,6 +131,11 @@ uint32_t live_tap_answer_octets(const struct tapped *tapped)
 session_id_t live_tap_session(const struct tapped *tapped)
 {
     return tapped->session == NULL ? 0 : tapped->session->id;
+}
+
+zxid_t live_tap_unanswered_zxid(const struct tapped *tapped)
+{
+    return tapped->phase == PHASE_ANSWER ? tapped->seen : 0;
 }
 
 session_id_t live_tap_claimed_session(const struct tapped *tapped, struct bytes pending)
@@ -275,6 +281,7 @@ static void receive_connect_request(struct tapped *tapped, struct bytes frame)
     connect_request_read(&reader, &request);
     tapped->phase = reader.failed ? PHASE_OPAQUE : PHASE_ANSWER;
     tapped->asked = request.session;
+    tapped->seen = request.last_zxid_seen;
     tapped->is_client = !reader.failed;
 }
 

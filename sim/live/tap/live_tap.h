@@ -68,6 +68,9 @@ session_id_t live_tap_session(const struct tapped *tapped);
 /* The same, or the one that a handshake asks for, be it on its way or still in `pending`. */
 session_id_t live_tap_claimed_session(const struct tapped *tapped, struct bytes pending);
 
+/* The last zxid that the client has seen, if its handshake has no answer; otherwise 0. */
+zxid_t live_tap_unanswered_zxid(const struct tapped *tapped);
+
 /* "client-3", as the record names it; "" without a session. */
 const char *live_tap_name(const struct tapped *tapped);
 
