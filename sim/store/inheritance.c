@@ -117,12 +117,23 @@ static uint64_t add_changes(GString *text, const struct tree *tree, zxid_t after
     return count;
 }
 
+/* The last zxid of a leader, as it told when it was last looking. */
+static zxid_t log_of(const struct record *record, const struct observation_row *established)
+{
+    const struct observation_row *first = &g_array_index(record->observations, struct observation_row, 0);
+    const struct observation_row *row = established;
+    while (row > first && (row->node != established->node || row->observation.type != OBSERVE_LOOKING)) {
+        row--;
+    }
+    return row->observation.value[4];
+}
+
 /* A quorum had accepted every epoch that a server entered, so the next leader's is later unless disks were lost. */
 static void compare_with_leader(const struct inheritance *inheritance, uint32_t holder,
                                 const struct observation_row *established)
 {
     const struct legacy *other = &inheritance->legacies[holder], *own = &inheritance->legacies[established->node];
-    zxid_t log = established->observation.value[1];
+    zxid_t log = log_of(inheritance->world->record, established);
     if (!other->is_sound || other->tree->last_processed <= log) {
         return;
     }

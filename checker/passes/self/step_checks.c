@@ -77,7 +77,8 @@ static bool was_damaged(const struct history *history, const struct observation_
 {
     for (guint i = 0; i < history->record->faults->len; i++) {
         const struct fault_row *fault = &g_array_index(history->record->faults, struct fault_row, i);
-        if (fault->kind == FAULT_FLIP_BIT && fault->node == row->node && fault->seq < row->seq) {
+        bool harms_disk = fault->kind == FAULT_FLIP_BIT || fault_replaces_disk(fault->kind);
+        if (harms_disk && fault->node == row->node && fault->seq < row->seq) {
             return true;
         }
     }
