@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "protocol/base/ensure.h"
+#include "sim/cmd/assess/assess.h"
 #include "sim/cmd/cli/choice.h"
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/cli/installed.h"
@@ -35,6 +36,7 @@ static const struct command commands[] = {
     {"demo", command_demo, "[FOLDER]", "shows a run, a flaw that zksim catches, a query and a figure"},
     {"run", command_run, "SCENARIO", "runs one simulation, checks it and prints the verdicts"},
     {"sweep", command_sweep, "SCENARIO... --seeds A..B", "runs many seeds and prints how to reproduce each failure"},
+    {"assess", command_assess, "ZOO.CFG", "says which failures an ensemble survives, and how long writes stop"},
     {"guard", command_guard, "[SCENARIO...]", "says what a change to a protocol broke, and what it changed"},
     {"compare", command_compare, "SCENARIO...", "says how two builds, protocols or settings differ in the same runs"},
     {"check", command_check, "FILE", "checks a history and prints the verdicts"},

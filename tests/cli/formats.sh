@@ -27,6 +27,7 @@ calls() {
     case $1 in
     run) echo short.scn ;;
     sweep | compare) echo short.scn --seeds 1..2 ;;
+    assess) echo short.scn --seeds 1 ;;
     check) printf '%s\n' short.db late-write.edn ;;
     bench) printf '%s\n' '-n 1' 'explore -n 1' ;;
     throughput) echo --servers 1 --reads 100,0 --set requestTime=1ms ;;

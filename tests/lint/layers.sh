@@ -63,13 +63,13 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
         command = may["sim/cmd/render"] " sim/cmd/render sim/cmd/render/page sim/cmd/expect"
         may["sim/cmd/compare"] = may["sim/cmd/gallery"] = may["sim/cmd/plot"] = may["sim/cmd/explore"] = command
         may["sim/cmd/bench"] = may["sim/cmd/shrink"] = command " sim/cmd/plot"
-        may["sim/cmd/debug"] = may["sim/cmd/sweep"] = command " sim/cmd/shrink"
+        may["sim/cmd/assess"] = may["sim/cmd/debug"] = may["sim/cmd/sweep"] = command " sim/cmd/shrink"
         may["sim/cmd/labs/sandbox"] = "sim/cmd/cli"
         may["sim/cmd/labs"] = command " sim/cmd/shrink sim/cmd/labs/sandbox"
         may["sim/cmd/drawn"] = command " sim/cmd/explore"
         may["sim/cmd/guard"] = command " sim/cmd/compare"
         may["sim/cmd/live"] = command " sim/cmd/sweep"
-        may["sim/cmd"] = command " sim/cmd/gallery sim/cmd/plot sim/cmd/shrink sim/cmd/sweep sim/cmd/labs/sandbox"
+        may["sim/cmd"] = command " sim/cmd/assess sim/cmd/gallery sim/cmd/plot sim/cmd/shrink sim/cmd/sweep sim/cmd/labs/sandbox"
     }
     { from = $1; to = $3; sub(/\/[^\/]*$/, "", from); sub(/\/[^\/]*$/, "", to) }
     from == to || $3 !~ /\// || to ~ /^protocol/ || (from ~ /^sim\/cmd/ && to !~ /^sim\/cmd/) { next }

@@ -14,7 +14,7 @@ _zksim_options() {
 # What the help of an option names: "text (default), json or junit".
 _zksim_choices() {
     local command=run
-    case ${COMP_WORDS[1]} in compare | guard | drawn | lab) command=${COMP_WORDS[1]} ;; esac
+    case ${COMP_WORDS[1]} in assess | compare | guard | drawn | lab) command=${COMP_WORDS[1]} ;; esac
     "${COMP_WORDS[0]}" "$command" --help | sed -n "s/^  $1=[^ ]* *//p" | sed 's/.*: //; s/([a-z]*)//g; s/,//g; s/ or / /g'
 }
 
@@ -32,6 +32,7 @@ _zksim_complete() {
         case $before in
             --flaw | --base-flaw | --new-flaw) known=$(_zksim_names flaws) ;;
             --set | --base-set | --new-set) known=$(_zksim_names settings | sed 's/$/=/') ;;
+            --release) known=$("${COMP_WORDS[0]}" list settings | sed -n '/^release /,/^[^ ]/p' | grep -oE '3\.[0-9]+\.[0-9]+') ;;
             --guarantee | --check) known=$(_zksim_names guarantees) ;;
             --format | --record) known=$(_zksim_choices "$before") ;;
             *)

@@ -1,5 +1,6 @@
 #include "sim/cmd/render/outage.h"
 
+#include "checker/history/history.h"
 #include "checker/history/requests.h"
 #include "protocol/node.h"
 #include "protocol/wire/op.h"
@@ -23,6 +24,7 @@ struct wait {
 
 struct demand {
     const struct record *record;
+    bool is_of_writes;
     bool is_of_users;
     GArray *waits;   /* struct wait, by from_ns */
     GArray *answers; /* int64_t, ascending */
@@ -41,6 +43,17 @@ static int64_t end_of_process(const struct record *record, int32_t node, uint64_
     return record->run.simulated_ns;
 }
 
+/* A server may close a local session without a quorum. */
+static bool is_write(const struct operation_row *row)
+{
+    return row->parent == 0 && operation_is_write(row) && row->opcode != OP_CLOSE_SESSION;
+}
+
+bool outage_is_ended_by_write(const struct operation_row *row)
+{
+    return is_write(row) && row->outcome == OUTCOME_OK;
+}
+
 static void add_requests(struct demand *demand)
 {
     const struct record *record = demand->record;
@@ -50,6 +63,9 @@ static void add_requests(struct demand *demand)
         /* A client that closes its session need not wait for the answer. */
         if (row->parent != 0 || operation_is_users(row) != demand->is_of_users ||
             (row->opcode == OP_CLOSE_SESSION && !is_answered) || request_failed_on_condition(record, row)) {
+            continue;
+        }
+        if (demand->is_of_writes && (!is_write(row) || row->outcome == OUTCOME_FAILED)) {
             continue;
         }
         struct wait wait = {row->invoked_ns, row->returned_ns, row->client, !is_answered,
@@ -112,9 +128,9 @@ static gint compare_times(gconstpointer a, gconstpointer b)
     return (left > right) - (left < right);
 }
 
-static void gather(struct demand *demand, const struct record *record)
+static void gather(struct demand *demand, const struct record *record, bool is_of_writes)
 {
-    *demand = (struct demand){record, false, g_array_new(FALSE, FALSE, sizeof(struct wait)),
+    *demand = (struct demand){record, is_of_writes, false, g_array_new(FALSE, FALSE, sizeof(struct wait)),
                               g_array_new(FALSE, FALSE, sizeof(int64_t))};
     for (guint i = 0; i < record->operations->len && !demand->is_of_users; i++) {
         demand->is_of_users = operation_is_users(&g_array_index(record->operations, struct operation_row, i));
@@ -193,7 +209,7 @@ static void find_longest(const struct demand *demand, struct outage *longest)
 static struct outage_causes *find(const struct record *record, struct outage *outage)
 {
     struct demand demand;
-    gather(&demand, record);
+    gather(&demand, record, false);
     *outage = (struct outage){.is_of_users = demand.is_of_users,
                               .asks = g_new0(bool, record->nodes->len + 1),
                               .is_user = g_new0(bool, record->nodes->len + 1)};
@@ -216,13 +232,25 @@ static struct outage_causes *find(const struct record *record, struct outage *ou
     return causes;
 }
 
-void outage_times(const struct record *record, int64_t *from_ns, int64_t *until_ns)
+static struct outage longest_wait(const struct record *record, bool is_of_writes)
 {
     struct demand demand;
     struct outage outage = {0};
-    gather(&demand, record);
+    gather(&demand, record, is_of_writes);
     find_longest(&demand, &outage);
     demand_clear(&demand);
+    return outage;
+}
+
+int64_t outage_of_writes_ns(const struct record *record)
+{
+    const struct outage outage = longest_wait(record, true);
+    return outage.until_ns - outage.from_ns < NOTICED_NS ? 0 : outage.until_ns - outage.from_ns;
+}
+
+void outage_times(const struct record *record, int64_t *from_ns, int64_t *until_ns)
+{
+    const struct outage outage = longest_wait(record, false);
     *from_ns = outage.from_ns;
     *until_ns = outage.until_ns;
 }

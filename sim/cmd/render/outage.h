@@ -28,6 +28,12 @@ void outage_times(const struct record *record, int64_t *from_ns, int64_t *until_
 /* How long the outage of outage_text() is, and how long all waits of 100 ms or more are together. */
 void outage_lengths(const struct record *record, int64_t *longest_ns, int64_t *total_ns);
 
+/* The longest outage if only writes count, and only their success; 0 if it is shorter than 100 ms. */
+int64_t outage_of_writes_ns(const struct record *record);
+
+/* Whether the operation is such a success. */
+bool outage_is_ended_by_write(const struct operation_row *row);
+
 /* The member "longest_outage". */
 void outage_json(GString *out, const struct record *record);
 

@@ -23,13 +23,14 @@ EMBED(page_ring_style, "plots/page_ring.css");
 EMBED(page_logs_style, "plots/page_logs.css");
 EMBED(page_bars_style, "plots/page_bars.css");
 EMBED(page_gallery_style, "plots/page_gallery.css");
+EMBED(page_assess_style, "plots/page_assess.css");
 
 /* The scripts share one scope.  Their pictures stand on the page in this order. */
 static const char *const scripts[] = {page_data_script,    page_view_script,    page_play_script,
                                       page_ring_script,    page_logs_script,    page_bars_script,
                                       page_diagram_script, page_beliefs_script, page_main_script};
-static const char *const styles[] = {page_main_style, page_ring_style, page_logs_style, page_bars_style,
-                                     page_gallery_style};
+static const char *const styles[] = {page_main_style, page_ring_style,    page_logs_style,
+                                     page_bars_style, page_gallery_style, page_assess_style};
 
 void page_add_escaped(GString *out, const char *text)
 {

@@ -1,0 +1,170 @@
+#include "sim/cmd/assess/assess.h"
+
+#include <string.h>
+
+#include "sim/cmd/assess/table.h"
+#include "sim/cmd/cli/choice.h"
+#include "sim/cmd/cli/seeds.h"
+#include "sim/words/output_file.h"
+#include "sim/words/shell_word.h"
+
+#define SEEDS "1..20"
+#define SEEDS_MOST 10000U
+#define JOBS_MOST 256U
+
+struct order {
+    const char *path;
+    struct subject_options subject;
+    char *seeds, *jobs, *report, *row;
+};
+
+static void add_options(GString *command, const char *option, char *const *values)
+{
+    for (; values != NULL && *values != NULL; values++) {
+        shell_add_word(command, option);
+        shell_add_word(command, *values);
+    }
+}
+
+static char *command_of(const struct order *order)
+{
+    GString *command = g_string_new("zksim assess");
+    shell_add_path(command, order->path);
+    add_options(command, "--datacenter", order->subject.datacenters);
+    add_options(command, "--latency", order->subject.latencies);
+    add_options(command, "--release", (char *[]){order->subject.release, NULL});
+    add_options(command, "--set", order->subject.run.set_pairs);
+    add_options(command, "--flaw", order->subject.run.flaw_names);
+    add_options(command, "--seeds", (char *[]){order->seeds, NULL});
+    return g_string_free(command, FALSE);
+}
+
+static const char *row_names(const void *self, size_t index)
+{
+    const GArray *rows = self;
+    return index < rows->len ? g_array_index(rows, struct row, index).name : NULL;
+}
+
+static int print_scenario(const GArray *rows, const char *name)
+{
+    GError *error = NULL;
+    size_t index;
+    if (!choice_find("row", name, row_names, rows, &index, &error)) {
+        return command_fail(error);
+    }
+    command_print(g_array_index(rows, struct row, index).text);
+    return STATUS_AS_EXPECTED;
+}
+
+static int tell(const struct order *order, const struct assessment *assessment)
+{
+    g_autofree char *table = (order->subject.run.format == FORMAT_JSON ? table_json : table_text)(assessment);
+    command_print(table);
+    GError *error = NULL;
+    g_autofree char *page = order->report == NULL ? NULL : table_page(assessment);
+    if (page != NULL && !output_write(order->report, OUTPUT_PAGE, page, strlen(page), &error)) {
+        return command_fail(error);
+    }
+    for (guint i = 0; i < assessment->rows->len; i++) {
+        if (!row_result_is_sound(&assessment->results[i])) {
+            return STATUS_BROKEN;
+        }
+    }
+    return STATUS_AS_EXPECTED;
+}
+
+static int assess_rows(const struct order *order, const struct subject *subject, const GArray *rows)
+{
+    GError *error = NULL;
+    uint64_t first, last, jobs = MIN(g_get_num_processors(), JOBS_MOST);
+    if (!seeds_parse(order->seeds != NULL ? order->seeds : SEEDS, &first, &last, &error) ||
+        (order->jobs != NULL && !command_parse_number(order->jobs, "-j", 1, JOBS_MOST, &jobs, &error)) ||
+        !output_check(order->report, OUTPUT_PAGE, &error)) {
+        return command_fail(error);
+    }
+    if (last - first >= SEEDS_MOST) {
+        return command_usage("assess", "--seeds %s: expected at most %u seeds", order->seeds, SEEDS_MOST);
+    }
+    g_autofree char *command = command_of(order);
+    struct assessment assessment = {.path = order->path,
+                                    .command = command,
+                                    .subject = subject,
+                                    .rows = rows,
+                                    .first_seed = first,
+                                    .seeds = (uint32_t)(last - first + 1)};
+    int status = assessment_run(&assessment, (unsigned)jobs, &error) ? tell(order, &assessment) : command_fail(error);
+    assessment_clear(&assessment);
+    return status;
+}
+
+static int assess(struct order *order)
+{
+    GError *error = NULL;
+    if (!command_check_run_options(&order->subject.run, &error)) {
+        return command_fail(error);
+    }
+    if (order->subject.run.format == FORMAT_JUNIT) {
+        return command_usage("assess", "--format junit: expected text or json");
+    }
+    if (order->row != NULL && (order->report != NULL || order->subject.run.format != FORMAT_TEXT)) {
+        return command_usage("assess", "--scenario only prints a scenario; leave out --report and --format");
+    }
+    struct subject subject;
+    int status;
+    if (subject_read(&subject, order->path, &order->subject, &error)) {
+        g_autoptr(GArray) rows = rows_of_subject(&subject);
+        status = order->row != NULL ? print_scenario(rows, order->row) : assess_rows(order, &subject, rows);
+    } else {
+        status = command_fail(error);
+    }
+    subject_clear(&subject);
+    return status;
+}
+
+int command_assess(int argc, char **argv)
+{
+    struct order order = {0};
+    struct subject_options *subject = &order.subject;
+    const GOptionEntry entries[] = {
+        {"datacenter", 0, 0, G_OPTION_ARG_FILENAME_ARRAY, &subject->datacenters,
+         "Put these servers into a data centre, as in east=1,2; may be repeated", "NAME=SERVERS"},
+        {"latency", 0, 0, G_OPTION_ARG_FILENAME_ARRAY, &subject->latencies,
+         "One-way latency between all data centres, or between two, as in east,west=30ms; may be repeated", "TIME"},
+        {"release", 0, 0, G_OPTION_ARG_STRING, &subject->release,
+         "Simulate this release of ZooKeeper with its known bugs, such as 3.8.0", "RELEASE"},
+        {"set", 0, 0, G_OPTION_ARG_FILENAME_ARRAY, &subject->run.set_pairs, "Change a setting; may be repeated",
+         "KEY=VALUE"},
+        {"flaw", 0, 0, G_OPTION_ARG_STRING_ARRAY, &subject->run.flaw_names,
+         "Build a known bug into every node; may be repeated", "NAME"},
+        {"seeds", 0, 0, G_OPTION_ARG_STRING, &order.seeds, "Seeds that each row runs with (default " SEEDS ")", "A..B"},
+        {"jobs", 'j', 0, G_OPTION_ARG_STRING, &order.jobs,
+         "Number of parallel processes (default: one for each processor)", "N"},
+        {"format", 0, 0, G_OPTION_ARG_STRING, &subject->run.format_text, "text (default) or json", "FORMAT"},
+        {"report", 0, 0, G_OPTION_ARG_FILENAME, &order.report, "Also write the table as a page for any browser",
+         "FILE.html"},
+        {"scenario", 0, 0, G_OPTION_ARG_STRING, &order.row, "Only print the scenario of this row", "NAME"},
+        {0},
+    };
+    g_autofree char **split = command_split_short_option(&argc, argv);
+    char **words = split;
+    int status;
+    if (command_parse(
+            &argc, &words, "FILE",
+            "Runs standard failures against an ensemble, and prints what each does to writes, sessions and data.\n"
+            "FILE is a zoo.cfg, or a scenario without faults and without 'run for'. A whole scenario is measured "
+            "as one row.\nThe exit status is 1 if a run loses data, violates a guarantee, does not recover or "
+            "cannot be judged.",
+            entries, &status)) {
+        order.path = words[1];
+        status = argc == 2 ? assess(&order) : command_usage("assess", "expected one FILE");
+    }
+    command_free_run_options(&subject->run);
+    g_strfreev(subject->datacenters);
+    g_strfreev(subject->latencies);
+    g_free(subject->release);
+    g_free(order.seeds);
+    g_free(order.jobs);
+    g_free(order.report);
+    g_free(order.row);
+    return status;
+}

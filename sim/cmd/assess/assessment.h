@@ -1,0 +1,52 @@
+/* assessment.h -- Runs every row with every seed, and sums up each row. */
+#ifndef SIM_CMD_ASSESS_ASSESSMENT_H
+#define SIM_CMD_ASSESS_ASSESSMENT_H
+
+#include "sim/cmd/assess/outcome.h"
+#include "sim/cmd/assess/rows.h"
+#include "sim/cmd/expect/cause.h"
+
+/* Of the seeds whose service is known.  The median of an even number is the higher one. */
+struct spread {
+    int64_t least, median, worst;
+    uint64_t worst_seed;
+};
+
+/* The seeds in which something happened. */
+struct seed_count {
+    uint32_t count;
+    uint64_t first;
+};
+
+struct row_result {
+    const struct row *row;
+    const struct run_outcome *outcomes; /* by seed */
+    enum service service;               /* the worst */
+    uint32_t services[SERVICE_COUNT];   /* how many seeds had each */
+    struct spread outage_ns, sessions_expired;
+    struct seed_count leader_hits, losses, violations, doubts;
+    uint32_t data_unknown;
+    struct cause *cause; /* of its first loss, or else its first violation; NULL: no release is to blame */
+};
+
+struct assessment {
+    const char *path;
+    const char *command; /* that repeats it, without the options for output */
+    const struct subject *subject;
+    const GArray *rows;
+    uint64_t first_seed;
+    uint32_t seeds;
+    /* assessment_run() fills the rest. */
+    struct run_outcome *outcomes;
+    struct row_result *results; /* by row */
+    int32_t session_timeout_ms; /* as granted; 0: no session began */
+};
+
+/* The results do not depend on `jobs`.  False with an error if a row cannot run.  The caller clears it in any case. */
+bool assessment_run(struct assessment *assessment, unsigned jobs, GError **error);
+void assessment_clear(struct assessment *assessment);
+
+/* Whether every run could be judged, kept every guarantee, and served again after the repair. */
+bool row_result_is_sound(const struct row_result *result);
+
+#endif

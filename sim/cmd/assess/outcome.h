@@ -1,0 +1,35 @@
+/* outcome.h -- What one run of a row shows.  docs/guides/assess.md defines each figure. */
+#ifndef SIM_CMD_ASSESS_OUTCOME_H
+#define SIM_CMD_ASSESS_OUTCOME_H
+
+#include "sim/cmd/cli/command.h"
+
+#define OUTCOME_TEXT_MAX 400U
+
+/* From the best to the worst. */
+enum service {
+    SERVICE_GOES_ON,
+    SERVICE_STOPS,         /* until the repair */
+    SERVICE_NEVER_RETURNS, /* not even after it */
+    SERVICE_UNKNOWN,
+};
+#define SERVICE_COUNT 4
+
+/* Plain data, because it comes from another process. */
+struct run_outcome {
+    enum service service;
+    int64_t outage_ns;
+    int64_t sessions_expired;
+    int32_t session_timeout_ms; /* the longest that a server granted */
+    bool hits_leader;
+    bool loses_data;
+    bool is_data_unknown;
+    char doubt[OUTCOME_TEXT_MAX];    /* why the service or the data is unknown */
+    char violated[OUTCOME_TEXT_MAX]; /* the guarantee that is closest to the cause; empty: none */
+};
+
+/* Runs the scenario and checks it, in `record`.  False with an error if it cannot run. */
+bool outcome_of_run(const struct scenario *scenario, uint64_t seed, struct record *record, struct run_outcome *outcome,
+                    GError **error);
+
+#endif

@@ -1,0 +1,240 @@
+#include "sim/cmd/assess/rows.h"
+
+#define SECOND ((int64_t)NS_PER_SECOND)
+#define RATE 10000                  /* thousandths of a write per second */
+#define FULL_RATE_NS (300 * SECOND) /* longer failures get fewer writes, so that a run costs the same */
+#define INIT_NS_MAX (30 * SECOND)   /* some people give initLimit hours, for large snapshots */
+#define LASTING_NS_MAX (86400 * SECOND)
+
+static int64_t round_up(int64_t ns, int64_t unit_ns)
+{
+    return (ns + unit_ns - 1) / unit_ns * unit_ns;
+}
+
+/* Within two thirds of a lasting failure, the servers can notice it, lose one election, and win back their clients. */
+struct row_timing rows_timing(const struct subject *subject)
+{
+    const int64_t *value = subject->scenario->settings.value;
+    int64_t tick = value[SETTING_TICK_TIME], boot = MAX(value[SETTING_BOOT_TIME], 0);
+    int64_t shortest = value[SETTING_MIN_SESSION_TIMEOUT] > 0 ? value[SETTING_MIN_SESSION_TIMEOUT] : 2 * tick;
+    int64_t longest = value[SETTING_MAX_SESSION_TIMEOUT] > 0 ? value[SETTING_MAX_SESSION_TIMEOUT] : 20 * tick;
+    int64_t session = MIN(MAX(value[SETTING_SESSION_TIMEOUT], shortest), longest);
+    int64_t election = 30 * (int64_t)scenario_datacenters_farthest(&subject->scenario->datacenters) +
+                       3 * value[SETTING_FINALIZE_WAIT] + 3 * SECOND;
+    int64_t needed = MAX((value[SETTING_SYNC_LIMIT] + 1) * tick, session) +
+                     MIN(value[SETTING_INIT_LIMIT] * tick, INIT_NS_MAX) + election;
+    int64_t lasting = MIN(round_up(needed * 3 / 2, 10 * SECOND), LASTING_NS_MAX);
+    int64_t slower = (lasting + FULL_RATE_NS - 1) / FULL_RATE_NS;
+    return (struct row_timing){
+        .start_ns = round_up(boot + election * slower, 5 * SECOND),
+        .tick_ns = tick,
+        .lasting_ns = lasting,
+        .restart_ns = round_up(MAX(election * slower * 3 / 2, boot), 10 * SECOND),
+        .recovery_ns = round_up(boot, SECOND) + 2 * lasting + 180 * SECOND,
+        .rate = RATE / slower,
+    };
+}
+
+struct builder {
+    const struct subject *subject;
+    struct row_timing timing;
+    GArray *rows;
+    GString *faults; /* the lines of the next row */
+};
+
+struct time_text {
+    char text[QUANTITY_TEXT_MAX];
+};
+
+static struct time_text time_text(int64_t ns)
+{
+    struct time_text printed;
+    quantity_print(QUANTITY_DURATION, ns, printed.text);
+    return printed;
+}
+
+static int64_t id_of(const struct builder *builder, uint32_t number)
+{
+    return scenario_members_id(&builder->subject->scenario->members, number);
+}
+
+/* The fault comes at any moment of a tick, because timeouts are counted in ticks. */
+static G_GNUC_PRINTF(3, 4) void add_fault(struct builder *builder, int64_t after_ns, const char *format, ...)
+{
+    int64_t at_ns = builder->timing.start_ns + after_ns;
+    const struct time_text from = time_text(at_ns), until = time_text(at_ns + MIN(builder->timing.tick_ns, 2 * SECOND));
+    g_string_append_printf(builder->faults, "at %s..%s ", from.text, until.text);
+    va_list arguments;
+    va_start(arguments, format);
+    g_string_append_vprintf(builder->faults, format, arguments);
+    va_end(arguments);
+    g_string_append_c(builder->faults, '\n');
+}
+
+/* Takes the name and the label.  Everything is repaired `lasts_ns` after the first fault, or up to a tick later. */
+static struct row *add_row(struct builder *builder, char *name, char *label, int64_t lasts_ns)
+{
+    const struct scenario *ensemble = builder->subject->scenario;
+    const struct row_timing *timing = &builder->timing;
+    int64_t quiet_ns = timing->start_ns + MIN(timing->tick_ns, 2 * SECOND) + lasts_ns;
+    const struct time_text quiet = time_text(quiet_ns), end = time_text(quiet_ns + timing->recovery_ns);
+    GString *text = g_string_new(NULL);
+    g_string_printf(
+        text, "%s %s\n# 'zksim assess FILE' measures this row again; 'zksim run FILE --seed N' shows one run.\n\n%s",
+        ensemble->title == NULL ? "title" : "#", label, ensemble->text);
+    if (ensemble->workloads->len == 0) {
+        char rate[QUANTITY_TEXT_MAX];
+        quantity_print(QUANTITY_RATE, timing->rate, rate);
+        g_string_append_printf(text, "workload sequential rate=%s read=0%%\n", rate);
+    }
+    if (!ensemble->settings.given[SETTING_END_WHEN_SETTLED]) {
+        const struct time_text settled = time_text(timing->restart_ns / 2);
+        g_string_append_printf(text, "set endWhenSettled %s\n", settled.text);
+    }
+    g_string_append_printf(text, "\n%squiet from %s\nrun for %s\n", builder->faults->str, quiet.text, end.text);
+    g_string_truncate(builder->faults, 0);
+    struct row row = {name, label, g_string_free(text, FALSE), false};
+    g_array_append_val(builder->rows, row);
+    return &g_array_index(builder->rows, struct row, builder->rows->len - 1);
+}
+
+static void add_named_row(struct builder *builder, const char *name, const char *label, int64_t lasts_ns)
+{
+    add_row(builder, g_strdup(name), g_strdup(label), lasts_ns);
+}
+
+static void add_lost_servers(struct builder *builder, const char *fault, const char *what)
+{
+    for (uint32_t number = 1; number <= subject_server_count(builder->subject); number++) {
+        int64_t id = id_of(builder, number);
+        bool votes = number <= builder->subject->scenario->settings.value[SETTING_SERVERS];
+        add_fault(builder, 0, "%s server %" G_GINT64_FORMAT, fault, id);
+        add_row(builder, g_strdup_printf("%s-server-%" G_GINT64_FORMAT, fault, id),
+                g_strdup_printf("%s %" G_GINT64_FORMAT " %s", votes ? "server" : "observer", id, what),
+                builder->timing.lasting_ns)
+            ->may_hit_leader = true;
+    }
+}
+
+static void add_datacenters(struct builder *builder)
+{
+    const struct scenario_datacenters *datacenters = &builder->subject->scenario->datacenters;
+    for (uint32_t i = 1; i <= datacenters->count; i++) {
+        const char *name = datacenters->names[i];
+        add_fault(builder, 0, "kill datacenter %s", name);
+        add_row(builder, g_strconcat("kill-datacenter-", name, NULL), g_strdup_printf("data centre %s is lost", name),
+                builder->timing.lasting_ns)
+            ->may_hit_leader = true;
+        if (datacenters->count > 1) { /* the only one has nothing to be cut off from */
+            add_fault(builder, 0, "partition datacenter %s | rest", name);
+            add_row(builder, g_strconcat("cut-datacenter-", name, NULL),
+                    g_strdup_printf("data centre %s is cut off", name), builder->timing.lasting_ns)
+                ->may_hit_leader = true;
+        }
+    }
+}
+
+static void add_slow_servers(struct builder *builder)
+{
+    const struct settings *settings = &builder->subject->scenario->settings;
+    int64_t lasting_ns = builder->timing.lasting_ns;
+    const struct time_text stall = time_text(lasting_ns + MIN(builder->timing.tick_ns, 2 * SECOND));
+    /* A standalone server has no role. */
+    const char *leader = subject_server_count(builder->subject) == 1 ? "servers" : "leader";
+    add_fault(builder, 0, "pause %s", leader);
+    add_named_row(builder, "pause-leader", "the leader is paused", lasting_ns);
+    add_fault(builder, 0, "disk-stall %s %s", leader, stall.text);
+    add_named_row(builder, "slow-disk-leader", "the leader's disk stalls", lasting_ns);
+    if (settings->value[SETTING_SERVERS] > 1) {
+        add_fault(builder, 0, "disk-stall any follower %s", stall.text);
+        add_named_row(builder, "slow-disk-follower", "a follower's disk stalls", lasting_ns);
+    }
+}
+
+/* The observers come first and the leader of a fresh ensemble last, as operators are advised to do it. */
+static void add_restarts(struct builder *builder)
+{
+    uint32_t count = subject_server_count(builder->subject);
+    uint32_t voters = (uint32_t)builder->subject->scenario->settings.value[SETTING_SERVERS];
+    int64_t restart_ns = builder->timing.restart_ns;
+    const struct time_text away = time_text(restart_ns);
+    for (uint32_t step = 0; step < count; step++) {
+        add_fault(builder, 2 * restart_ns * step, "crash server %" G_GINT64_FORMAT " for %s",
+                  id_of(builder, (voters + step) % count + 1), away.text);
+    }
+    add_named_row(builder, "rolling-restart", "a rolling restart", 2 * restart_ns * count);
+    add_fault(builder, 0, "wipe-disk any participant for %s", away.text);
+    add_named_row(builder, "replace-disk", "a voter's disk is replaced", 2 * restart_ns);
+}
+
+static char *servers_text(const struct builder *builder, uint32_t first, uint32_t last)
+{
+    GString *text = g_string_new(NULL);
+    for (uint32_t number = first; number <= last; number++) {
+        g_string_append_printf(text, " server %" G_GINT64_FORMAT, id_of(builder, number));
+    }
+    return g_string_free(text, FALSE);
+}
+
+/* A minority falls behind, and then takes the place of another one in a bare quorum.  The power fails while it catches up, and the servers
+ * that it has learned from come back last.  A server that keeps a new epoch without the history of that epoch then loses writes. */
+static void add_failure_in_recovery(struct builder *builder, uint32_t voters)
+{
+    uint32_t minority = (voters - 1) / 2;
+    int64_t start_ns = builder->timing.start_ns, restart_ns = builder->timing.restart_ns;
+    g_autofree char *behind = servers_text(builder, 1, minority);
+    g_autofree char *ahead = servers_text(builder, voters - minority + 1, voters);
+    const struct time_text first = time_text(start_ns), second = time_text(start_ns + restart_ns),
+                           away = time_text(restart_ns);
+    g_autofree char *trigger =
+        g_strdup_printf("when epoch-current by server %" G_GINT64_FORMAT " since %s", id_of(builder, 1), second.text);
+    g_string_printf(builder->faults, "at %s crash%s\nat %s crash%s\nat %s restart%s\n", first.text, behind, second.text,
+                    ahead, second.text, behind);
+    g_string_append_printf(builder->faults, "%s kill servers\n%s after %s restart%s%s\n", trigger, trigger, away.text,
+                           behind, ahead);
+    add_named_row(builder, "power-failure-in-recovery", "a power failure during a recovery",
+                  2 * restart_ns + builder->timing.lasting_ns);
+}
+
+static void add_power_failures(struct builder *builder)
+{
+    const struct scenario *ensemble = builder->subject->scenario;
+    const struct time_text start = time_text(builder->timing.start_ns), away = time_text(builder->timing.restart_ns);
+    /* An answer is the worst moment: a write that was acknowledged too early is not yet on any disk. */
+    g_string_printf(builder->faults, "when any client receives reply since %s kill servers for %s\n", start.text,
+                    away.text);
+    add_named_row(builder, "power-failure", "a power failure of all servers", 2 * builder->timing.restart_ns);
+    if (ensemble->settings.value[SETTING_SERVERS] >= 3 && ensemble->groups.count == 0) {
+        add_failure_in_recovery(builder, (uint32_t)ensemble->settings.value[SETTING_SERVERS]);
+    }
+}
+
+static void clear_row(gpointer at)
+{
+    struct row *row = at;
+    g_free(row->name);
+    g_free(row->label);
+    g_free(row->text);
+}
+
+GArray *rows_of_subject(const struct subject *subject)
+{
+    GArray *rows = g_array_new(FALSE, FALSE, sizeof(struct row));
+    g_array_set_clear_func(rows, clear_row);
+    const struct scenario *scenario = subject->scenario;
+    if (subject->is_complete) {
+        struct row row = {g_strdup("own"), g_strdup(scenario->title != NULL ? scenario->title : "the scenario"),
+                          g_strdup(scenario->text), false};
+        return g_array_append_val(rows, row);
+    }
+    g_autoptr(GString) faults = g_string_new(NULL);
+    struct builder builder = {subject, rows_timing(subject), rows, faults};
+    add_named_row(&builder, "none", "no failure", 2 * builder.timing.restart_ns);
+    add_lost_servers(&builder, "crash", "crashes");
+    add_lost_servers(&builder, "kill", "goes silent");
+    add_datacenters(&builder);
+    add_slow_servers(&builder);
+    add_restarts(&builder);
+    add_power_failures(&builder);
+    return rows;
+}

@@ -1,0 +1,29 @@
+/* rows.h -- The standard failures of `zksim assess`, each as a scenario. */
+#ifndef SIM_CMD_ASSESS_ROWS_H
+#define SIM_CMD_ASSESS_ROWS_H
+
+#include "sim/cmd/assess/subject.h"
+
+/* The scenarios are as long as the ensemble's timeouts require. */
+struct row_timing {
+    int64_t start_ns; /* the ensemble has begun to serve, and a failure comes within a tick from then */
+    int64_t tick_ns;
+    int64_t lasting_ns;  /* a failure that stays is repaired after this time */
+    int64_t restart_ns;  /* a server that restarts is away for this time */
+    int64_t recovery_ns; /* the run ends at most this long after the repair */
+    int64_t rate;        /* thousandths of a write per second */
+};
+
+struct row {
+    char *name;          /* for options and programs: "crash-server-1" */
+    char *label;         /* for people */
+    char *text;          /* the scenario */
+    bool may_hit_leader; /* the label does not say whether the leader is among its targets */
+};
+
+struct row_timing rows_timing(const struct subject *subject);
+
+/* Returns struct row; the array frees their strings. */
+GArray *rows_of_subject(const struct subject *subject);
+
+#endif
