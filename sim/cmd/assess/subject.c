@@ -137,6 +137,21 @@ static bool refuse_form(const char *origin, const char *form, GError **error)
     return false;
 }
 
+/* A scenario may name servers that only a later option adds, but here the ensemble is complete. */
+static bool has_placed_servers(const struct subject *subject, const char *origin, GError **error)
+{
+    const struct scenario *scenario = subject->scenario;
+    for (uint32_t number = subject_server_count(subject) + (uint32_t)scenario->settings.value[SETTING_SPARES] + 1;
+         number <= SERVER_MEMBERS_MAX; number++) {
+        if (scenario->datacenters.of_server[number] != 0) {
+            g_set_error(error, COMMAND_ERROR, 0, "%s: the ensemble has no server %" G_GINT64_FORMAT, origin,
+                        scenario_members_id(&scenario->members, number));
+            return false;
+        }
+    }
+    return true;
+}
+
 static bool add_datacenter(struct subject *subject, const char *option, GError **error)
 {
     g_autofree char *origin = g_strconcat("--datacenter ", option, NULL);
@@ -147,8 +162,11 @@ static bool add_datacenter(struct subject *subject, const char *option, GError *
         ok = is_one_word(words[i]);
         g_string_append_printf(line, i == 0 ? "datacenter %s:" : " server %s", words[i]);
     }
-    return ok ? add_lines(subject, origin, g_string_append_c(line, '\n')->str, error)
-              : refuse_form(origin, "a name and the ids or hosts of its servers, such as east=1,2", error);
+    if (!ok) {
+        return refuse_form(origin, "a name and the ids or hosts of its servers, such as east=1,2", error);
+    }
+    return add_lines(subject, origin, g_string_append_c(line, '\n')->str, error) &&
+           has_placed_servers(subject, origin, error);
 }
 
 /* A time alone is for all pairs that have no latency yet. */
