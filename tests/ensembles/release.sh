@@ -87,7 +87,7 @@ watching() {
 # events COUNT OPTION...: the run keeps every guarantee, and its clients get so many events.
 events() {
     expect 0 'as expected' "$zksim" run "$scratch/watch.scn" --history "$scratch/watch.db" "${@:2}"
-    expect 0 "$1 events" sqlite3 "$scratch/watch.db" "SELECT count(*) || ' events' FROM event_types"
+    expect 0 "$1 events" sqlite3 "$scratch/watch.db" "SELECT count(*) || ' events' FROM watch_events"
 }
 away=$'at 2s partition client 1 | servers for 3s\nat 2100ms reset client 1 | servers'
 watching w "$away"
