@@ -32,6 +32,11 @@ expect 0 '' lacks "$remark" "$scratch/said"
 grep -v backup-disk "$incidents/disk-replaced.scn" > "$scratch/no-backup.scn"
 expect 0 'restore-disk leader' "$zksim" run "$scratch/no-backup.scn"
 
+# The nodes of one's own protocol lose their disks too.
+printf '%s\n' "protocol $PWD/scenarios/protocols/raft.c" 'nodes 3 server' 'nodes 1 client' 'always linearizable register' \
+    'ask clients every 100ms: write $, read, read, read, read, read' 'at 3s wipe-disk servers' 'run for 8s' > "$scratch/raft.scn"
+expect 1 'a protocol that trusts its disks' "$zksim" run "$scratch/raft.scn"
+
 # ---- loaded disks ----
 cd "$scratch" || exit 1
 # dump NAME SECONDS [LINE...]: all dumps are of one run, but for the lines.

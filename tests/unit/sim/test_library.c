@@ -173,6 +173,11 @@ static void every_recipe_is_as_its_scenario_expects(void)
     all_are_as_they_expect("scenarios/recipes");
 }
 
+static void every_incident_is_as_its_scenario_expects(void)
+{
+    all_are_as_they_expect("scenarios/incidents");
+}
+
 static bool expects_violated(const struct scenario *scenario, const char *guarantee)
 {
     for (guint i = 0; i < scenario->expectations->len; i++) {
@@ -364,6 +369,9 @@ static void the_listing_is_what_there_is(void)
     char *regressions = listing("scenarios/regressions");
     compare_section("regressions", regressions);
     g_free(regressions);
+    char *incidents = listing("scenarios/incidents");
+    compare_section("incidents", incidents);
+    g_free(incidents);
     g_free(library);
     g_free(flaws);
     g_free(recipes);
@@ -411,6 +419,7 @@ static const struct test_case cases[] = {
     {"every scenario has a title, a story and a line in the manual", the_listing_is_what_there_is},
     {"scenarios are as they expect", every_scenario_is_as_it_expects},
     {"recipes are as their scenarios expect, with their mistakes and without", every_recipe_is_as_its_scenario_expects},
+    {"incidents are as their scenarios expect", every_incident_is_as_its_scenario_expects},
     {"a flaw has a scenario that catches it by the guarantee it breaks", every_flaw_is_caught},
     {"a bug of ZooKeeper's is its flaw's: without it all holds", every_bug_is_its_flaws},
     {"every shrunk failure shows, and is its flaw's", every_regression_shows_and_is_its_flaws},
