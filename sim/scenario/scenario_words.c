@@ -124,6 +124,10 @@ static void parse_set(struct scenario_line *line, struct scenario *scenario)
     g_autofree char *name = g_strndup(pair, strcspn(pair, "="));
     enum setting setting = SETTING_SERVERS;
     if (!setting_find_spelled(name, &setting) && (program == NULL || program_find(&program->settings, name) < 0)) {
+        g_autofree char *refusal = spelling_refusal(name);
+        if (refusal != NULL) {
+            line_fail(line, word, "%s", refusal);
+        }
         fail_unknown(line, word, "setting", name, setting_spelled_names, program == NULL ? NULL : &program->settings);
     }
     if (line->failed) {

@@ -270,7 +270,7 @@ static void read_dynamic_file(struct cfg_reader *reader, const GPtrArray *proper
     for (guint i = 0; i < properties->len; i++) {
         const struct property *property = properties->pdata[i];
         if (cfg_is_membership(property->key)) {
-            cfg_fail(reader, property, "with dynamicConfigFile, servers, groups and weights belong into that file");
+            cfg_fail(reader, property, "with dynamicConfigFile, servers, groups and weights belong in that file");
             return;
         }
     }
@@ -340,12 +340,13 @@ static void settle_ticks(struct cfg_reader *reader, const GPtrArray *properties,
     bool has_data_dir = properties_find(properties, "dataDir") != NULL;
     if (!is_zoo_cfg) {
         cfg_remark(reader, NULL,
-                   "this file lists only servers, so the defaults are tickTime=2000, initLimit=10 and syncLimit=5");
+                   "this file lists only servers, so zksim assumes tickTime=2000, initLimit=10 and syncLimit=5 unless "
+                   "you set them");
     } else if (!has_data_dir) {
         cfg_remark(reader, NULL, "ZooKeeper would not start, because dataDir is missing");
     }
     if (is_zoo_cfg && !settings->given[SETTING_TICK_TIME]) {
-        cfg_remark(reader, NULL, "tickTime is missing, so its default is ZooKeeper's %d", APACHE_TICK_MS);
+        cfg_remark(reader, NULL, "tickTime is missing, and ZooKeeper's default is %d", APACHE_TICK_MS);
         settings->value[SETTING_TICK_TIME] = APACHE_TICK_MS * MS;
     }
     settings->given[SETTING_TICK_TIME] = true;
@@ -356,7 +357,8 @@ static void settle_ticks(struct cfg_reader *reader, const GPtrArray *properties,
             cfg_fail(reader, NULL, "ZooKeeper does not start an ensemble without %s; add %s=%d", info->name, info->name,
                      (int)info->initial);
         } else if (!settings->given[limits[i]] && is_zoo_cfg) {
-            cfg_remark(reader, NULL, "%s is missing, so its default is %d", info->name, (int)info->initial);
+            cfg_remark(reader, NULL, "%s is missing, so zksim assumes %d unless you set it", info->name,
+                       (int)info->initial);
         }
         settings->given[limits[i]] = true;
     }

@@ -166,7 +166,10 @@ static bool read_server(struct cfg_reader *reader, const struct property *proper
         return cfg_fail(reader, property, "%s", problem);
     }
     if (addresses[1] != NULL) {
-        cfg_remark(reader, property, "server " ID " has several addresses, but the simulation has one network", id);
+        cfg_remark(reader, property,
+                   "server " ID " has several addresses, for which ZooKeeper needs Java's option "
+                                "zookeeper.multiAddress.enabled; the simulation has one network",
+                   id);
     }
     remark_on_blanks(reader, property);
     char *host = strchr(label, ':') != NULL ? g_strdup_printf("[%s]", label) : g_strdup(label);

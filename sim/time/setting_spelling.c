@@ -64,6 +64,44 @@ const struct spelling *spelling_find(const char *name)
     return NULL;
 }
 
+char *spelling_refusal(const char *name)
+{
+    static const char *const patterns[] = {"4lw.*",
+                                           "admin.*",
+                                           "audit.*",
+                                           "autopurge.purgeInterval",
+                                           "clientPort*",
+                                           "cnxTimeout",
+                                           "connectToLearnerMasterLimit",
+                                           "dataDir",
+                                           "dataLogDir",
+                                           "electionAlg",
+                                           "flushDelay",
+                                           "forceSync",
+                                           "leaderServes",
+                                           "maxCnxns",
+                                           "metricsProvider.*",
+                                           "multiAddress.*",
+                                           "preAllocSize",
+                                           "quorum.*",
+                                           "quorumListenOnAllIPs",
+                                           "secureClientPort*",
+                                           "serverCnxnFactory",
+                                           "snapSizeLimitInKb",
+                                           "snapshot.*",
+                                           "ssl*",
+                                           "syncEnabled",
+                                           "tcpKeepAlive",
+                                           "txnLogSizeLimitInKb"};
+    name += g_str_has_prefix(name, PREFIX) ? strlen(PREFIX) : 0;
+    for (size_t i = 0; i < ARRAY_LENGTH(patterns); i++) {
+        if (g_pattern_match_simple(patterns[i], name)) {
+            return g_strdup_printf("ZooKeeper's %s has no effect on the simulation; leave it out", patterns[i]);
+        }
+    }
+    return NULL;
+}
+
 /* ---- values ---- */
 
 static bool read_int(const char *text, bool has_bases, int64_t *number)

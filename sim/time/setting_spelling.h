@@ -39,6 +39,9 @@ struct spelling {
 const struct spelling *spelling_at(size_t index);
 const struct spelling *spelling_find(const char *name);
 
+/* If this is a common setting of ZooKeeper that the simulation lacks, returns a refusal in a new string; else NULL. */
+char *spelling_refusal(const char *name);
+
 /* Reads the value as Apache does, and corrects it where Apache does. */
 enum setting_result spelling_set(const struct spelling *spelling, struct settings *settings, const char *text);
 

@@ -51,6 +51,11 @@ static bool add_setting(struct scenario *scenario, const char *name, const char 
         g_set_error(error, COMMAND_ERROR, 0, "--set %s=%s: expected a whole number", name, value);
         return false;
     }
+    g_autofree char *refusal = spelling_refusal(name);
+    if (refusal != NULL) {
+        g_set_error(error, COMMAND_ERROR, 0, "--set: %s", refusal);
+        return false;
+    }
     return spelling_find(name) != NULL ||
            refuse(program, program == NULL ? NULL : &program->settings, "setting", name, error);
 }

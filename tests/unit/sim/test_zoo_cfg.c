@@ -1,0 +1,250 @@
+/* Java's properties, ZooKeeper's configuration in them, and its spellings of our settings.  All files are synthetic. */
+#include <string.h>
+
+#include "protocol/base/random.h"
+#include "protocol/base/types.h"
+#include "sim/scenario/zoo_cfg.h"
+#include "sim/time/setting_spelling.h"
+#include "sim/words/properties.h"
+#include "tests/support/test.h"
+
+#define STATIC "dataDir=/d\ntickTime=2000\ninitLimit=10\nsyncLimit=5\n"
+#define TWO "server.1=a:1:2\nserver.2=b:1:2\n"
+#define WHOLE STATIC TWO /* six lines */
+
+/* ---- properties ---- */
+
+static void check_syntax(void)
+{
+    static const char *const cases[][2] = {
+        {"a=1\n b : 2\nc 3\nd\n\te\t=\f5 ", "a>1|b>2|c>3|d>|e>5 |"}, {"#a=1\n  !b=2\\\nc=3 # x", "c>3 # x|"},
+        {"a=1\\\n   2\\\n#3\nb=\\\\\nc=4\\", "a>12#3|b>\\|c>4|"},    {"a=1\\\n\nb=2", "a>1|b>2|"},
+        {"a\\ \\=\\:b==\\u00e9\\t\\q", "a =:b>=\xc3\xa9\tq|"},       {"a=1\nb=2\na=3", "a>3|b>2|"},
+    };
+    for (size_t i = 0; i < ARRAY_LENGTH(cases); i++) {
+        g_autoptr(GPtrArray) properties = properties_parse("x", cases[i][0], NULL);
+        g_autoptr(GString) got = g_string_new(NULL);
+        for (guint k = 0; properties != NULL && k < properties->len; k++) {
+            const struct property *property = properties->pdata[k];
+            g_string_append_printf(got, "%s>%s|", property->key, property->value);
+        }
+        CHECK_TEXT(got->str, cases[i][1]);
+    }
+}
+
+/* Returns the lines, the ignored keys and the remarks, or the error, in a new string. */
+static char *outcome(const char *text)
+{
+    g_autoptr(GError) error = NULL;
+    struct zoo_cfg *cfg = zoo_cfg_parse("z", text, strlen(text), &error);
+    if (cfg == NULL) {
+        return g_strconcat("error ", error->message, NULL);
+    }
+    GString *all = g_string_new(cfg->lines);
+    for (guint i = 0; i < cfg->ignored->len; i++) {
+        g_string_append_printf(all, "ignored %s\n", (const char *)cfg->ignored->pdata[i]);
+    }
+    for (guint i = 0; i < cfg->remarks->len; i++) {
+        g_string_append_printf(all, "remark %s\n", (const char *)cfg->remarks->pdata[i]);
+    }
+    zoo_cfg_free(cfg);
+    return g_string_free(all, FALSE);
+}
+
+#define PICK(random, choices) (choices)[random_below(random, ARRAY_LENGTH(choices))]
+
+static void write_word(GString *text, const char *word, const char *end, struct random *random)
+{
+    for (; *word != '\0'; word++) {
+        uint64_t way = random_below(random, 12);
+        if (way == 0) {
+            g_string_append_printf(text, "\\u%04X", (unsigned)*word);
+        } else if (way == 1 && strchr("tnrfu", *word) == NULL) {
+            g_string_append_printf(text, "\\%c", *word);
+        } else {
+            g_string_append_c(text, *word);
+        }
+        if (way == 2 && word[1] != '\0') {
+            g_string_append_printf(text, "\\%s \t", end);
+        }
+    }
+}
+
+static void check_any_writing(void)
+{
+    static const char *const pairs[][2] = {{"tickTime", "500"},
+                                           {"initLimit", "7"},
+                                           {"syncLimit", "3"},
+                                           {"dataDir", "/d"},
+                                           {"skipACL", "yes"},
+                                           {"server.30", "[::1]:1:2;[::1]:3"},
+                                           {"server.0", "a.b:1:2:participant;3"},
+                                           {"server.7", "c:1:2:OBSERVER"},
+                                           {"group.5", "0:30"},
+                                           {"weight.30", "2"}};
+    static const char *const ends[] = {"\n", "\r\n", "\r"};
+    static const char *const separators[] = {"=", ":", " ", " = ", "\t:\f", "=\\\n  "};
+    static const char *const between[] = {"", "  ", "\n", "# tickTime=1\\\n", " ! caf\xe9\n", "\t\n\f"};
+    for (uint64_t seed = 1; seed <= 500; seed++) {
+        struct random random;
+        random_seed(&random, seed);
+        const char *end = PICK(&random, ends);
+        g_autoptr(GString) text = g_string_new(seed % 3 == 0 ? "\xef\xbb\xbf#\n" : "");
+        size_t first = random_below(&random, ARRAY_LENGTH(pairs));
+        for (size_t i = 0; i <= ARRAY_LENGTH(pairs); i++) { /* the first key comes twice */
+            const char *const *pair = pairs[(first + 3 * i) % ARRAY_LENGTH(pairs)];
+            g_string_append(text, PICK(&random, between));
+            write_word(text, pair[0], end, &random);
+            g_string_append(text, PICK(&random, separators));
+            write_word(text, pair[1], end, &random);
+            g_string_append(text, end);
+        }
+        g_autofree char *got = outcome(text->str);
+        CHECK_TEXT(got, "member 0 a.b participant\nmember 7 c observer\nmember 30 [::1] participant\ngroups 0 30\n"
+                        "weight 30 2\nset tickTime 500ms\nset initLimit 7\nset syncLimit 3\nset skipACL 1\n"
+                        "ignored dataDir\n");
+    }
+}
+
+/* ---- configurations ---- */
+
+static void check_outcomes(const char *const (*cases)[2], size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        g_autofree char *got = outcome(cases[i][0]);
+        CHECK_TEXT(strstr(got, cases[i][1]) != NULL ? cases[i][1] : got, cases[i][1]);
+        CHECK(strstr(got, "SECRET") == NULL);
+    }
+}
+
+static void check_accepted(void)
+{
+    static const char *const cases[][2] = {
+        {"dataDir=/d\nclientPort=2181", "member 1\nset tickTime 3s\nset standalone 1\n"},
+        {STATIC "server.4=a:1:2",
+         "member 4 a participant\nset tickTime 2s\nset initLimit 10\nset syncLimit 5\nset standalone 1"},
+        {STATIC "server.4=a:1:2\nstandaloneEnabled=FALSE", "set syncLimit 5\nignored"},
+        {"server.4=a:1:2\nversion=100", "set tickTime 2s\nset initLimit 10\nset syncLimit 5\nignored version"},
+        {"Connecting to localhost:2181\n\nWATCHER::\n\n[zk: localhost:2181(CONNECTED) 0] config\n" TWO, "member 2 b"},
+        {WHOLE "serverId=1\npeerType=0\nmembership: \n", "member 2 b"},
+        {WHOLE "server.3=c:1:2:observer|[fe80::1%eth0]:1:2;0.0.0.0:3", "member 3 c observer"},
+        {WHOLE "server.3=c:1:2 ", "remark z:7: ZooKeeper would not start, because a blank"},
+        {WHOLE "server.2=c:1:2", "remark z:7: line 6 has the same key"},
+        {WHOLE "server.3=c:1:2:observer\ngroup.1=2\ngroup.2=3\ngroup.3=1\nweight.3=0\nweight.2=0",
+         "groups 2 | 1\nweight 2 0\nset"},
+        {WHOLE "snapCount=0x10\ncommitLogCount=5\nautopurge.snapRetainCount=1",
+         "set snapCount 16\nset snapRetainCount 3\nset commitLogCount 500\n"},
+        {WHOLE "initLimit=30000\nmaxSessionTimeout=60000000", "set maxSessionTimeout 1000min"},
+        {WHOLE "minSessionTimeout=0", "set minSessionTimeout 1ms"},
+        {WHOLE "skipACL=true", "set skipACL 0"},
+        {WHOLE "snapCount=many", "remark z:7: snapCount is not a number from 2 to 2147483647, so it keeps its default"},
+        {WHOLE "jute.maxbuffer=4096", "set syncLimit 5\nignored dataDir\nignored jute.maxbuffer\nremark z:7: "},
+        {WHOLE "zookeeper.skipACL=yes", "set syncLimit 5\nignored dataDir\nignored zookeeper.skipACL\nremark z:7: "},
+        {WHOLE "authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider", "set authProviders 1"},
+        {WHOLE "authProvider.1=SECRET", "ignored authProvider.1"},
+        {WHOLE "forceSync=no", "remark z:7: forceSync is off"},
+        {WHOLE "synclimit=2", "did you mean syncLimit?"},
+        {WHOLE "peerType=observer", "ZooKeeper goes by those"},
+        {WHOLE "dataLogDir=${SECRET}\nssl.keyStore.password=SECRET\nSECRET\nSECRET/x==",
+         "ignored ssl.keyStore.password\nignored line 9\nignored line 10\n"},
+        {"\xef\xbb\xbf" WHOLE, "byte-order mark"},
+    };
+    check_outcomes(cases, ARRAY_LENGTH(cases));
+}
+
+static void check_refused(void)
+{
+    static const char *const cases[][2] = {
+        {"", "error z: this is no configuration"},
+        {"dataDir=/d\nsyncLimit=5\n" TWO, "error z: ZooKeeper does not start an ensemble without initLimit"},
+        {WHOLE "tickTime=2s", "error z:7: tickTime must be a number of milliseconds"},
+        {WHOLE "tickTime=0x10", "error z:7: tickTime must be"},
+        {WHOLE "tickTime=0", "error z:7: tickTime must be"},
+        {WHOLE "tickTime=2000\\\npassword=SECRET", "error z:7: tickTime must be"},
+        {WHOLE "tickTime=2000 # ms", "error z:7: ZooKeeper reads a '#'"},
+        {WHOLE "initLimit=2000000", "overflows"},
+        {WHOLE "maxSessionTimeout=3000", "error z: minSessionTimeout (4000) is above"},
+        {WHOLE "reconfigEnabled=yes", "error z:7: reconfigEnabled must be true or false"},
+        {WHOLE "electionAlg=0", "error z:7: "},
+        {WHOLE "peerType=voter", "error z:7: "},
+        {WHOLE "password=SECRET\\users", "error z:7: \\u needs"},
+        {WHOLE "server.3=c:1", "error z:7: expected HOST:PORT:PORT"},
+        {WHOLE "server.3=", "error z:7: expected HOST:PORT:PORT"},
+        {WHOLE "server.3=::1:1:2", "error z:7: expected HOST:PORT:PORT"},
+        {WHOLE "server.3=c:1:65536", "error z:7: expected HOST:PORT:PORT"},
+        {WHOLE "server.3=c:1:1", "error z:7: the quorum port"},
+        {WHOLE "server.3=c:1:2:3", "error z:7: expected the role"},
+        {WHOLE "server.3=c:1:2;x", "error z:7: expected one PORT"},
+        {WHOLE "server.3=c\\nflaw x:1:2", "error z:7: expected a host name"},
+        {WHOLE "server.3=c:1:2:observer|d:1:2:participant", "error z:7: the addresses"},
+        {WHOLE "server.x=c:1:2", "error z:7: expected server.N"},
+        {WHOLE "server.-1=c:1:2", "error z:7: zksim takes ids"},
+        {WHOLE "server.02=c:1:2", "error z:7: another key already names server 2"},
+        {WHOLE "weight.1=2", "server 1 is in no group"},
+        {WHOLE "group.1=1:2:3", "error z:7: there is no server 3"},
+        {WHOLE "group.1=1:2\ngroup.2=2", "error z:8: server 2 is already"},
+        {WHOLE "group.1=1,2", "error z:7: expected the ids"},
+        {WHOLE "group.1=1:2\nweight.1=0\nweight.2=0", "error z: no voter has a weight"},
+        {WHOLE "server.3=c:1:2:observer\ngroup.1=1:2:3", "error z:8: server 3 is an observer"},
+        {STATIC "server.1=a:1:2:observer", "error z: no server votes"},
+        {STATIC "standaloneEnabled=false", "error z: no server votes"},
+        {STATIC "server.1=a:1:2\nserver.2=b:1:2:observer", "add standaloneEnabled=false"},
+        {WHOLE "dynamicConfigFile=x", "error z:5: with dynamicConfigFile"},
+        {WHOLE "{% for host in hosts %}", "error z:7: this line holds the placeholder"},
+        {WHOLE "server.{{ id }}=c:1:2", "error z:7: this line holds the placeholder"},
+        {WHOLE "server.3=${HOST}:1:2", "error z:7: this line holds the placeholder"},
+        {WHOLE "snapCount=<%= @count %>", "error z:7: this line holds the placeholder"},
+    };
+    check_outcomes(cases, ARRAY_LENGTH(cases));
+}
+
+/* ---- spellings ---- */
+
+static void check_spellings(void)
+{
+    static const char *const cases[][4] = {
+        {"tickTime", "2000", "tickTime", "2s"},
+        {"zookeeper.tickTime", "1.5s", "tickTime", "1500ms"},
+        {"reconfigEnabled", "TRUE", "reconfigEnabled", "1"},
+        {"skipACL", "yes", "skipACL", "1"},
+        {"jute.maxbuffer", "0x400000", "packetMax", "4MiB"},
+        {"jute.maxbuffer", "4MiB", "packetMax", "4MiB"},
+        {"zookeeper.snapCount", "010", "snapCount", "8"},
+        {"snapCount", "010", "snapCount", "10"},
+        {"commitLogCount", "5", "commitLogCount", "5"},
+        {"zookeeper.commitLogCount", "5", "commitLogCount", "500"},
+        {"maxSessionTimeout", "-1", "maxSessionTimeout", "0"},
+        {"maxBatchSize", "0", "batchSize", "2147483647"},
+        {"snapshotSizeFactor", "2.5e-1", "snapshotSizeFactor", "0.25"},
+        {"leader.maxTimeToWaitForEpoch", "-1", "maxTimeToWaitForEpoch", "0"},
+        {"observerMasterPort", "2191", "observerMasters", "1"},
+        {"digestEnabled", "false", "digestEnabled", "0"},
+        {"skipACL", "true", NULL, NULL},
+        {"tickTime", "-1", NULL, NULL},
+        {"initLimit", "2147483648", NULL, NULL},
+        {"jute.maxbuffer", "0x", NULL, NULL},
+        {"notifyMin", "200", NULL, NULL},
+    };
+    for (size_t i = 0; i < ARRAY_LENGTH(cases); i++) {
+        struct settings got, want;
+        settings_default(&got);
+        settings_default(&want);
+        enum setting setting = SETTING_SERVERS;
+        CHECK((settings_set_spelled(&got, cases[i][0], cases[i][1]) == SETTING_OK) == (cases[i][2] != NULL));
+        CHECK(cases[i][2] == NULL ||
+              (setting_find(cases[i][2], &setting) && settings_set(&want, setting, cases[i][3]) == SETTING_OK));
+        CHECK_INT(got.value[setting], want.value[setting]);
+        CHECK(memcmp(got.given, want.given, sizeof got.given) == 0);
+    }
+}
+
+static const struct test_case cases[] = {
+    {"separators, comments, continued lines and escapes are those of Java", check_syntax},
+    {"a configuration means the same however it is written", check_any_writing},
+    {"defaults and corrections are those of Apache", check_accepted},
+    {"a bad configuration gets its line and never shows a value", check_refused},
+    {"settings take Apache's names and values beside ours", check_spellings},
+    {NULL, NULL},
+};
+
+const struct test_suite test_suite_zoo_cfg = {"zoo-cfg", cases};
