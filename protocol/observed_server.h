@@ -12,6 +12,7 @@ static inline int observed_server_index(enum observation_type type)
     case OBSERVE_SYNC_RECEIVED:
     case OBSERVE_LOG_SENT:
     case OBSERVE_IGNORED:
+    case OBSERVE_SERVER_LIST:
     case OBSERVE_UNCONVINCED:
         return 0;
     case OBSERVE_LOOKING:
@@ -22,6 +23,13 @@ static inline int observed_server_index(enum observation_type type)
     default:
         return -1;
     }
+}
+
+/* Whether that value is a set of servers, with a bit for each number. */
+static inline bool observed_is_server_set(enum observation_type type, unsigned index)
+{
+    return (type == OBSERVE_MEMBERSHIP && (index == 1 || index == 3)) || (type == OBSERVE_UNCONVINCED && index == 1) ||
+           (type == OBSERVE_SERVER_LIST && (index == 1 || index == 2));
 }
 
 #endif

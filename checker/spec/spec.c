@@ -47,7 +47,7 @@ static void free_session(void *value)
 
 bool spec_is_session(int64_t owner)
 {
-    return owner != 0 && owner != CONTAINER_OWNER && ((uint64_t)owner & TTL_OWNER_BITS) != TTL_OWNER_BITS;
+    return owner != 0 && owner != CONTAINER_OWNER && (uint64_t)owner >> 40 != TTL_OWNER_BITS >> 40;
 }
 
 static void add_system_node(struct spec *spec, const char *path, bool opaque)

@@ -226,10 +226,9 @@ static bool accept_own_list(struct server *server)
         refuse(server, EXIT_NOT_LISTED);
         return false;
     }
-    uint64_t own = activation_ids(server, server_member_bit(server, server->config.id));
     uint64_t voters = activation_ids(server, verifier->quorum.voters);
     server_observe(server, (struct observation){OBSERVE_SERVER_LIST,
-                                                {__builtin_ctzll(own), (int64_t)voters, (int64_t)verifier->observers}});
+                                                {server->config.id, (int64_t)voters, (int64_t)verifier->observers}});
     return true;
 }
 
@@ -307,7 +306,7 @@ void server_take_role(struct server *server, server_id_t leader)
     learner_start(server, leader);
 }
 
-/* Ids are this server's number, the low 40 bits of its clock in ms, and a count. */
+/* Ids are the low byte of this server's id, the low 40 bits of its clock in ms, and a count. */
 static session_id_t first_session(const struct server *server)
 {
     uint64_t ms = server->now / NS_PER_MS;
@@ -315,8 +314,7 @@ static session_id_t first_session(const struct server *server)
         return (session_id_t)((uint64_t)server->config.id << 56 | 1);
     }
     uint64_t id = (uint64_t)server->config.id << 56 | (ms << 24) >> 8;
-    session_id_t next = (session_id_t)id;
-    return next > server->next_session ? next : server->next_session;
+    return id > (uint64_t)server->next_session ? (session_id_t)id : server->next_session;
 }
 
 void lifecycle_number_sessions(struct server *server)

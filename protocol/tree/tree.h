@@ -40,9 +40,10 @@
 
 #define TTL_MS_MAX INT64_C(0xffffffffff)
 
+/* The two octets after the top one are 0, which tells it from a session of server 255. */
 static inline bool owner_is_ttl(int64_t ephemeral_owner)
 {
-    return ephemeral_owner != CONTAINER_OWNER && ((uint64_t)ephemeral_owner & TTL_OWNER_BITS) == TTL_OWNER_BITS;
+    return ((uint64_t)ephemeral_owner & ~(uint64_t)TTL_MS_MAX) == TTL_OWNER_BITS;
 }
 
 static inline bool owner_is_session(int64_t ephemeral_owner)

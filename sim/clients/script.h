@@ -25,6 +25,7 @@
 #define SCRIPT_SERVERS_MAX 15U
 #define SCRIPT_PATH_MAX 64U /* with the NUL */
 #define SCRIPT_DATA_MAX 32U
+#define SCRIPT_LIST_MAX 176U       /* nine of the longest ids */
 #define SCRIPT_PERMISSIONS "rwcda" /* a letter for each bit, as in zkCli */
 #define SCRIPT_ACL_OCTETS 27U      /* one entry, for world:anyone */
 #define SCRIPT_ACL_PERMISSIONS 7U  /* where its permissions are */
@@ -37,8 +38,8 @@ struct script_operation {
     char path[SCRIPT_PATH_MAX]; /* reconfig: who joins, "4,5:observer" */
     char data[SCRIPT_DATA_MAX]; /* reconfig: who leaves, "1,2" */
     struct {
-        char members[SCRIPT_PATH_MAX]; /* who is there in place of all that were */
-        char groups[SCRIPT_DATA_MAX];  /* "1,2/3,4" */
+        char members[SCRIPT_LIST_MAX]; /* who is there in place of all that were */
+        char groups[SCRIPT_LIST_MAX];  /* "1,2/3,4" */
         char weights[SCRIPT_DATA_MAX]; /* "1=2,4=0" */
     } to;                              /* reconfig */
     int64_t wait_ns;

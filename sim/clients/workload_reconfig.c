@@ -7,7 +7,7 @@
 #include "sim/clients/workload_turn.h"
 
 #define VOTERS_MIN 3U
-#define SERVERS_MAX 9U /* a number has one digit */
+#define SERVERS_MAX 9U /* a script has room for their ids */
 
 enum step {
     STEP_LOOK,
@@ -24,8 +24,8 @@ static uint32_t count_servers(const struct world *world)
     return count < SERVERS_MAX ? count : SERVERS_MAX;
 }
 
-/* Picks that many servers in random order: "3,1,5". */
-static void draw_servers(struct workload_turn *turn, uint32_t servers, uint32_t wanted, char text[2 * SERVERS_MAX])
+/* Picks the ids of that many servers in random order. */
+static void draw_servers(struct workload_turn *turn, uint32_t servers, uint32_t wanted, server_id_t ids[SERVERS_MAX])
 {
     uint32_t left = (2U << servers) - 2;
     for (uint32_t i = 0; i < wanted; i++) {
@@ -34,22 +34,30 @@ static void draw_servers(struct workload_turn *turn, uint32_t servers, uint32_t 
             server = (uint32_t)random_between(turn->random, 1, servers);
         } while ((left >> server & 1) == 0);
         left &= ~(1U << server);
-        text[2 * i] = (char)('0' + server);
-        text[2 * i + 1] = i + 1 < wanted ? ',' : '\0';
+        ids[i] = world_server_id(turn->world, server);
+    }
+}
+
+/* "3,1,5"; a slash stands before the one at `second_group`. */
+static void list_ids(char text[SCRIPT_LIST_MAX], const server_id_t *ids, uint32_t count, uint32_t second_group)
+{
+    for (uint32_t i = 0; i < count; i++) {
+        size_t used = strlen(text);
+        const char *before = i == 0 ? "" : i == second_group ? "/" : ",";
+        g_snprintf(text + used, SCRIPT_LIST_MAX - used, "%s%" G_GINT64_FORMAT, before, ids[i]);
     }
 }
 
 /* Two groups need four voters: the first two are one, the others the other. */
 static void draw_all(struct workload_turn *turn, uint32_t servers, struct script_operation *change)
 {
-    char text[2 * SERVERS_MAX];
+    server_id_t ids[SERVERS_MAX] = {0};
     uint32_t wanted = (uint32_t)random_between(turn->random, MIN(VOTERS_MIN, servers), servers);
-    draw_servers(turn, servers, wanted, text);
-    g_strlcpy(change->to.members, text, sizeof change->to.members);
+    draw_servers(turn, servers, wanted, ids);
+    list_ids(change->to.members, ids, wanted, 0);
     if (wanted > VOTERS_MIN && random_chance(turn->random, 1, 2)) {
-        g_strlcpy(change->to.groups, text, sizeof change->to.groups);
-        change->to.groups[3] = '/';
-        g_snprintf(change->to.weights, sizeof change->to.weights, "%c=%u", text[0],
+        list_ids(change->to.groups, ids, wanted, 2);
+        g_snprintf(change->to.weights, sizeof change->to.weights, "%" G_GINT64_FORMAT "=%u", ids[0],
                    (unsigned)random_between(turn->random, 1, 3));
     }
 }
@@ -57,17 +65,17 @@ static void draw_all(struct workload_turn *turn, uint32_t servers, struct script
 static void draw_change(struct workload_turn *turn, struct script_operation *change)
 {
     uint32_t servers = count_servers(turn->world);
-    char joins[2 * SERVERS_MAX];
+    server_id_t ids[SERVERS_MAX];
     memset(change, 0, sizeof *change);
     change->opcode = OP_RECONFIG;
     if (servers <= VOTERS_MIN || random_chance(turn->random, 1, 3)) {
         draw_all(turn, servers, change);
         return;
     }
-    draw_servers(turn, servers, 2, joins);
-    change->data[0] = joins[2]; /* leaves, and the other one joins */
-    joins[1] = '\0';
-    g_snprintf(change->path, sizeof change->path, "%s%s", joins, random_chance(turn->random, 1, 4) ? ":observer" : "");
+    draw_servers(turn, servers, 2, ids); /* the first one joins, and the other one leaves */
+    g_snprintf(change->data, sizeof change->data, "%" G_GINT64_FORMAT, ids[1]);
+    g_snprintf(change->path, sizeof change->path, "%" G_GINT64_FORMAT "%s", ids[0],
+               random_chance(turn->random, 1, 4) ? ":observer" : "");
 }
 
 static void reconfigure(struct workload_turn *turn)

@@ -350,7 +350,7 @@ static void tell_servers(struct live *live)
         }
         struct server_config *config = world_server_config(live->world, ensemble->servers[i]);
         g_strlcpy(config->data_dir, live->world->nodes[ensemble->servers[i]].name, sizeof config->data_dir);
-        config->client_port = live_ports_number(live->ports, config->id);
+        config->client_port = live_ports_number(live->ports, (server_id_t)i + 1);
         config->client_addresses = config->reconfig_enabled ? (const char *const *)live->client_addresses : NULL;
         config->schemes |= live->options->jaas == NULL ? 0 : SCHEME_SASL;
         config->schemes |= live->options->authorities == NULL ? 0 : SCHEME_X509;

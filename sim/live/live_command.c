@@ -85,7 +85,12 @@ static void add_server(const struct live *live, uint32_t index, GString *answer)
             ", epoch %" PRId64 ", zxid 0x%" PRIx64 ", %" PRIu64 " znodes, %" PRIu64 " sessions, %" PRIu64 " watches, ",
             status.current_epoch, (uint64_t)status.last_processed, status.znodes, status.sessions, status.watches);
     }
-    g_string_append_printf(answer, "%u connections\n", counting.connections);
+    g_string_append_printf(answer, "%u connections", counting.connections);
+    const struct server_config *config = world_is_foreign(world, index) ? NULL : node->config;
+    if (config != NULL && config->hosts != NULL && config->hosts[node->server - 1] != NULL) {
+        g_string_append_printf(answer, ", host %s", config->hosts[node->server - 1]);
+    }
+    g_string_append_c(answer, '\n');
 }
 
 struct listing {

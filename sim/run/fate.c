@@ -74,9 +74,34 @@ static void warn(const struct scenario *scenario, uint32_t line, const char *wha
     g_free(text);
 }
 
+static void warn_of_absent(const char *datacenter, const char *kind, int64_t id, struct record *record)
+{
+    char *warning =
+        g_strdup_printf("the data centre %s names %s %" G_GINT64_FORMAT ", which does not exist", datacenter, kind, id);
+    record_warn(record, warning);
+    g_free(warning);
+}
+
+static void check_datacenters(const struct scenario *scenario, const struct ensemble *ensemble, struct record *record)
+{
+    const struct scenario_datacenters *datacenters = &scenario->datacenters;
+    for (uint32_t i = ensemble->server_count + 1; datacenters->count > 0 && i <= SERVER_MEMBERS_MAX; i++) {
+        if (datacenters->of_server[i] != 0) {
+            warn_of_absent(datacenters->names[datacenters->of_server[i]], "server",
+                           scenario_members_id(&scenario->members, i), record);
+        }
+    }
+    for (uint32_t i = ensemble->client_count + 1; datacenters->count > 0 && i <= WORLD_NODES_MAX; i++) {
+        if (datacenters->of_client[i] != 0) {
+            warn_of_absent(datacenters->names[datacenters->of_client[i]], "client", i, record);
+        }
+    }
+}
+
 void fates_record(const struct scenario *scenario, const struct ensemble *ensemble, const struct fate *fates,
                   guint count, instant_ns until, struct record *record)
 {
+    check_datacenters(scenario, ensemble, record);
     if (scenario->quiet_from_ns > (int64_t)until) {
         record_warn(record, "the run ended before 'quiet from', so nobody knows whether everything recovers");
     }

@@ -65,12 +65,21 @@ static bool is_digits(const char *text)
     return *text != '\0' && text[strspn(text, "0123456789")] == '\0';
 }
 
+/* An IPv6 address may be written with or without them; the members keep it with them. */
+static char *without_brackets(const char *host)
+{
+    size_t length = strlen(host);
+    return length > 2 && host[0] == '[' && host[length - 1] == ']' ? g_strndup(host + 1, length - 2) : g_strdup(host);
+}
+
 /* Returns how many servers run on the host, and the number of the last one. */
 static uint32_t count_on_host(const struct scenario_members *members, const char *host, uint32_t *number)
 {
     uint32_t count = 0;
+    g_autofree char *wanted = without_brackets(host);
     for (uint32_t i = 0; i < members->count; i++) {
-        if (members->hosts[i] != NULL && g_ascii_strcasecmp(members->hosts[i], host) == 0) {
+        g_autofree char *own = members->hosts[i] == NULL ? NULL : without_brackets(members->hosts[i]);
+        if (own != NULL && g_ascii_strcasecmp(own, wanted) == 0) {
             *number = i + 1;
             count++;
         }
@@ -155,14 +164,10 @@ static bool accept_role(struct scenario_line *line, enum member_role *role)
 /* The host becomes part of /zookeeper/config, where other characters separate its fields. */
 static bool is_host(const char *text)
 {
-    size_t length = strlen(text);
-    bool is_bracketed = length > 2 && text[0] == '[' && text[length - 1] == ']';
-    for (size_t i = is_bracketed; i < length - is_bracketed; i++) {
-        if (!g_ascii_isalnum(text[i]) && strchr(is_bracketed ? ":.%-_" : ".-_${}<>*@/~+", text[i]) == NULL) {
-            return false;
-        }
-    }
-    return length > 0 && length <= MEMBER_HOST_MAX;
+    size_t length = strspn(text, G_CSET_A_2_Z G_CSET_a_2_z G_CSET_DIGITS ".-_:%");
+    g_autofree char *address = g_strndup(text, strcspn(text, "%"));
+    bool has_ports = strchr(text, ':') != NULL && !g_hostname_is_ip_address(address);
+    return text[length] == '\0' && length > 0 && length <= MEMBER_HOST_MAX && !has_ports;
 }
 
 /* A role alone is no host name. */
@@ -172,12 +177,14 @@ static const char *take_host(struct scenario_line *line)
     if (text == NULL || (line->next + 1 == line->count && g_strv_contains(role_names, text))) {
         return NULL;
     }
-    if (!is_host(text)) {
+    g_autofree char *bare = without_brackets(text);
+    if (!is_host(bare)) {
         line_fail(line, line->next,
                   "expected a host name or an address without ports, such as zk1.example.org or [::1]");
     }
     line->next++;
-    return line->failed ? NULL : g_intern_string(text);
+    g_autofree char *host = g_strdup_printf(strchr(bare, ':') == NULL ? "%s" : "[%s]", bare);
+    return line->failed ? NULL : g_intern_string(host);
 }
 
 /* A new member changes the numbers of others, which earlier lines would have kept. */

@@ -25,6 +25,11 @@ struct turn {
     uint32_t submitted;
 };
 
+static server_id_t id_of(const struct turn *turn, server_id_t number)
+{
+    return world_server_id(turn->step->world, number);
+}
+
 /* ---- inputs ---- */
 
 static void lose_connection(struct turn *turn)
@@ -122,8 +127,9 @@ static void check_round_robin(struct turn *turn, server_id_t server)
     for (uint32_t i = 0; i < count && i < session->turns; i++) {
         step_require(turn->step, (session->round[i] == server) == (i == session->turns % count), STEP_CHECK_ROUND_ROBIN,
                      "it tries each server once in a round, and in the same order in every round",
-                     "its attempt %u went to server %d, and its attempt %u to server %d", i + 1, (int)session->round[i],
-                     session->turns + 1, (int)server);
+                     "its attempt %u went to server %" G_GINT64_FORMAT
+                     ", and its attempt %u to server %" G_GINT64_FORMAT,
+                     i + 1, id_of(turn, session->round[i]), session->turns + 1, id_of(turn, server));
     }
     session->round[session->turns++ % count] = server;
 }
@@ -147,8 +153,9 @@ static void on_open(struct turn *turn, const struct output *output)
         check_round_robin(turn, output->open.server);
     }
     step_require(turn->step, search->found == 0 || search->found == output->open.server, STEP_CHECK_PROBE,
-                 "it connects to the server that said rw", "server %d said so, and it dialled server %d",
-                 (int)search->found, (int)output->open.server);
+                 "it connects to the server that said rw",
+                 "server %" G_GINT64_FORMAT " said so, and it dialled server %" G_GINT64_FORMAT,
+                 id_of(turn, search->found), id_of(turn, output->open.server));
     search->found = 0;
     shadow->line = LINE_DIALED;
     shadow->conn = output->open.conn;
@@ -201,9 +208,9 @@ static void on_accepted(struct turn *turn, const struct output *output)
                    response.read_only == (output->session.state == SESSION_CONNECTED_READ_ONLY);
     step_require(turn->step, is_true && output->session.server == shadow->server, STEP_CHECK_SESSION_EVENT,
                  "it reports the server and the mode of the handshake that was just answered",
-                 "it reported %s at server %d; it had dialled server %d, and %s",
-                 session_state_name((int32_t)output->session.state), (int)output->session.server, (int)shadow->server,
-                 is_true ? "that one answered" : "got no such answer");
+                 "it reported %s at server %" G_GINT64_FORMAT "; it had dialled server %" G_GINT64_FORMAT ", and %s",
+                 session_state_name((int32_t)output->session.state), id_of(turn, output->session.server),
+                 id_of(turn, shadow->server), is_true ? "that one answered" : "got no such answer");
     if (is_true) {
         session->id = response.session;
         session->timeout_ms = (uint32_t)response.timeout_ms;
@@ -230,8 +237,9 @@ static void on_event(struct turn *turn, const struct output *output)
     } else {
         step_require(turn->step, turn->has_lost && output->session.server == 0, STEP_CHECK_SESSION_EVENT,
                      "it reports a loss, without a server, when its connection has ended",
-                     "it reported %s with server %d, and its connection had %s", session_state_name((int32_t)state),
-                     (int)output->session.server, turn->has_lost ? "ended" : "not ended");
+                     "it reported %s with server %" G_GINT64_FORMAT ", and its connection had %s",
+                     session_state_name((int32_t)state), id_of(turn, output->session.server),
+                     turn->has_lost ? "ended" : "not ended");
         turn->must_report_loss = false;
         turn->has_ended = session_state_is_over(state);
         shadow->line = turn->has_ended ? LINE_UNWANTED : shadow->line;
@@ -308,7 +316,7 @@ static void check_search(struct turn *turn, instant_ns next)
                            session->search.patient_until, next);
     } else {
         step_require(turn->step, session->search.found == 0, STEP_CHECK_PROBE, "it leaves for the server that said rw",
-                     "it stayed, although server %d said so", (int)session->search.found);
+                     "it stayed, although server %" G_GINT64_FORMAT " said so", id_of(turn, session->search.found));
         step_require_timer(turn->step, STEP_CHECK_PROBE, "asking for a better server",
                            next > due && next <= turn->now ? next : due, next);
     }

@@ -84,7 +84,9 @@ static bool load_folder(const char *path, bool of_configs, struct disk *disk, GE
 
 static struct disk *disk_of_server(struct world *world, guint64 server)
 {
-    uint32_t node = server < ARRAY_LENGTH(world->node_of_server) ? world->node_of_server[server] : NODE_NONE;
+    guint64 number = (guint64)world_server_number(world, (server_id_t)server);
+    uint32_t node =
+        number > 0 && number < ARRAY_LENGTH(world->node_of_server) ? world->node_of_server[number] : NODE_NONE;
     return node == NODE_NONE || !world_keeps_disk(world, node) ? NULL : &world->nodes[node].disk;
 }
 
@@ -96,7 +98,7 @@ static bool load_server_folder(const char *path, struct world *world, GError **e
     guint64 server = 0;
     bool ok = false;
     if (input_is_special(myid) || !g_file_get_contents(myid, &text, NULL, NULL) ||
-        !g_ascii_string_to_unsigned(g_strstrip(text), 10, 1, ARRAY_LENGTH(world->node_of_server) - 1, &server, NULL)) {
+        !g_ascii_string_to_unsigned(g_strstrip(text), 10, 0, INT64_MAX, &server, NULL)) {
         data_directory_refuse(error, DATA_DIRECTORY_ERROR_INPUT, myid, "must contain the server's number, such as 1");
     } else if (disk_of_server(world, server) == NULL) {
         g_set_error(error, DATA_DIRECTORY_ERROR, DATA_DIRECTORY_ERROR_INPUT,

@@ -172,12 +172,12 @@ static bool save_file(const char *folder, const char *name, const void *octets, 
     return ok;
 }
 
-static bool save_server(const char *path, const struct world_node *node, GError **error)
+static bool save_server(const char *path, const struct world_node *node, server_id_t id, GError **error)
 {
     char *version = g_build_filename(path, VERSION_FOLDER, NULL);
     bool ok = g_mkdir_with_parents(version, FOLDER_MODE) == 0 ||
               data_directory_refuse(error, DATA_DIRECTORY_ERROR_MACHINE, version, g_strerror(errno));
-    char *myid = g_strdup_printf("%" PRIu64 "\n", (uint64_t)node->server);
+    char *myid = g_strdup_printf("%" PRId64 "\n", id);
     ok = ok && save_file(path, "myid", myid, strlen(myid), error) &&
          save_file(path, MARK, MARK_TEXT, strlen(MARK_TEXT), error);
     for (uint32_t i = 0; ok && i < node->disk.file_count; i++) {
@@ -202,7 +202,7 @@ static bool save_servers(const char *path, const struct world *world, GError **e
         const struct world_node *node = &world->nodes[i];
         if (world_keeps_disk(world, i)) {
             char *folder = g_build_filename(path, node->name, NULL);
-            ok = save_server(folder, node, error);
+            ok = save_server(folder, node, world_server_id(world, node->server), error);
             g_free(folder);
         }
     }

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "protocol/node.h"
+#include "protocol/observed_server.h"
 #include "sim/fields/fields.h"
 #include "sim/record/record_names.h"
 #include "sim/world/fault.h"
@@ -191,13 +192,47 @@ static void bind_node(sqlite3_stmt *statement, int base, const struct record *re
     put_integer(&binder, row->id);
     put_integer(&binder, row->is_server);
     put_integer(&binder, row->is_observer);
-    put_null_if(&binder, row->server, 0);
+    if (row->id_offset != 0) {
+        put_integer(&binder, row->server + row->id_offset);
+    } else {
+        put_null_if(&binder, row->server, 0);
+    }
     put_text(&binder, row->name);
 }
 
 static bool node_is_pending(const struct record *record, guint index)
 {
     return g_array_index(record->nodes, struct node_row, index).may_be_renamed;
+}
+
+/* A file has the ids of servers, and a record their numbers: it counts them in the order of the nodes. */
+static void number_server(const struct record *record, struct node_row *row)
+{
+    char end[24];
+    size_t length = (size_t)g_snprintf(end, sizeof end, "-%" G_GINT64_FORMAT, row->server);
+    struct bytes name = record_octets(record, row->name);
+    if (row->server < 0 || bytes_size(name) < length ||
+        memcmp(name.data + bytes_size(name) - length, end, length) != 0) {
+        return;
+    }
+    int64_t number = 1;
+    for (guint i = record->nodes->len; number == 1 && i-- > 0;) {
+        const struct node_row *before = &g_array_index(record->nodes, struct node_row, i);
+        number += before->is_server ? CLAMP(before->server, 0, INT32_MAX) : 0;
+    }
+    row->id_offset = row->server - number;
+    row->server = number;
+}
+
+static int64_t number_of_server(const struct record *record, int64_t id)
+{
+    for (guint i = 0; id >= 0 && i < record->nodes->len; i++) {
+        const struct node_row *node = &g_array_index(record->nodes, struct node_row, i);
+        if (node->is_server && node->server + node->id_offset == id) {
+            return node->server;
+        }
+    }
+    return id;
 }
 
 static void read_node(struct row_reader *reader)
@@ -209,6 +244,9 @@ static void read_node(struct row_reader *reader)
     row.is_observer = take_integer(reader) != 0;
     row.server = take_or(reader, 0);
     row.name = take_text(reader);
+    if (row.is_server) {
+        number_server(reader->record, &row);
+    }
     g_array_append_val(reader->record->nodes, row);
 }
 
@@ -479,8 +517,10 @@ static void bind_observation(sqlite3_stmt *statement, int base, const struct rec
     put_integer(&binder, (int64_t)index + 1);
     put_integer(&binder, row->node);
     put_integer(&binder, (int64_t)row->observation.type);
-    for (size_t i = 0; i < ARRAY_LENGTH(row->observation.value); i++) {
-        put_integer(&binder, row->observation.value[i]);
+    int of_server = observed_server_index(row->observation.type);
+    for (int i = 0; i < (int)ARRAY_LENGTH(row->observation.value); i++) {
+        int64_t value = row->observation.value[i];
+        put_integer(&binder, i == of_server ? record_server_id(record, value) : value);
     }
     put_integer(&binder, row->time_ns);
     put_integer(&binder, (int64_t)row->seq);
@@ -506,6 +546,10 @@ static void read_observation(struct row_reader *reader)
     row.observation.type = (enum observation_type)take_observation(reader);
     for (size_t i = 0; i < ARRAY_LENGTH(row.observation.value); i++) {
         row.observation.value[i] = take_integer(reader);
+    }
+    int of_server = observed_server_index(row.observation.type);
+    if (of_server >= 0) {
+        row.observation.value[of_server] = number_of_server(reader->record, row.observation.value[of_server]);
     }
     row.time_ns = take_integer(reader);
     if (row.time_ns == RECORD_NEVER) { /* the checks would never get past it */

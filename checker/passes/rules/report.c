@@ -2,6 +2,7 @@
 #include <stdarg.h>
 
 #include "checker/passes/rules/rules.h"
+#include "protocol/observed_server.h"
 
 bool rules_blame(struct report *report)
 {
@@ -59,7 +60,10 @@ void rules_tell_observation(struct report *report, int64_t index)
     char **names = g_strsplit(fields, ", ", -1);
     GString *words = g_string_new(name);
     for (guint i = 0; i < g_strv_length(names) && i < 6; i++) {
-        g_string_append_printf(words, " %s=%" G_GINT64_FORMAT, names[i], row->observation.value[i]);
+        int64_t value = row->observation.value[i];
+        bool is_server = (int)i == observed_server_index(row->observation.type);
+        g_string_append_printf(words, " %s=%" G_GINT64_FORMAT, names[i],
+                               is_server ? record_server_id(report->record, value) : value);
     }
     finding_observation(report->finding, row, "%s", words->str);
     g_string_free(words, TRUE);

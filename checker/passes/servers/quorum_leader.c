@@ -140,7 +140,8 @@ static void explain_member(const struct quorum_pass *pass, struct finding *findi
                      server->role == QUORUM_ELECTED ? "elected, and waiting for its learners" : "leading", since);
     } else {
         finding_node(finding, server->node, "had been %s server %" PRId64 " since %s",
-                     server->role == QUORUM_ELECTED ? "waiting for" : "following", server->leader, since);
+                     server->role == QUORUM_ELECTED ? "waiting for" : "following",
+                     record_server_id(finding->record, server->leader), since);
     }
 }
 

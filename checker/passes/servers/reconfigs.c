@@ -37,7 +37,8 @@ static struct report *report_of(const struct configurations *all)
 static void explain_servers(struct finding *finding, uint64_t servers)
 {
     for (uint64_t left = servers; left != 0; left &= left - 1) {
-        finding_append(finding, "%s%d", left == servers ? "" : ", ", __builtin_ctzll(left));
+        finding_append(finding, "%s%" G_GINT64_FORMAT, left == servers ? "" : ", ",
+                       record_server_id(finding->record, __builtin_ctzll(left)));
     }
 }
 

@@ -17,8 +17,9 @@ static void judge(struct history *history, const struct observation_row *row, zx
         return;
     }
     finding_summary(report->finding, "A leader told a learner to truncate a transaction that it had committed.");
-    finding_observation(report->finding, row, "sent TRUNC to server %" PRId64, row->observation.value[0])->zxid =
-        MIN(had, committed);
+    finding_observation(report->finding, row, "sent TRUNC to server %" PRId64,
+                        record_server_id(report->finding->record, row->observation.value[0]))
+        ->zxid = MIN(had, committed);
     finding_allowed(report->finding, "the learner keeps all up to 0x%" PRIx64, (uint64_t)MIN(had, committed));
     finding_seen(report->finding, "only up to 0x%" PRIx64, (uint64_t)kept);
 }

@@ -56,7 +56,7 @@ static void set_side(struct question *question, size_t side, const struct findin
     const struct node_row *node =
         &g_array_index(finding->record->nodes, struct node_row, cited(finding, evidence)->node);
     struct bytes name = record_octets(finding->record, node->name);
-    question->search.servers[side] = node->server;
+    question->search.servers[side] = node->server + node->id_offset;
     question->search.digests[side] = digest;
     question->search.row = (guint)finding_evidence_at(finding, evidence)->row;
     question->where[side] = g_strdup_printf("on %.*s", name.length, (const char *)name.data);

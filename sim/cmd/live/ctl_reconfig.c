@@ -26,10 +26,33 @@ bool ctl_reconfig_is(const char *line)
 
 /* ---- what is asked for ------------------------------------------------------------------------------------------- */
 
-/* The line as a script of one operation; NULL with an error. */
-static struct scenario *parse(const char *line, GError **error)
+/* The servers of the host's state, in their order, as `member` lines; none if they are 1, 2, 3 and so on without host names. */
+static char *member_lines(const char *said)
 {
-    char *text = g_strdup_printf("clients 1\nscript client 1: %s\nrun for 1s\n", line);
+    GString *lines = g_string_new(NULL);
+    g_autoptr(GRegex) regex =
+        g_regex_new("(?m)^(server|observer|spare)-(\\d+) +port .*?(?:, host (\\S+))?$", 0, 0, NULL);
+    g_autoptr(GMatchInfo) match = NULL;
+    guint64 count = 0;
+    bool is_plain = true;
+    for (g_regex_match(regex, said, 0, &match); g_match_info_matches(match); g_match_info_next(match, NULL)) {
+        g_autofree char *kind = g_match_info_fetch(match, 1);
+        g_autofree char *id = g_match_info_fetch(match, 2);
+        g_autofree char *host = g_match_info_fetch(match, 3);
+        bool has_host = host != NULL && *host != '\0';
+        is_plain &= g_ascii_strtoull(id, NULL, 10) == ++count && !has_host;
+        g_string_append_printf(lines, "member %s %s %s\n", id, has_host ? host : "",
+                               strcmp(kind, "server") == 0 ? "participant" : kind);
+    }
+    g_string_truncate(lines, is_plain ? 0 : lines->len);
+    return g_string_free(lines, FALSE);
+}
+
+/* The line as a script of one operation; NULL with an error. */
+static struct scenario *parse(const char *line, const char *said, GError **error)
+{
+    g_autofree char *members = member_lines(said);
+    char *text = g_strdup_printf("%sclients 1\nscript client 1: %s\nrun for 1s\n", members, line);
     struct scenario *scenario = scenario_parse("ctl", text, strlen(text), 1, command_vocabulary(), error);
     g_free(text);
     const char *message =
@@ -103,6 +126,19 @@ static bool tell_ports(GString *servers, const char *said, GError **error)
     g_strfreev(specs);
     g_free(host);
     return ok;
+}
+
+/* A script without a world makes up each address from the id.  An address other than the server's own would move it. */
+static void keep_hosts(GString *servers, const struct scenario_members *members)
+{
+    for (uint32_t i = 0; i < members->count; i++) {
+        server_id_t id = members->items[i].id;
+        g_autofree char *address = g_strdup_printf("10.0.0.%u", i + 1);
+        g_autofree char *made_up = g_strdup_printf("server.%" PRId64 "=10.0.0.%" PRId64 ":", id, id);
+        g_autofree char *own =
+            g_strdup_printf("server.%" PRId64 "=%s:", id, members->hosts[i] == NULL ? address : members->hosts[i]);
+        g_string_replace(servers, made_up, own, 0);
+    }
 }
 
 /* ---- a connection ------------------------------------------------------------------------------------------------ */
@@ -285,7 +321,7 @@ static int print_outcome(struct talk *talk, const char *auth, const char *path, 
     return STATUS_BROKEN;
 }
 
-static bool make_request(const struct script_operation *operation, const char *said, GString *joining, GString *members,
+static bool make_request(const struct scenario *scenario, const char *said, GString *joining, GString *members,
                          struct request_body *body, GError **error)
 {
     if (strstr(said, ", ports on ") == NULL) {
@@ -293,7 +329,10 @@ static bool make_request(const struct script_operation *operation, const char *s
                     "only 'zksim serve' can be reconfigured here; change your own ensemble with its tools");
         return false;
     }
-    script_reconfig_body(NULL, operation, joining, members, body);
+    script_reconfig_body(NULL, &g_array_index(scenario->scripts, struct script, 0).operations[0], joining, members,
+                         body);
+    keep_hosts(joining, &scenario->members);
+    keep_hosts(members, &scenario->members);
     if (!tell_ports(joining, said, error) || !tell_ports(members, said, error)) {
         return false;
     }
@@ -329,17 +368,17 @@ static int request(const struct request_body *body, const char *auth, const char
 int ctl_reconfig(const char *line, const char *auth, const char *path, ctl_state *state)
 {
     GError *error = NULL;
-    struct scenario *scenario = parse(line, &error);
-    if (scenario == NULL) {
-        return command_fail(error);
+    g_autoptr(GError) silence = NULL;
+    g_autofree char *said = state(path, &silence);
+    struct scenario *scenario = parse(line, said == NULL ? "" : said, &error);
+    if (scenario == NULL || said == NULL) {
+        scenario_free(scenario);
+        return command_fail(error != NULL ? error : g_steal_pointer(&silence));
     }
     GString *joining = g_string_new(NULL), *members = g_string_new(NULL);
-    const struct script_operation *operation = &g_array_index(scenario->scripts, struct script, 0).operations[0];
     struct request_body body = {.opcode = OP_RECONFIG};
-    char *said = state(path, &error);
-    bool ok = said != NULL && make_request(operation, said, joining, members, &body, &error);
+    bool ok = make_request(scenario, said, joining, members, &body, &error);
     int status = ok ? request(&body, auth, path, state) : command_fail(error);
-    g_free(said);
     g_string_free(joining, TRUE);
     g_string_free(members, TRUE);
     scenario_free(scenario);

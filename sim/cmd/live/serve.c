@@ -161,14 +161,23 @@ static bool parse_proofs(struct serve_options *options, GError **error)
 }
 
 /* "2,3" as a set of servers. */
-static bool parse_foreign(const char *text, uint64_t *servers, GError **error)
+/* The option has ids, and the set has a bit for each number. */
+static bool parse_foreign(const char *text, const struct scenario_members *members, uint64_t *servers, GError **error)
 {
     char **numbers = g_strsplit(text, ",", -1);
     bool ok = true;
     for (size_t i = 0; ok && numbers[i] != NULL; i++) {
         uint64_t server = 0;
-        ok = command_parse_number(numbers[i], "--foreign", 1, LIVE_SERVERS_MAX, &server, error);
-        *servers |= UINT64_C(1) << server;
+        bool has_ids = members->count > 0;
+        ok = command_parse_number(numbers[i], "--foreign", has_ids ? 0 : 1, has_ids ? MEMBER_ID_MAX : LIVE_SERVERS_MAX,
+                                  &server, error);
+        uint32_t number = scenario_members_number(members, (server_id_t)server);
+        if (ok && has_ids && (number == 0 || number > MIN(members->count, LIVE_SERVERS_MAX))) {
+            g_set_error(error, G_OPTION_ERROR, G_OPTION_ERROR_BAD_VALUE,
+                        "--foreign %s: no server has this id; name one of the scenario's members", numbers[i]);
+            ok = false;
+        }
+        *servers |= ok ? UINT64_C(1) << number : 0;
     }
     g_strfreev(numbers);
     return ok;
@@ -178,9 +187,8 @@ static bool parse_foreign(const char *text, uint64_t *servers, GError **error)
 static bool parse_quorum(struct serve_options *options, GError **error)
 {
     uint64_t port = LIVE_QUORUM_PORT;
-    if ((options->quorum_port != NULL &&
-         !command_parse_number(options->quorum_port, "--quorum-port", 0, LIVE_QUORUM_PORT_MAX, &port, error)) ||
-        (options->foreign != NULL && !parse_foreign(options->foreign, &options->live.foreign, error))) {
+    if (options->quorum_port != NULL &&
+        !command_parse_number(options->quorum_port, "--quorum-port", 0, LIVE_QUORUM_PORT_MAX, &port, error)) {
         return false;
     }
     options->live.quorum_port = (uint16_t)port;
@@ -320,7 +328,10 @@ static int serve_file(const char *path, struct serve_options *options)
     hosting_raise_descriptor_limit(&options->live.connections_max,
                                    options->certificate == NULL ? 1 : LIVE_TLS_DESCRIPTORS);
     struct scenario *scenario = make_scenario(path, options, &error);
-    if (scenario == NULL || !hosting_find_socket(&options->socket, &error)) {
+    if (scenario == NULL ||
+        (options->foreign != NULL &&
+         !parse_foreign(options->foreign, &scenario->members, &options->live.foreign, &error)) ||
+        !hosting_find_socket(&options->socket, &error)) {
         return command_fail(error);
     }
     /* The clients of a test all come from one address: --connections is their limit, unless somebody asks for this one. */

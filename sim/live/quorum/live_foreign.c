@@ -20,7 +20,7 @@ static char *make_lines(const struct live_foreign *foreign, server_id_t viewer)
         server_id_t server = (server_id_t)i + 1;
         bool is_foreign = world_is_foreign(ensemble->world, ensemble->servers[i]);
         char *address = live_quorum_address(quorum, server, viewer);
-        g_string_append_printf(lines, "server.%u=%s;", i + 1, address);
+        g_string_append_printf(lines, "server.%" PRId64 "=%s;", world_server_id(ensemble->world, server), address);
         live_socket_add_address(lines, live_ports_address(ports),
                                 is_foreign ? live_quorum_client_port(quorum, server)
                                            : live_ports_number(ports, server));
@@ -63,7 +63,9 @@ void live_foreign_print_lines(const struct live_foreign *foreign)
     for (uint32_t i = 0; i < ensemble->server_count; i++) {
         if (world_is_foreign(ensemble->world, ensemble->servers[i])) {
             char *lines = make_lines(foreign, (server_id_t)i + 1);
-            printf("server %u is yours: its myid is %u, and its zoo.cfg has these lines\n%s", i + 1, i + 1, lines);
+            server_id_t id = world_server_id(ensemble->world, (server_id_t)i + 1);
+            printf("server %" PRId64 " is yours: its myid is %" PRId64 ", and its zoo.cfg has these lines\n%s", id, id,
+                   lines);
             g_free(lines);
         }
     }

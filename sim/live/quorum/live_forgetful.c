@@ -137,7 +137,8 @@ static struct memory *make_memories(const struct record *record)
         const struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
         if (row->observation.type == OBSERVE_FOREIGN) {
             memories[row->node].is_foreign = true;
-            memories[row->node].server = g_array_index(record->nodes, struct node_row, row->node).server;
+            memories[row->node].server =
+                record_server_id(record, g_array_index(record->nodes, struct node_row, row->node).server);
         }
     }
     return memories;

@@ -4,13 +4,12 @@
 #include "protocol/wire/packet.h"
 
 #define GREETING_MAX 4096
-#define SERVER_ID_MAX 255 /* as Apache's myid */
 
 server_id_t greeting_server(enum channel channel, const GByteArray *octets)
 {
     struct election_preface preface = {0};
     struct quorum_packet packet = {0};
-    struct learner_info info = {0};
+    struct learner_info info = {.server = GREETING_NONE};
     size_t consumed;
     bool is_election = channel == CHANNEL_ELECTION;
     enum decode_status status = is_election ? election_preface_find(octets->data, octets->len, &preface, &consumed)
@@ -23,7 +22,7 @@ server_id_t greeting_server(enum channel channel, const GByteArray *octets)
         learner_info_read(packet.data, &info);
     }
     server_id_t server = is_election ? preface.server : info.server;
-    return status == DECODE_COMPLETE && server > 0 && server <= SERVER_ID_MAX ? server : GREETING_NONE;
+    return status == DECODE_COMPLETE && server >= 0 ? server : GREETING_NONE;
 }
 
 void greeting_set_address(GByteArray *octets, const char *address)

@@ -6,7 +6,7 @@
 
 #include "protocol/node.h"
 
-#define GREETING_INCOMPLETE 0
+#define GREETING_INCOMPLETE (-2)
 #define GREETING_NONE (-1) /* not a ZooKeeper server */
 
 /* The server that it names, from 1 to 255. */

@@ -155,8 +155,9 @@ static void start_listening(struct door *door)
     GError *error = NULL;
     gpointer poll;
     if (!g_socket_listen(door->socket, &error)) {
-        char *text = g_strdup_printf("server %d cannot listen on port %u: %s", (int)door->server,
-                                     live_socket_port(door->socket), error->message);
+        char *text = g_strdup_printf("server %" G_GINT64_FORMAT " cannot listen on port %u: %s",
+                                     world_server_id(config->world, door->server), live_socket_port(door->socket),
+                                     error->message);
         config->log(config->self, text);
         g_free(text);
         g_clear_error(&error);

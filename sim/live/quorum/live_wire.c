@@ -177,6 +177,8 @@ static void set_condition(struct wire *wire)
 /* ---- who has connected
  * ---------------------------------------------------------------------------------------------------- */
 
+#define USUAL_ID_MAX 255 /* a stranger with another id is hardly a server */
+
 static uint32_t foreign_node(const struct live_quorum_config *config, server_id_t server)
 {
     bool is_member = server > 0 && server <= (server_id_t)config->server_count;
@@ -187,27 +189,33 @@ static uint32_t foreign_node(const struct live_quorum_config *config, server_id_
 static void refuse(struct wire *wire, server_id_t server)
 {
     const char *port = wire->channel == CHANNEL_ELECTION ? "election" : "quorum";
-    if (server == GREETING_NONE) {
-        say(wire->wires, "somebody who is no ZooKeeper server connected to the %s port of server %d", port,
-            (int)wire->server);
+    const struct world *world = wire->wires->config->world;
+    server_id_t own = world_server_id(world, wire->server);
+    server_id_t number = world_server_number(world, server);
+    bool is_member = number > 0 && number <= (server_id_t)wire->wires->config->server_count;
+    if (!is_member && (server < 1 || server > USUAL_ID_MAX)) {
+        say(wire->wires, "somebody who is no ZooKeeper server connected to the %s port of server %" G_GINT64_FORMAT,
+            port, own);
     } else {
         say(wire->wires,
-            "somebody who says to be server %d connected to the %s port of server %d; only foreign servers "
+            "somebody who says to be server %" G_GINT64_FORMAT " connected to the %s port of server %" G_GINT64_FORMAT
+            "; only foreign servers "
             "(--foreign) may",
-            (int)server, port, (int)wire->server);
+            server, port, own);
     }
     wire->broken = true;
 }
 
 static void identify(struct wire *wire)
 {
-    server_id_t server = greeting_server(wire->channel, wire->incoming);
-    if (server == GREETING_INCOMPLETE) {
+    server_id_t id = greeting_server(wire->channel, wire->incoming);
+    if (id == GREETING_INCOMPLETE) {
         return;
     }
+    server_id_t server = world_server_number(wire->wires->config->world, id);
     wire->node = server == wire->server ? NODE_NONE : foreign_node(wire->wires->config, server);
     if (wire->node == NODE_NONE) {
-        refuse(wire, server);
+        refuse(wire, id);
     } else if (wire->channel == CHANNEL_ELECTION) {
         char *address = live_quorum_election_address(wire->wires->quorum, server, wire->server);
         greeting_set_address(wire->incoming, address);

@@ -1,6 +1,7 @@
 /* The rows of the diagram: messages (or operations, for want of them), what nodes say of themselves, and faults. */
 #include <string.h>
 
+#include "protocol/observed_server.h"
 #include "protocol/wire/describe.h"
 #include "protocol/wire/op.h"
 #include "sim/cmd/render/diagram/diagram.h"
@@ -315,6 +316,15 @@ static bool changes_leader(const struct picker *picker, enum observation_type ty
            type == OBSERVE_RESIGNED || type == OBSERVE_SERVES_ALONE;
 }
 
+/* "voters 1 2 3", for the meaning "voters (mask)". */
+static void add_server_set(GString *text, const struct record *record, const char *meaning, uint64_t servers)
+{
+    g_string_append_printf(text, "%.*s%s", (int)strcspn(meaning, " "), meaning, servers == 0 ? " none" : "");
+    for (; servers != 0; servers &= servers - 1) {
+        g_string_append_printf(text, " %" G_GINT64_FORMAT, record_server_id(record, __builtin_ctzll(servers)));
+    }
+}
+
 /* "epoch 2, zxid 0x100000007": each value behind its meaning. */
 static guint describe_values(struct page_data *data, const struct observation *observation)
 {
@@ -326,8 +336,15 @@ static guint describe_values(struct page_data *data, const struct observation *o
         if (g_ascii_isdigit(meanings[i][0]) || strstr(meanings[i], "digest") != NULL) {
             continue; /* "1 yes or 0 no", which the label says; and what only programs compare */
         }
-        g_string_append_printf(text, "%s%s ", i == 0 ? "" : ", ", meanings[i]);
-        if (strcmp(meanings[i], "step-down reason") == 0) {
+        g_string_append(text, i == 0 ? "" : ", ");
+        if (observed_is_server_set(observation->type, i)) {
+            add_server_set(text, data->record, meanings[i], (uint64_t)value);
+            continue;
+        }
+        g_string_append_printf(text, "%s ", meanings[i]);
+        if ((int)i == observed_server_index(observation->type) && value >= 0) {
+            g_string_append_printf(text, "%" G_GINT64_FORMAT, record_server_id(data->record, value));
+        } else if (strcmp(meanings[i], "step-down reason") == 0) {
             g_string_append(text, step_down_reason_name((enum step_down_reason)value));
         } else if (strcmp(meanings[i], "exit reason") == 0) {
             g_string_append(text, exit_reason_name((enum exit_reason)value));
