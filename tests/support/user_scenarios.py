@@ -3,6 +3,7 @@
 What is left out, and why, is listed in docs/internals/testing.md.
 """
 import random
+import re
 
 # name: parameters that users change
 WORKLOADS = {
@@ -292,6 +293,16 @@ class Writer:
         if "expect all guarantees" not in self.lines and self.chance(0.5):
             self.lines.append("expect all guarantees")
 
+    def name_members(self):
+        """Gives the servers other ids, and puts them into two data centres.  It draws last, so the other lines stay as they are."""
+        ids = self.some([0, 2, 5, 10, 20, 30, 64, 100, 128, 200, 254, *range(40, 48)], self.servers + (self.observers or 0))
+        servers = re.compile(r"(?:^groups|(?<=\bserver)|(?<=\w at))(?:[ ,|]+\d+\b(?![%.]))+")
+        lines = [servers.sub(lambda found: re.sub(r"\d+", lambda number: str(ids[int(number[0]) - 1]), found[0]), line)
+                 for line in self.lines[2:] if not re.match("servers |observers ", line)]
+        members = [f"member {myid} zk{myid}.example.org{' observer' * (i >= self.servers)}" for i, myid in enumerate(ids)]
+        places = [f"datacenter east: {ids[0]}", "datacenter west: servers clients", "latency east west 200us"]
+        self.lines[2:] = members + places + lines
+
 
 def scenario(number):
     """Its text, which names its own seed."""
@@ -304,4 +315,6 @@ def scenario(number):
     if writer.has_chaos:
         writer.add_chaos()
     writer.add_ending()
+    if number % 10 == 9 and writer.servers is not None:
+        writer.name_members()
     return "".join(line + "\n" for line in writer.lines + [f"set {key} {value}" for key, value in writer.settings.items()])

@@ -332,6 +332,7 @@ static int serve_file(const char *path, struct serve_options *options)
         (options->foreign != NULL &&
          !parse_foreign(options->foreign, &scenario->members, &options->live.foreign, &error)) ||
         !hosting_find_socket(&options->socket, &error)) {
+        scenario_free(scenario);
         return command_fail(error);
     }
     /* The clients of a test all come from one address: --connections is their limit, unless somebody asks for this one. */
