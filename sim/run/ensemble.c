@@ -17,6 +17,7 @@
 #define CROWDED_OCTETS (UINT64_C(512) << 20) /* must do with less memory each: there is not address space for all */
 
 #define LIVE_TASK_DELAY_NS 1000U
+#define EXTENDED_TYPES_ID_MAX 254
 
 /* ---- settings: given, drawn, default ----------------------------------------------------------------------------- */
 
@@ -74,6 +75,20 @@ static bool check_members(const struct scenario *scenario, const struct settings
     return members->count == 0 || agrees;
 }
 
+/* The owner of a znode with a TTL begins like a session of server 255, so Apache does not start (EphemeralType.validateServerId). */
+static bool check_ids(const struct scenario *scenario, const struct settings *settings, GError **error)
+{
+    for (uint32_t i = 0; settings->value[SETTING_EXTENDED_TYPES] == 1 && i < scenario->members.count; i++) {
+        if (scenario->members.items[i].id > EXTENDED_TYPES_ID_MAX) {
+            g_set_error(error, SIMULATION_ERROR, SIMULATION_ERROR_SCENARIO,
+                        "%s: server %" G_GINT64_FORMAT " would not start with extendedTypesEnabled; use ids up to %d",
+                        scenario->name, scenario->members.items[i].id, EXTENDED_TYPES_ID_MAX);
+            return false;
+        }
+    }
+    return true;
+}
+
 static bool settle(struct ensemble *ensemble, const struct scenario *scenario, const struct simulation_options *options,
                    GError **error)
 {
@@ -86,7 +101,8 @@ static bool settle(struct ensemble *ensemble, const struct scenario *scenario, c
         return false;
     }
     if (!settle_version(settings, scenario->name, error) || !check_release(settings, scenario->name, error) ||
-        !check_datagrams(scenario, settings, error) || !check_members(scenario, settings, error)) {
+        !check_datagrams(scenario, settings, error) || !check_members(scenario, settings, error) ||
+        !check_ids(scenario, settings, error)) {
         return false;
     }
     int64_t members = settings->value[SETTING_SERVERS] + settings->value[SETTING_OBSERVERS];

@@ -24,6 +24,11 @@ static void say(struct live_ports *ports, const char *format, ...)
     g_free(text);
 }
 
+static server_id_t id_of(const struct port *port)
+{
+    return world_server_id(port->ports->config.world, port->server);
+}
+
 /* ---- ports -------------------------------------------------------------------------------------------------------------- */
 
 static void take_plain(void *self, GSocket *socket, const char *name, const struct remote_address *from,
@@ -41,7 +46,7 @@ static void take_plain(void *self, GSocket *socket, const char *name, const stru
 static void tell_failure(void *self, const char *name, const char *why)
 {
     const struct port *port = self;
-    say(port->ports, "no TLS between %s and server %d: %s", name, (int)port->server, why);
+    say(port->ports, "no TLS between %s and server %" G_GINT64_FORMAT ": %s", name, id_of(port), why);
 }
 
 static void take(struct port *port, GSocket *socket)
@@ -94,7 +99,8 @@ static void start_listening(struct port *port)
     GError *error = NULL;
     gpointer poll;
     if (!g_socket_listen(port->socket, &error)) {
-        say(port->ports, "server %d cannot listen on port %u: %s", (int)port->server, port->number, error->message);
+        say(port->ports, "server %" G_GINT64_FORMAT " cannot listen on port %u: %s", id_of(port), port->number,
+            error->message);
         g_clear_error(&error);
         return;
     }
@@ -320,9 +326,10 @@ void live_ports_sweep(struct live_ports *ports)
         if (peer->over && !live_hold_has(peer) &&
             g_get_monotonic_time() - peer->heard > LINGER_SECONDS * G_USEC_PER_SEC) {
             say(ports,
-                "%s read none of its last %u bytes for %d s after server %d had closed the connection, so it was cut "
+                "%s read none of its last %u bytes for %d s after server %" G_GINT64_FORMAT
+                " had closed the connection, so it was cut "
                 "off",
-                peer->name, peer_left_to_write(peer), LINGER_SECONDS, (int)peer->port->server);
+                peer->name, peer_left_to_write(peer), LINGER_SECONDS, id_of(peer->port));
             peer_break(peer);
         }
     }
