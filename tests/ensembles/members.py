@@ -46,7 +46,7 @@ class Scratch(unittest.TestCase):
             return database.execute(sql).fetchall()
 
     def observed(self, name, columns):
-        return self.rows(f"SELECT {columns} FROM observations o JOIN observation_types t ON t.id = o.type "
+        return self.rows(f"SELECT {columns} FROM observations o JOIN observation_types t ON t.code = o.type "
                          f"JOIN nodes n ON n.id = o.node WHERE t.name = '{name}' ORDER BY o.id")
 
     def refused(self, text, message, *arguments):
