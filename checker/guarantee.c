@@ -54,7 +54,8 @@ static const struct guarantee catalogue[GUARANTEE_COUNT] = {
         {"primary-integrity",
          "before a leader proposes anything, it has delivered every proposal of earlier leaders that is ever delivered",
          "Zab (DSN 2011), section III"},
-    [GUARANTEE_ONE_LEADER_PER_EPOCH] = {"one-leader-per-epoch", "no epoch is established twice",
+    [GUARANTEE_ONE_LEADER_PER_EPOCH] = {"one-leader-per-epoch",
+                                        "no epoch is established twice, and no two leaders have separate quorums",
                                         "ZkV3_7_0.tla, Leadership"},
     [GUARANTEE_COMMITTED_NEVER_TRUNCATED] =
         {"committed-never-truncated",

@@ -34,7 +34,7 @@ static int64_t patience_with(const struct history *history, int64_t waits_in_vai
 {
     for (guint i = history->record->observations->len; i > 0; i--) {
         const struct observation *said = &observation_at(history, i - 1)->observation;
-        if (said->type == OBSERVE_PATIENCE) { /* all have the same settings */
+        if (said->type == OBSERVE_PATIENCE) { /* all tell the longest waits of any server */
             int64_t notify_min = said->value[0], notify_max = said->value[1], finalize_wait = said->value[2];
             int64_t slow_message = said->value[5], init_limit = said->value[3];
             return (2 * finalize_wait + count_servers(history->record) * notify_min + 500 + 3 * notify_max +

@@ -3,6 +3,7 @@
 #include "checker/history/history.h"
 #include "checker/history/lost_disks.h"
 #include "checker/passes/rules/bound_sometimes.h"
+#include "checker/passes/servers/configurations.h"
 
 #define NOTHING_TO_CHECK "there was nothing to check"
 
@@ -119,22 +120,39 @@ static void run_passes(struct history *history, unsigned subjects)
         void (*pass)(struct history *history);
         enum subject subject;
     } passes[] = {
-        {pass_times, OF_CLIENTS},        {pass_contents, OF_CLIENTS},
-        {pass_sessions, OF_CLIENTS},     {pass_watches, OF_CLIENTS},
-        {pass_zab, OF_SERVERS},          {pass_promises, OF_SERVERS},
-        {pass_primaries, OF_SERVERS},    {pass_livelock, OF_SERVERS},
-        {pass_progress, OF_CLIENTS},     {pass_exits, OF_SERVERS},
-        {pass_causes, OF_SERVERS},       {pass_rejoin, OF_SERVERS},
-        {pass_quorum, OF_SERVERS},       {pass_staleness, OF_CLIENTS},
-        {pass_lifetimes, OF_CLIENTS},    {pass_commit, OF_CLIENTS},
-        {pass_recipes, OF_CLIENTS},      {pass_herd, OF_CLIENTS},
-        {pass_members, OF_CLIENTS},      {pass_rules, OF_CLIENTS},
-        {pass_acls, OF_CLIENTS},         {pass_answers, OF_CLIENTS},
-        {pass_votes, OF_SERVERS},        {pass_ensembles, OF_CLIENTS},
-        {pass_conformance, OF_SERVERS},  {pass_recipe_conformance, OF_CLIENTS},
-        {pass_step_checks, OF_CLIENTS},  {pass_epochs, OF_SERVERS},
-        {pass_disks, OF_SERVERS},        {pass_truncations, OF_SERVERS},
-        {pass_handshakes, OF_CLIENTS},   {pass_reconfigs, OF_SERVERS},
+        {pass_configurations, OF_SERVERS}, /* first, so that a split brain is told before what follows from it */
+        {pass_times, OF_CLIENTS},
+        {pass_contents, OF_CLIENTS},
+        {pass_sessions, OF_CLIENTS},
+        {pass_watches, OF_CLIENTS},
+        {pass_zab, OF_SERVERS},
+        {pass_promises, OF_SERVERS},
+        {pass_primaries, OF_SERVERS},
+        {pass_livelock, OF_SERVERS},
+        {pass_progress, OF_CLIENTS},
+        {pass_exits, OF_SERVERS},
+        {pass_causes, OF_SERVERS},
+        {pass_rejoin, OF_SERVERS},
+        {pass_quorum, OF_SERVERS},
+        {pass_staleness, OF_CLIENTS},
+        {pass_lifetimes, OF_CLIENTS},
+        {pass_commit, OF_CLIENTS},
+        {pass_recipes, OF_CLIENTS},
+        {pass_herd, OF_CLIENTS},
+        {pass_members, OF_CLIENTS},
+        {pass_rules, OF_CLIENTS},
+        {pass_acls, OF_CLIENTS},
+        {pass_answers, OF_CLIENTS},
+        {pass_votes, OF_SERVERS},
+        {pass_ensembles, OF_CLIENTS},
+        {pass_conformance, OF_SERVERS},
+        {pass_recipe_conformance, OF_CLIENTS},
+        {pass_step_checks, OF_CLIENTS},
+        {pass_epochs, OF_SERVERS},
+        {pass_disks, OF_SERVERS},
+        {pass_truncations, OF_SERVERS},
+        {pass_handshakes, OF_CLIENTS},
+        {pass_reconfigs, OF_SERVERS},
         {pass_loaded_disks, OF_SERVERS},
     };
     for (size_t i = 0; i < ARRAY_LENGTH(passes); i++) {
@@ -225,6 +243,7 @@ static struct history *checked_history(const struct record *record)
         for (struct report *report = &history->reports[i]; report != NULL; report = report->next) {
             if (report->violations > 0) {
                 report->finding->more = report->violations - 1;
+                configurations_explain(history, report->finding);
             }
         }
     }

@@ -114,8 +114,7 @@ static bool has_said(const struct server *server, int peer, struct vote vote)
 {
     const struct link *link = &server->links.link[peer];
     const struct notification *last = &link->last;
-    bool may_disagree = server->config.reconfig_enabled || server->config.lists_may_differ;
-    return may_disagree && link->state == LINK_UP && link->has_last && !link->waits && last->state == vote.state &&
+    return link->state == LINK_UP && link->has_last && !link->waits && last->state == vote.state &&
            last->leader == vote.leader && last->zxid == vote.zxid && last->election_epoch == vote.round &&
            last->peer_epoch == vote.epoch;
 }
@@ -351,9 +350,9 @@ static void answer_settled(struct server *server, int from)
 }
 
 /* Whoever looks for a leader may ask again, and has forgotten what it was told before. */
-static void answer_outsider(struct server *server, int peer, enum server_state state)
+static void answer_outsider(struct server *server, int peer, enum server_state state, bool may_disagree)
 {
-    if (state == SERVER_LOOKING || !has_said(server, peer, server->election.current)) {
+    if (state == SERVER_LOOKING || !may_disagree || !has_said(server, peer, server->election.current)) {
         answer_settled(server, peer);
     }
 }
@@ -383,9 +382,12 @@ void election_receive(struct server *server, server_id_t from, const struct noti
         return;
     }
     if (!server_may_vote(server, from)) {
+        bool has_other_list =
+            server->config.lists_may_differ && !bytes_equal(notification->config, server->verifier.text);
+        bool may_disagree = server->config.reconfig_enabled || has_other_list;
         if (!looking) {
-            answer_outsider(server, peer, (enum server_state)vote.state);
-        } else if (!has_said(server, peer, last_result(server))) {
+            answer_outsider(server, peer, (enum server_state)vote.state, may_disagree);
+        } else if (!may_disagree || !has_said(server, peer, last_result(server))) {
             send_vote(server, peer, last_result(server));
         }
         return;

@@ -107,8 +107,12 @@ static void describe(const struct scenario *scenario, const struct settings *set
     describe_workloads(scenario, given);
     describe_scripts(scenario, given);
     for (guint i = 0; i < scenario->faults->len; i++) {
-        describe_targets(&g_array_index(scenario->faults, struct scenario_fault, i).a, given);
-        describe_targets(&g_array_index(scenario->faults, struct scenario_fault, i).b, given);
+        const struct scenario_fault *fault = &g_array_index(scenario->faults, struct scenario_fault, i);
+        describe_targets(&fault->a, given);
+        describe_targets(&fault->b, given);
+        for (uint32_t k = 0; k < fault->change_count; k++) {
+            given->servers_least = MAX(given->servers_least, g_bit_storage(fault->changes[k].servers) - 1);
+        }
     }
     for (uint32_t server = 1; server <= SERVER_MEMBERS_MAX; server++) {
         given->grouped_servers = scenario->groups.group[server] != 0 ? server : given->grouped_servers;

@@ -8,8 +8,10 @@
 #include "sim/clients/plugin_client.h"
 #include "sim/clients/script.h"
 #include "sim/plugin/invariant.h"
+#include "sim/run/configure.h"
 #include "sim/run/drawn_settings.h"
 #include "sim/scenario/scenario_datagrams.h"
+#include "sim/time/server_setting.h"
 #include "sim/time/setting_spelling.h"
 #include "sim/world/external.h"
 
@@ -184,17 +186,9 @@ static bool find_foreign(struct ensemble *ensemble, const struct scenario *scena
 
 /* ---- configurations ------------------------------------------------------------------------------------------------ */
 
-static void configure(const struct settings *settings, enum setting setting, uint32_t *field, int64_t unit)
-{
-    if (settings->given[setting]) {
-        *field = (uint32_t)(settings->value[setting] / unit);
-    }
-}
-
 static void configure_servers(const struct ensemble *ensemble, const struct flaws *flaws, struct server_config *config)
 {
     const struct settings *settings = &ensemble->settings;
-    const int64_t ms = (int64_t)NS_PER_MS;
     server_config_default(config);
     config->flaws = *flaws;
     config->member_count = ensemble->server_count;
@@ -207,27 +201,8 @@ static void configure_servers(const struct ensemble *ensemble, const struct flaw
                                                                   : MEMBER_OUTSIDE;
     }
     scenario_groups_configure(&ensemble->groups, ensemble->participant_count, config);
-    configure(settings, SETTING_TICK_TIME, &config->tick_ms, ms);
-    configure(settings, SETTING_INIT_LIMIT, &config->init_limit_ticks, 1);
-    configure(settings, SETTING_SYNC_LIMIT, &config->sync_limit_ticks, 1);
-    configure(settings, SETTING_MIN_SESSION_TIMEOUT, &config->session_timeout_ms_min, ms);
-    configure(settings, SETTING_MAX_SESSION_TIMEOUT, &config->session_timeout_ms_max, ms);
-    configure(settings, SETTING_SNAP_COUNT, &config->snap_count, 1);
-    configure(settings, SETTING_SNAP_RETAIN_COUNT, &config->snap_retain_count, 1);
-    configure(settings, SETTING_SNAP_STEP, &config->snap_step_znodes, 1);
-    configure(settings, SETTING_BATCH_SIZE, &config->batch_size_max, 1);
-    configure(settings, SETTING_COMMIT_LOG_COUNT, &config->commit_log_count, 1);
-    configure(settings, SETTING_NOTIFY_MIN, &config->notify_ms_min, ms);
-    configure(settings, SETTING_NOTIFY_MAX, &config->notify_ms_max, ms);
-    configure(settings, SETTING_FINALIZE_WAIT, &config->finalize_wait_ms, ms);
-    configure(settings, SETTING_PACKET_MAX, &config->packet_octets_max, 1);
-    configure(settings, SETTING_ZXID_COUNTER_MAX, &config->zxid_counter_max, 1);
-    configure(settings, SETTING_CONTAINER_CHECK, &config->container_check_ms, ms);
-    configure(settings, SETTING_OUTSTANDING_LIMIT, &config->outstanding_limit, 1);
-    configure(settings, SETTING_THROTTLE_LIMIT, &config->throttle_limit, 1);
-    configure(settings, SETTING_EPOCH_WAIT, &config->epoch_wait_ms, ms);
-    configure(settings, SETTING_CLIENT_CNXNS_MAX, &config->client_cnxns_max, 1);
-    config->snapshot_size_factor = (int32_t)settings->value[SETTING_SNAPSHOT_SIZE_FACTOR];
+    server_settings_apply(config, settings);
+    config->zxid_counter_max = (uint32_t)settings->value[SETTING_ZXID_COUNTER_MAX];
     config->standalone = settings->value[SETTING_STANDALONE] == 1;
     config->extended_types = settings->value[SETTING_EXTENDED_TYPES] == 1;
     config->digest_enabled = settings->value[SETTING_DIGEST_ENABLED] == 1;
@@ -237,7 +212,6 @@ static void configure_servers(const struct ensemble *ensemble, const struct flaw
     g_strlcpy(config->super_digest, ensemble->super_digest, sizeof config->super_digest);
     config->version = settings_version(settings);
     config->reconfig_enabled = settings->value[SETTING_RECONFIG_ENABLED] == 1;
-    config->read_only_mode = settings->value[SETTING_READ_ONLY_MODE] == 1;
     config->observer_masters = settings->value[SETTING_OBSERVER_MASTERS] == 1;
     config->schemes |= settings->value[SETTING_AUTH_PROVIDERS] == 1 ? SCHEME_SASL | SCHEME_X509 : 0;
     config->local_sessions = settings->value[SETTING_LOCAL_SESSIONS] == 1;
@@ -644,7 +618,7 @@ static struct ensemble *make_ensemble(const struct scenario *scenario, const str
         world_set_application(ensemble->world, ensemble->outside, options->outside, options->outside_setting);
     }
     place_nodes(ensemble, &scenario->datacenters);
-    if (!add_workloads(ensemble, scenario, error)) {
+    if (!add_workloads(ensemble, scenario, error) || !configure_prepare(ensemble, scenario, error)) {
         ensemble_free(ensemble);
         return NULL;
     }

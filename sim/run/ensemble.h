@@ -15,6 +15,7 @@ struct ensemble {
     struct world *world;
     struct clockwork *clockwork; /* NULL in a timeless world */
     struct settings settings;    /* in effect */
+    struct settings least, most; /* the same, with the extremes that `configure` lines give any server */
     struct chaos_knobs knobs;    /* with chaos */
     uint32_t
         servers[SERVER_MEMBERS_MAX]; /* node indices in the order of their numbers: participants first, spares last */

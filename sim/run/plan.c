@@ -10,6 +10,7 @@
 #include "sim/run/drawn_settings.h"
 #include "sim/run/recovery.h"
 #include "sim/run/simulation_version.h"
+#include "sim/scenario/scenario_configure.h"
 #include "sim/scenario/scenario_datagrams.h"
 
 #define NODES_PER_LINE 16U
@@ -411,6 +412,18 @@ static void add_side(GString *out, const struct plan *plan, const struct node_se
     g_string_append(out, all_sites ? " sites" : "");
 }
 
+static void add_change(GString *out, const struct plan *plan, const struct fault *fault)
+{
+    g_autoptr(GString) ids = g_string_new(NULL);
+    for (uint32_t i = 0; i < plan->names->len; i++) {
+        if (node_set_has(&fault->b, i) && !node_set_has(&plan->removed, i)) {
+            g_string_append_printf(ids, "%s%" G_GINT64_FORMAT, ids->len == 0 ? "" : ",",
+                                   scenario_members_id(&plan->members, place_of(plan, i)));
+        }
+    }
+    scenario_print_change(out, fault->value, ids->str);
+}
+
 static void add_fault(GString *out, const struct plan *plan, const struct plan_fault *fault)
 {
     g_string_append(out, "at ");
@@ -419,7 +432,9 @@ static void add_fault(GString *out, const struct plan *plan, const struct plan_f
     if (node_set_count(&fault->fault.a) > 0) {
         add_side(out, plan, &fault->fault.a);
     }
-    if (node_set_count(&fault->fault.b) > 0) {
+    if (fault->fault.kind == FAULT_CONFIGURE) {
+        add_change(out, plan, &fault->fault);
+    } else if (node_set_count(&fault->fault.b) > 0) {
         g_string_append(out, scenario_fault_is_directed(fault->fault.kind) ? " ->" : " |");
         add_side(out, plan, &fault->fault.b);
     }

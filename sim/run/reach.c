@@ -2,6 +2,8 @@
 
 #include <stdlib.h>
 
+#include "sim/run/configure.h"
+
 #define DRIFT_PPM_MAX 50000
 #define DIAL_NS (5 * NS_PER_SECOND) /* after which a server gives up dialing another one's election port */
 #define MS ((int64_t)NS_PER_MS)
@@ -55,7 +57,9 @@ static void record_settings(struct reach *reach)
 {
     const struct ensemble *ensemble = reach->ensemble;
     uint32_t first = ensemble->servers[0];
-    const struct server_config *server = ensemble->world->nodes[first].config;
+    struct server_config quickest = configure_extreme(&ensemble->least);
+    struct server_config slowest = configure_extreme(&ensemble->most);
+    const struct server_config *server = &slowest;
     const struct clockwork_config *times = clockwork_config_of(ensemble->clockwork);
     int64_t tick = server->tick_ms;
     int64_t asked = ensemble->settings.value[SETTING_SESSION_TIMEOUT] / MS;
@@ -66,12 +70,12 @@ static void record_settings(struct reach *reach)
                    &(struct observation){OBSERVE_TIMEOUTS,
                                          {tick, tick * server->init_limit_ticks, tick * server->sync_limit_ticks,
                                           server->notify_ms_min, server->notify_ms_max, server->finalize_wait_ms}});
-    record_observe(
-        reach->record, first, 0,
-        &(struct observation){OBSERVE_DELAYS,
-                              {(usual_ns(&times->line.latency) + far_ns) / MS + 1,
-                               (slow_ns(&times->line.latency) + far_ns) / MS + 1, write_ns / MS + 1,
-                               (int64_t)times->connect_timeout_ns / MS, MIN(asked, granted), MAX(asked, granted)}});
+    record_observe(reach->record, first, 0,
+                   &(struct observation){OBSERVE_DELAYS,
+                                         {(usual_ns(&times->line.latency) + far_ns) / MS + 1,
+                                          (slow_ns(&times->line.latency) + far_ns) / MS + 1, write_ns / MS + 1,
+                                          (int64_t)times->connect_timeout_ns / MS,
+                                          MIN(asked, granted_ms(&quickest, asked)), MAX(asked, granted)}});
 }
 
 static void add_servers(struct reach *reach, const uint32_t *nodes, uint32_t count)

@@ -10,6 +10,7 @@
 #include "sim/conformance/suite.h"
 #include "sim/plugin/plugin_internal.h"
 #include "sim/run/checkup.h"
+#include "sim/run/configure.h"
 #include "sim/run/final_reads.h"
 #include "sim/run/operator.h"
 #include "sim/run/recovery.h"
@@ -368,7 +369,7 @@ struct simulation *simulation_new(struct scenario *scenario, const struct simula
         g_free(simulation);
         return NULL;
     }
-    record->run.available_within_ns = recovery_limit_ns(scenario, &simulation->ensemble->settings);
+    record->run.available_within_ns = recovery_limit_ns(scenario, &simulation->ensemble->most);
     if (!load_disks(simulation, error)) {
         ensemble_free(simulation->ensemble);
         g_free(simulation);
@@ -401,6 +402,12 @@ bool simulation_command(struct simulation *simulation, const char *text, const s
 {
     guint before = simulation->scenario->faults->len;
     if (!scenario_add_fault(simulation->scenario, text, simulation->options->seed, vocabulary, error)) {
+        return false;
+    }
+    g_autofree char *problem = configure_problem(simulation->ensemble, simulation_fault_at(simulation, before));
+    if (problem != NULL) {
+        g_array_set_size(simulation->scenario->faults, before);
+        g_set_error_literal(error, SIMULATION_ERROR, SIMULATION_ERROR_SCENARIO, problem);
         return false;
     }
     seed_faults(simulation, before);
@@ -451,6 +458,7 @@ static void add_network(const struct ensemble *ensemble, const struct world_node
         said->value[2] = (int64_t)(server->work.requests - server->before.requests);
         said->value[3] = (int64_t)(server->work.answers - server->before.answers);
     } else if (said->type == OBSERVE_PATIENCE) {
+        configure_patience(ensemble, said);
         said->value[5] = slow_message_ms(ensemble);
     }
 }
@@ -462,8 +470,8 @@ static struct observation pace_of(const struct ensemble *ensemble)
     for (uint32_t i = 0; i < ensemble->server_count; i++) {
         behind_until = MAX(behind_until, clockwork_use(ensemble->clockwork, ensemble->servers[i]).behind_until);
     }
-    return (struct observation){
-        OBSERVE_PACE, {ensemble->settings.value[SETTING_TICK_TIME] / (int64_t)NS_PER_MS, (int64_t)behind_until}};
+    return (struct observation){OBSERVE_PACE,
+                                {ensemble->most.value[SETTING_TICK_TIME] / (int64_t)NS_PER_MS, (int64_t)behind_until}};
 }
 
 static uint32_t take_inventory(const struct ensemble *ensemble, uint32_t node,

@@ -1,5 +1,6 @@
 /* Faults that are due are carried out, those of the scenario and those of chaos. */
 #include "sim/chaos/chaos_quorum.h"
+#include "sim/run/configure.h"
 #include "sim/run/simulation_internal.h"
 #include "sim/scenario/scenario_datagrams.h"
 #include "sim/world/datagram.h"
@@ -43,7 +44,7 @@ static uint32_t apply(struct simulation *simulation, const struct fault *fault, 
         g_string_append_c(detail, ':');
         add_names(detail, simulation->world, &fault->a);
     }
-    if (node_set_count(&fault->b) > 0) {
+    if (node_set_count(&fault->b) > 0 && fault->kind != FAULT_CONFIGURE) {
         g_string_append(detail, " |");
         add_names(detail, simulation->world, &fault->b);
     }
@@ -102,6 +103,19 @@ static uint32_t replace_disks(struct simulation *simulation, const struct fault 
     return effects;
 }
 
+static uint32_t configure(struct simulation *simulation, const struct node_set *nodes,
+                          const struct scenario_fault *source, bool is_triggered)
+{
+    uint32_t effects = 0;
+    for (uint32_t i = 0; i < source->change_count; i++) {
+        struct fault fault = configure_fault(simulation->ensemble, &source->changes[i], nodes);
+        g_autofree char *text = configure_text(simulation->ensemble, &source->changes[i]);
+        configure_apply(simulation->ensemble, &fault);
+        effects += apply(simulation, &fault, text, is_triggered);
+    }
+    return effects;
+}
+
 static void perform_fault(struct simulation *simulation, uint32_t index)
 {
     const struct scenario_fault *source = simulation_fault_at(simulation, index);
@@ -112,8 +126,9 @@ static void perform_fault(struct simulation *simulation, uint32_t index)
         bool is_triggered = source->trigger != TRIGGER_AT && source->trigger != TRIGGER_EVERY;
         fate->had_targets = true;
         bool is_at_once = is_triggered && source->after.most == 0;
-        uint32_t effects = fault_replaces_disk(fault.kind) ? replace_disks(simulation, &fault, source, is_at_once)
-                                                           : apply(simulation, &fault, source->text, is_at_once);
+        uint32_t effects = fault.kind == FAULT_CONFIGURE     ? configure(simulation, &fault.a, source, is_at_once)
+                           : fault_replaces_disk(fault.kind) ? replace_disks(simulation, &fault, source, is_at_once)
+                                                             : apply(simulation, &fault, source->text, is_at_once);
         fate->had_effect |= effects > 0;
         schedule_end(simulation, index, &fault);
     }

@@ -5,6 +5,7 @@
 #include "protocol/base/ensure.h"
 #include "protocol/storage/disk_image.h"
 #include "sim/record/record_names.h"
+#include "sim/scenario/scenario_configure.h"
 #include "sim/scenario/scenario_plugin_words.h"
 #include "sim/world/clock.h"
 
@@ -200,7 +201,8 @@ static void read_targets(struct scenario_line *line, enum fault_kind kind, struc
     }
     if (targets->count == 0 && !line->failed) {
         const char *next = line_peek(line);
-        if (next == NULL || strcmp(next, "for") == 0 || strcmp(next, "|") == 0 || strcmp(next, "->") == 0) {
+        if (next == NULL || strcmp(next, "for") == 0 || strcmp(next, "|") == 0 || strcmp(next, "->") == 0 ||
+            strchr(next, '=') != NULL) {
             line_fail(line, word, "expected a target, such as 'leader' or 'server 2'");
         } else {
             line_fail_unknown(line, word, "target", next, scenario_target_names, NULL);
@@ -219,6 +221,7 @@ enum value_form {
     VALUE_DRIFT,
     VALUE_TIMES, /* next 3 */
     VALUE_FILE,
+    VALUE_CHANGES, /* scenario_configure.h reads and prints them */
 };
 
 /* What kinds of faults need besides their targets, and what ends them. */
@@ -252,6 +255,7 @@ static const struct fault_form forms[FAULT_KIND_COUNT] = {
     [FAULT_RESTORE_DISK] = {.opposite = FAULT_RESTART},
     [FAULT_CLOCK_OFFSET] = {VALUE_STEP, FAULT_CLOCK_OFFSET, 0, false},
     [FAULT_CLOCK_DRIFT] = {VALUE_DRIFT, FAULT_CLOCK_DRIFT, 0, false},
+    [FAULT_CONFIGURE] = {.value = VALUE_CHANGES},
     [FAULT_CLOCK_JUMP] = {.value = VALUE_STEP},
     [FAULT_DELAY] = {.value = VALUE_DURATION, .is_directed = true},
 };
@@ -275,6 +279,8 @@ const char *scenario_fault_value(enum fault_kind kind)
         return "next 3";
     case VALUE_FILE:
         return "log";
+    case VALUE_CHANGES:
+        return "tickTime=1s";
     }
     return NULL;
 }
@@ -315,6 +321,7 @@ static int64_t take_value(struct scenario_line *line, enum value_form form)
 {
     switch (form) {
     case VALUE_NONE:
+    case VALUE_CHANGES:
         break;
     case VALUE_FACTOR:
         return line_take_quantity(line, QUANTITY_PERCENT, 10000, INT64_C(60000) * 10000) / 10000;
@@ -349,6 +356,7 @@ void scenario_fault_print_value(GString *out, const struct fault *fault)
 {
     switch (forms[fault->kind].value) {
     case VALUE_NONE:
+    case VALUE_CHANGES:
         break;
     case VALUE_FACTOR:
         print_quantity(out, QUANTITY_PERCENT, fault->value * 10000);
@@ -460,6 +468,9 @@ void scenario_read_fault(struct scenario_line *line, struct scenario_fault *faul
     read_all_targets(line, fault);
     if (has_rest(&fault->a) && (has_rest(&fault->b) || fault->b.count == 0)) {
         line_fail(line, first, "'rest' needs targets on the other side");
+    }
+    if (!line->failed && forms[fault->kind].value == VALUE_CHANGES) {
+        scenario_read_changes(line, fault);
     }
     if (!line->failed) {
         fault->value = take_value(line, forms[fault->kind].value);

@@ -73,7 +73,7 @@ static const struct fault_info infos[FAULT_KIND_COUNT] = {
     [FAULT_OLD_DISK] = {"old-disk", "a loaded disk is empty, or older than another", FAULT_TARGETS_NODES, NULL},
     [FAULT_CONFIGURE] = {"configure",
                          "changes the settings, the list of servers or the id that a server reads at its next start",
-                         FAULT_TARGETS_NODES, NULL},
+                         FAULT_TARGETS_NODES, "a key and its value"},
 };
 
 const struct fault_info *fault_info(enum fault_kind kind)

@@ -114,7 +114,7 @@ static uint32_t take_slot(struct network *network)
 uint32_t network_dial(struct network *network, uint32_t from, conn_id conn, uint32_t to, enum channel channel)
 {
     ensure((conn & CONN_DIALED) != 0);
-    ensure(from != to);
+    ensure(from != to || channel == CHANNEL_ELECTION || channel == CHANNEL_QUORUM); /* a server with another's id */
     uint32_t index = take_slot(network);
     network->connections[index] = (struct connection){
         .serial = ++network->serial,

@@ -113,7 +113,8 @@ static bool has_quorum(const struct causes *causes, int32_t leader)
             servers |= electorate_bit(&g_array_index(record->nodes, struct node_row, i));
         }
     }
-    return electorate_holds(&causes->electorate, servers);
+    return electorate_holds_for(&causes->electorate, g_array_index(record->nodes, struct node_row, leader).server,
+                                servers);
 }
 
 /* An observer may listen to a follower, which hangs up on it when it stops following (ObserverMaster.stop). */

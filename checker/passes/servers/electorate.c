@@ -1,8 +1,10 @@
 #include "checker/passes/servers/electorate.h"
 
+#include "sim/world/fault.h"
+
 void electorate_init(struct electorate *electorate, const struct record *record)
 {
-    *electorate = (struct electorate){.teller = -1};
+    *electorate = (struct electorate){.teller = -1, .record = record};
     for (guint i = 0; i < record->nodes->len; i++) {
         const struct node_row *node = &g_array_index(record->nodes, struct node_row, i);
         if (node->is_server && !node->is_observer) {
@@ -46,21 +48,92 @@ static bool hear_seat(struct electorate *electorate, int32_t node, const int64_t
     return --electorate->seats_due == 0;
 }
 
+static bool hear_list(struct electorate *electorate, int32_t node, const int64_t *value)
+{
+    int64_t server = g_array_index(electorate->record->nodes, struct node_row, node).server;
+    if (server <= 0 || server >= ELECTORATE_LISTS) {
+        return false;
+    }
+    for (size_t i = 0; i < ELECTORATE_LISTS && !electorate->has_lists; i++) {
+        electorate->lists[i] = (uint32_t)electorate->voters;
+    }
+    uint64_t bit = UINT64_C(1) << server;
+    electorate->has_lists = true;
+    electorate->lists[server] = (uint32_t)value[1];
+    electorate->voters |= (uint32_t)value[1];
+    electorate->misnamed = value[0] == server ? electorate->misnamed & ~bit : electorate->misnamed | bit;
+    return true;
+}
+
 bool electorate_hear(struct electorate *electorate, const struct observation_row *row)
 {
     const struct observation *observation = &row->observation;
     if (observation->type == OBSERVE_MEMBERSHIP) {
         return hear_membership(electorate, row->node, observation->value);
     }
+    if (observation->type == OBSERVE_SERVER_LIST) {
+        return hear_list(electorate, row->node, observation->value);
+    }
     return observation->type == OBSERVE_SEAT && hear_seat(electorate, row->node, observation->value);
+}
+
+static bool is_majority(uint64_t servers, uint64_t voters)
+{
+    return __builtin_popcountll(servers & voters) > __builtin_popcountll(voters) / 2;
+}
+
+static bool holds_by_all_lists(const struct electorate *electorate, uint64_t servers)
+{
+    bool has_voter = false;
+    for (size_t i = 1; i < ELECTORATE_LISTS; i++) {
+        bool votes = ((servers & electorate->lists[i]) >> i & 1U) != 0;
+        if (votes && !is_majority(servers, electorate->lists[i])) {
+            return false;
+        }
+        has_voter |= votes;
+    }
+    return has_voter;
 }
 
 bool electorate_holds(const struct electorate *electorate, uint64_t servers)
 {
+    if (electorate->has_lists) {
+        return holds_by_all_lists(electorate, servers & ~electorate->misnamed);
+    }
     if (electorate->is_hierarchical) {
         return hierarchy_holds(&electorate->hierarchy, servers);
     }
     return (uint32_t)__builtin_popcountll(servers & electorate->voters) > electorate->count / 2;
+}
+
+bool electorate_holds_for(const struct electorate *electorate, int64_t server, uint64_t servers)
+{
+    bool has_list = electorate->has_lists && server > 0 && server < ELECTORATE_LISTS;
+    return has_list ? is_majority(servers & ~electorate->misnamed, electorate->lists[server])
+                    : electorate_holds(electorate, servers);
+}
+
+bool electorate_agrees(const struct electorate *electorate, uint64_t servers)
+{
+    uint32_t first = 0;
+    for (size_t i = 1; i < ELECTORATE_LISTS && electorate->has_lists; i++) {
+        uint32_t list = (servers >> i & 1U) != 0 ? electorate->lists[i] : first;
+        first = first == 0 ? list : first;
+        if (list != first) {
+            return false;
+        }
+    }
+    return (servers & electorate->misnamed) == 0;
+}
+
+bool electorate_is_configured(const struct record *record)
+{
+    for (guint i = 0; i < record->faults->len; i++) {
+        if (g_array_index(record->faults, struct fault_row, i).kind == FAULT_CONFIGURE) {
+            return true;
+        }
+    }
+    return false;
 }
 
 int64_t electorate_settled_epoch(int64_t before, const struct observation *said)

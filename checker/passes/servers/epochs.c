@@ -11,7 +11,8 @@
  * in every run in which it happens.
  *
  * The quorums are those of the first configuration.  Once a server tells of other voters nothing is judged, because leaders may then count by a
- * configuration that is only proposed (reconfigs.c).  Nor is anything judged beside a foreign server, whose promises nobody sees.
+ * configuration that is only proposed (reconfigs.c).  Nor is anything judged beside a foreign server, whose promises nobody sees,
+ * or once two servers have one id.  A leader with a list of its own counts by that.
  */
 #include <inttypes.h>
 #include <string.h>
@@ -56,7 +57,8 @@ static bool is_server(int64_t id)
 static void explain_servers(struct finding *finding, uint64_t servers)
 {
     for (uint64_t left = servers; left != 0; left &= left - 1) {
-        finding_append(finding, "%s%d", left == servers ? "" : ", ", __builtin_ctzll(left));
+        finding_append(finding, "%s%" PRId64, left == servers ? "" : ", ",
+                       record_server_id(finding->record, __builtin_ctzll(left)));
     }
 }
 
@@ -69,7 +71,8 @@ static void need_quorum(struct epochs *epochs, const struct observation_row *row
 {
     struct report *report =
         split_report(epochs->history->reports, GUARANTEE_SERVER_CONFORMANCE, GUARANTEE_ONE_LEADER_PER_EPOCH);
-    if (electorate_holds(&epochs->electorate, servers) || !report_violation(report, step->check)) {
+    int64_t leader = g_array_index(epochs->history->record->nodes, struct node_row, row->node).server;
+    if (electorate_holds_for(&epochs->electorate, leader, servers) || !report_violation(report, step->check)) {
         return;
     }
     finding_summary(report->finding, "%s", step->headline);
@@ -201,6 +204,7 @@ static void hear(struct epochs *epochs, const struct observation_row *row)
         epochs->is_reconfigured |= (uint64_t)value[1] != epochs->electorate.voters || (has_groups && value[0] > 0);
     }
     electorate_hear(&epochs->electorate, row);
+    epochs->is_reconfigured |= epochs->electorate.misnamed != 0;
 }
 
 static void observe(void *context, const struct observation_row *row)
@@ -236,6 +240,7 @@ static void observe(void *context, const struct observation_row *row)
         break;
     case OBSERVE_MEMBERSHIP:
     case OBSERVE_SEAT:
+    case OBSERVE_SERVER_LIST:
         hear(epochs, row);
         break;
     default:

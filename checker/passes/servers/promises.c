@@ -76,6 +76,10 @@ static void hear(struct promises *promises, const struct observation_row *row)
     electorate_hear(&promises->electorate, row);
     if (row->observation.type == OBSERVE_MEMBERSHIP) {
         *in_force = (struct in_force){true, (uint64_t)row->observation.value[1], before, row->time_ns};
+    } else if (row->observation.type == OBSERVE_SERVER_LIST) {
+        const int64_t *value = row->observation.value; /* it votes under the id that it uses */
+        bool votes = ((uint64_t)value[1] >> (value[0] & 63) & 1U) != 0;
+        *in_force = (struct in_force){true, votes ? UINT64_MAX : 0, 0, row->time_ns};
     }
 }
 
@@ -118,6 +122,7 @@ static void observe(void *context, const struct observation_row *row)
         break;
     case OBSERVE_MEMBERSHIP:
     case OBSERVE_SEAT:
+    case OBSERVE_SERVER_LIST:
         hear(promises, row);
         break;
     default:

@@ -219,6 +219,7 @@ static void hear_server(struct quorum_pass *pass, int64_t id, const struct obser
         break;
     case OBSERVE_MEMBERSHIP:
     case OBSERVE_SEAT:
+    case OBSERVE_SERVER_LIST:
         electorate_hear(&server->electorate, row);
         quorum_judge_clients(pass);
         if (electorate_hear(&pass->electorate, row)) {

@@ -61,11 +61,15 @@ uint64_t quorum_find_heard(const struct quorum_pass *pass, uint64_t members)
 
 /* A member may have missed the latest configuration, or have a later one in its log that was only proposed.  An
  * election then needs a quorum of that one too, and no server tells who votes in it.  A proposal no longer
- * counts once all members have served in a later epoch without it. */
+ * counts once all members have served in a later epoch without it.  Members with different lists or one id may never
+ * agree on a leader. */
 bool quorum_is_in_doubt(const struct quorum_pass *pass)
 {
     const struct history *history = pass->history;
     int64_t oldest = pass->electorate.version, settled = INT64_MAX;
+    if (!electorate_agrees(&pass->electorate, pass->members)) {
+        return true;
+    }
     if (pass->members == pass->all) {
         return false;
     }

@@ -257,6 +257,7 @@ static void hear(void *context, const struct observation_row *row)
         break;
     case OBSERVE_MEMBERSHIP:
     case OBSERVE_SEAT:
+    case OBSERVE_SERVER_LIST:
         change_voters(rejoin, row);
         break;
     case OBSERVE_STEPPED_DOWN:

@@ -2,7 +2,7 @@
  * and joins an ensemble that it hears of.
  *
  * Whether the run had a quiet phase does not matter: somebody asks again, later and later, and that is all that anybody would see.
- * Where the ensemble may be reconfigured, servers are of two minds about who votes, and need not answer who has no vote (election.h).
+ * Where the ensemble may be reconfigured or lists differ, servers are of two minds about who votes, and need not answer who has no vote (election.h).
  */
 #include <inttypes.h>
 
@@ -12,7 +12,8 @@
 static bool is_reconfigured(const struct history *history)
 {
     for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
-        if (observation_at(history, i)->observation.type == OBSERVE_MEMBERSHIP) {
+        enum observation_type type = observation_at(history, i)->observation.type;
+        if (type == OBSERVE_MEMBERSHIP || type == OBSERVE_SERVER_LIST) {
             return true;
         }
     }
@@ -27,7 +28,7 @@ static void report_ignored(struct history *history, const struct observation_row
     if (report_violation(report, "vote-unanswered")) {
         finding_summary(report->finding, "A server in an election did not answer one that lagged behind.");
         finding_observation(report->finding, row, "in round %" PRId64 ", did not answer server %" PRId64,
-                            row->observation.value[1], row->observation.value[0]);
+                            row->observation.value[1], record_server_id(history->record, row->observation.value[0]));
         finding_allowed(report->finding, "it answers at once, or the other one waits until it asks again");
     }
 }
@@ -42,7 +43,7 @@ static void report_unconvinced(struct history *history, const struct observation
         finding_observation(report->finding, row,
                             "went on looking, although server %" PRId64
                             " had said that it leads, and a quorum that they follow it",
-                            row->observation.value[0]);
+                            record_server_id(history->record, row->observation.value[0]));
         finding_allowed(report->finding, "it follows at once");
     }
 }

@@ -431,6 +431,7 @@ static void follow(struct zab *zab, struct server *server, int32_t observation)
         break;
     case OBSERVE_MEMBERSHIP:
     case OBSERVE_SEAT:
+    case OBSERVE_SERVER_LIST:
         electorate_hear(&zab->electorate, observation_at(zab->history, observation));
         break;
     default:

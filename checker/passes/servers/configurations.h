@@ -1,0 +1,13 @@
+/* configurations.h -- Servers whose lists, ids or settings differ (the fault `configure`). */
+#ifndef CHECKER_PASSES_SERVERS_CONFIGURATIONS_H
+#define CHECKER_PASSES_SERVERS_CONFIGURATIONS_H
+
+#include "checker/history/history.h"
+
+/* one-leader-per-epoch, of two leaders with separate quorums */
+void pass_configurations(struct history *history);
+
+/* Adds to a finding how the servers' configurations differed at its time, if they did. */
+void configurations_explain(struct history *history, struct finding *finding);
+
+#endif
