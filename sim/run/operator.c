@@ -89,7 +89,7 @@ static struct observation ask(const struct ensemble *ensemble, uint32_t index)
 {
     struct world *world = ensemble->world;
     struct observation said = {OBSERVE_WORDS, {0}};
-    bool has_read_only_mode = ensemble->settings.value[SETTING_READ_ONLY_MODE] == 1;
+    bool has_read_only_mode = ((const struct server_config *)world->nodes[index].config)->read_only_mode;
     uint64_t chance = hash_finish(hash_mix(hash_mix(hash_mix(HASH_START, world->seed), world->now), index));
     char *list = draw_list(chance, &said.value[0]);
     said.value[0] |= 1 << WORD_SRVR | (has_read_only_mode ? 1 << WORD_ISRO : 0);

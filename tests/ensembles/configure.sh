@@ -71,6 +71,7 @@ expect 0 '' "$zksim" run "$case"
 # The checker waits as long as the slowest server does.
 says 0 '' 'at 0s configure servers tickTime=4000 finalizeWait=3s' 'at 10s kill leader' 'run for 60s'
 says 0 '' 'at 0s configure server 2 jute.maxbuffer=0x10000 snapCount=5' 'run for 3s' 'expect observed snapshot-taken'
+says 0 '' 'at 0s configure server 2 readonlymode.enabled=true' 'run for 3s'
 
 # ---- lists ----
 says 0 '' 'at 2s configure servers servers=1,2' 'at 2s crash server 3 for 1s' 'run for 5s' 'expect observed refused'
