@@ -99,7 +99,7 @@ class Members(Scratch):
 
     def test_a_reconfiguration_hands_over_to_server_0(self):
         self.record("member 0 a\nmember 10 b\nmember 20 c\nmember 5 d spare\nset reconfigEnabled 1\nset skipACL 1\nclients 1\n"
-                    "script client 1 at 0 retried: wait 2s, reconfig to 0,10:observer,5:observer, wait 2s, get /zookeeper/config\n"
+                    "script client 1 at 0 retried: wait 2s, reconfig to 0,10,5:observer, wait 2s, get /zookeeper/config\n"
                     "at 6s clock-offset 0 1s\nat 7s clock-offset 0 0\nrun for 8s\n")
         self.assertEqual(self.observed("established", "n.name"), [("server-20",), ("server-0",)])
         config, = self.rows("SELECT CAST(result_data AS TEXT) FROM operations ORDER BY id DESC LIMIT 1")[0]
