@@ -9,6 +9,7 @@
 #define QUORUM_SERVES_NS (60000 * MS) /* even after a whole initLimit of long ticks */
 #define SATURATING_PER_S 100000       /* of clients that never pause */
 #define OVERLAP_PERCENT 75            /* of the drawn rate, where chaos adds that workload */
+#define FAR_NS (2 * NS_PER_MS)        /* between data centres: timeouts are drawn as for a wide-area network */
 #define USUAL_CLIENTS 8               /* where their number is drawn */
 
 /* ---- what is given ------------------------------------------------------------------------------------------------- */
@@ -28,6 +29,8 @@ static void collect_settings(const struct scenario *scenario, const struct setti
 {
     *settings = scenario->settings;
     overrule(settings, overruling);
+    settings->given[SETTING_NETWORK] |=
+        scenario->datacenters.count > 0; /* chaos would draw one on top of their latencies */
     if (scenario_is_mixed(scenario) && !settings->given[SETTING_OBSERVERS]) {
         settings->given[SETTING_OBSERVERS] = true; /* none: chaos would draw some */
         settings->value[SETTING_OBSERVERS] = 0;
@@ -101,11 +104,24 @@ static void describe_targets(const struct targets *targets, struct chaos_given *
     }
 }
 
+static void describe_datacenters(const struct scenario_datacenters *datacenters, struct chaos_given *given)
+{
+    for (uint32_t i = 1; datacenters->count > 0 && i <= WORLD_NODES_MAX; i++) {
+        bool has_server = i <= SERVER_MEMBERS_MAX && datacenters->of_server[i] != 0;
+        given->servers_least = MAX(given->servers_least, has_server ? i : 0);
+        given->clients_least = MAX(given->clients_least, datacenters->of_client[i] != 0 ? i : 0);
+    }
+    if (scenario_datacenters_farthest(datacenters) >= FAR_NS) {
+        settings_set(&given->settings, SETTING_NETWORK, "wan");
+    }
+}
+
 static void describe(const struct scenario *scenario, const struct settings *settings, struct chaos_given *given)
 {
     given->settings = *settings;
     describe_workloads(scenario, given);
     describe_scripts(scenario, given);
+    describe_datacenters(&scenario->datacenters, given);
     for (guint i = 0; i < scenario->faults->len; i++) {
         const struct scenario_fault *fault = &g_array_index(scenario->faults, struct scenario_fault, i);
         describe_targets(&fault->a, given);
