@@ -14,6 +14,7 @@ import tempfile
 import time
 
 from ensembles import Apache
+from releases import IMITATE
 
 PATIENCE = 120
 
@@ -23,7 +24,7 @@ class Live:
 
     def __init__(self, zksim, root):
         self.zksim, self.socket = zksim, os.path.join(root, "ctl")
-        self.process = subprocess.Popen([zksim, "serve", "--port", "0", "--socket", self.socket],
+        self.process = subprocess.Popen([zksim, "serve", "--port", "0", "--socket", self.socket, *IMITATE],
                                         stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True)
         self.hosts = []
         for line in self.process.stdout:
