@@ -1,9 +1,9 @@
 #include "checker/passes/check_all.h"
 
+#include "checker/history/configurations.h"
 #include "checker/history/history.h"
 #include "checker/history/lost_disks.h"
 #include "checker/passes/rules/bound_sometimes.h"
-#include "checker/passes/servers/configurations.h"
 
 #define NOTHING_TO_CHECK "there was nothing to check"
 

@@ -3,7 +3,7 @@
  * Zab is safe because any two quorums share a server.  With different lists of servers, or with one id on two machines,
  * they need not.  Each server follows one leader at a time, so two leaders that both have a quorum prove it.
  */
-#include "checker/passes/servers/configurations.h"
+#include "checker/history/configurations.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -1,6 +1,6 @@
-/* configurations.h -- Servers whose lists, ids or settings differ (the fault `configure`). */
-#ifndef CHECKER_PASSES_SERVERS_CONFIGURATIONS_H
-#define CHECKER_PASSES_SERVERS_CONFIGURATIONS_H
+/* configurations.h -- Servers whose lists, ids or settings differ (the fault `configure`); see passes/servers/configurations.c. */
+#ifndef CHECKER_HISTORY_CONFIGURATIONS_H
+#define CHECKER_HISTORY_CONFIGURATIONS_H
 
 #include "checker/history/history.h"
 
