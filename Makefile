@@ -451,7 +451,7 @@ run-fuzz_%: $(B)/fuzz_%
 
 # Beside Apache ZooKeeper, on loopback.  Debian's Python is the one that has kazoo.
 APACHE_TESTS := disks zkcli sasl x509 reconfig reconfig_disks mt_client curator record ci_job quorum forgets interrupted_trunc log_gap \
-	half_record orphans flipped_bit late_write old_state differential
+	half_record orphans flipped_bit late_write old_state split_brain differential
 ARGUMENT_apache-mt_client = $(PROGRAM) $(B)/mt_client
 ARGUMENT_apache-differential = --zksim $(PROGRAM) --minimise
 $(foreach test,flipped_bit late_write old_state,$(eval ARGUMENT_apache-$(test) :=))
