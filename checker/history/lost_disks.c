@@ -58,7 +58,7 @@ bool lost_disks_precede(const struct history *history, const struct establishmen
 }
 
 void lost_disks_explain_writes(struct finding *finding, const struct history *history,
-                               const struct establishment *leader)
+                               const struct establishment *leader, int32_t cited)
 {
     uint64_t established = observation_at(history, leader->observation)->seq;
     guint count = 0, first = 0;
@@ -69,7 +69,7 @@ void lost_disks_explain_writes(struct finding *finding, const struct history *hi
             first = count++ == 0 || row->zxid < operation_at(history, first)->zxid ? i : first;
         }
     }
-    if (count > 0) {
+    if (count > 1 || (count == 1 && (int32_t)first != cited)) {
         finding_detail(finding, "it lacks %u acknowledged %s:", count,
                        count == 1 ? "change of a znode" : "changes of znodes, beginning with");
         finding_operation(finding, first);

@@ -13,9 +13,10 @@ bool lost_disks_exist(const struct history *history);
 /* Whether the leader was elected after a server had lost its disk, and after the row `seq`. */
 bool lost_disks_precede(const struct history *history, const struct establishment *leader, uint64_t seq);
 
-/* Adds the first acknowledged change of a znode that the leader lacks, and the number of such changes. */
+/* Adds the first acknowledged change of a znode that the leader lacks, and the number of such changes, unless that
+ * is only the operation `cited`. */
 void lost_disks_explain_writes(struct finding *finding, const struct history *history,
-                               const struct establishment *leader);
+                               const struct establishment *leader, int32_t cited);
 
 /* durable-acknowledged-writes, of what loaded disks held */
 void pass_loaded_disks(struct history *history);

@@ -711,7 +711,7 @@ static void check_leaders_have(struct history *history, const GArray *acknowledg
             finding_operation(report->finding, last->operation);
             explain_establishment(report->finding, history, leader);
             if (follows_loss) {
-                lost_disks_explain_writes(report->finding, history, leader);
+                lost_disks_explain_writes(report->finding, history, leader, last->operation);
             }
             finding_allowed(report->finding, "every later leader has every acknowledged write");
         }
