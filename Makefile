@@ -173,6 +173,9 @@ $(B)/bench-libraft: $(B)/tests/bench/libraft.o
 $(B)/mt_client: $(B)/tests/apache/mt_client.o
 	$(CC) $(OPTIMISE) $(LINK) $^ -o $@ -lzookeeper_mt -lpthread
 
+$(B)/conformance_player: $(B)/tests/apache/conformance_player.o $(B)/libsim.a $(B)/libprotocol.a
+	$(CC) $(OPTIMISE) $(LINK) $^ -o $@ $(HOST_LDLIBS)
+
 $(B)/bench-store: $(B)/tests/bench/explore_store.o $(B)/libchecker.a $(B)/libprotocol.a
 	$(CC) $(OPTIMISE) $(LINK) $^ -o $@
 
@@ -451,14 +454,15 @@ run-fuzz_%: $(B)/fuzz_%
 
 # Beside Apache ZooKeeper, on loopback.  Debian's Python is the one that has kazoo.
 APACHE_TESTS := disks zkcli sasl x509 reconfig reconfig_disks mt_client curator record ci_job quorum forgets interrupted_trunc log_gap \
-	half_record orphans flipped_bit late_write old_state split_brain differential
+	half_record orphans flipped_bit late_write old_state split_brain differential conformance
 ARGUMENT_apache-mt_client = $(PROGRAM) $(B)/mt_client
+ARGUMENT_apache-conformance = $(B)/conformance_player
 ARGUMENT_apache-differential = --zksim $(PROGRAM) --minimise
 $(foreach test,flipped_bit late_write old_state,$(eval ARGUMENT_apache-$(test) :=))
 # $(call apache_number,RELEASE): gets the release, and prints its number.
 apache_number = APACHE_RELEASE=$(1) tests/apache/releases.py
 apache: setup-apache
-	@$(SUBMAKE) all $(B)/mt_client
+	@$(SUBMAKE) all $(B)/mt_client $(B)/conformance_player
 	@releases='$(APACHE_RELEASE)'; [ -n "$$releases" ] || { \
 	    newest=$$($(call apache_number,newest)) || trap 'echo "== NOT RUN: the tests with the newest ZooKeeper, which cannot be had"' EXIT; \
 	    releases=$$(printf '%s\n' 3.8.0 3.9.3 $$newest | uniq); }; \

@@ -2,22 +2,13 @@
 
 #include "protocol/base/number.h"
 
-static bool is_space(uint8_t octet)
-{
-    return octet <= ' ';
-}
-
 bool epoch_parse(const uint8_t *octets, uint64_t length, epoch_t *epoch)
 {
-    const uint8_t *at = octets;
-    const uint8_t *end = length == 0 ? octets : octets + length;
-    while (at < end && is_space(*at)) {
-        at++;
+    uint64_t end = 0;
+    while (end < length && octets[end] != '\n' && octets[end] != '\r') {
+        end++;
     }
-    while (at < end && is_space(end[-1])) {
-        end--;
-    }
-    return number_parse((struct bytes){at, (int32_t)(end - at)}, 10, epoch);
+    return number_parse((struct bytes){octets, (int32_t)end}, 10, epoch);
 }
 
 void epoch_write(struct jute_writer *writer, epoch_t epoch)

@@ -29,7 +29,7 @@ enum epoch_status epochs_load(struct epochs *epochs, struct disk_image image, zx
 /* The content of an epoch file. */
 void epoch_write(struct jute_writer *writer, epoch_t epoch);
 
-/* An optional sign, digits, white space around: what Long.parseLong takes after trim. */
+/* Only the first line counts.  It is an optional sign and digits, without blanks. */
 bool epoch_parse(const uint8_t *octets, uint64_t length, epoch_t *epoch);
 
 #endif

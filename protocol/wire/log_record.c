@@ -13,13 +13,13 @@ void log_header_write(struct jute_writer *writer)
     jute_write_int64(writer, 0);
 }
 
-/* The database id, the last 8 octets, may be anything: Apache never looks at it. */
+/* The version and the database id may be anything: Apache looks only at the magic number. */
 enum decode_status log_header_check(const uint8_t *octets, size_t length)
 {
     uint8_t wanted[LOG_HEADER_LENGTH];
     struct jute_writer writer = jute_writer_of(wanted, sizeof wanted);
     log_header_write(&writer);
-    size_t known = length < 8 ? length : 8;
+    size_t known = length < 4 ? length : 4;
     if (known > 0 && memcmp(octets, wanted, known) != 0) {
         return DECODE_BAD;
     }

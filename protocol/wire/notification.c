@@ -1,5 +1,8 @@
 #include "protocol/wire/notification.h"
 
+#include "protocol/base/number.h"
+#include "protocol/wire/address.h"
+
 const char *server_state_name(int32_t state)
 {
     switch ((enum server_state)state) {
@@ -13,6 +16,20 @@ const char *server_state_name(int32_t state)
         return "OBSERVING";
     }
     return NULL;
+}
+
+/* The text is "host:port", or several of those with '|' between them. */
+static bool are_addresses(struct bytes text)
+{
+    for (struct bytes address; address_take_field(&text, '|', &address);) {
+        struct bytes fields[ADDRESS_FIELDS_MAX];
+        int64_t port;
+        if (address_split(address, fields) != 2 || !number_parse(fields[1], 10, &port) || port < 0 ||
+            port > ADDRESS_PORT_MAX) {
+            return false;
+        }
+    }
+    return true;
 }
 
 enum decode_status election_preface_find(const uint8_t *octets, size_t available, struct election_preface *preface,
@@ -31,7 +48,7 @@ enum decode_status election_preface_find(const uint8_t *octets, size_t available
         }
         preface->server = jute_read_int64(&reader);
         preface->address = jute_read_bytes(&reader);
-        if (!reader.failed && preface->address.length <= 0) {
+        if (!reader.failed && (preface->address.length <= 0 || !are_addresses(preface->address))) {
             return DECODE_BAD;
         }
     }

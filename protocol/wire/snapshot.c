@@ -147,9 +147,9 @@ struct snapshot_reader snapshot_reader_of(enum snapshot_form form, int32_t lengt
 static void read_header(struct jute_reader *reader)
 {
     bool magic = jute_read_int32(reader) == SNAPSHOT_MAGIC;
-    bool version = jute_read_int32(reader) == SNAPSHOT_VERSION;
+    jute_read_int32(reader); /* Apache looks neither at the version nor at the database id */
     jute_read_int64(reader);
-    if (!reader->failed && (!magic || !version)) {
+    if (!reader->failed && !magic) {
         jute_fail(reader, true);
     }
 }

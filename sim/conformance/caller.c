@@ -4,6 +4,7 @@
 
 #include "protocol/base/ensure.h"
 
+#define LASTING_MS 2000    /* a shorter session may expire on a real server before the test looks at it */
 #define AROUND_OCTETS 256U /* room for a record, apart from its strings and lists */
 
 struct caller *caller_new(struct conformance_test *test)
@@ -41,8 +42,10 @@ int32_t caller_connect(struct caller *caller)
                         true, jute_is_done(&reader) && caller->welcome.protocol_version == 0);
     test_expect_whether(test, ASSERTION_HANDSHAKE, 1, "the answer has the readOnly field", caller->hello.has_read_only,
                         caller->welcome.has_read_only);
-    test_expect_whether(test, ASSERTION_HANDSHAKE, 2, "the connection is open after the answer", !is_gone,
-                        test_is_open(test, caller->conn));
+    if (is_gone || caller->welcome.timeout_ms >= LASTING_MS || test_can(test, NEEDS_CLOCK, "very short sessions")) {
+        test_expect_open(test, ASSERTION_HANDSHAKE, 2, "the connection is open after the answer", !is_gone,
+                         caller->conn);
+    }
     test_expect_whether(test, ASSERTION_HANDSHAKE, 3,
                         "the session id begins with the server's number, or is 0 if it has expired", true,
                         caller->welcome.session >> 56 == (is_gone ? 0 : test->config.id));
@@ -151,8 +154,11 @@ void caller_do(struct caller *caller, struct request_body request)
 struct bytes caller_take_events(struct caller *caller)
 {
     struct reply_header header;
+    if (caller->test->real != NULL) {
+        caller_do(caller, request_on(OP_PING, bytes_null())); /* its answer follows the events that are under way */
+    }
     test_expect_whether(caller->test, ASSERTION_REPLY_FORMAT, OP_ERROR, "an answer arrives without a request", false,
-                        read_answer(caller, &header));
+                        test_has_unread(caller->test, caller->conn) && read_answer(caller, &header));
     struct bytes events = caller->events;
     caller->events = bytes_of("");
     return events;

@@ -58,8 +58,8 @@ static void expect_own_address(struct conformance_test *test, struct caller *cal
     caller_do(caller, request_on(OP_WHO_AM_I, bytes_null()));
     test_expect_text(test, ASSERTION_WHO_AM_I, caller->from.length, jute_written(&writer, 0), caller->body.ids.encoded);
     struct bytes line = test_text(test, caller->from.length == 4 ? " /%s:%u[" : " /[%s]:%u[", host, caller->from.port);
-    test_expect_whether(test, ASSERTION_CONNECTION_STATS, -2, "cons begins with the client's address and port", true,
-                        g_str_has_prefix(test_four_letter_word(test, bytes_of("cons")), (const char *)line.data));
+    test_expect_whether(test, ASSERTION_CONNECTION_STATS, -2, "cons has the client's address and port", true,
+                        strstr(test_four_letter_word(test, bytes_of("cons")), (const char *)line.data) != NULL);
 }
 
 /* The network differs from the caller's address in one bit, near the end of the prefix. */
@@ -82,15 +82,23 @@ static void try_network(struct conformance_test *test, struct caller *caller, ui
 
 void test_case_networks(struct conformance_test *test)
 {
-    bool is_ipv6 = test_coin_flip(test);
-    test->config.version = ZOOKEEPER_3_9;
+    bool is_ipv6 = test_can(test, NEEDS_ADDRESS, "clients with IPv6 addresses") && test_coin_flip(test);
+    if (is_ipv6) {
+        test->config.version = ZOOKEEPER_3_9;
+    }
     test_start(test);
     struct caller *caller = caller_new(test);
     caller->from = draw_address(test, is_ipv6);
+    if (test->real != NULL) {
+        test->real->place(&caller->from);
+    }
     caller_connect(caller);
     expect_own_address(test, caller);
     for (uint32_t i = 0; i < 12; i++) {
         try_network(test, caller, i);
+    }
+    if (!version_has(test->config.version, SINCE_ACLS_KNOW_IPV6)) {
+        return; /* it knows only one family of addresses */
     }
     caller_do(caller, create_with(test, bytes_of("/other"), ACL_ALL, "ip", bytes_of(is_ipv6 ? "0.0.0.0/0" : "::/0")));
     test_expect(test, ASSERTION_ADMISSION, 99, ZNOAUTH,
@@ -126,7 +134,8 @@ void test_case_addresses(struct conformance_test *test)
     struct caller *caller = caller_open(test);
     for (size_t i = 0; i < ARRAY_LENGTH(good) + ARRAY_LENGTH(bad); i++) {
         const char *id = i < ARRAY_LENGTH(good) ? good[i] : bad[i - ARRAY_LENGTH(good)];
-        bool is_good = i < ARRAY_LENGTH(good) && (strchr(id, ':') == NULL || test->config.version != ZOOKEEPER_3_8);
+        bool is_good = i < ARRAY_LENGTH(good) &&
+                       (strchr(id, ':') == NULL || version_has(test->config.version, SINCE_ACLS_KNOW_IPV6));
         int32_t error = caller_ask(caller, create_with(test, test_text(test, "/%zu", i), ACL_ALL, "ip", bytes_of(id)));
         test_expect(test, ASSERTION_ADDRESS, (int64_t)i, is_good ? ZOK : ZINVALIDACL, error);
     }
@@ -204,7 +213,7 @@ void test_case_permissions(struct conformance_test *test)
                                     OP_GET_ACL,  OP_EXISTS};
     struct bytes path = bytes_of("/a");
     int32_t perms = (int32_t)test_draw(test, ACL_ALL + 1);
-    test->config.skip_acl = test_draw(test, 8) == 0;
+    test->config.skip_acl = test_draw_row(test, 8) == 0;
     test_start(test);
     struct caller *caller = caller_open(test);
     struct request_body limit = create_with(test, path, perms, "world", bytes_of("anyone"));
@@ -215,7 +224,7 @@ void test_case_permissions(struct conformance_test *test)
     caller_do(caller, limit);
     perms = test->config.skip_acl ? ACL_ALL : perms;
     for (size_t i = 0; i < ARRAY_LENGTH(reads); i++) {
-        bool is_free = reads[i] == OP_EXISTS && test->config.version == ZOOKEEPER_3_8;
+        bool is_free = reads[i] == OP_EXISTS && !version_has(test->config.version, SINCE_EXISTS_NEEDS_READ);
         bool may = is_free || (perms & (reads[i] == OP_GET_ACL ? ACL_READ | ACL_ADMIN : ACL_READ)) != 0;
         test_expect(test, ASSERTION_PERMISSION, reads[i], may ? ZOK : ZNOAUTH,
                     caller_ask(caller, request_on(reads[i], path)));

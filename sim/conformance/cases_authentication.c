@@ -23,7 +23,7 @@ static void expect_ids(struct caller *caller, int64_t which, struct bytes others
                                (const char *)id.id.data);
     }
     struct bytes expected = test_text(test, "ip:127.0.0.1\n%s", (const char *)others.data);
-    test_expect_text(test, ASSERTION_WHO_AM_I, which, expected, test_keep_text(test, text));
+    test_expect_lines(test, ASSERTION_WHO_AM_I, which, expected, test_keep_text(test, text));
 }
 
 /* An unauthenticated client creates a znode that only this id may access. */
@@ -44,8 +44,7 @@ static void expect_admission(struct caller *caller, int64_t which, const char *p
 static void expect_refusal(struct caller *caller, int64_t which, int32_t expected, int32_t seen)
 {
     test_expect(caller->test, ASSERTION_AUTHENTICATION, which, expected, seen);
-    test_expect_whether(caller->test, ASSERTION_HANGS_UP, which, "the connection is open", false,
-                        test_is_open(caller->test, caller->conn));
+    test_expect_open(caller->test, ASSERTION_HANGS_UP, which, "the connection is open", false, caller->conn);
 }
 
 /* ---- digests
@@ -87,7 +86,7 @@ static void prove_too_much(struct conformance_test *test, struct caller *caller)
 void test_case_digests(struct conformance_test *test)
 {
     struct bytes secret = draw_secret(test), id = digest_of(test, secret);
-    uint32_t supers = test_draw(test, 3); /* the super user: nobody, another client, or this one */
+    uint32_t supers = test_draw_row(test, 3); /* the super user: nobody, another client, or this one */
     g_strlcpy(test->config.super_digest,
               supers == 0   ? ""
               : supers == 1 ? "ann:other"
@@ -105,7 +104,7 @@ void test_case_digests(struct conformance_test *test)
     expect_ids(caller, 0, bytes_of(supers == 2 ? "super:\ndigest:ann\n" : "digest:ann\n"));
     expect_admission(caller, 1, "/hers", true);
     expect_admission(caller, 2, "/his", supers == 2);
-    if (test_draw(test, 4) == 0) {
+    if (test_can(test, NEEDS_ZKSIM, "the limit on identities") && test_draw(test, 4) == 0) {
         prove_too_much(test, caller);
     } else {
         bool is_known = test_coin_flip(test);

@@ -64,7 +64,7 @@ static void expect_records(const struct fixture *fixture, int64_t which, uint32_
 static void expect_refusal(const struct fixture *fixture, int64_t which, enum exit_reason reason)
 {
     struct observation refused = {0};
-    test_expect(fixture->test, ASSERTION_DAMAGE, which, reason, test_try_start(fixture->test));
+    test_expect_start(fixture->test, ASSERTION_DAMAGE, which, reason);
     test_observed(fixture->test, OBSERVE_REFUSED, &refused);
     test_expect(fixture->test, ASSERTION_DAMAGE, which, reason, refused.value[0]);
 }
@@ -78,11 +78,11 @@ static void append_zeros(const struct fixture *fixture)
 /* ---- logs
  * ----------------------------------------------------------------------------------------------------------- */
 
-/* Apache preallocates its logs with zeros, and its header has a number without meaning. */
+/* Apache preallocates its logs with zeros, and its header has two numbers without meaning. */
 static void pad(const struct fixture *fixture)
 {
     append_zeros(fixture);
-    flip_bit(fixture->test, fixture->log, 8, FILES_HEADER_OCTETS);
+    flip_bit(fixture->test, fixture->log, 4, FILES_HEADER_OCTETS);
     expect_records(fixture, 1, RECORDS);
 }
 
@@ -105,7 +105,7 @@ static void corrupt_header(const struct fixture *fixture)
 {
     guint length =
         test_coin_flip(fixture->test) ? fixture->log->len : 1 + test_draw(fixture->test, FILES_HEADER_OCTETS);
-    flip_bit(fixture->test, g_byte_array_set_size(fixture->log, length), 0, MIN(length, 8));
+    flip_bit(fixture->test, g_byte_array_set_size(fixture->log, length), 0, MIN(length, 4));
     expect_refusal(fixture, 3, EXIT_CORRUPT_LOG);
 }
 

@@ -11,6 +11,7 @@
 #define OWNER 0x0700000000000001 /* a session in the snapshot */
 #define GONE 0x0700000000000002  /* a session that is not in it */
 #define DIGEST_VERSION 2
+#define BAD_PATHS 8
 
 /* ---- snapshots with the right checksum
  * ------------------------------------------------------------------------------ */
@@ -18,7 +19,6 @@
 enum mistake {
     MISTAKE_NONE,
     MISTAKE_MAGIC,
-    MISTAKE_VERSION,
     MISTAKE_SESSION_COUNT,
     MISTAKE_SESSION_TWICE,
     MISTAKE_ACL_TWICE,
@@ -46,7 +46,7 @@ static void write_head(struct conformance_test *test, struct snapshot_builder *b
     struct jute_writer *writer = &builder->writer;
     snapshot_begin(snapshot, writer, SNAPSHOT_FILE);
     writer->start[3] ^= mistake == MISTAKE_MAGIC;
-    writer->start[7] ^= mistake == MISTAKE_VERSION;
+    writer->start[7] ^= test_coin_flip(test); /* the version means nothing */
     snapshot->checksum = files_adler32(writer->start, writer->used);
     int32_t sessions = mistake == MISTAKE_SESSION_COUNT ? -1 : mistake == MISTAKE_SESSION_TWICE ? 2 : 1;
     snapshot_write_session_count(snapshot, writer, sessions);
@@ -87,15 +87,16 @@ static void write_znodes(struct snapshot_builder *builder, int32_t children)
 static void make_snapshot(struct conformance_test *test, enum mistake mistake, int32_t children,
                           const struct snapshot_digest *digest)
 {
-    const struct bytes paths[] = {bytes_of(""),  bytes_of("/a"),  bytes_of("/a/"), bytes_of("/b/c"),
-                                  bytes_of("a"), bytes_of("a/b"), bytes_null(),    {(const uint8_t *)"/a\0b", 4}};
+    const struct bytes paths[BAD_PATHS] = {
+        bytes_of(""),  bytes_of("/a"),  bytes_of("/a/"), bytes_of("/b/c"),
+        bytes_of("a"), bytes_of("a/b"), bytes_null(),    {(const uint8_t *)"/a\0b", 4}};
     struct snapshot_builder builder = {.writer = test_writer(test, 2048)};
     write_head(test, &builder, mistake);
     if (mistake != MISTAKE_NO_ZNODES) {
         write_znodes(&builder, children);
     }
     if (mistake == MISTAKE_PATH) {
-        write_znode(&builder, TEST_PICK(test, paths), SNAPSHOT_ACL_OPEN, (struct stat_persisted){0});
+        write_znode(&builder, paths[test_draw_row(test, BAD_PATHS)], SNAPSHOT_ACL_OPEN, (struct stat_persisted){0});
     }
     snapshot_write_end(&builder.snapshot, &builder.writer);
     if (digest != NULL) {
@@ -143,17 +144,20 @@ static void try_digest(struct conformance_test *test)
     make_snapshot(test, MISTAKE_NONE, 0, &wrong);
     test_start(test);
     bool is_compared = wrong.version == DIGEST_VERSION && wrong.zxid >= SNAPSHOT_ZXID;
-    test_expect_number(test, ASSERTION_MISMATCH, 30 + wrong.zxid, "digest mismatches reported", is_compared,
-                       test_observed(test, OBSERVE_DIGEST_MISMATCH, NULL));
+    if (test_can(test, NEEDS_OBSERVATIONS, "digest mismatches")) {
+        test_expect_number(test, ASSERTION_MISMATCH, 30 + wrong.zxid, "digest mismatches reported", is_compared,
+                           test_observed(test, OBSERVE_DIGEST_MISMATCH, NULL));
+    }
 }
 
 void test_case_crafted_snapshot(struct conformance_test *test)
 {
     static const int32_t numbers[] = {0, 1234567890, -1, -999999999, -1000000000, INT32_MIN};
-    enum mistake mistake = test_coin_flip(test) ? MISTAKE_PATH : (enum mistake)(1 + test_draw(test, MISTAKE_COUNT - 1));
+    uint32_t row = test_draw_row(test, BAD_PATHS + MISTAKE_COUNT - 1);
+    enum mistake mistake = row < BAD_PATHS ? MISTAKE_PATH : (enum mistake)(1 + row - BAD_PATHS);
     int32_t children = TEST_PICK(test, numbers);
     make_snapshot(test, mistake, children, NULL);
-    test_expect(test, ASSERTION_DAMAGE, 30 + mistake, EXIT_CORRUPT_SNAPSHOT, test_try_start(test));
+    test_expect_start(test, ASSERTION_DAMAGE, 30 + mistake, EXIT_CORRUPT_SNAPSHOT);
     if (test_coin_flip(test)) {
         try_digest(test);
         return;
@@ -173,6 +177,7 @@ static void make_log(struct conformance_test *test, const struct txn_body *bodie
 {
     GByteArray *log = test_file(test, (struct file_name){FILE_LOG, SNAPSHOT_ZXID + 1});
     g_byte_array_append(log, (const uint8_t *)"ZKLG\0\0\0\2\0\0\0\0\0\0\0\0", FILES_HEADER_OCTETS);
+    log->data[7] ^= test_coin_flip(test); /* the version means nothing */
     for (size_t i = 0; i < count; i++) {
         struct txn_header header = {.session = OWNER, .zxid = SNAPSHOT_ZXID + 1 + (zxid_t)i, .type = bodies[i].type};
         struct jute_writer writer = test_writer(test, 512);
@@ -204,14 +209,12 @@ static void try_old_forms(struct conformance_test *test)
 {
     struct txn_body old = body_on(OP_CREATE, "/a/old");
     struct bytes listed = bytes_of("/read");
-    bool is_short = test_coin_flip(test);
+    bool is_short = test_draw_row(test, 2) == 0;
     old.short_form = true;
     const struct txn_body bodies[] = {
         old,
         body_on(OP_CREATE, "/b/c"),
-        body_on(OP_CREATE, "c"),
         body_on(OP_DELETE, "/b/c"),
-        body_on(OP_DELETE, "c"),
         body_on(OP_DELETE, "/"),
         body_on(OP_SET_DATA, "/b"),
         body_on(OP_SET_ACL, "/b"),
@@ -234,14 +237,21 @@ static void try_old_forms(struct conformance_test *test)
 void test_case_crafted_log(struct conformance_test *test)
 {
     make_snapshot(test, MISTAKE_NONE, 7, NULL);
-    if (test_coin_flip(test)) {
+    uint32_t row = test_draw_row(test, 6);
+    if (row < 2) {
         try_old_forms(test);
         return;
     }
-    bool has_more = test_coin_flip(test);
+    if (row < 4) {
+        struct txn_body relative = body_on(row == 2 ? OP_CREATE : OP_DELETE, "c");
+        make_log(test, &relative, 1);
+        test_expect_start(test, ASSERTION_DAMAGE, 52, EXIT_NONE);
+        return;
+    }
+    bool has_more = row == 4;
     struct txn_body bad = multi_of(test, body_on(has_more ? OP_DELETE : OP_SET_ACL, "/a"), has_more);
     make_log(test, &bad, 1);
-    test_expect(test, ASSERTION_DAMAGE, 50, EXIT_CORRUPT_LOG, test_try_start(test));
+    test_expect_start(test, ASSERTION_DAMAGE, 50 + has_more, EXIT_CORRUPT_LOG);
 }
 
 /* ---- epochs
@@ -253,7 +263,8 @@ void test_case_epoch_files(struct conformance_test *test)
         const char *accepted, *current; /* NULL: no file */
         int64_t accepted_epoch, current_epoch;
     } rows[] = {
-        {"19", "9", 19, 9},   {" \t+7 \n", "007\r\n", 7, 7},
+        {"19", "9", 19, 9},   {"+7\nmore", "007\r\n", 7, 7},
+        {" 7", "7", -1, -1},  {"7", "7 \n", -1, -1},
         {"3", NULL, 3, 0},    {"-0", "0", 0, 0},
         {"2", "3", -1, -1},   {NULL, "1", -1, -1},
         {"", "0", -1, -1},    {" ", NULL, -1, -1},
@@ -272,8 +283,11 @@ void test_case_epoch_files(struct conformance_test *test)
             }
         }
         struct observation recovered = {.value = {0, -1, -1}};
-        test_expect(test, ASSERTION_DAMAGE, 60 + (int64_t)i,
-                    rows[i].current_epoch < 0 ? EXIT_EPOCH_MISMATCH : EXIT_NONE, test_try_start(test));
+        test_expect_start(test, ASSERTION_DAMAGE, 60 + (int64_t)i,
+                          rows[i].current_epoch < 0 ? EXIT_EPOCH_MISMATCH : EXIT_NONE);
+        if (!test_can(test, NEEDS_OBSERVATIONS, "the epochs that the server has read")) {
+            continue;
+        }
         test_observed(test, OBSERVE_RECOVERED, &recovered);
         test_expect_number(test, ASSERTION_EPOCH_FILE, (int64_t)i, "the accepted epoch (-1: it refuses to start)",
                            rows[i].accepted_epoch, recovered.value[1]);

@@ -43,8 +43,9 @@ void test_case_limits(struct conformance_test *test)
         {"countHardLimit=2,countHardLimit=-9223372036854775808", NONE, NONE},
         {"hardLimit=1", NONE, NONE},
     };
-    uint32_t row = test_draw(test, ARRAY_LENGTH(rows));
-    bool enforces = test->config.enforce_quota = test_draw(test, 8) != 0;
+    uint32_t row = test_draw_row(test, ARRAY_LENGTH(rows));
+    bool enforces = test->config.enforce_quota =
+        test->real != NULL ? test->round < ARRAY_LENGTH(rows) : test_draw(test, 8) != 0;
     struct caller *caller = start_with_quota(test, rows[row].text);
     int64_t znodes = 1, octets = 2;
     for (int i = 0; i < 6; i++) {
@@ -95,7 +96,8 @@ void test_case_statistics(struct conformance_test *test)
         {"countHardLimit=4,byteHardLimit=5", "count=0,bytes=2=;byteHardLimit=5;countHardLimit=4"},
         {"count=9223372036854775807,bytes=x", "count=-9223372036854775808,bytes=2"},
     };
-    uint32_t row = test_draw(test, ARRAY_LENGTH(rows));
+    uint32_t row =
+        test_draw_row(test, ARRAY_LENGTH(rows) - !test_can(test, NEEDS_ZKSIM, "lenient parsing of statistics"));
     test->config.snap_count = 2;
     struct caller *caller = start_with_quota(test, "count=5");
     expect_text(caller, -1, STATISTICS, "count=1,bytes=2");

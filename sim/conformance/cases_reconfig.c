@@ -8,7 +8,7 @@
 
 #include "sim/conformance/cases.h"
 
-#define SELF "server.1=10.0.0.1:2888:3888:participant"
+#define SELF "server.1=a:2888:3888:participant"
 #define TWO SELF ",server.2=b:1:2"
 #define IN_ORDER ZNEWCONFIGNOQUORUM
 #define BAD ZBADARGUMENTS
@@ -21,23 +21,31 @@ struct row {
 
 static const struct row joining[] = {
     {"server.2=b:1:2;3", IN_ORDER},
-    {" 2 = b : 0 : 65535 : PARTICIPANT ; c : +9 ,, ", IN_ORDER},
+    {" 2 = b:0:65535:PARTICIPANT;c:+9 ,, ", IN_ORDER},
+    {"server.2= =b :1:2::;3:;=", IN_ORDER},
+    {"server.2=b:1:2|;3", IN_ORDER},
     {"a.b.2=[::2]:1:2;[::2]:3", IN_ORDER},
     {"server.2=[]:1:2;3", IN_ORDER},
     {"server.2=b:1:2;3,server.2=b:1:2;3", IN_ORDER},
     {"server.2=b:1:2;3,server.3=c:1:2:ObServer;3", IN_ORDER},
     {"server.2=localhost:1:2;3,server.3=localhost:1:2;3", IN_ORDER},
     {"server.2=127.0.0.9:1:2;3,server.3=127.0.0.9:2:1;3", IN_ORDER},
-    {"server.2=10.0.0.1:1:2;10.0.0.1:0", IN_ORDER},
+    {"server.2=a:1:2;a:0", IN_ORDER},
+    {"server.2=b:1:2;:3", IN_ORDER},
+    {"server.2=:1:2;3", IN_ORDER},
+    {"server.2=[::2]x1:2;3", IN_ORDER},
+    {"server.2=b:1:2: participant ;3", IN_ORDER},
+    {"server.2=b: 1:2;3", BAD},
+    {"server.2=b:1:2 ;3", BAD},
+    {"server.2=b:1:2; 3", BAD},
+    {"server.2=b:1:2|c:1:2;3", BAD},
     {"server.2=b:1:2:observer;3", BAD},
     {"server.2=b:1:2", BAD},
     {"server.2=b:1:2;3;4", BAD},
     {"server.2=b:1:2;c", BAD},
-    {"server.2=b:1:2;:3", BAD},
     {"server.2=b:1:2;c:d", BAD},
     {"server.2=b:1;3", BAD},
     {"server.2=b;3", BAD},
-    {"server.2=:1:2;3", BAD},
     {"server.2=b:1:1;3", BAD},
     {"server.2=b:x:2;3", BAD},
     {"server.2=b:1:-;3", BAD},
@@ -49,13 +57,12 @@ static const struct row joining[] = {
     {"server.2=b:1:2;3,server.3=c:1:2:observers;3", BAD},
     {"server.2=b:1:2;3,server.3=c:1:2:observes;3", BAD},
     {"server.2=[::2:1:2;3", BAD},
-    {"server.2=[::2]x1:2;3", BAD},
     {"server.2=[::2];3", BAD},
     {"server.2=b:1:2;3=4", BAD},
     {"server.2=", BAD},
     {"server.2=b:1:2;3,server.3", BAD},
-    {"server.2=10.0.0.1:1:2888;3", BAD},
-    {"server.2=b:1:2;10.0.0.1:3888", BAD},
+    {"server.2=c:1:2;3,server.3=c:4:1;3", BAD},
+    {"server.2=c:1:2;3,server.3=b:1:2;c:2", BAD},
     {"server.2=b:1:2;c:3,server.3=d:1:2;c:3", BAD},
     {"server.2=b:1:65536;3", UNEXPECTED},
     {"server.2=b:-1:2;3", UNEXPECTED},
@@ -72,7 +79,8 @@ static const struct row leaving[] = {
 
 static const struct row members[] = {
     {TWO, IN_ORDER},
-    {SELF "\n\n server.2 = b:1:2 \nversion=09af", IN_ORDER},
+    {SELF "\n\n server.2 = b:1:2\r\nversion=09af", IN_ORDER},
+    {SELF ",# a comment,!another,server.2 b:1:2,version:-A", IN_ORDER},
     {TWO ",server.3=c:1:2:observer,group.1=1:2", IN_ORDER},
     {TWO ",group.1=1:2,group.1=2:1", IN_ORDER},
     {TWO ",group.1=1,group.2=2,weight.1=9", IN_ORDER},
@@ -83,16 +91,18 @@ static const struct row members[] = {
     {TWO ",server.3=", BAD},
     {TWO ",servers=3", BAD},
     {TWO ",tickTime=1", BAD},
-    {TWO ",version=", BAD},
-    {TWO ",version=g", BAD},
-    {TWO ",version=A", BAD},
-    {TWO ",version=10000000000000000", BAD},
+    {TWO " ", BAD},
     {TWO ",group.1=1", BAD},
     {TWO ",weight.1=5", BAD},
     {TWO ",group.1=1:2,group.2=2", BAD},
     {TWO ",group.1=1:2,group.1=1", BAD},
     {SELF ",server.2=b:1:2:observer", UNEXPECTED},
     {TWO ",server.x=c:1:2", UNEXPECTED},
+    {TWO ",version=", UNEXPECTED},
+    {TWO ",version=g", UNEXPECTED},
+    {TWO ",version=8000000000000000", UNEXPECTED},
+    {TWO ",group.1=1: 2", UNEXPECTED},
+    {TWO ",group.1=1:2,weight.1=1 ", UNEXPECTED},
     {TWO ",group=1:2", UNEXPECTED},
     {TWO ",group.x=1:2", UNEXPECTED},
     {TWO ",group.1=1:x", UNEXPECTED},
@@ -104,6 +114,7 @@ static const struct row members[] = {
 static struct caller *start_alone(struct conformance_test *test, bool skips_acl)
 {
     test_make_ensemble(test, 1);
+    test->config.first_config = SELF "\nversion=0";
     test->config.reconfig_enabled = true;
     test->config.skip_acl = skips_acl;
     test_start(test);
@@ -131,7 +142,7 @@ static struct bytes many_lines(struct conformance_test *test, const char *before
 /* Our server has limits that Apache's lacks: 128 servers, 64 in groups or with weights, and 8 KiB. */
 static void try_limits(struct conformance_test *test, struct caller *caller)
 {
-    uint32_t more = test_draw(test, 2);
+    uint32_t more = test_can(test, NEEDS_ZKSIM, "configurations above the limits") ? test_draw(test, 2) : 0;
     const struct bytes texts[] = {many_lines(test, "server.", "=b:1:2", 128 + more),
                                   many_lines(test, "weight.", "=0", 64 + more),
                                   test_text(test, TWO ",server.3=%0*d:1:2", more == 0 ? 8000 : 8192, 0)};
@@ -157,6 +168,10 @@ void test_case_bad_reconfigs(struct conformance_test *test)
         int32_t error = caller_ask(caller, reconfig(none, none, bytes_of(members[i].text)));
         test_expect(test, ASSERTION_RECONFIG, 200 + (int64_t)i, members[i].error, error);
     }
+    if (test_can(test, NEEDS_ADDRESS, "a clash with the server's own ports")) {
+        const char *clash = test_coin_flip(test) ? "server.2=a:1:2888;3" : "server.2=b:1:2;a:3888";
+        test_expect(test, ASSERTION_RECONFIG, 310, BAD, caller_ask(caller, reconfig(bytes_of(clash), none, none)));
+    }
     try_limits(test, caller);
 }
 
@@ -164,10 +179,10 @@ void test_case_bad_reconfigs(struct conformance_test *test)
 
 /* Each row has a configuration as requested, as shown without its version, and as stored, sorted by characters. */
 static const char *const accepted[][3] = {
-    {"weight.1=3,server.10=[::2]:1:2:OBSERVER;[::3]:4,group.0=2:1, server.2=b:0:65535;7," SELF,
-     SELF "\nserver.2=b:0:65535:participant;0.0.0.0:7\nserver.10=[::2]:1:2:observer;[::3]:4\ngroup.0=1:2\nweight.1="
+    {"weight.1=3,server.10=[::1]:1:2:OBSERVER;[::3]:4,group.0=2:1, server.2=b:0:65535;7," SELF,
+     SELF "\nserver.2=b:0:65535:participant;0.0.0.0:7\nserver.10=[::1]:1:2:observer;[::3]:4\ngroup.0=1:2\nweight.1="
           "3\nweight.2=1\n",
-     "group.0=1:2\nserver.10=[::2]:1:2:observer;[::3]:4\n" SELF
+     "group.0=1:2\nserver.10=[::1]:1:2:observer;[::3]:4\n" SELF
      "\nserver.2=b:0:65535:participant;0.0.0.0:7\nweight.1=3\nweight.2=1"},
     {TWO ",group.7=1,group.-3=2:5,weight.5=-4,weight.2=4,weight.6=2,version=ff",
      SELF "\nserver.2=b:1:2:participant\ngroup.-3=2:5\ngroup.7=1\nweight.1=1\nweight.2=4\nweight.5=-4\nweight.6=2\n",
@@ -212,8 +227,8 @@ static void restart_with_stray_files(struct conformance_test *test, zxid_t versi
 
 void test_case_good_reconfig(struct conformance_test *test)
 {
-    uint32_t row = test_draw(test, ARRAY_LENGTH(accepted));
-    bool may = test_draw(test, 8) != 0;
+    uint32_t row = test_draw_row(test, ARRAY_LENGTH(accepted));
+    bool may = test_draw_row(test, 8) != 0;
     struct caller *caller = start_alone(test, may);
     struct request_body request = reconfig(bytes_null(), bytes_null(), bytes_of(accepted[row][0]));
     expect_shown(caller, -1, bytes_of(SELF "\nversion=100000000"), zxid_make(1, 0));
@@ -227,8 +242,10 @@ void test_case_good_reconfig(struct conformance_test *test)
     struct bytes shown = test_text(test, "%sversion=%" PRIx64, accepted[row][1], (uint64_t)version);
     test_expect_text(test, ASSERTION_CONFIG_TEXT, row, shown, caller->body.data);
     expect_shown(caller, row, shown, version);
-    expect_stored(test, accepted[row][2], version);
     int32_t error = caller_ask(caller, reconfig(bytes_of("server.3=c:1:2:observer;3"), bytes_null(), bytes_null()));
     test_expect(test, ASSERTION_RECONFIG, 402, BAD, error); /* groups rule out incremental changes */
-    restart_with_stray_files(test, version);
+    if (test_can(test, NEEDS_FILES, "the stored configuration")) {
+        expect_stored(test, accepted[row][2], version);
+        restart_with_stray_files(test, version);
+    }
 }

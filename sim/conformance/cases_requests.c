@@ -109,7 +109,7 @@ static struct request_body create_for(struct conformance_test *test, struct byte
 
 static void try_writes(struct conformance_test *test, struct caller *caller)
 {
-    bool is_old = test->config.version == ZOOKEEPER_3_8;
+    bool is_old = !version_has(test->config.version, SINCE_MULTI_KNOWS_CREATE2);
     struct request_body unlisted = request_on(OP_CREATE, bytes_of("/b"));
     unlisted.acl = acl_list_null();
     const struct oddity rows[] = {
@@ -128,16 +128,19 @@ static void try_writes(struct conformance_test *test, struct caller *caller)
         {alone_in(test, OP_MULTI, with_flags(OP_CREATE2, "/b", MODE_PERSISTENT_WITH_TTL)), ZMARSHALLINGERROR},
         {alone_in(test, OP_MULTI, request_on(OP_GET_DATA, bytes_of("/a"))), ZMARSHALLINGERROR},
         {alone_in(test, OP_MULTI, request_on(OP_SET_ACL, bytes_of("/a"))), ZMARSHALLINGERROR},
-        {{.opcode = OP_CREATE_SESSION, .timeout_ms = CALLER_TIMEOUT_MS}, ZMARSHALLINGERROR},
         {{.opcode = OP_RECONFIG}, test->config.reconfig_enabled ? ZUNIMPLEMENTED : ZRECONFIGDISABLED},
         {request_on(OP_EXISTS, bytes_of("/b")), ZNONODE},
     };
     try_all(caller, 0, rows, ARRAY_LENGTH(rows));
+    if (test_can(test, NEEDS_ZKSIM, "createSession within a session")) {
+        try_all(caller, 50,
+                &(struct oddity){{.opcode = OP_CREATE_SESSION, .timeout_ms = CALLER_TIMEOUT_MS}, ZMARSHALLINGERROR}, 1);
+    }
 }
 
 static void try_watches(struct conformance_test *test, struct caller *caller)
 {
-    int32_t newer = test->config.version == ZOOKEEPER_3_8 ? ZMARSHALLINGERROR : ZNOWATCHER;
+    int32_t newer = version_has(test->config.version, SINCE_WATCH_MODES_COEXIST) ? ZNOWATCHER : ZMARSHALLINGERROR;
     struct bytes none = bytes_null();
     struct request_body nowhere = request_on(OP_CHECK_WATCHES, none);
     nowhere.flags = WATCHER_ANY;
@@ -170,7 +173,7 @@ static void try_reads(struct conformance_test *test, struct caller *caller)
         {alone_in(test, OP_MULTI_READ, request_on(OP_DELETE, bytes_of("/a"))), MULTI_END_OCTETS},
         {alone_in(test, OP_MULTI_READ, request_on(OP_EXISTS, bytes_of("/a"))), 0},
         {alone_in(test, OP_MULTI_READ, with_flags(OP_CREATE, "/b", -1)),
-         test->config.version == ZOOKEEPER_3_8 ? MULTI_END_OCTETS : 0},
+         version_has(test->config.version, SINCE_MULTI_KNOWS_CREATE2) ? 0 : MULTI_END_OCTETS},
     };
     for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
         try_all(caller, 200 + (int64_t)i, &(struct oddity){rows[i].request, ZMARSHALLINGERROR}, 1);
@@ -181,7 +184,7 @@ static void try_reads(struct conformance_test *test, struct caller *caller)
 
 void test_case_odd_requests(struct conformance_test *test)
 {
-    test->config.reconfig_enabled = test_coin_flip(test);
+    test->config.reconfig_enabled = test_draw_row(test, 2) == 0;
     struct caller *caller = start_with_znodes(test);
     try_writes(test, caller);
     try_watches(test, caller);
@@ -251,7 +254,8 @@ void test_case_odd_paths(struct conformance_test *test)
 static void read_much(struct conformance_test *test, struct caller *caller)
 {
     struct request_body parts[16];
-    int32_t more = (int32_t)test_draw(test, 2), around = MULTI_END_OCTETS + 4 + 68; /* header, length, Stat */
+    int32_t more = test_can(test, NEEDS_ZKSIM, "a multiRead above the limit") ? (int32_t)test_draw(test, 2) : 0;
+    int32_t around = MULTI_END_OCTETS + 4 + 68; /* header, length, Stat */
     struct bytes data = {test_alloc(test, MEBIBYTE / 2), MEBIBYTE / 2 - around + more};
     caller_do(caller, request_set(bytes_of("/a"), data));
     for (size_t i = 0; i < ARRAY_LENGTH(parts); i++) {
@@ -267,7 +271,7 @@ static void read_much(struct conformance_test *test, struct caller *caller)
 static void write_much(struct conformance_test *test, struct caller *caller)
 {
     struct request_body parts[8];
-    size_t count = test_coin_flip(test) ? 7 : 8;
+    size_t count = !test_can(test, NEEDS_ZKSIM, "a multi above the limit") || test_coin_flip(test) ? 7 : 8;
     caller_do(caller, (struct request_body){
                           .opcode = OP_AUTH, .path = bytes_of("digest"), .data = test_text(test, "%0900d:x", 0)});
     for (size_t i = 0; i < count; i++) {
@@ -282,7 +286,7 @@ static void write_much(struct conformance_test *test, struct caller *caller)
 
 void test_case_large_requests(struct conformance_test *test)
 {
-    bool reads = test_draw(test, 16) == 0; /* rarely, because it is slow */
+    bool reads = test_draw_row(test, 16) == 0; /* rarely, because it is slow */
     test->config.packet_octets_max = reads ? JUTE_MAX_BUFFER : 4096;
     (reads ? read_much : write_much)(test, start_with_znodes(test));
 }
@@ -293,8 +297,7 @@ void test_case_large_requests(struct conformance_test *test)
 static void expect_hung_up(struct caller *caller, int64_t which)
 {
     struct conformance_test *test = caller->test;
-    test_expect_whether(test, ASSERTION_HANGS_UP, which, "the connection is open", false,
-                        test_is_open(test, caller->conn));
+    test_expect_open(test, ASSERTION_HANGS_UP, which, "the connection is open", false, caller->conn);
     test_expect_whether(test, ASSERTION_REPLY_FORMAT, which, "it sends nothing more", true,
                         bytes_is_null(test_take_frame(test, caller->conn)));
     test_expect(test, ASSERTION_ORDINARY, OP_CREATE_SESSION, ZOK, caller_connect(caller));
@@ -302,11 +305,12 @@ static void expect_hung_up(struct caller *caller, int64_t which)
 
 void test_case_unknown_requests(struct conformance_test *test)
 {
-    static const int32_t unknown[] = {OP_NOTIFICATION, 10, OP_CHECK, OP_DELETE_CONTAINER, 23, 108, OP_ERROR, INT32_MIN};
+    static const int32_t unknown[] = {OP_NOTIFICATION, 10, 23, 108, OP_ERROR, INT32_MIN, OP_CHECK, OP_DELETE_CONTAINER};
     static const int32_t lengths[] = {-1, INT32_MIN, JUTE_MAX_BUFFER + 1};
     test_start(test);
     struct caller *caller = caller_open(test);
-    int32_t opcode = TEST_PICK(test, unknown);
+    size_t left_out = test_can(test, NEEDS_ZKSIM, "the last two opcodes") ? 0 : 2;
+    int32_t opcode = unknown[test_draw_row(test, ARRAY_LENGTH(unknown) - left_out)];
     test_expect(test, ASSERTION_ODD_REQUEST, 600, ZUNIMPLEMENTED, caller_ask_octets(caller, opcode, bytes_of("")));
     expect_hung_up(caller, opcode);
 
@@ -314,7 +318,7 @@ void test_case_unknown_requests(struct conformance_test *test)
     expect_hung_up(caller, 1000);
 
     struct jute_writer writer = test_writer(test, 4);
-    jute_write_int32(&writer, TEST_PICK(test, lengths));
+    jute_write_int32(&writer, lengths[test_draw_row(test, ARRAY_LENGTH(lengths))]);
     test_send(test, caller->conn, jute_written(&writer, 0));
     expect_hung_up(caller, 1001);
 

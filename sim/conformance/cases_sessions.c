@@ -3,6 +3,7 @@
 #include "sim/conformance/cases.h"
 
 #define HANDSHAKE_OCTETS 44 /* without the optional last byte */
+#define REAL_TIMEOUT_MS 6000
 #define SESSIONLESS_NS (10 * NS_PER_SECOND)
 
 /* Each tick divides ten seconds, the interval at which idle connections are checked. */
@@ -12,17 +13,30 @@ static void draw_tick(struct conformance_test *test)
     test->config.tick_ms = TEST_PICK(test, ticks_ms);
 }
 
-/* Returns the time until the first multiple of the tick after the timeout. */
-static duration_ns time_to_expiry(const struct conformance_test *test, duration_ns timeout, duration_ns tick)
+/* A real server makes the test wait in real time, so its sessions get a short timeout. */
+static void draw_expiry(struct conformance_test *test)
 {
-    return timeout + tick - (test->now + timeout) % tick;
+    draw_tick(test);
+    test->config.session_timeout_ms_max = test->real != NULL ? REAL_TIMEOUT_MS : 0;
+}
+
+/* Returns the time until the first multiple of the tick after the timeout, or until the last moment before it. */
+static duration_ns time_to_expiry(struct conformance_test *test, duration_ns timeout, duration_ns tick, bool is_before)
+{
+    if (!test_can(test, NEEDS_CLOCK, "the exact moment of an expiry")) {
+        return is_before ? timeout / 2 : timeout + tick;
+    }
+    return timeout + tick - (test->now + timeout) % tick - (is_before ? 1 : 0);
 }
 
 void test_case_timeouts(struct conformance_test *test)
 {
     struct server_config *config = &test->config;
     draw_tick(test);
-    config->id = config->members[0].id = 1 + test_draw(test, 127);
+    if (test_draw_row(test, 2) == 0) {
+        test_make_ensemble(test, 1);
+        config->id = config->members[0].id = 1 + test_draw(test, 127);
+    }
     config->session_timeout_ms_min = test_coin_flip(test) ? 0 : 1 + test_draw(test, 2000);
     config->session_timeout_ms_max = test_coin_flip(test) ? 0 : 5000 + test_draw(test, 60000);
     int32_t low = (int32_t)(config->session_timeout_ms_min != 0 ? config->session_timeout_ms_min : 2 * config->tick_ms);
@@ -38,8 +52,10 @@ void test_case_timeouts(struct conformance_test *test)
         test_observed(test, OBSERVE_SESSION_OPENED, &opened);
         test_expect_number(test, ASSERTION_TIMEOUT, asked[i], "the timeout in the answer, in ms",
                            CLAMP(asked[i], low, high), caller->welcome.timeout_ms);
-        test_expect_number(test, ASSERTION_TIMEOUT, asked[i], "the timeout that it tracks, in ms",
-                           CLAMP(asked[i], low, high), opened.value[1]);
+        if (test_can(test, NEEDS_OBSERVATIONS, "the timeout that the server tracks")) {
+            test_expect_number(test, ASSERTION_TIMEOUT, asked[i], "the timeout that it tracks, in ms",
+                               CLAMP(asked[i], low, high), opened.value[1]);
+        }
     }
 }
 
@@ -85,11 +101,12 @@ static void try_passwords(struct conformance_test *test, struct caller *owner)
         conn_id old = owner->conn;
         test_expect_whether(test, ASSERTION_PASSWORD, 2, "the right password resumes the session", true,
                             caller_connect(owner) == ZOK && owner->hello.session == session);
-        test_expect_whether(test, ASSERTION_PASSWORD, 3, "the session's old connection is open", false,
-                            test_is_open(test, old));
+        test_expect_open(test, ASSERTION_PASSWORD, 3, "the session's old connection is open", false, old);
         test_observed(test, OBSERVE_SESSION_ATTACHED, &attached);
-        test_expect_whether(test, ASSERTION_PASSWORD, 4, "the session is resumed on the new connection", true,
-                            attached.value[1] == owner->conn && attached.value[2] == 1);
+        if (test_can(test, NEEDS_OBSERVATIONS, "the connection that owns a session")) {
+            test_expect_whether(test, ASSERTION_PASSWORD, 4, "the session is resumed on the new connection", true,
+                                attached.value[1] == owner->conn && attached.value[2] == 1);
+        }
         caller_do(owner, request_on(OP_EXISTS, bytes_of("/")));
     }
 }
@@ -98,7 +115,7 @@ void test_case_passwords(struct conformance_test *test)
 {
     test_start(test);
     struct caller *owner = caller_open(test);
-    if (test_coin_flip(test)) {
+    if (test_draw_row(test, 2) == 0) {
         test_start(test);
     }
     try_passwords(test, owner);
@@ -112,10 +129,9 @@ void test_case_passwords(struct conformance_test *test)
 static bool fall_silent(struct conformance_test *test, struct caller *caller, int32_t refusal)
 {
     duration_ns timeout = (duration_ns)caller->welcome.timeout_ms * NS_PER_MS;
-    bool is_in_time = test_coin_flip(test);
-    test_wait(test, time_to_expiry(test, timeout, test->config.tick_ms * NS_PER_MS) - (is_in_time ? 1 : 0));
-    test_expect_whether(test, ASSERTION_EXPIRY, 0, "the silent session's connection is open", is_in_time,
-                        test_is_open(test, caller->conn));
+    bool is_in_time = test_draw_row(test, 2) == 0;
+    test_wait(test, time_to_expiry(test, timeout, test->config.tick_ms * NS_PER_MS, is_in_time));
+    test_expect_open(test, ASSERTION_EXPIRY, 0, "the silent session's connection is open", is_in_time, caller->conn);
     test_expect_whether(test, ASSERTION_EXPIRY, 1, "the session can be resumed exactly until it expires", true,
                         caller_connect(caller) == (is_in_time ? ZOK : refusal));
     return is_in_time;
@@ -123,8 +139,9 @@ static bool fall_silent(struct conformance_test *test, struct caller *caller, in
 
 static void resume_activity(struct conformance_test *test, struct caller *caller)
 {
+    size_t longest_ms = (size_t)caller->welcome.timeout_ms / (test->real != NULL ? 2 : 1);
     while (test_coin_flip(test)) {
-        test_wait(test, test_draw(test, (size_t)caller->welcome.timeout_ms + 1) * NS_PER_MS);
+        test_wait(test, test_draw(test, longest_ms + 1) * NS_PER_MS);
         if (test_coin_flip(test)) {
             caller_do(caller, request_on(OP_PING, bytes_null()));
         } else {
@@ -136,7 +153,7 @@ static void resume_activity(struct conformance_test *test, struct caller *caller
 
 void test_case_expiry(struct conformance_test *test)
 {
-    draw_tick(test);
+    draw_expiry(test);
     test_start(test);
     struct caller *caller = caller_open(test);
     caller_do(caller, request_create_of(bytes_of("/e"), bytes_of(""), MODE_EPHEMERAL));
@@ -144,19 +161,34 @@ void test_case_expiry(struct conformance_test *test)
     bool lives = fall_silent(test, caller, ZSESSIONEXPIRED);
     test_expect_whether(test, ASSERTION_EXPIRY, 3, "the session's ephemeral znode exists", lives,
                         caller_ask(caller_open(test), request_on(OP_EXISTS, bytes_of("/e"))) == ZOK);
-    test_expect_number(test, ASSERTION_EXPIRY, 4, "sessions expired", !lives,
-                       test_observed(test, OBSERVE_SESSION_EXPIRED, NULL));
+    if (test_can(test, NEEDS_OBSERVATIONS, "the number of expired sessions")) {
+        test_expect_number(test, ASSERTION_EXPIRY, 4, "sessions expired", !lives,
+                           test_observed(test, OBSERVE_SESSION_EXPIRED, NULL));
+    }
 
     conn_id idle = test_dial(test, CHANNEL_CLIENT, NULL, bytes_null());
-    test_wait(test, time_to_expiry(test, SESSIONLESS_NS, SESSIONLESS_NS) - 1);
-    test_expect_whether(test, ASSERTION_SILENCE, 0, "the connection is open before 10 s have passed", true,
-                        test_is_open(test, idle));
-    test_wait(test, 1);
-    test_expect_whether(test, ASSERTION_SILENCE, 1, "the connection is open after 20 s", false,
-                        test_is_open(test, idle));
+    duration_ns before = time_to_expiry(test, SESSIONLESS_NS, SESSIONLESS_NS, true);
+    duration_ns after = time_to_expiry(test, SESSIONLESS_NS, SESSIONLESS_NS, false);
+    test_wait(test, before);
+    test_expect_open(test, ASSERTION_SILENCE, 0, "the connection is open before 10 s have passed", true, idle);
+    test_wait(test, after - before);
+    test_expect_open(test, ASSERTION_SILENCE, 1, "the connection is open after 20 s", false, idle);
 }
 
 /* ---- refused connections ---- */
+
+/* A real server counts a connection some time after it accepts it, but before it answers a handshake. */
+static conn_id dial_from(struct conformance_test *test, struct remote_address from)
+{
+    if (test->real == NULL) {
+        return test_dial(test, CHANNEL_CLIENT, &from, bytes_null());
+    }
+    struct caller *caller = caller_new(test);
+    caller->from = from;
+    test->real->place(&caller->from);
+    caller_connect(caller);
+    return caller->conn;
+}
 
 void test_case_connection_limit(struct conformance_test *test)
 {
@@ -165,16 +197,17 @@ void test_case_connection_limit(struct conformance_test *test)
                                                   {{10, 0, 0, 1}, 16, 0},
                                                   {{10, 0, 0, 1, [15] = 1}, 16, 0},
                                                   {{0}, 0, 0}};
-    uint32_t limit = test->config.client_cnxns_max = test_draw(test, 4), open[ARRAY_LENGTH(hosts)] = {0}, away = 0;
+    uint32_t limit = test->config.client_cnxns_max = test_draw_row(test, 4), open[ARRAY_LENGTH(hosts)] = {0}, away = 0;
+    size_t host_count = ARRAY_LENGTH(hosts) - !test_can(test, NEEDS_ADDRESS, "a client without an address");
     test_start(test);
     for (uint16_t port = 1; port <= 20; port++) {
-        uint32_t host = test_draw(test, ARRAY_LENGTH(hosts));
+        uint32_t host = test_draw(test, host_count);
         struct remote_address from = hosts[host];
         from.port = port;
         bool is_taken = limit == 0 || from.length == 0 || open[host] < limit;
-        conn_id conn = test_dial(test, CHANNEL_CLIENT, &from, bytes_null());
-        test_expect_whether(test, ASSERTION_CONNECTION_LIMIT, open[host], "it takes one more connection of that host",
-                            is_taken, test_is_open(test, conn));
+        conn_id conn = dial_from(test, from);
+        test_expect_open(test, ASSERTION_CONNECTION_LIMIT, open[host], "it takes one more connection of that host",
+                         is_taken, conn);
         away += !is_taken;
         if (test_draw(test, 4) == 0) {
             test_hang_up(test, conn);
@@ -201,7 +234,7 @@ void test_case_bad_handshakes(struct conformance_test *test)
     int32_t length = (int32_t)test_draw(test, HANDSHAKE_OCTETS);
     conn_id conn = test_dial(test, CHANNEL_CLIENT, NULL, bytes_null());
     test_send_frame(test, conn, (struct bytes){writer.start, length});
-    bool is_refused = !test_is_open(test, conn) && bytes_is_null(test_take_frame(test, conn));
+    bool is_refused = bytes_is_null(test_take_frame(test, conn)) && !test_is_open(test, conn);
     test_expect(test, ASSERTION_BAD_HANDSHAKE, 2 + length, ZCONNECTIONLOSS, is_refused ? ZCONNECTIONLOSS : ZOK);
 }
 
@@ -227,32 +260,37 @@ static void ask_without_quorum(struct conformance_test *test, struct caller *rea
     test_expect(test, ASSERTION_READ_ONLY, 4, ZCONNECTIONLOSS, caller_connect(new_reader(test, session + 1)));
     test_expect(test, ASSERTION_READ_ONLY, 5, ZNOTREADONLY,
                 caller_ask(reader, request_on(TEST_PICK(test, writes), bytes_of("/a"))));
-    const char *cons = test_four_letter_word(test, bytes_of("cons"));
+    const char *cons = test_find_line(test_four_letter_word(test, bytes_of("cons")), ",sid=");
     test_expect_number(test, ASSERTION_CONNECTION_STATS, -1, "lcxid in cons", reader->xid,
                        test_parse_number(cons, ",lcxid="));
-    test_expect_number(test, ASSERTION_SERVER_STATS, -1, "zk_uptime in mntr", 0,
-                       test_parse_number(test_four_letter_word(test, bytes_of("mntr")), "zk_uptime\t"));
+    if (test_can(test, NEEDS_CLOCK, "the uptime")) {
+        test_expect_number(test, ASSERTION_SERVER_STATS, -1, "zk_uptime in mntr", 0,
+                           test_parse_number(test_four_letter_word(test, bytes_of("mntr")), "zk_uptime\t"));
+    }
 }
 
 /* A closed session disappears at once, together with its connection. */
 static void close_session(struct conformance_test *test, struct caller *caller, enum assertion assertion)
 {
     caller_do(caller, request_on(OP_CLOSE_SESSION, bytes_null()));
-    test_expect_whether(test, ASSERTION_HANGS_UP, OP_CLOSE_SESSION,
-                        "the connection is open after its session was closed", false, test_is_open(test, caller->conn));
+    test_expect_open(test, ASSERTION_HANGS_UP, OP_CLOSE_SESSION, "the connection is open after its session was closed",
+                     false, caller->conn);
     test_expect(test, assertion, OP_CLOSE_SESSION, ZSESSIONEXPIRED, caller_connect(caller));
 }
 
 void test_case_read_only(struct conformance_test *test)
 {
-    draw_tick(test);
+    draw_expiry(test);
     test_make_ensemble(test, 3);
     test->config.read_only_mode = true;
+    test->config.local_sessions = !test_can(test, NEEDS_ZKSIM, "read-only sessions without localSessionsEnabled");
     test_start(test);
     struct caller *reader = new_reader(test, 0);
-    test_wait(test, MAX(test->config.tick_ms, 2000) * NS_PER_MS - 1);
-    test_expect(test, ASSERTION_READ_ONLY, 0, ZCONNECTIONLOSS, caller_connect(reader));
-    test_wait(test, 1);
+    if (test_can(test, NEEDS_CLOCK, "the moment when it begins")) {
+        test_wait(test, MAX(test->config.tick_ms, 2000) * NS_PER_MS - 1);
+        test_expect(test, ASSERTION_READ_ONLY, 0, ZCONNECTIONLOSS, caller_connect(reader));
+        test_wait(test, 1);
+    }
     test_expect(test, ASSERTION_READ_ONLY, 1, ZOK, caller_connect(reader));
     ask_without_quorum(test, reader);
     try_passwords(test, reader);
@@ -283,16 +321,16 @@ static int32_t create_ephemeral(struct conformance_test *test, struct caller *ca
 
 void test_case_local_sessions(struct conformance_test *test)
 {
-    draw_tick(test);
+    draw_expiry(test);
     test_make_ensemble(test, 1);
     test->config.local_sessions = true;
-    bool upgrades = test->config.local_sessions_upgrading = test_coin_flip(test), is_global = false;
+    bool upgrades = test->config.local_sessions_upgrading = test_draw_row(test, 4) < 2, is_global = false;
     test_start(test);
     struct caller *caller = caller_open(test);
     try_passwords(test, caller);
     struct request_body lasting = request_create_of(bytes_of("/p"), bytes_of(""), MODE_PERSISTENT);
     caller_do(caller, test_coin_flip(test) ? lasting : request_many(test, OP_MULTI, &lasting, 1));
-    if (test_coin_flip(test)) {
+    if (test_draw_row(test, 3) != 0) {
         test_expect(test, ASSERTION_LOCAL_SESSION, 0, upgrades ? ZOK : ZEPHEMERALONLOCALSESSION,
                     create_ephemeral(test, caller));
         is_global = upgrades;

@@ -4,6 +4,8 @@
 
 #include "sim/conformance/cases.h"
 
+#define REAL_COUNTING_NS (100 * NS_PER_MS) /* a real server counts an answer after it has sent it */
+
 /* `last`, `least` and `most` have the value of `none` while there is no sample. */
 struct samples {
     int64_t count, sum, last, least, most;
@@ -83,18 +85,29 @@ static void ask(struct figures *self)
 /* A four-letter word counts as a packet, and so does its answer. */
 static const char *say(struct figures *self, const char *word)
 {
+    if (self->test->real != NULL) {
+        test_wait(self->test, REAL_COUNTING_NS);
+    }
     self->of_server.received++;
     const char *text = test_four_letter_word(self->test, bytes_of(word));
     self->of_server.sent++;
     return text;
 }
 
-static void compare(struct conformance_test *test, enum assertion assertion, const char *text,
+static void compare(struct conformance_test *test, enum assertion assertion, int64_t first, const char *text,
                     const struct figure *figures, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
-        test_expect_number(test, assertion, (int64_t)i, figures[i].label, figures[i].value,
+        test_expect_number(test, assertion, first + (int64_t)i, figures[i].label, figures[i].value,
                            test_parse_number(text, figures[i].label));
+    }
+}
+
+static void compare_times(struct conformance_test *test, enum assertion assertion, const char *text,
+                          const struct figure *figures, size_t count)
+{
+    if (test_can(test, NEEDS_CLOCK, "times and latencies")) {
+        compare(test, assertion, 100, text, figures, count);
     }
 }
 
@@ -107,18 +120,21 @@ static void compare_connection(struct figures *self)
         {"recved=", tally->received},
         {"sent=", tally->sent},
         {"sid=", self->caller->hello.session},
-        {"est=", self->established_ms},
         {"to=", CALLER_TIMEOUT_MS},
         {"lcxid=", self->xid},
         {"lzxid=", self->zxid},
+    };
+    const struct figure times[] = {
+        {"est=", self->established_ms},
         {"lresp=", self->answered_ms},
         {"llat=", latency->last},
         {"minlat=", latency->least},
         {"avglat=", latency->sum / MAX(latency->count, 1)},
         {"maxlat=", latency->most},
     };
-    const char *cons = say(self, "cons");
-    compare(self->test, ASSERTION_CONNECTION_STATS, cons, figures, ARRAY_LENGTH(figures));
+    const char *cons = test_find_line(say(self, "cons"), ",sid=");
+    compare(self->test, ASSERTION_CONNECTION_STATS, 0, cons, figures, ARRAY_LENGTH(figures));
+    compare_times(self->test, ASSERTION_CONNECTION_STATS, cons, times, ARRAY_LENGTH(times));
     const char *name = (const char *)test_text(self->test, ",lop=%s,", self->operation).data;
     test_expect_whether(self->test, ASSERTION_CONNECTION_STATS, -3, "cons has the expected line about the connection",
                         true, strstr(cons, name) != NULL);
@@ -135,7 +151,7 @@ static void compare_proposals(struct figures *self, const char *mntr)
     };
     test_expect_whether(self->test, ASSERTION_SERVER_STATS, -4, "mntr gives the size of the last proposal",
                         written->count > 0, last > 0);
-    compare(self->test, ASSERTION_SERVER_STATS, mntr, figures, ARRAY_LENGTH(figures));
+    compare(self->test, ASSERTION_SERVER_STATS, 50, mntr, figures, ARRAY_LENGTH(figures));
 }
 
 static void compare_server(struct figures *self)
@@ -144,17 +160,20 @@ static void compare_server(struct figures *self)
     const struct figure figures[] = {
         {"zk_packets_received\t", tally->received + 1},
         {"zk_packets_sent\t", tally->sent},
-        {"zk_min_latency\t", tally->latency_ms.least},
-        {"zk_avg_latency\t", tally->latency_ms.sum / MAX(tally->latency_ms.count, 1)},
-        {"zk_max_latency\t", tally->latency_ms.most},
         {"zk_last_client_response_size\t", tally->answer_octets.last},
         {"zk_min_client_response_size\t", tally->answer_octets.least},
         {"zk_max_client_response_size\t", tally->answer_octets.most},
-        {"zk_uptime\t", test_wall_ms(self->test) - self->started_ms},
         {"zk_outstanding_requests\t", 0},
     };
+    const struct figure times[] = {
+        {"zk_min_latency\t", tally->latency_ms.least},
+        {"zk_avg_latency\t", tally->latency_ms.sum / MAX(tally->latency_ms.count, 1)},
+        {"zk_max_latency\t", tally->latency_ms.most},
+        {"zk_uptime\t", test_wall_ms(self->test) - self->started_ms},
+    };
     const char *mntr = say(self, "mntr");
-    compare(self->test, ASSERTION_SERVER_STATS, mntr, figures, ARRAY_LENGTH(figures));
+    compare(self->test, ASSERTION_SERVER_STATS, 0, mntr, figures, ARRAY_LENGTH(figures));
+    compare_times(self->test, ASSERTION_SERVER_STATS, mntr, times, ARRAY_LENGTH(times));
     if (!self->test->config.standalone) {
         compare_proposals(self, mntr);
     }
@@ -197,7 +216,7 @@ static void begin(struct figures *self)
 void test_case_counters(struct conformance_test *test)
 {
     struct figures self = {.test = test, .of_connection = empty_tally(), .of_server = empty_tally()};
-    if (test_coin_flip(test)) {
+    if (test_draw_row(test, 2) == 0) {
         test_make_ensemble(test, 1);
     }
     begin(&self);
@@ -210,6 +229,8 @@ void test_case_counters(struct conformance_test *test)
 
 /* ---- four-letter words with special handling ---- */
 
+#define TELNET_CLOSE "\xff\xf4\xff\xfd"
+
 void test_case_masks(struct conformance_test *test)
 {
     int64_t mask = (int64_t)random_next(test->random);
@@ -221,15 +242,20 @@ void test_case_masks(struct conformance_test *test)
     test_expect_text(test, ASSERTION_WORD, 0, told, bytes_of(test_four_letter_word(test, jute_written(&writer, 0))));
     test_four_letter_word(test, bytes_of("srst"));
     test_expect_text(test, ASSERTION_WORD, 1, told, bytes_of(test_four_letter_word(test, bytes_of("gtmk"))));
-    test_expect_text(test, ASSERTION_WORD, 2,
-                     bytes_of("telnet close is not executed because it is not in the whitelist.\n"),
-                     bytes_of(test_four_letter_word(test, bytes_of("\xff\xf4\xff\xfd"))));
+    test_expect_text(test, ASSERTION_WORD, 6, bytes_of(""),
+                     bytes_of(test_four_letter_word(test, bytes_of(TELNET_CLOSE))));
     g_strlcpy(test->config.words, "stm, gtmks,x ,ruok", sizeof test->config.words);
     test_start(test);
+    test_expect_text(test, ASSERTION_WORD, 2,
+                     bytes_of("telnet close is not executed because it is not in the whitelist.\n"),
+                     bytes_of(test_four_letter_word(test, bytes_of(TELNET_CLOSE))));
     test_expect_text(test, ASSERTION_WORD, 3, bytes_of("stmk is not executed because it is not in the whitelist.\n"),
                      bytes_of(test_four_letter_word(test, bytes_of("stmk"))));
     test_expect_text(test, ASSERTION_WORD, 4, bytes_of("imok"),
                      bytes_of(test_four_letter_word(test, bytes_of("ruok"))));
+    if (!test_can(test, NEEDS_ZKSIM, "a server without any four-letter word")) {
+        return;
+    }
     test->config.words[0] = '\0'; /* a word is then read as a frame length, which is too large */
     test_start(test);
     test_expect_text(test, ASSERTION_WORD, 5, bytes_of(""), bytes_of(test_four_letter_word(test, bytes_of("srvr"))));

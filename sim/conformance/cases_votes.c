@@ -4,7 +4,9 @@
 #include "sim/conformance/cases.h"
 
 #define PEER 3
+#define ADDRESS "b:3888"
 #define OLDEST_VOTE_OCTETS 28
+#define REAL_ANSWER_NS NS_PER_SECOND
 
 static conn_id greet(struct conformance_test *test, int64_t protocol, struct bytes address)
 {
@@ -15,28 +17,39 @@ static conn_id greet(struct conformance_test *test, int64_t protocol, struct byt
     return conn;
 }
 
+static struct bytes address_of_length(struct conformance_test *test, int length)
+{
+    return test_text(test, "b:%0*d", length - 2, 3888);
+}
+
 static void greet_badly(struct conformance_test *test)
 {
     const struct {
         int64_t protocol;
-        int32_t address_length;
-    } rows[] = {{-1, 3},
-                {PREFACE_PROTOCOL_MULTI + 1, 3},
-                {PREFACE_PROTOCOL, 0},
-                {PREFACE_PROTOCOL, -1},
-                {PREFACE_PROTOCOL, PREFACE_ADDRESS_MAX + 1}};
+        struct bytes address;
+    } rows[] = {{-1, bytes_of(ADDRESS)},
+                {PREFACE_PROTOCOL_MULTI + 1, bytes_of(ADDRESS)},
+                {PREFACE_PROTOCOL, bytes_of("")},
+                {PREFACE_PROTOCOL, bytes_null()},
+                {PREFACE_PROTOCOL, address_of_length(test, PREFACE_ADDRESS_MAX + 1)},
+                {PREFACE_PROTOCOL, bytes_of("b")},
+                {PREFACE_PROTOCOL, bytes_of("b:x")},
+                {PREFACE_PROTOCOL, bytes_of("b:1:2")},
+                {PREFACE_PROTOCOL_MULTI, bytes_of(ADDRESS "|b")}};
     for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
-        conn_id conn = greet(test, rows[i].protocol,
-                             (struct bytes){test_alloc(test, PREFACE_ADDRESS_MAX + 1), rows[i].address_length});
-        test_expect_whether(test, ASSERTION_HANGS_UP, 2000 + (int64_t)i,
-                            "the connection is open after a malformed greeting", false, test_is_open(test, conn));
+        conn_id conn = greet(test, rows[i].protocol, rows[i].address);
+        test_expect_open(test, ASSERTION_HANGS_UP, 2000 + (int64_t)i,
+                         "the connection is open after a malformed greeting", false, conn);
     }
 }
 
 /* Stores the server's latest vote in `vote`, which stays unchanged if there is none. */
 static void read_votes(struct conformance_test *test, conn_id conn, struct notification *vote)
 {
-    for (struct bytes frame; !bytes_is_null(frame = test_take_frame(test, conn));) {
+    if (test->real != NULL) {
+        test_wait(test, REAL_ANSWER_NS);
+    }
+    for (struct bytes frame; test_has_unread(test, conn) && !bytes_is_null(frame = test_take_frame(test, conn));) {
         test_expect_whether(test, ASSERTION_VOTE, 0, "it sends a readable vote of the full form", true,
                             notification_read(frame, vote) && vote->form == NOTIFICATION_FULL);
     }
@@ -62,13 +75,14 @@ void test_case_votes(struct conformance_test *test)
     test_make_ensemble(test, 5);
     test_start(test);
     greet_badly(test);
-    struct bytes address = {test_alloc(test, PREFACE_ADDRESS_MAX), test_coin_flip(test) ? 1 : PREFACE_ADDRESS_MAX};
-    conn_id conn = greet(test, TEST_PICK(test, protocols), address);
+    struct bytes address =
+        test_coin_flip(test) ? bytes_of(ADDRESS "|[::1]:3888") : address_of_length(test, PREFACE_ADDRESS_MAX);
+    conn_id conn = greet(test, protocols[test_draw_row(test, 3 * ARRAY_LENGTH(protocols)) / 3], address);
     struct notification heard = {.leader = 1};
     struct notification vote = {NOTIFICATION_FULL,    SERVER_LOOKING, PEER, zxid_make(4, 2), 1, 6,
                                 NOTIFICATION_VERSION, bytes_null()};
     test_send_frame(test, conn, write_vote(test, &vote));
-    vote.form = TEST_PICK(test, forms);
+    vote.form = forms[test_draw_row(test, ARRAY_LENGTH(forms))];
     vote.config = bytes_of("");
     struct bytes whole = write_vote(test, &vote);
     test_send_frame(test, conn, (struct bytes){whole.data, whole.length - 1});

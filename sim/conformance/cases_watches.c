@@ -22,7 +22,7 @@ struct watcher {
 
 struct chain {
     struct conformance_test *test;
-    bool is_old; /* 3.8: a table has one mode for each watcher and path, and events have no zxid */
+    bool is_old; /* a table has one mode for each watcher and path */
     struct caller *writer;
     uint32_t depth; /* of the lowest znode that exists */
     zxid_t changed[TABLES][LEVELS];
@@ -63,7 +63,7 @@ static bool fire(struct watcher *watcher, enum table table, uint32_t level, int3
 
 static void tell(const struct chain *chain, struct watcher *watcher, uint32_t level, int32_t type)
 {
-    zxid_t zxid = chain->is_old ? -1 : chain->writer->zxid;
+    zxid_t zxid = version_has(chain->test->config.version, SINCE_EVENTS_HAVE_ZXID) ? chain->writer->zxid : -1;
     bool of_data = fire(watcher, OF_DATA, level, type);
     bool of_children = type == EVENT_NODE_DELETED && fire(watcher, OF_CHILDREN, level, type);
     if (of_data || of_children) {
@@ -243,7 +243,8 @@ static void take_turn(struct chain *chain)
 void test_case_watches(struct conformance_test *test)
 {
     test_start(test);
-    struct chain chain = {test, test->config.version == ZOOKEEPER_3_8, caller_open(test), .depth = 0};
+    struct chain chain = {test, !version_has(test->config.version, SINCE_WATCH_MODES_COEXIST), caller_open(test),
+                          .depth = 0};
     for (size_t i = 0; i < WATCHERS; i++) {
         chain.watchers[i] = (struct watcher){.caller = caller_open(test), .due = g_string_new(NULL)};
     }

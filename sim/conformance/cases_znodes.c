@@ -151,8 +151,8 @@ static void compare_ephemerals(struct conformance_test *test, struct caller *cal
                                               {"/a/1", "/a/1"}, {"/a/10", "/a/10"}};
     for (size_t i = 0; i < ARRAY_LENGTH(prefixes); i++) {
         caller_do(caller, request_on(OP_GET_EPHEMERALS, bytes_of(prefixes[i][0])));
-        test_expect_text(test, ASSERTION_LISTING, (int64_t)i, list_of(test, paths, count, prefixes[i][1], 0),
-                         caller_list(caller));
+        test_expect_lines(test, ASSERTION_LISTING, (int64_t)i, list_of(test, paths, count, prefixes[i][1], 0),
+                          caller_list(caller));
     }
 }
 
@@ -181,7 +181,7 @@ void test_case_listings(struct conformance_test *test)
     compare_ephemerals(test, caller, paths, count);
     qsort(paths, count, sizeof *paths, compare_paths);
     caller_do(other, request_on(OP_GET_CHILDREN, bytes_of("/a")));
-    test_expect_text(test, ASSERTION_LISTING, -1, list_of(test, paths, count, "", strlen("/a/")), caller_list(other));
+    test_expect_lines(test, ASSERTION_LISTING, -1, list_of(test, paths, count, "", strlen("/a/")), caller_list(other));
     expect_descendants(other, "/a", count);
     expect_descendants(other, "/", count + 5); /* plus /a, /other, and /zookeeper with its two children */
     expect_descendants(other, "", count + 6);

@@ -1,5 +1,6 @@
 /* Assertions, random choices and memory for the test cases. */
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "protocol/base/hash.h"
@@ -44,10 +45,18 @@ static struct assertion_result *note_case(struct conformance_test *test, enum as
     return result;
 }
 
+static bool conclude(struct conformance_test *test, enum assertion assertion, bool holds)
+{
+    if (test->real != NULL) {
+        test->real->report(assertion, &test->results[assertion]);
+    }
+    return holds;
+}
+
 bool test_expect(struct conformance_test *test, enum assertion assertion, int64_t which, int64_t expected, int64_t seen)
 {
     note_case(test, assertion, which, expected, seen);
-    return expected == seen;
+    return conclude(test, assertion, expected == seen);
 }
 
 /* A label of a four-letter word comes with its punctuation. */
@@ -68,7 +77,7 @@ bool test_expect_number(struct conformance_test *test, enum assertion assertion,
         failure->expected_text = describe_number(what, expected);
         failure->seen_text = describe_number(what, seen);
     }
-    return expected == seen;
+    return conclude(test, assertion, expected == seen);
 }
 
 bool test_expect_whether(struct conformance_test *test, enum assertion assertion, int64_t which, const char *what,
@@ -79,7 +88,7 @@ bool test_expect_whether(struct conformance_test *test, enum assertion assertion
         failure->expected_text = g_strdup_printf("%s: %s", what, expected ? "yes" : "no");
         failure->seen_text = g_strdup_printf("%s: %s", what, seen ? "yes" : "no");
     }
-    return expected == seen;
+    return conclude(test, assertion, expected == seen);
 }
 
 static int64_t digest_of(struct bytes text)
@@ -103,12 +112,41 @@ bool test_expect_text(struct conformance_test *test, enum assertion assertion, i
         failure->expected_text = quoted(expected, seen);
         failure->seen_text = quoted(seen, expected);
     }
-    return expected_digest == seen_digest;
+    return conclude(test, assertion, expected_digest == seen_digest);
+}
+
+static int compare_lines(const void *a, const void *b)
+{
+    return strcmp(*(char *const *)a, *(char *const *)b);
+}
+
+static struct bytes sort_lines(struct conformance_test *test, struct bytes text)
+{
+    char **lines = g_strsplit_set((const char *)test_keep(test, text).data, "\n", -1);
+    qsort(lines, g_strv_length(lines), sizeof *lines, compare_lines);
+    char *sorted = g_strjoinv("\n", lines);
+    g_strfreev(lines);
+    g_ptr_array_add(test->kept, sorted);
+    return bytes_of(sorted);
+}
+
+bool test_expect_lines(struct conformance_test *test, enum assertion assertion, int64_t which, struct bytes expected,
+                       struct bytes seen)
+{
+    if (test_can(test, NEEDS_ZKSIM, "the order of lists")) {
+        return test_expect_text(test, assertion, which, expected, seen);
+    }
+    return test_expect_text(test, assertion, which, sort_lines(test, expected), sort_lines(test, seen));
 }
 
 uint32_t test_draw(struct conformance_test *test, size_t bound)
 {
     return (uint32_t)random_below(test->random, bound);
+}
+
+uint32_t test_draw_row(struct conformance_test *test, size_t rows)
+{
+    return test->real != NULL ? (uint32_t)(test->round % rows) : test_draw(test, rows);
 }
 
 bool test_coin_flip(struct conformance_test *test)

@@ -88,6 +88,9 @@ static void cause(struct conformance_test *test, struct input input)
 void test_wait(struct conformance_test *test, duration_ns time)
 {
     instant_ns until = test->now + time;
+    if (test->real != NULL) {
+        test->real->wait(time);
+    }
     for (uint32_t steps = 0; test->node != NULL && node_next_deadline(test->node).at <= until; steps++) {
         ensure(steps < STEPS_MAX);
         struct deadline deadline = node_next_deadline(test->node);
@@ -143,6 +146,14 @@ struct conformance_test *test_new(struct random *random, struct outputs *outputs
     return test;
 }
 
+bool test_can(struct conformance_test *test, enum test_need need, const char *part)
+{
+    if (test->real != NULL) {
+        test->real->leave_out(need, part);
+    }
+    return test->real == NULL;
+}
+
 void test_make_ensemble(struct conformance_test *test, uint32_t voters)
 {
     test->config.id = 1;
@@ -173,7 +184,9 @@ static void stop(struct conformance_test *test)
 
 void test_free(struct conformance_test *test)
 {
-    test_expect(test, ASSERTION_KEEPS_RUNNING, 0, EXIT_NONE, test->exit);
+    if (test->real == NULL) {
+        test_expect(test, ASSERTION_KEEPS_RUNNING, 0, EXIT_NONE, test->exit);
+    }
     stop(test);
     region_free(test->region);
     while (test->files->len > 0) {
@@ -190,7 +203,7 @@ void test_free(struct conformance_test *test)
     g_free(test);
 }
 
-enum exit_reason test_try_start(struct conformance_test *test)
+static enum exit_reason start_simulated(struct conformance_test *test)
 {
     test_expect(test, ASSERTION_KEEPS_RUNNING, 0, EXIT_NONE, test->exit);
     stop(test);
@@ -210,10 +223,20 @@ enum exit_reason test_try_start(struct conformance_test *test)
     return refusal;
 }
 
+bool test_expect_start(struct conformance_test *test, enum assertion assertion, int64_t which, enum exit_reason reason)
+{
+    if (test->real == NULL) {
+        return test_expect(test, assertion, which, reason, start_simulated(test));
+    }
+    stop(test);
+    test->deed = DEED_START;
+    return test_expect_whether(test, assertion, which, "it starts", reason == EXIT_NONE, test->real->start(test));
+}
+
 void test_start(struct conformance_test *test)
 {
-    test_expect(test, ASSERTION_KEEPS_RUNNING, 1, EXIT_NONE, test_try_start(test));
-    if (!test->config.standalone && test->config.member_count == 1) {
+    test_expect_start(test, ASSERTION_KEEPS_RUNNING, 1, EXIT_NONE);
+    if (test->real == NULL && !test->config.standalone && test->config.member_count == 1) {
         test_wait(test, ELECTION_NS);
     }
 }
@@ -227,6 +250,10 @@ conn_id test_dial(struct conformance_test *test, enum channel channel, const str
     conn_id conn = test->ends->len;
     struct wire_end end = {test->node != NULL, g_byte_array_new()};
     g_array_append_val(test->ends, end);
+    if (test->real != NULL) {
+        test->real->dial(test, conn, channel, from);
+        return conn;
+    }
     struct input input = {.type = INPUT_ACCEPTED, .accepted = {.conn = conn, .channel = channel, .id = id}};
     if (from != NULL) {
         input.accepted.from = *from;
@@ -235,9 +262,36 @@ conn_id test_dial(struct conformance_test *test, enum channel channel, const str
     return conn;
 }
 
+/* Returns false if nothing more comes.  A simulated server has always sent everything already. */
+static bool receive(const struct conformance_test *test, conn_id conn, bool waits)
+{
+    struct wire_end *end = end_of(test, conn);
+    return test->real != NULL && end->is_open && test->real->receive(conn, end, waits);
+}
+
+static void receive_all(const struct conformance_test *test, conn_id conn, bool waits)
+{
+    while (receive(test, conn, waits)) {
+    }
+}
+
+bool test_has_unread(const struct conformance_test *test, conn_id conn)
+{
+    receive_all(test, conn, false);
+    return end_of(test, conn)->unread->len > 0;
+}
+
 bool test_is_open(const struct conformance_test *test, conn_id conn)
 {
+    receive_all(test, conn, false);
     return end_of(test, conn)->is_open;
+}
+
+bool test_expect_open(struct conformance_test *test, enum assertion assertion, int64_t which, const char *what,
+                      bool expected, conn_id conn)
+{
+    receive_all(test, conn, !expected);
+    return test_expect_whether(test, assertion, which, what, expected, test_is_open(test, conn));
 }
 
 static void send_piece(struct conformance_test *test, conn_id conn, struct bytes piece)
@@ -249,6 +303,10 @@ static void send_piece(struct conformance_test *test, conn_id conn, struct bytes
 
 void test_send(struct conformance_test *test, conn_id conn, struct bytes octets)
 {
+    if (test->real != NULL) {
+        test->real->send(conn, octets); /* whether pieces arrived apart would depend on timing */
+        return;
+    }
     int32_t first = test_coin_flip(test) ? (int32_t)test_draw(test, bytes_size(octets) + 1) : 0;
     send_piece(
         test, conn,
@@ -267,8 +325,11 @@ void test_send_frame(struct conformance_test *test, conn_id conn, struct bytes c
 struct bytes test_take_frame(struct conformance_test *test, conn_id conn)
 {
     GByteArray *unread = end_of(test, conn)->unread;
-    struct jute_reader reader = jute_reader_of(unread->data, unread->len);
-    struct bytes frame = jute_read_bytes(&reader);
+    struct bytes frame;
+    do {
+        struct jute_reader reader = jute_reader_of(unread->data, unread->len);
+        frame = jute_read_bytes(&reader);
+    } while (bytes_is_null(frame) && receive(test, conn, true));
     if (bytes_is_null(frame)) {
         return frame;
     }
@@ -279,6 +340,10 @@ struct bytes test_take_frame(struct conformance_test *test, conn_id conn)
 
 void test_hang_up(struct conformance_test *test, conn_id conn)
 {
+    if (test->real != NULL) {
+        test->real->hang_up(conn);
+        receive_all(test, conn, true);
+    }
     if (test_is_open(test, conn)) {
         end_of(test, conn)->is_open = false;
         cause(test, (struct input){.type = INPUT_DISCONNECTED, .disconnected.conn = conn});
@@ -291,10 +356,18 @@ const char *test_four_letter_word(struct conformance_test *test, struct bytes wo
     test->deed = DEED_WORD;
     test->deed_octets = word;
     test_send(test, conn, word);
-    test_expect_whether(test, ASSERTION_HANGS_UP, 0, "the connection is open after the answer", false,
-                        test_is_open(test, conn));
+    test_expect_open(test, ASSERTION_HANGS_UP, 0, "the connection is open after the answer", false, conn);
     const GByteArray *unread = end_of(test, conn)->unread;
     return (const char *)test_keep(test, (struct bytes){unread->data, (int32_t)unread->len}).data;
+}
+
+const char *test_find_line(const char *answer, const char *text)
+{
+    const char *at = strstr(answer, text);
+    while (at != NULL && at > answer && at[-1] != '\n') {
+        at--;
+    }
+    return at == NULL ? "" : at;
 }
 
 int64_t test_parse_number(const char *text, const char *label)

@@ -1,8 +1,10 @@
 /* conformance_test.h -- One conformance test: a single server with its own disk and clock, driven by a test case.
  *
- * A test case does what real clients, operators and other releases do and simulated ones never would.  Its expected
- * results come from ZooKeeper's documented behaviour.  The test case drives everything: tasks and disk operations
- * finish at once, and time passes only while it waits.  The server's state is checked after every step.
+ * A test case does what real clients, operators and other releases do and simulated ones never would.  The test case
+ * drives everything: tasks and disk operations finish at once, and time passes only while it waits.  The server's
+ * state is checked after every step.
+ *
+ * tests/apache/conformance.py runs the same test cases against Apache's servers, through a `struct real_server`.
  *
  * Memory: all bytes that these functions return live as long as the test.
  */
@@ -45,8 +47,40 @@ struct test_file {
     bool is_synced; /* since its last append, by the server that runs now */
 };
 
+/* What a test case, or a part of it, needs that a real server does not offer. */
+enum test_need {
+    NEEDS_NOTHING,
+    NEEDS_OBSERVATIONS, /* of the server's inner state */
+    NEEDS_CLOCK,        /* that stands still while the server works */
+    NEEDS_FILES,        /* that the server wrote */
+    NEEDS_HOST,         /* that has done SASL or TLS for the server */
+    NEEDS_ADDRESS,      /* that is not on loopback */
+    NEEDS_ZKSIM,        /* because it tests a listed difference of zksim's own */
+};
+
+struct conformance_test;
+
+/* A server behind sockets, which takes the place of the simulated one. */
+struct real_server {
+    /* Starts it with `config`, and with `files` if there are any.  Returns false if it refuses to start. */
+    bool (*start)(struct conformance_test *test);
+    void (*wait)(duration_ns time);
+    /* Replaces the address by one from which the test can connect.  Different hosts stay different. */
+    void (*place)(struct remote_address *from);
+    void (*dial)(struct conformance_test *test, conn_id conn, enum channel channel, const struct remote_address *from);
+    void (*send)(conn_id conn, struct bytes octets);
+    /* Updates `end`.  Returns false if nothing has happened on the connection, at once or after a long wait. */
+    bool (*receive)(conn_id conn, struct wire_end *end, bool waits);
+    void (*hang_up)(conn_id conn);
+    /* Takes the result of each single case of an assertion. */
+    void (*report)(enum assertion assertion, struct assertion_result *result);
+    void (*leave_out)(enum test_need need, const char *part);
+};
+
 struct conformance_test {
-    const char *subject; /* what the test case is about */
+    const struct real_server *real; /* NULL: the server is simulated */
+    uint32_t round;                 /* against a real server */
+    const char *subject;            /* what the test case is about */
     enum test_deed deed;
     struct bytes deed_octets;
     struct random *random;
@@ -69,12 +103,16 @@ struct conformance_test {
 struct conformance_test *test_new(struct random *random, struct outputs *outputs, struct assertion_result *results);
 void test_free(struct conformance_test *test);
 
+/* Whether the part of the test case that has this need can run.  It always can if the server is simulated. */
+bool test_can(struct conformance_test *test, enum test_need need, const char *part);
+
 /* ---- the server ---- */
 
 /* Makes the server the first of `voters` voters; the others never answer.  Call it before the start. */
 void test_make_ensemble(struct conformance_test *test, uint32_t voters);
-/* Starts the server from its disk, and kills it first if it runs.  Returns why it refused to start, or EXIT_NONE. */
-enum exit_reason test_try_start(struct conformance_test *test);
+/* Starts the server from its disk, and kills it first if it runs.  Asserts that it refuses to start for that reason,
+ * or starts if the reason is EXIT_NONE.  A real server gives no reason.  Returns whether the assertion held. */
+bool test_expect_start(struct conformance_test *test, enum assertion assertion, int64_t which, enum exit_reason reason);
 /* Asserts that the server starts.  The only voter of an ensemble gets the time to elect itself. */
 void test_start(struct conformance_test *test);
 void test_wait(struct conformance_test *test, duration_ns time);
@@ -89,12 +127,18 @@ conn_id test_dial(struct conformance_test *test, enum channel channel, const str
 /* Sometimes sends the bytes in two pieces. */
 void test_send(struct conformance_test *test, conn_id conn, struct bytes octets);
 void test_send_frame(struct conformance_test *test, conn_id conn, struct bytes content);
-/* Returns null if no complete frame has arrived. */
+/* Returns null if no complete frame arrives. */
 struct bytes test_take_frame(struct conformance_test *test, conn_id conn);
+bool test_has_unread(const struct conformance_test *test, conn_id conn);
 bool test_is_open(const struct conformance_test *test, conn_id conn);
+/* Gives a real server the time to close the connection, if that is expected. */
+bool test_expect_open(struct conformance_test *test, enum assertion assertion, int64_t which, const char *what,
+                      bool expected, conn_id conn);
 void test_hang_up(struct conformance_test *test, conn_id conn);
 /* Returns the answer as a string. */
 const char *test_four_letter_word(struct conformance_test *test, struct bytes word);
+/* Returns the line of such an answer that contains the text, and the lines after it; or "". */
+const char *test_find_line(const char *answer, const char *text);
 /* Returns the number after a label in such an answer, or INT64_MIN if there is none. */
 int64_t test_parse_number(const char *text, const char *label);
 
@@ -131,8 +175,13 @@ bool test_expect_whether(struct conformance_test *test, enum assertion assertion
                          bool expected, bool seen);
 bool test_expect_text(struct conformance_test *test, enum assertion assertion, int64_t which, struct bytes expected,
                       struct bytes seen);
+/* Each line ends with a newline.  A real server may have them in any order. */
+bool test_expect_lines(struct conformance_test *test, enum assertion assertion, int64_t which, struct bytes expected,
+                       struct bytes seen);
 
 uint32_t test_draw(struct conformance_test *test, size_t bound);
+/* A real server is slow to start, so each round against it takes the next row instead of a random one. */
+uint32_t test_draw_row(struct conformance_test *test, size_t rows);
 bool test_coin_flip(struct conformance_test *test);
 #define TEST_PICK(test, array) ((array)[test_draw(test, ARRAY_LENGTH(array))])
 

@@ -170,7 +170,7 @@ struct tree_view files_view_tree(struct caller *caller)
 
 void files_expect_start(struct conformance_test *test, int64_t which, struct tree_view tree_view)
 {
-    if (test_expect(test, ASSERTION_DAMAGE, which, EXIT_NONE, test_try_start(test))) {
+    if (test_expect_start(test, ASSERTION_DAMAGE, which, EXIT_NONE)) {
         test_expect_text(test, ASSERTION_RECOVERY, which, tree_view.text, files_view_tree(caller_open(test)).text);
         test_expect_number(test, ASSERTION_MISMATCH, which, "digest mismatches reported", 0,
                            test_observed(test, OBSERVE_DIGEST_MISMATCH, NULL));

@@ -3,47 +3,49 @@
 #include "sim/conformance/cases.h"
 #include "sim/record/remark.h"
 
-static const struct {
-    void (*run)(struct conformance_test *test);
-    const char *subject;
-} test_cases[] = {
-    {test_case_timeouts, "session timeouts"},
-    {test_case_passwords, "session passwords"},
-    {test_case_expiry, "session expiry"},
-    {test_case_connection_limit, "maxClientCnxns"},
-    {test_case_bad_handshakes, "bad handshakes"},
-    {test_case_read_only, "read-only mode"},
-    {test_case_local_sessions, "local sessions"},
-    {test_case_cut_requests, "requests that are cut short"},
-    {test_case_odd_requests, "senseless requests"},
-    {test_case_odd_paths, "unusual paths"},
-    {test_case_large_requests, "large requests"},
-    {test_case_unknown_requests, "unknown requests"},
-    {test_case_digests, "digest authentication"},
-    {test_case_sasl, "SASL"},
-    {test_case_certificates, "certificates"},
-    {test_case_networks, "ACLs that name networks"},
-    {test_case_addresses, "addresses in ACLs"},
-    {test_case_subjects, "subjects in ACLs"},
-    {test_case_permissions, "permissions"},
-    {test_case_acls_shown, "getACL"},
-    {test_case_watches, "watches"},
-    {test_case_containers_and_ttl, "containers and TTLs"},
-    {test_case_listings, "listings"},
-    {test_case_limits, "quota limits"},
-    {test_case_statistics, "quota statistics"},
-    {test_case_counters, "counters in four-letter words"},
-    {test_case_masks, "trace masks"},
-    {test_case_files, "logs and snapshots"},
-    {test_case_damaged_log, "a damaged log"},
-    {test_case_damaged_snapshot, "a damaged snapshot"},
-    {test_case_crafted_snapshot, "snapshots of other releases"},
-    {test_case_crafted_log, "logs of other releases"},
-    {test_case_epoch_files, "epoch files"},
-    {test_case_bad_reconfigs, "invalid reconfigurations"},
-    {test_case_good_reconfig, "valid reconfigurations"},
-    {test_case_votes, "votes"},
+static const struct test_case test_cases[] = {
+    {test_case_timeouts, "session timeouts", NEEDS_NOTHING},
+    {test_case_passwords, "session passwords", NEEDS_NOTHING},
+    {test_case_expiry, "session expiry", NEEDS_NOTHING},
+    {test_case_connection_limit, "maxClientCnxns", NEEDS_NOTHING},
+    {test_case_bad_handshakes, "bad handshakes", NEEDS_NOTHING},
+    {test_case_read_only, "read-only mode", NEEDS_NOTHING},
+    {test_case_local_sessions, "local sessions", NEEDS_NOTHING},
+    {test_case_cut_requests, "requests that are cut short", NEEDS_NOTHING},
+    {test_case_odd_requests, "senseless requests", NEEDS_NOTHING},
+    {test_case_odd_paths, "unusual paths", NEEDS_NOTHING},
+    {test_case_large_requests, "large requests", NEEDS_NOTHING},
+    {test_case_unknown_requests, "unknown requests", NEEDS_NOTHING},
+    {test_case_digests, "digest authentication", NEEDS_NOTHING},
+    {test_case_sasl, "SASL", NEEDS_HOST},
+    {test_case_certificates, "certificates", NEEDS_HOST},
+    {test_case_networks, "ACLs that name networks", NEEDS_NOTHING},
+    {test_case_addresses, "addresses in ACLs", NEEDS_NOTHING},
+    {test_case_subjects, "subjects in ACLs", NEEDS_NOTHING},
+    {test_case_permissions, "permissions", NEEDS_NOTHING},
+    {test_case_acls_shown, "getACL", NEEDS_NOTHING},
+    {test_case_watches, "watches", NEEDS_NOTHING},
+    {test_case_containers_and_ttl, "containers and TTLs", NEEDS_CLOCK},
+    {test_case_listings, "listings", NEEDS_NOTHING},
+    {test_case_limits, "quota limits", NEEDS_NOTHING},
+    {test_case_statistics, "quota statistics", NEEDS_NOTHING},
+    {test_case_counters, "counters in four-letter words", NEEDS_NOTHING},
+    {test_case_masks, "trace masks", NEEDS_NOTHING},
+    {test_case_files, "logs and snapshots", NEEDS_FILES},
+    {test_case_damaged_log, "a damaged log", NEEDS_FILES},
+    {test_case_damaged_snapshot, "a damaged snapshot", NEEDS_FILES},
+    {test_case_crafted_snapshot, "snapshots of other releases", NEEDS_NOTHING},
+    {test_case_crafted_log, "logs of other releases", NEEDS_NOTHING},
+    {test_case_epoch_files, "epoch files", NEEDS_NOTHING},
+    {test_case_bad_reconfigs, "invalid reconfigurations", NEEDS_NOTHING},
+    {test_case_good_reconfig, "valid reconfigurations", NEEDS_NOTHING},
+    {test_case_votes, "votes", NEEDS_NOTHING},
 };
+
+const struct test_case *conformance_suite_case(size_t index)
+{
+    return index < ARRAY_LENGTH(test_cases) ? &test_cases[index] : NULL;
+}
 
 static void keep_remark(struct record *record, guint about, enum remark_part part, char *text)
 {

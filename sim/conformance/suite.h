@@ -7,8 +7,18 @@
 #ifndef SIM_CONFORMANCE_SUITE_H
 #define SIM_CONFORMANCE_SUITE_H
 
+#include "sim/conformance/conformance_test.h"
 #include "sim/record/record.h"
 #include "sim/world/world.h"
+
+struct test_case {
+    void (*run)(struct conformance_test *test);
+    const char *subject;
+    enum test_need need; /* of the whole test case */
+};
+
+/* Returns NULL after the last one. */
+const struct test_case *conformance_suite_case(size_t index);
 
 /* Runs every test case `rounds` times, and records the results under `node`. */
 void conformance_suite_run(const struct world *world, uint32_t rounds, uint32_t node, struct record *record);

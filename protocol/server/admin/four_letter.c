@@ -10,7 +10,7 @@
 #define NOT_SERVING "This ZooKeeper instance is not currently serving requests\n"
 
 struct word {
-    char name[WORD_LENGTH + 1];
+    const char *name;
     bool always; /* answered by a server that does not serve, too */
     void (*say)(const struct four_letter *word);
 };
@@ -48,6 +48,7 @@ static const struct word words[] = {
 #define WORD_COUNT (sizeof words / sizeof words[0])
 
 static const uint8_t telnet_close[WORD_LENGTH] = {0xff, 0xf4, 0xff, 0xfd};
+static const struct word telnet = {"telnet close", true, say_nothing};
 
 bool four_letter_enabled(const struct server *server)
 {
@@ -93,8 +94,9 @@ static void answer(struct server *server, const struct connection *connection, c
                    struct text_builder *text)
 {
     const struct four_letter said = {server, connection, text};
-    if (word == NULL || !is_allowed(server, word->name)) {
-        text_add(text, word == NULL ? "telnet close" : word->name);
+    word = word == NULL ? &telnet : word;
+    if (!is_allowed(server, word->name)) {
+        text_add(text, word->name);
         text_add(text, " is not executed because it is not in the whitelist.\n");
     } else if (server->serving || server->read_only || word->always) {
         word->say(&said);

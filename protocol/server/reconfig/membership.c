@@ -3,8 +3,7 @@
 #include <string.h>
 
 #include "protocol/base/number.h"
-
-#define PORT_MAX 65535U
+#include "protocol/wire/address.h"
 
 /* ---- pieces of text ---- */
 
@@ -25,33 +24,31 @@ static struct bytes trim(struct bytes text)
     return slice(text, from, to);
 }
 
-/* The part before the next `separator`, trimmed; `rest` is what follows.  False when nothing is left. */
-static bool take_part(struct bytes *rest, uint8_t separator, struct bytes *part)
+/* Takes the next item of a list, without the blanks around it.  Empty items do not count. */
+static bool take_item(struct bytes *rest, uint8_t separator, struct bytes *item)
 {
-    int32_t end = 0;
-    if (rest->length <= 0) {
-        return false;
+    while (address_take_field(rest, separator, item)) {
+        *item = trim(*item);
+        if (item->length > 0) {
+            return true;
+        }
     }
-    while (end < rest->length && rest->data[end] != separator) {
-        end++;
-    }
-    *part = trim(slice(*rest, 0, end));
-    *rest = end < rest->length ? slice(*rest, end + 1, rest->length) : slice(*rest, end, end);
-    return true;
+    return false;
 }
 
-static bool read_hex(struct bytes text, int64_t *value)
+/* Returns the length of the beginning in which every byte is one of these, or in which none is. */
+static int32_t span(struct bytes text, const char *set, bool is_in_set)
 {
-    uint64_t sum = 0;
-    for (int32_t i = 0; i < text.length; i++) {
-        uint8_t c = text.data[i];
-        if (!((c >= '0' && c <= '9') || (c >= 'a' && c <= 'f')) || sum >> 60 != 0) {
-            return false;
-        }
-        sum = sum << 4 | (uint64_t)(c <= '9' ? c - '0' : c - 'a' + 10);
+    int32_t end = 0;
+    while (end < text.length && (text.data[end] != 0 && strchr(set, text.data[end]) != NULL) == is_in_set) {
+        end++;
     }
-    *value = (int64_t)sum;
-    return text.length > 0;
+    return end;
+}
+
+static struct bytes skip_blanks(struct bytes text)
+{
+    return slice(text, span(text, " \t\f", true), text.length);
 }
 
 /* A number that is no port is an exception that nobody expected. */
@@ -62,7 +59,7 @@ static int32_t read_port(struct bytes text, uint32_t *port)
         return ZBADARGUMENTS;
     }
     *port = (uint32_t)value;
-    return value < 0 || value > PORT_MAX ? ZMARSHALLINGERROR : ZOK;
+    return value < 0 || value > ADDRESS_PORT_MAX ? ZMARSHALLINGERROR : ZOK;
 }
 
 static bool starts_with(struct bytes text, const char *prefix)
@@ -71,22 +68,11 @@ static bool starts_with(struct bytes text, const char *prefix)
     return bytes_size(text) >= length && memcmp(text.data, prefix, length) == 0;
 }
 
-/* A host before a ':': in brackets if it holds colons itself. */
-static bool take_host(struct bytes *rest, struct bytes *host)
+/* Java takes a missing host for the machine itself.  Returns false if the host would not fit into its line. */
+static bool read_host(struct bytes text, struct bytes *host)
 {
-    if (rest->length > 0 && rest->data[0] == '[') {
-        int32_t end = 1;
-        while (end < rest->length && rest->data[end] != ']') {
-            end++;
-        }
-        if (end + 1 >= rest->length || rest->data[end + 1] != ':') {
-            return false;
-        }
-        *host = slice(*rest, 0, end + 1);
-        *rest = slice(*rest, end + 2, rest->length);
-        return true;
-    }
-    return take_part(rest, ':', host) && host->length > 0;
+    *host = text.length == 0 || bytes_equal(text, bytes_of("[]")) ? bytes_of("localhost") : text;
+    return span(text, "\r\n", false) == text.length;
 }
 
 /* ---- one server ---- */
@@ -112,28 +98,29 @@ static bool read_role(struct bytes text, enum member_role *role)
 /* host:port:port or host:port:port:role */
 static int32_t read_server_part(struct bytes text, struct config_server *server)
 {
-    struct bytes quorum, election, role = bytes_of("participant");
-    if (!take_host(&text, &server->host) || !take_part(&text, ':', &quorum) || !take_part(&text, ':', &election) ||
-        (take_part(&text, ':', &role) && text.length > 0)) {
+    struct bytes address, fields[ADDRESS_FIELDS_MAX] = {[3] = bytes_of("participant")};
+    bool is_one = address_take_field(&text, '|', &address) && text.length == 0; /* multiAddress is not enabled */
+    if (!is_one || address_split(address, fields) < 3 || !read_host(fields[0], &server->host)) {
         return ZBADARGUMENTS;
     }
-    int32_t error = read_port(quorum, &server->quorum_port);
-    error = error != ZOK ? error : read_port(election, &server->election_port);
+    int32_t error = read_port(fields[1], &server->quorum_port);
+    error = error != ZOK ? error : read_port(fields[2], &server->election_port);
     if (error != ZOK) {
         return error;
     }
-    return server->quorum_port != server->election_port && read_role(role, &server->role) ? ZOK : ZBADARGUMENTS;
+    bool has_role = read_role(trim(fields[3]), &server->role);
+    return server->quorum_port != server->election_port && has_role ? ZOK : ZBADARGUMENTS;
 }
 
 /* port or host:port */
 static int32_t read_client_part(struct bytes text, struct config_server *server)
 {
-    server->client_host = bytes_of("0.0.0.0");
-    int32_t error = read_port(text, &server->client_port);
-    if (error != ZBADARGUMENTS) {
-        return error;
+    struct bytes fields[ADDRESS_FIELDS_MAX];
+    size_t count = address_split(text, fields);
+    if (count == 0 || count > 2 || !read_host(count == 2 ? fields[0] : bytes_of("0.0.0.0"), &server->client_host)) {
+        return ZBADARGUMENTS;
     }
-    return take_host(&text, &server->client_host) ? read_port(trim(text), &server->client_port) : ZBADARGUMENTS;
+    return read_port(fields[count - 1], &server->client_port);
 }
 
 static int32_t read_server(struct bytes spec, struct config_server *server)
@@ -141,11 +128,11 @@ static int32_t read_server(struct bytes spec, struct config_server *server)
     struct bytes part, client;
     server->client_host = bytes_null();
     server->client_port = 0;
-    if (!take_part(&spec, ';', &part)) {
+    if (!address_take_field(&spec, ';', &part)) {
         return ZBADARGUMENTS;
     }
-    int32_t error = take_part(&spec, ';', &client) ? read_client_part(client, server) : ZOK;
-    error = error == ZOK && spec.length > 0 ? ZBADARGUMENTS : error;
+    bool has_client = address_take_field(&spec, ';', &client);
+    int32_t error = spec.length > 0 ? ZBADARGUMENTS : has_client ? read_client_part(client, server) : ZOK;
     return error != ZOK ? error : read_server_part(part, server);
 }
 
@@ -259,7 +246,7 @@ static int32_t read_group(struct membership *membership, int64_t group, struct b
     empty_group(membership, group);
     do {
         server_id_t id;
-        if (!take_part(&servers, ':', &part) || !number_parse(part, 10, &id)) {
+        if (!address_take_field(&servers, ':', &part) || !number_parse(part, 10, &id)) {
             return ZMARSHALLINGERROR;
         }
         struct config_seat *seat = take_seat(membership, id);
@@ -387,16 +374,15 @@ static bool has_same_seats(const struct membership *a, const struct membership *
 
 /* ---- lines ---- */
 
+/* In Java's properties a key ends at a blank, '=' or ':'.  The value keeps the blanks at its end. */
 static int32_t read_line(struct membership *membership, struct bytes line)
 {
     struct config_server server;
-    struct bytes key;
-    if (!take_part(&line, '=', &key)) {
-        return ZBADARGUMENTS;
-    }
-    line = trim(line);
+    struct bytes key = slice(line, 0, span(line, " \t\f=:", false));
+    line = skip_blanks(slice(line, key.length, line.length));
+    line = skip_blanks(slice(line, span(line, "=:", true) > 0, line.length));
     if (bytes_equal(key, bytes_of("version"))) {
-        return read_hex(line, &membership->version) ? ZOK : ZBADARGUMENTS;
+        return number_parse(line, 16, &membership->version) ? ZOK : ZMARSHALLINGERROR;
     }
     if (starts_with(key, "group") || starts_with(key, "weight")) {
         return read_seats(membership, key, line);
@@ -411,12 +397,15 @@ static int32_t read_line(struct membership *membership, struct bytes line)
     return error != ZOK || put_server(membership, &server) ? error : ZBADARGUMENTS;
 }
 
-static int32_t read_lines(struct membership *membership, struct bytes text)
+/* Each byte of `ends` ends a line.  Empty lines and comments are skipped. */
+static int32_t read_lines(struct membership *membership, struct bytes text, const char *ends)
 {
-    struct bytes line;
     int32_t error = ZOK;
-    while (error == ZOK && take_part(&text, '\n', &line)) {
-        error = line.length == 0 ? ZOK : read_line(membership, line);
+    while (error == ZOK && text.length > 0) {
+        int32_t end = span(text, ends, false);
+        struct bytes line = skip_blanks(slice(text, 0, end));
+        error = line.length == 0 || span(line, "#!", true) > 0 ? ZOK : read_line(membership, line);
+        text = slice(text, end + (end < text.length), text.length);
     }
     return error;
 }
@@ -426,8 +415,8 @@ bool membership_read(struct membership *membership, struct bytes text)
     membership->count = 0;
     membership->version = 0;
     forget_seats(membership);
-    return bytes_size(text) < MEMBERSHIP_TEXT_MAX && read_lines(membership, text) == ZOK && membership->count > 0 &&
-           complete_seats(membership) == ZOK;
+    return bytes_size(text) < MEMBERSHIP_TEXT_MAX && read_lines(membership, text, "\r\n") == ZOK &&
+           membership->count > 0 && membership->version >= 0 && complete_seats(membership) == ZOK;
 }
 
 void membership_write(const struct membership *membership, struct text_builder *text)
@@ -489,11 +478,8 @@ static bool clashes(const struct config_server *a, const struct config_server *b
 static int32_t leave(struct membership *membership, struct bytes ids)
 {
     struct bytes part;
-    while (take_part(&ids, ',', &part)) {
+    while (take_item(&ids, ',', &part)) {
         int64_t id;
-        if (part.length == 0) {
-            continue;
-        }
         if (!number_parse(part, 10, &id)) {
             return ZMARSHALLINGERROR;
         }
@@ -506,8 +492,8 @@ static int32_t leave(struct membership *membership, struct bytes ids)
 static int32_t join_one(struct membership *membership, struct bytes text)
 {
     struct config_server server;
-    struct bytes key, spec;
-    if (!take_part(&text, '=', &key) || !take_part(&text, '=', &spec) || text.length > 0) {
+    struct bytes key, spec, more;
+    if (!take_item(&text, '=', &key) || !take_item(&text, '=', &spec) || take_item(&text, '=', &more)) {
         return ZBADARGUMENTS;
     }
     int32_t dot = key.length;
@@ -532,8 +518,8 @@ static int32_t join_one(struct membership *membership, struct bytes text)
 static int32_t join(struct membership *membership, struct bytes servers)
 {
     struct bytes part;
-    while (take_part(&servers, ',', &part)) {
-        int32_t error = part.length == 0 ? ZOK : join_one(membership, part);
+    while (take_item(&servers, ',', &part)) {
+        int32_t error = join_one(membership, part);
         if (error != ZOK) {
             return error;
         }
@@ -553,14 +539,10 @@ static size_t voters_of(const struct membership *membership)
 /* Separated by commas or ends of lines.  Observers with less than two voters are an exception that nobody expected. */
 static int32_t replace(struct membership *membership, struct bytes servers)
 {
-    struct bytes part;
-    int32_t error = ZOK;
     int64_t version = membership->version;
     membership->count = 0;
     forget_seats(membership);
-    while (error == ZOK && take_part(&servers, ',', &part)) {
-        error = read_lines(membership, part);
-    }
+    int32_t error = read_lines(membership, servers, ",\r\n");
     error = error != ZOK ? error : complete_seats(membership);
     membership->version = version;
     size_t voters = voters_of(membership);

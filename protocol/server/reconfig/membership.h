@@ -10,7 +10,7 @@
  *        other ports is found there at once, even by who has not heard of it.  Which configuration is in force, and what a move
  *        ends, see activation.h.
  *        Groups and weights may name who is no server of the configuration: it weighs and is never heard of.
- * Errors: what is no configuration is ZBADARGUMENTS; an id that is no number, a number that is no port or a group's member without a
+ * Errors: what is no configuration is ZBADARGUMENTS; an id or a version that is no number, a number that is no port or a group's member without a
  *        weight ZMARSHALLINGERROR, as in Apache, where it is an exception that nobody expected.  Servers join or leave one by one only
  *        where a majority decides: else that is ZBADARGUMENTS, too.
  * Upstream: QuorumPeer.java (QuorumServer), QuorumMaj.java, QuorumHierarchical.java, QuorumPeerConfig.java (parseDynamicConfig), PrepRequestProcessor.java.

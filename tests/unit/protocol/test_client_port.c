@@ -144,7 +144,7 @@ static void words_are_answered(void)
     check_word(host, "srst", "Server stats reset.\n");
     check_word(host, "gtmk", "0");
     check_word(host, "hash", "");
-    check_word(host, "\xff\xf4\xff\xfd", "telnet close is not executed because it is not in the whitelist.\n");
+    check_word(host, "\xff\xf4\xff\xfd", "");
     lone_server_free(host);
 }
 

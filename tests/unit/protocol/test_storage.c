@@ -423,10 +423,10 @@ static void a_flipped_bit_is_refused(void)
         copy_log(&d, d.fixture->log->len, 0);
         d.log->data[at] ^= (uint8_t)(1U << at % 8);
         enum recovery_status status = recover(&d);
-        if (at < 8) {
+        if (at < 4) {
             CHECK_INT(status, RECOVERY_BAD_LOG_HEADER);
         } else if (at < LOG_HEADER_LENGTH) {
-            CHECK_INT(status, RECOVERY_OK); /* the database id means nothing */
+            CHECK_INT(status, RECOVERY_OK); /* the version and the database id mean nothing */
         } else if (at < last) {
             CHECK_INT(status, RECOVERY_LOG_CORRUPT);
             CHECK(d.recovery.place.offset <= at && d.recovery.place.file.zxid == 1);
@@ -607,7 +607,8 @@ static void epoch_files_are_checked_against_the_log(void)
         epoch_t current_epoch, accepted_epoch;
     } rows[] = {
         {"3", "4", 0x300000007, EPOCH_OK, 3, 4},
-        {" 12\n", "+12", 0, EPOCH_OK, 12, 12},
+        {"12\nmore", "+12", 0, EPOCH_OK, 12, 12},
+        {" 12", "12", 0, EPOCH_BAD_FILE, 0, 0},
         {NULL, NULL, 0x500000001, EPOCH_OK, 5, 5},
         {"2", "4", 0x300000007, EPOCH_CURRENT_BEHIND_LOG, 2, 4},
         {"4", "3", 0x300000007, EPOCH_ACCEPTED_BEHIND_CURRENT, 4, 3},

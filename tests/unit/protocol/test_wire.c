@@ -559,6 +559,8 @@ static void log_headers(void)
         free(copy);
     }
     writer.start[7] = 3;
+    CHECK_INT(log_header_check(writer.start, LOG_HEADER_LENGTH), DECODE_COMPLETE);
+    writer.start[3] = 3;
     CHECK_INT(log_header_check(writer.start, LOG_HEADER_LENGTH), DECODE_BAD);
 }
 
