@@ -137,6 +137,7 @@ static bool recover(struct server *server, struct recovery *recovery, struct dis
         return false;
     }
     if (server->tree != NULL) {
+        snapshot_stage_leave_tree(server);
         tree_destroy(server->tree);
     }
     server->tree = recovery->tree;

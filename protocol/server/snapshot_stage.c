@@ -108,6 +108,13 @@ void snapshot_stage_cancel(struct server *server)
     }
 }
 
+void snapshot_stage_leave_tree(struct server *server)
+{
+    if (server->snapshot.state == SNAPSHOT_WRITING) {
+        snapshot_stage_cancel(server);
+    }
+}
+
 uint64_t snapshot_stage_digest(const struct snapshot_stage *stage)
 {
     if (stage->state == SNAPSHOT_IDLE) {

@@ -39,6 +39,9 @@ void snapshot_stage_run(struct server *server);
 void snapshot_stage_synced(struct server *server);
 void snapshot_stage_cancel(struct server *server);
 
+/* The tree is about to be replaced.  With FLAW_ZK_4712, the log stage may have begun a snapshot of it after the role ended. */
+void snapshot_stage_leave_tree(struct server *server);
+
 /* Ensures what holds between two steps in each of the states above. */
 void snapshot_stage_check(const struct server *server);
 

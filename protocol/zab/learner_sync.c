@@ -24,6 +24,7 @@ static void begin_truncation(struct server *server)
 /* The tree is replaced as a whole; what memory knew of the old history goes too. */
 static void install_tree(struct server *server, struct tree *tree)
 {
+    snapshot_stage_leave_tree(server);
     tree_destroy(server->tree);
     server->tree = tree;
     replica_configure(server, tree);

@@ -39,20 +39,6 @@ static bool settle_version(struct settings *settings, const char *scenario, GErr
     return true;
 }
 
-static bool check_release(const struct settings *settings, const char *scenario, GError **error)
-{
-    enum zookeeper_version release = settings_version(settings);
-    bool has_version = settings->given[SETTING_VERSION] || settings->value[SETTING_LAST_WATCH_MODE_WINS] == 1;
-    enum zookeeper_version version = (enum zookeeper_version)settings->value[SETTING_VERSION];
-    if (has_version && version_branch(release) != version) {
-        g_set_error(error, SIMULATION_ERROR, SIMULATION_ERROR_SCENARIO,
-                    "%s: release %s is not of version %s; leave one of them out, or set version %s", scenario,
-                    version_name(release), version_name(version), version_name(version_branch(release)));
-        return false;
-    }
-    return true;
-}
-
 static bool check_datagrams(const struct scenario *scenario, const struct settings *settings, GError **error)
 {
     const char *problem = scenario_datagrams_problem(scenario, settings);
@@ -102,9 +88,8 @@ static bool settle(struct ensemble *ensemble, const struct scenario *scenario, c
                     scenario->name, CHAOS_SERVERS_MAX);
         return false;
     }
-    if (!settle_version(settings, scenario->name, error) || !check_release(settings, scenario->name, error) ||
-        !check_datagrams(scenario, settings, error) || !check_members(scenario, settings, error) ||
-        !check_ids(scenario, settings, error)) {
+    if (!settle_version(settings, scenario->name, error) || !check_datagrams(scenario, settings, error) ||
+        !check_members(scenario, settings, error) || !check_ids(scenario, settings, error)) {
         return false;
     }
     int64_t members = settings->value[SETTING_SERVERS] + settings->value[SETTING_OBSERVERS];

@@ -87,6 +87,11 @@ struct plan *plan_new(const struct scenario *scenario, const struct simulation_t
     for (enum setting setting = 0; setting < SETTING_COUNT; setting++) {
         plan->settings.given[setting] &= drawn_settings_matter(scenario, setting);
     }
+    enum zookeeper_version version = settings_version(&plan->settings);
+    if (scenario->flaws_removed && version_is_release(version)) { /* in a file, a release would bring its bugs back */
+        plan->settings.given[SETTING_RELEASE] = false;
+        settings_set(&plan->settings, SETTING_VERSION, version_name(version_branch(version)));
+    }
     plan->flaws = scenario->flaws;
     flaws_add(&plan->flaws, flaws);
     plan->quiet_from_ns = scenario->quiet_from_ns;

@@ -78,7 +78,7 @@ void scenario_free(struct scenario *scenario)
 
 static bool has_flaws(const struct scenario *scenario)
 {
-    if (scenario->plugins.mistakes != 0) {
+    if (scenario->plugins.mistakes != 0 || version_is_release(settings_version(&scenario->settings))) {
         return true;
     }
     for (unsigned i = 0; i < FLAW_COUNT; i++) {

@@ -19,8 +19,8 @@ known='known: none, 3.8.0, 3.8.1, 3.8.2, 3.8.3, 3.8.4, 3.8.5, 3.8.6, 3.9.0, 3.9.
 expect 2 "unknown release '3.9.7'; $known" "$zksim" run "$calm" --set release=3.9.7
 echo 'set release 3.8' | cat - "$calm" > "$scratch/short.scn"
 expect 2 "unknown release '3.8'; $known" "$zksim" run "$scratch/short.scn"
-expect 2 'release 3.9.3 is not of version 3.8' "$zksim" run "$calm" --set release=3.9.3 --set version=3.8
-expect 0 'release 3.8.5  flaws: zk-2846 zk-3023 zk-4394 zk-4712 zk-5094' "$zksim" run "$calm" --set release=3.8.5 --set version=3.8
+expect 2 "unknown release '39'; $known" "$zksim" run "$calm" --set release=39
+expect 0 'release 3.8.5  flaws: zk-2846 zk-3023 zk-4394 zk-4712 zk-5094' "$zksim" run "$calm" --set release=3.8.5 --set version=3.9
 
 flaws='zk-2846 zk-5094 truncate-unapplied zk-1549 zk-4837 zk-4882 zk-5010 forget-moves forget-events overlook-gap'
 echo 'set release 3.9.6' | cat - "$calm" > "$scratch/new.scn"
@@ -72,6 +72,18 @@ expect 1 '"sufficient": [{"bugs": [{"name": "overlook-gap", "fixed_in": []}], "c
 "$zksim" sweep "$scratch/gap.scn" --set release=3.9.6 --seeds 1..1 -j 1 --format json > "$scratch/shard.json" 2> "$scratch/log"
 expect 0 'needs overlook-gap (no fix known).' cat "$scratch/log"
 expect 1 'needs overlook-gap (no fix known).' "$zksim" merge "$scratch/shard.json"
+
+# A shrunk scenario keeps the release, and holds without its bugs.
+if is_slow; then
+    expect 0 '' "$zksim" shrink "$scratch/gap.scn" --set release=3.9.6 --seed 1 -j 1 -o "$scratch/shrunk.scn"
+    expect 0 'needs overlook-gap' "$zksim" run "$scratch/shrunk.scn"
+    expect 0 'as expected' "$zksim" run "$scratch/shrunk.scn" --without-flaws
+fi
+
+# With zk-4712 a snapshot may begin during an election, and the next leader's SNAP replaces its tree.
+if is_slowest; then
+    expect 1 'NOT as expected' "$zksim" run chaos --seed 20 --set release=3.8.6
+fi
 
 # From 3.9.4 on, a server refuses to start if the gap lies within one epoch.
 grep -v 'crash leader' "$scratch/gap.scn" > "$scratch/one-epoch.scn"

@@ -322,6 +322,12 @@ static char *clean_pair(const char *text, GError **error)
     return pair;
 }
 
+/* A protocol of one's own may have a setting `release` from before zksim had one.  Its values are whole numbers. */
+static bool may_be_own(enum setting setting, const char *value)
+{
+    return setting == SETTING_RELEASE && g_ascii_string_to_signed(value, 10, INT64_MIN, INT64_MAX, NULL, NULL);
+}
+
 static bool check_setting(struct run_options *options, const char *pair, GError **error)
 {
     const char *value = strchr(pair, '=');
@@ -330,7 +336,7 @@ static bool check_setting(struct run_options *options, const char *pair, GError 
     bool ok = value != NULL;
     if (!ok) {
         g_set_error(error, COMMAND_ERROR, 0, "--set %s: expected KEY=VALUE", pair);
-    } else if (setting_find_spelled(name, &setting) &&
+    } else if (setting_find_spelled(name, &setting) && !may_be_own(setting, value + 1) &&
                settings_set_spelled(&options->settings, name, value + 1) != SETTING_OK) {
         refuse_value(setting, name, value + 1, error);
         ok = false;

@@ -1,5 +1,12 @@
 #include "sim/cmd/expect/cause.h"
 
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
 #include "checker/guarantee.h"
 #include "checker/shrink/signature.h"
 #include "protocol/flaw_history.h"
@@ -17,7 +24,6 @@ struct search {
     struct simulation_options options;
     const char *signature; /* NULL: any violation of the guarantee counts */
     struct flaws suspects;
-    struct record *record;
     uint64_t seed, events;
     struct cause *cause;
 };
@@ -66,6 +72,44 @@ static const char *choose_guarantee(const struct scenario *scenario, const struc
 
 /* ---- reruns ---- */
 
+struct outcome {
+    uint64_t events;
+    uint64_t is_violated;
+};
+
+/* The child of rerun(). */
+_Noreturn static void report_rerun(const struct search *search, int to)
+{
+    dup2(open("/dev/null", O_WRONLY), STDERR_FILENO);
+    struct record *record = record_new();
+    if (!simulation_run(search->scenario, &search->options, record, NULL)) {
+        _exit(EXIT_FAILURE);
+    }
+    check_run(search->scenario, &search->options, record);
+    const struct outcome outcome = {record->run.events, shows(record, search->cause->guarantee, search->signature)};
+    _exit(write(to, &outcome, sizeof outcome) == (ssize_t)sizeof outcome ? EXIT_SUCCESS : EXIT_FAILURE);
+}
+
+/* A rerun has a process of its own, so that the first run's verdict outlives its death.  Returns false if it has no outcome. */
+static bool rerun(const struct search *search, struct outcome *outcome)
+{
+    int ends[2];
+    if (pipe(ends) != 0) {
+        return false;
+    }
+    fflush(NULL);
+    pid_t pid = fork();
+    if (pid == 0) {
+        report_rerun(search, ends[1]);
+    }
+    close(ends[1]);
+    while (pid > 0 && waitpid(pid, NULL, 0) < 0 && errno == EINTR) {
+    }
+    bool ok = read(ends[0], outcome, sizeof *outcome) == (ssize_t)sizeof *outcome;
+    close(ends[0]);
+    return ok;
+}
+
 /* Runs with `bugs` and no other suspect.  Beyond the limit nothing runs, and the answer is no. */
 static bool breaks(struct search *search, const struct flaws *bugs, unsigned seeds_later)
 {
@@ -78,13 +122,13 @@ static bool breaks(struct search *search, const struct flaws *bugs, unsigned see
     search->options.repaired = search->suspects;
     flaws_remove(&search->options.repaired, bugs);
     cause->reruns++;
-    if (!simulation_run(search->scenario, &search->options, search->record, NULL)) {
+    struct outcome outcome;
+    if (!rerun(search, &outcome)) {
         cause->is_complete = false;
         return false;
     }
-    check_run(search->scenario, &search->options, search->record);
-    search->events += search->record->run.events;
-    return shows(search->record, cause->guarantee, search->signature);
+    search->events += outcome.events;
+    return outcome.is_violated != 0;
 }
 
 /* Takes away each group of `size` bugs that the violation can do without.  Returns whether there was one. */
@@ -200,11 +244,9 @@ struct cause *cause_find(const struct scenario *scenario, const struct simulatio
     }
     search.cause = g_new(struct cause, 1);
     *search.cause = (struct cause){.release = release, .guarantee = g_strdup(guarantee), .is_complete = true};
-    search.record = record_new();
     if (!breaks(&search, &(struct flaws){0}, 0)) {
         find_sets(&search);
     }
-    record_free(search.record);
     return search.cause;
 }
 
@@ -247,12 +289,13 @@ char *cause_sentence(const struct cause *cause)
         add_set(out, &cause->sets[i]);
     }
     g_string_append_c(out, '.');
-    if (!is_certain) {
+    if (!is_certain && cause->is_complete) {
         g_string_append(out,
                         " Other seeds do not confirm this: a bug in this list may only change the course of the run.");
     }
     if (!cause->is_complete) {
-        g_string_append_printf(out, " The search stopped after %u reruns, so other bugs may suffice.", cause->reruns);
+        g_string_append_printf(out, " The search is incomplete after %u reruns, so fewer or other bugs may suffice.",
+                               cause->reruns);
     }
     return g_string_free(out, FALSE);
 }

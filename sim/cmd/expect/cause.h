@@ -21,7 +21,7 @@ struct cause {
     char *guarantee;
     uint32_t set_count; /* 0: it is violated without any; more than 1: each set suffices */
     struct cause_set sets[CAUSE_SETS_MAX];
-    bool is_complete; /* otherwise the search was stopped at its limit */
+    bool is_complete; /* otherwise the search reached its limit, or a rerun died */
     uint32_t reruns;
 };
 
