@@ -185,7 +185,8 @@ static void add_spellings(GString *text, enum setting setting)
 {
     const struct spelling *spelling;
     for (size_t i = 0; (spelling = spelling_at(i)) != NULL; i++) {
-        if (spelling->setting == setting && strcmp(spelling->name, setting_info(setting)->name) != 0) {
+        if (spelling->setting == setting && strcmp(spelling->name, setting_info(setting)->name) != 0 &&
+            strstr(text->str, spelling->name) == NULL) {
             g_string_append_printf(text, "; also as %s", spelling->name);
         }
     }

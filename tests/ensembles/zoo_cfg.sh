@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # tests/ensembles/zoo_cfg.sh ZKSIM: `ensemble FILE` and ZooKeeper's spellings, through the commands.  The files are synthetic.
 set -uo pipefail
-cd "$(dirname "$0")/../.."
+cd "$(dirname "$0")/../.." || exit
 zksim=$(realpath "$1")
 source tests/support/expect.sh
-cd "$scratch"
+cd "$scratch" || exit
 
 lines() { printf '%s\n' "${@:2}" > "$1"; }
 digest() { "$zksim" run "$@" --format json 2> /dev/null | grep -o '"digest": *"[^"]*"' || echo "no digest of $*"; }
