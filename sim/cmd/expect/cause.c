@@ -72,7 +72,7 @@ static const char *choose_guarantee(const struct scenario *scenario, const struc
 
 /* ---- reruns ---- */
 
-struct outcome {
+struct rerun_result {
     uint64_t events;
     uint64_t is_violated;
 };
@@ -86,12 +86,13 @@ _Noreturn static void report_rerun(const struct search *search, int to)
         _exit(EXIT_FAILURE);
     }
     check_run(search->scenario, &search->options, record);
-    const struct outcome outcome = {record->run.events, shows(record, search->cause->guarantee, search->signature)};
+    const struct rerun_result outcome = {record->run.events,
+                                         shows(record, search->cause->guarantee, search->signature)};
     _exit(write(to, &outcome, sizeof outcome) == (ssize_t)sizeof outcome ? EXIT_SUCCESS : EXIT_FAILURE);
 }
 
 /* A rerun has a process of its own, so that the first run's verdict outlives its death.  Returns false if it has no outcome. */
-static bool rerun(const struct search *search, struct outcome *outcome)
+static bool rerun(const struct search *search, struct rerun_result *outcome)
 {
     int ends[2];
     if (pipe(ends) != 0) {
@@ -122,7 +123,7 @@ static bool breaks(struct search *search, const struct flaws *bugs, unsigned see
     search->options.repaired = search->suspects;
     flaws_remove(&search->options.repaired, bugs);
     cause->reruns++;
-    struct outcome outcome;
+    struct rerun_result outcome;
     if (!rerun(search, &outcome)) {
         cause->is_complete = false;
         return false;
