@@ -212,6 +212,7 @@ def main():
     print_grouped("listed differences", [(f"{row.assertion} {row.which}", row.reason) for row in seen if row is not None])
     problems = [f"not listed: {found[key]}" for key in sorted(found) if find_listed(*key) is None]
     problems += [f"listed, but not seen: {row}" for row in LISTED if row not in seen and (not chosen or row.subject in chosen)]
+    problems += [f"nothing was checked: {subject}" for subject in results.keys() - {check[0] for check in checks}]
     if problems:
         raise SystemExit("\n".join(problems))
 
