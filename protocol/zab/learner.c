@@ -273,6 +273,9 @@ bool learner_read_activation(struct server *server, const struct quorum_packet *
         learner_fail(server);
         return false;
     }
+    if (activation->leader == SERVER_NONE) {
+        activation->leader = INT64_MIN; /* it is as unknown, and does not turn the packet into a plain commit */
+    }
     return true;
 }
 

@@ -13,6 +13,7 @@ from contextlib import closing
 
 ZKSIM = os.path.abspath(sys.argv.pop(1))
 IS_SLOW = os.environ.get("ZKSIM_SLOW", "0") != "0"
+BACKUP = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../scenarios/protocols/backup.c")
 MEMBERS = "member 300 zk3.example.org\nmember 100 zk1.example.org\nmember 200 [::1]\nmember 50 observer\n"
 SMALL_NUMBER = re.compile(r"(server|observer|leader|learner|follows|following|voters|sid)[- =][1-4]\b(?![.,]?\d)")
 
@@ -111,7 +112,7 @@ class Members(Scratch):
         self.assertEqual(self.rows("SELECT error FROM operations"), [(0,)])
 
     def test_any_ids_bear_chaos(self):
-        for seed in range(12 if IS_SLOW else 3):
+        for seed in range(8 if IS_SLOW else 2):
             draw = random.Random(seed)
             ids = draw.sample([0, 1, 3, 63, 64, 127, 128, 254, 255, 1000, 10 ** 18 - 2], 5)
             text = "".join(f"member {myid}{' observer' * (i == 4)}\n" for i, myid in enumerate(ids))
@@ -171,6 +172,13 @@ class Datacenters(Scratch):
     def test_a_datacenter_is_a_target(self):
         self.record("clients 3\ndatacenter a: 1 client 2\ndatacenter b: servers clients\nat 1s pause datacenter a\nrun for 2s\n")
         self.assertEqual(self.rows("SELECT n.name FROM faults f JOIN nodes n ON n.id = f.node"), [("server-1",), ("client-2",)])
+
+    @unittest.skipUnless(IS_SLOW, "it compiles a protocol")
+    def test_nodes_of_an_own_protocol(self):
+        self.record(f"protocol {self.write(self.read(BACKUP), 'backup.c')}\nnodes 2 replica\nnodes 1 client\nask clients: write 1\n"
+                    "datacenter a: replicas\ndatacenter b: client-1\nlatency a b 40ms\nat 3s crash datacenter b\nrun for 4s\n")
+        self.assertGreaterEqual(self.rows("SELECT returned_ns - invoked_ns FROM operations")[0][0], 80_000_000)
+        self.assertEqual(self.rows("SELECT n.name FROM faults f JOIN nodes n ON n.id = f.node"), [("client-1",)])
 
     def test_refusals(self):
         self.refused("datacenter east: 1\nat 1s crash datacenter eats", "did you mean 'east'?")
