@@ -144,7 +144,7 @@ static struct cause *find_cause(const struct row *row, uint64_t seed)
         check_all(record);
         const struct verdict_row *loss =
             violation_of(record, guarantee_info(GUARANTEE_DURABLE_ACKNOWLEDGED_WRITES)->name);
-        g_autofree char *signature = loss == NULL ? NULL : signature_of(record, loss);
+        g_autofree char *signature = signature_of(record, loss != NULL ? loss : main_violation(record, NULL));
         cause = cause_find(scenario, &options, record, signature);
     }
     record_free(record);

@@ -2,7 +2,7 @@
 
 #include "protocol/flaw_history.h"
 
-#define GAP_WRITES 10 /* the longest gap between random writes is about as long as so many take on average */
+#define GAP_WRITES 15 /* the longest gap between random writes is about as long as so many take on average */
 
 struct list {
     const struct assessment *assessment;
@@ -177,7 +177,7 @@ static void tell_failures(struct list *list, const struct row_timing *timing)
     finish(list, "restarts");
     g_string_append(list->text,
                     "In a fresh ensemble the voter with the highest id usually leads. If another one leads yours, "
-                    "losing it stops writes about as long as in the rows marked (leader).");
+                    "losing it stops writes about as long as for the server marked (leader).");
     finish(list, "leader");
 }
 

@@ -152,15 +152,26 @@ static void judge_data(const struct record *record, struct run_outcome *outcome)
     }
 }
 
+/* Clients may give up sessions that no server expires, for example because the servers have lost them. */
+static int64_t count_expired(const struct record *record)
+{
+    struct tally tally;
+    tally_count(record, &tally);
+    uint64_t given_up = 0;
+    for (guint i = 0; i < record->sessions->len; i++) {
+        const struct session_row *row = &g_array_index(record->sessions, struct session_row, i);
+        given_up += row->state == SESSION_EXPIRED && row->session != 0;
+    }
+    return (int64_t)MAX(tally.sessions_expired, given_up);
+}
+
 static void judge_run(const struct run *run, struct run_outcome *outcome)
 {
     const struct record *record = run->record;
     const struct applied_fault *failure = first_failure(run);
-    struct tally tally;
-    tally_count(record, &tally);
     *outcome = (struct run_outcome){
         .outage_ns = outage_of_writes_ns(record),
-        .sessions_expired = (int64_t)tally.sessions_expired,
+        .sessions_expired = count_expired(record),
         .hits_leader = failure != NULL && hits_leader(record, failure),
     };
     for (guint i = 0; i < record->sessions->len; i++) {

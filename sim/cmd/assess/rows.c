@@ -27,10 +27,11 @@ struct row_timing rows_timing(const struct subject *subject)
     int64_t slower = (lasting + FULL_RATE_NS - 1) / FULL_RATE_NS;
     return (struct row_timing){
         .start_ns = round_up(boot + election * slower, 5 * SECOND),
-        .tick_ns = tick,
+        .spread_ns = MIN(tick, 2 * SECOND),
+        .expiry_ns = session + 2 * tick,
         .lasting_ns = lasting,
         .restart_ns = round_up(MAX(election * slower * 3 / 2, boot), 10 * SECOND),
-        .recovery_ns = round_up(boot, SECOND) + 2 * lasting + 180 * SECOND,
+        .recovery_ns = round_up(boot, SECOND) + 2 * lasting + 5 * value[SETTING_NOTIFY_MAX],
         .rate = RATE / slower,
     };
 }
@@ -58,11 +59,11 @@ static int64_t id_of(const struct builder *builder, uint32_t number)
     return scenario_members_id(&builder->subject->scenario->members, number);
 }
 
-/* The fault comes at any moment of a tick, because timeouts are counted in ticks. */
+/* The seed draws the moment, because it matters where in a tick a fault comes. */
 static G_GNUC_PRINTF(3, 4) void add_fault(struct builder *builder, int64_t after_ns, const char *format, ...)
 {
     int64_t at_ns = builder->timing.start_ns + after_ns;
-    const struct time_text from = time_text(at_ns), until = time_text(at_ns + MIN(builder->timing.tick_ns, 2 * SECOND));
+    const struct time_text from = time_text(at_ns), until = time_text(at_ns + builder->timing.spread_ns);
     g_string_append_printf(builder->faults, "at %s..%s ", from.text, until.text);
     va_list arguments;
     va_start(arguments, format);
@@ -71,12 +72,12 @@ static G_GNUC_PRINTF(3, 4) void add_fault(struct builder *builder, int64_t after
     g_string_append_c(builder->faults, '\n');
 }
 
-/* Takes the name and the label.  Everything is repaired `lasts_ns` after the first fault, or up to a tick later. */
+/* Takes the name and the label.  Everything is repaired `lasts_ns` after the first fault, or a little later. */
 static struct row *add_row(struct builder *builder, char *name, char *label, int64_t lasts_ns)
 {
     const struct scenario *ensemble = builder->subject->scenario;
     const struct row_timing *timing = &builder->timing;
-    int64_t quiet_ns = timing->start_ns + MIN(timing->tick_ns, 2 * SECOND) + lasts_ns;
+    int64_t quiet_ns = timing->start_ns + timing->spread_ns + lasts_ns;
     const struct time_text quiet = time_text(quiet_ns), end = time_text(quiet_ns + timing->recovery_ns);
     GString *text = g_string_new(NULL);
     g_string_printf(
@@ -88,7 +89,9 @@ static struct row *add_row(struct builder *builder, char *name, char *label, int
         g_string_append_printf(text, "workload sequential rate=%s read=0%%\n", rate);
     }
     if (!ensemble->settings.given[SETTING_END_WHEN_SETTLED]) {
-        const struct time_text settled = time_text(timing->restart_ns / 2);
+        int64_t settled_ns = round_up(MAX(timing->expiry_ns, timing->restart_ns / 2), SECOND);
+        const struct time_text settled =
+            time_text(settled_ns <= setting_info(SETTING_END_WHEN_SETTLED)->most ? settled_ns : 0);
         g_string_append_printf(text, "set endWhenSettled %s\n", settled.text);
     }
     g_string_append_printf(text, "\n%squiet from %s\nrun for %s\n", builder->faults->str, quiet.text, end.text);
@@ -138,7 +141,7 @@ static void add_slow_servers(struct builder *builder)
 {
     const struct settings *settings = &builder->subject->scenario->settings;
     int64_t lasting_ns = builder->timing.lasting_ns;
-    const struct time_text stall = time_text(lasting_ns + MIN(builder->timing.tick_ns, 2 * SECOND));
+    const struct time_text stall = time_text(lasting_ns + builder->timing.spread_ns);
     /* A standalone server has no role. */
     const char *leader = subject_server_count(builder->subject) == 1 ? "servers" : "leader";
     add_fault(builder, 0, "pause %s", leader);

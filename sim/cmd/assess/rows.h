@@ -6,8 +6,9 @@
 
 /* The scenarios are as long as the ensemble's timeouts require. */
 struct row_timing {
-    int64_t start_ns; /* the ensemble has begun to serve, and a failure comes within a tick from then */
-    int64_t tick_ns;
+    int64_t start_ns;    /* the ensemble has begun to serve */
+    int64_t spread_ns;   /* a fault comes up to this much after its time */
+    int64_t expiry_ns;   /* a session without a client has expired by then */
     int64_t lasting_ns;  /* a failure that stays is repaired after this time */
     int64_t restart_ns;  /* a server that restarts is away for this time */
     int64_t recovery_ns; /* the run ends at most this long after the repair */

@@ -33,9 +33,9 @@ static const char *const service_names[SERVICE_COUNT] = {"goes on", "stops", "do
 
 /* ---- what the text and the page say ---- */
 
-static char *outage_cell(int64_t ns)
+static char *outage_cell(int64_t ns, bool is_endless)
 {
-    return ns == 0 ? g_strdup("none") : g_strdup_printf("%.1f s", (double)ns / 1e9);
+    return is_endless ? g_strdup("no end") : ns == 0 ? g_strdup("none") : g_strdup_printf("%.1f s", (double)ns / 1e9);
 }
 
 static char *failure_cell(const struct assessment *assessment, const struct row_result *result)
@@ -51,13 +51,14 @@ static char **cells_of(const struct assessment *assessment, const struct row_res
 {
     char **cells = g_new0(char *, COLUMN_COUNT + 1);
     uint32_t seeds = assessment->seeds, so_many = result->services[result->service];
-    bool has_figures = result->services[SERVICE_UNKNOWN] < seeds;
+    uint32_t judged = seeds - result->services[SERVICE_UNKNOWN], endless = result->services[SERVICE_NEVER_RETURNS];
+    bool has_figures = judged > 0;
     cells[COLUMN_FAILURE] = failure_cell(assessment, result);
     cells[COLUMN_SERVICE] = so_many == seeds
                                 ? g_strdup(service_names[result->service])
                                 : g_strdup_printf("%s in %u of %u", service_names[result->service], so_many, seeds);
-    cells[COLUMN_MEDIAN] = has_figures ? outage_cell(result->outage_ns.median) : g_strdup("?");
-    cells[COLUMN_WORST] = has_figures ? outage_cell(result->outage_ns.worst) : g_strdup("?");
+    cells[COLUMN_MEDIAN] = has_figures ? outage_cell(result->outage_ns.median, 2 * endless >= judged) : g_strdup("?");
+    cells[COLUMN_WORST] = has_figures ? outage_cell(result->outage_ns.worst, endless > 0) : g_strdup("?");
     cells[COLUMN_SESSIONS] = has_figures
                                  ? g_strdup_printf("%" G_GINT64_FORMAT ", %" G_GINT64_FORMAT,
                                                    result->sessions_expired.median, result->sessions_expired.worst)
@@ -95,8 +96,7 @@ static char *note_of(const struct assessment *assessment, const struct row_resul
     }
     if (result->cause != NULL) {
         g_autofree char *sentence = cause_sentence(result->cause);
-        sentence[0] = g_ascii_toupper(sentence[0]);
-        g_string_append_printf(note, "%s%s ", sentence, g_str_has_suffix(sentence, ".") ? "" : ".");
+        g_string_append_printf(note, "%s ", sentence);
     }
     if (result->doubts.count > 0) {
         add_seeds(note, "The result is unknown", &result->doubts);
@@ -106,31 +106,36 @@ static char *note_of(const struct assessment *assessment, const struct row_resul
     return text == NULL ? NULL : g_strchomp(text);
 }
 
+static void add_rows(GString *text, const char *what, uint32_t count)
+{
+    if (count > 0) {
+        g_string_append_printf(text, " %s in %u row%s.", what, count, count == 1 ? "" : "s");
+    }
+}
+
 static char *summary_of(const struct assessment *assessment)
 {
-    uint32_t failures = 0, survived = 0, losing = 0, broken = 0, unknown = 0;
+    guint first = assessment->subject->is_complete ? 0 : 1; /* the standard rows begin with one without a failure */
+    uint32_t failures = assessment->rows->len - first, survived = 0, endless = 0, losing = 0, broken = 0, unknown = 0;
     for (guint i = 0; i < assessment->rows->len; i++) {
         const struct row_result *result = &assessment->results[i];
-        bool is_failure = assessment->subject->is_complete || i > 0;
-        failures += is_failure;
-        survived += is_failure && result->service == SERVICE_GOES_ON;
+        survived += i >= first && result->service == SERVICE_GOES_ON;
+        endless += result->services[SERVICE_NEVER_RETURNS] > 0;
         losing += result->losses.count > 0;
         broken += result->losses.count == 0 && result->violations.count > 0;
         unknown += result->doubts.count > 0;
     }
-    GString *text = g_string_new(NULL);
-    g_string_printf(text, "The ensemble goes on in %u of %u failure%s.", survived, failures, failures == 1 ? "" : "s");
-    if (losing > 0) {
-        g_string_append_printf(text, " Acknowledged data is lost in %u.", losing);
-    } else if (unknown == 0) {
-        g_string_append(text, " No run lost acknowledged data.");
-    }
-    if (broken > 0) {
-        g_string_append_printf(text, " Another guarantee is violated in %u.", broken);
-    }
-    if (unknown > 0) {
-        g_string_append_printf(text, " %u row%s could not be judged in every seed.", unknown, unknown == 1 ? "" : "s");
-    }
+    const struct row_result *calm = &assessment->results[0];
+    bool is_unwell = first > 0 && (calm->service != SERVICE_GOES_ON || calm->sessions_expired.worst > 0);
+    GString *text =
+        g_string_new(is_unwell ? "Sessions expire or writes stop even without a failure; check the timeouts. " : "");
+    g_string_append_printf(text, "The ensemble goes on in %u of %u failure%s.", survived, failures,
+                           failures == 1 ? "" : "s");
+    add_rows(text, "It does not recover", endless);
+    add_rows(text, "Acknowledged data is lost", losing);
+    g_string_append(text, losing + unknown == 0 ? " No run lost acknowledged data." : "");
+    add_rows(text, "Another guarantee is violated", broken);
+    add_rows(text, "Some runs could not be judged", unknown);
     return g_string_free(text, FALSE);
 }
 
@@ -180,7 +185,8 @@ char *table_text(const struct assessment *assessment)
     g_autofree char *summary = summary_of(assessment);
     g_autoptr(GArray) assumptions = assumptions_new(assessment);
     add_table(out, assessment);
-    g_string_append_printf(out, "\n%s\n", summary);
+    g_autofree char *folded = terminal_fold(summary, TEXT_WIDTH);
+    g_string_append_printf(out, "\n%s\n", folded);
     for (guint i = 0; i < assessment->rows->len; i++) {
         g_autofree char *note = note_of(assessment, &assessment->results[i]);
         if (note != NULL) {

@@ -1,0 +1,138 @@
+#!/usr/bin/env python3
+"""tests/ensembles/assess.py ZKSIM: the table of `zksim assess` agrees with what quorums and timeouts allow. All configurations are synthetic."""
+import json
+import os
+import subprocess
+import sys
+import tempfile
+import unittest
+
+ZKSIM = os.path.abspath(sys.argv[1])
+SLOW = os.environ.get("ZKSIM_SLOW", "") in ("1", "2")
+TIMEOUTS = "tickTime=2000\ninitLimit=5\nsyncLimit=5\ndataDir=/data\nclientPort=2181\n"
+SECOND = 10 ** 9
+
+
+def write(name, text):
+    with open(name, "w", encoding="utf-8") as out:
+        out.write(text)
+    return name
+
+
+def zoo_cfg(voters, observers=(), more=""):
+    return write("zoo.cfg", TIMEOUTS + "".join(f"server.{i}=zk{i}.example.org:2888:3888{':observer' * (i in observers)}\n"
+                                               for i in (*voters, *observers)) + more)
+
+
+class Assess(unittest.TestCase):
+    def zksim(self, status, *arguments):
+        done = subprocess.run([ZKSIM, *arguments], capture_output=True, text=True, check=False)
+        self.assertEqual(done.returncode, status, done.stdout + done.stderr)
+        return done.stdout + done.stderr
+
+    def rows(self, status, *arguments, seeds="1"):
+        table = json.loads(self.zksim(status, "assess", *arguments, "--seeds", seeds, "--format", "json"))
+        return {row["name"]: row for row in table["rows"]}
+
+    def own_row(self, status, lines, seeds="1"):
+        return self.rows(status, write("own.scn", "clients 3\nworkload sequential rate=10/s read=0%\n" + lines), seeds=seeds)["own"]
+
+    def assert_stops(self, rows, *names):
+        """Only these rows stop, apart from the power failures of all servers."""
+        self.assertEqual({name: row["verdict"] for name, row in rows.items()},
+                         {name: "stops" if name in names or name.startswith("power") else "goes on" for name in [*rows, *names]})
+
+    def test_three_servers(self):
+        rows = self.rows(0, zoo_cfg([10, 20, 30]))
+        self.assert_stops(rows)
+        outage = {name: row["outage_ns"]["worst"] / SECOND for name, row in rows.items()}
+        self.assertEqual(outage["none"], 0)
+        self.assertLess(outage["crash-server-10"], 1)
+        self.assertTrue(0.2 < outage["crash-server-30"] < 3 and 8 < outage["kill-server-30"] < 20, outage)
+        self.assertEqual([rows[f"kill-server-{i}"]["seeds"]["hit_leader"] for i in (10, 20, 30)], [0, 0, 1])
+
+    def test_a_row_has_its_scenario(self):
+        options = [zoo_cfg([1, 2, 3]), "--set", "syncLimit=2", "--datacenter", "a=1,2", "--datacenter", "b=3", "--latency", "20ms"]
+        row = self.rows(0, *options)["cut-datacenter-b"]
+        self.assertEqual(self.zksim(0, "assess", *options, "--scenario", "cut-datacenter-b"), row["scenario"])
+        os.remove("zoo.cfg")
+        again = self.rows(0, write("row.scn", row["scenario"]))["own"]
+        for figure in "verdict", "outage_ns", "sessions_expired":
+            self.assertEqual(again[figure], row[figure])
+        run = json.loads(self.zksim(0, "run", "row.scn", "--strict", "--format", "json"))
+        self.assertEqual(run["counts"]["sessions_expired"], row["sessions_expired"]["worst"])
+        self.assertEqual(row["sessions_expired"]["worst"], 5)
+        self.assertAlmostEqual(run["longest_outage"]["duration_ns"], row["outage_ns"]["worst"], delta=SECOND // 2)
+
+    def test_one_server(self):
+        rows = self.rows(1, zoo_cfg([1]))
+        self.assertEqual([name for name, row in rows.items() if row["verdict"] == "goes on"], ["none"])
+        self.assertEqual([name for name, row in rows.items() if row["seeds"]["lose_data"]], ["replace-disk"])
+        self.assertEqual(rows["replace-disk"]["verdict"], "does not recover")
+        self.assertEqual(rows["kill-server-1"]["sessions_expired"]["worst"], 10)
+
+    def test_what_did_not_happen_is_unknown(self):
+        for lines, why in (("servers 3\nat 5s crash any observer\nrun for 9s\n", "did not happen"),
+                           ("servers 3\nat 20s crash leader\nrun for 9s\n", "did not happen"),
+                           ("servers 3\nat 100ms crash servers\nrun for 9s\n", "no write was acknowledged")):
+            row = self.own_row(1, lines)
+            self.assertEqual((row["verdict"], row["outage_ns"], row["seeds"]["data_unknown"]), ("unknown", None, 1))
+            self.assertIn(why, row["note"])
+
+    def test_reads_do_not_end_an_outage(self):
+        row = self.own_row(0, "servers 3\nworkload register read=100%\nat 5s disk-stall servers 3s\nrun for 20s\n")
+        self.assertGreater(row["outage_ns"]["worst"], 2.5 * SECOND)
+
+    def test_loss_of_data(self):
+        def losses(status, name, *options):
+            text = self.zksim(0, "assess", zoo_cfg([1, 2, 3]), "--scenario", name, *options)
+            return self.rows(status, write("row.scn", text), seeds="1..3")["own"]
+        self.assertGreater(losses(1, "power-failure", "--flaw", "ack-before-fsync", "--set", "disk=hdd")["seeds"]["lose_data"], 0)
+        self.assertEqual(losses(0, "power-failure", "--set", "disk=hdd")["seeds"]["lose_data"], 0)
+        row = losses(1, "power-failure-in-recovery", "--release", "3.8.0")
+        self.assertGreater(row["seeds"]["lose_data"], 0)
+        self.assertRegex(row["note"], r"4643.*3\.9\.2")
+        self.assertEqual(losses(0, "power-failure-in-recovery", "--release", "3.9.3")["seeds"]["lose_data"], 0)
+
+    def test_jobs_change_nothing(self):
+        path = write("<b>.scn", "title <script>\nservers 3\nworkload sequential rate=10/s\nat 3s crash leader\nrun for 7s\n")
+        printed, pages = set(), set()
+        for jobs in "1", "3":
+            printed.add(self.zksim(0, "assess", path, "--seeds", "1..21", "-j", jobs, "--report", "page.html"))
+            with open("page.html", encoding="utf-8") as page:
+                pages.add(page.read())
+        self.assertEqual((len(printed), len(pages)), (1, 1))
+        self.assertIn("None is known", printed.pop())
+        self.assertNotRegex(pages.pop(), r"<script|<b>\.scn")
+
+    def test_bad_input(self):
+        for arguments, said in ((["--datacenter", "east"], "such as east=1,2"),
+                                (["--datacenter", "east=1,7"], "--datacenter east=1,7: "),
+                                (["--datacenter", "east=1\nflaw x"], "such as east=1,2"),
+                                (["--datacenter", "east=1,2"], "server 3 is in no data centre"),
+                                (["--latency", "30ms"], "two or more data centres"),
+                                (["--release", "2.0"], "--release 2.0: "),
+                                (["--set", "tikTime=1s"], "tickTime"),
+                                (["--set", "clients=0"], "without clients"),
+                                (["--scenario", "pause-leder"], "pause-leader"),
+                                (["--seeds", "1..99999"], "at most"),
+                                (["--report", "zoo.cfg"], "zoo.cfg")):
+            self.assertIn(said, self.zksim(2, "assess", zoo_cfg([1, 2, 3]), *arguments))
+        self.assertIn("no end", self.zksim(2, "assess", write("open.scn", "servers 3\nat 5s crash leader\n")))
+
+    @unittest.skipUnless(SLOW, "it needs ZKSIM_SLOW=1")
+    def test_quorums(self):
+        lost = [f"{how}-server-{i}" for how in ("crash", "kill") for i in (1, 2)]
+        self.assert_stops(self.rows(0, zoo_cfg([1, 2])), *lost, "pause-leader", "slow-disk-leader", "slow-disk-follower", "rolling-restart",
+                          "replace-disk")
+        self.assert_stops(self.rows(0, zoo_cfg([1, 2, 3, 4]), "--datacenter", "a=1,2", "--datacenter", "b=3,4"),
+                          "kill-datacenter-a", "kill-datacenter-b", "cut-datacenter-a", "cut-datacenter-b")
+        self.assert_stops(self.rows(0, zoo_cfg([1, 2, 3], [4]), "--datacenter", "a=1,2,3", "--datacenter", "b=4"), "kill-datacenter-a")
+        rows = self.rows(0, zoo_cfg([1, 2, 3], more="group.1=1:2:3\nweight.1=0\n"))
+        self.assertEqual([rows[f"kill-server-{i}"]["verdict"] for i in (1, 2, 3)], ["goes on", "stops", "stops"])
+
+
+if __name__ == "__main__":
+    with tempfile.TemporaryDirectory() as scratch:
+        os.chdir(scratch)
+        unittest.main(argv=[sys.argv[0], *sys.argv[2:]])
