@@ -4,6 +4,7 @@
 
 #include <glib.h>
 
+#include "protocol/base/random.h"
 #include "protocol/server/reconfig/activation.h"
 #include "protocol/server/server_state.h"
 #include "tests/support/test.h"
@@ -137,6 +138,39 @@ static void a_reconfig_joins_leaves_or_replaces(void)
             check_written(&membership, rows[i].written, "reconfig");
         }
     }
+}
+
+/* A server reads its own configuration again, and must find the same servers there. */
+static void what_a_reconfig_accepts_can_be_read_again(void)
+{
+    static const char line[] = "server.4=[::4]:1:2:observer;d:3", marks[] = " \t\r\n=:;|[]#,0-";
+    uint32_t accepted = 0;
+    for (uint64_t seed = 0; seed < 4000; seed++) {
+        struct random random;
+        struct membership changed, again;
+        char octets[MEMBERSHIP_TEXT_MAX];
+        random_seed(&random, seed);
+        GString *text = g_string_new(line);
+        for (uint64_t edits = random_between(&random, 1, 3); edits > 0; edits--) {
+            gssize at = (gssize)random_below(&random, text->len);
+            g_string_erase(text, at, random_chance(&random, 1, 2));
+            g_string_insert_c(text, at, marks[random_below(&random, sizeof marks - 1)]);
+        }
+        struct request_body body = {.opcode = OP_RECONFIG,
+                                    .reconfig = {bytes_of(text->str), bytes_null(), bytes_null(), -1}};
+        if (seed % 2 == 0) {
+            body.reconfig.new_members = bytes_of(g_string_prepend(text, VOTERS)->str);
+        }
+        CHECK(membership_read(&changed, bytes_of(START)));
+        if (membership_change(&changed, &body) == ZOK) {
+            struct text_builder written = text_of(octets, sizeof octets);
+            membership_write(&changed, &written);
+            CHECK(membership_read(&again, text_octets(&written)) && membership_is_same(&changed, &again));
+            accepted++;
+        }
+        g_string_free(text, TRUE);
+    }
+    CHECK(accepted > 100);
 }
 
 static void configurations_are_compared(void)
@@ -340,6 +374,7 @@ static const struct test_case cases[] = {
     {"what is read is written", what_is_read_is_written},
     {"what is too long is not read", what_is_too_long_is_not_read},
     {"a reconfig joins, leaves or replaces", a_reconfig_joins_leaves_or_replaces},
+    {"what a reconfig accepts can be read again", what_a_reconfig_accepts_can_be_read_again},
     {"configurations are compared", configurations_are_compared},
     {"a configuration means voters and observers, also those that do not run", what_a_configuration_means},
     {"while a reconfig is under way both configurations need a quorum", both_configurations_need_a_quorum},
