@@ -93,7 +93,8 @@ static void give_up_lag(struct live *live, gint64 now)
 void live_say(struct live *live, const char *text)
 {
     char *shown = printable_text(text, strlen(text));
-    fprintf(stderr, "%10.3fs  %s\n", (double)live->world->now / (double)NS_PER_SECOND, shown);
+    instant_ns now = live->world == NULL ? 0 : live->world->now; /* faults at 0s happen while it is made */
+    fprintf(stderr, "%10.3fs  %s\n", (double)now / (double)NS_PER_SECOND, shown);
     g_free(shown);
 }
 

@@ -26,6 +26,8 @@ said 'Add or remove one server at a time.'
 expect 0 '' "$zksim" report "$scratch/split.db" -o "$scratch/split.html"
 expect 0 'leads epoch 1 with a majority of its list 1,2,3' cat "$scratch/split.html"
 expect 0 'leads epoch 2 with a majority of its list 1,2,3,4,5' cat "$scratch/split.html"
+expect 0 '' "$zksim" show "$scratch/split.db" --violation --svg "$scratch/split.svg"
+expect 0 'configure servers=1,2,3,4,5' cat "$scratch/split.svg"
 for name in grow-to-{five,seven}-{wrong,safe}-order grow-to-five-partition duplicate-id tick-times-differ; do
     expect 0 '' "$zksim" sweep "$incidents/$name.scn" --seeds "1..$(by_tier 2 10)" -j 1 --strict
 done
@@ -77,6 +79,19 @@ says 0 '' 'at 0s configure server 2 readonlymode.enabled=true' 'run for 3s'
 says 0 '' 'at 2s configure servers servers=1,2' 'at 2s crash server 3 for 1s' 'run for 5s' 'expect observed refused'
 says 0 '' 'servers 4' 'at 0s configure servers observers=4' 'at 3s kill server 4 server 1' 'quiet from 15s' 'run for 20s' \
     'expect all guarantees'
+
+# ---- serve ----
+# A fault at 0s happens before the first line of its log.
+printf '%s\n' 'clients 0' 'at 0s configure server 3 servers=3' 'at 0s configure server 1 server 2 servers=1,2' > "$case"
+"$zksim" serve "$case" --port 0 --socket "$scratch/control" < /dev/null > "$scratch/served" 2>&1 &
+served=$!
+ctl() { "$zksim" ctl --socket "$scratch/control" "$@"; }
+has_split() { has_ended $served || ctl check | grep -q 'Split brain'; }
+await has_split
+expect 0 'configure tickTime=1s: server-2' ctl 'configure server 2 tickTime=1000'
+expect 2 'there are only 3 servers' ctl 'configure server 2 servers=1,2,3,4'
+kill -INT $served
+expect 1 '' wait $served
 
 # ---- refusals ----
 refuses() { says 2 "$1" "at 1s configure $2" 'run for 2s' "${@:3}"; }

@@ -243,6 +243,7 @@ class Writer:
             f"partition {line}{lasts}", f"one-way {arrow}{lasts}", f"clog {arrow}{lasts}", f"delay {arrow} {self.pick('200ms', '2s')}",
             f"reset {line}", f"slow-link {line} {self.pick('300%', '1000%')}{lasts}", f"loss {line} {self.pick('1%', '10%')}{lasts}",
             f"flaky {line} {self.pick('1%', '5%')}{lasts}", f"slow-cpu {several} {self.pick('300%', '2000%')}{lasts}",
+            f"configure {several} {self.pick('snapCount=7', 'batchSize=2', 'commitLogCount=3', 'snapshotSizeFactor=-1')}",
             f"torn-batch {line} {self.pick('5%', '50%')}{lasts}",
             f"disk-stall {several} {self.pick('200ms', '2s', '6s')}", f"disk-full {one}{lasts}", f"fsync-fail {one} next 1",
             f"clock-offset {one} {self.pick('-3s', '1min')}{lasts}", f"clock-jump {one} {self.pick('-3s', '10s')}",

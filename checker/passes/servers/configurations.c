@@ -19,7 +19,8 @@ struct server {
     bool is_up;
     int64_t id; /* the server whose id it uses */
     uint64_t voters;
-    const struct observation_row *role; /* by which it leads or follows; NULL: it does neither */
+    const struct fault_row *edited, *read; /* the last change of its list or id, and the last that it started with */
+    const struct observation_row *role;    /* by which it leads or follows; NULL: it does neither */
 };
 
 struct ensemble {
@@ -107,6 +108,7 @@ static void follow_observation(void *context, const struct observation_row *row)
     case OBSERVE_SERVER_LIST:
         server->id = CLAMP(row->observation.value[0], 1, SERVERS - 1);
         server->voters = (uint64_t)row->observation.value[1];
+        server->read = server->edited;
         break;
     case OBSERVE_RECOVERED:
         set_up(ensemble, server, true, row->time_ns);
@@ -123,12 +125,27 @@ static void follow_observation(void *context, const struct observation_row *row)
     }
 }
 
+/* The row says "configure KEY=VALUE: NODES".  Returns these four parts if it changes a setting, and otherwise NULL. */
+static char **setting_in(const struct record *record, const struct fault_row *fault)
+{
+    static const char *const others[] = {"servers", "observers", "myid", NULL};
+    g_autofree char *detail = record_copy(record, fault->detail);
+    g_auto(GStrv) words = g_strsplit_set(detail, " =:", 4);
+    return g_strv_length(words) == 4 && !g_strv_contains(others, words[1]) ? g_steal_pointer(&words) : NULL;
+}
+
 static void follow_fault(void *context, const struct fault_row *row)
 {
     struct ensemble *ensemble = context;
     struct server *server = server_of(ensemble, row->node);
-    if (server != NULL && row->time_ns <= ensemble->until_ns && fault_ends_process(row->kind)) {
+    if (server == NULL || row->time_ns > ensemble->until_ns) {
+        return;
+    }
+    if (fault_ends_process(row->kind)) {
         set_up(ensemble, server, false, row->time_ns);
+    } else if (row->kind == FAULT_CONFIGURE) {
+        g_auto(GStrv) setting = setting_in(ensemble->history->record, row);
+        server->edited = setting == NULL ? row : server->edited;
     }
 }
 
@@ -260,9 +277,26 @@ static void explain_lists(struct finding *finding, const struct server *servers,
     finding_append(finding, ".");
 }
 
+/* Pictures show it as the cause. */
+static void cite_last_change(struct finding *finding, const struct server *servers)
+{
+    const struct fault_row *last = NULL;
+    for (int64_t i = 1; i < SERVERS; i++) {
+        const struct fault_row *read = servers[i].is_up ? servers[i].read : NULL;
+        last = read != NULL && (last == NULL || read->seq > last->seq) ? read : last;
+    }
+    if (last != NULL) {
+        finding_cite(finding, EVIDENCE_FAULT, last - &g_array_index(finding->record->faults, struct fault_row, 0),
+                     "got another configuration");
+    }
+}
+
 static void explain_differences(struct finding *finding, const struct server *servers, const char *when, bool advises)
 {
     unsigned differences = differences_of(servers);
+    if ((differences & (SEPARATE_QUORUMS | OTHER_ID)) != 0) {
+        cite_last_change(finding, servers);
+    }
     if ((differences & DIFFERENT_LISTS) != 0) {
         explain_lists(finding, servers, when);
     }
@@ -285,8 +319,7 @@ static gint compare_keys(gconstpointer a, gconstpointer b, gpointer unused)
     return strcmp(a, b);
 }
 
-/* By key, the value of each `configure` that the server has read at a start before then.  The row of such a fault says
- * "configure KEY=VALUE: NODES". */
+/* By key, the value of each `configure` that the server has read at a start before then. */
 static GTree *settings_of(const struct history *history, int32_t node, int64_t until_ns)
 {
     const struct record *record = history->record;
@@ -302,10 +335,8 @@ static GTree *settings_of(const struct history *history, int32_t node, int64_t u
         if (fault->kind != FAULT_CONFIGURE || fault->node != node || fault->seq > started) {
             continue;
         }
-        g_autofree char *detail = record_copy(record, fault->detail);
-        g_auto(GStrv) words = g_strsplit_set(detail, " =:", 4);
-        static const char *const lists[] = {"servers", "observers", "myid", NULL};
-        if (g_strv_length(words) == 4 && !g_strv_contains(lists, words[1])) {
+        g_auto(GStrv) words = setting_in(record, fault);
+        if (words != NULL) {
             g_tree_replace(settings, g_strdup(words[1]), g_strdup(words[2]));
         }
     }

@@ -89,6 +89,25 @@ static void mark_conflict(const struct story *story)
     }
 }
 
+/* Where the checker cites the change of a server's list or id, that is the cause, and the other guesses are not. */
+static void mark_configure(struct story *story)
+{
+    for (guint i = 0; i < story->finding->evidence->len; i++) {
+        const struct fault_row *fault = story_configure_of(story, finding_evidence_at(story->finding, i));
+        if (fault == NULL) {
+            continue;
+        }
+        for (guint k = 0; k < story->slide->rows->len; k++) {
+            struct diagram_row *row = &g_array_index(story->slide->rows, struct diagram_row, k);
+            row->rank = row->rank != RANK_CAUSE ? row->rank : row->kind == DIAGRAM_BAND ? RANK_LINK : RANK_NEAR;
+            row->is_suspect = false;
+        }
+        g_autofree char *label = diagram_describe_fault_briefly(story->record, fault);
+        story_keep(story, &(struct diagram_row){DIAGRAM_BAND, fault->time_ns, fault->seq, fault->node, -1,
+                                                .label = label, .rank = RANK_CAUSE});
+    }
+}
+
 /* All rows that have a rank, in their order. */
 static struct diagram *choose_rows(const struct finding *finding)
 {
@@ -111,6 +130,7 @@ static struct diagram *choose_rows(const struct finding *finding)
     story_add_zab(&story);
     story_add_leaders(&story);
     story_add_faults(&story);
+    mark_configure(&story);
     slide_settle(story.slide);
     mark_cause(&story);
     mark_conflict(&story);

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "protocol/wire/op.h"
+#include "sim/world/fault.h"
 
 #define RECENT_NS INT64_C(1000000000)
 #define ZXIDS_MAX 2U
@@ -193,7 +194,7 @@ static guint find_harm(const struct story *story)
         int64_t time_ns = evidence->time_ns == RECORD_NEVER || is_premise ? -1 : evidence->time_ns;
         bool is_subject = i == 0 && evidence->kind == EVIDENCE_NODE && evidence->time_ns == RECORD_NEVER;
         time_ns = evidence->part == PART_WAITING || is_subject || evidence->is_blamed ? RECORD_NEVER : time_ns;
-        if (has_node(story, evidence) && time_ns >= last_ns) {
+        if (has_node(story, evidence) && time_ns >= last_ns && story_configure_of(story, evidence) == NULL) {
             harm = i;
             last_ns = time_ns;
         }
@@ -271,6 +272,14 @@ static void read_evidence(struct story *story, const struct evidence *evidence, 
     }
 }
 
+const struct fault_row *story_configure_of(const struct story *story, const struct evidence *evidence)
+{
+    const struct fault_row *fault = evidence->kind == EVIDENCE_FAULT
+                                        ? &g_array_index(story->record->faults, struct fault_row, evidence->row)
+                                        : NULL;
+    return fault != NULL && fault->kind == FAULT_CONFIGURE ? fault : NULL;
+}
+
 /* A transaction means more to a reader as the request that it came from. */
 static void add_request_of(struct story *story, int64_t zxid)
 {
@@ -334,6 +343,9 @@ void story_add_evidence(struct story *story)
     guint count = story->finding->evidence->len, harm = find_harm(story);
     for (guint i = 0; i < count; i++) {
         const struct evidence *evidence = finding_evidence_at(story->finding, i);
+        if (story_configure_of(story, evidence) != NULL) {
+            continue; /* it becomes the cause when all rows are there */
+        }
         if (has_node(story, evidence) && (i < EVIDENCE_FIRST || i + EVIDENCE_LAST >= count || i == harm)) {
             read_evidence(story, evidence, i == harm ? RANK_HARM : RANK_EVIDENCE);
         }

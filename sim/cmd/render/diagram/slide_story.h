@@ -78,4 +78,7 @@ void story_add_zab(struct story *story);
 void story_add_leaders(struct story *story);
 void story_add_faults(struct story *story);
 
+/* The fault `configure` that this evidence cites; NULL: it cites none. */
+const struct fault_row *story_configure_of(const struct story *story, const struct evidence *evidence);
+
 #endif
