@@ -126,9 +126,10 @@ static void perform_fault(struct simulation *simulation, uint32_t index)
         bool is_triggered = source->trigger != TRIGGER_AT && source->trigger != TRIGGER_EVERY;
         fate->had_targets = true;
         bool is_at_once = is_triggered && source->after.most == 0;
-        uint32_t effects = fault.kind == FAULT_CONFIGURE     ? configure(simulation, &fault.a, source, is_at_once)
-                           : fault_replaces_disk(fault.kind) ? replace_disks(simulation, &fault, source, is_at_once)
-                                                             : apply(simulation, &fault, source->text, is_at_once);
+        uint32_t effects = fault.kind == FAULT_CONFIGURE ? configure(simulation, &fault.a, source, is_at_once)
+                           : fault_replaces_disk((int32_t)fault.kind)
+                               ? replace_disks(simulation, &fault, source, is_at_once)
+                               : apply(simulation, &fault, source->text, is_at_once);
         fate->had_effect |= effects > 0;
         schedule_end(simulation, index, &fault);
     }

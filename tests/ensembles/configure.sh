@@ -63,6 +63,9 @@ expect 0 'server-3 ran with the id of server-2. Write 3 into the file myid of se
 # A leader keeps both machines, as Apache's does.
 says 0 '' 'servers 5' 'at 0s kill server 4 server 5 for 1s' 'at 0s configure server 5 myid=4' 'quiet from 2s' \
     'run for 20s' 'expect stable-after-heal' 'expect available-after-heal within 5s'
+# A further machine with a copied id gives both sides of a partition a quorum.
+says 1 'two leaders served at once, because two servers had one id' 'servers 4' 'at 0s configure servers servers=1,2,3' \
+    'at 0s configure server 4 myid=2' 'at 0s kill server 4 for 10s' 'at 3s partition server 1 server 4 | rest' 'run for 20s'
 
 # ---- settings ----
 expect 0 "The servers' settings differed: only server-1 ran with tickTime=150ms." \

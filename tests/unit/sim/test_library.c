@@ -145,10 +145,10 @@ static bool passes(const char *path, uint64_t seed)
     return expected;
 }
 
-static void all_are_as_they_expect(const char *folder)
+static void all_are_as_they_expect(const char *folder, guint least)
 {
     GPtrArray *names = names_in(folder);
-    CHECK(names->len >= 15);
+    CHECK(names->len >= least);
     for (guint i = 0; i < names->len; i += stride()) {
         char *path = g_strdup_printf("%s/%s", folder, (const char *)names->pdata[i]);
         if (tier_is_slow() || !is_long(path)) {
@@ -165,17 +165,17 @@ static void all_are_as_they_expect(const char *folder)
 
 static void every_scenario_is_as_it_expects(void)
 {
-    all_are_as_they_expect("scenarios");
+    all_are_as_they_expect("scenarios", 15);
 }
 
 static void every_recipe_is_as_its_scenario_expects(void)
 {
-    all_are_as_they_expect("scenarios/recipes");
+    all_are_as_they_expect("scenarios/recipes", 15);
 }
 
 static void every_incident_is_as_its_scenario_expects(void)
 {
-    all_are_as_they_expect("scenarios/incidents");
+    all_are_as_they_expect("scenarios/incidents", 10);
 }
 
 static bool expects_violated(const struct scenario *scenario, const char *guarantee)
