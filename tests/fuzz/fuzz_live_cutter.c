@@ -1,4 +1,4 @@
-/* What a foreign server writes, in any pieces: every octet passes once, and whoever it says to be is a server's number. */
+/* What a foreign server writes, in any pieces: every octet passes once, and whoever it says to be is a server's id. */
 #include <glib.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -21,8 +21,8 @@ static void greet(enum channel channel, const uint8_t *data, size_t size)
     GByteArray *octets = g_byte_array_new();
     g_byte_array_append(octets, data, (guint)size);
     server_id_t server = greeting_server(channel, octets);
-    ensure(server >= GREETING_NONE && server <= 255);
-    if (server > 0 && channel == CHANNEL_ELECTION) {
+    ensure(server >= 0 || server == GREETING_NONE || server == GREETING_INCOMPLETE);
+    if (server >= 0 && channel == CHANNEL_ELECTION) {
         greeting_set_address(octets, "127.0.0.1:3888");
         ensure(greeting_server(channel, octets) == server);
     }

@@ -9,7 +9,7 @@
 #define GREETING_INCOMPLETE (-2)
 #define GREETING_NONE (-1) /* not a ZooKeeper server */
 
-/* The server that it names, from 1 to 255. */
+/* Returns the id that it names, or one of the two values above. */
 server_id_t greeting_server(enum channel channel, const GByteArray *octets);
 
 /* Replaces the address in an election greeting, because a server calls back to that address. */
