@@ -133,7 +133,7 @@ static void sum_up(struct assessment *assessment, struct row_result *result)
     result->sessions_expired = spread_of(expiries);
 }
 
-/* The search takes dozens of runs, so it is made for one seed of a row.  A worker has made that run without an error. */
+/* The search takes dozens of runs, so it is made for one seed of a row.  A worker has already made that run. */
 static struct cause *find_cause(const struct row *row, uint64_t seed)
 {
     struct scenario *scenario = parse_row(row, seed, NULL);

@@ -173,6 +173,12 @@ static void tell_failures(struct list *list, const struct row_timing *timing)
     finish(list, "failures");
     add_time(list, "A server is away for ", timing->restart_ns,
              " in a rolling restart, for a new disk, and after a power failure. ");
+    int64_t boot_ns = list->scenario->settings.value[SETTING_BOOT_TIME];
+    if (boot_ns >= 0) {
+        add_time(list, "It then needs ", boot_ns, " to start. ");
+    } else {
+        g_string_append(list->text, "It then starts within a second (--set bootTime=TIME). ");
+    }
     add_time(list, "A rolling restart stops a server every ", 2 * timing->restart_ns, ".");
     finish(list, "restarts");
     g_string_append(list->text,

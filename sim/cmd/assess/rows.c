@@ -30,7 +30,7 @@ struct row_timing rows_timing(const struct subject *subject)
         .spread_ns = MIN(tick, 2 * SECOND),
         .expiry_ns = session + 2 * tick,
         .lasting_ns = lasting,
-        .restart_ns = round_up(MAX(election * slower * 3 / 2, boot), 10 * SECOND),
+        .restart_ns = round_up(MAX(election * slower * 3 / 2, 2 * boot), 10 * SECOND),
         .recovery_ns = round_up(boot, SECOND) + 2 * lasting + 5 * value[SETTING_NOTIFY_MAX],
         .rate = RATE / slower,
     };
@@ -179,8 +179,9 @@ static char *servers_text(const struct builder *builder, uint32_t first, uint32_
     return g_string_free(text, FALSE);
 }
 
-/* A minority falls behind, and then takes the place of another one in a bare quorum.  The power fails while it catches up, and the servers
- * that it has learned from come back last.  A server that keeps a new epoch without the history of that epoch then loses writes. */
+/* A minority falls behind, and then takes the place of another one in a bare quorum.  The power fails while it catches
+ * up, and the servers that it has learned from come back last.  A server that keeps a new epoch without the history of
+ * that epoch then loses writes. */
 static void add_failure_in_recovery(struct builder *builder, uint32_t voters)
 {
     uint32_t minority = (voters - 1) / 2;
