@@ -32,7 +32,7 @@ _zksim_complete() {
         case $before in
             --flaw | --base-flaw | --new-flaw) known=$(_zksim_names flaws) ;;
             --set | --base-set | --new-set) known=$(_zksim_names settings | sed 's/$/=/') ;;
-            --release) known=$("${COMP_WORDS[0]}" list settings | sed -n '/^release /,/^[^ ]/p' | grep -oE '3\.[0-9]+\.[0-9]+') ;;
+            --release) known=$("${COMP_WORDS[0]}" list settings | grep '^release ' | grep -oE '3\.[0-9]+\.[0-9]+') ;;
             --guarantee | --check) known=$(_zksim_names guarantees) ;;
             --format | --record) known=$(_zksim_choices "$before") ;;
             *)
