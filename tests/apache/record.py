@@ -98,6 +98,8 @@ def main():
     root = tempfile.mkdtemp(prefix="zksim-apache-")
     apache = Apache(root, 3, java=["-Xmx256m"])
     try:
+        for host in apache.hosts:  # else the server would be killed before anybody uses it
+            started(host).stop()
         with zksim.record(",".join(apache.hosts)) as between:  # which raises PromiseBroken
             problems = run_recipes(apache, between)
             was_old = provoke_old_read(between)
