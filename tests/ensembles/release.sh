@@ -29,6 +29,7 @@ expect 0 "release 3.9.6  flaws: $flaws" "$zksim" check "$scratch/new.db"
 expect 0 "release 3.9.6  flaws: $flaws" "$zksim" sweep "$scratch/new.scn" --seeds 1..2 -j 1
 expect 0 "\"release\": \"3.9.6\", \"flaws\": \"$flaws\"" "$zksim" run "$scratch/new.scn" --format json
 expect 0 '"release": "3.9.6", "flaws": ""' "$zksim" run "$scratch/new.scn" --format json --without-flaws
+expect 0 '"release": "3.9.6", "flaws": ""' "$zksim" serve --port 0 --socket "$scratch/control" --set release=3.9.6 --format json --without-flaws <<< quit
 "$zksim" run "$scratch/new.scn" --format json --set release=none > "$scratch/none.json"
 expect 1 '' grep -E '"release"|zk-2846' "$scratch/none.json"
 expect 0 '' "$zksim" report "$scratch/new.db" -o "$scratch/new.html"

@@ -239,6 +239,9 @@ static struct scenario *make_scenario(const char *path, struct serve_options *op
                                "run for 1s\n";
     struct scenario *scenario =
         scenario_parse("live", text, strlen(text), options->seed_number, command_vocabulary(), error);
+    if (scenario != NULL && options->run.without_flaws) {
+        scenario_remove_flaws(scenario);
+    }
     if (scenario != NULL && !command_add_own(scenario, &options->run, error)) {
         scenario_free(scenario);
         return NULL;
