@@ -18,7 +18,7 @@ from clients import connect
 from disks import WORDS, monitor, tree_of
 from ensembles import Apache
 from outcome import conclude
-from releases import IMITATE
+from releases import RELEASE
 
 SCENARIO = "scenarios/bugs/ZOOKEEPER-1208.scn"
 
@@ -36,7 +36,7 @@ def main():
     root = tempfile.mkdtemp(prefix="zksim-orphans-")
     try:
         disks = os.path.join(root, "disks")
-        subprocess.run([sys.argv[1], "run", SCENARIO, *IMITATE, "--flaw", "zk-1208", "--dump-disks", disks], check=True, stdout=subprocess.DEVNULL)
+        subprocess.run([sys.argv[1], "run", SCENARIO, "--set", f"release={RELEASE}", "--dump-disks", disks], check=True, stdout=subprocess.DEVNULL)
         ensemble = Apache(disks, 3, config=WORDS)
         try:
             first, second = compare(ensemble.hosts)
