@@ -16,7 +16,7 @@ PLOT_PACKAGES := gnuplot-nox,gnuplot,gnuplot,gnuplot,gnuplot sqlite3,sqlite,sqli
 INSTALL_PACKAGES := help2man,help2man,help2man,help2man,help2man
 # `make guard` keeps the objects of both versions there
 GUARD_PACKAGES := ccache,ccache,ccache,ccache,ccache
-TEST_PACKAGES := libcunit1-dev,CUnit-devel,cunit,cunit-devel,CUnit/CUnit.h python3 python3-yaml openssl glib-networking clang parallel gdb procps patch bubblewrap,bubblewrap,bubblewrap,bubblewrap,bwrap
+TEST_PACKAGES := libcunit1-dev,CUnit-devel,cunit,cunit-devel,CUnit/CUnit.h python3 python3-yaml openssl clang parallel gdb procps patch bubblewrap,bubblewrap,bubblewrap,bubblewrap,bwrap
 LINT_PACKAGES := clang-format clang-tidy cppcheck mypy flake8 shellcheck eslint node-typescript
 # libFuzzer and the sanitizers of clang (those of gcc come with gcc); a bare Debian
 SLOW_PACKAGES := libclang-rt-dev debootstrap

@@ -79,4 +79,11 @@ if is_slow; then
     expect 0 'as expected' from / run "$PWD/tests/example.scn"
 fi
 
+# A protocol keeps its settings if zksim later gets some with the same names.
+printf '%s\n' '#include <assert.h>' '#include "zksim.h"' 'static void start(void) { assert(zksim_setting(0) == 5000000000 && zksim_setting(1) == 7); }' \
+    'ZKSIM_PROTOCOL(.roles = "node", .settings = "maxBatchSize=1 release=1", .start = start);' > src/named.c
+printf '%s\n' 'protocol named.c' 'nodes 1 node' 'run for 1s' > src/named.scn
+expect 0 'as expected' "$zksim" run src/named.scn --set maxBatchSize=5000000000 --set release=7
+expect 2 'maxBatchSize=5000000000: ' "$zksim" run src/own.scn --set maxBatchSize=5000000000
+
 conclude own-words

@@ -291,7 +291,7 @@ static const char *values_of(const void *self, size_t index)
     return setting_choice(*setting, index);
 }
 
-static void refuse_value(enum setting setting, const char *name, const char *value, GError **error)
+void command_refuse_value(enum setting setting, const char *name, const char *value, GError **error)
 {
     char *message;
     if (setting_choice(setting, 0) != NULL) {
@@ -322,10 +322,12 @@ static char *clean_pair(const char *text, GError **error)
     return pair;
 }
 
-/* A protocol of one's own may have a setting `release` from before zksim had one.  Its values are whole numbers. */
-static bool may_be_own(enum setting setting, const char *value)
+/* Users' protocols could have settings with these names before zksim had them.  Their values are whole numbers. */
+bool command_may_be_own(const char *name, const char *value)
 {
-    return setting == SETTING_RELEASE && g_ascii_string_to_signed(value, 10, INT64_MIN, INT64_MAX, NULL, NULL);
+    enum setting setting;
+    return (!setting_find(name, &setting) || setting == SETTING_RELEASE) &&
+           g_ascii_string_to_signed(value, 10, INT64_MIN, INT64_MAX, NULL, NULL);
 }
 
 static bool check_setting(struct run_options *options, const char *pair, GError **error)
@@ -336,9 +338,10 @@ static bool check_setting(struct run_options *options, const char *pair, GError 
     bool ok = value != NULL;
     if (!ok) {
         g_set_error(error, COMMAND_ERROR, 0, "--set %s: expected KEY=VALUE", pair);
-    } else if (setting_find_spelled(name, &setting) && !may_be_own(setting, value + 1) &&
-               settings_set_spelled(&options->settings, name, value + 1) != SETTING_OK) {
-        refuse_value(setting, name, value + 1, error);
+    } else if (setting_find_spelled(name, &setting) &&
+               settings_set_spelled(&options->settings, name, value + 1) != SETTING_OK &&
+               !command_may_be_own(name, value + 1)) {
+        command_refuse_value(setting, name, value + 1, error);
         ok = false;
     }
     g_free(name);

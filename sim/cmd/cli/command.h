@@ -118,6 +118,10 @@ struct scenario *command_load_scenario(const char *path, uint64_t seed, const st
 /* The flaws and settings among the options that are the scenario's own protocol's; false with an error for names that nobody has. */
 bool command_add_own(struct scenario *scenario, const struct run_options *options, GError **error);
 
+/* Whether a value that zksim's own setting refuses has to wait for command_add_own(), and the words of that refusal. */
+bool command_may_be_own(const char *name, const char *value);
+void command_refuse_value(enum setting setting, const char *name, const char *value, GError **error);
+
 /* The same with a seed that was typed; NULL: the scenario's first one, or 1. */
 struct scenario *command_load_with_seed(const char *path, const char *seed_text, uint64_t *seed,
                                         const struct run_options *options, GError **error);

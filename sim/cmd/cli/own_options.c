@@ -36,22 +36,21 @@ static bool add_flaw(struct scenario *scenario, const struct run_options *option
            refuse(program, program == NULL ? NULL : &program->mistakes, "flaw", name, error);
 }
 
-static const char *releases(const void *self, size_t index)
-{
-    (void)self;
-    return setting_choice(SETTING_RELEASE, index);
-}
-
 static bool add_setting(struct scenario *scenario, const char *name, const char *value, GError **error)
 {
     const struct plugin_program *program = scenario->plugins.program;
     enum setting setting;
-    bool is_ours = setting_find(name, &setting);
     struct settings unused;
-    if (is_ours && setting == SETTING_RELEASE && settings_set(&unused, setting, value) != SETTING_OK) {
-        size_t index;
-        return scenario_plugins_set(scenario, name, value) || choice_find(name, value, releases, NULL, &index, error);
+    settings_default(&unused);
+    if (command_may_be_own(name, value) && setting_find_spelled(name, &setting) &&
+        settings_set_spelled(&unused, name, value) != SETTING_OK) {
+        bool is_own = scenario_plugins_set(scenario, name, value);
+        if (!is_own) {
+            command_refuse_value(setting, name, value, error);
+        }
+        return is_own;
     }
+    bool is_ours = setting_find(name, &setting);
     if (is_ours && setting_is_of_datagrams(setting)) {
         settings_set(&scenario->settings, setting, value); /* an exploration's defaults and a story depend on it */
     }
