@@ -40,6 +40,7 @@ Server {
 };
 """
 PROVIDER = "-Dzookeeper.authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider"
+NO_FIPS = "-Dzookeeper.fips-mode=false"  # from 3.9.4 on, that mode forbids DIGEST-MD5
 PASSWORDS = {"super": "adminsecret", "ann": "secret", "bob": "another, secret", "jürgen": "pässwörd", "zoë": "日本", "root": "toor"}
 
 
@@ -191,9 +192,9 @@ def said_to_zkcli(host, folder):
         with open(jaas, "w", encoding="utf-8") as out:
             out.write(f'Client {{ org.apache.zookeeper.server.auth.DigestLoginModule required username="{user}" password="{password}"; }};')
         commands = f"whoami\ncreate /{user}-zkcli x sasl:ann:cdrwa\ngetAcl /{user}-zkcli\nget /{user}-zkcli\nquit\n"
-        flags = {} if user is None else {"CLIENT_JVMFLAGS": "-Djava.security.auth.login.config=" + jaas}
-        done = subprocess.run([CLIENT, "-server", host], input=commands, text=True, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL,
-                              env={**os.environ, **flags}, check=False)
+        flags = [] if user is None else ["-Djava.security.auth.login.config=" + jaas, NO_FIPS]
+        done = subprocess.run(["java", *flags, *CLIENT, "-server", host], input=commands, text=True, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL,
+                              check=False)
         # A client that is refused tries again, as often as it has time for.
         lines += [f"zkCli.sh as {user}"] + sorted(set("  " + line for line in normalised(done.stdout.replace(host, "HOST"))))
     return lines
@@ -248,7 +249,7 @@ def main():
                 ("everybody has to somehow", ["-Dzookeeper.enforce.auth.enabled=true", "-Dzookeeper.enforce.auth.schemes=digest,sasl"],
                  ["--require-auth", "digest,sasl"], ["ann"])):
             apache = Apache(tempfile.mkdtemp(dir=scratch), 1, java=(
-                f"-Djava.security.auth.login.config={jaas}", PROVIDER, "-Dzookeeper.superUser=root", *properties))
+                f"-Djava.security.auth.login.config={jaas}", PROVIDER, NO_FIPS, "-Dzookeeper.superUser=root", *properties))
             try:
                 await_sessions(apache.hosts[0])
                 theirs = said_to_all(apache.hosts[0], scratch, users)

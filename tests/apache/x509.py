@@ -95,7 +95,7 @@ def said_of_apache(scratch, folder):
     port = free_ports(1)[0]
     config = (f"secureClientPort={port}\nsecureClientPortAddress=127.0.0.1\n"
               f"ssl.keyStore.location={folder}/0.pem\nssl.keyStore.type=PEM\nssl.trustStore.location={folder}/ca.pem\n"
-              "ssl.trustStore.type=PEM\nssl.clientAuth=need\n")
+              "ssl.trustStore.type=PEM\nssl.clientAuth=need\nssl.protocol=TLSv1.2\n")  # by default 3.9.3 speaks only TLS 1.3
     apache = Apache(os.path.join(scratch, "apache"), 1, config, PROPERTIES, class_path=CLASS_PATH + NETTY)
     try:
         await_sessions(f"127.0.0.1:{port}", client_side(folder, 1))

@@ -16,7 +16,7 @@ import time
 from ensembles import Apache, Simulated, require_same
 from releases import CLASS_PATH, IMITATE
 
-CLIENT = ["java", "-cp", CLASS_PATH, "org.apache.zookeeper.ZooKeeperMain"]  # what zkCli.sh runs
+CLIENT = ["-cp", CLASS_PATH, "org.apache.zookeeper.ZooKeeperMain"]  # what zkCli.sh gives to java
 COMMANDS = """
 create /a hello
 create /a again
@@ -104,7 +104,7 @@ def normalised(text):
 def said_of(host):
     deadline = time.monotonic() + 60
     while True:
-        done = subprocess.run([*CLIENT, "-waitforconnection", "-server", host], input=COMMANDS, text=True,
+        done = subprocess.run(["java", *CLIENT, "-waitforconnection", "-server", host], input=COMMANDS, text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
         if "WatchedEvent state:SyncConnected" in done.stdout:
             return normalised(done.stdout.replace(host, "HOST"))
