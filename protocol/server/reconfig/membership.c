@@ -40,7 +40,7 @@ static bool take_item(struct bytes *rest, uint8_t separator, struct bytes *item)
 static int32_t span(struct bytes text, const char *set, bool is_in_set)
 {
     int32_t end = 0;
-    while (end < text.length && (text.data[end] != 0 && strchr(set, text.data[end]) != NULL) == is_in_set) {
+    while (end < text.length && (memchr(set, text.data[end], strlen(set)) != NULL) == is_in_set) {
         end++;
     }
     return end;
