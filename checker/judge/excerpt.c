@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "checker/judge/methods/serial.h"
+
 #define WORK_OF_ALL                                                                                                    \
     4096U /* readings of the clock, each after as many turns of a loop as budget.c says: a second or two */
 #define WORK_OF_ONE 128U   /* for one part of the history */
@@ -317,7 +319,7 @@ static bool begin(struct work *work, struct verdict_on_history *verdict, const s
                           .told = history->operations,
                           .part = {history, &verdict->model, NULL, 0, finding->key, verdict->initial},
                           .judge = is_for_sessions ? method_sessions : judge_part,
-                          .readings_max = budget->readings + WORK_OF_ALL};
+                          .readings_max = MIN(budget->readings_max, budget->readings + WORK_OF_ALL)};
     work->now = budget_array(budget, history->count, sizeof *work->now);
     work->all = budget_array(budget, history->count, sizeof *work->all);
     work->tried = budget_array(budget, history->count, sizeof *work->tried);
@@ -363,6 +365,9 @@ void excerpt_find(struct verdict_on_history *verdict, const struct judge_finding
     struct work work;
     *excerpt = (struct excerpt){.wrong = FOREIGN_OPEN};
     take_finding(finding, excerpt);
+    if (serial_is_for(verdict->model.model) && excerpt_find_transactions(verdict, finding, excerpt)) {
+        return;
+    }
     if (verdict->promise == PROMISE_SEQUENTIAL && !finding->is_allowed) {
         return; /* time does not count, so there is no first wrong answer; and the method names the fewest itself */
     }

@@ -13,6 +13,7 @@
 #ifndef CHECKER_JUDGE_EXCERPT_H
 #define CHECKER_JUDGE_EXCERPT_H
 
+#include "checker/judge/anomaly.h"
 #include "checker/judge/judge.h"
 
 #define EXCERPT_OPERATIONS_MAX 12U
@@ -29,11 +30,19 @@ struct excerpt {
     bool allows_more; /* there may be others */
     uint32_t *order;  /* of what was answered before it, with `wants_order`: one that explains every answer */
     uint32_t order_count;
+    /* Only transactions have these. */
+    const char *reason;            /* takes the place of the finding's, which may be about other transactions */
+    const struct anomaly *anomaly; /* NULL: it has no name */
+    uint32_t left_out;             /* transactions that belong to it and do not fit */
 };
 
 /* Of a finding that is violated, or allowed though it is not linearizable. */
 void excerpt_find(struct verdict_on_history *verdict, const struct judge_finding *finding, bool wants_order,
                   struct excerpt *excerpt);
 void excerpt_free(struct excerpt *excerpt);
+
+/* The part of excerpt_find() for transactions.  If it returns false, it has set only the reason. */
+bool excerpt_find_transactions(struct verdict_on_history *verdict, const struct judge_finding *finding,
+                               struct excerpt *excerpt);
 
 #endif

@@ -175,9 +175,26 @@ static void add_json_operations(GString *out, const struct foreign_history *hist
     }
 }
 
-static void add_json_finding(GString *out, const struct foreign_history *history, const struct judge_finding *finding,
-                             const struct excerpt *excerpt)
+static void add_json_anomaly(GString *out, const struct verdict_on_history *verdict, const struct excerpt *excerpt)
 {
+    add_json_if_any(out, "asked_for", foreign_story_asked(verdict, excerpt));
+    if (excerpt->left_out > 0) {
+        json_uint(out, "operations_left_out", excerpt->left_out);
+    }
+    if (excerpt->anomaly != NULL) {
+        json_string(out, "anomaly", excerpt->anomaly->name);
+        json_array(out, "anomaly_allowed_by");
+        for (unsigned i = excerpt->anomaly->forbidden; i-- > 0;) {
+            json_string(out, NULL, level_name((enum level)i));
+        }
+        json_array_end(out);
+    }
+}
+
+static void add_json_finding(GString *out, const struct verdict_on_history *verdict,
+                             const struct judge_finding *finding, const struct excerpt *excerpt)
+{
+    const struct foreign_history *history = verdict->history;
     json_object(out, NULL);
     if (finding->key != FOREIGN_NO_KEY) {
         add_json_value(out, "key", history, history->keys[finding->key]);
@@ -189,6 +206,9 @@ static void add_json_finding(GString *out, const struct foreign_history *history
     }
     add_json_if_any(out, "method", finding->method);
     add_json_if_any(out, "explanation", finding->reason);
+    if (excerpt != NULL) {
+        add_json_anomaly(out, verdict, excerpt);
+    }
     add_json_operations(out, history, finding, excerpt);
     json_object_end(out);
 }
@@ -211,7 +231,7 @@ static void add_json(GString *out, const struct foreign_story *story)
     json_double(out, "judged_seconds", "%.6f", verdict->judged_seconds);
     json_array(out, "findings");
     for (size_t i = 0; i < verdict->finding_count; i++) {
-        add_json_finding(out, history, &verdict->findings[i], foreign_story_excerpt(story, i));
+        add_json_finding(out, verdict, &verdict->findings[i], foreign_story_excerpt(story, i));
     }
     json_array_end(out);
     json_line_end(out);
@@ -273,14 +293,16 @@ static bool parse_options(const struct foreign_options *typed, struct judge_opti
     return true;
 }
 
-/* At the line of the answer that no order explains. */
+/* At the line of the answer that no order explains, or of the last transaction of an anomaly. */
 static void annotate(enum ci_service ci, const struct foreign_story *story, GString *out)
 {
     const struct verdict_on_history *verdict = story->verdict;
     const struct excerpt *excerpt = story->count == 0 ? NULL : &story->excerpts[0];
-    uint32_t line = excerpt == NULL || excerpt->count == 0 || excerpt->wrong == FOREIGN_OPEN
-                        ? 0
-                        : verdict->history->places[excerpt->wrong].returned_line;
+    uint32_t wrong = excerpt == NULL || excerpt->count == 0 ? FOREIGN_OPEN
+                     : excerpt->wrong == FOREIGN_OPEN && excerpt->reason != NULL
+                         ? excerpt->operations[excerpt->count - 1]
+                         : excerpt->wrong;
+    uint32_t line = wrong == FOREIGN_OPEN ? 0 : verdict->history->places[wrong].returned_line;
     char *message =
         g_strdup_printf("%s: %s%s%s", promises[verdict->promise], judgement_name(verdict->judgement),
                         verdict->reason == NULL ? "" : ": ", verdict->reason == NULL ? "" : verdict->reason);

@@ -57,6 +57,7 @@ extern const struct test_suite test_suite_both_routes;
 extern const struct test_suite test_suite_judge;
 extern const struct test_suite test_suite_judge_models;
 extern const struct test_suite test_suite_judge_sequential;
+extern const struct test_suite test_suite_judge_transactions;
 extern const struct test_suite test_suite_judge_sessions;
 extern const struct test_suite test_suite_judge_watches;
 extern const struct test_suite test_suite_library;
@@ -135,7 +136,7 @@ static const struct test_suite *const suites[] = {
     &test_suite_output_file,
     &test_suite_pieces,
     &test_suite_text_file,
-    &test_suite_both_routes, &test_suite_interleavings, &test_suite_judge, &test_suite_judge_models, &test_suite_judge_sequential, &test_suite_judge_sessions, &test_suite_judge_watches, &test_suite_library,       &test_suite_move, &test_suite_network,  &test_suite_older, &test_suite_paired, &test_suite_quantity, &test_suite_zoo_cfg, &test_suite_readers,
+    &test_suite_both_routes, &test_suite_interleavings, &test_suite_judge, &test_suite_judge_models, &test_suite_judge_sequential, &test_suite_judge_sessions, &test_suite_judge_transactions, &test_suite_judge_watches, &test_suite_library,       &test_suite_move, &test_suite_network,  &test_suite_older, &test_suite_paired, &test_suite_quantity, &test_suite_zoo_cfg, &test_suite_readers,
     &test_suite_recipe_digest,
     &test_suite_stuck,
     &test_suite_reconfig,

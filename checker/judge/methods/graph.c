@@ -61,6 +61,32 @@ void graph_add_time(struct graph *graph)
     walk_free(&walk, graph->budget);
 }
 
+/* An unanswered operation follows its client's earlier ones, but may take effect after the later ones. */
+static void add_processes(struct graph *graph)
+{
+    size_t count = graph->part->history->process_count;
+    uint32_t *last = budget_array(graph->budget, count, sizeof *last); /* plus 1 */
+    for (uint32_t i = 0; last != NULL && i < graph->part->count; i++) {
+        const struct foreign_operation *operation = part_operation(graph->part, i);
+        if (last[operation->process] != 0) {
+            graph_add_edge(graph, last[operation->process] - 1, i, EDGE_TIME);
+        }
+        if (operation->outcome == FOREIGN_OUTCOME_OK) {
+            last[operation->process] = i + 1;
+        }
+    }
+    budget_free(graph->budget, last, count, sizeof *last);
+}
+
+void graph_add_precedence(struct graph *graph, enum precedence precedence)
+{
+    if (precedence == PRECEDENCE_TIME) {
+        graph_add_time(graph);
+    } else if (precedence == PRECEDENCE_PROCESS) {
+        add_processes(graph);
+    }
+}
+
 /* Sorts the edges by where they begin.  False without the memory. */
 static bool seal(struct graph *graph)
 {
@@ -272,7 +298,7 @@ static const struct {
 } anomalies[] = {
     {EDGE_WRITE, 0, "G0: these transactions overwrote each other's writes in a circle"},
     {EDGE_WRITE | EDGE_READ, 0, "G1c: each of these transactions was seen or overwritten by the next, in a circle"},
-    {EDGE_WRITE | EDGE_READ, EDGE_MISSED,
+    {EDGE_WRITE | EDGE_READ | EDGE_LOST, EDGE_MISSED,
      "G-single: one of these transactions did not see another's write, although it must come after it"},
     {EDGE_WRITE | EDGE_READ | EDGE_MISSED, 0,
      "G2: each of these transactions must come before the next, in a circle, because some did not see the others' "
@@ -289,7 +315,8 @@ static const struct {
 
 bool graph_judge(struct graph *graph, struct judge_finding *finding)
 {
-    unsigned all = EDGE_WRITE | EDGE_READ | EDGE_MISSED | EDGE_TIME;
+    unsigned all = EDGE_WRITE | EDGE_READ | EDGE_MISSED | EDGE_TIME | EDGE_LOST;
+    graph->evidence = EVIDENCE_SEARCH;
     if (!seal(graph) || !find_rings(graph, all)) {
         return false;
     }
@@ -298,6 +325,7 @@ bool graph_judge(struct graph *graph, struct judge_finding *finding)
             blame_ring(graph, anomalies[i].kinds, anomalies[i].once, finding)) {
             finding->judgement = JUDGEMENT_VIOLATED;
             finding->reason = anomalies[i].reason;
+            graph->evidence = (enum evidence)(EVIDENCE_G0 + i);
             return true;
         }
     }

@@ -9,7 +9,7 @@
  * With time (graph.h) that is all that an order has to obey: there is one if no operations form a ring, and none otherwise.  A transaction without an
  * answer took part if somebody saw what it appended.
  */
-#include "checker/judge/methods/graph.h"
+#include "checker/judge/methods/serial.h"
 #include "checker/judge/models/transactions.h"
 
 #define NONE UINT32_MAX
@@ -72,7 +72,7 @@ static struct list *list_of(struct lists *lists, value_t key)
 
 static value_t element_of(struct lists *lists, value_t key, value_t element)
 {
-    return value_of_elements(lists->values, VALUE_KIND_LIST, (value_t[]){key, element}, 2);
+    return transaction_pair(lists->values, key, element);
 }
 
 static value_t element_at(const struct lists *lists, value_t list, uint32_t position)
@@ -275,7 +275,7 @@ static void add_behind(struct lists *lists, struct list *list, uint32_t operatio
         graph_add_edge(&lists->graph, operation, list->others, EDGE_MISSED);
     } else {
         graph_add_edge(&lists->graph, operation, list->appender, EDGE_MISSED);
-        graph_add_edge(&lists->graph, list->appender, operation, EDGE_MISSED);
+        graph_add_edge(&lists->graph, list->appender, operation, EDGE_LOST);
     }
 }
 
@@ -355,9 +355,9 @@ static void add_unseen(struct lists *lists)
     budget_free(lists->budget, happened, lists->part->count, sizeof *happened);
 }
 
-bool method_lists(const struct part *part, struct judge_finding *finding)
+bool serial_by_lists(const struct part *part, struct serial *serial, struct judge_finding *finding)
 {
-    if (part->model->model != &model_list_append || part->initial != VALUE_NIL) {
+    if (part->initial != VALUE_NIL) {
         return false;
     }
     struct budget *budget = part->history->budget;
@@ -372,9 +372,10 @@ bool method_lists(const struct part *part, struct judge_finding *finding)
         find_longest(&lists);
         if (add_chains(&lists) && add_reads(&lists)) {
             add_unseen(&lists);
-            graph_add_time(&lists.graph);
+            graph_add_precedence(&lists.graph, serial->precedence);
             bool is_ring = graph_judge(&lists.graph, finding);
             finding->judgement = is_ring ? JUDGEMENT_VIOLATED : JUDGEMENT_HOLDS;
+            serial->evidence = lists.graph.evidence;
         }
     }
     if (finding->judgement == JUDGEMENT_HOLDS && (budget->is_out_of_time || budget->is_out_of_memory)) {

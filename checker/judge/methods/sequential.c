@@ -17,6 +17,7 @@
 #include <string.h>
 
 #include "checker/judge/methods/sequence.h"
+#include "checker/judge/methods/serial.h"
 
 struct step {
     uint32_t number, held_source; /* and what the key had before */
@@ -302,16 +303,24 @@ static enum judgement judge(struct search *search, struct judge_finding *finding
     return budget->is_out_of_memory || budget->is_out_of_time ? JUDGEMENT_UNKNOWN : JUDGEMENT_VIOLATED;
 }
 
-bool method_sequential(const struct part *part, struct judge_finding *finding)
+bool method_sequential_search(const struct part *part, struct judge_finding *finding)
 {
     struct search search;
     finding->method = "sequential";
     if (begin(&search, part)) {
         finding->judgement = judge(&search, finding);
     }
+    end(&search);
+    return true;
+}
+
+bool method_sequential(const struct part *part, struct judge_finding *finding)
+{
+    if (!method_serial_by_process(part, finding)) {
+        method_sequential_search(part, finding);
+    }
     if (finding->judgement == JUDGEMENT_VIOLATED) {
         finding->reason = "no order of all operations explains these answers and keeps the order of each client";
     }
-    end(&search);
     return true;
 }

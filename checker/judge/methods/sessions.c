@@ -15,6 +15,7 @@
  *
  * Memory: 60 octets an operation, 24 to 48 a choice.
  */
+#include "checker/judge/methods/serial.h"
 #include "checker/judge/methods/session_search.h"
 
 /* ---- the search ----------------------------------------------------------------------------------------------- */
@@ -133,6 +134,11 @@ static bool search_part(const struct part *part, bool tries_all, bool *has_left_
 /* First with updates of unknown end only where they are of use at once, which is nearly always enough. */
 bool method_sessions(const struct part *part, struct judge_finding *finding)
 {
+    if (serial_is_for(part->model->model) && serial_has_no_pipelining(part)) {
+        serial_judge(part, &(struct serial){.precedence = PRECEDENCE_TIME},
+                     finding); /* each transaction is an update */
+        return true;
+    }
     bool has_left_out;
     finding->method = "sessions";
     if (search_part(part, false, &has_left_out, finding) && has_left_out && finding->judgement == JUDGEMENT_VIOLATED) {

@@ -1,12 +1,11 @@
-/* versions.c -- Transactions over registers to which no value is written twice: anomalies that show without a search, and their names.
+/* versions.c -- Decides transactions over registers to which no value is written twice.
  *
- * Whoever read a value comes behind who wrote it, and before
- *   - whoever read it as well and wrote the next one, and
- *   - whoever wrote the key and began after its writer had returned.
- * A ring (graph.h) is an anomaly.  Without one there may still be no order, for the order of writes is not always to be seen: that is for a search.
+ * Whoever read a value comes after its writer, and before whoever read it as well and wrote the next one.  A cycle of such edges (graph.h) is an anomaly.
+ * Without a cycle, the order of the other writes is still open, and spans.h searches for it.
  */
 #include "checker/judge/history/store.h"
-#include "checker/judge/methods/graph.h"
+#include "checker/judge/methods/serial.h"
+#include "checker/judge/methods/spans.h"
 #include "checker/judge/models/transactions.h"
 
 #define NONE UINT32_MAX
@@ -17,7 +16,9 @@ struct version {
     value_t key, value;
     uint32_t writer;     /* index in the part, BEGINNING or NONE */
     uint32_t overwriter; /* somebody who read it and wrote the key; NONE */
-    uint32_t written;    /* its writer among those of the key, plus 1; 0: not answered */
+    uint32_t next;       /* the version that the overwriter left; NONE */
+    uint32_t end;        /* a helper that follows its other readers; NONE without any */
+    bool is_next;        /* of another version */
     bool is_passing;     /* its own transaction overwrote it */
 };
 
@@ -29,17 +30,19 @@ struct versions {
     struct value_map version_of, failed; /* by [key value] */
     struct version *versions;
     size_t count, capacity;
-    struct value_map first_writer, last_writer; /* by key: an index in `writers`, plus 1 */
-    struct written {
-        uint32_t operation, next; /* next: who was the next to begin writing the key; plus 1 */
-    } * writers;                  /* that were answered */
-    size_t writer_count, writer_capacity;
+    uint32_t unrepeated; /* a transaction that read two versions of one key; NONE */
     struct graph graph;
 };
 
 static value_t name_of(struct versions *versions, value_t key, value_t value)
 {
-    return value_of_elements(versions->values, VALUE_KIND_LIST, (value_t[]){key, value}, 2);
+    return transaction_pair(versions->values, key, value);
+}
+
+static value_t initial_of(const struct versions *versions, value_t key)
+{
+    value_t initial = store_get(versions->values, versions->part->initial, key);
+    return initial == VALUE_NONE ? VALUE_NIL : initial;
 }
 
 static struct version *version_of(struct versions *versions, value_t key, value_t value)
@@ -48,10 +51,8 @@ static struct version *version_of(struct versions *versions, value_t key, value_
     if (index == versions->count) {
         versions->versions = budget_grow(versions->budget, versions->versions, &versions->capacity, versions->count + 1,
                                          sizeof *versions->versions);
-        value_t initial = store_get(versions->values, versions->part->initial, key);
-        bool is_initial = value == (initial == VALUE_NONE ? VALUE_NIL : initial);
-        versions->versions[versions->count++] =
-            (struct version){key, value, is_initial ? BEGINNING : NONE, NONE, 0, false};
+        uint32_t writer = value == initial_of(versions, key) ? BEGINNING : NONE;
+        versions->versions[versions->count++] = (struct version){key, value, writer, NONE, NONE, NONE, false, false};
     }
     return &versions->versions[index];
 }
@@ -83,25 +84,6 @@ static struct transaction_part before(const struct versions *versions, value_t t
     return (struct transaction_part){VERB_UNKNOWN, VALUE_NIL, VALUE_NIL};
 }
 
-/* Returns its index, plus 1. */
-static uint32_t add_writer(struct versions *versions, value_t key, uint32_t operation)
-{
-    uint32_t *last = value_map_at(&versions->last_writer, key, 0);
-    if (*last > 0 && versions->writers[*last - 1].operation == operation) {
-        return *last;
-    }
-    versions->writers = budget_grow(versions->budget, versions->writers, &versions->writer_capacity,
-                                    versions->writer_count + 1, sizeof *versions->writers);
-    versions->writers[versions->writer_count++] = (struct written){operation, 0};
-    if (*last > 0) {
-        versions->writers[*last - 1].next = (uint32_t)versions->writer_count;
-    } else {
-        value_map_at(&versions->first_writer, key, (uint32_t)versions->writer_count);
-    }
-    *last = (uint32_t)versions->writer_count;
-    return *last;
-}
-
 /* False if a value is written twice. */
 static bool add_writes_of(struct versions *versions, uint32_t operation)
 {
@@ -119,10 +101,6 @@ static bool add_writes_of(struct versions *versions, uint32_t operation)
         struct transaction_part earlier = before(versions, input, i, part.key, true);
         if (earlier.verb == VERB_WRITE) {
             version_of(versions, part.key, earlier.value)->is_passing = true;
-        }
-        if (part_operation(versions->part, operation)->outcome == FOREIGN_OUTCOME_OK) {
-            uint32_t written = add_writer(versions, part.key, operation);
-            version_of(versions, part.key, part.value)->written = written;
         }
     }
     return true;
@@ -161,33 +139,40 @@ static bool blame_unknown(struct versions *versions, const struct transaction_pa
     return violated(versions, "no operation wrote the value that was seen", operation, NONE);
 }
 
-/* Who wrote the key and began after the version's writer had returned: of those, the first, and all that ran beside it. */
-static void add_later_writers(struct versions *versions, const struct version *version, uint32_t reader)
+/* Notes that a transaction read a version and left `written` in its place. */
+static void add_overwriter(struct versions *versions, struct version *version, uint32_t operation, value_t written)
 {
-    bool is_initial = version->writer == BEGINNING;
-    uint32_t at = is_initial ? value_map_find(&versions->first_writer, version->key, 0) : version->written;
-    uint32_t first_return = UINT32_MAX;
-    for (; at > 0; at = versions->writers[at - 1].next) {
-        uint32_t operation = versions->writers[at - 1].operation;
-        const struct foreign_operation *writer = part_operation(versions->part, operation);
-        if (writer->invoked > first_return) {
-            break;
-        }
-        if (is_initial || writer->invoked > part_operation(versions->part, version->writer)->returned) {
-            graph_add_edge(&versions->graph, reader, operation, EDGE_MISSED);
-            first_return = MIN(first_return, writer->returned);
-        }
+    if (version->overwriter != NONE) {
+        graph_add_edge(&versions->graph, operation, version->overwriter, EDGE_MISSED);
+        graph_add_edge(&versions->graph, version->overwriter, operation, EDGE_LOST);
     }
+    version->overwriter = operation;
+    version->next = value_map_find(&versions->version_of, name_of(versions, version->key, written), NONE);
+    versions->versions[version->next].is_next = true;
+}
+
+static void add_reader(struct versions *versions, struct version *version, uint32_t operation)
+{
+    if (version->end == NONE) {
+        version->end = graph_add_node(&versions->graph);
+    }
+    graph_add_edge(&versions->graph, operation, version->end, EDGE_MISSED);
 }
 
 static bool add_read(struct versions *versions, uint32_t operation, const struct transaction_part *read, size_t index)
 {
-    value_t output = part_operation(versions->part, operation)->output;
-    struct transaction_part earlier = before(versions, output, index, read->key, false);
-    if (earlier.verb != VERB_UNKNOWN) {
-        return earlier.value == read->value ||
-               violated(versions, "a transaction did not see the value that it had read or written itself", operation,
-                        NONE);
+    const struct foreign_operation *told = part_operation(versions->part, operation);
+    struct transaction_part own = before(versions, told->input, index, read->key, true);
+    struct transaction_part earlier = before(versions, told->output, index, read->key, false);
+    if (own.verb == VERB_WRITE) {
+        return own.value == read->value ||
+               violated(versions, "a transaction did not see the value that it had written itself", operation, NONE);
+    }
+    if (earlier.verb == VERB_READ && earlier.value == read->value) {
+        return true;
+    }
+    if (earlier.verb == VERB_READ) {
+        versions->unrepeated = operation;
     }
     struct version *version = version_of(versions, read->key, read->value);
     if (version->writer == NONE) {
@@ -203,20 +188,18 @@ static bool add_read(struct versions *versions, uint32_t operation, const struct
         graph_add_edge(&versions->graph, version->writer, operation, EDGE_READ);
     }
     size_t parts;
-    value_elements(versions->values, output, &parts);
-    if (before(versions, output, parts, read->key, true).verb == VERB_WRITE) {
-        if (version->overwriter != NONE) {
-            graph_add_edge(&versions->graph, operation, version->overwriter, EDGE_MISSED);
-            graph_add_edge(&versions->graph, version->overwriter, operation, EDGE_MISSED);
-        }
-        version->overwriter = operation;
+    value_elements(versions->values, told->input, &parts);
+    struct transaction_part last = before(versions, told->input, parts, read->key, true);
+    if (last.verb == VERB_WRITE) {
+        add_overwriter(versions, version, operation, last.value);
+    } else {
+        add_reader(versions, version, operation);
     }
     return true;
 }
 
-/* Calls `visit` for each read that was answered, until it returns false. */
-static bool each_read(struct versions *versions, bool (*visit)(struct versions *versions, uint32_t operation,
-                                                               const struct transaction_part *read, size_t index))
+/* Returns false at a read that is wrong in any order. */
+static bool add_reads(struct versions *versions)
 {
     for (uint32_t i = 0; i < versions->part->count && !budget_is_spent(versions->budget); i++) {
         const struct foreign_operation *operation = part_operation(versions->part, i);
@@ -224,7 +207,7 @@ static bool each_read(struct versions *versions, bool (*visit)(struct versions *
         for (size_t j = 0; operation->outcome == FOREIGN_OUTCOME_OK &&
                            part_of_transaction(versions->values, operation->output, j, &part);
              j++) {
-            if (part.verb == VERB_READ && !visit(versions, i, &part, j)) {
+            if (part.verb == VERB_READ && !add_read(versions, i, &part, j)) {
                 return false;
             }
         }
@@ -232,53 +215,113 @@ static bool each_read(struct versions *versions, bool (*visit)(struct versions *
     return true;
 }
 
-/* Every reader comes before whoever overwrote what he read. */
-static bool add_overwriters(struct versions *versions, uint32_t operation, const struct transaction_part *read,
-                            size_t index)
+/* ---- the order of versions ---------------------------------------------------------------------------------- */
+
+/* Whether its writer did not read the key first, so that nothing shows which version it replaced. */
+static bool is_blind(const struct version *version)
 {
-    if (before(versions, part_operation(versions->part, operation)->output, index, read->key, false).verb !=
-        VERB_UNKNOWN) {
-        return true;
-    }
-    const struct version *version = version_of(versions, read->key, read->value);
-    if (version->overwriter != NONE) {
-        graph_add_edge(&versions->graph, operation, version->overwriter, EDGE_MISSED);
-    }
-    add_later_writers(versions, version, operation);
-    return true;
+    return version->writer < BEGINNING && !version->is_passing && !version->is_next;
 }
 
-bool method_versions(const struct part *part, struct judge_finding *finding)
+/* Returns the first version of a key, or NULL if nobody read it. */
+static struct version *first_of(struct versions *versions, value_t key)
 {
-    if (part->model->model != &model_txn_register) {
-        return false;
-    }
-    struct budget *budget = part->history->budget;
-    struct versions versions = {.part = part, .finding = finding, .budget = budget, .values = &part->history->values};
-    struct judge_finding before_it = *finding;
-    value_map_init(&versions.version_of, budget, 0);
-    value_map_init(&versions.failed, budget, 0);
-    value_map_init(&versions.first_writer, budget, 0);
-    value_map_init(&versions.last_writer, budget, 0);
-    graph_init(&versions.graph, part);
-    bool is_found = false;
-    if (add_writes(&versions)) {
-        finding->method = "versions";
-        is_found = !each_read(&versions, add_read) || !each_read(&versions, add_overwriters);
-        if (!is_found) {
-            graph_add_time(&versions.graph);
-            is_found = graph_judge(&versions.graph, finding);
+    uint32_t index = value_map_find(&versions->version_of, name_of(versions, key, initial_of(versions, key)), NONE);
+    return index == NONE ? NULL : &versions->versions[index];
+}
+
+/* A reader comes before the overwriter.  A reader of the first version comes before every writer. */
+static void add_missed(struct versions *versions)
+{
+    for (size_t i = 0; i < versions->count && !budget_is_spent(versions->budget); i++) {
+        const struct version *version = &versions->versions[i];
+        if (version->end != NONE && version->overwriter != NONE) {
+            graph_add_edge(&versions->graph, version->end, version->overwriter, EDGE_HELPER);
+        }
+        const struct version *first = is_blind(version) ? first_of(versions, version->key) : NULL;
+        if (first != NULL && first->end != NONE) {
+            graph_add_edge(&versions->graph, first->end, version->writer, EDGE_HELPER);
+        }
+        if (first != NULL && first->overwriter != NONE) {
+            graph_add_edge(&versions->graph, first->overwriter, version->writer, EDGE_MISSED);
         }
     }
-    if (!is_found) {
-        *finding = before_it;
+}
+
+/* Returns the node that ends a run of versions, each of which was read by the writer of the next. */
+static uint32_t end_of_run(const struct versions *versions, const struct version *version)
+{
+    while (version->next != NONE) {
+        version = &versions->versions[version->next];
+    }
+    return version->end != NONE ? version->end : version->writer;
+}
+
+/* No other write fits into a run, so each run is a span.  The run of the first version precedes the others. */
+static void search_spans(struct versions *versions)
+{
+    struct span *spans = budget_array(versions->budget, versions->count, sizeof *spans);
+    struct value_map numbers, first_ends; /* by key */
+    uint32_t count = 0;
+    value_map_init(&numbers, versions->budget, 0);
+    value_map_init(&first_ends, versions->budget, 0);
+    for (size_t i = 0; i < versions->count; i++) {
+        if (versions->versions[i].writer == BEGINNING) {
+            value_map_at(&first_ends, versions->versions[i].key, end_of_run(versions, &versions->versions[i]));
+        }
+    }
+    for (size_t i = 0; spans != NULL && i < versions->count; i++) {
+        const struct version *version = &versions->versions[i];
+        if (!is_blind(version)) {
+            continue;
+        }
+        uint32_t key = *value_map_at(&numbers, version->key, (uint32_t)numbers.count);
+        uint32_t first_end = value_map_find(&first_ends, version->key, NONE);
+        spans[count++] = (struct span){key, version->writer, end_of_run(versions, version)};
+        if (first_end != NONE) {
+            graph_add_edge(&versions->graph, first_end, version->writer, EDGE_HELPER);
+        }
+    }
+    spans_judge(&versions->graph, spans, count, (uint32_t)numbers.count, versions->finding);
+    versions->finding->reason = versions->finding->judgement == JUDGEMENT_VIOLATED ? SERIAL_NO_ORDER : NULL;
+    value_map_free(&numbers);
+    value_map_free(&first_ends);
+    budget_free(versions->budget, spans, versions->count, sizeof *spans);
+}
+
+static void judge_order(struct versions *versions, struct serial *serial)
+{
+    add_missed(versions);
+    graph_add_precedence(&versions->graph, serial->precedence);
+    bool has_cycle = graph_judge(&versions->graph, versions->finding);
+    serial->evidence = versions->graph.evidence;
+    if (versions->unrepeated != NONE && serial->evidence > EVIDENCE_G_SINGLE) {
+        serial->evidence = EVIDENCE_G_SINGLE;
+        versions->finding->operation_count = 0;
+        violated(versions, "a transaction read two different values of one key", versions->unrepeated, NONE);
+    } else if (!has_cycle && !serial->wants_cycles_only && !budget_is_spent(versions->budget)) {
+        search_spans(versions);
+    }
+}
+
+bool serial_by_versions(const struct part *part, struct serial *serial, struct judge_finding *finding)
+{
+    struct budget *budget = part->history->budget;
+    struct versions versions = {
+        .part = part, .finding = finding, .budget = budget, .values = &part->history->values, .unrepeated = NONE};
+    value_map_init(&versions.version_of, budget, 0);
+    value_map_init(&versions.failed, budget, 0);
+    graph_init(&versions.graph, part);
+    bool is_mine = add_writes(&versions);
+    if (is_mine) {
+        finding->method = "versions";
+        if (add_reads(&versions)) {
+            judge_order(&versions, serial);
+        }
     }
     graph_free(&versions.graph);
     value_map_free(&versions.version_of);
     value_map_free(&versions.failed);
-    value_map_free(&versions.first_writer);
-    value_map_free(&versions.last_writer);
     budget_free(budget, versions.versions, versions.capacity, sizeof *versions.versions);
-    budget_free(budget, versions.writers, versions.writer_capacity, sizeof *versions.writers);
-    return is_found;
+    return is_mine;
 }

@@ -35,6 +35,21 @@ bool part_of_transaction(const struct values *values, value_t transaction, size_
     return true;
 }
 
+bool transaction_shows(const struct values *values, const struct model *model, const struct transaction_part *read,
+                       size_t index, value_t *value)
+{
+    size_t count = model == &model_txn_register ? 1 : 0;
+    const value_t *shown =
+        count == 1 || read->value == VALUE_NIL ? &read->value : value_elements(values, read->value, &count);
+    *value = index < count ? shown[index] : VALUE_NONE;
+    return index < count;
+}
+
+value_t transaction_pair(struct values *values, value_t key, value_t value)
+{
+    return value_of_elements(values, VALUE_KIND_LIST, (value_t[]){key, value}, 2);
+}
+
 /* Whether it is a list of these verbs, and the completion tells of the same parts. */
 static bool accepts_verbs(const struct values *values, const struct foreign_operation *operation,
                           enum transaction_verb verb)

@@ -14,4 +14,11 @@ struct transaction_part {
 /* The part at `index`; false behind the last. */
 bool part_of_transaction(const struct values *values, value_t transaction, size_t index, struct transaction_part *part);
 
+/* Gives the written value at `index` of those that a read shows: a list has many, a register one.  Returns false behind the last. */
+bool transaction_shows(const struct values *values, const struct model *model, const struct transaction_part *read,
+                       size_t index, value_t *value);
+
+/* Returns one value that stands for a key and something written to it. */
+value_t transaction_pair(struct values *values, value_t key, value_t value);
+
 #endif

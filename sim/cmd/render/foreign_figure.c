@@ -11,6 +11,7 @@
 #define TOP 92
 #define LANE 34
 #define BAR 22
+#define LINE 18
 #define LETTER 7 /* the width of one, about */
 
 struct figure {
@@ -149,13 +150,19 @@ void foreign_story_svg(const struct foreign_story *story, GString *out)
     add_order(&made.bars, figure.excerpt);
     bars_arrange(&made.bars);
     int bottom = TOP + (int)made.bars.lanes->len * LANE;
-    draw_head(&figure, bottom + 30);
+    g_autoptr(GString) levels = g_string_new(NULL);
+    foreign_story_levels(story->verdict, figure.excerpt, "", "\n", levels);
+    g_auto(GStrv) lines = g_strsplit_set(g_strchomp(levels->str), "\n", -1);
+    draw_head(&figure, bottom + 30 + LINE * (int)g_strv_length(lines));
     draw_title(&figure);
     draw_lanes(&figure);
     for (guint i = 0; i < made.bars.all->len; i++) {
         draw_bar(&figure, bar_at(&made.bars, i));
     }
     draw_legend(&figure, bottom + 14);
+    for (int i = 0; lines[i] != NULL; i++) {
+        add_text(out, 16, bottom + 14 + LINE * (i + 1), "why", lines[i]);
+    }
     g_string_append(out, "</svg>\n");
     bars_end(&made.bars);
 }

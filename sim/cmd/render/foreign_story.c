@@ -8,7 +8,7 @@ void foreign_story_begin(struct foreign_story *story, struct verdict_on_history 
 {
     *story = (struct foreign_story){.verdict = verdict};
     for (size_t i = 0; i < verdict->finding_count && story->count < STORY_FINDINGS_MAX; i++) {
-        const struct judge_finding *finding = &verdict->findings[i];
+        struct judge_finding *finding = &verdict->findings[i];
         if (finding->judgement == JUDGEMENT_HOLDS && !finding->is_allowed) {
             continue;
         }
@@ -16,6 +16,7 @@ void foreign_story_begin(struct foreign_story *story, struct verdict_on_history 
         *excerpt = (struct excerpt){.wrong = FOREIGN_OPEN};
         if (finding->judgement != JUDGEMENT_UNKNOWN) {
             excerpt_find(verdict, finding, wants_figure && story->count == 0, excerpt);
+            finding->reason = excerpt->reason == NULL ? finding->reason : excerpt->reason;
         }
         story->findings[story->count++] = i;
     }
@@ -49,6 +50,8 @@ void foreign_story_operation(const struct foreign_history *history, uint32_t ind
     foreign_print_call(history, operation, out);
     if (operation->outcome == FOREIGN_OUTCOME_OPEN) {
         g_string_append(out, ", never answered");
+    } else if (operation->outcome == FOREIGN_OUTCOME_FAILED) {
+        g_string_append(out, ", failed");
     } else if (operation->output != operation->input && operation->output != VALUE_NIL) {
         g_string_append(out, " returned ");
         value_show(&history->values, operation->output, out);
@@ -146,6 +149,42 @@ void foreign_story_allowed(const struct foreign_history *history, const struct e
     }
 }
 
+const char *foreign_story_asked(const struct verdict_on_history *verdict, const struct excerpt *excerpt)
+{
+    static const char *const levels[] = {[PROMISE_LINEARIZABLE] = "strict serializability",
+                                         [PROMISE_ZOOKEEPER] = "strict serializability in each session's order",
+                                         [PROMISE_SEQUENTIAL] = "serializability in each client's order"};
+    return verdict->judgement == JUDGEMENT_VIOLATED && excerpt->reason != NULL ? levels[verdict->promise] : NULL;
+}
+
+void foreign_story_levels(const struct verdict_on_history *verdict, const struct excerpt *excerpt, const char *before,
+                          const char *after, GString *out)
+{
+    const char *asked = foreign_story_asked(verdict, excerpt);
+    if (excerpt->left_out > 0) {
+        g_string_append_printf(out, "%sThe anomaly needs %u transactions, of which only the first %u are shown.%s",
+                               before, excerpt->count + excerpt->left_out, excerpt->count, after);
+    }
+    if (asked == NULL) {
+        return;
+    }
+    g_string_append_printf(out, "%sThe check asked for %s.%s", before, asked, after);
+    if (excerpt->anomaly == NULL) {
+        return;
+    }
+    unsigned count = excerpt->anomaly->forbidden;
+    g_string_append_printf(out, "%sThis anomaly is %s", before,
+                           count == 0 ? "forbidden even by read uncommitted" : "allowed by ");
+    for (unsigned i = count; i-- > 0;) {
+        g_string_append_printf(out, "%s%s", level_name((enum level)i), i > 1 ? ", " : i == 1 ? " and " : "");
+    }
+    g_string_append_printf(out, ".%s", after);
+    if (count > 0) {
+        g_string_append_printf(out, "%sThe rest of the history may break %s too; Elle can check that.%s", before,
+                               count == 1 ? "that level" : "those levels", after);
+    }
+}
+
 static void add_excerpt(const struct foreign_history *history, const struct excerpt *excerpt, GString *out)
 {
     uint32_t events[2 * EXCERPT_OPERATIONS_MAX];
@@ -186,6 +225,7 @@ static void add_finding(const struct verdict_on_history *verdict, const struct j
                            finding->reason == NULL ? "" : ": ", finding->reason == NULL ? "" : finding->reason);
     if (finding->judgement != JUDGEMENT_UNKNOWN) {
         add_excerpt(history, excerpt, out);
+        foreign_story_levels(verdict, excerpt, "  ", "\n", out);
     } else if (finding->operation_count > 0) {
         add_order(history, finding->operations[0], out);
     }

@@ -42,4 +42,10 @@ void foreign_story_place(const struct foreign_history *history, uint32_t index, 
 void foreign_story_allowed(const struct foreign_history *history, const struct excerpt *excerpt, const char *before,
                            GString *out);
 
+/* Returns the isolation level that transactions violated; NULL for any other verdict. */
+const char *foreign_story_asked(const struct verdict_on_history *verdict, const struct excerpt *excerpt);
+/* Appends that level and the weaker ones that allow the anomaly.  Each sentence stands between `before` and `after`. */
+void foreign_story_levels(const struct verdict_on_history *verdict, const struct excerpt *excerpt, const char *before,
+                          const char *after, GString *out);
+
 #endif

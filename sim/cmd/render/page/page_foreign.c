@@ -162,6 +162,7 @@ static char *remarks_of(const struct page *page)
         }
         g_string_append(out, ". ");
     }
+    foreign_story_levels(verdict, &page->excerpt, "", " ", out);
     if (verdict->history->is_partial) {
         g_string_append(out, "zksim read only the beginning of the file. ");
     }
