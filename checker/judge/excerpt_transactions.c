@@ -11,6 +11,8 @@
 
 #define WORK_OF_ONE 1024U /* readings of the clock for a trial, and one more for every few transactions */
 #define TRIALS_AT_MOST 8U /* trials of that length */
+#define FEW 4U            /* transactions that are easy to read */
+#define STRETCH 128U      /* transactions */
 
 struct trials {
     struct foreign_history *history;
@@ -163,13 +165,17 @@ static enum judgement judge_alone(const struct trials *trials, const GArray *som
     return judgement;
 }
 
-/* Keeps the tried transactions if they show as grave an anomaly as was found. */
-static bool keep_tried(struct trials *trials)
+/* Whether some transactions show as grave an anomaly as was found. */
+static bool is_as_grave(const struct trials *trials, const GArray *some)
 {
     struct serial serial = {.precedence = trials->goal.precedence,
                             .wants_cycles_only = trials->goal.evidence < EVIDENCE_SEARCH};
-    if (trials->tried->len == trials->kept->len || judge_alone(trials, trials->tried, &serial) != JUDGEMENT_VIOLATED ||
-        serial.evidence > trials->goal.evidence) {
+    return judge_alone(trials, some, &serial) == JUDGEMENT_VIOLATED && serial.evidence <= trials->goal.evidence;
+}
+
+static bool keep_tried(struct trials *trials)
+{
+    if (trials->tried->len == trials->kept->len || !is_as_grave(trials, trials->tried)) {
         return false;
     }
     GArray *kept = trials->kept;
@@ -225,13 +231,35 @@ static bool strike(struct trials *trials, uint32_t size, bool spares_named)
 /* Returns false if the work ran out before the fewest were found. */
 static bool keep_fewest(struct trials *trials)
 {
-    keep_near(trials);
     for (uint32_t size = trials->kept->len / 2; size > 0; size = MIN(size, trials->kept->len) / 2) {
         strike(trials, size, true);
     }
     while (strike(trials, 1, false)) {
     }
     return may_go_on(trials);
+}
+
+/* The first anomaly that turns up may need many transactions.  A short stretch of the history often has one that needs fewer. */
+static void look_for_fewer(struct trials *trials)
+{
+    GArray *fewest = g_array_copy(trials->kept);
+    uint64_t readings_max = trials->readings_max;
+    trials->readings_max = MIN(readings_max, trials->history->budget->readings + work_of_one(trials));
+    if (trials->goal.evidence == EVIDENCE_G2) {
+        trials->goal.evidence = EVIDENCE_SEARCH; /* no anomaly of these transactions is milder */
+    }
+    for (uint32_t first = 0; first < trials->all.count && fewest->len > FEW && may_go_on(trials);
+         first += STRETCH / 2) {
+        g_array_append_vals(g_array_set_size(trials->kept, 0), trials->all.operations + first,
+                            MIN(STRETCH, trials->all.count - first));
+        if (is_as_grave(trials, trials->kept) && keep_fewest(trials) && trials->kept->len < fewest->len) {
+            g_array_free(fewest, TRUE);
+            fewest = g_array_copy(trials->kept);
+        }
+    }
+    g_array_free(trials->kept, TRUE);
+    trials->kept = fewest;
+    trials->readings_max = readings_max;
 }
 
 /* ---- the excerpt -------------------------------------------------------------------------------------------- */
@@ -276,9 +304,11 @@ static bool explain(struct trials *trials, struct excerpt *excerpt)
         return true;
     }
     g_array_append_vals(trials->kept, trials->all.operations, trials->all.count);
+    keep_near(trials);
     if (!keep_fewest(trials)) {
         return false;
     }
+    look_for_fewer(trials);
     /* Whether the whole history has a serial order may have stayed open. */
     struct serial plain = {.precedence = PRECEDENCE_NONE};
     enum judgement judgement = judge_alone(trials, trials->kept, &plain);
