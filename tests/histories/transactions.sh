@@ -25,25 +25,25 @@ in_turn() {
 }
 
 for promise in linearizable sequential zookeeper; do
-    expect 0 '<G-single 8 9 read committed>' summary $data/skew-called-g-single.edn --promise $promise
-    expect 0 '<G2 2 3 snapshot isolation>' summary $data/write-skew.edn --promise $promise
+    expect 1 '<G-single 8 9 read committed>' summary $data/skew-called-g-single.edn --promise $promise
+    expect 1 '<G2 2 3 snapshot isolation>' summary $data/write-skew.edn --promise $promise
 done
-expect 0 '<G-single-realtime 2 5 serializability>' summary $data/g2-but-serializable.edn
-expect 0 '<G-single-process 2 5 serializability>' summary $data/g2-but-serializable.edn --promise sequential
+expect 1 '<G-single-realtime 2 5 serializability>' summary $data/g2-but-serializable.edn
+expect 1 '<G-single-process 2 5 serializability>' summary $data/g2-but-serializable.edn --promise sequential
 
 # A long fork misses two writes, and yet snapshot isolation forbids it.
 in_turn '[[:w x 1]]' '[[:w y 1]]' '[[:r x 1] [:r y nil]]' '[[:r x nil] [:r y 1]]' > "$scratch/fork.edn"
-expect 0 '<G-nonadjacent 1 3 5 7 read committed>' summary "$scratch/fork.edn"
+expect 1 '<G-nonadjacent 1 3 5 7 read committed>' summary "$scratch/fork.edn"
 
 in_turn '[[:w x 1]]' '[[:w x 2]]' '[[:r x 1] [:r x 2]]' > "$scratch/unrepeated.edn"
-expect 0 '<G-single 1 3 5 read committed>' summary "$scratch/unrepeated.edn"
+expect 1 '<G-single 1 3 5 read committed>' summary "$scratch/unrepeated.edn"
 
 in_turn '[[:w x 1]]' '[[:w x 2]]' '[[:r x 1]]' > "$scratch/stale.edn"
-expect 0 '<G-single-realtime 1 3 5 serializability>' summary "$scratch/stale.edn"
+expect 1 '<G-single-realtime 1 3 5 serializability>' summary "$scratch/stale.edn"
 expect 0 'sequentially consistent: G-single-realtime: ' "$zksim" check "$scratch/stale.edn" --promise sequential
 
 in_turn '[[:w x 1]]' '[[:r x 1]]' | sed '2s/:ok/:fail/' > "$scratch/aborted.edn"
-expect 0 '<G1a 1 3 read uncommitted>' summary "$scratch/aborted.edn"
+expect 1 '<G1a 1 3 read uncommitted>' summary "$scratch/aborted.edn"
 expect 1 '[[:w x 1]], failed' "$zksim" check "$scratch/aborted.edn" --svg "$scratch/aborted.svg" --report "$scratch/aborted.html"
 
 long=()
