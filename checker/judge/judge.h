@@ -26,6 +26,7 @@ struct judge_options {
     const char *model;   /* NULL: found out */
     const char *initial; /* NULL: the model's; "any"; or a value in EDN */
     enum promise promise;
+    bool is_promise_default; /* the user named none, so the format may choose */
     int64_t time_us;
     uint64_t octets;
     int64_t stream_us; /* how long a stream may take to end; 0: any time */

@@ -103,15 +103,39 @@ static struct verdict_on_history *verdict_new(const struct judge_options *option
     return verdict;
 }
 
-/* What an empty start makes impossible may be possible of something older. */
-static void judge_as_younger(struct verdict_on_history *verdict)
+static void judge_again(struct verdict_on_history *verdict, value_t initial)
 {
     budget_free(&verdict->budget, verdict->findings, verdict->finding_count, sizeof *verdict->findings);
     verdict->findings = NULL;
     verdict->finding_count = 0;
     verdict->judgement = JUDGEMENT_UNKNOWN;
     verdict->reason = NULL;
-    judge_history(verdict, VALUE_ANY);
+    judge_history(verdict, initial);
+}
+
+/* What an empty start makes impossible may be possible of something older. */
+static void judge_at_any_age(struct verdict_on_history *verdict, const struct judge_options *options, value_t initial)
+{
+    judge_again(verdict, initial);
+    if (verdict->judgement == JUDGEMENT_VIOLATED && options->initial == NULL && verdict->model.model->knows_any &&
+        verdict->history->age == FOREIGN_AGE_UNKNOWN) {
+        judge_again(verdict, VALUE_ANY);
+    }
+}
+
+/* In a log of ZooKeeper's clients, each request overlaps the one before it, and linearizability alone would let the two change places. */
+static void judge_as_promised(struct verdict_on_history *verdict, const struct judge_options *options, value_t initial)
+{
+    if (verdict->history->is_of_zookeeper && options->is_promise_default) {
+        verdict->promise = PROMISE_ZOOKEEPER;
+    }
+    judge_at_any_age(verdict, options, initial);
+    if (verdict->history->is_of_zookeeper && verdict->promise == PROMISE_LINEARIZABLE &&
+        verdict->judgement == JUDGEMENT_HOLDS) {
+        verdict->promise = PROMISE_ZOOKEEPER;
+        judge_at_any_age(verdict, options, initial);
+        verdict->promise = verdict->judgement == JUDGEMENT_VIOLATED ? PROMISE_ZOOKEEPER : PROMISE_LINEARIZABLE;
+    }
 }
 
 /* Finds the model of a history that was read, and judges it.  NULL with an error, and then the verdict is freed. */
@@ -125,10 +149,10 @@ static struct verdict_on_history *conclude_reading(struct verdict_on_history *ve
         return NULL;
     }
     double read = seconds();
-    judge_history(verdict, initial);
-    if (verdict->judgement == JUDGEMENT_VIOLATED && options->initial == NULL && verdict->model.model->knows_any &&
-        verdict->history->age == FOREIGN_AGE_UNKNOWN) {
-        judge_as_younger(verdict);
+    judge_as_promised(verdict, options, initial);
+    if (verdict->judgement == JUDGEMENT_VIOLATED && verdict->history->doubt != NULL) {
+        verdict->judgement = JUDGEMENT_UNKNOWN;
+        verdict->reason = verdict->history->doubt;
     }
     if (verdict->judgement == JUDGEMENT_VIOLATED && verdict->history->has_strangers) {
         verdict->judgement = JUDGEMENT_UNKNOWN;
@@ -182,7 +206,8 @@ struct verdict_on_history *judge_file(const char *path, const struct judge_optio
 
 const char *judge_unchecked(const struct verdict_on_history *verdict)
 {
-    return verdict->history->has_strangers ? "what clients did whose requests are missing"
+    return verdict->history->has_strangers       ? "what clients did whose requests are missing"
+           : verdict->history->unchecked != NULL ? verdict->history->unchecked
            : verdict->initial == VALUE_ANY && verdict->model.model->knows_any
                ? "which children a znode has that is older than the history"
                : NULL;

@@ -1,30 +1,23 @@
-/* zookeeper_log.c -- ClickHouse's table system.zookeeper_log, as `SELECT * FROM system.zookeeper_log FORMAT JSONEachRow` writes it: a row for each request
+/* zookeeper_log.c -- ClickHouse's table system.zookeeper_log, in a format with the names of the columns (table.h): a row for each request
  * and one for its response, with the same session_id and xid.
  *
  *   {"type": "Request", "event_time": "2021-08-09 21:38:30.291792", "session_id": "1066", "xid": 8, "op_num": "Get", "path": "/a", "request_idx": 0, ...}
  *   {"type": "Response", ..., "zxid": "16926267", "error": "ZOK", "data": "x", "stat_version": 3, ...}
  *
- * The parts of a multi have its xid and a request_idx from 1.  Numbers of 64 bits may be strings.  Rows come in any order; event_time is the clock.
- * Source: the table's page in ClickHouse's reference.
+ * The parts of a multi have its xid and a request_idx from 1.  Numbers of 64 bits may be strings.  Rows come in any order, and zookeeper_calls.h orders them.
+ * Source: ZooKeeperImpl.cpp, ZooKeeperCommon.cpp and SystemTablesDataTypes.cpp of ClickHouse.
  *
  * Most logs begin later than the tree.  The first answer that tells of an older znode shows it.
  */
 #include <string.h>
 
 #include "checker/judge/formats/format.h"
-#include "checker/judge/formats/rows.h"
+#include "checker/judge/formats/table.h"
+#include "checker/judge/formats/zookeeper_calls.h"
 #include "checker/judge/formats/zookeeper_row.h"
 
-#define BEFORE_ALL INT64_MIN
-
-/* A request with its response, and their parts. */
-struct call {
-    int64_t session, invoked, returned; /* microseconds; BEFORE_ALL: the log began later */
-    value_t request, response;          /* rows; VALUE_NONE */
-    GArray *parts, *answers;            /* value_t: rows by request_idx, less 1 */
-    uint32_t line, returned_line, operation;
-    bool is_lost; /* Finalize: nobody knows */
-};
+#define QUERY "SELECT * FROM system.zookeeper_log FORMAT TSVWithNames"
+#define LOOK_AT_OCTETS 65536U
 
 struct moment {
     int64_t time;
@@ -36,6 +29,7 @@ struct reading {
     struct foreign_history *history;
     struct values *values;
     GPtrArray *calls;   /* struct call */
+    GArray *checked;    /* struct call: copies of those that become operations */
     GHashTable *by_xid; /* struct call by "session:xid" */
     GHashTable *known;  /* paths that were created in the log, as values */
 };
@@ -53,9 +47,12 @@ static struct call *call_of(struct reading *reading, value_t row, uint32_t line)
     }
     call = g_new(struct call, 1);
     *call = (struct call){.session = session,
-                          .invoked = BEFORE_ALL,
+                          .xid = xid,
+                          .sent = NO_STAMP,
+                          .returned = NO_STAMP,
                           .request = VALUE_NONE,
                           .response = VALUE_NONE,
+                          .host = value_member(reading->values, row, "hostname"),
                           .parts = g_array_new(FALSE, TRUE, sizeof(value_t)),
                           .answers = g_array_new(FALSE, TRUE, sizeof(value_t)),
                           .line = line,
@@ -73,25 +70,155 @@ static void free_call(gpointer data)
     g_free(call);
 }
 
+/* The row of a part is put behind the others, whatever its number is. */
 static void add_row(struct reading *reading, value_t row, uint32_t line)
 {
     struct call *call = call_of(reading, row, line);
-    int64_t part = row_number(reading->values, row, "request_idx"), time = row_time(reading->values, row);
     bool is_request = row_is(reading->values, row, "type", "Request") || row_is(reading->values, row, "type", "Send");
-    if (part > 0 && part < 1 << 20) {
-        GArray *rows = is_request ? call->parts : call->answers;
-        g_array_set_size(rows, MAX(rows->len, (guint)part));
-        g_array_index(rows, value_t, part - 1) = row;
+    if (row_number(reading->values, row, "request_idx") > 0) {
+        g_array_append_val(is_request ? call->parts : call->answers, row);
     } else if (is_request) {
         call->request = row;
-        call->invoked = time;
+        call->sent = row_time(reading->values, row);
         call->line = line;
     } else {
-        call->is_lost = row_is(reading->values, row, "type", "Finalize");
         call->response = row;
-        call->returned = time;
+        call->returned = row_time(reading->values, row);
         call->returned_line = line;
     }
+}
+
+static int compare_parts(const void *left, const void *right, void *values)
+{
+    int64_t a = row_number(values, *(const value_t *)left, "request_idx"),
+            b = row_number(values, *(const value_t *)right, "request_idx");
+    return (a > b) - (a < b);
+}
+
+/* Sorts the rows of parts, and drops those that are there twice.  False if some of the first `wanted` are missing. */
+static bool sort_parts(struct values *values, GArray *rows, int64_t wanted)
+{
+    guint kept = 0;
+    g_array_sort_with_data(rows, compare_parts, values);
+    bool is_whole = true;
+    for (guint i = 0; i < rows->len; i++) {
+        int64_t number = row_number(values, g_array_index(rows, value_t, i), "request_idx");
+        is_whole = is_whole && number <= kept + 1;
+        if (number == kept + 1) {
+            g_array_index(rows, value_t, kept++) = g_array_index(rows, value_t, i);
+        }
+    }
+    g_array_set_size(rows, kept);
+    return is_whole && kept >= wanted;
+}
+
+/* After any other error, nobody knows whether the request took effect. */
+static bool is_answer(const struct values *values, value_t response)
+{
+    static const char *const errors[] = {"ZOK",         "ZBADARGUMENTS",  "ZNOAUTH",
+                                         "ZINVALIDACL", "ZUNIMPLEMENTED", "ZNOTREADONLY"};
+    bool is_certain = response != VALUE_NONE && row_error(values, response) != NULL;
+    for (size_t i = 0; i < G_N_ELEMENTS(errors) && response != VALUE_NONE; i++) {
+        is_certain = is_certain || row_is(values, response, "error", errors[i]);
+    }
+    return is_certain && !row_is(values, response, "type", "Finalize");
+}
+
+/* The servers change these znodes themselves. */
+static bool is_of_servers(const struct values *values, value_t row)
+{
+    value_t path = value_member(values, row, "path");
+    size_t length = 0;
+    const char *octets = value_kind(values, path) == VALUE_KIND_TEXT ? value_octets(values, path, &length) : "";
+    return (length > 8 && memcmp(octets, "/keeper/", 8) == 0) ||
+           (length > 11 && memcmp(octets, "/zookeeper/", 11) == 0);
+}
+
+/* Makes the most of the rows that a call has.  A response repeats its request, but calls a failed part Error and a filtered list List. */
+static void settle(struct reading *reading, struct call *call)
+{
+    struct values *values = reading->values;
+    bool has_request = call->request != VALUE_NONE;
+    call->request = has_request ? call->request : call->response == VALUE_NONE ? VALUE_NIL : call->response;
+    int64_t size = row_number(values, call->request, "requests_size");
+    bool has_parts = sort_parts(values, call->parts, size), has_answers = sort_parts(values, call->answers, size);
+    if ((!has_parts && has_answers) || (call->parts->len == 0 && has_answers)) {
+        g_array_set_size(call->parts, 0);
+        g_array_append_vals(call->parts, call->answers->data, call->answers->len);
+        has_request = false;
+        has_parts = true;
+    }
+    bool is_known = has_parts && row_is_known(values, call->request), has_failed_part = false;
+    for (guint i = 0; i < call->parts->len; i++) {
+        is_known = is_known && row_is_known(values, g_array_index(call->parts, value_t, i));
+        has_failed_part = has_failed_part || row_is(values, g_array_index(call->parts, value_t, i), "op_num", "Error");
+    }
+    bool is_answered = is_answer(values, call->response);
+    bool is_refused = is_answered && !row_is(values, call->response, "error", "ZOK");
+    call->is_answered = is_answered && has_answers && call->answers->len >= call->parts->len;
+    call->zxid = is_answered ? MAX(row_number(values, call->response, "zxid"), 0) : 0;
+    call->is_update = row_is_update(values, call->request);
+    call->may_be_filtered = !has_request;
+    call->is_left_out = !is_known || (has_failed_part && call->is_update);
+    call->is_last = row_is(values, call->request, "op_num", "Close") || (call->response != VALUE_NONE && !is_answered);
+    if (!is_known && call->is_update && !is_refused) {
+        reading->history->doubt =
+            "this may be the work of an operation that zksim does not know, or of a multi whose rows are incomplete";
+        reading->history->unchecked = "operations that zksim does not know, and multis whose rows are incomplete";
+    }
+}
+
+static bool is_checked(const struct values *values, const struct call *call)
+{
+    return !call->is_left_out && row_function(values, call->request) != NULL &&
+           (call->is_update || !is_of_servers(values, call->request)) &&
+           !(call->may_be_filtered && row_is(values, call->request, "op_num", "List"));
+}
+
+/* Each part of a MultiRead becomes a read of its own.  If the whole was refused, its parts are logged as ZOK without having been read. */
+static void add_reads(const struct values *values, const struct call *call, GArray *checked)
+{
+    bool was_read = call->is_answered && row_is(values, call->response, "error", "ZOK");
+    for (guint i = 0; i < call->answers->len; i++) {
+        was_read =
+            was_read || (call->is_answered && row_error(values, g_array_index(call->answers, value_t, i)) != NULL);
+    }
+    for (guint i = 0; was_read && i < call->parts->len; i++) {
+        struct call read = *call;
+        read.request = g_array_index(call->parts, value_t, i);
+        read.response = g_array_index(call->answers, value_t, i);
+        if (is_checked(values, &read) && !row_is_update(values, read.request)) {
+            g_array_append_val(checked, read);
+        }
+    }
+}
+
+/* The calls that are operations on the tree, in each session's order. */
+static GArray *list_checked(struct reading *reading)
+{
+    struct foreign_history *history = reading->history;
+    for (guint i = 0; i < reading->calls->len; i++) {
+        settle(reading, g_ptr_array_index(reading->calls, i));
+    }
+    calls_order(reading->calls);
+    if (calls_leave_out_oldest(reading->calls)) {
+        history->age = FOREIGN_AGE_YOUNGER;
+        history->unchecked = history->unchecked != NULL
+                                 ? history->unchecked
+                                 : "which children a znode has that is older than the history, and answers from before "
+                                   "the last update that the log lacks at its start";
+    }
+    history->has_strangers = calls_lack_updates(reading->calls);
+    GArray *checked = g_array_new(FALSE, FALSE, sizeof(struct call));
+    for (guint i = 0; i < reading->calls->len; i++) {
+        const struct call *call = g_ptr_array_index(reading->calls, i);
+        if (row_is(reading->values, call->request, "op_num", "MultiRead")) {
+            add_reads(reading->values, call, checked);
+        } else if (is_checked(reading->values, call)) {
+            g_array_append_vals(checked, call, 1);
+        }
+    }
+    return checked;
 }
 
 static value_t word(struct values *values, const char *name)
@@ -105,7 +232,8 @@ static value_t word(struct values *values, const char *name)
 static void learn(struct reading *reading, value_t request, value_t response)
 {
     value_t created = response == VALUE_NONE ? VALUE_NIL : value_member(reading->values, response, "path_created");
-    if (g_strcmp0(row_function(reading->values, request), "create") == 0) {
+    const char *function = row_function(reading->values, request);
+    if (function != NULL && g_str_has_prefix(function, "create")) {
         g_hash_table_add(reading->known, GUINT_TO_POINTER(value_member(reading->values, request, "path")));
         g_hash_table_add(reading->known, GUINT_TO_POINTER(created));
     }
@@ -117,14 +245,16 @@ static bool is_older(struct reading *reading, value_t request, value_t response)
     const char *function = row_function(reading->values, request);
     const char *error = row_error(reading->values, response);
     value_t path = value_member(reading->values, request, "path");
+    static const char *const needs_znode[] = {"delete",  "setData",     "localCheck", "exists",
+                                              "getData", "getChildren", NULL};
     bool is_create = g_strcmp0(function, "create") == 0;
-    bool was_there = is_create ? g_strcmp0(error, "node-exists") == 0 : error == NULL;
+    bool was_there =
+        is_create ? g_strcmp0(error, "node-exists") == 0 : error == NULL && g_strv_contains(needs_znode, function);
     size_t length = 0;
     const char *octets =
         value_kind(reading->values, path) == VALUE_KIND_TEXT ? value_octets(reading->values, path, &length) : "";
     bool is_numbered = length > 10 && g_ascii_isdigit(octets[length - 1]) && g_ascii_isdigit(octets[length - 10]);
-    return was_there && length > 1 && !is_numbered && g_strcmp0(function, "multi") != 0 &&
-           !g_hash_table_contains(reading->known, GUINT_TO_POINTER(path));
+    return was_there && length > 1 && !is_numbered && !g_hash_table_contains(reading->known, GUINT_TO_POINTER(path));
 }
 
 static bool invoke(struct reading *reading, struct call *call, GError **error)
@@ -135,7 +265,7 @@ static bool invoke(struct reading *reading, struct call *call, GError **error)
                                   .function = word(values, row_function(values, call->request)),
                                   .key = VALUE_NONE,
                                   .value = row_input(values, call->request, call->session, call->parts),
-                                  .time = call->invoked == BEFORE_ALL ? FOREIGN_NO_TIME : call->invoked,
+                                  .time = call->sent == NO_STAMP ? FOREIGN_NO_TIME : call->sent,
                                   .line = call->line,
                                   .column = 1};
     learn(reading, call->request, call->response);
@@ -147,32 +277,19 @@ static bool invoke(struct reading *reading, struct call *call, GError **error)
     return call->operation != FOREIGN_OPEN;
 }
 
-/* Otherwise nobody knows whether it took effect. */
-static bool is_answered(const struct values *values, const struct call *call)
-{
-    return call->response != VALUE_NONE && !call->is_lost &&
-           !row_is(values, call->response, "error", "ZCONNECTIONLOSS") &&
-           !row_is(values, call->response, "error", "ZOPERATIONTIMEOUT") &&
-           !row_is(values, call->response, "error", "ZSESSIONEXPIRED");
-}
-
 static void complete(struct reading *reading, const struct call *call)
 {
-    struct values *values = reading->values;
-    const char *function = row_function(values, call->request), *word_of_error = row_error(values, call->response);
-    bool is_ok = row_is(values, call->response, "error", "ZOK");
-    struct foreign_event event = {.type = !is_answered(values, call)       ? FOREIGN_RETURN_INFO
-                                          : is_ok || word_of_error != NULL ? FOREIGN_RETURN_OK
-                                                                           : FOREIGN_RETURN_FAIL,
+    struct foreign_event event = {.type = FOREIGN_RETURN_INFO,
                                   .value = VALUE_NIL,
                                   .time = call->returned,
-                                  .claimed = row_number(values, call->response, "zxid"),
+                                  .claimed = call->zxid,
                                   .line = call->returned_line};
-    if (event.type == FOREIGN_RETURN_OK) {
-        if (is_older(reading, call->request, call->response)) {
-            reading->history->age = FOREIGN_AGE_YOUNGER;
-        }
-        event.value = row_output(values, call->response, function, call->answers);
+    if (call->is_answered) {
+        event.value = row_output(reading->values, call->request, call->response, call->parts, call->answers);
+        event.type = event.value == VALUE_NONE ? FOREIGN_RETURN_FAIL : FOREIGN_RETURN_OK;
+    }
+    if (event.type == FOREIGN_RETURN_OK && is_older(reading, call->request, call->response)) {
+        reading->history->age = FOREIGN_AGE_YOUNGER;
     }
     foreign_complete(reading->history, &event, call->operation);
 }
@@ -185,18 +302,12 @@ static int compare_moments(const void *left, const void *right)
                                           : (a->call > b->call) - (a->call < b->call);
 }
 
-/* Operations on the tree.  Without its request a response counts as asked for before the log began. */
-static GArray *list_moments(struct reading *reading)
+static GArray *list_moments(const struct reading *reading)
 {
     GArray *moments = g_array_new(FALSE, FALSE, sizeof(struct moment));
-    for (guint i = 0; i < reading->calls->len; i++) {
-        struct call *call = g_ptr_array_index(reading->calls, i);
-        call->request = call->request == VALUE_NONE ? call->response : call->request;
-        if (call->request == VALUE_NONE || row_function(reading->values, call->request) == NULL) {
-            continue;
-        }
-        /* Clocks go back now and then; an answer never comes before its request. */
-        struct moment both[2] = {{call->invoked, i, false}, {MAX(call->invoked, call->returned), i, true}};
+    for (guint i = 0; i < reading->checked->len; i++) {
+        const struct call *call = &g_array_index(reading->checked, struct call, i);
+        struct moment both[2] = {{call->invoked, i, false}, {call->returned, i, true}};
         g_array_append_vals(moments, both, call->response == VALUE_NONE ? 1 : 2);
     }
     g_array_sort(moments, compare_moments);
@@ -204,17 +315,6 @@ static GArray *list_moments(struct reading *reading)
 }
 
 /* ---- sessions ----------------------------------------------------------------------------------------------- */
-
-static bool takes_zxid(const struct values *values, value_t request)
-{
-    static const char *const names[] = {"Create", "Create2", "Remove", "Set", "Multi", "Close", "SetACL"};
-    for (size_t i = 0; i < G_N_ELEMENTS(names); i++) {
-        if (row_is(values, request, "op_num", names[i])) {
-            return true;
-        }
-    }
-    return false;
-}
 
 /* One that made ephemeral znodes and did not close may expire at any time behind the last update that was answered.  Answers to reads say nothing: a
  * server that is cut off goes on giving them to sessions that expired. */
@@ -231,7 +331,7 @@ static void live(struct reading *reading, GHashTable *lives, const struct call *
         life->last = moment;
         g_hash_table_insert(lives, g_memdup2(&call->session, sizeof call->session), life);
     }
-    bool lived = is_answered(reading->values, call) && takes_zxid(reading->values, call->request);
+    bool lived = call->is_answered && call->is_update;
     life->last = lived ? moment : life->last;
     life->is_closed = life->is_closed || (lived && row_is(reading->values, call->request, "op_num", "Close"));
     life->has_ephemerals = life->has_ephemerals || row_number(reading->values, call->request, "is_ephemeral") != 0;
@@ -247,7 +347,7 @@ static GHashTable *find_lives(struct reading *reading, const GArray *moments)
     for (guint i = 0; i < moments->len; i++) {
         const struct moment *moment = &g_array_index(moments, struct moment, i);
         if (!moment->is_return) {
-            live(reading, lives, g_ptr_array_index(reading->calls, moment->call), i);
+            live(reading, lives, &g_array_index(reading->checked, struct call, moment->call), i);
         }
     }
     return lives;
@@ -266,45 +366,6 @@ static bool expire(struct reading *reading, const struct call *call, GError **er
     return foreign_invoke(reading->history, &event, error) != FOREIGN_OPEN;
 }
 
-/* ---- strangers ---------------------------------------------------------------------------------------------- */
-
-static int compare_zxids(const void *left, const void *right)
-{
-    const int64_t *a = left, *b = right;
-    return (*a > *b) - (*a < *b);
-}
-
-/* How many transactions there were between these.  A new leader begins to count anew, in the upper half. */
-static int64_t count_between(GArray *zxids)
-{
-    int64_t between = 0;
-    g_array_sort(zxids, compare_zxids);
-    for (guint i = 1; i < zxids->len; i++) {
-        int64_t before = g_array_index(zxids, int64_t, i - 1), now = g_array_index(zxids, int64_t, i);
-        between += now >> 32 == before >> 32 && now > before ? now - before - 1 : 0;
-    }
-    return between;
-}
-
-/* Each server of ClickHouse logs only its own requests.  A session takes two transactions that no log has: its beginning, and its end if it expires. */
-static bool has_strangers(const struct reading *reading)
-{
-    GArray *zxids = g_array_new(FALSE, FALSE, sizeof(int64_t));
-    GHashTable *sessions = g_hash_table_new(g_int64_hash, g_int64_equal);
-    for (guint i = 0; i < reading->calls->len; i++) {
-        struct call *call = g_ptr_array_index(reading->calls, i);
-        int64_t zxid = call->response == VALUE_NONE ? 0 : row_number(reading->values, call->response, "zxid");
-        g_hash_table_add(sessions, &call->session);
-        if (zxid > 0 && takes_zxid(reading->values, call->request)) {
-            g_array_append_val(zxids, zxid);
-        }
-    }
-    bool is_more = count_between(zxids) > 2 * (int64_t)g_hash_table_size(sessions);
-    g_hash_table_destroy(sessions);
-    g_array_free(zxids, TRUE);
-    return is_more;
-}
-
 /* ---- the format --------------------------------------------------------------------------------------------- */
 
 static bool take_moments(struct reading *reading, GError **error)
@@ -314,7 +375,7 @@ static bool take_moments(struct reading *reading, GError **error)
     bool ok = true;
     for (guint i = 0; ok && i < moments->len && !budget_is_spent(reading->history->budget); i++) {
         const struct moment *moment = &g_array_index(moments, struct moment, i);
-        struct call *call = g_ptr_array_index(reading->calls, moment->call);
+        struct call *call = &g_array_index(reading->checked, struct call, moment->call);
         const struct life *life = g_hash_table_lookup(lives, &call->session);
         if (moment->is_return) {
             complete(reading, call);
@@ -345,45 +406,71 @@ static const char *mistake_in(const struct values *values, value_t row)
                                         : NULL;
 }
 
-static bool read_rows(struct reading *reading, const struct source *source, GError **error)
+/* The second row of a format WithNamesAndTypes. */
+static bool has_types(const struct values *values, value_t row)
 {
-    struct edn edn;
-    edn_begin(&edn, source->name, source->text, source->length, reading->values, error);
-    edn.notation = NOTATION_JSON;
-    while (rows_next(&edn) && !budget_is_spent(reading->values->budget)) {
-        uint32_t line = edn.line, column = edn_column(&edn);
-        value_t row = edn_form(&edn);
-        if (!edn.failed && mistake_in(reading->values, row) != NULL) {
-            edn_fail_at(&edn, line, column, mistake_in(reading->values, row));
-        }
-        if (!edn.failed) {
-            add_row(reading, row, line);
-        }
+    return row_is(values, row, "path", "String") && !row_has_number(values, row, "xid");
+}
+
+static bool take_row(void *self, value_t row, uint32_t line, uint32_t column, GError **error)
+{
+    struct reading *reading = self;
+    if (has_types(reading->values, row)) {
+        return true;
     }
-    bool ok = !edn.failed || edn.is_cut_short;
-    edn_end(&edn);
-    return ok;
+    const char *mistake = mistake_in(reading->values, row), *lacking = row_lacks(reading->values, row);
+    if (mistake != NULL) {
+        foreign_fail(error, reading->history->name, line, column, "%s", mistake);
+    } else if (lacking != NULL) {
+        foreign_fail(error, reading->history->name, line, column,
+                     "this row needs a valid column %s; save the log with " QUERY, lacking);
+    } else if (row_number(reading->values, row, "xid") >= 0) { /* pings and watch events have a negative one */
+        add_row(reading, row, line);
+    }
+    return mistake == NULL && lacking == NULL;
+}
+
+/* Whether the text begins with a row: perhaps a host, then a type and a date. */
+static bool lacks_names(const struct source *source)
+{
+    char *start = g_strndup(source->text, MIN(source->length, 512));
+    bool is_row = g_regex_match_simple("^\\[?([^\\s,{]+[\\t,] ?)?\"?(Request|Response|Finalize)\"?[\\t,] ?\"?\\d{4}-",
+                                       start, G_REGEX_RAW, 0);
+    g_free(start);
+    return is_row;
 }
 
 static bool recognises(const struct source *source)
 {
-    gssize length = source->is_folder ? 0 : (gssize)MIN(source->length, 65536);
-    return length > 0 && strchr(" \t\r\n[{", source->text[0]) != NULL &&
-           g_strstr_len(source->text, length, "\"op_num\"") != NULL &&
-           g_strstr_len(source->text, length, "\"session_id\"") != NULL;
+    if (source->is_folder || source->length == 0) {
+        return false;
+    }
+    gssize length = (gssize)MIN(source->length, LOOK_AT_OCTETS);
+    return lacks_names(source) ||
+           (g_strstr_len(source->text, length, table_is_json(source) ? "\"op_num\"" : "op_num") != NULL &&
+            g_strstr_len(source->text, length, "session_id") != NULL);
 }
 
 static bool read_log(struct source *source, enum keys keys, struct foreign_history *history, GError **error)
 {
     (void)keys;
+    if (lacks_names(source)) {
+        foreign_fail(error, source->name, 1, 1, "the names of the columns are missing; save the log with " QUERY);
+        return false;
+    }
     struct reading reading = {.history = history, .values = &history->values};
     history->clock = FOREIGN_CLOCK_DATE;
     history->age = FOREIGN_AGE_UNKNOWN;
+    history->is_of_zookeeper = true;
     reading.calls = g_ptr_array_new_with_free_func(free_call);
     reading.by_xid = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     reading.known = g_hash_table_new(NULL, NULL);
-    bool ok = read_rows(&reading, source, error) && take_moments(&reading, error);
-    history->has_strangers = ok && has_strangers(&reading);
+    bool ok = table_read(source, reading.values, "op_num", take_row, &reading, error);
+    if (ok) {
+        reading.checked = list_checked(&reading);
+        ok = take_moments(&reading, error);
+        g_array_free(reading.checked, TRUE);
+    }
     history->is_partial = budget_is_spent(history->budget);
     g_hash_table_destroy(reading.known);
     g_hash_table_destroy(reading.by_xid);

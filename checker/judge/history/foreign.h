@@ -113,8 +113,11 @@ struct foreign_history {
     uint32_t latest, suspect, suspect_follows;
     enum foreign_clock clock;
     enum foreign_age age;
-    bool has_strangers; /* others changed the objects, too, and the file does not have their requests */
-    bool is_partial;    /* a limit was reached before the end of the file */
+    const char *doubt;     /* why a violation may be none, because the reader left something out; NULL: no reason */
+    const char *unchecked; /* what the reader left out; NULL: nothing */
+    bool is_of_zookeeper;  /* a log of its clients: it is held to ZooKeeper's promise unless the user names another */
+    bool has_strangers;    /* others changed the objects, too, and the file does not have their requests */
+    bool is_partial;       /* a limit was reached before the end of the file */
 };
 
 struct foreign_history *foreign_new(const char *name, struct budget *budget);

@@ -192,6 +192,9 @@ static bool is_tried_before(const struct session_search *search, uint32_t one, u
     const struct foreign_history *history = search->part->history;
     int64_t claimed = foreign_claimed(history, search->part->operations[one]);
     int64_t claimed_of_other = foreign_claimed(history, search->part->operations[other]);
+    if (claimed != 0 && claimed == claimed_of_other && is_read(search, one) != is_read(search, other)) {
+        return is_read(search, other); /* a read has the zxid of the last update that it saw */
+    }
     return claimed != 0 && claimed_of_other != 0 && claimed != claimed_of_other
                ? claimed < claimed_of_other
                : operation_at(search, one)->returned < operation_at(search, other)->returned;
@@ -221,7 +224,7 @@ void session_list_choices(struct session_search *search)
     for (uint32_t i = 0; i < search->session_count; i++) {
         const struct session *session = &search->sessions[i];
         uint32_t index = session->next < session->end ? search->order[session->next] : NONE;
-        if (index == NONE || is_read(search, index) || !is_in_time(search, index)) {
+        if (index == NONE || !(is_read(search, index) ? learns_from_answers(search) : is_in_time(search, index))) {
             continue;
         }
         size_t at = search->choice_count;

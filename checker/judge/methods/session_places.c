@@ -89,7 +89,7 @@ static void go_on(struct session_search *search, const struct session *session)
         uint32_t next = search->order[session->next];
         bool may_come = is_read(search, next) || (is_in_time(search, next) && changes_nothing(search, next));
         value_t state = may_come ? session_step(search, next) : VALUE_NONE;
-        if (state == VALUE_NONE) {
+        if (state == VALUE_NONE || (learns_from_answers(search) && state != search->state)) {
             break;
         }
         session_take_place(search, next, state);

@@ -73,6 +73,12 @@ static inline bool is_read(const struct session_search *search, uint32_t index)
     return model_role(search->part->model, operation_at(search, index)) == ROLE_READ;
 }
 
+/* In a tree that is older than the history, an answer may tell what was not known.  Then it matters where a read stands. */
+static inline bool learns_from_answers(const struct session_search *search)
+{
+    return search->part->initial == VALUE_ANY;
+}
+
 /* Whether it may come next: nobody without a place had returned before it began. */
 static inline bool is_in_time(const struct session_search *search, uint32_t index)
 {

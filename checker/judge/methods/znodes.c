@@ -22,6 +22,7 @@ struct znodes {
     struct foreign_operation *told;
     struct foreign_operation *now;
     GHashTable *asked; /* by path: GArray of indices in the part */
+    GHashTable *swept; /* paths of tryDelete and deleteRecursive, whose effect on a znode depends on other znodes */
     GArray *unnamed;   /* indices of requests that might have created names with a number */
 };
 
@@ -110,14 +111,16 @@ static value_t arguments_for(struct values *values, const struct request *reques
 static struct request request_of(const struct foreign_operation *operation, const char *name)
 {
     value_t told = operation->output == VALUE_NONE ? VALUE_NIL : operation->output;
-    return (struct request){operation->input, told, 0, strcmp(name, "create") == 0};
+    return (struct request){operation->input, told, 0, g_str_has_prefix(name, "create")};
 }
 
 static struct request part_of(const struct values *values, const struct foreign_operation *multi, size_t index)
 {
     value_t input = element(values, multi->input, index);
     value_t told = multi->output == VALUE_NONE ? VALUE_NIL : element(values, multi->output, index);
-    return (struct request){input, told, 1, value_is_named(values, element(values, input, 0), "create")};
+    value_t name = element(values, input, 0);
+    return (struct request){
+        input, told, 1, value_is_named(values, name, "create") || value_is_named(values, name, "createIfNotExists")};
 }
 
 /* A multi that failed did nothing. */
@@ -159,8 +162,15 @@ static void note_all(struct znodes *znodes)
         if (strcmp(name, "multi") == 0) {
             for (size_t j = 0; j < length_of(znodes->values, operation->input); j++) {
                 struct request request = part_of(znodes->values, operation, j);
+                value_t function = element(znodes->values, request.input, 0);
                 note_request(znodes, &request, i);
+                if (value_is_named(znodes->values, function, "tryDelete") ||
+                    value_is_named(znodes->values, function, "deleteRecursive")) {
+                    g_hash_table_add(znodes->swept, GUINT_TO_POINTER(path_of(znodes->values, &request)));
+                }
             }
+        } else if (strcmp(name, "tryDelete") == 0 || strcmp(name, "deleteRecursive") == 0) {
+            g_hash_table_add(znodes->swept, GUINT_TO_POINTER(element(znodes->values, operation->input, 0)));
         } else if (strcmp(name, "closeSession") != 0) {
             struct request request = request_of(operation, name);
             note_request(znodes, &request, i);
@@ -338,6 +348,22 @@ static bool judge_one(struct znodes *znodes, value_t path, const GArray *indices
     return found.judgement == JUDGEMENT_VIOLATED;
 }
 
+/* Whether a tryDelete or a deleteRecursive names the path or one above it. */
+static bool is_swept(const struct znodes *znodes, value_t path)
+{
+    size_t length;
+    const char *octets = value_octets(znodes->values, path, &length);
+    char *text = g_strndup(octets, length);
+    bool is_found = false;
+    for (size_t i = 1; i <= length && !is_found && g_hash_table_size(znodes->swept) > 0; i++) {
+        is_found = (i == length || text[i] == '/') &&
+                   g_hash_table_contains(znodes->swept,
+                                         GUINT_TO_POINTER(value_of_octets(znodes->values, VALUE_KIND_TEXT, text, i)));
+    }
+    g_free(text);
+    return is_found;
+}
+
 static bool judge_all(struct znodes *znodes, struct judge_finding *finding)
 {
     GArray *closings = g_array_new(FALSE, FALSE, sizeof(uint32_t));
@@ -359,6 +385,7 @@ static bool judge_all(struct znodes *znodes, struct judge_finding *finding)
     for (guint i = 0; i < paths->len && !is_found && !budget_is_spent(znodes->part->history->budget); i++) {
         uint32_t path = g_array_index(paths, uint32_t, i);
         is_found =
+            !is_swept(znodes, path) &&
             judge_one(znodes, path, g_hash_table_lookup(znodes->asked, GUINT_TO_POINTER(path)), closings, finding);
     }
     g_array_free(closings, TRUE);
@@ -382,6 +409,7 @@ bool method_znodes(const struct part *part, struct judge_finding *finding)
                             .told = history->operations,
                             .now = budget_array(history->budget, history->count, sizeof *znodes.now),
                             .asked = g_hash_table_new_full(NULL, NULL, NULL, free_indices),
+                            .swept = g_hash_table_new(NULL, NULL),
                             .unnamed = g_array_new(FALSE, FALSE, sizeof(uint32_t))};
     bool is_found = false;
     if (znodes.now != NULL) {
@@ -391,6 +419,7 @@ bool method_znodes(const struct part *part, struct judge_finding *finding)
     finding->method = is_found ? "znodes" : finding->method;
     budget_free(history->budget, znodes.now, history->count, sizeof *znodes.now);
     g_hash_table_destroy(znodes.asked);
+    g_hash_table_destroy(znodes.swept);
     g_array_free(znodes.unnamed, TRUE);
     return is_found;
 }

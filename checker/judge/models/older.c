@@ -193,6 +193,49 @@ static enum older_answer learn_read(struct values *values, value_t *state, enum 
     return function == GET_CHILDREN || version == node[NODE_VERSION] ? OLDER_POSSIBLE : OLDER_IMPOSSIBLE;
 }
 
+/* The answer does not say whether the znode is new.  One that is older than the history may have expired just before. */
+static enum older_answer learn_create_if_not_exists(struct values *values, value_t *state, value_t path, value_t mode,
+                                                    value_t told)
+{
+    value_t found = find(values, *state, path), node[NODE_FIELDS];
+    if (found == VALUE_NIL || told != path) {
+        return learn_create(values, state, path, mode, told);
+    }
+    if (found == VALUE_ANY || tree_at(values, found, NODE_OWNER) == VALUE_ANY) {
+        *state = older_forget(values, *state, CREATE_IF_NOT_EXISTS, path);
+        suppose_node(values, state, path, node);
+    }
+    return OLDER_POSSIBLE;
+}
+
+/* These succeed whether they find the znode or not. */
+static enum older_answer learn_lenient_delete(struct values *values, value_t *state, enum function function,
+                                              value_t input, size_t first, value_t told)
+{
+    value_t path = tree_at(values, input, first);
+    if (told != VALUE_NIL || older_is_certain(values, *state, DELETE, input, first)) {
+        return known_if(told == VALUE_NIL);
+    }
+    *state = older_forget(values, *state, function, path);
+    if (function == DELETE_RECURSIVE) {
+        *state = store_set(values, *state, path, VALUE_NIL);
+    }
+    return OLDER_POSSIBLE;
+}
+
+static enum older_answer learn_check_not_exists(struct values *values, value_t *state, value_t input, size_t first,
+                                                value_t told)
+{
+    value_t path = tree_at(values, input, first), asked = tree_at(values, input, first + 1);
+    if (told != VALUE_NIL) {
+        return learn_update(values, state, CHECK, path, asked, VALUE_NIL);
+    }
+    if (asked == VALUE_NIL || asked == value_of_integer(values, -1)) {
+        return known_if(suppose_nothing(values, state, path));
+    }
+    return older_is_certain(values, *state, CHECK, input, first) ? OLDER_KNOWN : OLDER_POSSIBLE;
+}
+
 enum older_answer older_learn(struct values *values, value_t *state, enum function function, value_t input,
                               size_t first, value_t told)
 {
@@ -200,8 +243,16 @@ enum older_answer older_learn(struct values *values, value_t *state, enum functi
     switch (function) {
     case CREATE:
         return learn_create(values, state, path, tree_at(values, input, first + 2), told);
+    case CREATE_IF_NOT_EXISTS:
+        return learn_create_if_not_exists(values, state, path, tree_at(values, input, first + 2), told);
+    case TRY_DELETE:
+    case DELETE_RECURSIVE:
+        return learn_lenient_delete(values, state, function, input, first, told);
+    case CHECK_NOT_EXISTS:
+        return learn_check_not_exists(values, state, input, first, told);
     case DELETE:
     case CHECK:
+    case LOCAL_CHECK:
         return learn_update(values, state, function, path, tree_at(values, input, first + 1), told);
     case SET_DATA:
         return learn_update(values, state, function, path, tree_at(values, input, first + 2), told);
@@ -232,23 +283,28 @@ bool older_is_certain(struct values *values, value_t state, enum function functi
     if (function == NOTIFIED || function == CLOSE_SESSION) {
         return true;
     }
-    if (function == CREATE) {
+    if (function == CREATE || function == CREATE_IF_NOT_EXISTS) {
         return has(values, find(values, state, path), NODE_OWNER) &&
                has(values, find(values, state, parent_of(values, path)), NODE_CREATES);
     }
     static const size_t fields[] = {
-        [DELETE] = NODE_CHILDREN, [SET_DATA] = NODE_VERSION,      [CHECK] = NODE_VERSION,
-        [EXISTS] = NODE_COUNT,    [GET_CHILDREN] = NODE_CHILDREN, [GET_DATA] = NODE_DATA,
+        [DELETE] = NODE_CHILDREN,     [SET_DATA] = NODE_VERSION,          [CHECK] = NODE_VERSION,
+        [EXISTS] = NODE_COUNT,        [GET_CHILDREN] = NODE_CHILDREN,     [GET_DATA] = NODE_DATA,
+        [TRY_DELETE] = NODE_CHILDREN, [DELETE_RECURSIVE] = NODE_CHILDREN, [CHECK_NOT_EXISTS] = NODE_VERSION,
+        [LOCAL_CHECK] = NODE_VERSION,
     };
     value_t found = find(values, state, path);
     return has(values, found, NODE_VERSION) && has(values, found, fields[function]);
 }
 
-value_t older_forget(struct values *values, value_t state, value_t path)
+value_t older_forget(struct values *values, value_t state, enum function function, value_t path)
 {
     value_t parent = parent_of(values, path), node[NODE_FIELDS], above = find(values, state, parent);
     if (path == parent) {
         return store_set(values, state, path, store_get(values, older_tree(values), path));
+    }
+    if (function == DELETE_RECURSIVE) {
+        state = tree_without_descendants(values, state, path);
     }
     if (above != VALUE_ANY && above != VALUE_NIL) {
         suppose_node(values, &state, parent, node);

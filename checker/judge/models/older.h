@@ -23,7 +23,7 @@ bool older_is(struct values *values, value_t state);
 
 enum older_answer {
     OLDER_IMPOSSIBLE, /* no tree that fits this state gives the answer */
-    OLDER_POSSIBLE,   /* nothing is left to check, and the operation changed nothing */
+    OLDER_POSSIBLE,   /* nothing is left to check or to change */
     OLDER_KNOWN,      /* the state now has all that the operation needs to be performed */
 };
 
@@ -35,6 +35,6 @@ enum older_answer older_learn(struct values *values, value_t *state, enum functi
 bool older_is_certain(struct values *values, value_t state, enum function function, value_t input, size_t first);
 
 /* The state after an operation of which nobody knows whether it changed anything. */
-value_t older_forget(struct values *values, value_t state, value_t path);
+value_t older_forget(struct values *values, value_t state, enum function function, value_t path);
 
 #endif

@@ -9,9 +9,14 @@ const struct model_function tree_functions[] = {
     [DELETE] = {"delete", ROLE_OTHER},
     [SET_DATA] = {"setData", ROLE_OTHER},
     [CHECK] = {"check", ROLE_OTHER},
+    [CREATE_IF_NOT_EXISTS] = {"createIfNotExists", ROLE_OTHER},
+    [TRY_DELETE] = {"tryDelete", ROLE_OTHER},
+    [DELETE_RECURSIVE] = {"deleteRecursive", ROLE_OTHER},
+    [CHECK_NOT_EXISTS] = {"checkNotExists", ROLE_READ},
     [EXISTS] = {"exists", ROLE_READ},
     [GET_DATA] = {"getData", ROLE_READ},
     [GET_CHILDREN] = {"getChildren", ROLE_READ},
+    [LOCAL_CHECK] = {"localCheck", ROLE_READ},
     [NOTIFIED] = {"notified", ROLE_EVENT},
     [MULTI] = {"multi", ROLE_OTHER},
     [CLOSE_SESSION] = {"closeSession", ROLE_OTHER},
@@ -149,6 +154,55 @@ static value_t delete (struct request *request, value_t path, value_t version)
     return VALUE_NIL;
 }
 
+struct descendants {
+    const struct values *values;
+    value_t of;
+    GArray *paths;
+};
+
+static void add_if_below(void *self, value_t path, value_t node)
+{
+    struct descendants *descendants = self;
+    size_t length, above_length;
+    const char *octets = value_octets(descendants->values, path, &length);
+    const char *above = value_octets(descendants->values, descendants->of, &above_length);
+    (void)node;
+    if (length > above_length + 1 && octets[above_length] == '/' && memcmp(octets, above, above_length) == 0) {
+        g_array_append_val(descendants->paths, path);
+    }
+}
+
+value_t tree_without_descendants(struct values *values, value_t state, value_t path)
+{
+    struct descendants descendants = {values, path, g_array_new(FALSE, FALSE, sizeof(value_t))};
+    store_each(values, state, add_if_below, &descendants);
+    for (guint i = 0; i < descendants.paths->len; i++) {
+        state = store_set(values, state, g_array_index(descendants.paths, value_t, i), VALUE_NONE);
+    }
+    g_array_free(descendants.paths, TRUE);
+    return state;
+}
+
+static value_t delete_recursive(struct request *request, value_t path)
+{
+    value_t node[NODE_FIELDS];
+    if (load(request, path, node)) {
+        if (node[NODE_CHILDREN] != STORE_EMPTY) {
+            request->state = tree_without_descendants(request->values, request->state, path);
+        }
+        remove_node(request, path);
+    }
+    return VALUE_NIL;
+}
+
+static value_t check(const struct request *request, value_t path, value_t version)
+{
+    value_t node[NODE_FIELDS];
+    return !load(request, path, node)                          ? word(request->values, "no-node")
+           : !is_version(request, node[NODE_VERSION], version) ? word(request->values, "bad-version")
+                                                               : VALUE_NIL;
+}
+
 static value_t set_data(struct request *request, value_t path, value_t data, value_t version)
 {
     value_t node[NODE_FIELDS];
@@ -250,12 +304,21 @@ static value_t perform(struct request *request, enum function function, value_t 
         return delete (request, path, second);
     case SET_DATA:
         return set_data(request, path, second, tree_at(request->values, input, first + 2));
-    case CHECK: {
-        value_t node[NODE_FIELDS];
-        return !load(request, path, node)                         ? word(request->values, "no-node")
-               : !is_version(request, node[NODE_VERSION], second) ? word(request->values, "bad-version")
-                                                                  : VALUE_NIL;
+    case CREATE_IF_NOT_EXISTS: {
+        value_t told = create(request, path, second, tree_at(request->values, input, first + 2),
+                              tree_at(request->values, input, first + 3));
+        return value_is_named(request->values, told, "node-exists") ? path : told;
     }
+    case TRY_DELETE:
+        delete (request, path, second);
+        return VALUE_NIL;
+    case DELETE_RECURSIVE:
+        return delete_recursive(request, path);
+    case CHECK:
+    case LOCAL_CHECK:
+        return check(request, path, second);
+    case CHECK_NOT_EXISTS:
+        return check(request, path, second) == VALUE_NIL ? word(request->values, "node-exists") : VALUE_NIL;
     case CLOSE_SESSION:
         return close_session(request, path);
     case NOTIFIED:

@@ -8,7 +8,24 @@
 #include "checker/judge/history/store.h"
 #include "checker/judge/models/model.h"
 
-enum function { CREATE, DELETE, SET_DATA, CHECK, EXISTS, GET_DATA, GET_CHILDREN, NOTIFIED, MULTI, CLOSE_SESSION };
+/* Those before EXISTS may be parts of a multi. */
+enum function {
+    CREATE,
+    DELETE,
+    SET_DATA,
+    CHECK,
+    CREATE_IF_NOT_EXISTS,
+    TRY_DELETE,
+    DELETE_RECURSIVE,
+    CHECK_NOT_EXISTS,
+    EXISTS,
+    GET_DATA,
+    GET_CHILDREN,
+    LOCAL_CHECK,
+    NOTIFIED,
+    MULTI,
+    CLOSE_SESSION,
+};
 
 extern const struct model_function tree_functions[];
 
@@ -37,5 +54,8 @@ value_t tree_at(const struct values *values, value_t list, size_t index);
 
 /* The path of a znode's parent, and its own last name. */
 void tree_split(struct values *values, value_t path, value_t *parent, value_t *name);
+
+/* The state without its entries for the paths below `path`. */
+value_t tree_without_descendants(struct values *values, value_t state, value_t path);
 
 #endif

@@ -11,6 +11,14 @@
  *   notified [path change]            gave nil            an event; without a change: the session's watches are gone
  *   closeSession [session]            gave nil; the session's ephemeral znodes are gone
  *
+ * ClickHouse Keeper has more:
+ *
+ *   createIfNotExists [as create]     gave the path, also if the znode was there
+ *   tryDelete [path version]          gave nil, also if a delete would have been refused
+ *   deleteRecursive [path]            gave nil, also if the znode was missing
+ *   checkNotExists [path version]     gave nil, or :node-exists if a check would have passed; outside a multi it is a read
+ *   localCheck [path version]         a check that is a read
+ *
  * A read that sets a watch has :watch behind its path (methods/watches.c).  An error is an answer, too: a keyword, such as :no-node.  What is refused for other reasons is no observation, and no business of this model.
  *
  * tree.h has the state and the requests; of a tree that is older than the history, some of it is unknown (older.h).
@@ -105,9 +113,11 @@ static value_t step_unanswered(struct request *request, enum function function, 
         value_elements(values, input, &count);
     }
     value_t state =
-        function == MULTI ? request->state : older_forget(values, request->state, tree_at(values, input, 0));
+        function == MULTI ? request->state : older_forget(values, request->state, function, tree_at(values, input, 0));
     for (size_t i = 0; i < count; i++) {
-        state = older_forget(values, state, tree_at(values, tree_at(values, input, i), 1));
+        value_t part = tree_at(values, input, i);
+        state = older_forget(values, state, tree_function_named(values, tree_at(values, part, 0)),
+                             tree_at(values, part, 1));
     }
     return state;
 }
@@ -187,8 +197,9 @@ static bool trace(struct values *values, value_t state, unsigned function, const
 
 static bool accepts_part(const struct values *values, enum function function, value_t input, size_t first)
 {
-    return function < MULTI && (function < EXISTS || first == 0) &&
-           value_kind(values, tree_at(values, input, first)) == VALUE_KIND_TEXT;
+    value_t path = tree_at(values, input, first);
+    return function < MULTI && (function < EXISTS || first == 0) && value_kind(values, path) == VALUE_KIND_TEXT &&
+           (function != DELETE_RECURSIVE || !value_is_named(values, path, "/"));
 }
 
 static bool accepts(const struct values *values, unsigned function, const struct foreign_operation *operation)
