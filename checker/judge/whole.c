@@ -4,6 +4,7 @@
 
 #include "checker/history/history.h"
 #include "checker/judge/formats/edn.h"
+#include "checker/judge/guess.h"
 #include "checker/judge/judge.h"
 #include "checker/judge/recorded.h"
 
@@ -69,6 +70,8 @@ static bool keys_for(const struct judge_options *options, enum keys *keys, GErro
     const struct model *model = model_named(options->model, error);
     if (model != NULL && !model_is_for_each_key(model)) {
         *keys = KEYS_NONE;
+    } else if (model != NULL && model->has_keys) {
+        *keys = KEYS_EXPECTED;
     }
     return model != NULL;
 }
@@ -91,7 +94,18 @@ static bool read_source(struct verdict_on_history *verdict, struct source *sourc
     }
     verdict->history = foreign_new(source->name, &verdict->budget);
     verdict->history->format = format->shape;
-    return format->read(source, keys, verdict->history, error);
+    if (source->unpacked != NULL) {
+        budget_take(&verdict->budget, source->length);
+    }
+    if (!format->read(source, keys, verdict->history, error)) {
+        return false;
+    }
+    if (verdict->history->has_no_clients && verdict->promise != PROMISE_LINEARIZABLE) {
+        g_set_error(error, FOREIGN_ERROR, FOREIGN_ERROR_DECLINED,
+                    "%s: this promise is about the order of each client; give each event a process", source->name);
+        return false;
+    }
+    return true;
 }
 
 static struct verdict_on_history *verdict_new(const struct judge_options *options)
@@ -163,10 +177,49 @@ static struct verdict_on_history *conclude_reading(struct verdict_on_history *ve
     return verdict;
 }
 
-struct verdict_on_history *judge_source(struct source *source, const struct judge_options *options, GError **error)
+static struct verdict_on_history *read_and_judge(struct source *source, const struct judge_options *options,
+                                                 GError **error)
 {
     struct verdict_on_history *verdict = verdict_new(options);
     return conclude_reading(verdict, read_source(verdict, source, options, error), options, error);
+}
+
+/* A violation under a guessed model stands only if it is one under the other model that fits, too. */
+static void try_other_model(struct verdict_on_history *verdict, struct source *source,
+                            const struct judge_options *options)
+{
+    struct judge_options rest = *options;
+    rest.model = guess_other_model(verdict);
+    rest.time_us = verdict->budget.end_us - g_get_monotonic_time();
+    rest.octets -= MIN(rest.octets, verdict->budget.octets - BUDGET_PROGRAM_OCTETS);
+    struct verdict_on_history *other = rest.model == NULL ? NULL : read_and_judge(source, &rest, NULL);
+    if (other != NULL && other->judgement != JUDGEMENT_VIOLATED &&
+        (other->history->is_partial || (other->history->key_count > 0) == other->model.model->has_keys ||
+         other->model.model->may_have_keys)) {
+        g_autofree char *reason = g_strdup_printf(
+            "the models %s and %s both fit: it is violated as the first, and %s as the second; choose one with --model",
+            verdict->model.model->name, rest.model, other->judgement == JUDGEMENT_HOLDS ? "holds" : "undecided");
+        verdict->judgement = JUDGEMENT_UNKNOWN;
+        verdict->reason = g_intern_string(reason);
+    }
+    judge_free(other);
+}
+
+struct verdict_on_history *judge_source(struct source *source, const struct judge_options *options, GError **error)
+{
+    struct verdict_on_history *verdict = read_and_judge(source, options, error);
+    if (verdict == NULL || verdict->judgement != JUDGEMENT_VIOLATED) {
+        return verdict;
+    }
+    verdict->judged_seconds -= seconds();
+    if (options->model == NULL) {
+        try_other_model(verdict, source, options);
+    }
+    if (verdict->judgement == JUDGEMENT_VIOLATED && options->initial == NULL) {
+        verdict->hint = guess_initial(verdict);
+    }
+    verdict->judged_seconds += seconds();
+    return verdict;
 }
 
 /* Of a protocol of one's own, clients of ZooKeeper say nothing. */
@@ -206,6 +259,9 @@ struct verdict_on_history *judge_file(const char *path, const struct judge_optio
 
 const char *judge_unchecked(const struct verdict_on_history *verdict)
 {
+    if (verdict->history->key_count > 1 && !model_is_for_each_key(verdict->model.model)) {
+        return "the field that holds the key, because this model takes all keys as one object";
+    }
     return verdict->history->has_strangers       ? "what clients did whose requests are missing"
            : verdict->history->unchecked != NULL ? verdict->history->unchecked
            : verdict->initial == VALUE_ANY && verdict->model.model->knows_any

@@ -118,6 +118,9 @@ static void add_text(GString *out, const struct foreign_story *story)
         g_string_append_printf(out, "not checked: %s\n", judge_unchecked(verdict));
     }
     foreign_story_text(story, out);
+    if (verdict->hint != NULL) {
+        g_string_append_printf(out, "hint: %s\n", verdict->hint);
+    }
     g_string_append_printf(out, "%s: %s%s%s\n", promises[verdict->promise], judgement_name(verdict->judgement),
                            verdict->reason == NULL ? "" : ": ", verdict->reason == NULL ? "" : verdict->reason);
 }
@@ -224,6 +227,7 @@ static void add_json(GString *out, const struct foreign_story *story)
     json_string(out, "promise", promises[verdict->promise]);
     json_string(out, "verdict", judgement_name(verdict->judgement));
     add_json_if_any(out, "reason", verdict->reason);
+    add_json_if_any(out, "hint", verdict->hint);
     add_json_if_any(out, "unchecked", judge_unchecked(verdict));
     json_uint(out, "operations", history->count);
     json_uint(out, "answered", history->answered);

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "checker/judge/formats/packed.h"
 #include "checker/judge/judge.h"
 #include "protocol/base/ensure.h"
 
@@ -24,11 +25,13 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
                                     .time_us = G_USEC_PER_SEC / 5,
                                     .octets = UINT64_C(64) << 20};
     GError *error = NULL;
-    struct verdict_on_history *verdict = judge_source(&source, &options, &error);
+    struct verdict_on_history *verdict =
+        packed_open(&source, UINT64_C(1) << 20, &error) ? judge_source(&source, &options, &error) : NULL;
     ensure((verdict == NULL) == (error != NULL));
     ensure(verdict == NULL || verdict->judgement == JUDGEMENT_HOLDS || verdict->judgement == JUDGEMENT_VIOLATED ||
            verdict->reason != NULL);
     g_clear_error(&error);
     judge_free(verdict);
+    source_close(&source);
     return 0;
 }

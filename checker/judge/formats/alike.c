@@ -175,8 +175,10 @@ static inline bool take_field(const char **at, struct alike *alike, const struct
         event->time = (int64_t)number;
         return true;
     case FIELD_OTHER:
+    case FIELD_MAYBE_KEY:
         return g_ascii_isdigit(**at) ? take_number(at, &number) : take_word(at, edn->notation, &number);
     case FIELD_MISNAMED:
+    case FIELD_OTHER_KEY:
         return false;
     }
     return false;

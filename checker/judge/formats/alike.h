@@ -22,9 +22,11 @@ enum field {
     FIELD_KEY,
     FIELD_VALUE,
     FIELD_TIME,
-    FIELD_SESSION,  /* :zksim/session, of our own exports */
-    FIELD_CLAIMED,  /* :zksim/zxid */
-    FIELD_MISNAMED, /* what others call a value */
+    FIELD_SESSION,   /* :zksim/session, of our own exports */
+    FIELD_CLAIMED,   /* :zksim/zxid */
+    FIELD_MISNAMED,  /* what others call a value */
+    FIELD_OTHER_KEY, /* what others call a key */
+    FIELD_MAYBE_KEY, /* a name that is used for keys and for other things */
 };
 
 struct alike {

@@ -13,8 +13,8 @@ const bool edn_ends_token[256] = {
 #define IN_BOTH (IN_EDN | IN_JSON)
 
 const unsigned char edn_may_be_passed[256] = {
-    [' '] = IN_BOTH,  ['\t'] = IN_BOTH, ['\n'] = IN_BOTH, ['\r'] = IN_BOTH, ['\f'] = IN_BOTH,
-    ['\v'] = IN_BOTH, [','] = IN_BOTH,  [';'] = IN_EDN,   ['#'] = IN_EDN,   [':'] = IN_JSON,
+    [' '] = IN_BOTH, ['\t'] = IN_BOTH, ['\n'] = IN_BOTH, ['\r'] = IN_BOTH, ['\f'] = IN_BOTH, ['\v'] = IN_BOTH,
+    [','] = IN_BOTH, [';'] = IN_EDN,   ['#'] = IN_EDN,   [':'] = IN_JSON,  ['^'] = IN_EDN,
 };
 
 void edn_begin(struct edn *edn, const char *name, const char *text, size_t length, struct values *values,
@@ -67,14 +67,14 @@ void edn_pass_line(struct edn *edn)
     edn->line_start = edn->at;
 }
 
-/* #_ and the form behind it, which may begin with #_ again.
+/* Drops a mark, #_ or that of metadata, and the form behind it, which may begin with a mark again.
  * NOLINTNEXTLINE(misc-no-recursion): up to EDN_DEPTH_MAX. */
-static void drop_form(struct edn *edn)
+static void drop_form(struct edn *edn, size_t mark_length)
 {
     if (!go_deeper(edn)) {
         return;
     }
-    edn->at += 2;
+    edn->at += mark_length;
     edn_skip(edn);
     edn->depth--;
 }
@@ -111,10 +111,16 @@ bool edn_pass(struct edn *edn)
             break;
         }
         case '#':
-            if (edn->notation == NOTATION_JSON || edn->at + 1 == edn->end || edn->at[1] != '_') {
+            if (edn->notation == NOTATION_JSON || edn->at + 1 == edn->end || (edn->at[1] != '_' && edn->at[1] != '^')) {
                 return true;
             }
-            drop_form(edn);
+            drop_form(edn, 2);
+            break;
+        case '^':
+            if (edn->notation == NOTATION_JSON) {
+                return true;
+            }
+            drop_form(edn, 1);
             break;
         default:
             return true;
@@ -171,7 +177,45 @@ static value_t take_collection(struct edn *edn, enum value_kind kind, char close
     return value;
 }
 
-/* #{1 2}, #inst "2024-01-01", ##Inf.
+/* Takes the text up to `end` as a symbol. */
+static value_t take_symbol(struct edn *edn, const char *end)
+{
+    const char *start = edn->at;
+    edn->at = end;
+    return value_of_octets(edn->values, VALUE_KIND_SYMBOL, start, (size_t)(end - start));
+}
+
+/* Clojure prints some objects as #<Atom@1f: 5>, on one line.  The arrow in a name such as a->b closes nothing. */
+static value_t take_unreadable(struct edn *edn)
+{
+    size_t open = 0;
+    for (const char *at = edn->at; at < edn->end && *at != '\n'; at++) {
+        open += *at == '<';
+        if (*at == '>' && at[-1] != '-' && --open == 0) {
+            return take_symbol(edn, at + 1);
+        }
+    }
+    edn_fail(edn, "this #< has no closing > on its line");
+    return VALUE_NIL;
+}
+
+/* Java names the class of an array [B or [Ljava.lang.String; and closes no bracket.  Returns the end of such a name, or NULL. */
+static const char *array_class_end(const struct edn *edn)
+{
+    const char *at = edn->at + 1;
+    if (edn->notation == NOTATION_JSON || edn->end - at < 2 || (*at != 'L' && *at != 'B')) {
+        return NULL;
+    }
+    if (*at == 'B') {
+        return at[1] == '}' || (edn->end - at > 3 && memcmp(at, "B, :", 4) == 0) ? at + 1 : NULL;
+    }
+    while (at < edn->end && !edn_ends_token[(unsigned char)*at]) {
+        at++;
+    }
+    return at < edn->end && *at == ';' && memchr(edn->at, '.', (size_t)(at - edn->at)) != NULL ? at + 1 : NULL;
+}
+
+/* #{1 2}, #inst "2024-01-01", ##Inf, #"a+", #'a/b, #<Object>, and the lone # that stands for what *print-level* left out.
  * NOLINTNEXTLINE(misc-no-recursion): up to EDN_DEPTH_MAX. */
 static value_t take_dispatch(struct edn *edn, bool is_wanted)
 {
@@ -179,11 +223,18 @@ static value_t take_dispatch(struct edn *edn, bool is_wanted)
     if (edn->at < edn->end && *edn->at == '{') {
         return take_collection(edn, VALUE_KIND_SET, '}', is_wanted);
     }
-    if (edn->at < edn->end && *edn->at == '#') {
+    if (edn->at < edn->end && (*edn->at == '#' || *edn->at == '\'')) {
         edn->at++;
         return edn_token(edn);
     }
-    value_t parts[2] = {edn_token(edn), VALUE_NIL};
+    if (edn->at < edn->end && *edn->at == '<') {
+        return take_unreadable(edn);
+    }
+    bool has_form = edn->at < edn->end && (*edn->at == '"' || *edn->at == '(');
+    value_t parts[2] = {take_symbol(edn, edn_token_end(edn)), VALUE_NIL};
+    if (edn->at[-1] == '#' && !has_form) {
+        return parts[0];
+    }
     if (!edn_next(edn)) {
         edn_fail(edn, "this tag has no value");
         return VALUE_NIL;
@@ -196,8 +247,10 @@ static value_t take_dispatch(struct edn *edn, bool is_wanted)
 static value_t take_nested(struct edn *edn, bool is_wanted)
 {
     switch (*edn->at) {
-    case '[':
-        return take_collection(edn, VALUE_KIND_LIST, ']', is_wanted);
+    case '[': {
+        const char *end = array_class_end(edn);
+        return end != NULL ? take_symbol(edn, end) : take_collection(edn, VALUE_KIND_LIST, ']', is_wanted);
+    }
     case '(':
         return take_collection(edn, VALUE_KIND_LIST, ')', is_wanted);
     case '{':

@@ -2,7 +2,7 @@
  *
  *   edn_form()   the next form as a value      {:a 1} -> a map
  *   edn_skip()   the same without keeping it
- *   edn_next()   to the next form: skips blanks, commas, comments and what #_ drops
+ *   edn_next()   to the next form: skips blanks, commas, comments, metadata and what #_ drops
  * The first mistake is kept: every later call returns something harmless, so that callers need no branches; look at `failed` once per event.
  *
  * JSON differs in three things: a colon is a blank, null is nil, and there are no comments, tags and words.  Its integers stay exact, whatever their

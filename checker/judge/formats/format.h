@@ -15,6 +15,7 @@ enum keys {
     KEYS_AS_TOLD, /* found out by looking at the operations */
     KEYS_NONE,
     KEYS_IN_VALUES,
+    KEYS_EXPECTED, /* the model has keys, so a read that is invoked without one does not speak against them */
 };
 
 struct history_format {

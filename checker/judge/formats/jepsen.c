@@ -2,6 +2,11 @@
 
 #include <string.h>
 
+#include "checker/judge/formats/pairing.h"
+#include "sim/words/printable.h"
+
+#define NAME_SHOWN 40U /* octets of a field's name */
+
 void jepsen_event(const struct edn *edn, struct foreign_event *event)
 {
     event->process = event->key = VALUE_NONE;
@@ -42,11 +47,24 @@ void jepsen_value(struct jepsen *jepsen, struct foreign_event *event)
     }
 }
 
+/* Whether the models do this to one key at a time.  ZooKeeper's delete has its path among its arguments. */
+static bool is_for_one_key(const struct values *values, const struct foreign_event *event)
+{
+    static const char *const functions[] = {"read",    "write",   "cas",   "get",     "put",     "append", "add",
+                                            "enqueue", "dequeue", "drain", "acquire", "release", NULL};
+    return jepsen_is_one_of(values, event->function, functions) ||
+           (value_is_named(values, event->function, "delete") && value_kind(values, event->value) != VALUE_KIND_LIST);
+}
+
 /* ---- whose event is it? ------------------------------------------------------------------------------------- */
 
 /* Clients have numbers, or names in what others than Jepsen write.  Its nemesis, and whoever else only informs, is none. */
 static bool is_client(const struct values *values, const struct foreign_event *event)
 {
+    if (event->process == VALUE_NONE) {
+        return event->type != FOREIGN_RETURN_INFO || event->function == VALUE_NIL ||
+               value_is_named(values, event->function, "txn") || is_for_one_key(values, event);
+    }
     return value_kind(values, event->process) == VALUE_KIND_INTEGER ||
            (event->type != FOREIGN_RETURN_INFO && !value_is_named(values, event->process, "nemesis"));
 }
@@ -64,9 +82,10 @@ static const value_t *pair_of(const struct values *values, value_t value)
 
 /* Those that are given nothing but a key, if there are keys; and those that are also given a value. */
 static const char *const asking[] = {"read", "get", "dequeue", "drain", "acquire", "release", NULL};
+static const char *const reading[] = {"read", "get", NULL};
 static const char *const writing[] = {"write", "put", NULL};
 
-static bool is_one_of(const struct values *values, value_t function, const char *const *names)
+bool jepsen_is_one_of(const struct values *values, value_t function, const char *const *names)
 {
     while (*names != NULL && !value_is_named(values, function, *names)) {
         names++;
@@ -79,10 +98,13 @@ static bool is_one_of(const struct values *values, value_t function, const char 
 static enum keys told_by(const struct values *values, const struct foreign_event *event)
 {
     const value_t *pair = pair_of(values, event->value);
-    if (is_one_of(values, event->function, asking)) {
+    if (jepsen_is_one_of(values, event->function, asking)) {
         return pair != NULL && pair[1] == VALUE_NIL ? KEYS_IN_VALUES : KEYS_NONE;
     }
-    if (is_one_of(values, event->function, writing)) {
+    if (value_is_named(values, event->function, "delete") && pair != NULL && pair[1] == VALUE_NIL) {
+        return KEYS_IN_VALUES;
+    }
+    if (jepsen_is_one_of(values, event->function, writing)) {
         return pair != NULL ? KEYS_AS_TOLD : KEYS_NONE;
     }
     if (value_is_named(values, event->function, "cas")) {
@@ -95,7 +117,8 @@ static enum keys told_by(const struct values *values, const struct foreign_event
 }
 
 /* Reads as far as the first event that tells.  Mistakes in the file are left for the real reading. */
-static enum keys find_keys(const struct source *source, struct budget *budget, const struct jepsen_shape *shape)
+static enum keys find_keys(const struct source *source, struct budget *budget, const struct jepsen_shape *shape,
+                           bool are_expected)
 {
     struct values values;
     struct jepsen jepsen = {.has_keys = false};
@@ -108,8 +131,13 @@ static enum keys find_keys(const struct source *source, struct budget *budget, c
     struct foreign_event event;
     while (keys == KEYS_AS_TOLD && shape->next(&jepsen, &event) && !budget_is_spent(budget)) {
         if (event.type == FOREIGN_INVOKE && is_client(&values, &event)) {
-            keys = event.key == VALUE_NONE ? told_by(&values, &event) : KEYS_NONE;
-            has_registers = has_registers || is_one_of(&values, event.function, writing) ||
+            bool is_read = jepsen_is_one_of(&values, event.function, asking);
+            bool has_field = event.key != VALUE_NONE || (jepsen.other_key_names[0].length > 0 && !is_read);
+            keys = has_field ? KEYS_NONE : told_by(&values, &event);
+            if (keys == KEYS_NONE && are_expected && is_read && !has_field && jepsen.other_key_names[0].length == 0) {
+                keys = KEYS_AS_TOLD;
+            }
+            has_registers = has_registers || jepsen_is_one_of(&values, event.function, writing) ||
                             value_is_named(&values, event.function, "cas");
         }
     }
@@ -127,7 +155,7 @@ static bool did_nothing(const struct values *values, const struct foreign_event 
 {
     static const char *const conditional[] = {"cas", "acquire", "release", "enqueue", NULL};
     return event->type == FOREIGN_RETURN_OK && event->value == VALUE_FALSE &&
-           is_one_of(values, event->function, conditional);
+           jepsen_is_one_of(values, event->function, conditional);
 }
 
 /* A client's event that says what was asked for or told, but not where everybody looks for it. */
@@ -137,7 +165,7 @@ static bool check_event(const struct jepsen *jepsen, const struct foreign_event 
     const struct values *values = jepsen->edn.values;
     if (jepsen->has_misnamed && event->value == VALUE_NIL &&
         (event->type == FOREIGN_INVOKE ||
-         (event->type == FOREIGN_RETURN_OK && is_one_of(values, event->function, asking)))) {
+         (event->type == FOREIGN_RETURN_OK && jepsen_is_one_of(values, event->function, asking)))) {
         foreign_fail(error, file, event->line, event->column,
                      "this event has no value; what was asked for or answered has to stand in a field called 'value'");
         return false;
@@ -151,28 +179,87 @@ static bool check_event(const struct jepsen *jepsen, const struct foreign_event 
     return true;
 }
 
+/* ---- fields that look like a key ------------------------------------------------------------------------------ */
+
+static void name_unused(struct foreign_history *history, struct field_name name)
+{
+    if (history->unchecked == NULL && name.length > 0) {
+        g_autofree char *shown = printable_text(name.word, MIN(name.length, NAME_SHOWN));
+        g_autofree char *note = g_strdup_printf(
+            "the field '%s', which looks like a key; if it is one, or part of one, put it into the field 'key'", shown);
+        history->unchecked = g_intern_string(note);
+    }
+}
+
+/* Takes a field such as :path as the key, if the event has no other key.  Otherwise the verdict names the field. */
+static bool settle_key(struct jepsen *jepsen, struct foreign_event *event, struct foreign_history *history,
+                       GError **error)
+{
+    const struct field_name *names = jepsen->other_key_names;
+    bool is_invocation = event->type == FOREIGN_INVOKE;
+    jepsen->has_key_field = jepsen->has_key_field || (is_invocation && event->key != VALUE_NONE);
+    if (names[0].length > 0 && event->key == VALUE_NONE && !jepsen->has_keys &&
+        (is_invocation || (event->type == FOREIGN_RETURN_OK && !jepsen->has_key_field)) &&
+        is_for_one_key(&history->values, event)) {
+        if (names[1].length > 0) {
+            g_autofree char *one = printable_text(names[0].word, MIN(names[0].length, NAME_SHOWN));
+            g_autofree char *other = printable_text(names[1].word, MIN(names[1].length, NAME_SHOWN));
+            foreign_fail(error, history->name, event->line, event->column,
+                         "both '%s' and '%s' look like the key; put the key into a field called 'key'", one, other);
+            return false;
+        }
+        event->key = jepsen->other_key;
+    } else if (is_invocation && names[0].length > 0) {
+        name_unused(history, names[event->key == jepsen->other_key ? 1 : 0]);
+    }
+    if (is_invocation || (event->type == FOREIGN_RETURN_OK && event->key == VALUE_NONE && history->key_count == 0)) {
+        name_unused(history, jepsen->maybe_key_name);
+    }
+    return true;
+}
+
+/* An operation without a key would be judged with those of the first key. */
+static bool check_keys(const struct foreign_history *history, GError **error)
+{
+    for (size_t i = 0; i < history->count && history->key_count > 0; i++) {
+        const struct foreign_operation *operation = &history->operations[i];
+        const struct foreign_event call = {.function = history->functions[operation->function],
+                                           .value = operation->input};
+        if (operation->key == FOREIGN_NO_KEY && operation->outcome != FOREIGN_OUTCOME_FAILED &&
+            is_for_one_key(&history->values, &call) &&
+            (operation->outcome == FOREIGN_OUTCOME_OK || !jepsen_is_one_of(&history->values, call.function, reading))) {
+            foreign_fail(error, history->name, history->places[i].invoked_line, 1,
+                         "this operation has no key, but others have one; give every operation its key");
+            return false;
+        }
+    }
+    return true;
+}
+
 bool jepsen_read(struct source *source, enum keys keys, struct foreign_history *history,
                  const struct jepsen_shape *shape, GError **error)
 {
-    if (keys == KEYS_AS_TOLD) {
-        keys = find_keys(source, history->budget, shape);
+    if (keys == KEYS_AS_TOLD || keys == KEYS_EXPECTED) {
+        keys = find_keys(source, history->budget, shape, keys == KEYS_EXPECTED);
     }
     struct jepsen jepsen = {.has_keys = keys == KEYS_IN_VALUES};
     struct edn *edn = &jepsen.edn;
     struct foreign_event event;
     bool ok = true;
-    value_t transaction = value_of_octets(&history->values, VALUE_KIND_KEYWORD, "txn", 3);
+    struct pairing pairing = {.history = history, .takes_late_keys = jepsen.has_keys};
+    pairing.transaction = value_of_octets(&history->values, VALUE_KIND_KEYWORD, "txn", 3);
     edn_begin(edn, source->name, source->text, source->length, &history->values, error);
     edn->notation = shape->notation;
     while (ok && shape->next(&jepsen, &event)) {
-        if (!is_client(&history->values, &event) && !foreign_is_running(history, event.process)) {
+        if (!is_client(&history->values, &event) &&
+            (event.process == VALUE_NONE || foreign_running(history, event.process) == FOREIGN_OPEN)) {
+            event.process = event.process == VALUE_NONE ? VALUE_NIL : event.process;
             foreign_mark(history, &event);
             continue;
         }
-        ok = check_event(&jepsen, &event, source->name, error);
-        event.function = event.function == VALUE_NIL ? transaction : event.function;
+        ok = check_event(&jepsen, &event, source->name, error) && settle_key(&jepsen, &event, history, error);
         event.type = did_nothing(&history->values, &event) ? FOREIGN_RETURN_FAIL : event.type;
-        ok = ok && foreign_take(history, &event, error);
+        ok = ok && pairing_take(&pairing, &event, error);
         source_pass(source, edn->at);
         if (budget_is_spent(history->budget)) {
             history->is_partial = true;
@@ -181,7 +268,7 @@ bool jepsen_read(struct source *source, enum keys keys, struct foreign_history *
     }
     history->clock = jepsen.has_dates ? FOREIGN_CLOCK_DATE : history->clock;
     history->is_partial = history->is_partial || edn->is_cut_short;
-    ok = ok && (!edn->failed || edn->is_cut_short);
+    ok = pairing_end(&pairing, ok && (!edn->failed || edn->is_cut_short), error) && check_keys(history, error);
     edn_end(edn);
     return ok;
 }

@@ -9,6 +9,11 @@
 #include "checker/judge/formats/alike.h"
 #include "checker/judge/formats/format.h"
 
+struct field_name {
+    const char *word; /* in the text */
+    size_t length;    /* 0: there is no such field */
+};
+
 struct jepsen {
     struct edn edn;
     struct alike alike; /* what its events look like */
@@ -16,6 +21,11 @@ struct jepsen {
     bool has_dates; /* times are written as dates */
     bool
         has_misnamed; /* the last event that the scanner read has a field such as :result, which may hold what belongs into :value */
+    bool is_in_error; /* the last line of history.txt ended with an error, which may go on in the next lines */
+    /* The fields of the last event that look like a key.  The second name is that of a field with another value than `other_key`. */
+    struct field_name other_key_names[2], maybe_key_name;
+    value_t other_key;
+    bool has_key_field; /* some invocation had a :key, so the :path of a completion is something else */
 };
 
 /* Reads the next event; false at the end, or if the scanner failed. */
@@ -36,6 +46,9 @@ void jepsen_event(const struct edn *edn, struct foreign_event *event);
 
 /* The four words; false for any other. */
 bool jepsen_type(const char *word, size_t length, enum foreign_event_type *type);
+
+/* Whether the function is one of `names`, which ends with NULL. */
+bool jepsen_is_one_of(const struct values *values, value_t function, const char *const *names);
 
 /* Reads an event's value, and its key if there are keys. */
 void jepsen_value(struct jepsen *jepsen, struct foreign_event *event);

@@ -7,6 +7,7 @@
  */
 #include <string.h>
 
+#include "checker/judge/formats/field_names.h"
 #include "checker/judge/formats/jepsen.h"
 #include "checker/judge/formats/rows.h"
 
@@ -94,18 +95,6 @@ static enum field field_named(const char *word, size_t length)
     }
 }
 
-/* What other programs call that which stands in :value. */
-static bool is_misnamed(const char *word, size_t length)
-{
-    static const char *const names[] = {"result", "output", "response", "answer", "return",  "returned",
-                                        "ret",    "args",   "arg",      "input",  "argument"};
-    size_t i = 0;
-    while (i < G_N_ELEMENTS(names) && !(strlen(names[i]) == length && memcmp(names[i], word, length) == 0)) {
-        i++;
-    }
-    return i < G_N_ELEMENTS(names);
-}
-
 static void take_type(struct edn *edn, struct foreign_event *event)
 {
     size_t length;
@@ -141,7 +130,18 @@ static int64_t take_date(struct jepsen *jepsen)
     return time;
 }
 
-static void take_field(struct jepsen *jepsen, enum field field, struct foreign_event *event)
+static void take_other_key(struct jepsen *jepsen, struct field_name name)
+{
+    value_t key = edn_form(&jepsen->edn);
+    if (key != VALUE_NIL && jepsen->other_key_names[0].length == 0) {
+        jepsen->other_key_names[0] = name;
+        jepsen->other_key = key;
+    } else if (key != VALUE_NIL && key != jepsen->other_key) {
+        jepsen->other_key_names[1] = name;
+    }
+}
+
+static void take_field(struct jepsen *jepsen, enum field field, struct field_name name, struct foreign_event *event)
 {
     struct edn *edn = &jepsen->edn;
     switch (field) {
@@ -172,24 +172,38 @@ static void take_field(struct jepsen *jepsen, enum field field, struct foreign_e
     case FIELD_MISNAMED:
         jepsen->has_misnamed = edn_form(edn) != VALUE_NIL || jepsen->has_misnamed;
         break;
+    case FIELD_OTHER_KEY:
+        take_other_key(jepsen, name);
+        break;
+    case FIELD_MAYBE_KEY:
+        jepsen->maybe_key_name = name;
+        edn_skip(edn);
+        break;
     case FIELD_OTHER:
         edn_skip(edn);
         break;
     }
 }
 
-/* The word before the next value; false at the end of the event. */
-static bool take_name(struct edn *edn, enum field *field)
+/* Reads the word before the next value, and goes to that value; false at the end of the event. */
+static bool take_name(struct edn *edn, enum field *field, struct field_name *name)
 {
+    /* Clojure prints (keyword "no leader") with its blank.  The second word is not the name of a field. */
+    while (edn_next(edn) && *field == FIELD_OTHER && edn->notation == NOTATION_EDN && *edn->at != ':' &&
+           *edn->at != '"' && *edn->at != '}') {
+        edn_skip(edn);
+    }
     if (!edn_next(edn) || *edn->at == '}') {
         return false;
     }
-    size_t length = 0;
-    const char *word = *edn->at == ':' || *edn->at == '"' ? edn_word(edn, &length) : "";
-    *field = field_named(word, length);
-    *field = *field == FIELD_OTHER && is_misnamed(word, length) ? FIELD_MISNAMED : *field;
-    if (length == 0) {
+    name->length = 0;
+    name->word = *edn->at == ':' || *edn->at == '"' ? edn_word(edn, &name->length) : "";
+    if (name->length == 0) {
         edn_skip(edn);
+    }
+    *field = field_named(name->word, name->length);
+    if (edn_next(edn) && *field == FIELD_OTHER) {
+        *field = field_resembled(name->word, name->length, edn);
     }
     return true;
 }
@@ -205,22 +219,24 @@ static bool take_map(struct jepsen *jepsen, struct foreign_event *event)
     jepsen_event(edn, event);
     jepsen->has_misnamed = false;
     alike_forget(&jepsen->alike);
-    enum field field;
+    jepsen->other_key_names[0].length = jepsen->other_key_names[1].length = jepsen->maybe_key_name.length = 0;
+    enum field field = FIELD_TYPE;
+    struct field_name name;
     bool has_type = false;
     const char *start = ++edn->at;
-    for (; take_name(edn, &field); start = edn->at) {
+    for (; take_name(edn, &field, &name); start = edn->at) {
         if (edn_next(edn)) {
             alike_learn(&jepsen->alike, edn, start, field);
         }
         has_type = has_type || field == FIELD_TYPE;
-        take_field(jepsen, field, event);
+        take_field(jepsen, field, name, event);
     }
     if (edn->at == edn->end) {
         edn_fail(edn, "the text ends within an event");
         return false;
     }
-    if (!has_type || event->process == VALUE_NONE) {
-        edn_fail(edn, has_type ? "this event has no process" : "this event has no type");
+    if (!has_type) {
+        edn_fail(edn, "this event has no type");
         return false;
     }
     alike_trust(&jepsen->alike);

@@ -7,6 +7,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "checker/judge/formats/packed.h"
 #include "checker/judge/history/foreign.h"
 #include "sim/words/input_file.h"
 #include "sim/words/text_file.h"
@@ -158,7 +159,9 @@ static bool decode(struct source *source, GError **error)
     bool ok = file >= 0 && write_all(source, file, text, strlen(text), error);
     g_free(text);
     if (ok) {
-        g_mapped_file_unref(source->mapping);
+        const char *name = source->name;
+        source_close(source);
+        source->name = name;
         ok = map(source, file, error);
     }
     if (file >= 0) {
@@ -184,6 +187,8 @@ static bool read_marks(struct source *source, GError **error)
 bool source_open(struct source *source, const char *path, const struct source_limits *limits, GError **error)
 {
     bool is_input = g_str_equal(path, "-");
+    const char *in_store = is_input || limits == NULL ? NULL : packed_in_folder(path);
+    path = in_store != NULL ? in_store : path;
     *source = (struct source){.name = is_input ? "standard input" : path};
     if (!is_input && g_file_test(path, G_FILE_TEST_IS_DIR)) {
         source->is_folder = true;
@@ -198,8 +203,8 @@ bool source_open(struct source *source, const char *path, const struct source_li
     if (file < 0) {
         return fail(path, errno, error);
     }
-    bool ok =
-        (is_stream ? map_stream(source, file, limits, error) : map(source, file, error)) && read_marks(source, error);
+    bool ok = (is_stream ? map_stream(source, file, limits, error) : map(source, file, error)) &&
+              (limits == NULL || packed_open(source, limits->octets / 4, error)) && read_marks(source, error);
     if (!is_input) {
         close(file);
     }
@@ -211,6 +216,7 @@ void source_close(struct source *source)
     if (source->mapping != NULL) {
         g_mapped_file_unref(source->mapping);
     }
+    g_free(source->unpacked);
     *source = (struct source){0};
 }
 

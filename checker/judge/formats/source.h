@@ -18,15 +18,17 @@ struct source_limits {
 };
 
 struct source {
-    const char *name; /* for messages; the caller's */
+    const char *name; /* for messages; the caller's, or interned */
     const char *text; /* ends with no NUL; NULL for a folder */
     size_t length;
     bool is_folder; /* `name` is its path */
     GMappedFile *mapping;
+    char *unpacked; /* holds the text in place of a mapping, if the file was packed */
     size_t passed;
 };
 
-/* `path`: a file, a folder, or "-" for standard input; without limits, only a regular file or a folder.  False with an error. */
+/* `path`: a file, a folder, or "-" for standard input; without limits, only a regular file or a folder.  False with an error.
+ * With limits, it opens the history within a packed file or Jepsen's store (packed.h), which may take a quarter of the octets. */
 bool source_open(struct source *source, const char *path, const struct source_limits *limits, GError **error);
 void source_close(struct source *source);
 

@@ -230,10 +230,16 @@ static bool confirm_order(struct foreign_history *history, uint32_t index, GErro
 
 /* ---- events ------------------------------------------------------------------------------------------------------------ */
 
-bool foreign_is_running(const struct foreign_history *history, value_t process)
+uint32_t foreign_running(const struct foreign_history *history, value_t process)
 {
     uint32_t index = value_map_find(&history->process_of, process, FOREIGN_OPEN);
-    return index != FOREIGN_OPEN && history->running[index] != FOREIGN_OPEN;
+    return index == FOREIGN_OPEN ? FOREIGN_OPEN : history->running[index];
+}
+
+void foreign_give_key(struct foreign_history *history, uint32_t operation, value_t key)
+{
+    history->operations[operation].key =
+        index_of(&history->key_of, &history->keys, &history->key_count, &history->key_capacity, key);
 }
 
 bool foreign_take(struct foreign_history *history, const struct foreign_event *event, GError **error)

@@ -116,6 +116,7 @@ struct foreign_history {
     const char *doubt;     /* why a violation may be none, because the reader left something out; NULL: no reason */
     const char *unchecked; /* what the reader left out; NULL: nothing */
     bool is_of_zookeeper;  /* a log of its clients: it is held to ZooKeeper's promise unless the user names another */
+    bool has_no_clients;   /* the file does not say who asked, so the processes are made up */
     bool has_strangers;    /* others changed the objects, too, and the file does not have their requests */
     bool is_partial;       /* a limit was reached before the end of the file */
 };
@@ -127,8 +128,11 @@ void foreign_free(struct foreign_history *history);
  * that events of several files were put one after the other. */
 bool foreign_take(struct foreign_history *history, const struct foreign_event *event, GError **error);
 
-/* Whether the last operation of that process has no completion yet. */
-bool foreign_is_running(const struct foreign_history *history, value_t process);
+/* Returns the operation of that process that has no completion yet, or FOREIGN_OPEN. */
+uint32_t foreign_running(const struct foreign_history *history, value_t process);
+
+/* Gives a key to an operation that was invoked without one. */
+void foreign_give_key(struct foreign_history *history, uint32_t operation, value_t key);
 
 /* The same in two steps, for formats that say themselves what completes what: then a process may have several operations running.  FOREIGN_OPEN with an
  * error. */

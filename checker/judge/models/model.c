@@ -1,18 +1,20 @@
 #include "checker/judge/models/model.h"
 
-extern const struct model model_registers, model_kv, model_bank, model_mutex, model_queue, model_counter, model_etcd,
-    model_zookeeper;
+extern const struct model model_registers, model_kv, model_kv_without_append, model_kv_without_cas, model_kv_whole,
+    model_bank, model_mutex, model_queue, model_counter, model_etcd, model_zookeeper;
 
-/* The first one that fits is taken. */
+/* The first one that fits is taken.  Tables with the same name stand together, and count as one model. */
 static const struct model *const models[] = {
-    &model_bank, &model_register, &model_registers,   &model_kv,           &model_mutex, &model_queue,
-    &model_set,  &model_counter,  &model_list_append, &model_txn_register, &model_etcd,  &model_zookeeper};
+    &model_bank,           &model_register,    &model_registers,    &model_kv,    &model_kv_without_append,
+    &model_kv_without_cas, &model_kv_whole,    &model_mutex,        &model_queue, &model_set,
+    &model_counter,        &model_list_append, &model_txn_register, &model_etcd,  &model_zookeeper};
 
 const char *model_name_at(const void *nothing, size_t index)
 {
     (void)nothing;
     for (size_t i = 0; i < G_N_ELEMENTS(models); i++) {
-        if (models[i]->declined == NULL && index-- == 0) {
+        if (models[i]->declined == NULL && (i == 0 || !g_str_equal(models[i]->name, models[i - 1]->name)) &&
+            index-- == 0) {
             return models[i]->name;
         }
     }
@@ -65,6 +67,21 @@ static size_t bind_functions(struct bound_model *bound, const struct model *mode
         bound->function_of[i] = (uint8_t)function;
     }
     return history->function_count;
+}
+
+/* The same for the first table with the model's name that knows all functions, or else for the last one. */
+static size_t bind_named(struct bound_model *bound, const char *name, const struct foreign_history *history)
+{
+    size_t unknown = 0;
+    for (size_t i = 0; i < G_N_ELEMENTS(models); i++) {
+        if (g_str_equal(models[i]->name, name)) {
+            unknown = bind_functions(bound, models[i], history);
+            if (unknown == history->function_count) {
+                break;
+            }
+        }
+    }
+    return unknown;
 }
 
 static bool find_fitting(struct bound_model *bound, const struct foreign_history *history, GError **error)
@@ -129,6 +146,23 @@ static void put_into_words(const struct bound_model *bound, struct foreign_histo
     }
 }
 
+/* A delete leaves what this store shows of a missing key, and the nil of a compare-and-set means the same. */
+static void spell_absence(const struct bound_model *bound, struct foreign_history *history)
+{
+    value_t absent = bound->model->may_begin_as_nil ? model_initial(bound, history) : VALUE_NIL;
+    for (size_t i = 0; i < history->count && absent != VALUE_NIL; i++) {
+        struct foreign_operation *operation = &history->operations[i];
+        if (value_is_named(&history->values, history->functions[operation->function], "delete")) {
+            operation->input = absent;
+        } else if (model_role(bound, operation) == ROLE_CAS) {
+            size_t count;
+            const value_t *told = value_elements(&history->values, operation->input, &count);
+            value_t pair[] = {told[0] == VALUE_NIL ? absent : told[0], told[1] == VALUE_NIL ? absent : told[1]};
+            operation->input = value_of_elements(&history->values, VALUE_KIND_LIST, pair, 2);
+        }
+    }
+}
+
 bool model_bind(struct bound_model *bound, const char *name, struct foreign_history *history, GError **error)
 {
     if (name == NULL) {
@@ -140,8 +174,8 @@ bool model_bind(struct bound_model *bound, const char *name, struct foreign_hist
         if (model == NULL) {
             return false;
         }
-        size_t unknown = model->declined != NULL ? history->function_count : bind_functions(bound, model, history);
         bound->model = model;
+        size_t unknown = model->declined != NULL ? history->function_count : bind_named(bound, name, history);
         if (unknown < history->function_count) {
             return decline(bound, history, unknown, error);
         }
@@ -155,6 +189,7 @@ bool model_bind(struct bound_model *bound, const char *name, struct foreign_hist
         return false;
     }
     put_into_words(bound, history);
+    spell_absence(bound, history);
     return true;
 }
 

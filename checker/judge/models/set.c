@@ -21,7 +21,7 @@ static bool fits(const struct foreign_history *history)
 {
     for (size_t i = 0; i < history->count; i++) {
         value_t output = history->operations[i].output;
-        if (output != VALUE_NONE &&
+        if (output != VALUE_NONE && output != VALUE_NIL &&
             value_is_named(&history->values, history->functions[history->operations[i].function],
                            functions[FUNCTION_READ].name)) {
             return is_collection(&history->values, output);

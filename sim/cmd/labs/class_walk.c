@@ -1,7 +1,6 @@
 #include "sim/cmd/labs/class_walk.h"
 
 #include <dirent.h>
-#include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <locale.h>
@@ -9,53 +8,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <archive.h>
-#include <archive_entry.h>
-
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/labs/class_names.h"
+#include "sim/words/libarchive.h"
 
 #define BLOCK_OCTETS 16384
 #define PATH_OCTETS 1024U
 #define OPEN_SAFELY (O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY | O_CLOEXEC)
-
-/* ---- libarchive ------------------------------------------------------------------------------------------------------------- */
-
-/* It brings libxml2, ICU and the C++ library with it.  Linked to zksim, they would slow the start of every command, so it is loaded when it is needed. */
-#define LIBRARY "libarchive.so.13"
-/* clang-format off */
-#define FUNCTIONS(F) \
-    F(read_new) F(read_support_format_zip_seekable) F(read_support_format_tar) F(read_support_filter_gzip) \
-    F(read_support_filter_bzip2) F(read_support_filter_xz) F(read_open_fd) F(read_open_memory) F(read_next_header) \
-    F(read_data) F(read_free) F(error_string) F(entry_pathname) F(entry_filetype) F(entry_hardlink) F(entry_size) \
-    F(entry_is_encrypted)
-/* clang-format on */
-
-#define MEMBER(name) __typeof__(archive_##name) *(name);
-static struct {
-    FUNCTIONS(MEMBER)
-} lib;
-
-static bool load_library(GError **error)
-{
-#define PLACE(name) {"archive_" #name, &lib.name},
-    static const struct {
-        const char *name;
-        void *place;
-    } functions[] = {FUNCTIONS(PLACE)};
-    static void *library;
-    library = library == NULL ? dlopen(LIBRARY, RTLD_NOW | RTLD_LOCAL) : library;
-    bool ok = library != NULL;
-    for (size_t i = 0; ok && i < G_N_ELEMENTS(functions); i++) {
-        void *function = dlsym(library, functions[i].name);
-        memcpy(functions[i].place, (const void *)&function, sizeof function);
-        ok = function != NULL;
-    }
-    if (!ok) {
-        g_set_error_literal(error, COMMAND_ERROR, 0, "needs " LIBRARY " (Debian package: libarchive13)");
-    }
-    return ok;
-}
 
 static bool unreadable(const char *why, GError **error)
 {
@@ -119,11 +78,11 @@ GBytes *entry_read(const struct entry *entry, unsigned most_mib, GError **error)
     guint8 block[BLOCK_OCTETS];
     ssize_t got = 1;
     while (got > 0 && MAX(entry->octets, octets->len) <= most) {
-        got = file < 0 ? lib.read_data(entry->archive, block, sizeof block) : read(file, block, sizeof block);
+        got = file < 0 ? libarchive.read_data(entry->archive, block, sizeof block) : read(file, block, sizeof block);
         g_byte_array_append(octets, block, (guint)MAX(got, 0));
     }
     if (got < 0) {
-        unreadable(file < 0 ? lib.error_string(entry->archive) : g_strerror(errno), error);
+        unreadable(file < 0 ? libarchive.error_string(entry->archive) : g_strerror(errno), error);
     } else if (got > 0) {
         g_set_error(error, COMMAND_ERROR, 0, "has more than %u MiB", most_mib);
     }
@@ -137,22 +96,22 @@ GBytes *entry_read(const struct entry *entry, unsigned most_mib, GError **error)
 
 static enum walk_on visit_header(struct archive *archive, struct archive_entry *header, walk_visit visit, void *data)
 {
-    const char *name = lib.entry_pathname(header);
+    const char *name = libarchive.entry_pathname(header);
     g_autofree char *typed = g_strdelimit(g_strndup(name == NULL ? "?" : name, PATH_OCTETS + 1), "\\", '/');
     const char *relative = typed + strspn(typed, "/");
     g_autofree char *marked = g_strconcat("/", relative, "/", NULL);
     g_autofree char *path = strstr(marked, "/../") == NULL ? path_within("", relative) : NULL;
-    mode_t mode = lib.entry_filetype(header);
+    mode_t mode = libarchive.entry_filetype(header);
     const struct entry entry = {.path = path == NULL ? relative : path,
                                 .is_folder = S_ISDIR(mode),
-                                .refusal = name == NULL                          ? "has a name that cannot be read"
-                                           : strlen(typed) > PATH_OCTETS         ? "has too long a name"
-                                           : path == NULL                        ? "has .. in its path"
-                                           : lib.entry_is_encrypted(header) != 0 ? "needs a password"
-                                           : lib.entry_hardlink(header) != NULL
+                                .refusal = name == NULL                  ? "has a name that cannot be read"
+                                           : strlen(typed) > PATH_OCTETS ? "has too long a name"
+                                           : path == NULL                ? "has .. in its path"
+                                           : libarchive.entry_is_encrypted(header) != 0 ? "needs a password"
+                                           : libarchive.entry_hardlink(header) != NULL
                                                ? "is a hard link; unpack the archive first"
                                                : refusal_of(mode),
-                                .octets = (uint64_t)MAX(lib.entry_size(header), 0),
+                                .octets = (uint64_t)MAX(libarchive.entry_size(header), 0),
                                 .archive = archive};
     /* The top folder has no name of its own, but it counts against the limits like any other entry. */
     const struct entry top = {.path = ".", .is_folder = true, .octets = entry.octets, .archive = archive};
@@ -162,32 +121,32 @@ static enum walk_on visit_header(struct archive *archive, struct archive_entry *
 /* Reads `octets`, or without them the open `file`. */
 static bool read_archive(GBytes *octets, int file, walk_visit visit, void *data, GError **error)
 {
-    if (!load_library(error)) {
+    if (!libarchive_load(COMMAND_ERROR, 0, error)) {
         return false;
     }
     /* libarchive converts names to the locale's characters, and gives up on those that the locale lacks. */
     locale_t utf8 = newlocale(LC_CTYPE_MASK, "C.UTF-8", (locale_t)0);
     locale_t before = uselocale(utf8);
-    struct archive *archive = lib.read_new();
-    lib.read_support_format_zip_seekable(archive);
-    lib.read_support_format_tar(archive);
-    lib.read_support_filter_gzip(archive);
-    lib.read_support_filter_bzip2(archive);
-    lib.read_support_filter_xz(archive);
+    struct archive *archive = libarchive.read_new();
+    libarchive.read_support_format_zip_seekable(archive);
+    libarchive.read_support_format_tar(archive);
+    libarchive.read_support_filter_gzip(archive);
+    libarchive.read_support_filter_bzip2(archive);
+    libarchive.read_support_filter_xz(archive);
     int state = octets == NULL
-                    ? lib.read_open_fd(archive, file, BLOCK_OCTETS)
-                    : lib.read_open_memory(archive, g_bytes_get_data(octets, NULL), g_bytes_get_size(octets));
+                    ? libarchive.read_open_fd(archive, file, BLOCK_OCTETS)
+                    : libarchive.read_open_memory(archive, g_bytes_get_data(octets, NULL), g_bytes_get_size(octets));
     bool is_open = state == ARCHIVE_OK;
     while (state == ARCHIVE_OK) {
         struct archive_entry *header;
-        state = lib.read_next_header(archive, &header);
+        state = libarchive.read_next_header(archive, &header);
         if (state == ARCHIVE_OK || state == ARCHIVE_WARN) {
             state = visit_header(archive, header, visit, data) == WALK_END ? ARCHIVE_EOF : ARCHIVE_OK;
         }
     }
     bool ok = state == ARCHIVE_EOF ||
-              unreadable(is_open ? lib.error_string(archive) : "it is no whole zip or tar file", error);
-    lib.read_free(archive);
+              unreadable(is_open ? libarchive.error_string(archive) : "it is no whole zip or tar file", error);
+    libarchive.read_free(archive);
     uselocale(before);
     if (utf8 != (locale_t)0) {
         freelocale(utf8);

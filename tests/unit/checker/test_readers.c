@@ -92,13 +92,11 @@ static void add_both(struct writer *writer, const char *text)
 }
 
 /* One process calls and is answered; now and then its events get another shape. */
-static void add_event(struct writer *writer, const char *type, const char *function, int shape)
+static void add_event(struct writer *writer, const char *type, const char *function, const GString *value, int shape)
 {
-    GString *value = g_string_new(NULL);
     char *time = g_strdup_printf("%" PRIu64, random_next(&writer->random) >> random_below(&writer->random, 64));
     char *word = g_strdup_printf(writer->is_json ? "\"%s\"" : ":%s", type);
     char *name = g_strdup_printf(writer->is_json ? "\"%s\"" : ":%s", function);
-    add_value(value, &writer->random, writer->is_json);
     add_both(writer, "{");
     add_field(writer, "type", word);
     add_both(writer, ", ");
@@ -110,7 +108,6 @@ static void add_event(struct writer *writer, const char *type, const char *funct
     add_both(writer, ", ");
     add_field(writer, "value", value->str);
     add_both(writer, "}\n");
-    g_string_free(value, TRUE);
     g_free(time);
     g_free(word);
     g_free(name);
@@ -118,7 +115,8 @@ static void add_event(struct writer *writer, const char *type, const char *funct
 
 static void test_alike(void)
 {
-    static const char *const functions[] = {"read", "write", "cas", "a-long-name", "setdata", "x1"};
+    /* No model knows these, so that events with and without a key may be mixed. */
+    static const char *const functions[] = {"look", "store", "cmp", "a-long-name", "setdata", "x1"};
     static const char *const ends[] = {"ok", "fail", "info"};
     struct writer writer = {.texts = {g_string_new(NULL), g_string_new(NULL)}};
     random_seed(&writer.random, 4);
@@ -131,8 +129,10 @@ static void test_alike(void)
         for (int event = 0; event < EVENTS; event += 2) {
             const char *function = functions[random_below(&writer.random, G_N_ELEMENTS(functions))];
             shape = random_chance(&writer.random, 1, 5) ? (int)random_below(&writer.random, 30) : shape;
-            add_event(&writer, "invoke", function, shape);
-            add_event(&writer, ends[random_below(&writer.random, G_N_ELEMENTS(ends))], function, shape);
+            g_autoptr(GString) value = g_string_new(NULL); /* a completion with another one would be refused */
+            add_value(value, &writer.random, writer.is_json);
+            add_event(&writer, "invoke", function, value, shape);
+            add_event(&writer, ends[random_below(&writer.random, G_N_ELEMENTS(ends))], function, value, shape);
         }
         enum keys keys = random_chance(&writer.random, 1, 2) ? KEYS_IN_VALUES : KEYS_NONE;
         char *blank = read_text(writer.texts[0], writer.is_json ? "json" : "jepsen", keys);
