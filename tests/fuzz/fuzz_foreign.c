@@ -16,7 +16,7 @@ void ensure_failed(const char *condition, const char *file, int line)
     abort();
 }
 
-int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+static void judge(const uint8_t *data, size_t size)
 {
     static const char *const initial[] = {NULL, "any", "0"};
     struct source source = {.name = "x", .text = (const char *)data, .length = size};
@@ -33,5 +33,20 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     g_clear_error(&error);
     judge_free(verdict);
     source_close(&source);
+}
+
+/* A short run finds no valid beginning by itself, so the octets also follow one of these. */
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    static const char *const beginnings[] = {
+        "{:type :invoke :f :delete :path 1 :error #", "{:type :ok :value [[:append 1 1]]} {:type :ok :value [[:r 1 ",
+        "0\t:invoke\t:write\t1\n0\t:info\t:write\t",  "INFO jepsen.print: 0\t:invoke\t:cas\t[",
+        "\x1f\x8b\x08\x01\x01\x01\x01\x01\x01\x03",
+    };
+    judge(data, size);
+    g_autoptr(GString) text = g_string_new(beginnings[size % G_N_ELEMENTS(beginnings)]);
+    g_string_append_len(text, (const char *)data, (gssize)size);
+    g_autofree uint8_t *exact = g_memdup2(text->str, text->len);
+    judge(exact, text->len);
     return 0;
 }
