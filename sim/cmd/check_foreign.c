@@ -43,7 +43,7 @@ void foreign_entries(struct foreign_options *options, GOptionEntry *entries)
          "FORMAT"},
         {"model", 0, 0, G_OPTION_ARG_STRING, &options->model, help_on_models(), "MODEL"},
         {"promise", 0, 0, G_OPTION_ARG_STRING, &options->promise,
-         "Promise to check: linearizable (default), sequential or zookeeper", "PROMISE"},
+         "Promise to check: linearizable (default), sequential or zookeeper (default for ClickHouse)", "PROMISE"},
         {"initial", 0, 0, G_OPTION_ARG_STRING, &options->initial, "Initial state: nil, any or a value", "VALUE"},
         {"time-limit", 0, 0, G_OPTION_ARG_STRING, &options->time_limit, "Give up after S seconds (default 60)", "S"},
         {"memory-limit", 0, 0, G_OPTION_ARG_STRING, &options->memory_limit,
@@ -288,6 +288,7 @@ static bool parse_options(const struct foreign_options *typed, struct judge_opti
         !parse_limit(typed->memory_limit, "--memory-limit", MEMORY_LIMIT_MB, &megabytes, error)) {
         return false;
     }
+    options->is_promise_default = typed->promise == NULL;
     options->time_us = (int64_t)seconds * G_USEC_PER_SEC;
     options->stream_us = typed->time_limit == NULL ? 0 : options->time_us; /* a test may write for hours */
     options->octets = megabytes << 20;
