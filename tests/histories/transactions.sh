@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # tests/histories/transactions.sh ZKSIM: the name of an anomaly, its transactions and the weaker levels agree in every form of output.
 set -uo pipefail
-cd "$(dirname "$0")/../.."
+cd "$(dirname "$0")/../.." || exit
 zksim=$1
 source tests/support/expect.sh
 data=tests/data/foreign
