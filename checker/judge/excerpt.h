@@ -17,10 +17,11 @@
 #include "checker/judge/judge.h"
 
 #define EXCERPT_OPERATIONS_MAX 12U
+#define EXCERPT_CAPACITY ANOMALY_TRANSACTIONS_MAX /* a cycle of transactions is shown whole */
 #define EXCERPT_ALLOWED_MAX 4U
 
 struct excerpt {
-    uint32_t operations[EXCERPT_OPERATIONS_MAX]; /* indices of history->operations, as they were invoked */
+    uint32_t operations[EXCERPT_CAPACITY]; /* indices of history->operations, as they were invoked */
     uint32_t count;
     bool is_smallest; /* false: the updates that are not among them count, too */
     uint32_t

@@ -288,7 +288,7 @@ static const struct anomaly *name_kept(const struct trials *trials)
 
 static void show(const uint32_t *operations, uint32_t count, const struct anomaly *anomaly, struct excerpt *excerpt)
 {
-    excerpt->count = MIN(count, EXCERPT_OPERATIONS_MAX);
+    excerpt->count = MIN(count, EXCERPT_CAPACITY);
     excerpt->left_out = count - excerpt->count;
     memcpy(excerpt->operations, operations, excerpt->count * sizeof *operations);
     excerpt->is_smallest = true;
@@ -345,6 +345,10 @@ bool excerpt_find_transactions(struct verdict_on_history *verdict, const struct 
                      (broken != PROMISE_SEQUENTIAL && is_violated(&trials, PRECEDENCE_TIME)) ||
                      (broken != PROMISE_LINEARIZABLE && is_violated(&trials, PRECEDENCE_PROCESS))) &&
                     explain(&trials, excerpt);
+    if (!is_found) {
+        excerpt->reason =
+            "no order of all transactions explains what they read; those shown may not be impossible by themselves";
+    }
     value_map_free(&trials.writers);
     g_array_free(trials.kept, TRUE);
     g_array_free(trials.tried, TRUE);

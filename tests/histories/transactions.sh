@@ -46,10 +46,16 @@ in_turn '[[:w x 1]]' '[[:r x 1]]' | sed '2s/:ok/:fail/' > "$scratch/aborted.edn"
 expect 1 '<G1a 1 3 read uncommitted>' summary "$scratch/aborted.edn"
 expect 1 '[[:w x 1]], failed' "$zksim" check "$scratch/aborted.edn" --svg "$scratch/aborted.svg" --report "$scratch/aborted.html"
 
-long=()
-for key in {0..13}; do long+=("[[:r $key nil] [:w $(((key + 1) % 14)) 1]]"); done
-in_turn "${long[@]}" > "$scratch/long.edn"
-expect 1 'The anomaly needs 14 transactions, of which only the first 12 are shown.' "$zksim" check "$scratch/long.edn"
+# circle COUNT: prints a write skew of so many transactions.
+circle() {
+    local all=() key
+    for ((key = 0; key < $1; key++)); do all+=("[[:r $key nil] [:w $(((key + 1) % $1)) 1]]"); done
+    in_turn "${all[@]}"
+}
+circle 64 > "$scratch/long.edn"
+expect 1 "<G2 $(seq -s ' ' 1 2 127) snapshot isolation>" summary "$scratch/long.edn" --svg "$scratch/long.svg" --report "$scratch/long.html"
+circle 65 > "$scratch/long.edn"
+expect 1 'The anomaly needs 65 transactions, of which only the first 64 are shown.' "$zksim" check "$scratch/long.edn"
 
 "$zksim" check $data/write-skew.edn --svg "$scratch/skew.svg" --report "$scratch/skew.html" > "$scratch/skew.txt"
 for form in txt svg html; do

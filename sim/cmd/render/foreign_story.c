@@ -97,7 +97,7 @@ static int compare_positions(const void *left, const void *right)
 
 /* All events of an excerpt in their order: positions, FOREIGN_OPEN last.  Returns how many. */
 static size_t list_events(const struct foreign_history *history, const struct excerpt *excerpt,
-                          uint32_t events[static 2 * EXCERPT_OPERATIONS_MAX])
+                          uint32_t events[static 2 * EXCERPT_CAPACITY])
 {
     for (uint32_t i = 0; i < excerpt->count; i++) {
         events[2 * i] = history->operations[excerpt->operations[i]].invoked;
@@ -111,19 +111,24 @@ static size_t list_events(const struct foreign_history *history, const struct ex
     return count;
 }
 
+static int step_of(size_t event_count)
+{
+    return event_count > 2 * (size_t)EXCERPT_OPERATIONS_MAX ? 1 : STEP;
+}
+
 static int column_of(const uint32_t *events, size_t count, uint32_t position)
 {
     size_t at = 0;
     while (at < count && events[at] < position) {
         at++;
     }
-    return (int)at * STEP;
+    return (int)at * step_of(count);
 }
 
 /* "     |-----|    ": when an operation ran, as to the others. */
 static void add_bar(const struct foreign_operation *operation, const uint32_t *events, size_t count, GString *out)
 {
-    int from = column_of(events, count, operation->invoked), width = (int)count * STEP;
+    int from = column_of(events, count, operation->invoked), width = (int)count * step_of(count);
     bool is_open = operation->returned == FOREIGN_OPEN;
     int to = is_open ? width : column_of(events, count, operation->returned);
     g_string_append_printf(out, "  %*s|", from, "");
@@ -187,7 +192,7 @@ void foreign_story_levels(const struct verdict_on_history *verdict, const struct
 
 static void add_excerpt(const struct foreign_history *history, const struct excerpt *excerpt, GString *out)
 {
-    uint32_t events[2 * EXCERPT_OPERATIONS_MAX];
+    uint32_t events[2 * EXCERPT_CAPACITY];
     size_t count = list_events(history, excerpt, events);
     for (uint32_t i = 0; i < excerpt->count; i++) {
         add_bar(&history->operations[excerpt->operations[i]], events, count, out);
