@@ -70,19 +70,23 @@ static void sort_as_sent(GPtrArray *calls)
     }
 }
 
-/* Nothing relates the clocks of two hosts.  So each call begins early enough for the order of the zxids, and one without a zxid with the call before it. */
-static void excuse_clocks(GPtrArray *calls)
+/* A call with a zxid begins at its own stamp, or as much earlier as the order of the zxids needs.  With one clock, the stamp before it remains a bound.
+ * Nothing relates the clocks of two hosts, so there a call without a zxid begins with the call before it. */
+static void follow_zxids(GPtrArray *calls, bool has_one_clock)
 {
     GPtrArray *by_zxid = g_ptr_array_sized_new(calls->len);
     g_ptr_array_extend(by_zxid, calls, NULL, NULL);
     g_ptr_array_sort(by_zxid, compare_latest_first);
     int64_t earliest = INT64_MAX;
-    for (guint i = 0; i < by_zxid->len && call_at(by_zxid, i)->zxid > 0; i++) {
-        earliest = MIN(earliest, call_at(by_zxid, i)->returned);
-        call_at(by_zxid, i)->invoked = MIN(call_at(by_zxid, i)->invoked, earliest);
+    for (guint i = 0, later = 0; i < by_zxid->len && call_at(by_zxid, i)->zxid > 0; i++) {
+        struct call *call = call_at(by_zxid, i);
+        for (; later < by_zxid->len && compare_claims(call_at(by_zxid, later), call) >= 0; later++) {
+            earliest = MIN(earliest, call_at(by_zxid, later)->returned);
+        }
+        call->invoked = MAX(has_one_clock ? call->invoked : NO_STAMP, MIN(call->sent, earliest));
     }
     g_ptr_array_free(by_zxid, TRUE);
-    for (guint i = 0; i < calls->len; i++) {
+    for (guint i = 0; i < calls->len && !has_one_clock; i++) {
         if (call_at(calls, i)->zxid == 0 && !begins_session(calls, i)) {
             call_at(calls, i)->invoked = call_at(calls, i - 1)->invoked;
         }
@@ -102,9 +106,7 @@ void calls_order(GPtrArray *calls)
         call->invoked = call->returned == NO_STAMP ? sent : MIN(sent, call->returned);
         sent = MAX(sent, call->sent);
     }
-    if (!has_one_clock) {
-        excuse_clocks(calls);
-    }
+    follow_zxids(calls, has_one_clock);
     for (guint i = calls->len; i-- > 1;) {
         if (!begins_session(calls, i)) {
             call_at(calls, i - 1)->invoked = MIN(call_at(calls, i - 1)->invoked, call_at(calls, i)->invoked);
@@ -178,6 +180,14 @@ static int64_t count_missing(const GArray *zxids, int64_t after, int64_t until)
         }
     }
     return missing;
+}
+
+bool calls_are_whole_until(const GPtrArray *calls, int64_t zxid)
+{
+    GArray *zxids = list_zxids(calls, 1);
+    bool is_whole = count_missing(zxids, find_start(calls), zxid) == 0;
+    g_array_free(zxids, TRUE);
+    return is_whole;
 }
 
 /* The zxids between which a session has all its rows. */

@@ -4,7 +4,7 @@
  * effect after the stamp of the request before it, and before the stamp of its own response.  Its own stamp may come at any later time.
  * duration_microseconds ends some time before the stamp of the response, so it gives no bound either.
  *
- * Zxids only ever make the check more lenient: they excuse clocks that disagree, and they show that updates are missing.
+ * A stamp that is no bound, such as that of another host, orders two calls only where their zxids agree with it.  Zxids also show missing updates.
  */
 #ifndef CHECKER_JUDGE_FORMATS_ZOOKEEPER_CALLS_H
 #define CHECKER_JUDGE_FORMATS_ZOOKEEPER_CALLS_H
@@ -33,6 +33,9 @@ void calls_order(GPtrArray *calls);
 
 /* A session may still see the tree as it was before an update whose rows are older than the log.  Such calls are left out; true if there are any. */
 bool calls_leave_out_oldest(GPtrArray *calls);
+
+/* Whether each zxid from the start of the log to this one belongs to a call. */
+bool calls_are_whole_until(const GPtrArray *calls, int64_t zxid);
 
 /* Whether the zxids show updates that have no rows. */
 bool calls_lack_updates(const GPtrArray *calls);

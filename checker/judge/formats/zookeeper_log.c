@@ -70,7 +70,6 @@ static void free_call(gpointer data)
     g_free(call);
 }
 
-/* The row of a part is put behind the others, whatever its number is. */
 static void add_row(struct reading *reading, value_t row, uint32_t line)
 {
     struct call *call = call_of(reading, row, line);
@@ -193,6 +192,62 @@ static void add_reads(const struct values *values, const struct call *call, GArr
     }
 }
 
+/* ---- whether the tree is older ------------------------------------------------------------------------------ */
+
+/* The znodes right below the root. */
+struct tops {
+    struct values *values;
+    GHashTable *used, *created;          /* paths, as values */
+    int64_t last_created, first_deleted; /* zxids */
+};
+
+static void note_top(struct tops *tops, const struct call *call, value_t request, value_t response)
+{
+    struct values *values = tops->values;
+    value_t path = value_member(values, request, "path");
+    size_t length = 0;
+    const char *octets = value_kind(values, path) == VALUE_KIND_TEXT ? value_octets(values, path, &length) : "";
+    const char *slash = length > 1 ? memchr(octets + 1, '/', length - 1) : NULL;
+    char *name = g_strndup(octets, slash == NULL ? length : (size_t)(slash - octets));
+    gpointer top = GUINT_TO_POINTER(value_of_octets(values, VALUE_KIND_TEXT, name, strlen(name)));
+    g_free(name);
+    static const char *const removing[] = {"delete", "tryDelete", "deleteRecursive", "closeSession", NULL};
+    const char *function = row_function(values, request);
+    bool is_ok = call->is_answered && row_is(values, call->response, "error", "ZOK");
+    if (slash == NULL && function != NULL && g_strv_contains(removing, function) && (is_ok || !call->is_answered)) {
+        tops->first_deleted = MIN(tops->first_deleted, call->zxid);
+    }
+    if (call->is_answered && length > 0 && !row_is(values, response, "error", "ZNONODE")) {
+        g_hash_table_add(tops->used, top);
+    }
+    if (is_ok && slash == NULL && g_strcmp0(function, "create") == 0 &&
+        row_number(values, request, "is_sequential") == 0) {
+        g_hash_table_add(tops->created, top);
+        tops->last_created = MAX(tops->last_created, call->zxid);
+    }
+}
+
+/* Whether the log created every znode that it uses below the root, before anything could remove an older one.  Then no older znode explains an answer. */
+static bool is_as_old_as_tree(const struct reading *reading)
+{
+    struct tops tops = {reading->values, g_hash_table_new(NULL, NULL), g_hash_table_new(NULL, NULL), 0, INT64_MAX};
+    for (guint i = 0; i < reading->calls->len; i++) {
+        const struct call *call = g_ptr_array_index(reading->calls, i);
+        note_top(&tops, call, call->request, call->response);
+        for (guint j = 0; j < call->parts->len; j++) {
+            note_top(&tops, call, g_array_index(call->parts, value_t, j),
+                     call->is_answered ? g_array_index(call->answers, value_t, j) : VALUE_NIL);
+        }
+    }
+    bool is_as_old = g_hash_table_size(tops.used) == g_hash_table_size(tops.created) &&
+                     tops.first_deleted > tops.last_created && calls_are_whole_until(reading->calls, tops.last_created);
+    g_hash_table_destroy(tops.used);
+    g_hash_table_destroy(tops.created);
+    return is_as_old;
+}
+
+/* ---- what is checked ---------------------------------------------------------------------------------------- */
+
 /* The calls that are operations on the tree, in each session's order. */
 static GArray *list_checked(struct reading *reading)
 {
@@ -207,6 +262,8 @@ static GArray *list_checked(struct reading *reading)
                                  ? history->unchecked
                                  : "which children a znode has that is older than the history, and answers from before "
                                    "the last update that the log lacks at its start";
+    } else if (is_as_old_as_tree(reading)) {
+        history->age = FOREIGN_AGE_SAME;
     }
     history->has_strangers = calls_lack_updates(reading->calls);
     GArray *checked = g_array_new(FALSE, FALSE, sizeof(struct call));
