@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "checker/judge/formats/jepsen.h"
-#include "checker/judge/models/transactions.h"
+#include "checker/judge/history/transaction_part.h"
 
 #define UNNAMED_MAX 1000U /* operations that run at one time in a history without processes */
 
