@@ -1,8 +1,10 @@
 #include "checker/judge/judge.h"
 
+#include "checker/judge/rounds.h"
+
 /* Cheap ones first; the last one takes everything. */
-static method_judge *const methods[] = {method_chains, method_stale,    method_queues,   method_texts,
-                                        method_lists,  method_elements, method_versions, method_search};
+static method_judge *const methods[] = {method_chains, method_stale,    method_queues, method_counts,   method_texts,
+                                        method_lists,  method_elements, method_sums,   method_versions, method_search};
 
 #define SHORT_LOOK 64U /* readings of the clock (history/budget.h) */
 
@@ -140,19 +142,12 @@ static void judge_parts(struct verdict_on_history *verdict, const struct parts *
 {
     struct foreign_history *history = verdict->history;
     bool has_keys = model_is_for_each_key(verdict->model.model) && history->key_count > 0;
-    size_t begin = 0;
-    for (size_t i = 0; i < parts->count; i++) {
-        struct part part = {
-            .history = history,
-            .model = &verdict->model,
-            .operations = parts->operations + begin,
-            .count = (uint32_t)(parts->ends[i] - begin),
-            .key = has_keys ? (uint32_t)i : FOREIGN_NO_KEY,
-            .initial = initial,
-        };
-        judge_part(&part, &verdict->findings[i]);
-        begin = parts->ends[i];
-    }
+    struct part all = {.history = history,
+                       .model = &verdict->model,
+                       .operations = parts->operations,
+                       .key = has_keys ? 0 : FOREIGN_NO_KEY,
+                       .initial = initial};
+    rounds_judge(&all, parts->ends, parts->count, verdict->findings);
 }
 
 /* A finding for each part, and what follows from them. */

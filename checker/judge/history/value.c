@@ -90,6 +90,29 @@ static void make_room(struct values *values)
     values->slot_count = slot_count;
 }
 
+void values_drop_from(struct values *values, size_t used)
+{
+    size_t count = 0, slot_count = FIRST_SLOTS;
+    for (size_t at = FIRST_WORD; at < used; at += 1 + payload_words(values->words[at])) {
+        count++;
+    }
+    while (count > slot_count / 3 * 2 && slot_count < values->slot_count) {
+        slot_count *= 2;
+    }
+    budget_give(values->budget, (values->slot_count - slot_count) * sizeof *values->slots +
+                                    (values->capacity - used) * sizeof *values->words);
+    g_free(values->slots);
+    values->slots = g_new0(struct value_slot, slot_count);
+    values->words = g_renew(uint32_t, values->words, used);
+    values->slot_count = slot_count;
+    values->count = count;
+    values->used = values->capacity = used;
+    for (size_t at = FIRST_WORD, words; at < used; at += words) {
+        words = 1 + payload_words(values->words[at]);
+        place(values->slots, slot_count, (struct value_slot){hash_words(values->words + at, words), (value_t)at});
+    }
+}
+
 /* The value whose header and payload stand behind the last one: an older equal one, or itself, kept. */
 static value_t keep(struct values *values, size_t count)
 {

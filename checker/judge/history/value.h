@@ -51,6 +51,8 @@ struct values {
 
 void values_init(struct values *values, struct budget *budget);
 void values_free(struct values *values);
+/* Frees the values that were made since `used` had this value.  Nobody may hold one of them. */
+void values_drop_from(struct values *values, size_t used);
 
 value_t value_of_integer(struct values *values, int64_t integer);
 /* The same for one from 0 to 2^30 - 4, which needs no table. */

@@ -1,10 +1,12 @@
-/* elements.c -- Sets that grow and are read as a whole, no element added twice: there is an order if the reads contain one another and no ring
+/* elements.c -- Sets that grow and are read as a whole: there is an order if the reads contain one another and no ring
  * contradicts time (graph.h).
  *
  * Sorted by size, each read contains the one before.  An element belongs to the first read that shows it: whoever added it comes before that one, and
  * behind those that are smaller.
  *
  *   add a ──▶ read {a} ──▶ add b, add c ──▶ read {a b c} ──▶ add d
+ *
+ * Of several adds of one element, the one that began first can always be the one that took effect.  The others only come behind the smaller reads.
  *
  * Time and memory: those of reading all that was shown.
  */
@@ -23,7 +25,7 @@ struct elements {
     struct judge_finding *finding;
     struct budget *budget;
     const struct values *values;
-    struct value_map adder_of; /* by element: its operation */
+    struct value_map adder_of; /* by element: its first operation */
     uint32_t *level; /* by operation: the first size at which its element was shown, as an index of sizes; NONE */
     struct shown *reads;
     uint32_t read_count;
@@ -48,7 +50,7 @@ static const value_t *elements_of(const struct elements *elements, uint32_t oper
     return output == VALUE_NIL ? NULL : value_elements(elements->values, output, count);
 }
 
-/* False if an element is added twice, or a read shows no collection. */
+/* False if a read shows no collection. */
 static bool sort_operations(struct elements *elements)
 {
     const struct part *part = elements->part;
@@ -56,9 +58,7 @@ static bool sort_operations(struct elements *elements)
         const struct foreign_operation *operation = part_operation(part, i);
         elements->level[i] = NONE;
         if (model_role(part->model, operation) != ROLE_READ) {
-            if (*value_map_at(&elements->adder_of, operation->input, i) != i) {
-                return false;
-            }
+            value_map_at(&elements->adder_of, operation->input, i);
             continue;
         }
         enum value_kind kind = value_kind(elements->values, operation->output);
@@ -137,12 +137,13 @@ static void add_adders(struct elements *elements, const struct gates *gates, uin
 {
     const struct part *part = elements->part;
     for (uint32_t i = 0; i < part->count && !budget_is_spent(elements->budget); i++) {
-        uint32_t level = elements->level[i];
-        bool is_read = model_role(part->model, part_operation(part, i)) == ROLE_READ;
-        if (is_read || (level == NONE && part_operation(part, i)->outcome != FOREIGN_OUTCOME_OK)) {
+        const struct foreign_operation *operation = part_operation(part, i);
+        bool is_read = model_role(part->model, operation) == ROLE_READ, is_shown = elements->level[i] != NONE;
+        if (is_read || (!is_shown && operation->outcome != FOREIGN_OUTCOME_OK)) {
             continue;
         }
-        if (level != NONE) {
+        uint32_t level = elements->level[value_map_find(&elements->adder_of, operation->input, i)];
+        if (is_shown) {
             graph_add_edge(&elements->graph, i, gates[level].shown, EDGE_READ);
         }
         uint32_t before = MIN(level, levels + 1) - 1;

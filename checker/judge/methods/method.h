@@ -45,11 +45,14 @@ typedef bool method_judge(const struct part *part, struct judge_finding *finding
 method_judge method_chains;   /* chains.c: registers in which no value is written twice */
 method_judge method_stale;    /* stale.c: registers, violations only: false without one */
 method_judge method_queues;   /* queues.c: queues to which no item is added twice; true unless it is undecided */
+method_judge method_counts;   /* counts.c: queues, violations only */
 method_judge method_texts;    /* texts.c: key-value stores that tell who wrote what */
 method_judge method_lists;    /* lists.c: transactions over lists to which no element is appended twice */
-method_judge method_elements; /* elements.c: sets to which no element is added twice */
+method_judge method_elements; /* elements.c: sets that begin empty */
+method_judge method_sums;     /* sums.c: counters; true unless it is undecided */
 method_judge method_versions; /* versions.c: transactions over registers, violations only */
 method_judge method_search;   /* search.c: everything */
+method_judge method_relaxed;  /* search.c: registers and texts with open operations, violations only */
 method_judge
     method_watches; /* watches.c: of the model zookeeper, violations only: false without one, and without events */
 method_judge method_znodes; /* znodes.c: of the model zookeeper, violations only: false without one */

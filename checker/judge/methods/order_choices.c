@@ -3,12 +3,23 @@
 
 #define DISCHARGES_NOT (UINT64_C(1) << 63)
 
-static bool does_the_same(const struct order_search *search, uint32_t a, uint32_t b)
+/* An append that is owed cannot leave its place to one that may have been overwritten. */
+static bool does_the_same(const struct order_search *search, const struct point *point, uint32_t a, uint32_t b)
 {
     const struct foreign_operation *one = part_operation(search->part, a), *other = part_operation(search->part, b);
     enum role role = role_of(search, a);
+    if (is_append(search, a) &&
+        has(point->owed, search->walk.slot_of[a]) != has(point->owed, search->walk.slot_of[b])) {
+        return false;
+    }
     return one->function == other->function && one->input == other->input &&
            (role == ROLE_WRITE || role == ROLE_CAS || one->output == other->output);
+}
+
+/* Whether an append has led to a text that nobody sees. */
+static bool is_dead_end(const struct order_search *search, uint32_t operation, value_t state)
+{
+    return is_append(search, operation) && state == search->dead;
 }
 
 /* Whether something that is no write could follow in this state; a write that nothing can follow but another write is wasted. */
@@ -18,7 +29,8 @@ static bool can_be_seen(struct order_search *search, const struct point *point, 
         uint64_t others = (point->usable[word] | point->owed[word]) & ~search->writes[word];
         for (; others != 0; others &= others - 1) {
             uint32_t slot = (uint32_t)(64 * word) + (uint32_t)__builtin_ctzll(others);
-            if (step_to(search, state, search->holder[slot]) != VALUE_NONE) {
+            value_t next = step_to(search, state, search->holder[slot]);
+            if (next != VALUE_NONE && !is_dead_end(search, search->holder[slot], next)) {
                 return true;
             }
         }
@@ -92,7 +104,12 @@ static uint64_t rank(struct order_search *search, const struct point *point, uin
     bool is_write = role_of(search, operation) == ROLE_WRITE;
     enum role role = role_of(search, returning);
     bool is_owed = has(point->owed, search->walk.slot_of[returning]);
-    bool discharges = operation == returning || (is_write && is_owed && role == ROLE_WRITE) ||
+    /* An append that nobody sees may as well wait until it has to have a place. */
+    if (is_dead_end(search, operation, state) && (operation != returning || !is_owed)) {
+        return 0;
+    }
+    bool discharges = operation == returning ||
+                      (is_write && is_owed && has(search->blind, search->walk.slot_of[returning])) ||
                       (role == ROLE_READ && step_to(search, state, returning) == state);
     /* One that stays open may as well wait until somebody is there to see it. */
     bool may_wait = !discharges || part_operation(search->part, operation)->returned == FOREIGN_OPEN;
@@ -114,14 +131,16 @@ static size_t insert(uint64_t *choices, size_t count, uint64_t choice)
 }
 
 /* Removes choices that do the same as an earlier one. */
-static size_t keep_different(const struct order_search *search, uint64_t *choices, size_t count)
+static size_t keep_different(const struct order_search *search, const struct point *point, uint64_t *choices,
+                             size_t count)
 {
     size_t kept = 0;
     for (size_t i = 0; i < count; i++) {
         uint32_t operation = (uint32_t)(choices[i] & OPERATION_MASK);
         size_t other = choices[i] == LET_GO ? kept : 0;
-        while (other < kept && (choices[other] == LET_GO ||
-                                !does_the_same(search, (uint32_t)(choices[other] & OPERATION_MASK), operation))) {
+        while (other < kept &&
+               (choices[other] == LET_GO ||
+                !does_the_same(search, point, (uint32_t)(choices[other] & OPERATION_MASK), operation))) {
             other++;
         }
         if (other == kept) {
@@ -147,5 +166,5 @@ size_t order_list_choices(struct order_search *search, const struct point *point
             }
         }
     }
-    return keep_different(search, search->choices, count);
+    return keep_different(search, point, search->choices, count);
 }

@@ -10,6 +10,7 @@
 #include "checker/judge/methods/ahead.h"
 #include "checker/judge/methods/fifo.h"
 #include "checker/judge/methods/points.h"
+#include "checker/judge/methods/prefixes.h"
 #include "checker/judge/methods/walk.h"
 
 #define OPERATION_MASK ((UINT64_C(1) << 31) - 1)
@@ -36,11 +37,14 @@ struct order_search {
     struct walk walk;
     struct ahead ahead;
     struct fifo fifo;
-    size_t width; /* words for a bit per slot */
+    value_t dead;    /* prefixes.h */
+    bool is_relaxed; /* an operation that stays open may take effect any number of times */
+    size_t width;    /* words for a bit per slot */
     /* as of the step at which the search is: */
     uint32_t *holder; /* by slot: the operation that has it, or had it last */
     uint64_t *writes; /* slots of ROLE_WRITE */
-    uint32_t invoked; /* how many operations the two know */
+    uint64_t *blind;  /* slots of what is always possible and leaves no trace behind a write: writes and appends */
+    uint32_t invoked; /* how many operations these know */
     struct points points;
     struct frame *frames;
     size_t frame_count, frame_capacity;
@@ -72,8 +76,19 @@ static inline enum role role_of(const struct order_search *search, uint32_t oper
     return model_role(search->part->model, part_operation(search->part, operation));
 }
 
+static inline bool is_append(const struct order_search *search, uint32_t operation)
+{
+    return search->dead != VALUE_NONE && role_of(search, operation) == ROLE_OTHER;
+}
+
+/* The state after an append at the point in search->scratch, or search->dead. */
+value_t order_append(struct order_search *search, value_t state, uint32_t append);
+
 static inline value_t step_to(struct order_search *search, value_t state, uint32_t operation)
 {
+    if (is_append(search, operation)) {
+        return order_append(search, state, operation);
+    }
     return model_step(search->part->model, &search->part->history->values, state,
                       part_operation(search->part, operation));
 }

@@ -7,6 +7,7 @@ static void hold(struct order_search *search, uint32_t slot, uint32_t operation)
 {
     search->holder[slot] = operation;
     set(search->writes, slot, operation != WALK_NONE && role_of(search, operation) == ROLE_WRITE);
+    set(search->blind, slot, has(search->writes, slot) || (operation != WALK_NONE && is_append(search, operation)));
 }
 
 void order_go_to(struct order_search *search, uint32_t step)
@@ -20,6 +21,24 @@ void order_go_to(struct order_search *search, uint32_t step)
         uint32_t operation = search->invoked++;
         hold(search, search->walk.slot_of[operation], operation);
     }
+}
+
+value_t order_append(struct order_search *search, value_t state, uint32_t append)
+{
+    if (state == search->dead) {
+        return state;
+    }
+    const struct part *part = search->part;
+    value_t text = model_step(part->model, &part->history->values, state, part_operation(part, append));
+    for (size_t word = 0; word < search->width; word++) {
+        uint64_t looking = (search->scratch[word] | search->scratch[search->width + word]) & ~search->blind[word];
+        for (; looking != 0; looking &= looking - 1) {
+            if (prefixes_is_seen_by(part, text, search->holder[64 * word + (uint32_t)__builtin_ctzll(looking)])) {
+                return text;
+            }
+        }
+    }
+    return prefixes_is_seen_later(part, text, search->invoked) ? text : search->dead;
 }
 
 static void note(struct order_search *search, uint32_t operation)
@@ -51,11 +70,11 @@ bool order_perform(struct order_search *search, struct point *point, uint32_t op
     }
     note(search, operation);
     uint32_t slot = search->walk.slot_of[operation];
-    set(point->usable, slot, false);
+    set(point->usable, slot, search->is_relaxed && part_operation(search->part, operation)->returned == FOREIGN_OPEN);
     set(point->owed, slot, false);
     if (has(search->writes, slot)) {
         for (size_t word = 0; word < search->width; word++) {
-            point->owed[word] &= ~search->writes[word];
+            point->owed[word] &= ~search->blind[word];
         }
     }
     if (state != point->state) {

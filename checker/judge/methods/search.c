@@ -6,14 +6,22 @@
  * An operation that never returns is never owed.  Four rules keep the number of points small without losing an order:
  *   - A read gets its place as soon as the state is what it showed, and is only ever owed.
  *   - A write may have been overwritten at once.  So whenever a write gets its place, no other running write is owed any more; each stays usable,
- *     for it may as well come later and be seen, until it returns and is let go.
+ *     for it may as well come later and be seen, until it returns and is let go.  The same holds for appends, which a write overwrites too (prefixes.h).
  *   - Of running operations that do the same, the one that returns first goes first.
  *   - A point is not worth a visit if an earlier one could use as much and owed no more (points.h).
+ *
+ * To refute a history, the search has to try every subset of the open operations.  A relaxed search lets each of them take effect any number of times, so
+ * it has no subsets to try.  If it finds no order, there is none.
  *
  * Points are stored only where there is a choice: a history of one client needs none.
  */
 #include "checker/judge/methods/order_search.h"
 #include "protocol/base/ensure.h"
+
+/* Readings of the clock (budget.h); larger parts get more. */
+#define BRIEF_READINGS 4U
+#define BRIEF_OPERATIONS 32U /* for each further reading */
+#define RELAXED_READINGS 1024U
 
 /* ---- the search ---------------------------------------------------------------------------------------------- */
 
@@ -81,17 +89,19 @@ static bool find_order(struct order_search *search)
     return found;
 }
 
-static bool search_begin(struct order_search *search, const struct part *part)
+static bool search_begin(struct order_search *search, const struct part *part, bool is_relaxed)
 {
-    *search = (struct order_search){.part = part, .budget = part->history->budget};
+    *search = (struct order_search){.part = part, .budget = part->history->budget, .is_relaxed = is_relaxed};
     if (!walk_make(&search->walk, part)) {
         return false;
     }
     ahead_make(&search->ahead, part, &search->walk);
     fifo_make(&search->fifo, part);
+    search->dead = prefixes_dead_text(part);
     search->width = MAX((search->walk.slot_count + 63) / 64, 1);
     search->holder = budget_array(search->budget, search->walk.slot_count, sizeof *search->holder);
     search->writes = budget_array(search->budget, search->width, sizeof *search->writes);
+    search->blind = budget_array(search->budget, search->width, sizeof *search->blind);
     search->choices = budget_array(search->budget, search->walk.slot_count + 1, sizeof *search->choices);
     search->scratch = budget_array(search->budget, 2 * search->width, sizeof *search->scratch);
     return points_init(&search->points, search->budget, search->walk.step_count, search->width) &&
@@ -103,6 +113,7 @@ static void search_end(struct order_search *search)
     struct budget *budget = search->budget;
     budget_free(budget, search->holder, search->walk.slot_count, sizeof *search->holder);
     budget_free(budget, search->writes, search->width, sizeof *search->writes);
+    budget_free(budget, search->blind, search->width, sizeof *search->blind);
     budget_free(budget, search->choices, search->walk.slot_count + 1, sizeof *search->choices);
     budget_free(budget, search->scratch, 2 * search->width, sizeof *search->scratch);
     budget_free(budget, search->frames, search->frame_capacity, sizeof *search->frames);
@@ -130,7 +141,7 @@ static void retrace(struct order_search *search)
     ensure(advanced == ADVANCE_END);
 }
 
-/* Writes that were let go stand before the first write that came when they had been invoked: it overwrote them. */
+/* Writes and appends that were let go stand before the first write that came when they had been invoked: it overwrote them. */
 static uint32_t write_order(const struct order_search *search, uint32_t *order)
 {
     const struct part *part = search->part;
@@ -157,7 +168,7 @@ uint32_t search_order(const struct part *part, uint32_t *order)
 {
     struct order_search search;
     uint32_t count = 0;
-    if (search_begin(&search, part) && search.walk.step_count > 0 && find_order(&search)) {
+    if (search_begin(&search, part, false) && search.walk.step_count > 0 && find_order(&search)) {
         search.placed = budget_array(search.budget, part->count, sizeof *search.placed);
         if (search.placed != NULL) {
             retrace(&search);
@@ -177,14 +188,14 @@ static void blame(const struct order_search *search, struct judge_finding *findi
     const struct walk_step *step = &search->walk.steps[search->furthest];
     const struct part *part = search->part;
     const struct foreign_operation *returning = part_operation(part, step->returning);
-    finding->proved_until = returning->returned;
+    finding->proved_until = search->is_relaxed ? 0 : returning->returned;
     judge_blame(finding, part->operations[step->returning]);
 }
 
-static void search_part(const struct part *part, struct judge_finding *finding)
+static void search_part(const struct part *part, bool is_relaxed, struct judge_finding *finding)
 {
     struct order_search search;
-    if (!search_begin(&search, part)) {
+    if (!search_begin(&search, part, is_relaxed)) {
         finding->judgement = JUDGEMENT_UNKNOWN;
     } else if (search.walk.step_count == 0 || find_order(&search)) {
         finding->judgement = JUDGEMENT_HOLDS;
@@ -197,6 +208,48 @@ static void search_part(const struct part *part, struct judge_finding *finding)
     search_end(&search);
 }
 
+/* Whether there are open operations, and only so many states, however often these take effect. */
+static bool may_relax(const struct part *part)
+{
+    bool has_open = false;
+    for (uint32_t i = 0; i < part->count && !has_open; i++) {
+        has_open = part_operation(part, i)->returned == FOREIGN_OPEN;
+    }
+    return has_open && (part->model->model->is_register || prefixes_dead_text(part) != VALUE_NONE);
+}
+
+bool method_relaxed(const struct part *part, struct judge_finding *finding)
+{
+    struct judge_finding relaxed = *finding;
+    if (may_relax(part)) {
+        search_part(part, true, &relaxed);
+    }
+    *finding = relaxed.judgement == JUDGEMENT_VIOLATED ? relaxed : *finding;
+    return relaxed.judgement == JUDGEMENT_VIOLATED;
+}
+
+/* Most histories need only a short search.  Of the others, the relaxed search refutes many.  It gets a quarter of what is left at most. */
+static bool search_briefly(const struct part *part, struct judge_finding *finding)
+{
+    struct budget *budget = part->history->budget;
+    uint64_t readings_max = budget->readings_max;
+    struct judge_finding tried = *finding;
+    budget->readings_max = MIN(readings_max, budget->readings + BRIEF_READINGS + part->count / BRIEF_OPERATIONS);
+    search_part(part, false, &tried);
+    if (tried.judgement == JUDGEMENT_UNKNOWN) {
+        uint64_t left = readings_max - MIN(readings_max, budget->readings);
+        budget->readings_max = budget->readings + MIN(left / 4, RELAXED_READINGS + part->count);
+        tried = *finding;
+        if (!budget_read_clock(budget)) {
+            method_relaxed(part, &tried);
+        }
+    }
+    budget->readings_max = readings_max;
+    budget->is_out_of_time = false;
+    *finding = tried;
+    return tried.judgement != JUDGEMENT_UNKNOWN;
+}
+
 bool method_search(const struct part *part, struct judge_finding *finding)
 {
     struct budget *budget = part->history->budget;
@@ -207,7 +260,9 @@ bool method_search(const struct part *part, struct judge_finding *finding)
         seen.operations = kept;
     }
     finding->method = "search";
-    search_part(&seen, finding);
+    if (!may_relax(&seen) || !search_briefly(&seen, finding)) {
+        search_part(&seen, false, finding);
+    }
     budget_free(budget, kept, part->count, sizeof *kept);
     return true;
 }

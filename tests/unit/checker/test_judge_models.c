@@ -61,6 +61,7 @@ struct kind {
     value_t (*ask)(struct world *world, value_t *function);
     /* VALUE_NONE: refused. */
     value_t (*perform)(struct values *values, struct object *objects, value_t function, value_t input);
+    unsigned repeating; /* quarters of the histories in which values come again */
 };
 
 static value_t ask_transaction(struct world *world, const char *verb)
@@ -119,6 +120,13 @@ static value_t ask_add(struct world *world, value_t *function)
     bool is_read = random_chance(world->random, 1, 2);
     *function = word(world->values, is_read ? "read" : "add");
     return is_read ? VALUE_NIL : draw(world);
+}
+
+/* Amounts of both signs, which may cancel each other. */
+static value_t ask_signed(struct world *world, value_t *function)
+{
+    value_t amount = ask_add(world, function);
+    return amount == VALUE_NIL ? amount : value_of_integer(world->values, (int64_t)random_below(world->random, 9) - 4);
 }
 
 static value_t perform_set(struct values *values, struct object *objects, value_t function, value_t input)
@@ -250,6 +258,90 @@ static value_t perform_register(struct values *values, struct object *objects, v
     return input;
 }
 
+static value_t text(struct values *values, const char *octets)
+{
+    return value_of_octets(values, VALUE_KIND_TEXT, octets, strlen(octets));
+}
+
+#define LIST(values, ...)                                                                                              \
+    value_of_elements(values, VALUE_KIND_LIST, (value_t[]){__VA_ARGS__}, G_N_ELEMENTS(((value_t[]){__VA_ARGS__})))
+
+static value_t element(const struct values *values, value_t whole, size_t index)
+{
+    size_t count;
+    return value_elements(values, whole, &count)[index];
+}
+
+/* Ranges of one key, and puts of it, some of which ask for its revision. */
+static value_t ask_etcd(struct world *world, value_t *function)
+{
+    struct values *values = world->values;
+    uint64_t kind = random_below(world->random, 10);
+    value_t key = text(values, "k"), none = value_of_elements(values, VALUE_KIND_LIST, NULL, 0);
+    *function = word(values, kind < 5 ? "range" : "transaction");
+    if (kind < 5) {
+        return LIST(values, key, text(values, ""), value_of_small(0), value_of_small(0));
+    }
+    value_t data = draw(world), put = LIST(values, word(values, "put"), key, data);
+    value_t condition = LIST(values, key, value_of_small((uint32_t)random_below(world->random, 4)));
+    value_t conditions = kind < 8 ? none : LIST(values, condition), puts = LIST(values, put);
+    return LIST(values, conditions, puts, none);
+}
+
+/* The count is that of the puts so far. */
+static value_t perform_etcd(struct values *values, struct object *objects, value_t function, value_t input)
+{
+    value_t revision = value_of_small((uint32_t)objects->count + 1);
+    value_t none = value_of_elements(values, VALUE_KIND_LIST, NULL, 0);
+    if (value_is_named(values, function, "range")) {
+        value_t pair = LIST(values, element(values, input, 0), value_of_integer(values, objects->items[0]), revision);
+        value_t pairs = objects->count == 0 ? none : LIST(values, pair);
+        return LIST(values, revision, value_of_small(objects->count > 0), pairs);
+    }
+    value_t conditions = element(values, input, 0);
+    if (conditions != none &&
+        element(values, element(values, conditions, 0), 1) != (objects->count == 0 ? value_of_small(0) : revision)) {
+        return LIST(values, revision, VALUE_TRUE, none);
+    }
+    objects->items[0] = value_integer(values, element(values, element(values, element(values, input, 1), 0), 2));
+    objects->count++;
+    return LIST(values, value_of_small((uint32_t)objects->count + 1), VALUE_FALSE, none);
+}
+
+static value_t ask_znodes(struct world *world, value_t *function)
+{
+    struct values *values = world->values;
+    uint64_t kind = random_below(world->random, 10);
+    value_t path = text(values, random_chance(world->random, 1, 4) ? "/b" : "/a"), data = draw(world);
+    value_t any = value_of_integer(values, -1);
+    *function = word(values, kind < 4 ? "getData" : kind < 7 ? "create" : kind < 9 ? "setData" : "delete");
+    return kind < 4   ? LIST(values, path)
+           : kind < 7 ? LIST(values, path, data, VALUE_NIL, value_of_small(1))
+           : kind < 9 ? LIST(values, path, data, any)
+                      : LIST(values, path, any);
+}
+
+/* The count of a znode is its version plus 1, and 0 if it does not exist. */
+static value_t perform_znodes(struct values *values, struct object *objects, value_t function, value_t input)
+{
+    value_t path = element(values, input, 0);
+    struct object *znode = &objects[value_is_named(values, path, "/b")];
+    bool is_create = value_is_named(values, function, "create");
+    if (is_create != (znode->count == 0)) {
+        return word(values, is_create ? "node-exists" : "no-node");
+    }
+    if (value_is_named(values, function, "getData")) {
+        return LIST(values, value_of_integer(values, znode->items[0]), value_of_small((uint32_t)znode->count - 1));
+    }
+    if (value_is_named(values, function, "delete")) {
+        znode->count = 0;
+        return VALUE_NIL;
+    }
+    znode->items[0] = value_integer(values, element(values, input, 1));
+    znode->count++;
+    return is_create ? path : value_of_small((uint32_t)znode->count - 1);
+}
+
 /* ---- clients ------------------------------------------------------------------------------------------------ */
 
 struct client {
@@ -264,6 +356,7 @@ struct run {
     struct world world;
     struct object now[KEYS], old[KEYS];
     struct client clients[CLIENTS_OF_LONG];
+    bool is_flaky;  /* many requests time out */
     bool is_broken; /* some requests meet the state of another time, and are lost */
 };
 
@@ -302,7 +395,7 @@ static void turn(struct run *run, size_t number)
         client->key = run->kind->has_keys ? (size_t)random_below(run->world.random, KEYS) : 0;
         client->input = run->kind->ask(&run->world, &client->function);
         emit(run, number, FOREIGN_INVOKE, client->input);
-    } else if (random_chance(run->world.random, 1, 12)) {
+    } else if (random_chance(run->world.random, 1, run->is_flaky ? 4 : 12)) {
         client->runs = false;
         emit(run, number, FOREIGN_RETURN_INFO, VALUE_NIL);
     } else if (!client->is_done) {
@@ -396,6 +489,7 @@ static bool has_order(struct verdict_on_history *verdict, enum promise promise)
 
 struct tally {
     uint32_t holding, violated, allowed; /* allowed: by ZooKeeper's promise only */
+    uint32_t relaxed;                    /* refuted by the relaxed search */
     uint32_t sequential, disordered;     /* only that; not even that */
 };
 
@@ -413,6 +507,32 @@ static bool judge_for(struct verdict_on_history *verdict, enum promise promise)
     return holds;
 }
 
+/* Cheaper methods take most histories, so the search and its relaxed form are also asked directly. */
+static void check_search(struct verdict_on_history *verdict, bool holds, struct tally *tally)
+{
+    struct foreign_history *history = verdict->history;
+    value_t initial = verdict->model.model->initial(&history->values);
+    bool is_found = true;
+    for (uint32_t key = 0; key < KEYS; key++) {
+        uint32_t operations[OPERATIONS_MAX + CLIENTS_MAX];
+        struct part part = {history, &verdict->model, operations, 0, FOREIGN_NO_KEY, initial};
+        for (uint32_t i = 0; i < history->count; i++) {
+            const struct foreign_operation *operation = &history->operations[i];
+            if (judge_says_something(&verdict->model, operation) && (operation->key == 1) == (key == 1)) {
+                operations[part.count++] = i;
+            }
+        }
+        struct judge_finding exact = {0}, relaxed = {0};
+        method_search(&part, &exact);
+        is_found = is_found && exact.judgement == JUDGEMENT_HOLDS;
+        if (method_relaxed(&part, &relaxed)) {
+            CHECK_INT(exact.judgement, JUDGEMENT_VIOLATED);
+            tally->relaxed++;
+        }
+    }
+    CHECK(is_found == holds);
+}
+
 static void judge_one(const struct kind *kind, uint64_t seed, struct tally *tally)
 {
     struct random random;
@@ -421,7 +541,8 @@ static void judge_one(const struct kind *kind, uint64_t seed, struct tally *tall
     budget_init(&verdict.budget, 10 * G_USEC_PER_SEC, UINT64_C(1) << 30);
     verdict.history = foreign_new("generated", &verdict.budget);
     struct run run = {.kind = kind, .history = verdict.history, .is_broken = random_chance(&random, 1, 2)};
-    run.world = (struct world){&verdict.history->values, &random, 0, random_chance(&random, 1, 4)};
+    run.world = (struct world){&verdict.history->values, &random, 0, random_chance(&random, kind->repeating, 4)};
+    run.is_flaky = seed % 3 == 0;
     size_t clients = 1 + (size_t)random_below(&random, CLIENTS_MAX);
     bool are_few = seed % 2 == 0;
     while (verdict.history->count < (are_few ? OPERATIONS_FEW : OPERATIONS_MAX)) {
@@ -430,6 +551,7 @@ static void judge_one(const struct kind *kind, uint64_t seed, struct tally *tall
     CHECK(model_bind(&verdict.model, kind->model, verdict.history, NULL));
     bool holds = judge_for(&verdict, PROMISE_LINEARIZABLE), is_allowed = judge_for(&verdict, PROMISE_ZOOKEEPER);
     CHECK(holds || run.is_broken);
+    check_search(&verdict, holds, tally);
     bool is_sequential = are_few ? judge_for(&verdict, PROMISE_SEQUENTIAL) : is_allowed;
     CHECK(is_allowed || !holds);
     CHECK(is_sequential || !is_allowed);
@@ -442,22 +564,45 @@ static void judge_one(const struct kind *kind, uint64_t seed, struct tally *tall
     CHECK_INT(verdict.budget.octets, BUDGET_PROGRAM_OCTETS);
 }
 
+static const struct kind kinds[] = {
+    {"list-append", false, false, ask_lists, perform_transaction, 1},
+    {"txn-register", false, false, ask_registers, perform_transaction, 1},
+    {"set", false, true, ask_add, perform_set, 1},
+    {"counter", false, true, ask_add, perform_counter, 1},
+    {"queue", false, false, ask_queue, perform_queue, 1},
+    {"mutex", false, false, ask_mutex, perform_mutex, 1},
+    {"queue", true, false, ask_queue, perform_queue, 1},
+    {"mutex", true, false, ask_mutex, perform_mutex, 1},
+    {"set", true, true, ask_add, perform_set, 1},
+    {"counter", true, true, ask_add, perform_counter, 1},
+    {"kv", true, true, ask_kv, perform_kv, 1},
+    {"registers", true, true, ask_register, perform_register, 1},
+    {"register", false, true, ask_register, perform_register, 1},
+    {"etcd", false, true, ask_etcd, perform_etcd, 1},
+    {"zookeeper", false, true, ask_znodes, perform_znodes, 1},
+    {"counter", false, true, ask_signed, perform_counter, 1},
+    {"kv", true, true, ask_kv, perform_kv, 4},
+    {"set", false, true, ask_add, perform_set, 4},
+    {"queue", false, false, ask_items, perform_queue, 4},
+};
+
+static void check_every_model_has_clients(void)
+{
+    for (size_t i = 0; model_name_at(NULL, i) != NULL; i++) {
+        bool has_clients = false;
+        for (size_t j = 0; j < G_N_ELEMENTS(kinds); j++) {
+            has_clients = has_clients || g_str_equal(kinds[j].model, model_name_at(NULL, i));
+        }
+        if (!has_clients) {
+            fprintf(stderr, "add the model %s to `kinds`\n", model_name_at(NULL, i));
+        }
+        CHECK(has_clients);
+    }
+}
+
+/* Each kind has to keep and to break each of the three promises. */
 static void check_models(void)
 {
-    static const struct kind kinds[] = {
-        {"list-append", false, false, ask_lists, perform_transaction},
-        {"txn-register", false, false, ask_registers, perform_transaction},
-        {"set", false, true, ask_add, perform_set},
-        {"counter", false, true, ask_add, perform_counter},
-        {"queue", false, false, ask_queue, perform_queue},
-        {"mutex", false, false, ask_mutex, perform_mutex},
-        {"queue", true, false, ask_queue, perform_queue},
-        {"mutex", true, false, ask_mutex, perform_mutex},
-        {"set", true, true, ask_add, perform_set},
-        {"counter", true, true, ask_add, perform_counter},
-        {"kv", true, true, ask_kv, perform_kv},
-        {"registers", true, true, ask_register, perform_register},
-    };
     unsigned failures = CU_get_number_of_failures();
     for (size_t i = 0; i < G_N_ELEMENTS(kinds); i++) {
         struct tally tally = {0};
@@ -467,6 +612,7 @@ static void check_models(void)
                 fprintf(stderr, "%s, seed %" PRIu64 "\n", kinds[i].model, seed);
             }
         }
+        CHECK(tally.relaxed > 50 || (kinds[i].ask != ask_kv && kinds[i].ask != ask_register));
         CHECK(tally.holding > 500 && tally.violated > 100);
         CHECK(tally.allowed > 20 || !kinds[i].has_reads);
         CHECK(tally.sequential > 3 && tally.disordered > 300);
@@ -496,17 +642,18 @@ static enum judgement judge_long(const struct kind *kind, uint64_t seed, bool is
 
 static void check_long(void)
 {
-    static const struct kind kinds[] = {{"queue", false, false, ask_items, perform_queue},
-                                        {"kv", true, true, ask_kv, perform_kv}};
-    for (size_t i = 0; i < G_N_ELEMENTS(kinds); i++) {
+    static const struct kind unique[] = {{"queue", false, false, ask_items, perform_queue, 0},
+                                         {"kv", true, true, ask_kv, perform_kv, 0}};
+    for (size_t i = 0; i < G_N_ELEMENTS(unique); i++) {
         for (uint64_t seed = 1; seed <= 5; seed++) {
-            CHECK_INT(judge_long(&kinds[i], seed, false), JUDGEMENT_HOLDS);
-            CHECK_INT(judge_long(&kinds[i], seed, true), JUDGEMENT_VIOLATED);
+            CHECK_INT(judge_long(&unique[i], seed, false), JUDGEMENT_HOLDS);
+            CHECK_INT(judge_long(&unique[i], seed, true), JUDGEMENT_VIOLATED);
         }
     }
 }
 
 static const struct test_case cases[] = {
+    {"every model is compared with trying every order", check_every_model_has_clients},
     {"models and their methods say what trying every order says", check_models},
     {"long histories of many clients get a verdict", check_long},
     {NULL, NULL},
