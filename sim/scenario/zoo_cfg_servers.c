@@ -168,7 +168,7 @@ static bool read_server(struct cfg_reader *reader, const struct property *proper
     if (addresses[1] != NULL) {
         cfg_remark(reader, property,
                    "server " ID " has several addresses, for which ZooKeeper needs Java's option "
-                                "zookeeper.multiAddress.enabled; the simulation has one network",
+                   "zookeeper.multiAddress.enabled; the simulation has one network",
                    id);
     }
     remark_on_blanks(reader, property);
