@@ -144,14 +144,14 @@ expect 0 '"unchecked": "which children' "$zksim" check --format json "$scratch/y
 tail -n +3 $data/zookeeper-log-back.jsonl > "$scratch/younger-back.jsonl"
 expect 1 'returned ["x" 0]' "$zksim" check "$scratch/younger-back.jsonl"
 head -2 "$log" | sed 's#"/a"#"/older/a"#g' > "$scratch/below.jsonl"
-expect 0 'linearizable: holds' "$zksim" check "$scratch/below.jsonl"
+expect 0 'zookeeper: holds' "$zksim" check "$scratch/below.jsonl"
 expect 0 'not checked: which children' "$zksim" check --initial any "$log"
 
 # Others wrote, too, and only their own servers' logs have that: no reason to call anything violated.
 awk '{ gsub(/"zxid": "0"/, "\"zxid\": \"" 100 + 9 * NR "\""); print }' $data/zookeeper-log-back.jsonl > "$scratch/one-server.jsonl"
 expect 3 'the rows of all servers' "$zksim" check "$scratch/one-server.jsonl"
-awk '{ gsub(/"zxid": "0"/, "\"zxid\": \"" 100 + NR / 2 "\""); print }' $data/zookeeper-log-back.jsonl > "$scratch/all-servers.jsonl"
-expect 1 'linearizable: violated' "$zksim" check "$scratch/all-servers.jsonl"
+awk '{ gsub(/"zxid": "0"/, "\"zxid\": \"" 100 + (NR > 2) + (NR > 12) "\""); print }' $data/zookeeper-log-back.jsonl > "$scratch/all-servers.jsonl"
+expect 1 'zookeeper: violated' "$zksim" check "$scratch/all-servers.jsonl"
 
 # ---- options ----
 expect 1 'no operation wrote the value' "$zksim" check $data/left-over.edn

@@ -141,7 +141,7 @@ static void settle(struct reading *reading, struct call *call)
     call->request = has_request ? call->request : call->response == VALUE_NONE ? VALUE_NIL : call->response;
     int64_t size = row_number(values, call->request, "requests_size");
     bool has_parts = sort_parts(values, call->parts, size), has_answers = sort_parts(values, call->answers, size);
-    if ((!has_parts && has_answers) || (call->parts->len == 0 && has_answers)) {
+    if (has_answers && call->answers->len > call->parts->len) {
         g_array_set_size(call->parts, 0);
         g_array_append_vals(call->parts, call->answers->data, call->answers->len);
         has_request = false;

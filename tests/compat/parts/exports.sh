@@ -35,7 +35,7 @@ txn-register txn null [["w", "x", 1]]
 END
 
 # The formats of other tools.
-want '0|1' 'linearizable' zksim check clickhouse.jsonl --from zookeeper-log
+want '0|1' 'linearizable' zksim check clickhouse.jsonl --from zookeeper-log --promise linearizable
 printf '{:process 0, :type :%s, :f :put, :key "x", :value "a"}\n' invoke ok > porcupine.txt
 want 0 'linearizable: holds' zksim check porcupine.txt --from porcupine-kv
 mkdir -p etcd/client-1

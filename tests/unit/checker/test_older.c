@@ -14,6 +14,7 @@
 #define OLD_SESSION 99
 #define MADE 4U
 #define CHANGES 30
+#define FEW_OPERATIONS 8U /* for brute force */
 
 struct client {
     bool is_running, has_effect, stays_open;
@@ -57,24 +58,28 @@ static value_t draw_path(struct world *world)
 /* The name of a function and its arguments, behind what `arguments` has already. */
 static value_t draw_part(struct world *world, int64_t session, value_t *arguments, size_t count, const char **name)
 {
-    static const char *const names[] = {"create", "create", "delete",  "setData",
-                                        "check",  "exists", "getData", "getChildren"};
+    static const char *const names[] = {
+        "create",          "create",         "delete", "setData", "check",   "createIfNotExists", "tryDelete",
+        "deleteRecursive", "checkNotExists", "exists", "getData", "getData", "getChildren",       "localCheck"};
+    static const char *const with_version[] = {"setData",        "delete",     "tryDelete", "check",
+                                               "checkNotExists", "localCheck", NULL};
     static const char *const modes[] = {"ephemeral", "sequential", "ephemeral-sequential"};
     bool is_part = count > 0;
-    *name = names[random_below(&world->random, is_part ? 5 : G_N_ELEMENTS(names))];
+    *name = names[random_below(&world->random, is_part ? 9 : G_N_ELEMENTS(names))];
     if (is_part) {
         arguments[0] = word(world, *name);
     }
     arguments[count++] = draw_path(world);
-    if (g_str_equal(*name, "create")) {
+    if (g_str_has_prefix(*name, "create")) {
         uint64_t mode = random_below(&world->random, 6);
+        mode *= g_str_equal(*name, "create") ? 1 : G_N_ELEMENTS(modes); /* only a create may be sequential */
         arguments[count++] = text(world, "x");
         arguments[count++] = mode < G_N_ELEMENTS(modes) ? word(world, modes[mode]) : VALUE_NIL;
         arguments[count++] = integer(world, session);
     } else if (g_str_equal(*name, "setData")) {
         arguments[count++] = integer(world, (int64_t)random_below(&world->random, 1000));
     }
-    if (g_str_equal(*name, "setData") || g_str_equal(*name, "delete") || g_str_equal(*name, "check")) {
+    if (g_strv_contains(with_version, *name)) {
         arguments[count++] =
             integer(world, random_chance(&world->random, 2, 3) ? -1 : (int64_t)random_below(&world->random, 3));
     }
@@ -151,15 +156,15 @@ static void turn(struct world *world, struct foreign_history *history, struct cl
     ensure(ok);
 }
 
-static void run(struct world *world, struct foreign_history *history)
+static void run(struct world *world, struct foreign_history *history, unsigned older_count, size_t count)
 {
     struct client clients[CLIENTS] = {0}, older = {0};
     world->state = world->model->initial(world->values);
-    for (unsigned i = 0; i < OLDER_OPERATIONS; i++) {
+    for (unsigned i = 0; i < older_count; i++) {
         draw(world, &older, OLD_SESSION);
         take_effect(world, &older);
     }
-    while (history->count < OPERATIONS) {
+    while (history->count < count) {
         uint64_t number = random_below(&world->random, CLIENTS);
         turn(world, history, &clients[number], (int64_t)number);
         if (random_chance(&world->random, 1, 60)) {
@@ -168,9 +173,9 @@ static void run(struct world *world, struct foreign_history *history)
     }
 }
 
-static enum judgement judge(struct verdict_on_history *verdict)
+static enum judgement judge(struct verdict_on_history *verdict, value_t initial)
 {
-    judge_history(verdict, VALUE_ANY);
+    judge_history(verdict, initial);
     budget_free(&verdict->budget, verdict->findings, verdict->finding_count, sizeof *verdict->findings);
     verdict->findings = NULL;
     return verdict->judgement;
@@ -194,15 +199,15 @@ static void test_older(void)
 {
     unsigned changed = 0, found = 0, undecided = 0, wrong = 0;
     for (uint64_t seed = 1; seed <= HISTORIES && wrong == 0; seed++) {
-        struct verdict_on_history verdict = {.promise = PROMISE_LINEARIZABLE};
+        struct verdict_on_history verdict = {.promise = (enum promise)(seed % (PROMISE_SEQUENTIAL + 1))};
         budget_init(&verdict.budget, 10 * G_USEC_PER_SEC, UINT64_C(1) << 30);
         verdict.history = foreign_new("x", &verdict.budget);
         struct world world = {.values = &verdict.history->values, .model = model_named("zookeeper", NULL)};
         random_seed(&world.random, seed);
-        run(&world, verdict.history);
+        run(&world, verdict.history, OLDER_OPERATIONS, OPERATIONS);
         bool ok = model_bind(&verdict.model, "zookeeper", verdict.history, NULL);
         CHECK(ok);
-        enum judgement judgement = judge(&verdict);
+        enum judgement judgement = judge(&verdict, VALUE_ANY);
         wrong += judgement == JUDGEMENT_VIOLATED;
         undecided += judgement == JUDGEMENT_UNKNOWN;
         if (wrong > 0) {
@@ -210,17 +215,77 @@ static void test_older(void)
         }
         if (change(&world, verdict.history)) {
             changed++;
-            found += judge(&verdict) == JUDGEMENT_VIOLATED;
+            found += judge(&verdict, VALUE_ANY) == JUDGEMENT_VIOLATED;
         }
         foreign_free(verdict.history);
     }
     CHECK_INT(wrong, 0);
     CHECK_INT(undecided, 0);
     CHECK(changed > HISTORIES / 2);
-    CHECK(found > changed / 4);
+    CHECK(found > changed / 6);
+}
+
+/* Whether the promise wants an answered operation to stand before another one. */
+static bool must_precede(const struct verdict_on_history *verdict, const struct foreign_operation *one,
+                         const struct foreign_operation *other)
+{
+    bool time_counts = verdict->promise == PROMISE_LINEARIZABLE ||
+                       (verdict->promise == PROMISE_ZOOKEEPER && model_role(&verdict->model, other) != ROLE_READ);
+    return one->outcome == FOREIGN_OUTCOME_OK && one->returned < other->invoked &&
+           (time_counts || one->process == other->process);
+}
+
+/* NOLINTNEXTLINE(misc-no-recursion): up to FEW_OPERATIONS. */
+static bool has_order(struct verdict_on_history *verdict, value_t state, unsigned placed)
+{
+    struct foreign_history *history = verdict->history;
+    bool is_done = true;
+    for (size_t i = 0; i < history->count; i++) {
+        const struct foreign_operation *operation = &history->operations[i];
+        bool may_come = (placed >> i & 1) == 0 && judge_says_something(&verdict->model, operation);
+        is_done = is_done && !(may_come && operation->outcome == FOREIGN_OUTCOME_OK);
+        for (size_t j = 0; j < history->count && may_come; j++) {
+            may_come = (placed >> j & 1) != 0 || !must_precede(verdict, &history->operations[j], operation);
+        }
+        value_t next = may_come ? model_step(&verdict->model, &history->values, state, operation) : VALUE_NONE;
+        if (next != VALUE_NONE && has_order(verdict, next, placed | 1U << i)) {
+            return true;
+        }
+    }
+    return is_done;
+}
+
+static void test_brute_force(void)
+{
+    unsigned violated = 0, wrong = 0;
+    for (uint64_t seed = 1; seed <= 3 * HISTORIES; seed++) {
+        struct verdict_on_history verdict = {.promise = (enum promise)(seed % (PROMISE_SEQUENTIAL + 1))};
+        bool is_older = seed % 2 == 0;
+        budget_init(&verdict.budget, 10 * G_USEC_PER_SEC, UINT64_C(1) << 30);
+        verdict.history = foreign_new("x", &verdict.budget);
+        struct world world = {.values = &verdict.history->values, .model = model_named("zookeeper", NULL)};
+        random_seed(&world.random, seed);
+        run(&world, verdict.history, is_older ? OLDER_OPERATIONS : 0, FEW_OPERATIONS);
+        bool ok = model_bind(&verdict.model, "zookeeper", verdict.history, NULL);
+        CHECK(ok);
+        change(&world, verdict.history);
+        value_t initial = is_older ? VALUE_ANY : world.model->initial(world.values);
+        bool holds = has_order(&verdict, initial, 0);
+        enum judgement judgement = judge(&verdict, initial);
+        bool may_be_unknown = verdict.history->answered == 0 || (is_older && verdict.promise == PROMISE_SEQUENTIAL);
+        violated += judgement == JUDGEMENT_VIOLATED;
+        if (judgement == JUDGEMENT_UNKNOWN ? !may_be_unknown : holds != (judgement == JUDGEMENT_HOLDS)) {
+            printf("seed %" PRIu64 ": %s\n", seed, judgement_name(judgement));
+            wrong++;
+        }
+        foreign_free(verdict.history);
+    }
+    CHECK_INT(wrong, 0);
+    CHECK(violated > HISTORIES / 8);
 }
 
 static const struct test_case cases[] = {
+    {"each promise is decided as by trying every order, of a new tree and of an older one", test_brute_force},
     {"nothing that clients of an older tree are told is called impossible", test_older},
     {NULL, NULL},
 };
