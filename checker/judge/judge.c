@@ -277,6 +277,15 @@ static bool has_waiting_requests(const struct foreign_history *history)
 
 static void judge_in_sequence(struct verdict_on_history *verdict, value_t initial)
 {
+    if (initial == VALUE_ANY) { /* an order that keeps ZooKeeper's promise is sequential, too */
+        judge_sessions(verdict, initial);
+        if (verdict->judgement == JUDGEMENT_VIOLATED) {
+            verdict->judgement = JUDGEMENT_UNKNOWN;
+            verdict->reason =
+                "it breaks ZooKeeper's promise, and zksim can judge the rest only if it knows the first tree";
+        }
+        return;
+    }
     struct judge_finding finding;
     judge_together(verdict, initial, method_sequential, &finding);
     conclude_together(verdict, &finding);
@@ -287,7 +296,7 @@ static void judge_weaker(struct verdict_on_history *verdict, value_t initial,
                          void (*judge_all)(struct verdict_on_history *verdict, value_t initial))
 {
     bool is_decided = is_decided_by_parts(verdict, initial);
-    if (initial == VALUE_ANY) {
+    if (initial == VALUE_ANY && !verdict->model.model->knows_any) {
         verdict->reason =
             is_decided ? verdict->reason
                        : "it is not linearizable, and zksim can judge old reads only if it knows the initial value";

@@ -150,7 +150,7 @@ expect 0 'not checked: which children' "$zksim" check --initial any "$log"
 # Others wrote, too, and only their own servers' logs have that: no reason to call anything violated.
 awk '{ gsub(/"zxid": "0"/, "\"zxid\": \"" 100 + 9 * NR "\""); print }' $data/zookeeper-log-back.jsonl > "$scratch/one-server.jsonl"
 expect 3 'the rows of all servers' "$zksim" check "$scratch/one-server.jsonl"
-awk '{ gsub(/"zxid": "0"/, "\"zxid\": \"" 100 + (NR > 2) + (NR > 12) "\""); print }' $data/zookeeper-log-back.jsonl > "$scratch/all-servers.jsonl"
+awk '{ gsub(/"zxid": "0"/, "\"zxid\": \"" 100 + (NR > 2) + (NR > 8) "\""); print }' $data/zookeeper-log-back.jsonl > "$scratch/all-servers.jsonl"
 expect 1 'zookeeper: violated' "$zksim" check "$scratch/all-servers.jsonl"
 
 # ---- options ----
