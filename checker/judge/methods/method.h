@@ -47,10 +47,10 @@ method_judge method_stale;    /* stale.c: registers, violations only: false with
 method_judge method_queues;   /* queues.c: queues to which no item is added twice; true unless it is undecided */
 method_judge method_counts;   /* counts.c: queues, violations only */
 method_judge method_texts;    /* texts.c: key-value stores that tell who wrote what */
-method_judge method_lists;    /* lists.c: transactions over lists to which no element is appended twice */
+method_judge method_lists;    /* serial.c: transactions over lists */
 method_judge method_elements; /* elements.c: sets that begin empty */
 method_judge method_sums;     /* sums.c: counters; true unless it is undecided */
-method_judge method_versions; /* versions.c: transactions over registers, violations only */
+method_judge method_versions; /* serial.c: transactions over registers */
 method_judge method_search;   /* search.c: everything */
 method_judge method_relaxed;  /* search.c: registers and texts with open operations, violations only */
 method_judge
