@@ -138,7 +138,7 @@ help:
 #: make bench-growth    how time and memory grow with the size of a run
 #: make bench-cores     what an exploration gets from a second core
 #: make bench-store     how fast the explorer's store is
-#: make bench-judge     how fast others' histories are judged
+#: make bench-judge     how fast others' histories are judged; PORCUPINE=DIR adds the files of Porcupine's test_data
 #: make bench-apache    throughput and latency beside Apache ZooKeeper
 #: make bench-class     how long a class of 60 takes in each form of export; CLASS='--busy 2' repeats it on a busy machine
 #: make bench-record    what `zksim record` costs
@@ -179,7 +179,7 @@ $(B)/conformance_player: $(B)/tests/apache/conformance_player.o $(B)/libsim.a $(
 $(B)/bench-store: $(B)/tests/bench/explore_store.o $(B)/libchecker.a $(B)/libprotocol.a
 	$(CC) $(OPTIMISE) $(LINK) $^ -o $@
 
-$(B)/bench-judge: $(B)/tests/bench/judge.o $(B)/tests/support/foreign_clients.o $(LIBRARIES)
+$(B)/bench-judge: $(B)/tests/bench/judge.o $(addprefix $(B)/tests/support/,foreign_clients.o foreign_objects.o transaction_clients.o) $(LIBRARIES)
 	$(CC) $(OPTIMISE) $(LINK) $^ -o $@ $(HOST_LDLIBS)
 
 $(B)/flaws-seen: $(B)/tests/bench/flaws_seen.o $(LIBRARIES)
@@ -530,7 +530,8 @@ flaws-seen: setup
 .PHONY: bench-judge
 bench-judge: setup
 	@$(SUBMAKE) $(B)/bench-judge
-	@$(B)/bench-judge
+	@$(B)/bench-judge tests/data/foreign/hard-key-first.edn tests/data/foreign/counter-timeouts.edn \
+	    $(if $(PORCUPINE),"$(PORCUPINE)"/kv/*.txt "$(PORCUPINE)"/jepsen/*.log)
 
 HISTORIES ?= tests/data/foreign
 .PHONY: histories

@@ -3,23 +3,48 @@
 #include <stdlib.h>
 
 #define STEP 3 /* characters from one event to the next */
+/* Readings of the clock (budget.h) for an excerpt.  Ten keys should not take ten times as long to explain as one. */
+#define WORK_OF_FIRST 8192U
+#define WORK_OF_LATER 256U
+
+static size_t count_findings(const struct verdict_on_history *verdict, enum judgement judgement)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < verdict->finding_count; i++) {
+        count += verdict->findings[i].judgement == judgement;
+    }
+    return count;
+}
+
+/* Beside a violation, undecided keys are only named. */
+static bool is_told(const struct judge_finding *finding, bool has_violation)
+{
+    return finding->judgement == JUDGEMENT_UNKNOWN ? !has_violation
+                                                   : finding->judgement == JUDGEMENT_VIOLATED || finding->is_allowed;
+}
 
 void foreign_story_begin(struct foreign_story *story, struct verdict_on_history *verdict, bool wants_figure)
 {
     *story = (struct foreign_story){.verdict = verdict};
+    struct budget *budget = verdict->history->budget;
+    uint64_t readings_max = budget->readings_max;
+    bool has_violation = count_findings(verdict, JUDGEMENT_VIOLATED) > 0;
     for (size_t i = 0; i < verdict->finding_count && story->count < STORY_FINDINGS_MAX; i++) {
         struct judge_finding *finding = &verdict->findings[i];
-        if (finding->judgement == JUDGEMENT_HOLDS && !finding->is_allowed) {
+        if (!is_told(finding, has_violation)) {
             continue;
         }
         struct excerpt *excerpt = &story->excerpts[story->count];
         *excerpt = (struct excerpt){.wrong = FOREIGN_OPEN};
         if (finding->judgement != JUDGEMENT_UNKNOWN) {
+            budget->readings_max = budget->readings + (story->count == 0 ? WORK_OF_FIRST : WORK_OF_LATER);
             excerpt_find(verdict, finding, wants_figure && story->count == 0, excerpt);
             finding->reason = excerpt->reason == NULL ? finding->reason : excerpt->reason;
+            budget->is_out_of_time = false;
         }
         story->findings[story->count++] = i;
     }
+    budget->readings_max = readings_max;
 }
 
 void foreign_story_end(struct foreign_story *story)
@@ -236,19 +261,37 @@ static void add_finding(const struct verdict_on_history *verdict, const struct j
     }
 }
 
+static void add_undecided(const struct verdict_on_history *verdict, GString *out)
+{
+    size_t count = count_findings(verdict, JUDGEMENT_UNKNOWN), named = 0;
+    for (size_t i = 0; i < verdict->finding_count && named < STORY_FINDINGS_MAX; i++) {
+        if (verdict->findings[i].judgement == JUDGEMENT_UNKNOWN) {
+            g_string_append(out, named++ > 0 ? ", " : count == 1 ? "left undecided: key " : "left undecided: keys ");
+            value_show(&verdict->history->values, verdict->history->keys[verdict->findings[i].key], out);
+        }
+    }
+    if (count > named) {
+        g_string_append_printf(out, " and %zu more", count - named);
+    }
+    g_string_append(out, count > 0 ? "\n" : "");
+}
+
 void foreign_story_text(const struct foreign_story *story, GString *out)
 {
     const struct verdict_on_history *verdict = story->verdict;
-    size_t holding = 0, told = 0;
+    size_t holding = count_findings(verdict, JUDGEMENT_HOLDS), told = 0;
+    bool has_violation = count_findings(verdict, JUDGEMENT_VIOLATED) > 0;
     for (size_t i = 0; i < verdict->finding_count; i++) {
-        holding += verdict->findings[i].judgement == JUDGEMENT_HOLDS;
-        told += verdict->findings[i].judgement != JUDGEMENT_HOLDS || verdict->findings[i].is_allowed;
+        told += is_told(&verdict->findings[i], has_violation);
     }
     for (size_t i = 0; i < story->count; i++) {
         add_finding(verdict, &verdict->findings[story->findings[i]], &story->excerpts[i], out);
     }
     if (told > story->count) {
         g_string_append_printf(out, "... and %zu more keys\n", told - story->count);
+    }
+    if (has_violation) {
+        add_undecided(verdict, out);
     }
     if (verdict->finding_count > 1) {
         g_string_append_printf(out, "the promise holds for %zu of %zu keys\n", holding, verdict->finding_count);

@@ -1,9 +1,13 @@
 /* The models of others' histories, and the methods made for them: clients of small objects written for this test, most of which keep their promise.
  * Every history is judged by trying all orders as well. */
+#include <unistd.h>
+
 #include "checker/judge/judge.h"
 #include "protocol/base/ensure.h"
 #include "protocol/base/random.h"
+#include "tests/support/foreign_objects.h"
 #include "tests/support/test.h"
+#include "tests/support/tier.h"
 
 #define KEYS 2U
 #define ITEMS_MAX 64U
@@ -601,21 +605,26 @@ static void check_every_model_has_clients(void)
 }
 
 /* Each kind has to keep and to break each of the three promises. */
+static bool has_all_verdicts(const struct kind *kind, const struct tally *tally)
+{
+    return tally->holding > 500 && tally->violated > 100 && (tally->allowed > 20 || !kind->has_reads) &&
+           tally->sequential > 3 && tally->disordered > 300 &&
+           (tally->relaxed > 50 || (kind->ask != ask_kv && kind->ask != ask_register));
+}
+
 static void check_models(void)
 {
     unsigned failures = CU_get_number_of_failures();
-    for (size_t i = 0; i < G_N_ELEMENTS(kinds); i++) {
+    for (size_t i = 0; i < G_N_ELEMENTS(kinds) && CU_get_number_of_failures() == failures; i++) {
         struct tally tally = {0};
-        for (uint64_t seed = 1; seed <= 3000 && CU_get_number_of_failures() == failures; seed++) {
+        for (uint64_t seed = 1; seed <= 3000 && (tier_is_slow() || !has_all_verdicts(&kinds[i], &tally)); seed++) {
             judge_one(&kinds[i], seed, &tally);
             if (CU_get_number_of_failures() > failures) {
                 fprintf(stderr, "%s, seed %" PRIu64 "\n", kinds[i].model, seed);
+                return;
             }
         }
-        CHECK(tally.relaxed > 50 || (kinds[i].ask != ask_kv && kinds[i].ask != ask_register));
-        CHECK(tally.holding > 500 && tally.violated > 100);
-        CHECK(tally.allowed > 20 || !kinds[i].has_reads);
-        CHECK(tally.sequential > 3 && tally.disordered > 300);
+        CHECK(has_all_verdicts(&kinds[i], &tally));
     }
 }
 
@@ -652,10 +661,37 @@ static void check_long(void)
     }
 }
 
+static void check_timeouts(void)
+{
+    static const struct foreign_objects shapes[] = {
+        {OBJECT_COUNTER, 10, 2000, 10, 1, 5, false},      {OBJECT_COUNTER, 10, 2000, 10, -5, 5, false},
+        {OBJECT_COUNTER, 5, 2000, 10, 1000, 7000, false}, {OBJECT_COUNTER, 10, 2000, 10, -5, 5, true},
+        {OBJECT_SET, 10, 1000, 10, 1, 100, false},        {OBJECT_SET, 10, 1000, 10, 1, 100, true},
+        {OBJECT_MUTEX, 10, 1000, 10, 0, 0, false},        {OBJECT_MUTEX, 10, 1000, 10, 0, 0, true},
+        {OBJECT_TEXT, 5, 300, 10, 1, 5, false},           {OBJECT_TEXT, 5, 300, 10, 1, 5, true},
+        {OBJECT_QUEUE, 5, 2000, 10, 1, 5, true},
+    };
+    const struct judge_options options = {.time_us = 60 * G_USEC_PER_SEC, .octets = UINT64_C(1) << 28};
+    char *path = NULL;
+    close(g_file_open_tmp(NULL, &path, NULL));
+    for (size_t i = 0; i < G_N_ELEMENTS(shapes); i++) {
+        GString *history = foreign_objects_edn(&shapes[i], 1);
+        CHECK(g_file_set_contents(path, history->str, (gssize)history->len, NULL));
+        struct verdict_on_history *verdict = judge_file(path, &options, NULL);
+        ensure(verdict != NULL);
+        CHECK_INT(verdict->judgement, shapes[i].ends_wrong ? JUDGEMENT_VIOLATED : JUDGEMENT_HOLDS);
+        judge_free(verdict);
+        g_string_free(history, TRUE);
+    }
+    unlink(path);
+    g_free(path);
+}
+
 static const struct test_case cases[] = {
     {"every model is compared with trying every order", check_every_model_has_clients},
     {"models and their methods say what trying every order says", check_models},
     {"long histories of many clients get a verdict", check_long},
+    {"histories with many timeouts get a verdict", check_timeouts},
     {NULL, NULL},
 };
 
