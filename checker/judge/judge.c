@@ -312,6 +312,12 @@ static void judge_for_zookeeper(struct verdict_on_history *verdict, value_t init
     struct judge_finding finding;
     if (judge_together(verdict, initial, method_watches, &finding)) {
         conclude_together(verdict, &finding);
+    } else if (verdict->history
+                   ->is_of_zookeeper) { /* old reads are usual there, and to find one takes longer than the verdict */
+        judge_sessions(verdict, initial);
+        if (verdict->judgement == JUDGEMENT_HOLDS) {
+            conclude(verdict);
+        }
     } else {
         judge_weaker(verdict, initial, judge_sessions);
     }

@@ -152,15 +152,6 @@ static void judge_as_promised(struct verdict_on_history *verdict, const struct j
         judge_at_any_age(verdict, options, initial);
         verdict->promise = verdict->judgement == JUDGEMENT_VIOLATED ? PROMISE_ZOOKEEPER : PROMISE_LINEARIZABLE;
     }
-    /* Old reads are usual in such a log, and to explain one takes far longer than the verdict. */
-    for (size_t i = 0; verdict->history->is_of_zookeeper && i < verdict->finding_count; i++) {
-        if (verdict->findings[i].is_allowed) {
-            verdict->findings[i] = (struct judge_finding){.key = FOREIGN_NO_KEY,
-                                                          .judgement = JUDGEMENT_HOLDS,
-                                                          .checked = verdict->findings[i].checked,
-                                                          .method = "sessions"};
-        }
-    }
 }
 
 /* The zxids around this one between which the history has every update: those in (*after, *until]. */
