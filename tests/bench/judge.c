@@ -71,6 +71,11 @@ static const struct {
     {"the same with 30,000", {.clients = 10, .transactions = 30000, .keys = 10, .open = 3}},
     {"30,000 transactions over lists, 3 % open",
      {.clients = 10, .transactions = 30000, .keys = 10, .open = 3, .are_lists = true}},
+    {"30,000 over registers, 50 clients, 20 % open", {.clients = 50, .transactions = 30000, .keys = 20, .open = 20}},
+    {"30,000 over registers, stale reads near the end",
+     {.clients = 10, .transactions = 30000, .keys = 4, .open = 5, .isolation = ISOLATION_STALE, .strict = 28000}},
+    {"30,000 over lists, snapshot isolation",
+     {.clients = 10, .transactions = 30000, .keys = 8, .open = 5, .are_lists = true, .isolation = ISOLATION_SNAPSHOT}},
 };
 
 void ensure_failed(const char *condition, const char *file, int line)
