@@ -3,8 +3,9 @@
 #include "checker/judge/rounds.h"
 
 /* Cheap ones first; the last one takes everything. */
-static method_judge *const methods[] = {method_chains, method_stale,    method_queues, method_counts,   method_texts,
-                                        method_lists,  method_elements, method_sums,   method_versions, method_search};
+static method_judge *const methods[] = {method_chains, method_stale,       method_queues, method_counts,
+                                        method_texts,  method_stale_texts, method_lists,  method_elements,
+                                        method_sums,   method_versions,    method_search};
 
 #define SHORT_LOOK 64U /* readings of the clock (history/budget.h) */
 

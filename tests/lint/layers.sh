@@ -46,6 +46,7 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
         may["checker/judge/history"] = "sim/words"
         may["checker/judge/formats"] = may["checker/judge/models"] = "checker/judge/history sim/words"
         may["checker/judge/methods"] = "checker/judge/history checker/judge/models"
+        may["checker/judge/methods/counters"] = may["checker/judge/methods"] " checker/judge/methods"
         may["checker/judge"] = may["checker/judge/formats"] " checker/judge/models checker/judge/formats checker/judge/methods checker checker/history sim/record"
         may["checker/passes/rules"] = pass " checker/judge checker/judge/history checker/judge/models sim/words sim/store"
         may["checker/shrink"] = run " checker"

@@ -42,17 +42,18 @@ struct judge_finding {
 /* False when the method is not made for this part; then the finding is as it was. */
 typedef bool method_judge(const struct part *part, struct judge_finding *finding);
 
-method_judge method_chains;   /* chains.c: registers in which no value is written twice */
-method_judge method_stale;    /* stale.c: registers, violations only: false without one */
-method_judge method_queues;   /* queues.c: queues to which no item is added twice; true unless it is undecided */
-method_judge method_counts;   /* counts.c: queues, violations only */
-method_judge method_texts;    /* texts.c: key-value stores that tell who wrote what */
-method_judge method_lists;    /* serial.c: transactions over lists */
-method_judge method_elements; /* elements.c: sets that begin empty */
-method_judge method_sums;     /* sums.c: counters; true unless it is undecided */
-method_judge method_versions; /* serial.c: transactions over registers */
-method_judge method_search;   /* search.c: everything */
-method_judge method_relaxed;  /* search.c: registers and texts with open operations, violations only */
+method_judge method_chains;      /* chains.c: registers in which no value is written twice */
+method_judge method_stale;       /* stale.c: registers, violations only: false without one */
+method_judge method_queues;      /* queues.c: queues to which no item is added twice; true unless it is undecided */
+method_judge method_counts;      /* counts.c: queues, violations only */
+method_judge method_texts;       /* texts.c: key-value stores that tell who wrote what */
+method_judge method_stale_texts; /* stale_texts.c: other key-value stores, violations only */
+method_judge method_lists;       /* serial.c: transactions over lists */
+method_judge method_elements;    /* elements.c: sets that begin empty */
+method_judge method_sums;        /* counters/sums.c: counters; true unless it is undecided */
+method_judge method_versions;    /* serial.c: transactions over registers */
+method_judge method_search;      /* search.c: everything */
+method_judge method_relaxed;     /* search.c: registers and texts with open operations, violations only */
 method_judge
     method_watches; /* watches.c: of the model zookeeper, violations only: false without one, and without events */
 method_judge method_znodes; /* znodes.c: of the model zookeeper, violations only: false without one */

@@ -669,7 +669,7 @@ static void check_timeouts(void)
         {OBJECT_SET, 10, 1000, 10, 1, 100, false},        {OBJECT_SET, 10, 1000, 10, 1, 100, true},
         {OBJECT_MUTEX, 10, 1000, 10, 0, 0, false},        {OBJECT_MUTEX, 10, 1000, 10, 0, 0, true},
         {OBJECT_TEXT, 5, 300, 10, 1, 5, false},           {OBJECT_TEXT, 5, 300, 10, 1, 5, true},
-        {OBJECT_QUEUE, 5, 2000, 10, 1, 5, true},
+        {OBJECT_TEXT, 10, 3000, 10, 1, 5, true},          {OBJECT_QUEUE, 5, 2000, 10, 1, 5, true},
     };
     const struct judge_options options = {.time_us = 60 * G_USEC_PER_SEC, .octets = UINT64_C(1) << 28};
     char *path = NULL;

@@ -3,7 +3,7 @@
  * A read contains the adds that returned before it began, and none that began after it returned.  The rest of its value comes from open adds.  What
  * the positive ones contribute starts at zero and never falls, and the same holds for the negative ones.
  */
-#include "checker/judge/methods/sums.h"
+#include "checker/judge/methods/counters/sums.h"
 
 extern const struct model model_counter;
 

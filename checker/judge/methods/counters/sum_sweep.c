@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "checker/judge/methods/sums.h"
+#include "checker/judge/methods/counters/sums.h"
 
 #define SLOTS_MAX 64U
 #define WIDTH_FIRST 4U /* candidates that go on to the next step */
