@@ -97,6 +97,7 @@ void calls_order(GPtrArray *calls)
 {
     sort_as_sent(calls);
     bool has_one_clock = true;
+    /* cppcheck-suppress variableScope ; it carries a stamp to the next call */
     int64_t sent = NO_STAMP;
     for (guint i = 0; i < calls->len; i++) {
         struct call *call = call_at(calls, i);
