@@ -1,4 +1,6 @@
-"""Helps to test programs that use ZooKeeper: servers fail on command, and zksim checks everything that clients saw.
+"""zksim in Python.  The module has two parts: one tests programs that use ZooKeeper, and the other is for protocols of your own (see Node).
+
+The first part runs servers that fail on command, and zksim checks everything that clients saw.
 
     import zksim
     from kazoo.client import KazooClient
@@ -19,13 +21,14 @@ This file works alone: put its folder on PYTHONPATH, or copy the file.  It runs 
 from __future__ import annotations
 
 import atexit
+import enum
 import os
 import subprocess
 import tempfile
 import time
 import warnings
 from types import TracebackType
-from typing import Callable, List, Optional, Protocol, Tuple, Type, Union
+from typing import Any, Callable, Dict, Iterable, List, NoReturn, Optional, Protocol, Tuple, Type, TypeVar, Union
 
 __all__ = ["Belief", "Client", "Ensemble", "PromiseBroken", "ZksimWarning", "record", "serve"]
 
@@ -184,3 +187,263 @@ def serve(*arguments: str) -> Ensemble:
 def record(upstream: str, *arguments: str) -> Ensemble:
     """Stands between the program and your own servers, such as "zk1:2181,zk2:2181".  Takes the arguments of `zksim record`."""
     return Ensemble("record", "--upstream", upstream, *arguments)
+
+
+# ---- Protocols of your own: a scenario runs the file with `protocol FILE.py` ----
+
+class _NoSimulator:
+    def __getattr__(self, name: str) -> NoReturn:
+        raise RuntimeError("this works only in a simulation: name the file in a scenario (`protocol FILE.py`), and start it with `zksim run SCENARIO`")
+
+
+_simulator: Any = _NoSimulator()  # zksim replaces it before it loads a protocol
+
+
+class Node:
+    """Each subclass is a role, unless its name begins with an underscore.  Each process is one instance, made without arguments.
+
+    zksim calls these methods, and each call runs to completion:
+
+        start(self)                           the process starts
+        on_NAME(self, sender, message)        the message NAME has arrived
+        timer_NAME(self)                      the timer NAME is due, and is no longer armed
+        request_NAME(self, request, *words)   a user asks for the operation NAME; a parameter annotated with int gets a number
+        stored(self, file, ok)                a File.sync() or File.replace() has ended
+
+    The class AskVote and the method on_ask_vote both stand for the name ask-vote, which scenarios and diagrams use.
+
+    Each node has its own global variables and class attributes.  A crash loses them and the instance, and keeps only files.
+    """
+
+    def start(self) -> None:
+        """Is called whenever the process starts, also after a crash."""
+
+    def stored(self, file: Any, ok: bool) -> None:
+        """Is called after each sync() and replace(), in order for each file."""
+
+    def any_message(self, sender: str, message: Any) -> None:
+        """Gets the messages that have no method of their own."""
+        _simulator.unhandled("on_")
+
+    def any_timer(self, timer: str) -> None:
+        """Gets the timers that have no method of their own."""
+        _simulator.unhandled("timer_")
+
+    def any_request(self, request: int, operation: str, *words: str) -> None:
+        """Gets the requests that have no method of their own."""
+        _simulator.unhandled("request_")
+
+
+_Role = TypeVar("_Role", bound=Node)
+_Names = Union[str, Iterable[str]]
+
+
+# ---- names: call these at the top level of the file ----
+
+def declare(*, states: Union[_Names, Type[enum.Enum]] = (), roles: _Names = (), messages: _Names = (), timers: _Names = (), operations: _Names = ()) -> None:
+    """Lists names, in a string with blanks or in a list.
+
+    A node starts in the first of the states, and the last one leads.  The other lists are needed only to fix an order, or for names without a method.
+    """
+    _simulator.declare(states=states, roles=roles, messages=messages, timers=timers, operations=operations)
+
+
+def setting(name: str, default: int) -> int:
+    """Offers a number that a scenario can set (`set NAME NUMBER`), and returns its value."""
+    value: int = _simulator.setting(name, default)
+    return value
+
+
+def mistake(name: str) -> bool:
+    """Offers a bug that a scenario can switch on (`flaw NAME`), and returns whether it is on."""
+    is_on: bool = _simulator.mistake(name)
+    return is_on
+
+
+def observation(name: str, *fields: str) -> Callable[..., None]:
+    """Returns a function that reports up to six integers to the scenario's rules.
+
+        decided = zksim.observation("decided", "slot", "value")
+        decided(3, value=7)
+    """
+    report: Callable[..., None] = _simulator.observation(name, fields)
+    return report
+
+
+def invariant(check: Callable[[], None]) -> Callable[[], None]:
+    """Marks a function that zksim calls after each event.  It reads running(), changes nothing, and fails with `assert` or broken()."""
+    _simulator.invariant(check)
+    return check
+
+
+# ---- nodes: each is known by its name, such as "server-2" ----
+
+def me() -> str:
+    name: str = _simulator.me()
+    return name
+
+
+def nodes(role: Union[str, Type[Node], None] = None) -> List[str]:
+    """Returns the nodes of a role, or all nodes, in the order of the scenario."""
+    names: List[str] = _simulator.nodes(role)
+    return names
+
+
+def peers() -> List[str]:
+    """Returns the other nodes of this node's role."""
+    names: List[str] = _simulator.peers()
+    return names
+
+
+def number(node: Optional[str] = None) -> int:
+    """Returns the place of a node, or of this one, in nodes().  It counts from 0."""
+    place: int = _simulator.number(node)
+    return place
+
+
+def role(node: Optional[str] = None) -> str:
+    """Returns the role of a node, or of this one."""
+    name: str = _simulator.role(node)
+    return name
+
+
+def running(role: Type[_Role]) -> Dict[str, _Role]:
+    """Returns the running nodes of this class by their names.  Only an invariant may call it."""
+    found: Dict[str, _Role] = _simulator.running(role)
+    return found
+
+
+# ---- messages ----
+
+def send(to: str, message: object) -> None:
+    """Sends a copy of a dataclass, of a named tuple, or of a dict whose "type" is the message's name.
+
+    It arrives once and in order, unless a crash or a broken connection loses it.  A loss is not reported.  If the scenario says `datagrams`, any message
+    may be lost, arrive twice or be overtaken.  A message to the node itself arrives in a later call.
+    """
+    _simulator.send(to, message)
+
+
+def send_all(role: Union[str, Type[Node]], message: object) -> None:
+    """Sends to all other nodes of a role."""
+    _simulator.send_all(role, message)
+
+
+# ---- time and chance: the modules time, datetime and random follow the simulation too ----
+
+def arm(timer: str, milliseconds: float) -> None:
+    """The timer fires once.  Arming it again replaces the deadline."""
+    _simulator.arm(timer, milliseconds)
+
+
+def disarm(timer: str) -> None:
+    _simulator.disarm(timer)
+
+
+def is_armed(timer: str) -> bool:
+    armed: bool = _simulator.is_armed(timer)
+    return armed
+
+
+def now() -> int:
+    """Returns the milliseconds since 1970 on this node's wall clock, which may be wrong."""
+    milliseconds: int = _simulator.now()
+    return milliseconds
+
+
+def monotonic() -> int:
+    """Returns the milliseconds on the clock that timers follow.  It may run fast or slow, but it is never set."""
+    milliseconds: int = _simulator.monotonic()
+    return milliseconds
+
+
+def draw(below: int) -> int:
+    """Returns a random number from 0 to below - 1.  An exploration tries every result of a small draw."""
+    drawn: int = _simulator.draw(below)
+    return drawn
+
+
+def rarely(name: str) -> bool:
+    """Tells the node when to take a path that is correct but seldom needed.  The seed switches each name on or off for the whole run."""
+    is_taken: bool = _simulator.rarely(name)
+    return is_taken
+
+
+# ---- requests ----
+
+class Result(enum.Enum):
+    OK = "ok"  # done
+    FAILED = "failed"  # definitely not done
+    MAYBE = "maybe"  # the outcome is unknown
+
+
+OK, FAILED, MAYBE = Result.OK, Result.FAILED, Result.MAYBE
+
+
+def answer(request: int, value: object = None, result: Result = OK) -> None:
+    """Call it once for each request.  The user gets str(value), or nothing for None.
+
+    No two requests of a run have the same number, and none has 0.  A node's numbers ascend, also across a crash.
+    """
+    _simulator.answer(request, value, result)
+
+
+# ---- files, which survive a crash: make them at the top level of the file ----
+
+class _File:
+    def __init__(self, name: str) -> None:
+        self.name: str = _simulator.file(name, self)
+
+    def sync(self) -> None:
+        """Makes the appends durable.  Then Node.stored() is called."""
+        _simulator.sync(self.name)
+
+    def __repr__(self) -> str:
+        return "%s(%r)" % (type(self).__name__, self.name)
+
+
+class File(_File):
+    """A list of records.  A record is any value that a message can hold.
+
+    After a failure or a power loss, any of the appends since the last sync() may be missing.  A record is whole or missing.
+    """
+
+    def append(self, record: object) -> None:
+        _simulator.append(self.name, _simulator.pack((record,)))
+
+    def replace(self, *records: object) -> None:
+        """Replaces all records atomically.  Then Node.stored() is called."""
+        _simulator.replace(self.name, _simulator.pack(records))
+
+    def read(self) -> List[Any]:
+        """Returns the records.  It works only while the node starts."""
+        records: List[Any] = _simulator.unpack(_simulator.read(self.name))
+        return records
+
+
+class BinaryFile(_File):
+    """A file of bytes.  After a failure or a power loss, any part of the appends since the last sync() may be there."""
+
+    def append(self, data: bytes) -> None:
+        _simulator.append(self.name, data)
+
+    def replace(self, data: bytes) -> None:
+        """Replaces the contents atomically.  Then Node.stored() is called."""
+        _simulator.replace(self.name, data)
+
+    def read(self) -> bytes:
+        """Returns the contents, which are empty if there is no file.  It works only while the node starts."""
+        data: bytes = _simulator.read(self.name)
+        return data
+
+
+# ---- what scenarios, checks and diagrams see: print() appears among the messages ----
+
+def become(state: Union[str, enum.Enum]) -> None:
+    """Enters one of the states that declare() lists."""
+    _simulator.become(state)
+
+
+def broken(text: str) -> NoReturn:
+    """In an invariant, this violates the rule `invariant`.  Elsewhere it violates `no-crash`, as any exception does."""
+    raise AssertionError(text)
