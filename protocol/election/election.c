@@ -219,7 +219,7 @@ static bool goes_back(const struct server *server, int from)
 static void hear_looking(struct server *server, int from, struct vote vote)
 {
     struct election *election = &server->election;
-    if (vote.round < election->round && !goes_back(server, from)) {
+    if (vote.round < election->round && (vote.round <= 0 || !goes_back(server, from))) {
         return;
     }
     if (vote.round != election->round) {
@@ -267,7 +267,7 @@ static void hear_settled(struct server *server, int from, struct vote vote)
     }
     election->outside[from] = (struct ballot){true, vote};
     if (is_settled(server, election->outside, vote)) {
-        election->round = vote.round;
+        election->round = vote.round > 0 ? vote.round : election->round; /* Apache says -1 after some reconfigs */
         finish(server, election->outside, vote);
     }
 }
@@ -319,7 +319,7 @@ void election_start(struct server *server)
         election->current = own_vote(server); /* QuorumPeer.startLeaderElection() */
     }
     election->state = ELECTION_VOTING;
-    election->round++;
+    election->round += election->round < INT64_MAX; /* a peer may have named any round */
     election->notify_ms = server->config.notify_ms_min;
     election->notify_at = server->now + (duration_ns)election->notify_ms * NS_PER_MS;
     election->proposal = own_vote(server);

@@ -610,6 +610,29 @@ static void who_has_no_vote_goes_where_the_voters_are(void)
     }
 }
 
+/* A round comes from the wire, so it may be any number.  Round 0 means that a server has not looked for a leader. */
+static void the_round_stays_positive(void)
+{
+    static const int64_t rounds[] = {INT64_MIN, -1, 0, INT64_MAX};
+    for (size_t i = 0; i < 2 * ARRAY_LENGTH(rounds); i++) {
+        int64_t round = rounds[i / 2];
+        struct game game = game_prepare();
+        if (i % 2 == 0) {
+            save(&game, (struct file_name){FILE_CONFIG, 0x100000005}, WITHOUT_US);
+            lone_server_boot(game.host, &game.config);
+            peers_vote(game.host, (struct peer_vote){2, SERVER_LOOKING, LEADER, FIRST "version=0", round});
+            vote(&game, 2, SERVER_LOOKING, FIRST "version=100000006");
+        } else {
+            lone_server_boot(game.host, &game.config);
+            peers_vote(game.host, (struct peer_vote){2, SERVER_FOLLOWING, LEADER, FIRST "version=0", round});
+            peers_vote(game.host, (struct peer_vote){LEADER, SERVER_LEADING, LEADER, FIRST "version=0", round});
+            CHECK_INT(status_of(&game).leader, LEADER);
+        }
+        CHECK(server_of(&game)->election.round > 0);
+        game_free(&game);
+    }
+}
+
 static void nothing_happens_without_reconfig_enabled(void)
 {
     struct game game = game_prepare();
@@ -729,6 +752,7 @@ static const struct test_case cases[] = {
     {"who looks learns from votes", who_looks_learns_from_votes},
     {"who has no vote is told the same once", who_has_no_vote_is_told_once},
     {"who has no vote goes where the voters are, back as well", who_has_no_vote_goes_where_the_voters_are},
+    {"a server's round stays positive, whatever rounds it hears", the_round_stays_positive},
     {"nobody votes for who weighs nothing", nobody_votes_for_who_weighs_nothing},
     {"with reconfigs, a weightless server decides whether it stands",
      with_reconfigs_a_weightless_server_decides_whether_it_stands},
