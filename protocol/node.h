@@ -199,6 +199,7 @@ struct output {
         } exit;
         struct {
             struct bytes text;
+            bool is_outside_digest; /* it may hold what no seed decides, such as the real time */
         } log;
         struct {
             struct bytes octets;

@@ -434,6 +434,9 @@ static uint64_t trace_output(uint64_t trace, const struct output *output)
     if (output->type == OUTPUT_SENT) {
         return trace; /* the octets sent say the same */
     }
+    if (output->type == OUTPUT_LOG && output->log.is_outside_digest) {
+        return trace;
+    }
     trace = trace_mix(trace, (uint64_t)output->type, 1);
     switch (output->type) {
     case OUTPUT_OPEN:
