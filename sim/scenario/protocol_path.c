@@ -73,9 +73,24 @@ static void tell_once(const char *name, const char *path)
     }
 }
 
+char *protocol_path_in_python(const char *name)
+{
+    return g_str_has_suffix(name, ".c") ? g_strdup_printf("%.*spy", (int)strlen(name) - 1, name) : NULL;
+}
+
+char *protocol_path_find_translation(const char *file, const char *name)
+{
+    g_autofree char *above = g_path_get_dirname(file);
+    g_autofree char *folder = g_build_filename(above, "python", NULL);
+    g_autofree char *translated = protocol_path_in_python(name);
+    return translated == NULL ? NULL : file_in(folder, translated);
+}
+
 char *protocol_path_find(const char *file, const char *name)
 {
+    g_autofree char *translated = strchr(name, '/') == NULL ? protocol_path_in_python(name) : NULL;
     char *path = look_for(file, name);
+    path = path == NULL && translated != NULL ? look_for(file, translated) : path;
     for (const char *rest = name; path == NULL && (rest = strchr(rest, '/')) != NULL;) {
         rest += strspn(rest, "/");
         path = look_for(file, rest);

@@ -15,6 +15,14 @@ void protocol_path_set_library(char *folder);
  * It then leaves out the name's leading folders, one after the other, and says on stderr what it has found. */
 char *protocol_path_find(const char *file, const char *name);
 
+/* Returns "echo.py" for "echo.c" in a new string, and NULL for a name with another ending.
+ *
+ * The scenarios of a lab serve both languages.  So protocol_path_find() takes that file if the C file is missing. */
+char *protocol_path_in_python(const char *name);
+
+/* Returns the path of python/start/NAME.py beside `file` for the name start/NAME.c in a new string, or NULL. */
+char *protocol_path_find_translation(const char *file, const char *name);
+
 /* Returns a scenario or a schedule as it has to be written to `file`, in a new string.  `text` names its protocol from
  * the working directory.  `file` is NULL where nobody knows it, as for standard output. */
 char *protocol_path_relocate(const char *text, const char *file);

@@ -40,7 +40,9 @@ const struct plugin_program *role_file_take(struct scenario_line *line, const st
     }
     const char *name = line->raw + line->words[word].column - 1; /* it may contain blanks */
     line->next = line->count;
-    g_autofree char *path = protocol_path_find(line->file, name);
+    g_autofree char *path =
+        g_str_has_suffix(protocol->path, ".py") ? protocol_path_find_translation(line->file, name) : NULL;
+    path = path != NULL ? path : protocol_path_find(line->file, name);
     if (path == NULL) {
         line_fail(line, word, "there is no file '%.200s' beside the scenario or in the current folder", name);
         return NULL;

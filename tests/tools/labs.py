@@ -5,7 +5,8 @@ mistakes   each patch in mistakes/ fails the tests that it names and no other; w
 solutions  solution/, alternative/ and each patch in variants/ get all points on each range of seeds
 mutants    which changes of one line, among the lines that the solution adds to start/, keep all points
 
-The submissions stay in build/labs/LAB/, ready for `zksim lab check`.  The status is 1 if a mistake or a solution gets other points than it should.
+The submissions stay in build/labs/LAB/, ready for `zksim lab check`; those in Python stay in its folder python/.
+The status is 1 if a mistake or a solution gets other points than it should.
 """
 import argparse
 import concurrent.futures
@@ -40,18 +41,26 @@ def file_of(lab):
     return ini["lab"]["file"]
 
 
-def copy_of(lab, origin, name):
-    """A scenario that `origin` lacks comes from the solution."""
-    folder = BUILT / lab.name / name
+def part_of(folder, options):
+    """Where a lab, or its folder in build/, has the files of the chosen language."""
+    return folder / "python" if options.language == "python" else folder
+
+
+def copy_of(options, lab, origin, name):
+    """A scenario that `origin` lacks comes from the solution.  One that python/ lacks comes from the folders for C."""
+    folder = part_of(BUILT / lab.name, options) / name
+    ignored = shutil.ignore_patterns("*.[ch]") if options.language == "python" else None
     shutil.rmtree(folder, ignore_errors=True)
-    shutil.copytree(lab / "solution", folder)
-    shutil.copytree(lab / origin, folder, dirs_exist_ok=True)
+    for source in ("solution", origin):
+        for files in (lab / source, part_of(lab, options) / source):
+            if files.is_dir():
+                shutil.copytree(files, folder, ignore=ignored, dirs_exist_ok=True)
     return folder
 
 
-def patched(lab, patch):
+def patched(options, lab, patch):
     text = patch.read_text()
-    folder = copy_of(lab, "start" if "\n--- start/" in text else "solution", patch.stem)
+    folder = copy_of(options, lab, "start" if "\n--- start/" in text else "solution", patch.stem)
     done = subprocess.run(["patch", "-s", "-p1", "-F0", "--no-backup-if-mismatch", "-d", folder], input=text, text=True, check=False)
     return folder if done.returncode == 0 else sys.exit(f"{patch} does not apply")
 
@@ -92,10 +101,10 @@ def check_ranges(options, lab, folder):
     return [check(options, lab, folder, *(["--seed", str(RANGE_DISTANCE * number + 1)] if number > 0 else [])) | {"range": number} for number in numbers]
 
 
-def report(lab, folder, results, is_right):
+def report(folder, results, is_right):
     points = " ".join(str(result["points"]) for result in results)
     seconds = sum(result["seconds"] for result in results) / len(results)
-    print(f"{lab.name}/{folder.name}: {points} points, {seconds:.1f} CPU s each", flush=True)
+    print(f"{folder.relative_to(BUILT)}: {points} points, {seconds:.1f} CPU s each", flush=True)
     wrong = [result for result in results if not is_right(result)]
     for result in wrong:
         print(f"    NOT AS EXPECTED in range {result['range']}: " + (f"Fails: {' '.join(result['failed'])}" if result["compiles"] else "does not compile"))
@@ -104,19 +113,19 @@ def report(lab, folder, results, is_right):
 
 def measure_mistakes(options, lab, pool):
     def is_right(folder):
-        names = set((lab / f"mistakes/{folder.name}.patch").read_text().splitlines()[1].removeprefix("Fails:").split())
+        names = set((part_of(lab, options) / f"mistakes/{folder.name}.patch").read_text().splitlines()[1].removeprefix("Fails:").split())
         return lambda result: result["compiles"] and (set(result["failed"]) == names if result["range"] == 0 else bool(names & set(result["failed"])))
 
-    folders = chosen([patched(lab, patch) for patch in lab.glob("mistakes/*.patch")], options)
+    folders = chosen([patched(options, lab, patch) for patch in part_of(lab, options).glob("mistakes/*.patch")], options)
     rows = zip(folders, pool.map(lambda folder: check_ranges(options, lab, folder), folders))
-    return all([report(lab, folder, results, is_right(folder)) for folder, results in rows])
+    return all([report(folder, results, is_right(folder)) for folder, results in rows])
 
 
 def measure_solutions(options, lab, pool):
-    folders = [copy_of(lab, origin.name, origin.name) for origin in [lab / "solution", *lab.glob("alternative")]]
-    folders = chosen(folders + [patched(lab, patch) for patch in lab.glob("variants/*.patch")], options)
+    folders = [copy_of(options, lab, origin.name, origin.name) for origin in [lab / "solution", *part_of(lab, options).glob("alternative")]]
+    folders = chosen(folders + [patched(options, lab, patch) for patch in part_of(lab, options).glob("variants/*.patch")], options)
     rows = zip(folders, pool.map(lambda folder: check_ranges(options, lab, folder), folders))
-    return all([report(lab, folder, results, lambda result: result["points"] == result["most"]) for folder, results in rows])
+    return all([report(folder, results, lambda result: result["points"] == result["most"]) for folder, results in rows])
 
 
 # ---- mutants ------------------------------------------------------------------------------------------------------
@@ -170,6 +179,7 @@ def main():
     parser.add_argument("zksim")
     parser.add_argument("measure", choices=measures)
     parser.add_argument("labs", nargs="*", metavar="LAB", help="a number or a folder (default: all)")
+    parser.add_argument("--language", choices=["c", "python"], default="c", help="without LAB, the labs that have it")
     parser.add_argument("--only", type=lambda text: text.split(","), help="names of submissions, or lines of mutants, with commas between them")
     parser.add_argument("--ranges", type=int, default=1, help="so many ranges of seeds")
     parser.add_argument("--first-range", type=int, default=0, help="0 is the range that students try")
@@ -178,7 +188,11 @@ def main():
     parser.add_argument("--survivors", action="store_true", help="only the mutants that survived the last time")
     parser.add_argument("-j", type=int, default=1, dest="jobs")
     options = parser.parse_intermixed_args()
-    labs = [find_lab(name) for name in options.labs] or sorted(ROOT.glob("scenarios/labs/[0-9]*"))
+    if options.measure == "mutants" and options.language != "c":
+        parser.error("mutants are made only of C")
+    labs = [find_lab(name) for name in options.labs] or [lab for lab in sorted(ROOT.glob("scenarios/labs/[0-9]*")) if part_of(lab, options).is_dir()]
+    if lacking := [lab.name for lab in labs if not part_of(lab, options).is_dir()]:
+        parser.error(f"{lacking[0]} has no folder python/")
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
         return not all([measures[options.measure](options, lab, pool) for lab in labs])
 

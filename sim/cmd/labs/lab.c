@@ -96,13 +96,15 @@ const struct lab *lab_named(GPtrArray *labs, const char *text, GError **error)
     if (!is_lab) {
         g_set_error(error, COMMAND_ERROR, 0, "--lab '%s': a lab's number or a folder with lab.ini is needed", text);
     } else if (lab != NULL) {
-        lab->is_copy = true;
+        for (struct lab *version = lab; version != NULL; version = version->in_python) {
+            version->is_copy = true;
+        }
         g_ptr_array_add(labs, lab);
     }
     return lab;
 }
 
-/* The first whose file is in the present folder; NULL: none. */
+/* The first whose file is in the present folder; NULL: none.  A file in Python counts only if no lab has its own. */
 static const struct lab *first_here(const GPtrArray *labs)
 {
     const struct lab *found = NULL;
@@ -110,7 +112,17 @@ static const struct lab *first_here(const GPtrArray *labs)
         const struct lab *lab = g_ptr_array_index(labs, i);
         found = g_file_test(lab->file, G_FILE_TEST_IS_REGULAR) ? lab : NULL;
     }
+    for (guint i = 0; i < labs->len && found == NULL; i++) {
+        const struct lab *lab = g_ptr_array_index(labs, i);
+        found = lab_version_here(lab) != NULL ? lab : NULL;
+    }
     return found;
+}
+
+static bool lies_in(const struct lab *lab)
+{
+    g_autofree char *python = g_build_filename(lab->folder, "python", NULL);
+    return is_same_folder("..", lab->folder) || is_same_folder("..", python);
 }
 
 /* Whether the present folder has the name that `lab start` gives it, or lies in the lab's own. */
@@ -119,7 +131,7 @@ static bool is_folder_of(const struct lab *lab)
     g_autofree char *here = g_get_current_dir();
     g_autofree char *name = g_path_get_basename(here);
     g_autofree char *usual = g_path_get_basename(lab->folder);
-    return strcmp(name, usual) == 0 || is_same_folder("..", lab->folder);
+    return strcmp(name, usual) == 0 || lies_in(lab);
 }
 
 /* A copy among the installed labs has the same file as its original. */
@@ -152,14 +164,15 @@ const struct lab *lab_of_folder(const GPtrArray *labs, GError **error)
         return NULL;
     }
     if (lab == NULL) {
-        g_set_error_literal(error, COMMAND_ERROR, 0,
-                            "this folder has no file of a lab, such as exactly-once.c; 'zksim lab start N' makes one");
+        g_set_error_literal(
+            error, COMMAND_ERROR, 0,
+            "this folder has no file of a lab, such as exactly-once.c or .py; 'zksim lab start N' makes one");
         return NULL;
     }
     lab = choose_among_alike(labs, lab, error);
-    bool is_in_copy =
-        lab != NULL && (g_file_test("lab.ini", G_FILE_TEST_EXISTS) ||
-                        (g_file_test("../lab.ini", G_FILE_TEST_EXISTS) && !is_same_folder("..", lab->folder)));
+    bool is_below_lab = g_file_test("../lab.ini", G_FILE_TEST_EXISTS) ||
+                        (is_same_folder("..", "../../python") && g_file_test("../../lab.ini", G_FILE_TEST_EXISTS));
+    bool is_in_copy = lab != NULL && (g_file_test("lab.ini", G_FILE_TEST_EXISTS) || (is_below_lab && !lies_in(lab)));
     if (is_in_copy) {
         fprintf(stderr,
                 "zksim: the installed lab %" G_GUINT64_FORMAT " is used; for your copy of it, add --lab FOLDER\n",

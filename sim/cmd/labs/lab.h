@@ -7,6 +7,7 @@
  *   lab_ini.c     reads one lab             lab_trial.c   runs one test, and with it the student's code
  *   lab.c         finds the lab that is meant   lab_judge.c   turns the results into points
  *   lab_story.c   tells of a run that failed    lab_print.c   prints them
+ *   lab_language.c  chooses between C and Python
  */
 #ifndef SIM_CMD_LABS_LAB_H
 #define SIM_CMD_LABS_LAB_H
@@ -36,16 +37,22 @@ struct lab_test {
 struct lab {
     uint64_t number; /* 0: the name of a copy's folder has none */
     char *folder, *title, *file;
-    char **files; /* in start/, in the order of their names; NULL after the last */
+    char **files; /* that the student gets, in the order of their names; NULL after the last */
     uint64_t minutes;
     bool is_mistaken; /* the file has a mistake, and the student finds it */
     bool is_copy;     /* it is not installed */
     GPtrArray *tests; /* struct lab_test */
+
+    struct lab *in_python; /* the same lab with the files of python/ and their seeds; NULL: there are none */
+    bool is_translation;   /* it is another lab's `in_python` */
 };
 
 /* The lab in that folder; NULL with an error. */
 struct lab *lab_read(const char *folder, GError **error);
 void lab_free(struct lab *lab);
+
+/* The path of a file as the student gets it, in a new string. */
+char *lab_start_file(const struct lab *lab, const char *name);
 
 /* False with an error if a query of the lab's scenarios is missing or wrong. */
 bool lab_check_queries(const struct lab *lab, GError **error);
@@ -64,6 +71,26 @@ const struct lab *lab_named(GPtrArray *labs, const char *text, GError **error);
 
 /* The lab whose file lies in the present folder; NULL with an error if there is none, or if it may be another. */
 const struct lab *lab_of_folder(const GPtrArray *labs, GError **error);
+
+/* ---- languages ----
+ *
+ * The versions of a lab are the lab itself and its `in_python`.
+ */
+
+bool lab_is_python(const struct lab *lab);
+const char *lab_language(const struct lab *lab);
+
+/* The version that --language names, or the lab itself for NULL.  Otherwise an error names the labs that have one. */
+const struct lab *lab_in_language(const GPtrArray *labs, const struct lab *lab, const char *language, GError **error);
+
+/* The first version whose file lies in the present folder, or NULL. */
+const struct lab *lab_version_here(const struct lab *lab);
+
+/* The same, but NULL with an error if there is none, or if the student means another.  `language` may be NULL. */
+const struct lab *lab_version_to_check(const struct lab *lab, const char *language, GError **error);
+
+/* README.md or hints.md without the parts for the other language, in a new string; NULL with an error. */
+char *lab_read_text(const struct lab *lab, const char *name, GError **error);
 
 /* ---- labs with a mistake to find ---- */
 

@@ -18,6 +18,7 @@ struct call {
     enum format format;
     const char *format_name;
     const struct lab *lab; /* that --lab names; NULL: none */
+    const char *language;  /* that --language names; NULL: none */
     const char *test;      /* that --test names; NULL: none */
     const char *pages;     /* a folder for the pages of all tests that failed; NULL: none */
     struct lab_options options;
@@ -41,7 +42,7 @@ static int list(const struct call *call, GError **error)
     (void)error;
     GString *out = g_string_new(NULL);
     if (call->format != FORMAT_JSON) {
-        g_string_printf(out, "%3s  %-36s %7s  %s\n", "lab", "title", "minutes", "file");
+        g_string_printf(out, "%3s  %-36s %7s  %-9s  %s\n", "lab", "title", "minutes", "languages", "file");
     }
     for (guint i = 0; i < call->labs->len; i++) {
         const struct lab *lab = g_ptr_array_index(call->labs, i);
@@ -51,10 +52,16 @@ static int list(const struct call *call, GError **error)
             json_string(out, "title", lab->title);
             json_uint(out, "minutes", lab->minutes);
             json_string(out, "file", lab->file);
+            json_array(out, "languages");
+            for (const struct lab *version = lab; version != NULL; version = version->in_python) {
+                json_string(out, NULL, lab_language(version));
+            }
+            json_array_end(out);
             json_line_end(out);
         } else {
-            g_string_append_printf(out, "%3" G_GUINT64_FORMAT "  %-36s %7" G_GUINT64_FORMAT "  %s\n", lab->number,
-                                   lab->title, lab->minutes, lab->file);
+            g_string_append_printf(out, "%3" G_GUINT64_FORMAT "  %-36s %7" G_GUINT64_FORMAT "  %-9s  %s\n", lab->number,
+                                   lab->title, lab->minutes, lab->in_python != NULL ? "c, python" : lab_language(lab),
+                                   lab->file);
         }
     }
     print_result(call, out);
@@ -63,40 +70,52 @@ static int list(const struct call *call, GError **error)
 
 /* ---- start ----------------------------------------------------------------------------------------------------------------- */
 
-/* Never over a file that is there: it may be somebody's work. */
-static bool copy(const char *from_folder, const char *name, const char *to_folder, GError **error)
+static bool is_free(const char *folder, const char *name, GError **error)
 {
-    char *source = g_build_filename(from_folder, name, NULL);
-    char *target = g_build_filename(to_folder, name, NULL);
-    char *text = NULL;
-    gsize length = 0;
-    bool ok = g_file_get_contents(source, &text, &length, error);
-    if (ok && g_file_test(target, G_FILE_TEST_EXISTS)) {
+    g_autofree char *target = g_build_filename(folder, name, NULL);
+    bool exists = g_file_test(target, G_FILE_TEST_EXISTS);
+    if (exists) {
         g_set_error(error, COMMAND_ERROR, 0, "%s exists already; name another folder", target);
-        ok = false;
     }
-    ok = ok && g_file_set_contents(target, text, (gssize)length, error);
-    g_free(text);
-    g_free(target);
-    g_free(source);
-    return ok;
+    return !exists;
+}
+
+/* A file that is there may be somebody's work.  Then nothing is written, so that no folder gets two languages. */
+static bool has_room(const struct lab *lab, const char *folder, GError **error)
+{
+    bool ok = is_free(folder, lab->file, error);
+    for (char **file = lab->files; ok && *file != NULL; file++) {
+        ok = is_free(folder, *file, error);
+    }
+    return ok && is_free(folder, "README.md", error);
+}
+
+static bool put(const char *folder, const char *name, const char *text, gssize length, GError **error)
+{
+    g_autofree char *target = g_build_filename(folder, name, NULL);
+    return g_file_set_contents(target, text, length, error);
+}
+
+static bool copy(const struct lab *lab, const char *name, const char *folder, GError **error)
+{
+    g_autofree char *source = lab_start_file(lab, name);
+    g_autofree char *text = NULL;
+    gsize length = 0;
+    return g_file_get_contents(source, &text, &length, error) && put(folder, name, text, (gssize)length, error);
+}
+
+static bool write_text(const struct lab *lab, const char *folder, GError **error)
+{
+    g_autofree char *text = lab_read_text(lab, "README.md", error);
+    return text != NULL && put(folder, "README.md", text, -1, error);
 }
 
 /* A file with a mistake, which the number chooses; without one chance does. */
 static bool write_mistaken(const struct lab *lab, const struct call *call, const char *folder, GError **error)
 {
-    char *target = g_build_filename(folder, lab->file, NULL);
     uint64_t number = call->student == 0 ? 1 + g_random_int() % 10000 : call->student;
-    char *text = lab_mistaken_file(lab, number, error);
-    bool ok = text != NULL;
-    if (ok && g_file_test(target, G_FILE_TEST_EXISTS)) {
-        g_set_error(error, COMMAND_ERROR, 0, "%s exists already; name another folder", target);
-        ok = false;
-    }
-    ok = ok && g_file_set_contents(target, text, -1, error);
-    g_free(text);
-    g_free(target);
-    return ok;
+    g_autofree char *text = lab_mistaken_file(lab, number, error);
+    return text != NULL && put(folder, lab->file, text, -1, error);
 }
 
 /* The usual name of the student's folder is that of the lab, and a copy may lie in the present folder. */
@@ -112,9 +131,8 @@ static bool is_no_lab(const char *folder, GError **error)
 
 static bool mark_copy(const struct lab *lab, const char *folder, GError **error)
 {
-    g_autofree char *path = g_build_filename(folder, LAB_COPY_MARK, NULL);
     g_autofree char *text = g_strconcat(lab->folder, "\n", NULL);
-    return g_file_set_contents(path, text, -1, error);
+    return put(folder, LAB_COPY_MARK, text, -1, error);
 }
 
 static int start(const struct call *call, GError **error)
@@ -126,25 +144,26 @@ static int start(const struct call *call, GError **error)
         return command_usage("lab", "start: --lab names the lab, so only a folder may follow");
     }
     const struct lab *lab = call->lab != NULL ? call->lab : lab_numbered(call->labs, call->first, error);
+    lab = lab == NULL ? NULL : lab_in_language(call->labs, lab, call->language, error);
     char *name = lab == NULL ? NULL : g_path_get_basename(lab->folder);
     const char *folder = call->lab != NULL ? call->first : call->second;
     folder = folder == NULL ? name : folder;
-    bool ok = lab != NULL && is_no_lab(folder, error);
+    bool ok = lab != NULL && is_no_lab(folder, error) && has_room(lab, folder, error);
     if (ok && g_mkdir_with_parents(folder, 0755) != 0) {
         g_set_error(error, COMMAND_ERROR, 0, "cannot make the folder %s: %s", folder, g_strerror(errno));
         ok = false;
     }
-    char *source = ok ? g_build_filename(lab->folder, "start", NULL) : NULL;
     for (char **file = ok ? lab->files : NULL; ok && *file != NULL; file++) {
-        ok = copy(source, *file, folder, error);
+        ok = copy(lab, *file, folder, error);
     }
     ok = ok && (!lab->is_mistaken || write_mistaken(lab, call, folder, error));
-    ok = ok && copy(lab->folder, "README.md", folder, error) && (!lab->is_copy || mark_copy(lab, folder, error));
+    ok = ok && write_text(lab, folder, error) && (!lab->is_copy || mark_copy(lab, folder, error));
     GString *out = g_string_new(NULL);
     if (ok && call->format == FORMAT_JSON) {
         json_object(out, NULL);
         json_uint(out, "lab", lab->number);
         json_string(out, "folder", folder);
+        json_string(out, "file", lab->file);
         json_line_end(out);
     } else if (ok) {
         char *files = g_strjoinv(" and ", lab->files);
@@ -157,7 +176,6 @@ static int start(const struct call *call, GError **error)
         g_free(files);
     }
     print_result(call, out);
-    g_free(source);
     g_free(name);
     return ok ? STATUS_AS_EXPECTED : STATUS_USAGE;
 }
@@ -171,15 +189,10 @@ static const struct lab *enter(const struct call *call, GError **error)
         g_set_error(error, COMMAND_ERROR, 0, "%s: %s", call->first, g_strerror(errno));
         return NULL;
     }
-    if (call->lab != NULL && !g_file_test(call->lab->file, G_FILE_TEST_IS_REGULAR)) {
-        g_set_error(error, COMMAND_ERROR, 0, "this folder has no file %s, which the lab needs", call->lab->file);
-        return NULL;
-    }
-    if (call->lab != NULL) {
-        return call->lab;
-    }
-    const struct lab *lab = lab_of_folder(call->labs, error);
-    return lab != NULL && lab_check_queries(lab, error) ? lab : NULL;
+    const struct lab *lab = call->lab != NULL ? call->lab : lab_of_folder(call->labs, error);
+    bool ok = lab != NULL && (call->lab != NULL || lab_check_queries(lab, error)) &&
+              lab_in_language(call->labs, lab, call->language, error) != NULL;
+    return ok ? lab_version_to_check(lab, call->language, error) : NULL;
 }
 
 static bool find_test(const struct lab *lab, const char *name, const struct lab_test **found, GError **error)
@@ -276,6 +289,7 @@ static char **command_to_check(const struct call *call, const struct lab *lab)
     g_strv_builder_add_many(words, program, "lab", "check", "--format", call->format_name, "--lab", lab->folder,
                             "--report", call->page, call->options.fails_fast ? "--fail-fast" : NULL, NULL);
     add_option(words, "--seed", call->options.seed == 0 ? NULL : seed);
+    add_option(words, "--language", lab_language(lab));
     add_option(words, "--test", call->test);
     add_option(words, "--pages", call->pages);
     return g_strv_builder_end(words);
@@ -309,11 +323,12 @@ static int hint(const struct call *call, GError **error)
                                                    : lab_numbered(call->labs, call->second, error);
     uint64_t number = 1;
     char *text = NULL;
-    char *path = lab == NULL ? NULL : g_build_filename(lab->folder, "hints.md", NULL);
+    const struct lab *here = call->language == NULL ? lab_version_here(lab) : NULL;
+    lab = here != NULL || lab == NULL ? here : lab_in_language(call->labs, lab, call->language, error);
     bool ok =
         lab != NULL &&
         (call->first == NULL || command_parse_number(call->first, "the number of the hint", 1, 99, &number, error)) &&
-        g_file_get_contents(path, &text, NULL, error);
+        (text = lab_read_text(lab, "hints.md", error)) != NULL;
     char **hints = g_strsplit(ok ? text : "", "## ", -1);
     uint64_t count = g_strv_length(hints) - (ok ? 1 : 0);
     if (ok && number > count) {
@@ -335,7 +350,6 @@ static int hint(const struct call *call, GError **error)
     print_result(call, out);
     g_strfreev(hints);
     g_free(text);
-    g_free(path);
     return ok ? STATUS_AS_EXPECTED : STATUS_USAGE;
 }
 
@@ -345,6 +359,9 @@ static int grade(const struct call *call, GError **error)
 {
     if (call->first == NULL) {
         return command_usage("lab", "grade: the class is needed: an export, or a folder with one for each student");
+    }
+    if (call->language != NULL) {
+        return command_usage("lab", "grade: each student's files tell the language; leave out --language");
     }
     return grade_class(call->labs, call->first, &call->grading, error);
 }
@@ -383,6 +400,7 @@ int command_lab(int argc, char **argv)
     char *page = NULL;
     char *student = NULL;
     g_autofree char *lab = NULL;
+    g_autofree char *language = NULL;
     g_autofree char *seed = NULL;
     g_autofree char *test = NULL;
     g_autofree char *pages = NULL;
@@ -391,6 +409,7 @@ int command_lab(int argc, char **argv)
     const GOptionEntry entries[] = {
         {"lab", 0, 0, G_OPTION_ARG_FILENAME, &lab, "The lab that is meant: its number, or the folder of your copy",
          "LAB"},
+        {"language", 0, 0, G_OPTION_ARG_STRING, &language, "start, hint: c (default) or python", "LANGUAGE"},
         {"seed", 0, 0, G_OPTION_ARG_STRING, &seed, "check, grade: Begin the lab's ranges of seeds at N", "N"},
         {"test", 0, 0, G_OPTION_ARG_STRING, &test, "check: Run only this test, and those that it counts after", "NAME"},
         {"fail-fast", 0, 0, G_OPTION_ARG_NONE, &fails_fast, "check: Stop after the first test that fails", NULL},
@@ -419,6 +438,7 @@ int command_lab(int argc, char **argv)
                             .second = argc > 3 ? argv[3] : NULL,
                             .format_name = format == NULL ? "text" : format,
                             .watches = watches,
+                            .language = language,
                             .test = test,
                             .pages = all_pages,
                             .options = {.fails_fast = fails_fast, .wants_all_pages = pages != NULL},

@@ -2,10 +2,12 @@
 #include <string.h>
 
 #include "sim/cmd/labs/lab.h"
+#include "sim/scenario/protocol_path.h"
 #include "sim/words/lookalike.h"
 #include "sim/words/text_file.h"
 
 #define START "start"
+#define PYTHON_START "python/" START
 #define INI_OCTETS_MAX (1U << 20)
 #define SEED_MAX (UINT64_MAX / 2) /* so that --seed can move a range */
 #define EVENTS_MOST 1000000U
@@ -29,7 +31,7 @@ static void free_test(gpointer at)
     g_free(test);
 }
 
-void lab_free(struct lab *lab)
+static void free_version(struct lab *lab)
 {
     g_free(lab->folder);
     g_free(lab->title);
@@ -37,6 +39,20 @@ void lab_free(struct lab *lab)
     g_strfreev(lab->files);
     g_ptr_array_free(lab->tests, TRUE);
     g_free(lab);
+}
+
+void lab_free(struct lab *lab)
+{
+    g_clear_pointer(&lab->in_python, free_version);
+    free_version(lab);
+}
+
+char *lab_start_file(const struct lab *lab, const char *name)
+{
+    g_autofree char *own = g_build_filename(lab->folder, PYTHON_START, name, NULL);
+    return lab->is_translation && g_file_test(own, G_FILE_TEST_EXISTS)
+               ? g_steal_pointer(&own)
+               : g_build_filename(lab->folder, START, name, NULL);
 }
 
 /* ---- lines and values ---- */
@@ -150,7 +166,7 @@ static bool add_part(const struct lab *lab, struct lab_test *test, const char *n
 {
     struct lab_part part = {0};
     bool is_own = test->faults != NULL;
-    part.frame = is_own ? g_build_filename(lab->folder, START, name, NULL) : NULL;
+    part.frame = is_own ? lab_start_file(lab, name) : NULL;
     part.scenario = is_own ? g_strdup(name) : g_build_filename(lab->folder, name, NULL);
     part.stricter = is_own ? g_build_filename(lab->folder, name, NULL) : NULL;
     if (is_own && !g_file_test(part.stricter, G_FILE_TEST_IS_REGULAR)) {
@@ -194,6 +210,45 @@ static bool read_parts(GKeyFile *file, const struct lab *lab, struct lab_test *t
     return ok;
 }
 
+/* Reads "1..5" for all scenarios with seeds, or "calm.scn:1..5" for one. */
+static bool change_seeds(struct lab_test *test, const char *word, GError **error)
+{
+    g_auto(GStrv) halves = g_strsplit(word, ":", 2);
+    const char *name = halves[1] == NULL ? NULL : halves[0];
+    g_autofree char *ending = g_strconcat("/", name, NULL);
+    struct lab_part range = {0};
+    bool has_found = false;
+    if (!read_range(name == NULL ? word : halves[1], &range, error)) {
+        return false;
+    }
+    for (guint i = 0; i < test->parts->len; i++) {
+        struct lab_part *part = &g_array_index(test->parts, struct lab_part, i);
+        if (part->explores == range.explores &&
+            (name == NULL || g_str_has_suffix(part->frame == NULL ? part->scenario : part->frame, ending))) {
+            part->first_seed = range.first_seed;
+            part->last_seed = range.last_seed;
+            has_found = true;
+        }
+    }
+    if (!has_found) {
+        g_set_error(error, COMMAND_ERROR, 0, "python=%s: it can only change the seeds of this test's scenarios", word);
+    }
+    return has_found;
+}
+
+/* A range for one scenario counts before one for all, wherever it stands. */
+static bool read_python_seeds(GKeyFile *file, struct lab_test *test, GError **error)
+{
+    g_auto(GStrv) words = words_of(file, test->name, "python");
+    bool ok = true;
+    for (int are_named = 0; are_named <= 1; are_named++) {
+        for (char **word = words; ok && word != NULL && *word != NULL; word++) {
+            ok = (strchr(*word, ':') != NULL) != are_named || change_seeds(test, *word, error);
+        }
+    }
+    return ok;
+}
+
 static bool add_after(const struct lab *lab, struct lab_test *test, const char *name)
 {
     for (guint i = 0; i < lab->tests->len - 1; i++) {
@@ -223,7 +278,7 @@ static bool read_after(GKeyFile *file, const struct lab *lab, struct lab_test *t
 
 static bool read_test(GKeyFile *file, const char *group, struct lab *lab, GError **error)
 {
-    static const char keys[] = "title, points, seeds, scenarios, after, faults, events";
+    static const char keys[] = "title, points, seeds, scenarios, after, faults, events, python";
     struct lab_test *test = g_new0(struct lab_test, 1);
     g_ptr_array_add(lab->tests, test);
     test->name = g_strdup(group);
@@ -237,7 +292,8 @@ static bool read_test(GKeyFile *file, const char *group, struct lab *lab, GError
               read_number(file, group, "points", 1000, &points, error) &&
               (!g_key_file_has_key(file, group, "events", NULL) ||
                read_number(file, group, "events", UINT32_MAX, &test->events_most, error)) &&
-              read_parts(file, lab, test, error) && read_after(file, lab, test, error);
+              read_parts(file, lab, test, error) && read_after(file, lab, test, error) &&
+              (!lab->is_translation || read_python_seeds(file, test, error));
     test->points = (unsigned)points;
     return ok;
 }
@@ -282,37 +338,66 @@ static gint compare_texts(gconstpointer a, gconstpointer b)
     return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
-static char **files_to_start(const struct lab *lab, GError **error)
+static bool is_of_c(const char *name)
 {
-    char *folder = g_build_filename(lab->folder, START, NULL);
-    GDir *dir = g_dir_open(folder, 0, error);
-    GPtrArray *names = g_ptr_array_new();
-    const char *name;
-    while (dir != NULL && (name = g_dir_read_name(dir)) != NULL) {
-        g_ptr_array_add(names, g_strdup(name));
-    }
-    g_ptr_array_sort(names, compare_texts);
-    g_ptr_array_add(names, NULL);
-    if (dir != NULL && names->len == 1) {
-        g_set_error(error, COMMAND_ERROR, 0, "%s has no file", folder);
-    }
-    g_clear_pointer(&dir, g_dir_close);
-    g_free(folder);
-    return (char **)g_ptr_array_free(names, FALSE);
+    return g_str_has_suffix(name, ".c") || g_str_has_suffix(name, ".h");
 }
 
-struct lab *lab_read(const char *folder, GError **error)
+static bool add_files(const struct lab *lab, const char *start, GPtrArray *names, GError **error)
+{
+    g_autofree char *folder = g_build_filename(lab->folder, start, NULL);
+    g_autoptr(GDir) dir = g_dir_open(folder, 0, error);
+    for (const char *name; dir != NULL && (name = g_dir_read_name(dir)) != NULL;) {
+        if (!(lab->is_translation && is_of_c(name)) && strcmp(name, "__pycache__") != 0 &&
+            !g_ptr_array_find_with_equal_func(names, name, g_str_equal, NULL)) {
+            g_ptr_array_add(names, g_strdup(name));
+        }
+    }
+    if (dir != NULL && names->len == 0) {
+        g_set_error(error, COMMAND_ERROR, 0, "%s has no file", folder);
+    }
+    return dir != NULL && names->len > 0;
+}
+
+static bool list_files(struct lab *lab, GError **error)
+{
+    GPtrArray *names = g_ptr_array_new();
+    bool ok =
+        (!lab->is_translation || add_files(lab, PYTHON_START, names, error)) && add_files(lab, START, names, error);
+    g_ptr_array_sort(names, compare_texts);
+    g_ptr_array_add(names, NULL);
+    lab->files = (char **)g_ptr_array_free(names, FALSE);
+    return ok;
+}
+
+static struct lab *read_version(GKeyFile *file, const char *path, const char *folder, bool is_translation,
+                                GError **error)
 {
     g_autofree char *name = g_path_get_basename(folder);
-    g_autofree char *path = g_build_filename(folder, "lab.ini", NULL);
-    g_autoptr(GKeyFile) file = g_key_file_new();
     struct lab *lab = g_new0(struct lab, 1);
     lab->folder = g_strdup(folder);
     lab->number = g_ascii_isdigit(name[0]) ? g_ascii_strtoull(name, NULL, 10) : 0;
     lab->tests = g_ptr_array_new_with_free_func(free_test);
-    lab->files = load(file, path, error) && read_groups(file, path, lab, error) ? files_to_start(lab, error) : NULL;
-    if (lab->files == NULL || lab->files[0] == NULL) {
+    lab->is_translation = is_translation;
+    if (!read_groups(file, path, lab, error) || !list_files(lab, error)) {
         g_clear_pointer(&lab, lab_free);
+    }
+    return lab;
+}
+
+struct lab *lab_read(const char *folder, GError **error)
+{
+    g_autofree char *path = g_build_filename(folder, "lab.ini", NULL);
+    g_autoptr(GKeyFile) file = g_key_file_new();
+    struct lab *lab = load(file, path, error) ? read_version(file, path, folder, false, error) : NULL;
+    g_autofree char *name = lab == NULL || lab->is_mistaken ? NULL : protocol_path_in_python(lab->file);
+    g_autofree char *start = g_build_filename(folder, PYTHON_START, name, NULL);
+    if (name != NULL && g_file_test(start, G_FILE_TEST_IS_REGULAR)) {
+        g_key_file_set_string(file, "lab", "file", name);
+        lab->in_python = read_version(file, path, folder, true, error);
+        if (lab->in_python == NULL) {
+            g_clear_pointer(&lab, lab_free);
+        }
     }
     return lab;
 }

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "sim/cmd/labs/lab.h"
+#include "sim/scenario/protocol_path.h"
 #include "sim/words/input_file.h"
 #include "sim/words/lookalike.h"
 #include "sim/words/text_file.h"
@@ -44,9 +45,16 @@ static char **lines_of(const char *text)
     return g_strv_builder_end(kept);
 }
 
+/* A student may name the file in Python where the frame names the one in C. */
+static bool is_same_line(const char *frame, const char *own)
+{
+    g_autofree char *translated = g_str_has_prefix(frame, "protocol ") ? protocol_path_in_python(frame) : NULL;
+    return own != NULL && (strcmp(frame, own) == 0 || g_strcmp0(translated, own) == 0);
+}
+
 static void compare(char **frame, char **own, GString *why)
 {
-    while (*frame != NULL && g_strcmp0(*frame, *own) == 0) {
+    while (*frame != NULL && is_same_line(*frame, *own)) {
         frame++;
         own++;
     }
