@@ -12,7 +12,7 @@ cp -r "$prefix/share/zksim/scenarios/labs" "$labs"
 expect 0 'installed: the solutions' make -s install-lecturers DESTDIR="$scratch" PREFIX=/usr
 expect 0 '' diff -r scenarios/labs "$labs"
 
-withdraw() { sim/cmd/package/withdraw.sh "$1" solution alternative variants mistakes; }
+withdraw() { sim/cmd/package/withdraw.sh "$1" {,python/}{solution,alternative,variants,mistakes}; }
 expect 0 "'make install-lecturers' adds them" withdraw "$shared"
 expect 0 '' diff -r "$prefix/share/zksim/scenarios/labs" "$labs"
 
