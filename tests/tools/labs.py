@@ -1,7 +1,8 @@
 #!/usr/bin/python3
 """Measures whether the tests of a lab tell right work from wrong work.  docs/guides/writing-labs.md says what a lab's folder holds.
 
-mistakes   each patch in mistakes/ fails the tests that it names and no other; with other seeds than the students', at least one of them
+mistakes   each patch in mistakes/ fails the tests after `Fails:`, and no other but those after `May fail:`;
+           with other seeds than the students', at least one of them
 solutions  solution/, alternative/ and each patch in variants/ get all points on each range of seeds
 mutants    which changes of one line, among the lines that the solution adds to start/, keep all points
 
@@ -111,11 +112,22 @@ def report(folder, results, is_right):
     return not wrong
 
 
+def failures_of(patch):
+    """The tests that a mistake has to fail, and all that it may fail."""
+    _, second, third = patch.read_text().splitlines()[:3]
+    sure = set(second.removeprefix("Fails:").split())
+    return sure, sure | set(third.removeprefix("May fail:").split() if third.startswith("May fail:") else [])
+
+
 def measure_mistakes(options, lab, pool):
     def is_right(folder):
-        names = set((part_of(lab, options) / f"mistakes/{folder.name}.patch").read_text().splitlines()[1].removeprefix("Fails:").split())
-        return lambda result: result["compiles"] and (set(result["failed"]) == names if result["range"] == 0 else bool(names & set(result["failed"])))
+        sure, possible = failures_of(part_of(lab, options) / f"mistakes/{folder.name}.patch")
+        return lambda result: result["compiles"] and (sure <= set(result["failed"]) <= possible if result["range"] == 0 else bool(sure & set(result["failed"])))
 
+    for patch in part_of(lab, options).glob("mistakes/*.patch"):
+        (sure, possible), original = failures_of(patch), lab / "mistakes" / patch.name
+        if original.exists() and not sure <= failures_of(original)[0] <= possible:
+            sys.exit(f"{patch} names other tests than {original}")
     folders = chosen([patched(options, lab, patch) for patch in part_of(lab, options).glob("mistakes/*.patch")], options)
     rows = zip(folders, pool.map(lambda folder: check_ranges(options, lab, folder), folders))
     return all([report(folder, results, is_right(folder)) for folder, results in rows])

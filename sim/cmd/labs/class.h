@@ -27,7 +27,8 @@ struct student {
     unsigned entries, unread;
     uint64_t unpacked_octets, kept_octets;
 
-    const struct lab *lab;         /* NULL: there is nothing to check */
+    const struct lab *lab; /* NULL: there is nothing to check */
+    bool is_in_python;
     GHashTable *chosen;            /* from paths in the folder that is checked to struct handed_file */
     struct submission *submission; /* NULL: not checked */
 };

@@ -31,6 +31,14 @@ struct sought {
     GBytes *start; /* the file as `lab start` gives it; NULL: it gives none */
 };
 
+static GBytes *read_start(const struct lab *lab, const char *name)
+{
+    g_autofree char *path = lab_start_file(lab, name);
+    char *text = NULL;
+    gsize length = 0;
+    return g_file_get_contents(path, &text, &length, NULL) ? g_bytes_new_take(text, length) : NULL;
+}
+
 static bool is_unchanged(const struct handed_file *file, const struct sought *sought)
 {
     return sought->start != NULL && g_bytes_equal(file->octets, sought->start);
@@ -65,11 +73,7 @@ static const char *reason_for(const struct handed_file *best, const struct hande
 static struct handed_file *choose_among(struct student *student, GPtrArray *candidates, const struct lab *lab,
                                         const char *name)
 {
-    g_autofree char *start_path = g_build_filename(lab->folder, "start", name, NULL);
-    char *text = NULL;
-    gsize length = 0;
-    g_autoptr(GBytes) start =
-        g_file_get_contents(start_path, &text, &length, NULL) ? g_bytes_new_take(text, length) : NULL;
+    g_autoptr(GBytes) start = read_start(lab, name);
     struct sought sought = {name, start};
     g_ptr_array_sort_with_data(candidates, compare_files, &sought);
     struct handed_file *best = candidates->len == 0 ? NULL : g_ptr_array_index(candidates, 0);
@@ -113,21 +117,22 @@ static bool is_of_a_lab(const struct handed_file *file, const GPtrArray *labs)
 {
     bool is = false;
     for (guint i = 0; !is && i < labs->len; i++) {
-        const struct lab *lab = g_ptr_array_index(labs, i);
-        is = name_stands_for(file->name, lab->file);
-        for (char **name = lab->files; !is && *name != NULL; name++) {
-            is = name_stands_for(file->name, *name);
+        for (const struct lab *lab = g_ptr_array_index(labs, i); !is && lab != NULL; lab = lab->in_python) {
+            is = name_stands_for(file->name, lab->file);
+            for (char **name = lab->files; !is && *name != NULL; name++) {
+                is = name_stands_for(file->name, *name);
+            }
         }
     }
     return is;
 }
 
 /* Finds the file beside `work`, or anywhere, or as the only one of its kind that is named after no lab. */
-static struct handed_file *choose_file(struct student *student, const GPtrArray *labs, const struct lab *lab,
-                                       const char *name, const struct handed_file *work)
+static GPtrArray *find_candidates(const struct student *student, const GPtrArray *labs, const char *name,
+                                  const struct handed_file *work)
 {
     g_autoptr(GPtrArray) near = files_named(student, name, work);
-    g_autoptr(GPtrArray) found = near->len > 0 ? g_ptr_array_ref(near) : files_named(student, name, NULL);
+    GPtrArray *found = near->len > 0 ? g_ptr_array_ref(near) : files_named(student, name, NULL);
     if (found->len == 0 && student->unread == 0) { /* otherwise the right file may be among those left out */
         for (guint i = 0; i < student->files->len; i++) {
             struct handed_file *file = g_ptr_array_index(student->files, i);
@@ -137,7 +142,52 @@ static struct handed_file *choose_file(struct student *student, const GPtrArray 
         }
         g_ptr_array_set_size(found, found->len == 1 ? 1 : 0);
     }
+    return found;
+}
+
+static struct handed_file *choose_file(struct student *student, const GPtrArray *labs, const struct lab *lab,
+                                       const char *name, const struct handed_file *work)
+{
+    g_autoptr(GPtrArray) found = find_candidates(student, labs, name, work);
     return choose_among(student, found, lab, name);
+}
+
+/* ---- the language ---- */
+
+enum effort { EFFORT_NO_FILE, EFFORT_UNCHANGED, EFFORT_CHANGED };
+
+static enum effort effort_in(const struct student *student, const GPtrArray *labs, const struct lab *version)
+{
+    g_autoptr(GPtrArray) found = find_candidates(student, labs, version->file, NULL);
+    g_autoptr(GBytes) start = read_start(version, version->file);
+    enum effort most = EFFORT_NO_FILE;
+    for (guint i = 0; i < found->len && most != EFFORT_CHANGED; i++) {
+        most =
+            is_unchanged(found->pdata[i], &(struct sought){version->file, start}) ? EFFORT_UNCHANGED : EFFORT_CHANGED;
+    }
+    return most;
+}
+
+static bool has_file_of(const struct student *student, const struct lab *version)
+{
+    g_autoptr(GPtrArray) found = files_named(student, version->file, NULL);
+    return found->len > 0;
+}
+
+/* A script of any name beside the unchanged C file is no work in Python. */
+static const struct lab *choose_version(struct student *student, const GPtrArray *labs, const struct lab *lab)
+{
+    const struct lab *python = lab->in_python;
+    enum effort in_c = python == NULL ? EFFORT_CHANGED : effort_in(student, labs, lab);
+    if (python == NULL || !has_file_of(student, python)) {
+        return in_c == EFFORT_NO_FILE && effort_in(student, labs, python) != EFFORT_NO_FILE ? python : lab;
+    }
+    bool is_python = effort_in(student, labs, python) > in_c;
+    if (in_c != EFFORT_NO_FILE) {
+        student_note(student, "It has work in C and in Python; %s.",
+                     is_python ? "Python counts, because the C file is the unchanged start file" : "C counts");
+    }
+    return is_python ? python : lab;
 }
 
 /* ---- the files that it includes --------------------------------------------------------------------------------------------- */
@@ -199,11 +249,29 @@ static void choose_included(struct student *student, const struct lab *lab, cons
     }
 }
 
+/* Python can import a file in many ways, so all files that it could find are taken. */
+static void choose_modules(struct student *student, const struct handed_file *work)
+{
+    for (guint i = 0; i < student->files->len && !student->is_refused; i++) {
+        struct handed_file *file = g_ptr_array_index(student->files, i);
+        bool is_module = file != work && lies_with(file, work) && g_str_has_suffix(file->name, ".py");
+        g_autofree char *path = is_module ? path_within("", file->path + folder_length(work)) : NULL;
+        if (path != NULL && !g_hash_table_contains(student->chosen, path) &&
+            g_hash_table_find(student->chosen, is_in_the_way, path) == NULL) {
+            g_hash_table_insert(student->chosen, g_steal_pointer(&path), file);
+        }
+        if (g_hash_table_size(student->chosen) > INCLUDES) {
+            student_note(student, "It has more than %u files in Python; remove what the lab does not need.", INCLUDES);
+            student->is_refused = true;
+        }
+    }
+}
+
 /* ---- the lab ---------------------------------------------------------------------------------------------------------------- */
 
 enum evidence { EVIDENCE_NONE, EVIDENCE_SIMILAR_NAME, EVIDENCE_NAME, EVIDENCE_NAME_AT_TOP };
 
-static enum evidence evidence_of(const struct student *student, const struct lab *lab)
+static enum evidence evidence_of_version(const struct student *student, const struct lab *lab)
 {
     g_autoptr(GPtrArray) found = files_named(student, lab->file, NULL);
     enum evidence best = EVIDENCE_NONE;
@@ -215,6 +283,13 @@ static enum evidence evidence_of(const struct student *student, const struct lab
         best = MAX(best, evidence);
     }
     return best;
+}
+
+static enum evidence evidence_of(const struct student *student, const struct lab *lab)
+{
+    enum evidence own = evidence_of_version(student, lab);
+    enum evidence in_python = lab->in_python == NULL ? EVIDENCE_NONE : evidence_of_version(student, lab->in_python);
+    return MAX(own, in_python);
 }
 
 /* The one lab with the best evidence, or NULL.  `numbers` gets all labs that have some; their count is returned in *count. */
@@ -269,8 +344,11 @@ static void choose_files(struct student *student, const GPtrArray *labs, const s
             student_note(student, "%s is missing.", *name);
         }
     }
-    choose_included(student, lab, work);
-    student->lab = student->is_refused ? NULL : lab;
+    if (lab_is_python(lab)) {
+        choose_modules(student, work);
+    } else {
+        choose_included(student, lab, work);
+    }
 }
 
 static void choose_for(struct student *student, const GPtrArray *labs, const struct lab *wanted)
@@ -281,18 +359,22 @@ static void choose_for(struct student *student, const GPtrArray *labs, const str
     const struct lab *lab = wanted == NULL ? found : wanted;
     /* Beside the file of another lab, a file with any other name is more likely a part of that one. */
     bool is_other = lab != NULL && count > 0 && evidence_of(student, lab) == EVIDENCE_NONE;
-    struct handed_file *work = lab == NULL || is_other ? NULL : choose_file(student, labs, lab, lab->file, NULL);
+    const struct lab *version = lab == NULL || is_other ? NULL : choose_version(student, labs, lab);
+    struct handed_file *work = version == NULL ? NULL : choose_file(student, labs, version, version->file, NULL);
     if (work != NULL) {
         if (wanted == NULL && count > 1) {
             student_note(student, "It has files of %s; %s counts, unless --lab names another lab.", numbers->str,
                          work->path);
         }
-        choose_files(student, labs, lab, work);
+        choose_files(student, labs, version, work);
+        student->lab = student->is_refused ? NULL : lab;
+        student->is_in_python = lab_is_python(version);
     } else if (is_other) {
         student_note(student, "It has no %s, but work for %s; ask the student for the right file.", lab->file,
                      numbers->str);
     } else if (lab != NULL && !student->is_refused) {
-        student_note(student, "It has no %s; give the student's file that name, or ask for it.", lab->file);
+        student_note(student, "It has no %s%s; give the student's file that name, or ask for it.", lab->file,
+                     lab->in_python == NULL ? "" : " or .py");
     } else if (count > 1 && lab == NULL) {
         student_note(student, "It has files of %s; say with --lab which one is meant.", numbers->str);
     } else if (lab == NULL) {

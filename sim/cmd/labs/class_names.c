@@ -175,7 +175,8 @@ bool path_is_hidden(const char *path)
 {
     g_auto(GStrv) parts = g_strsplit_set(path, "/", -1);
     for (char **part = parts; *part != NULL; part++) {
-        if ((**part == '.' && strcmp(*part, "..") != 0) || strcmp(*part, "__MACOSX") == 0) {
+        if ((**part == '.' && strcmp(*part, "..") != 0) || strcmp(*part, "__MACOSX") == 0 ||
+            strcmp(*part, "site-packages") == 0) {
             return true;
         }
     }

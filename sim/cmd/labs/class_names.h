@@ -35,7 +35,7 @@ bool name_has_ending_of(const char *name, const char *other);
 /* The length of the name without ".zip", ".tar.gz" and the like; 0 if it is no archive's. */
 size_t name_of_archive(const char *name);
 
-/* Whether a part of the path is what systems and tools leave behind, such as .git and __MACOSX. */
+/* Whether a part of the path is what systems and tools leave behind, such as .git, __MACOSX and site-packages. */
 bool path_is_hidden(const char *path);
 
 /* The path that `name` means in `folder`, without "." and "..", in a new string; NULL if it is absolute or lies above the top. */

@@ -23,6 +23,7 @@
 #define OCTETS(mib) ((uint64_t)(mib) << 20)
 
 struct reading {
+    bool takes_any_python; /* otherwise ann.py at the top is rather a script of the lecturer's */
     const char *path;
     const char *output;
     GPtrArray *expected; /* the names of all labs' files */
@@ -215,8 +216,8 @@ static char *owner_of_file(const struct reading *reading, const char *name, cons
         *file += strlen(owner) + strspn(name + strlen(owner), " _-.");
     } else if (name_of_archive(name) > 0) {
         owner = g_strndup(name, name_of_archive(name));
-    } else if (g_str_has_suffix(name, ".c")) {
-        owner = g_strndup(name, strlen(name) - strlen(".c"));
+    } else if (g_str_has_suffix(name, ".c") || (reading->takes_any_python && g_str_has_suffix(name, ".py"))) {
+        owner = g_strndup(name, (gsize)(strrchr(name, '.') - name));
     }
     return owner;
 }
@@ -352,10 +353,11 @@ static GPtrArray *files_of_labs(const GPtrArray *labs)
 {
     GPtrArray *names = g_ptr_array_new();
     for (guint i = 0; i < labs->len; i++) {
-        const struct lab *lab = g_ptr_array_index(labs, i);
-        g_ptr_array_add(names, lab->file);
-        for (char **file = lab->files; *file != NULL; file++) {
-            g_ptr_array_add(names, *file);
+        for (const struct lab *lab = g_ptr_array_index(labs, i); lab != NULL; lab = lab->in_python) {
+            g_ptr_array_add(names, lab->file);
+            for (char **file = lab->files; *file != NULL; file++) {
+                g_ptr_array_add(names, *file);
+            }
         }
     }
     return names;
@@ -368,6 +370,7 @@ GPtrArray *class_read(const GPtrArray *labs, const char *path, const struct grad
     g_autoptr(GHashTable) by_key = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     struct reading reading = {
         .path = path, .output = grading->output, .expected = expected, .students = students, .by_key = by_key};
+    reading.takes_any_python = grading->lab != NULL && (grading->lab->in_python != NULL || lab_is_python(grading->lab));
     bool ok = true;
     if (grading->is_for_gradescope) {
         reading.only = student_of(&reading, "", "submission");

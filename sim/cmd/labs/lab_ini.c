@@ -11,6 +11,7 @@
 #define INI_OCTETS_MAX (1U << 20)
 #define SEED_MAX (UINT64_MAX / 2) /* so that --seed can move a range */
 #define EVENTS_MOST 1000000U
+#define EVENTS_MOST_IN_PYTHON 200000U /* a flood of messages has to end within seconds */
 
 static void clear_part(gpointer at)
 {
@@ -276,9 +277,15 @@ static bool read_after(GKeyFile *file, const struct lab *lab, struct lab_test *t
     return true;
 }
 
+static bool read_events(GKeyFile *file, const char *key, struct lab_test *test, GError **error)
+{
+    return !g_key_file_has_key(file, test->name, key, NULL) ||
+           read_number(file, test->name, key, UINT32_MAX, &test->events_most, error);
+}
+
 static bool read_test(GKeyFile *file, const char *group, struct lab *lab, GError **error)
 {
-    static const char keys[] = "title, points, seeds, scenarios, after, faults, events, python";
+    static const char keys[] = "title, points, seeds, scenarios, after, faults, events, python, python-events";
     struct lab_test *test = g_new0(struct lab_test, 1);
     g_ptr_array_add(lab->tests, test);
     test->name = g_strdup(group);
@@ -286,14 +293,13 @@ static bool read_test(GKeyFile *file, const char *group, struct lab *lab, GError
     g_array_set_clear_func(test->parts, clear_part);
     test->after = g_array_new(FALSE, FALSE, sizeof(guint));
     test->faults = words_of(file, group, "faults");
-    test->events_most = EVENTS_MOST;
+    test->events_most = lab_is_python(lab) ? EVENTS_MOST_IN_PYTHON : EVENTS_MOST;
     uint64_t points = 0;
     bool ok = has_only(file, group, keys, error) && read_text(file, group, "title", &test->title, error) &&
-              read_number(file, group, "points", 1000, &points, error) &&
-              (!g_key_file_has_key(file, group, "events", NULL) ||
-               read_number(file, group, "events", UINT32_MAX, &test->events_most, error)) &&
+              read_number(file, group, "points", 1000, &points, error) && read_events(file, "events", test, error) &&
               read_parts(file, lab, test, error) && read_after(file, lab, test, error) &&
-              (!lab->is_translation || read_python_seeds(file, test, error));
+              (!lab->is_translation ||
+               (read_python_seeds(file, test, error) && read_events(file, "python-events", test, error)));
     test->points = (unsigned)points;
     return ok;
 }

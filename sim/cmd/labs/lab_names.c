@@ -18,10 +18,31 @@ static bool has_word(const char *text, const char *word)
     return false;
 }
 
+/* A file in Python has no table to read, so it is loaded. */
+static char *load_names(const char *path)
+{
+    const struct plugin_program *program = program_load(path, NULL);
+    if (program == NULL) {
+        return g_strdup("");
+    }
+    const struct program_names *lists[] = {&program->roles, &program->states, &program->observations,
+                                           &program->settings, &program->mistakes};
+    GString *names = g_string_new(NULL);
+    for (size_t i = 0; i < G_N_ELEMENTS(lists); i++) {
+        for (uint32_t k = 0; k < lists[i]->count; k++) {
+            g_string_append_printf(names, "%s ", lists[i]->items[k]);
+        }
+    }
+    return g_string_free(names, FALSE);
+}
+
 /* The lists of names in the table of the file that students get, in a new string; NULL if it has no table. */
 static char *given_names(const struct lab *lab)
 {
-    g_autofree char *path = g_build_filename(lab->folder, "start", lab->file, NULL);
+    g_autofree char *path = lab_start_file(lab, lab->file);
+    if (lab_is_python(lab) && !lab->is_mistaken) {
+        return load_names(path);
+    }
     g_autofree char *text = lab->is_mistaken ? lab_mistaken_file(lab, 1, NULL) : NULL;
     if (text == NULL && !g_file_get_contents(path, &text, NULL, NULL)) {
         return NULL;
@@ -36,6 +57,12 @@ static char *given_names(const struct lab *lab)
         g_string_append_printf(names, "%s ", pieces[i]);
     }
     return g_string_free(names, FALSE);
+}
+
+static bool is_added(const struct lab *lab, const char *name)
+{
+    g_autofree char *given = given_names(lab);
+    return given != NULL && !has_word(given, name);
 }
 
 static void add_line(struct scenario_line *line, void *words)
@@ -132,8 +159,7 @@ static bool has_nodes(const struct scenario_plugins *plugins, const struct progr
 char *lab_find_hiding_name(const struct lab *lab, const struct scenario *scenario)
 {
     const struct plugin_program *program = scenario->plugins.program;
-    g_autofree char *given = program == NULL ? NULL : given_names(lab);
-    if (given == NULL) {
+    if (program == NULL) {
         return NULL;
     }
     g_autofree char *used = used_words(scenario);
@@ -148,8 +174,8 @@ char *lab_find_hiding_name(const struct lab *lab, const struct scenario *scenari
     for (size_t i = 0; i < G_N_ELEMENTS(lists); i++) {
         for (uint32_t k = 0; k < lists[i].names->count; k++) {
             const char *name = lists[i].names->items[k];
-            if (!has_word(given, name) && !has_nodes(&scenario->plugins, lists[i].names, k) &&
-                hides(program, lists[i].names, name, used)) {
+            if (!has_nodes(&scenario->plugins, lists[i].names, k) && hides(program, lists[i].names, name, used) &&
+                is_added(lab, name)) {
                 return g_strdup_printf("Your %s '%s' has a name that this test needs for something else.  Rename it.\n",
                                        lists[i].kind, name);
             }

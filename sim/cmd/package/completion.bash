@@ -14,7 +14,7 @@ _zksim_options() {
 # What the help of an option names: "text (default), json or junit".
 _zksim_choices() {
     local command=run
-    case ${COMP_WORDS[1]} in assess | compare | guard | drawn | lab) command=${COMP_WORDS[1]} ;; esac
+    case ${COMP_WORDS[1]} in assess | compare | guard | drawn | lab | new) command=${COMP_WORDS[1]} ;; esac
     "${COMP_WORDS[0]}" "$command" --help | sed -n "s/^  $1=[^ ]* *//p" | sed 's/.*: //; s/([a-z]*)//g; s/,//g; s/ or / /g'
 }
 
@@ -34,7 +34,7 @@ _zksim_complete() {
             --set | --base-set | --new-set) known=$(_zksim_names settings | sed 's/$/=/') ;;
             --release) known=$("${COMP_WORDS[0]}" list settings | grep '^release ' | grep -oE '3\.[0-9]+\.[0-9]+') ;;
             --guarantee | --check) known=$(_zksim_names guarantees) ;;
-            --format | --record) known=$(_zksim_choices "$before") ;;
+            --format | --record | --language) known=$(_zksim_choices "$before") ;;
             *)
                 case $word:${COMP_WORDS[1]} in
                     -*) known=$(_zksim_options) ;;
