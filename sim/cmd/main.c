@@ -17,6 +17,7 @@
 #include "sim/cmd/labs/sandbox/judge.h"
 #include "sim/cmd/labs/sandbox/runner_main.h"
 #include "sim/plugin/contain.h"
+#include "sim/plugin/exec/exec.h"
 #include "sim/run/simulation_version.h"
 #include "sim/scenario/protocol_path.h"
 
@@ -213,6 +214,8 @@ int main(int argc, char **argv)
     claim_stack();
     keep_standard_files_apart();
     protocol_path_set_library(installed_path("scenarios"));
+    char *python = installed_path("python/zksim_host");
+    exec_set_python_folder(python != NULL ? python : installed_path("sim/plugin/python/zksim_host"));
     g_log_set_handler("GLib", G_LOG_LEVEL_ERROR | G_LOG_FLAG_FATAL | G_LOG_FLAG_RECURSION, fatal_message, NULL);
     runner_main(&argc, &argv);
     judge_begin(argc, argv);

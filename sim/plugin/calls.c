@@ -31,6 +31,11 @@ void plugin_calls_for(struct plugin *self, const struct input *input, struct out
     sanitizer_enter(self->sanitizer);
 }
 
+const struct plugin *plugin_calls_node(void)
+{
+    return step.self;
+}
+
 static const struct plugin_roster *roster(void)
 {
     return &step.self->config.roster;

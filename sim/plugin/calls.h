@@ -18,4 +18,7 @@ extern const struct zksim_host plugin_calls;
 /* Sets the step that later calls belong to. */
 void plugin_calls_for(struct plugin *self, const struct input *input, struct outputs *outputs);
 
+/* Returns the node that takes that step. */
+const struct plugin *plugin_calls_node(void);
+
 #endif

@@ -110,10 +110,15 @@ void contain_adopt_hurry(bool is_hurrying, bool has_cut_short)
     hurry.has_cut_short = hurry.has_cut_short || has_cut_short;
 }
 
-_Noreturn void contain_lose_patience(const void *place)
+void contain_note_endless(void)
 {
     hurry.has_cut_short = hurry.has_cut_short || hurry.is_on;
     hurry.is_on = hurry.is_allowed;
+}
+
+_Noreturn void contain_lose_patience(const void *place)
+{
+    contain_note_endless();
     contain_fail("does not return", place);
 }
 

@@ -29,6 +29,9 @@ const char *contain(const struct plugin_program *program, void (*call)(void *arg
 void contain_fail(const char *why, const void *place) __attribute__((noreturn));
 void contain_lose_patience(const void *place) __attribute__((noreturn));
 
+/* Notes a call that did not return, as contain_lose_patience() does. */
+void contain_note_endless(void);
+
 /* Finds the calls in the plug-in's code that have led here, innermost first.  Returns how many it has stored. */
 size_t contain_find_callers(uintptr_t *places, size_t most);
 

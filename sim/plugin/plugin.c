@@ -42,7 +42,9 @@ static void make_call(void *argument)
     if (call->then == NULL && call->type == INPUT_BOOT && call->program->construct != NULL) {
         call->program->construct(call->program->offset);
     }
-    if (call->then != NULL) {
+    if (call->then != NULL && program_is_external(call->program)) {
+        call->program->external->tell((uintptr_t)call->then, call->news);
+    } else if (call->then != NULL) {
         call->then(call->news);
     } else if (call->type == INPUT_BOOT && protocol->start != NULL) {
         protocol->start();
@@ -82,6 +84,16 @@ static const char *run_call(struct plugin *self, void *call)
     return self->has_called_exit ? why : heap_finish_step(why);
 }
 
+/* Tracebacks and a runtime's warnings hold paths, addresses and times. */
+static void keep_printed_lines_outside_digest(struct outputs *outputs)
+{
+    for (size_t i = 0; i < outputs->count; i++) {
+        if (outputs->items[i].type == OUTPUT_LOG) {
+            outputs->items[i].log.is_outside_digest = true;
+        }
+    }
+}
+
 static void enter(struct plugin *self, struct call *call, const struct input *input, struct outputs *outputs)
 {
     call->program = self->config.program;
@@ -90,6 +102,9 @@ static void enter(struct plugin *self, struct call *call, const struct input *in
     printed_begin(outputs);
     const char *why =
         plugin_is_remote(call->program) ? plugin_remote->step(self, run_call, call) : run_call(self, call);
+    if (program_is_external(call->program)) {
+        keep_printed_lines_outside_digest(outputs);
+    }
     if (why != NULL) {
         end(outputs, self->has_called_exit ? EXIT_ON_PURPOSE : EXIT_BROKEN, why);
     }

@@ -340,44 +340,39 @@ static bool check_object(struct plugin_program *program, GError **error)
 }
 
 /* The file that names the code may be a stranger's. */
-static bool may_load(const char *path, bool is_object, GError **error)
+static bool may_load(const char *path, const char *full, const char *verb, GError **error)
 {
+    if (program_count == PROGRAMS_MAX) {
+        return refuse(path, "more than 16 protocols in one process", error);
+    }
     if (policy == PROGRAM_ANNOUNCE) {
-        char *full = g_canonicalize_filename(path, NULL);
         char *shown = printable_text(full, strlen(full));
-        fprintf(stderr, "zksim: %s and running the protocol %s\n", is_object ? "loading" : "compiling", shown);
+        fprintf(stderr, "zksim: %s and running the protocol %s\n", verb, shown);
         g_free(shown);
-        g_free(full);
     }
     return policy != PROGRAM_REFUSE || refuse(path, "this command only reads, and runs no protocol's code", error);
 }
 
-/* Finds the program however its path is spelled. */
-static const struct plugin_program *find_loaded(const char *path, bool is_sanitized)
+static const struct plugin_program *find_loaded(const char *full, bool is_sanitized)
 {
-    char *full = g_canonicalize_filename(path, NULL);
     const struct plugin_program *found = NULL;
     for (uint32_t i = 0; i < program_count && found == NULL; i++) {
         bool is_same = strcmp(programs[i].full_path, full) == 0 && programs[i].is_sanitized == is_sanitized;
         found = is_same ? &programs[i] : NULL;
     }
-    g_free(full);
     return found;
 }
 
 static const struct plugin_program *load_once(const char *path, bool is_sanitized, GError **error)
 {
-    const struct plugin_program *loaded = find_loaded(path, is_sanitized);
+    g_autofree char *full = g_canonicalize_filename(path, NULL);
+    const struct plugin_program *loaded = find_loaded(full, is_sanitized);
     if (loaded != NULL) {
         return loaded;
     }
-    if (program_count == PROGRAMS_MAX) {
-        refuse(path, "more than 16 protocols in one process", error);
-        return NULL;
-    }
     struct plugin_program *program = &programs[program_count];
     bool is_object = g_str_has_suffix(path, ".so");
-    if (!may_load(path, is_object, error)) {
+    if (!may_load(path, full, is_object ? "loading" : "compiling", error)) {
         return NULL;
     }
     bool has_libraries = false;
@@ -397,6 +392,25 @@ static const struct plugin_program *load_once(const char *path, bool is_sanitize
     bool ok = plugin_remote != NULL ? plugin_remote->open(program, error)
                                     : (!is_object || check_object(program, error)) && program_open(program, error);
     if (!ok) {
+        return NULL;
+    }
+    program_count++;
+    return program;
+}
+
+const struct plugin_program *program_load_external(const char *path, const char *full_path,
+                                                   bool (*open)(struct plugin_program *program, GError **error),
+                                                   GError **error)
+{
+    const struct plugin_program *loaded = find_loaded(full_path, false);
+    if (loaded != NULL || !may_load(path, full_path, "starting", error)) {
+        return loaded;
+    }
+    struct plugin_program *program = &programs[program_count];
+    *program = (struct plugin_program){.path = g_strdup(path), .full_path = g_strdup(full_path)};
+    if (!open(program, error)) {
+        g_clear_pointer(&program->path, g_free);
+        g_clear_pointer(&program->full_path, g_free);
         return NULL;
     }
     program_count++;

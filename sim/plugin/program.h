@@ -23,6 +23,18 @@ struct program_names {
     uint32_t count;
 };
 
+struct node;
+
+/* What a program in another process (exec/exec.h) has in place of debugging information and function pointers. */
+struct program_external {
+    /* as in reading.h */
+    void (*variables)(const struct node *node, GString *json);
+    void (*log_layout)(const struct node *node, GString *json);
+    bool (*message)(struct bytes payload, GString *json);
+
+    void (*tell)(uintptr_t callback, const struct zksim_zk *news);
+};
+
 struct plugin_program {
     char *path; /* of the file that was named */
     char *full_path;
@@ -43,7 +55,13 @@ struct plugin_program {
     uint8_t *initial; /* a copy of the variables as loaded */
     struct program_names roles, messages, timers, operations, observations, states, files, mistakes, settings;
     int64_t defaults[PROGRAM_SETTINGS_MAX]; /* of the settings */
+    struct program_external *external;      /* NULL: its code is loaded into zksim */
 };
+
+static inline bool program_is_external(const struct plugin_program *program)
+{
+    return program->external != NULL;
+}
 
 /* A copy of the variables holds `data`, and then `thread_data`. */
 static inline size_t program_variable_octets(const struct plugin_program *program)
@@ -94,7 +112,12 @@ const struct plugin_program *program_load(const char *path, GError **error);
  * with a warning. */
 const struct plugin_program *program_load_sanitized(const char *path, GError **error);
 
-/* Makes program_load() do that from now on.  It does so anyway if CFLAGS or CXXFLAGS name a sanitizer. */
+/* As program_load(), for a program that `open` starts and describes.  `full_path` tells it from others. */
+const struct plugin_program *program_load_external(const char *path, const char *full_path,
+                                                   bool (*open)(struct plugin_program *program, GError **error),
+                                                   GError **error);
+
+/* Makes program_load() sanitize from now on.  It does so anyway if CFLAGS or CXXFLAGS name a sanitizer. */
 void program_sanitize_all(void);
 bool program_sanitizes_all(void);
 

@@ -156,6 +156,10 @@ static struct node_memory memory_of(const struct plugin_program *program, const 
 void reading_variables(const struct node *node, GString *json)
 {
     const struct plugin *plugin = (const struct plugin *)node;
+    if (program_is_external(plugin->config.program)) {
+        plugin->config.program->external->variables(node, json);
+        return;
+    }
     struct node_memory self = memory_of(plugin->config.program, node->arena);
     const GArray *variables = self.memory.info->variables;
     int values = 0;
@@ -180,6 +184,10 @@ void reading_variables(const struct node *node, GString *json)
 void reading_log_layout(const struct node *node, GString *json)
 {
     const struct plugin *plugin = (const struct plugin *)node;
+    if (program_is_external(plugin->config.program)) {
+        plugin->config.program->external->log_layout(node, json);
+        return;
+    }
     struct node_memory self = memory_of(plugin->config.program, node->arena);
     size_t start = json->len;
     self.plugin = plugin;
@@ -191,8 +199,13 @@ void reading_log_layout(const struct node *node, GString *json)
 
 bool reading_message(const struct plugin_config *config, const struct arena *arena, struct bytes octets, GString *json)
 {
-    struct node_memory self = memory_of(config->program, arena);
     size_t head = strnlen((const char *)octets.data, bytes_size(octets)) + MESSAGE_OVERHEAD;
+    if (program_is_external(config->program)) {
+        return head < bytes_size(octets) &&
+               config->program->external->message((struct bytes){octets.data + head, octets.length - (int32_t)head},
+                                                  json);
+    }
+    struct node_memory self = memory_of(config->program, arena);
     int message = head > bytes_size(octets) ? -1 : program_find(&config->program->messages, (const char *)octets.data);
     const struct type *type = message < 0 ? NULL : self.description->payloads[message];
     size_t start = json->len;

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/plugin/exec/exec.h"
 #include "sim/scenario/role_file.h"
 #include "sim/words/printable.h"
 
@@ -86,11 +87,39 @@ char *protocol_path_find_translation(const char *file, const char *name)
     return translated == NULL ? NULL : file_in(folder, translated);
 }
 
+/* The folder is looked for where a file would be.  If it is gone, the command runs beside the scenario. */
+static char *find_command(const char *file, const char *command, const char *folder)
+{
+    g_autofree char *beside = g_path_get_dirname(file);
+    bool is_example = folder != NULL && library != NULL && g_str_has_prefix(folder, LIBRARY);
+    g_autofree char *example = is_example ? g_build_filename(library, folder + strlen(LIBRARY), NULL) : NULL;
+    g_autofree char *relative =
+        folder == NULL || g_path_is_absolute(folder) ? NULL : g_build_filename(beside, folder, NULL);
+    const char *const places[] = {relative, folder, example};
+    const char *found = NULL;
+    for (size_t i = 0; i < G_N_ELEMENTS(places) && found == NULL; i++) {
+        found = places[i] != NULL && g_file_test(places[i], G_FILE_TEST_IS_DIR) ? places[i] : NULL;
+    }
+    g_autofree char *real = real_folder(found != NULL ? found : beside);
+    real[MAX(strlen(real) - 1, 1)] = '\0';
+    char *name = exec_name_join(real, command);
+    if (found == NULL && folder != NULL) {
+        g_autofree char *wanted = exec_name_join(folder, command);
+        tell_once(wanted, name);
+    }
+    return name;
+}
+
 char *protocol_path_find(const char *file, const char *name)
 {
     g_autofree char *translated = strchr(name, '/') == NULL ? protocol_path_in_python(name) : NULL;
     char *path = look_for(file, name);
     path = path == NULL && translated != NULL ? look_for(file, translated) : path;
+    g_autofree char *folder = NULL;
+    const char *command = path == NULL ? exec_name_split(name, &folder) : NULL;
+    if (command != NULL) {
+        return find_command(file, command, folder);
+    }
     for (const char *rest = name; path == NULL && (rest = strchr(rest, '/')) != NULL;) {
         rest += strspn(rest, "/");
         path = look_for(file, rest);
@@ -129,16 +158,25 @@ static char *folder_of_output(const char *file)
     return is_special ? NULL : real_folder(folder);
 }
 
-static char *name_in(const char *file, const char *path)
+/* `target` is absolute, and free of links. */
+static char *name_of_target(const char *file, const char *target)
 {
-    g_autofree char *target = real_file(path);
     g_autofree char *folder = folder_of_output(file);
     g_autofree char *examples = library == NULL ? NULL : real_folder(library);
     if (examples != NULL && g_str_has_prefix(target, examples) &&
         (folder == NULL || !g_str_has_prefix(folder, examples))) {
         return g_strconcat(LIBRARY, target + strlen(examples), NULL);
     }
-    return folder == NULL ? g_steal_pointer(&target) : path_from(folder, target);
+    return folder == NULL ? g_strdup(target) : path_from(folder, target);
+}
+
+static char *name_in(const char *file, const char *path)
+{
+    g_autofree char *folder = NULL;
+    const char *command = exec_is_command(path) ? exec_name_split(path, &folder) : NULL;
+    g_autofree char *target = command == NULL ? real_file(path) : real_folder(folder);
+    g_autofree char *name = name_of_target(file, target);
+    return command == NULL ? g_steal_pointer(&name) : exec_name_join(*name == '\0' ? NULL : name, command);
 }
 
 char *protocol_path_relocate(const char *text, const char *file)

@@ -12,7 +12,9 @@ void protocol_path_set_library(char *folder);
 /* Returns the path of the file that `name` means in the scenario or schedule `file`, in a new string, or NULL.
  *
  * It looks beside `file`, in the working directory, and in the library.  If that fails, one of the two files was moved.
- * It then leaves out the name's leading folders, one after the other, and says on stderr what it has found. */
+ * It then leaves out the name's leading folders, one after the other, and says on stderr what it has found.
+ *
+ * For `exec COMMAND` it returns the name with an absolute folder (sim/plugin/exec/exec.h). */
 char *protocol_path_find(const char *file, const char *name);
 
 /* Returns "echo.py" for "echo.c" in a new string, and NULL for a name with another ending.

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "sim/plugin/exec/exec.h"
 #include "sim/scenario/protocol_path.h"
 
 /* The protocol may have more names at the end. */
@@ -49,10 +50,13 @@ const struct plugin_program *role_file_take(struct scenario_line *line, const st
     }
     line->words[word].text = ""; /* the file exists, so its name needs no diagnosis */
     g_autoptr(GError) problem = NULL;
-    const struct plugin_program *program = program_load(path, &problem);
+    const struct plugin_program *program = exec_or_load(path, &problem);
     if (program == NULL) {
         line_fail(line, word, "%s", problem->message);
         return NULL;
+    }
+    if (program_is_external(program) != program_is_external(protocol)) {
+        line_fail(line, word, "C sends bytes and other languages send JSON, so they cannot share a scenario");
     }
     check_names(line, word, protocol, program);
     return line->failed ? NULL : program;

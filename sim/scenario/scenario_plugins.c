@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "sim/plugin/exec/exec.h"
 #include "sim/scenario/protocol_path.h"
 #include "sim/scenario/role_file.h"
 #include "sim/scenario/scenario_plugin_words.h"
@@ -37,7 +38,7 @@ void scenario_parse_protocol(struct scenario_line *line, struct scenario *scenar
         return;
     }
     line->words[word].text = ""; /* the file exists, so its name needs no diagnosis */
-    scenario->plugins.program = program_load(path, &problem);
+    scenario->plugins.program = exec_or_load(path, &problem);
     if (problem != NULL) {
         line_fail(line, word, "%s", problem->message);
         g_error_free(problem);
@@ -60,6 +61,9 @@ void scenario_parse_sanitize(struct scenario_line *line, struct scenario *scenar
 {
     GError *problem = NULL;
     const struct plugin_program *program = program_of(line);
+    if (!line->failed && program_is_external(program)) {
+        line_fail(line, 0, "'sanitize' is for C and C++, and this protocol runs in a process of its own");
+    }
     program = line->failed ? NULL : program_load_sanitized(program->path, &problem);
     if (problem != NULL) {
         line_fail(line, 0, "%s", problem->message);

@@ -21,11 +21,12 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
         may["sim/world"] = "sim/addresses sim/draws sim/words sim/record"
         may["sim/plugin"] = "sim/addresses sim/draws sim/plugin/inside sim/plugin/values sim/words"
         may["sim/plugin/remote"] = "sim/fields sim/plugin"
+        may["sim/plugin/exec"] = "sim/fields sim/plugin sim/words"
         may["sim/plugin/values"] = "sim/fields"
         may["sim/plugin/inside"] = ""
         may["sim/step_checks"] = may["sim/time"] = may["sim/conformance"] = may["sim/store"] = may["sim/clients"] = sim
         may["sim/chaos"] = sim " sim/time"
-        may["sim/scenario"] = sim " sim/plugin sim/plugin/inside sim/time sim/clients sim/chaos sim/store"
+        may["sim/scenario"] = sim " sim/plugin sim/plugin/exec sim/plugin/inside sim/time sim/clients sim/chaos sim/store"
         may["sim/run"] = may["sim/scenario"] " sim/scenario sim/conformance sim/step_checks"
         may["sim/schedules"] = may["sim/run"] " sim/run"
         run = may["sim/schedules"] " sim/schedules"

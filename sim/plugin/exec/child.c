@@ -1,0 +1,221 @@
+#define _GNU_SOURCE /* pipe2() */ /* NOLINT(bugprone-reserved-identifier,readability-identifier-naming) */
+#include "sim/plugin/exec/child.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <pthread.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "sim/plugin/exec/descendants.h"
+
+#define LOOK_MS 100 /* between two looks at a child that has not answered */
+#define ENDING_MS 2000
+#define READ_OCTETS 65536U
+
+static GPtrArray *children; /* all that were ever started */
+
+/* ---- starting and stopping ---- */
+
+static void close_file(int *file)
+{
+    if (*file >= 0) {
+        close(*file);
+    }
+    *file = -1;
+}
+
+static void forget(struct exec_child *child)
+{
+    close_file(&child->input);
+    close_file(&child->input_reader);
+    close_file(&child->output);
+    close_file(&child->error);
+    child->keeper = 0;
+}
+
+static void forget_all(void)
+{
+    for (guint i = 0; i < children->len; i++) {
+        forget(children->pdata[i]);
+    }
+}
+
+static void stop_all(void)
+{
+    for (guint i = 0; i < children->len; i++) {
+        exec_child_stop(children->pdata[i], false);
+    }
+}
+
+static void enlist(struct exec_child *child)
+{
+    if (children == NULL) {
+        children = g_ptr_array_new();
+        pthread_atfork(NULL, NULL, forget_all);
+        atexit(stop_all);
+    }
+    g_ptr_array_add(children, child);
+    child->input = child->input_reader = child->output = child->error = -1;
+    child->unsent = g_string_new(NULL);
+    child->received = g_string_new(NULL);
+    child->errors = g_string_new(NULL);
+}
+
+bool exec_child_start(struct exec_child *child)
+{
+    if (child->errors == NULL) {
+        enlist(child);
+    }
+    int input[2] = {-1, -1}, output[2] = {-1, -1}, error[2] = {-1, -1};
+    bool has_pipes = pipe2(input, O_CLOEXEC) == 0 && pipe2(output, O_CLOEXEC) == 0 && pipe2(error, O_CLOEXEC) == 0;
+    pid_t keeper = has_pipes ? keeper_start(&child->command, (const int[]){input[0], output[1], error[1]}) : -1;
+    int problem = errno;
+    close_file(&output[1]);
+    close_file(&error[1]);
+    child->input = input[1];
+    child->input_reader = input[0];
+    child->output = output[0];
+    child->error = error[0];
+    if (keeper < 0) {
+        forget(child);
+        errno = problem;
+        return false;
+    }
+    fcntl(child->input, F_SETFL, O_NONBLOCK);
+    fcntl(child->output, F_SETFL, O_NONBLOCK);
+    fcntl(child->error, F_SETFL, O_NONBLOCK);
+    g_string_truncate(child->unsent, 0);
+    g_string_truncate(child->received, 0);
+    child->sent = child->taken = child->searched = 0;
+    child->keeper = keeper;
+    return true;
+}
+
+/* Returns whether something was read.  The file is closed at its end. */
+static bool read_into(struct exec_child *child, int *file, GString *text)
+{
+    static char octets[READ_OCTETS];
+    ssize_t count = *file < 0 ? 0 : read(*file, octets, sizeof octets);
+    if (count > 0) {
+        g_string_append_len(text, octets, count);
+        child->octets += (size_t)count;
+    } else if (count == 0 || (errno != EAGAIN && errno != EINTR)) {
+        close_file(file);
+    }
+    return count > 0;
+}
+
+static void read_errors(struct exec_child *child)
+{
+    while (child->octets <= CHILD_OCTETS_MAX && read_into(child, &child->error, child->errors)) {
+    }
+}
+
+int exec_child_stop(struct exec_child *child, bool is_ending)
+{
+    if (!exec_child_runs(child)) {
+        return 0;
+    }
+    int status = keeper_stop(child->keeper, is_ending ? ENDING_MS : 0);
+    read_errors(child);
+    forget(child);
+    return status;
+}
+
+void exec_child_interrupt(struct exec_child *child)
+{
+    keeper_interrupt(child->keeper);
+}
+
+/* ---- lines ---- */
+
+void exec_child_begin(struct exec_child *child, struct exec_child_limits limits)
+{
+    g_string_truncate(child->errors, 0);
+    child->limits = limits;
+    child->octets = 0;
+    child->next_look_us = g_get_monotonic_time() + LOOK_MS * G_TIME_SPAN_MILLISECOND;
+    child->first_cpu_ms = -1;
+    child->asleep_ms = 0;
+}
+
+static void write_unsent(struct exec_child *child)
+{
+    ssize_t count = write(child->input, child->unsent->str + child->sent, child->unsent->len - child->sent);
+    child->sent += count > 0 ? (size_t)count : 0;
+    if (child->sent == child->unsent->len) {
+        g_string_truncate(child->unsent, 0);
+        child->sent = 0;
+    }
+}
+
+void exec_child_send(struct exec_child *child, const char *text, size_t length)
+{
+    g_string_append_len(child->unsent, text, (gssize)length);
+    write_unsent(child);
+}
+
+/* Reading /proc takes longer than most steps do, so the CPU time counts from the first look. */
+static enum exec_child_event check_limits(struct exec_child *child)
+{
+    if (child->octets > CHILD_OCTETS_MAX) {
+        return CHILD_TOO_MUCH;
+    }
+    if (g_get_monotonic_time() < child->next_look_us) {
+        return CHILD_LINE;
+    }
+    struct activity activity = descendants_activity(child->keeper);
+    child->next_look_us = g_get_monotonic_time() + LOOK_MS * G_TIME_SPAN_MILLISECOND;
+    child->first_cpu_ms = child->first_cpu_ms < 0 ? activity.cpu_ms : child->first_cpu_ms;
+    child->asleep_ms += activity.is_asleep ? LOOK_MS : 0;
+    return activity.cpu_ms - child->first_cpu_ms >= child->limits.cpu_ms ? CHILD_BUSY
+           : child->asleep_ms >= child->limits.asleep_ms                 ? CHILD_ASLEEP
+                                                                         : CHILD_LINE;
+}
+
+static void wait_for_more(struct exec_child *child)
+{
+    struct pollfd files[] = {{child->output, POLLIN, 0}, {child->error, POLLIN, 0}, {child->input, POLLOUT, 0}};
+    g_string_erase(child->received, 0, (gssize)child->taken);
+    child->searched = child->received->len;
+    child->taken = 0;
+    poll(files, child->unsent->len > 0 ? 3 : 2, LOOK_MS);
+    if (files[0].revents != 0) {
+        read_into(child, &child->output, child->received);
+    }
+    if (files[1].revents != 0) {
+        read_into(child, &child->error, child->errors);
+    }
+    if (files[2].revents != 0) {
+        write_unsent(child);
+    }
+}
+
+enum exec_child_event exec_child_receive(struct exec_child *child, char **line, size_t *length)
+{
+    for (;;) {
+        const GString *received = child->received;
+        const char *end = memchr(received->str + child->searched, '\n', received->len - child->searched);
+        if (end != NULL) {
+            *line = received->str + child->taken;
+            *length = (size_t)(end - *line);
+            child->taken = child->searched = child->taken + *length + 1;
+            return CHILD_LINE;
+        }
+        enum exec_child_event event = child->output < 0 ? CHILD_ENDED : check_limits(child);
+        if (event != CHILD_LINE) {
+            return event;
+        }
+        wait_for_more(child);
+    }
+}
+
+bool exec_child_finish(struct exec_child *child)
+{
+    read_errors(child);
+    const char *rest = child->received->str + child->taken;
+    return rest[strspn(rest, " \t\r\n")] == '\0';
+}

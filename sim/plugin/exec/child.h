@@ -1,0 +1,71 @@
+/* child.h -- Exchanges lines with the process of an external program, within limits of time and size.
+ *
+ * Time is CPU time, or time in which all of the program's threads sleep.  So a busy machine reaches no limit.  A copy
+ * of zksim that fork() has made has no child until it starts its own.
+ */
+#ifndef SIM_PLUGIN_EXEC_CHILD_H
+#define SIM_PLUGIN_EXEC_CHILD_H
+
+#include <glib.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "sim/plugin/exec/keeper.h"
+
+#define CHILD_OCTETS_MAX ((size_t)64 << 20) /* in one answer, the standard error included */
+
+struct exec_child_limits {
+    int cpu_ms, asleep_ms;
+};
+
+struct exec_child {
+    struct exec_command command;
+    pid_t keeper;             /* 0: it does not run */
+    int input, output, error; /* our ends of the pipes */
+    int input_reader;         /* stays open, so that no write raises SIGPIPE */
+    GString *unsent, *received;
+    size_t sent, taken, searched; /* how much of them is dealt with */
+    GString *errors;              /* its standard error since exec_child_begin() */
+
+    /* since exec_child_begin() */
+    struct exec_child_limits limits;
+    size_t octets;
+    int64_t next_look_us;
+    int64_t first_cpu_ms; /* -1: not looked at yet */
+    int asleep_ms;
+};
+
+enum exec_child_event {
+    CHILD_LINE,
+    CHILD_ENDED, /* it has closed its standard output */
+    CHILD_BUSY,
+    CHILD_ASLEEP,
+    CHILD_TOO_MUCH,
+};
+
+/* `child` stays where it is until zksim ends.  Returns false with errno. */
+bool exec_child_start(struct exec_child *child);
+
+static inline bool exec_child_runs(const struct exec_child *child)
+{
+    return child->keeper != 0;
+}
+
+/* The limits count from here. */
+void exec_child_begin(struct exec_child *child, struct exec_child_limits limits);
+
+/* What the pipe does not take at once is written during exec_child_receive(). */
+void exec_child_send(struct exec_child *child, const char *text, size_t length);
+
+/* The line has no newline.  The caller may change it, and it is valid until the next call. */
+enum exec_child_event exec_child_receive(struct exec_child *child, char **line, size_t *length);
+
+/* Completes `errors` after an answer.  Returns false if more than the answer has arrived. */
+bool exec_child_finish(struct exec_child *child);
+
+void exec_child_interrupt(struct exec_child *child);
+
+/* Returns the exit status (keeper.h), and completes `errors`.  A child that is ending gets a moment to do so. */
+int exec_child_stop(struct exec_child *child, bool is_ending);
+
+#endif

@@ -1,0 +1,97 @@
+#include "sim/plugin/exec/descendants.h"
+
+#include <glib.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+/* The fields of /proc/ID/stat, counted from the one after the name. */
+enum { STAT_STATE, STAT_PARENT, STAT_FIRST_TIME = 11, STAT_LAST_TIME = 14 };
+
+struct task {
+    pid_t id, parent;
+    char state;
+    int64_t ticks;
+};
+
+static bool read_task(const char *folder, const char *name, struct task *task)
+{
+    g_autofree char *path = g_build_filename(folder, name, "stat", NULL);
+    g_autofree char *text = NULL;
+    if (!g_ascii_isdigit(*name) || !g_file_get_contents(path, &text, NULL, NULL)) {
+        return false;
+    }
+    const char *end_of_name = strrchr(text, ')');
+    g_auto(GStrv) fields = g_strsplit_set(end_of_name == NULL ? "" : end_of_name + 2, " ", STAT_LAST_TIME + 2);
+    if (g_strv_length(fields) <= STAT_LAST_TIME) {
+        return false;
+    }
+    *task = (struct task){.id = (pid_t)strtol(name, NULL, 10),
+                          .parent = (pid_t)strtol(fields[STAT_PARENT], NULL, 10),
+                          .state = *fields[STAT_STATE]};
+    for (int i = STAT_FIRST_TIME; i <= STAT_LAST_TIME; i++) {
+        task->ticks += strtoll(fields[i], NULL, 10);
+    }
+    return true;
+}
+
+static GArray *tasks_in(const char *folder)
+{
+    GArray *tasks = g_array_new(FALSE, FALSE, sizeof(struct task));
+    g_autoptr(GDir) listing = g_dir_open(folder, 0, NULL);
+    for (const char *name; listing != NULL && (name = g_dir_read_name(listing)) != NULL;) {
+        struct task task;
+        if (read_task(folder, name, &task)) {
+            g_array_append_val(tasks, task);
+        }
+    }
+    return tasks;
+}
+
+static GArray *descendants_of(pid_t root)
+{
+    g_autoptr(GArray) others = tasks_in("/proc");
+    GArray *found = g_array_new(FALSE, FALSE, sizeof(struct task));
+    for (guint next = 0; next <= found->len; next++) {
+        pid_t parent = next == 0 ? root : g_array_index(found, struct task, next - 1).id;
+        for (guint i = others->len; i-- > 0;) {
+            if (g_array_index(others, struct task, i).parent == parent) {
+                g_array_append_val(found, g_array_index(others, struct task, i));
+                g_array_remove_index_fast(others, i);
+            }
+        }
+    }
+    return found;
+}
+
+static bool is_asleep(pid_t process)
+{
+    g_autofree char *folder = g_strdup_printf("/proc/%d/task", (int)process);
+    g_autoptr(GArray) threads = tasks_in(folder);
+    bool all_sleep = true;
+    for (guint i = 0; i < threads->len; i++) {
+        all_sleep = all_sleep && strchr("RDt", g_array_index(threads, struct task, i).state) == NULL;
+    }
+    return all_sleep;
+}
+
+struct activity descendants_activity(pid_t root)
+{
+    g_autoptr(GArray) processes = descendants_of(root);
+    struct activity activity = {.is_asleep = true};
+    for (guint i = 0; i < processes->len; i++) {
+        const struct task *process = &g_array_index(processes, struct task, i);
+        activity.cpu_ms += process->ticks * 1000 / sysconf(_SC_CLK_TCK);
+        activity.is_asleep = activity.is_asleep && is_asleep(process->id);
+    }
+    return activity;
+}
+
+void descendants_signal(pid_t root, int number)
+{
+    g_autoptr(GArray) processes = descendants_of(root);
+    for (guint i = 0; i < processes->len; i++) {
+        kill(g_array_index(processes, struct task, i).id, number);
+    }
+}

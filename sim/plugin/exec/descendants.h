@@ -1,0 +1,18 @@
+/* descendants.h -- Finds the processes below one process, and what they do, in /proc. */
+#ifndef SIM_PLUGIN_EXEC_DESCENDANTS_H
+#define SIM_PLUGIN_EXEC_DESCENDANTS_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <sys/types.h>
+
+struct activity {
+    int64_t cpu_ms; /* so far, with that of the children that they have waited for */
+    bool is_asleep; /* no thread runs, waits for a core or a disk, or stands in a debugger */
+};
+
+struct activity descendants_activity(pid_t root);
+
+void descendants_signal(pid_t root, int number);
+
+#endif

@@ -1,0 +1,45 @@
+#include "sim/plugin/exec/exec.h"
+
+#include <string.h>
+
+#include "sim/plugin/exec/answer.h"
+
+static bool start(struct exec_program *exec, struct plugin_program *program, GError **error)
+{
+    const char *problem = answer_start(exec);
+    if (problem != NULL) {
+        g_autofree char *name = g_path_get_basename(program->path);
+        bool names_file = strstr(problem, name) != NULL && !exec_is_command(program->path);
+        g_set_error(error, PROGRAM_ERROR, PROGRAM_ERROR_FILE, "%s%s%s", names_file ? "" : program->path,
+                    names_file ? "" : ": ", problem);
+        return false;
+    }
+    return exec_read_table(exec, program, error);
+}
+
+static bool open_program(struct plugin_program *program, GError **error)
+{
+    static GPtrArray *all; /* they stay until zksim ends, as their children do */
+    struct exec_program *exec = g_new0(struct exec_program, 1);
+    all = all == NULL ? g_ptr_array_new() : all;
+    g_ptr_array_add(all, exec);
+    exec->program = program;
+    exec->external = (struct program_external){
+        .variables = exec_show_variables, .log_layout = exec_show_log_layout, .message = exec_show_message};
+    program->external = &exec->external;
+    if (!exec_command_of(program->path, &exec->child.command, error) || !start(exec, program, error)) {
+        exec_child_stop(&exec->child, false);
+        return false;
+    }
+    exec_set_callbacks(exec, program);
+    return true;
+}
+
+const struct plugin_program *exec_or_load(const char *path, GError **error)
+{
+    if (!exec_is_command(path) && !g_str_has_suffix(path, ".py")) {
+        return program_load(path, error);
+    }
+    g_autofree char *full = exec_is_command(path) ? g_strdup(path) : g_canonicalize_filename(path, NULL);
+    return program_load_external(path, full, open_program, error);
+}

@@ -1,0 +1,32 @@
+/* exec.h -- Protocols whose code runs in another process, which speaks the line protocol.
+ *
+ * Such a program is a plug-in whose callbacks zksim supplies:
+ *
+ *   callback (inputs.c) --> line --> the process (child.c) --> lines (answer.c) --> functions of zksim.h (outputs.c)
+ *
+ * Its only variable is the node's journal (journal.h).
+ *
+ * In place of a path, a command has the name `exec in FOLDER COMMAND`, with a shell's quoting.
+ */
+#ifndef SIM_PLUGIN_EXEC_EXEC_H
+#define SIM_PLUGIN_EXEC_EXEC_H
+
+#include "sim/plugin/program.h"
+
+/* Whether this is the name of a command, with its folder. */
+bool exec_is_command(const char *path);
+
+/* Returns the command in a name that begins with `exec`, or NULL for another name.  `folder` gets a new string, or NULL
+ * if the name has no `in FOLDER`. */
+const char *exec_name_split(const char *name, char **folder);
+
+/* The reverse, in a new string. */
+char *exec_name_join(const char *folder, const char *command);
+
+/* Takes over the path of the package zksim_host, which runs a Python file; NULL: there is none. */
+void exec_set_python_folder(char *folder);
+
+/* Starts a Python file or a command and reads its table.  Any other file goes to program_load(). */
+const struct plugin_program *exec_or_load(const char *path, GError **error);
+
+#endif

@@ -1,0 +1,299 @@
+/* inputs.c -- The callbacks of an external program.  Each writes an input, and carries out the answer.
+ *
+ * Any function of zksim.h may end the step with a jump (contain.h), so the buffers are static.
+ */
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/plugin/calls.h"
+#include "sim/plugin/contain.h"
+#include "sim/plugin/exec/journal.h"
+
+#define RARE_NAME_MAX 64U
+#define ERRORS_SHOWN 8192U /* of a step that has no answer */
+
+static struct journal journal; /* of the node that takes the step */
+static GString *lines;         /* the input, and then the replies */
+static GString *text;
+
+static const struct plugin_program *program(void)
+{
+    return plugin_calls_node()->config.program;
+}
+
+/* ---- questions ---- */
+
+static bool is_text(struct bytes json, const char *wanted)
+{
+    return exec_text(json, text) && g_str_equal(text->str, wanted);
+}
+
+static void add_number(uint64_t number)
+{
+    char digits[24];
+    char *first = digits + sizeof digits;
+    do {
+        *--first = (char)('0' + number % 10);
+        number /= 10;
+    } while (number > 0);
+    g_string_append_len(lines, first, digits + sizeof digits - first);
+}
+
+static struct bytes reply(const struct exec_line *question, void *unused)
+{
+    struct bytes asked = question->values[question->kind];
+    size_t start = lines->len;
+    int64_t below = 0;
+    (void)unused;
+    g_string_append(lines, "{\"value\":");
+    if (question->kind == KEY_RANDOM && exec_integer(asked, &below) && below > 0) {
+        add_number(plugin_calls.random((uint64_t)below));
+    } else if (question->kind == KEY_CLOCK && is_text(asked, "wall")) {
+        add_number(plugin_calls.now());
+    } else if (question->kind == KEY_CLOCK && is_text(asked, "monotonic")) {
+        add_number(plugin_calls.monotonic());
+    } else if (question->kind == KEY_RARELY && exec_text(asked, text) && text->len > 0 && text->len <= RARE_NAME_MAX &&
+               strcspn(text->str, "\n") == text->len) {
+        g_string_append(lines, plugin_calls.rarely(text->str) ? "true" : "false");
+    } else {
+        return bytes_null();
+    }
+    g_string_append(lines, "}\n");
+    return (struct bytes){(const uint8_t *)lines->str + start, (int32_t)(lines->len - start)};
+}
+
+/* ---- steps ---- */
+
+static void print(const char *octets, size_t length)
+{
+    if (length > 0) {
+        plugin_calls.write(2, octets, length);
+        plugin_calls.write(2, "\n", 1);
+    }
+}
+
+static _Noreturn void fail(const struct exec_line *line)
+{
+    exec_text(line->values[KEY_TRACE], text);
+    print(text->str, text->len);
+    exec_text(line->values[KEY_FAIL], text);
+    contain_fail(text->len == 0 ? "fails" : g_strdelimit(text->str, "\n", ' '), NULL);
+}
+
+static _Noreturn void fail_without_answer(const struct exec_answer *answer, const GString *errors)
+{
+    if (!answer->is_endless) {
+        print(errors->str, MIN(errors->len, ERRORS_SHOWN));
+        contain_fail(answer->problem, NULL);
+    }
+    contain_note_endless();
+    if (exec_line_has(&answer->last, KEY_FAIL)) {
+        fail(&answer->last);
+    }
+    contain_fail(answer->problem, NULL);
+}
+
+static void perform_outputs(const struct plugin *self, const GString *outputs)
+{
+    for (const char *at = outputs->str, *end = at + outputs->len; at < end;) {
+        size_t length = strcspn(at, "\n");
+        struct exec_line line;
+        exec_line_read((struct bytes){(const uint8_t *)at, (int32_t)length}, &line);
+        exec_perform(self, &line);
+        at += length + 1;
+    }
+}
+
+static void end_step(const struct exec_line *last)
+{
+    int64_t status = 0;
+    if (last->kind == KEY_FAIL) {
+        fail(last);
+    }
+    if (last->kind == KEY_EXIT && exec_integer(last->values[KEY_EXIT], &status)) {
+        plugin_calls.exit((int)status, NULL);
+    }
+    if (last->kind != KEY_DONE) {
+        contain_fail(
+            answer_quote("the program ends a step with a line that is no `done`, `fail` or `exit`", last->text), NULL);
+    }
+}
+
+static void take_step(void)
+{
+    const struct plugin *self = plugin_calls_node();
+    struct exec_program *exec = exec_of(self->config.program);
+    g_string_append(lines, "}\n");
+    const char *problem = journal_restore(&journal, self);
+    if (problem != NULL) {
+        contain_fail(problem, NULL);
+    }
+    const struct exec_answer *answer = answer_get(exec, fields_of(lines), reply, NULL);
+    if (answer->problem != NULL) {
+        fail_without_answer(answer, exec->child.errors);
+    }
+    journal_add(&journal, self, fields_of(lines), answer->digest);
+    perform_outputs(self, answer->outputs);
+    print(exec->child.errors->str, exec->child.errors->len);
+    end_step(&answer->last);
+}
+
+/* ---- inputs ---- */
+
+/* Names need no escapes (table.c). */
+static void add_name(const char *before, const char *name)
+{
+    g_string_append_c(g_string_append(g_string_append_c(g_string_append(lines, before), '"'), name), '"');
+}
+
+static void begin(void)
+{
+    const struct plugin_config *config = &plugin_calls_node()->config;
+    g_string_truncate(lines, 0);
+    add_name("{\"dest\":", config->roster.seats[config->number].name);
+}
+
+/* Returns what stands before the next element of the open list or object. */
+static const char *comma(void)
+{
+    return strchr("[{", lines->str[lines->len - 1]) != NULL ? "" : ",";
+}
+
+static void add_nodes(const struct plugin_config *config)
+{
+    const struct program_names *roles = &plugin_protocol(plugin_calls_node())->roles;
+    add_name(",\"start\":{\"role\":", roles->items[config->roster.seats[config->number].role]);
+    g_string_append(lines, ",\"nodes\":[");
+    for (uint32_t i = 0; i < config->roster.count; i++) {
+        const struct plugin_seat *seat = &config->roster.seats[i];
+        g_string_append_printf(lines, "%s{\"name\":\"%s\",\"role\":\"%s\"}", comma(), seat->name,
+                               roles->items[seat->role]);
+    }
+    g_string_append_c(lines, ']');
+}
+
+static void add_options(void)
+{
+    g_string_append(lines, ",\"settings\":{");
+    for (uint32_t i = 0; i < program()->settings.count; i++) {
+        add_name(comma(), program()->settings.items[i]);
+        g_string_append_printf(lines, ":%" PRId64, plugin_calls.setting((int)i));
+    }
+    g_string_append(lines, "},\"mistakes\":[");
+    for (uint32_t i = 0; i < program()->mistakes.count; i++) {
+        if (plugin_calls.has_mistake((int)i)) {
+            add_name(comma(), program()->mistakes.items[i]);
+        }
+    }
+    g_string_append_c(lines, ']');
+}
+
+static void add_files(void)
+{
+    g_string_append(lines, ",\"files\":{");
+    for (uint32_t i = 0; i < program()->files.count; i++) {
+        size_t size = 0;
+        const void *octets = plugin_calls.read((int)i, &size);
+        if (octets != NULL) {
+            add_name(comma(), program()->files.items[i]);
+            exec_add_octets(g_string_append_c(lines, ':'), octets, size);
+        }
+    }
+    g_string_append_c(lines, '}');
+}
+
+static void start(void)
+{
+    begin();
+    add_nodes(&plugin_calls_node()->config);
+    add_options();
+    add_files();
+    g_string_append_c(lines, '}');
+    take_step();
+}
+
+static void message(int from, int type, const void *data, size_t size)
+{
+    (void)type;
+    begin();
+    add_name(",\"src\":", plugin_calls.name(from));
+    g_string_append_len(g_string_append(lines, ",\"body\":"), data, (gssize)size);
+    take_step();
+}
+
+static void timer(int number)
+{
+    begin();
+    add_name(",\"timer\":", program()->timers.items[number]);
+    take_step();
+}
+
+static void request(uint64_t number, int operation, char **arguments)
+{
+    if ((uint32_t)operation >= program()->operations.count) { /* only the scenario's protocol has it */
+        return;
+    }
+    begin();
+    g_string_append(lines, ",\"request\":");
+    add_number(number);
+    add_name(",\"operation\":", program()->operations.items[operation]);
+    g_string_append(lines, ",\"arguments\":[");
+    for (; *arguments != NULL; arguments++) {
+        fields_add_string(g_string_append(lines, comma()), *arguments, strlen(*arguments));
+    }
+    g_string_append_c(lines, ']');
+    take_step();
+}
+
+static void stored(int file, bool ok)
+{
+    begin();
+    add_name(",\"stored\":", program()->files.items[file]);
+    g_string_append(lines, ok ? ",\"ok\":true" : ",\"ok\":false");
+    take_step();
+}
+
+static void tell(uintptr_t callback, const struct zksim_zk *news)
+{
+    begin();
+    g_string_append_printf(lines, ",\"zk\":%" PRIuPTR ",\"what\":%d,\"version\":%d,\"is_mine\":%s,\"created\":%" PRId64,
+                           callback, news->what, news->version, news->is_mine ? "true" : "false", news->created);
+    if (news->path != NULL) {
+        fields_add_string(g_string_append(lines, ",\"path\":"), news->path, strlen(news->path));
+    }
+    if (news->data != NULL) {
+        exec_add_octets(g_string_append(lines, ",\"data\":"), news->data, news->size);
+    }
+    if (news->children != NULL) {
+        g_string_append(lines, ",\"children\":[");
+        for (const char *const *name = news->children; *name != NULL; name++) {
+            fields_add_string(g_string_append(lines, comma()), *name, strlen(*name));
+        }
+        g_string_append_c(lines, ']');
+    }
+    take_step();
+}
+
+static void attach(const struct zksim_host *host)
+{
+    (void)host;
+}
+
+void exec_set_callbacks(struct exec_program *exec, struct plugin_program *loaded)
+{
+    static struct journal empty;
+    if (lines == NULL) {
+        lines = g_string_new(NULL);
+        text = g_string_new(NULL);
+    }
+    exec->protocol.start = start;
+    exec->protocol.message = message;
+    exec->protocol.timer = timer;
+    exec->protocol.request = request;
+    exec->protocol.stored = stored;
+    exec->external.tell = tell;
+    loaded->attach = attach;
+    loaded->data = (uint8_t *)&journal;
+    loaded->data_octets = sizeof journal;
+    loaded->initial = (uint8_t *)&empty;
+}

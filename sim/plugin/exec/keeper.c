@@ -1,0 +1,124 @@
+#define _GNU_SOURCE /* execvpe() */ /* NOLINT(bugprone-reserved-identifier,readability-identifier-naming) */
+#include "sim/plugin/exec/keeper.h"
+
+#include <errno.h>
+#include <glib.h>
+#include <signal.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "sim/plugin/exec/descendants.h"
+
+#define CANNOT_START 127
+
+static int status_of(int waited)
+{
+    return WIFSIGNALED(waited) ? KEEPER_SIGNALLED + WTERMSIG(waited) : WEXITSTATUS(waited);
+}
+
+static _Noreturn void become_command(const struct exec_command *command)
+{
+    sigset_t none;
+    sigemptyset(&none);
+    signal(SIGPIPE, SIG_DFL);
+    sigprocmask(SIG_SETMASK, &none, NULL);
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+    bool has_folder = chdir(command->folder) == 0;
+    if (has_folder) {
+        execvpe(command->words[0], command->words, command->environment);
+    }
+    dprintf(STDERR_FILENO, "%s: %s\n", has_folder ? command->words[0] : command->folder, g_strerror(errno));
+    _exit(CANNOT_START);
+}
+
+/* Returns the command's status once it has ended. */
+static int watch(pid_t command, const sigset_t *signals)
+{
+    for (;;) {
+        int number = sigwaitinfo(signals, NULL);
+        if (number == SIGTERM || number == SIGXCPU) {
+            kill(command, number == SIGTERM ? SIGKILL : SIGXCPU);
+        }
+        int waited = 0;
+        for (pid_t ended; (ended = waitpid(-1, &waited, WNOHANG)) > 0;) {
+            if (ended == command) {
+                return status_of(waited);
+            }
+        }
+    }
+}
+
+/* A process may fork while the others are killed.  Its child is found in a later round. */
+static void kill_the_rest(void)
+{
+    for (pid_t ended; (ended = waitpid(-1, NULL, WNOHANG)) >= 0;) {
+        if (ended == 0) {
+            descendants_signal(getpid(), SIGKILL);
+            g_usleep(1000);
+        }
+    }
+}
+
+static _Noreturn void keep(const struct exec_command *command, const int files[3], pid_t parent, const sigset_t *all)
+{
+    setsid();
+    signal(SIGCHLD, SIG_DFL);
+    prctl(PR_SET_CHILD_SUBREAPER, 1);
+    prctl(PR_SET_PDEATHSIG, SIGTERM);
+    for (int i = 0; i < 3; i++) {
+        dup2(files[i], i);
+    }
+    closefrom(3);
+    pid_t pid = getppid() == parent ? fork() : -1;
+    if (pid == 0) {
+        become_command(command);
+    }
+    if (pid < 0) {
+        dprintf(STDERR_FILENO, "no process can be started: %s\n", g_strerror(errno));
+        _exit(CANNOT_START);
+    }
+    closefrom(0);
+    int status = watch(pid, all);
+    kill_the_rest();
+    _exit(status);
+}
+
+/* The keeper blocks every signal from its first instant, so none of zksim's handlers runs in it. */
+pid_t keeper_start(const struct exec_command *command, const int files[3])
+{
+    sigset_t all, before;
+    sigfillset(&all);
+    sigprocmask(SIG_SETMASK, &all, &before);
+    pid_t parent = getpid();
+    pid_t keeper = fork();
+    if (keeper == 0) {
+        keep(command, files, parent, &all);
+    }
+    int problem = errno;
+    sigprocmask(SIG_SETMASK, &before, NULL);
+    errno = problem;
+    return keeper;
+}
+
+void keeper_interrupt(pid_t keeper)
+{
+    kill(keeper, SIGXCPU);
+}
+
+int keeper_stop(pid_t keeper, int grace_ms)
+{
+    int waited = 0;
+    for (int i = 0; i < grace_ms; i++) {
+        if (waitpid(keeper, &waited, WNOHANG) != 0) {
+            return status_of(waited);
+        }
+        g_usleep(1000);
+    }
+    kill(keeper, SIGTERM);
+    while (waitpid(keeper, &waited, 0) < 0 && errno == EINTR) {
+    }
+    return status_of(waited);
+}

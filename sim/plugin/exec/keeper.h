@@ -1,0 +1,31 @@
+/* keeper.h -- Starts a command so that none of its processes outlives zksim.
+ *
+ *   zksim --> keeper --> the command --> its children
+ *
+ * The keeper is a copy of zksim in a session of its own, so a signal to zksim's process group does not reach it.  It
+ * adopts the command's orphans.  It kills all its descendants when the command ends, when zksim ends in any way, and
+ * when it is told to.
+ */
+#ifndef SIM_PLUGIN_EXEC_KEEPER_H
+#define SIM_PLUGIN_EXEC_KEEPER_H
+
+#include <sys/types.h>
+
+#define KEEPER_SIGNALLED 128 /* plus the signal, as the status of a command that one has ended */
+
+struct exec_command {
+    char **words;
+    char **environment;
+    char *folder; /* where it starts */
+};
+
+/* `files` become the command's standard input, output and error.  Returns the keeper, or -1 with errno. */
+pid_t keeper_start(const struct exec_command *command, const int files[3]);
+
+/* Sends SIGXCPU to the command. */
+void keeper_interrupt(pid_t keeper);
+
+/* Gives the command `grace_ms` to end by itself, and waits until no process is left.  Returns its exit status. */
+int keeper_stop(pid_t keeper, int grace_ms);
+
+#endif

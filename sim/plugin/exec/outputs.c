@@ -1,0 +1,243 @@
+/* outputs.c -- Turns an output of an external program into the call of zksim.h that it stands for. */
+#include <string.h>
+
+#include "sim/plugin/calls.h"
+#include "sim/plugin/contain.h"
+#include "sim/plugin/exec/answer.h"
+
+#define OBSERVED_MAX 6U
+
+static GString *text, *octets; /* static, because a wrong output ends the step with a jump */
+
+static _Noreturn void refuse(const struct exec_line *line, const char *key, const char *wanted)
+{
+    char what[160];
+    g_snprintf(what, sizeof what, "`%s` has to be %s", key, wanted);
+    contain_fail(answer_quote(what, line->text), NULL);
+}
+
+/* ---- values ---- */
+
+static int find_name(const struct exec_line *line, const char *key, struct bytes value,
+                     const struct program_names *names, const char *wanted)
+{
+    int index = exec_text(value, text) && strlen(text->str) == text->len ? program_find(names, text->str) : -1;
+    if (index < 0) {
+        refuse(line, key, wanted);
+    }
+    return index;
+}
+
+/* Reads the value that gives the line its kind. */
+static int name_of(const struct exec_line *line, const struct program_names *names, const char *wanted)
+{
+    return find_name(line, exec_key_names[line->kind], line->values[line->kind], names, wanted);
+}
+
+static int timer_of(const struct plugin_program *program, const struct exec_line *line)
+{
+    return name_of(line, &program->timers, "one of the table's `timers`");
+}
+
+static int file_of(const struct plugin_program *program, const struct exec_line *line)
+{
+    return name_of(line, &program->files, "one of the table's `files`");
+}
+
+static uint64_t count_of(const struct exec_line *line, enum line_key key)
+{
+    int64_t number = 0;
+    if (!exec_integer(line->values[key], &number) || number < 0) {
+        refuse(line, exec_key_names[key], "a whole number from 0");
+    }
+    return (uint64_t)number;
+}
+
+static const char *text_of(const struct exec_line *line, enum line_key key)
+{
+    if (!exec_text(line->values[key], text)) {
+        refuse(line, exec_key_names[key], "a string");
+    }
+    return text->str;
+}
+
+static const char *data_of(const struct exec_line *line)
+{
+    if (!exec_octets(line->values[KEY_DATA], octets)) {
+        refuse(line, "data", "a string of characters up to U+00FF");
+    }
+    return octets->str;
+}
+
+/* Returns the index of a word in a list that ends with NULL. */
+static int choice_of(const struct exec_line *line, enum line_key key, const char *const *words, const char *wanted)
+{
+    exec_text(line->values[key], text);
+    for (int i = 0; words[i] != NULL; i++) {
+        if (g_str_equal(words[i], text->str)) {
+            return i;
+        }
+    }
+    refuse(line, exec_key_names[key], wanted);
+}
+
+/* ---- outputs ---- */
+
+static void send_to(const struct exec_line *line, struct bytes name, int type)
+{
+    int node = exec_text(name, text) ? plugin_calls.find(text->str) : -1;
+    if (node < 0) {
+        refuse(line, "dest", "the name of a node, or a list of them");
+    }
+    plugin_calls.send(node, type, line->values[KEY_BODY].data, bytes_size(line->values[KEY_BODY]));
+}
+
+static void send_message(const struct plugin_program *program, const struct exec_line *line)
+{
+    struct bytes to = line->values[KEY_DEST];
+    int type = find_name(line, "type", exec_member(line->values[KEY_BODY], "type"), &program->messages,
+                         "in the body, and one of the table's `messages`");
+    if (to.data == NULL || to.data[0] != '[') {
+        send_to(line, to, type);
+        return;
+    }
+    for (struct field field = {0}; fields_next(to, &field);) {
+        send_to(line, field.value, type);
+    }
+}
+
+static void arm(const struct plugin_program *program, const struct exec_line *line)
+{
+    int timer = timer_of(program, line);
+    plugin_calls.arm(timer, count_of(line, KEY_MS));
+}
+
+static void answer_request(const struct exec_line *line)
+{
+    static const char *const results[] = {[ZKSIM_OK] = "ok", [ZKSIM_FAILED] = "failed", [ZKSIM_MAYBE] = "maybe", NULL};
+    uint64_t request = count_of(line, KEY_ANSWER);
+    int result = exec_line_has(line, KEY_RESULT) ? choice_of(line, KEY_RESULT, results, "ok, failed or maybe") : 0;
+    const char *value = exec_line_has(line, KEY_VALUE) ? text_of(line, KEY_VALUE) : NULL;
+    plugin_calls.answer(request, (enum zksim_result)result, value);
+}
+
+static void store(const struct plugin_program *program, const struct exec_line *line)
+{
+    int file = file_of(program, line);
+    const char *data = data_of(line);
+    (line->kind == KEY_APPEND ? plugin_calls.append : plugin_calls.replace)(file, data, octets->len);
+}
+
+static void observe(const struct plugin_program *program, const struct exec_line *line)
+{
+    int64_t values[1 + OBSERVED_MAX] = {name_of(line, &program->observations, "one of the table's `observations`")};
+    struct bytes list = line->values[KEY_VALUES];
+    bool ok = list.data == NULL || list.data[0] == '[';
+    for (struct field field = {0}; ok && list.data != NULL && fields_next(list, &field);) {
+        ok = field.index < OBSERVED_MAX && exec_integer(field.value, &values[1 + field.index]);
+    }
+    if (!ok) {
+        refuse(line, "values", "a list of at most six whole numbers of 64 bits");
+    }
+    plugin_calls.observe_values(values);
+}
+
+static void print(const struct exec_line *line)
+{
+    text_of(line, KEY_PRINT);
+    g_string_append_c(text, '\n');
+    plugin_calls.write(1, text->str, text->len);
+}
+
+/* ---- ZooKeeper ---- */
+
+/* Nothing calls this address.  It comes back as the number in struct program_external's `tell`. */
+static zksim_zk_function *callback_of(const struct exec_line *line, enum line_key key)
+{
+    uintptr_t number = exec_line_has(line, key) ? count_of(line, key) : 0;
+    return (zksim_zk_function *)number; /* NOLINT(performance-no-int-to-ptr) */
+}
+
+static bool is_set(const struct exec_line *line, enum line_key key)
+{
+    return exec_line_has(line, key) && line->values[key].data[0] == 't';
+}
+
+static int number_for(int operation, const struct exec_line *line)
+{
+    int64_t version = -1;
+    if (operation == ZK_CREATE) {
+        return (is_set(line, KEY_EPHEMERAL) ? ZKSIM_ZK_EPHEMERAL : 0) |
+               (is_set(line, KEY_SEQUENTIAL) ? ZKSIM_ZK_SEQUENTIAL : 0);
+    }
+    if (exec_line_has(line, KEY_VERSION) &&
+        (!exec_integer(line->values[KEY_VERSION], &version) || version < INT32_MIN || version > INT32_MAX)) {
+        refuse(line, "version", "a whole number of 32 bits");
+    }
+    return operation == ZK_DELETE || operation == ZK_SET ? (int)version : 0;
+}
+
+static void ask_zookeeper(const struct exec_line *line)
+{
+    static const char *const words[] = {"get", "exists", "children", "create", "delete",
+                                        "set", "sync",   "open",     "close",  NULL};
+    static const int operations[] = {ZK_GET, ZK_EXISTS, ZK_CHILDREN, ZK_CREATE, ZK_DELETE, ZK_SET, ZK_SYNC};
+    int index = choice_of(line, KEY_ZK, words, "open, close, create, delete, set, get, exists, children or sync");
+    if (g_str_equal(words[index], "open")) {
+        plugin_calls.zk_open(callback_of(line, KEY_THEN));
+    } else if (index >= (int)G_N_ELEMENTS(operations)) {
+        plugin_calls.zk_close();
+    } else {
+        struct zksim_zk_request request = {.operation = operations[index]};
+        bool may_watch =
+            request.operation == ZK_GET || request.operation == ZK_EXISTS || request.operation == ZK_CHILDREN;
+        request.number = number_for(request.operation, line);
+        request.then = callback_of(line, KEY_THEN);
+        request.watch = may_watch ? callback_of(line, KEY_WATCH) : NULL;
+        request.data = exec_line_has(line, KEY_DATA) ? data_of(line) : NULL;
+        request.size = request.data == NULL ? 0 : octets->len;
+        request.path = text_of(line, KEY_PATH);
+        plugin_calls.zk_ask(&request);
+    }
+}
+
+void exec_perform(const struct plugin *self, const struct exec_line *line)
+{
+    const struct plugin_program *program = self->config.program;
+    if (text == NULL) {
+        text = g_string_new(NULL);
+        octets = g_string_new(NULL);
+    }
+    switch ((int)line->kind) {
+    case KEY_BODY:
+        send_message(program, line);
+        break;
+    case KEY_ARM:
+        arm(program, line);
+        break;
+    case KEY_DISARM:
+        plugin_calls.disarm(timer_of(program, line));
+        break;
+    case KEY_ANSWER:
+        answer_request(line);
+        break;
+    case KEY_APPEND:
+    case KEY_REPLACE:
+        store(program, line);
+        break;
+    case KEY_SYNC:
+        plugin_calls.sync(file_of(program, line));
+        break;
+    case KEY_OBSERVE:
+        observe(program, line);
+        break;
+    case KEY_BECOME:
+        plugin_calls.become(name_of(line, &program->states, "one of the table's `states`"));
+        break;
+    case KEY_PRINT:
+        print(line);
+        break;
+    default:
+        ask_zookeeper(line);
+    }
+}
