@@ -28,7 +28,7 @@ import tempfile
 import time
 import warnings
 from types import TracebackType
-from typing import Any, Callable, Dict, Iterable, List, NoReturn, Optional, Protocol, Tuple, Type, TypeVar, Union
+from typing import Any, Callable, Dict, Iterable, List, NamedTuple, NoReturn, Optional, Protocol, Tuple, Type, TypeVar, Union
 
 __all__ = ["Belief", "Client", "Ensemble", "PromiseBroken", "ZksimWarning", "record", "serve"]
 
@@ -276,6 +276,16 @@ def invariant(check: Callable[[], None]) -> Callable[[], None]:
     return check
 
 
+def replicated_log(entries: str, *, term: str = "", value: str = "", index: str = "", decided: str = "", first: str = "", last: str = "", committed: str = "",
+                   durable: str = "", file: str = "") -> None:
+    """Says which variables hold a replicated log, so that `zksim report` draws the nodes' logs side by side.
+
+        zksim.replicated_log("log", term="term", committed="commit")
+    """
+    _simulator.replicated_log(entries=entries, term=term, value=value, index=index, decided=decided, first=first, last=last, committed=committed,
+                              durable=durable, file=file)
+
+
 # ---- nodes: each is known by its name, such as "server-2" ----
 
 def me() -> str:
@@ -311,6 +321,12 @@ def running(role: Type[_Role]) -> Dict[str, _Role]:
     """Returns the running nodes of this class by their names.  Only an invariant may call it."""
     found: Dict[str, _Role] = _simulator.running(role)
     return found
+
+
+def visit(node: str) -> bool:
+    """Makes the global variables and me() those of that node, and returns False if it is not running.  Only an invariant may call it."""
+    is_running: bool = _simulator.visit(node)
+    return is_running
 
 
 # ---- messages ----
@@ -398,6 +414,12 @@ class _File:
         """Makes the appends durable.  Then Node.stored() is called."""
         _simulator.sync(self.name)
 
+    def __deepcopy__(self, memo: object) -> _File:
+        return self
+
+    def __hash__(self) -> int:
+        return hash(self.name)
+
     def __repr__(self) -> str:
         return "%s(%r)" % (type(self).__name__, self.name)
 
@@ -447,3 +469,83 @@ def become(state: Union[str, enum.Enum]) -> None:
 def broken(text: str) -> NoReturn:
     """In an invariant, this violates the rule `invariant`.  Elsewhere it violates `no-crash`, as any exception does."""
     raise AssertionError(text)
+
+
+# ---- ZooKeeper: if the scenario also has `servers`, each node can be their client ----
+
+class What(enum.IntEnum):
+    OK = 0
+
+    # The request failed.  These are ZooKeeper's own error numbers, of which there are more.
+    LOST = -4  # the connection broke: perhaps it was done, perhaps not
+    NO_NODE = -101
+    BAD_VERSION = -103
+    NODE_EXISTS = -110
+    NOT_EMPTY = -111
+    EXPIRED = -112  # the session is over
+
+    # A watch fired.
+    CREATED = 1
+    DELETED = 2
+    CHANGED = 3
+    CHILDREN = 4
+
+    # These are events of the session, as EXPIRED is.
+    CONNECTED = 5
+    DISCONNECTED = 6
+
+
+class News(NamedTuple):
+    """What a callback gets.  What does not apply is 0 or empty."""
+
+    what: int  # a What, or another error of ZooKeeper
+    path: str  # as requested; for a new sequential znode, its full name
+    data: bytes
+    children: Tuple[str, ...]  # in ascending order
+    version: int
+    is_mine: bool  # the znode is ephemeral and belongs to this session
+    created: int  # is higher for each later znode, so it serves as a fencing token
+
+
+_Callback = Optional[Callable[[News], object]]
+
+
+def zk_open(session: Callable[[News], object]) -> None:
+    """Opens a session.  The callback gets CONNECTED, DISCONNECTED and EXPIRED.  After EXPIRED, the node may open another session."""
+    _simulator.zookeeper("open", session)
+
+
+def zk_close() -> None:
+    _simulator.zookeeper("close")
+
+
+def zk_create(path: str, data: bytes = b"", then: _Callback = None, *, ephemeral: bool = False, sequential: bool = False) -> None:
+    """Each request returns at once, and `then` gets its result later.  Requests are executed in order."""
+    _simulator.zookeeper("create", then, path=path, data=data, ephemeral=bool(ephemeral), sequential=bool(sequential))
+
+
+def zk_delete(path: str, then: _Callback = None, *, version: int = -1) -> None:
+    """Version -1 matches any version."""
+    _simulator.zookeeper("delete", then, path=path, version=version)
+
+
+def zk_set(path: str, data: bytes, then: _Callback = None, *, version: int = -1) -> None:
+    _simulator.zookeeper("set", then, path=path, data=data, version=version)
+
+
+def zk_get(path: str, then: _Callback = None, *, watch: _Callback = None) -> None:
+    """`watch` is called once when the result would change."""
+    _simulator.zookeeper("get", then, watch, path=path)
+
+
+def zk_exists(path: str, then: _Callback = None, *, watch: _Callback = None) -> None:
+    _simulator.zookeeper("exists", then, watch, path=path)
+
+
+def zk_children(path: str, then: _Callback = None, *, watch: _Callback = None) -> None:
+    _simulator.zookeeper("children", then, watch, path=path)
+
+
+def zk_sync(path: str, then: _Callback = None) -> None:
+    """Later reads show all that was written before."""
+    _simulator.zookeeper("sync", then, path=path)

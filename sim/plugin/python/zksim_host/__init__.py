@@ -1,0 +1,12 @@
+"""Runs a protocol that is written in Python, and speaks the line protocol (docs/reference/line-protocol.md) for it.
+
+    conversation   reads zksim's inputs, and calls the nodes
+    simulator      the calls of the module zksim, which become outputs and questions
+    program        loads the user's files, and finds their roles and names
+    globals        gives each node its own global variables and class attributes
+    values         turns messages, records and variables into JSON
+    saved          turns a node's state into text for the explorer
+    determinism    makes time, chance and hashes follow the simulation
+    refusals       refuses threads, sockets, real files and the like
+    failures       describes exceptions
+"""

@@ -1,0 +1,103 @@
+"""Describes an exception by the user's own lines.  The text is the same on every machine: it has no addresses and no absolute paths."""
+from __future__ import annotations
+
+import linecache
+import re
+import sys
+from types import FrameType
+
+# Maps the path of each of the user's files to the name that is shown for it.
+user_files: dict[str, str] = {}
+user_modules: set[str] = set()
+
+FRAMES_SHOWN = 20
+CAUSES_SHOWN = 3
+
+
+class Refused(BaseException):
+    """Ends the node with this text.  It is no Exception, so that `except Exception` does not hide it."""
+
+
+class Endless(Refused):
+    def __str__(self) -> str:
+        return "the code does not return; it is probably in an endless loop"
+
+
+def is_in_import() -> bool:
+    """Says whether the caller works for the import of a library, or for a traceback, and not directly for the user's code."""
+    frame: FrameType | None = sys._getframe(1)
+    while frame is not None and frame.f_code.co_filename not in user_files:
+        if frame.f_code.co_filename.startswith(("<frozen importlib", "<frozen zipimport")) or frame.f_globals is vars(linecache):
+            return True
+        frame = frame.f_back
+    return False
+
+
+def without_addresses(text: str) -> str:
+    return re.sub(r" at 0x[0-9a-f]{6,}(?=[>;])", "", text).replace("__protocol__.", "")
+
+
+def frames_of(error: BaseException) -> list[tuple[str, int, str]]:
+    frames = []
+    trace = error.__traceback__
+    while trace is not None:
+        code = trace.tb_frame.f_code
+        if code.co_filename in user_files:
+            frames.append((code.co_filename, trace.tb_lineno or code.co_firstlineno, code.co_name))
+        trace = trace.tb_next
+    return frames
+
+
+def text_of(error: BaseException) -> str:
+    try:
+        return without_addresses(str(error))
+    except Exception:
+        return ""
+
+
+def headline(error: BaseException) -> str:
+    text = text_of(error)
+    if isinstance(error, Refused):
+        return text
+    frames = frames_of(error)
+    if not text and frames and isinstance(error, AssertionError):
+        text = linecache.getline(*frames[-1][:2]).strip()
+    return type(error).__name__ + (": " + text if text else "")
+
+
+def summary(error: BaseException, is_invariant: bool = False) -> str:
+    """Returns one line, such as "KeyError: 3 (raft.py:80)"."""
+    text = is_invariant and type(error) is AssertionError and text_of(error) or headline(error)
+    text, frames = " ".join(text.splitlines()), frames_of(error)
+    if not frames:
+        return text
+    if isinstance(error, Endless):  # the line at which the signal arrived differs from run to run
+        return "%s (%s in %s)" % (text, frames[0][2], user_files[frames[0][0]])
+    return "%s (%s:%d)" % (text, user_files[frames[-1][0]], frames[-1][1])
+
+
+def while_loading(error: BaseException, path: str) -> str:
+    """Returns one line, such as "raft.py:7: SyntaxError: expected ':'"."""
+    frames = frames_of(error)
+    place = "%s:%d" % (user_files[frames[-1][0]], frames[-1][1]) if frames else user_files.get(path, path)
+    text = headline(error)
+    if isinstance(error, SyntaxError):
+        text = "%s: %s" % (type(error).__name__, error.msg)
+        if error.filename in user_files and error.lineno:
+            place = "%s:%d%s" % (user_files[error.filename], error.lineno, ":%d" % error.offset if (error.offset or 0) > 0 else "")
+    return "%s: %s" % (place, " ".join(text.splitlines()))
+
+
+def trace(error: BaseException, causes: int = CAUSES_SHOWN) -> str:
+    lines = []
+    cause = error.__cause__ or (None if error.__suppress_context__ else error.__context__)
+    if cause is not None and causes > 0 and frames_of(cause):
+        lines += [trace(cause, causes - 1), "That led to this exception:"]
+    lines.append("Traceback (most recent call last):")
+    frames = frames_of(error)
+    for index, (path, line, function) in enumerate(frames):
+        if index < FRAMES_SHOWN // 2 or index >= len(frames) - FRAMES_SHOWN // 2:
+            lines += ['  File "%s", line %d, in %s' % (user_files[path], line, function), "    " + linecache.getline(path, line).strip()]
+        elif index == FRAMES_SHOWN // 2:
+            lines.append("  [%d more calls]" % (len(frames) - FRAMES_SHOWN))
+    return "\n".join(lines + [headline(error)])

@@ -1,0 +1,394 @@
+"""The calls of the module zksim.  Each becomes an output or a question of the line protocol.
+
+A wrong call raises an exception here, so that the user sees the line that made it.
+"""
+from __future__ import annotations
+
+import copy
+import enum
+import io
+import math
+import operator
+import os
+from typing import Any, Callable, Iterable, NoReturn
+
+import zksim
+from zksim_host import failures
+from zksim_host.determinism import Serials, bits
+from zksim_host.failures import Refused
+from zksim_host.program import PREFIXES, Loader, Program, name_of
+from zksim_host.values import PLAIN, dumps, quote
+
+VALUES_MAX = 6
+INT64_END = 1 << 63
+ESCAPED = ("type", "$")  # the envelope's own keys; a field with such a name gets a dot before it
+
+
+class Process:
+    """One node, from its start until it ends."""
+
+    def __init__(self, name: str, start: dict[str, Any], program: Program) -> None:
+        self.name, self.start, self.program = name, start, program
+        self.role = program.roles[start["role"]]
+        self.roles: dict[str, str] = {node["name"]: node["role"] for node in start["nodes"]}
+        self.names = list(self.roles)
+        self.members: dict[str, list[str]] = {role: [] for role in program.roles}
+        for node, role in self.roles.items():
+            self.members.setdefault(role, []).append(node)
+        self.files: dict[str, str] | None = None  # while it starts
+        self.armed: set[str] = set()
+        self.callbacks: list[Callable[[Any], object]] = []  # of ZooKeeper
+        self.serials = Serials()
+        self.globals: list[Any] = []
+        self.instance: Any = None
+
+
+class Printed(io.TextIOBase):
+    """Stands for the standard output and error."""
+
+    encoding = "utf-8"
+
+    def __init__(self, outputs: list[str]) -> None:
+        self.outputs, self.rest = outputs, ""
+
+    def write(self, text: str) -> int:
+        lines, end, self.rest = (self.rest + text).rpartition("\n")
+        if end:
+            self.outputs.append('{"print":%s}\n' % quote(failures.without_addresses(lines)))
+        return len(text)
+
+    def close(self) -> None:
+        """The next node needs it too."""
+
+
+def choices(names: Iterable[str]) -> str:
+    return ", ".join(names) or "none"
+
+
+def word_of(value: Any) -> str:
+    if isinstance(value, (enum.Enum, type)):
+        return name_of(value.__name__ if isinstance(value, type) else value.name)
+    if not isinstance(value, str):
+        raise TypeError("expected a name, but got %r" % (value,))
+    return name_of(value)
+
+
+class Simulator:
+    def __init__(self, answers: io.BufferedReader, channel: int) -> None:
+        self.answers, self.channel = answers, channel
+        self.outputs: list[str] = []
+        self.program = Program({}, ())
+        self.node: Process | None = None  # whose variables are the current ones
+        self.acting: Process | None = None  # the same node, while it takes a step
+        self.alive: dict[str, Process] | None = None  # while an invariant runs
+        self.step = ""  # the name of the message, timer or operation
+        self.is_asking = False
+        self.is_overdue = False
+
+    def flush(self) -> None:
+        data = "".join(self.outputs).encode()
+        self.outputs.clear()
+        written = os.write(self.channel, data)
+        while written < len(data):
+            written += os.write(self.channel, memoryview(data)[written:])
+
+    def enter(self, node: Process) -> None:
+        self.node = node
+        if node.program is not self.program:
+            self.program = node.program
+            node.program.activate()
+        Serials.current = node.serials
+        node.program.globals.switch(node.globals)
+
+    def outside(self, what: str) -> NoReturn:
+        if self.alive is not None:
+            raise Refused("an invariant only reads variables; it cannot %s" % what)
+        raise Refused("only a node can %s; move this from the top level of the file into start() or another method" % what)
+
+    def ask(self, question: str, what: str) -> str:
+        """An interruption waits until the answer has been read, since that line would otherwise be taken for the next input."""
+        if failures.is_in_import():  # it happens once in a process, so it must not change a run; logging reads the clock then
+            return "0"
+        if self.acting is None:
+            self.outside(what)
+        self.outputs.append(question)
+        self.is_asking = True
+        self.flush()
+        line = self.answers.readline()
+        self.is_asking = False
+        if not line:
+            raise SystemExit(0)
+        if self.is_overdue:
+            raise failures.Endless()
+        return line[line.index(b":") + 1:line.rindex(b"}")].decode()
+
+    # ---- names ----
+
+    def loading(self, call: str) -> Program:
+        if Loader.program is None:
+            raise Refused("call zksim.%s() at the top level of the file, and keep its result in a variable; a scenario needs all names beforehand" % call)
+        return Loader.program
+
+    def declare(self, **lists: Any) -> None:
+        for listed, names in lists.items():
+            self.loading("declare").names[listed].update(dict.fromkeys(map(word_of, names.split() if isinstance(names, str) else names)))
+
+    def setting(self, name: str, default: int) -> int:
+        if name not in self.program.settings:
+            self.loading("setting").settings[name] = operator.index(default)
+        return self.program.given_settings.get(name, default)
+
+    def mistake(self, name: str) -> bool:
+        if name not in self.program.names["mistakes"]:
+            self.loading("mistake").names["mistakes"][name] = None
+        return name in self.program.given_mistakes
+
+    def file(self, name: str, file: object) -> str:
+        self.loading("File").files.setdefault(name, file)
+        return name
+
+    def invariant(self, check: Callable[[], None]) -> None:
+        self.loading("invariant").invariants.append(check)
+
+    def replicated_log(self, **layout: str) -> None:
+        self.loading("replicated_log").log = {key: text for key, text in layout.items() if text}
+
+    def observation(self, name: str, fields: tuple[str, ...]) -> Callable[..., None]:
+        if len(fields) > VALUES_MAX:
+            raise ValueError("an observation has at most %d values" % VALUES_MAX)
+        declared = "%s(%s)" % (name, ",".join(fields)) if fields else name
+        self.loading("observation").names["observations"][declared] = None
+        line = '{"observe":%s,"values":[%s]}\n' % (quote(name).replace("%", "%%"), ",".join(["%d"] * len(fields)))
+
+        def report(*values: Any, **named: Any) -> None:
+            if self.acting is None:
+                self.outside("report an observation")
+            if named:
+                values += tuple(named.pop(field) for field in fields[len(values):] if field in named)
+            if named or len(values) != len(fields):
+                raise TypeError("the observation %s needs exactly these values" % declared)
+            for value in values:
+                if not isinstance(value, int) or not -INT64_END <= value < INT64_END:
+                    raise TypeError("the values of %s are integers of 64 bits, but one is %r; zksim.number() gives a node's number" % (declared, value))
+            self.outputs.append(line % values)
+
+        return report
+
+    def known(self, listed: str, word: Any) -> str:
+        names = self.program.names[listed]
+        if word in names:
+            return str(word)
+        name = word_of(word)
+        if name in names:
+            return name
+        remedy = "list it in zksim.declare(%s=...)" % listed
+        if listed in PREFIXES:
+            remedy = "give a role the method %s%s(), or %s" % (PREFIXES[listed], name.replace("-", "_"), remedy)
+        raise ValueError("%s is not among the %s (%s); %s" % (name, listed, choices(names), remedy))
+
+    def unhandled(self, prefix: str) -> NoReturn:
+        raise Refused("the class %s has no method %s%s()" % (self.here().role.kind.__name__, prefix, self.step.replace("-", "_")))
+
+    # ---- nodes ----
+
+    def here(self) -> Process:
+        return self.node or self.outside("ask about nodes")
+
+    def me(self) -> str:
+        return (self.node or self.here()).name
+
+    def nodes(self, role: Any) -> list[str]:
+        node = self.node or self.here()
+        if role is None:
+            return node.names[:]
+        members = node.members.get(role) or node.members.get(word_of(role))
+        if members is None:
+            raise ValueError("%s is not among the roles (%s)" % (word_of(role), choices(node.members)))
+        return members[:]
+
+    def peers(self) -> list[str]:
+        node = self.node or self.here()
+        names = node.members[node.roles[node.name]][:]
+        names.remove(node.name)
+        return names
+
+    def checked(self, name: Any) -> str:
+        node = self.here()
+        if not isinstance(name, str) or name not in node.roles:
+            raise ValueError("%r is not among the nodes (%s)" % (name, choices(node.names)))
+        return name
+
+    def number(self, name: str | None) -> int:
+        return self.here().names.index(self.me() if name is None else self.checked(name))
+
+    def role(self, name: str | None) -> str:
+        return self.here().roles[self.me() if name is None else self.checked(name)]
+
+    def visit(self, name: str) -> bool:
+        if self.alive is None:
+            raise Refused("only an invariant can look at other nodes; a node sends a message")
+        if self.checked(name) in self.alive:
+            serials = Serials.current
+            self.enter(self.alive[name])
+            Serials.current = serials
+        return name in self.alive
+
+    def running(self, kind: type) -> dict[str, Any]:
+        before = self.me()
+        self.visit(before)
+        found = {name: node.instance for name, node in (self.alive or {}).items() if isinstance(node.instance, kind)}
+        if self.program.globals.places:
+            for name, instance in found.items():
+                self.visit(name)
+                # A class holds the attributes of only one node at a time.  So a copy of the instance gets them.
+                own = {word: getattr(instance, word) for word in self.program.globals.attributes_of(type(instance)) if hasattr(instance, word)}
+                if own.keys() - vars(instance).keys():
+                    found[name] = copy.copy(instance)
+                    vars(found[name]).update(own)
+            self.visit(before)
+        return found
+
+    # ---- messages ----
+
+    def send(self, to: str, message: Any) -> None:
+        node = self.acting or self.outside("send")
+        if type(to) is not str or to not in node.roles:
+            self.checked(to)
+        self.outputs.append('{"dest":"%s","body":%s}\n' % (to, self.body(message)))
+
+    def send_all(self, role: Any, message: Any) -> None:
+        node = self.acting or self.outside("send")
+        others, body = [name for name in self.nodes(role) if name != node.name], self.body(message)
+        if others:
+            self.outputs.append('{"dest":["%s"],"body":%s}\n' % ('","'.join(others), body))
+
+    def body(self, message: Any) -> str:
+        """The key "$" holds the shape.  It is left out where the receiver can tell the type from the message's name."""
+        program, kind = self.program, type(message)
+        name = program.simple_messages.get(kind)
+        if name is not None:
+            body = {"type": name}
+            fields = program.codec.fields.get(kind)
+            body.update(zip(fields, message) if fields else vars(message) if fields is None else ())
+            if len(body) > len(fields or getattr(message, "__dict__", ())) and PLAIN.issuperset(map(type, body.values())):
+                return dumps(body)
+        elif kind is dict and "type" in message:
+            name = self.known("messages", message["type"])
+            if name == message["type"] and type(message["type"]) is str:
+                message = {key: value for key, value in message.items() if key != "type"}
+        elif kind in program.codec.tags:
+            name = self.known("messages", kind)
+        try:
+            plain, shape = program.codec.split(message)
+        except RecursionError:
+            raise ValueError("the message contains itself, or is nested too deeply") from None
+        if type(plain) is not dict or kind is dict and shape is not None and shape[0] != ".dict" or name is None:
+            raise TypeError('a message is an instance of a dataclass, or a dict with text as keys and its name under "type"; this is %.60r' % (message,))
+        usual = program.codec.tags.get(program.message_classes.get(name, dict))
+        body = {"type": name, **plain}
+        if "type" in plain or "$" in plain:
+            body = {"type": name, **{"." + key if key.lstrip(".") in ESCAPED else key: value for key, value in plain.items()}}
+        if shape != usual:
+            body["$"] = shape
+        return dumps(body)
+
+    def message_of(self, body: dict[str, Any]) -> Any:
+        program, name = self.program, body.pop("type")
+        kind = program.simple_kinds.get(name)
+        if kind is not None and "$" not in body and ".type" not in body:
+            return program.codec.join_own(kind, body, None)
+        shape = body.pop("$") if "$" in body else program.codec.tags.get(program.message_classes.get(name, dict))
+        if ".type" in body or ".$" in body:
+            body = {key[1:] if key.lstrip(".") in ESCAPED else key: value for key, value in body.items()}
+        message = program.codec.join(body, shape)
+        return {"type": name, **message} if type(message) is dict else message
+
+    # ---- time and chance ----
+
+    def arm(self, timer: str, milliseconds: float) -> None:
+        node = self.acting or self.outside("arm a timer")
+        if type(timer) is not str or timer not in node.role.timers:
+            timer = self.known("timers", timer)
+        if not 0 <= milliseconds < INT64_END:
+            raise ValueError("a timer needs from 0 to 2**63 - 1 milliseconds, but got %r" % milliseconds)
+        node.armed.add(timer)
+        self.outputs.append('{"arm":"%s","ms":%d}\n' % (timer, math.ceil(milliseconds)))
+
+    def disarm(self, timer: str) -> None:
+        node = self.acting or self.outside("disarm a timer")
+        timer = self.known("timers", timer)
+        node.armed.discard(timer)
+        self.outputs.append('{"disarm":"%s"}\n' % timer)
+
+    def is_armed(self, timer: str) -> bool:
+        return self.known("timers", timer) in self.here().armed
+
+    def now(self) -> int:
+        return int(self.ask('{"clock":"wall"}\n', "read a clock"))
+
+    def monotonic(self) -> int:
+        return int(self.ask('{"clock":"monotonic"}\n', "read a clock"))
+
+    def draw(self, below: int) -> int:
+        if operator.index(below) < 1:
+            raise ValueError("there is no number from 0 to %d" % (below - 1))
+        if below >= INT64_END:
+            return bits(below.bit_length() + 64) % below
+        return int(self.ask('{"random":%d}\n' % below, "draw a random number"))
+
+    def rarely(self, name: str) -> bool:
+        return "true" in self.ask('{"rarely":%s}\n' % quote(name), "take a rare path")
+
+    # ---- requests, files and states ----
+
+    def put(self, what: str, output: dict[str, Any]) -> None:
+        if self.acting is None:
+            self.outside(what)
+        self.outputs.append(dumps(output) + "\n")
+
+    def answer(self, request: int, value: object, result: zksim.Result) -> None:
+        if not isinstance(request, int) or not 0 < request < 2 * INT64_END:
+            raise ValueError("%r is not the number of a request" % (request,))
+        if isinstance(value, zksim.Result):  # answer(request, zksim.FAILED)
+            value, result = None if result is zksim.OK else result, value
+        output: dict[str, Any] = {"answer": int(request)}
+        if result is not zksim.OK:
+            output["result"] = zksim.Result(result).value
+        if value is not None:
+            output["value"] = value if type(value) is str else failures.without_addresses(str(value))
+        self.put("answer", output)
+
+    def append(self, file: str, data: bytes) -> None:
+        self.put("write a file", {"append": file, "data": str(memoryview(data), "latin-1")})
+
+    def replace(self, file: str, data: bytes) -> None:
+        self.put("write a file", {"replace": file, "data": str(memoryview(data), "latin-1")})
+
+    def sync(self, file: str) -> None:
+        self.put("write a file", {"sync": file})
+
+    def read(self, file: str) -> bytes:
+        files = (self.acting or self.outside("read a file")).files
+        if files is None:
+            raise Refused("a file can be read only while the node starts; read it in start(), and keep the contents in a variable")
+        return files.get(file, "").encode("latin-1")
+
+    def pack(self, records: Iterable[Any]) -> bytes:
+        return self.program.codec.pack(records)
+
+    def unpack(self, data: bytes) -> list[Any]:
+        return self.program.codec.unpack(data)
+
+    def become(self, state: Any) -> None:
+        self.put("change its state", {"become": self.known("states", word_of(state))})
+
+    def zookeeper(self, call: str, then: Any = None, watch: Any = None, **keys: Any) -> None:
+        callbacks = (self.acting or self.outside("use ZooKeeper")).callbacks
+        for key, callback in (("then", then), ("watch", watch)):
+            if callback is not None:
+                if callback not in callbacks:  # as in C, the same function watches a znode only once
+                    callbacks.append(callback)
+                keys[key] = callbacks.index(callback) + 1
+        if "data" in keys:
+            keys["data"] = str(memoryview(keys["data"]), "latin-1")
+        self.put("use ZooKeeper", {"zk": call, **keys})
