@@ -153,15 +153,16 @@ def follow_dates() -> None:
         def __instancecheck__(cls, value: object) -> bool:
             return isinstance(value, real) if cls is datetime.datetime else super().__instancecheck__(value)
 
-    setattr(datetime, "datetime", Same("datetime", (real,), {
-        "__module__": "datetime", "__slots__": (),
-        "now": classmethod(lambda cls, tz=None: cls.fromtimestamp(time.time(), tz)),
-        "utcnow": classmethod(lambda cls: cls.fromtimestamp(time.time()))}))
+    def now(cls: Any, tz: Any = None) -> Any:
+        return cls.fromtimestamp(time.time(), tz)
+
+    members = {"__module__": "datetime", "__slots__": (), "now": classmethod(now), "utcnow": classmethod(now)}
+    setattr(datetime, "datetime", Same("datetime", (real,), members))
 
 
 def follow_late_imports() -> None:
     """Adapts modules that are slow to import, once the user has imported them."""
-    uuid = sys.modules.get("uuid")
+    uuid: Any = sys.modules.get("uuid")
     if uuid is not None and uuid.uuid1.__module__ == "uuid":
         def uuid1(node: int | None = None, clock_seq: int | None = None) -> Any:
             ticks = zksim.now() * 10000 + 0x01b21dd213814000
@@ -206,6 +207,10 @@ def separate_caches() -> None:
         return decorate
 
     setattr(functools, "lru_cache", lru_cache)
+
+
+def is_cached(function: Any) -> bool:
+    return function.__globals__ is globals() and "cache" in vars(function)
 
 
 def install() -> None:

@@ -84,7 +84,7 @@ def while_loading(error: BaseException, path: str) -> str:
     if isinstance(error, SyntaxError):
         text = "%s: %s" % (type(error).__name__, error.msg)
         if error.filename in user_files and error.lineno:
-            place = "%s:%d%s" % (user_files[error.filename], error.lineno, ":%d" % error.offset if (error.offset or 0) > 0 else "")
+            place = "%s:%d%s" % (user_files[error.filename], error.lineno, ":%d" % error.offset if error.offset and error.offset > 0 else "")
     return "%s: %s" % (place, " ".join(text.splitlines()))
 
 

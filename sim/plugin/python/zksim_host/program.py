@@ -153,7 +153,7 @@ class Program:
         for item in gc.get_objects():  # the objects from before this load are frozen, and not in the list
             if isinstance(item, type) and item.__module__ in failures.user_modules:
                 classes.append(item)
-            elif isinstance(item, types.FunctionType) and (id(item.__globals__) in spaces or item.__module__ in failures.user_modules):
+            elif isinstance(item, types.FunctionType) and (id(item.__globals__) in spaces or determinism.is_cached(item)):
                 functions.append(item)
         # dataclass(slots=True) leaves an earlier class of the same name behind.
         classes.sort(key=lambda kind: (kind.__module__ != MAIN, kind.__module__, kind.__qualname__, "__slots__" not in vars(kind)))
@@ -166,9 +166,8 @@ class Program:
             tags[tag] = kind
             if not issubclass(kind, (enum.Enum, zksim.Node, dict)):  # a TypedDict makes plain dicts
                 self.message_classes.setdefault(name_of(kind.__name__), kind)
-        for kind in [kind for kind in classes if kind.__hash__ is object.__hash__]:
-            if not inherited_by_value(kind):
-                type.__setattr__(kind, "__hash__", determinism.serial)
+        for kind in [kind for kind in classes if is_hashed_by_address(kind)]:
+            type.__setattr__(kind, "__hash__", determinism.serial)
         self.codec = Codec(tags)
         self.globals = Globals(self.modules, [kind for kind in classes if not issubclass(kind, enum.Enum)], functions, self.codes)
 
@@ -199,7 +198,6 @@ class Program:
         return saved.Codec([*self.files.values(), *self.globals.shared.values()])
 
 
-def inherited_by_value(kind: type) -> bool:
-    """Says whether a subclass takes its hash from a later base, as in `class Id(Mixin, int)`.  A hash in this class would hide that one."""
-    return any("__hash__" not in vars(child) and child.__hash__ not in (object.__hash__, determinism.serial) or inherited_by_value(child)
-               for child in type.__subclasses__(kind))
+def is_hashed_by_address(kind: Any) -> bool:
+    """A mixin as in `class Id(Mixin, int)` does not count, because a hash of its own would hide that of int."""
+    return kind.__hash__ is object.__hash__ and all("__hash__" in vars(child) or is_hashed_by_address(child) for child in type.__subclasses__(kind))

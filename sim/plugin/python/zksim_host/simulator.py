@@ -269,8 +269,8 @@ class Simulator:
         if name is not None:
             body = {"type": name}
             fields = program.codec.fields.get(kind)
-            body.update(zip(fields, message) if fields else vars(message) if fields is None else ())
-            if len(body) > len(fields or getattr(message, "__dict__", ())) and PLAIN.issuperset(map(type, body.values())):
+            body.update(message.__dict__ if fields is None else zip(fields, message))
+            if len(body) > len(message.__dict__ if fields is None else fields) and PLAIN.issuperset(map(type, body.values())):
                 return dumps(body)
         elif kind is dict and "type" in message:
             name = self.known("messages", message["type"])
@@ -349,8 +349,8 @@ class Simulator:
     def answer(self, request: int, value: object, result: zksim.Result) -> None:
         if not isinstance(request, int) or not 0 < request < 2 * INT64_END:
             raise ValueError("%r is not the number of a request" % (request,))
-        if isinstance(value, zksim.Result):  # answer(request, zksim.FAILED)
-            value, result = None if result is zksim.OK else result, value
+        if isinstance(value, zksim.Result):
+            raise TypeError("the second argument is the value; write zksim.answer(request, result=zksim.%s)" % value.name)
         output: dict[str, Any] = {"answer": int(request)}
         if result is not zksim.OK:
             output["result"] = zksim.Result(result).value

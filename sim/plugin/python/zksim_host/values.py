@@ -28,6 +28,7 @@ AS_TEXT = {".Decimal": "decimal", ".Fraction": "fractions", ".UUID": "uuid"}
 AS_ISO_TEXT = (".datetime", ".date", ".time")
 BASES = (int, float, str, bytes, list, tuple, set, frozenset, collections.Counter, collections.OrderedDict, dict, collections.deque)
 DEPTH_SHOWN = 24
+HEAP_TYPE = 1 << 9  # the flag of a class that is not built into the interpreter
 
 
 def make_dumps() -> Callable[[Any], str]:
@@ -51,6 +52,11 @@ def attributes(value: Any) -> dict[str, Any]:
     return found
 
 
+def is_ordinary(kind: Any) -> bool:
+    """Says whether an instance is no more than its attributes."""
+    return not any(base.__flags__ & HEAP_TYPE == 0 or base in BASES for base in kind.__mro__[:-1]) and not issubclass(kind, enum.Enum)
+
+
 def is_named_tuple(kind: type) -> bool:
     return issubclass(kind, tuple) and hasattr(kind, "_fields")
 
@@ -66,7 +72,7 @@ class Codec:
         self.classes: dict[str, Any] = classes
         self.tags = {kind: tag for tag, kind in classes.items()}
         # The instances of these classes are nothing but their __dict__.
-        self.simple = {kind for kind in self.tags if kind.__new__ is object.__new__ and not hasattr(kind, "__slots__")}
+        self.simple = {kind for kind in self.tags if is_ordinary(kind) and not hasattr(kind, "__slots__")}
         self.fields: dict[type, tuple[str, ...]] = {kind: getattr(kind, "_fields") for kind in self.tags if is_named_tuple(kind)}
 
     # ---- from values ----
@@ -114,7 +120,7 @@ class Codec:
         if kinds <= PLAIN:
             return items, None
         if len(kinds) == 1 and kinds <= self.simple:  # a log, as a rule
-            records = list(map(vars, items))
+            records: list[Any] = list(map(vars, items))
             if PLAIN.issuperset(map(type, itertools.chain.from_iterable(map(dict.values, records)))):
                 return records, [self.tags[kinds.pop()]]
         plain, shapes = zip(*map(self.split, items))
@@ -127,7 +133,7 @@ class Codec:
         tag = self.tags[kind]
         if isinstance(value, enum.Enum):
             return value.name if value.name in kind.__members__ else value.value, tag
-        if kind.__new__ is object.__new__:
+        if is_ordinary(kind):
             plain, shapes = self.split_fields(attributes(value))
         else:
             base = next((base for base in kind.__mro__ if base in BASES), None)
@@ -220,7 +226,7 @@ class Codec:
             return tuple.__new__(kind, map((self.join_fields(plain, inner) if inner else plain).__getitem__, self.fields[kind]))
         if issubclass(kind, enum.Enum):
             return kind[plain] if type(plain) is str else kind(plain)
-        if kind.__new__ is object.__new__:
+        if is_ordinary(kind):
             value = object.__new__(kind)
             for name, field in self.join_fields(plain, inner).items():
                 object.__setattr__(value, name, field)
