@@ -7,6 +7,7 @@
 #include <stdbool.h>
 #include <stdio.h>
 #include <sys/prctl.h>
+#include <sys/time.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -23,6 +24,7 @@ static _Noreturn void become_command(const struct exec_command *command)
 {
     sigset_t none;
     sigemptyset(&none);
+    setitimer(ITIMER_VIRTUAL, &(struct itimerval){0}, NULL); /* contain.c starts it at each fork, and exec keeps it */
     signal(SIGPIPE, SIG_DFL);
     sigprocmask(SIG_SETMASK, &none, NULL);
     prctl(PR_SET_PDEATHSIG, SIGKILL);
