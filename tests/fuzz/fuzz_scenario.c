@@ -21,7 +21,7 @@ static bool parse(const uint8_t *data, size_t size, uint64_t seed)
     static const char *const guarantees[] = {"available-after-heal", "integrity", NULL};
     static const struct scenario_vocabulary vocabulary = {.guarantees = guarantees};
     GError *error = NULL;
-    setenv("CC", "false", 1); /* a protocol of one's own does not compile here: the compiler is not what is tried */
+    program_set_policy(PROGRAM_REFUSE); /* `protocol exec` would start whatever the fuzzer writes */
     struct scenario *scenario = scenario_parse("x", (const char *)data, size, seed, &vocabulary, &error);
     ensure((scenario == NULL) == (error != NULL));
     ensure(error == NULL || g_str_has_prefix(error->message, "x:"));

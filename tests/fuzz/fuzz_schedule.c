@@ -26,6 +26,7 @@ static struct schedule *parse(const char *text, size_t size)
     static const char *const guarantees[] = {"available-after-heal", "integrity", NULL};
     static const struct scenario_vocabulary vocabulary = {.guarantees = guarantees};
     GError *error = NULL;
+    program_set_policy(PROGRAM_REFUSE); /* `protocol exec` would start whatever the fuzzer writes */
     struct schedule *schedule = schedule_parse("x", text, size, &vocabulary, &error);
     ensure((schedule == NULL) == (error != NULL));
     ensure(error == NULL || g_str_has_prefix(error->message, "x:"));

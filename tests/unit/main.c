@@ -15,6 +15,7 @@ extern const struct test_suite test_suite_jaas;
 extern const struct test_suite test_suite_json;
 extern const struct test_suite test_suite_fields;
 extern const struct test_suite test_suite_transcript;
+extern const struct test_suite test_suite_exec_line;
 extern const struct test_suite test_suite_authenticate;
 extern const struct test_suite test_suite_subject;
 extern const struct test_suite test_suite_acl;
@@ -110,6 +111,7 @@ static const struct test_suite *const suites[] = {
     &test_suite_json,
     &test_suite_fields,
     &test_suite_transcript,
+    &test_suite_exec_line,
     &test_suite_authenticate,
     &test_suite_subject,
     &test_suite_settling,
