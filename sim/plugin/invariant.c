@@ -21,6 +21,11 @@ static __attribute__((noreturn)) void abort_invariant(const void *place)
     contain_fail("calls abort()", place);
 }
 
+const struct node *invariant_node(int seat)
+{
+    return asked.plugins[seat];
+}
+
 static bool visit(int node)
 {
     static const struct input no_input;

@@ -12,4 +12,7 @@
  * until the next call into a plug-in. */
 const char *invariant_ask(const struct node *const *plugins, uint32_t count);
 
+/* During that check, returns the node in this seat, or NULL if it does not run. */
+const struct node *invariant_node(int seat);
+
 #endif

@@ -311,7 +311,7 @@ static struct deadline plugin_next_deadline(const struct node *node)
 }
 
 /* Hashes the bytes of its variables and its heap.  Equal bytes mean equal behaviour, because no address ever
- * changes. */
+ * changes.  The variables of an external program begin with a digest that stands for them (exec/journal.h). */
 static uint64_t plugin_digest(const struct node *node)
 {
     const struct plugin *self = (const struct plugin *)node;
@@ -322,8 +322,9 @@ static uint64_t plugin_digest(const struct node *node)
     hash = hash_octets(hash, &self->random, sizeof self->random);
     hash = hash_octets(hash, self->connections, self->config.roster.count * sizeof self->connections[0]);
     bool is_remote = plugin_is_remote(self->config.program);
-    hash = is_remote ? hash_mix(hash, plugin_remote->digest(self))
-                     : hash_octets(hash, self->data, program_variable_octets(self->config.program));
+    const struct plugin_program *program = self->config.program;
+    size_t octets = program_is_external(program) ? sizeof(uint64_t) : program_variable_octets(program);
+    hash = is_remote ? hash_mix(hash, plugin_remote->digest(self)) : hash_octets(hash, self->data, octets);
     hash = self->zookeeper == NULL ? hash : hash_mix(hash, node_digest(zookeeper_client(self)));
     return hash_finish(is_remote ? hash : heap_digest(self->heap, hash));
 }

@@ -10,6 +10,7 @@
 #include "protocol/recipes/barrier.h"
 #include "protocol/recipes/group.h"
 #include "sim/clients/script.h"
+#include "sim/plugin/exec/state.h"
 #include "sim/schedules/schedule.h"
 
 #define MEMORY_DEFAULT (UINT64_C(8) << 30)
@@ -246,6 +247,16 @@ static bool make_memory(struct explorer *explorer, const struct explorer_files *
     return true;
 }
 
+/* A node that cannot be saved ends as a broken one does, but that is no fault of the protocol. */
+static bool check_saved(const struct explorer *explorer, GError **error)
+{
+    const char *why = sites_facts(space_sites(explorer->space)).unsaved;
+    if (why != NULL) {
+        g_set_error(error, SIMULATION_ERROR, SIMULATION_ERROR_SCENARIO, "%s: %s", explorer->scenario->name, why);
+    }
+    return why == NULL;
+}
+
 /* Whether the first state came about as the scenario wants it. */
 static bool check_beginning(const struct explorer *explorer, uint32_t started, GError **error)
 {
@@ -372,7 +383,8 @@ static bool make_search(struct explorer *explorer, const struct search_options *
         return false;
     }
     uint32_t started = search_begin(explorer->search, &explorer->prefix);
-    if (!space_needs_clocks(explorer->space) && !check_beginning(explorer, started, error)) {
+    if (!check_saved(explorer, error) ||
+        (!space_needs_clocks(explorer->space) && !check_beginning(explorer, started, error))) {
         return false;
     }
     explorer->states_before = explorer->root->runs > 0 ? search_states(explorer->search) : 0;
@@ -417,6 +429,23 @@ static bool can_be_explored(const struct scenario *scenario, const struct settin
     return unknown == NULL;
 }
 
+static bool can_be_saved(const struct scenario *scenario, GError **error)
+{
+    const struct scenario_plugins *plugins = &scenario->plugins;
+    for (uint32_t i = 0; i < plugins->roster.count; i++) {
+        const struct plugin_program *other = plugins->role_files[plugins->roster.seats[i].role];
+        if (!exec_can_save(other != NULL ? other : plugins->program)) {
+            g_set_error(
+                error, SIMULATION_ERROR, SIMULATION_ERROR_SCENARIO,
+                "%s: the program of %s cannot save its state, which the explorer needs; give it the inputs `save` "
+                "and `load`, or use 'zksim sweep'",
+                scenario->name, plugins->roster.seats[i].name);
+            return false;
+        }
+    }
+    return true;
+}
+
 /* A random walk delivers nearly everything, so it needs its losses as events. */
 static bool may_postpone_losses(const struct explore_plan *plan, const struct search_options *search)
 {
@@ -443,8 +472,9 @@ struct explorer *explorer_open(const struct scenario *scenario, const struct sim
     explorer->monitors.blames_timeouts = search->blames_timeouts;
     explorer->reductions = search->reductions;
     explorer->may_fold = search->symmetry != SYMMETRY_OFF;
-    if (can_be_explored(scenario, options->settings, error) && make_memory(explorer, files, search->jobs > 1, error) &&
-        make_world(explorer, error) && make_search(explorer, search, error)) {
+    if (can_be_explored(scenario, options->settings, error) && can_be_saved(scenario, error) &&
+        make_memory(explorer, files, search->jobs > 1, error) && make_world(explorer, error) &&
+        make_search(explorer, search, error)) {
         return explorer;
     }
     explorer_free(explorer);
@@ -517,7 +547,7 @@ bool explorer_search(struct explorer *explorer, GError **error)
 {
     explorer_run(explorer);
     if (!space_needs_clocks(explorer->space)) {
-        return true;
+        return check_saved(explorer, error);
     }
     struct simulation_options options = explorer->options;
     struct explorer_files files = {.spill_directory = explorer->spill_directory};
@@ -533,7 +563,7 @@ bool explorer_search(struct explorer *explorer, GError **error)
     *again = old;
     explorer_free(again);
     explorer_run(explorer);
-    return true;
+    return check_saved(explorer, error);
 }
 
 bool explorer_checkpoint(struct explorer *explorer, const char *path, GError **error)

@@ -335,6 +335,9 @@ void search_check_limits(struct search *search)
     if (space_needs_clocks(search->space)) {
         search_stop(search, SEARCH_PAUSED); /* explorer_search() begins again */
     }
+    if (sites_facts(space_sites(search->space)).unsaved != NULL) {
+        search_stop(search, SEARCH_PAUSED); /* explorer_search() gives up */
+    }
     if (search->options.pause_ns != 0 && now_ns() - search->paused_ns > search->options.pause_ns) {
         search_stop(search, SEARCH_PAUSED);
     }

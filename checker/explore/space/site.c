@@ -8,11 +8,13 @@
 #include "protocol/base/ensure.h"
 #include "protocol/base/fetch.h"
 #include "sim/plugin/contain.h"
+#include "sim/plugin/exec/state.h"
 
 struct sites *sites_new(struct shared *shared, struct world *world, const struct explore_plan *plan,
                         happening_filter *wanted, void *self)
 {
     ensure(world->network_is_elsewhere);
+    exec_take_unsaved(); /* an earlier replay may have left one */
     bool is_old;
     struct sites *sites = calloc(1, sizeof *sites);
     ensure(sites != NULL);
@@ -214,6 +216,7 @@ struct sites_facts sites_facts(const struct sites *sites)
         .reads_clock = atomic_load(&tally->reads_clock),
         .has_request = atomic_load(&tally->has_request),
         .has_answer = atomic_load(&tally->has_answer),
+        .unsaved = atomic_load(&tally->has_unsaved) ? tally->unsaved : NULL,
     };
 }
 

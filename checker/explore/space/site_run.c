@@ -5,6 +5,7 @@
 #include "checker/explore/space/site_internal.h"
 #include "protocol/base/ensure.h"
 #include "protocol/inventory.h"
+#include "sim/plugin/exec/state.h"
 
 static uint8_t *peer_of(struct running *running, conn_id conn)
 {
@@ -101,6 +102,13 @@ static void note_fact(_Atomic bool *fact, bool is_true)
 {
     if (is_true && !atomic_load(fact)) {
         atomic_store(fact, true);
+    }
+}
+
+static void note_unsaved(struct sites_tally *tally, const char *why)
+{
+    if (why != NULL && !atomic_exchange(&tally->has_unsaved, true)) {
+        g_strlcpy(tally->unsaved, why, sizeof tally->unsaved);
     }
 }
 
@@ -303,6 +311,7 @@ uint8_t sites_perform(struct sites *sites, uint32_t node, const struct site_inpu
     uint8_t ended = perform(running, input);
     draws_end();
     note_fact(&sites->tally->reads_clock, draws_made()->reads_clock);
+    note_unsaved(sites->tally, exec_take_unsaved());
     note_fact(&sites->tally->has_request, input->kind == SITE_REQUEST);
     const struct outputs *outputs = sites->world->outputs;
     for (size_t i = 0; i < outputs->count; i++) {

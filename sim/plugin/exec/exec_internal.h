@@ -39,6 +39,12 @@ bool exec_read_table(struct exec_program *exec, struct plugin_program *program, 
 /* inputs.c: gives the program its callbacks and its variable. */
 void exec_set_callbacks(struct exec_program *exec, struct plugin_program *program);
 
+/* inputs.c: appends the members that `start` and `load` share: the role, the nodes, the settings and the mistakes. */
+void exec_add_setup(GString *line, const struct plugin *self);
+
+/* all_nodes.c: the program's function `invariant`. */
+void exec_check_invariant(void);
+
 /* outputs.c: makes the call of zksim.h that an output stands for.  A wrong one ends the node. */
 void exec_perform(const struct plugin *self, const struct exec_line *line);
 

@@ -119,23 +119,34 @@ static void end_step(const struct exec_line *last)
     }
 }
 
+static void require(const char *problem)
+{
+    if (problem != NULL) {
+        contain_fail(problem, NULL);
+    }
+}
+
 static void take_step(void)
 {
     const struct plugin *self = plugin_calls_node();
     struct exec_program *exec = exec_of(self->config.program);
     g_string_append(lines, "}\n");
-    const char *problem = journal_restore(&journal, self);
-    if (problem != NULL) {
-        contain_fail(problem, NULL);
-    }
+    require(journal_restore(&journal, self));
     const struct exec_answer *answer = answer_get(exec, fields_of(lines), reply, NULL);
     if (answer->problem != NULL) {
         fail_without_answer(answer, exec->child.errors);
     }
-    journal_add(&journal, self, fields_of(lines), answer->digest);
+    if (state_is_saved(self)) {
+        exec->held[self->config.number] = 0;
+    } else {
+        journal_add(&journal, self, fields_of(lines), answer->digest);
+    }
     perform_outputs(self, answer->outputs);
     print(exec->child.errors->str, exec->child.errors->len);
     end_step(&answer->last);
+    if (state_is_saved(self)) {
+        require(state_save(&journal, self));
+    }
 }
 
 /* ---- inputs ---- */
@@ -154,38 +165,32 @@ static void begin(void)
 }
 
 /* Returns what stands before the next element of the open list or object. */
-static const char *comma(void)
+static const char *comma(const GString *line)
 {
-    return strchr("[{", lines->str[lines->len - 1]) != NULL ? "" : ",";
+    return strchr("[{", line->str[line->len - 1]) != NULL ? "" : ",";
 }
 
-static void add_nodes(const struct plugin_config *config)
+void exec_add_setup(GString *line, const struct plugin *self)
 {
-    const struct program_names *roles = &plugin_protocol(plugin_calls_node())->roles;
-    add_name(",\"start\":{\"role\":", roles->items[config->roster.seats[config->number].role]);
-    g_string_append(lines, ",\"nodes\":[");
+    const struct plugin_config *config = &self->config;
+    const struct plugin_program *own = config->program;
+    char *const *roles = plugin_protocol(self)->roles.items;
+    g_string_append_printf(line, "\"role\":\"%s\",\"nodes\":[", roles[config->roster.seats[config->number].role]);
     for (uint32_t i = 0; i < config->roster.count; i++) {
         const struct plugin_seat *seat = &config->roster.seats[i];
-        g_string_append_printf(lines, "%s{\"name\":\"%s\",\"role\":\"%s\"}", comma(), seat->name,
-                               roles->items[seat->role]);
+        g_string_append_printf(line, "%s{\"name\":\"%s\",\"role\":\"%s\"}", comma(line), seat->name, roles[seat->role]);
     }
-    g_string_append_c(lines, ']');
-}
-
-static void add_options(void)
-{
-    g_string_append(lines, ",\"settings\":{");
-    for (uint32_t i = 0; i < program()->settings.count; i++) {
-        add_name(comma(), program()->settings.items[i]);
-        g_string_append_printf(lines, ":%" PRId64, plugin_calls.setting((int)i));
+    g_string_append(line, "],\"settings\":{");
+    for (uint32_t i = 0; i < own->settings.count; i++) {
+        g_string_append_printf(line, "%s\"%s\":%" PRId64, comma(line), own->settings.items[i], config->settings[i]);
     }
-    g_string_append(lines, "},\"mistakes\":[");
-    for (uint32_t i = 0; i < program()->mistakes.count; i++) {
-        if (plugin_calls.has_mistake((int)i)) {
-            add_name(comma(), program()->mistakes.items[i]);
+    g_string_append(line, "},\"mistakes\":[");
+    for (uint32_t i = 0; i < own->mistakes.count; i++) {
+        if ((config->mistakes >> i & 1U) != 0) {
+            g_string_append_printf(line, "%s\"%s\"", comma(line), own->mistakes.items[i]);
         }
     }
-    g_string_append_c(lines, ']');
+    g_string_append_c(line, ']');
 }
 
 static void add_files(void)
@@ -195,7 +200,7 @@ static void add_files(void)
         size_t size = 0;
         const void *octets = plugin_calls.read((int)i, &size);
         if (octets != NULL) {
-            add_name(comma(), program()->files.items[i]);
+            add_name(comma(lines), program()->files.items[i]);
             exec_add_octets(g_string_append_c(lines, ':'), octets, size);
         }
     }
@@ -205,8 +210,7 @@ static void add_files(void)
 static void start(void)
 {
     begin();
-    add_nodes(&plugin_calls_node()->config);
-    add_options();
+    exec_add_setup(g_string_append(lines, ",\"start\":{"), plugin_calls_node());
     add_files();
     g_string_append_c(lines, '}');
     take_step();
@@ -239,7 +243,7 @@ static void request(uint64_t number, int operation, char **arguments)
     add_name(",\"operation\":", program()->operations.items[operation]);
     g_string_append(lines, ",\"arguments\":[");
     for (; *arguments != NULL; arguments++) {
-        fields_add_string(g_string_append(lines, comma()), *arguments, strlen(*arguments));
+        fields_add_string(g_string_append(lines, comma(lines)), *arguments, strlen(*arguments));
     }
     g_string_append_c(lines, ']');
     take_step();
@@ -267,7 +271,7 @@ static void tell(uintptr_t callback, const struct zksim_zk *news)
     if (news->children != NULL) {
         g_string_append(lines, ",\"children\":[");
         for (const char *const *name = news->children; *name != NULL; name++) {
-            fields_add_string(g_string_append(lines, comma()), *name, strlen(*name));
+            fields_add_string(g_string_append(lines, comma(lines)), *name, strlen(*name));
         }
         g_string_append_c(lines, ']');
     }
@@ -292,6 +296,7 @@ void exec_set_callbacks(struct exec_program *exec, struct plugin_program *loaded
     exec->protocol.request = request;
     exec->protocol.stored = stored;
     exec->external.tell = tell;
+    loaded->invariant = (exec->abilities & CAN_INVARIANT) != 0 ? exec_check_invariant : NULL;
     loaded->attach = attach;
     loaded->data = (uint8_t *)&journal;
     loaded->data_octets = sizeof journal;

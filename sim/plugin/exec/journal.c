@@ -47,6 +47,13 @@ void journal_add(struct journal *journal, const struct plugin *self, struct byte
     exec_of(self->config.program)->held[self->config.number] = journal->digest;
 }
 
+void journal_replace(struct journal *journal, const struct plugin *self, struct bytes line)
+{
+    journal->length = 0;
+    append(journal, self->node.arena, line);
+    journal->digest = digest_after(0, line, 0);
+}
+
 /* ---- restoring ---- */
 
 struct cursor {
@@ -87,8 +94,9 @@ const char *journal_restore(const struct journal *journal, const struct plugin *
     if (problem != NULL || journal->digest == 0 || *held == journal->digest) {
         return problem;
     }
-    problem = journal->is_too_long ? "the node has had more than 256 MiB of input, so a new process cannot repeat it"
-                                   : replay(exec, journal);
+    problem = journal->is_too_long   ? "the node has had more than 256 MiB of input, so a new process cannot repeat it"
+              : state_is_saved(self) ? state_load(journal, self)
+                                     : replay(exec, journal);
     *held = problem == NULL ? journal->digest : 0;
     return problem;
 }

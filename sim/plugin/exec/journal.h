@@ -10,15 +10,18 @@
 #include "sim/plugin/exec/answer.h"
 
 struct journal {
-    char *lines; /* inputs, each followed by the replies to its questions */
+    uint64_t digest; /* of the lines and the answers to them; 0: there are none.  plugin_digest() needs it first */
+    char *lines;     /* inputs, each followed by the replies to its questions */
     uint32_t length, capacity;
-    uint64_t digest; /* of the lines and the answers to them; 0: there are none */
     uint32_t steps;
     uint32_t is_too_long; /* the lines were given up */
 };
 
 /* Adds a step that the process has just taken.  `lines` holds the input and the replies. */
 void journal_add(struct journal *journal, const struct plugin *self, struct bytes lines, uint64_t answer_digest);
+
+/* Makes the journal one line, which the process has not got yet. */
+void journal_replace(struct journal *journal, const struct plugin *self, struct bytes line);
 
 /* Makes the process run and have the node's state.  Returns the problem, or NULL. */
 const char *journal_restore(const struct journal *journal, const struct plugin *self);
@@ -28,5 +31,14 @@ static inline const struct journal *journal_of(const struct plugin *self)
 {
     return (const struct journal *)(const void *)self->data;
 }
+
+/* ---- in an exploration (state.h) ---- */
+
+/* Whether the node's journal is its saved state. */
+bool state_is_saved(const struct plugin *self);
+
+/* These return the problem, or NULL. */
+const char *state_save(struct journal *journal, const struct plugin *self);
+const char *state_load(const struct journal *journal, const struct plugin *self);
 
 #endif

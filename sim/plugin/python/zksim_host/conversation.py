@@ -168,21 +168,22 @@ class Conversation:
         self.simulator.enter(node)
         if "variables" in line:
             return dumps({"variables": self.variables(node)}) + "\n"
+        numbered = [value for _, value in node.serials.identities.values()]  # the state may hold the results of id()
         try:
-            state = node.program.saver.freeze((node.instance, node.program.globals.changed(), sorted(node.armed)))
+            state = node.program.saver.freeze((node.instance, node.program.globals.changed(), sorted(node.armed), node.callbacks, numbered))
         except TypeError as error:
             raise Refused(str(error)) from None
         return '{"state":%s}\n' % quote(state)
 
-    def restore(self, name: str, load: Any) -> None:
-        if isinstance(load, str):
-            load = {**self.nodes[name].start, "state": load}
+    def restore(self, name: str, load: dict[str, Any]) -> None:
         node, state = self.nodes.get(name), load.pop("state")
         if node is None or node.start != load:
             node = self.create(name, load)
         self.simulator.enter(node)
         node.serials.forget()
-        node.instance, changed, armed = node.program.saver.thaw(state)
+        node.instance, changed, armed, node.callbacks, numbered = node.program.saver.thaw(state)
+        for value in numbered:
+            determinism.identity(value)
         node.globals, node.armed, node.files = node.program.globals.restored(changed), set(armed), None
         self.simulator.enter(node)
         self.simulator.outputs.clear()  # of __del__()
