@@ -77,7 +77,7 @@ $(B)/sim/cmd/main.o: CFLAGS += -DZKSIM_VERSION='"$(VERSION)"'
 $(B)/sim/cmd/main.o: build/version
 # These hold other files as texts.
 $(B)/sim/plugin/runtime.o: $(wildcard sim/plugin/inside/*)
-$(B)/sim/cmd/new.o: scenarios/protocols/echo.c scenarios/protocols/echo.scn
+$(B)/sim/cmd/new.o: scenarios/protocols/echo.c scenarios/protocols/echo.py scenarios/protocols/echo.scn
 $(B)/sim/cmd/render/page/page_frame.o: $(wildcard plots/page*)
 # ccache would not notice that those files have changed.
 $(addprefix $(B)/sim/,plugin/runtime.o cmd/new.o cmd/render/page/page_frame.o): export CCACHE_DISABLE := 1
@@ -334,7 +334,7 @@ test: setup-libraft
 ONLY_LONG := tests/cli/flaws.sh tests/cli/explore_whole.sh
 # The tests of the program as users run it.  They run side by side, so the longest stand first.
 LONGEST := tests/plugins/plugins.sh tests/cli/cli.sh tests/labs/labs.sh tests/compat/check.sh tests/cli/foreign.sh tests/live/serve.py
-SCRIPT_FOLDERS := cli ensembles histories labs live pages plugins
+SCRIPT_FOLDERS := cli ensembles histories labs live pages plugins python
 SCRIPTS := $(LONGEST) $(filter-out $(LONGEST) $(ONLY_LONG) tests/cli/browser.py,$(sort $(wildcard $(SCRIPT_FOLDERS:%=tests/%/*.sh) $(SCRIPT_FOLDERS:%=tests/%/*.py))))
 INSTALL_SCRIPTS := tests/install/installed.sh tests/install/completion.sh tests/install/manual.sh tests/install/version.sh tests/install/setup.sh tests/install/lecturers.sh
 # Those that do more with ZKSIM_SLOW=1, and those that are long as a whole.
@@ -613,6 +613,7 @@ lint-scenarios:
 lint-scripts:
 	@tests/lint/scripts.sh
 	@mypy --no-error-summary --cache-dir=build/mypy --strict --ignore-missing-imports sim/live/python/zksim.py
+	@MYPYPATH=sim/live/python mypy --no-error-summary --cache-dir=build/mypy --strict sim/plugin/python/zksim_host scenarios/protocols/*.py
 	@printf '%s\n' scenarios/labs/*/python/*/*.py | MYPYPATH=sim/live/python xargs -n 1 mypy --no-error-summary --cache-dir=build/mypy --strict
 	@NODE_PATH=/usr/share/nodejs eslint --format unix plots/*.js
 	@tsc --checkJs --noEmit --strict --target es2021 --lib es2021,dom,dom.iterable plots/*.js
@@ -645,6 +646,7 @@ install-files:
 	@install -D $(FASTEST) $(DESTDIR)$(PREFIX)/bin/zksim
 	@install -D -m 644 -t $(SHARED)/zksim/plots plots/*.gp
 	@install -D -m 644 -t $(SHARED)/zksim/python sim/live/python/zksim.py
+	@install -D -m 644 -t $(SHARED)/zksim/python/zksim_host sim/plugin/python/zksim_host/*.py
 	@install -D -m 644 sim/plugin/inside/zksim.h $(DESTDIR)$(PREFIX)/include/zksim.h
 	@install -D -m 644 $(B)/libzksim.a $(DESTDIR)$(PREFIX)/lib/libzksim.a
 	@install -D -m 644 -t $(DESTDIR)$(PREFIX)/lib/zksim sim/plugin/inside/exports.map $(B)/empty/libstdc++.a

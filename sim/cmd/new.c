@@ -4,9 +4,11 @@
 #include <string.h>
 
 #include "sim/cmd/cli/command.h"
+#include "sim/cmd/cli/installed.h"
 #include "sim/plugin/embed.h"
 
 EMBED(new_protocol, "scenarios/protocols/echo.c");
+EMBED(new_python_protocol, "scenarios/protocols/echo.py");
 EMBED(new_scenario, "scenarios/protocols/echo.scn");
 
 static const char makefile[] =
@@ -25,7 +27,7 @@ static const char makefile[] =
 static const char readme[] =
     "# NAME\n"
     "\n"
-    "`NAME.c` is the protocol, server and client; `NAME.scn` says how many nodes there are, "
+    "`echo.c` is the protocol, server and client; `NAME.scn` says how many nodes there are, "
     "what users request, which faults happen, and with `always` what must be true.\n"
     "\n"
     "```sh\n"
@@ -35,15 +37,25 @@ static const char readme[] =
     "zksim run NAME.scn --history h.db --record messages && zksim show h.db\n"
     "```\n"
     "\n"
-    "The last line shows every message, and what `printf()` wrote. With `--variables` it also "
+    "The last line shows every message, and what the nodes printed. With `--variables` it also "
     "shows how each node's variables change.\n";
 
-static bool write_file(const char *name, const char *ending, const char *text, GError **error)
+struct starter {
+    const char *ending;
+    const char *protocol;
+};
+
+static const struct starter in_c = {".c", new_protocol}, in_python = {".py", new_python_protocol};
+
+static bool write_file(const char *name, const struct starter *starter, const char *ending, const char *text,
+                       GError **error)
 {
     char *file = g_strconcat(ending[0] == '.' ? name : "", ending, NULL);
     char *path = g_build_filename(name, file, NULL);
     GString *own = g_string_new(text);
-    g_string_replace(own, "echo.c", "NAME.c", 0);
+    char *protocol = g_strconcat("NAME", starter->ending, NULL);
+    g_string_replace(own, "echo.c", protocol, 0);
+    g_free(protocol);
     g_string_replace(own, "NAME", name, 0);
     bool ok = g_file_set_contents(path, own->str, (gssize)own->len, error);
     g_string_free(own, TRUE);
@@ -52,7 +64,31 @@ static bool write_file(const char *name, const char *ending, const char *text, G
     return ok;
 }
 
-static bool make_folder(const char *name, GError **error)
+/* Tells mypy and editors where the module is.  zksim itself does not read this file. */
+static bool write_pyproject(const char *name, GError **error)
+{
+    char *module = installed_path("python/zksim.py");
+    module = module != NULL ? module : installed_path("sim/live/python/zksim.py");
+    if (module == NULL) {
+        return true; /* the first run will say that the module is missing */
+    }
+    GString *folder = g_string_new(module);
+    g_string_truncate(folder, folder->len - strlen("/zksim.py"));
+    g_string_replace(folder, "\\", "\\\\", 0);
+    g_string_replace(folder, "\"", "\\\"", 0);
+    char *text = g_strdup_printf("# mypy and editors find the module zksim here.\n"
+                                 "[tool.mypy]\nmypy_path = [\"%s\"]\n\n[tool.pyright]\nextraPaths = [\"%s\"]\n",
+                                 folder->str, folder->str);
+    char *path = g_build_filename(name, "pyproject.toml", NULL);
+    bool ok = g_file_set_contents(path, text, -1, error);
+    g_free(path);
+    g_free(text);
+    g_string_free(folder, TRUE);
+    g_free(module);
+    return ok;
+}
+
+static bool make_folder(const char *name, const struct starter *starter, GError **error)
 {
     if (name[strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_")] != '\0' ||
         !g_ascii_isalpha(name[0])) {
@@ -65,13 +101,19 @@ static bool make_folder(const char *name, GError **error)
                     errno == EEXIST ? "already exists, so nothing was written" : g_strerror(errno));
         return false;
     }
-    return write_file(name, ".c", new_protocol, error) && write_file(name, ".scn", new_scenario, error) &&
-           write_file(name, "Makefile", makefile, error) && write_file(name, "README.md", readme, error);
+    return write_file(name, starter, starter->ending, starter->protocol, error) &&
+           write_file(name, starter, ".scn", new_scenario, error) &&
+           write_file(name, starter, "Makefile", makefile, error) &&
+           write_file(name, starter, "README.md", readme, error) && (starter == &in_c || write_pyproject(name, error));
 }
 
 int command_new(int argc, char **argv)
 {
-    const GOptionEntry entries[] = {{0}};
+    g_autofree char *language = NULL;
+    const GOptionEntry entries[] = {
+        {"language", 0, 0, G_OPTION_ARG_STRING, &language, "Write it in: c (default) or python", "LANGUAGE"},
+        {0},
+    };
     GError *error = NULL;
     int status;
     if (!command_parse(&argc, &argv, "NAME",
@@ -83,7 +125,11 @@ int command_new(int argc, char **argv)
     if (argc != 2) {
         return command_usage("new", "expected one NAME");
     }
-    if (!make_folder(argv[1], &error)) {
+    bool is_python = language != NULL && g_ascii_strcasecmp(language, "python") == 0;
+    if (language != NULL && !is_python && g_ascii_strcasecmp(language, "c") != 0) {
+        return command_usage("new", "--language is c or python");
+    }
+    if (!make_folder(argv[1], is_python ? &in_python : &in_c, &error)) {
         return command_fail(error);
     }
     char *said = g_strdup_printf("%s: try 'zksim run %s/%s.scn'\n", argv[1], argv[1], argv[1]);

@@ -54,6 +54,13 @@ if command -v cc > /dev/null; then
 else
     expect 2 'install the package gcc' "$zksim" run mine/mine.scn
 fi
+expect 0 "try 'zksim run snake/snake.scn'" "$zksim" new snake --language python
+expect 0 "$prefix/share/zksim/python" cat snake/pyproject.toml
+if command -v python3 > /dev/null; then
+    expect 0 'as expected' "$zksim" run snake/snake.scn
+else
+    expect 2 python3 "$zksim" run snake/snake.scn
+fi
 if command -v cc > /dev/null && command -v make > /dev/null; then
     expect 0 ' 0 not as expected' env PATH="$prefix/bin:$PATH" make -s -C mine
 fi
