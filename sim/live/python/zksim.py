@@ -221,6 +221,9 @@ class Node:
     def stored(self, file: Any, ok: bool) -> None:
         """Is called after each sync() and replace(), in order for each file."""
 
+    def after_step(self) -> None:
+        """Is called after each of the other methods, as part of the same step.  It suits work that many of them share, such as saving what changed."""
+
     def any_message(self, sender: str, message: Any) -> None:
         """Gets the messages that have no method of their own."""
         _simulator.unhandled("on_")

@@ -224,6 +224,9 @@ class Conversation:
                     self.start(line["dest"], line["start"])
                 else:
                     last = self.inspect(line)
+                acting = simulator.acting
+                if acting is not None and acting.role.after_step is not None:
+                    acting.role.after_step(acting.instance)
                 self.is_busy = False
             except BaseException as error:
                 self.is_busy = False

@@ -90,6 +90,7 @@ class Role:
             if listed is not None:
                 self.methods[listed][name_of(attribute[len(PREFIXES[listed]):])] = method
         self.messages, self.timers, self.operations = self.methods.values()
+        self.after_step = None if kind.after_step is zksim.Node.after_step else kind.after_step
 
 
 class Program:
