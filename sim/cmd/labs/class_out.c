@@ -175,6 +175,7 @@ static void begin_record(GString *record, const GPtrArray *students, const struc
         json_object_end(record);
     }
     json_array_end(record);
+    json_uint(record, "python_time_limit", grading->python_seconds);
     json_array(record, "files");
 }
 

@@ -23,14 +23,17 @@ static void check(struct student *student, const struct checking *checking)
     g_autofree char *folder = g_dir_make_tmp("zksim-XXXXXX", &error);
     if (folder != NULL && student_copy(student, folder, &error)) {
         student->submission = submission_new(student->name);
+        student->submission->is_in_python = student->is_in_python;
         submission_check(student->submission, checking, student->lab, folder);
     }
     if (!student_is_graded(student)) {
         g_autofree char *why = g_strstrip(g_strdup(error == NULL ? student->submission->text : error->message));
         student_note(student, "%s", why);
     } else if (student->submission->differs_alone) {
-        student_note(student, "A node acts differently in a process of its own, which is cheating or a memory error. "
-                              "Read the code before you accept the points.");
+        student_note(student,
+                     "A node acts differently in a process of its own, which is cheating or %s. "
+                     "Read the code before you accept the points.",
+                     student->is_in_python ? "an oversight" : "a memory error");
     }
     if (folder != NULL) {
         folder_remove(folder);
@@ -82,6 +85,19 @@ static GPtrArray *labs_with(const GPtrArray *labs, const struct lab *wanted)
     return known;
 }
 
+/* A class without any work still learns how C would be confined. */
+static struct checking_seconds seconds_for(const GPtrArray *students, const struct grading *grading)
+{
+    bool has_c = false, has_python = false;
+    for (guint i = 0; i < students->len; i++) {
+        const struct student *student = g_ptr_array_index(students, i);
+        has_c = has_c || (student->lab != NULL && !student->is_in_python);
+        has_python = has_python || (student->lab != NULL && student->is_in_python);
+    }
+    return (struct checking_seconds){has_c || !has_python ? grading->seconds : 0,
+                                     has_python ? grading->python_seconds : 0};
+}
+
 int grade_class(const GPtrArray *labs, const char *path, const struct grading *grading, GError **error)
 {
     g_autoptr(GPtrArray) known = labs_with(labs, grading->lab);
@@ -92,7 +108,7 @@ int grade_class(const GPtrArray *labs, const char *path, const struct grading *g
     class_choose(students, known, grading->lab);
     bool may_write = grading->output == NULL || class_out_check(students, grading, error);
     interrupt_heed(); /* from here on there is a temporary folder to remove */
-    struct checking *checking = may_write ? checking_open(grading->seconds, grading->seed, error) : NULL;
+    struct checking *checking = may_write ? checking_open(seconds_for(students, grading), grading->seed, error) : NULL;
     if (checking == NULL) {
         return STATUS_USAGE;
     }

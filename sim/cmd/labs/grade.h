@@ -8,7 +8,7 @@ struct grading {
     const char *output;    /* a folder for grades.csv and, by student, a text and a page; NULL: none */
     const struct lab *lab; /* that --lab names; NULL: none */
     uint64_t seed;         /* where the ranges of seeds begin; 0: as lab.ini says */
-    uint64_t jobs, seconds;
+    uint64_t jobs, seconds, python_seconds;
     enum format format;
     bool is_for_gradescope; /* the class is one submission, and the format is that of results.json */
 };

@@ -422,7 +422,8 @@ int command_lab(int argc, char **argv)
         {"out", 0, 0, G_OPTION_ARG_FILENAME, &output,
          "grade: Write grades.csv, and texts and pages for the students, there", "DIR"},
         {"jobs", 'j', 0, G_OPTION_ARG_STRING, &jobs, "grade: Number of submissions checked at once (default 1)", "N"},
-        {"time-limit", 0, 0, G_OPTION_ARG_STRING, &seconds, "grade: CPU seconds for each submission (default 60)", "S"},
+        {"time-limit", 0, 0, G_OPTION_ARG_STRING, &seconds,
+         "grade: CPU seconds for each submission (default 60; Python 300)", "S"},
         {"format", 0, 0, G_OPTION_ARG_STRING, &format, "text (default), json, junit or gradescope (grade)", "FORMAT"},
         {0},
     };
@@ -455,6 +456,7 @@ int command_lab(int argc, char **argv)
             (lab == NULL ||
              ((call.lab = lab_named(call.labs, lab, &error)) != NULL && lab_check_queries(call.lab, &error)));
         call.grading.lab = call.lab;
+        call.grading.python_seconds = seconds == NULL ? 300 : call.grading.seconds;
         call.grading.seed = call.options.seed;
         call.grading.format = call.format;
         status = ok ? carry_out(&call, &error) : STATUS_USAGE;

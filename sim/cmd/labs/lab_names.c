@@ -4,6 +4,7 @@
 
 #include "protocol/observation.h"
 #include "sim/cmd/labs/lab.h"
+#include "sim/plugin/exec/exec.h"
 
 /* Whether the word stands in the text, without letters, digits or hyphens next to it. */
 static bool has_word(const char *text, const char *word)
@@ -21,7 +22,7 @@ static bool has_word(const char *text, const char *word)
 /* A file in Python has no table to read, so it is loaded. */
 static char *load_names(const char *path)
 {
-    const struct plugin_program *program = program_load(path, NULL);
+    const struct plugin_program *program = exec_or_load(path, NULL);
     if (program == NULL) {
         return g_strdup("");
     }

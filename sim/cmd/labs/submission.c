@@ -13,6 +13,7 @@
 #include "protocol/base/ensure.h"
 #include "sim/cmd/cli/installed.h"
 #include "sim/cmd/labs/lab.h"
+#include "sim/cmd/labs/sandbox/interpreter.h"
 #include "sim/cmd/labs/sandbox/runner.h"
 #include "sim/cmd/render/json.h"
 #include "sim/words/folder.h"
@@ -25,7 +26,7 @@
 
 struct checking {
     char *folder; /* holds the work folders, and a cache for the labs' own programs that only judges can reach */
-    struct grading_state start;
+    struct grading_state start, start_in_python;
     uint64_t first_seed;
 };
 
@@ -82,15 +83,14 @@ static bool make_work_folder(const struct checking *checking, struct grading_sta
 
 /* ---- choosing the confinement ---- */
 
-/* A compiler has to work in it. */
-static bool does_work(const struct grading_state *start)
+static bool does_work(const struct grading_state *start, bool needs_compiler)
 {
     g_autofree struct grading_state *state = g_memdup2(start, sizeof *start);
     g_autofree struct runner *runner = g_new(struct runner, 1);
     state->limit_ms = TRIAL_MS;
     g_snprintf(state->submission, sizeof state->submission, "%s/" GRADING_OBJECTS, start->work);
     runner_start(runner, state, (const char *const[]){"try", NULL}, (const char *const[]){NULL}, true);
-    bool works = transcript_take_number(&runner->reader, 1) == 1;
+    bool works = transcript_take_number(&runner->reader, 1) == 1 || (!needs_compiler && !runner->reader.failed);
     runner_stop(runner);
     return works;
 }
@@ -99,18 +99,15 @@ static bool does_work(const struct grading_state *start)
 static bool does_work_somehow(struct grading_state *state)
 {
     state->ignores_cc = false;
-    if (does_work(state)) {
+    if (does_work(state, true)) {
         return true;
     }
     state->ignores_cc = g_getenv("CC") != NULL && state->confinement != CONFINED_BY_LIMITS;
-    return state->ignores_cc && does_work(state);
+    return state->ignores_cc && does_work(state, true);
 }
 
-static void choose_confinement(struct grading_state *state)
+static void choose_for_c(struct grading_state *state)
 {
-    g_autofree char *bubblewrap = g_find_program_in_path("bwrap");
-    bool has_bubblewrap = bubblewrap != NULL && resolve(bubblewrap, state->bubblewrap, NULL);
-    state->confinement = has_bubblewrap ? CONFINED_BY_BUBBLEWRAP : CONFINED_BY_LANDLOCK;
     while (!does_work_somehow(state)) {
         if (state->confinement == CONFINED_BY_LIMITS) {
             g_strlcpy(state->fault, "no C compiler works here; install gcc and libc6-dev, or name one with CC=NAME",
@@ -119,12 +116,39 @@ static void choose_confinement(struct grading_state *state)
         }
         state->confinement++;
     }
+}
+
+/* No confinement is given up for the sake of an interpreter. */
+static void choose_for_python(struct grading_state *state)
+{
+    while (state->confinement != CONFINED_BY_LIMITS && !does_work(state, false)) {
+        state->confinement++;
+    }
+    interpreter_choose(state);
+}
+
+static void choose_confinements(struct checking *checking, struct checking_seconds seconds)
+{
+    struct grading_state *state = &checking->start;
+    g_autofree char *bubblewrap = g_find_program_in_path("bwrap");
+    bool has_bubblewrap = bubblewrap != NULL && resolve(bubblewrap, state->bubblewrap, NULL);
+    state->confinement = has_bubblewrap ? CONFINED_BY_BUBBLEWRAP : CONFINED_BY_LANDLOCK;
     if (!g_file_test("/proc/self/stat", G_FILE_TEST_EXISTS)) {
         g_strlcpy(state->fault, "CPU time cannot be counted without /proc; mount it", sizeof state->fault);
     }
+    checking->start_in_python = *state;
+    if (seconds.c > 0) {
+        choose_for_c(state);
+    }
+    if (seconds.python > 0) {
+        choose_for_python(&checking->start_in_python);
+    }
+    state->limit_ms = seconds.c * 1000;
+    checking->start_in_python.limit_ms = seconds.python * 1000;
+    state->work[0] = checking->start_in_python.work[0] = '\0';
 }
 
-struct checking *checking_open(uint64_t cpu_seconds, uint64_t first_seed, GError **error)
+struct checking *checking_open(struct checking_seconds seconds, uint64_t first_seed, GError **error)
 {
     char *folder = g_dir_make_tmp("zksim-XXXXXX", error);
     if (folder == NULL) {
@@ -133,14 +157,12 @@ struct checking *checking_open(uint64_t cpu_seconds, uint64_t first_seed, GError
     struct checking *checking = g_new0(struct checking, 1);
     checking->folder = g_canonicalize_filename(folder, NULL);
     checking->first_seed = first_seed;
-    checking->start.limit_ms = cpu_seconds * 1000;
     g_free(folder);
     if (!make_work_folder(checking, &checking->start, error)) {
         checking_close(checking);
         return NULL;
     }
-    choose_confinement(&checking->start);
-    checking->start.work[0] = '\0';
+    choose_confinements(checking, seconds);
     return checking;
 }
 
@@ -176,7 +198,7 @@ const char *checking_describe(const struct checking *checking)
         [CONFINED_BY_LANDLOCK] = WITHOUT_SANDBOX "  Landlock keeps them from other files.\n",
         [CONFINED_BY_LIMITS] = WITHOUT_SANDBOX "  They can read your files.\n",
     };
-    return lines[checking->start.confinement];
+    return lines[MAX(checking->start.confinement, checking->start_in_python.confinement)];
 }
 
 /* ---- the judge's answer ---- */
@@ -306,7 +328,8 @@ static bool run_judge(struct submission *submission, const struct checking *chec
 void submission_check(struct submission *submission, const struct checking *checking, const struct lab *lab,
                       const char *folder)
 {
-    g_autofree struct grading_state *state = g_memdup2(&checking->start, sizeof checking->start);
+    g_autofree struct grading_state *state =
+        g_memdup2(submission->is_in_python ? &checking->start_in_python : &checking->start, sizeof checking->start);
     g_autoptr(GError) error = NULL;
     submission->lab = (int)lab->number;
     if (state->fault[0] != '\0') {

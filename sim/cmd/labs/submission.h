@@ -20,7 +20,8 @@ struct submission_test {
 };
 
 struct submission {
-    char *name;         /* of the student */
+    char *name; /* of the student */
+    bool is_in_python;
     int lab;            /* its number */
     int points, most;   /* most 0: it could not be graded, which is not the student's fault */
     char *text;         /* what `zksim lab check` says, or why it said nothing */
@@ -34,9 +35,14 @@ void submission_free(struct submission *submission);
 /* How all of a class are checked. */
 struct checking;
 
+/* CPU seconds for each submission in a language; 0: the class has none in it. */
+struct checking_seconds {
+    uint64_t c, python;
+};
+
 /* Finds the strongest confinement that works on this machine.  `first_seed` is 0 for the lab's own seeds.  Returns NULL
  * with an error if there is no temporary folder. */
-struct checking *checking_open(uint64_t cpu_seconds, uint64_t first_seed, GError **error);
+struct checking *checking_open(struct checking_seconds seconds, uint64_t first_seed, GError **error);
 void checking_close(struct checking *checking);
 
 /* Makes the checks that are under way end soon, with results that mean nothing. */

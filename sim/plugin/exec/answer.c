@@ -5,6 +5,7 @@
 
 #include "protocol/base/hash.h"
 #include "sim/plugin/contain.h"
+#include "sim/plugin/exec/supervisor.h"
 #include "sim/words/printable.h"
 
 #define GREETING "{\"zksim\":1}\n"
@@ -66,6 +67,9 @@ static const char *describe_end(struct exec_child *child)
 static const char *describe(struct exec_child *child, enum exec_child_event event)
 {
     answer.is_endless = event == CHILD_BUSY;
+    if (event == CHILD_FORBIDDEN) {
+        return supervisor_look(child);
+    }
     return event == CHILD_ENDED    ? describe_end(child)
            : event == CHILD_BUSY   ? "does not return"
            : event == CHILD_ASLEEP ? "the program waits and does not answer; it has to write its last line, such as "
@@ -200,6 +204,9 @@ const char *answer_start(struct exec_program *exec)
 {
     if (exec_child_runs(&exec->child)) {
         return NULL;
+    }
+    if (supervisor_look(&exec->child) != NULL) {
+        return supervisor_look(&exec->child);
     }
     memset(exec->held, 0, sizeof exec->held);
     if (!exec_child_start(&exec->child)) {

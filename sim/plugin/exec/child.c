@@ -5,15 +5,19 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <pthread.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "sim/plugin/exec/descendants.h"
+#include "sim/plugin/exec/supervisor.h"
 
 #define LOOK_MS 100 /* between two looks at a child that has not answered */
 #define ENDING_MS 2000
 #define READ_OCTETS 65536U
+
+const struct exec_supervisor *exec_supervisor;
 
 static GPtrArray *children; /* all that were ever started */
 
@@ -91,6 +95,9 @@ bool exec_child_start(struct exec_child *child)
     g_string_truncate(child->received, 0);
     child->sent = child->taken = child->searched = 0;
     child->keeper = keeper;
+    if (exec_supervisor != NULL) {
+        exec_supervisor->note_start(child);
+    }
     return true;
 }
 
@@ -119,7 +126,9 @@ int exec_child_stop(struct exec_child *child, bool is_ending)
     if (!exec_child_runs(child)) {
         return 0;
     }
-    int status = keeper_stop(child->keeper, is_ending ? ENDING_MS : 0);
+    int grace_ms = is_ending ? ENDING_MS : 0;
+    int status =
+        exec_supervisor != NULL ? exec_supervisor->stop(child, grace_ms) : keeper_stop(child->keeper, grace_ms);
     read_errors(child);
     forget(child);
     return status;
@@ -127,7 +136,11 @@ int exec_child_stop(struct exec_child *child, bool is_ending)
 
 void exec_child_interrupt(struct exec_child *child)
 {
-    keeper_interrupt(child->keeper);
+    if (exec_supervisor != NULL) { /* the command is a sandbox around the program */
+        descendants_signal(child->keeper, SIGXCPU);
+    } else {
+        keeper_interrupt(child->keeper);
+    }
 }
 
 /* ---- lines ---- */
@@ -163,6 +176,9 @@ static enum exec_child_event check_limits(struct exec_child *child)
 {
     if (child->octets > CHILD_OCTETS_MAX) {
         return CHILD_TOO_MUCH;
+    }
+    if (supervisor_look(child) != NULL) {
+        return CHILD_FORBIDDEN;
     }
     if (g_get_monotonic_time() < child->next_look_us) {
         return CHILD_LINE;

@@ -41,6 +41,7 @@ enum exec_child_event {
     CHILD_BUSY,
     CHILD_ASLEEP,
     CHILD_TOO_MUCH,
+    CHILD_FORBIDDEN, /* supervisor.h */
 };
 
 /* `child` stays where it is until zksim ends.  Returns false with errno. */

@@ -3,6 +3,7 @@
 
 #include "sim/plugin/exec/exec.h"
 #include "sim/plugin/exec/exec_internal.h"
+#include "sim/plugin/exec/supervisor.h"
 
 #define BLANKS " \t"
 #define PLAIN G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS "/._-+"
@@ -13,6 +14,11 @@ void exec_set_python_folder(char *folder)
 {
     g_free(python_folder);
     python_folder = folder;
+}
+
+const char *exec_python_folder(void)
+{
+    return python_folder;
 }
 
 /* ---- names ---- */
@@ -96,6 +102,9 @@ static bool python_command(const char *path, struct exec_command *command, GErro
 
 bool exec_command_of(const char *path, struct exec_command *command, GError **error)
 {
+    if (exec_supervisor != NULL) {
+        return exec_supervisor->admit(path, command, error);
+    }
     if (!exec_is_command(path)) {
         return python_command(path, command, error);
     }

@@ -25,6 +25,7 @@ char *exec_name_join(const char *folder, const char *command);
 
 /* Takes over the path of the package zksim_host, which runs a Python file; NULL: there is none. */
 void exec_set_python_folder(char *folder);
+const char *exec_python_folder(void);
 
 /* Starts a Python file or a command and reads its table.  Any other file goes to program_load(). */
 const struct plugin_program *exec_or_load(const char *path, GError **error);

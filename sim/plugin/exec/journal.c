@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "protocol/base/hash.h"
+#include "sim/plugin/exec/supervisor.h"
 
 #define FIRST_OCTETS 1024U
 #define JOURNAL_OCTETS_MAX (256U << 20)
@@ -44,6 +45,9 @@ void journal_add(struct journal *journal, const struct plugin *self, struct byte
     }
     journal->digest = digest_after(journal->digest, lines, answer_digest);
     journal->steps++;
+    if (exec_supervisor != NULL) {
+        exec_supervisor->note_step(self, journal, lines);
+    }
     exec_of(self->config.program)->held[self->config.number] = journal->digest;
 }
 
@@ -70,7 +74,7 @@ static struct bytes next_line(const struct exec_line *question, void *self)
     return end == NULL ? bytes_null() : (struct bytes){(const uint8_t *)first, (int32_t)(cursor->at - first)};
 }
 
-static const char *replay(struct exec_program *exec, const struct journal *journal)
+const char *journal_replay(struct exec_program *exec, const struct journal *journal)
 {
     struct cursor cursor = {journal->lines, journal->lines + journal->length};
     uint64_t digest = 0;
@@ -96,7 +100,7 @@ const char *journal_restore(const struct journal *journal, const struct plugin *
     }
     problem = journal->is_too_long   ? "the node has had more than 256 MiB of input, so a new process cannot repeat it"
               : state_is_saved(self) ? state_load(journal, self)
-                                     : replay(exec, journal);
+                                     : journal_replay(exec, journal);
     *held = problem == NULL ? journal->digest : 0;
     return problem;
 }

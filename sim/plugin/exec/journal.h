@@ -23,6 +23,9 @@ void journal_add(struct journal *journal, const struct plugin *self, struct byte
 /* Makes the journal one line, which the process has not got yet. */
 void journal_replace(struct journal *journal, const struct plugin *self, struct bytes line);
 
+/* Gives the lines to a process that runs.  Returns the problem if it answers differently, or NULL. */
+const char *journal_replay(struct exec_program *exec, const struct journal *journal);
+
 /* Makes the process run and have the node's state.  Returns the problem, or NULL. */
 const char *journal_restore(const struct journal *journal, const struct plugin *self);
 

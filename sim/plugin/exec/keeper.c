@@ -29,6 +29,9 @@ static _Noreturn void become_command(const struct exec_command *command)
     sigprocmask(SIG_SETMASK, &none, NULL);
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     bool has_folder = chdir(command->folder) == 0;
+    if (command->prepare != NULL) {
+        command->prepare(command->context);
+    }
     if (has_folder) {
         execvpe(command->words[0], command->words, command->environment);
     }

@@ -16,7 +16,9 @@
 struct exec_command {
     char **words;
     char **environment;
-    char *folder; /* where it starts */
+    char *folder;                   /* where it starts */
+    void (*prepare)(void *context); /* runs just before exec; may be NULL */
+    void *context;
 };
 
 /* `files` become the command's standard input, output and error.  Returns the keeper, or -1 with errno. */

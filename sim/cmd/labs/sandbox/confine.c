@@ -144,27 +144,21 @@ static void allow(int rules, const char *path, uint64_t access)
     close(rule.parent_fd);
 }
 
-struct start {
-    const struct grading_state *state;
-    const struct confined_process *process;
-    const char *program, *scratch;
-};
-
-static bool enter_landlock(const struct start *start)
+static bool enter_landlock(const struct confined_command *start)
 {
     const struct landlock_ruleset_attr handled = {.handled_access_fs = MAY_DO_ALL};
     int rules = (int)syscall(SYS_landlock_create_ruleset, &handled, sizeof handled, 0);
     for (const char *const *path = system_paths; *path != NULL; path++) {
         allow(rules, *path, MAY_READ);
     }
-    for (const char *const *path = start->process->readable; *path != NULL; path++) {
+    for (char **path = start->readable; *path != NULL; path++) {
         allow(rules, *path, MAY_READ);
     }
     allow(rules, start->program, MAY_READ);
     allow(rules, start->state->submission, MAY_READ);
     allow(rules, "/proc/self", MAY_READ);
     allow(rules, "/dev/null", MAY_DO_ALL);
-    if (start->process->compiles) {
+    if (start->compiles) {
         allow(rules, start->scratch, MAY_DO_ALL);
     }
     return syscall(SYS_landlock_restrict_self, rules, 0) == 0 && close(rules) == 0;
@@ -180,9 +174,9 @@ static bool drop_capabilities(void)
     return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 && syscall(SYS_capset, &header, none) == 0;
 }
 
-static void before_exec(gpointer self)
+void confine_enter(void *command)
 {
-    const struct start *start = self;
+    const struct confined_command *start = command;
     const struct grading_state *state = start->state;
     setsid();
     confine_limit((state->limit_ms - MIN(state->used_ms, state->limit_ms)) / 1000 + SPARE_SECONDS);
@@ -193,24 +187,42 @@ static void before_exec(gpointer self)
     }
 }
 
-bool confine_start(const struct grading_state *state, const struct confined_process *process, GPid *pid, GError **error)
+struct confined_command *confine_prepare(const struct grading_state *state, const struct confined_process *process)
 {
     bool is_wrapped = state->confinement == CONFINED_BY_BUBBLEWRAP;
-    g_autofree char *program = installed_program();
-    g_autofree char *scratch =
-        is_wrapped ? g_strdup(SCRATCH_INSIDE) : g_build_filename(state->work, GRADING_SCRATCH, NULL);
+    struct confined_command *command = g_new0(struct confined_command, 1);
+    command->state = state;
+    command->compiles = process->compiles;
+    command->program = installed_program();
+    command->scratch = is_wrapped ? g_strdup(SCRATCH_INSIDE) : g_build_filename(state->work, GRADING_SCRATCH, NULL);
+    command->environment = environment_for(state, command->scratch);
     g_autoptr(GStrvBuilder) builder = g_strv_builder_new();
+    for (const char *const *path = process->readable; *path != NULL; path++) {
+        g_strv_builder_add(builder, *path);
+    }
+    command->readable = g_strv_builder_end(builder);
     if (is_wrapped) {
-        add_bubblewrap(builder, state, process, program);
+        add_bubblewrap(builder, state, process, command->program);
     } else {
-        g_strv_builder_add(builder, program);
+        g_strv_builder_add(builder, command->program);
     }
     for (const char *const *word = process->arguments; *word != NULL; word++) {
         g_strv_builder_add(builder, *word);
     }
-    g_auto(GStrv) words = g_strv_builder_end(builder);
-    g_auto(GStrv) environment = environment_for(state, scratch);
-    struct start start = {state, process, program, scratch};
-    return g_spawn_async_with_fds(state->submission, words, environment, G_SPAWN_DO_NOT_REAP_CHILD, before_exec, &start,
-                                  pid, process->channel, process->channel, process->channel, error);
+    command->words = g_strv_builder_end(builder);
+    return command;
+}
+
+bool confine_start(const struct grading_state *state, const struct confined_process *process, GPid *pid, GError **error)
+{
+    g_autofree struct confined_command *command = confine_prepare(state, process);
+    bool ok = g_spawn_async_with_fds(state->submission, command->words, command->environment, G_SPAWN_DO_NOT_REAP_CHILD,
+                                     confine_enter, command, pid, process->channel, process->channel, process->channel,
+                                     error);
+    g_strfreev(command->words);
+    g_strfreev(command->environment);
+    g_strfreev(command->readable);
+    g_free(command->program);
+    g_free(command->scratch);
+    return ok;
 }

@@ -23,6 +23,17 @@ struct confined_process {
 bool confine_start(const struct grading_state *state, const struct confined_process *process, GPid *pid,
                    GError **error);
 
+/* The two halves of confine_start(), for a caller that starts the process itself. */
+struct confined_command {
+    char **words, **environment;
+    const struct grading_state *state;
+    char **readable;
+    char *program, *scratch;
+    bool compiles;
+};
+struct confined_command *confine_prepare(const struct grading_state *state, const struct confined_process *process);
+void confine_enter(void *command); /* between fork and exec */
+
 /* Limits this process and its children.  It is safe between fork and exec. */
 void confine_limit(uint64_t cpu_seconds);
 

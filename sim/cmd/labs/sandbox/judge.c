@@ -12,6 +12,7 @@
 #include "protocol/base/hash.h"
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/labs/sandbox/lives.h"
+#include "sim/cmd/labs/sandbox/python_judge.h"
 #include "sim/cmd/labs/sandbox/runner.h"
 #include "sim/plugin/compile.h"
 #include "sim/plugin/contain.h"
@@ -21,7 +22,6 @@
 
 #define OBJECT_OCTETS ((size_t)64 << 20)
 #define TABLE_OCTETS ((size_t)1 << 20)
-#define LIVES_OF_A_RUN 8U /* that are repeated alone */
 #define SAMPLED_ONE_IN 128U
 #define TABLE_ENDING ".table"
 #define REFUSAL_ENDING ".refused"
@@ -259,6 +259,23 @@ static const char *step_of_run(struct plugin *self, const char *(*run)(struct pl
     return why;
 }
 
+/* `honest_cause` completes a sentence about the node.  Returns false. */
+static bool report_difference(const char *node, const char *honest_cause, GError **error)
+{
+    if (judge.state->stopped[0] != '\0') {
+        g_set_error(error, COMMAND_ERROR, 0, "%s %s.", node, judge.state->stopped);
+        return false;
+    }
+    g_autofree char *scenario = g_path_get_basename(judge.scenario);
+    judge.state->differs_alone = true;
+    g_set_error(error, COMMAND_ERROR, 0,
+                "In %s with seed %" G_GUINT64_FORMAT
+                ", %s acts differently when it gets the same inputs in a process of its own.\n"
+                "Either nodes share data without messages and files, or it %s",
+                scenario, judge.seed, node, honest_cause);
+    return false;
+}
+
 static bool is_repeated_alone(const struct life *life, GError **error)
 {
     g_autoptr(GString) octets = g_string_new(NULL);
@@ -273,20 +290,10 @@ static bool is_repeated_alone(const struct life *life, GError **error)
         runner_explain(&judge.repeater);
     }
     bool ok = !judge.repeater.reader.failed && life_is_repeated(life, octets);
-    if (!ok && judge.state->stopped[0] != '\0') {
-        g_set_error(error, COMMAND_ERROR, 0, "%s %s.", life->name, judge.state->stopped);
-    } else if (!ok) {
-        g_autofree char *scenario = g_path_get_basename(judge.scenario);
-        judge.state->differs_alone = true;
-        g_set_error(error, COMMAND_ERROR, 0,
-                    "In %s with seed %" G_GUINT64_FORMAT
-                    ", %s acts differently when it gets the same inputs in a process of its own.\n"
-                    "Either nodes share data without messages and files, or it "
-                    "sends or stores more bytes than a variable has, or it computes with an address.\n"
-                    "'zksim run --sanitize' finds the second kind.",
-                    scenario, judge.seed, life->name);
-    }
-    return ok;
+    return ok || report_difference(life->name,
+                                   "sends or stores more bytes than a variable has, or it computes with an address.\n"
+                                   "'zksim run --sanitize' finds the second kind.",
+                                   error);
 }
 
 /* The last lives come first, because they follow the faults. */
@@ -312,7 +319,12 @@ static bool is_sampled(const struct scenario *scenario, const struct simulation_
 
 static void begin_run(const struct scenario *scenario, const struct simulation_options *options)
 {
-    judge.is_in_run = scenario->plugins.program != NULL && plugin_is_remote(scenario->plugins.program);
+    const struct plugin_program *program = scenario->plugins.program;
+    bool is_in_python = program != NULL && program_is_external(program) && is_students(program->full_path);
+    python_judge_keep_lives(is_in_python && is_sampled(scenario, options) ? program : NULL);
+    judge.scenario = scenario->name;
+    judge.seed = options->seed;
+    judge.is_in_run = program != NULL && plugin_is_remote(program);
     if (!judge.is_in_run) {
         return;
     }
@@ -320,8 +332,6 @@ static void begin_run(const struct scenario *scenario, const struct simulation_o
         start_runner();
     }
     judge.lives = is_sampled(scenario, options) ? lives_new() : NULL;
-    judge.scenario = scenario->name;
-    judge.seed = options->seed;
     g_autoptr(GString) run = g_string_new(NULL);
     transcript_put_text(run, scenario->name);
     transcript_put_octets(run, scenario->text, strlen(scenario->text));
@@ -337,6 +347,10 @@ static bool end_run(GError **error)
 {
     if (judge.is_in_run && transcript_take_number(&judge.runner.reader, ENTRY_RUN_ENDS) != ENTRY_RUN_ENDS) {
         runner_stop(&judge.runner);
+    }
+    g_autofree char *node = python_judge_repeat_lives();
+    if (node != NULL) {
+        return report_difference(node, "computes with the id() or the hash() of an object.", error);
     }
     return judge.lives == NULL || repeat_lives(error);
 }
@@ -399,5 +413,6 @@ void judge_begin(int argc, char **argv)
         judge.runner.reader.fill = start_and_receive;
     }
     plugin_remote = &judge.remote;
+    python_judge_begin(judge.state);
     atexit(stop_runners);
 }

@@ -2,7 +2,7 @@
  *
  * A program in the submission's folder becomes a stand-in (sim/plugin/remote/play_back.h).  One runner compiles it, and
  * another runs each simulation alongside this process and sends what the student's nodes do.  The lab's own programs
- * run in both processes.  Any other program is refused.
+ * run in both processes.  Any other program is refused.  python_judge.h says how Python runs.
  */
 #ifndef SIM_CMD_LABS_SANDBOX_JUDGE_H
 #define SIM_CMD_LABS_SANDBOX_JUDGE_H

@@ -10,7 +10,6 @@
 #include "sim/plugin/remote/transcribe.h"
 #include "sim/world/region.h"
 
-#define LIFE_OCTETS ((size_t)4 << 20) /* of a longer life, only the beginning is repeated */
 #define OUTPUT_ITEMS 400000U
 #define OUTPUT_OCTETS ((size_t)512 << 20)
 

@@ -10,6 +10,8 @@
 #include "sim/plugin/plugin_internal.h"
 #include "sim/plugin/remote/transcript.h"
 
+#define LIVES_OF_A_RUN 8U             /* that are repeated alone */
+#define LIFE_OCTETS ((size_t)4 << 20) /* of a longer life, only the beginning is repeated */
 #define LIFE_TRANSCRIPT_MAX ((size_t)256 << 20)
 
 struct life {

@@ -93,11 +93,17 @@ static bool count_time(struct runner *runner, const GArray *family)
     return is_working;
 }
 
-static void stop_for_time(struct grading_state *state)
+void runner_stop_for_time(struct grading_state *state)
 {
     g_snprintf(state->stopped, sizeof state->stopped,
                "is stopped, because the submission has used up its %" G_GUINT64_FORMAT " s of CPU time",
                state->limit_ms / 1000);
+}
+
+void runner_stop_for_sleep(struct grading_state *state)
+{
+    g_strlcpy(state->stopped, "is stopped, because the submission waits for something that never comes",
+              sizeof state->stopped);
 }
 
 static void look(struct runner *runner)
@@ -107,14 +113,13 @@ static void look(struct runner *runner)
     runner->idle_looks = count_time(runner, family) ? 0 : runner->idle_looks + 1;
     runner->looked_at_us = g_get_monotonic_time();
     if (state->used_ms > state->limit_ms) {
-        stop_for_time(state);
+        runner_stop_for_time(state);
     } else if (runner->idle_looks > IDLE_LOOKS) {
-        g_strlcpy(state->stopped, "is stopped, because the submission waits for something that never comes",
-                  sizeof state->stopped);
+        runner_stop_for_sleep(state);
     }
 }
 
-static uint64_t ms_of_reaped_children(void)
+uint64_t runner_ms_of_reaped_children(void)
 {
     struct rusage usage;
     getrusage(RUSAGE_CHILDREN, &usage);
@@ -129,13 +134,13 @@ static int end_family(struct runner *runner)
     int status = 0;
     g_autoptr(GArray) family = find_family(runner->pid);
     count_time(runner, family);
-    uint64_t before = ms_of_reaped_children();
+    uint64_t before = runner_ms_of_reaped_children();
     kill(-runner->pid, SIGKILL);
     while (waitpid(runner->pid, &status, 0) < 0 && errno == EINTR) {
     }
     while (waitpid(-runner->pid, NULL, 0) > 0 || errno == EINTR) {
     }
-    charge(runner, ms_of_reaped_children() - before);
+    charge(runner, runner_ms_of_reaped_children() - before);
     close(runner->channel);
     runner->pid = 0;
     return status;
@@ -193,10 +198,10 @@ void runner_send(struct runner *runner, const GString *octets)
 
 /* ---- beginning and end ---- */
 
-static void blame_machine(struct runner *runner, const char *what, const char *detail)
+void runner_blame_machine(struct grading_state *state, const char *what, const char *detail)
 {
-    g_snprintf(runner->state->fault, sizeof runner->state->fault, "%s: %.*s", what, (int)strcspn(detail, "\n"), detail);
-    g_strlcpy(runner->state->stopped, "is stopped, because the machine has failed", sizeof runner->state->stopped);
+    g_snprintf(state->fault, sizeof state->fault, "%s: %.*s", what, (int)strcspn(detail, "\n"), detail);
+    g_strlcpy(state->stopped, "is stopped, because the machine has failed", sizeof state->stopped);
 }
 
 /* Whatever comes before RUNNER_READY is a complaint of bubblewrap or of the loader. */
@@ -208,9 +213,19 @@ static void await_ready(struct runner *runner)
         for (size_t at = 1, size = 1; size > 0 && at < sizeof said - 1; at += size) {
             size = receive(runner, said + at, sizeof said - 1 - at);
         }
-        blame_machine(runner, "the confined process does not start",
-                      said[0] == 0 ? "it gives no reason" : (char *)said);
+        runner_blame_machine(runner->state, "the confined process does not start",
+                             said[0] == 0 ? "it gives no reason" : (char *)said);
     }
+}
+
+char **runner_arguments(const struct grading_state *state, const char *const *task)
+{
+    g_autoptr(GStrvBuilder) builder = g_strv_builder_new();
+    g_strv_builder_add_many(builder, RUNNER_OPTION, state->confinement == CONFINED_BY_LIMITS ? "lax" : "strict", NULL);
+    for (; *task != NULL; task++) {
+        g_strv_builder_add(builder, *task);
+    }
+    return g_strv_builder_end(builder);
 }
 
 void runner_start(struct runner *runner, struct grading_state *state, const char *const *arguments,
@@ -221,21 +236,16 @@ void runner_start(struct runner *runner, struct grading_state *state, const char
                               .looked_at_us = g_get_monotonic_time()};
     int ends[2];
     if (state->used_ms > state->limit_ms) {
-        stop_for_time(state);
+        runner_stop_for_time(state);
     }
     if (state->stopped[0] != '\0') {
         return;
     }
     if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
-        blame_machine(runner, "there is no socket", g_strerror(errno));
+        runner_blame_machine(runner->state, "there is no socket", g_strerror(errno));
         return;
     }
-    g_autoptr(GStrvBuilder) builder = g_strv_builder_new();
-    g_strv_builder_add_many(builder, RUNNER_OPTION, state->confinement == CONFINED_BY_LIMITS ? "lax" : "strict", NULL);
-    for (; *arguments != NULL; arguments++) {
-        g_strv_builder_add(builder, *arguments);
-    }
-    g_auto(GStrv) words = g_strv_builder_end(builder);
+    g_auto(GStrv) words = runner_arguments(state, arguments);
     g_autoptr(GError) error = NULL;
     const struct confined_process process = {(const char *const *)words, readable, compiles, ends[1]};
     prctl(PR_SET_CHILD_SUBREAPER, 1);
@@ -247,7 +257,7 @@ void runner_start(struct runner *runner, struct grading_state *state, const char
     } else {
         close(ends[0]);
         runner->pid = 0;
-        blame_machine(runner, "the confined process does not start", error->message);
+        runner_blame_machine(runner->state, "the confined process does not start", error->message);
     }
 }
 
@@ -272,11 +282,11 @@ static void explain_end(struct runner *runner, int status)
 {
     int code = WIFEXITED(status) ? WEXITSTATUS(status) : STATUS_OF_SIGNAL + WTERMSIG(status);
     if (code == STATUS_OF_SIGNAL + SIGXCPU) {
-        stop_for_time(runner->state);
+        runner_stop_for_time(runner->state);
     } else if (code == STATUS_OF_SIGNAL + SIGKILL) {
-        blame_machine(runner, "its process was killed", "perhaps the machine is short of memory");
+        runner_blame_machine(runner->state, "its process was killed", "perhaps the machine is short of memory");
     } else if (code == STATUS_MACHINE && confine_lacks_memory()) {
-        blame_machine(runner, "its process is out of memory", CONFINE_LACKS_MEMORY);
+        runner_blame_machine(runner->state, "its process is out of memory", CONFINE_LACKS_MEMORY);
     } else if (code == STATUS_MACHINE) {
         g_snprintf(runner->why, sizeof runner->why, "needs more than the %d GiB of memory that a submission may use",
                    CONFINE_MEMORY_GIB);

@@ -39,6 +39,16 @@ void runner_stop(struct runner *runner);
 /* Stops a runner whose reader has failed.  Returns the reason, as the end of a sentence about the submission. */
 const char *runner_explain(struct runner *runner);
 
+/* Returns the arguments of zksim that make it a runner with that task. */
+char **runner_arguments(const struct grading_state *state, const char *const *task);
+
+/* After each of these, no further runner starts. */
+void runner_stop_for_time(struct grading_state *state);
+void runner_stop_for_sleep(struct grading_state *state);
+void runner_blame_machine(struct grading_state *state, const char *what, const char *detail);
+
+uint64_t runner_ms_of_reaped_children(void);
+
 /* Returns the name of a program's object in GRADING_OBJECTS, in a new string. */
 char *runner_name_object(const char *source, bool is_sanitized, bool has_libraries);
 

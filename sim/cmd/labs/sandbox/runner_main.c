@@ -5,11 +5,13 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "sim/cmd/cli/command.h"
+#include "sim/cmd/labs/sandbox/interpreter.h"
 #include "sim/cmd/labs/sandbox/lives.h"
 #include "sim/cmd/labs/sandbox/runner.h"
 #include "sim/cmd/labs/sandbox/system_calls.h"
@@ -69,7 +71,7 @@ static _Noreturn void finish(void)
 
 static void restrict_calls(void)
 {
-    if (!system_calls_restrict() && own.is_strict) {
+    if (!system_calls_restrict(false) && own.is_strict) {
         _exit(STATUS_USAGE);
     }
 }
@@ -307,6 +309,24 @@ static _Noreturn void repeat_lives(const char *objects)
     finish();
 }
 
+/* ---- Python ---- */
+
+/* The limit on memory comes last, because this process may already have more. */
+static _Noreturn void become_python(const char *libraries, char **words)
+{
+    const rlim_t octets = (rlim_t)INTERPRETER_MEMORY_MIB << 20;
+    g_auto(GStrv) environment =
+        g_environ_setenv(g_environ_setenv(NULL, "PYTHONHASHSEED", "0", TRUE), "LD_LIBRARY_PATH", libraries, TRUE);
+    if ((system_calls_restrict(true) || !own.is_strict) &&
+        setrlimit(RLIMIT_AS, &(struct rlimit){octets, octets}) == 0 &&
+        write(STDOUT_FILENO, (const char[]){RUNNER_READY}, 1) == 1) {
+        execve(words[0], words, environment);
+    }
+    _exit(STATUS_USAGE);
+}
+
+/* ---- beginning ---- */
+
 /* What zksim or the student prints is lost, and does not get into the transcript. */
 static void greet_judge(void)
 {
@@ -330,6 +350,9 @@ void runner_main(int *argc, char ***argv)
         return;
     }
     own.is_strict = strcmp(words[STRICTNESS], "strict") == 0;
+    if (strcmp(words[TASK], "python") == 0 && *argc > SECOND) {
+        become_python(words[FIRST], words + SECOND);
+    }
     greet_judge();
     if (strcmp(words[TASK], "compile") == 0 && *argc > THIRD) {
         compile(words[FIRST], words[SECOND], strcmp(words[THIRD], "1") == 0);

@@ -10,6 +10,7 @@
 #include <signal.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <sys/ioctl.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
@@ -77,6 +78,29 @@ static const uint32_t plain_calls[] = {
 #endif
 };
 
+/* The loader and Python need these to start. */
+static const uint32_t starting_calls[] = {
+    SYS_execve,
+    SYS_set_tid_address,
+    SYS_set_robust_list,
+    SYS_dup,
+    SYS_dup3,
+    SYS_getgid,
+    SYS_getegid,
+    SYS_uname,
+    SYS_clock_getres,
+#ifdef __x86_64__
+    SYS_arch_prctl,
+    SYS_dup2,
+#endif
+};
+
+static const struct conditional_call conditional_starting_calls[] = {
+    {SYS_fcntl, {{1, UINT32_MAX, F_DUPFD_CLOEXEC}}},
+    {SYS_ioctl, {{1, UINT32_MAX, FIOCLEX}}},
+    {SYS_ioctl, {{1, UINT32_MAX, FIONCLEX}}},
+};
+
 static void add(GArray *filter, uint16_t code, uint32_t value, uint8_t if_true, uint8_t if_false)
 {
     struct sock_filter instruction = {code, if_true, if_false, value};
@@ -114,7 +138,16 @@ static void add_conditional(GArray *filter, const struct conditional_call *call)
     decide(filter, SECCOMP_RET_ALLOW);
 }
 
-bool system_calls_restrict(void)
+static void add_plain(GArray *filter, const uint32_t *calls, size_t count)
+{
+    load(filter, offsetof(struct seccomp_data, nr));
+    for (size_t i = 0; i < count; i++) {
+        skip_unless(filter, calls[i], 1);
+        decide(filter, SECCOMP_RET_ALLOW);
+    }
+}
+
+bool system_calls_restrict(bool may_execute)
 {
     const struct conditional_call conditional_calls[] = {
         {SYS_openat, {{2, WRITING, 0}}},
@@ -132,10 +165,12 @@ bool system_calls_restrict(void)
     load(filter, offsetof(struct seccomp_data, arch));
     add(filter, BPF_JMP | BPF_JEQ | BPF_K, ARCHITECTURE, 1, 0);
     decide(filter, SECCOMP_RET_KILL_PROCESS);
-    load(filter, offsetof(struct seccomp_data, nr));
-    for (size_t i = 0; i < G_N_ELEMENTS(plain_calls); i++) {
-        skip_unless(filter, plain_calls[i], 1);
-        decide(filter, SECCOMP_RET_ALLOW);
+    add_plain(filter, plain_calls, G_N_ELEMENTS(plain_calls));
+    if (may_execute) {
+        add_plain(filter, starting_calls, G_N_ELEMENTS(starting_calls));
+        for (size_t i = 0; i < G_N_ELEMENTS(conditional_starting_calls); i++) {
+            add_conditional(filter, &conditional_starting_calls[i]);
+        }
     }
     for (size_t i = 0; i < G_N_ELEMENTS(conditional_calls); i++) {
         add_conditional(filter, &conditional_calls[i]);

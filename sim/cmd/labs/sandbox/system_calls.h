@@ -8,7 +8,8 @@
 
 #include <stdbool.h>
 
-/* Returns false if the kernel does not offer that. */
-bool system_calls_restrict(void);
+/* Returns false if the kernel does not offer that.  With `may_execute`, the process can also become another program, for
+ * which the same holds. */
+bool system_calls_restrict(bool may_execute);
 
 #endif
