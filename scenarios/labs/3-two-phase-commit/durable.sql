@@ -1,10 +1,13 @@
 -- Between a prepare and the yes that answers it, the participant has to begin and complete a durable write.  Node 0 is the coordinator.
--- A message consists of its name, a zero byte, the sender's number and the letter.  The letter begins with the low bytes of tx.
+-- A message consists of its name, a zero byte, the sender's number and the letter.
+-- In Python the letter is JSON.  In C it begins with the low bytes of tx.
 WITH letters AS MATERIALIZED (
-    SELECT *, (instr('123456789ABCDEF', substr(digits, 1, 1)) << 4) + instr('123456789ABCDEF', substr(digits, 2, 1)) +
-              (instr('123456789ABCDEF', substr(digits, 3, 1)) << 12) + (instr('123456789ABCDEF', substr(digits, 4, 1)) << 8) AS tx
+    SELECT *, coalesce(iif(json_valid(letter), json_extract(letter, '$.tx'), NULL),
+                       (instr('123456789ABCDEF', substr(digits, 1, 1)) << 4) + instr('123456789ABCDEF', substr(digits, 2, 1)) +
+                       (instr('123456789ABCDEF', substr(digits, 3, 1)) << 12) + (instr('123456789ABCDEF', substr(digits, 4, 1)) << 8)) AS tx
     FROM (SELECT sender, receiver, seq, sent_ns, delivered_seq, delivered_ns,
                  CAST(substr(octets, 1, instr(octets, x'00') - 1) AS TEXT) AS kind,
+                 CAST(substr(octets, instr(octets, x'00') + 2) AS TEXT) AS letter,
                  hex(substr(octets, instr(octets, x'00') + 2, 2)) AS digits
           FROM messages WHERE delivered_seq > 0 AND 0 IN (sender, receiver))
     WHERE kind IN ('prepare', 'yes')

@@ -1,10 +1,13 @@
 -- The other rules believe what participants report.  This query holds their reports against their messages.  Node 0 is the coordinator.
--- A message consists of its name, a zero byte, the sender's number and the letter.  The letter begins with the low bytes of tx.
+-- A message consists of its name, a zero byte, the sender's number and the letter.
+-- In Python the letter is JSON.  In C it begins with the low bytes of tx.
 WITH letters AS MATERIALIZED (
-    SELECT *, (instr('123456789ABCDEF', substr(digits, 1, 1)) << 4) + instr('123456789ABCDEF', substr(digits, 2, 1)) +
-              (instr('123456789ABCDEF', substr(digits, 3, 1)) << 12) + (instr('123456789ABCDEF', substr(digits, 4, 1)) << 8) AS tx
+    SELECT *, coalesce(iif(json_valid(letter), json_extract(letter, '$.tx'), NULL),
+                       (instr('123456789ABCDEF', substr(digits, 1, 1)) << 4) + instr('123456789ABCDEF', substr(digits, 2, 1)) +
+                       (instr('123456789ABCDEF', substr(digits, 3, 1)) << 12) + (instr('123456789ABCDEF', substr(digits, 4, 1)) << 8)) AS tx
     FROM (SELECT sender, receiver, seq, sent_ns, delivered_seq,
                  CAST(substr(octets, 1, instr(octets, x'00') - 1) AS TEXT) AS kind,
+                 CAST(substr(octets, instr(octets, x'00') + 2) AS TEXT) AS letter,
                  hex(substr(octets, instr(octets, x'00') + 2, 2)) AS digits
           FROM messages WHERE delivered_seq > 0 AND sender <> receiver)
     WHERE kind = 'yes' OR receiver <> 0
@@ -27,7 +30,7 @@ WITH letters AS MATERIALIZED (
 ), findings AS (
     -- A crash may come between a write and its report, so only a participant that stays up has to report.
     SELECT voted, NULL AS reported,
-           printf('%s voted yes on transaction %d at %.6f s, but did not report that with zksim_observe(PREPARED, ...).',
+           printf('%s voted yes on transaction %d at %.6f s, but did not report that with the observation ''prepared''.',
                   name, tx, sent_ns / 1e9) AS finding
     FROM votes
     WHERE died < asked AND NOT EXISTS (SELECT 1 FROM reports WHERE kind = 'prepared' AND node = votes.node AND tx = votes.tx)

@@ -1,10 +1,13 @@
 -- The other rules believe what participants report.  This query holds their reports against their messages.  Node 0 is the coordinator.
--- A message consists of its name, a zero byte, the sender's number and the letter.  The letter begins with the low bytes of tx.
+-- A message consists of its name, a zero byte, the sender's number and the letter.
+-- In Python the letter is JSON.  In C it begins with the low bytes of tx.
 WITH letters AS MATERIALIZED (
-    SELECT *, (instr('123456789ABCDEF', substr(digits, 1, 1)) << 4) + instr('123456789ABCDEF', substr(digits, 2, 1)) +
-              (instr('123456789ABCDEF', substr(digits, 3, 1)) << 12) + (instr('123456789ABCDEF', substr(digits, 4, 1)) << 8) AS tx
+    SELECT *, coalesce(iif(json_valid(letter), json_extract(letter, '$.tx'), NULL),
+                       (instr('123456789ABCDEF', substr(digits, 1, 1)) << 4) + instr('123456789ABCDEF', substr(digits, 2, 1)) +
+                       (instr('123456789ABCDEF', substr(digits, 3, 1)) << 12) + (instr('123456789ABCDEF', substr(digits, 4, 1)) << 8)) AS tx
     FROM (SELECT sender, seq, sent_ns,
                  CAST(substr(octets, 1, instr(octets, x'00') - 1) AS TEXT) AS kind,
+                 CAST(substr(octets, instr(octets, x'00') + 2) AS TEXT) AS letter,
                  hex(substr(octets, instr(octets, x'00') + 2, 2)) AS digits
           FROM messages WHERE receiver = 0)
     WHERE kind = 'yes'
@@ -17,7 +20,7 @@ WITH letters AS MATERIALIZED (
     SELECT node, seq, time_ns FROM faults JOIN fault_kinds ON code = kind WHERE name = 'kill'
 ), findings AS (
     SELECT node, seq,
-           printf('voted yes on transaction %d at %.6f s, but did not report that with zksim_observe(VOTED, ...).',
+           printf('voted yes on transaction %d at %.6f s, but did not report that with the observation ''voted''.',
                   tx, sent_ns / 1e9) AS finding
     FROM votes LEFT JOIN (SELECT node, tx, kind FROM reports WHERE kind = 'voted') USING (node, tx)
     WHERE kind IS NULL
