@@ -5,21 +5,24 @@ assigns to, has a value for each node.  Those values are exchanged when another 
 """
 from __future__ import annotations
 
+import ast
 import copy
 import enum
+import functools
 import gc
 import itertools
 import opcode
 import types
 from operator import is_not
-from typing import Any, Iterable, Iterator
+from typing import Any, Iterator
 
 import zksim
 from zksim_host import failures
 from zksim_host.values import shown
 
 ABSENT = object()
-ASSIGNMENTS = {opcode.opmap[name] for name in ("STORE_GLOBAL", "DELETE_GLOBAL", "STORE_ATTR", "DELETE_ATTR")}
+GLOBAL_ASSIGNMENTS = {opcode.opmap["STORE_GLOBAL"], opcode.opmap["DELETE_GLOBAL"]}
+ASSIGNMENTS = GLOBAL_ASSIGNMENTS | {opcode.opmap["STORE_ATTR"], opcode.opmap["DELETE_ATTR"]}
 # Code that uses one of these can assign to a name that it does not mention.
 REFLECTION = {"globals", "vars", "setattr", "delattr", "exec", "__dict__", "__setattr__"}
 CONSTANT_TYPES = (
@@ -45,6 +48,26 @@ def names_after(code: types.CodeType, operations: set[int]) -> Iterator[str]:
         if operation in operations:
             yield code.co_names[extension | argument]
         extension = (extension | argument) << 8 if operation == opcode.EXTENDED_ARG else 0
+
+
+@functools.lru_cache(maxsize=None)
+def assigns_only_through_self(path: str) -> bool:
+    """Says whether each assignment to an attribute in this file has the form `self.name = ...`."""
+    with open(path, "rb") as file:
+        pending: list[Any] = ast.parse(file.read()).body
+    for node in pending:  # the list grows; ast.walk() would take three times as long
+        if type(node) is list:
+            pending += node
+        elif type(node) is ast.Attribute and type(node.ctx) is not ast.Load and getattr(node.value, "id", None) != "self":
+            return False
+        elif isinstance(node, ast.AST):
+            pending += vars(node).values()
+    return True
+
+
+def self_may_be_class(kind: type) -> bool:
+    methods = [value.__func__ for value in vars(kind).values() if isinstance(value, (classmethod, staticmethod))]
+    return issubclass(kind, type) or any(getattr(method, "__code__", None) and method.__code__.co_varnames[:1] == ("self",) for method in methods)
 
 
 def is_constant(value: Any) -> bool:
@@ -82,9 +105,11 @@ def is_special(name: str) -> bool:
 class Globals:
     """A place is an attribute of a module, a class, a function or a closure's cell.  A node's values are a list with one item for each place."""
 
-    def __init__(self, modules: list[types.ModuleType], classes: Iterable[type], functions: list[Any], codes: list[types.CodeType]) -> None:
+    def __init__(self, modules: list[types.ModuleType], classes: list[type], functions: list[Any], codes: list[types.CodeType]) -> None:
         inner = [code for outer in codes for code in codes_in(outer)]
-        assigned = {name for code in inner for name in names_after(code, ASSIGNMENTS)}
+        # An assignment to an instance changes no place, so most protocols need no search for new names between two steps.
+        is_tidy = all(assigns_only_through_self(code.co_filename) for code in codes) and not any(map(self_may_be_class, classes))
+        assigned = {name for code in inner for name in names_after(code, GLOBAL_ASSIGNMENTS if is_tidy else ASSIGNMENTS)}
         self.assigned_globals = {name for code in inner for name in names_after(code, {opcode.opmap["STORE_GLOBAL"]})}
         assigns_anything = any(REFLECTION.intersection(code.co_names) for code in inner)
 

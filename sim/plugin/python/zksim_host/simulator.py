@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import copy
 import enum
+import functools
 import io
 import math
 import operator
@@ -21,6 +22,7 @@ from zksim_host.values import PLAIN, dumps, quote
 
 VALUES_MAX = 6
 INT64_END = 1 << 63
+AS_JSON: dict[type, Callable[[Any], str]] = {str: quote, bool: ("false", "true").__getitem__, type(None): lambda _: "null"}
 ESCAPED = ("type", "$")  # the envelope's own keys; a field with such a name gets a dot before it
 
 
@@ -65,6 +67,14 @@ def choices(names: Iterable[str]) -> str:
     return ", ".join(names) or "none"
 
 
+@functools.lru_cache(maxsize=1000)
+def form_of(name: str, fields: tuple[str, ...]) -> str:
+    """Returns a body with %s for each value, which is filled faster than JSON is encoded.  It is empty if a field needs an escape."""
+    if "type" in fields or not all(map(str.isidentifier, fields)):
+        return ""
+    return '{"type":%s%s}' % (quote(name), "".join([",%s:%%s" % quote(field) for field in fields]))
+
+
 def word_of(value: Any) -> str:
     if isinstance(value, (enum.Enum, type)):
         return name_of(value.__name__ if isinstance(value, type) else value.name)
@@ -98,7 +108,9 @@ class Simulator:
             self.program = node.program
             node.program.activate()
         Serials.current = node.serials
-        node.program.globals.switch(node.globals)
+        variables = node.program.globals
+        if variables.places or variables.growing:
+            variables.switch(node.globals)
 
     def outside(self, what: str) -> NoReturn:
         if self.alive is not None:
@@ -254,7 +266,7 @@ class Simulator:
         node = self.acting or self.outside("send")
         if type(to) is not str or to not in node.roles:
             self.checked(to)
-        self.outputs.append('{"dest":"%s","body":%s}\n' % (to, self.body(message)))
+        self.outputs.append(f'{{"dest":"{to}","body":{self.body(message)}}}\n')
 
     def send_all(self, role: Any, message: Any) -> None:
         node = self.acting or self.outside("send")
@@ -267,11 +279,11 @@ class Simulator:
         program, kind = self.program, type(message)
         name = program.simple_messages.get(kind)
         if name is not None:
-            body = {"type": name}
             fields = program.codec.fields.get(kind)
-            body.update(message.__dict__ if fields is None else zip(fields, message))
-            if len(body) > len(message.__dict__ if fields is None else fields) and PLAIN.issuperset(map(type, body.values())):
-                return dumps(body)
+            values = message.__dict__.values() if fields is None else message
+            form = form_of(name, tuple(message.__dict__) if fields is None else fields)
+            if form and PLAIN.issuperset(map(type, values)):
+                return form % tuple([value if type(value) is int else AS_JSON[type(value)](value) for value in values])
         elif kind is dict and "type" in message:
             name = self.known("messages", message["type"])
             if name == message["type"] and type(message["type"]) is str:
@@ -296,7 +308,8 @@ class Simulator:
         program, name = self.program, body.pop("type")
         kind = program.simple_kinds.get(name)
         if kind is not None and "$" not in body and ".type" not in body:
-            return program.codec.join_own(kind, body, None)
+            fields = program.codec.fields.get(kind)
+            return tuple.__new__(kind, body.values()) if fields == tuple(body) else program.codec.join_own(kind, body, None)
         shape = body.pop("$") if "$" in body else program.codec.tags.get(program.message_classes.get(name, dict))
         if ".type" in body or ".$" in body:
             body = {key[1:] if key.lstrip(".") in ESCAPED else key: value for key, value in body.items()}
@@ -316,9 +329,11 @@ class Simulator:
 
     def disarm(self, timer: str) -> None:
         node = self.acting or self.outside("disarm a timer")
-        timer = self.known("timers", timer)
-        node.armed.discard(timer)
-        self.outputs.append('{"disarm":"%s"}\n' % timer)
+        if type(timer) is not str or timer not in node.role.timers:
+            timer = self.known("timers", timer)
+        if timer in node.armed:
+            node.armed.remove(timer)
+            self.outputs.append('{"disarm":"%s"}\n' % timer)
 
     def is_armed(self, timer: str) -> bool:
         return self.known("timers", timer) in self.here().armed
@@ -380,7 +395,11 @@ class Simulator:
         return self.program.codec.unpack(data)
 
     def become(self, state: Any) -> None:
-        self.put("change its state", {"become": self.known("states", word_of(state))})
+        if self.acting is None:
+            self.outside("change its state")
+        if type(state) is not str or state not in self.program.names["states"]:
+            state = self.known("states", word_of(state))
+        self.outputs.append('{"become":"%s"}\n' % state)
 
     def zookeeper(self, call: str, then: Any = None, watch: Any = None, **keys: Any) -> None:
         callbacks = (self.acting or self.outside("use ZooKeeper")).callbacks
