@@ -8,6 +8,7 @@
  *   lab.c         finds the lab that is meant   lab_judge.c   turns the results into points
  *   lab_story.c   tells of a run that failed    lab_print.c   prints them
  *   lab_language.c  chooses between C and Python
+ *   lab_parallel.c  runs several tests at once
  */
 #ifndef SIM_CMD_LABS_LAB_H
 #define SIM_CMD_LABS_LAB_H
@@ -170,6 +171,11 @@ struct lab_score {
 /* Tries the file in the present folder on the tests; lab_score_clear() frees what the score holds. */
 void lab_judge(const struct lab *lab, const struct lab_options *options, struct lab_score *score);
 void lab_score_clear(const struct lab *lab, struct lab_score *score);
+
+/* Fills the results of the wanted tests by trying them side by side.  A result stays empty if its process could not
+ * start or has died, and no test begins once one has shown an endless loop. */
+void lab_try_parallel(const struct lab *lab, const struct lab_options *options, const bool *wanted,
+                      struct lab_score *score);
 
 /* The first test that this one counts after and that has not passed, or NULL. */
 const struct lab_test *lab_awaited(const struct lab *lab, const struct lab_score *score, const struct lab_test *test);

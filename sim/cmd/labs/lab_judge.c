@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "sim/cmd/labs/lab.h"
+#include "sim/plugin/exec/supervisor.h"
 
 const struct lab_test *lab_awaited(const struct lab *lab, const struct lab_score *score, const struct lab_test *test)
 {
@@ -43,27 +44,43 @@ static void forget_compiler_options(void)
     }
 }
 
+static void clear_result(struct lab_result *result)
+{
+    g_free(result->why);
+    g_free(result->page);
+    g_free(result->notes);
+    *result = (struct lab_result){0};
+}
+
 void lab_judge(const struct lab *lab, const struct lab_options *options, struct lab_score *score)
 {
     *score = (struct lab_score){.does_run = true, .results = g_new0(struct lab_result, lab->tests->len)};
     g_autofree bool *wanted = find_wanted(lab, options);
     forget_compiler_options();
+    /* C is fast enough in one process.  The sandbox counts on one, since it charges its CPU time and repeats its steps. */
+    if (lab_is_python(lab) && exec_supervisor == NULL && !options->fails_fast && g_get_num_processors() > 1) {
+        lab_try_parallel(lab, options, wanted, score);
+    }
     bool has_loop = false, has_failed = false;
     for (guint i = 0; i < lab->tests->len; i++) {
         const struct lab_test *test = g_ptr_array_index(lab->tests, i);
         const struct lab_test *awaited = lab_awaited(lab, score, test);
         struct lab_result *result = &score->results[i];
+        /* The outcome must not depend on which test ended first.  So what would have had other conditions runs again. */
+        if (has_loop || awaited != NULL || (!result->passed && !has_failed && !result->wants_page)) {
+            clear_result(result);
+        }
         if (!wanted[i] || (has_failed && options->fails_fast)) {
             result->why = g_strdup("This test was not run.");
         } else if (awaited != NULL) {
             result->why = g_strdup_printf("It counts only after '%s'.", awaited->title);
-        } else {
+        } else if (!result->has_run) {
             result->hurries = has_loop;
             result->wants_page = options->wants_all_pages || !has_failed;
             lab_try(lab, test, options, result);
             result->has_run = true;
-            has_failed = has_failed || !result->passed;
         }
+        has_failed = has_failed || (result->has_run && !result->passed);
         has_loop = has_loop || result->has_loop;
         score->does_run = score->does_run && !result->is_unable;
         score->most += test->points;
@@ -74,9 +91,7 @@ void lab_judge(const struct lab *lab, const struct lab_options *options, struct 
 void lab_score_clear(const struct lab *lab, struct lab_score *score)
 {
     for (guint i = 0; i < lab->tests->len; i++) {
-        g_free(score->results[i].why);
-        g_free(score->results[i].page);
-        g_free(score->results[i].notes);
+        clear_result(&score->results[i]);
     }
     g_free(score->results);
 }
