@@ -62,12 +62,24 @@ class Slotted:
 
 class Label(str): pass
 class Stack(list): pass
-class Mixin: pass
+class Mixin:
+    def __init__(self, *arguments): pass
 class Id(Mixin, int): pass
 
 class Thing:
     made = 0
     def __init__(self, number): self.number = number
+
+THINGS = {Thing(n) for n in range(50)}
+
+def local_things():
+    class Local:
+        def __init__(self, number): self.number = number
+    return {Local(n) for n in range(50)}
+
+@dataclasses.dataclass(eq=False)
+class Unequal:
+    number: int
 
 @dataclasses.dataclass
 class Holder:
@@ -238,7 +250,8 @@ class Running(unittest.TestCase):
         self.assertEqual(other.step({"dest": "peer-1", "save": True})[0]["state"], state)
         self.assertEqual(other.run("set(change()), self.mark is MISSING, zksim.is_armed('tick')"), "({2}, True, True)")
         # The two processes have different addresses and different pasts.
-        code = ("[thing.number for thing in {Thing(n) for n in range(50)}], list({(None, n) for n in range(50)}), list(set('abcdefgh')), id(self), "
+        code = ("[thing.number for things in ({Thing(n) for n in range(50)}, {Unequal(n) for n in range(50)}, THINGS, local_things()) for thing in things], "
+                "list({(None, n) for n in range(50)}), list(set('abcdefgh')), id(self), "
                 "random.random(), randint(1, 6), random.gauss(0, 1), generator.random(), random.Random().random(), os.urandom(9), uuid.uuid4(), "
                 "uuid.uuid1(), secrets.token_hex(4), secrets.choice('abc'), random.SystemRandom().random(), hash(disk), os.getpid()")
         results = [(host.start(), host.run(code))[1] for host in (self.host, other, self.host)]
@@ -271,10 +284,12 @@ class Running(unittest.TestCase):
             with self.subTest(code):
                 failure = self.host.outputs(code)[-1].get("fail", "")
                 self.assertIn(remedy, failure)
-                self.assertRegex(failure, r"\(my protocol.py:\d+\)$")
+                self.assertRegex(failure, r"\(my protocol.py:\d+(, from my protocol.py:\d+)*\)$")
 
     def test_traceback_has_only_the_users_lines(self):
-        trace = self.host.outputs("setattr(helper, 'seen', None), helper.bump()")[-1]["trace"].splitlines()
+        failure = self.host.outputs("setattr(helper, 'seen', None), helper.bump()")[-1]
+        self.assertIn("(helper.py:8, from my protocol.py:", failure["fail"])
+        trace = failure["trace"].splitlines()
         self.assertEqual(trace[2:], ["    zksim.answer(request, repr(eval(code)))", '  File "helper.py", line 8, in bump', "    seen.append(count)",
                                      "AttributeError: 'NoneType' object has no attribute 'append'"])
 

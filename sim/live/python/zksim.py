@@ -193,6 +193,8 @@ def record(upstream: str, *arguments: str) -> Ensemble:
 
 class _NoSimulator:
     def __getattr__(self, name: str) -> NoReturn:
+        if name.startswith("__"):  # tools such as doctest look for these
+            raise AttributeError(name)
         raise RuntimeError("this works only in a simulation: name the file in a scenario (`protocol FILE.py`), and start it with `zksim run SCENARIO`")
 
 

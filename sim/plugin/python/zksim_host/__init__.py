@@ -7,6 +7,7 @@
     values         turns messages, records and variables into JSON
     saved          turns a node's state into text for the explorer
     determinism    makes time, chance and hashes follow the simulation
+    none_hash      does the same for hash(None)
     refusals       refuses threads, sockets, real files and the like
     failures       describes exceptions
 """

@@ -13,6 +13,10 @@ sys.path[:] = [folder if os.path.exists(os.path.join(folder, "zksim.py")) else i
     entry for entry in sys.path if os.path.abspath(entry) != package]
 sys.dont_write_bytecode = True
 
+from zksim_host import none_hash  # noqa: E402
+
+none_hash.make_constant()
+
 from zksim_host import conversation  # noqa: E402
 
 conversation.main(sys.argv[1])

@@ -182,6 +182,7 @@ class Conversation:
         self.simulator.enter(node)
         node.serials.forget()
         node.instance, changed, armed, node.callbacks, numbered = node.program.saver.thaw(state)
+        node.callback_numbers = {callback: number for number, callback in enumerate(node.callbacks, 1)}
         for value in numbered:
             determinism.identity(value)
         node.globals, node.armed, node.files = node.program.globals.restored(changed), set(armed), None

@@ -52,20 +52,6 @@ def identity(value: object) -> int:
     return numbers.setdefault(id(value), (len(numbers) + 1, value))[0]
 
 
-def fix_hash_of_none() -> None:
-    """Before Python 3.12, hash(None) is an address.  It would decide the order of each set of tuples that hold None."""
-    if sys.version_info >= (3, 12) or sys.implementation.name != "cpython":
-        return
-    try:
-        import ctypes
-        slot, usual = (ctypes.c_void_p.from_address(id(kind) + 15 * ctypes.sizeof(ctypes.c_void_p)) for kind in (type(None), object))  # tp_hash
-        by_address, constant = (ctypes.cast(ctypes.pythonapi[name], ctypes.c_void_p).value for name in ("_Py_HashPointer", "PyThread_get_stacksize"))
-    except (ImportError, AttributeError):
-        return
-    if slot.value == usual.value == by_address:
-        slot.value = constant  # it takes no argument and returns 0
-
-
 def bits(count: int) -> int:
     if count < 0:
         raise ValueError("number of bits must be non-negative")
@@ -214,7 +200,6 @@ def is_cached(function: Any) -> bool:
 
 
 def install() -> None:
-    fix_hash_of_none()
     follow_chance()
     follow_time()
     separate_caches()

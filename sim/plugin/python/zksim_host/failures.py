@@ -12,6 +12,8 @@ user_modules: set[str] = set()
 
 FRAMES_SHOWN = 20
 CAUSES_SHOWN = 3
+CALLERS_SHOWN = 4  # in one line
+TEXT_SHOWN = 240
 
 
 class Refused(BaseException):
@@ -66,14 +68,15 @@ def headline(error: BaseException) -> str:
 
 
 def summary(error: BaseException, is_invariant: bool = False) -> str:
-    """Returns one line, such as "KeyError: 3 (raft.py:80)"."""
+    """Returns one line, such as "KeyError: 3 (raft.py:80, from raft.py:112)"."""
     text = is_invariant and type(error) is AssertionError and text_of(error) or headline(error)
     text, frames = " ".join(text.splitlines()), frames_of(error)
     if not frames:
         return text
     if isinstance(error, Endless):  # the line at which the signal arrived differs from run to run
         return "%s (%s in %s)" % (text, frames[0][2], user_files[frames[0][0]])
-    return "%s (%s:%d)" % (text, user_files[frames[-1][0]], frames[-1][1])
+    places = dict.fromkeys("%s:%d" % (user_files[path], line) for path, line, _ in reversed(frames))
+    return "%s (%s)" % (text if len(text) <= TEXT_SHOWN else text[:TEXT_SHOWN] + "...", ", from ".join(list(places)[:CALLERS_SHOWN + 1]))
 
 
 def while_loading(error: BaseException, path: str) -> str:

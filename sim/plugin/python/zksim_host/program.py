@@ -37,13 +37,30 @@ def import_and_adapt(*arguments: Any, **options: Any) -> types.ModuleType:
     return module
 
 
+def build_class(*arguments: Any, **options: Any) -> Any:
+    """Gives an ordinary class its hash at once, since the top level may fill a set with it, and a function may define it.
+
+    Any other class may still get a decorator such as @dataclass, which would keep this hash.  So it waits until its file is loaded.
+    """
+    kind = builtins.__build_class__(*arguments, **options)
+    if isinstance(kind, type) and "__hash__" not in vars(kind):
+        hashes = [vars(base)["__hash__"] for base in kind.__mro__[:-1] if "__hash__" in vars(base)]
+        others = [method for method in hashes if method is not determinism.serial]
+        if others and hashes[0] is determinism.serial:  # as in `class Id(Mixin, int)`
+            type.__setattr__(kind, "__hash__", others[0])
+        elif not hashes and "__init__" in vars(kind) and not getattr(kind, "__annotations__", None) and not getattr(kind, "_is_protocol", False):
+            type.__setattr__(kind, "__hash__", determinism.serial)
+    return kind
+
+
 class Loader(importlib.machinery.SourceFileLoader):
     """Loads one of the user's files.  It neither reads nor writes __pycache__."""
 
     folder = ""  # of the file that the scenario names
     program: Program | None = None  # the one that is loading
     codes: dict[str, types.CodeType] = {}
-    builtins = {**vars(builtins), "__import__": import_and_adapt, "id": determinism.identity, "exit": sys.exit, "quit": sys.exit}
+    builtins = {**vars(builtins), "__import__": import_and_adapt, "__build_class__": build_class,
+                "id": determinism.identity, "exit": sys.exit, "quit": sys.exit}
 
     def exec_module(self, module: types.ModuleType) -> None:
         if Loader.program is None:
@@ -201,4 +218,6 @@ class Program:
 
 def is_hashed_by_address(kind: Any) -> bool:
     """A mixin as in `class Id(Mixin, int)` does not count, because a hash of its own would hide that of int."""
+    if getattr(kind, "_is_protocol", False):  # isinstance() would demand the method
+        return False
     return kind.__hash__ is object.__hash__ and all("__hash__" in vars(child) or is_hashed_by_address(child) for child in type.__subclasses__(kind))

@@ -40,6 +40,7 @@ class Process:
         self.files: dict[str, str] | None = None  # while it starts
         self.armed: set[str] = set()
         self.callbacks: list[Callable[[Any], object]] = []  # of ZooKeeper
+        self.callback_numbers: dict[object, int] = {}
         self.serials = Serials()
         self.globals: list[Any] = []
         self.instance: Any = None
@@ -402,12 +403,13 @@ class Simulator:
         self.outputs.append('{"become":"%s"}\n' % state)
 
     def zookeeper(self, call: str, then: Any = None, watch: Any = None, **keys: Any) -> None:
-        callbacks = (self.acting or self.outside("use ZooKeeper")).callbacks
+        node = self.acting or self.outside("use ZooKeeper")
         for key, callback in (("then", then), ("watch", watch)):
             if callback is not None:
-                if callback not in callbacks:  # as in C, the same function watches a znode only once
-                    callbacks.append(callback)
-                keys[key] = callbacks.index(callback) + 1
+                if callback not in node.callback_numbers:  # as in C, the same function watches a znode only once
+                    node.callbacks.append(callback)
+                    node.callback_numbers[callback] = len(node.callbacks)
+                keys[key] = node.callback_numbers[callback]
         if "data" in keys:
             keys["data"] = str(memoryview(keys["data"]), "latin-1")
         self.put("use ZooKeeper", {"zk": call, **keys})
