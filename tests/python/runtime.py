@@ -7,6 +7,8 @@ import json
 import os
 import pathlib
 import random
+import select
+import signal
 import subprocess
 import sys
 import tempfile
@@ -123,6 +125,14 @@ def swallow():
         return "swallowed"
 
 def endless(): endless()
+
+def stubborn():
+    while True:
+        try:
+            while True:
+                print(zksim.draw(5))
+        except BaseException:
+            pass
 
 class Peer(zksim.Node):
     shared = []
@@ -266,6 +276,8 @@ class Running(unittest.TestCase):
         for code, result in (("time.time(), time.time_ns(), time.monotonic(), time.perf_counter()", "(86400.5, 86400500000000, 2.5, 2.5)"),
                              ("str(datetime.datetime.now()), str(datetime.date.today())", "('1970-01-02 00:00:00.500000', '1970-01-02')"),
                              ("time.strftime('%d %H'), time.gmtime().tm_mday, time.gmtime(0).tm_mday", "('02 00', 2, 1)"),
+                             ("logging.Formatter('%(asctime)s').format(logging.makeLogRecord({}))", "'1970-01-02 00:00:00,500'"),
+                             ("type('Clock', (), {'read': time.time})().read()", "86400.5"),
                              ("hash(Id(4)), isinstance(datetime.datetime.min, datetime.datetime)", "(4, True)")):
             self.assertEqual(self.host.run(code), result)
         self.assertEqual(self.host.outputs("random.choice('abc')")[0], {"random": 3})
@@ -292,6 +304,19 @@ class Running(unittest.TestCase):
         trace = failure["trace"].splitlines()
         self.assertEqual(trace[2:], ["    zksim.answer(request, repr(eval(code)))", '  File "helper.py", line 8, in bump', "    seen.append(count)",
                                      "AttributeError: 'NoneType' object has no attribute 'append'"])
+
+    def test_an_endless_loop_is_found_although_it_waits_and_catches_everything(self):
+        host = Host(FILES)
+        self.addCleanup(host.close)
+        host.start()
+        host.write({"dest": "peer-1", "request": 1, "operation": "run", "arguments": ["stubborn()"]})
+        self.assertEqual(host.read(), {"random": 5})
+        failure = {}
+        while not failure:  # Python overlooks a signal that arrives just before it begins to wait
+            host.process.send_signal(signal.SIGXCPU)
+            failure = select.select([host.process.stdout], [], [], 1)[0] and host.read()
+        self.assertIn("endless loop (request_run in my protocol.py)", failure["fail"])
+        self.assertIn("in stubborn", failure["trace"])
 
     def test_outputs(self):
         self.assertEqual(self.host.outputs("print(Thing(1), end=''), decided(1, value=True), zksim.become(Color.DARK_BLUE), sys.exit(3)"),

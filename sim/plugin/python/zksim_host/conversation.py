@@ -7,6 +7,7 @@ import os
 import signal
 import sys
 from os import _exit
+from types import FrameType, TracebackType
 from typing import Any, Callable
 
 import zksim
@@ -30,13 +31,17 @@ class Conversation:
         self.printed = Printed(simulator.outputs)
         self.programs: dict[str, Program] = {}
         self.nodes: dict[str, Process] = {}
-        self.is_busy = False
 
-    def interrupt(self, number: int, frame: object) -> None:
-        if self.simulator.is_asking:
-            self.simulator.is_overdue = True
-        elif self.is_busy:
-            raise failures.Endless()
+    def interrupt(self, number: int, frame: FrameType | None) -> None:
+        """Says where the step is.  It raises nothing, since the loop might catch that.  zksim ends this process next."""
+        trace = None
+        while frame is not None:
+            trace, frame = TracebackType(trace, frame, frame.f_lasti, frame.f_lineno or frame.f_code.co_firstlineno), frame.f_back
+        self.simulator.outputs[:] = [self.failure(failures.Endless().with_traceback(trace), {})]
+        self.simulator.flush()
+        while os.read(self.simulator.answers.fileno(), 4096):
+            pass
+        _exit(0)
 
     def end_printed_line(self) -> None:
         if self.printed.rest:
@@ -60,11 +65,9 @@ class Conversation:
 
     def greet(self) -> bool:
         try:
-            self.is_busy = True
             table = self.load({}, []).table()
         except BaseException as error:
             table = {"fail": failures.while_loading(error, self.path)}
-        self.is_busy = False
         self.simulator.outputs[:] = [dumps(table), "\n"]
         self.simulator.flush()
         gc.freeze()
@@ -190,7 +193,6 @@ class Conversation:
         self.simulator.outputs.clear()  # of __del__()
 
     def failure(self, error: BaseException, line: dict[str, Any]) -> str:
-        self.simulator.is_overdue = False
         if isinstance(error, SystemExit) and self.simulator.acting is not None:
             if error.code is not None and not isinstance(error.code, int):
                 self.printed.write("%s\n" % (error.code,))
@@ -208,7 +210,6 @@ class Conversation:
             line = parse(text.decode("utf-8", "replace"), 0)[0]
             last = DONE
             try:
-                self.is_busy = True
                 if "body" in line:
                     node = simulator.acting = nodes[line["dest"]]
                     if node is not simulator.node:
@@ -228,9 +229,7 @@ class Conversation:
                 acting = simulator.acting
                 if acting is not None and acting.role.after_step is not None:
                     acting.role.after_step(acting.instance)
-                self.is_busy = False
             except BaseException as error:
-                self.is_busy = False
                 last = self.failure(error, line)
             simulator.acting = None
             if printed.rest:

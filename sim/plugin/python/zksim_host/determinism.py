@@ -10,6 +10,7 @@ import os
 import random
 import sys
 import time
+import types
 from typing import Any, Callable
 
 import zksim
@@ -50,6 +51,15 @@ def identity(value: object) -> int:
     """Replaces id() in the user's files.  Each node counts for itself, also for the objects that all nodes share."""
     numbers = Serials.current.identities
     return numbers.setdefault(id(value), (len(numbers) + 1, value))[0]
+
+
+def substitute(module: types.ModuleType, name: str, function: Callable[..., Any]) -> None:
+    """As an attribute of a class, a built-in function gets no `self`; logging relies on that.  A method that is already bound gets none either."""
+    def call(module: types.ModuleType, /, *arguments: Any, **options: Any) -> Any:
+        return function(*arguments, **options)
+
+    call.__name__ = name
+    setattr(module, name, types.MethodType(call, module))
 
 
 def bits(count: int) -> int:
@@ -102,7 +112,7 @@ def follow_chance() -> None:
     setattr(random.Random, "seed", seed_from_simulation)
     setattr(random, "SystemRandom", Drawn)
     for module, name in ((os, "urandom"), (os, "getrandom"), (random, "_urandom")):
-        setattr(module, name, urandom)
+        substitute(module, name, urandom)
 
 
 def follow_time() -> None:
@@ -113,12 +123,12 @@ def follow_time() -> None:
         return zksim.now() if number == time.CLOCK_REALTIME else zksim.monotonic()
 
     def replace(name: str, milliseconds: Callable[..., int]) -> None:
-        setattr(time, name, lambda *which: milliseconds(*which) / 1000)
-        setattr(time, name + "_ns", lambda *which: milliseconds(*which) * 1000000)
+        substitute(time, name, lambda *which: milliseconds(*which) / 1000)
+        substitute(time, name + "_ns", lambda *which: milliseconds(*which) * 1000000)
 
     def default_to_now(name: str, position: int, now: Callable[[], Any]) -> None:
         original = getattr(time, name)
-        setattr(time, name, lambda *given: original(*given) if given[position:] not in ((), (None,)) else original(*given[:position], now()))
+        substitute(time, name, lambda *given: original(*given) if given[position:] not in ((), (None,)) else original(*given[:position], now()))
 
     replace("time", zksim.now)
     replace("clock_gettime", clock_of)
@@ -203,4 +213,4 @@ def install() -> None:
     follow_chance()
     follow_time()
     separate_caches()
-    setattr(os, "getpid", lambda: 1000 + (zksim.number() if zksim._simulator.node else 0))
+    substitute(os, "getpid", lambda: 1000 + (zksim.number() if zksim._simulator.node else 0))

@@ -10,7 +10,7 @@ import time
 from types import FrameType
 from typing import Any, NoReturn
 
-from zksim_host import failures
+from zksim_host import determinism, failures
 
 THREADS = "a node cannot start a thread; do the work in a timer (zksim.arm) or in another node"
 ASYNCIO = "a node cannot use asyncio; zksim calls its methods, so wait with a timer (zksim.arm) or for a message"
@@ -56,7 +56,10 @@ def guard(owner: Any, name: str, text: str) -> None:
         check(text)
         return original(*arguments, **options)
 
-    setattr(owner, name, guarded)
+    if isinstance(owner, type):
+        setattr(owner, name, guarded)
+    else:
+        determinism.substitute(owner, name, guarded)
 
 
 class NoInput:

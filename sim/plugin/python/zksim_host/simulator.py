@@ -93,8 +93,6 @@ class Simulator:
         self.acting: Process | None = None  # the same node, while it takes a step
         self.alive: dict[str, Process] | None = None  # while an invariant runs
         self.step = ""  # the name of the message, timer or operation
-        self.is_asking = False
-        self.is_overdue = False
 
     def flush(self) -> None:
         data = "".join(self.outputs).encode()
@@ -119,20 +117,15 @@ class Simulator:
         raise Refused("only a node can %s; move this from the top level of the file into start() or another method" % what)
 
     def ask(self, question: str, what: str) -> str:
-        """An interruption waits until the answer has been read, since that line would otherwise be taken for the next input."""
         if failures.is_in_import():  # it happens once in a process, so it must not change a run; logging reads the clock then
             return "0"
         if self.acting is None:
             self.outside(what)
         self.outputs.append(question)
-        self.is_asking = True
         self.flush()
         line = self.answers.readline()
-        self.is_asking = False
         if not line:
             raise SystemExit(0)
-        if self.is_overdue:
-            raise failures.Endless()
         return line[line.index(b":") + 1:line.rindex(b"}")].decode()
 
     # ---- names ----
