@@ -44,6 +44,7 @@ zksim.declare(states=Color, timers="tick", messages="plain")
 log = logging.getLogger("peer")
 generator, counter, table, total, MISSING = random.Random(), itertools.count(5), {"a": []}, 0, object()
 alias = table["a"]
+seeded = random.Random(5)
 
 @dataclasses.dataclass
 class Box:
@@ -267,6 +268,10 @@ class Running(unittest.TestCase):
         results = [(host.start(), host.run(code))[1] for host in (self.host, other, self.host)]
         self.assertTrue(results[0].startswith("(["), results[0])
         self.assertEqual(results[1:], results[:2])
+
+    def test_a_seeded_generator_begins_anew_in_each_process(self):
+        for node in ("peer-1", "peer-2"):
+            self.assertEqual(self.host.run("seeded.random()", node), repr(random.Random(5).random()))
 
     def test_settings_and_mistakes(self):
         self.host.start("peer-2", settings={"copies": 5}, mistakes=["sloppy"])

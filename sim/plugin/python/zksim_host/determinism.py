@@ -4,6 +4,7 @@ Nothing here keeps a generator or a clock of its own.  Each draw and each readin
 """
 from __future__ import annotations
 
+import copyreg
 import datetime
 import functools
 import os
@@ -109,7 +110,11 @@ def follow_chance() -> None:
         else:
             seed(self, bits(WORD_BITS) if a is None else a, version)
 
+    def take_apart(self: random.Random) -> Any:  # the original would seed the copy first, which is a draw
+        return (Drawn, ()) if isinstance(self, Drawn) else (getattr(copyreg, "__newobj__"), (type(self),), self.getstate())
+
     setattr(random.Random, "seed", seed_from_simulation)
+    setattr(random.Random, "__reduce__", take_apart)
     setattr(random, "SystemRandom", Drawn)
     for module, name in ((os, "urandom"), (os, "getrandom"), (random, "_urandom")):
         substitute(module, name, urandom)
