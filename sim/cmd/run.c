@@ -6,7 +6,7 @@
 #include "sim/cmd/expect/cause.h"
 #include "sim/cmd/expect/expect.h"
 #include "sim/cmd/expect/regression.h"
-#include "sim/cmd/expect/trees.h"
+#include "sim/cmd/expect/repeatable.h"
 #include "sim/cmd/render/page/page.h"
 #include "sim/cmd/render/page/story_file.h"
 #include "sim/cmd/render/results.h"
@@ -26,12 +26,11 @@ static void tell_progress(int64_t now_ns, int64_t end_ns)
 static bool run_and_check(const struct scenario *scenario, const struct simulation_options *options,
                           struct record *record, GError **error)
 {
-    if (!simulation_run(scenario, options, record, error)) {
+    if (!repeatable_run(scenario, options, record, error)) {
         terminal_progress_end();
         store_abandon(options->store);
         return false;
     }
-    check_run(scenario, options, record);
     terminal_progress_end();
     judge_warn_of_idle(scenario, record);
     return options->store == NULL || store_finish(options->store, record, error);

@@ -9,7 +9,7 @@
 #include "checker/guarantee.h"
 #include "checker/shrink/shrink.h"
 #include "checker/shrink/signature.h"
-#include "sim/cmd/expect/trees.h"
+#include "sim/cmd/expect/repeatable.h"
 #include "sim/cmd/render/results.h"
 #include "sim/cmd/render/saved.h"
 #include "sim/cmd/shrink/attempt.h"
@@ -85,8 +85,7 @@ static struct plan *run_failing(const struct shrink_order *order, uint64_t seed,
         .trail = trail,
     };
     struct plan *plan = NULL;
-    if (simulation_run(scenario, &options, record, error)) {
-        check_run(scenario, &options, record);
+    if (repeatable_run(scenario, &options, record, error)) {
         plan = plan_new(scenario, trail, &run->flaws, seed);
     }
     simulation_trail_free(trail);

@@ -11,6 +11,7 @@
 #include "sim/cmd/cli/choice.h"
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/cli/terminal.h"
+#include "sim/cmd/expect/repeatable.h"
 #include "sim/cmd/plot/plot.h"
 #include "sim/cmd/render/diagram/diagram.h"
 #include "sim/cmd/render/results.h"
@@ -96,8 +97,9 @@ static bool run(struct why *why, struct record *record, const int64_t *pauses_ns
         .pauses_ns = pauses_ns,
         .pause_count = count,
     };
-    bool ok = simulation_run(scenario, &options, record, error);
-    if (ok) {
+    bool ok = count == 0 ? repeatable_run(scenario, &options, record, error)
+                         : simulation_run(scenario, &options, record, error);
+    if (ok && count > 0) {
         check_all(record);
     }
     if (why->is_copy && !ok) {

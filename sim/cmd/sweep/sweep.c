@@ -25,7 +25,7 @@ struct sweep {
     unsigned worker_count;
     GString *junit;
     bool stops; /* at the first result that was not expected: what comes after it is neither printed nor counted */
-    bool machine_failed;
+    bool machine_failed, is_unrepeatable;
     const char *folder;     /* for what is kept of failures; NULL: nothing */
     const char *junit_path; /* NULL: none */
     enum ci_service ci;
@@ -178,13 +178,17 @@ static void print_rest(struct sweep *sweep)
 
 static void keep_answer(struct sweep *sweep, struct sweep_answer *answer)
 {
-    if (answer->result.outcome == SWEEP_MACHINE) {
+    bool machine_failed = answer->result.outcome == SWEEP_MACHINE;
+    if (machine_failed || answer->result.outcome == SWEEP_UNREPEATABLE) {
         struct sweep_task task;
         describe_task(sweep, answer->result.task, &task);
-        print_log(sweep, answer);
+        if (machine_failed) {
+            print_log(sweep, answer);
+        }
         end_early(sweep, g_strdup_printf("%s seed %" G_GUINT64_FORMAT ": %s", sweep->job.scenarios[task.scenario],
                                          task.seed, answer->result.signature));
-        sweep->machine_failed = true;
+        sweep->machine_failed |= machine_failed;
+        sweep->is_unrepeatable |= !machine_failed;
         sweep_answer_free(answer);
         return;
     }
@@ -280,6 +284,9 @@ static int status_of(const struct sweep *sweep)
 {
     if (sweep->machine_failed) {
         return STATUS_MACHINE;
+    }
+    if (sweep->is_unrepeatable) {
+        return STATUS_USAGE;
     }
     return sweep_summary_is_good(&sweep->summary) ? STATUS_AS_EXPECTED : STATUS_BROKEN;
 }

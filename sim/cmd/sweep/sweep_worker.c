@@ -9,7 +9,7 @@
 #include "sim/cmd/cli/own_protocol.h"
 #include "sim/cmd/expect/expect.h"
 #include "sim/cmd/expect/regression.h"
-#include "sim/cmd/expect/trees.h"
+#include "sim/cmd/expect/repeatable.h"
 #include "sim/cmd/render/behaviour.h"
 #include "sim/cmd/render/measures.h"
 #include "sim/cmd/render/results.h"
@@ -184,10 +184,9 @@ static bool run_task(struct sweep_worker *worker, const struct sweep_task *task,
         .settings = &options->settings,
         .version = program_version,
     };
-    if (!simulation_run(scenario, &simulation, worker->record, error)) {
+    if (!repeatable_run(scenario, &simulation, worker->record, error)) {
         return false;
     }
-    check_run(scenario, &simulation, worker->record);
     judge_warn_of_idle(scenario, worker->record);
     fill_result(worker->record, &answer->result);
     answer->result.is_of_own_protocol = own_protocol_ran_alone(worker->record);
@@ -214,7 +213,9 @@ void sweep_worker_run(struct sweep_worker *worker, const struct sweep_task *task
     command_now_running(path, task->seed, worker->job->options);
     struct scenario *scenario = command_load_scenario(path, task->seed, worker->job->options, &error);
     if (scenario == NULL || !run_task(worker, task, scenario, answer, &error)) {
-        answer->result.outcome = command_status_of(error) == STATUS_MACHINE ? SWEEP_MACHINE : SWEEP_REFUSED;
+        answer->result.outcome = error->domain == REPEATABLE_ERROR            ? SWEEP_UNREPEATABLE
+                                 : command_status_of(error) == STATUS_MACHINE ? SWEEP_MACHINE
+                                                                              : SWEEP_REFUSED;
         g_strlcpy(answer->result.signature, error->message, sizeof answer->result.signature);
         describe_no_run(worker->job, task, error->message, answer);
         g_error_free(error);

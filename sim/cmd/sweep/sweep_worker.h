@@ -26,9 +26,10 @@ struct sweep_task {
 enum sweep_outcome {
     SWEEP_AS_EXPECTED,
     SWEEP_FAILED,
-    SWEEP_REFUSED, /* this seed makes something of the scenario that cannot be run */
-    SWEEP_DIED,    /* zksim broke an invariant of its own, or crashed */
-    SWEEP_MACHINE, /* the machine failed us: no result, and the sweep ends */
+    SWEEP_REFUSED,      /* this seed makes something of the scenario that cannot be run */
+    SWEEP_DIED,         /* zksim broke an invariant of its own, or crashed */
+    SWEEP_MACHINE,      /* the machine failed us: no result, and the sweep ends */
+    SWEEP_UNREPEATABLE, /* the protocol is not deterministic: no result, and the sweep ends */
 };
 
 enum sweep_text {
@@ -49,7 +50,7 @@ struct sweep_result {
     struct coverage_run coverage;          /* if the job wants it */
     uint8_t verdicts[GUARANTEE_COUNT];     /* enum verdict */
     bool checked[GUARANTEE_COUNT];         /* there was something to check */
-    char signature[FAILURE_SIGNATURE_MAX]; /* of a failure; of SWEEP_MACHINE what went wrong */
+    char signature[FAILURE_SIGNATURE_MAX]; /* of a failure; without a result, what went wrong */
     uint64_t lengths[SWEEP_TEXT_COUNT];    /* on the way through a pipe */
 };
 
