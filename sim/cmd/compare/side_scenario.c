@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/cmd/cli/command.h"
+#include "sim/plugin/exec/exec.h"
 #include "sim/scenario/protocol_path.h"
 #include "sim/scenario/role_file.h"
 #include "sim/words/lookalike.h"
@@ -54,10 +55,23 @@ static char *find_in_folder(const char *folder, const char *path)
     return NULL;
 }
 
+/* Returns the name of the same command in another folder, in a new string. */
+static char *command_in(const char *folder, const char *name)
+{
+    g_autofree char *own_folder = NULL;
+    char *real = realpath(folder, NULL);
+    char *moved = exec_name_join(real != NULL ? real : folder, exec_name_split(name, &own_folder));
+    free(real);
+    return moved;
+}
+
 /* `own` is the scenario's own file or, if that does not exist, its name. */
 static char *choose_protocol(const struct side *side, const char *named, const char *own, GError **error)
 {
     bool is_folder = g_file_test(named, G_FILE_TEST_IS_DIR);
+    if (is_folder && exec_is_command(own)) {
+        return command_in(named, own);
+    }
     char *file = is_folder                                    ? find_in_folder(named, own)
                  : g_file_test(named, G_FILE_TEST_IS_REGULAR) ? g_strdup(named)
                                                               : NULL;
@@ -72,6 +86,9 @@ static char *choose_protocol(const struct side *side, const char *named, const c
 /* The file itself may stay a link, because the files that it includes lie beside the link. */
 static char *absolute_path(const char *path)
 {
+    if (exec_is_command(path)) {
+        return g_strdup(path);
+    }
     g_autofree char *folder = g_path_get_dirname(path);
     g_autofree char *name = g_path_get_basename(path);
     char *real = realpath(folder, NULL);

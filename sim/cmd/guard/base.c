@@ -7,6 +7,7 @@
 #include "sim/cmd/cli/terminal.h"
 #include "sim/cmd/compare/runs.h"
 #include "sim/cmd/guard/guard.h"
+#include "sim/plugin/exec/exec.h"
 
 #define SHORT_COMMIT 10
 
@@ -151,9 +152,23 @@ bool guard_take_revision(struct guard *guard, const char *revision, GError **err
     return true;
 }
 
-/* Returns NULL if the revision lacks the file. */
+/* Returns the folder of a protocol's file, or that of its command, in a new string. */
+static char *folder_of(const char *protocol)
+{
+    char *folder = NULL;
+    return exec_is_command(protocol) && exec_name_split(protocol, &folder) != NULL ? folder
+                                                                                   : g_path_get_dirname(protocol);
+}
+
+/* Returns NULL if the revision lacks the file, or the folder of the command. */
 static char *protocol_in_copy(const struct guard_base *base, const char *protocol)
 {
+    if (protocol != NULL && exec_is_command(protocol)) {
+        g_autofree char *folder = NULL;
+        const char *command = exec_name_split(protocol, &folder);
+        g_autofree char *copied = path_in_copy(base, folder);
+        return copied != NULL && g_file_test(copied, G_FILE_TEST_IS_DIR) ? exec_name_join(copied, command) : NULL;
+    }
     g_autofree char *copied = protocol == NULL ? NULL : path_in_copy(base, protocol);
     return copied != NULL && g_file_test(copied, G_FILE_TEST_IS_REGULAR) ? g_steal_pointer(&copied) : NULL;
 }
@@ -215,7 +230,7 @@ static char *obstacle_of(struct guard *guard, const struct guard_target *target)
             return g_strdup(target->protocol == NULL ? "it has no protocol of your own"
                                                      : "the base lacks its protocol");
         }
-        g_autofree char *folder = g_path_get_dirname(copied);
+        g_autofree char *folder = folder_of(copied);
         char **chosen = &guard->order.base.protocol;
         *chosen = *chosen != NULL ? *chosen : g_strdup(folder);
         if (strcmp(*chosen, folder) != 0) {
