@@ -1,4 +1,5 @@
 #include "sim/cmd/sweep/sweep_team.h"
+#include "sim/plugin/exec/exec.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -101,6 +102,7 @@ static G_GNUC_NORETURN void work(const struct sweep_job *job, int parent)
         ok = send_answer(parent, answer);
         sweep_answer_free(answer);
     }
+    exec_stop_all();
     _exit(0);
 }
 
@@ -163,7 +165,10 @@ void sweep_team_end(struct sweep_team *team)
 {
     for (unsigned i = 0; i < team->count; i++) {
         if (team->sweepers[i].pid > 0) {
-            kill(team->sweepers[i].pid, SIGKILL);
+            shutdown(team->sweepers[i].socket, SHUT_RDWR); /* an idle one then ends its own processes */
+            if (team->sweepers[i].is_busy) {
+                kill(team->sweepers[i].pid, SIGKILL);
+            }
             end_sweeper(&team->sweepers[i]);
         }
     }

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "sim/plugin/exec/descendants.h"
+#include "sim/plugin/exec/exec.h"
 #include "sim/plugin/exec/supervisor.h"
 
 #define LOOK_MS 100 /* between two looks at a child that has not answered */
@@ -38,6 +39,8 @@ static void forget(struct exec_child *child)
     close_file(&child->output);
     close_file(&child->error);
     child->keeper = 0;
+    child->same_core = (struct same_core){0};
+    same_core_release();
 }
 
 static void forget_all(void)
@@ -47,9 +50,9 @@ static void forget_all(void)
     }
 }
 
-static void stop_all(void)
+void exec_stop_all(void)
 {
-    for (guint i = 0; i < children->len; i++) {
+    for (guint i = 0; children != NULL && i < children->len; i++) {
         exec_child_stop(children->pdata[i], false);
     }
 }
@@ -59,7 +62,7 @@ static void enlist(struct exec_child *child)
     if (children == NULL) {
         children = g_ptr_array_new();
         pthread_atfork(NULL, NULL, forget_all);
-        atexit(stop_all);
+        atexit(exec_stop_all);
     }
     g_ptr_array_add(children, child);
     child->input = child->input_reader = child->output = child->error = -1;
@@ -148,6 +151,7 @@ void exec_child_interrupt(struct exec_child *child)
 void exec_child_begin(struct exec_child *child, struct exec_child_limits limits)
 {
     g_string_truncate(child->errors, 0);
+    same_core_keep(&child->same_core, child->keeper);
     child->limits = limits;
     child->octets = 0;
     child->next_look_us = g_get_monotonic_time() + LOOK_MS * G_TIME_SPAN_MILLISECOND;

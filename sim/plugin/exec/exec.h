@@ -30,4 +30,8 @@ const char *exec_python_folder(void);
 /* Starts a Python file or a command and reads its table.  Any other file goes to program_load(). */
 const struct plugin_program *exec_or_load(const char *path, GError **error);
 
+/* Ends the programs' processes and waits for them, as exit() does.  After _exit() they end a moment later, and their
+ * CPU time is not counted as zksim's. */
+void exec_stop_all(void);
+
 #endif

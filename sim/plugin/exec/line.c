@@ -75,7 +75,7 @@ bool exec_line_compact(const char *text, size_t length, GString *json)
     return *first == '{' && fields_are_valid((struct bytes){(const uint8_t *)first, (int32_t)(to - first)});
 }
 
-static bool is_named(const struct field *field, const char *name)
+bool exec_is_named(const struct field *field, const char *name)
 {
     size_t length = bytes_size(field->name);
     return length > 0 && field->name.data[0] == (uint8_t)name[0] &&
@@ -88,7 +88,7 @@ bool exec_line_read(struct bytes json, struct exec_line *line)
     *line = (struct exec_line){.text = json};
     for (struct field field = {0}; fields_next(json, &field);) {
         int key = field.value.data[0] == 'n' ? KEY_COUNT : 0;
-        while (key < KEY_COUNT && !is_named(&field, exec_key_names[key])) {
+        while (key < KEY_COUNT && !exec_is_named(&field, exec_key_names[key])) {
             key++;
         }
         if (key < KEY_KINDS) {
@@ -107,7 +107,7 @@ bool exec_line_read(struct bytes json, struct exec_line *line)
 struct bytes exec_member(struct bytes json, const char *name)
 {
     for (struct field field = {0}; json.data != NULL && fields_next(json, &field);) {
-        if (is_named(&field, name) && field.value.data[0] != 'n') {
+        if (exec_is_named(&field, name) && field.value.data[0] != 'n') {
             return field.value;
         }
     }

@@ -76,6 +76,8 @@ bool exec_line_compact(const char *text, size_t length, GString *json);
 /* Takes a compact line apart.  Returns false unless it is of exactly one kind. */
 bool exec_line_read(struct bytes json, struct exec_line *line);
 
+bool exec_is_named(const struct field *field, const char *name);
+
 /* Returns the value of an object's member; its `data` is NULL if there is none. */
 struct bytes exec_member(struct bytes json, const char *name);
 

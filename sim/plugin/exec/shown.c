@@ -52,10 +52,8 @@ bool exec_show_message(struct bytes payload, GString *json)
     if (!fields_are_valid(payload) || payload.data[0] != '{') {
         return false;
     }
-    const uint8_t *type = exec_member(payload, "type").data;
-    const uint8_t *hidden = exec_member(payload, "$").data;
     for (struct field field = {0}; fields_next(payload, &field);) {
-        if (field.value.data != type && field.value.data != hidden) {
+        if (!exec_is_named(&field, "type") && !exec_is_named(&field, "$")) {
             const char *name = (const char *)field.name.data - 1;
             g_string_append_c(json, json->len == start ? '{' : ',');
             g_string_append_len(json, name, (const char *)field.value.data + field.value.length - name);
