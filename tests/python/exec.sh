@@ -47,9 +47,11 @@ expect 0 'starting and running the protocol exec in ' "$zksim" debug h.db < /dev
 # ---- a shrunk scenario finds the command from its own folder ----
 trick_is 'echo "{\"fail\":\"gives up\"}"; continue' 'at 900ms crash n-1'
 expect 1 'gives up' "$zksim" run "$scenario"
-"$zksim" shrink "$scenario" --seed 1 -o small.scn > /dev/null 2>&1
-expect 0 "protocol exec in '../it'\\''s here/' ./counter.sh " cat small.scn
-expect 0 'violated' env -C / "$zksim" run "$PWD/small.scn"
+if is_slow; then
+    "$zksim" shrink "$scenario" --seed 1 -o small.scn > /dev/null 2>&1
+    expect 0 "protocol exec in '../it'\\''s here/' ./counter.sh " cat small.scn
+    expect 0 'violated' env -C / "$zksim" run "$PWD/small.scn"
+fi
 
 # ---- a new process gets the state of the other nodes ----
 trick_is 'echo "it broke" >&2; exit 7'
@@ -115,6 +117,8 @@ if is_slow; then
     expect 1 'more than 64 MiB in one step' "$zksim" run "$scenario"
 fi
 if is_slowest; then
+    trick_is 'while :; do echo {\"random\":2}; read -r line; done'
+    expect 1 'does not return' "$zksim" run "$scenario"
     trick_is 'continue'
     expect 1 'waits and does not answer' "$zksim" run "$scenario"
 fi

@@ -171,6 +171,7 @@ static void write_unsent(struct exec_child *child)
 
 void exec_child_send(struct exec_child *child, const char *text, size_t length)
 {
+    child->asleep_ms = 0; /* it has waited for this line */
     g_string_append_len(child->unsent, text, (gssize)length);
     write_unsent(child);
 }

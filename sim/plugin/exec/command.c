@@ -72,7 +72,7 @@ char *exec_name_join(const char *folder, const char *command)
 
 bool exec_is_command(const char *path)
 {
-    return g_str_has_prefix(path, "exec in /");
+    return g_str_has_prefix(path, "exec in /") || g_str_has_prefix(path, "exec in '/");
 }
 
 /* ---- commands ---- */
