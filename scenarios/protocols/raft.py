@@ -20,6 +20,7 @@ zksim.declare(states="follower candidate leader", timers="election heartbeat ret
 leads = zksim.observation("leads", "term")
 applied = zksim.observation("applied", "index", "term")
 disk = zksim.File("disk")
+zksim.replicated_log("log", term="term", committed="commit")
 
 
 class Request(NamedTuple):
