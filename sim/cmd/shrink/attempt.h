@@ -8,6 +8,7 @@
 #include "sim/cmd/cli/command.h"
 
 #define ATTEMPT_SECONDS_MAX 30
+#define ATTEMPT_EXTERNAL_WEIGHT 20U /* an event of an external program takes about as long as so many others */
 
 /* Runs and checks a scenario given as text, with what the options say (NULL: nothing); the record is emptied first.  False with an
  * error. */
@@ -18,9 +19,15 @@ struct attempt {
     const char *signature;
     const struct run_options *options; /* besides what the texts say; NULL: none */
     unsigned jobs;
-    int64_t until_us; /* of g_get_monotonic_time(); 0: never */
-    unsigned killed;  /* out: so many computed for too long */
+    int64_t until_us;        /* of g_get_monotonic_time(); 0: never */
+    unsigned killed;         /* out: so many computed for too long */
+    struct lasting *lasting; /* NULL: each attempt has a process of its own */
 };
+
+/* For a scenario with an external program: keeps the processes, and so the program, from one attempt to the next.
+ * Each event then counts ATTEMPT_EXTERNAL_WEIGHT times. */
+void attempt_keep_processes(struct attempt *attempt);
+void attempt_end(struct attempt *attempt);
 
 /* The index of the first that does, in order, -1 if none, -2 when the time is over.  `texts` are char *, `seeds` uint64_t.  Fills
  * `events` up to that index: of each run. */

@@ -307,6 +307,9 @@ static bool shrink_plan(const struct shrink_order *order, struct plan *plan, cha
                                        .effort_max = order->effort_max / 2};
     outcome->faults_before = plan->faults->len;
     outcome->before_ns = plan->run_for_ns;
+    if (plan->plugins.program != NULL && program_is_external(plan->plugins.program)) {
+        attempt_keep_processes(&shrinking.attempt);
+    }
     bool ok = fails_by_itself(&shrinking);
     if (ok) {
         shrinking.attempt.until_us = order->budget_us == 0 ? 0 : g_get_monotonic_time() + order->budget_us;
@@ -323,6 +326,7 @@ static bool shrink_plan(const struct shrink_order *order, struct plan *plan, cha
     if (shrinking.is_terminal) {
         fputs("\r\033[K", stderr);
     }
+    attempt_end(&shrinking.attempt);
     shrink_clear(&shrinking.shrink);
     return ok;
 }

@@ -23,6 +23,8 @@
 
 #define STEPS_MAX 500U
 #define SAMPLES_MAX 10000U
+#define TRIES 20U          /* the default of both */
+#define TRIES_EXTERNAL 10U /* each copy starts the program again, and its events are slow */
 #define BAR 40
 #define ROWS_MAX 20U     /* of the diagram of an own protocol's messages */
 #define CHANGES_MAX 600U /* bytes for one node */
@@ -83,6 +85,10 @@ static bool run(struct why *why, struct record *record, const int64_t *pauses_ns
     if (scenario == NULL) {
         return false;
     }
+    bool is_external = scenario->plugins.program != NULL && program_is_external(scenario->plugins.program);
+    uint64_t tries = is_external ? TRIES_EXTERNAL : TRIES;
+    why->steps = why->steps == 0 ? tries : why->steps;
+    why->samples = why->samples == 0 ? tries : why->samples;
     why->saved_simulation = simulation_of_scenario(scenario);
     plot_set_heading(scenario->title, scenario->name, why->seed);
     bool is_shown = count == 0 && scenario->plugins.program != NULL; /* see print_own_words() */
@@ -363,7 +369,7 @@ static int why_texts(const char *path, const struct why_texts *texts, struct run
 {
     GError *error = NULL;
     int status = STATUS_AS_EXPECTED;
-    struct why why = {.path = path, .steps = 20, .samples = 20, .jobs = 1, .options = options};
+    struct why why = {.path = path, .jobs = 1, .options = options};
     if (!command_check_run_options(options, &error) ||
         !command_take_seed(path, texts->seed, &why.seed, options, &error) ||
         (texts->steps != NULL && !command_parse_number(texts->steps, "--steps", 2, STEPS_MAX, &why.steps, &error)) ||
@@ -402,8 +408,8 @@ int command_why(int argc, char **argv)
         {"guarantee", 0, 0, G_OPTION_ARG_STRING, &texts.guarantee,
          "The guarantee or rule whose violation to explain (default: the one closest to the cause)", "NAME"},
         {"steps", 0, 0, G_OPTION_ARG_STRING, &texts.steps,
-         "Number of times to try (default 20, then half as many between the two that matter)", "N"},
-        {"samples", 0, 0, G_OPTION_ARG_STRING, &texts.samples, "Runs for each time (default 20)", "N"},
+         "Number of times to try (default 20, or 10 in Python; then half as many between the two that matter)", "N"},
+        {"samples", 0, 0, G_OPTION_ARG_STRING, &texts.samples, "Runs for each time (default 20, or 10 in Python)", "N"},
         {"jobs", 'j', 0, G_OPTION_ARG_STRING, &texts.jobs, "Number of parallel processes (default 1)", "N"},
         {"output", 'o', 0, G_OPTION_ARG_FILENAME, &texts.output, "Also plot the result to OUT (.png or .svg)", "OUT"},
     };

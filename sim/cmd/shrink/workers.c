@@ -36,7 +36,11 @@ void worker_exit(bool yes)
 
 enum worker_answer workers_wait(struct workers *workers)
 {
-    pid_t pid = workers->pids[workers->finished++];
+    return worker_reap(workers->pids[workers->finished++]);
+}
+
+enum worker_answer worker_reap(pid_t pid)
+{
     int status = 0;
     while (waitpid(pid, &status, 0) < 0 && errno == EINTR) {
     }

@@ -28,6 +28,9 @@ _Noreturn void worker_exit(bool yes);
 /* Waits for the oldest worker.  Ends the program if that worker ran out of memory. */
 enum worker_answer workers_wait(struct workers *workers);
 
+/* The same for one process. */
+enum worker_answer worker_reap(pid_t pid);
+
 /* Kills the workers that still run, and frees the pool's memory. */
 void workers_end(struct workers *workers);
 
