@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "checker/explore/store/checkpoint.h"
+#include "protocol/base/hash.h"
 #include "protocol/recipes/barrier.h"
 #include "protocol/recipes/group.h"
 #include "sim/clients/script.h"
@@ -139,6 +140,18 @@ static bool make_world(struct explorer *explorer, GError **error)
 
 /* ---- memory, new or of a checkpoint ------------------------------------------------------------------------------ */
 
+/* The nodes in a checkpoint fit only the code that they came from.  The files that it includes are not looked at. */
+static void describe_code(const struct plugin_program *program, GString *text)
+{
+    g_autofree char *code = NULL;
+    gsize size = 0;
+    if (program != NULL && g_file_test(program->full_path, G_FILE_TEST_IS_REGULAR) &&
+        g_file_get_contents(program->full_path, &code, &size, NULL)) {
+        g_string_append_printf(text, "a protocol file with the digest %016" G_GINT64_MODIFIER "x\n",
+                               hash_finish(hash_octets(HASH_START, code, size)));
+    }
+}
+
 /* What must be equal for a run to go on: everything said of the exploration but its limits. */
 static GString *describe(const struct explorer *explorer)
 {
@@ -150,6 +163,7 @@ static GString *describe(const struct explorer *explorer)
     schedule->timers_move_clocks = false; /* the first run finds that out */
     schedule_print(schedule, text);
     schedule_free(schedule);
+    describe_code(explorer->scenario->plugins.program, text);
     explore_plan_print(&plan, text);
     g_string_append(text, explorer->monitors.blames_timeouts ? "timeouts excuse no abort\n" : "");
     g_string_append(text, explorer->may_fold ? "symmetry where sound\n" : "");
@@ -527,7 +541,7 @@ static double cpu_seconds(void)
     timeradd(&own.ru_utime, &workers.ru_utime, &sum);
     timeradd(&own.ru_stime, &workers.ru_stime, &system);
     timeradd(&sum, &system, &sum);
-    return (double)sum.tv_sec + (double)sum.tv_usec / 1e6;
+    return (double)sum.tv_sec + (double)sum.tv_usec / 1e6 + exec_saving_seconds();
 }
 
 void explorer_run(struct explorer *explorer)

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "checker/explore/search/search_internal.h"
+#include "sim/plugin/exec/state.h"
 
 #define WATCH_EVERY_NS 10000000
 
@@ -29,6 +30,7 @@ static void be_worker(struct search *search, void (*work)(struct search *search,
     work(search, number);
     sites_flush_counts(space_sites(search->space));
     shared_leave(search->shared);
+    exec_end_saving();
     _exit(0);
 }
 

@@ -1,9 +1,11 @@
 #include "sim/plugin/exec/state.h"
 
+#include "sim/plugin/exec/descendants.h"
 #include "sim/plugin/exec/journal.h"
 
 static char unsaved[512];
 static bool has_unsaved;
+static GSList *savers; /* struct exec_child */
 
 bool exec_can_save(const struct plugin_program *program)
 {
@@ -15,6 +17,23 @@ const char *exec_take_unsaved(void)
     bool has_one = has_unsaved;
     has_unsaved = false;
     return has_one ? unsaved : NULL;
+}
+
+double exec_saving_seconds(void)
+{
+    int64_t cpu_ms = 0;
+    for (const GSList *each = savers; each != NULL; each = each->next) {
+        const struct exec_child *child = each->data;
+        cpu_ms += exec_child_runs(child) ? descendants_activity(child->keeper).cpu_ms : 0;
+    }
+    return (double)cpu_ms / 1000;
+}
+
+void exec_end_saving(void)
+{
+    for (const GSList *each = savers; each != NULL; each = each->next) {
+        exec_child_stop(each->data, false);
+    }
 }
 
 bool state_is_saved(const struct plugin *self)
@@ -38,7 +57,9 @@ static const char *refuse(const struct plugin *self, const char *verb, const str
 const char *state_save(struct journal *journal, const struct plugin *self)
 {
     static GString *line;
+    struct exec_child *child = &exec_of(self->config.program)->child;
     line = line == NULL ? g_string_new(NULL) : line;
+    savers = g_slist_find(savers, child) == NULL ? g_slist_prepend(savers, child) : savers;
     const char *name = self->config.roster.seats[self->config.number].name;
     g_string_printf(line, "{\"dest\":\"%s\",\"save\":true}\n", name);
     const struct exec_answer *answer = answer_get(exec_of(self->config.program), fields_of(line), NULL, NULL);

@@ -17,4 +17,10 @@ bool exec_can_save(const struct plugin_program *program);
 /* Returns why a state could not be saved or loaded since the last call, or NULL.  That step has ended its node. */
 const char *exec_take_unsaved(void);
 
+/* Returns the CPU time of the processes that save states for this one.  getrusage() counts them only after their end. */
+double exec_saving_seconds(void);
+
+/* Ends those processes.  A worker calls it last, so that their time counts as its own. */
+void exec_end_saving(void);
+
 #endif

@@ -173,7 +173,7 @@ class Conversation:
             return dumps({"variables": self.variables(node)}) + "\n"
         numbered = [value for _, value in node.serials.identities.values()]  # the state may hold the results of id()
         try:
-            state = node.program.saver.freeze((node.instance, node.program.globals.changed(), sorted(node.armed), node.callbacks, numbered))
+            state = node.program.saver.freeze((node.instance, node.program.globals.changed(), sorted(node.armed), numbered))
         except TypeError as error:
             raise Refused(str(error)) from None
         return '{"state":%s}\n' % quote(state)
@@ -184,8 +184,7 @@ class Conversation:
             node = self.create(name, load)
         self.simulator.enter(node)
         node.serials.forget()
-        node.instance, changed, armed, node.callbacks, numbered = node.program.saver.thaw(state)
-        node.callback_numbers = {callback: number for number, callback in enumerate(node.callbacks, 1)}
+        node.instance, changed, armed, numbered = node.program.saver.thaw(state)
         for value in numbered:
             determinism.identity(value)
         node.globals, node.armed, node.files = node.program.globals.restored(changed), set(armed), None

@@ -14,6 +14,7 @@ import copyreg
 import enum
 import json
 import marshal
+import random
 import sys
 import types
 from typing import Any, Callable, Dict, Iterable, List, Optional, Tuple
@@ -60,6 +61,11 @@ def _name_of(value: Any) -> Optional[str]:
 def _is_plain(kind: type) -> bool:
     """Tells whether an instance is no more than its __dict__."""
     return kind is not object and not any(vars(base).get(hook) for base in kind.__mro__[:-1] for hook in _HOOKS) and kind.__dictoffset__ != 0
+
+
+def _reduce_random(generator: random.Random) -> Any:
+    """A generator that is made without a seed would ask zksim for one.  One that draws from zksim has no state."""
+    return type(generator), (0,), generator.getstate() if type(generator).random is random.Random.random else None
 
 
 class Codec:
@@ -198,7 +204,7 @@ class Codec:
 
     def _write_reduced(self, value: Any) -> Form:
         """Takes the value apart as the module copy does."""
-        reduce = copyreg.dispatch_table.get(type(value))
+        reduce = _reduce_random if type(value).__init__ is random.Random.__init__ else copyreg.dispatch_table.get(type(value))
         try:
             parts = reduce(value) if reduce is not None else value.__reduce_ex__(4)
         except TypeError:
