@@ -16,6 +16,7 @@ import time
 
 ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..")
 SEEDS = 40
+RAFT, RAFT_SEEDS = "scenarios/protocols/raft.scn", 50
 SETTLED = "--set=endWhenSettled=3s"
 ZAB = "scenarios/explore/zab.scn"
 # As in `zksim bench`.
@@ -80,6 +81,23 @@ def seeds(builds):
     return measure
 
 
+def languages(zksim, folder):
+    """Both files implement the same Raft.  A sweep waits for its Python process, so that time counts."""
+    with open(os.path.join(ROOT, RAFT)) as original:
+        text = original.read()
+    for ending in ("c", "py"):
+        with open(os.path.join(folder, f"{ending}.scn"), "w") as copy:
+            copy.write(text.replace("protocol raft.c", f"protocol scenarios/protocols/raft.{ending}"))
+    run(zksim, "run", os.path.join(folder, "c.scn"))  # compiles it
+
+    def measure(number):
+        sweep = ["-j1", f"--seeds={1 + number * RAFT_SEEDS}..{(number + 1) * RAFT_SEEDS}"]
+        in_python, in_c = (rate(run(zksim, "sweep", os.path.join(folder, name), *sweep), r"(\d+) events", 1e3) for name in ("py.scn", "c.scn"))
+        return [("thousand events a CPU second, Raft in Python", [in_python], ("Raft in C", in_c))]
+
+    return measure
+
+
 def unreduced(zksim):
     return ["--no-reduction"] if "--reductions" in run(zksim, "explore", "--help").text else []
 
@@ -113,6 +131,8 @@ def main():
         busy.flush()
         compare(events(builds, options.libraft, busy.name), options.builds, 16)
     compare(seeds(builds), options.builds, 12)
+    with tempfile.TemporaryDirectory() as folder:
+        compare(languages(builds[0], folder), options.builds[:1], 5)
     compare(explorations(builds, options.spin), options.builds, 5)
 
 
