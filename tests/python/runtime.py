@@ -336,6 +336,22 @@ class Running(unittest.TestCase):
             "box": {"value": {"RED": "a"}}, "me": "<shown above>", "call": "change", "shared": [1], "total": 1, "helper.count": 1, "Thing.made": 1})
         self.assertNotIn("COPIES", variables)
 
+    def test_variables_that_hold_records(self):
+        self.host.run("vars(self).update(pairs=[Pair(1), Pair('a')], boxes=(Box(1), Box(None)), deep=[Pair({2, 1})], mixed=[Box(1), Pair(2)], none=[])")
+        variables = self.host.step({"dest": "peer-1", "variables": True})[0]["variables"]
+        self.assertEqual([variables[name] for name in ("pairs", "boxes", "deep", "mixed", "none")], [
+            [{"left": 1, "right": 0}, {"left": "a", "right": 0}], [{"value": 1}, {"value": None}], [{"left": [1, 2], "right": 0}],
+            [{"value": 1}, {"left": 2, "right": 0}], []])
+
+    def test_after_step_follows_each_step_that_returns(self):
+        host = Host({"p.py": "import zksim\nclass Peer(zksim.Node):\n    def request_run(self, request, code): print(eval(code))\n"
+                             "    def after_step(self): print('after')\n"}, "p.py")
+        self.addCleanup(host.close)
+        self.assertEqual(host.start(), [{"print": "after"}, {"done": True}])
+        self.assertEqual(host.outputs("1"), [{"print": "1"}, {"print": "after"}, {"done": True}])
+        self.assertEqual(host.step({"dest": "peer-1", "variables": True}), [{"variables": {}}])
+        self.assertNotIn({"print": "after"}, host.outputs("1/0"))
+
     def test_invariant_sees_each_nodes_own_variables(self):
         for node, failure in (("peer-1", ""), ("peer-2", ""), ("peer-2", "{'peer-1': 1, 'peer-2': 2} [1, 2]")):
             self.host.run("change()", node)

@@ -249,6 +249,19 @@ class Codec:
         return [self.join(*json.loads(line[9:])) for line in data.split(b"\n") if line[:9] == b"%08x " % zlib.crc32(line[9:]) and line[9:]]
 
 
+def shown_records(items: Any) -> list[dict[str, Any]]:
+    """A log is shown after every step, so flat records of one class take a short cut.  The result is empty for any other items."""
+    kinds = set(map(type, items))
+    kind: Any = kinds.pop() if len(kinds) == 1 else object
+    if is_named_tuple(kind):
+        records = [dict(zip(kind._fields, item)) for item in items]
+    elif kind.__module__ in failures.user_modules and kind.__new__ is object.__new__ and not hasattr(kind, "__slots__") and not callable(items[0]):
+        records = list(map(vars, items))
+    else:
+        return []
+    return records if PLAIN.issuperset(map(type, itertools.chain.from_iterable(map(dict.values, records)))) else []
+
+
 def shown(value: Any, above: tuple[int, ...] = ()) -> Any:
     """Returns the plain form of any value, for people to read.  It runs none of the user's code."""
     kind = type(value)
@@ -273,7 +286,7 @@ def shown(value: Any, above: tuple[int, ...] = ()) -> Any:
     if isinstance(value, (set, frozenset)):
         return in_order([shown(item, above) for item in value], lambda item: item)
     if isinstance(value, (list, tuple, collections.deque)):
-        return [shown(item, above) for item in value]
+        return shown_records(value) or [shown(item, above) for item in value]
     if isinstance(value, type) or callable(value) and hasattr(value, "__name__"):
         return value.__name__
     if kind.__module__ in failures.user_modules:
