@@ -100,7 +100,7 @@ class Server(zksim.Node):
             zksim.disarm("election")
         else:
             zksim.disarm("heartbeat")
-            zksim.arm("election", ELECTION_MS + zksim.draw(ELECTION_MS))
+            zksim.arm("election", ELECTION_MS, jitter=ELECTION_MS)
 
     # ---- the disk: a server says nothing that a crash could make untrue ----
 

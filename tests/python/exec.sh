@@ -36,6 +36,10 @@ expect 0 '[said]' "$zksim" show h.db
 expect 0 '[logged]' "$zksim" show h.db
 expect 0 'found 0.' query "SELECT count(*) FROM messages WHERE fields LIKE '%\$%' OR fields LIKE '%type%'"
 expect 0 "$("$zksim" sweep "$scenario" --seeds 1..3 -j 1 2>&1 | grep ^digest)" "$zksim" sweep "$scenario" --seeds 1..3 -j 2
+trick_is 'echo "{\"arm\":\"t\",\"ms\":0,\"jitter\":700}"'
+jittered=$("$zksim" run "$scenario" 2>&1 | grep ^digest)
+trick_is 'echo "{\"random\":700}"; read -r line; echo "{\"arm\":\"t\",\"ms\":${line//[^0-9]/}}"'
+expect 0 "${jittered:-no digest}" "$zksim" run "$scenario"
 
 # ---- reading a history starts nothing, and the debugger names the command ----
 rm "$folder/pids"

@@ -352,9 +352,9 @@ def send_all(role: Union[str, Type[Node]], message: object) -> None:
 
 # ---- time and chance: the modules time, datetime and random follow the simulation too ----
 
-def arm(timer: str, milliseconds: float) -> None:
-    """The timer fires once.  Arming it again replaces the deadline."""
-    _simulator.arm(timer, milliseconds)
+def arm(timer: str, milliseconds: float, jitter: int = 0) -> None:
+    """The timer fires once.  Arming it again replaces the deadline.  `jitter` adds a random time below that many milliseconds."""
+    _simulator.arm(timer, milliseconds, jitter)
 
 
 def disarm(timer: str) -> None:

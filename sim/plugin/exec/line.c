@@ -27,6 +27,7 @@ const char *const exec_key_names[KEY_COUNT] = {
     [KEY_STATE] = "state",
     [KEY_DEST] = "dest",
     [KEY_MS] = "ms",
+    [KEY_JITTER] = "jitter",
     [KEY_RESULT] = "result",
     [KEY_VALUE] = "value",
     [KEY_DATA] = "data",

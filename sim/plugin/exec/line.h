@@ -43,6 +43,7 @@ enum line_key {
     KEY_KINDS,
     KEY_DEST = KEY_KINDS,
     KEY_MS,
+    KEY_JITTER,
     KEY_RESULT,
     KEY_VALUE,
     KEY_DATA,

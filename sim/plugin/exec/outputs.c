@@ -109,7 +109,9 @@ static void send_message(const struct plugin_program *program, const struct exec
 static void arm(const struct plugin_program *program, const struct exec_line *line)
 {
     int timer = timer_of(program, line);
-    plugin_calls.arm(timer, count_of(line, KEY_MS));
+    uint64_t milliseconds = count_of(line, KEY_MS);
+    uint64_t jitter = exec_line_has(line, KEY_JITTER) ? count_of(line, KEY_JITTER) : 0;
+    plugin_calls.arm(timer, milliseconds + (jitter == 0 ? 0 : plugin_calls.random(jitter)));
 }
 
 static void answer_request(const struct exec_line *line)

@@ -312,14 +312,17 @@ class Simulator:
 
     # ---- time and chance ----
 
-    def arm(self, timer: str, milliseconds: float) -> None:
+    def arm(self, timer: str, milliseconds: float, jitter: int) -> None:
         node = self.acting or self.outside("arm a timer")
         if type(timer) is not str or timer not in node.role.timers:
             timer = self.known("timers", timer)
         if not 0 <= milliseconds < INT64_END:
             raise ValueError("a timer needs from 0 to 2**63 - 1 milliseconds, but got %r" % milliseconds)
+        if type(jitter) is not int or not 0 <= jitter < INT64_END:
+            raise ValueError("jitter is a whole number of milliseconds from 0, but got %r" % (jitter,))
         node.armed.add(timer)
-        self.outputs.append('{"arm":"%s","ms":%d}\n' % (timer, math.ceil(milliseconds)))
+        self.outputs.append(f'{{"arm":"{timer}","ms":{math.ceil(milliseconds)},"jitter":{jitter}}}\n' if jitter else
+                            f'{{"arm":"{timer}","ms":{math.ceil(milliseconds)}}}\n')
 
     def disarm(self, timer: str) -> None:
         node = self.acting or self.outside("disarm a timer")
