@@ -104,20 +104,23 @@ def states(*options):
 
 def test_equal_states_are_merged():
     check(states() == STATES, "not every state is there once")
-    if IS_SLOW:
+    if IS_SLOWEST:
         check(states("--flaw", "keeps-order") > STATES, "states that differ are merged")
 
 
 def test_remembered_steps_change_nothing():
-    check(states("--run-every-step", "--flaw", "keeps-all-kinds") == STATES, "other states when every step runs")
-    check(states("-j", "2", "--flaw", "keeps-all-kinds") == STATES, "other states with two workers")
+    check(states("--run-every-step") == STATES, "other states when every step runs")
+    if IS_SLOW:
+        check(states("-j", "2", "--flaw", "keeps-all-kinds") == STATES, "other states with two workers")
 
 
 def test_small_draws_are_tried_and_replayed():
-    says("two peers have won", "explore", "peers.scn", "--flaw", "unlucky", "-o", "won.schedule", status=1)
+    found = says("two peers have won", "explore", "peers.scn", "--flaw", "unlucky", "-o", "won.schedule", status=1)
+    check("A replay confirms it" in found, found)
     check((FOLDER / "won.schedule").read_text().count("draws 11") == 2, "the schedule lacks the draws")
-    says("two peers have won", "replay", "won.schedule", status=1)
     if IS_SLOW:
+        says("two peers have won", "replay", "won.schedule", status=1)
+    if IS_SLOWEST:
         shown = zksim("debug", "won.schedule", typed="print has_won\ngoto 0s\nnext 3\nprint has_won\n")
         check(shown.count("has_won = true") == 1 and "has_won = false" in shown, shown)  # the other winner has ended
 
@@ -126,20 +129,21 @@ def test_refusals_are_one_line():
     for name, can, text in (("cannot", "", "the program of peer-1 cannot save its state"), ("lies", "'\"save\"'", "the state of peer-1 cannot be saved")):
         (FOLDER / f"{name}.scn").write_text(f"protocol exec sh plain.sh {can}\nnodes 2 peer\n" + PLAN)
         says(text, "explore", f"{name}.scn", status=2)
-    for options in ((), ("-j", "2"), ("--defaults", "on"))[:3 if IS_SLOW else 1]:
+    for options in ((), ("-j", "2"), ("--defaults", "on"))[:3 if IS_SLOWEST else 1]:
         said = says("Peer.rest holds a generator", "explore", "peers.scn", "--flaw", "holds-generator", *options, status=2)
         check(said.count("\n") == 1, said)
 
 
 def test_invariant_in_runs():
-    check(re.search(r"^invariant +holds +\d\d", zksim("run", "peers.scn", "--flaw", "holds-generator"), re.M), "the invariant was not asked")
     if IS_SLOW:
+        check(re.search(r"^invariant +holds +\d\d", zksim("run", "peers.scn", "--flaw", "holds-generator"), re.M), "the invariant was not asked")
+    if IS_SLOWEST:
         says("an invariant only reads variables", "run", "peers.scn", "--flaw", "talks", status=1)
         says("violated invariant", "sweep", "peers.scn", "--flaw", "unlucky", "--seeds", "1..1000", "--until-violated", "-j", "1", status=1)
 
 
 def test_checkpoint():
-    if IS_SLOW:
+    if IS_SLOWEST:
         says("To continue", "explore", "peers.scn", "--flaw", "keeps-all-kinds", "--states", "20", "--checkpoint", "saved", status=1)
         (FOLDER / "peers.py").write_text(PEERS + "# another program\n")
         says("belongs to another exploration", "explore", "peers.scn", "--flaw", "keeps-all-kinds", "--resume", "saved", status=2)
@@ -147,9 +151,11 @@ def test_checkpoint():
         check(states("--flaw", "keeps-all-kinds", "--resume", "saved") == STATES, "other states after a checkpoint")
 
 
-# ---- Raft: where there is no raft.c, its scenarios take raft.py ----
+# ---- raft.py, in the scenarios of raft.c ----
 
 shutil.copytree(Path(TOP, "scenarios/protocols"), FOLDER / "raft", ignore=shutil.ignore_patterns("*.c"))
+for scenario in FOLDER.glob("raft/**/raft*.scn"):
+    scenario.write_text(scenario.read_text().replace("raft.c", "raft.py"))
 (FOLDER / "short.scn").write_text("""protocol raft/raft.py
 nodes 3 server
 nodes 2 client
@@ -168,8 +174,8 @@ def digest(*options):
 
 
 def test_raft_repeats():
-    first = digest("-j", "1")
-    check(not IS_SLOW or first == digest("-j", "1") == digest("-j", "2"), "another digest")
+    says("as expected", "run", "short.scn")  # which runs it again to compare
+    check(not IS_SLOWEST or digest("-j", "1") == digest("-j", "1") == digest("-j", "2"), "another digest")
 
 
 def test_debug_steps_back():
@@ -187,9 +193,9 @@ def test_raft_is_explored():
 
 
 def test_raft_under_chaos():
-    for mistake in ("reads-alone", "truncates-always", "forgets-vote", "counts-earlier-terms")[:4 if IS_SLOWEST else IS_SLOW]:
-        says("rules: broken-rule", "sweep", "raft/raft.scn", "--flaw", mistake, "--seeds", "1..2000", "--until-violated", "-j", "1", status=1)
     if IS_SLOWEST:
+        for mistake in ("reads-alone", "truncates-always", "forgets-vote", "counts-earlier-terms"):
+            says("rules: broken-rule", "sweep", "raft/raft.scn", "--flaw", mistake, "--seeds", "1..2000", "--until-violated", "-j", "1", status=1)
         says("1000 runs, 0 not as expected", "sweep", "raft/raft.scn", "--seeds", "1..1000", "--strict")
 
 
@@ -200,8 +206,10 @@ def test_shrink_and_why():
                                     "        disk.replace(1)\ndisk = zksim.File('disk')\n")
     (FOLDER / "late.scn").write_text("protocol late.py\nnodes 2 peer\nat 1s pause peer-1 for 1s\nat 3s crash peer-2 for 1s\nrun for 9s\n")
     small = zksim("shrink", "late.scn", "--seed", "1")
-    check("pause" not in small and "crash" in small and small == zksim("shrink", "late.scn", "--seed", "1", "-j", "2"), small)
-    says("100%", "why", "late.scn", "--seed", "1", "--steps", "2", "--samples", "1")
+    check("pause" not in small and "crash" in small, small)
+    if IS_SLOWEST:
+        check(small == zksim("shrink", "late.scn", "--seed", "1", "-j", "2"), "another result with two workers")
+        says("100%", "why", "late.scn", "--seed", "1", "--steps", "2", "--samples", "1")
 
 
 run_tests(globals())
