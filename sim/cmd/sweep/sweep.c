@@ -270,6 +270,10 @@ static void print_end(const struct sweep *sweep)
     double elapsed = seconds_between(&sweep->start, &now);
     if (sweep->log != stdout) {
         GString *out = g_string_new(NULL);
+        if (sweep->is_unrepeatable) { /* guard and compare quote the first line of a refusal */
+            g_autofree char *why = command_printable(sweep->summary.incomplete);
+            g_string_append_printf(out, "zksim: %s\n", why);
+        }
         failures_text(sweep->summary.differences, out);
         sweep_summary_result(&sweep->summary, out);
         print_text(sweep, out, stderr);

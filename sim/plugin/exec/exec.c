@@ -1,5 +1,6 @@
 #include "sim/plugin/exec/exec.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "sim/plugin/exec/answer.h"
@@ -32,6 +33,9 @@ static bool open_program(struct plugin_program *program, GError **error)
         return false;
     }
     exec_set_callbacks(exec, program);
+    if (program_sanitizes_all() && all->len == 1) {
+        fputs("zksim: warning: a protocol in a process of its own runs without sanitizers\n", stderr);
+    }
     return true;
 }
 
