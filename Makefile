@@ -20,8 +20,9 @@ TEST_PACKAGES := libcunit1-dev,CUnit-devel,cunit,cunit-devel,CUnit/CUnit.h pytho
 LINT_PACKAGES := clang-format clang-tidy cppcheck mypy flake8 shellcheck eslint node-typescript
 # libFuzzer and the sanitizers of clang (those of gcc come with gcc); a bare Debian
 SLOW_PACKAGES := libclang-rt-dev debootstrap
-# protocols in C++ and Rust; any rustc on the PATH will do
-LANGUAGE_PACKAGES := g++ rustc,rust,rust,rust,rustc
+JAVA_PACKAGES := default-jdk-headless,java-devel,jdk-openjdk,java-devel,javac
+# protocols in C++, Rust and Java; any rustc or javac on the PATH will do
+LANGUAGE_PACKAGES := g++ rustc,rust,rust,rust,rustc $(JAVA_PACKAGES)
 ARM64_PACKAGES := gcc-aarch64-linux-gnu g++-aarch64-linux-gnu libc6-dev-arm64-cross
 # Debian starts an sshd when this is installed; the test starts its own, on loopback.
 CLUSTER_PACKAGES := openssh-server openssh-client munge slurmctld slurmd slurm-client
@@ -32,7 +33,7 @@ LIBRAFT_PACKAGES := libraft-dev
 # what Debian's packages are made with, checked with and tried in
 PACKAGE_PACKAGES := debhelper lintian zsh
 # the real ZooKeeper and a client of it, to compare with
-APACHE_PACKAGES := zookeeper python3-kazoo python3-pytest libzookeeper-mt-dev libcurator-recipes-java default-jdk-headless
+APACHE_PACKAGES := zookeeper python3-kazoo python3-pytest libzookeeper-mt-dev libcurator-recipes-java $(JAVA_PACKAGES)
 
 # ---- how to build --------------------------------------------------------------------------------------------
 # MODE: release (default), debug, asan (address and undefined-behaviour sanitizers), coverage (counts lines), fuzz (libFuzzer)
@@ -399,7 +400,7 @@ many-seeds: setup-libraft
 	@$(SUBMAKE) unflawed-seeds
 
 # What `sweep scenarios/` runs, without the scenarios that have a flaw.
-UNFLAWED = $(sort $(shell grep -rL '^flaw ' scenarios --include='*.scn' --exclude-dir=explore --exclude-dir=labs --exclude-dir=libraft))
+UNFLAWED = $(sort $(shell grep -rL '^flaw ' scenarios --include='*.scn' --exclude-dir=explore --exclude-dir=labs --exclude-dir=libraft --exclude-dir=java))
 UNFLAWED_SEEDS ?= 21..120
 unflawed-seeds: setup
 	@$(SUBMAKE) $(FASTEST)
@@ -609,6 +610,8 @@ lint-tidy:
 lint-scenarios:
 	@$(CPPCHECK) --suppress=unknownEvaluationOrder -I sim/plugin/inside scenarios
 	@$(call tidy,$(filter %.c,$(SCENARIO_C)),-std=gnu11 -I sim/plugin/inside)
+	@if command -v javac > /dev/null; then javac --release 17 -Xlint:all -Werror -d build/java scenarios/protocols/java/*.java; \
+	else echo 'SKIPPED: the lint of the example in Java needs a JDK'; fi
 # NODE_PATH: a Node.js that is not Debian's does not look where Debian keeps eslint's modules.
 lint-scripts:
 	@tests/lint/scripts.sh
@@ -652,7 +655,7 @@ install-files:
 	@install -D -m 644 -t $(DESTDIR)$(PREFIX)/lib/zksim sim/plugin/inside/exports.map $(B)/empty/libstdc++.a
 	@mkdir -p $(SHARED)/pkgconfig
 	@sed 's|@PREFIX@|$(PREFIX)|; s|@VERSION@|$(VERSION)|' sim/plugin/zksim.pc.in > $(SHARED)/pkgconfig/zksim.pc
-	@find docs scenarios -name '*.scn' -o -name '*.md' -o -name '*.[ch]' -o -name '*.py' -o -name '*.sql' -o -name '*.ini' | \
+	@find docs scenarios -name '*.scn' -o -name '*.md' -o -name '*.[ch]' -o -name '*.py' -o -name '*.java' -o -name '*.sql' -o -name '*.ini' | \
 	    grep -v $(LECTURERS_FOLDERS:%=-e '^scenarios/labs/[^/]*/%/') | xargs -I {} install -D -m 644 {} $(SHARED)/zksim/{}
 	@sim/cmd/package/withdraw.sh $(SHARED)/zksim $(LECTURERS_FOLDERS)
 	@mkdir -p $(SHARED)/doc/zksim && ln -sfn ../../zksim/docs $(SHARED)/doc/zksim/manual

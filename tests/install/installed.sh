@@ -72,6 +72,14 @@ if command -v pkg-config > /dev/null; then
 fi
 rm -r mine
 
+# ---- the example in Java, under chaos; the option halves the CPU time of its start ----
+expect 0 '' test -f "$library/protocols/java/Register.java"
+if command -v javac > /dev/null; then
+    expect 0 ' crashes, ' env JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1 "$zksim" run protocols/java/register --strict
+else
+    echo 'SKIPPED: the example in Java needs a JDK'
+fi
+
 # ---- lists, figures ----
 expect 0 "$library/explore/zab.scn" "$zksim" list scenarios
 expect 0 "$(find "$library" -name '*.scn' -not -path '*/labs/*' | wc -l)" sh -c "'$zksim' list scenarios | wc -l"

@@ -37,10 +37,12 @@ static bool is_for_labs(const char *path)
     return g_str_has_suffix(path, "/labs");
 }
 
-/* What is written for the explorer would break other expectations when simulated, and not everybody has the library libraft. */
+/* What is written for the explorer would break other expectations when simulated, and not everybody has the library libraft.
+ * Nor does everybody have Java, but a user's own folder may well be called java. */
 static bool stands_apart(const char *path)
 {
-    return g_str_has_suffix(path, "/explore") || g_str_has_suffix(path, "/libraft");
+    return g_str_has_suffix(path, "/explore") || g_str_has_suffix(path, "/libraft") ||
+           g_str_has_suffix(path, "protocols/java");
 }
 
 /* Folders in the folder too: what is in them takes their place.  Those that stand apart are left out, and added to `apart` unless that is NULL. */
