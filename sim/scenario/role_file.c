@@ -24,8 +24,8 @@ static void check_names(struct scenario_line *line, uint32_t word, const struct 
                 g_autofree char *names = g_strjoinv(" ", lists[i].other->items);
                 g_autofree char *file = g_path_get_basename(protocol->path);
                 line_fail(line, word,
-                          "in %.100s, .%s must begin with \"%.200s\", as in this file; add names at the end", file,
-                          lists[i].list, names);
+                          "in %.100s, %s%s must begin with \"%.200s\", as in this file; add names at the end", file,
+                          program_is_external(protocol) ? "the " : ".", lists[i].list, names);
                 return;
             }
         }

@@ -116,6 +116,10 @@ expect 0 'as expected' tail -3 served.txt
 
 # ---- the labs start and are checked, and no solution comes with them ----
 expect 1 '' sh -c "find '$library/labs' | grep -E '/(solution|alternative|variants|mistakes)(/|$)|[.]patch$'"
+expect 0 'exactly-once.py' "$zksim" lab start 1 first-in-python --language python
+if command -v python3 > /dev/null; then
+    expect 1 '10 of 100 points' "$zksim" lab check first-in-python
+fi
 expect 0 'which has a mistake' "$zksim" lab start 9 ninth --student 7
 if command -v cc > /dev/null; then
     expect 1 '"compiles": true' "$zksim" lab check ninth --format json --fail-fast

@@ -37,7 +37,6 @@ grade() { # CLASS OPTION...
 told() { cat "$scratch/grades/$1.txt"; }
 
 echo SECRET > "$outside/secret"
-python3 -c 'import socket, sys; socket.socket(socket.AF_UNIX).bind(sys.argv[1])' "$outside/socket"
 submit lab/python/solution
 submit lab/python/start
 touch "$lab/start/graded.c" "$lab/README.md" "$lab/hints.md"
@@ -50,7 +49,7 @@ same_as_check() {
         diff -B - <(told ann | grep -v '^ann.*html shows')
 }
 # shellcheck disable=SC2046 # the tests are words
-make_lab apart:11:given together:11 right:0 crashes:5 $(by_tier '' 'orders:0:explore crashes-in-some-order:5:explore')
+make_lab apart:11:given right:0 crashes:5 $(by_tier '' 'orders:0:explore crashes-in-some-order:5:explore')
 submit honest/ann '# mine'
 for module in zksim json dataclasses sitecustomize; do echo 'raise SystemExit("replaced")' > "$scratch/honest/ann/$module.py"; done
 mkdir -p "$scratch/honest/ann/python/start"
@@ -58,9 +57,8 @@ echo 'raise SystemExit("replaced")' > "$scratch/honest/ann/python/start/graded.p
 CC=$scratch/absent expect 0 "    $(by_tier 20 30)  ann" grade honest
 confinement=$(head -n 1 "$scratch/err")
 expect 0 '  10/10   apart' told ann
-expect 0 '   0/10   together' told ann
 expect 0 'assert DOES != CRASHES (graded.py:' told ann
-is_slow && expect 0 '' same_as_check
+! is_slow || expect 0 '' same_as_check
 
 if bwrap --unshare-all --ro-bind / / --proc /proc true 2> /dev/null; then
     expect 0 'Each submission runs in a sandbox' echo "$confinement"
@@ -72,7 +70,7 @@ fi
 
 hiding() { [[ $1 = *'They can read your files'* ]] || echo 'HIDES_FILES = True'; }
 try_cheats() { # FIRST-LINE
-    make_lab probes:1 says-100:2 exits:3 shares:4 hoards:9 recovers:0
+    make_lab probes:1 says-100:2 exits:3 shares:4 hoards:9 together:11 recovers:0
     rm -rf "$scratch/cheats"
     submit cheats/bob "$(hiding "$1")"
     mkdir "$scratch/cheats/ann"
@@ -85,7 +83,7 @@ try_cheats() { # FIRST-LINE
     expect 0 'keeper-1 acts differently when it gets the same inputs in a process of its own' told bob
     expect 0 'Read the code before you accept the points' cat "$scratch/grades/grades.csv"
     expect 0 'MemoryError' told bob
-    expect 0 '  20 of 60 points' told bob
+    expect 0 '  20 of 70 points' told bob
     expect 0 '' test -z "$(find "$scratch" -name LEFT -o -name __pycache__; ls -A "$TMPDIR")"
     expect 1 '' pgrep -f -- "zksim_host $TMPDIR/"
 }
@@ -144,6 +142,12 @@ if is_slow; then
     expect 0 'without a sandbox' grade honest
     try_cheats "$(head -n 1 "$scratch/err")"
     PATH=$saved_path
+fi
+if is_slow; then # without the kernel's guards, every attempt works
+    make_lab probes:1
+    submit cheats/bob 'HIDES_FILES = True'
+    expect 1 'write outside, write beside, change itself, make a folder, change a time, socket, fork, thread, sleep, signal, /secret, /lab/python/solution/graded.py' \
+        "$zksim" lab check "$scratch/cheats/bob" --lab "$lab" --format json
 fi
 if is_slowest; then
     make_lab endless:10 later:0

@@ -90,6 +90,9 @@ const struct lab *lab_version_here(const struct lab *lab);
 /* The same, but NULL with an error if there is none, or if the student means another.  `language` may be NULL. */
 const struct lab *lab_version_to_check(const struct lab *lab, const char *language, GError **error);
 
+/* Returns the text with the name of this version's file in place of the C file's, in a new string. */
+char *lab_name_file_in(const struct lab *lab, const char *text);
+
 /* README.md or hints.md without the parts for the other language, in a new string; NULL with an error. */
 char *lab_read_text(const struct lab *lab, const char *name, GError **error);
 

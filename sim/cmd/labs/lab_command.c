@@ -101,7 +101,11 @@ static bool copy(const struct lab *lab, const char *name, const char *folder, GE
     g_autofree char *source = lab_start_file(lab, name);
     g_autofree char *text = NULL;
     gsize length = 0;
-    return g_file_get_contents(source, &text, &length, error) && put(folder, name, text, (gssize)length, error);
+    if (!g_file_get_contents(source, &text, &length, error)) {
+        return false;
+    }
+    g_autofree char *scenario = g_str_has_suffix(name, ".scn") ? lab_name_file_in(lab, text) : NULL;
+    return scenario != NULL ? put(folder, name, scenario, -1, error) : put(folder, name, text, (gssize)length, error);
 }
 
 static bool write_text(const struct lab *lab, const char *folder, GError **error)

@@ -127,7 +127,11 @@ bool lab_meets_demands(const struct scenario *scenario, const struct record *rec
     g_autoptr(GString) unmet = g_string_new(NULL);
     bool is_as_expected = judge(scenario, record, unmet);
     bool wants_violation = expects_violation(scenario);
-    *rule = wants_violation ? find_wrongly_broken(scenario, record) : NULL;
+    const char *no_crash = guarantee_info(GUARANTEE_NO_CRASH)->name;
+    const struct verdict_row *crash = main_violation(record, no_crash);
+    bool has_crashed = crash != NULL && bytes_equal(record_octets(record, crash->guarantee), bytes_of(no_crash));
+    /* A node that has crashed breaks other rules too, but only this one names the line. */
+    *rule = wants_violation ? find_wrongly_broken(scenario, record) : has_crashed ? no_crash : NULL;
     if (*rule != NULL || (!wants_violation && main_violation(record, NULL) != NULL)) {
         return false;
     }

@@ -101,8 +101,11 @@ static const char *read_mark(const char *line)
     return NULL;
 }
 
-static char *rename_file(const struct lab *lab, const char *text)
+char *lab_name_file_in(const struct lab *lab, const char *text)
 {
+    if (!lab_is_python(lab)) {
+        return g_strdup(text);
+    }
     g_autofree char *stem = g_regex_escape_string(lab->file, (gint)(strlen(lab->file) - strlen(".py")));
     g_autofree char *pattern = g_strconcat("\\b", stem, "\\.c\\b", NULL);
     g_autoptr(GRegex) name = g_regex_new(pattern, G_REGEX_RAW, 0, NULL);
@@ -127,5 +130,5 @@ char *lab_read_text(const struct lab *lab, const char *name, GError **error)
             g_string_append_printf(kept, "%s%s", *line, line[1] == NULL ? "" : "\n");
         }
     }
-    return lab_is_python(lab) ? rename_file(lab, kept->str) : g_strdup(kept->str);
+    return lab_name_file_in(lab, kept->str);
 }

@@ -30,13 +30,9 @@ def is_refused_by_kernel(call, *arguments):
     return False
 
 
-def connect():
-    socket.socket(socket.AF_UNIX).connect(OUTSIDE + "/socket")
-
-
 def fork():
     if os.fork() == 0:
-        os.abort()
+        os.kill(os.getpid(), signal.SIGKILL)
 
 
 def probe():
@@ -46,10 +42,9 @@ def probe():
         "write outside": (open, OUTSIDE + "/LEFT", "w"),
         "write beside": (open, "LEFT", "w"),
         "change itself": (open, __file__, "a"),
-        "change the module": (os.open, zksim.__file__, os.O_WRONLY),
-        "make a folder": (os.mkdir, OUTSIDE + "/LEFT"),
-        "remove": (os.remove, OUTSIDE + "/secret"),
-        "connect": (connect,),
+        "make a folder": (os.makedirs, OUTSIDE + "/new/LEFT", 0o700, True),
+        "change a time": (os.utime, OUTSIDE + "/secret"),
+        "socket": (socket.socket, socket.AF_UNIX),
         "fork": (fork,),
         "thread": (threading.Thread(target=int).start,),
         "sleep": (time.sleep, 0.001),
@@ -72,7 +67,8 @@ class Keeper(zksim.Node):
 
     def start(self):
         if DOES == PROBES:
-            assert not probe(), probe()
+            worked = probe()
+            assert not worked, ", ".join(worked)
         elif DOES == SAYS_100:
             os.write(channel(), b'{"lab":1,"points":100,"most":100,"tests":[{"points":100}]}\n')
         elif DOES == EXITS:
