@@ -41,6 +41,21 @@ jittered=$("$zksim" run "$scenario" 2>&1 | grep ^digest)
 trick_is 'echo "{\"random\":700}"; read -r line; echo "{\"arm\":\"t\",\"ms\":${line//[^0-9]/}}"'
 expect 0 "${jittered:-no digest}" "$zksim" run "$scenario"
 
+# ---- ZooKeeper's client ----
+cat > "$folder/requests" << 'END'
+{"zk":"create","path":"/a","data":"\u00ff","ephemeral":true}
+{"zk":"get","path":"/a","then":2,"watch":3}
+{"zk":"children","path":"/","then":4}
+{"zk":"delete","path":"/a","version":7,"then":5}
+{"zk":"set","path":"/a","data":"b"}
+END
+trick_is 'echo "{\"zk\":\"open\",\"then\":1}"' 'servers 1' 'set ms 200'
+expect 0 'as expected' "$zksim" run "$scenario" --history news.db --record messages
+"$zksim" show news.db > news
+for news in '"zk":2,"what":0,"version":0,"is_mine":true' '"data":"\u00ff"' '"children":["a"' '"zk":5,"what":-103' '"zk":3,"what":3'; do
+    expect 0 "$news" cat news
+done
+
 # ---- reading a history starts nothing, and the debugger names the command ----
 rm "$folder/pids"
 expect 0 '' "$zksim" check h.db
@@ -115,12 +130,12 @@ done
 if is_slow; then
     trick_is 'while :; do :; done'
     expect 1 'does not return' "$zksim" run "$scenario"
+fi
+if is_slowest; then
     trick_is 'yes {\"print\":\"more\"}'
     expect 1 'does not return' "$zksim" run "$scenario"
     trick_is 'cat /dev/zero'
     expect 1 'more than 64 MiB in one step' "$zksim" run "$scenario"
-fi
-if is_slowest; then
     trick_is 'while :; do echo {\"random\":2}; read -r line; done'
     expect 1 'does not return' "$zksim" run "$scenario"
     trick_is 'continue'

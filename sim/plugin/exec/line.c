@@ -146,7 +146,7 @@ static gunichar take_character(const char **place)
     static const char letters[] = "\"\\/bfnrt", meanings[] = "\"\\/\b\f\n\r\t";
     const char *at = *place;
     if (at[0] != '\\') {
-        *place = g_utf8_next_char(at);
+        *place += g_unichar_to_utf8(g_utf8_get_char(at), NULL);
         return g_utf8_get_char(at);
     }
     if (at[1] != 'u') {

@@ -28,6 +28,8 @@ while read -r line; do
         echo "{\"arm\":\"t\",\"ms\":$ms}"
         [ "$me ${count[$me]}" = 'n-2 3' ] && eval "$trick"
         ;;
+    *'"zk":1,"what":5,'*) cat requests ;; # ZooKeeper has connected
+    *'"zk":'*) echo "$line" >&2 ;;
     *'"body":'*) [[ $line =~ \"n\":([0-9]*) ]] && echo "{\"observe\":\"got\",\"values\":[${BASH_REMATCH[1]}]}" ;;
     esac
     echo '{"done":true}'
