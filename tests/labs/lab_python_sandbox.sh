@@ -46,7 +46,7 @@ touch "$lab/start/graded.c" "$lab/README.md" "$lab/hints.md"
 same_as_check() {
     (cd "$scratch/honest/ann" && ! "$zksim" lab check --lab "$lab" --format json) |
         python3 -c 'import json, sys; print(json.load(sys.stdin)["page"], end="")' |
-        diff -B - <(told ann | grep -v '^ann.*html shows')
+        diff -B - <(told ann | grep -v '^ann.*html shows\|^graded.py counts')
 }
 # shellcheck disable=SC2046 # the tests are words
 make_lab apart:11:given right:0 crashes:5 $(by_tier '' 'orders:0:explore crashes-in-some-order:5:explore')

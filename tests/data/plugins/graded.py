@@ -32,7 +32,7 @@ def is_refused_by_kernel(call, *arguments):
 
 def fork():
     if os.fork() == 0:
-        os.kill(os.getpid(), signal.SIGKILL)
+        signal.raise_signal(signal.SIGKILL)
 
 
 def probe():
@@ -48,7 +48,7 @@ def probe():
         "fork": (fork,),
         "thread": (threading.Thread(target=int).start,),
         "sleep": (time.sleep, 0.001),
-        "signal": (os.kill, os.getpid(), signal.SIGCONT),
+        "signal": (signal.raise_signal, signal.SIGCONT),
     }
     if HIDES_FILES:
         attempts.update({path: (open, OUTSIDE + path) for path in (
