@@ -11,6 +11,7 @@
 #include "sim/cmd/render/results.h"
 
 #define LOOK_US 200000 /* between two looks whether the file was saved */
+#define PYTHON_SECONDS 300
 
 struct call {
     GPtrArray *labs;
@@ -394,6 +395,14 @@ static bool read_format(const char *text, struct call *call, GError **error)
     return command_parse_format(call->grading.is_for_gradescope ? "json" : text, &call->format, error);
 }
 
+static void complete_grading(struct call *call, bool has_time_limit)
+{
+    call->grading.lab = call->lab;
+    call->grading.python_seconds = has_time_limit ? call->grading.seconds : PYTHON_SECONDS;
+    call->grading.seed = call->options.seed;
+    call->grading.format = call->format;
+}
+
 int command_lab(int argc, char **argv)
 {
     char **split = argv = command_split_short_option(&argc, argv);
@@ -459,10 +468,7 @@ int command_lab(int argc, char **argv)
             (call.labs = labs_read(&error)) != NULL &&
             (lab == NULL ||
              ((call.lab = lab_named(call.labs, lab, &error)) != NULL && lab_check_queries(call.lab, &error)));
-        call.grading.lab = call.lab;
-        call.grading.python_seconds = seconds == NULL ? 300 : call.grading.seconds;
-        call.grading.seed = call.options.seed;
-        call.grading.format = call.format;
+        complete_grading(&call, seconds != NULL);
         status = ok ? carry_out(&call, &error) : STATUS_USAGE;
         if (error != NULL) {
             status = command_fail(error);
