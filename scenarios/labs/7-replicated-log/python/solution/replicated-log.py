@@ -189,7 +189,7 @@ class Server(_Replica):
     # ---- step 1: election ----
 
     def wait_for_leader(self) -> None:
-        zksim.arm("election", ELECTION_MS + zksim.draw(ELECTION_MS))
+        zksim.arm("election", ELECTION_MS, jitter=ELECTION_MS)
 
     def timer_election(self) -> None:
         self.disk.term += 1
