@@ -3,13 +3,13 @@
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "sim/cmd/labs/lab.h"
+#include "sim/plugin/exec/exec.h"
 
 /* Tests differ in length.  With more of them than processors, a long one does not begin last and then run alone. */
 #define TESTS_PER_PROCESSOR 4
@@ -38,7 +38,8 @@ static _Noreturn void try_and_send(const struct team *team, guint index, int fil
     for (size_t i = 0; ok && i < G_N_ELEMENTS(texts); i++) {
         ok = texts[i] == NULL || fwrite(texts[i], strlen(texts[i]) + 1, 1, out) == 1;
     }
-    exit(out != NULL && fclose(out) == 0 && ok ? STATUS_AS_EXPECTED : STATUS_MACHINE);
+    exec_stop_all();
+    _exit(out != NULL && fclose(out) == 0 && ok ? STATUS_AS_EXPECTED : STATUS_MACHINE);
 }
 
 static void begin(struct team *team, guint index)
