@@ -39,8 +39,6 @@ static void forget(struct exec_child *child)
     close_file(&child->output);
     close_file(&child->error);
     child->keeper = 0;
-    child->same_core = (struct same_core){0};
-    same_core_release();
 }
 
 static void forget_all(void)
@@ -151,7 +149,6 @@ void exec_child_interrupt(struct exec_child *child)
 void exec_child_begin(struct exec_child *child, struct exec_child_limits limits)
 {
     g_string_truncate(child->errors, 0);
-    same_core_keep(&child->same_core, child->keeper);
     child->limits = limits;
     child->octets = 0;
     child->next_look_us = g_get_monotonic_time() + LOOK_MS * G_TIME_SPAN_MILLISECOND;

@@ -11,7 +11,6 @@
 #include <stdint.h>
 
 #include "sim/plugin/exec/keeper.h"
-#include "sim/plugin/exec/same_core.h"
 
 #define CHILD_OCTETS_MAX ((size_t)64 << 20) /* in one answer, the standard error included */
 
@@ -27,7 +26,6 @@ struct exec_child {
     GString *unsent, *received;
     size_t sent, taken, searched; /* how much of them is dealt with */
     GString *errors;              /* its standard error since exec_child_begin() */
-    struct same_core same_core;
 
     /* since exec_child_begin() */
     struct exec_child_limits limits;

@@ -65,15 +65,10 @@ static GArray *descendants_of(pid_t root)
     return found;
 }
 
-static GArray *threads_of(pid_t process)
-{
-    g_autofree char *folder = g_strdup_printf("/proc/%d/task", (int)process);
-    return tasks_in(folder);
-}
-
 static bool is_asleep(pid_t process)
 {
-    g_autoptr(GArray) threads = threads_of(process);
+    g_autofree char *folder = g_strdup_printf("/proc/%d/task", (int)process);
+    g_autoptr(GArray) threads = tasks_in(folder);
     bool all_sleep = true;
     for (guint i = 0; i < threads->len; i++) {
         all_sleep = all_sleep && strchr("RDt", g_array_index(threads, struct task, i).state) == NULL;
@@ -91,14 +86,6 @@ struct activity descendants_activity(pid_t root)
         activity.is_asleep = activity.is_asleep && is_asleep(process->id);
     }
     return activity;
-}
-
-pid_t descendants_only_thread(pid_t root)
-{
-    g_autoptr(GArray) processes = descendants_of(root);
-    pid_t only = processes->len == 1 ? g_array_index(processes, struct task, 0).id : 0;
-    g_autoptr(GArray) threads = threads_of(only);
-    return threads->len == 1 ? only : 0;
 }
 
 void descendants_signal(pid_t root, int number)

@@ -13,9 +13,6 @@ struct activity {
 
 struct activity descendants_activity(pid_t root);
 
-/* Returns the only descendant if it has only one thread, and otherwise 0. */
-pid_t descendants_only_thread(pid_t root);
-
 void descendants_signal(pid_t root, int number);
 
 #endif
