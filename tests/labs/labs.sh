@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # tests/labs/labs.sh ZKSIM: correct solutions get all points, a lab's beginning does not, and a mistake fails the tests that its patch names.
 # That is tried with lab 1.  With ZKSIM_SLOW=1, each lab checks two solutions, the three idle submissions and two more mistakes.
-# In Python, it checks the solutions of labs 1 and 7, and two idle submissions of each lab.
+# In Python, it checks the solution and two idle submissions of each lab.
 # With ZKSIM_SLOW=2, every submission is checked on two ranges of seeds.  They lie in build/labs/LAB/ afterwards.
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 1
@@ -27,7 +27,7 @@ elif is_slow; then
     expect 0 '' measure solutions --only solution,alternative
     expect 0 '' measure mistakes --only does-nothing,refuses,says-maybe
     expect 0 '' measure mistakes --count 2
-    expect 0 '' measure solutions 1 7 --only solution --language python
+    expect 0 '' measure solutions --only solution --language python
     expect 0 '' measure mistakes --only does-nothing,refuses --language python
 else
     expect 0 'does-nothing: 0 points' measure mistakes 1 --only does-nothing,one-memory
