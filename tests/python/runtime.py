@@ -297,7 +297,9 @@ class Running(unittest.TestCase):
                 ("zksim.send(1, Box(1))", "peer-1, peer-2"), ("zksim.send('peer-2', Thing(1))", "on_thing()"), ("zksim.send('peer-2', 5)", "dataclass"),
                 ("zksim.send('peer-2', Box(print))", "cannot hold"), ("decided(1)", "decided(slot,value)"), ("decided(1, 'x')", "integers"),
                 ("zksim.become('green')", "red, dark-blue"), ("zksim.nodes('pear')", "(peer)"), ("zksim.running(Peer)", "only an invariant"),
-                ("zksim.answer(1, zksim.FAILED)", "result="), ("raw.append('text')", "bytes-like"), ("endless()", "RecursionError")):
+                ("zksim.answer(1, zksim.FAILED)", "result="), ("raw.append('text')", "bytes-like"), ("endless()", "RecursionError"),
+                ("breakpoint()", "zksim debug"), ("__import__('pdb').set_trace()", "zksim debug"), ("self.send('peer-2', 5)", "zksim.send()"),
+                ("uuid.mine", "rename uuid.py"), ("exec('from uuid import mine')", "'mine' from 'uuid'; a library"), ("zksim.mine", "rename zksim.py")):
             with self.subTest(code):
                 failure = self.host.outputs(code)[-1].get("fail", "")
                 self.assertIn(remedy, failure)
@@ -357,8 +359,51 @@ class Running(unittest.TestCase):
             self.host.run("change()", node)
             self.assertEqual(self.host.step({"invariant": ["peer-1", "peer-2"]})[-1].get("fail", "").partition(" (")[0], failure)
 
+    def test_an_invariant_cannot_hold_by_mistake(self):
+        host = Host({"p.py": "import zksim\nclass _Base: pass\nclass Peer(_Base, zksim.Node):\n    def request_run(self, request, code): self.code = code\n"
+                             "@zksim.invariant\ndef check(): return eval(zksim.running(_Base)['peer-1'].code)\n"}, "p.py")
+        self.addCleanup(host.close)
+        host.start()
+        for code, failure in (("None", "^$"), ("True", "^$"), ("False", r"^check\(\) returned False \(p.py:\d\)$"), ("'split'", "returned 'split'"),
+                              ("[]", "use assert"), ("list(zksim.running('peer')) == ['peer-1']", "^$"), ("zksim.running(int)", "not among the roles"),
+                              ("zksim.running('pear')", "not among the roles")):
+            with self.subTest(code):
+                host.outputs(code)
+                self.assertRegex(host.step({"invariant": ["peer-1"]})[-1].get("fail", ""), failure)
+
 
 class Loading(unittest.TestCase):
+    def table_of(self, text):
+        host = Host({"p.py": "import zksim\nclass Peer(zksim.Node):\n    'a role'\n" + text}, "p.py")
+        host.close()
+        return host.table
+
+    def test_what_would_never_run_is_refused(self):
+        for text, failure in (("    def on_start(self): pass", r"4: .*on_start\(\).* start\(self\)"), ("    def Start(self): pass", r"4: .* start\(self\)"),
+                              ("    def on_stored(self, file, ok): pass", r"4: .* stored\(self, file, ok\)"), ("    def __int__(self): pass", "4: .*__init__"),
+                              ("    def on_ping(self, ping): pass", r"4: .*on_ping\(self, sender, message\)"),
+                              ("def invariant(): assert False", "4: .*@zksim.invariant"), ("@zksim.invariant\ndef check(): yield", "[45]: .*cannot yield"),
+                              ("@zksim.invariant\ndef check(node): pass", "[45]: .*no arguments"), ("def f(): assert (f, 'text')", "4:.*always true"),
+                              ("zksim.File('a'), zksim.File('a')", "4: .*already"), ("zksim.observation('a', 'x'), zksim.observation('a')", r"4: .*a\(x\)"),
+                              ("zksim.observation('a(x)')", "4: .*argument of its own"), ("zksim.setting('loss', 0.5)", "4: .*whole number")):
+            with self.subTest(text):
+                self.assertRegex(self.table_of(text).get("fail", ""), "^p.py:" + failure)
+
+    def test_helpers_may_have_any_name(self):
+        self.assertNotIn("fail", self.table_of("""
+    def on_timeout(self): self.store(1, 2)
+    def store(self, key, value): self.on_timeout()
+    def stats(self): pass
+    def request_votes(self): pass
+    def on_start(self, sender, message, again=False): pass
+    def on_stored(self, sender, message): pass
+    def on_any(*arguments): pass
+    def on_enter_idle(self): getattr(self, f"on_enter_{self.state}")()
+    def timer_listed(self, late): invariant()
+    table = [timer_listed]
+def invariant(): pass
+zksim.observation("a", "x"), zksim.observation("a", "x")"""))
+
     def test_a_file_that_cannot_begin_gets_one_line(self):
         role = "import zksim\nclass Peer(zksim.Node):\n"
         for text, failure in ((role + "    async def start(self): pass", r"p.py:3: .*asyncio"), ("import zksim\nzksim.draw(2)", r"p.py:2: .*start\(\)"),

@@ -240,6 +240,7 @@ class Node:
 
 
 _Role = TypeVar("_Role", bound=Node)
+_Check = TypeVar("_Check", bound=Callable[[], Optional[bool]])
 _Names = Union[str, Iterable[str]]
 
 
@@ -275,8 +276,8 @@ def observation(name: str, *fields: str) -> Callable[..., None]:
     return report
 
 
-def invariant(check: Callable[[], None]) -> Callable[[], None]:
-    """Marks a function that zksim calls after each event.  It reads running(), changes nothing, and fails with `assert` or broken()."""
+def invariant(check: _Check) -> _Check:
+    """Marks a function that zksim calls after each event.  It reads running() and changes nothing.  To fail, it asserts, calls broken() or returns False."""
     _simulator.invariant(check)
     return check
 

@@ -152,7 +152,9 @@ class Conversation:
             for check in next(iter(alive.values())).program.invariants:
                 simulator.enter(next(iter(alive.values())))
                 Serials.current = serials
-                check()
+                result = check()
+                if result is not None and result is not True:
+                    raise Refused(failures.of_result(check, result))
         finally:
             simulator.alive = simulator.node = None
             serials.forget()

@@ -2,14 +2,18 @@
 from __future__ import annotations
 
 import linecache
+import os
 import re
 import sys
 from types import FrameType
+from typing import Any
 
 # Maps the path of each of the user's files to the name that is shown for it.
 user_files: dict[str, str] = {}
 user_modules: set[str] = set()
+user_roles: set[str] = set()  # the names of their classes
 
+CALLS = ("send", "send_all", "arm", "disarm", "answer", "me", "peers", "nodes", "now", "become")  # other frameworks have these as methods
 FRAMES_SHOWN = 20
 CAUSES_SHOWN = 3
 CALLERS_SHOWN = 4  # in one line
@@ -57,8 +61,22 @@ def text_of(error: BaseException) -> str:
         return ""
 
 
+def with_hint(text: str) -> str:
+    """Adds the likely cause to the text of an error about a missing name."""
+    call = re.match(r"'(\w+)' object has no attribute '(\w+)'", text)
+    if call and call[2] in CALLS and call[1] in user_roles:
+        return "%s; did you mean zksim.%s()?" % (text, call[2])
+    library = re.match(r"module '(\w+)' has no attribute '\w+'|cannot import name '\w+' from '(\w+)'", text)
+    if library is None:
+        return text
+    name, folder = library[1] or library[2], os.path.dirname(next(iter(user_files), ""))
+    if name not in user_modules and os.path.exists(os.path.join(folder, name + ".py")):
+        return "%s; a library of that name hides your file, so rename %s.py" % (library[0], name)
+    return re.sub(r" \(/.*\)$", "", text)
+
+
 def headline(error: BaseException) -> str:
-    text = text_of(error)
+    text = with_hint(text_of(error)) if isinstance(error, (AttributeError, ImportError)) else text_of(error)
     if isinstance(error, Refused):
         return text
     frames = frames_of(error)
@@ -77,6 +95,15 @@ def summary(error: BaseException, is_invariant: bool = False) -> str:
         return "%s (%s in %s)" % (text, frames[0][2], user_files[frames[0][0]])
     places = dict.fromkeys("%s:%d" % (user_files[path], line) for path, line, _ in reversed(frames))
     return "%s (%s)" % (text if len(text) <= TEXT_SHOWN else text[:TEXT_SHOWN] + "...", ", from ".join(list(places)[:CALLERS_SHOWN + 1]))
+
+
+def of_result(check: Any, result: object) -> str:
+    """Describes an invariant that returned something other than None or True."""
+    text = without_addresses("%s() returned %.200r" % (getattr(check, "__name__", "an invariant"), result))
+    if result is not False:
+        text += "; return True or False, or use assert"
+    code = getattr(check, "__code__", None)
+    return "%s (%s:%d)" % (text, user_files[code.co_filename], code.co_firstlineno) if code and code.co_filename in user_files else text
 
 
 def while_loading(error: BaseException, path: str) -> str:

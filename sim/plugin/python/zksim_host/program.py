@@ -12,10 +12,11 @@ import os
 import re
 import sys
 import types
+import warnings
 from typing import Any, Callable, Iterable
 
 import zksim
-from zksim_host import determinism, failures, refusals, saved
+from zksim_host import determinism, failures, refusals, saved, unreached
 from zksim_host.failures import Refused
 from zksim_host.globals import Globals, codes_in, names_after
 from zksim_host.values import Codec
@@ -68,7 +69,9 @@ class Loader(importlib.machinery.SourceFileLoader):
         failures.user_files[self.path] = os.path.relpath(self.path, Loader.folder)
         failures.user_modules.add(self.name)
         if self.path not in Loader.codes:
-            Loader.codes[self.path] = compile(self.get_data(self.path), self.path, "exec", dont_inherit=True, optimize=0)
+            with warnings.catch_warnings():
+                warnings.filterwarnings("error", "assertion is always true")  # as in `assert (holds, "text")`
+                Loader.codes[self.path] = compile(self.get_data(self.path), self.path, "exec", dont_inherit=True, optimize=0)
         Loader.program.modules.append(module)
         Loader.program.codes.append(Loader.codes[self.path])
         vars(module)["__builtins__"] = Loader.builtins
@@ -91,6 +94,11 @@ def find_user_modules(path: str) -> None:
     sys.path_importer_cache.clear()
 
 
+def check_returns(name: str, function: Any) -> None:
+    if hasattr(function, "__code__") and function.__code__.co_flags & NO_METHOD:
+        unreached.refuse(function, "%s() has to return; it cannot yield, and %s" % (name, refusals.ASYNCIO))
+
+
 class Role:
     def __init__(self, kind: type[zksim.Node]) -> None:
         self.kind = kind
@@ -100,10 +108,7 @@ class Role:
             listed = next((listed for listed, prefix in PREFIXES.items() if attribute.startswith(prefix)), None)
             if not callable(method) or listed is None and attribute not in vars(zksim.Node):
                 continue
-            code = getattr(method, "__code__", None)
-            if code is not None and code.co_flags & NO_METHOD:
-                text = "%s() has to return; it cannot yield, and %s" % (attribute, refusals.ASYNCIO)
-                raise SyntaxError(text, (code.co_filename, code.co_firstlineno, 0, ""))
+            check_returns(attribute, method)
             if listed is not None:
                 self.methods[listed][name_of(attribute[len(PREFIXES[listed]):])] = method
         self.messages, self.timers, self.operations = self.methods.values()
@@ -118,7 +123,7 @@ class Program:
         self.names: dict[str, dict[str, None]] = {listed: {} for listed in ("roles", *PREFIXES, "states", "mistakes", "observations")}
         self.settings: dict[str, int] = {}
         self.files: dict[str, Any] = {}
-        self.invariants: list[Callable[[], None]] = []
+        self.invariants: list[Callable[[], object]] = []
         self.log: dict[str, str] = {}  # where the replicated log is
         self.modules: list[types.ModuleType] = []
         self.codes: list[types.CodeType] = []
@@ -145,6 +150,7 @@ class Program:
         self.imported = {name: sys.modules[name] for name in failures.user_modules if name in sys.modules}
         self.survey()
         self.find_roles(main)
+        unreached.check([role.kind for role in self.roles.values()], main, self.invariants, self.codes)
 
     def activate(self) -> None:
         sys.modules.update(self.imported)
@@ -193,6 +199,7 @@ class Program:
         for word, kind in vars(main).items():
             if isinstance(kind, type) and issubclass(kind, zksim.Node) and kind is not zksim.Node and not word.startswith("_"):
                 self.roles[name_of(word)] = Role(kind)
+                failures.user_roles.add(kind.__name__)
         for name in self.names["roles"]:
             if name not in self.roles:
                 raise Refused("declare() lists the role %s, but no subclass of zksim.Node has that name" % name)

@@ -18,12 +18,14 @@ WAITING = "a node cannot sleep or wait; call zksim.arm(), return, and go on in t
 SOCKETS = "a node cannot use sockets or the machine's name; use zksim.send() and zksim.me()"
 PROCESSES = "a node cannot start or signal a process; add a role, and send it messages"
 FILES = "a node cannot use real files; use zksim.File or zksim.BinaryFile, and zksim.setting() for its configuration"
+DEBUGGER = "a node cannot stop in pdb; use print(), or step through the run with `zksim debug`"
 INPUT = "a node has no standard input; users' requests come from the scenario's `ask` lines"
 
 # Python announces these events to an audit hook, from whichever library they come.
 EVENTS = {event: text for text, events in (
     (THREADS, "_thread.start_new_thread _thread.start_joinable_thread"),
     (SOCKETS, "socket.__new__ socket.getaddrinfo socket.gethostbyname socket.gethostbyaddr socket.gethostname socket.getnameinfo"),
+    (DEBUGGER, "builtins.breakpoint pdb.Pdb"),
     (PROCESSES, "subprocess.Popen os.system os.fork os.forkpty os.exec os.posix_spawn os.spawn os.kill os.killpg"),
     (FILES, "open os.listdir os.scandir os.mkdir os.remove os.rename os.rmdir os.truncate os.link os.symlink os.chmod os.chown os.chdir os.utime "
             "tempfile.mkstemp tempfile.mkdtemp sqlite3.connect")) for event in events.split()}

@@ -11,13 +11,14 @@ import io
 import math
 import operator
 import os
+import types
 from typing import Any, Callable, Iterable, NoReturn
 
 import zksim
-from zksim_host import failures
+from zksim_host import failures, unreached
 from zksim_host.determinism import Serials, bits
 from zksim_host.failures import Refused
-from zksim_host.program import PREFIXES, Loader, Program, name_of
+from zksim_host.program import PREFIXES, Loader, Program, check_returns, name_of
 from zksim_host.values import PLAIN, dumps, quote
 
 VALUES_MAX = 6
@@ -141,6 +142,8 @@ class Simulator:
 
     def setting(self, name: str, default: int) -> int:
         if name not in self.program.settings:
+            if not isinstance(default, int):
+                raise TypeError("a setting is a whole number, but the default of %s is %r" % (name, default))
             self.loading("setting").settings[name] = operator.index(default)
         return self.program.given_settings.get(name, default)
 
@@ -150,11 +153,16 @@ class Simulator:
         return name in self.program.given_mistakes
 
     def file(self, name: str, file: object) -> str:
-        self.loading("File").files.setdefault(name, file)
+        if self.loading("File").files.setdefault(name, file) is not file:  # stored() could be given only one of the two
+            raise ValueError("there is already a file called %s; use that object, since each node has its own contents anyway" % name)
         return name
 
-    def invariant(self, check: Callable[[], None]) -> None:
+    def invariant(self, check: Callable[[], object]) -> None:
         self.loading("invariant").invariants.append(check)
+        if isinstance(check, types.FunctionType):
+            check_returns(check.__name__, check)
+            if not unreached.takes(check, 0):
+                unreached.refuse(check, "an invariant gets no arguments; write it outside the class, and let it read zksim.running(ROLE)")
 
     def replicated_log(self, **layout: str) -> None:
         self.loading("replicated_log").log = {key: text for key, text in layout.items() if text}
@@ -163,7 +171,13 @@ class Simulator:
         if len(fields) > VALUES_MAX:
             raise ValueError("an observation has at most %d values" % VALUES_MAX)
         declared = "%s(%s)" % (name, ",".join(fields)) if fields else name
-        self.loading("observation").names["observations"][declared] = None
+        if "(" in name:
+            raise ValueError('each name is an argument of its own, as in zksim.observation("decided", "slot", "value")')
+        others = self.loading("observation").names["observations"]
+        for other in others:
+            if other != declared and other.partition("(")[0] == name:
+                raise ValueError("the observation %s has other values already, as %s" % (name, other))
+        others[declared] = None
         line = '{"observe":%s,"values":[%s]}\n' % (quote(name).replace("%", "%%"), ",".join(["%d"] * len(fields)))
 
         def report(*values: Any, **named: Any) -> None:
@@ -239,9 +253,13 @@ class Simulator:
             Serials.current = serials
         return name in self.alive
 
-    def running(self, kind: type) -> dict[str, Any]:
-        before = self.me()
+    def running(self, kind: Any) -> dict[str, Any]:
+        before, roles = self.me(), self.program.roles
         self.visit(before)
+        if isinstance(kind, str) and name_of(kind) in roles:
+            kind = roles[name_of(kind)].kind
+        if not isinstance(kind, type) or not any(issubclass(role.kind, kind) for role in roles.values()):
+            raise ValueError("%s is not among the roles (%s)" % (word_of(kind), choices(roles)))
         found = {name: node.instance for name, node in (self.alive or {}).items() if isinstance(node.instance, kind)}
         if self.program.globals.places:
             for name, instance in found.items():
