@@ -331,6 +331,11 @@ class Running(unittest.TestCase):
         self.assertIn({"print": "careful"}, self.host.outputs("log.warning('careful')"))
         self.assertEqual(self.host.step({"dest": "peer-1", "request": 1, "operation": "add", "arguments": ["1", "2"]})[0]["value"], "(1, '2')")
 
+    def test_an_answer_has_the_form_that_the_models_read(self):
+        for code, value in (("[1, 'a']", "1 a"), ("(1, 2)", "1 2"), ("{'a'}", "a"), ("collections.deque([2, 1])", "2 1"), ("{1: 2, 3: 4}.keys()", "1 3"),
+                            ("[]", ""), ("b'text'", "text"), ("[b'a', b'b']", "a b"), ("0", "0"), ("Pair(1)", "Pair(left=1, right=0)"), ("{1: 2}", "{1: 2}")):
+            self.assertEqual(self.host.outputs("zksim.answer(2, %s)" % code)[0], {"answer": 2, "value": value})
+
     def test_variables(self):
         self.host.run("change(), vars(self).update(box=Box({Color.RED: b'a'}), me=self, call=change)")
         variables = self.host.step({"dest": "peer-1", "variables": True})[0]["variables"]

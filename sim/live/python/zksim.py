@@ -403,7 +403,7 @@ OK, FAILED, MAYBE = Result.OK, Result.FAILED, Result.MAYBE
 
 
 def answer(request: int, value: object = None, result: Result = OK) -> None:
-    """Call it once for each request.  The user gets str(value), or nothing for None.
+    """Call it once for each request.  The user gets the value as text, or nothing for None.  The items of a list or a set are separated by spaces.
 
     No two requests of a run have the same number, and none has 0.  A node's numbers ascend, also across a crash.
     """

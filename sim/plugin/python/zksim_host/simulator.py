@@ -4,6 +4,7 @@ A wrong call raises an exception here, so that the user sees the line that made 
 """
 from __future__ import annotations
 
+import collections
 import copy
 import enum
 import functools
@@ -24,6 +25,7 @@ from zksim_host.values import PLAIN, dumps, quote
 VALUES_MAX = 6
 INT64_END = 1 << 63
 AS_JSON: dict[type, Callable[[Any], str]] = {str: quote, bool: ("false", "true").__getitem__, type(None): lambda _: "null"}
+SEQUENCES: tuple[Any, ...] = (list, tuple, set, frozenset, collections.deque, type({}.keys()), type({}.values()))
 ESCAPED = ("type", "$")  # the envelope's own keys; a field with such a name gets a dot before it
 
 
@@ -83,6 +85,13 @@ def word_of(value: Any) -> str:
     if not isinstance(value, str):
         raise TypeError("expected a name, but got %r" % (value,))
     return name_of(value)
+
+
+def answer_text(value: Any) -> str:
+    """The models `set` and `queue` read items that are separated by spaces."""
+    if isinstance(value, SEQUENCES) and not hasattr(value, "_fields"):
+        return " ".join(map(answer_text, value))
+    return value.decode("utf-8", "replace") if isinstance(value, bytes) else failures.without_addresses(str(value))
 
 
 class Simulator:
@@ -385,7 +394,7 @@ class Simulator:
         if result is not zksim.OK:
             output["result"] = zksim.Result(result).value
         if value is not None:
-            output["value"] = value if type(value) is str else failures.without_addresses(str(value))
+            output["value"] = value if type(value) is str else answer_text(value)
         self.put("answer", output)
 
     def append(self, file: str, data: bytes) -> None:
