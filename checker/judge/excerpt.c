@@ -365,6 +365,9 @@ void excerpt_find(struct verdict_on_history *verdict, const struct judge_finding
     struct work work;
     *excerpt = (struct excerpt){.wrong = FOREIGN_OPEN};
     take_finding(finding, excerpt);
+    if (finding->is_by_itself) {
+        return;
+    }
     if (serial_is_for(verdict->model.model) && excerpt_find_transactions(verdict, finding, excerpt)) {
         return;
     }

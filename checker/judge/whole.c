@@ -7,8 +7,7 @@
 #include "checker/judge/guess.h"
 #include "checker/judge/judge.h"
 #include "checker/judge/recorded.h"
-
-#define STRETCH_READINGS 64U /* of the clock (history/budget.h), for a second look at a violation */
+#include "checker/judge/stretches.h"
 
 /* The state that a value stands for. */
 static bool begin_with(struct values *values, const struct model *model, value_t given, value_t *initial,
@@ -154,69 +153,12 @@ static void judge_as_promised(struct verdict_on_history *verdict, const struct j
     }
 }
 
-/* The zxids around this one between which the history has every update: those in (*after, *until]. */
-static void find_stretch(const struct verdict_on_history *verdict, int64_t zxid, int64_t *after, int64_t *until)
-{
-    const struct foreign_history *history = verdict->history;
-    GHashTable *updates = g_hash_table_new(g_int64_hash, g_int64_equal);
-    for (size_t i = 0; i < history->claimed_count; i++) {
-        if (history->claimed[i] > 0 && history->claimed[i] < INT64_MAX &&
-            model_role(&verdict->model, &history->operations[i]) != ROLE_READ) {
-            g_hash_table_add(updates, &history->claimed[i]);
-        }
-    }
-    for (*after = zxid; g_hash_table_contains(updates, after);) {
-        --*after;
-    }
-    for (*until = zxid; *until < INT64_MAX && g_hash_table_contains(updates, &(int64_t){*until + 1});) {
-        ++*until;
-    }
-    g_hash_table_destroy(updates);
-}
-
-/* Whether the violation shows within a stretch of zxids that lacks no update.  Then no missing request explains it. */
-static bool is_beyond_doubt(struct verdict_on_history *verdict)
-{
-    struct foreign_history *history = verdict->history;
-    struct budget *budget = history->budget;
-    const struct judge_finding *finding = verdict->findings;
-    int64_t after, until, zxid = 0;
-    for (uint32_t i = 0; verdict->finding_count == 1 && i < finding->operation_count; i++) {
-        zxid = MAX(zxid, foreign_claimed(history, finding->operations[i]));
-    }
-    find_stretch(verdict, zxid, &after, &until);
-    uint32_t *operations = budget_array(budget, history->count, sizeof *operations);
-    struct part part = {.history = history,
-                        .model = &verdict->model,
-                        .operations = operations,
-                        .key = FOREIGN_NO_KEY,
-                        .initial = VALUE_ANY};
-    for (uint32_t i = 0; operations != NULL && i < history->count; i++) {
-        int64_t claimed = foreign_claimed(history, i);
-        bool is_read = model_role(&verdict->model, &history->operations[i]) == ROLE_READ;
-        if (history->operations[i].outcome == FOREIGN_OUTCOME_OK && claimed > 0 && claimed <= until &&
-            (claimed > after || (is_read && claimed == after))) {
-            operations[part.count++] = i;
-        }
-    }
-    struct judge_finding found = {.key = FOREIGN_NO_KEY};
-    if (part.count > 0 && !method_znodes(&part, &found)) {
-        uint64_t readings_max = budget->readings_max;
-        budget->readings_max = budget->readings + STRETCH_READINGS;
-        method_sessions(&part, &found);
-        budget->readings_max = readings_max;
-        budget->is_out_of_time = false;
-    }
-    budget_free(budget, operations, history->count, sizeof *operations);
-    return found.judgement == JUDGEMENT_VIOLATED;
-}
-
 /* A violation may be the work of requests that the history lacks. */
 static void weigh_doubts(struct verdict_on_history *verdict)
 {
     const struct foreign_history *history = verdict->history;
     if (verdict->judgement == JUDGEMENT_VIOLATED && (history->doubt != NULL || history->has_strangers) &&
-        !(verdict->model.model->knows_any && is_beyond_doubt(verdict))) {
+        !(verdict->model.model->knows_any && stretches_confirm(verdict))) {
         verdict->judgement = JUDGEMENT_UNKNOWN;
         verdict->reason =
             history->doubt != NULL

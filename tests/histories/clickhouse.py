@@ -170,6 +170,8 @@ def test_seeds():
         check("seed %d" % seed, written(rows), [0], says="zookeeper: holds")
         first, last = draw.randrange(len(rows) // 2), draw.randrange(len(rows) * 3 // 4, len(rows))
         undecided += check("seed %d, cut" % seed, written(rows[first:last]), [0, 3])[0] == 3
+        if seed % 2:
+            check("seed %d, one host" % seed, written([row for row in rows[first:] if row["hostname"] == "h1"]), [0, 3])
         # One session reads what it has just replaced.
         top = max(row["zxid"] for row in rows)
         lost = in_turn((9, top + 1, dict(op_num="Set", path="/z", data="b"), dict(stat_version=5)),
@@ -191,6 +193,10 @@ def test_formats():
     for form in ("TSV", "CSV", "JSONCompactEachRow"):
         check(form, written(rows, form), [2], says="FORMAT TSVWithNames")
     check("a column is missing", written(rows, "TSVWithNames").replace("stat_version", "x"), [2], says="stat_version")
+    text = written(rows, "TSVWithNames")
+    check("Pretty", text.replace("\t", " | "), [2], says="names of the columns")
+    check("a line of blanks", text.replace("\n", "\n  \n", 1), [0])
+    check("sorted keys", json.dumps(json.loads(written(rows, "JSON")), sort_keys=True), [0])
     check("a short row", written(rows, "TSVWithNames") + "h\tRequest\n", [2], says="this row has 2 cells")
     for data in DATA:  # a text of TSV or CSV is shown as the same text of JSON is
         rows = in_turn((1, 7, dict(op_num="Set", path="/a", data=data), {}), (1, 7, dict(op_num="Get", path="/a"), dict(data="x")))
@@ -215,11 +221,25 @@ def test_cases():
         "a child that outlives RemoveRecursive": (1, (1, 8, ask("RemoveRecursive"), {}), (1, 8, ask("Get", "/a/b"), old)),
         "CheckNotExists misses a znode": (1, (1, 8, ask("Create"), dict(path_created="/a")), (1, 8, ask("CheckNotExists"), {})),
         "CreateIfNotExists makes nothing": (1, (1, 7, ask("Get"), gone), (1, 8, ask("CreateIfNotExists"), {}), (1, 8, ask("Get"), gone)),
+        "one update of another host": (3, write, (1, 9, ask("Get"), dict(data="c", stat_version=6))),
+        "the same under a new leader": (3, write, (1, 2 ** 32 + 1, ask("Get"), dict(data="c", stat_version=6))),
         "a root": (0, (1, 8, ask("Create", "/root/a", is_sequential=1), dict(path_created="/a0000000003"))),
     }
     for name, (status, *calls) in cases.items():
         check(name, written(in_turn(*calls)), [status])
     check("linearizable", written(in_turn(write, (1, 8, ask("Get"), old))), [1], "--promise", "linearizable")
+    # Another host changes /x without a row.  That hides no violation behind it, and is not shown as one.
+    others = [(1, 2, ask("Set", "/x", data="b"), new), (1, 50, ask("Get", "/x"), dict(data="c", stat_version=9)),
+              (1, 100, ask("Set", data="b"), new), (1, 100, ask("Get", "/y"), old)]
+    for zxid, status in ((100, 1), (99, 1), (60, 1), (150, 3)):
+        told = check("a read at %d" % zxid, written(in_turn(*others, (1, zxid, ask("Get"), old))), [status])[1]
+        if status == 1 and ('"/x"' in told or "can be put in order" in told or ':setData ["/a"' not in told):
+            failures.append(told)
+    check("a lower zxid alone", written(in_turn(*others, (1, 60, ask("Get"), new))), [3])
+    rows = in_turn(write)
+    check("a row twice", written(rows + rows), [0])
+    for other in (in_turn((1, 8, ask("Get", "/b"), old)), in_turn((1, 900, ask("Set", data="b"), new))):
+        check("two ensembles", written(rows + other), [2], says="several ensembles")
 
 
 if __name__ == "__main__":

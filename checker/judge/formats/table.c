@@ -46,6 +46,9 @@ static void take_cells(struct table *table, uint32_t line, uint32_t column)
         }
         give(table, value_of_elements(table->edn.values, VALUE_KIND_MAP, pairs, 2 * (size_t)count), line, column);
         g_free(pairs);
+    } else if (table->names->len == 0) {
+        edn_fail_at(&table->edn, line, column,
+                    "the names of the columns must come first; use a format such as TSVWithNames or CSVWithNames");
     } else {
         char *message =
             g_strdup_printf("this row has %u cells, but %u columns have been named", count, table->names->len);
@@ -176,7 +179,7 @@ static void read_separated(struct table *table)
         for (bool has_more = true; has_more; edn->at += has_more) {
             value_t cell = read_cell(edn, separator, text);
             g_array_append_val(table->cells, cell);
-            is_empty = is_empty && text->len == 0;
+            is_empty = is_empty && strspn(text->str, " ") == text->len;
             has_more = !ends_line(edn);
         }
         edn->at += edn->at < edn->end && *edn->at == '\r';
@@ -264,11 +267,21 @@ static void read_document(struct table *table)
     }
 }
 
+/* A tool that sorts keys puts the rows before their names.  A row may have a column "data" too, but no list there. */
+static bool is_document(const struct edn *edn)
+{
+    if (!is_followed_by(edn, "\"data\"")) {
+        return is_followed_by(edn, "\"meta\"");
+    }
+    const char *at = memchr(edn->at, ':', (size_t)(edn->end - edn->at));
+    return at != NULL && is_followed_by(&(struct edn){.at = at, .end = edn->end}, "[");
+}
+
 static void read_json(struct table *table)
 {
     struct edn *edn = &table->edn;
     while (goes_on(table) && edn_next(edn)) {
-        if (*edn->at == '{' && is_followed_by(edn, "\"meta\"")) {
+        if (*edn->at == '{' && is_document(edn)) {
             read_document(table);
         } else if (*edn->at == '[' && !is_followed_by(edn, "\"") && table->names->len == 0) {
             read_rows(table);

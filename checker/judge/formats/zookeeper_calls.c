@@ -176,7 +176,7 @@ static int64_t count_missing(const GArray *zxids, int64_t after, int64_t until)
         bool is_within = i < zxids->len && g_array_index(zxids, int64_t, i) <= until;
         int64_t next = is_within ? g_array_index(zxids, int64_t, i) : until;
         if (next > after) {
-            missing += next >> 32 == after >> 32 ? next - after - is_within : 0;
+            missing += MAX(next - MAX(after, next & ~(int64_t)UINT32_MAX) - is_within, 0);
             after = next;
         }
     }
@@ -228,13 +228,14 @@ bool calls_lack_updates(const GPtrArray *calls)
         one_over = span->has_end ? one_over : MIN(one_over, MAX(span->last, start));
         last = MAX(last, span->last);
     }
-    int64_t begun_early = 0, begun_late = 0;
+    int64_t begun_early = 0, begun_late = 0, of_sessions = 0;
     for (guint i = 0; i < spans->len; i++) {
         const struct span *span = &g_array_index(spans, struct span, i);
+        of_sessions += span->has_beginning + (span->last < last);
         begun_early += span->has_beginning && span->first > start && span->first <= all_begun;
         begun_late += span->has_beginning && span->first > one_over;
     }
-    bool lacks = count_missing(zxids, start, last) > 2 * (int64_t)spans->len + unanswered ||
+    bool lacks = count_missing(zxids, start, last) > of_sessions + unanswered ||
                  count_missing(zxids, start, all_begun) > begun_early ||
                  count_missing(zxids, one_over, last) > begun_late;
     g_array_free(zxids, TRUE);

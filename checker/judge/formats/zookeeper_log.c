@@ -70,12 +70,23 @@ static void free_call(gpointer data)
     g_free(call);
 }
 
-static void add_row(struct reading *reading, value_t row, uint32_t line)
+/* Files that overlap have the same row twice. */
+static bool is_other_row(const struct values *values, value_t known, value_t row)
+{
+    return known != VALUE_NONE && (value_member(values, known, "op_num") != value_member(values, row, "op_num") ||
+                                   value_member(values, known, "path") != value_member(values, row, "path") ||
+                                   row_number(values, known, "zxid") != row_number(values, row, "zxid"));
+}
+
+/* Returns false if another request has the same session and xid. */
+static bool add_row(struct reading *reading, value_t row, uint32_t line)
 {
     struct call *call = call_of(reading, row, line);
     bool is_request = row_is(reading->values, row, "type", "Request") || row_is(reading->values, row, "type", "Send");
     if (row_number(reading->values, row, "request_idx") > 0) {
         g_array_append_val(is_request ? call->parts : call->answers, row);
+    } else if (is_other_row(reading->values, is_request ? call->request : call->response, row)) {
+        return false;
     } else if (is_request) {
         call->request = row;
         call->sent = row_time(reading->values, row);
@@ -85,6 +96,7 @@ static void add_row(struct reading *reading, value_t row, uint32_t line)
         call->returned = row_time(reading->values, row);
         call->returned_line = line;
     }
+    return true;
 }
 
 static int compare_parts(const void *left, const void *right, void *values)
@@ -481,10 +493,14 @@ static bool take_row(void *self, value_t row, uint32_t line, uint32_t column, GE
     } else if (lacking != NULL) {
         foreign_fail(error, reading->history->name, line, column,
                      "this row needs a valid column %s; save the log with " QUERY, lacking);
-    } else if (row_number(reading->values, row, "xid") >= 0) { /* pings and watch events have a negative one */
-        add_row(reading, row, line);
+    } else if (row_number(reading->values, row, "xid") < 0 || add_row(reading, row, line)) {
+        return true; /* pings and watch events have a negative xid */
+    } else {
+        foreign_fail(error, reading->history->name, line, column,
+                     "another request has the same session_id and xid; if the rows are from several ensembles, select "
+                     "those of one by the column address");
     }
-    return mistake == NULL && lacking == NULL;
+    return false;
 }
 
 /* Whether the text begins with a row: perhaps a host, then a type and a date. */

@@ -28,7 +28,8 @@ struct part {
 
 struct judge_finding {
     enum judgement judgement;
-    bool is_allowed; /* it holds, and what is told is an old read, which the promise allows */
+    bool is_allowed;   /* it holds, and what is told is an old read, which the promise allows */
+    bool is_by_itself; /* it was found in a piece of the history, and what lies before it may have no order either */
     uint32_t key;
     uint32_t checked;   /* operations of the part */
     const char *method; /* that decided */
