@@ -56,6 +56,12 @@ def test_keys():
     expect(0, "not checked: the field 'path'", two_keys(":key 1 :path 3", ":key 1 :path 4"))
     for name in ("name", "rowKey", "table"):
         expect(0, "not checked: the field '%s'" % name, two_keys(":%s 1" % name, ":%s 2" % name))
+    for name in ("rowId", "obj_name", "collection", "x"):
+        expect(0, "not checked: the field '%s'" % name, two_keys(':%s "a"' % name, ':%s "b"' % name))
+    expect(0, "not checked: the field 'rowId'", two_keys(":rowId 1", ":rowId 2"))
+    expect(0, "not checked: the key inside 'value'", edn(("write", "{:key 1 :value 2}", "nil")))
+    expect(0, "holds", FRESH.replace(":ok,", ':ok, :status "done",'), without="not checked")
+    expect(0, "holds", two_keys(':clientId "a" :thread-name "t"', ':request_id 7 :server "b"'), without="not checked")
     expect(0, "holds", two_keys(':node "n1" :host 1 :index 1', ':node "n2" :host 2 :index 2'), without="not checked")
     for name in ("key", "path"):
         expect(2, ":5:1: this operation has no key", two_keys(":%s 1" % name, ":%s 2" % name, ""))
@@ -74,6 +80,11 @@ def test_contradictions():
             ("key", ":f :read :key 1", ":f :read :key 2"),
             ("key", ":f :read :value [1 nil]", ":f :read :value [2 nil]"),
             ("argument", ":f :write :value 1", ":f :write :value 2"),
+            ("argument", ":f :write :value 1", ":f :write :value 2.5"),
+            ("argument", ":f :write :value 1.5", ":f :write :value 2"),
+            ("argument", ":f :write :value 1", ':f :write :value "2"'),
+            ("list", ":value [[:r 1 nil]]", ":value nil"),
+            ("list", ":value [[:r 1 nil]]", ":value 5"),
             ("argument", ":f :write :value nil", ":f :write :value 2"),
             ("argument", ':f :put :key 1 :value "a"', ':f :put :value "b"'),
             ("argument", ":f :cas :value [1 2]", ":f :cas :value [1 3]"),
@@ -82,6 +93,8 @@ def test_contradictions():
             ("list", ":value [[:append 1 1] [:r 1 nil]]", ":value [[:append 1 1]]")]:
         expect(2, ":2:1: this completion has another " + what, pair(invocation, ":type :ok " + completion))
     expect(2, ":2:1: this completion has another argument", pair(":f :write :value 1", ":type :info :f :write :value 2"))
+    for same in ("1.0", '"1"'):
+        expect(0, "holds", pair(":f :write :value 1", ":type :ok :value " + same))
     for completion in (":ok :f :put", ":ok :f :put :value true", ':ok :f :put :value "OK"', ':ok :f :put :value ""', ":ok",
                        ":info :f :put :value :timed-out", ':fail :f :put :value "no leader"'):
         expect(0, "holds", pair(':f :put :key 1 :value "a"', ":type " + completion) + edn(("put", 1, 1, ":key 2")))

@@ -27,6 +27,7 @@ enum field {
     FIELD_MISNAMED,  /* what others call a value */
     FIELD_OTHER_KEY, /* what others call a key */
     FIELD_MAYBE_KEY, /* a name that is used for keys and for other things */
+    FIELD_UNKNOWN,   /* any other name with a text or an id, which may be a key in an invocation */
 };
 
 struct alike {

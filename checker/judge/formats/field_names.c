@@ -27,6 +27,20 @@ static void simplify(const char *word, size_t length, char name[static NAME_OCTE
     name[used + 1] = '\0';
 }
 
+/* Whether the name tells who asked, where, when or with what outcome. */
+static bool is_circumstance(const char *name)
+{
+    static const char *const parts[] = {"client", "thread", "worker", "process", "session", "node",    "host",
+                                        "server", "leader", "req",    "trace",   "msg",     "message", "event",
+                                        "time",   "date",   "error",  "debug",   "status",  "comment", " op"};
+    for (size_t i = 0; i < G_N_ELEMENTS(parts); i++) {
+        if (strstr(name, parts[i]) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 enum field field_resembled(const char *word, size_t length, const struct edn *edn)
 {
     char name[NAME_OCTETS];
@@ -44,5 +58,9 @@ enum field field_resembled(const char *word, size_t length, const struct edn *ed
     }
     bool has_part = strstr(name, "key") != NULL || strstr(name, "path") != NULL || strstr(name, "register") != NULL ||
                     strstr(name, "znode") != NULL;
-    return is_path || has_part || strstr(maybe_keys, name) != NULL ? FIELD_MAYBE_KEY : FIELD_OTHER;
+    if (is_path || has_part || strstr(maybe_keys, name) != NULL) {
+        return FIELD_MAYBE_KEY;
+    }
+    bool is_label = (edn->at < edn->end && *edn->at == '"') || g_str_has_suffix(name, "id ");
+    return is_label && !is_circumstance(name) ? FIELD_UNKNOWN : FIELD_OTHER;
 }

@@ -4,7 +4,7 @@
 
 #include "checker/judge/formats/alike.h"
 
-/* Returns FIELD_MISNAMED, FIELD_OTHER_KEY, FIELD_MAYBE_KEY or FIELD_OTHER for a name that is not Jepsen's.  The scanner stands at the field's value. */
+/* Returns FIELD_MISNAMED, FIELD_OTHER_KEY, FIELD_MAYBE_KEY, FIELD_UNKNOWN or FIELD_OTHER for a name that is not Jepsen's.  The scanner stands at the field's value. */
 enum field field_resembled(const char *word, size_t length, const struct edn *edn);
 
 #endif

@@ -215,6 +215,14 @@ static bool settle_key(struct jepsen *jepsen, struct foreign_event *event, struc
     if (is_invocation || (event->type == FOREIGN_RETURN_OK && event->key == VALUE_NONE && history->key_count == 0)) {
         name_unused(history, jepsen->maybe_key_name);
     }
+    if (is_invocation && event->key == VALUE_NONE && history->unchecked == NULL) {
+        if (value_member(&history->values, event->value, "key") != VALUE_NIL) {
+            history->unchecked =
+                "the key inside 'value'; if it names what was read or written, put it into the field 'key'";
+        } else if (jepsen->unknown_name.length > 0 && is_for_one_key(&history->values, event)) {
+            name_unused(history, jepsen->unknown_name);
+        }
+    }
     return true;
 }
 

@@ -23,7 +23,7 @@ struct jepsen {
         has_misnamed; /* the last event that the scanner read has a field such as :result, which may hold what belongs into :value */
     bool is_in_error; /* the last line of history.txt ended with an error, which may go on in the next lines */
     /* The fields of the last event that look like a key.  The second name is that of a field with another value than `other_key`. */
-    struct field_name other_key_names[2], maybe_key_name;
+    struct field_name other_key_names[2], maybe_key_name, unknown_name;
     value_t other_key;
     bool has_key_field; /* some invocation had a :key, so the :path of a completion is something else */
 };

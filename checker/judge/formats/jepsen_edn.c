@@ -179,6 +179,10 @@ static void take_field(struct jepsen *jepsen, enum field field, struct field_nam
         jepsen->maybe_key_name = name;
         edn_skip(edn);
         break;
+    case FIELD_UNKNOWN:
+        jepsen->unknown_name = name;
+        edn_skip(edn);
+        break;
     case FIELD_OTHER:
         edn_skip(edn);
         break;
@@ -220,6 +224,7 @@ static bool take_map(struct jepsen *jepsen, struct foreign_event *event)
     jepsen->has_misnamed = false;
     alike_forget(&jepsen->alike);
     jepsen->other_key_names[0].length = jepsen->other_key_names[1].length = jepsen->maybe_key_name.length = 0;
+    jepsen->unknown_name.length = 0;
     enum field field = FIELD_TYPE;
     struct field_name name;
     bool has_type = false;

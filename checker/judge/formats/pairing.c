@@ -9,12 +9,26 @@
 
 /* ---- contradictions ----------------------------------------------------------------------------------------- */
 
+static bool has_reads(const struct values *values, value_t transaction)
+{
+    struct transaction_part part;
+    for (size_t i = 0; part_of_transaction(values, transaction, i, &part); i++) {
+        if (part.verb == VERB_READ) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool parts_differ(const struct values *values, value_t input, const struct foreign_event *event)
 {
-    if (value_kind(values, input) != VALUE_KIND_LIST || value_kind(values, event->value) != VALUE_KIND_LIST) {
+    bool is_ok = event->type == FOREIGN_RETURN_OK;
+    if (value_kind(values, input) != VALUE_KIND_LIST) {
         return false;
     }
-    bool is_ok = event->type == FOREIGN_RETURN_OK;
+    if (value_kind(values, event->value) != VALUE_KIND_LIST) {
+        return is_ok && has_reads(values, input);
+    }
     for (size_t i = 0;; i++) {
         struct transaction_part asked, told;
         bool is_asked = part_of_transaction(values, input, i, &asked);
@@ -43,8 +57,25 @@ static bool is_reply_text(const struct values *values, value_t input, const stru
             memcmp(text + length - input_length, input_text, input_length) == 0);
 }
 
+/* Reads 2, 2.5 and "2". */
+static bool as_number(const struct values *values, value_t value, double *number)
+{
+    enum value_kind kind = value_kind(values, value);
+    if (kind == VALUE_KIND_INTEGER) {
+        *number = (double)value_integer(values, value);
+        return true;
+    }
+    size_t length = 0;
+    const char *octets =
+        kind == VALUE_KIND_NUMBER || kind == VALUE_KIND_TEXT ? value_octets(values, value, &length) : "";
+    g_autofree char *text = g_strndup(octets, length);
+    char *end;
+    *number = g_ascii_strtod(text, &end);
+    return length > 0 && end == text + length;
+}
+
 /* Recorders complete an update with its argument, or with something of another kind: nil, true, :timed-out, the text of an error.  Only a different
- * value of the argument's own kind contradicts it. */
+ * value of the argument's own kind contradicts it, and all ways to write a number are one kind. */
 static bool argument_differs(const struct values *values, value_t input, const struct foreign_event *event)
 {
     static const char *const updates[] = {"write", "put", "cas", "append", "add", "enqueue", NULL};
@@ -53,7 +84,12 @@ static bool argument_differs(const struct values *values, value_t input, const s
     }
     enum value_kind kind = value_kind(values, event->value);
     bool is_ok = event->type == FOREIGN_RETURN_OK;
+    double asked, told;
     if (kind != value_kind(values, input)) {
+        if (value_kind(values, input) != VALUE_KIND_TEXT && as_number(values, input, &asked) &&
+            as_number(values, event->value, &told)) {
+            return is_ok && (asked < told || asked > told);
+        }
         return is_ok && input == VALUE_NIL && kind == VALUE_KIND_INTEGER;
     }
     if (kind == VALUE_KIND_TEXT) {
@@ -83,7 +119,7 @@ static const char *contradiction(const struct foreign_history *history, uint32_t
         }
     }
     /* zksim's own exports complete an update with whatever the protocol answered. */
-    if (event->value == operation->input || event->value == VALUE_NIL || event->session != VALUE_NIL) {
+    if (event->value == operation->input || event->session != VALUE_NIL) {
         return NULL;
     }
     if (value_is_named(values, function, "txn")) {
@@ -91,7 +127,7 @@ static const char *contradiction(const struct foreign_history *history, uint32_t
     }
     struct foreign_event named = *event;
     named.function = function;
-    return argument_differs(values, operation->input, &named) ? "argument" : NULL;
+    return event->value != VALUE_NIL && argument_differs(values, operation->input, &named) ? "argument" : NULL;
 }
 
 static bool refuse(const struct foreign_history *history, const struct foreign_event *event, const char *why,
