@@ -65,6 +65,7 @@ static void suffer(struct conditions *conditions, const struct fault_row *fault)
         return;
     }
     struct node_condition *node = &conditions->nodes[fault->node];
+    node->has_lost_disk = node->has_lost_disk || fault_replaces_disk(fault->kind);
     if (fault_ends_process(fault->kind)) {
         end_role(conditions, fault->node, fault, NULL);
         node->end = fault;

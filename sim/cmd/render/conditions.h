@@ -8,6 +8,7 @@
 struct node_condition {
     const struct fault_row *end;      /* of its process; NULL: it runs */
     bool is_paused, is_slow, is_full; /* its process, its processor, its disk */
+    bool has_lost_disk;               /* it got an empty one, or a backup */
     bool serves;                      /* it leads, follows or observes */
     int64_t stalled_until_ns;         /* its disk, at the latest */
     int32_t server;                   /* of a client that is connected, or else -1 */

@@ -4,8 +4,9 @@
 
 #include "sim/world/fault.h"
 
-#define NAMES_MAX 5U                          /* more are only counted */
-#define UPSET_NS ((int64_t)NS_PER_SECOND / 2) /* a reset or delay this long before an outage may have begun it */
+#define NAMES_MAX 5U                             /* more are only counted */
+#define UPSET_NS ((int64_t)NS_PER_SECOND / 2)    /* a reset or delay this long before an outage may have begun it */
+#define REFUSED_NS (10 * (int64_t)NS_PER_SECOND) /* clients that try for this long are being refused */
 
 /* How far a server gets; each state includes those before it. */
 enum fitness {
@@ -458,6 +459,29 @@ static bool is_degraded(const struct scene *scene)
            say_fault(scene, upset) && found(scene, "network");
 }
 
+/* Servers that have lost transactions refuse the clients that saw them.  An outage that ends, or is short, may be an ordinary reconnection. */
+static void blame_lost_disks(const struct scene *scene)
+{
+    if (scene->outage->has_ended || scene->outage->until_ns - scene->outage->from_ns < REFUSED_NS) {
+        return;
+    }
+    for (guint node = 0; node < scene->conditions->record->nodes->len; node++) {
+        if (is_waiting(scene, node) && scene->conditions->nodes[node].server >= 0) {
+            return;
+        }
+    }
+    for (guint i = 0; i < scene->servers->len; i++) {
+        if (scene->conditions->nodes[server_at(scene, i)].has_lost_disk) {
+            blame(scene, server_at(scene, i));
+        }
+    }
+    if (scene->obstacle->nodes->len > 0) {
+        say(scene, "the servers could work, but no client got a connection after ");
+        say_blamed(scene, 0, " had lost its disk", " had lost their disks");
+        found(scene, "lost-disk");
+    }
+}
+
 /* ---- all of it ---- */
 
 /* One's own protocol is served by its nodes that do not ask; if all do, by all. */
@@ -497,8 +521,9 @@ struct obstacle obstacle_at(const struct conditions *conditions, const struct ou
     struct obstacle obstacle = {NULL, g_string_new(NULL), g_array_new(FALSE, FALSE, sizeof(guint))};
     struct scene scene = {conditions, outage, now_ns, true, g_array_new(FALSE, FALSE, sizeof(guint)), &obstacle};
     if (!zookeeper_is_hindered(&scene) &&
-        !(outage->is_of_users ? own_protocol_is_hindered(&scene) : own_servers_fail(&scene))) {
-        is_degraded(&scene);
+        !(outage->is_of_users ? own_protocol_is_hindered(&scene) : own_servers_fail(&scene)) && !is_degraded(&scene) &&
+        !outage->is_of_users) {
+        blame_lost_disks(&scene);
     }
     g_array_free(scene.servers, TRUE);
     return obstacle;
