@@ -107,14 +107,22 @@ static bool lies_below(const char *real, const char *folder)
     return top != NULL && folder_holds(top, real);
 }
 
+/* Debian 13 keeps the kernel's headers below /usr/lib, and <errno.h> needs them. */
+static bool is_of_system(const char *real)
+{
+    bool is_in_lib = g_str_has_prefix(real, "/usr/lib");
+    if (g_str_has_suffix(real, ".a")) {
+        return is_in_lib;
+    }
+    return (is_in_lib && g_str_has_suffix(real, ".h")) ||
+           (strstr(real, "/include") != NULL && !g_str_has_suffix(real, ".c"));
+}
+
 static bool check_origin(const struct job *job, const char *path, GError **error)
 {
     g_autofree char *real = refuses_foreign_files ? realpath(path, NULL) : NULL;
-    bool is_compilers = real != NULL && (g_str_has_suffix(real, ".a")
-                                             ? g_str_has_prefix(real, "/usr/lib")
-                                             : strstr(real, "/include") != NULL && !g_str_has_suffix(real, ".c"));
-    if (!refuses_foreign_files || is_compilers ||
-        (real != NULL && (lies_below(real, ".") || lies_below(real, job->parts)))) {
+    if (!refuses_foreign_files ||
+        (real != NULL && (is_of_system(real) || lies_below(real, ".") || lies_below(real, job->parts)))) {
         return true;
     }
     g_set_error(error, PROGRAM_ERROR, PROGRAM_ERROR_FILE, "%s uses %s, which lies outside its folder", job->source,

@@ -147,6 +147,13 @@ if is_slow; then
     echo '#include "/usr/lib/os-release"' | submit foreign/eve
     CC=$scratch/absent expect 0 "$confinement" grade foreign
     [ ! -f /usr/lib/os-release ] || expect 0 'lies outside its folder' told eve
+    # The system's own headers may lie there too, as the kernel's do in Debian 13.
+    header=$(find /usr/lib -name '*.h' -not -path '*/include*' -print -quit 2> /dev/null)
+    if [ -n "$header" ]; then
+        echo "#include \"$header\"" | submit system/sam
+        expect 0 ' sam' grade system
+        expect 1 '' grep 'lies outside its folder' "$scratch/grades/sam.txt"
+    fi
 
     if [[ $confinement = Each* ]]; then # a sandbox that works only at first is the machine's fault
         printf '#!/bin/sh\ncase "$*" in *" try") exec %s "$@" ;; esac\necho no room >&2\n' "$(command -v bwrap)" > "$scratch/broken/bwrap"
