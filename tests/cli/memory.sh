@@ -51,7 +51,10 @@ expect 0 'incomplete, 0 of 5 runs: ' cat "$scratch/sweep.out"
 # Protocols of one's own are compiled anew, and compilers need memory, too.
 export XDG_CACHE_HOME=$scratch/cache
 # From the start: either there is enough, or it is said that there is not; never a mistake in zksim, never a crash.
-for limit in 40000 100000 400000 $(by_tier '' '1600000 6400000'); do
+# The least limit leaves room for the shared libraries, whose size differs between systems.
+least=40000
+until ((least >= 100000)) || (ulimit -v $least; exec "$zksim" --version) &> /dev/null; do least=$((least + 2000)); done
+for limit in $least 100000 400000 $(by_tier '' '1600000 6400000'); do
     for command in "run $scratch/short.scn" "sweep $scratch/short.scn --seeds 1..2 -j2" "check $scratch/h.db" "show $scratch/h.db" \
         "replay tests/compat/samples/found.schedule" "explore scenarios/explore/3pc-lost-message.scn -j2" "list scenarios" \
         "shrink scenarios/calm.scn --seed 2 --flaw notify-after-reply --effort 1 -o $scratch/shrunk.scn" \
