@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <unistd.h>
 
@@ -201,7 +202,7 @@ static int close_stdout(int status)
 }
 
 /* The stack grows as it is used, but not once memory has run out: what it takes to say so, and more, is there from the start. */
-static void claim_stack(void)
+__attribute__((noinline)) static void claim_stack(void)
 {
     volatile char stack[STACK_OCTETS];
     for (size_t at = sizeof stack; at >= STACK_PAGE; at -= STACK_PAGE) {
@@ -209,8 +210,20 @@ static void claim_stack(void)
     }
 }
 
+/* A stack that cannot grow ends the process with SIGSEGV, whereas a mapping fails with an error. */
+static void require_room_for_stack(void)
+{
+    size_t octets = STACK_OCTETS + 2 * STACK_PAGE;
+    void *room = mmap(NULL, octets, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    if (room == MAP_FAILED) {
+        command_machine_failed(ENSURE_MEMORY);
+    }
+    munmap(room, octets);
+}
+
 int main(int argc, char **argv)
 {
+    require_room_for_stack();
     claim_stack();
     keep_standard_files_apart();
     protocol_path_set_library(installed_path("scenarios"));

@@ -51,9 +51,14 @@ expect 0 'incomplete, 0 of 5 runs: ' cat "$scratch/sweep.out"
 # Protocols of one's own are compiled anew, and compilers need memory, too.
 export XDG_CACHE_HOME=$scratch/cache
 # From the start: either there is enough, or it is said that there is not; never a mistake in zksim, never a crash.
-# The least limit leaves room for the shared libraries, whose size differs between systems.
-least=40000
-until ((least >= 100000)) || (ulimit -v $least; exec "$zksim" --version) &> /dev/null; do least=$((least + 2000)); done
+# The least limit is the first that leaves room for the shared libraries, whose size differs between systems.
+begins_with() { (ulimit -v "$1"; exec "$zksim" --version) &> /dev/null; [[ $? = [03] ]]; }
+least=30000
+until ((least >= 100000)) || begins_with $((least + 2000)); do least=$((least + 2000)); done
+until ((least >= 100000)) || begins_with $least; do least=$((least + 50)); done
+for limit in $(seq $least 50 $((least + 600))); do
+    expect 0 '' begins_with "$limit"
+done
 for limit in $least 100000 400000 $(by_tier '' '1600000 6400000'); do
     for command in "run $scratch/short.scn" "sweep $scratch/short.scn --seeds 1..2 -j2" "check $scratch/h.db" "show $scratch/h.db" \
         "replay tests/compat/samples/found.schedule" "explore scenarios/explore/3pc-lost-message.scn -j2" "list scenarios" \
