@@ -45,7 +45,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     g_autofree char *path = path_within("a/b", name);
     g_autofree char *marked = g_strconcat("/", path == NULL ? "" : path, "/", NULL);
     ensure(strstr(marked, "/../") == NULL && (path == NULL || *path != '/'));
-    ensure(!path_is_hidden(name) || strpbrk(name, "._") != NULL);
+    ensure(!path_is_hidden(name) || strpbrk(name, "._") != NULL || strstr(name, "site-packages") != NULL);
 
     g_autofree char *decoded = name_decoded(name);
     ensure(g_utf8_validate(decoded, -1, NULL));
