@@ -74,8 +74,8 @@ VERSION := $(shell sim/cmd/package/version.sh)
 # char and floating point as on x86-64, wherever it is built.
 CFLAGS = -std=c11 -fsigned-char -ffp-contract=off $(OPTIMISE) $(WARNINGS) -I. -MMD -MP $(EXTRA_CFLAGS)
 $(B)/sim/%.o $(B)/checker/%.o $(B)/tests/%.o: CFLAGS += -D_DEFAULT_SOURCE $(HOST_CFLAGS)
-$(B)/sim/cmd/main.o: CFLAGS += -DZKSIM_VERSION='"$(VERSION)"'
-$(B)/sim/cmd/main.o: build/version
+$(B)/sim/host/version.o: CFLAGS += -DZKSIM_VERSION='"$(VERSION)"'
+$(B)/sim/host/version.o: build/version
 # These hold other files as texts.
 $(B)/sim/plugin/runtime.o: $(wildcard sim/plugin/inside/*)
 $(B)/sim/cmd/new.o: scenarios/protocols/echo.c scenarios/protocols/echo.py scenarios/protocols/echo.scn

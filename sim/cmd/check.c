@@ -4,6 +4,7 @@
 #include "checker/guarantee.h"
 #include "checker/passes/check_all.h"
 #include "sim/cmd/check_foreign.h"
+#include "sim/cmd/cli/command.h"
 #include "sim/cmd/cli/recorded.h"
 #include "sim/cmd/expect/expect.h"
 #include "sim/cmd/render/page/story_file.h"
@@ -79,7 +80,7 @@ static int check_file(const char *path, struct check_options *options)
 {
     GError *error = NULL;
     if (!ci_take_format(&options->format_text, &options->ci, &error) ||
-        !command_parse_format(options->format_text, &options->format, &error) ||
+        !run_parse_format(options->format_text, &options->format, &error) ||
         !output_check(options->report, story_kind(options->report), &error)) {
         return command_fail(error);
     }

@@ -5,6 +5,7 @@
 
 #include "sim/cmd/cli/allocation.h"
 #include "sim/cmd/cli/choice.h"
+#include "sim/cmd/cli/command.h"
 #include "sim/cmd/cli/recorded.h"
 #include "sim/cmd/render/foreign_story.h"
 #include "sim/cmd/render/page/page.h"
@@ -276,7 +277,7 @@ static bool parse_promise(const char *text, enum promise *promise, GError **erro
 static bool parse_limit(const char *text, const char *what, uint64_t otherwise, uint64_t *number, GError **error)
 {
     *number = otherwise;
-    return text == NULL || command_parse_number(text, what, 1, UINT32_MAX, number, error);
+    return text == NULL || choice_number(text, what, 1, UINT32_MAX, number, error);
 }
 
 static bool parse_options(const struct foreign_options *typed, struct judge_options *options, GError **error)
@@ -418,7 +419,7 @@ int check_foreign(const char *path, char **format_text, const struct foreign_opt
     GError *error = NULL;
     enum format format;
     enum ci_service ci;
-    if (!ci_take_format(format_text, &ci, &error) || !command_parse_format(*format_text, &format, &error)) {
+    if (!ci_take_format(format_text, &ci, &error) || !run_parse_format(*format_text, &format, &error)) {
         return command_fail(error);
     }
     struct verdict_on_history *verdict = judge_as_typed(path, typed, &error);

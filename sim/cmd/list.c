@@ -69,7 +69,7 @@ static int list_scenarios(void)
     if (paths[0] == NULL) {
         g_strfreev(paths);
         return command_fail(g_error_new(
-            COMMAND_ERROR, 0, "cannot find any scenarios: there is no folder 'scenarios' here or beside the program"));
+            USAGE_ERROR, 0, "cannot find any scenarios: there is no folder 'scenarios' here or beside the program"));
     }
     int worst = STATUS_AS_EXPECTED;
     for (size_t i = 0; paths[i] != NULL; i++) {
@@ -244,15 +244,15 @@ static int list_own(const char *what, const char *path)
 {
     GError *error = NULL;
     const struct run_options options = {0};
-    struct scenario *scenario = command_load_scenario(path, 1, &options, &error);
+    struct scenario *scenario = run_load_scenario(path, 1, &options, &error);
     if (scenario == NULL) {
         return command_fail(error);
     }
     const struct plugin_program *program = scenario->plugins.program;
     bool flaws = strcmp(what, "flaws") == 0;
     if (program == NULL) {
-        g_set_error(&error, COMMAND_ERROR, 0, "%s has no protocol of its own; 'zksim list %s' shows those of zksim",
-                    path, what);
+        g_set_error(&error, USAGE_ERROR, 0, "%s has no protocol of its own; 'zksim list %s' shows those of zksim", path,
+                    what);
     }
     for (uint32_t i = 0; program != NULL && flaws && i < program->mistakes.count; i++) {
         puts(program->mistakes.items[i]);

@@ -6,7 +6,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
-#include <sys/prctl.h>
 #include <unistd.h>
 
 #include "protocol/base/ensure.h"
@@ -24,8 +23,6 @@
 
 #define STACK_OCTETS (256U << 10)
 #define STACK_PAGE 4096U
-
-const char *const program_version = ZKSIM_VERSION;
 
 struct command {
     const char *name;
@@ -64,59 +61,21 @@ static const struct command commands[] = {
     {"ctl", command_ctl, "COMMAND...", "sends a fault or a question to a running ensemble"},
 };
 
-/* ---- processes that work for this one, and what the machine does not give --------------------------------------------- */
-
-static bool is_worker;
-
-void command_be_worker(pid_t parent)
-{
-    is_worker = true;
-    signal(SIGINT, SIG_IGN);
-    signal(SIGTERM, SIG_IGN);
-    signal(SIGHUP, SIG_IGN);
-    prctl(PR_SET_PDEATHSIG, SIGKILL);
-    if (getppid() != parent) {
-        _exit(STATUS_MACHINE);
-    }
-}
-
-void command_machine_failed(const char *what)
-{
-    if (is_worker) {
-        _exit(STATUS_WORKER_MACHINE);
-    }
-    fprintf(stderr, "zksim: %s\n", what);
-    _exit(STATUS_MACHINE);
-}
-
 /* GLib ends the process when something is very wrong; say so and keep to the exit statuses. */
 static void fatal_message(const char *domain, GLogLevelFlags level, const char *message, gpointer unused)
 {
     (void)domain;
     (void)level;
     (void)unused;
-    command_machine_failed(message);
+    host_machine_failed(message);
 }
 
 /* ---- a broken invariant: a mistake in zksim itself -------------------------------------------------------------- */
 
-static struct {
-    const char *scenario;
-    uint64_t seed;
-    const struct run_options *options;
-} running;
-
-void command_now_running(const char *scenario, uint64_t seed, const struct run_options *options)
-{
-    running.scenario = scenario;
-    running.seed = seed;
-    running.options = options;
-}
-
 void ensure_failed(const char *condition, const char *file, int line)
 {
     if (strcmp(condition, ENSURE_MEMORY) == 0) {
-        command_machine_failed(condition);
+        host_machine_failed(condition);
     }
     if (strcmp(condition, CONTAIN_NOT_REPEATABLE) == 0) {
         fprintf(stderr, "zksim: %s\n", condition);
@@ -124,8 +83,8 @@ void ensure_failed(const char *condition, const char *file, int line)
     }
     fprintf(stderr, "zksim: internal error: %s:%d: '%s' does not hold. This is a bug in zksim.\n", file, line,
             condition);
-    if (running.scenario != NULL) {
-        char *repeat = command_line_of_run(running.scenario, running.seed, running.options);
+    char *repeat = repeat_of_running();
+    if (repeat != NULL) {
         fprintf(stderr, "zksim: while running: %s\n", repeat);
         g_free(repeat);
     }
@@ -216,7 +175,7 @@ static void require_room_for_stack(void)
     size_t octets = STACK_OCTETS + 2 * STACK_PAGE;
     void *room = mmap(NULL, octets, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
     if (room == MAP_FAILED) {
-        command_machine_failed(ENSURE_MEMORY);
+        host_machine_failed(ENSURE_MEMORY);
     }
     munmap(room, octets);
 }

@@ -92,12 +92,12 @@ static bool make_folder(const char *name, const struct starter *starter, GError 
 {
     if (name[strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_")] != '\0' ||
         !g_ascii_isalpha(name[0])) {
-        g_set_error(error, COMMAND_ERROR, 0,
-                    "'%s': use a name of letters, digits, '-' and '_' that begins with a letter", name);
+        g_set_error(error, USAGE_ERROR, 0, "'%s': use a name of letters, digits, '-' and '_' that begins with a letter",
+                    name);
         return false;
     }
     if (g_mkdir(name, 0777) != 0) {
-        g_set_error(error, COMMAND_ERROR, 0, "%s: %s", name,
+        g_set_error(error, USAGE_ERROR, 0, "%s: %s", name,
                     errno == EEXIST ? "already exists, so nothing was written" : g_strerror(errno));
         return false;
     }

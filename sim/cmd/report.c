@@ -22,7 +22,7 @@ static void tell_of_obstacles(const char *path, const struct record *record, boo
         saved_tell(path, saved_in_history(record));
     }
     if (record->run.digest != 0 && !recorded_is_current(record, &obstacle)) {
-        char *why = command_printable(obstacle->message);
+        char *why = printable_line(obstacle->message);
         fprintf(stderr, "zksim: to reproduce it, mind that %s\n", why);
         g_free(why);
         g_error_free(obstacle);

@@ -91,9 +91,8 @@ static bool overwrites_its_disks(const char *load_disks, const char *dump_disks)
 static char *repeat_of(const struct scenario *scenario, uint64_t seed, const struct run_options *options,
                        const struct run_output *output)
 {
-    return overwrites_its_disks(options->load_disks, output->dump_disks)
-               ? NULL
-               : command_line_of_run(scenario->name, seed, options);
+    return overwrites_its_disks(options->load_disks, output->dump_disks) ? NULL
+                                                                         : repeat_of_run(scenario->name, seed, options);
 }
 
 static int report_on(const struct scenario *scenario, const struct simulation_options *simulation,
@@ -147,11 +146,11 @@ static int run_scenario(const struct scenario *scenario, const struct run_option
     struct record *record = record_new();
     char *repeat = repeat_of(scenario, seed, options, output);
     simulation.command = repeat;
-    command_now_running(scenario->name, seed, options);
+    repeat_now_running(scenario->name, seed, options);
     int status = run_and_check(scenario, &simulation, record, &error)
                      ? report_on(scenario, &simulation, record, options, output)
                      : command_fail(error);
-    command_now_running(NULL, 0, NULL);
+    repeat_now_running(NULL, 0, NULL);
     g_free(repeat);
     record_free(record);
     return status;
@@ -161,7 +160,7 @@ static int run_file(const char *path, const char *seed_text, struct run_output *
 {
     GError *error = NULL;
     uint64_t seed;
-    if (!ci_take_format(&options->format_text, &output->ci, &error) || !command_check_run_options(options, &error) ||
+    if (!ci_take_format(&options->format_text, &output->ci, &error) || !run_options_check(options, &error) ||
         !output_check(output->report, story_kind(output->report), &error)) {
         return command_fail(error);
     }
@@ -169,13 +168,13 @@ static int run_file(const char *path, const char *seed_text, struct run_output *
         return command_usage("run", "--tries needs --regression; 'zksim sweep' runs many seeds");
     }
     if (output->tries_text != NULL &&
-        !command_parse_number(output->tries_text, "--tries", 1, 100000000, &output->tries, &error)) {
+        !choice_number(output->tries_text, "--tries", 1, 100000000, &output->tries, &error)) {
         return command_fail(error);
     }
     if (page_is_meant(output->report) && options->level_text == NULL) {
         options->level = RECORD_MESSAGES; /* its diagram shows them */
     }
-    struct scenario *scenario = command_load_with_seed(path, seed_text, &seed, options, &error);
+    struct scenario *scenario = run_load_with_seed(path, seed_text, &seed, options, &error);
     if (scenario == NULL) {
         return command_fail(error);
     }
@@ -218,7 +217,7 @@ int command_run(int argc, char **argv)
                       "Runs one simulation, checks it, and prints the verdicts and the digest.", entries, &status)) {
         status = argc == 2 ? run_file(argv[1], seed, &output, &options) : command_usage("run", "expected one SCENARIO");
     }
-    command_free_run_options(&options);
+    run_options_clear(&options);
     g_free(seed);
     g_free(output.tries_text);
     g_free(output.history);

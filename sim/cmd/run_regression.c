@@ -77,7 +77,7 @@ static bool try_seed(const struct regression_order *order, const struct run_opti
 {
     const struct scenario *saved = order->scenario;
     struct scenario *scenario =
-        scenario_parse(saved->name, saved->text, strlen(saved->text), trial->seed, command_vocabulary(), error);
+        scenario_parse(saved->name, saved->text, strlen(saved->text), trial->seed, run_vocabulary(), error);
     if (scenario == NULL) {
         return false;
     }
@@ -95,8 +95,8 @@ static bool try_seed(const struct regression_order *order, const struct run_opti
         .version = program_version,
         .load_disks = options->load_disks,
     };
-    command_now_running(saved->name, trial->seed, options);
-    bool ok = command_add_own(scenario, options, error) && simulation_run(scenario, &simulation, record, error);
+    repeat_now_running(saved->name, trial->seed, options);
+    bool ok = run_add_own(scenario, options, error) && simulation_run(scenario, &simulation, record, error);
     if (ok) {
         const struct regression regression = {.scenario = scenario};
         check_all(record);
@@ -105,7 +105,7 @@ static bool try_seed(const struct regression_order *order, const struct run_opti
         trial->was_checked |= regression_was_checked(&regression, record);
         trial->judged += regression_is_judged(&regression, record);
     }
-    command_now_running(NULL, 0, NULL);
+    repeat_now_running(NULL, 0, NULL);
     scenario_free(scenario);
     return ok;
 }
@@ -178,7 +178,7 @@ static void tell_of_violation(const struct regression_order *order, const struct
                                trial->shift_ns < 0 ? "earlier" : "later");
         return;
     }
-    saved->failing_command = command_line_of_run(order->scenario->name, trial->seed, order->options);
+    saved->failing_command = repeat_of_run(order->scenario->name, trial->seed, order->options);
     g_string_append_printf(unmet, "%s with seed %" G_GUINT64_FORMAT " (%" G_GUINT64_FORMAT " seeds tried): %s",
                            trial->broke->str, trial->seed, trial->tried, saved->failing_command);
 }

@@ -27,7 +27,7 @@ struct show_texts {
 static bool parse_time(const char *text, const char *option, int64_t *time_ns, GError **error)
 {
     if (text != NULL && (!quantity_parse(QUANTITY_DURATION, text, time_ns) || *time_ns < 0)) {
-        g_set_error(error, COMMAND_ERROR, 0, "%s %s: expected a time, such as 2.5s", option, text);
+        g_set_error(error, USAGE_ERROR, 0, "%s %s: expected a time, such as 2.5s", option, text);
         return false;
     }
     return true;
@@ -38,7 +38,7 @@ static bool parse_zxid(const char *text, int64_t *zxid, GError **error)
     char *end = NULL;
     *zxid = text == NULL ? 0 : (int64_t)g_ascii_strtoull(text, &end, 0);
     if (text != NULL && (*end != '\0' || *zxid == 0)) {
-        g_set_error(error, COMMAND_ERROR, 0, "--zxid %s: expected a zxid, such as 0x200000003", text);
+        g_set_error(error, USAGE_ERROR, 0, "--zxid %s: expected a zxid, such as 0x200000003", text);
         return false;
     }
     return true;
@@ -50,12 +50,12 @@ static bool parse_choice(const struct show_texts *texts, struct diagram_choice *
     uint64_t rows = ROWS_DEFAULT;
     *choice = (struct diagram_choice){
         .until_ns = RECORD_NEVER, .nodes = texts->nodes, .with_pings = texts->pings, .with_changes = texts->variables};
-    bool ok = parse_time(texts->from, "--from", &choice->from_ns, error) &&
-              parse_time(texts->until, "--until", &choice->until_ns, error) &&
-              parse_zxid(texts->zxid, &choice->zxid, error) &&
-              (texts->operation == NULL ||
-               command_parse_number(texts->operation, "--operation", 1, INT64_MAX, &operation, error)) &&
-              (texts->rows == NULL || command_parse_number(texts->rows, "--rows", 1, 100000, &rows, error));
+    bool ok =
+        parse_time(texts->from, "--from", &choice->from_ns, error) &&
+        parse_time(texts->until, "--until", &choice->until_ns, error) &&
+        parse_zxid(texts->zxid, &choice->zxid, error) &&
+        (texts->operation == NULL || choice_number(texts->operation, "--operation", 1, INT64_MAX, &operation, error)) &&
+        (texts->rows == NULL || choice_number(texts->rows, "--rows", 1, 100000, &rows, error));
     choice->operation = (int64_t)operation;
     choice->rows_max = (guint)rows;
     return ok;
@@ -67,7 +67,7 @@ static bool check_svg(const char *path, GError **error)
     static const char *const others[] = {".png", ".jpg", ".jpeg", ".gif", ".webp", ".pdf"};
     for (size_t i = 0; path != NULL && i < ARRAY_LENGTH(others); i++) {
         if (g_str_has_suffix(path, others[i])) {
-            g_set_error(error, COMMAND_ERROR, 0, "--svg %s: use a file name that ends in .svg", path);
+            g_set_error(error, USAGE_ERROR, 0, "--svg %s: use a file name that ends in .svg", path);
             return false;
         }
     }
@@ -80,7 +80,7 @@ static struct diagram *slide_of(const struct record *record, GError **error)
 {
     const struct verdict_row *violation = summary_violation(record);
     if (violation == NULL) {
-        g_set_error(error, COMMAND_ERROR, 0, "--violation: no guarantee is violated in this history");
+        g_set_error(error, USAGE_ERROR, 0, "--violation: no guarantee is violated in this history");
         return NULL;
     }
     return slide_new(record, violation);
@@ -163,7 +163,7 @@ static int print_timeline(const struct record *record, const struct diagram_choi
 static bool check_export(const char *path, GError **error)
 {
     if (path != NULL && !g_str_has_suffix(path, ".edn") && !g_str_has_suffix(path, ".jsonl")) {
-        g_set_error(error, COMMAND_ERROR, 0, "--export %s: use a file name that ends in .edn or .jsonl", path);
+        g_set_error(error, USAGE_ERROR, 0, "--export %s: use a file name that ends in .edn or .jsonl", path);
         return false;
     }
     return output_check(path, OUTPUT_EVENTS, error);
@@ -181,7 +181,7 @@ static int export_events(const struct record *record, const char *path)
     bool ok = recorded_read(record, history, &error) &&
               (history->count > 0 || rules_read_requests(record, history, &warning, &error));
     if (warning != NULL) {
-        g_autofree char *printable = command_printable(warning);
+        g_autofree char *printable = printable_line(warning);
         fprintf(stderr, "zksim: warning: %s\n", printable);
     }
     if (ok) {
@@ -201,9 +201,9 @@ static bool check_forms(const struct show_texts *texts, GError **error)
     bool chooses = texts->from != NULL || texts->until != NULL || texts->nodes != NULL || texts->zxid != NULL ||
                    texts->operation != NULL;
     if (forms > 1 && (texts->mermaid || texts->shiviz)) {
-        g_set_error(error, COMMAND_ERROR, 0, "use --mermaid or --shiviz without another output format");
+        g_set_error(error, USAGE_ERROR, 0, "use --mermaid or --shiviz without another output format");
     } else if (texts->violation && (chooses || texts->timeline || texts->export != NULL)) {
-        g_set_error(error, COMMAND_ERROR, 0,
+        g_set_error(error, USAGE_ERROR, 0,
                     "--violation selects what it shows itself; remove --from, --until, --node, --zxid, --operation, "
                     "--timeline and --export");
     } else {
@@ -219,8 +219,7 @@ static int show_file(const char *path, const struct show_texts *texts)
     int terminal = terminal_width(stdout);
     uint64_t width = terminal == 0 ? WIDTH_DEFAULT : (uint64_t)terminal;
     if (!check_forms(texts, &error) || !parse_choice(texts, &choice, &error) ||
-        (texts->width != NULL &&
-         !command_parse_number(texts->width, "--width", TERMINAL_WIDTH_LEAST, 1000, &width, &error)) ||
+        (texts->width != NULL && !choice_number(texts->width, "--width", TERMINAL_WIDTH_LEAST, 1000, &width, &error)) ||
         !check_svg(texts->svg, &error) || !check_export(texts->export, &error)) {
         return command_fail(error);
     }

@@ -144,6 +144,11 @@ struct message_row {
     struct pool_text fields;       /* of a plug-in's payload, as JSON (sim/fields/fields.h); null or empty: not known */
 };
 
+static inline bool message_is_duplicate(const struct message_row *message)
+{
+    return message->connection < 0;
+}
+
 /* A change of a plug-in's variable, at level messages (sim/fields/recorded_fields.h). */
 struct variable_row {
     int32_t node;

@@ -56,3 +56,8 @@ void printable_shorten(GString *text, gsize start, gsize most)
     g_string_erase(text, (gssize)from, (gssize)(until - from));
     g_string_insert(text, (gssize)from, mark);
 }
+
+char *printable_line(const char *text)
+{
+    return g_strdelimit(printable_text(text, strlen(text)), "\n\t", ' ');
+}

@@ -17,6 +17,9 @@ bool is_printable(gunichar c);
 char *printable_text(const char *octets, gsize length);
 char *printable_xml(const char *octets, gsize length); /* with <, > and & escaped too */
 
+/* Safe to print on a line, whatever users called it; in a new string. */
+char *printable_line(const char *text);
+
 /* If the text from `start` on is longer than `most` bytes, replaces its middle by "[... N bytes, checksum X ...]", so that two texts that differ
  * only there still look different. */
 void printable_shorten(GString *text, gsize start, gsize most);

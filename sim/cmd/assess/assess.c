@@ -78,7 +78,7 @@ static int assess_rows(const struct order *order, const struct subject *subject,
     GError *error = NULL;
     uint64_t first, last, jobs = MIN(g_get_num_processors(), JOBS_MOST);
     if (!seeds_parse(order->seeds != NULL ? order->seeds : SEEDS, &first, &last, &error) ||
-        (order->jobs != NULL && !command_parse_number(order->jobs, "-j", 1, JOBS_MOST, &jobs, &error)) ||
+        (order->jobs != NULL && !choice_number(order->jobs, "-j", 1, JOBS_MOST, &jobs, &error)) ||
         !output_check(order->report, OUTPUT_PAGE, &error)) {
         return command_fail(error);
     }
@@ -100,7 +100,7 @@ static int assess_rows(const struct order *order, const struct subject *subject,
 static int assess(struct order *order)
 {
     GError *error = NULL;
-    if (!command_check_run_options(&order->subject.run, &error)) {
+    if (!run_options_check(&order->subject.run, &error)) {
         return command_fail(error);
     }
     if (order->subject.run.format == FORMAT_JUNIT) {
@@ -158,7 +158,7 @@ int command_assess(int argc, char **argv)
         order.path = words[1];
         status = argc == 2 ? assess(&order) : command_usage("assess", "expected one FILE");
     }
-    command_free_run_options(&subject->run);
+    run_options_clear(&subject->run);
     g_strfreev(subject->datacenters);
     g_strfreev(subject->latencies);
     g_free(subject->release);

@@ -24,7 +24,7 @@ static size_t outcomes_octets(const struct assessment *assessment)
 
 static struct scenario *parse_row(const struct row *row, uint64_t seed, GError **error)
 {
-    return scenario_parse(row->name, row->text, strlen(row->text), seed, command_vocabulary(), error);
+    return scenario_parse(row->name, row->text, strlen(row->text), seed, run_vocabulary(), error);
 }
 
 /* ---- the runs ---- */
@@ -38,8 +38,8 @@ static G_GNUC_NORETURN void work(const struct assessment *assessment, size_t row
         GError *error = NULL;
         struct scenario *scenario = parse_row(row_at(assessment, row), assessment->first_seed + i, &error);
         if (scenario == NULL || !outcome_of_run(scenario, assessment->first_seed + i, record, outcome, &error)) {
-            if (command_status_of(error) == STATUS_MACHINE) {
-                command_machine_failed(error->message);
+            if (status_of_error(error) == STATUS_MACHINE) {
+                host_machine_failed(error->message);
             }
             g_strlcpy(assessment->outcomes[row * assessment->seeds + from].doubt, error->message, OUTCOME_TEXT_MAX);
             worker_exit(false);
@@ -62,7 +62,7 @@ static bool run_all(const struct assessment *assessment, unsigned jobs, GError *
         terminal_progress("row %zu of %u", row + 1, assessment->rows->len);
         answer = workers_wait(&workers);
         if (answer == WORKER_NO) {
-            g_set_error(error, COMMAND_ERROR, 0, "%s cannot be run: %s", assessment->path,
+            g_set_error(error, USAGE_ERROR, 0, "%s cannot be run: %s", assessment->path,
                         assessment->outcomes[row * assessment->seeds + task % parts * SEEDS_PER_WORKER].doubt);
         } else if (answer != WORKER_YES) {
             g_set_error(error, SIMULATION_ERROR, SIMULATION_ERROR_MACHINE,
@@ -156,7 +156,7 @@ bool assessment_run(struct assessment *assessment, unsigned jobs, GError **error
 {
     void *shared = mmap(NULL, outcomes_octets(assessment), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     if (shared == MAP_FAILED) {
-        command_machine_failed(ENSURE_MEMORY);
+        host_machine_failed(ENSURE_MEMORY);
     }
     assessment->outcomes = shared;
     assessment->results = g_new0(struct row_result, assessment->rows->len);

@@ -34,9 +34,9 @@ static bool add_lines(struct subject *subject, const char *origin, const char *l
     g_autofree char *text =
         g_strconcat(before, *before == '\0' || g_str_has_suffix(before, "\n") ? "" : "\n", lines, NULL);
     g_autoptr(GError) problem = NULL;
-    struct scenario *scenario = scenario_parse("", text, strlen(text), 1, command_live_vocabulary(), &problem);
+    struct scenario *scenario = scenario_parse("", text, strlen(text), 1, run_live_vocabulary(), &problem);
     if (scenario == NULL) {
-        g_set_error(error, COMMAND_ERROR, 0, "%s: %s", origin,
+        g_set_error(error, USAGE_ERROR, 0, "%s: %s", origin,
                     problem->message + strspn(problem->message, ":0123456789 "));
         return false;
     }
@@ -103,9 +103,9 @@ static bool read_zoo_cfg(struct subject *subject, const char *path, GError **err
 static bool read_scenario(struct subject *subject, const char *path, GError **error)
 {
     g_autofree char *file = scenario_find(path, false, error);
-    subject->scenario = file == NULL ? NULL : scenario_load(file, 1, command_live_vocabulary(), error);
+    subject->scenario = file == NULL ? NULL : scenario_load(file, 1, run_live_vocabulary(), error);
     const struct scenario *scenario = subject->scenario;
-    if (scenario == NULL || !command_offers("assess", scenario, error)) {
+    if (scenario == NULL || !run_is_offered("assess", scenario, error)) {
         return false;
     }
     subject->is_complete = scenario->run_for_ns != SCENARIO_TIME_NS_MAX;
@@ -118,7 +118,7 @@ static bool read_scenario(struct subject *subject, const char *path, GError **er
         problem = "the scenario has faults or phases, but no end; add 'run for', or leave only the ensemble";
     }
     if (problem != NULL) {
-        g_set_error(error, COMMAND_ERROR, 0, "%s: %s", path, problem);
+        g_set_error(error, USAGE_ERROR, 0, "%s: %s", path, problem);
     }
     return problem == NULL;
 }
@@ -133,7 +133,7 @@ static bool is_one_word(const char *text)
 
 static bool refuse_form(const char *origin, const char *form, GError **error)
 {
-    g_set_error(error, COMMAND_ERROR, 0, "%s: expected %s", origin, form);
+    g_set_error(error, USAGE_ERROR, 0, "%s: expected %s", origin, form);
     return false;
 }
 
@@ -144,7 +144,7 @@ static bool has_placed_servers(const struct subject *subject, const char *origin
     for (uint32_t number = subject_server_count(subject) + (uint32_t)scenario->settings.value[SETTING_SPARES] + 1;
          number <= SERVER_MEMBERS_MAX; number++) {
         if (scenario->datacenters.of_server[number] != 0) {
-            g_set_error(error, COMMAND_ERROR, 0, "%s: the ensemble has no server %" G_GINT64_FORMAT, origin,
+            g_set_error(error, USAGE_ERROR, 0, "%s: the ensemble has no server %" G_GINT64_FORMAT, origin,
                         scenario_members_id(&scenario->members, number));
             return false;
         }
@@ -216,7 +216,7 @@ static bool add_places(struct subject *subject, const struct subject_options *op
          number++) {
         ok = subject->is_complete || subject_datacenter_of_server(subject, number) != 0;
         if (!ok) {
-            g_set_error(error, COMMAND_ERROR, 0,
+            g_set_error(error, USAGE_ERROR, 0,
                         "server %" G_GINT64_FORMAT " is in no data centre; add it to one with --datacenter",
                         scenario_members_id(&subject->scenario->members, number));
         }
@@ -263,7 +263,7 @@ static bool add_clients(struct subject *subject, GError **error)
     const struct scenario_datacenters *datacenters = &subject->scenario->datacenters;
     uint32_t count = settings->given[SETTING_CLIENTS] ? (uint32_t)settings->value[SETTING_CLIENTS] : CLIENTS;
     if (count == 0) {
-        g_set_error(error, COMMAND_ERROR, 0, "without clients nothing can be measured; use --set clients=1 or more");
+        g_set_error(error, USAGE_ERROR, 0, "without clients nothing can be measured; use --set clients=1 or more");
         return false;
     }
     g_autoptr(GString) places = g_string_new(NULL);

@@ -40,7 +40,7 @@ static char *outage_cell(int64_t ns, bool is_endless)
 
 static char *failure_cell(const struct assessment *assessment, const struct row_result *result)
 {
-    g_autofree char *label = command_printable(result->row->label);
+    g_autofree char *label = printable_line(result->row->label);
     uint32_t hits = result->row->may_hit_leader ? result->leader_hits.count : 0;
     return hits == 0                   ? g_strdup(label)
            : hits == assessment->seeds ? g_strdup_printf("%s (leader)", label)
@@ -173,7 +173,7 @@ static void add_table(GString *out, const struct assessment *assessment)
 
 static void add_folded(GString *out, const char *topic, int width, const char *text)
 {
-    g_autofree char *plain = command_printable(text);
+    g_autofree char *plain = printable_line(text);
     g_autofree char *line = g_strdup_printf("  %-*s  %s\n", width, topic, plain);
     g_autofree char *folded = terminal_fold(line, TEXT_WIDTH);
     g_string_append(out, folded);

@@ -90,7 +90,7 @@ static bool measure_run(const struct bench *bench, const struct case_of_bench *w
 {
     char *text = g_strdup_printf(scenario_text, which->rate, which->seconds);
     char *path = which->has_file ? g_strdup_printf("%s/zksim-bench-%d.db", bench->folder, (int)getpid()) : NULL;
-    struct scenario *scenario = scenario_parse("bench", text, strlen(text), 1, command_vocabulary(), error);
+    struct scenario *scenario = scenario_parse("bench", text, strlen(text), 1, run_vocabulary(), error);
     struct record *record = record_new();
     struct simulation_options options = {.seed = 1, .level = which->level, .version = program_version};
     bool ok = scenario != NULL && (path == NULL || (options.store = store_create(path, error)) != NULL) &&
@@ -137,7 +137,7 @@ static int measure(const struct bench *bench, const struct case_of_bench *which,
     fflush(NULL);
     pid_t child = pipe(answer) == 0 ? fork() : -1;
     if (child < 0) {
-        command_machine_failed("cannot start a process");
+        host_machine_failed("cannot start a process");
     }
     if (child == 0) {
         close(answer[0]);
@@ -151,7 +151,7 @@ static int measure(const struct bench *bench, const struct case_of_bench *which,
         return STATUS_AS_EXPECTED;
     }
     if (!WIFEXITED(status)) {
-        command_machine_failed("a process that was measuring died");
+        host_machine_failed("a process that was measuring died");
     }
     return WEXITSTATUS(status) != 0 ? WEXITSTATUS(status) : STATUS_MACHINE;
 }
@@ -272,9 +272,9 @@ int command_bench(int argc, char **argv)
         bool explores = argc == 2 && strcmp(argv[1], "explore") == 0;
         if (argc != 1 && !explores) {
             status = command_usage("bench", "the only possible argument is 'explore'");
-        } else if (!command_parse_format(format_text, &bench.format, &error) ||
-                   (repetitions_text != NULL && !command_parse_number(repetitions_text, "--repetitions", 1,
-                                                                      REPETITIONS_MAX, &repetitions, &error))) {
+        } else if (!run_parse_format(format_text, &bench.format, &error) ||
+                   (repetitions_text != NULL &&
+                    !choice_number(repetitions_text, "--repetitions", 1, REPETITIONS_MAX, &repetitions, &error))) {
             status = command_fail(error);
         } else if (bench.format == FORMAT_JUNIT) {
             status = command_usage("bench", "use --format text or --format json");

@@ -96,7 +96,7 @@ int bench_explore(unsigned repetitions, enum format format)
 {
     GError *error = NULL;
     struct scenario *scenario =
-        scenario_parse("bench", scenario_text, strlen(scenario_text), 1, command_vocabulary(), &error);
+        scenario_parse("bench", scenario_text, strlen(scenario_text), 1, run_vocabulary(), &error);
     if (scenario == NULL) {
         return command_fail(error);
     }

@@ -113,12 +113,12 @@ static bool run_cell(const struct table *table, struct cell *cell, GError **erro
     settings_set_number(&run.settings, SETTING_SERVERS, voters);
     settings_set_number(&run.settings, SETTING_OBSERVERS, cell->servers - voters);
     settings_set_number(&run.settings, SETTING_CLIENTS, cell->servers * CLIENTS_PER_SERVER);
-    struct scenario *scenario = command_load_scenario(table->scenario, table->seed, &run, error);
+    struct scenario *scenario = run_load_scenario(table->scenario, table->seed, &run, error);
     if (scenario == NULL) {
         return false;
     }
     if (!set_share_of_reads(scenario, cell->reads)) {
-        g_set_error(error, COMMAND_ERROR, 0, "%s: a line 'workload load' is needed", table->scenario);
+        g_set_error(error, USAGE_ERROR, 0, "%s: a line 'workload load' is needed", table->scenario);
         scenario_free(scenario);
         return false;
     }
@@ -279,7 +279,7 @@ static bool parse_numbers(const char *text, const char *what, uint64_t least, ui
     bool ok = true;
     for (size_t i = 0; ok && words[i] != NULL; i++) {
         uint64_t number;
-        ok = command_parse_number(words[i], what, least, most, &number, error);
+        ok = choice_number(words[i], what, least, most, &number, error);
         g_array_append_val(numbers, number);
     }
     g_strfreev(words);
@@ -317,9 +317,9 @@ int command_throughput(int argc, char **argv)
             status = command_usage("throughput", "one SCENARIO at most is possible");
         } else if (output != NULL && !plot_can_write(output)) {
             status = command_usage("throughput", "-o %s: a name that ends with .png or .svg is needed", output);
-        } else if (!command_check_run_options(&table.options, &error) ||
-                   (seed != NULL && !command_parse_number(seed, "--seed", 0, UINT64_MAX, &table.seed, &error)) ||
-                   (voters != NULL && !command_parse_number(voters, "--voters", 1, 31, &table.voters, &error)) ||
+        } else if (!run_options_check(&table.options, &error) ||
+                   (seed != NULL && !choice_number(seed, "--seed", 0, UINT64_MAX, &table.seed, &error)) ||
+                   (voters != NULL && !choice_number(voters, "--voters", 1, 31, &table.voters, &error)) ||
                    !parse_numbers(servers == NULL ? "3,5,7,9,13" : servers, "--servers", 1, 101, table.servers,
                                   &error) ||
                    !parse_numbers(reads == NULL ? "100,0" : reads, "--reads", 0, 100, table.reads, &error) ||
@@ -329,7 +329,7 @@ int command_throughput(int argc, char **argv)
             status = draw(points, output);
         }
     }
-    command_free_run_options(&table.options);
+    run_options_clear(&table.options);
     g_array_free(table.servers, TRUE);
     g_array_free(table.reads, TRUE);
     g_free(servers);

@@ -32,7 +32,7 @@ void *__libc_realloc(void *old, size_t octets);
 static void *given(void *region)
 {
     if (region == NULL) {
-        command_machine_failed(ENSURE_MEMORY);
+        host_machine_failed(ENSURE_MEMORY);
     }
     return region;
 }

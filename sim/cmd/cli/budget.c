@@ -1,12 +1,12 @@
 #include "sim/cmd/cli/budget.h"
 
-#include "sim/cmd/cli/command.h"
+#include "sim/host/status.h"
 
 bool budget_parse(const char *option, const char *text, enum quantity quantity, int64_t *value, GError **error)
 {
     bool ok = text == NULL || (quantity_parse(quantity, text, value) && *value > 0);
     if (!ok) {
-        g_set_error(error, COMMAND_ERROR, 0, "%s '%s': expected %s, and more than 0", option, text,
+        g_set_error(error, USAGE_ERROR, 0, "%s '%s': expected %s, and more than 0", option, text,
                     quantity_example(quantity));
     }
     return ok;

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "checker/guarantee.h"
-#include "sim/cmd/cli/command.h"
+#include "sim/host/status.h"
 
 const char *choice_flaws(const void *self, size_t index)
 {
@@ -27,7 +27,7 @@ bool choice_find(const char *what, const char *text, name_list *names, const voi
         }
     }
     char *message = unknown_name(what, text, names, self);
-    g_set_error_literal(error, COMMAND_ERROR, 0, message);
+    g_set_error_literal(error, USAGE_ERROR, 0, message);
     g_free(message);
     return false;
 }
@@ -42,6 +42,18 @@ bool choice_check_subject(const char *text, GError **error)
     size_t index;
     return text == NULL || choice_is_rule(text) ||
            choice_find("guarantee", text, choice_guarantees, NULL, &index, error);
+}
+
+bool choice_number(const char *text, const char *what, uint64_t least, uint64_t most, uint64_t *number, GError **error)
+{
+    GError *problem = NULL;
+    if (g_ascii_string_to_unsigned(text, 10, least, most, number, &problem)) {
+        return true;
+    }
+    g_set_error(error, USAGE_ERROR, 0, "%s '%s': expected a number from %" G_GUINT64_FORMAT " to %" G_GUINT64_FORMAT,
+                what, text, least, most);
+    g_error_free(problem);
+    return false;
 }
 
 /* ---- files ------------------------------------------------------------------------------------------------------------- */

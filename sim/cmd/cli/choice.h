@@ -6,6 +6,7 @@
 #define SIM_CMD_CLI_CHOICE_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 #include <glib.h>
 
@@ -13,6 +14,8 @@
 
 /* False with an error if no name is this text. */
 bool choice_find(const char *what, const char *text, name_list *names, const void *self, size_t *index, GError **error);
+
+bool choice_number(const char *text, const char *what, uint64_t least, uint64_t most, uint64_t *number, GError **error);
 
 /* Whether the name is that of a rule, and not of a guarantee. */
 bool choice_is_rule(const char *name);

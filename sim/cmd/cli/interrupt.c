@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 #include "protocol/base/types.h"
-#include "sim/cmd/cli/command.h"
+#include "sim/host/status.h"
 
 #define SAME_SECONDS 1 /* terminals, `timeout` and others tell a process and its group: one interrupt, not two */
 

@@ -1,6 +1,7 @@
 /* `--flaw` and `--set` with names that only the scenario's own protocol has. */
 #include "sim/cmd/cli/choice.h"
-#include "sim/cmd/cli/command.h"
+#include "sim/cmd/cli/run_options.h"
+#include "sim/host/status.h"
 #include "sim/scenario/scenario_datagrams.h"
 #include "sim/time/setting_spelling.h"
 
@@ -12,9 +13,9 @@ static bool refuse(const struct plugin_program *program, const struct program_na
     char *message =
         program == NULL ? unknown_name(what, name, ours, NULL) : unknown_name(what, name, program_name_at, own);
     if (program == NULL) {
-        g_set_error_literal(error, COMMAND_ERROR, 0, message);
+        g_set_error_literal(error, USAGE_ERROR, 0, message);
     } else {
-        g_set_error(error, COMMAND_ERROR, 0, "%s: %s%s", program->path, message,
+        g_set_error(error, USAGE_ERROR, 0, "%s: %s%s", program->path, message,
                     own->count == 0 ? "; it offers none" : "");
     }
     g_free(message);
@@ -29,7 +30,7 @@ static bool add_flaw(struct scenario *scenario, const struct run_options *option
         return true;
     }
     if (options->without_flaws && program != NULL) {
-        g_set_error(error, COMMAND_ERROR, 0, "--without-flaws also removes '%s'; leave out one of them", name);
+        g_set_error(error, USAGE_ERROR, 0, "--without-flaws also removes '%s'; leave out one of them", name);
         return false;
     }
     return scenario_plugins_add_flaw(scenario, name) ||
@@ -42,11 +43,11 @@ static bool add_setting(struct scenario *scenario, const char *name, const char 
     enum setting setting;
     struct settings unused;
     settings_default(&unused);
-    if (command_may_be_own(name, value) && setting_find_spelled(name, &setting) &&
+    if (run_may_be_own(name, value) && setting_find_spelled(name, &setting) &&
         settings_set_spelled(&unused, name, value) != SETTING_OK) {
         bool is_own = scenario_plugins_set(scenario, name, value);
         if (!is_own) {
-            command_refuse_value(setting, name, value, error);
+            run_refuse_value(setting, name, value, error);
         }
         return is_own;
     }
@@ -58,19 +59,19 @@ static bool add_setting(struct scenario *scenario, const char *name, const char 
         return true;
     }
     if (program != NULL && program_find(&program->settings, name) >= 0) {
-        g_set_error(error, COMMAND_ERROR, 0, "--set %s=%s: expected a whole number", name, value);
+        g_set_error(error, USAGE_ERROR, 0, "--set %s=%s: expected a whole number", name, value);
         return false;
     }
     g_autofree char *refusal = spelling_refusal(name);
     if (refusal != NULL) {
-        g_set_error(error, COMMAND_ERROR, 0, "--set: %s", refusal);
+        g_set_error(error, USAGE_ERROR, 0, "--set: %s", refusal);
         return false;
     }
     return spelling_find(name) != NULL ||
            refuse(program, program == NULL ? NULL : &program->settings, "setting", name, error);
 }
 
-bool command_add_own(struct scenario *scenario, const struct run_options *options, GError **error)
+bool run_add_own(struct scenario *scenario, const struct run_options *options, GError **error)
 {
     bool ok = true;
     for (char **name = options->flaw_names; ok && name != NULL && *name != NULL; name++) {

@@ -3,11 +3,14 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sim/cmd/cli/run_options.h"
 #include "sim/cmd/cli/scenario_files.h"
+#include "sim/host/status.h"
 #include "sim/run/saved_simulation.h"
 #include "sim/store/store.h"
 #include "sim/words/lookalike.h"
 #include "sim/words/output_file.h"
+#include "sim/words/printable.h"
 #include "sim/words/text_file.h"
 
 #define SET_COMMENT "# --set "
@@ -60,7 +63,7 @@ static void take_note_of(struct record *record, const char *path)
         g_free(release);
     }
     if (!record->run.finished && store_is_being_written(path)) {
-        char *name = command_printable(path);
+        char *name = printable_line(path);
         fprintf(stderr, "zksim: %s is still being written; this is its first %.3f s\n", name,
                 (double)record->run.simulated_ns / 1e9);
         g_free(name);
@@ -170,7 +173,7 @@ static bool stands_alone(const struct record *record, const char *line)
 
 static struct scenario *parse(const struct record *record, const char *text)
 {
-    return scenario_parse("scenario", text, strlen(text), record->run.seed, command_live_vocabulary(), NULL);
+    return scenario_parse("scenario", text, strlen(text), record->run.seed, run_live_vocabulary(), NULL);
 }
 
 static struct scenario *parse_without_protocol(const struct record *record)
@@ -246,7 +249,7 @@ struct scenario *recorded_scenario(const struct record *record, GError **error)
 {
     char *name = pooled(record, record->run.scenario);
     char *text = text_of(record);
-    struct scenario *scenario = scenario_parse(name, text, strlen(text), record->run.seed, command_vocabulary(), error);
+    struct scenario *scenario = scenario_parse(name, text, strlen(text), record->run.seed, run_vocabulary(), error);
     g_free(name);
     g_free(text);
     return scenario;
@@ -345,7 +348,7 @@ bool recorded_repeat(const struct record *record, struct repeat *repeat, GError 
         infer_repeat(record, repeat);
     }
     if (why != NULL) {
-        g_set_error_literal(error, COMMAND_ERROR, 0, why);
+        g_set_error_literal(error, USAGE_ERROR, 0, why);
     }
     g_free(command);
     return why == NULL;
@@ -393,7 +396,7 @@ bool recorded_is_current(const struct record *record, GError **error)
     bool is_here = path != NULL && g_file_test(path, G_FILE_TEST_IS_REGULAR);
     bool ok = is_here && (repeat.is_replay || is_text_of(record, path));
     if (!ok) {
-        g_set_error(error, COMMAND_ERROR, 0, "the run was made from '%.300s', which %s%s", repeat.path,
+        g_set_error(error, USAGE_ERROR, 0, "the run was made from '%.300s', which %s%s", repeat.path,
                     is_here ? "has changed since" : "is no file here",
                     repeat.is_replay ? "" : "; the history has its text in run.scenario_text");
     }

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "sim/cmd/cli/run_options.h"
 #include "sim/cmd/cli/scenario_files.h"
 #include "sim/words/shell_word.h"
 
@@ -17,7 +18,7 @@ static void add_option(GString *line, const char *option, const char *value)
     }
 }
 
-char *command_options_of_run(const struct run_options *options)
+char *repeat_options(const struct run_options *options)
 {
     GString *line = g_string_new(options->without_flaws ? " --without-flaws" : "");
     g_string_append(line, options->strict ? " --strict" : "");
@@ -39,14 +40,14 @@ char *repeat_text(const struct repeat *repeat)
     if (repeat->is_replay) {
         add_option(line, "--settle", repeat->settle);
     } else {
-        char *more = command_options_of_run(&repeat->options);
+        char *more = repeat_options(&repeat->options);
         g_string_append_printf(line, " --seed %" G_GUINT64_FORMAT "%s", repeat->seed, more);
         g_free(more);
     }
     return g_string_free(line, FALSE);
 }
 
-char *command_line_of_run(const char *scenario, uint64_t seed, const struct run_options *options)
+char *repeat_of_run(const char *scenario, uint64_t seed, const struct run_options *options)
 {
     const struct repeat repeat = {.path = scenario_to_type(scenario), .seed = seed, .options = *options};
     char *line = repeat_text(&repeat);
@@ -60,6 +61,24 @@ char *repeat_of_replay(const char *schedule, const char *settle)
     char *line = repeat_text(&repeat);
     repeat_clear(&repeat);
     return line;
+}
+
+static struct {
+    const char *scenario;
+    uint64_t seed;
+    const struct run_options *options;
+} running;
+
+void repeat_now_running(const char *scenario, uint64_t seed, const struct run_options *options)
+{
+    running.scenario = scenario;
+    running.seed = seed;
+    running.options = options;
+}
+
+char *repeat_of_running(void)
+{
+    return running.scenario == NULL ? NULL : repeat_of_run(running.scenario, running.seed, running.options);
 }
 
 /* ---- reading -------------------------------------------------------------------------------------------------- */
@@ -129,6 +148,6 @@ void repeat_clear(struct repeat *repeat)
 {
     g_free(repeat->path);
     g_free(repeat->settle);
-    command_free_run_options(&repeat->options);
+    run_options_clear(&repeat->options);
     *repeat = (struct repeat){0};
 }

@@ -1,11 +1,11 @@
-/* repeat.h -- The command that repeats a run.  repeat_text() writes every one of them, also that of command_line_of_run().
+/* repeat.h -- The command that repeats a run.  repeat_text() writes every one of them, also that of repeat_of_run().
  *
  * Histories and shards keep such commands.  What they say is parsed and written anew, so that no file makes zksim print another command.
  */
 #ifndef SIM_CMD_CLI_REPEAT_H
 #define SIM_CMD_CLI_REPEAT_H
 
-#include "sim/cmd/cli/command.h"
+#include "sim/cmd/cli/run_options.h"
 
 struct repeat {
     char *path; /* of the scenario or schedule, as it is to be typed */
@@ -25,5 +25,17 @@ void repeat_clear(struct repeat *repeat);
 
 /* The command that replays a schedule, in a new string; `settle` may be NULL. */
 char *repeat_of_replay(const char *schedule, const char *settle);
+
+/* What the command that repeats a run has behind its seed: "" or " --flaw NAME..."; in a new string. */
+char *repeat_options(const struct run_options *options);
+
+/* The command that repeats a run, in a new string (repeat.h). */
+char *repeat_of_run(const char *scenario, uint64_t seed, const struct run_options *options);
+
+/* Tells ensure_failed() what is running, for its message; NULL: nothing.  The texts stay the caller's. */
+void repeat_now_running(const char *scenario, uint64_t seed, const struct run_options *options);
+
+/* Returns the command that repeats that run in a new string, or NULL. */
+char *repeat_of_running(void);
 
 #endif

@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "sim/cmd/cli/choice.h"
-#include "sim/cmd/cli/command.h"
 #include "sim/cmd/cli/installed.h"
+#include "sim/host/status.h"
 #include "sim/words/scenario_line.h"
 
 /* ---- folders ------------------------------------------------------------------------------------------------------ */
@@ -253,11 +253,11 @@ static void refuse_unknown(const GPtrArray *library, const struct wanted *wanted
     const char *near = nearest_name(wanted->name, known_name, library);
     char *folder = find_folder(wanted->text);
     if (folder != NULL) {
-        g_set_error(error, COMMAND_ERROR, 0, "%s is a folder; 'zksim sweep' runs all scenarios in it", folder);
+        g_set_error(error, USAGE_ERROR, 0, "%s is a folder; 'zksim sweep' runs all scenarios in it", folder);
     } else if (near != NULL) {
-        g_set_error(error, COMMAND_ERROR, 0, "%s: No such file or scenario; did you mean '%s'?", wanted->text, near);
+        g_set_error(error, USAGE_ERROR, 0, "%s: No such file or scenario; did you mean '%s'?", wanted->text, near);
     } else {
-        g_set_error(error, COMMAND_ERROR, 0, "%s: No such file or scenario; 'zksim list scenarios' shows them",
+        g_set_error(error, USAGE_ERROR, 0, "%s: No such file or scenario; 'zksim list scenarios' shows them",
                     wanted->text);
     }
     g_free(folder);
@@ -286,7 +286,7 @@ static char *choose(const GPtrArray *library, const struct wanted *wanted, GErro
     if (count == 0) {
         refuse_unknown(library, wanted, error);
     } else if (count > 1) {
-        g_set_error(error, COMMAND_ERROR, 0, "%s: %u scenarios have this name; choose one of %s", wanted->text, count,
+        g_set_error(error, USAGE_ERROR, 0, "%s: %u scenarios have this name; choose one of %s", wanted->text, count,
                     names->str);
     }
     g_string_free(names, TRUE);
@@ -303,7 +303,7 @@ static bool refuse_misspelt(const char *path, GError **error)
 {
     char *near = g_file_test(path, G_FILE_TEST_EXISTS) ? NULL : choice_nearest_file(path);
     if (near != NULL) {
-        g_set_error(error, COMMAND_ERROR, 0, "%s: No such file; did you mean '%s'?", path, near);
+        g_set_error(error, USAGE_ERROR, 0, "%s: No such file; did you mean '%s'?", path, near);
     }
     g_free(near);
     return near != NULL;
@@ -347,7 +347,7 @@ static bool add_named(GPtrArray *files, const char *name, GError **error)
     guint before = files->len;
     bool ok = add_folder(files, folder, NULL, error);
     if (ok && files->len == before) {
-        g_set_error(error, COMMAND_ERROR, 0, "there is no scenario in %s", folder);
+        g_set_error(error, USAGE_ERROR, 0, "there is no scenario in %s", folder);
         ok = false;
     }
     g_free(folder);

@@ -10,7 +10,7 @@ static void refuse_seeds(const char *text, GError **error)
     const char *last = text + first + strcspn(text + first, digits);
     bool has_two = first > 0 && last[0] != '\0' && last[strspn(last, digits)] == '\0';
     char *meant = has_two ? g_strdup_printf("; did you mean %.*s..%s?", (int)first, text, last) : g_strdup("");
-    g_set_error(error, COMMAND_ERROR, 0, "--seeds '%s': expected A..B, such as 1..100, or one number%s", text, meant);
+    g_set_error(error, USAGE_ERROR, 0, "--seeds '%s': expected A..B, such as 1..100, or one number%s", text, meant);
     g_free(meant);
 }
 
@@ -26,7 +26,7 @@ bool seeds_parse(const char *text, uint64_t *first_seed, uint64_t *last_seed, GE
         refuse_seeds(text, error);
         return false;
     }
-    return command_parse_number(last, "--seeds", *first_seed, *first_seed + SEEDS_MAX, last_seed, error);
+    return choice_number(last, "--seeds", *first_seed, *first_seed + SEEDS_MAX, last_seed, error);
 }
 
 bool seeds_parse_shard(const char *text, uint64_t *shard, uint64_t *shards, GError **error)
@@ -38,8 +38,8 @@ bool seeds_parse_shard(const char *text, uint64_t *shard, uint64_t *shards, GErr
     }
     const char *slash = strchr(text, '/');
     char *first = slash == NULL ? g_strdup("") : g_strndup(text, (gsize)(slash - text));
-    bool ok = command_parse_number(slash == NULL ? text : slash + 1, "--shard K/M: M", 1, 1000000, shards, error) &&
-              command_parse_number(first, "--shard K/M: K", 1, *shards, shard, error);
+    bool ok = choice_number(slash == NULL ? text : slash + 1, "--shard K/M: M", 1, 1000000, shards, error) &&
+              choice_number(first, "--shard K/M: K", 1, *shards, shard, error);
     g_free(first);
     return ok;
 }

@@ -281,7 +281,7 @@ struct comparison *compare_run(const struct compare_order *order, GError **error
 {
     struct threshold thresholds[MEASURE_COUNT];
     if (order->seed_count * g_strv_length(order->scenarios) > COMPARE_RUNS_MAX) {
-        g_set_error(error, COMMAND_ERROR, 0, "--seeds: a comparison has at most %u runs of each side; use fewer seeds",
+        g_set_error(error, USAGE_ERROR, 0, "--seeds: a comparison has at most %u runs of each side; use fewer seeds",
                     COMPARE_RUNS_MAX);
         return NULL;
     }

@@ -38,7 +38,7 @@ static bool take_texts(const struct compare_texts *texts, struct compare_order *
     if ((texts->seeds != NULL && !parse_seeds(texts->seeds, order, error)) ||
         !budget_parse("--time", texts->time, QUANTITY_DURATION, &order->time_ns, error) ||
         !budget_parse("--timeout", texts->timeout, QUANTITY_DURATION, &order->timeout_ns, error) ||
-        (texts->jobs != NULL && !command_parse_number(texts->jobs, "-j", 1, COMPARE_JOBS_MAX, &jobs, error)) ||
+        (texts->jobs != NULL && !choice_number(texts->jobs, "-j", 1, COMPARE_JOBS_MAX, &jobs, error)) ||
         (texts->format != NULL && !choice_find("format", texts->format, name_in_strings, forms, form, error))) {
         return false;
     }

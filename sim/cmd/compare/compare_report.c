@@ -31,7 +31,7 @@ static void add_line(const struct page *page, bool is_item, const char *format, 
         markdown_add_sentence(page->out, line);
         g_string_append(page->out, "\n\n");
     } else {
-        g_autofree char *printable = command_printable(line);
+        g_autofree char *printable = printable_line(line);
         g_string_append_printf(page->out, "%s%s\n", is_item ? "  " : "", printable);
     }
 }

@@ -68,7 +68,7 @@ static bool parse_named(const char *text, const char *amount, struct threshold *
     bool is_time = measure_info((enum measure)index)->is_time;
     if (!parse_amount(amount, QUANTITY_PERCENT, 1e6, &thresholds[index]) &&
         !parse_amount(amount, is_time ? QUANTITY_DURATION : QUANTITY_FACTOR, is_time ? 1 : 1e3, &thresholds[index])) {
-        g_set_error(error, COMMAND_ERROR, 0, "--threshold %s: expected how much worse it may get, such as 10%% or %s",
+        g_set_error(error, USAGE_ERROR, 0, "--threshold %s: expected how much worse it may get, such as 10%% or %s",
                     text, is_time ? "50ms" : "0.5");
         return false;
     }
@@ -86,7 +86,7 @@ bool thresholds_parse(char *const *texts, struct threshold thresholds[MEASURE_CO
             return false;
         }
         if (equals == NULL && !parse_amount(*texts, QUANTITY_PERCENT, 1e6, &for_all)) {
-            g_set_error(error, COMMAND_ERROR, 0,
+            g_set_error(error, USAGE_ERROR, 0,
                         "--threshold %s: expected a percentage for all measures, such as 10%%, or MEASURE=AMOUNT, such "
                         "as time-to-elect=50ms",
                         *texts);

@@ -23,7 +23,7 @@ static char *history_path(const struct comparison *comparison, guint side)
 bool parting_check_folder(const char *folder, GError **error)
 {
     if (folder != NULL && (g_mkdir_with_parents(folder, 0777) != 0 || access(folder, W_OK) != 0)) {
-        g_set_error(error, COMMAND_ERROR, 0, "--out %s: %s", folder, g_strerror(errno));
+        g_set_error(error, USAGE_ERROR, 0, "--out %s: %s", folder, g_strerror(errno));
         return false;
     }
     for (guint side = 0; folder != NULL && side < SIDE_COUNT; side++) {
@@ -31,7 +31,7 @@ bool parting_check_folder(const char *folder, GError **error)
         g_autoptr(GError) problem = NULL;
         record_free(g_file_test(path, G_FILE_TEST_EXISTS) ? store_load(path, &problem) : NULL);
         if (problem != NULL) {
-            g_set_error(error, COMMAND_ERROR, 0, "--out would overwrite %s, which is not a history; remove it first",
+            g_set_error(error, USAGE_ERROR, 0, "--out would overwrite %s, which is not a history; remove it first",
                         path);
             return false;
         }

@@ -90,7 +90,7 @@ static char *sentence_of(const struct course *course, const struct act *act)
     g_autofree char *sentence =
         g_strdup_printf("at %" G_GINT64_FORMAT ".%09" G_GINT64_FORMAT " s, %s: %s",
                         act->time_ns / (int64_t)NS_PER_SECOND, act->time_ns % (int64_t)NS_PER_SECOND, who, what);
-    return command_printable(sentence);
+    return printable_line(sentence);
 }
 
 /* Descriptions leave something out, so two different events may read the same. */
@@ -183,7 +183,7 @@ static bool is_context(GPtrArray *names, const struct course *course, const stru
 static void add_row(struct diagram *diagram, const struct course *course, const struct act *act, int width)
 {
     g_autofree char *words = describe(course, act);
-    g_autofree char *printable = command_printable(words);
+    g_autofree char *printable = printable_line(words);
     g_autofree char *text = g_str_to_ascii(printable, "C"); /* a diagram takes a byte for a column */
     g_autofree char *label = g_strndup(text, (gsize)(width - NOTE_MARGIN));
     struct diagram_row row = {.kind = act->kind == ACT_FAULT ? DIAGRAM_BAND : DIAGRAM_NOTE,

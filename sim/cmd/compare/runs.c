@@ -239,7 +239,7 @@ static bool finish_batch(struct runner *runner, const struct batch *batch, const
     uint64_t seed = comparison->order->first_seed + batch->first + taken;
     g_autoptr(GError) problem = NULL;
     if (!side_check(comparison, side, batch->scenario, child, &problem)) {
-        g_autofree char *where = command_status_of(problem) == STATUS_USAGE || taken == batch->count
+        g_autofree char *where = status_of_error(problem) == STATUS_USAGE || taken == batch->count
                                      ? g_strdup("")
                                      : g_strdup_printf(" (seed %" G_GUINT64_FORMAT ")", seed);
         g_set_error(error, problem->domain, problem->code, "%s%s", problem->message, where);

@@ -85,9 +85,8 @@ bool side_check(const struct comparison *comparison, const struct side *side, gu
     bool refuses = status_of(child) == STATUS_USAGE;
     g_autofree char *fate = fate_of(comparison->order, child);
     g_autofree char *why = side_message(comparison, side, scenario, fate);
-    g_set_error(error, refuses ? COMMAND_ERROR : G_FILE_ERROR, refuses ? 0 : G_FILE_ERROR_AGAIN,
-                "the %s side %s %s: %s", side->name, refuses ? "refuses" : "failed in",
-                comparison->scenarios[scenario].name, why);
+    g_set_error(error, refuses ? USAGE_ERROR : G_FILE_ERROR, refuses ? 0 : G_FILE_ERROR_AGAIN, "the %s side %s %s: %s",
+                side->name, refuses ? "refuses" : "failed in", comparison->scenarios[scenario].name, why);
     return false;
 }
 
@@ -103,7 +102,7 @@ static struct child *start(const struct side *side, GPtrArray *arguments, GError
     if (child == NULL) {
         bool is_machine = problem->domain != G_SPAWN_ERROR || problem->code == G_SPAWN_ERROR_FORK ||
                           problem->code == G_SPAWN_ERROR_NOMEM;
-        g_set_error(error, is_machine ? G_FILE_ERROR : COMMAND_ERROR, is_machine ? G_FILE_ERROR_AGAIN : 0,
+        g_set_error(error, is_machine ? G_FILE_ERROR : USAGE_ERROR, is_machine ? G_FILE_ERROR_AGAIN : 0,
                     "the %s side cannot start: %s", side->name, problem->message);
     }
     return child;
@@ -146,7 +145,7 @@ static char *ask(const struct compare_order *order, const struct side *side, con
         g_autofree char *asked = g_strjoinv(" ", (char **)(uintptr_t)question);
         g_autofree char *why =
             status_of(child) == STATUS_AS_EXPECTED ? g_strdup("it printed something else") : fate_of(order, child);
-        g_set_error(error, COMMAND_ERROR, 0, "--%s %s is not a working zksim: when asked for '%s', %s", side->name,
+        g_set_error(error, USAGE_ERROR, 0, "--%s %s is not a working zksim: when asked for '%s', %s", side->name,
                     side->program, asked, why);
     }
     child_free(child);
@@ -164,7 +163,7 @@ static bool find_program(struct side *side, const char *named, GError **error)
         side->program = g_find_program_in_path(named);
     }
     if (side->program == NULL || !g_file_test(side->program, G_FILE_TEST_IS_EXECUTABLE)) {
-        g_set_error(error, COMMAND_ERROR, 0,
+        g_set_error(error, USAGE_ERROR, 0,
                     "--%s '%s' is not a program; name a build of zksim, or use --%s-protocol for your own protocol",
                     side->name, named == NULL ? "zksim" : named, side->name);
         return false;

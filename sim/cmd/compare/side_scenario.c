@@ -77,7 +77,7 @@ static char *choose_protocol(const struct side *side, const char *named, const c
                                                               : NULL;
     if (file == NULL) {
         g_autofree char *name = g_path_get_basename(own);
-        g_set_error(error, COMMAND_ERROR, 0, "--%s-protocol %s: %s%s", side->name, named,
+        g_set_error(error, USAGE_ERROR, 0, "--%s-protocol %s: %s%s", side->name, named,
                     is_folder ? "the folder has no file " : "there is no such file or folder", is_folder ? name : "");
     }
     return file;
@@ -103,8 +103,8 @@ static bool set_protocol(char **line, const char *scenario, const char *name, co
 {
     g_autofree char *own = protocol_path_find(scenario, name);
     if (named == NULL && own == NULL) {
-        g_set_error(error, COMMAND_ERROR, 0,
-                    "%s: there is no file '%.200s' beside the scenario or in the current folder", scenario, name);
+        g_set_error(error, USAGE_ERROR, 0, "%s: there is no file '%.200s' beside the scenario or in the current folder",
+                    scenario, name);
         return false;
     }
     g_autofree char *file =
@@ -114,8 +114,8 @@ static bool set_protocol(char **line, const char *scenario, const char *name, co
         return false;
     }
     if (strchr(path, '\n') != NULL || strstr(path, " #") != NULL) {
-        g_autofree char *shown = command_printable(path);
-        g_set_error(error, COMMAND_ERROR, 0, "%s: a scenario cannot name a path with a newline or ' #'; move the file",
+        g_autofree char *shown = printable_line(path);
+        g_set_error(error, USAGE_ERROR, 0, "%s: a scenario cannot name a path with a newline or ' #'; move the file",
                     shown);
         return false;
     }
@@ -153,7 +153,7 @@ static bool prepare(struct comparison *comparison, guint scenario, const char *t
         has_protocol = has_protocol || name != NULL;
     }
     if (named != NULL && !has_protocol) {
-        g_set_error(error, COMMAND_ERROR, 0, "--%s-protocol: %s has no 'protocol' line to replace", side->name, path);
+        g_set_error(error, USAGE_ERROR, 0, "--%s-protocol: %s has no 'protocol' line to replace", side->name, path);
         return false;
     }
     /* A pipe can be read only once, and /dev/stdin means another file to another process. */

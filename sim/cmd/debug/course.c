@@ -1,18 +1,20 @@
 #include "sim/cmd/debug/course.h"
 
 #include "sim/cmd/cli/recorded.h"
+#include "sim/cmd/cli/run_options.h"
 #include "sim/cmd/render/saved.h"
+#include "sim/host/status.h"
 #include "sim/schedules/replay.h"
 #include "sim/words/text_file.h"
 
 static void refuse(GError **error, const char *path, const char *why)
 {
-    g_set_error(error, COMMAND_ERROR, 0, "%s: %s", path, why);
+    g_set_error(error, USAGE_ERROR, 0, "%s: %s", path, why);
 }
 
 static bool open_replay(struct course *course, const struct repeat *repeat, GError **error)
 {
-    course->schedule = schedule_load(repeat->path, command_vocabulary(), error);
+    course->schedule = schedule_load(repeat->path, run_vocabulary(), error);
     if (course->schedule != NULL && repeat->settle != NULL) {
         int64_t *settle_ns = &course->schedule->settle_ns;
         if (!quantity_parse(QUANTITY_DURATION, repeat->settle, settle_ns) || *settle_ns > SCENARIO_TIME_NS_MAX) {
@@ -32,7 +34,7 @@ static bool open_run(struct course *course, const struct record *record, struct 
     if (course->scenario != NULL && course->options->without_flaws) {
         scenario_remove_flaws(course->scenario);
     }
-    return course->scenario != NULL && command_check_run_options(course->options, error);
+    return course->scenario != NULL && run_options_check(course->options, error);
 }
 
 /* A history holds all inputs of its run, except a schedule, a protocol and data directories. */
@@ -73,12 +75,12 @@ bool course_open(struct course *course, const char *path, const char *seed_text,
         return open_history(course, path, error);
     }
     if (is_schedule) {
-        course->schedule = schedule_load(path, command_vocabulary(), error);
+        course->schedule = schedule_load(path, run_vocabulary(), error);
         saved_tell(path, course->schedule == NULL ? 0 : course->schedule->simulation);
         return course->schedule != NULL;
     }
-    if (command_check_run_options(options, error)) {
-        course->scenario = command_load_with_seed(path, seed_text, &course->seed, options, error);
+    if (run_options_check(options, error)) {
+        course->scenario = run_load_with_seed(path, seed_text, &course->seed, options, error);
     }
     saved_tell(path, course->scenario == NULL ? 0 : simulation_of_scenario(course->scenario));
     return course->scenario != NULL;

@@ -2,7 +2,7 @@
 #ifndef SIM_CMD_DEBUG_COURSE_H
 #define SIM_CMD_DEBUG_COURSE_H
 
-#include "sim/cmd/cli/command.h"
+#include "sim/cmd/cli/run_options.h"
 #include "sim/schedules/schedule.h"
 
 struct course {

@@ -69,7 +69,7 @@ static int run_until_stop(struct course *course, uint64_t seq)
     struct stop stop = {.record = record, .seq = seq};
     bool ok = course_run(course, stop_at_gate, &stop, record, &error);
     if (ok && !stop.is_found) {
-        g_set_error(&error, COMMAND_ERROR, 0,
+        g_set_error(&error, USAGE_ERROR, 0,
                     "--break %" G_GUINT64_FORMAT ": the run ends with number %" G_GUINT64_FORMAT, seq, record->seq);
         ok = false;
     }
@@ -125,7 +125,7 @@ static int debug(const char *path, const char *seed, const char *break_text, str
     GError *error = NULL;
     struct course course;
     uint64_t seq = 0;
-    if (break_text != NULL && !command_parse_number(break_text, "--break", 1, INT64_MAX, &seq, &error)) {
+    if (break_text != NULL && !choice_number(break_text, "--break", 1, INT64_MAX, &seq, &error)) {
         return command_fail(error);
     }
     int status;
@@ -163,7 +163,7 @@ int command_debug(int argc, char **argv)
         status = argc == 2 ? debug(argv[1], seed, break_text, &options, arguments)
                            : command_usage("debug", "one SCENARIO is needed");
     }
-    command_free_run_options(&options);
+    run_options_clear(&options);
     g_strfreev(arguments);
     g_free(seed);
     g_free(break_text);

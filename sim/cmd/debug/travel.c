@@ -6,7 +6,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "sim/cmd/cli/command.h"
+#include "sim/host/status.h"
 
 #define SAVED_MAX 40U
 #define APART_FIRST 4000U /* events between two copies, at first */
@@ -142,7 +142,7 @@ static void wait_here(struct travel *travel)
         pid_t parent = getpid();
         pid_t worker = message.kind == MESSAGE_GO ? fork() : -1;
         if (worker == 0) {
-            command_be_worker(parent);
+            host_be_worker(parent);
             travel->role = ROLE_VISITOR;
             travel->goal = message.goal;
             return;
@@ -193,14 +193,14 @@ static void save(struct travel *travel)
     }
     travel->next = travel->here.events + travel->apart;
     if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
-        command_machine_failed("cannot make a pair of sockets");
+        host_machine_failed("cannot make a pair of sockets");
     }
     struct saved saved = {travel->here, fork(), ends[0]};
     if (saved.pid < 0) {
-        command_machine_failed("cannot start a process");
+        host_machine_failed("cannot start a process");
     }
     if (saved.pid == 0) {
-        command_be_worker(parent);
+        host_be_worker(parent);
         for (guint i = 0; i < travel->saved->len; i++) {
             close(saved_at(travel, i)->socket); /* else the others would never see them closed */
         }
@@ -298,7 +298,7 @@ struct place travel_to(struct travel *travel, struct goal goal)
     const struct message message = {.kind = MESSAGE_GO, .goal = goal};
     int socket = saved_at(travel, travel->current)->socket;
     if (!transmit(socket, &message, sizeof message) || !receive(socket, &travel->here, sizeof travel->here)) {
-        command_machine_failed("a copy of the run died");
+        host_machine_failed("a copy of the run died");
     }
     return travel->here;
 }
@@ -310,12 +310,12 @@ char *travel_ask(struct travel *travel, const char *question)
     size_t length = 0;
     if (!transmit(socket, &message, sizeof message) || !transmit(socket, question, message.length) ||
         !receive(socket, &length, sizeof length)) {
-        command_machine_failed("a copy of the run died");
+        host_machine_failed("a copy of the run died");
     }
     char *text = g_malloc(length + 1);
     text[length] = '\0';
     if (!receive(socket, text, length)) {
-        command_machine_failed("a copy of the run died");
+        host_machine_failed("a copy of the run died");
     }
     return text;
 }

@@ -33,17 +33,17 @@ static bool check_names(const struct run_options *run, GError **error)
     static const enum setting drawn[] = {SETTING_SERVERS, SETTING_OBSERVERS, SETTING_CLIENTS};
     for (size_t i = 0; i < ARRAY_LENGTH(drawn); i++) {
         if (run->settings.given[drawn[i]]) {
-            g_set_error(error, COMMAND_ERROR, 0, "--set %s: each seed draws that number; leave the option out",
+            g_set_error(error, USAGE_ERROR, 0, "--set %s: each seed draws that number; leave the option out",
                         setting_info(drawn[i])->name);
             return false;
         }
     }
     if (run->format == FORMAT_JUNIT) {
-        g_set_error(error, COMMAND_ERROR, 0, "--format: 'drawn' prints text or json");
+        g_set_error(error, USAGE_ERROR, 0, "--format: 'drawn' prints text or json");
         return false;
     }
-    struct scenario *scenario = scenario_parse("drawn", empty, strlen(empty), 1, command_vocabulary(), error);
-    bool are_known = scenario != NULL && command_add_own(scenario, run, error);
+    struct scenario *scenario = scenario_parse("drawn", empty, strlen(empty), 1, run_vocabulary(), error);
+    bool are_known = scenario != NULL && run_add_own(scenario, run, error);
     scenario_free(scenario);
     return are_known;
 }
@@ -54,13 +54,13 @@ static bool read_budget(const struct order *order, struct budget *budget, GError
     if (!budget_parse("--time", order->time, QUANTITY_DURATION, &budget->time_ns, error) ||
         (order->seeds != NULL && !seeds_parse(order->seeds, &first, &last, error)) ||
         !seeds_parse_shard(order->shard, &shard, &shards, error) ||
-        (order->jobs != NULL && !command_parse_number(order->jobs, "-j", 1, POOL_JOBS_MAX, &jobs, error))) {
+        (order->jobs != NULL && !choice_number(order->jobs, "-j", 1, POOL_JOBS_MAX, &jobs, error))) {
         return false;
     }
     budget->seeds = (struct seed_series){first + shard - 1, shards, (last - first + 1 + shards - shard) / shards};
     budget->jobs = (unsigned)jobs;
     if (order->folder != NULL && g_mkdir_with_parents(order->folder, 0777) != 0) {
-        g_set_error(error, COMMAND_ERROR, 0, "--out %s: %s", order->folder, g_strerror(errno));
+        g_set_error(error, USAGE_ERROR, 0, "--out %s: %s", order->folder, g_strerror(errno));
         return false;
     }
     return true;
@@ -71,7 +71,7 @@ static bool read_budget(const struct order *order, struct budget *budget, GError
 static bool check_begun(const struct growth *growth, GError **error)
 {
     if (growth->trial.end == TRIAL_REFUSED) {
-        g_set_error_literal(error, COMMAND_ERROR, 0, growth->trial.explanation);
+        g_set_error_literal(error, USAGE_ERROR, 0, growth->trial.explanation);
     }
     return growth->trial.end != TRIAL_REFUSED;
 }
@@ -81,7 +81,7 @@ static int print_scenario(const struct order *order, const struct trial_options 
     GError *error = NULL;
     uint64_t seed;
     struct growth growth;
-    if (!command_parse_number(order->print, "--print", 0, UINT64_MAX, &seed, &error)) {
+    if (!choice_number(order->print, "--print", 0, UINT64_MAX, &seed, &error)) {
         return command_fail(error);
     }
     growth_run(seed, options, &growth);
@@ -131,9 +131,8 @@ static int perform(struct order *order)
 {
     GError *error = NULL;
     struct trial_options options = {.run = &order->run, .states = TRIAL_STATES_DEFAULT};
-    if (!command_check_run_options(&order->run, &error) || !check_names(&order->run, &error) ||
-        (order->states != NULL &&
-         !command_parse_number(order->states, "--states", 1, STATES_MAX, &options.states, &error))) {
+    if (!run_options_check(&order->run, &error) || !check_names(&order->run, &error) ||
+        (order->states != NULL && !choice_number(order->states, "--states", 1, STATES_MAX, &options.states, &error))) {
         return command_fail(error);
     }
     return order->print != NULL ? print_scenario(order, &options) : sweep(order, &options);
@@ -176,7 +175,7 @@ int command_drawn(int argc, char **argv)
                      ? command_usage("drawn", "expected --seeds A..B or --time TIME, or else --print SEED")
                      : perform(&order);
     }
-    command_free_run_options(&order.run);
+    run_options_clear(&order.run);
     char *texts[] = {order.seeds, order.time, order.shard, order.jobs, order.states, order.folder, order.print};
     for (size_t i = 0; i < ARRAY_LENGTH(texts); i++) {
         g_free(texts[i]);

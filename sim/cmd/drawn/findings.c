@@ -30,7 +30,7 @@ struct report {
 
 static char *command_of(uint64_t seed, const struct trial_options *options)
 {
-    g_autofree char *more = command_options_of_run(options->run);
+    g_autofree char *more = repeat_options(options->run);
     GString *line = g_string_new(NULL);
     g_string_printf(line, "zksim drawn --seeds %" PRIu64 "%s", seed, more);
     if (options->states != TRIAL_STATES_DEFAULT) {

@@ -45,10 +45,10 @@ static void start(struct pool *pool, unsigned job)
     uint64_t number = pool->started++;
     pid_t parent = getpid(), process = pipe(ends) == 0 ? fork() : -1;
     if (process < 0) {
-        command_machine_failed("cannot start a process");
+        host_machine_failed("cannot start a process");
     }
     if (process == 0) {
-        command_be_worker(parent);
+        host_be_worker(parent);
         growth_run(pool->seeds.first + number * pool->seeds.step, pool->options,
                    &pool->results[number % pool->capacity]);
         _exit(STATUS_AS_EXPECTED);
@@ -89,7 +89,7 @@ struct growth *pool_next(struct pool *pool)
     int ended = poll(pool->ends, pool->job_count, is_ready(pool) ? 0 : MOMENT_MS);
     for (unsigned i = 0; i < pool->job_count && ended > 0; i++) {
         if (pool->ends[i].revents != 0 && !finish(pool, i)) {
-            command_machine_failed("a search ran out of memory or processes, or was killed");
+            host_machine_failed("a search ran out of memory or processes, or was killed");
         }
     }
     return is_ready(pool) ? &pool->results[pool->returned++ % pool->capacity] : NULL;

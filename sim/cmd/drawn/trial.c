@@ -23,7 +23,7 @@ void *trial_shared_memory(size_t octets)
 {
     void *memory = mmap(NULL, octets, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     if (memory == MAP_FAILED) {
-        command_machine_failed(ENSURE_MEMORY);
+        host_machine_failed(ENSURE_MEMORY);
     }
     return memory;
 }
@@ -82,7 +82,7 @@ static _Noreturn void explore(const struct outline *outline, const struct trial_
     const char *text = outline_text(outline, options->run);
     char *name = g_strdup_printf("the scenario of seed %" G_GUINT64_FORMAT, outline->seed);
     struct explorer *explorer = NULL;
-    const struct scenario *scenario = scenario_parse(name, text, strlen(text), 1, command_vocabulary(), &error);
+    const struct scenario *scenario = scenario_parse(name, text, strlen(text), 1, run_vocabulary(), &error);
     setrlimit(RLIMIT_CORE, &(struct rlimit){0, 0});
     set_watchdog(STEP_SECONDS);
     if (scenario != NULL) {
@@ -97,8 +97,8 @@ static _Noreturn void explore(const struct outline *outline, const struct trial_
         watched_sites = space_sites(explorer->space);
         explorer_run(explorer);
         judge(explorer, trial);
-    } else if (command_status_of(error) == STATUS_MACHINE) {
-        command_machine_failed(error->message);
+    } else if (status_of_error(error) == STATUS_MACHINE) {
+        host_machine_failed(error->message);
     } else {
         trial->end = TRIAL_REFUSED;
         g_strlcpy(trial->explanation, error->message, sizeof trial->explanation);
@@ -142,10 +142,10 @@ struct trial trial_run(const struct outline *outline, const struct trial_options
     struct trial *shared = trial_shared_memory(sizeof *shared);
     pid_t parent = getpid(), child = pipe(complaints) == 0 ? fork() : -1;
     if (child < 0) {
-        command_machine_failed("cannot start a process");
+        host_machine_failed("cannot start a process");
     }
     if (child == 0) {
-        command_be_worker(parent);
+        host_be_worker(parent);
         dup2(complaints[1], STDERR_FILENO);
         explore(outline, options, shared);
     }
@@ -158,7 +158,7 @@ struct trial trial_run(const struct outline *outline, const struct trial_options
     struct trial trial = *shared;
     munmap(shared, sizeof *shared);
     if (WIFSIGNALED(status) ? WTERMSIG(status) == SIGKILL : WEXITSTATUS(status) == STATUS_WORKER_MACHINE) {
-        command_machine_failed("a search ran out of memory, or was killed");
+        host_machine_failed("a search ran out of memory, or was killed");
     }
     if (WIFEXITED(status) && WEXITSTATUS(status) == STATUS_ENDLESS) {
         return (struct trial){.end = TRIAL_ENDLESS, .explanation = "a step of a node did not end"};

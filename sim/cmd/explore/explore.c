@@ -94,7 +94,7 @@ static bool check_subjects(const struct order *order, const struct search_option
     if (order->check == NULL || missing == 0) {
         return true;
     }
-    g_set_error(error, COMMAND_ERROR, 0, "--check: no node in %s can break %s", explorer->scenario->name,
+    g_set_error(error, USAGE_ERROR, 0, "--check: no node in %s can break %s", explorer->scenario->name,
                 guarantee_info((enum guarantee_id)__builtin_ctzll(missing))->name);
     return false;
 }
@@ -199,7 +199,7 @@ static bool read_plan(const struct order *order, struct explore_plan *plan, GErr
     struct explore_key key;
     for (size_t i = 0; explore_key(i, &key); i++) {
         if (order->keys[i] != NULL && explore_plan_set(plan, key.name, order->keys[i]) != EXPLORE_SET_OK) {
-            g_set_error(error, COMMAND_ERROR, 0, "--%s takes %s, not '%s' (%s)", key.name, key.value, order->keys[i],
+            g_set_error(error, USAGE_ERROR, 0, "--%s takes %s, not '%s' (%s)", key.name, key.value, order->keys[i],
                         key.description);
             return false;
         }
@@ -243,10 +243,10 @@ static void refuse_check(const char *name, GError **error)
     enum guarantee_id id;
     if (!guarantee_find(name, &id)) {
         char *message = unknown_name("guarantee", name, choice_guarantees, NULL);
-        g_set_error(error, COMMAND_ERROR, 0, "--check: %s", message);
+        g_set_error(error, USAGE_ERROR, 0, "--check: %s", message);
         g_free(message);
     } else {
-        g_set_error(error, COMMAND_ERROR, 0,
+        g_set_error(error, USAGE_ERROR, 0,
                     "--check: the explorer cannot watch %s; use 'zksim run' or 'zksim sweep' instead", name);
     }
 }
@@ -308,13 +308,13 @@ static int explore_file(const char *path, struct order *order)
 {
     GError *error = NULL;
     uint64_t seed = 1, jobs = 1;
-    if (!command_check_run_options(&order->run, &error) ||
-        (order->seed != NULL && !command_parse_number(order->seed, "--seed", 0, UINT64_MAX, &seed, &error)) ||
-        (order->jobs != NULL && !command_parse_number(order->jobs, "-j", 1, 64, &jobs, &error))) {
+    if (!run_options_check(&order->run, &error) ||
+        (order->seed != NULL && !choice_number(order->seed, "--seed", 0, UINT64_MAX, &seed, &error)) ||
+        (order->jobs != NULL && !choice_number(order->jobs, "-j", 1, 64, &jobs, &error))) {
         return command_fail(error);
     }
     struct scenario *scenario = output_check(order->schedule, OUTPUT_SCHEDULE, &error)
-                                    ? command_load_scenario(path, seed, &order->run, &error)
+                                    ? run_load_scenario(path, seed, &order->run, &error)
                                     : NULL;
     if (scenario == NULL) {
         return command_fail(error);
@@ -395,7 +395,7 @@ int command_explore(int argc, char **argv)
             &status)) {
         status = argc == 2 ? explore_file(argv[1], &order) : command_usage("explore", "expected one SCENARIO");
     }
-    command_free_run_options(&order.run);
+    run_options_clear(&order.run);
     g_free(split);
     g_free(order.seed);
     g_free(order.jobs);

@@ -104,14 +104,14 @@ static bool check_new_file(struct keep_options *options, GError **error)
     options->checkpoint = file;
     struct stat status;
     if (stat(file, &status) == 0 && !S_ISREG(status.st_mode)) {
-        g_set_error(error, COMMAND_ERROR, 0, "--checkpoint %s: expected a regular file", file);
+        g_set_error(error, USAGE_ERROR, 0, "--checkpoint %s: expected a regular file", file);
         return false;
     }
     if (!output_check(file, OUTPUT_CHECKPOINT, error)) {
         return false;
     }
     if (stat(file, &status) == 0 && status.st_size > 0) {
-        g_set_error(error, COMMAND_ERROR, 0,
+        g_set_error(error, USAGE_ERROR, 0,
                     "%s already exists; continue from it with --resume %s, or remove it to start again", file, file);
         return false;
     }
@@ -125,21 +125,21 @@ bool keep_check(struct keep_options *options, const struct scenario *scenario, s
     const char *file = file_of(options);
     if (options->every != NULL &&
         (!quantity_parse(QUANTITY_DURATION, options->every, &every_ns) || every_ns < 0 || file == NULL)) {
-        g_set_error(error, COMMAND_ERROR, 0,
+        g_set_error(error, USAGE_ERROR, 0,
                     file == NULL ? "--checkpoint-every needs --checkpoint FILE"
                                  : "--checkpoint-every takes a duration, such as 30s or 10min, not '%s'",
                     options->every);
         return false;
     }
     if (file != NULL && search->order != ORDER_BREADTH) {
-        g_set_error(error, COMMAND_ERROR, 0, "--order %s cannot continue from a checkpoint; use --order breadth",
+        g_set_error(error, USAGE_ERROR, 0, "--order %s cannot continue from a checkpoint; use --order breadth",
                     search_order_name(search->order));
         return false;
     }
     /* The loader decides where these variables lie, and the saved states would hold their addresses. */
     const struct plugin_program *program = scenario->plugins.program;
     if (file != NULL && program != NULL && program->thread_octets > 0) {
-        g_set_error(error, COMMAND_ERROR, 0,
+        g_set_error(error, USAGE_ERROR, 0,
                     "%s has thread-local variables, as the libraries of C++ and Rust do, so no later process could "
                     "continue from a checkpoint; leave out --checkpoint and --resume",
                     program->path);

@@ -69,7 +69,7 @@ static bool goes_together(const struct order_options *options, const struct sear
         wrong = "has no symmetry; --symmetry works with breadth";
     }
     if (wrong != NULL) {
-        g_set_error(error, COMMAND_ERROR, 0, "--order %s %s", search_order_name(search->order), wrong);
+        g_set_error(error, USAGE_ERROR, 0, "--order %s %s", search_order_name(search->order), wrong);
     }
     return wrong == NULL;
 }
@@ -93,7 +93,7 @@ static bool read_reductions(const struct order_options *options, struct search_o
         return true;
     }
     if (options->no_reduction) {
-        g_set_error(error, COMMAND_ERROR, 0, "--reductions and --no-reduction contradict each other; give one of them");
+        g_set_error(error, USAGE_ERROR, 0, "--reductions and --no-reduction contradict each other; give one of them");
         return false;
     }
     bool ok = true;
@@ -115,14 +115,14 @@ bool order_check(const struct order_options *options, struct search_options *sea
         return false;
     }
     search->order = (enum search_order)order;
-    if ((options->walks != NULL && !command_parse_number(options->walks, "--walks", 0, 4000000000, &walks, error)) ||
+    if ((options->walks != NULL && !choice_number(options->walks, "--walks", 0, 4000000000, &walks, error)) ||
         (options->pct_depth != NULL &&
-         !command_parse_number(options->pct_depth, "--pct-depth", 1, PCT_DEPTH_MAX, &pct_depth, error))) {
+         !choice_number(options->pct_depth, "--pct-depth", 1, PCT_DEPTH_MAX, &pct_depth, error))) {
         return false;
     }
     const char *symmetry = options->symmetry;
     if (symmetry != NULL && strcmp(symmetry, "on") != 0 && strcmp(symmetry, "off") != 0) {
-        g_set_error(error, COMMAND_ERROR, 0, "--symmetry takes on or off, not '%s'", symmetry);
+        g_set_error(error, USAGE_ERROR, 0, "--symmetry takes on or off, not '%s'", symmetry);
         return false;
     }
     bool is_default = symmetry == NULL && search->order == ORDER_BREADTH;

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "checker/guarantee.h"
+#include "sim/cmd/cli/command.h"
 #include "sim/cmd/cli/repeat.h"
 #include "sim/cmd/expect/expect.h"
 #include "sim/cmd/expect/regression.h"
@@ -118,8 +119,7 @@ static int replay_file(const char *path, struct run_options *options, const stru
 {
     GError *error = NULL;
     struct replay_options replaying = {.version = program_version};
-    if (!command_check_run_options(options, &error) ||
-        !output_check(texts->report, story_kind(texts->report), &error)) {
+    if (!run_options_check(options, &error) || !output_check(texts->report, story_kind(texts->report), &error)) {
         return command_fail(error);
     }
     bool needs_messages = page_is_meant(texts->report) && options->level_text == NULL;
@@ -131,7 +131,7 @@ static int replay_file(const char *path, struct run_options *options, const stru
                                   replaying.settle_ns <= 0 || replaying.settle_ns > SCENARIO_TIME_NS_MAX)) {
         return command_usage("replay", "--settle needs %s", quantity_example(QUANTITY_DURATION));
     }
-    struct schedule *schedule = schedule_load(path, command_vocabulary(), &error);
+    struct schedule *schedule = schedule_load(path, run_vocabulary(), &error);
     if (schedule == NULL) {
         return command_fail(error);
     }
@@ -176,7 +176,7 @@ int command_replay(int argc, char **argv)
                       &status)) {
         status = argc == 2 ? replay_file(argv[1], &options, &texts) : command_usage("replay", "expected one SCHEDULE");
     }
-    command_free_run_options(&options);
+    run_options_clear(&options);
     g_free(texts.history);
     g_free(texts.report);
     g_free(texts.settle);

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "sim/cmd/cli/command.h"
+#include "sim/host/status.h"
 #include "sim/words/quantity.h"
 
 static void clear_exhibit(struct exhibit *exhibit)
@@ -27,7 +27,7 @@ static void clear_classic(gpointer at)
 
 static bool refuse(const char *group, const char *what, const char *key, GError **error)
 {
-    g_set_error(error, COMMAND_ERROR, 0, "[%s]: %s '%s'", group, what, key);
+    g_set_error(error, USAGE_ERROR, 0, "[%s]: %s '%s'", group, what, key);
     return false;
 }
 
@@ -88,7 +88,7 @@ static bool read_pairs(GKeyFile *file, GArray *classics, GError **error)
 {
     g_auto(GStrv) groups = g_key_file_get_groups(file, NULL);
     if (groups[0] == NULL) {
-        g_set_error_literal(error, COMMAND_ERROR, 0, "it lists no classic");
+        g_set_error_literal(error, USAGE_ERROR, 0, "it lists no classic");
         return false;
     }
     for (char **group = groups; *group != NULL; group += 2) {

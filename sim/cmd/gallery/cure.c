@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "checker/finding.h"
-#include "sim/cmd/cli/command.h"
+#include "sim/host/status.h"
 
 /* How far the search through the record has come. */
 struct search {
@@ -138,7 +138,7 @@ struct diagram *cure_picture(const struct exhibit *cure, const struct record *re
     }
     struct diagram *picture = NULL;
     if (*event != NULL) {
-        g_set_error(error, COMMAND_ERROR, 0, "its picture needs the event '%s', which did not happen", *event);
+        g_set_error(error, USAGE_ERROR, 0, "its picture needs the event '%s', which did not happen", *event);
     } else {
         picture = draw(&search, wrong_ns);
     }

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "checker/guarantee.h"
+#include "sim/cmd/cli/command.h"
 #include "sim/cmd/cli/installed.h"
 #include "sim/cmd/cli/repeat.h"
 #include "sim/cmd/expect/expect.h"
@@ -39,8 +40,8 @@ static struct scenario *load(const struct gallery *gallery, const struct exhibit
 {
     g_autofree char *path = g_strdup_printf("%s/%s.scn", gallery->library, exhibit->scenario);
     *repeat = (struct repeat){.path = exhibit->scenario, .options.without_flaws = exhibit->without_flaws};
-    struct scenario *scenario = command_check_run_options(&repeat->options, error)
-                                    ? command_load_with_seed(path, NULL, &repeat->seed, &repeat->options, error)
+    struct scenario *scenario = run_options_check(&repeat->options, error)
+                                    ? run_load_with_seed(path, NULL, &repeat->seed, &repeat->options, error)
                                     : NULL;
     if (scenario != NULL) {
         g_free(scenario->name);
@@ -61,7 +62,7 @@ static bool is_as_listed(const struct exhibit *exhibit, enum verdict wanted, con
     } else if (judge(scenario, record, why)) {
         return true;
     }
-    g_set_error_literal(error, COMMAND_ERROR, 0, why->str);
+    g_set_error_literal(error, USAGE_ERROR, 0, why->str);
     return false;
 }
 
@@ -83,14 +84,14 @@ static bool run_exhibit(struct gallery *gallery, const struct exhibit *exhibit, 
         .version = program_version,
         .command = run->command,
     };
-    command_now_running(scenario->name, repeat.seed, &repeat.options);
+    repeat_now_running(scenario->name, repeat.seed, &repeat.options);
     bool ok = simulation_run(scenario, &options, run->record, error);
     if (ok) {
         check_run(scenario, &options, run->record);
         ok = is_as_listed(exhibit, wanted, scenario, run->record, error);
         gallery->is_untrue = !ok;
     }
-    command_now_running(NULL, 0, NULL);
+    repeat_now_running(NULL, 0, NULL);
     scenario_free(scenario);
     return ok;
 }
@@ -208,7 +209,7 @@ static bool put_pages(const struct gallery *gallery, const char *index, GError *
 static bool fill_folder(struct gallery *gallery, GError **error)
 {
     if (g_mkdir_with_parents(gallery->folder, 0777) != 0) {
-        g_set_error(error, COMMAND_ERROR, 0, "--gallery %s: %s; name a folder that you may write in", gallery->folder,
+        g_set_error(error, USAGE_ERROR, 0, "--gallery %s: %s; name a folder that you may write in", gallery->folder,
                     g_strerror(errno));
         return false;
     }
@@ -224,7 +225,7 @@ int gallery_write(const char *folder)
     GError *error = NULL;
     g_autofree char *list = installed_path(LIST);
     if (list == NULL) {
-        return command_fail(g_error_new(COMMAND_ERROR, 0, "the list " LIST " is missing; install zksim again"));
+        return command_fail(g_error_new(USAGE_ERROR, 0, "the list " LIST " is missing; install zksim again"));
     }
     g_autofree char *library = g_path_get_dirname(list);
     g_autoptr(GArray) classics = classics_read(list, &error);

@@ -1,6 +1,5 @@
 #include "sim/cmd/gallery/index.h"
 
-#include "sim/cmd/cli/command.h"
 #include "sim/cmd/render/page/page_frame.h"
 
 #define TITLE "Classic failures of distributed systems, and their cures"

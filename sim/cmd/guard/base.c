@@ -26,7 +26,7 @@ bool guard_take_program(struct guard *guard, const char *program, GError **error
         guard->base.program = g_strdup(arguments[0]);
         guard->base.name = g_strndup(job->output, strcspn(job->output, "\n"));
     } else {
-        g_set_error(error, COMMAND_ERROR, 0, "--base %s: expected a build of zksim; for a git revision, use --revision",
+        g_set_error(error, USAGE_ERROR, 0, "--base %s: expected a build of zksim; for a git revision, use --revision",
                     program);
     }
     job_free(job);
@@ -114,7 +114,7 @@ static void move_include_folders(struct guard_base *base, const char *variable)
 static bool go_without(struct guard *guard, const char *revision, const char *why, GError **error)
 {
     if (strcmp(revision, "HEAD") != 0) {
-        g_set_error(error, COMMAND_ERROR, 0, "--revision %s: %s", revision, why);
+        g_set_error(error, USAGE_ERROR, 0, "--revision %s: %s", revision, why);
         return false;
     }
     guard->not_compared = g_strdup(why);
@@ -178,7 +178,7 @@ static char *protocol_in_copy(const struct guard_base *base, const char *protoco
 /* Returns the path of a temporary scenario that names the revision's protocol, or NULL. */
 static char *write_for_revision(const struct guard *guard, const char *path)
 {
-    struct scenario *scenario = scenario_load(path, guard->seed, command_vocabulary(), NULL);
+    struct scenario *scenario = scenario_load(path, guard->seed, run_vocabulary(), NULL);
     const struct plugin_program *program = scenario == NULL ? NULL : scenario->plugins.program;
     g_autofree char *copied = protocol_in_copy(&guard->base, program == NULL ? NULL : program->full_path);
     char *written = NULL;

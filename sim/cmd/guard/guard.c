@@ -66,8 +66,8 @@ static bool take_options(struct guard *guard, const struct guard_texts *texts, s
         budget_parse("--timeout", given_or(texts->timeout, TIMEOUT), QUANTITY_DURATION, &guard->limits.cpu_ns, error) &&
         budget_parse("--memory", given_or(texts->memory, MEMORY), QUANTITY_OCTETS, &guard->limits.memory_octets,
                      error) &&
-        command_parse_number(given_or(texts->seed, "1"), "--seed", 0, UINT64_MAX / 4, &guard->seed, error) &&
-        (texts->jobs == NULL || command_parse_number(texts->jobs, "-j", 1, JOBS_MAX, &jobs, error)) &&
+        choice_number(given_or(texts->seed, "1"), "--seed", 0, UINT64_MAX / 4, &guard->seed, error) &&
+        (texts->jobs == NULL || choice_number(texts->jobs, "-j", 1, JOBS_MAX, &jobs, error)) &&
         take_parts(texts->only, &guard->wanted, error) && compare_check_thresholds(guard->thresholds, error);
     guard->jobs = (unsigned)jobs;
     guard->budget_us = budget_ns / 1000;

@@ -124,12 +124,12 @@ static bool add_files(struct planning *planning, char *name, GError **error)
         if (!planning->is_library && is_output(planning->guard, *file, name)) {
             continue;
         }
-        struct scenario *scenario = scenario_load(*file, planning->guard->seed, command_vocabulary(), error);
+        struct scenario *scenario = scenario_load(*file, planning->guard->seed, run_vocabulary(), error);
         struct run_options options = {.flaw_names = planning->guard->flaws};
         bool ok = scenario != NULL;
         if (ok) {
             add_scenario(planning, *file + (g_str_has_prefix(*file, "./") ? 2 : 0), scenario);
-            ok = command_add_own(scenario, &options, error);
+            ok = run_add_own(scenario, &options, error);
         }
         scenario_free(scenario);
         if (!ok) {

@@ -19,7 +19,7 @@
 static char *shortened(const char *text, gsize most)
 {
     const char *end;
-    g_autofree char *shown = command_printable(text);
+    g_autofree char *shown = printable_line(text);
     g_utf8_validate(shown, (gssize)MIN(strlen(shown), most), &end);
     return g_strdelimit(g_strndup(shown, (gsize)(end - shown)), "/", '-');
 }
@@ -72,8 +72,7 @@ static bool may_write(const char *folder, const char *name, GError **error)
     g_autofree char *path = g_build_filename(folder, name, NULL);
     struct stat status;
     if (lstat(path, &status) == 0 && !S_ISREG(status.st_mode)) {
-        g_set_error(error, COMMAND_ERROR, 0, "will not overwrite '%s', which is not a regular file; move it away",
-                    path);
+        g_set_error(error, USAGE_ERROR, 0, "will not overwrite '%s', which is not a regular file; move it away", path);
         return false;
     }
     return output_check(path, kind_of(name), error);
@@ -82,7 +81,7 @@ static bool may_write(const char *folder, const char *name, GError **error)
 bool class_out_check(const GPtrArray *students, const struct grading *grading, GError **error)
 {
     if (g_mkdir_with_parents(grading->output, 0755) != 0) {
-        g_set_error(error, COMMAND_ERROR, 0, "cannot make the folder %s: %s", grading->output, g_strerror(errno));
+        g_set_error(error, USAGE_ERROR, 0, "cannot make the folder %s: %s", grading->output, g_strerror(errno));
         return false;
     }
     g_autoptr(GPtrArray) all = name_files(students);

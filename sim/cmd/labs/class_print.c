@@ -158,7 +158,7 @@ static guint add_lines(GString *out, const GPtrArray *students, bool are_graded)
         if (student_is_graded(student) != are_graded) {
             continue;
         }
-        g_autofree char *name = command_printable(student->name);
+        g_autofree char *name = printable_line(student->name);
         if (are_graded) {
             g_autofree char *label = label_of(student->lab);
             g_string_append_printf(out, "%6d  %s (%s)\n", points_of(student), name, label);

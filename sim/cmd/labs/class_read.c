@@ -85,7 +85,7 @@ void student_note(struct student *student, const char *format, ...)
     va_start(arguments, format);
     g_autofree char *note = g_strdup_vprintf(format, arguments);
     va_end(arguments);
-    g_ptr_array_add(student->notes, command_printable(note));
+    g_ptr_array_add(student->notes, printable_line(note));
 }
 
 /* ---- one student's files ---------------------------------------------------------------------------------------------------- */
@@ -136,7 +136,7 @@ static enum walk_on visit_inner(const struct entry *entry, void *data);
 static void open_archive(const struct place *place, const char *path, const struct entry *entry, GError **error)
 {
     if (place->nesting == NESTING) {
-        g_set_error(error, COMMAND_ERROR, 0, "lies in %u other archives", NESTING);
+        g_set_error(error, USAGE_ERROR, 0, "lies in %u other archives", NESTING);
         return;
     }
     g_autoptr(GBytes) octets = entry_read(entry, ARCHIVE_MIB, error);
@@ -173,9 +173,9 @@ static enum walk_on take(const struct place *place, const char *inner_path, cons
         return WALK_AROUND;
     }
     if (entry->refusal != NULL) {
-        g_set_error_literal(&error, COMMAND_ERROR, 0, entry->refusal);
+        g_set_error_literal(&error, USAGE_ERROR, 0, entry->refusal);
     } else if (depth_of(path) > DEPTH) {
-        g_set_error(&error, COMMAND_ERROR, 0, "lies more than %u folders deep", DEPTH);
+        g_set_error(&error, USAGE_ERROR, 0, "lies more than %u folders deep", DEPTH);
     } else if (!entry->is_folder && name_of_archive(name) > 0) {
         open_archive(place, path, entry, &error);
     } else if (!entry->is_folder && is_source(place->reading, name)) {
@@ -282,7 +282,7 @@ static enum walk_on take_for_owner(struct reading *reading, const char *path, co
         owner = g_strdup(top);
     }
     if (owner == NULL) {
-        g_autofree char *shown = command_printable(top);
+        g_autofree char *shown = printable_line(top);
         g_printerr("zksim: %s is left out: its name does not tell whose work it is\n", shown);
         return WALK_ON;
     }
@@ -381,13 +381,13 @@ GPtrArray *class_read(const GPtrArray *labs, const char *path, const struct grad
     ok = ok && walk_path(path, visit_class, &reading, error);
     g_free(reading.wrapper);
     if (ok && is_too_much(&reading)) {
-        g_set_error(error, COMMAND_ERROR, 0,
+        g_set_error(error, USAGE_ERROR, 0,
                     "%s has more than %u files, %u MiB of sources or %u MiB unpacked; grade it in parts", path,
                     CLASS_ENTRIES, CLASS_SOURCES_MIB, CLASS_UNPACKED_MIB);
         return NULL;
     }
     if (ok && students->len == reading.strays) {
-        g_set_error(error, COMMAND_ERROR, 0,
+        g_set_error(error, USAGE_ERROR, 0,
                     "%s has no folders: one for each student is needed, or an export of Moodle or Canvas", path);
         return NULL;
     }

@@ -18,8 +18,8 @@
 
 static bool unreadable(const char *why, GError **error)
 {
-    g_autofree char *shown = command_printable(why == NULL ? "it is damaged" : why);
-    g_set_error(error, COMMAND_ERROR, 0, "cannot be read (%s)", g_strstrip(shown));
+    g_autofree char *shown = printable_line(why == NULL ? "it is damaged" : why);
+    g_set_error(error, USAGE_ERROR, 0, "cannot be read (%s)", g_strstrip(shown));
     return false;
 }
 
@@ -67,7 +67,7 @@ GBytes *entry_read(const struct entry *entry, unsigned most_mib, GError **error)
 {
     const uint64_t most = (uint64_t)most_mib << 20;
     if (entry->refusal != NULL) {
-        g_set_error_literal(error, COMMAND_ERROR, 0, entry->refusal);
+        g_set_error_literal(error, USAGE_ERROR, 0, entry->refusal);
         return NULL;
     }
     int file = entry->archive == NULL ? open_entry(entry, error) : -1;
@@ -84,7 +84,7 @@ GBytes *entry_read(const struct entry *entry, unsigned most_mib, GError **error)
     if (got < 0) {
         unreadable(file < 0 ? libarchive.error_string(entry->archive) : g_strerror(errno), error);
     } else if (got > 0) {
-        g_set_error(error, COMMAND_ERROR, 0, "has more than %u MiB", most_mib);
+        g_set_error(error, USAGE_ERROR, 0, "has more than %u MiB", most_mib);
     }
     if (file >= 0) {
         close(file);
@@ -121,7 +121,7 @@ static enum walk_on visit_header(struct archive *archive, struct archive_entry *
 /* Reads `octets`, or without them the open `file`. */
 static bool read_archive(GBytes *octets, int file, walk_visit visit, void *data, GError **error)
 {
-    if (!libarchive_load(COMMAND_ERROR, 0, error)) {
+    if (!libarchive_load(USAGE_ERROR, 0, error)) {
         return false;
     }
     /* libarchive converts names to the locale's characters, and gives up on those that the locale lacks. */

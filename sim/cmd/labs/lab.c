@@ -52,21 +52,21 @@ GPtrArray *labs_read(GError **error)
 const struct lab *lab_numbered(const GPtrArray *labs, const char *text, GError **error)
 {
     uint64_t number;
-    if (!command_parse_number(text, "the number of the lab", 1, 1000, &number, error)) {
+    if (!choice_number(text, "the number of the lab", 1, 1000, &number, error)) {
         return NULL;
     }
     const struct lab *found = NULL;
     for (guint i = 0; i < labs->len; i++) {
         const struct lab *lab = g_ptr_array_index(labs, i);
         if (lab->number == number && found != NULL) {
-            g_set_error(error, COMMAND_ERROR, 0, "%s and %s have the same number; name one with --lab FOLDER",
+            g_set_error(error, USAGE_ERROR, 0, "%s and %s have the same number; name one with --lab FOLDER",
                         found->folder, lab->folder);
             return NULL;
         }
         found = lab->number == number ? lab : found;
     }
     if (found == NULL) {
-        g_set_error(error, COMMAND_ERROR, 0, "there is no lab %s; 'zksim lab list' shows them", text);
+        g_set_error(error, USAGE_ERROR, 0, "there is no lab %s; 'zksim lab list' shows them", text);
     }
     return found;
 }
@@ -94,7 +94,7 @@ const struct lab *lab_named(GPtrArray *labs, const char *text, GError **error)
     struct lab *lab = is_lab ? lab_read(folder, error) : NULL;
     free(folder);
     if (!is_lab) {
-        g_set_error(error, COMMAND_ERROR, 0, "--lab '%s': a lab's number or a folder with lab.ini is needed", text);
+        g_set_error(error, USAGE_ERROR, 0, "--lab '%s': a lab's number or a folder with lab.ini is needed", text);
     } else if (lab != NULL) {
         for (struct lab *version = lab; version != NULL; version = version->in_python) {
             version->is_copy = true;
@@ -146,7 +146,7 @@ static const struct lab *choose_among_alike(const GPtrArray *labs, const struct 
         other = lab != first && strcmp(lab->file, first->file) == 0 ? lab : other;
     }
     if (other != NULL) {
-        g_set_error(error, COMMAND_ERROR, 0,
+        g_set_error(error, USAGE_ERROR, 0,
                     "the labs %" G_GUINT64_FORMAT " and %" G_GUINT64_FORMAT " both have a file %s; name one with --lab",
                     first->number, other->number, first->file);
     }
@@ -158,14 +158,14 @@ const struct lab *lab_of_folder(const GPtrArray *labs, GError **error)
 {
     const struct lab *lab = first_here(labs);
     if (g_file_test(LAB_COPY_MARK, G_FILE_TEST_EXISTS)) {
-        g_set_error_literal(error, COMMAND_ERROR, 0,
+        g_set_error_literal(error, USAGE_ERROR, 0,
                             "this folder belongs to a lab that is not installed (see " LAB_COPY_MARK
                             "); name that lab with --lab FOLDER");
         return NULL;
     }
     if (lab == NULL) {
         g_set_error_literal(
-            error, COMMAND_ERROR, 0,
+            error, USAGE_ERROR, 0,
             "this folder has no file of a lab, such as exactly-once.c or .py; 'zksim lab start N' makes one");
         return NULL;
     }

@@ -76,7 +76,7 @@ static bool is_free(const char *folder, const char *name, GError **error)
     g_autofree char *target = g_build_filename(folder, name, NULL);
     bool exists = g_file_test(target, G_FILE_TEST_EXISTS);
     if (exists) {
-        g_set_error(error, COMMAND_ERROR, 0, "%s exists already; name another folder", target);
+        g_set_error(error, USAGE_ERROR, 0, "%s exists already; name another folder", target);
     }
     return !exists;
 }
@@ -129,7 +129,7 @@ static bool is_no_lab(const char *folder, GError **error)
     g_autofree char *ini = g_build_filename(folder, "lab.ini", NULL);
     bool is_lab = g_file_test(ini, G_FILE_TEST_EXISTS);
     if (is_lab) {
-        g_set_error(error, COMMAND_ERROR, 0, "%s is a lab itself; name another folder", folder);
+        g_set_error(error, USAGE_ERROR, 0, "%s is a lab itself; name another folder", folder);
     }
     return !is_lab;
 }
@@ -155,7 +155,7 @@ static int start(const struct call *call, GError **error)
     folder = folder == NULL ? name : folder;
     bool ok = lab != NULL && is_no_lab(folder, error) && has_room(lab, folder, error);
     if (ok && g_mkdir_with_parents(folder, 0755) != 0) {
-        g_set_error(error, COMMAND_ERROR, 0, "cannot make the folder %s: %s", folder, g_strerror(errno));
+        g_set_error(error, USAGE_ERROR, 0, "cannot make the folder %s: %s", folder, g_strerror(errno));
         ok = false;
     }
     for (char **file = ok ? lab->files : NULL; ok && *file != NULL; file++) {
@@ -191,7 +191,7 @@ static int start(const struct call *call, GError **error)
 static const struct lab *enter(const struct call *call, GError **error)
 {
     if (call->first != NULL && chdir(call->first) != 0) {
-        g_set_error(error, COMMAND_ERROR, 0, "%s: %s", call->first, g_strerror(errno));
+        g_set_error(error, USAGE_ERROR, 0, "%s: %s", call->first, g_strerror(errno));
         return NULL;
     }
     const struct lab *lab = call->lab != NULL ? call->lab : lab_of_folder(call->labs, error);
@@ -210,7 +210,7 @@ static bool find_test(const struct lab *lab, const char *name, const struct lab_
         }
         g_string_append_printf(names, "%s%s", i == 0 ? "" : ", ", (*found)->name);
     }
-    g_set_error(error, COMMAND_ERROR, 0, "--test '%s': the tests of this lab are %s", name, names->str);
+    g_set_error(error, USAGE_ERROR, 0, "--test '%s': the tests of this lab are %s", name, names->str);
     return false;
 }
 
@@ -330,14 +330,13 @@ static int hint(const struct call *call, GError **error)
     char *text = NULL;
     const struct lab *here = call->language == NULL ? lab_version_here(lab) : NULL;
     lab = here != NULL || lab == NULL ? here : lab_in_language(call->labs, lab, call->language, error);
-    bool ok =
-        lab != NULL &&
-        (call->first == NULL || command_parse_number(call->first, "the number of the hint", 1, 99, &number, error)) &&
-        (text = lab_read_text(lab, "hints.md", error)) != NULL;
+    bool ok = lab != NULL &&
+              (call->first == NULL || choice_number(call->first, "the number of the hint", 1, 99, &number, error)) &&
+              (text = lab_read_text(lab, "hints.md", error)) != NULL;
     char **hints = g_strsplit(ok ? text : "", "## ", -1);
     uint64_t count = g_strv_length(hints) - (ok ? 1 : 0);
     if (ok && number > count) {
-        g_set_error(error, COMMAND_ERROR, 0, "this lab has %" G_GUINT64_FORMAT " hints", count);
+        g_set_error(error, USAGE_ERROR, 0, "this lab has %" G_GUINT64_FORMAT " hints", count);
         ok = false;
     }
     GString *out = g_string_new(NULL);
@@ -389,10 +388,10 @@ static bool read_format(const char *text, struct call *call, GError **error)
 {
     call->grading.is_for_gradescope = g_strcmp0(text, "gradescope") == 0;
     if (call->grading.is_for_gradescope && g_strcmp0(call->what, "grade") != 0) {
-        g_set_error_literal(error, COMMAND_ERROR, 0, "--format gradescope is only for 'zksim lab grade'");
+        g_set_error_literal(error, USAGE_ERROR, 0, "--format gradescope is only for 'zksim lab grade'");
         return false;
     }
-    return command_parse_format(call->grading.is_for_gradescope ? "json" : text, &call->format, error);
+    return run_parse_format(call->grading.is_for_gradescope ? "json" : text, &call->format, error);
 }
 
 static void complete_grading(struct call *call, bool has_time_limit)
@@ -460,11 +459,10 @@ int command_lab(int argc, char **argv)
                             .grading = {.output = output, .jobs = 1, .seconds = 60}};
         bool ok =
             read_format(format, &call, &error) &&
-            (jobs == NULL || command_parse_number(jobs, "-j", 1, 256, &call.grading.jobs, &error)) &&
-            (student == NULL || command_parse_number(student, "--student", 1, UINT64_MAX, &call.student, &error)) &&
-            (seconds == NULL ||
-             command_parse_number(seconds, "--time-limit", 1, 86400, &call.grading.seconds, &error)) &&
-            (seed == NULL || command_parse_number(seed, "--seed", 1, UINT64_MAX / 2, &call.options.seed, &error)) &&
+            (jobs == NULL || choice_number(jobs, "-j", 1, 256, &call.grading.jobs, &error)) &&
+            (student == NULL || choice_number(student, "--student", 1, UINT64_MAX, &call.student, &error)) &&
+            (seconds == NULL || choice_number(seconds, "--time-limit", 1, 86400, &call.grading.seconds, &error)) &&
+            (seed == NULL || choice_number(seed, "--seed", 1, UINT64_MAX / 2, &call.options.seed, &error)) &&
             (call.labs = labs_read(&error)) != NULL &&
             (lab == NULL ||
              ((call.lab = lab_named(call.labs, lab, &error)) != NULL && lab_check_queries(call.lab, &error)));

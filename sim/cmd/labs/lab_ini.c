@@ -101,7 +101,7 @@ static bool has_only(GKeyFile *file, const char *group, const char *keys_known, 
     for (char **key = keys; key != NULL && *key != NULL; key++) {
         if (!g_strv_contains((const char *const *)known, *key) &&
             strchr(*key, '[') == NULL) { /* title[de] is a translation */
-            g_set_error(error, COMMAND_ERROR, 0, "unknown key '%s'; the keys are %s", *key, keys_known);
+            g_set_error(error, USAGE_ERROR, 0, "unknown key '%s'; the keys are %s", *key, keys_known);
             return false;
         }
     }
@@ -112,7 +112,7 @@ static bool read_text(GKeyFile *file, const char *group, const char *key, char *
 {
     g_autofree char *raw = g_key_file_get_value(file, group, key, NULL);
     if (raw == NULL || *raw == '\0') {
-        g_set_error(error, COMMAND_ERROR, 0, "a line '%s=...' is needed", key);
+        g_set_error(error, USAGE_ERROR, 0, "a line '%s=...' is needed", key);
         return false;
     }
     GError *problem = NULL;
@@ -127,7 +127,7 @@ static bool read_number(GKeyFile *file, const char *group, const char *key, uint
                         GError **error)
 {
     g_autofree char *text = NULL;
-    return read_text(file, group, key, &text, error) && command_parse_number(text, key, 1, most, number, error);
+    return read_text(file, group, key, &text, error) && choice_number(text, key, 1, most, number, error);
 }
 
 /* The words of a value; NULL without the key. */
@@ -155,12 +155,11 @@ static bool read_range(const char *text, struct lab_part *part, GError **error)
     g_auto(GStrv) ends = g_strsplit(text, "..", 2);
     part->explores = strcmp(text, "explore") == 0;
     if (!part->explores && g_strv_length(ends) != 2) {
-        g_set_error(error, COMMAND_ERROR, 0, "'%s' is no range of seeds; write A..B, such as 1..100", text);
+        g_set_error(error, USAGE_ERROR, 0, "'%s' is no range of seeds; write A..B, such as 1..100", text);
         return false;
     }
-    return part->explores ||
-           (command_parse_number(ends[0], "seeds", 0, SEED_MAX, &part->first_seed, error) &&
-            command_parse_number(ends[1], "seeds", part->first_seed, SEED_MAX, &part->last_seed, error));
+    return part->explores || (choice_number(ends[0], "seeds", 0, SEED_MAX, &part->first_seed, error) &&
+                              choice_number(ends[1], "seeds", part->first_seed, SEED_MAX, &part->last_seed, error));
 }
 
 static bool add_part(const struct lab *lab, struct lab_test *test, const char *name, const char *range, GError **error)
@@ -176,11 +175,11 @@ static bool add_part(const struct lab *lab, struct lab_test *test, const char *n
     bool ok = read_range(range, &part, error);
     g_array_append_val(test->parts, part);
     if (ok && !g_file_test(is_own ? part.frame : part.scenario, G_FILE_TEST_IS_REGULAR)) {
-        g_set_error(error, COMMAND_ERROR, 0, "the lab has no scenario '%s%s'", is_own ? START "/" : "", name);
+        g_set_error(error, USAGE_ERROR, 0, "the lab has no scenario '%s%s'", is_own ? START "/" : "", name);
         return false;
     }
     if (ok && is_own && part.explores) {
-        g_set_error_literal(error, COMMAND_ERROR, 0, "a test with 'faults' needs seeds, such as 'seeds=1..10'");
+        g_set_error_literal(error, USAGE_ERROR, 0, "a test with 'faults' needs seeds, such as 'seeds=1..10'");
         return false;
     }
     return ok;
@@ -197,12 +196,12 @@ static bool read_parts(GKeyFile *file, const struct lab *lab, struct lab_test *t
     }
     bool ok = names[0] != NULL;
     if (!ok) {
-        g_set_error_literal(error, COMMAND_ERROR, 0, "'scenarios' names no file");
+        g_set_error_literal(error, USAGE_ERROR, 0, "'scenarios' names no file");
     }
     for (char **name = names; ok && *name != NULL; name++) {
         g_auto(GStrv) halves = g_strsplit(*name, ":", 2);
         if (halves[1] == NULL && seeds == NULL) {
-            g_set_error(error, COMMAND_ERROR, 0, "'%s' has no seeds; write %s:A..B or %s:explore, or add 'seeds=A..B'",
+            g_set_error(error, USAGE_ERROR, 0, "'%s' has no seeds; write %s:A..B or %s:explore, or add 'seeds=A..B'",
                         *name, *name, *name);
             return false;
         }
@@ -232,7 +231,7 @@ static bool change_seeds(struct lab_test *test, const char *word, GError **error
         }
     }
     if (!has_found) {
-        g_set_error(error, COMMAND_ERROR, 0, "python=%s: it can only change the seeds of this test's scenarios", word);
+        g_set_error(error, USAGE_ERROR, 0, "python=%s: it can only change the seeds of this test's scenarios", word);
     }
     return has_found;
 }
@@ -270,7 +269,7 @@ static bool read_after(GKeyFile *file, const struct lab *lab, struct lab_test *t
     g_auto(GStrv) names = words_of(file, test->name, "after");
     for (char **name = names; *name != NULL; name++) {
         if (!add_after(lab, test, *name)) {
-            g_set_error(error, COMMAND_ERROR, 0, "after=%s: no test of that name stands before it", *name);
+            g_set_error(error, USAGE_ERROR, 0, "after=%s: no test of that name stands before it", *name);
             return false;
         }
     }
@@ -316,7 +315,7 @@ static bool read_head(GKeyFile *file, struct lab *lab, GError **error)
     g_autofree char *mistaken = g_ascii_strdown(value == NULL ? "false" : value, -1);
     lab->is_mistaken = strcmp(mistaken, "true") == 0 || strcmp(mistaken, "1") == 0;
     if (ok && !lab->is_mistaken && strcmp(mistaken, "false") != 0 && strcmp(mistaken, "0") != 0) {
-        g_set_error_literal(error, COMMAND_ERROR, 0, "'mistaken' must be true or false");
+        g_set_error_literal(error, USAGE_ERROR, 0, "'mistaken' must be true or false");
         return false;
     }
     return ok;
@@ -334,7 +333,7 @@ static bool read_groups(GKeyFile *file, const char *path, struct lab *lab, GErro
     if (!ok) {
         g_prefix_error(error, "%s: [%s]: ", path, group);
     } else if (lab->tests->len == 0) {
-        g_set_error(error, COMMAND_ERROR, 0, "%s has no test; add a group such as [calm]", path);
+        g_set_error(error, USAGE_ERROR, 0, "%s has no test; add a group such as [calm]", path);
     }
     return ok && lab->tests->len > 0;
 }
@@ -360,7 +359,7 @@ static bool add_files(const struct lab *lab, const char *start, GPtrArray *names
         }
     }
     if (dir != NULL && names->len == 0) {
-        g_set_error(error, COMMAND_ERROR, 0, "%s has no file", folder);
+        g_set_error(error, USAGE_ERROR, 0, "%s has no file", folder);
     }
     return dir != NULL && names->len > 0;
 }

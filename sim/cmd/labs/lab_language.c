@@ -36,10 +36,10 @@ const struct lab *lab_in_language(const GPtrArray *labs, const struct lab *lab, 
         }
     }
     if (numbers->len == 0) {
-        g_set_error(error, COMMAND_ERROR, 0, "--language '%s': the labs are in c and python", language);
+        g_set_error(error, USAGE_ERROR, 0, "--language '%s': the labs are in c and python", language);
     } else {
-        g_set_error(error, COMMAND_ERROR, 0, "this lab is only in %s; the labs in %s are %s", lab_language(lab),
-                    language, numbers->str);
+        g_set_error(error, USAGE_ERROR, 0, "this lab is only in %s; the labs in %s are %s", lab_language(lab), language,
+                    numbers->str);
     }
     return NULL;
 }
@@ -70,14 +70,14 @@ const struct lab *lab_version_to_check(const struct lab *lab, const char *langua
     const struct lab *wanted = language == NULL ? NULL : find_version(lab, language);
     if (here == NULL || (wanted != NULL && lab_version_here(wanted) != wanted)) {
         bool has_two = wanted == NULL && lab->in_python != NULL;
-        g_set_error(error, COMMAND_ERROR, 0, "this folder has no file %s%s%s, which the lab needs",
+        g_set_error(error, USAGE_ERROR, 0, "this folder has no file %s%s%s, which the lab needs",
                     (wanted == NULL ? lab : wanted)->file, has_two ? " or " : "", has_two ? lab->in_python->file : "");
         return NULL;
     }
     const struct lab *other = lab_version_here(here->in_python);
     if (other != NULL && (wanted == other || (wanted == NULL && is_unchanged(here) && !is_unchanged(other)))) {
-        g_set_error(error, COMMAND_ERROR, 0, "this folder has both %s and %s; move %s elsewhere to check %s",
-                    here->file, other->file, here->file, other->file);
+        g_set_error(error, USAGE_ERROR, 0, "this folder has both %s and %s; move %s elsewhere to check %s", here->file,
+                    other->file, here->file, other->file);
         return NULL;
     }
     if (other != NULL && wanted == NULL) {

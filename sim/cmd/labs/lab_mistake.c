@@ -30,7 +30,7 @@ static char *find_numbered(const char *folder, const char *suffix, uint64_t numb
     g_ptr_array_sort(names, compare_texts);
     char *path = names->len == 0 ? NULL : g_build_filename(folder, g_ptr_array_index(names, number % names->len), NULL);
     if (dir != NULL && path == NULL) {
-        g_set_error(error, COMMAND_ERROR, 0, "%s has no file whose name ends in %s", folder, suffix);
+        g_set_error(error, USAGE_ERROR, 0, "%s has no file whose name ends in %s", folder, suffix);
     }
     g_clear_pointer(&dir, g_dir_close);
     g_ptr_array_free(names, TRUE);
@@ -94,7 +94,7 @@ char *lab_mistaken_file(const struct lab *lab, uint64_t number, GError **error)
         g_string_append_printf(out, NUMBER "%" G_GUINT64_FORMAT "%s", number,
                                mark + strlen(NUMBER) + strspn(mark + strlen(NUMBER), "0123456789"));
     } else if (text != NULL) {
-        g_set_error(error, COMMAND_ERROR, 0, "the file that comes from %s does not say '%s'", file, NUMBER);
+        g_set_error(error, USAGE_ERROR, 0, "the file that comes from %s does not say '%s'", file, NUMBER);
     }
     g_free(text);
     g_free(file);
@@ -107,7 +107,7 @@ char *lab_mistaken_file(const struct lab *lab, uint64_t number, GError **error)
 static bool is_regular(const char *path, GError **error)
 {
     if (input_is_special(path)) {
-        g_set_error(error, COMMAND_ERROR, 0, "%s is not a regular file", path);
+        g_set_error(error, USAGE_ERROR, 0, "%s is not a regular file", path);
         return false;
     }
     return true;
@@ -125,7 +125,7 @@ static bool read_number(const struct lab *lab, uint64_t *number, GError **error)
     if (ok) {
         *number = g_ascii_strtoull(mark + strlen(NUMBER), NULL, 10);
     } else {
-        g_set_error(error, COMMAND_ERROR, 0,
+        g_set_error(error, USAGE_ERROR, 0,
                     "%s does not say '" NUMBER "...' any more, which tells what you were given; put that line back",
                     lab->file);
     }

@@ -174,7 +174,7 @@ bool lab_write_pages(const struct lab *lab, const struct lab_score *score, const
 {
     bool ok = g_mkdir_with_parents(folder, 0755) == 0;
     if (!ok) {
-        g_set_error(error, COMMAND_ERROR, 0, "cannot make the folder %s: %s", folder, g_strerror(errno));
+        g_set_error(error, USAGE_ERROR, 0, "cannot make the folder %s: %s", folder, g_strerror(errno));
     }
     for (guint i = 0; ok && i < lab->tests->len; i++) {
         const struct lab_result *result = &score->results[i];

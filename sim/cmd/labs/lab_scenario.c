@@ -84,7 +84,7 @@ static char *read_text(const char *path, GError **error)
 {
     gsize length = 0;
     if (input_is_special(path)) {
-        g_set_error(error, COMMAND_ERROR, 0, "%s is not a regular file", path);
+        g_set_error(error, USAGE_ERROR, 0, "%s is not a regular file", path);
         return NULL;
     }
     g_autofree char *octets = text_file_read(path, SCENARIO_OCTETS_MAX, &length, error);
@@ -125,7 +125,7 @@ static struct scenario *load_stricter(const struct lab_part *part, const struct 
     }
     add_lines(text, stricter, is_not_protocol);
     add_lines(text, own->text, is_fault);
-    return scenario_parse(part->stricter, text->str, text->len, seed, command_vocabulary(), error);
+    return scenario_parse(part->stricter, text->str, text->len, seed, run_vocabulary(), error);
 }
 
 /* The lines are compared before they are parsed, because a line can name a file that the parser reads or compiles. */
@@ -141,7 +141,7 @@ struct scenario *lab_load_own(const struct lab_test *test, const struct lab_part
     g_auto(GStrv) lines = lines_of(text);
     compare(frame, lines, why);
     struct scenario *own =
-        why->len > 0 ? NULL : scenario_parse(path, text, strlen(text), seed, command_vocabulary(), error);
+        why->len > 0 ? NULL : scenario_parse(path, text, strlen(text), seed, run_vocabulary(), error);
     if (own == NULL) {
         return NULL;
     }

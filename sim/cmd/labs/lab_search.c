@@ -65,7 +65,7 @@ static char *output_of(const char *const *arguments, rlim_t seconds, GError **er
         return NULL;
     }
     if (!WIFEXITED(status) || WEXITSTATUS(status) > STATUS_BROKEN || *output == '\0') {
-        g_set_error_literal(error, COMMAND_ERROR, 0, *said == '\0' ? "the search died" : g_strchomp(said));
+        g_set_error_literal(error, USAGE_ERROR, 0, *said == '\0' ? "the search died" : g_strchomp(said));
         return NULL;
     }
     return g_steal_pointer(&output);

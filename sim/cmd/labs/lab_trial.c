@@ -30,13 +30,13 @@ struct run {
 static struct scenario *load(const struct run *run, GError **error)
 {
     const struct run_options none = {0};
-    return command_load_scenario(run->path, run->seed, &none, error);
+    return run_load_scenario(run->path, run->seed, &none, error);
 }
 
 static bool tell(const struct trial *trial, const struct run *run, struct lab_failure failure, GError **error)
 {
     const struct run_options none = {0};
-    g_autofree char *repeat = command_line_of_run(run->part->scenario, run->seed, &none);
+    g_autofree char *repeat = repeat_of_run(run->part->scenario, run->seed, &none);
     failure.repeat = repeat;
     failure.seed = trial->result->seed = run->seed;
     failure.events_most = failure.events_most == 0 ? trial->test->events_most : failure.events_most;
@@ -180,7 +180,7 @@ void lab_try(const struct lab *lab, const struct lab_test *test, const struct la
         g_free(result->why);
         result->why = g_strdup(error->message);
         result->is_unable = true;
-        result->is_machine_fault = command_status_of(error) == STATUS_MACHINE;
+        result->is_machine_fault = status_of_error(error) == STATUS_MACHINE;
     }
     result->passed = result->why == NULL;
     result->notes = g_string_free(trial.notes, trial.notes->len == 0);

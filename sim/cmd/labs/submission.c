@@ -60,7 +60,7 @@ void submission_free(struct submission *submission)
 
 static bool fail_at(const char *path, GError **error)
 {
-    g_set_error(error, COMMAND_ERROR, 0, "%s: %s", path, g_strerror(errno));
+    g_set_error(error, USAGE_ERROR, 0, "%s: %s", path, g_strerror(errno));
     return false;
 }
 

@@ -53,7 +53,7 @@ static struct scenario *parse(const char *line, const char *said, GError **error
 {
     g_autofree char *members = member_lines(said);
     char *text = g_strdup_printf("%sclients 1\nscript client 1: %s\nrun for 1s\n", members, line);
-    struct scenario *scenario = scenario_parse("ctl", text, strlen(text), 1, command_vocabulary(), error);
+    struct scenario *scenario = scenario_parse("ctl", text, strlen(text), 1, run_vocabulary(), error);
     g_free(text);
     const char *message =
         scenario == NULL ? strstr((*error)->message, ": ") : NULL; /* the place is of our text, not of the line */
@@ -114,7 +114,7 @@ static bool tell_ports(GString *servers, const char *said, GError **error)
             if (ok) {
                 live_socket_add_address(servers, host, (uint16_t)g_ascii_strtoull(port, NULL, 10));
             } else {
-                g_set_error(error, COMMAND_ERROR, 0,
+                g_set_error(error, USAGE_ERROR, 0,
                             "there is no server %" PRIu64
                             "; 'zksim serve --set spares=N' starts N more servers that a reconfig can add",
                             id);
@@ -325,7 +325,7 @@ static bool make_request(const struct scenario *scenario, const char *said, GStr
                          struct request_body *body, GError **error)
 {
     if (strstr(said, ", ports on ") == NULL) {
-        g_set_error(error, COMMAND_ERROR, 0,
+        g_set_error(error, USAGE_ERROR, 0,
                     "only 'zksim serve' can be reconfigured here; change your own ensemble with its tools");
         return false;
     }

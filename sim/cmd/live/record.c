@@ -46,7 +46,7 @@ static bool parse_upstream(const char *text, char ***servers, GError **error)
     for (guint i = 0; i < count; i++) {
         g_strstrip((*servers)[i]);
         if (!is_address((*servers)[i])) {
-            char *name = command_printable((*servers)[i]);
+            char *name = printable_line((*servers)[i]);
             g_set_error(error, G_OPTION_ERROR, G_OPTION_ERROR_BAD_VALUE,
                         "--upstream: expected HOST:PORT, such as zk1:2181, not '%s'", name);
             g_free(name);
@@ -62,14 +62,13 @@ static bool parse(struct record_options *options, GError **error)
     struct proxy_options *proxy = &options->proxy;
     if (!parse_upstream(options->upstream, &proxy->upstream, error) ||
         !ci_take_format(&options->format_text, &options->ci, error) ||
-        !command_parse_format(options->format_text, &options->format, error) ||
-        (options->port != NULL && !command_parse_number(options->port, "--port", 0, 65535, &port, error)) ||
+        !run_parse_format(options->format_text, &options->format, error) ||
+        (options->port != NULL && !choice_number(options->port, "--port", 0, 65535, &port, error)) ||
         (options->connections != NULL &&
-         !command_parse_number(options->connections, "--connections", 1, 100000, &connections, error)) ||
+         !choice_number(options->connections, "--connections", 1, 100000, &connections, error)) ||
         (options->record_limit != NULL &&
-         !command_parse_number(options->record_limit, "--record-limit", 0, 1U << 20, &megabytes, error)) ||
-        !command_parse_level(options->level_text, &proxy->level, error) ||
-        !hosting_find_socket(&options->socket, error)) {
+         !choice_number(options->record_limit, "--record-limit", 0, 1U << 20, &megabytes, error)) ||
+        !run_parse_level(options->level_text, &proxy->level, error) || !hosting_find_socket(&options->socket, error)) {
         return false;
     }
     proxy->rewrites_config = options->rewrites_config;
@@ -90,7 +89,7 @@ static struct scenario *describe(const struct record_options *options, struct re
 {
     char *text =
         g_strdup_printf("title Between clients and the servers at %s\nclients 0\nrun for 1s\n", options->upstream);
-    struct scenario *scenario = scenario_parse("record", text, strlen(text), 0, command_vocabulary(), NULL);
+    struct scenario *scenario = scenario_parse("record", text, strlen(text), 0, run_vocabulary(), NULL);
     record->run.scenario = record_string(record, "record");
     record->run.scenario_text = record_string(record, text);
     record->run.version = record_string(record, program_version);

@@ -50,20 +50,20 @@ static bool parse_numbers(struct serve_options *options, GError **error)
     uint64_t connections = 1000;
     uint64_t megabytes = 2048;
     options->seed_number = 1;
-    if ((options->port != NULL && !command_parse_number(options->port, "--port", 0, 65535, &port, error)) ||
+    if ((options->port != NULL && !choice_number(options->port, "--port", 0, 65535, &port, error)) ||
         (options->seed != NULL &&
-         !command_parse_number(options->seed, "--seed", 0, UINT64_MAX, &options->seed_number, error)) ||
+         !choice_number(options->seed, "--seed", 0, UINT64_MAX, &options->seed_number, error)) ||
         (options->connections != NULL &&
-         !command_parse_number(options->connections, "--connections", 1, 100000, &connections, error)) ||
+         !choice_number(options->connections, "--connections", 1, 100000, &connections, error)) ||
         (options->record_limit != NULL &&
-         !command_parse_number(options->record_limit, "--record-limit", 0, 1U << 20, &megabytes, error))) {
+         !choice_number(options->record_limit, "--record-limit", 0, 1U << 20, &megabytes, error))) {
         return false;
     }
     options->live.port = (uint16_t)port;
     options->live.connections_max = (uint32_t)connections;
     options->live.record_octets_max = megabytes << 20;
     options->live.address = options->bind == NULL ? "127.0.0.1" : options->bind;
-    options->live.vocabulary = command_vocabulary();
+    options->live.vocabulary = run_vocabulary();
     return parse_speed(options->speed, &options->live.speed, error);
 }
 
@@ -76,7 +76,7 @@ static bool parse_tls(struct serve_options *options, GError **error)
         return false;
     }
     if (options->secure_port != NULL &&
-        !command_parse_number(options->secure_port, "--secure-port", 0, UINT16_MAX, &port, error)) {
+        !choice_number(options->secure_port, "--secure-port", 0, UINT16_MAX, &port, error)) {
         return false;
     }
     options->live.secure_port = (uint16_t)port;
@@ -169,8 +169,8 @@ static bool parse_foreign(const char *text, const struct scenario_members *membe
     for (size_t i = 0; ok && numbers[i] != NULL; i++) {
         uint64_t server = 0;
         bool has_ids = members->count > 0;
-        ok = command_parse_number(numbers[i], "--foreign", has_ids ? 0 : 1, has_ids ? MEMBER_ID_MAX : LIVE_SERVERS_MAX,
-                                  &server, error);
+        ok = choice_number(numbers[i], "--foreign", has_ids ? 0 : 1, has_ids ? MEMBER_ID_MAX : LIVE_SERVERS_MAX,
+                           &server, error);
         uint32_t number = scenario_members_number(members, (server_id_t)server);
         if (ok && has_ids && (number == 0 || number > MIN(members->count, LIVE_SERVERS_MAX))) {
             g_set_error(error, G_OPTION_ERROR, G_OPTION_ERROR_BAD_VALUE,
@@ -188,7 +188,7 @@ static bool parse_quorum(struct serve_options *options, GError **error)
 {
     uint64_t port = LIVE_QUORUM_PORT;
     if (options->quorum_port != NULL &&
-        !command_parse_number(options->quorum_port, "--quorum-port", 0, LIVE_QUORUM_PORT_MAX, &port, error)) {
+        !choice_number(options->quorum_port, "--quorum-port", 0, LIVE_QUORUM_PORT_MAX, &port, error)) {
         return false;
     }
     options->live.quorum_port = (uint16_t)port;
@@ -230,7 +230,7 @@ static struct scenario *make_scenario(const char *path, struct serve_options *op
     }
     if (path != NULL) {
         options->run.is_live = true;
-        return command_load_scenario(path, options->seed_number, &options->run, error);
+        return run_load_scenario(path, options->seed_number, &options->run, error);
     }
     static const char text[] = "title An ensemble for real clients\n"
                                "clients 0\n"
@@ -238,11 +238,11 @@ static struct scenario *make_scenario(const char *path, struct serve_options *op
                                "disk nvme\n"
                                "run for 1s\n";
     struct scenario *scenario =
-        scenario_parse("live", text, strlen(text), options->seed_number, command_vocabulary(), error);
+        scenario_parse("live", text, strlen(text), options->seed_number, run_vocabulary(), error);
     if (scenario != NULL && options->run.without_flaws) {
         scenario_remove_flaws(scenario);
     }
-    if (scenario != NULL && !command_add_own(scenario, &options->run, error)) {
+    if (scenario != NULL && !run_add_own(scenario, &options->run, error)) {
         scenario_free(scenario);
         return NULL;
     }
@@ -323,9 +323,8 @@ static bool find_data(struct serve_options *options, GError **error)
 static int serve_file(const char *path, struct serve_options *options)
 {
     GError *error = NULL;
-    if (!command_check_run_options(&options->run, &error) || !parse_numbers(options, &error) ||
-        !parse_tls(options, &error) || !parse_proofs(options, &error) || !parse_quorum(options, &error) ||
-        !find_data(options, &error)) {
+    if (!run_options_check(&options->run, &error) || !parse_numbers(options, &error) || !parse_tls(options, &error) ||
+        !parse_proofs(options, &error) || !parse_quorum(options, &error) || !find_data(options, &error)) {
         return command_fail(error);
     }
     hosting_raise_descriptor_limit(&options->live.connections_max,
@@ -351,7 +350,7 @@ static int serve_file(const char *path, struct serve_options *options)
 
 static void free_options(struct serve_options *options)
 {
-    command_free_run_options(&options->run);
+    run_options_clear(&options->run);
     g_free(options->servers);
     g_free(options->port);
     g_free(options->seed);

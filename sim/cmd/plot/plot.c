@@ -157,7 +157,7 @@ void plot_set_heading(const char *title, const char *path, uint64_t seed)
     if (g_str_has_suffix(name, ".scn")) {
         name[strlen(name) - strlen(".scn")] = '\0';
     }
-    g_autofree char *line = command_printable(title != NULL ? title : name);
+    g_autofree char *line = printable_line(title != NULL ? title : name);
     bool is_long = g_utf8_strlen(line, -1) > TITLE_MAX;
     int length = (int)(is_long ? (size_t)(g_utf8_offset_to_pointer(line, TITLE_MAX) - line) : strlen(line));
     g_autofree char *heading =
@@ -263,7 +263,7 @@ static bool can_ask_why(const struct record *record, const struct repeat *repeat
                           ? "'why' cannot repeat a replay, or a run from a data directory"
                           : NULL;
     if (why != NULL) {
-        g_set_error_literal(error, COMMAND_ERROR, 0, why);
+        g_set_error_literal(error, USAGE_ERROR, 0, why);
     }
     return why == NULL && recorded_is_current(record, error);
 }

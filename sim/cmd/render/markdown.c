@@ -2,12 +2,11 @@
 
 #include <string.h>
 
-#include "sim/cmd/cli/command.h"
 #include "sim/words/printable.h"
 
 void markdown_add_code(GString *out, const char *text)
 {
-    char *printable = command_printable(text);
+    char *printable = printable_line(text);
     g_string_append(out, "<code>");
     for (const char *at = printable; *at != '\0'; at++) {
         if (g_ascii_ispunct(*at)) {

@@ -5,7 +5,6 @@
 #include "checker/history/requests.h"
 #include "protocol/node.h"
 #include "protocol/wire/op.h"
-#include "sim/cmd/render/diagram/mishaps.h"
 #include "sim/cmd/render/json.h"
 #include "sim/cmd/render/outage.h"
 #include "sim/store/tally.h"

@@ -2,15 +2,15 @@
 
 #include <stdio.h>
 
-#include "sim/cmd/cli/command.h"
 #include "sim/cmd/render/json.h"
+#include "sim/words/printable.h"
 
 void saved_tell(const char *file, uint32_t saved)
 {
     if (!simulation_differs(saved)) {
         return;
     }
-    char *name = command_printable(file);
+    char *name = printable_line(file);
     fprintf(stderr,
             "zksim: %s was saved by %s zksim, with simulation %u; this one has simulation %u and may run it "
             "differently\n",

@@ -15,7 +15,7 @@
 bool attempt_run(const char *text, uint64_t seed, const struct run_options *options, struct record *record,
                  GError **error)
 {
-    struct scenario *scenario = scenario_parse("shrunk", text, strlen(text), seed, command_vocabulary(), error);
+    struct scenario *scenario = scenario_parse("shrunk", text, strlen(text), seed, run_vocabulary(), error);
     if (scenario == NULL) {
         return false;
     }
@@ -45,8 +45,8 @@ static bool breaks(const struct attempt *attempt, const char *text, uint64_t see
     }
     g_autoptr(GError) error = NULL;
     bool ran = attempt_run(text, seed, attempt->options, record, &error);
-    if (!ran && command_status_of(error) == STATUS_MACHINE) {
-        command_machine_failed(error->message);
+    if (!ran && status_of_error(error) == STATUS_MACHINE) {
+        host_machine_failed(error->message);
     }
     return ran && has_signature(record, attempt->signature);
 }
@@ -144,7 +144,7 @@ int attempt_first(struct attempt *attempt, const GPtrArray *texts, const GArray 
     size_t size = (texts->len + 1) * sizeof *events;
     uint64_t *shared = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     if (shared == MAP_FAILED) {
-        command_machine_failed(ENSURE_MEMORY);
+        host_machine_failed(ENSURE_MEMORY);
     }
     struct workers workers = {.count = texts->len, .jobs = attempt->jobs};
     int found = -1;

@@ -64,10 +64,10 @@ static void start(struct worker *worker, lasting_function *answer)
     pid_t parent = getpid();
     pid_t pid = socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) == 0 ? fork() : -1;
     if (pid < 0) {
-        command_machine_failed("cannot start a process");
+        host_machine_failed("cannot start a process");
     }
     if (pid == 0) {
-        command_be_worker(parent);
+        host_be_worker(parent);
         close(ends[0]);
         serve(answer, ends[1]);
     }

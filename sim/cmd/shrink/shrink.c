@@ -71,7 +71,7 @@ static int test(void *self, const GPtrArray *candidates, uint64_t *events)
 static struct plan *run_failing(const struct shrink_order *order, uint64_t seed, const struct run_options *run,
                                 struct record *record, GError **error)
 {
-    struct scenario *scenario = command_load_scenario(order->path, seed, run, error);
+    struct scenario *scenario = run_load_scenario(order->path, seed, run, error);
     if (scenario == NULL) {
         return NULL;
     }
@@ -167,7 +167,7 @@ static uint64_t find_seed(const struct shrink_order *order, struct shrinking *sh
 /* The plan of a run of that scenario with few servers; NULL if it fails under none of the first seeds. */
 static struct plan *plan_elsewhere(const struct shrink_order *order, struct shrinking *shrinking)
 {
-    struct scenario *scenario = command_load_scenario(order->path, order->seed, order->options, NULL);
+    struct scenario *scenario = run_load_scenario(order->path, order->seed, order->options, NULL);
     const struct run_options few = with_few_servers(order->options, shrinking->shrink.plan);
     struct plan *plan = NULL;
     uint64_t seed = find_seed(order, shrinking, scenario->text, &few);
@@ -250,7 +250,7 @@ static unsigned count_showing(const struct shrinking *shrinking, const char *tex
 static char *story_of(const struct shrink_order *order, const struct shrinking *shrinking,
                       const struct shrink_outcome *outcome)
 {
-    char *repeat = command_line_of_run(order->path, order->seed, order->options);
+    char *repeat = repeat_of_run(order->path, order->seed, order->options);
     char *story = g_strdup_printf(
         "Shrunk from `%s` of zksim %s (%u faults, %.0f s).\n%s\nIt also shows with %u of the seeds 1 to %u.", repeat,
         program_version, outcome->faults_before, (double)outcome->before_ns / 1e9, shrinking->attempt.signature,
@@ -320,7 +320,7 @@ static bool shrink_plan(const struct shrink_order *order, struct plan *plan, cha
         shrink_make_reliable(&shrinking.shrink, order->effort_max / 2);
         conclude(order, &shrinking, outcome);
     } else {
-        g_set_error(error, COMMAND_ERROR, 0, "%s: the run does not fail the same way when its scenario has fixed times",
+        g_set_error(error, USAGE_ERROR, 0, "%s: the run does not fail the same way when its scenario has fixed times",
                     order->path);
     }
     if (shrinking.is_terminal) {
@@ -480,7 +480,7 @@ struct shrink_texts {
 static bool look_at(const char *path, const char *seed_text, const struct run_options *options, uint64_t *seed,
                     uint32_t *saved_simulation, GError **error)
 {
-    struct scenario *scenario = command_load_with_seed(path, seed_text, seed, options, error);
+    struct scenario *scenario = run_load_with_seed(path, seed_text, seed, options, error);
     if (scenario == NULL) {
         return false;
     }
@@ -497,10 +497,9 @@ static int shrink_texts(const char *path, const struct shrink_texts *texts, stru
     uint64_t effort = SHRINK_EFFORT / MILLION;
     int64_t budget_ns = BUDGET_SECONDS * INT64_C(1000000000);
     uint32_t saved_simulation;
-    if (!command_check_run_options(options, &error) ||
-        !look_at(path, texts->seed, options, &seed, &saved_simulation, &error) ||
-        (texts->effort != NULL && !command_parse_number(texts->effort, "--effort", 1, 1000000000, &effort, &error)) ||
-        (texts->jobs != NULL && !command_parse_number(texts->jobs, "-j", 1, 256, &jobs, &error)) ||
+    if (!run_options_check(options, &error) || !look_at(path, texts->seed, options, &seed, &saved_simulation, &error) ||
+        (texts->effort != NULL && !choice_number(texts->effort, "--effort", 1, 1000000000, &effort, &error)) ||
+        (texts->jobs != NULL && !choice_number(texts->jobs, "-j", 1, 256, &jobs, &error)) ||
         !output_check(texts->output, OUTPUT_SCENARIO, &error)) {
         return command_fail(error);
     }
@@ -549,7 +548,7 @@ int command_shrink(int argc, char **argv)
                       entries, &status)) {
         status = argc == 2 ? shrink_texts(argv[1], &texts, &options) : command_usage("shrink", "expected one SCENARIO");
     }
-    command_free_run_options(&options);
+    run_options_clear(&options);
     g_free(texts.seed);
     g_free(texts.jobs);
     g_free(texts.budget);

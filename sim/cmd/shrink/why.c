@@ -69,7 +69,7 @@ static void sample_here(void *self, struct simulation *simulation, int64_t at_ns
         }
         enum worker_answer broke = workers_wait(&copies);
         if (broke != WORKER_YES && broke != WORKER_NO) {
-            command_machine_failed("a copy of the run died, so its result is unknown");
+            host_machine_failed("a copy of the run died, so its result is unknown");
         }
         point.broke += broke == WORKER_YES;
         terminal_progress("%u of %" G_GUINT64_FORMAT " times tried", why->points->len, why->steps + why->steps / 2);
@@ -81,7 +81,7 @@ static void sample_here(void *self, struct simulation *simulation, int64_t at_ns
 /* Runs the scenario; copies never come back from here. */
 static bool run(struct why *why, struct record *record, const int64_t *pauses_ns, size_t count, GError **error)
 {
-    struct scenario *scenario = command_load_scenario(why->path, why->seed, why->options, error);
+    struct scenario *scenario = run_load_scenario(why->path, why->seed, why->options, error);
     if (scenario == NULL) {
         return false;
     }
@@ -109,7 +109,7 @@ static bool run(struct why *why, struct record *record, const int64_t *pauses_ns
         check_all(record);
     }
     if (why->is_copy && !ok) {
-        command_machine_failed((*error)->message);
+        host_machine_failed((*error)->message);
     }
     if (why->is_copy) {
         worker_exit(violation_of(record, why->guarantee) != NULL);
@@ -370,12 +370,10 @@ static int why_texts(const char *path, const struct why_texts *texts, struct run
     GError *error = NULL;
     int status = STATUS_AS_EXPECTED;
     struct why why = {.path = path, .jobs = 1, .options = options};
-    if (!command_check_run_options(options, &error) ||
-        !command_take_seed(path, texts->seed, &why.seed, options, &error) ||
-        (texts->steps != NULL && !command_parse_number(texts->steps, "--steps", 2, STEPS_MAX, &why.steps, &error)) ||
-        (texts->samples != NULL &&
-         !command_parse_number(texts->samples, "--samples", 1, SAMPLES_MAX, &why.samples, &error)) ||
-        (texts->jobs != NULL && !command_parse_number(texts->jobs, "-j", 1, 256, &why.jobs, &error))) {
+    if (!run_options_check(options, &error) || !run_take_seed(path, texts->seed, &why.seed, options, &error) ||
+        (texts->steps != NULL && !choice_number(texts->steps, "--steps", 2, STEPS_MAX, &why.steps, &error)) ||
+        (texts->samples != NULL && !choice_number(texts->samples, "--samples", 1, SAMPLES_MAX, &why.samples, &error)) ||
+        (texts->jobs != NULL && !choice_number(texts->jobs, "-j", 1, 256, &why.jobs, &error))) {
         return command_fail(error);
     }
     if (!choice_check_subject(texts->guarantee, &error)) {
@@ -422,7 +420,7 @@ int command_why(int argc, char **argv)
                       entries, &status)) {
         status = argc == 2 ? why_texts(argv[1], &texts, &options) : command_usage("why", "expected one SCENARIO");
     }
-    command_free_run_options(&options);
+    run_options_clear(&options);
     g_free(texts.seed);
     g_free(texts.steps);
     g_free(texts.samples);

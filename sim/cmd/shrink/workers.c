@@ -18,10 +18,10 @@ bool workers_fork(struct workers *workers)
     for (; workers->started < MIN(workers->count, workers->finished + workers->jobs); workers->started++) {
         pid_t pid = fork();
         if (pid < 0) {
-            command_machine_failed("cannot start a process");
+            host_machine_failed("cannot start a process");
         }
         if (pid == 0) {
-            command_be_worker(parent);
+            host_be_worker(parent);
             return true;
         }
         workers->pids[workers->started] = pid;
@@ -48,7 +48,7 @@ enum worker_answer worker_reap(pid_t pid)
         return WTERMSIG(status) == SIGXCPU || WTERMSIG(status) == SIGKILL ? WORKER_KILLED : WORKER_DIED;
     }
     if (WEXITSTATUS(status) == STATUS_WORKER_MACHINE) {
-        command_machine_failed(ENSURE_MEMORY);
+        host_machine_failed(ENSURE_MEMORY);
     }
     return WEXITSTATUS(status) == STATUS_YES ? WORKER_YES : WEXITSTATUS(status) == 0 ? WORKER_NO : WORKER_DIED;
 }

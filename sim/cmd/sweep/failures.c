@@ -114,7 +114,7 @@ char *failure_repeat(const struct failure *failure)
 
 static void explain(struct failure *failure, const struct run_options *options)
 {
-    struct scenario *scenario = command_load_scenario(failure->scenario, failure->seed, options, NULL);
+    struct scenario *scenario = run_load_scenario(failure->scenario, failure->seed, options, NULL);
     const struct simulation_options simulation = {
         .seed = failure->seed, .flaws = options->flaws, .settings = &options->settings};
     enum zookeeper_version release;
@@ -148,10 +148,10 @@ void failures_text(const GPtrArray *failures, GString *out)
     for (guint i = 0; i < failures->len; i++) {
         const struct failure *failure = failures->pdata[i];
         char *repeat = failure_repeat(failure);
-        char *signature = command_printable(failure->signature);
+        char *signature = printable_line(failure->signature);
         g_string_append_printf(out, "%6" G_GUINT64_FORMAT "  %s\n        %s\n", failure->count, signature, repeat);
         if (failure->cause != NULL) {
-            g_autofree char *cause = command_printable(failure->cause);
+            g_autofree char *cause = printable_line(failure->cause);
             g_string_append_printf(out, "        %s\n", cause);
         }
         g_free(signature);
@@ -266,7 +266,7 @@ bool failures_check(const char *folder, const struct sweep_job *job, GError **er
         char *path = g_strdup_printf("%s/%s", folder, name);
         ok = !may_be_failure(path, folder, job) || is_failure(path);
         if (!ok) {
-            g_set_error(error, COMMAND_ERROR, 0,
+            g_set_error(error, USAGE_ERROR, 0,
                         "--out: will not overwrite '%s', which is not a failure that zksim wrote; name another folder",
                         path);
         }
@@ -281,7 +281,7 @@ bool failures_check(const char *folder, const struct sweep_job *job, GError **er
 static bool write_history(const struct failure *failure, const char *folder, const struct run_options *options,
                           GError **error)
 {
-    struct scenario *scenario = command_load_scenario(failure->scenario, failure->seed, options, error);
+    struct scenario *scenario = run_load_scenario(failure->scenario, failure->seed, options, error);
     if (scenario == NULL) {
         return false;
     }
@@ -315,7 +315,7 @@ static bool write_history(const struct failure *failure, const char *folder, con
 static bool write_page(const struct failure *failure, const char *folder, const struct run_options *options,
                        GError **error)
 {
-    struct scenario *scenario = command_load_scenario(failure->scenario, failure->seed, options, error);
+    struct scenario *scenario = run_load_scenario(failure->scenario, failure->seed, options, error);
     if (scenario == NULL) {
         return false;
     }
@@ -350,7 +350,7 @@ static bool write_last_words(const struct failure *failure, const char *folder, 
     fflush(NULL);
     pid_t pid = ok ? fork() : -1;
     if (pid == 0) {
-        command_be_worker(parent);
+        host_be_worker(parent);
         int file = open(words, O_WRONLY | O_APPEND);
         dup2(file, STDERR_FILENO);
         fputc('\n', stderr);

@@ -66,7 +66,7 @@ static bool check_simulation(struct merge *merge, const char *path, GError **err
         merge->simulation = own;
         merge->simulation_file = path;
     } else if (own != 0 && own != merge->simulation) {
-        g_set_error(error, COMMAND_ERROR, 0,
+        g_set_error(error, USAGE_ERROR, 0,
                     "%s was made with simulation %u, but %s with simulation %u; sweep all shards with the same zksim",
                     path, own, merge->simulation_file, merge->simulation);
         return false;
@@ -109,11 +109,11 @@ static bool read_line(struct merge *merge, struct file_reader *reader, const cha
 static bool check_whole(const struct file_reader *reader, GError **error)
 {
     if (reader->summaries == 0) {
-        g_set_error(error, COMMAND_ERROR, 0, "%s: the summary is missing; was this shard stopped early?", reader->path);
+        g_set_error(error, USAGE_ERROR, 0, "%s: the summary is missing; was this shard stopped early?", reader->path);
         return false;
     }
     if (reader->tells_parts && reader->runs != reader->lines_of_runs) {
-        g_set_error(error, COMMAND_ERROR, 0,
+        g_set_error(error, USAGE_ERROR, 0,
                     "%s: lines are missing: the summary counts %" G_GUINT64_FORMAT
                     " runs, but the file has %" G_GUINT64_FORMAT,
                     reader->path, reader->runs, reader->lines_of_runs);
@@ -152,7 +152,7 @@ static bool read_file(struct merge *merge, const char *path, GError **error)
     FILE *file = input_open_stream(path);
     bool ok = file != NULL && read_lines(merge, &reader, file, error);
     if (file == NULL || (ok && ferror(file) != 0)) {
-        g_set_error(error, COMMAND_ERROR, 0, "%s: %s", path, input_failure(errno));
+        g_set_error(error, USAGE_ERROR, 0, "%s: %s", path, input_failure(errno));
         ok = false;
     }
     if (file != NULL) {
@@ -448,7 +448,7 @@ int command_merge(int argc, char **argv)
                       "Joins the results that a sweep's shards printed with --format json. With --format json, the "
                       "output is the same as the whole sweep's.",
                       entries, &status)) {
-        if (!ci_take_format(&format_text, &ci, &error) || !command_parse_format(format_text, &format, &error)) {
+        if (!ci_take_format(&format_text, &ci, &error) || !run_parse_format(format_text, &format, &error)) {
             status = command_fail(error);
         } else if (argc < 2 || format == FORMAT_JUNIT) {
             status = command_usage("merge", argc < 2 ? "expected a FILE" : "use --format text or --format json");

@@ -122,7 +122,7 @@ static void note_failure(struct sweep *sweep, const struct sweep_result *result)
     describe_task(sweep, result->task, &task);
     char *signature = g_utf8_make_valid(result->signature, -1);
     char *scenario = sweep->job.scenarios[task.scenario];
-    char *command = command_line_of_run(scenario, task.seed, sweep->job.options);
+    char *command = repeat_of_run(scenario, task.seed, sweep->job.options);
     const struct failure failure = {scenario, signature, task.seed, result->events, 1, command, NULL};
     failures_add(sweep->summary.differences, &failure);
     g_free(command);
@@ -271,7 +271,7 @@ static void print_end(const struct sweep *sweep)
     if (sweep->log != stdout) {
         GString *out = g_string_new(NULL);
         if (sweep->is_unrepeatable) { /* guard and compare quote the first line of a refusal */
-            g_autofree char *why = command_printable(sweep->summary.incomplete);
+            g_autofree char *why = printable_line(sweep->summary.incomplete);
             g_string_append_printf(out, "zksim: %s\n", why);
         }
         failures_text(sweep->summary.differences, out);
@@ -383,10 +383,10 @@ static bool check_scenarios(const struct sweep *sweep, const struct run_options 
     g_autoptr(GString) release = g_string_new(NULL);
     for (uint32_t i = 0; i < sweep->job.scenario_count; i++) {
         struct scenario *scenario =
-            scenario_load(sweep->job.scenarios[i], sweep->part->first_seed, command_vocabulary(), error);
-        bool ok = scenario != NULL && command_add_own(scenario, options, error);
+            scenario_load(sweep->job.scenarios[i], sweep->part->first_seed, run_vocabulary(), error);
+        bool ok = scenario != NULL && run_add_own(scenario, options, error);
         if (ok && sweep->job.wants_mended && !regression_has_subject(&(struct regression){.scenario = scenario})) {
-            g_set_error(error, COMMAND_ERROR, 0,
+            g_set_error(error, USAGE_ERROR, 0,
                         "%s: --regression needs scenarios that expect a guarantee to be violated", scenario->name);
             ok = false;
         }
@@ -406,7 +406,7 @@ static bool check_scenarios(const struct sweep *sweep, const struct run_options 
 static bool make_folder(const char *folder, GError **error)
 {
     if (folder != NULL && g_mkdir_with_parents(folder, 0777) != 0) {
-        g_set_error(error, COMMAND_ERROR, 0, "--out %s: %s", folder, g_strerror(errno));
+        g_set_error(error, USAGE_ERROR, 0, "--out %s: %s", folder, g_strerror(errno));
         return false;
     }
     return true;
@@ -422,21 +422,21 @@ static bool check_texts(struct sweep *sweep, struct run_options *options, const 
 {
     uint64_t jobs = 1;
     sweep->job.wants_mended = texts->wants_mended != FALSE;
-    if (!ci_take_format(&options->format_text, &sweep->ci, error) || !command_check_run_options(options, error) ||
+    if (!ci_take_format(&options->format_text, &sweep->ci, error) || !run_options_check(options, error) ||
         !output_check(texts->junit, OUTPUT_JUNIT, error) ||
         !seeds_parse(texts->seeds, &sweep->part->first_seed, &sweep->part->last_seed, error) ||
         !seeds_parse_shard(texts->shard, &sweep->part->shard, &sweep->part->shards, error) ||
-        (texts->jobs != NULL && !command_parse_number(texts->jobs, "-j", 1, SWEEP_WORKERS_MAX, &jobs, error)) ||
+        (texts->jobs != NULL && !choice_number(texts->jobs, "-j", 1, SWEEP_WORKERS_MAX, &jobs, error)) ||
         !check_scenarios(sweep, options, error) || !make_folder(texts->folder, error) ||
         (texts->folder != NULL && !failures_check(texts->folder, &sweep->job, error))) {
         return false;
     }
     if (texts->wants_coverage != FALSE && options->format == FORMAT_JUNIT) {
-        g_set_error(error, COMMAND_ERROR, 0, "--coverage: JUnit has no place for it; use --format text or json");
+        g_set_error(error, USAGE_ERROR, 0, "--coverage: JUnit has no place for it; use --format text or json");
         return false;
     }
     if (texts->wants_measures != FALSE && options->format != FORMAT_JSON) {
-        g_set_error(error, COMMAND_ERROR, 0, "--measures needs --format json");
+        g_set_error(error, USAGE_ERROR, 0, "--measures needs --format json");
         return false;
     }
     sweep->job.wants_measures = texts->wants_measures != FALSE;
@@ -448,7 +448,7 @@ static bool check_texts(struct sweep *sweep, struct run_options *options, const 
     sweep->summary.coverage = sweep->job.wants_coverage ? coverage_new() : NULL;
     sweep->job.options = options;
     sweep->part->scenarios = g_strdupv(sweep->job.scenarios);
-    char *of_run = command_options_of_run(options);
+    char *of_run = repeat_options(options);
     sweep->part->options = g_strstrip(g_strconcat(of_run, sweep->job.wants_mended ? " --regression" : "", NULL));
     g_free(of_run);
     return true;
@@ -500,7 +500,7 @@ int command_sweep(int argc, char **argv)
         }
     }
     g_strfreev(files);
-    command_free_run_options(&options);
+    run_options_clear(&options);
     g_free(texts.seeds);
     g_free(texts.jobs);
     g_free(texts.shard);

@@ -86,11 +86,11 @@ char *sweep_json_trim(char *line, size_t length, GError **error)
 {
     static const char mark[] = "\xef\xbb\xbf";
     if (length >= 2 && (memcmp(line, "\xff\xfe", 2) == 0 || memcmp(line, "\xfe\xff", 2) == 0)) {
-        g_set_error(error, COMMAND_ERROR, 0, "this is UTF-16 text; save it as UTF-8");
+        g_set_error(error, USAGE_ERROR, 0, "this is UTF-16 text; save it as UTF-8");
         return NULL;
     }
     if (!g_utf8_validate(line, (gssize)length, NULL)) {
-        g_set_error(error, COMMAND_ERROR, 0, "not a line of 'zksim sweep --format json': it is not text");
+        g_set_error(error, USAGE_ERROR, 0, "not a line of 'zksim sweep --format json': it is not text");
         return NULL;
     }
     return g_strstrip(line + (strncmp(line, mark, strlen(mark)) == 0 ? strlen(mark) : 0));
@@ -323,7 +323,7 @@ enum sweep_json_kind sweep_json_read(struct sweep_json *json, const char *line, 
 {
     sqlite3_stmt *row = ask(json, QUERY_LINE, line);
     if (sqlite3_step(row) != SQLITE_ROW) {
-        g_set_error(error, COMMAND_ERROR, 0, "not a line of 'zksim sweep --format json', or cut short");
+        g_set_error(error, USAGE_ERROR, 0, "not a line of 'zksim sweep --format json', or cut short");
         return SWEEP_JSON_WRONG;
     }
     if (sqlite3_column_int(row, 0) == 1) {
@@ -333,7 +333,7 @@ enum sweep_json_kind sweep_json_read(struct sweep_json *json, const char *line, 
         if (read_summary(json, line, summary)) {
             return SWEEP_JSON_SUMMARY;
         }
-        g_set_error(error, COMMAND_ERROR, 0,
+        g_set_error(error, USAGE_ERROR, 0,
                     "this summary is not in the format of this zksim; did a newer version write it?");
         return SWEEP_JSON_WRONG;
     }
@@ -341,7 +341,7 @@ enum sweep_json_kind sweep_json_read(struct sweep_json *json, const char *line, 
     *run =
         (struct sweep_json_run){.seed = number_of(row, 2, &ok), .digest = g_ascii_strtoull(text_of(row, 3), NULL, 16)};
     if (!ok) {
-        g_set_error(error, COMMAND_ERROR, 0, "not a line of 'zksim sweep --format json'");
+        g_set_error(error, USAGE_ERROR, 0, "not a line of 'zksim sweep --format json'");
         return SWEEP_JSON_WRONG;
     }
     json->unnumbered = simulation_of_release(text_of(row, 4));

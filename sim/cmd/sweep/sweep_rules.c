@@ -137,7 +137,7 @@ static char *say_unseen(const struct count *sometimes)
     uint64_t runs = sometimes->runs[RUNS];
     g_autofree char *text = g_strdup_printf("%s: '%s' was never seen in %" G_GUINT64_FORMAT " run%s",
                                             sometimes->scenario, sometimes->text, runs, runs == 1 ? "" : "s");
-    return command_printable(text);
+    return printable_line(text);
 }
 
 GPtrArray *sweep_rules_missed(const struct sweep_rules *rules, bool is_whole)
@@ -158,7 +158,7 @@ static int sum_scenarios(const struct sweep_rules *rules, enum sweep_count_kind 
     int width = NAME_COLUMNS_LEAST;
     const struct count *count;
     for (gint i = 0; (count = count_at(rules, kind, i)) != NULL; i++) {
-        g_autofree char *text = command_printable(count->text);
+        g_autofree char *text = printable_line(count->text);
         sweep_rules_add(sums, kind, "", text, count->runs);
         width = MAX(width, (int)strlen(text));
     }
@@ -192,8 +192,8 @@ void sweep_rules_remarks(const struct sweep_rules *rules, bool is_whole, GString
 {
     const struct count *count;
     for (gint i = 0; (count = count_at(rules, SWEEP_COUNT_WARNING, i)) != NULL; i++) {
-        g_autofree char *scenario = command_printable(count->scenario);
-        g_autofree char *text = command_printable(count->text);
+        g_autofree char *scenario = printable_line(count->scenario);
+        g_autofree char *text = printable_line(count->text);
         g_string_append_printf(out, "warning: %s, in %" G_GUINT64_FORMAT " run%s: %s\n", scenario, count->runs[RUNS],
                                count->runs[RUNS] == 1 ? "" : "s", text);
     }

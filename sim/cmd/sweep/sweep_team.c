@@ -116,7 +116,7 @@ static bool start_sweeper(struct sweep_team *team, struct sweeper *sweeper)
     pid_t parent = getpid();
     pid_t pid = fork();
     if (pid == 0) {
-        command_be_worker(parent);
+        host_be_worker(parent);
         for (unsigned i = 0; i < team->count; i++) {
             if (team->sweepers[i].pid > 0) {
                 close(team->sweepers[i].socket); /* would never end if another child held it open */

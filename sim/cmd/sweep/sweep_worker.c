@@ -56,8 +56,8 @@ void sweep_answer_free(gpointer at)
 
 static void log_failure(const char *scenario, uint64_t seed, const char *why, const char *repeat, GString *log)
 {
-    char *name = command_printable(scenario);
-    char *reason = command_printable(why);
+    char *name = printable_line(scenario);
+    char *reason = printable_line(why);
     g_string_append_printf(log, "FAILED %s seed %" G_GUINT64_FORMAT ": %s\n       %s\n", name, seed, reason, repeat);
     g_free(reason);
     g_free(name);
@@ -79,7 +79,7 @@ static void describe_run(struct sweep_worker *worker, const struct sweep_task *t
                          const char *unmet, struct sweep_answer *answer)
 {
     const char *path = worker->job->scenarios[task->scenario];
-    char *repeat = command_line_of_run(path, task->seed, worker->job->options);
+    char *repeat = repeat_of_run(path, task->seed, worker->job->options);
     const struct report_of_saved saved = {.simulation = simulation_of_scenario(scenario)};
     char *drawn = drawn_settings_text(scenario, &worker->job->options->settings, task->seed);
     const struct report_of_run report = {worker->record, scenario->title, unmet, repeat, false, &saved, drawn, NULL};
@@ -126,7 +126,7 @@ static void describe_no_run(const struct sweep_job *job, const struct sweep_task
                             struct sweep_answer *answer)
 {
     const char *scenario = job->scenarios[task->scenario];
-    char *repeat = command_line_of_run(scenario, task->seed, job->options);
+    char *repeat = repeat_of_run(scenario, task->seed, job->options);
     log_failure(scenario, task->seed, why, repeat, answer->texts[SWEEP_TEXT_LOG]);
     if (job->options->format == FORMAT_JSON) {
         add_json_of_no_run(scenario, task->seed, why, answer->texts[SWEEP_TEXT_JSON]);
@@ -210,18 +210,18 @@ void sweep_worker_run(struct sweep_worker *worker, const struct sweep_task *task
     GError *error = NULL;
     const char *path = worker->job->scenarios[task->scenario];
     answer->result.task = task->number;
-    command_now_running(path, task->seed, worker->job->options);
-    struct scenario *scenario = command_load_scenario(path, task->seed, worker->job->options, &error);
+    repeat_now_running(path, task->seed, worker->job->options);
+    struct scenario *scenario = run_load_scenario(path, task->seed, worker->job->options, &error);
     if (scenario == NULL || !run_task(worker, task, scenario, answer, &error)) {
-        answer->result.outcome = error->domain == REPEATABLE_ERROR            ? SWEEP_UNREPEATABLE
-                                 : command_status_of(error) == STATUS_MACHINE ? SWEEP_MACHINE
-                                                                              : SWEEP_REFUSED;
+        answer->result.outcome = error->domain == REPEATABLE_ERROR          ? SWEEP_UNREPEATABLE
+                                 : status_of_error(error) == STATUS_MACHINE ? SWEEP_MACHINE
+                                                                            : SWEEP_REFUSED;
         g_strlcpy(answer->result.signature, error->message, sizeof answer->result.signature);
         describe_no_run(worker->job, task, error->message, answer);
         g_error_free(error);
     }
     scenario_free(scenario);
-    command_now_running(NULL, 0, NULL);
+    repeat_now_running(NULL, 0, NULL);
 }
 
 struct sweep_answer *sweep_answer_of_death(const struct sweep_job *job, const struct sweep_task *task, int status)

@@ -263,12 +263,12 @@ static const char *step_of_run(struct plugin *self, const char *(*run)(struct pl
 static bool report_difference(const char *node, const char *honest_cause, GError **error)
 {
     if (judge.state->stopped[0] != '\0') {
-        g_set_error(error, COMMAND_ERROR, 0, "%s %s.", node, judge.state->stopped);
+        g_set_error(error, USAGE_ERROR, 0, "%s %s.", node, judge.state->stopped);
         return false;
     }
     g_autofree char *scenario = g_path_get_basename(judge.scenario);
     judge.state->differs_alone = true;
-    g_set_error(error, COMMAND_ERROR, 0,
+    g_set_error(error, USAGE_ERROR, 0,
                 "In %s with seed %" G_GUINT64_FORMAT
                 ", %s acts differently when it gets the same inputs in a process of its own.\n"
                 "Either nodes share data without messages and files, or it %s",
@@ -381,7 +381,7 @@ static struct grading_state *map_state(const char *work)
     int file = open(path, O_RDWR | O_CLOEXEC);
     void *state = file < 0 ? MAP_FAILED : mmap(NULL, sizeof *judge.state, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
     if (state == MAP_FAILED) {
-        command_machine_failed("the folder that " GRADING_VARIABLE " names is not one of 'zksim lab grade'");
+        host_machine_failed("the folder that " GRADING_VARIABLE " names is not one of 'zksim lab grade'");
     }
     close(file);
     return state;

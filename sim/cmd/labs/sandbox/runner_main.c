@@ -239,7 +239,7 @@ static _Noreturn void simulate(void)
         contain_hurry(transcript_take_number(&reader, 1) == 1);
         struct scenario *scenario =
             reader.failed ? NULL
-                          : scenario_parse(name->str, text->str, text->len, options.seed, command_vocabulary(), NULL);
+                          : scenario_parse(name->str, text->str, text->len, options.seed, run_vocabulary(), NULL);
         if (scenario == NULL) {
             finish();
         }

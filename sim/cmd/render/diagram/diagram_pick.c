@@ -5,10 +5,10 @@
 #include "protocol/message.h"
 #include "protocol/wire/op.h"
 #include "sim/cmd/cli/choice.h"
-#include "sim/cmd/cli/command.h"
 #include "sim/cmd/render/diagram/diagram.h"
 #include "sim/cmd/render/diagram/mishaps.h"
 #include "sim/fields/recorded_fields.h"
+#include "sim/host/status.h"
 #include "sim/record/own_words.h"
 #include "sim/world/fault.h"
 
@@ -278,7 +278,7 @@ static bool choose_operation(struct picker *picker, struct diagram_choice *choic
 {
     const struct record *record = picker->record;
     if (choice->operation > (int64_t)record->operations->len) {
-        g_set_error(error, COMMAND_ERROR, 0, "--operation %" G_GINT64_FORMAT ": the history has only %u operations",
+        g_set_error(error, USAGE_ERROR, 0, "--operation %" G_GINT64_FORMAT ": the history has only %u operations",
                     choice->operation, record->operations->len);
         return false;
     }

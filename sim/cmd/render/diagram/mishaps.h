@@ -4,11 +4,6 @@
 
 #include "sim/cmd/render/diagram/diagram.h"
 
-static inline bool message_is_duplicate(const struct message_row *message)
-{
-    return message->connection < 0;
-}
-
 /* Returns a new array with a flag for each message: a later one between the same two plug-ins arrived before it. */
 bool *mishaps_find_overtaken(const struct record *record);
 

@@ -1,6 +1,5 @@
 #include "sim/cmd/render/diagram/restarts.h"
 
-#include "sim/cmd/render/diagram/mishaps.h"
 #include "sim/world/fault.h"
 
 static void note_step(struct fault_row *start, uint64_t end_seq, int32_t node, int64_t time_ns, uint64_t seq)

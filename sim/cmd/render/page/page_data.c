@@ -2,11 +2,11 @@
 
 #include <string.h>
 
+#include "sim/cmd/render/json.h"
 #include "sim/cmd/render/page/page_bars.h"
 #include "sim/cmd/render/page/page_logs.h"
 #include "sim/cmd/render/page/page_ring.h"
 #include "sim/cmd/render/page/page_variables.h"
-#include "sim/cmd/render/results.h"
 #include "sim/words/printable.h"
 
 #define NS_PER_US 1000

@@ -2,7 +2,6 @@
 #ifndef SIM_CMD_RENDER_PAGE_STORY_FILE_H
 #define SIM_CMD_RENDER_PAGE_STORY_FILE_H
 
-#include "sim/cmd/cli/command.h"
 #include "sim/words/output_file.h"
 
 /* What a report of that name is: a page if it ends with .html, else text. */

@@ -1,0 +1,3 @@
+#include "sim/host/version.h"
+
+const char *const program_version = ZKSIM_VERSION;
