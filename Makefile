@@ -73,24 +73,25 @@ VERSION := $(shell sim/cmd/package/version.sh)
 
 # char and floating point as on x86-64, wherever it is built.
 CFLAGS = -std=c11 -fsigned-char -ffp-contract=off $(OPTIMISE) $(WARNINGS) -I. -MMD -MP $(EXTRA_CFLAGS)
-$(B)/sim/%.o $(B)/checker/%.o $(B)/tests/%.o: CFLAGS += -D_DEFAULT_SOURCE $(HOST_CFLAGS)
+$(B)/sim/%.o $(B)/checker/%.o $(B)/plots/%.o $(B)/tests/%.o: CFLAGS += -D_DEFAULT_SOURCE $(HOST_CFLAGS)
 $(B)/sim/host/version.o: CFLAGS += -DZKSIM_VERSION='"$(VERSION)"'
 $(B)/sim/host/version.o: build/version
 # These hold other files as texts.
 $(B)/sim/plugin/runtime.o: $(wildcard sim/plugin/inside/*)
 $(B)/sim/cmd/new.o: scenarios/protocols/echo.c scenarios/protocols/echo.py scenarios/protocols/echo.scn
-$(B)/sim/cmd/render/page/page_frame.o: $(wildcard plots/page*)
+$(B)/plots/page/page_frame.o: $(wildcard plots/page/*.js plots/page/*.css)
 # ccache would not notice that those files have changed.
-$(addprefix $(B)/sim/,plugin/runtime.o cmd/new.o cmd/render/page/page_frame.o): export CCACHE_DISABLE := 1
+$(addprefix $(B)/,sim/plugin/runtime.o sim/cmd/new.o plots/page/page_frame.o): export CCACHE_DISABLE := 1
 
 PROTOCOL := $(shell find protocol -name '*.c' | sort)
 SIM := $(shell find sim -name '*.c' -not -path 'sim/cmd/*' -not -path 'sim/plugin/inside/*' | sort)
 CHECKER := $(shell find checker -name '*.c' | sort)
+PLOTS := $(shell find plots -name '*.c' | sort)
 COMMANDS := $(shell find sim/cmd -name '*.c' | sort)
 TESTS := $(shell find tests -name '*.c' -not -path 'tests/data/*' -not -path 'tests/compat/*' -not -path 'tests/fuzz/*' -not -path 'tests/bench/*' -not -path 'tests/apache/*' | sort)
 
 objects = $(1:%.c=$(B)/%.o)
-LIBRARIES := $(B)/libchecker.a $(B)/libsim.a $(B)/libprotocol.a
+LIBRARIES := $(B)/libplots.a $(B)/libchecker.a $(B)/libsim.a $(B)/libprotocol.a
 
 .DEFAULT_GOAL := all
 .PHONY: all help clean FORCE
@@ -154,7 +155,7 @@ build/version: FORCE
 	@mkdir -p $(@D)
 	@echo '$(VERSION)' | cmp -s - $@ || echo '$(VERSION)' > $@
 
-$(B)/zksim: $(call objects,$(COMMANDS) $(PROTOCOL) $(SIM) $(CHECKER))
+$(B)/zksim: $(call objects,$(COMMANDS) $(PLOTS) $(PROTOCOL) $(SIM) $(CHECKER))
 	$(CC) $(OPTIMISE) $(LINK) $^ -o $@ $(HOST_LDLIBS)
 
 # The tests check each node after each step in every build: with a node.o of their own, which comes before the library's.
@@ -199,6 +200,7 @@ $(B)/empty/libstdc++.a:
 $(B)/libprotocol.a: $(call objects,$(PROTOCOL))
 $(B)/libsim.a: $(call objects,$(SIM))
 $(B)/libchecker.a: $(call objects,$(CHECKER))
+$(B)/libplots.a: $(call objects,$(PLOTS))
 $(B)/lib%.a:
 	@rm -f $@
 	$(AR) rcs $@ $^
@@ -236,7 +238,7 @@ TRAINED_FOLDERS := $(addprefix checker/,spec history passes passes/clients passe
 	$(addprefix sim/,time world record clients step_checks)
 TRAINED := $(filter-out protocol/commit/% protocol/recipes/%,$(PROTOCOL)) $(wildcard checker/*.c) \
 	$(foreach folder,$(TRAINED_FOLDERS),$(or $(sort $(wildcard $(folder)/*.c)),$(error TRAINED_FOLDERS: $(folder) has no sources)))
-UNTRAINED := $(call objects,$(COMMANDS) $(filter-out $(TRAINED),$(PROTOCOL) $(SIM) $(CHECKER)))
+UNTRAINED := $(call objects,$(COMMANDS) $(PLOTS) $(filter-out $(TRAINED),$(PROTOCOL) $(SIM) $(CHECKER)))
 $(foreach folder,sim checker,$(T)/counting/$(folder)/%.o $(T)/$(folder)/%.o): private CFLAGS += -D_DEFAULT_SOURCE $(HOST_CFLAGS)
 
 $(T)/counting/%.o: %.c
@@ -431,7 +433,7 @@ check-warnings: setup-libraft
 	    $(SUBMAKE) -k CC=$$compiler B=build/warnings-$$(basename $$compiler) WERROR=1 OPTIMISE='-O2 -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3' \
 	        all-objects || exit 1; \
 	done
-all-objects: $(call objects,$(COMMANDS) $(PROTOCOL) $(SIM) $(CHECKER) $(TESTS) $(wildcard tests/bench/*.c tests/fuzz/*.c))
+all-objects: $(call objects,$(COMMANDS) $(PLOTS) $(PROTOCOL) $(SIM) $(CHECKER) $(TESTS) $(wildcard tests/bench/*.c tests/fuzz/*.c))
 
 # A sanitizer reserves terabytes of addresses, so no limit on them can be tried.  Its usual quarantine would make every fork slow.
 sanitized: export ASAN_OPTIONS ?= quarantine_size_mb=16:malloc_context_size=8
@@ -578,7 +580,7 @@ bench-store: setup
 	@$(SUBMAKE) $(B)/bench-store
 	@$(B)/bench-store
 
-C_FILES = $(shell find protocol sim checker tests -name '*.[ch]' -not -path 'tests/data/*' -not -path 'tests/compat/*' | sort)
+C_FILES = $(shell find protocol sim checker plots tests -name '*.[ch]' -not -path 'tests/data/*' -not -path 'tests/compat/*' | sort)
 format: setup-lint
 	@clang-format -i $(C_FILES) $(SCENARIO_C)
 
@@ -603,7 +605,7 @@ lint-structure:
 lint-format:
 	@clang-format --dry-run -Werror $(C_FILES) $(SCENARIO_C)
 lint-cppcheck:
-	@$(CPPCHECK) -I. '-DG_DEFINE_QUARK(a,b)=' -itests/compat protocol sim checker tests
+	@$(CPPCHECK) -I. '-DG_DEFINE_QUARK(a,b)=' -itests/compat protocol sim checker plots tests
 lint-tidy:
 	@$(call tidy,$(filter-out tests/apache/%,$(filter %.c,$(C_FILES))),-std=c11 -I. -D_DEFAULT_SOURCE "-DZKSIM_VERSION=\"\"" $(HOST_CFLAGS))
 # cppcheck takes `.number = ++number` in an initialiser for two changes of one variable.
@@ -618,8 +620,8 @@ lint-scripts:
 	@mypy --no-error-summary --cache-dir=build/mypy --strict --ignore-missing-imports sim/live/python/zksim.py
 	@MYPYPATH=sim/live/python mypy --no-error-summary --cache-dir=build/mypy --strict sim/plugin/python/zksim_host scenarios/protocols/*.py
 	@printf '%s\n' scenarios/labs/*/python/*/*.py | MYPYPATH=sim/live/python xargs -n 1 mypy --no-error-summary --cache-dir=build/mypy --strict
-	@NODE_PATH=/usr/share/nodejs eslint --format unix plots/*.js
-	@tsc --checkJs --noEmit --strict --target es2021 --lib es2021,dom,dom.iterable plots/*.js
+	@NODE_PATH=/usr/share/nodejs eslint --format unix plots/page/*.js
+	@tsc --checkJs --noEmit --strict --target es2021 --lib es2021,dom,dom.iterable plots/page/*.js
 
 # ---- to install, and to pack what is installed ---------------------------------------------------------------------
 # Where zsh looks, below PREFIX; Debian has another folder for packages.

@@ -1,4 +1,4 @@
-# What each node was, and how long it took until there was a leader again.  sim/cmd/plot/leaders.c describes the lines of ZKSIM_SERIES.
+# What each node was, and how long it took until there was a leader again.  plots/gnuplot/leaders.c describes the lines of ZKSIM_SERIES.
 load system("printf %s \"$ZKSIM_COMMON\"")
 select(kind) = "sed -n 's/^" . kind . "\t//p' \"$ZKSIM_SERIES\""
 lines(kind) = "< " . select(kind)

@@ -1,15 +1,15 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "checker/expect/expect.h"
 #include "checker/guarantee.h"
 #include "checker/passes/check_all.h"
+#include "checker/runs/recorded.h"
+#include "checker/runs/saved.h"
+#include "plots/page/story_file.h"
 #include "sim/cmd/check_foreign.h"
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/cli/recorded.h"
-#include "sim/cmd/expect/expect.h"
-#include "sim/cmd/render/page/story_file.h"
 #include "sim/cmd/render/results.h"
-#include "sim/cmd/render/saved.h"
 #include "sim/cmd/sweep/ci.h"
 #include "sim/record/record_names.h"
 

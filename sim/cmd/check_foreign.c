@@ -3,14 +3,14 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "checker/runs/choice.h"
+#include "checker/runs/recorded.h"
+#include "plots/bars/foreign_story.h"
+#include "plots/page/page.h"
+#include "plots/page/page_foreign.h"
+#include "plots/page/story_file.h"
 #include "sim/cmd/cli/allocation.h"
-#include "sim/cmd/cli/choice.h"
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/cli/recorded.h"
-#include "sim/cmd/render/foreign_story.h"
-#include "sim/cmd/render/page/page.h"
-#include "sim/cmd/render/page/page_foreign.h"
-#include "sim/cmd/render/page/story_file.h"
 #include "sim/cmd/render/results.h"
 #include "sim/cmd/sweep/ci.h"
 #include "sim/words/output_file.h"

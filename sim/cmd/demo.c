@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/cli/installed.h"
+#include "sim/host/installed.h"
 
 static int play(char *folder)
 {

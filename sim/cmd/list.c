@@ -2,13 +2,13 @@
 #include <string.h>
 
 #include "checker/guarantee.h"
-#include "sim/cmd/cli/choice.h"
+#include "checker/runs/choice.h"
+#include "checker/runs/scenario_files.h"
+#include "plots/story/release_text.h"
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/cli/scenario_files.h"
-#include "sim/cmd/cli/terminal.h"
 #include "sim/cmd/plot/plot.h"
-#include "sim/cmd/render/json.h"
-#include "sim/cmd/render/release_text.h"
+#include "sim/host/terminal.h"
+#include "sim/text/json.h"
 #include "sim/time/setting_spelling.h"
 #include "sim/words/printable.h"
 #include "sim/words/release_words.h"

@@ -8,14 +8,14 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "checker/runs/choice.h"
 #include "protocol/base/ensure.h"
 #include "sim/cmd/assess/assess.h"
-#include "sim/cmd/cli/choice.h"
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/cli/installed.h"
-#include "sim/cmd/cli/terminal.h"
 #include "sim/cmd/labs/sandbox/judge.h"
 #include "sim/cmd/labs/sandbox/runner_main.h"
+#include "sim/host/installed.h"
+#include "sim/host/terminal.h"
 #include "sim/plugin/contain.h"
 #include "sim/plugin/exec/exec.h"
 #include "sim/run/simulation_version.h"

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/cli/installed.h"
+#include "sim/host/installed.h"
 #include "sim/plugin/embed.h"
 
 EMBED(new_protocol, "scenarios/protocols/echo.c");

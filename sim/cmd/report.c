@@ -3,13 +3,13 @@
 #include <string.h>
 
 #include "checker/passes/check_all.h"
+#include "checker/runs/recorded.h"
+#include "checker/runs/saved.h"
+#include "plots/page/page.h"
+#include "plots/page/story_file.h"
 #include "sim/cmd/check_foreign.h"
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/cli/recorded.h"
-#include "sim/cmd/gallery/gallery.h"
-#include "sim/cmd/render/page/page.h"
-#include "sim/cmd/render/page/story_file.h"
-#include "sim/cmd/render/saved.h"
+#include "sim/cmd/gallery.h"
 #include "sim/words/output_file.h"
 
 #define STANDARD_OUTPUT "/dev/stdout"

@@ -2,10 +2,10 @@
 
 #include <string.h>
 
+#include "checker/expect/regression.h"
 #include "checker/passes/check_all.h"
 #include "protocol/base/random.h"
-#include "sim/cmd/cli/terminal.h"
-#include "sim/cmd/expect/regression.h"
+#include "sim/host/terminal.h"
 #include "sim/run/saved_simulation.h"
 
 #define SHIFT_LEAST_NS INT64_C(100000)

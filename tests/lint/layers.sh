@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# tests/lint/layers.sh: which folder may include which.  A row is a folder and what it may include besides itself and protocol/; the
-# folders stand from the bottom to the top floor.  Prints each include that runs against the arrows, each folder without a row,
-# and each cycle in the table itself.
+# tests/lint/layers.sh: which folder may include which.  The layers are protocol, sim, checker, plots and sim/cmd.
+# A row is a folder and what it may include besides itself, protocol/, sim/host and sim/text.  "below" stands for the
+# lower layers, and in checker/ also for the folders that check or search.  Prints each include that runs against the
+# arrows, each folder without a row, and each cycle in the table itself.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[ch]' | xargs grep -Ho '^#include "[^"]*"' | awk -F'[:"]' '
+git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[ch]' 'plots/*.[ch]' | xargs grep -Ho '^#include "[^"]*"' | awk -F'[:"]' '
     function visit(folder, path,    count, below, i) {
         if (state[folder] == "open") print "tests/lint/layers.sh allows a cycle: " path
         if (state[folder] != "") return
@@ -13,10 +14,15 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
         for (i = 1; i <= count; i++) if (below[i] != folder) visit(below[i], path " -> " below[i])
         state[folder] = "done"
     }
+    function layer(folder) {
+        if (folder ~ /^checker/) return folder in may && may[folder] ~ /^below/ ? 3 : 2
+        return folder ~ /^sim\/cmd/ ? 5 : folder ~ /^plots/ ? 4 : 1
+    }
     END { for (row in may) visit(row, row) }
     BEGIN {
         sim = "sim/words sim/record sim/fields sim/draws sim/world"
         may["sim/addresses"] = may["sim/draws"] = may["sim/words"] = may["sim/record"] = ""
+        may["sim/host"] = may["sim/text"] = "sim/words"
         may["sim/fields"] = "sim/words sim/record"
         may["sim/world"] = "sim/addresses sim/draws sim/words sim/record"
         may["sim/plugin"] = "sim/addresses sim/draws sim/plugin/inside sim/plugin/values sim/words"
@@ -56,26 +62,33 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
         may["checker/explore/space"] = run " checker/explore/store checker/explore/monitors"
         may["checker/explore/search"] = may["checker/explore/space"] " checker/explore/space checker/passes/rules"
 
-        # Of sim/cmd; these may include all of the above, too.
-        may["sim/cmd/cli"] = may["sim/cmd/expect"] = ""
-        may["sim/cmd/render/diagram"] = "sim/cmd/cli"
-        may["sim/cmd/render/logs"] = ""
-        may["sim/cmd/render/page"] = "sim/cmd/render/logs sim/cmd/cli sim/cmd/render/diagram sim/cmd/render"
-        may["sim/cmd/render"] = "sim/cmd/cli sim/cmd/expect sim/cmd/render/diagram"
-        command = may["sim/cmd/render"] " sim/cmd/render sim/cmd/render/page sim/cmd/expect"
-        may["sim/cmd/compare"] = may["sim/cmd/gallery"] = may["sim/cmd/plot"] = may["sim/cmd/explore"] = command
+        may["checker/runs"] = may["checker/timeline"] = may["checker/timeline/logs"] = "below"
+        may["checker/expect"] = may["checker/debug"] = "below checker/runs"
+
+        may["plots/bars"] = may["plots/diagram"] = may["plots/gnuplot"] = "below"
+        may["plots/slide"] = may["plots/story"] = "below plots/diagram"
+        may["plots/page"] = "below plots/bars plots/diagram plots/slide plots/story"
+        may["plots/gallery"] = "below plots/diagram plots/page"
+
+        may["sim/cmd/cli"] = "below"
+        may["sim/cmd/render"] = "below sim/cmd/cli"
+        command = may["sim/cmd/render"] " sim/cmd/render"
+        may["sim/cmd/compare"] = may["sim/cmd/plot"] = may["sim/cmd/explore"] = command
         may["sim/cmd/bench"] = may["sim/cmd/shrink"] = command " sim/cmd/plot"
         may["sim/cmd/assess"] = may["sim/cmd/debug"] = may["sim/cmd/sweep"] = command " sim/cmd/shrink"
-        may["sim/cmd/labs/sandbox"] = "sim/cmd/cli"
+        may["sim/cmd/labs/sandbox"] = "below sim/cmd/cli"
         may["sim/cmd/labs"] = command " sim/cmd/shrink sim/cmd/labs/sandbox"
         may["sim/cmd/drawn"] = command " sim/cmd/explore"
         may["sim/cmd/guard"] = command " sim/cmd/compare"
         may["sim/cmd/live"] = command " sim/cmd/sweep"
-        may["sim/cmd"] = command " sim/cmd/assess sim/cmd/gallery sim/cmd/plot sim/cmd/shrink sim/cmd/sweep sim/cmd/labs/sandbox"
+        may["sim/cmd"] = command " sim/cmd/assess sim/cmd/plot sim/cmd/shrink sim/cmd/sweep sim/cmd/labs/sandbox"
     }
     { from = $1; to = $3; sub(/\/[^\/]*$/, "", from); sub(/\/[^\/]*$/, "", to) }
-    from == to || $3 !~ /\// || to ~ /^protocol/ || (from ~ /^sim\/cmd/ && to !~ /^sim\/cmd/) { next }
+    from == to || $3 !~ /\// || to ~ /^protocol/ { next }
     from ~ /^protocol/ { print $1 " includes " $3 ": protocol/ may include nothing else"; next }
     !(from in may) { print $1 ": " from " has no row in tests/lint/layers.sh"; next }
-    index(" " may[from] " ", " " to " ") == 0 { print $1 " includes " $3 ": " from " may include " (may[from] != "" ? may[from] : from ~ /^sim\/cmd/ ? "no other folder of sim/cmd" : "nothing of sim/ and checker/") }
+    to ~ /^sim\/(host|text)$/ && from !~ /^sim\/(words|host|text)$/ { next }
+    may[from] ~ /^below/ && layer(to) < layer(from) { next }
+    layer(to) > layer(from) { print $1 " includes " $3 ", which lies in a higher layer"; next }
+    index(" " may[from] " ", " " to " ") == 0 { print $1 " includes " $3 ": the row of " from " is \"" may[from] "\"" }
 ' | sort -u | { ! grep . >&2; }

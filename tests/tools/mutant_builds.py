@@ -16,7 +16,7 @@ WORK = ROOT / "build/mutants"
 TREE = WORK / "tree"  # a copy, so that the sources can be edited during a run
 # Only warnings that no developer would miss are errors.
 COMPILE = ["gcc", "-std=c11", "-O2", "-fno-pie", "-I.", "-Werror=incompatible-pointer-types", "-Werror=int-conversion", "-c"]
-ARCHIVES = ["libchecker.a", "libsim.a", "libprotocol.a"]
+ARCHIVES = ["libplots.a", "libchecker.a", "libsim.a", "libprotocol.a"]
 SOURCES = ["protocol", "sim", "checker", "plots", "scenarios"]
 LIBRARIES = ["gio-2.0", "gio-unix-2.0", "gnutls", "libgsasl", "sqlite3", "libdw"]
 made_from = {}  # the files that each source includes, and the source itself

@@ -2,8 +2,8 @@
 
 #include <string.h>
 
+#include "checker/runs/choice.h"
 #include "sim/cmd/assess/table.h"
-#include "sim/cmd/cli/choice.h"
 #include "sim/cmd/cli/seeds.h"
 #include "sim/words/output_file.h"
 #include "sim/words/shell_word.h"

@@ -7,8 +7,8 @@
 #include "checker/passes/check_all.h"
 #include "checker/shrink/signature.h"
 #include "protocol/base/ensure.h"
-#include "sim/cmd/cli/terminal.h"
 #include "sim/cmd/shrink/workers.h"
+#include "sim/host/terminal.h"
 
 #define SEEDS_PER_WORKER 10U
 

@@ -2,9 +2,9 @@
 #ifndef SIM_CMD_ASSESS_ASSESSMENT_H
 #define SIM_CMD_ASSESS_ASSESSMENT_H
 
+#include "checker/expect/cause.h"
 #include "sim/cmd/assess/outcome.h"
 #include "sim/cmd/assess/rows.h"
-#include "sim/cmd/expect/cause.h"
 
 /* Of the seeds whose service is known.  The median of an even number is the higher one. */
 struct spread {

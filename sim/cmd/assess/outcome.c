@@ -2,10 +2,10 @@
 
 #include <string.h>
 
+#include "checker/expect/service.h"
 #include "checker/guarantee.h"
 #include "checker/passes/check_all.h"
-#include "sim/cmd/expect/service.h"
-#include "sim/cmd/render/outage.h"
+#include "checker/timeline/outage.h"
 #include "sim/store/tally.h"
 
 struct run {

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "sim/cmd/cli/scenario_files.h"
+#include "checker/runs/scenario_files.h"
 #include "sim/scenario/zoo_cfg.h"
 #include "sim/time/setting_spelling.h"
 #include "sim/words/text_file.h"

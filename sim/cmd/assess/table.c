@@ -2,12 +2,12 @@
 
 #include <string.h>
 
+#include "plots/page/page_frame.h"
+#include "plots/story/release_text.h"
 #include "sim/cmd/assess/assumptions.h"
-#include "sim/cmd/cli/terminal.h"
-#include "sim/cmd/render/json.h"
-#include "sim/cmd/render/page/page_frame.h"
-#include "sim/cmd/render/release_text.h"
+#include "sim/host/terminal.h"
 #include "sim/run/simulation_version.h"
+#include "sim/text/json.h"
 #include "sim/words/printable.h"
 
 #define TEXT_WIDTH 120

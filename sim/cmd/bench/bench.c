@@ -13,8 +13,8 @@
 #include "protocol/base/ensure.h"
 #include "sim/cmd/bench/bench.h"
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/render/json.h"
 #include "sim/store/store.h"
+#include "sim/text/json.h"
 #include "sim/time/event_queue.h"
 
 #define REPETITIONS_MAX 100U

@@ -7,7 +7,7 @@
 #include "checker/explore/store/states.h"
 #include "sim/cmd/bench/bench.h"
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/render/json.h"
+#include "sim/text/json.h"
 
 #define STATES_MAX 3000000U
 #define REPETITIONS_MAX 100U

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "sim/cmd/cli/terminal.h"
+#include "sim/host/terminal.h"
 
 /* ---- errors ---------------------------------------------------------------------------------------------------- */
 

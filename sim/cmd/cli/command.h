@@ -8,8 +8,8 @@
 
 #include <glib.h>
 
-#include "sim/cmd/cli/choice.h"
-#include "sim/cmd/cli/repeat.h"
+#include "checker/runs/choice.h"
+#include "checker/runs/repeat.h"
 #include "sim/words/printable.h"
 
 int command_run(int argc, char **argv);

@@ -2,13 +2,13 @@
 
 #include <string.h>
 
+#include "checker/runs/scenario_files.h"
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/cli/interrupt.h"
-#include "sim/cmd/cli/scenario_files.h"
 #include "sim/cmd/compare/differences.h"
 #include "sim/cmd/compare/parting.h"
 #include "sim/cmd/compare/runs.h"
 #include "sim/cmd/compare/side.h"
+#include "sim/host/interrupt.h"
 #include "sim/words/folder.h"
 
 #define HISTORIES_MAX 20U /* pairs that are read in search of a parting */

@@ -7,7 +7,7 @@
 #define SIM_CMD_COMPARE_COMPARE_H
 
 #include "checker/paired.h"
-#include "sim/cmd/render/measures.h"
+#include "checker/timeline/measures.h"
 
 #define COMPARE_RUNS_MAX 1000000U /* of one side, over all scenarios */
 #define COMPARE_JOBS_MAX 256U

@@ -1,12 +1,12 @@
 /* zksim compare: its command line. */
-#include "sim/cmd/cli/budget.h"
-#include "sim/cmd/cli/choice.h"
+#include "checker/runs/choice.h"
+#include "checker/runs/scenario_files.h"
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/cli/interrupt.h"
-#include "sim/cmd/cli/scenario_files.h"
 #include "sim/cmd/cli/seeds.h"
-#include "sim/cmd/cli/terminal.h"
 #include "sim/cmd/compare/compare.h"
+#include "sim/host/budget.h"
+#include "sim/host/interrupt.h"
+#include "sim/host/terminal.h"
 
 #define SEEDS_DEFAULT 100U
 #define WIDTH_LEAST 100

@@ -1,7 +1,7 @@
 /* A comparison as JSON, with every measure. */
 #include "sim/cmd/compare/compare.h"
 #include "sim/cmd/compare/differences.h"
-#include "sim/cmd/render/json.h"
+#include "sim/text/json.h"
 
 #define FIGURE "%.9g"
 

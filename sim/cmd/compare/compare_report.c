@@ -5,7 +5,7 @@
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/compare/compare.h"
 #include "sim/cmd/compare/differences.h"
-#include "sim/cmd/render/markdown.h"
+#include "sim/text/markdown.h"
 
 #define VERDICTS_SHOWN 3U
 #define SCENARIOS_SHOWN 100U /* in Markdown: GitHub refuses a page of more than 1 MiB */

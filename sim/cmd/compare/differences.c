@@ -3,7 +3,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "sim/cmd/cli/choice.h"
+#include "checker/runs/choice.h"
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/compare/runs.h"
 

@@ -4,9 +4,9 @@
 #include <unistd.h>
 
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/cli/interrupt.h"
 #include "sim/cmd/compare/parting_diagram.h"
 #include "sim/cmd/compare/side.h"
+#include "sim/host/interrupt.h"
 #include "sim/words/shell_word.h"
 
 #define WIDTH 120

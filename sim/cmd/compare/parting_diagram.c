@@ -2,10 +2,10 @@
 
 #include <string.h>
 
+#include "plots/diagram/diagram.h"
 #include "protocol/vocabulary.h"
 #include "protocol/wire/op.h"
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/render/diagram/diagram.h"
 #include "sim/record/record_names.h"
 
 #define ROWS_BEFORE 4U

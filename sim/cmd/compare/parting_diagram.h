@@ -2,8 +2,8 @@
 #ifndef SIM_CMD_COMPARE_PARTING_DIAGRAM_H
 #define SIM_CMD_COMPARE_PARTING_DIAGRAM_H
 
+#include "checker/timeline/behaviour.h"
 #include "sim/cmd/compare/compare.h"
-#include "sim/cmd/render/behaviour.h"
 
 /* The run of one side. */
 struct course {

@@ -4,10 +4,10 @@
 #include <string.h>
 
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/cli/interrupt.h"
-#include "sim/cmd/cli/terminal.h"
 #include "sim/cmd/compare/side.h"
-#include "sim/cmd/render/json.h"
+#include "sim/host/interrupt.h"
+#include "sim/host/terminal.h"
+#include "sim/text/json.h"
 
 #define BATCH_MAX 200U
 #define BATCH_GROWTH 8U

@@ -5,9 +5,9 @@
 #include <sys/wait.h>
 
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/cli/installed.h"
-#include "sim/cmd/cli/interrupt.h"
 #include "sim/cmd/compare/side_scenario.h"
+#include "sim/host/installed.h"
+#include "sim/host/interrupt.h"
 #include "sim/words/printable.h"
 #include "sim/words/shell_word.h"
 

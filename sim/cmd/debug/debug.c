@@ -5,10 +5,11 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "checker/debug/course.h"
+#include "checker/debug/look.h"
 #include "checker/guarantee.h"
 #include "checker/passes/check_all.h"
-#include "sim/cmd/debug/course.h"
-#include "sim/cmd/debug/look.h"
+#include "sim/cmd/cli/command.h"
 #include "sim/cmd/debug/talk.h"
 
 /* ---- under gdb ------------------------------------------------------------------------------------------------------- */

@@ -4,12 +4,12 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "checker/debug/look.h"
 #include "checker/guarantee.h"
+#include "plots/diagram/diagram.h"
+#include "plots/diagram/happenings.h"
+#include "plots/page/page_focus.h"
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/debug/happenings.h"
-#include "sim/cmd/debug/look.h"
-#include "sim/cmd/render/diagram/diagram.h"
-#include "sim/cmd/render/page/page_focus.h"
 #include "sim/fields/fields_text.h"
 #include "sim/words/input_file.h"
 #include "sim/words/quantity.h"

@@ -4,12 +4,12 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "sim/cmd/cli/budget.h"
-#include "sim/cmd/cli/interrupt.h"
 #include "sim/cmd/cli/seeds.h"
-#include "sim/cmd/cli/terminal.h"
 #include "sim/cmd/drawn/findings.h"
 #include "sim/cmd/drawn/pool.h"
+#include "sim/host/budget.h"
+#include "sim/host/interrupt.h"
+#include "sim/host/terminal.h"
 
 #define STATES_MAX UINT64_C(2000000)
 

@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "checker/guarantee.h"
-#include "sim/cmd/cli/budget.h"
 #include "sim/cmd/drawn/reduce.h"
-#include "sim/cmd/render/json.h"
+#include "sim/host/budget.h"
+#include "sim/text/json.h"
 #include "sim/words/output_file.h"
 #include "sim/words/shell_word.h"
 

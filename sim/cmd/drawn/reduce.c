@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "sim/cmd/cli/interrupt.h"
+#include "sim/host/interrupt.h"
 
 #define ENDLESS_TRIALS_MAX 8U /* each of them takes a second */
 

@@ -8,8 +8,8 @@
 
 #include "checker/explore/search/explorer.h"
 #include "checker/guarantee.h"
+#include "checker/runs/choice.h"
 #include "protocol/base/ensure.h"
-#include "sim/cmd/cli/choice.h"
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/explore/explore_keep.h"
 #include "sim/cmd/explore/explore_order.h"

@@ -1,6 +1,6 @@
+#include "checker/runs/choice.h"
 #include "sim/cmd/explore/explore_order.h"
-#include "sim/cmd/cli/choice.h"
-#include "sim/cmd/render/json.h"
+#include "sim/text/json.h"
 
 #include <math.h>
 #include <string.h>

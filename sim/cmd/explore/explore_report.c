@@ -3,11 +3,11 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "checker/expect/expect.h"
 #include "checker/explore/monitors/coverage.h"
 #include "checker/explore/monitors/left_out.h"
+#include "checker/runs/own_protocol.h"
 #include "protocol/base/ensure.h"
-#include "sim/cmd/cli/own_protocol.h"
-#include "sim/cmd/expect/expect.h"
 #include "sim/cmd/explore/counterexample.h"
 #include "sim/cmd/explore/explore_omissions.h"
 #include "sim/cmd/explore/explore_order.h"

@@ -1,16 +1,16 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "checker/expect/expect.h"
+#include "checker/expect/regression.h"
+#include "checker/expect/trees.h"
 #include "checker/guarantee.h"
+#include "checker/runs/repeat.h"
+#include "checker/runs/saved.h"
+#include "plots/page/page.h"
+#include "plots/page/story_file.h"
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/cli/repeat.h"
-#include "sim/cmd/expect/expect.h"
-#include "sim/cmd/expect/regression.h"
-#include "sim/cmd/expect/trees.h"
-#include "sim/cmd/render/page/page.h"
-#include "sim/cmd/render/page/story_file.h"
 #include "sim/cmd/render/results.h"
-#include "sim/cmd/render/saved.h"
 #include "sim/schedules/replay.h"
 #include "sim/store/store.h"
 #include "sim/words/output_file.h"

@@ -2,7 +2,7 @@
 
 #include "checker/guarantee.h"
 #include "sim/cmd/guard/guard.h"
-#include "sim/cmd/render/json.h"
+#include "sim/text/json.h"
 
 #define STARVED_SECONDS 1.0
 

@@ -4,9 +4,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "sim/cmd/cli/terminal.h"
 #include "sim/cmd/compare/runs.h"
 #include "sim/cmd/guard/guard.h"
+#include "sim/host/terminal.h"
 #include "sim/plugin/exec/exec.h"
 
 #define SHORT_COMMIT 10

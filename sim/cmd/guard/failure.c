@@ -2,10 +2,10 @@
 #include <errno.h>
 #include <string.h>
 
-#include "sim/cmd/cli/interrupt.h"
-#include "sim/cmd/cli/scenario_files.h"
-#include "sim/cmd/cli/terminal.h"
+#include "checker/runs/scenario_files.h"
 #include "sim/cmd/guard/guard.h"
+#include "sim/host/interrupt.h"
+#include "sim/host/terminal.h"
 #include "sim/words/shell_word.h"
 
 /* Each step after a failure gets this much even if the budget is spent. */

@@ -6,11 +6,11 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "sim/cmd/cli/budget.h"
-#include "sim/cmd/cli/choice.h"
-#include "sim/cmd/cli/installed.h"
-#include "sim/cmd/cli/interrupt.h"
-#include "sim/cmd/cli/terminal.h"
+#include "checker/runs/choice.h"
+#include "sim/host/budget.h"
+#include "sim/host/installed.h"
+#include "sim/host/interrupt.h"
+#include "sim/host/terminal.h"
 
 #define BUDGET "60s"
 #define THRESHOLD "25%"

@@ -8,9 +8,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "sim/cmd/cli/budget.h"
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/cli/interrupt.h"
+#include "sim/host/budget.h"
+#include "sim/host/interrupt.h"
 
 #define POLL_US 2000
 #define WATCH_US 200000

@@ -1,6 +1,6 @@
 #include <string.h>
 
-#include "sim/cmd/cli/scenario_files.h"
+#include "checker/runs/scenario_files.h"
 #include "sim/cmd/guard/guard.h"
 
 #define LIBRARY "scenarios"

@@ -1,6 +1,6 @@
-#include "sim/cmd/cli/interrupt.h"
-#include "sim/cmd/cli/terminal.h"
 #include "sim/cmd/guard/guard.h"
+#include "sim/host/interrupt.h"
+#include "sim/host/terminal.h"
 
 /* A batch of seeds doubles while it takes less than this, so that a failure or the deadline is noticed soon. */
 #define BATCH_SECONDS 0.3

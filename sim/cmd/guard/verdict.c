@@ -1,8 +1,8 @@
-#include "sim/cmd/cli/budget.h"
-#include "sim/cmd/cli/interrupt.h"
 #include "sim/cmd/guard/guard.h"
-#include "sim/cmd/render/json.h"
-#include "sim/cmd/render/markdown.h"
+#include "sim/host/budget.h"
+#include "sim/host/interrupt.h"
+#include "sim/text/json.h"
+#include "sim/text/markdown.h"
 
 struct part_sum {
     uint64_t scenarios, tried, runs, complete, states;

@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 #include "sim/cmd/labs/class.h"
-#include "sim/cmd/render/json.h"
+#include "sim/text/json.h"
 #include "sim/words/output_file.h"
 #include "sim/words/printable.h"
 

@@ -3,9 +3,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "sim/cmd/cli/interrupt.h"
-#include "sim/cmd/cli/terminal.h"
 #include "sim/cmd/labs/class.h"
+#include "sim/host/interrupt.h"
+#include "sim/host/terminal.h"
 #include "sim/words/folder.h"
 
 #define LOOK_US 200000 /* between two looks whether the user has interrupted */

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "sim/cmd/cli/installed.h"
+#include "sim/host/installed.h"
 
 #define LABS "scenarios/labs"
 

@@ -5,10 +5,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "sim/cmd/cli/installed.h"
 #include "sim/cmd/labs/grade.h"
 #include "sim/cmd/labs/lab.h"
 #include "sim/cmd/render/results.h"
+#include "sim/host/installed.h"
 
 #define LOOK_US 200000 /* between two looks whether the file was saved */
 #define PYTHON_SECONDS 300

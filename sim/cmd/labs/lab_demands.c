@@ -2,9 +2,9 @@
 
 #include <string.h>
 
+#include "checker/expect/expect.h"
+#include "checker/expect/service.h"
 #include "checker/guarantee.h"
-#include "sim/cmd/expect/expect.h"
-#include "sim/cmd/expect/service.h"
 #include "sim/world/fault.h"
 
 /* ---- one run ---- */

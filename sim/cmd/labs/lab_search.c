@@ -7,9 +7,9 @@
 
 #include "checker/explore/monitors/monitor.h"
 #include "protocol/base/ensure.h"
-#include "sim/cmd/cli/installed.h"
 #include "sim/cmd/labs/lab.h"
-#include "sim/cmd/render/json.h"
+#include "sim/host/installed.h"
+#include "sim/text/json.h"
 #include "sim/words/shell_word.h"
 
 /* Runs between fork and exec. */

@@ -1,11 +1,11 @@
 /* What a student is told of a run that failed: the rule, the few messages that led there, and what he may have forgotten. */
 #include <string.h>
 
+#include "checker/expect/trees.h"
 #include "checker/guarantee.h"
-#include "sim/cmd/expect/trees.h"
+#include "plots/diagram/diagram.h"
+#include "plots/page/page.h"
 #include "sim/cmd/labs/lab.h"
-#include "sim/cmd/render/diagram/diagram.h"
-#include "sim/cmd/render/page/page.h"
 #include "sim/plugin/contain.h"
 #include "sim/world/fault.h"
 

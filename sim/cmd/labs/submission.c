@@ -11,11 +11,11 @@
 #include <glib/gstdio.h>
 
 #include "protocol/base/ensure.h"
-#include "sim/cmd/cli/installed.h"
 #include "sim/cmd/labs/lab.h"
 #include "sim/cmd/labs/sandbox/interpreter.h"
 #include "sim/cmd/labs/sandbox/runner.h"
-#include "sim/cmd/render/json.h"
+#include "sim/host/installed.h"
+#include "sim/text/json.h"
 #include "sim/words/folder.h"
 
 #define TRIAL_MS 60000

@@ -1,8 +1,8 @@
 #include <string.h>
 
+#include "checker/expect/expect.h"
 #include "checker/passes/check_all.h"
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/expect/expect.h"
 #include "sim/cmd/live/hosting.h"
 #include "sim/cmd/render/results.h"
 #include "sim/cmd/sweep/ci.h"

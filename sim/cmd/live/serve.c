@@ -3,10 +3,10 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "checker/expect/expect.h"
 #include "checker/passes/check_all.h"
 #include "protocol/pipeline/scheme.h"
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/expect/expect.h"
 #include "sim/cmd/live/hosting.h"
 #include "sim/cmd/render/results.h"
 #include "sim/live/live.h"

@@ -1,6 +1,6 @@
 #include "sim/cmd/render/finding_json.h"
 
-#include "sim/cmd/render/json.h"
+#include "sim/text/json.h"
 
 static void add_lines(GString *out, const char *key, const struct finding *finding, enum line_role role)
 {

@@ -4,13 +4,13 @@
 #include <string.h>
 
 #include "checker/passes/rules/bound_rule.h"
-#include "sim/cmd/cli/own_protocol.h"
-#include "sim/cmd/render/diagram/chosen.h"
+#include "checker/runs/own_protocol.h"
+#include "checker/runs/saved.h"
+#include "checker/timeline/outage.h"
+#include "plots/diagram/chosen.h"
+#include "plots/story/release_text.h"
 #include "sim/cmd/render/finding_json.h"
-#include "sim/cmd/render/outage.h"
-#include "sim/cmd/render/release_text.h"
 #include "sim/cmd/render/rule_results.h"
-#include "sim/cmd/render/saved.h"
 #include "sim/record/record_names.h"
 #include "sim/record/step_check.h"
 #include "sim/words/printable.h"

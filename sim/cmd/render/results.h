@@ -3,9 +3,9 @@
 #define SIM_CMD_RENDER_RESULTS_H
 
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/render/json.h"
 #include "sim/record/record.h"
 #include "sim/store/tally.h"
+#include "sim/text/json.h"
 
 /* What there is to say of a scenario or schedule that was saved because it broke something. */
 struct report_of_saved {

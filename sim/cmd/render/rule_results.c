@@ -1,7 +1,7 @@
 #include "sim/cmd/render/rule_results.h"
 
-#include "sim/cmd/render/json.h"
 #include "sim/record/record_names.h"
+#include "sim/text/json.h"
 
 #define NAME_COLUMNS_LEAST 30 /* as in the table of guarantees */
 

@@ -1,17 +1,17 @@
 /* A failing run becomes the smallest scenario that fails in the same way. */
+#include "checker/runs/choice.h"
 #include "sim/cmd/shrink/shrink.h"
-#include "sim/cmd/cli/choice.h"
 
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "checker/expect/repeatable.h"
 #include "checker/guarantee.h"
+#include "checker/runs/saved.h"
 #include "checker/shrink/shrink.h"
 #include "checker/shrink/signature.h"
-#include "sim/cmd/expect/repeatable.h"
 #include "sim/cmd/render/results.h"
-#include "sim/cmd/render/saved.h"
 #include "sim/cmd/shrink/attempt.h"
 #include "sim/scenario/protocol_path.h"
 #include "sim/words/output_file.h"

@@ -4,21 +4,21 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "checker/expect/repeatable.h"
 #include "checker/guarantee.h"
 #include "checker/passes/check_all.h"
+#include "checker/runs/choice.h"
+#include "checker/runs/saved.h"
 #include "checker/shrink/signature.h"
+#include "plots/diagram/diagram.h"
 #include "protocol/base/hash.h"
-#include "sim/cmd/cli/choice.h"
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/cli/terminal.h"
-#include "sim/cmd/expect/repeatable.h"
 #include "sim/cmd/plot/plot.h"
-#include "sim/cmd/render/diagram/diagram.h"
 #include "sim/cmd/render/results.h"
-#include "sim/cmd/render/saved.h"
 #include "sim/cmd/shrink/workers.h"
 #include "sim/fields/fields_text.h"
 #include "sim/fields/recorded_fields.h"
+#include "sim/host/terminal.h"
 #include "sim/words/output_file.h"
 
 #define STEPS_MAX 500U

@@ -6,8 +6,8 @@
 #include <string.h>
 #include <time.h>
 
-#include "sim/cmd/cli/choice.h"
-#include "sim/cmd/render/markdown.h"
+#include "checker/runs/choice.h"
+#include "sim/text/markdown.h"
 #include "sim/words/printable.h"
 
 #define ANNOTATIONS_MAX 10U /* of a step: GitHub drops the others */

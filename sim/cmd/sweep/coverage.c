@@ -3,9 +3,9 @@
 #include <string.h>
 
 #include "protocol/base/ensure.h"
-#include "sim/cmd/render/json.h"
 #include "sim/cmd/render/results.h"
 #include "sim/plugin/program.h"
+#include "sim/text/json.h"
 
 /* ---- the moments ------------------------------------------------------------------------------------------------------- */
 

@@ -7,15 +7,15 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "checker/expect/cause.h"
+#include "checker/expect/trees.h"
 #include "checker/guarantee.h"
-#include "sim/cmd/cli/interrupt.h"
-#include "sim/cmd/expect/cause.h"
-#include "sim/cmd/expect/trees.h"
-#include "sim/cmd/render/diagram/mishaps.h"
-#include "sim/cmd/render/page/story_file.h"
+#include "plots/diagram/mishaps.h"
+#include "plots/page/story_file.h"
 #include "sim/cmd/render/results.h"
 #include "sim/cmd/shrink/shrink.h"
 #include "sim/cmd/sweep/sweep_worker.h"
+#include "sim/host/interrupt.h"
 #include "sim/run/simulation_version.h"
 #include "sim/store/store.h"
 #include "sim/words/output_file.h"

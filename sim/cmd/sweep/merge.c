@@ -6,8 +6,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "checker/runs/saved.h"
 #include "protocol/base/hash.h"
-#include "sim/cmd/render/saved.h"
 #include "sim/cmd/sweep/ci.h"
 #include "sim/cmd/sweep/sweep_json.h"
 #include "sim/cmd/sweep/sweep_summary.h"

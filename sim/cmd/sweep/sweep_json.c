@@ -3,7 +3,7 @@
 #include <sqlite3.h>
 #include <string.h>
 
-#include "sim/cmd/cli/repeat.h"
+#include "checker/runs/repeat.h"
 #include "sim/words/shell_word.h"
 
 #include "sim/run/saved_simulation.h"

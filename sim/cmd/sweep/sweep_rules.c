@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/render/json.h"
+#include "sim/text/json.h"
 
 #define NAME_COLUMNS_LEAST 30 /* as in the table of guarantees */
 

@@ -2,8 +2,8 @@
 
 #include <string.h>
 
+#include "checker/runs/own_protocol.h"
 #include "protocol/base/hash.h"
-#include "sim/cmd/cli/own_protocol.h"
 #include "sim/cmd/render/results.h"
 #include "sim/run/simulation_version.h"
 

@@ -4,14 +4,14 @@
 #include <string.h>
 #include <sys/wait.h>
 
+#include "checker/expect/expect.h"
+#include "checker/expect/regression.h"
+#include "checker/expect/repeatable.h"
+#include "checker/runs/own_protocol.h"
 #include "checker/shrink/signature.h"
+#include "checker/timeline/behaviour.h"
+#include "checker/timeline/measures.h"
 #include "protocol/base/ensure.h"
-#include "sim/cmd/cli/own_protocol.h"
-#include "sim/cmd/expect/expect.h"
-#include "sim/cmd/expect/regression.h"
-#include "sim/cmd/expect/repeatable.h"
-#include "sim/cmd/render/behaviour.h"
-#include "sim/cmd/render/measures.h"
 #include "sim/cmd/render/results.h"
 #include "sim/cmd/sweep/sweep_rules.h"
 #include "sim/run/drawn_settings.h"

@@ -1,5 +1,7 @@
 /* What the JSON writer writes, SQLite reads back. */
-#include "sim/cmd/render/json.c" /* NOLINT(bugprone-suspicious-include): sim/cmd is in no library */
+#include <math.h>
+
+#include "sim/text/json.h"
 #include "tests/support/test.h"
 
 static char *random_text(GRand *random)

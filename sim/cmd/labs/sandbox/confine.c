@@ -11,7 +11,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "sim/cmd/cli/installed.h"
+#include "sim/host/installed.h"
 
 #define FILE_OCTETS (UINT64_C(64) << 20)
 #define OPEN_FILES 256

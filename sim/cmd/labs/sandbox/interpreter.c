@@ -2,8 +2,8 @@
 
 #include <string.h>
 
-#include "sim/cmd/cli/installed.h"
 #include "sim/cmd/labs/sandbox/runner.h"
+#include "sim/host/installed.h"
 #include "sim/plugin/exec/exec.h"
 
 #define TRIAL_MS 60000

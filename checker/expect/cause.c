@@ -1,0 +1,302 @@
+#include "checker/expect/cause.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "checker/expect/trees.h"
+#include "checker/guarantee.h"
+#include "checker/shrink/signature.h"
+#include "protocol/flaw_history.h"
+#include "sim/words/release_words.h"
+
+/* The limit counts events and not time, so that the result is the same on every machine. */
+#define EVENTS_MAX UINT64_C(20000000)
+#define RERUNS_LEAST 12U
+#define OTHER_SEEDS 4U
+#define OTHER_SEEDS_AGREEING 2U
+
+struct search {
+    const struct scenario *scenario;
+    struct simulation_options options;
+    const char *signature; /* NULL: any violation of the guarantee counts */
+    struct flaws suspects;
+    uint64_t seed, events;
+    struct cause *cause;
+};
+
+static unsigned list_bugs(const struct flaws *flaws, enum flaw list[FLAW_COUNT])
+{
+    unsigned count = 0;
+    for (unsigned i = 0; i < FLAW_COUNT; i++) {
+        if (flaw_is_on(flaws, (enum flaw)i)) {
+            list[count++] = (enum flaw)i;
+        }
+    }
+    return count;
+}
+
+/* ---- what is to be explained ---- */
+
+static bool shows(const struct record *record, const char *guarantee, const char *signature)
+{
+    const struct verdict_row *row = verdict_named(record, guarantee);
+    if (row == NULL || row->verdict != VERDICT_VIOLATED) {
+        return false;
+    }
+    g_autofree char *own = signature_of(record, row);
+    return signature == NULL || g_str_has_prefix(own, signature); /* a sweep cuts long ones */
+}
+
+/* The catalogue begins with the guarantees that clients see. */
+static const char *choose_guarantee(const struct scenario *scenario, const struct record *record, const char *signature)
+{
+    for (guint i = 0; i < scenario->expectations->len; i++) {
+        const struct expectation *expectation = &g_array_index(scenario->expectations, struct expectation, i);
+        if (expectation->kind == EXPECT_VIOLATED && shows(record, expectation->name, signature)) {
+            return expectation->name;
+        }
+    }
+    const char *name = guarantee_info(GUARANTEE_DURABLE_ACKNOWLEDGED_WRITES)->name;
+    for (unsigned i = 0; !shows(record, name, signature); i++) {
+        if (i == GUARANTEE_COUNT) {
+            return NULL;
+        }
+        name = guarantee_info((enum guarantee_id)i)->name;
+    }
+    return name;
+}
+
+/* ---- reruns ---- */
+
+struct rerun_result {
+    uint64_t events;
+    uint64_t is_violated;
+};
+
+/* The child of rerun(). */
+_Noreturn static void report_rerun(const struct search *search, int to)
+{
+    dup2(open("/dev/null", O_WRONLY), STDERR_FILENO);
+    struct record *record = record_new();
+    if (!simulation_run(search->scenario, &search->options, record, NULL)) {
+        _exit(EXIT_FAILURE);
+    }
+    check_run(search->scenario, &search->options, record);
+    const struct rerun_result outcome = {record->run.events,
+                                         shows(record, search->cause->guarantee, search->signature)};
+    _exit(write(to, &outcome, sizeof outcome) == (ssize_t)sizeof outcome ? EXIT_SUCCESS : EXIT_FAILURE);
+}
+
+/* A rerun has a process of its own, so that the first run's verdict outlives its death.  Returns false if it has no outcome. */
+static bool rerun(const struct search *search, struct rerun_result *outcome)
+{
+    int ends[2];
+    if (pipe(ends) != 0) {
+        return false;
+    }
+    fflush(NULL);
+    pid_t pid = fork();
+    if (pid == 0) {
+        report_rerun(search, ends[1]);
+    }
+    close(ends[1]);
+    while (pid > 0 && waitpid(pid, NULL, 0) < 0 && errno == EINTR) {
+    }
+    bool ok = read(ends[0], outcome, sizeof *outcome) == (ssize_t)sizeof *outcome;
+    close(ends[0]);
+    return ok;
+}
+
+/* Runs with `bugs` and no other suspect.  Beyond the limit nothing runs, and the answer is no. */
+static bool breaks(struct search *search, const struct flaws *bugs, unsigned seeds_later)
+{
+    struct cause *cause = search->cause;
+    if (search->events >= EVENTS_MAX && cause->reruns >= RERUNS_LEAST) {
+        cause->is_complete = false;
+        return false;
+    }
+    search->options.seed = search->seed + seeds_later;
+    search->options.repaired = search->suspects;
+    flaws_remove(&search->options.repaired, bugs);
+    cause->reruns++;
+    struct rerun_result outcome;
+    if (!rerun(search, &outcome)) {
+        cause->is_complete = false;
+        return false;
+    }
+    search->events += outcome.events;
+    return outcome.is_violated != 0;
+}
+
+/* Takes away each group of `size` bugs that the violation can do without.  Returns whether there was one. */
+static bool drop_groups(struct search *search, struct flaws *bugs, unsigned size)
+{
+    enum flaw list[FLAW_COUNT];
+    unsigned count = list_bugs(bugs, list);
+    bool has_dropped = false;
+    for (unsigned first = 0; first < count; first += size) {
+        struct flaws rest = *bugs;
+        for (unsigned i = first; i < MIN(first + size, count); i++) {
+            flaw_turn_off(&rest, list[i]);
+        }
+        if (!flaws_are_off(&rest) && breaks(search, &rest, 0)) {
+            *bugs = rest;
+            has_dropped = true;
+        }
+    }
+    return has_dropped;
+}
+
+/* One bug may suffice although the others change the course of the run when they go one by one. */
+static bool keep_one(struct search *search, struct flaws *bugs)
+{
+    enum flaw list[FLAW_COUNT];
+    unsigned count = list_bugs(bugs, list);
+    for (unsigned i = 0; i < count && count > 2; i++) {
+        struct flaws one = {0};
+        flaw_turn_on(&one, list[i]);
+        if (breaks(search, &one, 0)) {
+            *bugs = one;
+            return true;
+        }
+    }
+    return false;
+}
+
+static struct flaws reduce(struct search *search, struct flaws bugs)
+{
+    enum flaw list[FLAW_COUNT];
+    for (unsigned size = list_bugs(&bugs, list) / 2; size > 1; size = MIN(size, list_bugs(&bugs, list)) / 2) {
+        drop_groups(search, &bugs, size);
+    }
+    bool may_shrink = !keep_one(search, &bugs);
+    while (may_shrink) {
+        may_shrink = drop_groups(search, &bugs, 1);
+    }
+    return bugs;
+}
+
+/* With other seeds, the violation must not come back when one bug is missing.  Several bugs must also bring it about again. */
+static bool is_confirmed(struct search *search, const struct flaws *bugs)
+{
+    enum flaw list[FLAW_COUNT];
+    unsigned count = list_bugs(bugs, list), agreeing = 0;
+    for (unsigned later = 1; later <= OTHER_SEEDS && count > 1; later++) {
+        agreeing += breaks(search, bugs, later);
+    }
+    if (count > 1 && agreeing < OTHER_SEEDS_AGREEING) {
+        return false;
+    }
+    for (unsigned i = 0; i < count; i++) {
+        struct flaws rest = *bugs;
+        flaw_turn_off(&rest, list[i]);
+        for (unsigned later = 1; later <= OTHER_SEEDS; later++) {
+            if (breaks(search, &rest, later)) {
+                return false;
+            }
+        }
+    }
+    return search->cause->is_complete;
+}
+
+static void find_sets(struct search *search)
+{
+    struct cause *cause = search->cause;
+    struct flaws left = search->suspects;
+    enum flaw list[FLAW_COUNT];
+    const struct cause_set *single = NULL; /* all single bugs are confirmed by the same reruns */
+    do {
+        if (cause->set_count == CAUSE_SETS_MAX) {
+            cause->is_complete = false;
+            return;
+        }
+        struct cause_set *set = &cause->sets[cause->set_count++];
+        set->bugs = reduce(search, left);
+        bool is_single = list_bugs(&set->bugs, list) == 1;
+        set->is_certain = is_single && single != NULL ? single->is_certain : is_confirmed(search, &set->bugs);
+        single = is_single ? set : single;
+        flaws_remove(&left, &set->bugs);
+    } while (!flaws_are_off(&left) && breaks(search, &left, 0));
+}
+
+struct cause *cause_find(const struct scenario *scenario, const struct simulation_options *options,
+                         const struct record *record, const char *signature)
+{
+    enum zookeeper_version release;
+    if (scenario->flaws_removed || !simulation_release(scenario, options, &release)) {
+        return NULL;
+    }
+    struct search search = {
+        .scenario = scenario,
+        .options = {.flaws = options->flaws, .settings = options->settings, .load_disks = options->load_disks},
+        .signature = signature,
+        .suspects = flaws_of_release(release),
+        .seed = options->seed,
+    };
+    flaws_remove(&search.suspects, &scenario->flaws);
+    flaws_remove(&search.suspects, &options->flaws);
+    const char *guarantee = choose_guarantee(scenario, record, signature);
+    if (guarantee == NULL || flaws_are_off(&search.suspects)) {
+        return NULL;
+    }
+    search.cause = g_new(struct cause, 1);
+    *search.cause = (struct cause){.release = release, .guarantee = g_strdup(guarantee), .is_complete = true};
+    if (!breaks(&search, &(struct flaws){0}, 0)) {
+        find_sets(&search);
+    }
+    return search.cause;
+}
+
+void cause_free(struct cause *cause)
+{
+    if (cause != NULL) {
+        g_free(cause->guarantee);
+        g_free(cause);
+    }
+}
+
+/* ---- in words ---- */
+
+static void add_set(GString *out, const struct cause_set *set)
+{
+    enum flaw list[FLAW_COUNT];
+    unsigned count = list_bugs(&set->bugs, list);
+    for (unsigned i = 0; i < count; i++) {
+        const char *separator = i == 0 ? "" : i + 1 < count ? ", " : set->is_certain ? " together with " : " and ";
+        g_autofree char *fix = release_words_of_fix(flaw_history(list[i]));
+        g_string_append_printf(out, "%s%s (%s)", separator, flaw_info(list[i])->name, fix);
+    }
+}
+
+char *cause_sentence(const struct cause *cause)
+{
+    const char *release = version_name(cause->release);
+    if (cause->set_count == 0) {
+        return g_strdup_printf("%s is also violated without the bugs of %s.", cause->guarantee, release);
+    }
+    bool is_certain = true;
+    for (uint32_t i = 0; i < cause->set_count; i++) {
+        is_certain &= cause->sets[i].is_certain;
+    }
+    GString *out = g_string_new(NULL);
+    g_string_printf(out, "The violation of %s %s %s", cause->guarantee,
+                    is_certain && cause->is_complete ? "needs" : "happens with", cause->set_count > 1 ? "either " : "");
+    for (uint32_t i = 0; i < cause->set_count; i++) {
+        g_string_append(out, i == 0 ? "" : ", or ");
+        add_set(out, &cause->sets[i]);
+    }
+    g_string_append_c(out, '.');
+    if (!is_certain && cause->is_complete) {
+        g_string_append(out,
+                        " Other seeds do not confirm this: a bug in this list may only change the course of the run.");
+    }
+    if (!cause->is_complete) {
+        g_string_append_printf(out, " The search is incomplete after %u reruns, so fewer or other bugs may suffice.",
+                               cause->reruns);
+    }
+    return g_string_free(out, FALSE);
+}

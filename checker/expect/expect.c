@@ -1,0 +1,288 @@
+#include "checker/expect/expect.h"
+
+#include <string.h>
+
+#include "checker/expect/service.h"
+#include "checker/guarantee.h"
+#include "checker/history/history.h"
+#include "checker/history/requests.h"
+#include "sim/record/record_names.h"
+
+#define UNKNOWN_NAMED_MAX 3U /* more are only counted */
+
+enum wish {
+    WISH_NOTHING,
+    WISH_NOT_VIOLATED,
+    WISH_HOLDS,
+    WISH_VIOLATED,
+};
+
+static void complain(GString *why, const char *format, ...) G_GNUC_PRINTF(2, 3);
+
+static void complain(GString *why, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    g_string_append(why, why->len > 0 ? ", " : "");
+    g_string_append_vprintf(why, format, arguments);
+    va_end(arguments);
+}
+
+/* ---- what the scenario wants ------------------------------------------------------------------------------------------- */
+
+static enum wish general_wish(const struct scenario *scenario)
+{
+    enum wish wish = scenario->expectations->len == 0 ? WISH_HOLDS : WISH_NOT_VIOLATED;
+    for (guint i = 0; i < scenario->expectations->len; i++) {
+        enum expectation_kind kind = g_array_index(scenario->expectations, struct expectation, i).kind;
+        if (kind == EXPECT_ALL) {
+            return WISH_HOLDS;
+        }
+        if (kind == EXPECT_VIOLATED) {
+            wish = WISH_NOTHING;
+        }
+    }
+    return wish;
+}
+
+/* False if no line names the guarantee. */
+static bool named_wish(const struct scenario *scenario, const struct run_info *run, const char *guarantee,
+                       enum wish *wish)
+{
+    for (guint i = 0; i < scenario->expectations->len; i++) {
+        const struct expectation *expectation = &g_array_index(scenario->expectations, struct expectation, i);
+        if (expectation->kind == EXPECT_HOLDS && strcmp(expectation->name, guarantee) == 0) {
+            *wish = WISH_HOLDS;
+            return true;
+        }
+        if (expectation->kind == EXPECT_VIOLATED && strcmp(expectation->name, guarantee) == 0) {
+            *wish = scenario_is_about_seed(scenario, run->seed) ? WISH_VIOLATED : WISH_NOTHING;
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns what is expected of a guarantee's checks that were moved from `former`.  For its other checks, `former` is
+ * its own name.  An expectation may use either name. */
+static enum wish wish_for(const struct scenario *scenario, const struct run_info *run, const char *guarantee,
+                          const char *former)
+{
+    enum wish own = WISH_NOTHING, inherited = WISH_NOTHING;
+    bool is_named = named_wish(scenario, run, guarantee, &own);
+    if (named_wish(scenario, run, former, &inherited) || is_named) {
+        return own == WISH_HOLDS || inherited == WISH_HOLDS ? WISH_HOLDS : WISH_NOTHING;
+    }
+    enum wish wish = general_wish(scenario);
+    return wish == WISH_NOT_VIOLATED && !run->finished ? WISH_HOLDS : wish;
+}
+
+static bool is_granted(enum wish wish, enum verdict verdict)
+{
+    switch (wish) {
+    case WISH_NOTHING:
+        return true;
+    case WISH_NOT_VIOLATED:
+        return verdict != VERDICT_VIOLATED;
+    case WISH_HOLDS:
+        return verdict == VERDICT_HOLDS;
+    case WISH_VIOLATED:
+        return verdict == VERDICT_VIOLATED;
+    }
+    return false;
+}
+
+/* ---- what it got --------------------------------------------------------------------------------------------------------- */
+
+static void complain_of_unknown(const struct run_info *run, const GPtrArray *names, GString *why)
+{
+    if (names->len > UNKNOWN_NAMED_MAX) {
+        complain(why, "%u guarantees are unknown%s", names->len,
+                 run->finished ? "" : " because the run was stopped half way");
+        return;
+    }
+    for (guint i = 0; i < names->len; i++) {
+        complain(why, "unknown %s", (const char *)names->pdata[i]);
+    }
+}
+
+/* The worst verdict among a row's checks that the scenario does not allow; VERDICT_HOLDS if it allows all. */
+static enum verdict unwanted_verdict(const struct scenario *scenario, const struct record *record,
+                                     const struct verdict_row *row, const char *name)
+{
+    const struct run_info *run = &record->run;
+    uint64_t formers = row->violated_under | row->unknown_under;
+    bool is_rule = verdict_is_of_rule(record, row);
+    if (formers == 0 || is_rule) {
+        const char *former = is_rule ? guarantee_info(GUARANTEE_RULES)->name : name;
+        return is_granted(wish_for(scenario, run, name, former), row->verdict) ? VERDICT_HOLDS : row->verdict;
+    }
+    enum verdict worst = VERDICT_HOLDS;
+    for (enum guarantee_id former = 0; former < GUARANTEE_COUNT && worst != VERDICT_VIOLATED; former++) {
+        enum verdict verdict = (row->violated_under >> former & 1U) != 0 ? VERDICT_VIOLATED : VERDICT_UNKNOWN;
+        if ((formers >> former & 1U) != 0 &&
+            !is_granted(wish_for(scenario, run, name, guarantee_info(former)->name), verdict)) {
+            worst = verdict;
+        }
+    }
+    return worst;
+}
+
+/* Complains if the scenario expects a violation under this name and there is none. */
+static bool misses_violation(const struct scenario *scenario, const struct record *record, const char *name,
+                             GString *why)
+{
+    const struct verdict_row *row = verdict_named(record, name);
+    enum wish wish;
+    bool is_missed = row != NULL && named_wish(scenario, &record->run, name, &wish) && wish == WISH_VIOLATED &&
+                     violation_of(record, name) == NULL;
+    if (is_missed) {
+        complain(why, "%s %s (expected to be violated)", record_verdict_name((int32_t)row->verdict), name);
+    }
+    return is_missed;
+}
+
+static void judge_verdicts(const struct scenario *scenario, const struct record *record, bool is_live, GString *why)
+{
+    GPtrArray *unknown = g_ptr_array_new_with_free_func(g_free);
+    bool may_be_unknown = is_live && scenario->expectations->len == 0;
+    if (record->rules->len > 0) { /* then the loop meets the rules, and not their sum */
+        misses_violation(scenario, record, guarantee_info(GUARANTEE_RULES)->name, why);
+    }
+    const struct verdict_row *row;
+    for (guint i = 0; (row = verdict_shown(record, i)) != NULL; i++) {
+        char *name = record_copy(record, row->guarantee);
+        enum verdict unwanted = misses_violation(scenario, record, name, why)
+                                    ? VERDICT_HOLDS
+                                    : unwanted_verdict(scenario, record, row, name);
+        if (unwanted == VERDICT_VIOLATED) {
+            complain(why, "violated %s", name);
+        } else if (unwanted == VERDICT_UNKNOWN && !may_be_unknown) {
+            g_ptr_array_add(unknown, g_strdup(name));
+        }
+        g_free(name);
+    }
+    complain_of_unknown(&record->run, unknown, why);
+    g_ptr_array_free(unknown, TRUE);
+}
+
+bool judge_was_observed(const struct record *record, const struct observation_match *match)
+{
+    for (guint i = 0; i < record->observations->len; i++) {
+        if (observation_matches(match, &g_array_index(record->observations, struct observation_row, i).observation)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void judge_observations(const struct scenario *scenario, const struct record *record, GString *why)
+{
+    for (guint i = 0; i < scenario->expectations->len; i++) {
+        const struct expectation *expectation = &g_array_index(scenario->expectations, struct expectation, i);
+        if (expectation->kind == EXPECT_OBSERVED && !judge_was_observed(record, &expectation->observation)) {
+            complain(why, "never observed %s", expectation->name);
+        }
+    }
+}
+
+/* Who expects to see servers refuse is not surprised that they do. */
+static bool expects_refusal(const struct scenario *scenario)
+{
+    for (guint i = 0; i < scenario->expectations->len; i++) {
+        const struct expectation *expectation = &g_array_index(scenario->expectations, struct expectation, i);
+        if (expectation->kind == EXPECT_OBSERVED && expectation->observation.type == OBSERVE_REFUSED) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void judge_service(const struct scenario *scenario, const struct record *record, GString *why)
+{
+    char *missing = expects_refusal(scenario) ? NULL : service_missing(record);
+    char *limit = service_limit(record);
+    if (missing != NULL) {
+        complain(why, "no server ever served (%s)", missing);
+    }
+    if (limit != NULL) {
+        complain(why, "a limit of zksim was reached: %s", limit);
+    }
+    g_free(missing);
+    g_free(limit);
+}
+
+static bool judge_run(const struct scenario *scenario, const struct record *record, bool is_live, GString *why)
+{
+    judge_verdicts(scenario, record, is_live, why);
+    judge_observations(scenario, record, why);
+    judge_service(scenario, record, why);
+    return why->len == 0;
+}
+
+bool judge(const struct scenario *scenario, const struct record *record, GString *why)
+{
+    return judge_run(scenario, record, false, why);
+}
+
+bool judge_live(const struct scenario *scenario, const struct record *record, GString *why)
+{
+    return judge_run(scenario, record, true, why);
+}
+
+static bool is_idle(const struct record *record, const char *guarantee)
+{
+    const struct verdict_row *row = verdict_named(record, guarantee);
+    return row != NULL && row->verdict == VERDICT_HOLDS && row->warning.length <= 0 &&
+           !was_checked(record, guarantee) && violation_of(record, guarantee) == NULL;
+}
+
+static bool has_warning(const struct record *record, const char *text)
+{
+    for (guint i = 0; i < record->warnings->len; i++) {
+        struct bytes known = record_octets(record, g_array_index(record->warnings, struct warning_row, i).text);
+        if (bytes_size(known) == strlen(text) && memcmp(known.data, text, bytes_size(known)) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void warn_once(struct record *record, char *text)
+{
+    if (!has_warning(record, text)) { /* of a history that is judged again */
+        record_warn(record, text);
+    }
+    g_free(text);
+}
+
+void judge_warn_of_idle(const struct scenario *scenario, struct record *record)
+{
+    for (guint i = 0; i < record->rules->len; i++) {
+        struct pool_text warning = g_array_index(record->rules, struct verdict_row, i).warning;
+        if (warning.length > 0) {
+            warn_once(record, record_copy(record, warning));
+        }
+    }
+    if (requests_only_failed_on_condition(record)) {
+        warn_once(record,
+                  g_strdup("available-after-heal saw no progress, because each request of the quiet phase was a "
+                           "'cas' or an 'acquire' that failed; also ask for something that must succeed"));
+    }
+    /* Beside `expect violated`, where others may be violated too, the name says that this one may not. */
+    bool is_only_a_limit = general_wish(scenario) == WISH_NOTHING;
+    for (guint i = 0; !is_only_a_limit && i < scenario->expectations->len; i++) {
+        const struct expectation *expectation = &g_array_index(scenario->expectations, struct expectation, i);
+        if (expectation->kind == EXPECT_HOLDS && is_idle(record, expectation->name)) {
+            warn_once(record, g_strdup_printf("'expect %s' had nothing to check in this run", expectation->name));
+        }
+    }
+}
+
+bool judge_warnings(const struct record *record, GString *why)
+{
+    if (record->warnings->len > 0) {
+        complain(why, record->warnings->len == 1 ? "%u warning" : "%u warnings", record->warnings->len);
+    }
+    return why->len == 0;
+}

@@ -1,0 +1,38 @@
+/* expect.h -- Whether the verdicts are what the scenario expects.
+ *
+ *   nothing said, or `expect all guarantees`   every guarantee holds; `unknown` is not holding
+ *   `expect NAME`                              that one holds, and no other is violated
+ *   `expect violated NAME`                     that one is violated; others may be too
+ *   NAME may be a rule, or `invariant`         the name `rules` speaks for each of them
+ *   `seeds A..B`                               with other seeds it is not asked for
+ *   `expect observed NAME`                     some node said so at least once
+ *
+ * Whatever it expects, no run is as expected in which no server ever served or a limit of zksim's own was reached (service.h).
+ * What is true of a part of a run need not be true of all of it: when the run was stopped half way, `unknown` is not enough for the
+ * guarantees that must not be violated either.
+ */
+#ifndef CHECKER_EXPECT_EXPECT_H
+#define CHECKER_EXPECT_EXPECT_H
+
+#include "sim/record/record.h"
+#include "sim/scenario/scenario.h"
+
+/* True as expected; otherwise `why` says what is not, in one line without a newline. */
+bool judge(const struct scenario *scenario, const struct record *record, GString *why);
+
+bool judge_was_observed(const struct record *record, const struct observation_match *match);
+
+/* Adds each `expect observed` that nobody said to `why`. */
+void judge_observations(const struct scenario *scenario, const struct record *record, GString *why);
+
+/* After check_all(): warns of what each rule left unchecked, and of each guarantee that the scenario names and that
+ * had nothing to check. */
+void judge_warn_of_idle(const struct scenario *scenario, struct record *record);
+
+/* What --strict adds: a run with warnings is not as expected.  Returns as judge(). */
+bool judge_warnings(const struct record *record, GString *why);
+
+/* judge() of a run that its user ended: what could not be judged until then is no failure, unless the scenario expects something. */
+bool judge_live(const struct scenario *scenario, const struct record *record, GString *why);
+
+#endif

@@ -1,0 +1,183 @@
+#include "checker/expect/repeatable.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "checker/expect/trees.h"
+#include "checker/guarantee.h"
+#include "checker/shrink/signature.h"
+
+G_DEFINE_QUARK(zksim - repeatable - error, repeatable_error)
+
+#define FIRST_EVENTS 2000U /* of a run without a violation */
+#define NO_NODE UINT32_MAX
+
+/* Where a run is before an event, or at its end. */
+struct mark {
+    uint64_t trace; /* of all earlier events and their outputs */
+    instant_ns at;
+    uint32_t node; /* NO_NODE: the run has ended */
+};
+
+struct repetition {
+    GArray *marks; /* of the first run */
+    guint next;
+    bool is_whole;
+    struct parting {
+        bool has_parted;
+        struct mark step; /* the first one that differs */
+    } parting;
+};
+
+/* ---- comparing two runs ---- */
+
+static struct mark mark_of(const struct world *world, const struct world_event *event)
+{
+    return (struct mark){world->trace, world->now, event == NULL ? NO_NODE : event->node};
+}
+
+static void note_mark(void *self, struct world *world, const struct world_event *event)
+{
+    struct mark mark = mark_of(world, event);
+    g_array_append_val((GArray *)self, mark);
+}
+
+/* The trace shows other outputs at once.  It shows another deadline only when the earlier of the two is due. */
+static void compare_mark(void *self, struct world *world, const struct world_event *event)
+{
+    struct repetition *repetition = self;
+    if (repetition->parting.has_parted || repetition->next == repetition->marks->len) {
+        return;
+    }
+    const struct mark *first = &g_array_index(repetition->marks, struct mark, repetition->next++);
+    struct mark second = mark_of(world, event);
+    bool is_cut_off = event == NULL && !repetition->is_whole;
+    if (first->trace != second.trace) {
+        repetition->parting = (struct parting){true, repetition->next > 1 ? first[-1] : *first};
+    } else if (!is_cut_off && (first->at != second.at || first->node != second.node)) {
+        repetition->parting = (struct parting){true, event == NULL || first->at <= second.at ? *first : second};
+    }
+}
+
+static bool repeat_here(const struct scenario *scenario, const struct simulation_options *first,
+                        struct repetition *repetition, GError **error)
+{
+    const struct simulation_options options = {
+        .seed = first->seed,
+        .level = first->level,
+        .flaws = first->flaws,
+        .settings = first->settings,
+        .gate = compare_mark,
+        .gate_self = repetition,
+        .load_disks = first->load_disks,
+        .events_most = repetition->is_whole ? 0 : FIRST_EVENTS,
+    };
+    struct record *record = record_new();
+    bool ok = simulation_run(scenario, &options, record, error);
+    record_free(record);
+    return ok;
+}
+
+/* A copy of zksim starts its own process of the program. */
+static bool repeat_in_copy(const struct scenario *scenario, const struct simulation_options *options,
+                           struct repetition *repetition, GError **error)
+{
+    int ends[2] = {-1, -1};
+    pid_t parent = getpid();
+    fflush(NULL);
+    pid_t pid = pipe(ends) == 0 ? fork() : -1;
+    if (pid == 0) {
+        bool ok = prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 && getppid() == parent &&
+                  (repeat_here(scenario, options, repetition, NULL) || repetition->parting.has_parted);
+        _exit(ok && write(ends[1], &repetition->parting, sizeof repetition->parting) > 0 ? EXIT_SUCCESS : EXIT_FAILURE);
+    }
+    int status = -1;
+    while (pid > 0 && waitpid(pid, &status, 0) < 0 && errno == EINTR) {
+    }
+    bool ok = status == 0 &&
+              read(ends[0], &repetition->parting, sizeof repetition->parting) == (ssize_t)sizeof repetition->parting;
+    close(ends[0]);
+    close(ends[1]);
+    if (!ok) {
+        g_set_error(error, SIMULATION_ERROR, SIMULATION_ERROR_MACHINE,
+                    "cannot repeat the run in another process to check that the program is deterministic");
+    }
+    return ok;
+}
+
+/* A violation may be the only hint, as when the system has killed the program. */
+static void refuse(const struct record *record, const struct mark *step, const char *violation, GError **error)
+{
+    struct bytes name = {(const uint8_t *)"a node", 6};
+    if (step->node < record->nodes->len) {
+        name = record_octets(record, g_array_index(record->nodes, struct node_row, step->node).name);
+    }
+    g_set_error(error, REPEATABLE_ERROR, 0,
+                "the protocol is not deterministic: %.*s acts differently at %.6f s when the run is repeated; look for "
+                "the real clock, random numbers, threads, the order of a hash table, or state that outlives a run%s%s",
+                name.length, (const char *)name.data, (double)step->at / 1e9,
+                violation == NULL ? "" : "; the first run violated ", violation == NULL ? "" : violation);
+}
+
+/* ---- which runs are repeated ---- */
+
+/* Returns whether this process sees the scenario's file with this signature for the first time. */
+static bool is_new(const struct scenario *scenario, const char *signature)
+{
+    static GHashTable *seen;
+    if (seen == NULL) {
+        seen = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    }
+    return g_hash_table_add(seen, g_strconcat(scenario->name, "\n", signature, NULL)) != FALSE;
+}
+
+static bool check_repeats(const struct scenario *scenario, const struct simulation_options *options,
+                          const struct record *record, GArray *marks, GError **error)
+{
+    struct repetition repetition = {.marks = marks};
+    bool is_first = is_new(scenario, "");
+    bool needs_new_process = is_first;
+    g_autofree char *violation = NULL;
+    for (guint i = 0; i < record->verdicts->len; i++) {
+        const struct verdict_row *row = &g_array_index(record->verdicts, struct verdict_row, i);
+        if (row->verdict == VERDICT_VIOLATED) {
+            g_autofree char *signature = signature_of(record, row);
+            needs_new_process = is_new(scenario, signature) || needs_new_process;
+            repetition.is_whole = true;
+            if (violation == NULL || g_str_has_prefix(signature, guarantee_info(GUARANTEE_NO_CRASH)->name)) {
+                g_free(violation);
+                violation = g_steal_pointer(&signature);
+            }
+        }
+    }
+    bool ok = !needs_new_process || repeat_in_copy(scenario, options, &repetition, error);
+    if (ok && !repetition.parting.has_parted && (repetition.is_whole ? !needs_new_process : is_first)) {
+        ok = repeat_here(scenario, options, &repetition, error);
+    }
+    if (ok && repetition.parting.has_parted) {
+        refuse(record, &repetition.parting.step, violation, error);
+        return false;
+    }
+    return ok;
+}
+
+bool repeatable_run(const struct scenario *scenario, const struct simulation_options *options, struct record *record,
+                    GError **error)
+{
+    struct simulation_options marked = *options;
+    g_autoptr(GArray) marks = NULL;
+    if (scenario->plugins.program != NULL && program_is_external(scenario->plugins.program)) {
+        marked.gate = note_mark;
+        marked.gate_self = marks = g_array_new(FALSE, FALSE, sizeof(struct mark));
+    }
+    if (!simulation_run(scenario, &marked, record, error)) {
+        return false;
+    }
+    check_run(scenario, options, record);
+    return marks == NULL || check_repeats(scenario, options, record, marks, error);
+}

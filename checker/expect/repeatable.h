@@ -1,0 +1,26 @@
+/* repeatable.h -- Notices an external program that is not deterministic, by repeating its runs.
+ *
+ * zksim cannot keep the real clock, threads or random numbers from another process.  A failure of such a program may
+ * never come again, and a search would shrink it to nonsense.  So these runs are made twice:
+ *
+ *   a violation with a new signature          all of the run, in a new process of the program
+ *   any other violation                       all of the run, in the same process
+ *   a scenario's first run, without either    its first events, in a new process and in the same
+ *
+ * Only a new process has other addresses and hash seeds, but it may take seconds to start.  Only the same process
+ * shows what a run has left behind in it.
+ */
+#ifndef CHECKER_EXPECT_REPEATABLE_H
+#define CHECKER_EXPECT_REPEATABLE_H
+
+#include "sim/run/simulation.h"
+
+#define REPEATABLE_ERROR repeatable_error_quark()
+GQuark repeatable_error_quark(void);
+
+/* This is simulation_run() and check_run(), for options without a gate.  It also fails, with REPEATABLE_ERROR, if the
+ * run is repeated and differs. */
+bool repeatable_run(const struct scenario *scenario, const struct simulation_options *options, struct record *record,
+                    GError **error);
+
+#endif

@@ -1,0 +1,23 @@
+/* saved.h -- Telling that a file was saved under another version of the simulation.
+ *
+ * It is no warning of the run: a saved failure that still shows stays as expected, also with --strict.
+ */
+#ifndef CHECKER_RUNS_SAVED_H
+#define CHECKER_RUNS_SAVED_H
+
+#include "sim/record/record.h"
+#include "sim/run/saved_simulation.h"
+
+/* One line on stderr, if the version differs. */
+void saved_tell(const char *file, uint32_t saved);
+
+/* The version of a history, if it differs and matters: nothing repeats a live run.  Otherwise 0. */
+uint32_t saved_in_history(const struct record *record);
+
+/* Returns a sentence for reports on what that means for the repeat command, or NULL.  The caller frees it. */
+char *saved_caveat(const struct record *record);
+
+/* The member "saved_simulation"; none if the file does not say. */
+void saved_json(GString *out, uint32_t saved);
+
+#endif

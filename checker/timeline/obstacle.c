@@ -1,0 +1,536 @@
+#include "checker/timeline/obstacle.h"
+
+#include <string.h>
+
+#include "sim/world/fault.h"
+
+#define NAMES_MAX 5U                             /* more are only counted */
+#define UPSET_NS ((int64_t)NS_PER_SECOND / 2)    /* a reset or delay this long before an outage may have begun it */
+#define REFUSED_NS (10 * (int64_t)NS_PER_SECOND) /* clients that try for this long are being refused */
+
+/* How far a server gets; each state includes those before it. */
+enum fitness {
+    FIT_DOWN,
+    FIT_PAUSED,
+    FIT_STALLED,
+    FIT_FULL,
+    FIT_WELL,
+};
+
+struct scene {
+    const struct conditions *conditions;
+    const struct outage *outage;
+    int64_t now_ns;
+    bool is_zookeeper; /* the servers are ZooKeeper's, and not the nodes of one's own protocol */
+    GArray *servers;   /* guint */
+    struct obstacle *obstacle;
+};
+
+static const struct node_row *row_of(const struct scene *scene, guint node)
+{
+    return &g_array_index(scene->conditions->record->nodes, struct node_row, node);
+}
+
+static guint server_at(const struct scene *scene, guint index)
+{
+    return g_array_index(scene->servers, guint, index);
+}
+
+static enum fitness fitness_of(const struct scene *scene, guint node)
+{
+    const struct node_condition *condition = &scene->conditions->nodes[node];
+    return condition->end != NULL                        ? FIT_DOWN
+           : condition->is_paused                        ? FIT_PAUSED
+           : condition->stalled_until_ns > scene->now_ns ? FIT_STALLED
+           : condition->is_full                          ? FIT_FULL
+                                                         : FIT_WELL;
+}
+
+static unsigned link_between(const struct scene *scene, guint a, guint b)
+{
+    return links_state(&scene->conditions->links, a, b) | links_state(&scene->conditions->links, b, a);
+}
+
+static bool is_cut(const struct scene *scene, guint a, guint b)
+{
+    return (link_between(scene, a, b) & LINK_CUT) != 0;
+}
+
+/* ---- quorums ---- */
+
+/* Counts only servers that are at least so fit.  Unless `centre` is -1, it must reach them too. */
+static bool has_quorum(const struct scene *scene, enum fitness least, int32_t centre)
+{
+    uint64_t bits = 0;
+    guint count = 0;
+    for (guint i = 0; i < scene->servers->len; i++) {
+        guint node = server_at(scene, i);
+        if (fitness_of(scene, node) >= least && (centre < 0 || !is_cut(scene, (guint)centre, node))) {
+            bits |= electorate_bit(row_of(scene, node));
+            count++;
+        }
+    }
+    return scene->is_zookeeper ? electorate_holds(&scene->conditions->electorate, bits)
+                               : 2 * count > scene->servers->len;
+}
+
+/* Whether some server that could lead a quorum is `node` or reaches it; -1: whether there is one at all. */
+static bool is_near_quorum(const struct scene *scene, enum fitness least, int32_t node)
+{
+    for (guint i = 0; i < scene->servers->len; i++) {
+        guint centre = server_at(scene, i);
+        if (fitness_of(scene, centre) >= least && (node < 0 || !is_cut(scene, centre, (guint)node)) &&
+            has_quorum(scene, least, (int32_t)centre)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool votes(const struct scene *scene, guint node)
+{
+    return !scene->is_zookeeper || (electorate_bit(row_of(scene, node)) & scene->conditions->electorate.voters) != 0;
+}
+
+/* ---- words ---- */
+
+static void say(const struct scene *scene, const char *words)
+{
+    g_string_append(scene->obstacle->text, words);
+}
+
+static void say_pooled(const struct scene *scene, struct pool_text text)
+{
+    struct bytes octets = record_octets(scene->conditions->record, text);
+    g_string_append_len(scene->obstacle->text, (const char *)octets.data, (gssize)bytes_size(octets));
+}
+
+static void blame(const struct scene *scene, guint node)
+{
+    for (guint i = 0; i < scene->obstacle->nodes->len; i++) {
+        if (g_array_index(scene->obstacle->nodes, guint, i) == node) {
+            return;
+        }
+    }
+    g_array_append_val(scene->obstacle->nodes, node);
+}
+
+/* Names those that were blamed after the first `from`, and adds one of two endings. */
+static void say_blamed(const struct scene *scene, guint from, const char *of_one, const char *of_more)
+{
+    guint count = scene->obstacle->nodes->len - from;
+    for (guint i = 0; i < MIN(count, NAMES_MAX); i++) {
+        say(scene, i == 0 ? "" : i + 1 == count ? " and " : ", ");
+        say_pooled(scene, row_of(scene, g_array_index(scene->obstacle->nodes, guint, from + i))->name);
+    }
+    if (count > NAMES_MAX) {
+        g_string_append_printf(scene->obstacle->text, " and %u more", count - NAMES_MAX);
+    }
+    say(scene, count == 1 ? of_one : of_more);
+}
+
+static void say_one(const struct scene *scene, const char *before, guint node, const char *after)
+{
+    blame(scene, node);
+    say(scene, before);
+    say_pooled(scene, row_of(scene, node)->name);
+    say(scene, after);
+}
+
+/* Says nothing and returns false if no voter is in that state. */
+static bool say_unfit(const struct scene *scene, const char *before, enum fitness fitness)
+{
+    static const char *const words[][2] = {
+        [FIT_DOWN] = {" was down", " were down"},
+        [FIT_PAUSED] = {" was paused", " were paused"},
+        [FIT_STALLED] = {" had a stalled disk", " had stalled disks"},
+        [FIT_FULL] = {" had a full disk", " had full disks"},
+    };
+    guint from = scene->obstacle->nodes->len;
+    for (guint i = 0; i < scene->servers->len; i++) {
+        if (votes(scene, server_at(scene, i)) && fitness_of(scene, server_at(scene, i)) == fitness) {
+            blame(scene, server_at(scene, i));
+        }
+    }
+    if (scene->obstacle->nodes->len > from) {
+        say(scene, before);
+        say_blamed(scene, from, words[fitness][0], words[fitness][1]);
+    }
+    return scene->obstacle->nodes->len > from;
+}
+
+static void say_worse(const struct scene *scene, enum fitness than)
+{
+    for (int fitness = (int)than - 1; fitness >= FIT_DOWN; fitness--) {
+        say_unfit(scene, ", and ", (enum fitness)fitness);
+    }
+}
+
+/* Nothing else in the line says that no fault ended these processes. */
+static void say_exit(const struct scene *scene)
+{
+    for (guint i = 0; i < scene->obstacle->nodes->len; i++) {
+        guint node = g_array_index(scene->obstacle->nodes, guint, i);
+        const struct fault_row *end = scene->conditions->nodes[node].end;
+        if (end != NULL && end->kind == FAULT_EXIT) {
+            say_one(scene, " (", node, " had ended itself: ");
+            say_pooled(scene, end->detail);
+            say(scene, ")");
+            return;
+        }
+    }
+}
+
+static bool found(const struct scene *scene, const char *name)
+{
+    scene->obstacle->name = name;
+    return true;
+}
+
+/* ---- the servers ---- */
+
+static void say_separated(const struct scene *scene)
+{
+    for (guint i = 0; i < scene->servers->len; i++) {
+        guint node = server_at(scene, i);
+        if (votes(scene, node) && fitness_of(scene, node) >= FIT_STALLED) {
+            blame(scene, node);
+        }
+    }
+    say(scene, scene->is_zookeeper ? "a partition left no quorum among " : "a partition left no majority among ");
+    say_blamed(scene, 0, "", "");
+    say_worse(scene, FIT_STALLED);
+}
+
+static bool lacks_quorum(const struct scene *scene)
+{
+    if (!has_quorum(scene, FIT_PAUSED, -1)) {
+        say(scene, scene->is_zookeeper ? "no quorum was up" : "no majority was up");
+        say_unfit(scene, ", because ", FIT_DOWN);
+        say_exit(scene);
+        return found(scene, "no-quorum");
+    }
+    if (!has_quorum(scene, FIT_STALLED, -1)) {
+        say_unfit(scene, "", FIT_PAUSED);
+        say_worse(scene, FIT_PAUSED);
+        return found(scene, "pause");
+    }
+    if (!is_near_quorum(scene, FIT_STALLED, -1)) {
+        say_separated(scene);
+        return found(scene, "partition");
+    }
+    if (!is_near_quorum(scene, FIT_FULL, -1) && say_unfit(scene, "", FIT_STALLED)) {
+        say_worse(scene, FIT_STALLED);
+        return found(scene, "disk-stall");
+    }
+    if (!is_near_quorum(scene, FIT_WELL, -1) && say_unfit(scene, "", FIT_FULL)) {
+        say_worse(scene, FIT_FULL);
+        return found(scene, "disk-full");
+    }
+    return false;
+}
+
+/* The words are the same before and after the leader notices, because the election begins when the others notice. */
+static bool leader_is_out_of_reach(const struct scene *scene, guint leader)
+{
+    enum fitness fitness = fitness_of(scene, leader);
+    if (fitness == FIT_PAUSED) {
+        say_one(scene, "the leader ", leader, " was paused");
+        return found(scene, "pause");
+    }
+    if (fitness != FIT_DOWN && !has_quorum(scene, FIT_STALLED, (int32_t)leader)) {
+        say_one(scene, "a partition cut the leader ", leader, " off from its quorum");
+        return found(scene, "partition");
+    }
+    if (fitness == FIT_STALLED || (fitness > FIT_STALLED && !has_quorum(scene, FIT_FULL, (int32_t)leader))) {
+        return say_unfit(scene, "", FIT_STALLED) && found(scene, "disk-stall");
+    }
+    return false;
+}
+
+/* A quorum is there, but it includes servers that have not joined the leader. */
+static bool lacks_followers(const struct scene *scene, guint leader)
+{
+    uint64_t bits = 0;
+    for (guint i = 0; i < scene->servers->len; i++) {
+        guint node = server_at(scene, i);
+        if (scene->conditions->nodes[node].serves && fitness_of(scene, node) == FIT_WELL &&
+            !is_cut(scene, leader, node)) {
+            bits |= electorate_bit(row_of(scene, node));
+        }
+    }
+    if (electorate_holds(&scene->conditions->electorate, bits | electorate_bit(row_of(scene, leader)))) {
+        return false;
+    }
+    say_one(scene, "too few working servers had joined the leader ", leader, "");
+    return found(scene, "election");
+}
+
+static bool lacks_leader(const struct scene *scene)
+{
+    const struct conditions *conditions = scene->conditions;
+    if (!conditions->knows_roles) {
+        return false;
+    }
+    if (conditions->leader < 0) {
+        say(scene, "the first election had not ended");
+        return found(scene, "election");
+    }
+    guint leader = (guint)conditions->leader;
+    if (conditions->leader_end != NULL) {
+        int32_t kind = conditions->leader_end->kind;
+        say_one(scene, "the leader ", leader,
+                kind == FAULT_CRASH  ? " had crashed"
+                : kind == FAULT_EXIT ? " had ended itself"
+                                     : " had lost power");
+        say(scene, ", and the election of another had not ended");
+        return found(scene, "election");
+    }
+    if (leader_is_out_of_reach(scene, leader)) {
+        return true;
+    }
+    if (conditions->leader_resignation != NULL) {
+        say_one(scene, "the leader ", leader, " had stepped down (");
+        say(scene, step_down_reason_name((enum step_down_reason)conditions->leader_resignation->observation.value[1]));
+        say(scene, "), and the next election had not ended");
+        return found(scene, "election");
+    }
+    return lacks_followers(scene, leader);
+}
+
+/* ---- the clients ---- */
+
+static bool reaches_quorum(const struct scene *scene, guint client)
+{
+    for (guint i = 0; i < scene->servers->len; i++) {
+        guint server = server_at(scene, i);
+        if (fitness_of(scene, server) >= FIT_STALLED && !is_cut(scene, client, server) &&
+            is_near_quorum(scene, FIT_STALLED, (int32_t)server)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_running(const struct scene *scene, guint client)
+{
+    return fitness_of(scene, client) >= FIT_STALLED;
+}
+
+static bool is_waiting(const struct scene *scene, guint node)
+{
+    return scene->outage->asks[node] && fitness_of(scene, node) != FIT_DOWN;
+}
+
+static bool clients_are_away(const struct scene *scene)
+{
+    guint count = scene->conditions->record->nodes->len, paused = 0;
+    for (guint node = 0; node < count; node++) {
+        if (is_waiting(scene, node) && is_running(scene, node) && reaches_quorum(scene, node)) {
+            return false;
+        }
+    }
+    for (guint node = 0; node < count; node++) {
+        if (is_waiting(scene, node)) {
+            blame(scene, node);
+            paused += !is_running(scene, node);
+        }
+    }
+    if (scene->obstacle->nodes->len == 0) {
+        return false;
+    }
+    bool are_paused = paused == scene->obstacle->nodes->len;
+    say_blamed(scene, 0, " was ", " were ");
+    say(scene, are_paused ? "paused" : paused > 0 ? "paused or cut off from " : "cut off from ");
+    say(scene, are_paused ? "" : scene->is_zookeeper ? "every server of the quorum" : "every server of the majority");
+    return found(scene, are_paused ? "pause" : "clients-cut-off");
+}
+
+/* What is wrong with the server that a client is connected to: the name and the words; NULL if nothing is. */
+static const char *const *flaw_of_server(const struct scene *scene, guint client, guint server)
+{
+    static const char *const flaws[][2] = {
+        [FIT_DOWN] = {"node-down", "down"},
+        [FIT_PAUSED] = {"pause", "paused"},
+        [FIT_STALLED] = {"disk-stall", "waiting for a stalled disk"},
+        [FIT_FULL] = {"disk-full", "out of disk space"},
+        [FIT_WELL] = {"partition", "cut off by a partition"},
+    };
+    int32_t leader = scene->conditions->leader;
+    enum fitness fitness = fitness_of(scene, server);
+    bool is_apart = is_cut(scene, client, server) || (leader >= 0 && is_cut(scene, (guint)leader, server));
+    return fitness == FIT_WELL && !is_apart ? NULL : flaws[is_apart && fitness >= FIT_STALLED ? FIT_WELL : fitness];
+}
+
+/* Clients stay with a silent server for two thirds of their timeout. */
+static bool own_servers_fail(const struct scene *scene)
+{
+    const char *const *flaw = NULL;
+    for (guint node = 0; node < scene->conditions->record->nodes->len; node++) {
+        int32_t server = scene->conditions->nodes[node].server;
+        if (!is_waiting(scene, node) || server < 0) {
+            continue;
+        }
+        const char *const *own = flaw_of_server(scene, node, (guint)server);
+        if (own == NULL) {
+            g_array_set_size(scene->obstacle->nodes, 0);
+            return false;
+        }
+        flaw = flaw == NULL ? own : flaw;
+        if (own == flaw) {
+            blame(scene, (guint)server);
+        }
+    }
+    if (flaw == NULL) {
+        return false;
+    }
+    say(scene, "clients were connected to ");
+    say_blamed(scene, 0, ", which was ", ", which were ");
+    say(scene, flaw[1]);
+    return found(scene, flaw[0]);
+}
+
+/* ---- what may have contributed ---- */
+
+/* One's own protocol may need a node that a majority does not: its leader, its coordinator, the owner of a key. */
+static bool minority_fails(const struct scene *scene)
+{
+    static const char *const names[] = {
+        [FIT_DOWN] = "node-down", [FIT_PAUSED] = "pause", [FIT_STALLED] = "disk-stall", [FIT_FULL] = "disk-full"};
+    for (int fitness = FIT_FULL; fitness >= FIT_DOWN; fitness--) {
+        if (say_unfit(scene, "a majority could work, but ", (enum fitness)fitness)) {
+            say_worse(scene, (enum fitness)fitness);
+            say_exit(scene);
+            return found(scene, names[fitness]);
+        }
+    }
+    return false;
+}
+
+/* Some link between a server and another one, or a client that waits, is in one of these states. */
+static bool say_link(const struct scene *scene, unsigned states, const char *before, const char *after)
+{
+    for (guint i = 0; i < scene->servers->len; i++) {
+        for (guint node = 0; node < scene->conditions->record->nodes->len; node++) {
+            bool matters = is_waiting(scene, node) || row_of(scene, node)->is_server || !scene->is_zookeeper;
+            if (matters && (link_between(scene, server_at(scene, i), node) & states) != 0) {
+                say_one(scene, before, server_at(scene, i), "");
+                say_one(scene, " and ", node, after);
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static bool say_fault(const struct scene *scene, const struct fault_row *fault)
+{
+    const char *name = fault_info((enum fault_kind)fault->kind)->name;
+    struct bytes detail = record_octets(scene->conditions->record, fault->detail);
+    bool has_name = bytes_size(detail) > strlen(name) && memcmp(detail.data, name, strlen(name)) == 0;
+    g_string_append_printf(scene->obstacle->text, "the fault '%s%s", has_name ? "" : name, has_name ? "" : " ");
+    say_pooled(scene, fault->detail);
+    say(scene, "'");
+    return true;
+}
+
+static bool is_degraded(const struct scene *scene)
+{
+    const struct conditions *conditions = scene->conditions;
+    if (conditions->links.unread != NULL) {
+        return say_fault(scene, conditions->links.unread) && found(scene, "partition");
+    }
+    if (say_link(scene, LINK_SLOW, "the servers could work, but links were slow, such as that between ", "") ||
+        say_link(scene, LINK_LOSSY, "the servers could work, but links lost segments, such as that between ", "") ||
+        say_link(scene, LINK_FLAKY | LINK_TORN, "the servers could work, but connections broke, such as those between ",
+                 "")) {
+        return found(scene, "network");
+    }
+    for (guint i = 0; i < scene->servers->len; i++) {
+        if (conditions->nodes[server_at(scene, i)].is_slow) {
+            say_one(scene, "the servers could work, but ", server_at(scene, i), " had a slow processor");
+            return found(scene, "slow-cpu");
+        }
+    }
+    const struct fault_row *upset = conditions->upset;
+    bool is_at_start = scene->now_ns == scene->outage->from_ns;
+    return upset != NULL &&
+           (upset->time_ns == scene->now_ns || (is_at_start && scene->now_ns - upset->time_ns <= UPSET_NS)) &&
+           say_fault(scene, upset) && found(scene, "network");
+}
+
+/* Servers that have lost transactions refuse the clients that saw them.  An outage that ends, or is short, may be an ordinary reconnection. */
+static void blame_lost_disks(const struct scene *scene)
+{
+    if (scene->outage->has_ended || scene->outage->until_ns - scene->outage->from_ns < REFUSED_NS) {
+        return;
+    }
+    for (guint node = 0; node < scene->conditions->record->nodes->len; node++) {
+        if (is_waiting(scene, node) && scene->conditions->nodes[node].server >= 0) {
+            return;
+        }
+    }
+    for (guint i = 0; i < scene->servers->len; i++) {
+        if (scene->conditions->nodes[server_at(scene, i)].has_lost_disk) {
+            blame(scene, server_at(scene, i));
+        }
+    }
+    if (scene->obstacle->nodes->len > 0) {
+        say(scene, "the servers could work, but no client got a connection after ");
+        say_blamed(scene, 0, " had lost its disk", " had lost their disks");
+        found(scene, "lost-disk");
+    }
+}
+
+/* ---- all of it ---- */
+
+/* One's own protocol is served by its nodes that do not ask; if all do, by all. */
+static void choose_servers(struct scene *scene, bool is_zookeeper)
+{
+    scene->is_zookeeper = is_zookeeper;
+    g_array_set_size(scene->servers, 0);
+    for (int with_users = 0; with_users < 2 && scene->servers->len == 0; with_users++) {
+        for (guint node = 0; node < scene->conditions->record->nodes->len; node++) {
+            const struct node_row *row = row_of(scene, node);
+            if (is_zookeeper ? row->is_server
+                             : !row->is_server && row->server != 0 && (with_users || !scene->outage->is_user[node])) {
+                g_array_append_val(scene->servers, node);
+            }
+        }
+    }
+}
+
+static bool zookeeper_is_hindered(struct scene *scene)
+{
+    choose_servers(scene, true);
+    return scene->servers->len > 0 &&
+           (lacks_quorum(scene) || (!scene->outage->is_of_users && clients_are_away(scene)) || lacks_leader(scene));
+}
+
+static bool own_protocol_is_hindered(struct scene *scene)
+{
+    choose_servers(scene, false);
+    return scene->servers->len > 0 &&
+           (lacks_quorum(scene) || clients_are_away(scene) || minority_fails(scene) ||
+            (say_link(scene, LINK_CUT, "a majority could work, but a partition separated ", "") &&
+             found(scene, "partition")));
+}
+
+struct obstacle obstacle_at(const struct conditions *conditions, const struct outage *outage, int64_t now_ns)
+{
+    struct obstacle obstacle = {NULL, g_string_new(NULL), g_array_new(FALSE, FALSE, sizeof(guint))};
+    struct scene scene = {conditions, outage, now_ns, true, g_array_new(FALSE, FALSE, sizeof(guint)), &obstacle};
+    if (!zookeeper_is_hindered(&scene) &&
+        !(outage->is_of_users ? own_protocol_is_hindered(&scene) : own_servers_fail(&scene)) && !is_degraded(&scene) &&
+        !outage->is_of_users) {
+        blame_lost_disks(&scene);
+    }
+    g_array_free(scene.servers, TRUE);
+    return obstacle;
+}
+
+void obstacle_clear(struct obstacle *obstacle)
+{
+    g_string_free(obstacle->text, TRUE);
+    g_array_unref(obstacle->nodes);
+}

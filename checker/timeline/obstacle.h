@@ -1,0 +1,22 @@
+/* obstacle.h -- What keeps the clients of an outage from being answered at one instant.
+ *
+ * The first of these that applies: no quorum is up, awake, connected or able to write; the clients are paused or reach none of it; the leader is
+ * out of reach, or there is none; each client's own server cannot answer; links or processors are degraded.  A fault that leaves a working
+ * quorum with a leader, such as a dead follower, explains nothing.  Of a protocol of one's own only majorities are known.
+ */
+#ifndef CHECKER_TIMELINE_OBSTACLE_H
+#define CHECKER_TIMELINE_OBSTACLE_H
+
+#include "checker/timeline/conditions.h"
+#include "checker/timeline/outage.h"
+
+struct obstacle {
+    const char *name; /* NULL: nothing is in the way */
+    GString *text;
+    GArray *nodes; /* guint: those that the text blames */
+};
+
+struct obstacle obstacle_at(const struct conditions *conditions, const struct outage *outage, int64_t now_ns);
+void obstacle_clear(struct obstacle *obstacle);
+
+#endif

@@ -1,0 +1,323 @@
+#include "checker/timeline/outage.h"
+
+#include "checker/history/history.h"
+#include "checker/history/requests.h"
+#include "checker/timeline/outage_cause.h"
+#include "protocol/node.h"
+#include "protocol/wire/op.h"
+#include "sim/text/json.h"
+#include "sim/world/fault.h"
+
+#define MS ((int64_t)NS_PER_MS)
+#define NOTICED_NS (100 * MS)      /* a shorter wait is no outage */
+#define UNEXPLAINED_NS (1000 * MS) /* nor is this one without a fault: the network may just be slow */
+#define RETRY_NS (250 * MS)        /* who asks again so soon after a loss has never stopped asking */
+#define BETWEEN_LOSSES_NS (10000 * MS)
+
+/* A time in which a client asked. */
+struct wait {
+    int64_t from_ns, until_ns;
+    int32_t client;
+    bool is_lost;   /* or refused */
+    bool has_reply; /* of a plug-in, which may be a refusal or a "maybe" */
+};
+
+struct demand {
+    const struct record *record;
+    bool is_of_writes;
+    bool is_of_users;
+    GArray *waits;   /* struct wait, by from_ns */
+    GArray *answers; /* int64_t, ascending */
+};
+
+/* ---- who asked, and when ---- */
+
+static int64_t end_of_process(const struct record *record, int32_t node, uint64_t after_seq)
+{
+    for (guint i = 0; i < record->faults->len; i++) {
+        const struct fault_row *fault = &g_array_index(record->faults, struct fault_row, i);
+        if (fault->node == node && fault->seq > after_seq && fault_ends_process(fault->kind)) {
+            return fault->time_ns;
+        }
+    }
+    return record->run.simulated_ns;
+}
+
+/* A server may close a local session without a quorum. */
+static bool is_write(const struct operation_row *row)
+{
+    return row->parent == 0 && operation_is_write(row) && row->opcode != OP_CLOSE_SESSION;
+}
+
+bool outage_is_ended_by_write(const struct operation_row *row)
+{
+    return is_write(row) && row->outcome == OUTCOME_OK;
+}
+
+static void add_requests(struct demand *demand)
+{
+    const struct record *record = demand->record;
+    for (guint i = 0; i < record->operations->len; i++) {
+        const struct operation_row *row = &g_array_index(record->operations, struct operation_row, i);
+        bool is_answered = operation_is_answered(row) && row->returned_ns != RECORD_NEVER && !request_was_refused(row);
+        /* A client that closes its session need not wait for the answer. */
+        if (row->parent != 0 || operation_is_users(row) != demand->is_of_users ||
+            (row->opcode == OP_CLOSE_SESSION && !is_answered) || request_failed_on_condition(record, row)) {
+            continue;
+        }
+        if (demand->is_of_writes && (!is_write(row) || row->outcome == OUTCOME_FAILED)) {
+            continue;
+        }
+        struct wait wait = {row->invoked_ns, row->returned_ns, row->client, !is_answered,
+                            demand->is_of_users && row->returned_ns != RECORD_NEVER};
+        if (is_answered) {
+            g_array_append_val(demand->answers, row->returned_ns);
+        } else if (row->returned_ns == RECORD_NEVER) {
+            wait.until_ns = end_of_process(record, row->client, row->invoked_seq);
+        }
+        g_array_append_val(demand->waits, wait);
+    }
+}
+
+static void add_wait_for_session(struct demand *demand, const struct session_row *expired, int64_t until_ns)
+{
+    struct wait wait = {expired->time_ns, MIN(until_ns, end_of_process(demand->record, expired->client, expired->seq)),
+                        expired->client, true, false};
+    g_array_append_val(demand->waits, wait);
+}
+
+/* Applications send nothing between two sessions.  That counts if a request of theirs was lost with the first. */
+static void add_waits_for_sessions(struct demand *demand)
+{
+    const struct record *record = demand->record;
+    const struct session_row **since = g_new0(const struct session_row *, record->nodes->len + 1);
+    bool *was_refused = g_new0(bool, record->nodes->len + 1);
+    guint next = 0;
+    for (guint i = 0; i < record->sessions->len; i++) {
+        const struct session_row *row = &g_array_index(record->sessions, struct session_row, i);
+        for (; next < record->operations->len; next++) {
+            const struct operation_row *asked = &g_array_index(record->operations, struct operation_row, next);
+            if (asked->invoked_seq > row->seq) {
+                break;
+            }
+            if (asked->parent == 0) {
+                was_refused[asked->client] = !operation_is_answered(asked) && asked->opcode != OP_CLOSE_SESSION;
+            }
+        }
+        bool is_connected = row->state == SESSION_CONNECTED || row->state == SESSION_CONNECTED_READ_ONLY;
+        if (row->state == SESSION_CONNECTING && was_refused[row->client] && since[row->client] == NULL) {
+            since[row->client] = row;
+        } else if ((is_connected || row->state == SESSION_CLOSED) && since[row->client] != NULL) {
+            add_wait_for_session(demand, since[row->client], row->time_ns);
+            since[row->client] = NULL;
+        }
+    }
+    for (guint i = 0; i < record->nodes->len; i++) {
+        if (since[i] != NULL) {
+            add_wait_for_session(demand, since[i], record->run.simulated_ns);
+        }
+    }
+    g_free(was_refused);
+    g_free(since);
+}
+
+/* Also of waits, which begin with their time. */
+static gint compare_times(gconstpointer a, gconstpointer b)
+{
+    int64_t left = *(const int64_t *)a, right = *(const int64_t *)b;
+    return (left > right) - (left < right);
+}
+
+static void gather(struct demand *demand, const struct record *record, bool is_of_writes)
+{
+    *demand = (struct demand){record, is_of_writes, false, g_array_new(FALSE, FALSE, sizeof(struct wait)),
+                              g_array_new(FALSE, FALSE, sizeof(int64_t))};
+    for (guint i = 0; i < record->operations->len && !demand->is_of_users; i++) {
+        demand->is_of_users = operation_is_users(&g_array_index(record->operations, struct operation_row, i));
+    }
+    add_requests(demand);
+    if (!demand->is_of_users) {
+        add_waits_for_sessions(demand);
+    }
+    g_array_sort(demand->waits, compare_times);
+    g_array_sort(demand->answers, compare_times);
+}
+
+static void demand_clear(struct demand *demand)
+{
+    g_array_free(demand->waits, TRUE);
+    g_array_free(demand->answers, TRUE);
+}
+
+/* ---- the longest ---- */
+
+/* Joins the waits from `*next` on for as long as somebody asks. */
+static struct wait join_waits(const struct demand *demand, guint *next)
+{
+    struct wait busy = g_array_index(demand->waits, struct wait, (*next)++);
+    for (; *next < demand->waits->len; ++*next) {
+        const struct wait *wait = &g_array_index(demand->waits, struct wait, *next);
+        int64_t pause_ns = !busy.is_lost ? 0 : wait->is_lost ? BETWEEN_LOSSES_NS : RETRY_NS;
+        if (wait->from_ns - busy.until_ns > pause_ns) {
+            return busy;
+        }
+        if (wait->until_ns >= busy.until_ns) {
+            busy.until_ns = wait->until_ns;
+            busy.is_lost = wait->is_lost;
+        }
+    }
+    if (busy.is_lost && demand->record->run.simulated_ns - busy.until_ns <= RETRY_NS) {
+        busy.until_ns = MAX(busy.until_ns, demand->record->run.simulated_ns);
+    }
+    return busy;
+}
+
+static void keep_longest(struct outage *longest, int64_t from_ns, int64_t until_ns)
+{
+    longest->total_ns += until_ns - from_ns >= NOTICED_NS ? until_ns - from_ns : 0;
+    if (until_ns - from_ns > longest->until_ns - longest->from_ns) {
+        longest->from_ns = from_ns;
+        longest->until_ns = until_ns;
+    }
+}
+
+/* After an answer, the outage begins with the first wait that is still open, or else with the next one. */
+static void find_longest(const struct demand *demand, struct outage *longest)
+{
+    const GArray *answers = demand->answers;
+    guint answer = 0, open = 0;
+    for (guint next = 0; next < demand->waits->len;) {
+        struct wait busy = join_waits(demand, &next);
+        for (int64_t from_ns = busy.from_ns; from_ns < busy.until_ns;) {
+            while (answer < answers->len && g_array_index(answers, int64_t, answer) <= from_ns) {
+                answer++;
+            }
+            while (open + 1 < next && g_array_index(demand->waits, struct wait, open).until_ns <= from_ns &&
+                   g_array_index(demand->waits, struct wait, open).from_ns < from_ns) {
+                open++;
+            }
+            int64_t until_ns =
+                answer < answers->len ? MIN(g_array_index(answers, int64_t, answer), busy.until_ns) : busy.until_ns;
+            keep_longest(longest, MAX(from_ns, g_array_index(demand->waits, struct wait, open).from_ns), until_ns);
+            from_ns = until_ns;
+        }
+    }
+    longest->has_ended = answers->len > 0 && g_array_index(answers, int64_t, answers->len - 1) >= longest->until_ns;
+}
+
+/* Fills `outage`, which has no length if nobody waited.  Returns its causes, or NULL if it does not count as an outage. */
+static struct outage_causes *find(const struct record *record, struct outage *outage)
+{
+    struct demand demand;
+    gather(&demand, record, false);
+    *outage = (struct outage){.is_of_users = demand.is_of_users,
+                              .asks = g_new0(bool, record->nodes->len + 1),
+                              .is_user = g_new0(bool, record->nodes->len + 1)};
+    find_longest(&demand, outage);
+    for (guint i = 0; i < demand.waits->len; i++) {
+        const struct wait *wait = &g_array_index(demand.waits, struct wait, i);
+        outage->is_user[wait->client] = true;
+        outage->asks[wait->client] |= wait->from_ns < outage->until_ns && wait->until_ns > outage->from_ns;
+        outage->has_refusals |=
+            wait->is_lost && wait->has_reply && wait->until_ns >= outage->from_ns && wait->until_ns <= outage->until_ns;
+    }
+    int64_t length_ns = outage->until_ns - outage->from_ns;
+    struct outage_causes *causes = length_ns < NOTICED_NS ? NULL : outage_causes_new(record, outage);
+    if (causes != NULL && !causes->is_explained && length_ns < UNEXPLAINED_NS) {
+        g_clear_pointer(&causes, outage_causes_free);
+    }
+    g_clear_pointer(&outage->asks, g_free);
+    g_clear_pointer(&outage->is_user, g_free);
+    demand_clear(&demand);
+    return causes;
+}
+
+static struct outage longest_wait(const struct record *record, bool is_of_writes)
+{
+    struct demand demand;
+    struct outage outage = {0};
+    gather(&demand, record, is_of_writes);
+    find_longest(&demand, &outage);
+    demand_clear(&demand);
+    return outage;
+}
+
+int64_t outage_of_writes_ns(const struct record *record)
+{
+    const struct outage outage = longest_wait(record, true);
+    return outage.until_ns - outage.from_ns < NOTICED_NS ? 0 : outage.until_ns - outage.from_ns;
+}
+
+void outage_times(const struct record *record, int64_t *from_ns, int64_t *until_ns)
+{
+    const struct outage outage = longest_wait(record, false);
+    *from_ns = outage.from_ns;
+    *until_ns = outage.until_ns;
+}
+
+void outage_lengths(const struct record *record, int64_t *longest_ns, int64_t *total_ns)
+{
+    struct outage outage;
+    struct outage_causes *causes = find(record, &outage);
+    *longest_ns = causes == NULL ? 0 : outage.until_ns - outage.from_ns;
+    *total_ns = outage.total_ns;
+    g_clear_pointer(&causes, outage_causes_free);
+}
+
+/* ---- telling it ---- */
+
+static double seconds(int64_t ns)
+{
+    return (double)ns / 1e9;
+}
+
+char *outage_text(const struct record *record)
+{
+    if (record->operations->len == 0) {
+        return g_strdup("longest outage: none, because no client sent a request");
+    }
+    struct outage outage;
+    struct outage_causes *causes = find(record, &outage);
+    if (causes == NULL) {
+        return g_strdup("longest outage: none");
+    }
+    GString *text = g_string_new(NULL);
+    g_string_printf(text, "longest outage: %s for %.3f of %.3f s, from %.3f s ",
+                    outage.has_refusals ? "no request succeeded" : "nobody was answered",
+                    seconds(outage.until_ns - outage.from_ns), seconds(record->run.simulated_ns),
+                    seconds(outage.from_ns));
+    if (outage.until_ns >= record->run.simulated_ns) {
+        g_string_append(text, "to the end");
+    } else {
+        g_string_append_printf(text, "to %.3f s", seconds(outage.until_ns));
+    }
+    g_string_append_printf(text, ": %s", causes->explanation);
+    outage_causes_free(causes);
+    return g_string_free(text, FALSE);
+}
+
+void outage_json(GString *out, const struct record *record)
+{
+    struct outage outage;
+    struct outage_causes *causes = find(record, &outage);
+    if (causes == NULL) {
+        json_string(out, "longest_outage", NULL);
+        return;
+    }
+    json_object(out, "longest_outage");
+    json_int(out, "from_ns", outage.from_ns);
+    json_int(out, "until_ns", outage.until_ns);
+    json_int(out, "duration_ns", outage.until_ns - outage.from_ns);
+    json_bool(out, "ended", outage.has_ended);
+    json_string(out, "cause", causes->name);
+    json_array(out, "nodes");
+    for (guint i = 0; i < causes->nodes->len; i++) {
+        struct bytes name = record_octets(
+            record, g_array_index(record->nodes, struct node_row, g_array_index(causes->nodes, guint, i)).name);
+        json_bytes(out, NULL, name.data, bytes_size(name));
+    }
+    json_array_end(out);
+    json_string(out, "explanation", causes->explanation);
+    json_object_end(out);
+    outage_causes_free(causes);
+}

@@ -1,0 +1,40 @@
+/* outage.h -- The longest time in which clients asked and nobody was answered, and why.
+ *
+ * A client asks from a request until its answer or its loss, and from losing its session until it has another.  A short pause between two
+ * lost requests does not end an outage.  Of a protocol of one's own, its users' requests count, not what its nodes ask of ZooKeeper.
+ * A request that it refuses, or answers with "maybe", counts as lost.
+ */
+#ifndef CHECKER_TIMELINE_OUTAGE_H
+#define CHECKER_TIMELINE_OUTAGE_H
+
+#include "sim/record/record.h"
+
+struct outage {
+    int64_t from_ns, until_ns;
+    int64_t total_ns;  /* of all outages of the run */
+    bool has_ended;    /* an answer came at its end or later */
+    bool is_of_users;  /* of a protocol of one's own */
+    bool has_refusals; /* users were refused, or told "maybe" */
+    bool *asks;        /* by node: it asked during the outage */
+    bool *is_user;     /* by node: it asked at some time */
+};
+
+/* "longest outage: ...", as one line without a newline, in a new string. */
+char *outage_text(const struct record *record);
+
+/* Its times alone, however short it is; both 0 if nobody waited. */
+void outage_times(const struct record *record, int64_t *from_ns, int64_t *until_ns);
+
+/* How long the outage of outage_text() is, and how long all waits of 100 ms or more are together. */
+void outage_lengths(const struct record *record, int64_t *longest_ns, int64_t *total_ns);
+
+/* The longest outage if only writes count, and only their success; 0 if it is shorter than 100 ms. */
+int64_t outage_of_writes_ns(const struct record *record);
+
+/* Whether the operation is such a success. */
+bool outage_is_ended_by_write(const struct operation_row *row);
+
+/* The member "longest_outage". */
+void outage_json(GString *out, const struct record *record);
+
+#endif

@@ -1,0 +1,17 @@
+/* outage_cause.h -- Why nobody was answered: each stretch of an outage gets a cause (obstacle.h), and the long ones are told. */
+#ifndef CHECKER_TIMELINE_OUTAGE_CAUSE_H
+#define CHECKER_TIMELINE_OUTAGE_CAUSE_H
+
+#include "checker/timeline/outage.h"
+
+struct outage_causes {
+    const char *name;  /* of the cause that lasted longest; docs/reference/json.md lists them */
+    GArray *nodes;     /* guint: those that it blames */
+    bool is_explained; /* that cause is known */
+    char *explanation; /* all that lasted for a good part of the outage, in their order */
+};
+
+struct outage_causes *outage_causes_new(const struct record *record, const struct outage *outage);
+void outage_causes_free(struct outage_causes *causes);
+
+#endif

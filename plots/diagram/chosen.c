@@ -1,0 +1,99 @@
+#include "plots/diagram/chosen.h"
+
+#include <string.h>
+
+#include "sim/words/printable.h"
+#include "sim/world/fault.h"
+
+#define LINES_MAX 12U
+
+struct line {
+    char *action;
+    const struct fault_row *first;
+    uint64_t count;
+};
+
+static char *printable(const struct record *record, struct pool_text text)
+{
+    struct bytes octets = record_octets(record, text);
+    return printable_text(octets.data == NULL ? "" : (const char *)octets.data, bytes_size(octets));
+}
+
+/* Returns the description without the node's name, or NULL. */
+static char *action_of(const struct record *record, const struct fault_row *fault)
+{
+    if (fault_is_injected(fault->kind) || fault->node < 0 || (guint)fault->node >= record->nodes->len) {
+        return NULL;
+    }
+    const char *mark = exit_reason_name(EXIT_ON_PURPOSE);
+    char *detail = printable(record, fault->detail);
+    char *action = NULL;
+    if (fault->kind == FAULT_RARE_PATH) {
+        action = g_strdup_printf("takes the rare path '%s'", detail);
+    } else if (g_str_has_prefix(detail, mark)) {
+        action = g_strdup_printf("exits on purpose%s", detail + strlen(mark));
+    }
+    g_free(detail);
+    return action;
+}
+
+static char *with_name(const struct record *record, const struct fault_row *fault, const char *action)
+{
+    char *name = printable(record, g_array_index(record->nodes, struct node_row, (guint)fault->node).name);
+    char *text = g_strdup_printf("%s %s", name, action);
+    g_free(name);
+    return text;
+}
+
+char *chosen_describe(const struct record *record, const struct fault_row *fault)
+{
+    char *action = action_of(record, fault);
+    char *text = action == NULL ? NULL : with_name(record, fault, action);
+    g_free(action);
+    return text;
+}
+
+static void add_line(GString *out, const struct record *record, const struct line *line)
+{
+    char *text = with_name(record, line->first, line->action);
+    g_string_append_printf(out, "at %.6f s %s", (double)line->first->time_ns / 1e9, text);
+    if (line->count > 1) {
+        g_string_append_printf(out, " (the first of %" G_GUINT64_FORMAT " times in all)", line->count);
+    }
+    g_string_append_c(out, '\n');
+    g_free(text);
+}
+
+void chosen_summarise(GString *out, const struct record *record)
+{
+    struct line lines[LINES_MAX];
+    size_t count = 0;
+    uint64_t others = 0;
+    for (guint i = 0; i < record->faults->len; i++) {
+        const struct fault_row *fault = &g_array_index(record->faults, struct fault_row, i);
+        char *action = action_of(record, fault);
+        if (action == NULL) {
+            continue;
+        }
+        size_t at = 0;
+        while (at < count && strcmp(lines[at].action, action) != 0) {
+            at++;
+        }
+        if (at == LINES_MAX) {
+            others++;
+        } else if (at == count) {
+            lines[count++] = (struct line){g_steal_pointer(&action), fault, 1};
+        } else {
+            lines[at].count++;
+        }
+        g_free(action);
+    }
+    for (size_t i = 0; i < count; i++) {
+        add_line(out, record, &lines[i]);
+        g_free(lines[i].action);
+    }
+    if (others > 0) {
+        g_string_append_printf(
+            out, "%" G_GUINT64_FORMAT " more rare paths and exits are in the history's table faults\n", others);
+    }
+}

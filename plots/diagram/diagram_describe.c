@@ -1,0 +1,245 @@
+/* Messages and observations in words. */
+#include <string.h>
+
+#include "plots/diagram/chosen.h"
+#include "plots/diagram/diagram.h"
+#include "protocol/belief.h"
+#include "protocol/message.h"
+#include "sim/fields/fields_text.h"
+#include "sim/fields/recorded_fields.h"
+#include "sim/world/fault.h"
+
+#define DETAIL_MAX 160
+#define FIELDS_MAX 400
+
+static const struct node_row *node_at(const struct record *record, int32_t node)
+{
+    return &g_array_index(record->nodes, struct node_row, (guint)node);
+}
+
+/* ---- messages ---------------------------------------------------------------------------------------------------------- */
+
+/* What only its protocol can read: behind the name as text if it is some, and otherwise as the integers that C structs mostly consist of. */
+static char *describe_octets(const char *name, struct bytes octets)
+{
+    size_t head = strlen(name) + 2;
+    size_t length = bytes_size(octets) > head ? bytes_size(octets) - head : 0;
+    const uint8_t *data = octets.data + head;
+    size_t text = strnlen((const char *)data, length);
+    GString *out = g_string_new(name);
+    if (text > 0 && (text > 3 || text == length) && g_utf8_validate((const char *)data, (gssize)text, NULL)) {
+        const char *end;
+        g_utf8_validate((const char *)data, (gssize)MIN(text, DETAIL_MAX), &end); /* no half character at the end */
+        g_string_append_printf(out, " %.*s", (int)(end - (const char *)data), (const char *)data);
+        return g_string_free(out, FALSE);
+    }
+    for (size_t at = 0; at + 4 <= length && out->len < DETAIL_MAX; at += 4) {
+        int32_t number;
+        memcpy(&number, data + at, sizeof number);
+        g_string_append_printf(out, " %d", number);
+    }
+    return g_string_free(out, FALSE);
+}
+
+const char *diagram_name_message(const struct record *record, const struct message_row *row)
+{
+    const struct language *language = channel_language((enum channel)row->channel);
+    const char *name = language->name(node_at(record, row->from)->is_server, record_octets(record, row->octets));
+    return name != NULL ? name : language->unnamed != NULL ? language->unnamed : "?";
+}
+
+static char *describe_plugin_message(const struct record *record, const struct message_row *row)
+{
+    const char *name = diagram_name_message(record, row);
+    if (row->fields.length <= 0) {
+        return describe_octets(name, record_octets(record, row->octets));
+    }
+    GString *text = g_string_append_c(g_string_new(name), ' ');
+    recorded_fields_print(record, row, text);
+    fields_cut(text, strlen(name), FIELDS_MAX);
+    return g_strchomp(g_string_free(text, FALSE));
+}
+
+char *diagram_describe_message(const struct record *record, const struct message_row *row)
+{
+    char buffer[DETAIL_MAX];
+    struct text_builder text = text_of(buffer, sizeof buffer);
+    struct bytes octets = record_octets(record, row->octets);
+    const struct language *language = channel_language((enum channel)row->channel);
+    if (language->describe == NULL) {
+        return describe_plugin_message(record, row);
+    }
+    language->describe(&text, node_at(record, row->from)->is_server, octets);
+    return g_strdup(buffer);
+}
+
+char *diagram_describe_changes(const struct record *record, guint row)
+{
+    GString *text = g_string_new(NULL);
+    variables_print_step(record, row, text);
+    fields_cut(text, 0, FIELDS_MAX);
+    return g_string_free(text, FALSE);
+}
+
+/* A plug-in's observation has its values. */
+static char *describe_by_words(const struct record *record, const struct observation *observation)
+{
+    char *name = record_word(record, WORD_OBSERVATION, (int32_t)observation->type);
+    if ((int)observation->type < OBSERVE_PLUGIN_FIRST) {
+        return name;
+    }
+    char *names = record_meaning(record, (int32_t)observation->type);
+    GString *text = g_string_new(name);
+    fields_print_observation(text, names, observation);
+    g_free(names);
+    g_free(name);
+    return g_string_free(text, FALSE);
+}
+
+char *diagram_describe_observation(const struct record *record, const struct observation *observation)
+{
+    struct belief belief;
+    if (belief_after(observation, &belief) && belief.utterance != NULL) {
+        return g_strdup(belief.utterance);
+    }
+    switch ((int)observation->type) {
+    case OBSERVE_ESTABLISHED:
+    case OBSERVE_FOLLOWING:
+    case OBSERVE_STEPPED_DOWN:
+        return g_strdup_printf("%s e%" G_GINT64_FORMAT, observation_name(observation->type), observation->value[0]);
+    case OBSERVE_LOGGED:
+    case OBSERVE_COMMITTED:
+    case OBSERVE_DELIVERED:
+    case OBSERVE_PROPOSED:
+    case OBSERVE_TRUNCATED:
+        return g_strdup_printf("%s 0x%" G_GINT64_MODIFIER "x", observation_name(observation->type),
+                               (uint64_t)observation->value[0]);
+    default:
+        return describe_by_words(record, observation);
+    }
+}
+
+/* "partition a | b: a | b": whom it hit is said already. */
+static void cut_repetition(char *text)
+{
+    char *who = strstr(text, ": ");
+    gsize length = who == NULL ? 0 : strlen(who + 2);
+    if (length > 0 && (gsize)(who - text) > length && strncmp(who - length, who + 2, length) == 0) {
+        *who = '\0';
+    }
+}
+
+/* "client-8" before "client-9". */
+static bool is_next(const char *name, const char *after)
+{
+    gsize stem = strcspn(name, "0123456789");
+    return name[stem] != '\0' && strncmp(name, after, stem) == 0 &&
+           strspn(name + stem, "0123456789") == strlen(name + stem) &&
+           g_ascii_strtoull(name + stem, NULL, 10) + 1 == g_ascii_strtoull(after + stem, NULL, 10);
+}
+
+/* Four neighbours and more: "client-1..client-20". */
+static char *shorten_rows(const char *text)
+{
+    char **words = g_strsplit(text, " ", -1);
+    GString *out = g_string_new(NULL);
+    for (guint i = 0; words[i] != NULL; i++) {
+        guint last = i;
+        while (words[last + 1] != NULL && is_next(words[last], words[last + 1])) {
+            last++;
+        }
+        g_string_append_printf(out, "%s%s", i == 0 ? "" : " ", words[i]);
+        if (last >= i + 3) {
+            g_string_append_printf(out, "..%s", words[last]);
+            i = last;
+        }
+    }
+    g_strfreev(words);
+    return g_string_free(out, FALSE);
+}
+
+/* Chaos ends a fault's text with its bare value.  Returns the text with a unit, and frees the one it got. */
+static char *with_unit(char *text, int32_t kind)
+{
+    char *blank = strrchr(text, ' ');
+    gint64 value;
+    if (blank == NULL || strstr(text, ": ") != NULL ||
+        !g_ascii_string_to_signed(blank + 1, 10, G_MININT64, G_MAXINT64, &value, NULL)) {
+        return text;
+    }
+    g_autofree char *head = g_strndup(text, (gsize)(blank - text));
+    char *readable;
+    switch (kind) {
+    case FAULT_CLOCK_OFFSET:
+    case FAULT_CLOCK_JUMP:
+        readable = g_strdup_printf("%s %+.3f s", head, (double)value / 1e9);
+        break;
+    case FAULT_DISK_STALL:
+    case FAULT_DELAY:
+        readable = g_strdup_printf("%s for %.3f s", head, (double)value / 1e9);
+        break;
+    case FAULT_CLOCK_DRIFT:
+    case FAULT_LOSS:
+    case FAULT_FLAKY:
+    case FAULT_TORN_BATCH:
+        readable = g_strdup_printf("%s %g%%", head, (double)value / 1e4);
+        break;
+    case FAULT_SLOW_LINK:
+    case FAULT_SLOW_CPU:
+        readable = g_strdup_printf("%s %" G_GINT64_FORMAT "%%", head, value);
+        break;
+    default:
+        return text;
+    }
+    g_free(text);
+    return readable;
+}
+
+char *diagram_describe_fault(const struct record *record, const struct fault_row *fault)
+{
+    char *chosen = chosen_describe(record, fault);
+    if (chosen != NULL) {
+        return chosen;
+    }
+    struct bytes octets = record_octets(record, fault->detail);
+    char *detail = octets.data == NULL ? g_strdup("") : g_strndup((const char *)octets.data, (gsize)octets.length);
+    const char *name = fault_info((enum fault_kind)fault->kind)->name;
+    char *text = strstr(detail, name) != NULL ? g_strdup(detail) : g_strdup_printf("%s %s", name, detail);
+    text = with_unit(text, fault->kind);
+    cut_repetition(text);
+    char *shorter = shorten_rows(text);
+    g_free(text);
+    g_free(detail);
+    return shorter;
+}
+
+/* A shrunk scenario may give a duration in nanoseconds. */
+static gboolean to_seconds(const GMatchInfo *match, GString *out, gpointer unused)
+{
+    (void)unused;
+    g_autofree char *digits = g_match_info_fetch(match, 1);
+    g_string_append_printf(out, "%.3f s", g_ascii_strtod(digits, NULL) / 1e9);
+    return FALSE;
+}
+
+char *diagram_describe_fault_briefly(const struct record *record, const struct fault_row *fault)
+{
+    const struct fault_info *info = fault_info((enum fault_kind)fault->kind);
+    g_autofree char *text = g_strchomp(diagram_describe_fault(record, fault));
+    const char *who = g_strrstr(text, ": ");
+    if (fault->kind == FAULT_EXIT && g_str_has_prefix(text, "exit ") && (guint)fault->node < record->nodes->len) {
+        g_autofree char *name = record_copy(record, node_at(record, fault->node)->name);
+        return g_strdup_printf("%s exits: %s", name, text + strlen("exit "));
+    }
+    if (fault->kind == FAULT_RESTART && (guint)fault->node < record->nodes->len) {
+        g_autofree char *name = record_copy(record, node_at(record, fault->node)->name);
+        if (strstr(text, name) == NULL) {
+            return g_strdup_printf("restart %s", name);
+        }
+    }
+    if (who != NULL && info->value == NULL && fault_is_injected(fault->kind)) {
+        return g_strdup_printf("%s %s", info->name, who + 2);
+    }
+    g_autoptr(GRegex) nanoseconds = g_regex_new("([0-9]{7,})ns", G_REGEX_RAW, 0, NULL);
+    return g_regex_replace_eval(nanoseconds, text, -1, 0, 0, to_seconds, NULL, NULL);
+}

@@ -1,0 +1,190 @@
+/* An operation of a client as two arrows: what it asked for, and what it was told. */
+#include <string.h>
+
+#include "checker/history/explain.h"
+#include "plots/diagram/diagram.h"
+#include "protocol/wire/op.h"
+#include "sim/fields/fields_text.h"
+#include "sim/words/printable.h"
+
+#define PATH_SHOWN_MAX 400U
+#define NAME_SHOWN_MAX 60
+#define VALUE_MAX 24
+#define OWN_TEXT_MAX 40U
+
+static void add_value(GString *text, const struct record *record, struct pool_text value)
+{
+    struct bytes octets = record_octets(record, value);
+    bool is_long = octets.length > VALUE_MAX;
+    explain_octets(text, is_long ? (struct bytes){octets.data, VALUE_MAX} : octets);
+    g_string_append(text, is_long ? ".." : "");
+}
+
+char *diagram_describe_request(const struct record *record, const struct operation_row *operation)
+{
+    char *name = record_word(record, WORD_OPERATION, operation->opcode);
+    struct bytes path = record_octets(record, operation->path);
+    GString *text = g_string_new(name);
+    g_free(name);
+    if (path.length > 0) {
+        g_string_append_printf(text, " %.*s", path.length, (const char *)path.data);
+        printable_shorten(text, 0, PATH_SHOWN_MAX);
+    }
+    if (operation->data.length > 0) {
+        g_string_append(text, " = ");
+        add_value(text, record, operation->data);
+    }
+    return g_string_free(text, FALSE);
+}
+
+char *diagram_describe_reply(const struct record *record, const struct operation_row *operation)
+{
+    GString *text = g_string_new(NULL);
+    if (operation->opcode == OP_GET_DATA && operation->error == ZOK) {
+        add_value(text, record, operation->result_data);
+    } else {
+        explain_error(text, operation->error);
+    }
+    if (operation->stat >= 0) {
+        const struct stat_row *stat = &g_array_index(record->stats, struct stat_row, operation->stat);
+        g_string_append_printf(text, ", version %d", stat->version);
+    }
+    return g_string_free(text, FALSE);
+}
+
+static void add_own_text(GString *text, const struct record *record, struct pool_text pooled)
+{
+    g_autofree char *words = record_copy(record, pooled);
+    gsize start = text->len;
+    g_string_append_printf(text, "%s%s", start == 0 || *words == '\0' ? "" : " ", g_strdelimit(words, "\n", ' '));
+    fields_cut(text, start, OWN_TEXT_MAX);
+}
+
+char *diagram_describe_own_request(const struct record *record, const struct operation_row *request)
+{
+    g_autofree char *name = record_word(record, WORD_OPERATION, request->opcode);
+    GString *text = g_string_new(name);
+    add_own_text(text, record, request->path);
+    add_own_text(text, record, request->data);
+    return g_string_free(text, FALSE);
+}
+
+bool diagram_is_own_read(const struct record *record, const struct operation_row *request)
+{
+    g_autofree char *name = record_word(record, WORD_OPERATION, request->opcode);
+    return strcmp(name, "read") == 0 || strcmp(name, "get") == 0;
+}
+
+char *diagram_describe_own_answer(const struct record *record, const struct operation_row *request)
+{
+    GString *text = g_string_new(request->outcome == OUTCOME_OK       ? ""
+                                 : request->outcome == OUTCOME_FAILED ? "refused"
+                                                                      : "maybe");
+    add_own_text(text, record, request->result_data);
+    if (text->len == 0) {
+        g_string_append(text, diagram_is_own_read(record, request) ? "nothing" : "ok");
+    }
+    return g_string_free(text, FALSE);
+}
+
+const char *diagram_find_value(const char *text, const char *from, const char *value)
+{
+    size_t length = strlen(value);
+    for (const char *at = length == 0 ? NULL : strstr(from, value); at != NULL; at = strstr(at + 1, value)) {
+        bool continues = at > text && g_ascii_isalnum(at[-1]) && g_ascii_isalnum(at[0]);
+        if (!continues && !(g_ascii_isalnum(at[length - 1]) && g_ascii_isalnum(at[length]))) {
+            return at;
+        }
+    }
+    return NULL;
+}
+
+/* The last characters of a long text; if possible they begin with a word. */
+static const char *end_of_text(const char *text)
+{
+    const char *least = g_utf8_find_next_char(text + strlen(text) - OWN_TEXT_MAX + strlen("... "), NULL);
+    const char *word = least;
+    while (*word != '\0' && g_ascii_isalnum(word[-1])) {
+        word = g_utf8_find_next_char(word, NULL);
+    }
+    return *word == '\0' ? least : word;
+}
+
+char *diagram_describe_own_answer_about(const struct record *record, const struct operation_row *request,
+                                        const char *value)
+{
+    g_autofree char *text = g_strdelimit(record_copy(record, request->result_data), "\n", ' ');
+    size_t length = strlen(value);
+    if (request->outcome != OUTCOME_OK || strlen(text) <= OWN_TEXT_MAX) {
+        return diagram_describe_own_answer(record, request);
+    }
+    const char *first = length > OWN_TEXT_MAX ? NULL : diagram_find_value(text, text, value);
+    if (first == NULL) {
+        return g_strconcat("... ", end_of_text(text), NULL);
+    }
+    const char *second = diagram_find_value(text, first + length, value), *end = first + length;
+    GString *out = g_string_new(first == text ? "" : "... ");
+    g_string_append(out, value);
+    if (second != NULL) {
+        g_string_append_printf(out, "%s%s", second == end ? "" : " ... ", value);
+        end = second + length;
+    }
+    g_string_append(out, *end == '\0' ? "" : " ...");
+    return g_string_free(out, FALSE);
+}
+
+static bool is_answered(const struct operation_row *operation)
+{
+    return operation->server >= 0 && operation->returned_ns != RECORD_NEVER;
+}
+
+/* A multi is named with its first part, which is the next row. */
+static char *describe_whole_request(const struct record *record, const struct operation_row *operation)
+{
+    int64_t id = operation - &g_array_index(record->operations, struct operation_row, 0) + 1;
+    if (id == record->operations->len || operation[1].parent != id) {
+        return diagram_describe_request(record, operation);
+    }
+    g_autofree char *first = diagram_describe_request(record, operation + 1);
+    return g_strdup_printf("multi: %s%s", first,
+                           id + 1 < record->operations->len && operation[2].parent == id ? ", ..." : "");
+}
+
+static void add_request(struct diagram *diagram, const struct operation_row *operation)
+{
+    char *request = describe_whole_request(diagram->record, operation);
+    char *label = g_strdup_printf("%s%s%s", request, operation->watch ? " with a watch" : "",
+                                  is_answered(operation) ? "" : ": no answer");
+    struct diagram_row row = {is_answered(operation) ? DIAGRAM_ARROW : DIAGRAM_NOTE,
+                              operation->invoked_ns,
+                              operation->invoked_seq,
+                              operation->client,
+                              operation->server,
+                              .arrives = is_answered(operation) ? operation->returned_seq : 0,
+                              .label = label};
+    diagram_add(diagram, &row);
+    g_free(label);
+    g_free(request);
+}
+
+static void add_reply(struct diagram *diagram, const struct operation_row *operation)
+{
+    g_autofree char *reply = diagram_describe_reply(diagram->record, operation);
+    g_autofree char *made = record_copy(diagram->record, operation->result_path);
+    bool is_new_name = operation->result_path.length > operation->path.length && strrchr(made, '/') != NULL;
+    char *label =
+        is_new_name ? g_strdup_printf("%s, made %.*s", reply, NAME_SHOWN_MAX, strrchr(made, '/') + 1) : g_strdup(reply);
+    struct diagram_row row = {DIAGRAM_ARROW,     operation->returned_ns, operation->returned_seq,
+                              operation->server, operation->client,      .arrives = operation->returned_seq,
+                              .label = label};
+    diagram_add(diagram, &row);
+    g_free(label);
+}
+
+void diagram_add_operation(struct diagram *diagram, const struct operation_row *operation)
+{
+    add_request(diagram, operation);
+    if (is_answered(operation)) {
+        add_reply(diagram, operation);
+    }
+}

@@ -1,0 +1,390 @@
+/* Which rows of a record a diagram has. */
+#include <string.h>
+
+#include "checker/history/explain.h"
+#include "checker/runs/choice.h"
+#include "plots/diagram/diagram.h"
+#include "plots/diagram/mishaps.h"
+#include "protocol/message.h"
+#include "protocol/wire/op.h"
+#include "sim/fields/recorded_fields.h"
+#include "sim/host/status.h"
+#include "sim/record/own_words.h"
+#include "sim/world/fault.h"
+
+#define LATE_NS (200 * INT64_C(1000000))
+#define AFTERWARDS 10 /* of too many rows this part comes after the time that matters */
+
+struct picker {
+    const struct record *record;
+    const struct diagram_choice *choice;
+    struct diagram *diagram;
+    bool *is_chosen; /* by node */
+    int64_t zxid, xid;
+    int32_t client; /* of the operation; -1: none */
+};
+
+static const struct node_row *node_at(const struct record *record, int32_t node)
+{
+    return &g_array_index(record->nodes, struct node_row, (guint)node);
+}
+
+static char *pooled(const struct record *record, struct pool_text text)
+{
+    struct bytes octets = record_octets(record, text);
+    return octets.data == NULL ? g_strdup("") : g_strndup((const char *)octets.data, (gsize)octets.length);
+}
+
+/* ---- which ------------------------------------------------------------------------------------------------------------- */
+
+static bool is_in_window(const struct picker *picker, int64_t time_ns)
+{
+    return time_ns >= picker->choice->from_ns && time_ns <= picker->choice->until_ns;
+}
+
+/* "zxid=0x12" followed by neither digit nor letter. */
+static bool says(const char *text, const char *key, int64_t value)
+{
+    char *wanted = g_strdup_printf(*key == 'z' ? "%s0x%" G_GINT64_MODIFIER "x" : "%s%" G_GINT64_FORMAT, key, value);
+    const char *at = strstr(text, wanted);
+    bool found = at != NULL && !g_ascii_isalnum(at[strlen(wanted)]);
+    g_free(wanted);
+    return found;
+}
+
+static bool is_wanted_message(const struct picker *picker, const struct message_row *row, const char *detail)
+{
+    if (picker->zxid == 0 && picker->client < 0) {
+        return true;
+    }
+    if (picker->zxid != 0 && says(detail, "zxid=", picker->zxid)) {
+        return true;
+    }
+    return picker->client >= 0 && (row->from == picker->client || row->to == picker->client) &&
+           row->channel == CHANNEL_CLIENT && says(detail, "xid=", picker->xid);
+}
+
+/* What arrives late has a row where it was sent and another one where it arrives.  A duplicate has only the second. */
+static void add_message(struct picker *picker, const struct message_row *message, struct diagram_row row)
+{
+    if (is_in_window(picker, row.time_ns) && !row.is_duplicate) {
+        diagram_add(picker->diagram, &row);
+    }
+    if ((row.is_late || row.is_duplicate) && is_in_window(picker, message->delivered_ns)) {
+        char *late = g_strdup_printf("%s, sent at %.3f s", row.detail, (double)message->sent_ns / 1e9);
+        row.time_ns = message->delivered_ns;
+        row.seq = message->delivered_seq;
+        row.is_late = false;
+        row.is_arrival = true;
+        row.arrives = row.is_duplicate ? row.arrives : 0;
+        row.detail = late;
+        diagram_add(picker->diagram, &row);
+        g_free(late);
+    }
+}
+
+bool diagram_is_late(const struct message_row *message, bool is_overtaken)
+{
+    return is_overtaken || (message->delivered_seq != 0 && message->delivered_ns - message->sent_ns > LATE_NS);
+}
+
+static void pick_message(struct picker *picker, const struct message_row *message, bool is_overtaken)
+{
+    const struct record *record = picker->record;
+    bool is_lost = message->delivered_seq == 0;
+    bool is_seen = is_in_window(picker, message->sent_ns) || (!is_lost && is_in_window(picker, message->delivered_ns));
+    if (!is_seen || (is_lost && message_is_duplicate(message))) {
+        return;
+    }
+    g_autofree char *printed = own_printed_line(record, message);
+    if (printed != NULL) {
+        if (is_wanted_message(picker, message, "")) {
+            diagram_add(picker->diagram, &(struct diagram_row){DIAGRAM_NOTE, message->sent_ns, message->seq,
+                                                               message->from, -1, .label = printed});
+        }
+        return;
+    }
+    const char *name = diagram_name_message(record, message);
+    const char *chatter = channel_language((enum channel)message->channel)->chatter;
+    if (!picker->choice->with_pings && chatter != NULL && strcmp(name, chatter) == 0) {
+        return;
+    }
+    char *label = g_strdup(name);
+    char *detail = diagram_describe_message(record, message);
+    if (is_wanted_message(picker, message, detail)) {
+        const struct diagram_row row = {
+            .kind = DIAGRAM_ARROW,
+            .time_ns = message->sent_ns,
+            .seq = message->seq,
+            .from = message->from,
+            .to = message->to,
+            .is_lost = is_lost,
+            .is_late = diagram_is_late(message, is_overtaken),
+            .is_duplicate = message_is_duplicate(message),
+            .copied = message->seq,
+            .arrives = message->delivered_seq,
+            .label = label,
+            .detail = detail,
+            .has_fields = message->fields.length > 0,
+        };
+        add_message(picker, message, row);
+    }
+    g_free(label);
+    g_free(detail);
+}
+
+void diagram_add_message(struct diagram *diagram, const struct message_row *message, bool is_overtaken,
+                         int64_t until_ns)
+{
+    const struct diagram_choice choice = {.until_ns = MAX(until_ns, message->sent_ns), .with_pings = true};
+    pick_message(&(struct picker){diagram->record, &choice, diagram, .client = -1}, message, is_overtaken);
+}
+
+/* What a reader wants to see at a life line. */
+static bool is_telling(const struct picker *picker, const struct observation *observation)
+{
+    switch ((int)observation->type) {
+    case OBSERVE_ELECTED:
+    case OBSERVE_LOOKING:
+        return picker->choice->with_pings;
+    case OBSERVE_PROPOSED:
+    case OBSERVE_LOGGED:
+    case OBSERVE_COMMITTED:
+    case OBSERVE_DELIVERED:
+        return picker->zxid != 0 && observation->value[0] == picker->zxid;
+    case OBSERVE_EPOCH_ACCEPTED:
+    case OBSERVE_EPOCH_CURRENT:
+    case OBSERVE_SYNC_SENT:
+    case OBSERVE_NEWLEADER_ACKED:
+    case OBSERVE_SESSION_ATTACHED:
+    case OBSERVE_SESSION_OPENED:
+    case OBSERVE_SNAPSHOT_TAKEN:
+    case OBSERVE_TIMEOUTS:
+    case OBSERVE_DELAYS:
+    case OBSERVE_REACH:
+        return false;
+    default:
+        return picker->zxid == 0;
+    }
+}
+
+static void pick_observations(struct picker *picker)
+{
+    const struct record *record = picker->record;
+    for (guint i = 0; i < record->observations->len; i++) {
+        const struct observation_row *seen = &g_array_index(record->observations, struct observation_row, i);
+        if (is_in_window(picker, seen->time_ns) && picker->is_chosen[seen->node] &&
+            is_telling(picker, &seen->observation)) {
+            char *words = diagram_describe_observation(record, &seen->observation);
+            struct diagram_row row = {DIAGRAM_NOTE, seen->time_ns, seen->seq, seen->node, -1, .label = words};
+            diagram_add(picker->diagram, &row);
+            g_free(words);
+        }
+    }
+}
+
+static void pick_changes(struct picker *picker)
+{
+    const struct record *record = picker->record;
+    for (guint i = 0; i < record->variables->len; i = variables_next_step(record, i)) {
+        const struct variable_row *first = variable_at(record, i);
+        if (is_in_window(picker, first->time_ns) && picker->is_chosen[first->node]) {
+            char *detail = diagram_describe_changes(record, i);
+            char *verb = g_strndup(detail, strcspn(detail, " "));
+            struct diagram_row row = {DIAGRAM_NOTE, first->time_ns, first->seq,       first->node,
+                                      -1,           .label = verb,  .detail = detail, .has_fields = true};
+            diagram_add(picker->diagram, &row);
+            g_free(verb);
+            g_free(detail);
+        }
+    }
+}
+
+static void pick_faults(struct picker *picker)
+{
+    const struct record *record = picker->record;
+    char *before = g_strdup("");
+    int64_t before_ns = -1;
+    for (guint i = 0; i < record->faults->len; i++) {
+        const struct fault_row *fault = &g_array_index(record->faults, struct fault_row, i);
+        char *label = diagram_describe_fault(record, fault);
+        bool is_again = fault->time_ns == before_ns && strcmp(label, before) == 0;
+        if (is_in_window(picker, fault->time_ns) && !is_again) {
+            struct diagram_row row = {DIAGRAM_BAND, fault->time_ns, fault->seq,
+                                      fault->node,  fault->peer,    .label = label};
+            diagram_add(picker->diagram, &row);
+        }
+        g_free(before);
+        before = label;
+        before_ns = fault->time_ns;
+    }
+    g_free(before);
+}
+
+/* ---- operations, for want of messages ---------------------------------------------------------------------------------- */
+
+static void pick_operation(struct picker *picker, const struct operation_row *operation)
+{
+    const struct record *record = picker->record;
+    if (operation->parent != 0 || !picker->is_chosen[operation->client]) {
+        return;
+    }
+    char *name = record_word(record, WORD_OPERATION, operation->opcode);
+    char *path = pooled(record, operation->path);
+    char *label = g_strdup_printf("%s%s%s", name, *path == '\0' ? "" : " ", path);
+    g_free(name);
+    bool is_answered = operation->returned_ns != RECORD_NEVER && operation->server >= 0;
+    if (is_in_window(picker, operation->invoked_ns)) {
+        struct diagram_row row = {DIAGRAM_NOTE, operation->invoked_ns, operation->invoked_seq, operation->client,
+                                  -1,           .label = label};
+        diagram_add(picker->diagram, &row);
+    }
+    if (is_answered && is_in_window(picker, operation->returned_ns)) {
+        GString *answer = g_string_new(label);
+        g_string_append(answer, ": ");
+        explain_error(answer, operation->error);
+        struct diagram_row row = {DIAGRAM_ARROW,       operation->returned_ns, operation->returned_seq,
+                                  operation->server,   operation->client,      .arrives = operation->returned_seq,
+                                  .label = answer->str};
+        diagram_add(picker->diagram, &row);
+        g_string_free(answer, TRUE);
+    }
+    g_free(label);
+    g_free(path);
+}
+
+/* ---- all of it --------------------------------------------------------------------------------------------------------- */
+
+static bool choose_nodes(struct picker *picker, GError **error)
+{
+    guint count = picker->record->nodes->len;
+    char **known = g_new0(char *, count + 1);
+    picker->is_chosen = g_new0(bool, count + 1);
+    for (guint i = 0; i < count; i++) {
+        known[i] = pooled(picker->record, node_at(picker->record, (int32_t)i)->name);
+        picker->is_chosen[i] = picker->choice->nodes == NULL;
+    }
+    bool ok = true;
+    for (char **name = picker->choice->nodes; ok && name != NULL && *name != NULL; name++) {
+        size_t index = 0;
+        ok = choice_find("node", *name, name_in_strings, known, &index, error);
+        picker->is_chosen[index] = true;
+    }
+    g_strfreev(known);
+    return ok;
+}
+
+static bool choose_operation(struct picker *picker, struct diagram_choice *choice, GError **error)
+{
+    const struct record *record = picker->record;
+    if (choice->operation > (int64_t)record->operations->len) {
+        g_set_error(error, USAGE_ERROR, 0, "--operation %" G_GINT64_FORMAT ": the history has only %u operations",
+                    choice->operation, record->operations->len);
+        return false;
+    }
+    if (choice->operation > 0) {
+        const struct operation_row *operation =
+            &g_array_index(record->operations, struct operation_row, (guint)choice->operation - 1);
+        picker->client = operation->client;
+        picker->xid = operation->xid;
+        picker->zxid = operation->zxid > 0 ? operation->zxid : 0;
+        choice->from_ns = operation->invoked_ns;
+        if (operation->returned_ns != RECORD_NEVER) {
+            choice->until_ns = operation->returned_ns + LATE_NS;
+        }
+    }
+    return true;
+}
+
+/* At most rows_max. */
+static void keep_some(struct diagram *diagram, const struct diagram_choice *choice)
+{
+    guint count = diagram->rows->len;
+    guint at = 0;
+    while (at < count && diagram_row_at(diagram, at)->time_ns <= choice->keep_ns) {
+        at++;
+    }
+    if (count <= choice->rows_max) {
+        return;
+    }
+    guint end = MAX(choice->rows_max, MIN(at + choice->rows_max / AFTERWARDS, count));
+    diagram->left_out = count - end;
+    diagram->left_out_before = end - choice->rows_max;
+    g_array_set_size(diagram->rows, end);
+    g_array_remove_range(diagram->rows, 0, diagram->left_out_before);
+    diagram_settle(diagram);
+}
+
+static void pick_all(struct picker *picker)
+{
+    const struct record *record = picker->record;
+    struct diagram *diagram = picker->diagram;
+    g_autofree bool *is_overtaken = mishaps_find_overtaken(record);
+    for (guint i = 0; i < record->messages->len; i++) {
+        const struct message_row *message = &g_array_index(record->messages, struct message_row, i);
+        if (picker->is_chosen[message->from] && picker->is_chosen[message->to]) {
+            pick_message(picker, message, is_overtaken[i]);
+        }
+    }
+    for (guint i = 0; record->messages->len == 0 && i < record->operations->len; i++) {
+        pick_operation(picker, &g_array_index(record->operations, struct operation_row, i));
+    }
+    pick_observations(picker);
+    if (picker->choice->with_changes) {
+        pick_changes(picker);
+    }
+    pick_faults(picker);
+    diagram_settle(diagram);
+    keep_some(diagram, picker->choice);
+}
+
+struct diagram *diagram_new(const struct record *record, const struct diagram_choice *choice, GError **error)
+{
+    struct diagram *diagram = diagram_empty(record);
+    struct diagram_choice settled = *choice;
+    struct picker picker = {record, &settled, diagram, NULL, choice->zxid, 0, -1};
+    if (choose_nodes(&picker, error) && choose_operation(&picker, &settled, error)) {
+        pick_all(&picker);
+    } else {
+        diagram_free(diagram);
+        diagram = NULL;
+    }
+    g_free(picker.is_chosen);
+    return diagram;
+}
+
+/* ---- the timeline ------------------------------------------------------------------------------------------------------ */
+
+/* Whether a row tells that a leader begins or ends, or that a log is cut. */
+static bool is_turn(const struct diagram_row *row)
+{
+    static const char *const turns[] = {"established ", "stepped-down ", "truncated "};
+    for (size_t i = 0; row->kind == DIAGRAM_NOTE && i < ARRAY_LENGTH(turns); i++) {
+        if (g_str_has_prefix(row->label, turns[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void timeline_text(const struct record *record, int64_t from_ns, int64_t until_ns, GString *out)
+{
+    const struct diagram_choice choice = {.from_ns = from_ns, .until_ns = until_ns};
+    struct diagram *diagram = diagram_empty(record);
+    struct picker picker = {record, &choice, diagram, g_new(bool, record->nodes->len + 1), 0, 0, -1};
+    memset(picker.is_chosen, true, record->nodes->len + 1);
+    pick_faults(&picker);
+    pick_observations(&picker);
+    diagram_settle(diagram);
+    for (guint i = 0; i < diagram->rows->len; i++) {
+        const struct diagram_row *row = diagram_row_at(diagram, i);
+        if (row->kind == DIAGRAM_BAND || is_turn(row)) {
+            char *name =
+                row->kind == DIAGRAM_BAND ? g_strdup("fault") : pooled(record, node_at(record, row->from)->name);
+            g_string_append_printf(out, "  %10.6f s  %-12s %s\n", diagram_seconds(row->time_ns), name, row->label);
+            g_free(name);
+        }
+    }
+    diagram_free(diagram);
+    g_free(picker.is_chosen);
+}

@@ -1,0 +1,69 @@
+#include "plots/diagram/mishaps.h"
+
+#include "sim/plugin/plugin.h"
+#include "sim/world/fault.h"
+
+#define LINES_MAX 12U
+
+bool *mishaps_find_overtaken(const struct record *record)
+{
+    bool *is_overtaken = g_new0(bool, record->messages->len + 1);
+    /* by pair: the first arrival among the later messages; 0: none */
+    g_autofree uint64_t *first = g_new0(uint64_t, PLUGIN_NODES_MAX * PLUGIN_NODES_MAX);
+    for (guint i = record->messages->len; i-- > 0;) {
+        const struct message_row *row = &g_array_index(record->messages, struct message_row, i);
+        if (row->channel != CHANNEL_PLUGIN || row->from == row->to || row->delivered_seq == 0 ||
+            message_is_duplicate(row) || (uint32_t)row->from >= PLUGIN_NODES_MAX ||
+            (uint32_t)row->to >= PLUGIN_NODES_MAX) {
+            continue;
+        }
+        uint64_t *later = &first[row->from * PLUGIN_NODES_MAX + row->to];
+        is_overtaken[i] = *later != 0 && *later < row->delivered_seq;
+        *later = is_overtaken[i] ? *later : row->delivered_seq;
+    }
+    return is_overtaken;
+}
+
+bool mishaps_are_possible(const struct record *record)
+{
+    for (guint i = 0; i < record->faults->len; i++) {
+        if (g_array_index(record->faults, struct fault_row, i).kind == FAULT_DATAGRAMS) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void add_line(const struct record *record, const struct diagram_row *row, GString *out)
+{
+    g_autofree char *from = record_copy(record, g_array_index(record->nodes, struct node_row, row->from).name);
+    g_autofree char *to = record_copy(record, g_array_index(record->nodes, struct node_row, row->to).name);
+    const char *what = row->is_lost ? "lost" : row->is_duplicate ? "duplicate" : "late";
+    g_string_append_printf(out, "  %10.6f s  %-12s %s -> %s: %s\n", diagram_seconds(row->time_ns), what, from, to,
+                           row->detail);
+}
+
+void mishaps_text(const struct record *record, int64_t from_ns, int64_t until_ns, GString *out)
+{
+    if (record->run.level != RECORD_MESSAGES) {
+        g_string_append(out, "  this history has no messages; the option '--record messages' keeps them\n");
+        return;
+    }
+    const struct diagram_choice choice = {.from_ns = from_ns, .until_ns = until_ns, .rows_max = G_MAXUINT};
+    struct diagram *diagram = diagram_new(record, &choice, NULL);
+    guint left = 0;
+    for (guint i = 0; i < diagram->rows->len; i++) {
+        left += mishap_is_shown_by(diagram_row_at(diagram, i));
+    }
+    if (left == 0) {
+        g_string_append(out, "  none\n");
+    } else if (left > LINES_MAX) {
+        g_string_append_printf(out, "  ... %u earlier ones; 'zksim show' draws them\n", left - LINES_MAX);
+    }
+    for (guint i = 0; i < diagram->rows->len; i++) {
+        if (mishap_is_shown_by(diagram_row_at(diagram, i)) && left-- <= LINES_MAX) {
+            add_line(record, diagram_row_at(diagram, i), out);
+        }
+    }
+    diagram_free(diagram);
+}

@@ -1,0 +1,175 @@
+#include "plots/diagram/summary.h"
+
+#include <string.h>
+
+#include "plots/diagram/diagram.h"
+#include "sim/fields/fields_text.h"
+
+#define SENTENCE_MAX 200U /* bytes; evidence that makes a sentence longer is left to the picture */
+#define HEADLINE_MAX 400U
+#define LONG_BEFORE_NS (5 * INT64_C(1000000000))
+
+static char *name_of(const struct record *record, int32_t node)
+{
+    return record_copy(record, g_array_index(record->nodes, struct node_row, node).name);
+}
+
+static const struct operation_row *request_of(const struct finding *finding, guint index)
+{
+    const struct evidence *evidence = finding_evidence_at(finding, index);
+    return evidence->part == PART_REQUEST
+               ? &g_array_index(finding->record->operations, struct operation_row, evidence->row)
+               : NULL;
+}
+
+/* ---- which violation ---- */
+
+const struct verdict_row *summary_violation(const struct record *record)
+{
+    const struct verdict_row *shown = main_violation(record, NULL);
+    const struct finding *finding = shown == NULL ? NULL : finding_of(record, shown);
+    if (finding == NULL) {
+        return shown;
+    }
+    int64_t from_ns, until_ns;
+    finding_window(finding, &from_ns, &until_ns);
+    int64_t before_ns = from_ns - LONG_BEFORE_NS;
+    const struct verdict_row *row;
+    for (guint i = 0; (row = verdict_shown(record, i)) != NULL; i++) {
+        finding = finding_of(record, row);
+        if (finding != NULL) {
+            finding_window(finding, &from_ns, &until_ns);
+            shown = until_ns < before_ns ? row : shown;
+            before_ns = MIN(before_ns, until_ns);
+        }
+    }
+    return shown;
+}
+
+/* ---- a read that misses a write ---- */
+
+static bool ends_with_value(const char *request, const char *value)
+{
+    g_autofree char *end = g_strconcat(" ", value, NULL);
+    return g_str_has_suffix(request, end);
+}
+
+/* Returns the sentence if the last request is a read, and a write of another value had succeeded before it began. */
+static char *tell_missed_write(const struct record *record, const struct finding *finding)
+{
+    const struct operation_row *read = request_of(finding, finding->evidence->len - 1), *write = NULL;
+    if (read == NULL || read->outcome != OUTCOME_OK || !diagram_is_own_read(record, read)) {
+        return NULL;
+    }
+    for (guint i = 0; i < finding->evidence->len; i++) {
+        const struct operation_row *row = request_of(finding, i);
+        if (row != NULL && row->outcome == OUTCOME_OK && row->returned_seq < read->invoked_seq &&
+            !diagram_is_own_read(record, row)) {
+            write = row;
+        }
+    }
+    if (write == NULL) {
+        return NULL;
+    }
+    g_autofree char *reader = name_of(record, read->client);
+    g_autofree char *writer = name_of(record, write->client);
+    g_autofree char *asked = diagram_describe_own_request(record, read);
+    g_autofree char *value = diagram_describe_own_answer(record, read);
+    g_autofree char *written = diagram_describe_own_request(record, write);
+    return ends_with_value(written, value)
+               ? NULL
+               : g_strdup_printf("%s's '%s' returned %s, although %s's '%s' had succeeded before it began.", reader,
+                                 asked, value, writer, written);
+}
+
+/* ---- any other rule ---- */
+
+static void add_evidence(GString *out, const struct finding *finding, guint index)
+{
+    const struct record *record = finding->record;
+    const struct evidence *evidence = finding_evidence_at(finding, index);
+    const struct operation_row *request = request_of(finding, index);
+    g_autofree char *name = name_of(record, evidence->node);
+    if (request == NULL) {
+        g_string_append_printf(out, evidence->kind == EVIDENCE_OBSERVATION ? "%s said '%s'" : "%s %s", name,
+                               evidence->words);
+        return;
+    }
+    g_autofree char *asked = diagram_describe_own_request(record, request);
+    g_autofree char *answer = diagram_describe_own_answer(record, request);
+    g_string_append_printf(out, "%s's '%s' ", name, asked);
+    if (request->returned_ns == RECORD_NEVER) {
+        g_string_append(out, "was never answered");
+    } else {
+        g_string_append_printf(out, "%s %s",
+                               request->outcome == OUTCOME_FAILED ? "was"
+                               : request->outcome == OUTCOME_OK   ? "returned"
+                                                                  : "was answered with",
+                               answer);
+    }
+}
+
+static bool has_only_nodes(const struct finding *finding)
+{
+    for (guint i = 0; i < finding->evidence->len; i++) {
+        const struct evidence *evidence = finding_evidence_at(finding, i);
+        if (evidence->kind == EVIDENCE_FAULT || (guint)evidence->node >= finding->record->nodes->len) {
+            return false;
+        }
+    }
+    return finding->evidence->len > 0;
+}
+
+static void add_all_evidence(GString *sentence, const struct finding *finding)
+{
+    g_autoptr(GString) list = g_string_new(NULL);
+    for (guint i = 0; i < finding->evidence->len && list->len < SENTENCE_MAX; i++) {
+        g_string_append(list, i == 0 ? ": " : i + 1 == finding->evidence->len ? ", and " : ", ");
+        add_evidence(list, finding, i);
+    }
+    if (sentence->len + list->len < SENTENCE_MAX) {
+        g_string_truncate(sentence, sentence->len - (g_str_has_suffix(sentence->str, ".") ? 1U : 0U));
+        g_string_append_printf(sentence, "%s.", list->str);
+    }
+}
+
+bool summary_is_of_query(const struct finding *finding)
+{
+    return finding->rule != NULL && g_str_has_prefix(finding->rule, "always query ");
+}
+
+char *summary_sentence(const struct record *record, const struct finding *finding)
+{
+    GString *sentence = g_string_new(finding_headline(finding));
+    fields_cut(sentence, 0, HEADLINE_MAX);
+    if (finding->rule == NULL || summary_is_of_query(finding) || !has_only_nodes(finding)) {
+        return g_string_free(sentence, FALSE);
+    }
+    if (finding_line_at(finding, 0)->role != LINE_SUMMARY) { /* the reason why no order of the requests exists */
+        char *missed = tell_missed_write(record, finding);
+        if (missed != NULL) {
+            g_string_free(sentence, TRUE);
+            return missed;
+        }
+        sentence->str[0] = g_ascii_toupper(sentence->str[0]);
+        g_string_append_c(sentence, '.');
+    }
+    add_all_evidence(sentence, finding);
+    return g_string_free(sentence, FALSE);
+}
+
+char *summary_consequences(const struct record *record, const struct verdict_row *first)
+{
+    GString *line = g_string_new(NULL);
+    const struct verdict_row *row;
+    for (guint i = 0; (row = verdict_shown(record, i)) != NULL; i++) {
+        if (row->verdict == VERDICT_VIOLATED && row != first) {
+            g_autofree char *name = record_copy(record, row->guarantee);
+            g_string_append_printf(line, "%s%s", line->len == 0 ? "Also violated: " : ", ", name);
+        }
+    }
+    if (line->len > 0) {
+        g_string_append_c(line, '.');
+    }
+    return g_string_free(line, line->len == 0);
+}

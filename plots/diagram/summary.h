@@ -1,0 +1,20 @@
+/* summary.h -- What broke in one sentence, and what else broke in one line. */
+#ifndef PLOTS_DIAGRAM_SUMMARY_H
+#define PLOTS_DIAGRAM_SUMMARY_H
+
+#include "checker/finding.h"
+
+/* The violation that a reader is shown, or NULL.  It is main_violation(), unless another was over long before that
+ * began.  The later one may then be a mere consequence, and the events around it explain nothing. */
+const struct verdict_row *summary_violation(const struct record *record);
+
+/* In a new string.  A rule's own sentence is the same for every protocol, so its evidence is added. */
+char *summary_sentence(const struct record *record, const struct finding *finding);
+
+/* Whether a query found it.  A query has its own sentence, and may cite any rows. */
+bool summary_is_of_query(const struct finding *finding);
+
+/* "Also violated: agreement, total-order." in a new string; NULL if nothing but `first` is violated. */
+char *summary_consequences(const struct record *record, const struct verdict_row *first);
+
+#endif

@@ -1,0 +1,119 @@
+#include "plots/gallery/classics.h"
+
+#include <string.h>
+
+#include "sim/host/status.h"
+#include "sim/words/quantity.h"
+
+static void clear_exhibit(struct exhibit *exhibit)
+{
+    g_free(exhibit->name);
+    g_free(exhibit->title);
+    g_free(exhibit->text);
+    g_free(exhibit->scenario);
+    g_free(exhibit->guarantee);
+    g_strfreev(exhibit->shows);
+    g_free(exhibit->page);
+    g_free(exhibit->wide);
+    g_free(exhibit->narrow);
+}
+
+static void clear_classic(gpointer at)
+{
+    struct classic *classic = at;
+    clear_exhibit(&classic->failure);
+    clear_exhibit(&classic->cure);
+}
+
+static bool refuse(const char *group, const char *what, const char *key, GError **error)
+{
+    g_set_error(error, USAGE_ERROR, 0, "[%s]: %s '%s'", group, what, key);
+    return false;
+}
+
+/* Takes the key out of the file, so that only unknown keys remain.  A key that is missing gives NULL. */
+static char *take(GKeyFile *file, const char *group, const char *key)
+{
+    char *value = g_key_file_get_value(file, group, key, NULL);
+    g_key_file_remove_key(file, group, key, NULL);
+    return value == NULL ? NULL : g_strstrip(value);
+}
+
+static bool take_needed(GKeyFile *file, const char *group, const char *key, char **value, GError **error)
+{
+    *value = take(file, group, key);
+    return (*value != NULL && **value != '\0') || refuse(group, "add a value for the key", key, error);
+}
+
+static bool read_picture(GKeyFile *file, struct exhibit *cure, GError **error)
+{
+    g_autofree char *from = take(file, cure->name, "from");
+    g_autofree char *shows = NULL;
+    if (from != NULL && !quantity_parse(QUANTITY_DURATION, from, &cure->from_ns)) {
+        return refuse(cure->name, "a time such as 40s is needed, not", from, error);
+    }
+    if (!take_needed(file, cure->name, "shows", &shows, error)) {
+        return false;
+    }
+    cure->shows = g_strsplit_set(shows, ";", -1);
+    for (char **event = cure->shows; *event != NULL; event++) {
+        g_strstrip(*event);
+    }
+    return true;
+}
+
+static bool read_exhibit(GKeyFile *file, const char *group, bool is_cure, struct exhibit *exhibit, GError **error)
+{
+    exhibit->name = g_strdup(group);
+    if (group[strspn(group, "abcdefghijklmnopqrstuvwxyz0123456789-")] != '\0' || strcmp(group, "index") == 0) {
+        return refuse(group, "a name has only small letters, digits and hyphens, and is not", "index", error);
+    }
+    g_autofree char *without_flaws = take(file, group, "without-flaws");
+    exhibit->without_flaws = without_flaws != NULL;
+    if (without_flaws != NULL && strcmp(without_flaws, "true") != 0) {
+        return refuse(group, "the only value of 'without-flaws' is", "true", error);
+    }
+    if (!take_needed(file, group, "title", &exhibit->title, error) ||
+        !take_needed(file, group, "text", &exhibit->text, error) ||
+        !take_needed(file, group, "scenario", &exhibit->scenario, error) ||
+        !take_needed(file, group, "guarantee", &exhibit->guarantee, error) ||
+        (is_cure && !read_picture(file, exhibit, error))) {
+        return false;
+    }
+    g_auto(GStrv) unknown = g_key_file_get_keys(file, group, NULL, NULL);
+    return unknown[0] == NULL || refuse(group, "remove the unknown key", unknown[0], error);
+}
+
+static bool read_pairs(GKeyFile *file, GArray *classics, GError **error)
+{
+    g_auto(GStrv) groups = g_key_file_get_groups(file, NULL);
+    if (groups[0] == NULL) {
+        g_set_error_literal(error, USAGE_ERROR, 0, "it lists no classic");
+        return false;
+    }
+    for (char **group = groups; *group != NULL; group += 2) {
+        g_autofree char *cure = g_strconcat(group[0], "-cure", NULL);
+        if (g_strcmp0(group[1], cure) != 0) {
+            return refuse(group[0], "the next section must be", cure, error);
+        }
+        g_array_set_size(classics, classics->len + 1);
+        struct classic *classic = &g_array_index(classics, struct classic, classics->len - 1);
+        if (!read_exhibit(file, group[0], false, &classic->failure, error) ||
+            !read_exhibit(file, group[1], true, &classic->cure, error)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+GArray *classics_read(const char *path, GError **error)
+{
+    g_autoptr(GKeyFile) file = g_key_file_new();
+    g_autoptr(GArray) classics = g_array_new(FALSE, TRUE, sizeof(struct classic));
+    g_array_set_clear_func(classics, clear_classic);
+    if (!g_key_file_load_from_file(file, path, G_KEY_FILE_NONE, error) || !read_pairs(file, classics, error)) {
+        g_prefix_error(error, "%s: ", path);
+        return NULL;
+    }
+    return g_steal_pointer(&classics);
+}

@@ -1,0 +1,273 @@
+/* Each line begins with its kind, and tabs separate its columns.  Rows count upwards from 1, and times are seconds.
+ *
+ *   name                                     row, text
+ *   leads, follows, down, paused, election   row, from, until
+ *   label                                    height, time, text
+ *   summary                                  text
+ */
+#include "plots/gnuplot/leaders.h"
+
+#include <string.h>
+
+#include "checker/timeline/restarts.h"
+#include "protocol/belief.h"
+#include "sim/record/own_words.h"
+#include "sim/world/fault.h"
+
+#define LABEL_LINES 3U         /* they take one row above that of the elections */
+#define AXIS_CHARACTERS 160.0  /* so many characters of a label fill the time axis */
+#define NAMES_MAX 32U          /* more names than these would overlap */
+#define ROWS_WITH_ALL_LINES 12 /* with more rows, there is room for only one line of labels */
+
+struct period {
+    int64_t from_ns, until_ns;
+};
+
+struct label {
+    double left, right;
+    guint line;
+};
+
+struct table {
+    const struct record *record;
+    GArray *faults; /* struct fault_row */
+    GString *out;
+    guint rows, all_rows;
+    bool has_both; /* servers of ZooKeeper, and an own protocol with states */
+    bool is_own;   /* the rows that are being added belong to an own protocol */
+    GArray *leads; /* struct period, of those rows */
+};
+
+/* What a node has been since some time. */
+struct state {
+    enum look look;
+    int64_t since_ns;
+};
+
+static double seconds(int64_t ns)
+{
+    return (double)ns / 1e9;
+}
+
+static bool is_state(const struct own_states *states, enum observation_type type)
+{
+    return (int32_t)type >= states->first && (int32_t)type < states->first + states->count;
+}
+
+/* ---- which nodes ---- */
+
+static bool have_one_role(const char *name, const char *other)
+{
+    const char *number = strrchr(name, '-');
+    return number != NULL && strrchr(other, '-') == other + (number - name) &&
+           strncmp(name, other, (size_t)(number - name)) == 0;
+}
+
+/* A node that always stays in its first state says nothing, so the role of those that do speak counts. */
+static GArray *nodes_of(const struct record *record, bool is_own)
+{
+    GArray *nodes = g_array_new(FALSE, FALSE, sizeof(int32_t));
+    g_autoptr(GPtrArray) speakers = g_ptr_array_new_with_free_func(g_free);
+    g_autofree bool *has_spoken = g_new0(bool, record->nodes->len + 1);
+    struct own_states states = own_states_of(record);
+    for (guint i = 0; is_own && i < record->observations->len; i++) {
+        const struct observation_row *said = &g_array_index(record->observations, struct observation_row, i);
+        if (is_state(&states, said->observation.type) && !has_spoken[said->node]) {
+            has_spoken[said->node] = true;
+            g_ptr_array_add(speakers,
+                            record_copy(record, g_array_index(record->nodes, struct node_row, (guint)said->node).name));
+        }
+    }
+    for (int32_t node = 0; node < (int32_t)record->nodes->len; node++) {
+        const struct node_row *row = &g_array_index(record->nodes, struct node_row, (guint)node);
+        g_autofree char *name = record_copy(record, row->name);
+        bool is_drawn = is_own ? has_spoken[node] : row->is_server;
+        for (guint i = 0; i < speakers->len && !is_drawn; i++) {
+            is_drawn = !row->is_server && have_one_role(name, speakers->pdata[i]);
+        }
+        if (is_drawn) {
+            g_array_append_val(nodes, node);
+        }
+    }
+    return nodes;
+}
+
+/* ---- a row for each ---- */
+
+static void change(struct table *table, struct state *state, enum look look, int64_t time_ns)
+{
+    if (look == state->look) {
+        return;
+    }
+    if (state->look != LOOK_USUAL) {
+        g_string_append_printf(table->out, "%s\t%u\t%.6f\t%.6f\n", look_name(state->look), table->rows,
+                               seconds(state->since_ns), seconds(time_ns));
+    }
+    if (state->look == LOOK_LEADS) {
+        g_array_append_vals(table->leads, &(struct period){state->since_ns, time_ns}, 1);
+    }
+    *state = (struct state){look, time_ns};
+}
+
+/* An own protocol's last state leads, and its first one follows. */
+static enum look look_after(const struct table *table, const struct own_states *states, const struct observation *said,
+                            enum look before)
+{
+    struct belief belief;
+    int32_t type = (int32_t)said->type;
+    if (!table->is_own) {
+        return belief_after(said, &belief) && !belief.is_about_waiting ? belief.look : before;
+    }
+    if (!is_state(states, said->type)) {
+        return before;
+    }
+    return type == states->first + states->count - 1 ? LOOK_LEADS : type == states->first ? LOOK_FOLLOWS : LOOK_USUAL;
+}
+
+/* A paused leader still believes that it leads, so the role and the process each have their own bars. */
+static void add_node(struct table *table, int32_t node)
+{
+    const struct record *record = table->record;
+    const struct own_states states = own_states_of(record);
+    const enum look first = table->is_own ? LOOK_FOLLOWS : LOOK_USUAL;
+    struct state role = {first, 0}, process = {LOOK_USUAL, 0};
+    guint faults = 0;
+    for (guint i = 0; i <= record->observations->len; i++) {
+        const struct observation_row *said =
+            i < record->observations->len ? &g_array_index(record->observations, struct observation_row, i) : NULL;
+        for (; faults < table->faults->len; faults++) {
+            const struct fault_row *fault = &g_array_index(table->faults, struct fault_row, faults);
+            if (said != NULL && fault->seq > said->seq) {
+                break;
+            }
+            if (fault->node != node) {
+                continue;
+            }
+            if (fault_ends_process(fault->kind)) {
+                change(table, &role, LOOK_USUAL, fault->time_ns);
+                change(table, &process, LOOK_DOWN, fault->time_ns);
+            } else if (fault->kind == FAULT_RESTART) {
+                change(table, &role, first, fault->time_ns);
+                change(table, &process, LOOK_USUAL, fault->time_ns);
+            } else if ((fault->kind == FAULT_PAUSE || fault->kind == FAULT_RESUME) && process.look != LOOK_DOWN) {
+                change(table, &process, fault->kind == FAULT_PAUSE ? LOOK_PAUSED : LOOK_USUAL, fault->time_ns);
+            }
+        }
+        if (said != NULL && said->node == node) {
+            change(table, &role, look_after(table, &states, &said->observation, role.look), said->time_ns);
+        }
+    }
+    change(table, &role, LOOK_USUAL, record->run.simulated_ns);
+    change(table, &process, LOOK_USUAL, record->run.simulated_ns);
+}
+
+/* ---- the times without a leader ---- */
+
+static gint compare_starts(gconstpointer a, gconstpointer b)
+{
+    const struct period *left = a, *right = b;
+    return (left->from_ns > right->from_ns) - (left->from_ns < right->from_ns);
+}
+
+static int64_t length_of(const struct period *period)
+{
+    return period->until_ns - period->from_ns;
+}
+
+static gint compare_longest_first(gconstpointer a, gconstpointer b)
+{
+    return (length_of(a) < length_of(b)) - (length_of(a) > length_of(b));
+}
+
+/* The label takes the lowest line that has room for it.  It is left out if there is none. */
+static void add_label(struct table *table, GArray *labels, const struct period *gap)
+{
+    g_autofree char *text = g_strdup_printf("%.2f s", seconds(length_of(gap)));
+    double end = seconds(table->record->run.simulated_ns);
+    double width = end * (double)(strlen(text) + 1) / AXIS_CHARACTERS;
+    double left = MIN(seconds(gap->from_ns), end - width);
+    bool is_taken[LABEL_LINES] = {false};
+    for (guint i = 0; i < labels->len; i++) {
+        const struct label *other = &g_array_index(labels, struct label, i);
+        is_taken[other->line] |= other->left < left + width && left < other->right;
+    }
+    for (guint line = 0; line < (table->all_rows <= ROWS_WITH_ALL_LINES ? LABEL_LINES : 1); line++) {
+        if (!is_taken[line]) {
+            g_array_append_vals(labels, &(struct label){left, left + width, line}, 1);
+            double above = table->all_rows <= ROWS_WITH_ALL_LINES ? (1.2 + line) / LABEL_LINES : 1;
+            g_string_append_printf(table->out, "label\t%.3f\t%.6f\t%s\n", table->rows + above, left, text);
+            return;
+        }
+    }
+}
+
+static void add_elections(struct table *table)
+{
+    g_autoptr(GArray) gaps = g_array_new(FALSE, FALSE, sizeof(struct period));
+    g_autoptr(GArray) labels = g_array_new(FALSE, FALSE, sizeof(struct label));
+    int64_t led_until_ns = 0, longest_ns = 0, end_ns = table->record->run.simulated_ns;
+    g_array_sort(table->leads, compare_starts);
+    for (guint i = 0; i < table->leads->len; i++) {
+        const struct period *lead = &g_array_index(table->leads, struct period, i);
+        if (lead->from_ns > led_until_ns) {
+            g_array_append_vals(gaps, &(struct period){led_until_ns, lead->from_ns}, 1);
+            longest_ns = MAX(longest_ns, lead->from_ns - led_until_ns);
+        }
+        led_until_ns = MAX(led_until_ns, lead->until_ns);
+    }
+    const char *whose = !table->has_both ? "" : table->is_own ? "the protocol: " : "ZooKeeper: ";
+    g_string_append_printf(table->out, "summary\t%s%u election%s", whose, gaps->len, gaps->len == 1 ? "" : "s");
+    if (gaps->len > 0) {
+        g_string_append_printf(table->out, ", %s took %.3f s", gaps->len == 1 ? "which" : "the longest",
+                               seconds(longest_ns));
+    }
+    if (led_until_ns < end_ns) {
+        g_array_append_vals(gaps, &(struct period){led_until_ns, end_ns}, 1);
+        g_string_append_printf(table->out, "; no leader for the last %.3f s", seconds(end_ns - led_until_ns));
+    }
+    g_string_append_printf(table->out, "\nname\t%u\tno leader\n", ++table->rows);
+    g_array_sort(gaps, compare_longest_first);
+    for (guint i = 0; i < gaps->len; i++) {
+        const struct period *gap = &g_array_index(gaps, struct period, i);
+        g_string_append_printf(table->out, "election\t%u\t%.6f\t%.6f\n", table->rows, seconds(gap->from_ns),
+                               seconds(gap->until_ns));
+        add_label(table, labels, gap);
+    }
+    table->rows++;
+}
+
+/* ---- all of it ---- */
+
+static void add_group(struct table *table, const GArray *nodes, bool is_own)
+{
+    guint step = (table->all_rows + NAMES_MAX - 1) / NAMES_MAX;
+    table->is_own = is_own;
+    g_array_set_size(table->leads, 0);
+    for (guint i = 0; i < nodes->len; i++) {
+        int32_t node = g_array_index(nodes, int32_t, i);
+        g_autofree char *name =
+            record_copy(table->record, g_array_index(table->record->nodes, struct node_row, (guint)node).name);
+        table->rows++;
+        if ((nodes->len - i) % step == 0) {
+            g_string_append_printf(table->out, "name\t%u\t%s\n", table->rows, g_strdelimit(name, "\t\n\"", ' '));
+        }
+        add_node(table, node);
+    }
+    if (nodes->len > 0) {
+        add_elections(table);
+    }
+}
+
+char *leaders_series(const struct record *record)
+{
+    g_autoptr(GArray) servers = nodes_of(record, false);
+    g_autoptr(GArray) own = nodes_of(record, true);
+    g_autoptr(GArray) leads = g_array_new(FALSE, FALSE, sizeof(struct period));
+    g_autoptr(GArray) faults = faults_with_restarts(record);
+    struct table table = {.record = record, .faults = faults, .out = g_string_new(NULL), .leads = leads};
+    table.has_both = servers->len > 0 && own->len > 0;
+    table.all_rows = servers->len + own->len + (table.has_both ? 4 : 2);
+    add_group(&table, servers, false);
+    add_group(&table, own, true);
+    return g_string_free(table.out, FALSE);
+}

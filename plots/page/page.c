@@ -1,0 +1,203 @@
+#include "plots/page/page.h"
+
+#include <string.h>
+
+#include "checker/finding.h"
+#include "checker/runs/recorded.h"
+#include "checker/runs/saved.h"
+#include "plots/diagram/summary.h"
+#include "plots/page/page_data.h"
+#include "plots/page/page_frame.h"
+#include "plots/page/page_words.h"
+#include "sim/words/printable.h"
+
+#define FAILS "This run fails its test"
+#define PLAIN_MAX 100000U /* bytes; escaping can make six of one */
+
+static void heading_clear(struct page_heading *heading)
+{
+    g_free(heading->verdict);
+    g_free(heading->sentence);
+    g_free(heading->also);
+}
+
+bool page_is_meant(const char *path)
+{
+    return path != NULL && (g_str_has_suffix(path, ".html") || g_str_has_suffix(path, ".htm"));
+}
+
+/* ---- the heading --------------------------------------------------------------------------------------------------- */
+
+/* The name of a guarantee that the scenario expects to be violated, and that is or is not.  NULL if there is none. */
+static const char *expected_name(const struct scenario *scenario, const struct record *record, bool is_violated)
+{
+    for (guint i = 0; i < scenario->expectations->len && scenario_is_about_seed(scenario, record->run.seed); i++) {
+        const struct expectation *expectation = &g_array_index(scenario->expectations, struct expectation, i);
+        if (expectation->kind == EXPECT_VIOLATED && (violation_of(record, expectation->name) != NULL) == is_violated) {
+            return expectation->name;
+        }
+    }
+    return NULL;
+}
+
+static struct page_heading heading_of_violation(const struct record *record, const struct verdict_row *violation,
+                                                bool is_expected)
+{
+    g_autofree char *name = page_pooled(record, violation->guarantee);
+    return (struct page_heading){
+        .verdict = g_strdup_printf("%s is violated%s", name, is_expected ? ", as the scenario expects" : ""),
+        .sentence = summary_sentence(record, finding_of(record, violation)),
+        .also = summary_consequences(record, violation)};
+}
+
+/* What was not judged must not read as a pass. */
+static struct page_heading heading_of_peace(const struct record *record, const char *missed)
+{
+    struct page_verdicts count = page_count_verdicts(record);
+    GString *sentence = g_string_new("No guarantee is violated");
+    if (missed != NULL) {
+        g_string_append_printf(sentence, ", although the scenario expects a violation of %s", missed);
+    } else if (count.unknown > 0) {
+        g_string_append_printf(sentence, ", but %u could not be judged", count.unknown);
+    } else if (count.held == 0) {
+        g_string_append(sentence, ", but none had anything to check");
+    }
+    return (struct page_heading){.sentence = g_string_free(g_string_append_c(sentence, '.'), FALSE)};
+}
+
+/* Returns the first line in a new string, and points `rest` to what follows it. */
+static char *first_line(const char *text, const char **rest)
+{
+    size_t length = strcspn(text, "\n");
+    *rest = text + length + strspn(text + length, "\n");
+    return g_strndup(text, length);
+}
+
+static struct page_heading heading_of_reason(const struct record *record, const struct verdict_row *violation,
+                                             const char *reason)
+{
+    const char *rest;
+    struct page_heading heading = {.verdict = g_strdup(FAILS), .sentence = first_line(reason, &rest)};
+    GString *also = g_string_new(rest);
+    if (violation != NULL) {
+        struct page_heading broken = heading_of_violation(record, violation, false);
+        g_string_append_printf(also, "%s: %s", broken.verdict, broken.sentence);
+        heading_clear(&broken);
+    }
+    heading.also = g_string_free(also, also->len == 0);
+    return heading;
+}
+
+/* ---- the first screen ---------------------------------------------------------------------------------------------- */
+
+static char *picture_of(const struct diagram *slide, enum figure_form form)
+{
+    if (slide == NULL || slide->rows->len == 0) {
+        return NULL;
+    }
+    GString *svg = g_string_new(NULL);
+    diagram_svg_inline(slide, form, svg);
+    return g_string_free(svg, FALSE);
+}
+
+/* What a reader must know before trusting the picture or the command, as HTML in a new string. */
+static char *caveats_of(const struct record *record, const char *repeat)
+{
+    GString *html = g_string_new(NULL);
+    g_autofree char *caveat = repeat == NULL ? NULL : saved_caveat(record);
+    page_add_element(
+        html, "p", " class=\"warning\"",
+        record->run.finished ? NULL : "This run was stopped half way. The page shows what was recorded until then.");
+    page_add_element(html, "p", " class=\"warning\"", caveat);
+    return g_string_free(html, FALSE);
+}
+
+static void add_first_screen(GString *out, const struct record *record, const struct page_focus *focus,
+                             const struct page_heading *heading, const char *title, const char *repeat)
+{
+    g_autofree char *scenario = page_scenario_name(record);
+    g_autofree char *name = g_strdup_printf("%s: %s, seed %" G_GUINT64_FORMAT,
+                                            heading->verdict != NULL ? heading->verdict : "No guarantee is violated",
+                                            scenario, record->run.seed);
+    g_autofree char *caveats = caveats_of(record, repeat);
+    g_autofree char *wide = picture_of(focus->slide, FIGURE_WIDE);
+    g_autofree char *narrow = picture_of(focus->slide, FIGURE_NARROW);
+    page_frame_begin(out, name);
+    g_string_append(out, heading->navigation != NULL ? heading->navigation : "");
+    page_frame_add_first_screen(out, &(struct page_first_screen){.verdict = heading->verdict,
+                                                                 .subject = title != NULL ? title : scenario,
+                                                                 .sentence = heading->sentence,
+                                                                 .also = heading->also,
+                                                                 .warnings = caveats,
+                                                                 .picture = wide,
+                                                                 .narrow = narrow,
+                                                                 .command = repeat,
+                                                                 .folder = heading->folder});
+}
+
+/* ---- whole pages --------------------------------------------------------------------------------------------------- */
+
+void page_add_focused(GString *out, const struct record *record, const struct page_focus *focus,
+                      const struct page_heading *heading, const char *title, const char *repeat)
+{
+    add_first_screen(out, record, focus, heading, title, repeat);
+    page_add_words(out, record, focus, heading->sentence);
+    g_autofree char *json = page_data_json(record, focus, page_frame_room(out));
+    if (json == NULL) {
+        page_add_element(
+            out, "p", " class=\"warning\"",
+            "The pictures of the whole run do not fit into a page. 'zksim show' draws any part of a history.");
+    }
+    page_frame_end(out, json);
+}
+
+static void add_page(GString *out, const struct record *record, const struct verdict_row *violation,
+                     const struct page_heading *heading, const char *title, const char *repeat)
+{
+    struct page_focus focus;
+    page_focus_init(&focus, record, violation);
+    page_add_focused(out, record, &focus, heading, title, repeat);
+    page_focus_clear(&focus);
+}
+
+void page_add(GString *out, const struct record *record, const char *repeat)
+{
+    struct scenario *scenario = recorded_expectations(record);
+    const struct verdict_row *violation = summary_violation(record);
+    const char *missed = expected_name(scenario, record, false);
+    bool is_expected = missed == NULL && expected_name(scenario, record, true) != NULL;
+    struct page_heading heading =
+        violation != NULL ? heading_of_violation(record, violation, is_expected) : heading_of_peace(record, missed);
+    add_page(out, record, violation, &heading, scenario->title, repeat);
+    heading_clear(&heading);
+    scenario_free(scenario);
+}
+
+void page_add_failed(GString *out, const struct record *record, const struct page_failure *failure)
+{
+    const struct verdict_row *violation = main_violation(record, failure->rule);
+    struct page_heading heading =
+        failure->reason != NULL ? heading_of_reason(record, violation, failure->reason)
+        : violation != NULL
+            ? heading_of_violation(record, violation, false)
+            : heading_of_reason(record, NULL, "A rule was violated, but not when the run was repeated.");
+    heading.folder = "the folder of your file";
+    add_page(out, record, violation, &heading, failure->title, failure->repeat);
+    heading_clear(&heading);
+}
+
+void page_add_plain(GString *out, const char *title, const char *text)
+{
+    const char *rest;
+    g_autofree char *sentence = first_line(text, &rest);
+    g_autoptr(GString) shown = g_string_new(rest);
+    printable_shorten(shown, 0, PLAIN_MAX);
+    page_frame_begin(out, title);
+    page_frame_add_first_screen(
+        out, &(struct page_first_screen){.verdict = "This test fails", .subject = title, .sentence = sentence});
+    if (shown->len > 0) {
+        page_add_escaped(g_string_append(out, "<pre>"), shown->str);
+        g_string_append(out, "</pre>\n");
+    }
+    page_frame_end(out, NULL);
+}

@@ -1,0 +1,43 @@
+/* page.h -- The page of a run: one HTML file that explains it in any browser, without a network.
+ *
+ * The first screen has one sentence, a picture and a command, and needs no script.  Below it, pictures of the whole run
+ * follow one time cursor.  C decides and decodes everything (page_data.h), and the scripts plots/page*.js only show it.
+ * The scripts and style sheets are part of the program (page_frame.h).
+ */
+#ifndef PLOTS_PAGE_PAGE_H
+#define PLOTS_PAGE_PAGE_H
+
+#include "sim/record/record.h"
+
+/* Whether a report of that name is a page: it ends with .html or .htm. */
+bool page_is_meant(const char *path);
+
+/* Of a checked record.  `repeat` is the command that shows the run again. */
+void page_add(GString *out, const struct record *record, const char *repeat);
+
+/* What stands above the picture.  Only `sentence` is required. */
+struct page_heading {
+    char *verdict, *sentence, *also;
+    const char *navigation; /* HTML with links to other pages */
+    const char *folder;     /* where the command has to be run, or NULL */
+};
+
+/* The caller chooses the picture and the words.  `title` names the run. */
+struct page_focus;
+void page_add_focused(GString *out, const struct record *record, const struct page_focus *focus,
+                      const struct page_heading *heading, const char *title, const char *repeat);
+
+/* Why a run fails the test of a lab.  Each part may be NULL. */
+struct page_failure {
+    const char *title;  /* of the scenario */
+    const char *reason; /* if it is not just a violation; its first line becomes the page's sentence */
+    const char *rule;   /* the violation to explain, if it is not the main one */
+    const char *repeat;
+};
+
+void page_add_failed(GString *out, const struct record *record, const struct page_failure *failure);
+
+/* The page of a failed test that has no run to show. */
+void page_add_plain(GString *out, const char *title, const char *text);
+
+#endif

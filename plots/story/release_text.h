@@ -1,0 +1,19 @@
+/* release_text.h -- What results say about the release of a run and its bugs. */
+#ifndef PLOTS_STORY_RELEASE_TEXT_H
+#define PLOTS_STORY_RELEASE_TEXT_H
+
+#include "checker/expect/cause.h"
+
+/* "3.8.0", or NULL if the run had no release. */
+const char *release_of_run(const struct record *record);
+
+/* The members "since", "fixed_in", "releases" and "remark"; none for a classic mistake. */
+void release_json_of_flaw(GString *out, enum flaw flaw);
+
+/* A paragraph: the sentence, and what each bug in it does.  Both add nothing for NULL. */
+void cause_text(GString *out, const struct cause *cause);
+
+/* The member "cause". */
+void cause_json(GString *out, const struct cause *cause);
+
+#endif

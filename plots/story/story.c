@@ -1,0 +1,127 @@
+#include "plots/story/release_text.h"
+#include "plots/story/story.h"
+
+#include <string.h>
+
+#include "checker/finding.h"
+#include "checker/runs/own_protocol.h"
+#include "checker/runs/saved.h"
+#include "checker/timeline/outage.h"
+#include "plots/diagram/chosen.h"
+#include "plots/diagram/diagram.h"
+#include "plots/diagram/mishaps.h"
+#include "plots/diagram/summary.h"
+
+static char *pooled(const struct record *record, struct pool_text text)
+{
+    struct bytes octets = record_octets(record, text);
+    return octets.data == NULL ? g_strdup("") : g_strndup((const char *)octets.data, (gsize)octets.length);
+}
+
+static int64_t last_evidence_ns(const struct finding *finding, int64_t otherwise_ns)
+{
+    int64_t last_ns = -1;
+    for (guint i = 0; finding != NULL && i < finding->evidence->len; i++) {
+        int64_t time_ns = finding_evidence_at(finding, i)->time_ns;
+        last_ns = time_ns == RECORD_NEVER ? last_ns : MAX(last_ns, time_ns);
+    }
+    return last_ns < 0 ? otherwise_ns : last_ns;
+}
+
+static void add_surroundings(GString *out, const struct record *record, const struct verdict_row *violation)
+{
+    struct diagram *around = surroundings_new(record, violation);
+    g_string_append(out, around->rows->len > 0 ? "\nFaults and leaders around it:\n" : "");
+    for (guint i = 0; i < around->rows->len; i++) {
+        g_autofree char *line = diagram_describe_row(around, diagram_row_at(around, i));
+        g_string_append_printf(out, "  %10.6f s  %s\n", diagram_seconds(diagram_row_at(around, i)->time_ns), line);
+    }
+    diagram_free(around);
+}
+
+static void add_violation(GString *out, const struct record *record, const struct verdict_row *row)
+{
+    char *name = pooled(record, row->guarantee);
+    char *explanation = pooled(record, row->explanation);
+    enum guarantee_id id;
+    int64_t from_ns, until_ns;
+    finding_window(finding_of(record, row), &from_ns, &until_ns);
+    g_autofree char *sentence = summary_sentence(record, finding_of(record, row));
+    g_string_append_printf(out, "\n%s is violated\n", name);
+    if (strcmp(sentence, finding_headline(finding_of(record, row))) != 0) { /* which "What happened" begins with */
+        g_string_append_printf(out, "%s\n", sentence);
+    }
+    g_string_append_c(out, '\n');
+    if (guarantee_find(name, &id)) {
+        g_string_append_printf(out, "The guarantee:\n  %s\n  Source: %s\n\n", guarantee_info(id)->statement,
+                               guarantee_info(id)->source);
+    }
+    g_string_append_printf(out, "What happened:\n  %s\n", explanation);
+    g_autofree char *others = summary_consequences(record, row);
+    if (others != NULL) {
+        g_string_append_printf(out, "\n%s\n", others);
+    }
+    add_surroundings(out, record, row);
+    if (mishaps_are_possible(record)) {
+        g_string_append(out, "\nDatagrams that were lost, late or duplicated before it:\n");
+        mishaps_text(record, from_ns, last_evidence_ns(finding_of(record, row), until_ns), out);
+    }
+    g_free(explanation);
+    g_free(name);
+}
+
+static void add_leaders(GString *out, const struct record *record)
+{
+    g_string_append(out, "\nLeaders and their epochs:\n");
+    for (guint i = 0; i < record->observations->len; i++) {
+        const struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
+        if (row->observation.type != OBSERVE_ESTABLISHED && row->observation.type != OBSERVE_STEPPED_DOWN) {
+            continue;
+        }
+        char *name = pooled(record, g_array_index(record->nodes, struct node_row, (guint)row->node).name);
+        if (row->observation.type == OBSERVE_ESTABLISHED) {
+            g_string_append_printf(
+                out, "  %10.6f s  %-12s leads epoch %" G_GINT64_FORMAT ", its log ends at 0x%" G_GINT64_MODIFIER "x\n",
+                (double)row->time_ns / 1e9, name, row->observation.value[0], (uint64_t)row->observation.value[1]);
+        } else {
+            g_string_append_printf(out, "  %10.6f s  %-12s leaves epoch %" G_GINT64_FORMAT "\n",
+                                   (double)row->time_ns / 1e9, name, row->observation.value[0]);
+        }
+        g_free(name);
+    }
+}
+
+void story_add(GString *out, const struct record *record, const char *repeat)
+{
+    char *scenario = g_strdelimit(pooled(record, record->run.scenario), "\n", ' ');
+    char *version = pooled(record, record->run.version);
+    char *flaws = pooled(record, record->run.flaws);
+    const char *release = release_of_run(record);
+    g_string_append_printf(out, "%s, seed %" G_GUINT64_FORMAT ", zksim %s%s%s%s%s\n", scenario, record->run.seed,
+                           version, release == NULL ? "" : ", ZooKeeper ", release == NULL ? "" : release,
+                           *flaws == '\0' ? "" : ", flaws: ", flaws);
+    const struct verdict_row *first = summary_violation(record);
+    if (first != NULL) {
+        add_violation(out, record, first);
+    } else {
+        g_string_append(out, "\nNo guarantee is violated.\n");
+    }
+    char *outage = outage_text(record);
+    g_string_append_printf(out, "\n%s\n", outage);
+    g_free(outage);
+    chosen_summarise(out, record);
+    if (!own_protocol_ran_alone(record)) {
+        add_leaders(out, record);
+    }
+    if (repeat != NULL) {
+        char *caveat = saved_caveat(record);
+        if (caveat != NULL) {
+            g_string_append_printf(out, "\n%s\n", caveat);
+        }
+        g_free(caveat);
+        g_string_append_printf(out, "\nTo reproduce it:\n  %s\n", repeat);
+    }
+    g_free(scenario);
+    g_free(version);
+    g_free(flaws);
+}

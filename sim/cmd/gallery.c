@@ -1,0 +1,241 @@
+#include "sim/cmd/gallery.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "checker/expect/expect.h"
+#include "checker/expect/trees.h"
+#include "checker/guarantee.h"
+#include "checker/runs/repeat.h"
+#include "plots/diagram/summary.h"
+#include "plots/gallery/cure.h"
+#include "plots/gallery/index.h"
+#include "plots/page/page.h"
+#include "plots/page/page_focus.h"
+#include "sim/cmd/cli/command.h"
+#include "sim/host/installed.h"
+#include "sim/words/output_file.h"
+#include "sim/words/printable.h"
+
+#define LIST "scenarios/gallery.ini"
+
+struct gallery {
+    const char *folder;
+    char *library;    /* the folder of the list */
+    GArray *classics; /* struct classic */
+    bool is_untrue;   /* a run did not go as the list says */
+};
+
+struct run {
+    struct record *record;
+    char *command;
+};
+
+/* ---- the runs ---- */
+
+/* Scenarios come from beside the list, whatever the current folder holds.  They get their short names, so that no page
+ * shows a path of this machine. */
+static struct scenario *load(const struct gallery *gallery, const struct exhibit *exhibit, struct repeat *repeat,
+                             GError **error)
+{
+    g_autofree char *path = g_strdup_printf("%s/%s.scn", gallery->library, exhibit->scenario);
+    *repeat = (struct repeat){.path = exhibit->scenario, .options.without_flaws = exhibit->without_flaws};
+    struct scenario *scenario = run_options_check(&repeat->options, error)
+                                    ? run_load_with_seed(path, NULL, &repeat->seed, &repeat->options, error)
+                                    : NULL;
+    if (scenario != NULL) {
+        g_free(scenario->name);
+        scenario->name = g_strdup(exhibit->scenario);
+    }
+    return scenario;
+}
+
+/* A guarantee that had nothing to check does not count as holding. */
+static bool is_as_listed(const struct exhibit *exhibit, enum verdict wanted, const struct scenario *scenario,
+                         const struct record *record, GError **error)
+{
+    const struct verdict_row *row = verdict_named(record, exhibit->guarantee);
+    g_autoptr(GString) why = g_string_new(NULL);
+    if (row == NULL || row->verdict != wanted || row->checked == 0) {
+        g_string_printf(why, "%s %s", exhibit->guarantee,
+                        wanted == VERDICT_HOLDS ? "was not shown to hold" : "is not violated");
+    } else if (judge(scenario, record, why)) {
+        return true;
+    }
+    g_set_error_literal(error, USAGE_ERROR, 0, why->str);
+    return false;
+}
+
+/* The caller clears `run` in any case. */
+static bool run_exhibit(struct gallery *gallery, const struct exhibit *exhibit, enum verdict wanted, struct run *run,
+                        GError **error)
+{
+    struct repeat repeat;
+    struct scenario *scenario = load(gallery, exhibit, &repeat, error);
+    if (scenario == NULL) {
+        return false;
+    }
+    *run = (struct run){record_new(), repeat_text(&repeat)};
+    const struct simulation_options options = {
+        .seed = repeat.seed,
+        .level = RECORD_MESSAGES,
+        .flaws = repeat.options.flaws,
+        .settings = &repeat.options.settings,
+        .version = program_version,
+        .command = run->command,
+    };
+    repeat_now_running(scenario->name, repeat.seed, &repeat.options);
+    bool ok = simulation_run(scenario, &options, run->record, error);
+    if (ok) {
+        check_run(scenario, &options, run->record);
+        ok = is_as_listed(exhibit, wanted, scenario, run->record, error);
+        gallery->is_untrue = !ok;
+    }
+    repeat_now_running(NULL, 0, NULL);
+    scenario_free(scenario);
+    return ok;
+}
+
+/* ---- their pages ---- */
+
+static char *draw(const struct diagram *slide, enum figure_form form)
+{
+    GString *out = g_string_new(NULL);
+    diagram_svg_inline(slide, form, out);
+    return g_string_free(out, FALSE);
+}
+
+/* A cure may have a price.  Returns a new string, or NULL. */
+static char *price_of(const struct record *record)
+{
+    GString *line = g_string_new(NULL);
+    const struct verdict_row *row;
+    for (guint i = 0; (row = verdict_shown(record, i)) != NULL; i++) {
+        if (row->verdict == VERDICT_VIOLATED) {
+            g_autofree char *name = record_copy(record, row->guarantee);
+            g_string_append_printf(line, "%s%s", line->len == 0 ? "What this cure does not give: " : ", ", name);
+        }
+    }
+    return line->len == 0 ? g_string_free(line, TRUE) : g_string_free(g_string_append_c(line, '.'), FALSE);
+}
+
+static void make_page(struct exhibit *exhibit, const struct run *run, const struct page_focus *focus,
+                      const char *navigation)
+{
+    const struct record *record = run->record;
+    bool is_cure = focus->violation == NULL;
+    g_autofree char *verdict = g_strdup_printf("%s %s", exhibit->guarantee, is_cure ? "holds" : "is violated");
+    g_autofree char *sentence =
+        is_cure ? g_strdup(exhibit->text) : summary_sentence(record, finding_of(record, focus->violation));
+    g_autofree char *also = is_cure ? price_of(record) : summary_consequences(record, focus->violation);
+    g_autoptr(GString) out = g_string_new(NULL);
+    page_add_focused(
+        out, record, focus,
+        &(struct page_heading){.verdict = verdict, .sentence = sentence, .also = also, .navigation = navigation},
+        exhibit->title, run->command);
+    exhibit->page = printable_text(out->str, out->len);
+    exhibit->wide = draw(focus->slide, FIGURE_WIDE);
+    exhibit->narrow = draw(focus->slide, FIGURE_NARROW);
+}
+
+/* The page of a failure sets `wrong_ns` to the time of its violation, and the page of its cure opens at that time. */
+static bool make_exhibit(struct gallery *gallery, guint pair, bool is_cure, int64_t *wrong_ns, GError **error)
+{
+    struct classic *classic = &g_array_index(gallery->classics, struct classic, pair);
+    struct exhibit *exhibit = is_cure ? &classic->cure : &classic->failure;
+    struct run run = {0};
+    struct diagram *picture = NULL;
+    bool ok = run_exhibit(gallery, exhibit, is_cure ? VERDICT_HOLDS : VERDICT_VIOLATED, &run, error);
+    if (ok && is_cure) {
+        picture = cure_picture(exhibit, run.record, *wrong_ns, error);
+        ok = picture != NULL;
+        gallery->is_untrue = !ok;
+    }
+    if (ok) {
+        g_autofree char *navigation = index_navigation(gallery->classics, pair, is_cure);
+        struct page_focus focus;
+        if (is_cure) {
+            page_focus_init_with(&focus, picture, *wrong_ns);
+        } else {
+            page_focus_init(&focus, run.record, verdict_named(run.record, exhibit->guarantee));
+            *wrong_ns = focus.opens_ns;
+        }
+        make_page(exhibit, &run, &focus, navigation);
+        page_focus_clear(&focus);
+    } else {
+        g_prefix_error(error, "%s/gallery.ini: [%s]: ", gallery->library, exhibit->name);
+    }
+    g_clear_pointer(&run.record, record_free);
+    g_free(run.command);
+    return ok;
+}
+
+static bool make_pages(struct gallery *gallery, GError **error)
+{
+    for (guint pair = 0; pair < gallery->classics->len; pair++) {
+        int64_t wrong_ns = 0;
+        if (!make_exhibit(gallery, pair, false, &wrong_ns, error) ||
+            !make_exhibit(gallery, pair, true, &wrong_ns, error)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* ---- the files ---- */
+
+/* Without a text it only checks that the page may be written. */
+static bool put_page(const struct gallery *gallery, const char *name, const char *text, GError **error)
+{
+    g_autofree char *file = g_strconcat(name, ".html", NULL);
+    g_autofree char *path = g_build_filename(gallery->folder, file, NULL);
+    return text == NULL ? output_check(path, OUTPUT_PAGE, error)
+                        : output_write(path, OUTPUT_PAGE, text, strlen(text), error);
+}
+
+/* The index comes last, so that it never links to a missing page. */
+static bool put_pages(const struct gallery *gallery, const char *index, GError **error)
+{
+    for (guint pair = 0; pair < gallery->classics->len; pair++) {
+        const struct classic *classic = &g_array_index(gallery->classics, struct classic, pair);
+        if (!put_page(gallery, classic->failure.name, classic->failure.page, error) ||
+            !put_page(gallery, classic->cure.name, classic->cure.page, error)) {
+            return false;
+        }
+    }
+    return put_page(gallery, "index", index, error);
+}
+
+static bool fill_folder(struct gallery *gallery, GError **error)
+{
+    if (g_mkdir_with_parents(gallery->folder, 0777) != 0) {
+        g_set_error(error, USAGE_ERROR, 0, "--gallery %s: %s; name a folder that you may write in", gallery->folder,
+                    g_strerror(errno));
+        return false;
+    }
+    if (!put_pages(gallery, NULL, error) || !make_pages(gallery, error)) {
+        return false;
+    }
+    g_autofree char *index = index_page(gallery->classics);
+    return put_pages(gallery, index, error);
+}
+
+int gallery_write(const char *folder)
+{
+    GError *error = NULL;
+    g_autofree char *list = installed_path(LIST);
+    if (list == NULL) {
+        return command_fail(g_error_new(USAGE_ERROR, 0, "the list " LIST " is missing; install zksim again"));
+    }
+    g_autofree char *library = g_path_get_dirname(list);
+    g_autoptr(GArray) classics = classics_read(list, &error);
+    struct gallery gallery = {folder, library, classics, false};
+    if (classics == NULL || !fill_folder(&gallery, &error)) {
+        int status = command_fail(error);
+        return gallery.is_untrue ? STATUS_BROKEN : status;
+    }
+    g_autofree char *index = g_build_filename(folder, "index.html", NULL);
+    g_autofree char *said = g_strdup_printf("%u pages and their index: %s\n", 2 * classics->len, index);
+    command_print(said);
+    return STATUS_AS_EXPECTED;
+}

@@ -1,0 +1,30 @@
+/* terminal.h -- What only a person at a terminal gets.
+ *
+ * Long lines of help and lists go on under the column in which their text began; a file or another program gets each line whole.
+ * Work that takes more than a moment says on stderr how far it is.
+ */
+#ifndef SIM_HOST_TERMINAL_H
+#define SIM_HOST_TERMINAL_H
+
+#include <stdio.h>
+
+#include <glib.h>
+
+#define TERMINAL_WIDTH_LEAST 40
+
+/* In characters; 0 if the file is no terminal, or a very narrow one. */
+int terminal_width(FILE *file);
+
+/* The text with no line longer than this, words permitting, in a new string. */
+char *terminal_fold(const char *text, int width);
+
+/* Prints the text, folded if it goes to a terminal. */
+void terminal_print(FILE *file, const char *text);
+
+/* Replaces the line before; says nothing in the first second, nor more than ten times in one. */
+void terminal_progress(const char *format, ...) G_GNUC_PRINTF(1, 2);
+
+/* Removes that line: the work is done. */
+void terminal_progress_end(void);
+
+#endif

@@ -1,0 +1,140 @@
+#include "sim/text/json.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "sim/words/printable.h"
+
+void json_add_string(GString *out, const char *bytes, size_t length)
+{
+    char *valid = g_utf8_make_valid(bytes, (gssize)length);
+    g_string_append_c(out, '"');
+    for (const char *at = valid; *at != '\0'; at = g_utf8_find_next_char(at, NULL)) {
+        gunichar c = g_utf8_get_char(at);
+        switch (c) {
+        case '"':
+            g_string_append(out, "\\\"");
+            break;
+        case '\\':
+            g_string_append(out, "\\\\");
+            break;
+        case '\n':
+            g_string_append(out, "\\n");
+            break;
+        default:
+            if (c == '\t' || (!is_printable(c) && c <= 0xffff)) {
+                g_string_append_printf(out, "\\u%04x", c);
+            } else {
+                g_string_append_unichar(out, c);
+            }
+        }
+    }
+    g_string_append_c(out, '"');
+    g_free(valid);
+}
+
+/* Appends the comma and the key that come before a value. */
+static void begin_value(GString *out, const char *key)
+{
+    if (out->len > 0 && strchr("{[\n", out->str[out->len - 1]) == NULL) {
+        g_string_append(out, ", ");
+    }
+    if (key != NULL) {
+        json_add_string(out, key, strlen(key));
+        g_string_append(out, ": ");
+    }
+}
+
+void json_object(GString *out, const char *key)
+{
+    begin_value(out, key);
+    g_string_append_c(out, '{');
+}
+
+void json_object_end(GString *out)
+{
+    g_string_append_c(out, '}');
+}
+
+void json_array(GString *out, const char *key)
+{
+    begin_value(out, key);
+    g_string_append_c(out, '[');
+}
+
+void json_array_end(GString *out)
+{
+    g_string_append_c(out, ']');
+}
+
+void json_line_end(GString *out)
+{
+    g_string_append(out, "}\n");
+}
+
+void json_bytes(GString *out, const char *key, const void *bytes, size_t length)
+{
+    begin_value(out, key);
+    json_add_string(out, length == 0 ? "" : bytes, length);
+}
+
+void json_string(GString *out, const char *key, const char *text)
+{
+    if (text == NULL) {
+        begin_value(out, key);
+        g_string_append(out, "null");
+    } else {
+        json_bytes(out, key, text, strlen(text));
+    }
+}
+
+void json_bool(GString *out, const char *key, bool value)
+{
+    begin_value(out, key);
+    g_string_append(out, value ? "true" : "false");
+}
+
+void json_int(GString *out, const char *key, int64_t value)
+{
+    begin_value(out, key);
+    g_string_append_printf(out, "%" G_GINT64_FORMAT, value);
+}
+
+void json_uint(GString *out, const char *key, uint64_t value)
+{
+    begin_value(out, key);
+    g_string_append_printf(out, "%" G_GUINT64_FORMAT, value);
+}
+
+void json_double(GString *out, const char *key, const char *format, double value)
+{
+    char digits[DBL_MAX_10_EXP + G_ASCII_DTOSTR_BUF_SIZE];
+    begin_value(out, key);
+    g_string_append(out, isfinite(value) ? g_ascii_formatd(digits, sizeof digits, format, value) : "null");
+}
+
+void json_hex(GString *out, const char *key, uint64_t value)
+{
+    begin_value(out, key);
+    g_string_append_printf(out, "\"%016" G_GINT64_MODIFIER "x\"", value);
+}
+
+sqlite3_stmt *json_query(const char *json, const char *sql)
+{
+    sqlite3 *database = NULL;
+    sqlite3_stmt *query = NULL;
+    if (sqlite3_open(":memory:", &database) != SQLITE_OK ||
+        sqlite3_prepare_v2(database, sql, -1, &query, NULL) != SQLITE_OK) {
+        sqlite3_close(database);
+        return NULL;
+    }
+    sqlite3_bind_text(query, 1, json, -1, SQLITE_STATIC);
+    return query;
+}
+
+void json_query_end(sqlite3_stmt *query)
+{
+    sqlite3 *database = sqlite3_db_handle(query);
+    sqlite3_finalize(query);
+    sqlite3_close(database);
+}
