@@ -43,14 +43,17 @@ PKG_CONFIG ?= pkg-config
 DESTDIR ?=
 PREFIX ?= /usr/local
 
-OPTIMISE_release := -O2 -g
+# -g1 gives backtraces their lines.  The debug build and the trained build also describe variables.
+LEVEL := -O2
+DEBUG_INFO := -g1
+OPTIMISE_release = $(LEVEL) $(DEBUG_INFO)
 # ZKSIM_CHECK_STEPS: each node's state is checked after each of its steps (protocol/node_internal.h)
 OPTIMISE_debug := -O0 -g -DZKSIM_CHECK_STEPS
-OPTIMISE_asan := -O1 -g -DZKSIM_CHECK_STEPS -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer
+OPTIMISE_asan := -O1 -g1 -DZKSIM_CHECK_STEPS -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer
 OPTIMISE_coverage := -O0 -g --coverage
-OPTIMISE_fuzz := $(OPTIMISE_asan) -gline-tables-only -fsanitize=fuzzer-no-link
+OPTIMISE_fuzz := $(OPTIMISE_asan) -fsanitize=fuzzer-no-link
 # At fixed addresses: the explorer's checkpoints hold addresses of code (checker/explore/store/checkpoint.h), and calls cost less.
-OPTIMISE := $(OPTIMISE_$(MODE)) -fno-pie
+OPTIMISE = $(OPTIMISE_$(MODE)) -fno-pie
 LINK := -no-pie $(LDFLAGS)
 
 B := build/$(MODE)$(if $(filter gcc,$(CC))$(filter fuzz,$(MODE)),,-$(notdir $(lastword $(CC))))
@@ -60,6 +63,8 @@ WARNINGS := -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wc
 	-Wstrict-prototypes -Wmissing-prototypes -Wwrite-strings -Wformat=2 -Wredundant-decls $(if $(filter 1,$(WERROR)),-Werror)
 ifeq ($(findstring clang,$(shell $(CC) --version 2> /dev/null)),)
 WARNINGS += -Wcast-align=strict -Wlogical-op -Wduplicated-cond -Wduplicated-branches
+else
+PRECOMPILE := -Xclang -fno-pch-timestamp
 endif
 
 HOST_LIBRARIES := gio-2.0 gio-unix-2.0 gnutls libgsasl sqlite3 libdw
@@ -73,22 +78,35 @@ VERSION := $(shell sim/cmd/package/version.sh)
 
 # char and floating point as on x86-64, wherever it is built.
 CFLAGS = -std=c11 -fsigned-char -ffp-contract=off $(OPTIMISE) $(WARNINGS) -I. -MMD -MP $(EXTRA_CFLAGS)
-$(B)/sim/%.o $(B)/checker/%.o $(B)/plots/%.o $(B)/tests/%.o: CFLAGS += -D_DEFAULT_SOURCE $(HOST_CFLAGS)
-$(B)/sim/host/version.o: CFLAGS += -DZKSIM_VERSION='"$(VERSION)"'
+# Code that does not run for every event, state or operation compiles faster with less optimisation.
+COLD := sim/cmd plots tests/unit $(addprefix sim/,conformance host live/auth plugin/sandbox scenario schedules store words) \
+	$(addprefix checker/,campaign debug expect labs runs shrink timeline)
+$(COLD:%=$(B)/%/%.o): private LEVEL := -O1
+# `zksim debug --break` stops there.
+$(B)/sim/world/world_step.o: private DEBUG_INFO := -g
+$(B)/sim/%.o $(B)/checker/%.o $(B)/plots/%.o $(B)/tests/%.o: private CFLAGS += -D_DEFAULT_SOURCE $(HOST_CFLAGS)
+$(B)/sim/host/version.o: private CFLAGS += -DZKSIM_VERSION='"$(VERSION)"'
 $(B)/sim/host/version.o: build/version
 # These hold other files as texts.
 $(B)/sim/plugin/runtime.o: $(wildcard sim/plugin/inside/*)
 $(B)/sim/cmd/new.o: scenarios/protocols/echo.c scenarios/protocols/echo.py scenarios/protocols/echo.scn
 $(B)/plots/page/page_frame.o: $(wildcard plots/page/*.js plots/page/*.css)
 # ccache would not notice that those files have changed.
-$(addprefix $(B)/,sim/plugin/runtime.o sim/cmd/new.o plots/page/page_frame.o): export CCACHE_DISABLE := 1
+$(addprefix $(B)/,sim/plugin/runtime.o sim/cmd/new.o plots/page/page_frame.o): private export CCACHE_DISABLE := 1
+
+# ccache is used if it is installed; CCACHE= builds without it.  These settings let clones share their objects, save a
+# run of the preprocessor, and allow the precompiled header.
+CCACHE ?= $(if $(filter coverage,$(MODE)),,$(notdir $(shell command -v ccache)))
+CCACHE := $(CCACHE)
+export CCACHE_NOHASHDIR := 1
+export CCACHE_DEPEND := 1
+export CCACHE_SLOPPINESS := pch_defines,time_macros
 
 PROTOCOL := $(shell find protocol -name '*.c' | sort)
 SIM := $(shell find sim -name '*.c' -not -path 'sim/cmd/*' -not -path 'sim/plugin/inside/*' | sort)
 CHECKER := $(shell find checker -name '*.c' | sort)
 PLOTS := $(shell find plots -name '*.c' | sort)
 COMMANDS := $(shell find sim/cmd -name '*.c' | sort)
-TESTS := $(shell find tests -name '*.c' -not -path 'tests/data/*' -not -path 'tests/compat/*' -not -path 'tests/fuzz/*' -not -path 'tests/bench/*' -not -path 'tests/apache/*' | sort)
 
 objects = $(1:%.c=$(B)/%.o)
 LIBRARIES := $(B)/libplots.a $(B)/libchecker.a $(B)/libsim.a $(B)/libprotocol.a
@@ -158,35 +176,6 @@ build/version: FORCE
 $(B)/zksim: $(call objects,$(COMMANDS) $(PLOTS) $(PROTOCOL) $(SIM) $(CHECKER))
 	$(CC) $(OPTIMISE) $(LINK) $^ -o $@ $(HOST_LDLIBS)
 
-# The tests check each node after each step in every build: with a node.o of their own, which comes before the library's.
-$(B)/checked/node.o: protocol/node.c
-	@mkdir -p $(@D)
-	$(CC) $(CFLAGS) -DZKSIM_CHECK_STEPS -c $< -o $@
-
-$(B)/run-tests: $(call objects,$(TESTS)) $(B)/checked/node.o $(LIBRARIES)
-	$(CC) $(OPTIMISE) $(LINK) $^ -o $@ $(HOST_LDLIBS) -lcunit
-
-$(B)/load: $(B)/tests/bench/load.o
-	$(CC) $(OPTIMISE) $(LINK) $^ -o $@
-
-$(B)/bench-libraft: $(B)/tests/bench/libraft.o
-	$(CC) $(OPTIMISE) $(LINK) $^ -o $@ -lraft
-
-$(B)/mt_client: $(B)/tests/apache/mt_client.o
-	$(CC) $(OPTIMISE) $(LINK) $^ -o $@ -lzookeeper_mt -lpthread
-
-$(B)/conformance_player: $(B)/tests/apache/conformance_player.o $(B)/libsim.a $(B)/libprotocol.a
-	$(CC) $(OPTIMISE) $(LINK) $^ -o $@ $(HOST_LDLIBS)
-
-$(B)/bench-store: $(B)/tests/bench/explore_store.o $(B)/libchecker.a $(B)/libprotocol.a
-	$(CC) $(OPTIMISE) $(LINK) $^ -o $@
-
-$(B)/bench-judge: $(B)/tests/bench/judge.o $(addprefix $(B)/tests/support/,foreign_clients.o foreign_objects.o transaction_clients.o) $(LIBRARIES)
-	$(CC) $(OPTIMISE) $(LINK) $^ -o $@ $(HOST_LDLIBS)
-
-$(B)/flaws-seen: $(B)/tests/bench/flaws_seen.o $(LIBRARIES)
-	$(CC) $(OPTIMISE) $(LINK) $^ -o $@ $(HOST_LDLIBS)
-
 # What is linked into a compiled protocol of one's own (zksim.h): with the options that compile.c uses.
 $(B)/sim/plugin/inside/inside.o: sim/plugin/inside/inside.c $(wildcard sim/plugin/inside/*)
 	@mkdir -p $(@D)
@@ -207,15 +196,18 @@ $(B)/lib%.a:
 
 $(B)/%.o: %.c
 	@mkdir -p $(@D)
-	$(CC) $(CFLAGS) -c $< -o $@
+	$(CCACHE) $(CC) $(CFLAGS) -c $< -o $@
 
-$(B)/fuzz_%: $(B)/tests/fuzz/fuzz_%.o $(LIBRARIES)
-	$(CC) $(OPTIMISE) -fsanitize=fuzzer $(LINK) $^ -o $@ $(HOST_LDLIBS)
-.PRECIOUS: $(B)/%.o
-ifneq ($(MODE),fuzz)
-build/fuzz/fuzz_%: FORCE
-	@$(SUBMAKE) MODE=fuzz $@
-endif
+# Parsing GLib's headers would take a quarter of the compiler's time.  A file that defines _GNU_SOURCE must do so first,
+# and pair.c has a kill() of its own.
+PRECOMPILED := $(B)/precompiled.h
+HOSTED := $(filter-out %/space/pair.c,$(SIM) $(CHECKER) $(PLOTS) $(COMMANDS) $(wildcard tests/unit/*/*.c))
+WITH_GLIB := $(call objects,$(shell grep -L '^.define _GNU_SOURCE' $(HOSTED) < /dev/null))
+$(WITH_GLIB): private CFLAGS += -include $(PRECOMPILED)
+$(WITH_GLIB): | $(PRECOMPILED).gch
+$(PRECOMPILED).gch: sim/host/precompiled.h
+	@mkdir -p $(@D) && cp -p $< $(PRECOMPILED)
+	$(CCACHE) $(CC) $(CFLAGS) -D_DEFAULT_SOURCE $(HOST_CFLAGS) $(PRECOMPILE) -x c-header -c $< -o $@
 
 # ---- the trained build, for install, package and the benchmarks ----------------------------------------------------
 # A first program counts which branches a few runs take.  gcc then optimises what runs for every event by these counts, and across files.
@@ -231,7 +223,7 @@ FASTEST := $(if $(LTO),$(T),$(B))/zksim
 SMALL_STRUCTS := vector_loop:256:noalign,libcall:-1:noalign
 TUNING_x86_64 := -mmemset-strategy=$(SMALL_STRUCTS) -mmemcpy-strategy=$(SMALL_STRUCTS)
 TUNING := -fno-plt -fno-tree-vectorize $(TUNING_$(firstword $(subst -, ,$(shell $(CC) -dumpmachine 2> /dev/null))))
-ACROSS_FILES := $(LTO) $(TUNING) --param max-inline-insns-auto=250 --param max-inline-insns-single=400 --param inline-unit-growth=200
+ACROSS_FILES := -g $(LTO) $(TUNING) --param max-inline-insns-auto=250 --param max-inline-insns-single=400 --param inline-unit-growth=200
 BY_COUNTS := -fbranch-probabilities -fprofile-correction -fprofile-partial-training -Wno-missing-profile -Wno-coverage-mismatch
 
 TRAINED_FOLDERS := $(addprefix checker/,spec history passes passes/clients passes/servers passes/self explore/store explore/space explore/search) \
@@ -243,7 +235,7 @@ $(foreach folder,sim checker,$(T)/counting/$(folder)/%.o $(T)/$(folder)/%.o): pr
 
 $(T)/counting/%.o: %.c
 	@mkdir -p $(@D) $(T)/$(*D)
-	$(CC) $(filter-out -g,$(CFLAGS)) $(TUNING) -fprofile-arcs -dumpbase $(T)/$* -c $< -o $@
+	$(CC) $(CFLAGS) -g0 $(TUNING) -fprofile-arcs -dumpbase $(T)/$* -c $< -o $@
 
 $(T)/counting/zksim: $(TRAINED:%.c=$(T)/counting/%.o) $(UNTRAINED)
 	$(CC) $(LINK) -fprofile-arcs $^ -o $@ $(HOST_LDLIBS)
@@ -258,28 +250,6 @@ $(T)/%.o: %.c | $(T)/counts
 
 $(T)/zksim: $(TRAINED:%.c=$(T)/%.o) $(UNTRAINED)
 	$(CC) $(OPTIMISE) $(LINK) $(ACROSS_FILES) $^ -o $@ $(HOST_LDLIBS)
-
-# ---- purity: protocol/ knows no clock, I/O, heap, thread, global or floating-point number -------------------------
-# Built once more without floating-point registers and without position-independence (so that const tables of pointers are read-only
-# data), then asked for its symbols.
-PURE_SYMBOLS := memcpy memmove memset memcmp memchr strlen strcmp strncmp ensure_failed
-PURE_CFLAGS := -std=c11 -O2 -mgeneral-regs-only -fno-pie -fno-stack-protector -U_FORTIFY_SOURCE -I. -MMD -MP
-PURE_OBJECTS := $(PROTOCOL:%.c=build/purity/%.o)
-
-.PHONY: purity
-purity: $(PURE_OBJECTS)
-	@nm -A -P $^ | awk -v allowed='$(PURE_SYMBOLS)' ' \
-	    BEGIN { n = split(allowed, names); for (i = 1; i <= n; i++) known[names[i]] = 1 } \
-	    $$3 ~ /^[TRWV]$$/ { known[$$2] = 1 } \
-	    $$3 == "U" { uses[$$1 " uses " $$2] = $$2 } \
-	    $$3 ~ /^[DdBbCGgSs]$$/ { print $$1 " holds the variable " $$2 } \
-	    END { for (use in uses) if (!(uses[use] in known)) print use }' > build/purity/offenders
-	@test ! -s build/purity/offenders || { sort build/purity/offenders >&2; exit 1; }
-	@echo "purity: $(words $(PURE_OBJECTS)) files of protocol/ use nothing but $(PURE_SYMBOLS)"
-
-build/purity/%.o: %.c
-	@mkdir -p $(@D)
-	gcc $(PURE_CFLAGS) -c $< -o $@
 
 # ---- set-up --------------------------------------------------------------------------------------------------------
 SUDO := $(if $(filter 0,$(shell id -u)),,sudo)
@@ -312,376 +282,20 @@ setup-libraft: setup
 JOBS := -j$(shell nproc 2>/dev/null || echo 1)
 SUBMAKE = $(MAKE) -s --no-print-directory $(JOBS)
 
-.PHONY: demo test golden check-slow check-install determinism sanitized fuzz apache kazoo bench bench-store bench-apache lint format install install-files install-lecturers package
+.PHONY: demo
 demo: setup-demo
 	@$(SUBMAKE) all
 	@build/zksim demo build/demo
 
-.PHONY: guard check-guard
+.PHONY: guard
 BASE := HEAD
 BUDGET := 120
 guard: setup-guard
 	@sim/cmd/guard/make.sh '$(subst ','\'',$(BASE))' '$(BUDGET)' $(GUARD)
 
-check-guard: setup setup-guard
-	@tests/tools/changes.sh '$(BUDGET)'
-
-# A broken protocol fails most tests, so guard first says what broke.
-test: setup-libraft
-	@$(SUBMAKE) all $(B)/run-tests purity
-	@build/zksim guard --budget 6s --out build/failures > $(B)/guard.log || { cat $(B)/guard.log; exit 1; }
-	@rm -rf build/installed && $(MAKE) -s --no-print-directory install LTO= DESTDIR=build/installed PREFIX=/usr
-	@$(call try,run-tests $(SCRIPTS) $(INSTALL_SCRIPTS))
-	@cat $(B)/run-tests.log
-
-ONLY_LONG := tests/cli/flaws.sh tests/cli/explore_whole.sh
-# The tests of the program as users run it.  They run side by side, so the longest stand first.
-LONGEST := tests/plugins/plugins.sh tests/cli/cli.sh tests/labs/labs.sh tests/compat/check.sh tests/cli/foreign.sh tests/live/serve.py
-SCRIPT_FOLDERS := cli ensembles histories labs live pages plugins python
-SCRIPTS := $(LONGEST) $(filter-out $(LONGEST) $(ONLY_LONG) tests/cli/browser.py,$(sort $(wildcard $(SCRIPT_FOLDERS:%=tests/%/*.sh) $(SCRIPT_FOLDERS:%=tests/%/*.py))))
-INSTALL_SCRIPTS := tests/install/installed.sh tests/install/completion.sh tests/install/manual.sh tests/install/version.sh tests/install/setup.sh tests/install/lecturers.sh
-# Those that do more with ZKSIM_SLOW=1, and those that are long as a whole.
-LONG_SCRIPTS = $(ONLY_LONG) $(shell grep -lE '(is_slow|IS_SLOW|by_tier)\b' $(SCRIPTS))
-
-LONG_SUITES = $(subst _,-,$(patsubst test_%.c,%,$(notdir $(shell grep -l tier_is_slow tests/unit/*/*.c))))
-
-# $(call try,TESTS): what a test prints is shown whole if it fails, and otherwise its last line and what it skipped.
-try = $(SUBMAKE) -k -Otarget $(1:%=try-%)
-PROGRAM := build/zksim
-ARGUMENT_readme.sh :=
-ARGUMENT_flaws.sh = $(PROGRAM) 20
-ARGUMENT_installed.sh := build/installed/usr
-ARGUMENT_completion.sh := build/installed/usr
-ARGUMENT_manual.sh := build/installed/usr
-ARGUMENT_lecturers.sh := build/installed/usr
-argument = $(if $(filter undefined,$(origin ARGUMENT_$(1))),$(PROGRAM),$(ARGUMENT_$(1)))
-try-tests/%: FORCE
-	@log=$(B)/logs/$*.log; mkdir -p $$(dirname $$log); start=$$(date +%s); \
-	env -u MAKEFLAGS -u MAKELEVEL -u MODE -u PROGRAM tests/$* $(call argument,$(*F)) \
-	    > $$log 2>&1 || { cat $$log; exit 1; }; \
-	sed '$$d' $$log | grep SKIPPED; echo "$*, $$(($$(date +%s) - start)) s: $$(tail -n 1 $$log)"
-UNIT_LOG = $(B)/run-tests$(if $(SUITES),-long).log
-try-run-tests: FORCE
-	@$(B)/run-tests $(SUITES) > $(UNIT_LOG) 2>&1 || { cat $(UNIT_LOG); exit 1; }
-
-.PHONY: check-long long-tests many-seeds unflawed-seeds
-LONG_CHECKS := long-tests determinism sanitized fuzz
-SLOW_CHECKS := apache kazoo check-guard check-report check-clusters check-install check-arm64
-# $(call in_turn,TARGETS): each of them uses all cores.  One that fails does not keep the others from running.
-in_turn = failed=; for target in $(1); do \
-	start=$$(date +%s); $(MAKE) -s --no-print-directory $$target || failed="$$failed $$target"; \
-	echo "== make $$target: $$(($$(date +%s) - start)) s"; done; [ -z "$$failed" ] || { echo "FAILED:$$failed"; exit 1; }
-# $(call beside,TARGETS,TARGETS): two such rows at once, where one of them mostly waits.
-beside = ($(call in_turn,$(1))) & ($(call in_turn,$(2))); status=$$?; wait $$! && exit $$status
-# The container's set-up waits for downloads.
-check-long: setup-slow
-	@$(call beside,check-container,$(LONG_CHECKS))
-# The tests with Apache's servers wait for timeouts.  They run in real time, so the seeds get a lower priority.
-check-slow: setup-libraft
-	@$(SUBMAKE) all $(B)/run-tests $(FASTEST)
-	@$(call beside,nice-many-seeds,$(SLOW_CHECKS))
-nice-%: FORCE
-	@nice $(MAKE) -s --no-print-directory $*
-
-# $(call sweep,ARGUMENTS[,FILES]): the files are too many to print.
-sweep = $(FASTEST) sweep $(1) $(2) $(JOBS) > $(B)/sweep.log 2>&1 && echo "sweep $(1): $$(grep 'not as expected,' $(B)/sweep.log)" || { cat $(B)/sweep.log; exit 1; }
-
-# With the program that users install.  The library's faults happen with every seed, so a warning is a failure.
-long-tests: setup-languages
-	@$(SUBMAKE) all $(B)/run-tests $(FASTEST)
-	@ZKSIM_SLOW=1 $(call try,run-tests $(LONG_SCRIPTS)) PROGRAM=$(FASTEST) SUITES='$(filter-out explore-lockstep,$(LONG_SUITES))'
-	@$(call sweep,scenarios/ --seeds 1..4 --strict)
-	@$(call sweep,scenarios/chaos.scn --seeds 1..1000)
-
-# The seeds for which CI has no time.
-many-seeds: setup-libraft
-	@$(SUBMAKE) $(B)/run-tests $(FASTEST)
-	@ZKSIM_SLOW=2 $(call try,run-tests tests/cli/flaws.sh $(shell grep -li is_slowest $(SCRIPTS))) PROGRAM=$(FASTEST) SUITES=explore-lockstep \
-	    ARGUMENT_flaws.sh='$(FASTEST) 200'
-	@$(call sweep,scenarios/ --seeds 5..20 --strict)
-	@$(SUBMAKE) unflawed-seeds
-
-# What `sweep scenarios/` runs, without the scenarios that have a flaw.
-UNFLAWED = $(sort $(shell grep -rL '^flaw ' scenarios --include='*.scn' --exclude-dir=explore --exclude-dir=labs --exclude-dir=libraft --exclude-dir=java))
-UNFLAWED_SEEDS ?= 21..120
-unflawed-seeds: setup
-	@$(SUBMAKE) $(FASTEST)
-	@$(call sweep,--seeds $(UNFLAWED_SEEDS) --strict,$(UNFLAWED))
-
-golden: setup
-	@$(SUBMAKE) all $(B)/run-tests
-	@tests/cli/digests.sh build/zksim rewrite
-	@ZKSIM_REWRITE=1 $(B)/run-tests > build/golden.log || true
-	@tests/cli/readme.sh --rewrite
-	@git diff --stat
-
-# The build with sanitizers is held to the digests by `make sanitized`.
-# Compilers evaluate arguments in different orders, so two draws in one call show only in the seeds that reach it.
-determinism: setup-slow
-	@$(SUBMAKE) $(FASTEST)
-	@echo '== trained'; tests/cli/digests.sh $(FASTEST)
-	@for variant in "MODE=debug CC=gcc" "MODE=release CC=clang" "MODE=debug CC=clang" "MODE=release CC=gcc"; do \
-	    echo "== $$variant"; $(SUBMAKE) $$variant all && tests/cli/digests.sh build/zksim || exit 1; \
-	done
-	@$(FASTEST) compare scenarios/chaos*.scn --base build/release-clang/zksim --seeds 1..12 --same $(JOBS)
-
-COMPILERS ?= gcc clang
-.PHONY: check-warnings all-objects
-check-warnings: setup-libraft
-	@for compiler in $(COMPILERS); do \
-	    $$compiler --version | head -1; \
-	    $(SUBMAKE) -k CC=$$compiler B=build/warnings-$$(basename $$compiler) WERROR=1 OPTIMISE='-O2 -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3' \
-	        all-objects || exit 1; \
-	done
-all-objects: $(call objects,$(COMMANDS) $(PLOTS) $(PROTOCOL) $(SIM) $(CHECKER) $(TESTS) $(wildcard tests/bench/*.c tests/fuzz/*.c))
-
-# A sanitizer reserves terabytes of addresses, so no limit on them can be tried.  Its usual quarantine would make every fork slow.
-sanitized: export ASAN_OPTIONS ?= quarantine_size_mb=16:malloc_context_size=8
-sanitized: setup-slow
-	@$(SUBMAKE) MODE=asan build/asan/zksim build/asan/run-tests
-	@$(call try,run-tests $(filter-out tests/cli/readme.sh tests/cli/memory.sh,$(SCRIPTS))) MODE=asan PROGRAM=build/asan/zksim
-	@build/asan/zksim sweep scenarios/chaos*.scn --seeds 1..20 $(JOBS)
-
-# A fixed number of runs from a fixed seed and an empty corpus; with FUZZ_SECONDS, for so long from the corpus of the calls before.
-FUZZ_RUNS ?= 100000
-FUZZ_SEED ?= 1
-FUZZERS := $(notdir $(basename $(wildcard tests/fuzz/*.c)))
-fuzz: setup-slow
-	@$(SUBMAKE) MODE=fuzz $(FUZZERS:%=run-%)
-run-fuzz_%: $(B)/fuzz_%
-	@mkdir -p $(B)/corpus-$*
-	@$< -artifact_prefix=$(B)/ $(if $(FUZZ_SECONDS),-max_total_time=$(FUZZ_SECONDS) $(B)/corpus-$*,-seed=$(FUZZ_SEED) -runs=$(FUZZ_RUNS)) \
-	    > $<.log 2>&1 || { tail -40 $<.log; exit 1; }
-	@echo "fuzz_$*: $$(grep '^Done' $<.log)"
-.PRECIOUS: $(B)/fuzz_%
-
-# Beside Apache ZooKeeper, on loopback.  Debian's Python is the one that has kazoo.
-APACHE_TESTS := disks zkcli sasl x509 reconfig reconfig_disks mt_client curator record ci_job quorum forgets interrupted_trunc log_gap \
-	half_record orphans flipped_bit late_write old_state outages split_brain differential conformance
-ARGUMENT_apache-outages = $(PROGRAM) 1
-ARGUMENT_apache-mt_client = $(PROGRAM) $(B)/mt_client
-ARGUMENT_apache-conformance = $(B)/conformance_player
-ARGUMENT_apache-differential = --zksim $(PROGRAM) --minimise
-$(foreach test,flipped_bit late_write old_state,$(eval ARGUMENT_apache-$(test) :=))
-# $(call apache_number,RELEASE): gets the release, and prints its number.
-apache_number = APACHE_RELEASE=$(1) tests/apache/releases.py
-apache: setup-apache
-	@$(SUBMAKE) all $(B)/mt_client $(B)/conformance_player
-	@releases='$(APACHE_RELEASE)'; [ -n "$$releases" ] || { \
-	    newest=$$($(call apache_number,newest)) || trap 'echo "== NOT RUN: the tests with the newest ZooKeeper, which cannot be had"' EXIT; \
-	    releases=$$(printf '%s\n' 3.8.0 3.9.3 $$newest | uniq); }; \
-	$(call in_turn,$$(printf 'with-apache-%s ' $$releases))
-with-apache-%: FORCE
-	@number=$$($(call apache_number,$*)) && echo "== ZooKeeper $$number" && $(MAKE) -s --no-print-directory all-apache-tests APACHE_RELEASE=$$number
-all-apache-tests: FORCE
-	@$(call in_turn,$(APACHE_TESTS:%=apache-%))
-apache-%: FORCE
-	@/usr/bin/python3 tests/apache/$*.py $(call argument,$@)
-
-# The helper for users' own tests, with kazoo and pytest; then kazoo's own tests, unmodified, against `zksim serve`.
-# Left out: TestReadOnlyMode resumes a session at a server without a quorum, which fails on Apache ZooKeeper 3.8 too.
-# Once in a while a busy machine needs it again: test_lock_many_threads waits for ever if one of its threads is through before another one has seen
-# that all had come (its SleepBarrier); then the time is up.
-KAZOO_LEFT_OUT := TestReadOnlyMode
-KAZOO_TESTS := client watchers lock barrier queue counter party partitioner election lease cache connection
-kazoo: setup-apache
-	@$(SUBMAKE) all
-	@PYTHONPATH=sim/live/python ZKSIM=$(CURDIR)/build/zksim /usr/bin/python3 -m pytest -q -p no:cacheprovider tests/kazoo/test_zksim.py
-	@PYTHONPATH=tests/kazoo ZKSIM=build/zksim ZKSIM_REPORT=build/kazoo-verdicts.txt timeout 600 /usr/bin/python3 -m pytest -q \
-	    -p zksim_kazoo -p no:cacheprovider -k 'not ($(KAZOO_LEFT_OUT))' --pyargs $(KAZOO_TESTS:%=kazoo.tests.test_%) > build/kazoo.log 2>&1 || \
-	    { tail -40 build/kazoo.log; exit 1; }
-	@grep -E '[0-9]+ passed' build/kazoo.log
-
-.PHONY: check-report
-check-report: setup-browser
-	@$(SUBMAKE) all
-	@tests/cli/browser.py build/zksim build/pages
-
-.PHONY: check-arm64 check-clusters check-container
-check-arm64: setup
-	@$(SETUP) $(ARM64_PACKAGES)
-	@$(SUBMAKE) all
-	@tests/install/arm64.sh build/zksim
-
-check-clusters: setup
-	@$(SETUP) $(CLUSTER_PACKAGES)
-	@$(SUBMAKE) all
-	@$(SUDO) tests/install/clusters.py build/zksim
-
-check-container: setup-slow
-	@$(SUDO) env WERROR=$(WERROR) tests/install/container.sh
-
-check-install: package
-	@$(SUDO) tests/install/package.sh build/package/zksim_*.deb
-	@$(SUDO) tests/install/package.sh build/package/zksim_*.deb trixie
-	@tests/install/clone.sh
-
-bench: setup
-	@$(SUBMAKE) $(FASTEST)
-	@$(FASTEST) bench
-
-.PHONY: bench-beside
-bench-beside: setup-libraft
-	@$(SUBMAKE) $(FASTEST) $(B)/bench-libraft
-	@tests/bench/beside.py $(B)/bench-libraft $(if $(PAN),--spin $(PAN)) $(FASTEST) $(BEFORE)
-
-.PHONY: flaws-seen
-flaws-seen: setup
-	@$(SUBMAKE) $(B)/flaws-seen
-	@$(B)/flaws-seen
-
-.PHONY: bench-judge
-bench-judge: setup
-	@$(SUBMAKE) $(B)/bench-judge
-	@$(B)/bench-judge tests/data/foreign/hard-key-first.edn tests/data/foreign/counter-timeouts.edn \
-	    $(if $(PORCUPINE),"$(PORCUPINE)"/kv/*.txt "$(PORCUPINE)"/jepsen/*.log)
-
-HISTORIES ?= tests/data/foreign
-.PHONY: histories
-histories: setup
-	@$(SUBMAKE) all
-	@tests/tools/histories.py build/zksim "$(HISTORIES)"
-
-bench-apache: setup-apache
-	@$(SUBMAKE) $(FASTEST) $(B)/load
-	@tests/bench/apache.py $(FASTEST) $(B)/load
-
-.PHONY: bench-record
-bench-record: setup-apache
-	@$(SUBMAKE) $(FASTEST) $(B)/load
-	@tests/bench/record.py $(FASTEST) $(B)/load
-
-.PHONY: bench-class
-bench-class: setup
-	@$(SUBMAKE) $(FASTEST)
-	@tests/bench/class.py $(FASTEST) $(CLASS)
-
-.PHONY: bench-growth
-bench-growth: setup
-	@$(SUBMAKE) $(FASTEST)
-	@tests/bench/growth.py $(FASTEST)
-
-.PHONY: bench-cores
-bench-cores: setup
-	@$(SUBMAKE) $(FASTEST)
-	@tests/bench/cores.py $(FASTEST)
-
-.PHONY: mutants
-SEED ?= 1
-COUNT ?= 230
-mutants: setup
-	@tests/tools/mutants.py --seed $(SEED) --count $(COUNT) $(JOBS)
-
-.PHONY: coverage
-coverage: setup
-	@tests/tools/coverage.py $(JOBS)
-
-bench-store: setup
-	@$(SUBMAKE) $(B)/bench-store
-	@$(B)/bench-store
-
-C_FILES = $(shell find protocol sim checker plots tests -name '*.[ch]' -not -path 'tests/data/*' -not -path 'tests/compat/*' | sort)
-format: setup-lint
-	@clang-format -i $(C_FILES) $(SCENARIO_C)
-
-# tests/apache needs the headers of Apache's client, and is left to the compiler.
-# What cppcheck does not understand: macros of uthash, queue.h and GLib, ensure(!"text"), pointers inside structs given by value.
-CPPCHECK_MISTAKEN := uninitvar ctuuninitvar incorrectStringBooleanError syntaxError unknownMacro returnDanglingLifetime \
-	nullPointerArithmetic
-CPPCHECK := cppcheck --quiet --std=c11 --enable=warning,portability --error-exitcode=1 $(CPPCHECK_MISTAKEN:%=--suppress=%)
-# $(call tidy,FILES,OPTIONS)
-tidy = printf '%s\n' $(1) | xargs -P $(shell nproc) -n 8 sh -c 'clang-tidy --quiet "$$@" -- $(2) 2> /dev/null' lint
-SCENARIO_C = $(shell find scenarios -name '*.[ch]' | sort)
-
-LINTS := lint-cppcheck lint-tidy lint-format lint-scenarios lint-scripts lint-structure
-.PHONY: $(LINTS)
-lint: setup-lint
-	@$(SUBMAKE) -k $(LINTS)
-lint-structure:
-	@tests/lint/layers.sh
-	@tests/lint/links.sh
-	@tests/lint/header_names.sh
-	@tests/lint/mutants.py
-lint-format:
-	@clang-format --dry-run -Werror $(C_FILES) $(SCENARIO_C)
-lint-cppcheck:
-	@$(CPPCHECK) -I. '-DG_DEFINE_QUARK(a,b)=' -itests/compat protocol sim checker plots tests
-lint-tidy:
-	@$(call tidy,$(filter-out tests/apache/%,$(filter %.c,$(C_FILES))),-std=c11 -I. -D_DEFAULT_SOURCE "-DZKSIM_VERSION=\"\"" $(HOST_CFLAGS))
-# cppcheck takes `.number = ++number` in an initialiser for two changes of one variable.
-lint-scenarios:
-	@$(CPPCHECK) --suppress=unknownEvaluationOrder -I sim/plugin/inside scenarios
-	@$(call tidy,$(filter %.c,$(SCENARIO_C)),-std=gnu11 -I sim/plugin/inside)
-	@if command -v javac > /dev/null; then javac --release 17 -Xlint:all -Werror -d build/java scenarios/protocols/java/*.java; \
-	else echo 'SKIPPED: the lint of the example in Java needs a JDK'; fi
-# NODE_PATH: a Node.js that is not Debian's does not look where Debian keeps eslint's modules.
-lint-scripts:
-	@tests/lint/scripts.sh
-	@mypy --no-error-summary --cache-dir=build/mypy --strict --ignore-missing-imports sim/live/python/zksim.py
-	@MYPYPATH=sim/live/python mypy --no-error-summary --cache-dir=build/mypy --strict sim/plugin/python/zksim_host scenarios/protocols/*.py
-	@printf '%s\n' scenarios/labs/*/python/*/*.py | MYPYPATH=sim/live/python xargs -n 1 mypy --no-error-summary --cache-dir=build/mypy --strict
-	@NODE_PATH=/usr/share/nodejs eslint --format unix plots/page/*.js
-	@tsc --checkJs --noEmit --strict --target es2021 --lib es2021,dom,dom.iterable plots/page/*.js
-
-# ---- to install, and to pack what is installed ---------------------------------------------------------------------
-# Where zsh looks, below PREFIX; Debian has another folder for packages.
-ZSH_COMPLETIONS ?= share/zsh/site-functions
-SHARED := $(DESTDIR)$(PREFIX)/share
-# These folders of a lab give its solution away.
-LECTURERS_FOLDERS := $(foreach folder,solution alternative variants mistakes,$(folder) python/$(folder))
-LECTURERS_PATHS = $(wildcard $(LECTURERS_FOLDERS:%=scenarios/labs/*/%))
-# sudo, unless this user may write where the files go.
-SUDO_TO_INSTALL = there='$(DESTDIR)$(PREFIX)'; while [ ! -e "$$there" ]; do there=$$(dirname "$$there"); done; \
-	sudo=$$([ -w "$$there" ] || echo $(SUDO))
-
-build/man/zksim.1: $(FASTEST) sim/cmd/package/man.sh
-	@sim/cmd/package/man.sh $< $(@D)
-
-# sudo is called only where this user may not write, or for a package without which zksim cannot be built.
-install:
-	@$(SUDO_TO_INSTALL); \
-	$(SETUP) $(BUILD_PACKAGES) $$([ -n "$$sudo" ] || echo --optional) $(PLOT_PACKAGES) $(INSTALL_PACKAGES) && \
-	$(SUBMAKE) $(FASTEST) $(B)/libzksim.a $$(command -v help2man > /dev/null && echo build/man/zksim.1) && \
-	$$sudo $(MAKE) -s --no-print-directory install-files DESTDIR='$(DESTDIR)' PREFIX='$(PREFIX)' \
-	    ZSH_COMPLETIONS='$(ZSH_COMPLETIONS)' B='$(B)' FASTEST='$(FASTEST)'
-	@echo "installed: $(DESTDIR)$(PREFIX)/bin/zksim"
-
-# The manual lies beside the scenarios, as in the sources, so that the links between them hold.
-install-files:
-	@install -D $(FASTEST) $(DESTDIR)$(PREFIX)/bin/zksim
-	@install -D -m 644 -t $(SHARED)/zksim/plots plots/*.gp
-	@install -D -m 644 -t $(SHARED)/zksim/python sim/live/python/zksim.py
-	@install -D -m 644 -t $(SHARED)/zksim/python/zksim_host sim/plugin/python/zksim_host/*.py
-	@install -D -m 644 sim/plugin/inside/zksim.h $(DESTDIR)$(PREFIX)/include/zksim.h
-	@install -D -m 644 $(B)/libzksim.a $(DESTDIR)$(PREFIX)/lib/libzksim.a
-	@install -D -m 644 -t $(DESTDIR)$(PREFIX)/lib/zksim sim/plugin/inside/exports.map $(B)/empty/libstdc++.a
-	@mkdir -p $(SHARED)/pkgconfig
-	@sed 's|@PREFIX@|$(PREFIX)|; s|@VERSION@|$(VERSION)|' sim/plugin/zksim.pc.in > $(SHARED)/pkgconfig/zksim.pc
-	@find docs scenarios -name '*.scn' -o -name '*.md' -o -name '*.[ch]' -o -name '*.py' -o -name '*.java' -o -name '*.sql' -o -name '*.ini' | \
-	    grep -v $(LECTURERS_FOLDERS:%=-e '^scenarios/labs/[^/]*/%/') | xargs -I {} install -D -m 644 {} $(SHARED)/zksim/{}
-	@sim/cmd/package/withdraw.sh $(SHARED)/zksim $(LECTURERS_FOLDERS)
-	@mkdir -p $(SHARED)/doc/zksim && ln -sfn ../../zksim/docs $(SHARED)/doc/zksim/manual
-	@install -D -t $(SHARED)/zksim/scenarios scenarios/demo.sh
-	@if [ -e build/man/zksim.1 ]; then install -D -m 644 -t $(SHARED)/man/man1 build/man/*.1; \
-	else echo 'the manual pages are left out: making them needs help2man' >&2; fi
-	@install -D -m 644 sim/cmd/package/completion.bash $(SHARED)/bash-completion/completions/zksim
-	@install -D -m 644 sim/cmd/package/completion.zsh $(DESTDIR)$(PREFIX)/$(ZSH_COMPLETIONS)/_zksim
-
-install-lecturers:
-	@$(SUDO_TO_INSTALL); find $(LECTURERS_PATHS) -type f | $$sudo xargs -I {} install -D -m 644 {} $(SHARED)/zksim/{}
-	@echo "installed: the solutions and mistakes in $(SHARED)/zksim/scenarios/labs, where every user of this machine can read them"
-
-# build/package/zksim_VERSION_ARCHITECTURE.deb and zksim-lecturers_VERSION_all.deb
-PACKAGED := build/package/zksim
-package: setup-package
-	@rm -rf build/package && mkdir -p $(PACKAGED)
-	@cp -r sim/cmd/package/debian $(PACKAGED)
-	@version=sim/cmd/package/version.sh; printf 'zksim (%s) unstable; urgency=medium\n\n  * %s\n\n -- %s  %s\n' \
-	    "$$($$version number)" "Version $$($$version)." "$$(sed -n 's/^Maintainer: //p' $(PACKAGED)/debian/control)" "$$($$version date)" \
-	    > $(PACKAGED)/debian/changelog
-	@cd $(PACKAGED) && env -u MAKEFLAGS -u MAKELEVEL dpkg-buildpackage -b -us -uc > ../log 2>&1 || { tail -20 ../log >&2; exit 1; }
-	@lintian --allow-root --fail-on error,warning build/package/*.deb
-	@ls build/package/*.deb
+include sim/cmd/package/package.mk
+# A copy of the sources that is only built may lack the tests.
+-include tests/tests.mk
 
 -include $(shell find $(B) $(T) build/purity -name '*.d' 2>/dev/null)
 

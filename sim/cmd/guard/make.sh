@@ -37,7 +37,7 @@ export CCACHE_DEPEND=1 CCACHE_DIR=${CCACHE_DIR:-$PWD/build/guard-cache} CCACHE_M
 build() { # FOLDER
     rm -f "$1/build/guard/zksim" # make would not link again after a source was deleted.
     env -u MAKEFLAGS -u MAKELEVEL make -s -C "$1" -j"$(nproc)" MODE=release B=build/guard OPTIMISE_release=-O1 \
-        CC="ccache ${CC:-gcc}" all >&2
+        CCACHE= CC="ccache ${CC:-gcc}" all >&2
 }
 
 # The version of a program names its commit, and ends in "-dirty" if a file was edited.

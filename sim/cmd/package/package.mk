@@ -1,0 +1,61 @@
+# Installs zksim, and packs what is installed.  The Makefile includes this file.
+.PHONY: install install-files install-lecturers package
+
+# Where zsh looks, below PREFIX; Debian has another folder for packages.
+ZSH_COMPLETIONS ?= share/zsh/site-functions
+SHARED := $(DESTDIR)$(PREFIX)/share
+# These folders of a lab give its solution away.
+LECTURERS_FOLDERS := $(foreach folder,solution alternative variants mistakes,$(folder) python/$(folder))
+LECTURERS_PATHS = $(wildcard $(LECTURERS_FOLDERS:%=scenarios/labs/*/%))
+# sudo, unless this user may write where the files go.
+SUDO_TO_INSTALL = there='$(DESTDIR)$(PREFIX)'; while [ ! -e "$$there" ]; do there=$$(dirname "$$there"); done; \
+	sudo=$$([ -w "$$there" ] || echo $(SUDO))
+
+build/man/zksim.1: $(FASTEST) sim/cmd/package/man.sh
+	@sim/cmd/package/man.sh $< $(@D)
+
+# sudo is called only where this user may not write, or for a package without which zksim cannot be built.
+install:
+	@$(SUDO_TO_INSTALL); \
+	$(SETUP) $(BUILD_PACKAGES) $$([ -n "$$sudo" ] || echo --optional) $(PLOT_PACKAGES) $(INSTALL_PACKAGES) && \
+	$(SUBMAKE) $(FASTEST) $(B)/libzksim.a $$(command -v help2man > /dev/null && echo build/man/zksim.1) && \
+	$$sudo $(MAKE) -s --no-print-directory install-files DESTDIR='$(DESTDIR)' PREFIX='$(PREFIX)' \
+	    ZSH_COMPLETIONS='$(ZSH_COMPLETIONS)' B='$(B)' FASTEST='$(FASTEST)'
+	@echo "installed: $(DESTDIR)$(PREFIX)/bin/zksim"
+
+# The manual lies beside the scenarios, as in the sources, so that the links between them hold.
+install-files:
+	@install -D $(FASTEST) $(DESTDIR)$(PREFIX)/bin/zksim
+	@install -D -m 644 -t $(SHARED)/zksim/plots plots/*.gp
+	@install -D -m 644 -t $(SHARED)/zksim/python sim/live/python/zksim.py
+	@install -D -m 644 -t $(SHARED)/zksim/python/zksim_host sim/plugin/python/zksim_host/*.py
+	@install -D -m 644 sim/plugin/inside/zksim.h $(DESTDIR)$(PREFIX)/include/zksim.h
+	@install -D -m 644 $(B)/libzksim.a $(DESTDIR)$(PREFIX)/lib/libzksim.a
+	@install -D -m 644 -t $(DESTDIR)$(PREFIX)/lib/zksim sim/plugin/inside/exports.map $(B)/empty/libstdc++.a
+	@mkdir -p $(SHARED)/pkgconfig
+	@sed 's|@PREFIX@|$(PREFIX)|; s|@VERSION@|$(VERSION)|' sim/plugin/zksim.pc.in > $(SHARED)/pkgconfig/zksim.pc
+	@find docs scenarios -name '*.scn' -o -name '*.md' -o -name '*.[ch]' -o -name '*.py' -o -name '*.java' -o -name '*.sql' -o -name '*.ini' | \
+	    grep -v $(LECTURERS_FOLDERS:%=-e '^scenarios/labs/[^/]*/%/') | xargs -I {} install -D -m 644 {} $(SHARED)/zksim/{}
+	@sim/cmd/package/withdraw.sh $(SHARED)/zksim $(LECTURERS_FOLDERS)
+	@mkdir -p $(SHARED)/doc/zksim && ln -sfn ../../zksim/docs $(SHARED)/doc/zksim/manual
+	@install -D -t $(SHARED)/zksim/scenarios scenarios/demo.sh
+	@if [ -e build/man/zksim.1 ]; then install -D -m 644 -t $(SHARED)/man/man1 build/man/*.1; \
+	else echo 'the manual pages are left out: making them needs help2man' >&2; fi
+	@install -D -m 644 sim/cmd/package/completion.bash $(SHARED)/bash-completion/completions/zksim
+	@install -D -m 644 sim/cmd/package/completion.zsh $(DESTDIR)$(PREFIX)/$(ZSH_COMPLETIONS)/_zksim
+
+install-lecturers:
+	@$(SUDO_TO_INSTALL); find $(LECTURERS_PATHS) -type f | $$sudo xargs -I {} install -D -m 644 {} $(SHARED)/zksim/{}
+	@echo "installed: the solutions and mistakes in $(SHARED)/zksim/scenarios/labs, where every user of this machine can read them"
+
+# build/package/zksim_VERSION_ARCHITECTURE.deb and zksim-lecturers_VERSION_all.deb
+PACKAGED := build/package/zksim
+package: setup-package
+	@rm -rf build/package && mkdir -p $(PACKAGED)
+	@cp -r sim/cmd/package/debian $(PACKAGED)
+	@version=sim/cmd/package/version.sh; printf 'zksim (%s) unstable; urgency=medium\n\n  * %s\n\n -- %s  %s\n' \
+	    "$$($$version number)" "Version $$($$version)." "$$(sed -n 's/^Maintainer: //p' $(PACKAGED)/debian/control)" "$$($$version date)" \
+	    > $(PACKAGED)/debian/changelog
+	@cd $(PACKAGED) && env -u MAKEFLAGS -u MAKELEVEL dpkg-buildpackage -b -us -uc > ../log 2>&1 || { tail -20 ../log >&2; exit 1; }
+	@lintian --allow-root --fail-on error,warning build/package/*.deb
+	@ls build/package/*.deb

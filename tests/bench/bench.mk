@@ -1,0 +1,81 @@
+# Benchmarks, and measurements of what zksim finds.  tests/tests.mk includes this file.
+.PHONY: bench bench-store bench-apache
+
+$(B)/load: $(B)/tests/bench/load.o
+	$(CC) $(OPTIMISE) $(LINK) $^ -o $@
+
+$(B)/bench-libraft: $(B)/tests/bench/libraft.o
+	$(CC) $(OPTIMISE) $(LINK) $^ -o $@ -lraft
+
+$(B)/bench-store: $(B)/tests/bench/explore_store.o $(B)/libchecker.a $(B)/libprotocol.a
+	$(CC) $(OPTIMISE) $(LINK) $^ -o $@
+
+$(B)/bench-judge: $(B)/tests/bench/judge.o $(addprefix $(B)/tests/support/,foreign_clients.o foreign_objects.o transaction_clients.o) $(LIBRARIES)
+	$(CC) $(OPTIMISE) $(LINK) $^ -o $@ $(HOST_LDLIBS)
+
+$(B)/flaws-seen: $(B)/tests/bench/flaws_seen.o $(LIBRARIES)
+	$(CC) $(OPTIMISE) $(LINK) $^ -o $@ $(HOST_LDLIBS)
+
+bench: setup
+	@$(SUBMAKE) $(FASTEST)
+	@$(FASTEST) bench
+
+.PHONY: bench-beside
+bench-beside: setup-libraft
+	@$(SUBMAKE) $(FASTEST) $(B)/bench-libraft
+	@tests/bench/beside.py $(B)/bench-libraft $(if $(PAN),--spin $(PAN)) $(FASTEST) $(BEFORE)
+
+.PHONY: flaws-seen
+flaws-seen: setup
+	@$(SUBMAKE) $(B)/flaws-seen
+	@$(B)/flaws-seen
+
+.PHONY: bench-judge
+bench-judge: setup
+	@$(SUBMAKE) $(B)/bench-judge
+	@$(B)/bench-judge tests/data/foreign/hard-key-first.edn tests/data/foreign/counter-timeouts.edn \
+	    $(if $(PORCUPINE),"$(PORCUPINE)"/kv/*.txt "$(PORCUPINE)"/jepsen/*.log)
+
+HISTORIES ?= tests/data/foreign
+.PHONY: histories
+histories: setup
+	@$(SUBMAKE) all
+	@tests/tools/histories.py build/zksim "$(HISTORIES)"
+
+bench-apache: setup-apache
+	@$(SUBMAKE) $(FASTEST) $(B)/load
+	@tests/bench/apache.py $(FASTEST) $(B)/load
+
+.PHONY: bench-record
+bench-record: setup-apache
+	@$(SUBMAKE) $(FASTEST) $(B)/load
+	@tests/bench/record.py $(FASTEST) $(B)/load
+
+.PHONY: bench-class
+bench-class: setup
+	@$(SUBMAKE) $(FASTEST)
+	@tests/bench/class.py $(FASTEST) $(CLASS)
+
+.PHONY: bench-growth
+bench-growth: setup
+	@$(SUBMAKE) $(FASTEST)
+	@tests/bench/growth.py $(FASTEST)
+
+.PHONY: bench-cores
+bench-cores: setup
+	@$(SUBMAKE) $(FASTEST)
+	@tests/bench/cores.py $(FASTEST)
+
+.PHONY: mutants
+SEED ?= 1
+COUNT ?= 230
+mutants: setup
+	@tests/tools/mutants.py --seed $(SEED) --count $(COUNT) $(JOBS)
+
+.PHONY: coverage
+coverage: setup
+	@tests/tools/coverage.py $(JOBS)
+
+bench-store: setup
+	@$(SUBMAKE) $(B)/bench-store
+	@$(B)/bench-store

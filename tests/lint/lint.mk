@@ -1,0 +1,67 @@
+# The linters.  tests/tests.mk includes this file.
+.PHONY: lint format
+
+C_FILES = $(shell find protocol sim checker plots tests -name '*.[ch]' -not -path 'tests/data/*' -not -path 'tests/compat/*' | sort)
+format: setup-lint
+	@clang-format -i $(C_FILES) $(SCENARIO_C)
+
+# tests/apache needs the headers of Apache's client, and is left to the compiler.
+# What cppcheck does not understand: macros of uthash, queue.h and GLib, ensure(!"text"), pointers inside structs given by value.
+CPPCHECK_MISTAKEN := uninitvar ctuuninitvar incorrectStringBooleanError syntaxError unknownMacro returnDanglingLifetime \
+	nullPointerArithmetic
+CPPCHECK := cppcheck --quiet --std=c11 --enable=warning,portability --error-exitcode=1 $(CPPCHECK_MISTAKEN:%=--suppress=%)
+# $(call tidy,FILES,OPTIONS)
+tidy = printf '%s\n' $(1) | xargs -P $(shell nproc) -n 8 sh -c 'clang-tidy --quiet "$$@" -- $(2) 2> /dev/null' lint
+SCENARIO_C = $(shell find scenarios -name '*.[ch]' | sort)
+
+LINTS := lint-cppcheck lint-tidy lint-format lint-scenarios lint-scripts lint-structure
+.PHONY: $(LINTS)
+lint: setup-lint
+	@$(SUBMAKE) -k $(LINTS)
+lint-structure:
+	@tests/lint/layers.sh
+	@tests/lint/links.sh
+	@tests/lint/header_names.sh
+	@tests/lint/mutants.py
+lint-format:
+	@clang-format --dry-run -Werror $(C_FILES) $(SCENARIO_C)
+lint-cppcheck:
+	@$(CPPCHECK) -I. '-DG_DEFINE_QUARK(a,b)=' -itests/compat protocol sim checker plots tests
+lint-tidy:
+	@$(call tidy,$(filter-out tests/apache/%,$(filter %.c,$(C_FILES))),-std=c11 -I. -D_DEFAULT_SOURCE "-DZKSIM_VERSION=\"\"" $(HOST_CFLAGS))
+# cppcheck takes `.number = ++number` in an initialiser for two changes of one variable.
+lint-scenarios:
+	@$(CPPCHECK) --suppress=unknownEvaluationOrder -I sim/plugin/inside scenarios
+	@$(call tidy,$(filter %.c,$(SCENARIO_C)),-std=gnu11 -I sim/plugin/inside)
+	@if command -v javac > /dev/null; then javac --release 17 -Xlint:all -Werror -d build/java scenarios/protocols/java/*.java; \
+	else echo 'SKIPPED: the lint of the example in Java needs a JDK'; fi
+# NODE_PATH: a Node.js that is not Debian's does not look where Debian keeps eslint's modules.
+lint-scripts:
+	@tests/lint/scripts.sh
+	@mypy --no-error-summary --cache-dir=build/mypy --strict --ignore-missing-imports sim/live/python/zksim.py
+	@MYPYPATH=sim/live/python mypy --no-error-summary --cache-dir=build/mypy --strict sim/plugin/python/zksim_host scenarios/protocols/*.py
+	@printf '%s\n' scenarios/labs/*/python/*/*.py | MYPYPATH=sim/live/python xargs -n 1 mypy --no-error-summary --cache-dir=build/mypy --strict
+	@NODE_PATH=/usr/share/nodejs eslint --format unix plots/page/*.js
+	@tsc --checkJs --noEmit --strict --target es2021 --lib es2021,dom,dom.iterable plots/page/*.js
+
+# ---- purity: protocol/ knows no clock, I/O, heap, thread, global or floating-point number -------------------------
+# Built once more without floating-point registers and without position-independence (so that const tables of pointers are read-only
+# data), then asked for its symbols.
+PURE_SYMBOLS := memcpy memmove memset memcmp memchr strlen strcmp strncmp ensure_failed
+PURE_CFLAGS := -std=c11 -O2 -mgeneral-regs-only -fno-pie -fno-stack-protector -U_FORTIFY_SOURCE -I. -MMD -MP
+PURE_OBJECTS := $(PROTOCOL:%.c=build/purity/%.o)
+
+.PHONY: purity
+purity: $(PURE_OBJECTS)
+	@nm -A -P $^ | awk -v allowed='$(PURE_SYMBOLS)' ' \
+	    BEGIN { n = split(allowed, names); for (i = 1; i <= n; i++) known[names[i]] = 1 } \
+	    $$3 ~ /^[TRWV]$$/ { known[$$2] = 1 } \
+	    $$3 == "U" { uses[$$1 " uses " $$2] = $$2 } \
+	    $$3 ~ /^[DdBbCGgSs]$$/ { print $$1 " holds the variable " $$2 } \
+	    END { for (use in uses) if (!(uses[use] in known)) print use }' > build/purity/offenders
+	@test ! -s build/purity/offenders || { sort build/purity/offenders >&2; exit 1; }
+	@echo "purity: $(words $(PURE_OBJECTS)) files of protocol/ use nothing but $(PURE_SYMBOLS)"
+
+build/purity/%.o: %.c
+	@mkdir -p $(@D)
+	gcc $(PURE_CFLAGS) -c $< -o $@
