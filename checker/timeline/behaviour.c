@@ -57,11 +57,11 @@ static void add(struct visit *visit, struct act act)
 /* The hashes of the members are added up, so that their order does not matter. */
 static uint64_t hash_fields(struct bytes json)
 {
-    if (!fields_is_container(json)) {
+    if (!json_is_container(json)) {
         return hash_bytes(HASH_START, json);
     }
     uint64_t sum = 0;
-    for (struct field field = {0}; fields_next(json, &field);) {
+    for (struct json_item field = {0}; json_next(json, &field);) {
         uint64_t key = bytes_is_null(field.name) ? field.index : hash_bytes(HASH_START, field.name);
         sum += hash_finish(hash_mix(hash_mix(HASH_START, key), hash_fields(field.value)));
     }

@@ -11,7 +11,7 @@ struct comparison {
 
 static bool has_elements(struct bytes json)
 {
-    for (struct field field = {0}; fields_next(json, &field);) {
+    for (struct json_item field = {0}; json_next(json, &field);) {
         if (field_is_element(&field) || has_elements(field.value)) {
             return true;
         }
@@ -20,15 +20,16 @@ static bool has_elements(struct bytes json)
 }
 
 /* Whether the value has a path of its own, instead of one for each part. */
-static bool is_whole(const struct field *field, struct bytes value)
+static bool is_whole(const struct json_item *field, struct bytes value)
 {
     return !bytes_is_null(value) &&
-           (!fields_is_container(value) || (value.length > 2 && field_is_element(field) && !has_elements(value)));
+           (!json_is_container(value) || (value.length > 2 && field_is_element(field) && !has_elements(value)));
 }
 
 static void compare_parts(struct comparison *comparison, struct bytes before, struct bytes after);
 
-static void compare(struct comparison *comparison, const struct field *field, struct bytes before, struct bytes after)
+static void compare(struct comparison *comparison, const struct json_item *field, struct bytes before,
+                    struct bytes after)
 {
     if (bytes_equal(before, after)) {
         return;
@@ -46,12 +47,12 @@ static void compare(struct comparison *comparison, const struct field *field, st
     g_string_truncate(comparison->path, length);
 }
 
-static bool next(struct bytes json, struct field *field)
+static bool next(struct bytes json, struct json_item *field)
 {
-    return !bytes_is_null(json) && fields_next(json, field);
+    return !bytes_is_null(json) && json_next(json, field);
 }
 
-static char *key_of(const struct field *field)
+static char *key_of(const struct json_item *field)
 {
     GString *key = g_string_new(NULL);
     fields_extend_path(key, field);
@@ -59,11 +60,11 @@ static char *key_of(const struct field *field)
 }
 
 /* Matches the remaining parts of both containers by their names, from `old` and `now` on. */
-static void compare_by_name(struct comparison *comparison, struct bytes before, struct field old, struct bytes after,
-                            struct field now)
+static void compare_by_name(struct comparison *comparison, struct bytes before, struct json_item old,
+                            struct bytes after, struct json_item now)
 {
     GHashTable *unmatched = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
-    struct field field = old;
+    struct json_item field = old;
     do {
         g_hash_table_insert(unmatched, key_of(&field), g_memdup2(&field.value, sizeof field.value));
     } while (next(before, &field));
@@ -87,7 +88,7 @@ static void compare_by_name(struct comparison *comparison, struct bytes before, 
 /* The parts mostly come in the same order, and need no table then. */
 static void compare_parts(struct comparison *comparison, struct bytes before, struct bytes after)
 {
-    struct field old = {0}, now = {0};
+    struct json_item old = {0}, now = {0};
     bool has_old = next(before, &old), has_now = next(after, &now);
     while (has_old || has_now) {
         if (has_old && has_now && !bytes_equal(old.name, now.name)) {

@@ -33,7 +33,7 @@ static bool is_word(const char *text, size_t length)
 
 static void print_value(struct printer *printer, struct bytes json);
 
-static bool is_shown(struct printer *printer, const struct field *field)
+static bool is_shown(struct printer *printer, const struct json_item *field)
 {
     gsize length = printer->path->len;
     fields_extend_path(printer->path, field);
@@ -46,7 +46,7 @@ static void print_parts(struct printer *printer, struct bytes json)
 {
     gsize length = printer->path->len, start = printer->out->len;
     GString *name = g_string_new(NULL);
-    for (struct field field = {0}; fields_next(json, &field);) {
+    for (struct json_item field = {0}; json_next(json, &field);) {
         if (!is_shown(printer, &field)) {
             continue;
         }
@@ -65,7 +65,7 @@ static void print_parts(struct printer *printer, struct bytes json)
 static void print_value(struct printer *printer, struct bytes json)
 {
     const char *text = (const char *)json.data;
-    if (!fields_is_container(json)) {
+    if (!json_is_container(json)) {
         bool is_bare = text[0] == '"' && is_word(text + 1, bytes_size(json) - 2);
         g_string_append_len(printer->out, text + is_bare, json.length - 2 * is_bare);
     } else if (text[0] == '{' && fields_are_zero(json)) {
@@ -96,13 +96,13 @@ void fields_print_lines(GString *out, const char *indent, const char *path, stru
     gsize start = out->len;
     g_string_append_printf(out, "%s%s = ", indent, path);
     fields_print_value(out, json);
-    if (out->len - start <= LINE_OCTETS || !fields_is_container(json) || fields_are_zero(json)) {
+    if (out->len - start <= LINE_OCTETS || !json_is_container(json) || fields_are_zero(json)) {
         g_string_append_c(out, '\n');
         return;
     }
     g_string_truncate(out, start);
     GString *below = g_string_new(NULL);
-    for (struct field field = {0}; fields_next(json, &field);) {
+    for (struct json_item field = {0}; json_next(json, &field);) {
         fields_extend_path(g_string_assign(below, path), &field);
         fields_print_lines(out, indent, below->str, field.value);
     }

@@ -22,8 +22,8 @@ struct groups {
 static struct groups groups_of(const struct record *record, const struct message_row *message)
 {
     GString *shape = g_string_new("{");
-    for (struct field field = {0};
-         fields_next(record_octets(record, message->fields), &field) && !field_is_element(&field);) {
+    for (struct json_item field = {0};
+         json_next(record_octets(record, message->fields), &field) && !field_is_element(&field);) {
         fields_extend_path(shape, &field);
     }
     return (struct groups){record->used_fields, record_copy(record, message->octets), g_string_free(shape, FALSE)};
@@ -40,7 +40,7 @@ static bool is_used(const struct groups *groups, const char *group, const char *
 static void note_used(const struct groups *groups, GString *path, struct bytes json)
 {
     gsize length = path->len;
-    for (struct field field = {0}; fields_next(json, &field) && !field_is_element(&field);) {
+    for (struct json_item field = {0}; json_next(json, &field) && !field_is_element(&field);) {
         if (!fields_are_zero(field.value)) {
             fields_extend_path(path, &field);
             g_hash_table_add(groups->used, g_strconcat(groups->name, " ", path->str, NULL));

@@ -83,7 +83,7 @@ static void add_wrapped(const GString *words, GString *text)
 static void view_variables(struct bytes json, bool in_full, GString *text)
 {
     GString *name = g_string_new(NULL), *words = g_string_new(NULL);
-    for (struct field field = {0}; fields_next(json, &field);) {
+    for (struct json_item field = {0}; json_next(json, &field);) {
         bool is_zero = fields_are_zero(field.value);
         fields_extend_path(g_string_truncate(name, 0), &field);
         if (in_full && !is_zero) {

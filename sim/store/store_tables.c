@@ -164,7 +164,7 @@ static struct pool_text take_text(struct row_reader *reader)
 static struct pool_text take_json(struct row_reader *reader)
 {
     struct pool_text text = take_text(reader);
-    if (text.length >= 0 && !fields_are_valid(record_octets(reader->record, text))) {
+    if (text.length >= 0 && !json_is_compact(record_octets(reader->record, text))) {
         fail(reader, "JSON without white space is expected");
     }
     return text;

@@ -1,4 +1,4 @@
-/* json.h -- Writes JSON to a string, one value at a time and one top-level object a line; reads it with SQLite.
+/* json.h -- Writes JSON to a string, one value at a time and one top-level object a line.
  *
  * `key` is the name of a member of an object; it is NULL for an element of an array and for a top-level value.  The
  * writer sees from the end of `out` whether a comma is due, so it has no state of its own.
@@ -23,6 +23,7 @@ void json_line_end(GString *out);
 /* Bytes that are not UTF-8 become U+FFFD.  A `text` that is NULL becomes null. */
 void json_string(GString *out, const char *key, const char *text);
 void json_bytes(GString *out, const char *key, const void *bytes, size_t length);
+void json_strings(GString *out, const char *key, const GPtrArray *texts);
 
 void json_bool(GString *out, const char *key, bool value);
 void json_int(GString *out, const char *key, int64_t value);
@@ -34,8 +35,12 @@ void json_double(GString *out, const char *key, const char *format, double value
 /* A string of 16 hexadecimal digits, because many readers round a 64-bit number. */
 void json_hex(GString *out, const char *key, uint64_t value);
 
-/* Only the quoted string, for callers that write their own punctuation. */
+/* Only the quoted string, for callers that write their own punctuation.  What a terminal would not print is escaped.
+ * Histories store these strings, so their form must not change. */
 void json_add_string(GString *out, const char *bytes, size_t length);
+
+/* The same with a character for each byte, as json_read_bytes() reads it. */
+void json_add_bytes(GString *out, const char *bytes, size_t length);
 
 /* A query with SQLite's JSON functions, in which ?1 is `json`.  NULL if SQLite cannot prepare it; sqlite3_step() then
  * gives no row.  `json` must live until json_query_end(). */

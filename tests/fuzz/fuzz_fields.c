@@ -33,15 +33,15 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct bytes first = {data, (int32_t)(middle == NULL ? size : (size_t)(middle - data))};
     struct bytes second = middle == NULL ? bytes_null() : (struct bytes){middle + 1, (int32_t)size - first.length - 1};
     GString *out = g_string_new(NULL);
-    fields_add_string(out, (const char *)data, size);
-    ensure(fields_are_valid(fields_of(out)));
-    if (fields_are_valid(first)) {
+    json_add_string(out, (const char *)data, size);
+    ensure(json_is_compact(fields_of(out)));
+    if (json_is_compact(first)) {
         struct log_layout layout;
         print_in_all_ways(first, g_string_truncate(out, 0));
         ensure(log_layout_read(&layout, first) != NULL || *layout.parts[LOG_PART_ENTRIES].path != '\0');
         log_layout_clear(&layout);
     }
-    if (fields_are_valid(first) && fields_are_valid(second)) {
+    if (json_is_compact(first) && json_is_compact(second)) {
         struct change_text text = change_text_new();
         changes_between(first, second, change_text_add, &text);
         change_text_finish(&text, out);

@@ -21,6 +21,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     for (size_t i = 0; i + 1 < outputs->count; i++) {
         ensure(outputs->items[i].type != OUTPUT_EXIT);
     }
-    ensure(fields_are_valid(fields_of(variables)) && variables->str[0] == '{');
+    ensure(json_is_compact(fields_of(variables)) && variables->str[0] == '{');
     return 0;
 }

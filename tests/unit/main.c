@@ -13,6 +13,7 @@ extern const struct test_suite test_suite_class_names;
 extern const struct test_suite test_suite_query;
 extern const struct test_suite test_suite_jaas;
 extern const struct test_suite test_suite_json;
+extern const struct test_suite test_suite_text_table;
 extern const struct test_suite test_suite_fields;
 extern const struct test_suite test_suite_transcript;
 extern const struct test_suite test_suite_exec_line;
@@ -109,6 +110,7 @@ static const struct test_suite *const suites[] = {
 &test_suite_query,
     &test_suite_jaas,
     &test_suite_json,
+    &test_suite_text_table,
     &test_suite_fields,
     &test_suite_transcript,
     &test_suite_exec_line,

@@ -3,6 +3,8 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/text/json.h"
+
 struct moment {
     uint32_t position, operation;
     bool is_return;
@@ -15,23 +17,6 @@ struct lane {
 };
 
 /* ---- JSON --------------------------------------------------------------------------------------------------- */
-
-static void add_json_text(GString *out, const char *octets, size_t length)
-{
-    char *valid = g_utf8_make_valid(octets, (gssize)length);
-    g_string_append_c(out, '"');
-    for (const char *at = valid; *at != '\0'; at++) {
-        if (*at == '"' || *at == '\\') {
-            g_string_append_printf(out, "\\%c", *at);
-        } else if ((unsigned char)*at < ' ') {
-            g_string_append_printf(out, "\\u%04x", (unsigned)*at);
-        } else {
-            g_string_append_c(out, *at);
-        }
-    }
-    g_string_append_c(out, '"');
-    g_free(valid);
-}
 
 static void add_json(GString *out, const struct values *values, value_t value);
 
@@ -51,7 +36,7 @@ static void add_json_elements(GString *out, const struct values *values, value_t
             bool is_word = value_kind(values, elements[i]) >= VALUE_KIND_TEXT &&
                            value_kind(values, elements[i]) <= VALUE_KIND_SYMBOL;
             size_t length = name->len;
-            add_json_text(out, is_word ? value_octets(values, elements[i], &length) : name->str, length);
+            json_add_string(out, is_word ? value_octets(values, elements[i], &length) : name->str, length);
             g_string_free(name, TRUE);
         } else {
             add_json(out, values, elements[i]);
@@ -78,7 +63,7 @@ static void add_json(GString *out, const struct values *values, value_t value)
     case VALUE_KIND_SYMBOL:
     case VALUE_KIND_CHARACTER: {
         const char *octets = value_octets(values, value, &length);
-        add_json_text(out, octets, length);
+        json_add_string(out, octets, length);
         break;
     }
     case VALUE_KIND_LIST:

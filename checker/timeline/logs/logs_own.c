@@ -105,7 +105,7 @@ static struct bytes member_of(const struct element *element, const char *path, G
         const struct bytes *value = g_tree_node_value(at);
         if (rest != NULL) {
             rest += *rest == '.';
-            fields_add_string(g_string_append(joined, joined->len > 1 ? "," : ""), rest, strlen(rest));
+            json_add_string(g_string_append(joined, joined->len > 1 ? "," : ""), rest, strlen(rest));
             g_string_append_len(g_string_append_c(joined, ':'), (const char *)value->data, value->length);
         }
     }
@@ -122,10 +122,10 @@ static uint64_t key_of(struct bytes json, GString *path)
 {
     gsize length = path->len;
     uint64_t key = 0;
-    if (is_set(json) && !fields_is_container(json)) {
+    if (is_set(json) && !json_is_container(json)) {
         return hash_finish(hash_bytes(hash_octets(HASH_START, path->str, length), json));
     }
-    for (struct field field = {0}; !bytes_is_null(json) && fields_next(json, &field);) {
+    for (struct json_item field = {0}; !bytes_is_null(json) && json_next(json, &field);) {
         fields_extend_path(path, &field);
         key += key_of(field.value, path);
         g_string_truncate(path, length);
@@ -147,7 +147,7 @@ static void read_element(struct logs *logs, const struct replica *replica, struc
     bool has_decisions = is_given(replica, LOG_PART_DECIDED);
     struct bytes value = has_decisions ? member_of(element, parts[LOG_PART_DECIDED].path, joined) : bytes_null();
     element->is_decided = is_set(value);
-    if (!element->is_decided || !fields_is_container(value)) {
+    if (!element->is_decided || !json_is_container(value)) {
         value = member_of(element, is_given(replica, LOG_PART_VALUE) ? parts[LOG_PART_VALUE].path : "", joined);
     }
     if (!bytes_is_null(value)) {

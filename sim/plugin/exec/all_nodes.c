@@ -69,7 +69,7 @@ void exec_check_invariant(void)
     if (answer->is_endless) {
         contain_note_endless();
     }
-    if (exec_text(answer->last.values[KEY_FAIL], text)) {
+    if (json_read_text(answer->last.values[KEY_FAIL], text)) {
         contain_fail(text->len == 0 ? "fails" : g_strdelimit(text->str, "\n", ' '), NULL);
     }
     if (answer->problem != NULL) {

@@ -91,7 +91,7 @@ static const char *take_line(struct exec_child *child)
         }
     } while (length == 0 || (length == 1 && *text == '\r'));
     size_t start = answer.outputs->len;
-    if (!exec_line_compact(text, length, answer.outputs)) {
+    if (!json_is_object(json_parse(text, length, answer.outputs))) {
         return answer_quote("the program writes a line that is no JSON object (print to the standard error instead)",
                             bytes_at(text, length));
     }
@@ -185,7 +185,7 @@ static const char *take_table(struct exec_program *exec)
 {
     static GString *text;
     text = text == NULL ? g_string_new(NULL) : text;
-    if (answer.last.kind == KEY_FAIL && exec_text(answer.last.values[KEY_FAIL], text)) {
+    if (answer.last.kind == KEY_FAIL && json_read_text(answer.last.values[KEY_FAIL], text)) {
         g_autofree char *printable = printable_text(text->str, text->len);
         return g_string_assign(text, printable)->str;
     }

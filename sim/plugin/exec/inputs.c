@@ -25,7 +25,7 @@ static const struct plugin_program *program(void)
 
 static bool is_text(struct bytes json, const char *wanted)
 {
-    return exec_text(json, text) && g_str_equal(text->str, wanted);
+    return json_read_text(json, text) && g_str_equal(text->str, wanted);
 }
 
 static void add_number(uint64_t number)
@@ -46,14 +46,14 @@ static struct bytes reply(const struct exec_line *question, void *unused)
     int64_t below = 0;
     (void)unused;
     g_string_append(lines, "{\"value\":");
-    if (question->kind == KEY_RANDOM && exec_integer(asked, &below) && below > 0) {
+    if (question->kind == KEY_RANDOM && json_read_int(asked, &below) && below > 0) {
         add_number(plugin_calls.random((uint64_t)below));
     } else if (question->kind == KEY_CLOCK && is_text(asked, "wall")) {
         add_number(plugin_calls.now());
     } else if (question->kind == KEY_CLOCK && is_text(asked, "monotonic")) {
         add_number(plugin_calls.monotonic());
-    } else if (question->kind == KEY_RARELY && exec_text(asked, text) && text->len > 0 && text->len <= RARE_NAME_MAX &&
-               strcspn(text->str, "\n") == text->len) {
+    } else if (question->kind == KEY_RARELY && json_read_text(asked, text) && text->len > 0 &&
+               text->len <= RARE_NAME_MAX && strcspn(text->str, "\n") == text->len) {
         g_string_append(lines, plugin_calls.rarely(text->str) ? "true" : "false");
     } else {
         return bytes_null();
@@ -74,9 +74,9 @@ static void print(const char *octets, size_t length)
 
 static _Noreturn void fail(const struct exec_line *line)
 {
-    exec_text(line->values[KEY_TRACE], text);
+    json_read_text(line->values[KEY_TRACE], text);
     print(text->str, text->len);
-    exec_text(line->values[KEY_FAIL], text);
+    json_read_text(line->values[KEY_FAIL], text);
     contain_fail(text->len == 0 ? "fails" : g_strdelimit(text->str, "\n", ' '), NULL);
 }
 
@@ -110,7 +110,7 @@ static void end_step(const struct exec_line *last)
     if (last->kind == KEY_FAIL) {
         fail(last);
     }
-    if (last->kind == KEY_EXIT && exec_integer(last->values[KEY_EXIT], &status)) {
+    if (last->kind == KEY_EXIT && json_read_int(last->values[KEY_EXIT], &status)) {
         plugin_calls.exit((int)status, NULL);
     }
     if (last->kind != KEY_DONE) {
@@ -201,7 +201,7 @@ static void add_files(void)
         const void *octets = plugin_calls.read((int)i, &size);
         if (octets != NULL) {
             add_name(comma(lines), program()->files.items[i]);
-            exec_add_octets(g_string_append_c(lines, ':'), octets, size);
+            json_add_bytes(g_string_append_c(lines, ':'), octets, size);
         }
     }
     g_string_append_c(lines, '}');
@@ -243,7 +243,7 @@ static void request(uint64_t number, int operation, char **arguments)
     add_name(",\"operation\":", program()->operations.items[operation]);
     g_string_append(lines, ",\"arguments\":[");
     for (; *arguments != NULL; arguments++) {
-        fields_add_string(g_string_append(lines, comma(lines)), *arguments, strlen(*arguments));
+        json_add_string(g_string_append(lines, comma(lines)), *arguments, strlen(*arguments));
     }
     g_string_append_c(lines, ']');
     take_step();
@@ -263,15 +263,15 @@ static void tell(uintptr_t callback, const struct zksim_zk *news)
     g_string_append_printf(lines, ",\"zk\":%" PRIuPTR ",\"what\":%d,\"version\":%d,\"is_mine\":%s,\"created\":%" PRId64,
                            callback, news->what, news->version, news->is_mine ? "true" : "false", news->created);
     if (news->path != NULL) {
-        fields_add_string(g_string_append(lines, ",\"path\":"), news->path, strlen(news->path));
+        json_add_string(g_string_append(lines, ",\"path\":"), news->path, strlen(news->path));
     }
     if (news->data != NULL) {
-        exec_add_octets(g_string_append(lines, ",\"data\":"), news->data, news->size);
+        json_add_bytes(g_string_append(lines, ",\"data\":"), news->data, news->size);
     }
     if (news->children != NULL) {
         g_string_append(lines, ",\"children\":[");
         for (const char *const *name = news->children; *name != NULL; name++) {
-            fields_add_string(g_string_append(lines, comma(lines)), *name, strlen(*name));
+            json_add_string(g_string_append(lines, comma(lines)), *name, strlen(*name));
         }
         g_string_append_c(lines, ']');
     }

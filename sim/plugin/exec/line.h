@@ -71,23 +71,7 @@ static inline bool exec_line_has(const struct exec_line *line, enum line_key key
     return line->values[key].data != NULL;
 }
 
-/* Appends the line to `json` in the form of fields.h.  Returns false if it is no JSON object; `json` is then unusable. */
-bool exec_line_compact(const char *text, size_t length, GString *json);
-
 /* Takes a compact line apart.  Returns false unless it is of exactly one kind. */
 bool exec_line_read(struct bytes json, struct exec_line *line);
-
-bool exec_is_named(const struct field *field, const char *name);
-
-/* Returns the value of an object's member; its `data` is NULL if there is none. */
-struct bytes exec_member(struct bytes json, const char *name);
-
-/* These return false for a missing value, and for one of another type.  A string replaces the content of `text`. */
-bool exec_integer(struct bytes json, int64_t *number);
-bool exec_text(struct bytes json, GString *text);     /* in UTF-8 */
-bool exec_octets(struct bytes json, GString *octets); /* a byte for each character, which is at most U+00FF */
-
-/* Appends the string that exec_octets() reads as these bytes. */
-void exec_add_octets(GString *json, const void *octets, size_t size);
 
 #endif

@@ -21,7 +21,7 @@ static _Noreturn void refuse(const struct exec_line *line, const char *key, cons
 static int find_name(const struct exec_line *line, const char *key, struct bytes value,
                      const struct program_names *names, const char *wanted)
 {
-    int index = exec_text(value, text) && strlen(text->str) == text->len ? program_find(names, text->str) : -1;
+    int index = json_read_text(value, text) && strlen(text->str) == text->len ? program_find(names, text->str) : -1;
     if (index < 0) {
         refuse(line, key, wanted);
     }
@@ -47,7 +47,7 @@ static int file_of(const struct plugin_program *program, const struct exec_line 
 static uint64_t count_of(const struct exec_line *line, enum line_key key)
 {
     int64_t number = 0;
-    if (!exec_integer(line->values[key], &number) || number < 0) {
+    if (!json_read_int(line->values[key], &number) || number < 0) {
         refuse(line, exec_key_names[key], "a whole number from 0");
     }
     return (uint64_t)number;
@@ -55,7 +55,7 @@ static uint64_t count_of(const struct exec_line *line, enum line_key key)
 
 static const char *text_of(const struct exec_line *line, enum line_key key)
 {
-    if (!exec_text(line->values[key], text)) {
+    if (!json_read_text(line->values[key], text)) {
         refuse(line, exec_key_names[key], "a string");
     }
     return text->str;
@@ -63,7 +63,7 @@ static const char *text_of(const struct exec_line *line, enum line_key key)
 
 static const char *data_of(const struct exec_line *line)
 {
-    if (!exec_octets(line->values[KEY_DATA], octets)) {
+    if (!json_read_bytes(line->values[KEY_DATA], octets)) {
         refuse(line, "data", "a string of characters up to U+00FF");
     }
     return octets->str;
@@ -72,7 +72,7 @@ static const char *data_of(const struct exec_line *line)
 /* Returns the index of a word in a list that ends with NULL. */
 static int choice_of(const struct exec_line *line, enum line_key key, const char *const *words, const char *wanted)
 {
-    exec_text(line->values[key], text);
+    json_read_text(line->values[key], text);
     for (int i = 0; words[i] != NULL; i++) {
         if (g_str_equal(words[i], text->str)) {
             return i;
@@ -85,7 +85,7 @@ static int choice_of(const struct exec_line *line, enum line_key key, const char
 
 static void send_to(const struct exec_line *line, struct bytes name, int type)
 {
-    int node = exec_text(name, text) ? plugin_calls.find(text->str) : -1;
+    int node = json_read_text(name, text) ? plugin_calls.find(text->str) : -1;
     if (node < 0) {
         refuse(line, "dest", "the name of a node, or a list of them");
     }
@@ -95,13 +95,13 @@ static void send_to(const struct exec_line *line, struct bytes name, int type)
 static void send_message(const struct plugin_program *program, const struct exec_line *line)
 {
     struct bytes to = line->values[KEY_DEST];
-    int type = find_name(line, "type", exec_member(line->values[KEY_BODY], "type"), &program->messages,
+    int type = find_name(line, "type", json_member(line->values[KEY_BODY], "type"), &program->messages,
                          "in the body, and one of the table's `messages`");
     if (to.data == NULL || to.data[0] != '[') {
         send_to(line, to, type);
         return;
     }
-    for (struct field field = {0}; fields_next(to, &field);) {
+    for (struct json_item field = {0}; json_next(to, &field);) {
         send_to(line, field.value, type);
     }
 }
@@ -135,8 +135,8 @@ static void observe(const struct plugin_program *program, const struct exec_line
     int64_t values[1 + OBSERVED_MAX] = {name_of(line, &program->observations, "one of the table's `observations`")};
     struct bytes list = line->values[KEY_VALUES];
     bool ok = list.data == NULL || list.data[0] == '[';
-    for (struct field field = {0}; ok && list.data != NULL && fields_next(list, &field);) {
-        ok = field.index < OBSERVED_MAX && exec_integer(field.value, &values[1 + field.index]);
+    for (struct json_item field = {0}; ok && list.data != NULL && json_next(list, &field);) {
+        ok = field.index < OBSERVED_MAX && json_read_int(field.value, &values[1 + field.index]);
     }
     if (!ok) {
         refuse(line, "values", "a list of at most six whole numbers of 64 bits");
@@ -173,7 +173,7 @@ static int number_for(int operation, const struct exec_line *line)
                (is_set(line, KEY_SEQUENTIAL) ? ZKSIM_ZK_SEQUENTIAL : 0);
     }
     if (exec_line_has(line, KEY_VERSION) &&
-        (!exec_integer(line->values[KEY_VERSION], &version) || version < INT32_MIN || version > INT32_MAX)) {
+        (!json_read_int(line->values[KEY_VERSION], &version) || version < INT32_MIN || version > INT32_MAX)) {
         refuse(line, "version", "a whole number of 32 bits");
     }
     return operation == ZK_DELETE || operation == ZK_SET ? (int)version : 0;

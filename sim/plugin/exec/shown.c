@@ -35,7 +35,7 @@ void exec_show_variables(const struct node *node, GString *json)
     const char *problem = add_variables(self, json);
     if (problem != NULL) {
         g_autofree char *text = g_strdup_printf("<%s>", problem);
-        fields_add_string(g_string_append(json, "{\"variables\":"), text, strlen(text));
+        json_add_string(g_string_append(json, "{\"variables\":"), text, strlen(text));
         g_string_append_c(json, '}');
     }
 }
@@ -49,11 +49,11 @@ void exec_show_log_layout(const struct node *node, GString *json)
 bool exec_show_message(struct bytes payload, GString *json)
 {
     size_t start = json->len;
-    if (!fields_are_valid(payload) || payload.data[0] != '{') {
+    if (!json_is_compact(payload) || payload.data[0] != '{') {
         return false;
     }
-    for (struct field field = {0}; fields_next(payload, &field);) {
-        if (!exec_is_named(&field, "type") && !exec_is_named(&field, "$")) {
+    for (struct json_item field = {0}; json_next(payload, &field);) {
+        if (!json_is_named(&field, "type") && !json_is_named(&field, "$")) {
             const char *name = (const char *)field.name.data - 1;
             g_string_append_c(json, json->len == start ? '{' : ',');
             g_string_append_len(json, name, (const char *)field.value.data + field.value.length - name);

@@ -45,7 +45,7 @@ static const char *refuse(const struct plugin *self, const char *verb, const str
 {
     g_autoptr(GString) said = g_string_new(NULL);
     const char *why = answer->problem != NULL ? answer->problem
-                      : exec_text(answer->last.values[KEY_FAIL], said)
+                      : json_read_text(answer->last.values[KEY_FAIL], said)
                           ? g_strdelimit(said->str, "\n", ' ')
                           : answer_quote("the program answers", answer->last.text);
     g_snprintf(unsaved, sizeof unsaved, "the state of %s cannot be %s: %s",

@@ -26,15 +26,15 @@ static char *read_list(const struct plugin_program *program, struct bytes table,
 {
     bool are_observations = g_str_equal(key, "observations");
     const char *pattern = are_observations ? "^" NAME "(\\((" NAME "(, ?" NAME "){0,5})?\\))?$" : "^" NAME "$";
-    struct bytes list = exec_member(table, key);
+    struct bytes list = json_member(table, key);
     g_autoptr(GString) all = g_string_new(" ");
     g_autoptr(GString) name = g_string_new(NULL);
     if (list.data != NULL && list.data[0] != '[') {
         refuse(program, key, "a list of names", list, error);
         return NULL;
     }
-    for (struct field field = {0}; list.data != NULL && fields_next(list, &field);) {
-        if (field.index == PROGRAM_NAMES_MAX || !exec_text(field.value, name) || !matches(pattern, name)) {
+    for (struct json_item field = {0}; list.data != NULL && json_next(list, &field);) {
+        if (field.index == PROGRAM_NAMES_MAX || !json_read_text(field.value, name) || !matches(pattern, name)) {
             refuse(program, key, "a list of at most 64 " NAME_RULE, field.value, error);
             return NULL;
         }
@@ -51,13 +51,13 @@ static char *read_list(const struct plugin_program *program, struct bytes table,
 
 static char *read_settings(const struct plugin_program *program, struct bytes table, GError **error)
 {
-    struct bytes settings = exec_member(table, "settings");
+    struct bytes settings = json_member(table, "settings");
     g_autoptr(GString) all = g_string_new(NULL);
     bool ok = settings.data == NULL || settings.data[0] == '{';
-    for (struct field field = {0}; ok && settings.data != NULL && fields_next(settings, &field);) {
+    for (struct json_item field = {0}; ok && settings.data != NULL && json_next(settings, &field);) {
         g_autoptr(GString) name = g_string_new_len((const char *)field.name.data, field.name.length);
         int64_t number = 0;
-        ok = matches("^" NAME "$", name) && exec_integer(field.value, &number);
+        ok = matches("^" NAME "$", name) && json_read_int(field.value, &number);
         g_string_append_printf(all, "%s=%" G_GINT64_FORMAT " ", name->str, number);
     }
     return ok || refuse(program, "settings", "an object of names and whole numbers", settings, error)
@@ -77,15 +77,15 @@ static unsigned read_abilities(const char *list)
 /* The record has the number of the file in place of its name. */
 static bool read_log_layout(struct exec_program *exec, struct bytes table, GError **error)
 {
-    struct bytes declared = exec_member(table, "log");
-    struct bytes file = exec_member(declared, "file");
+    struct bytes declared = json_member(table, "log");
+    struct bytes file = json_member(declared, "file");
     g_autoptr(GString) json = g_string_new(NULL);
     g_autoptr(GString) name = g_string_new(NULL);
     if (declared.data == NULL) {
         exec->log_layout = g_strdup("{}");
         return true;
     }
-    int number = exec_text(file, name) ? program_find(&exec->program->files, name->str) : -1;
+    int number = json_read_text(file, name) ? program_find(&exec->program->files, name->str) : -1;
     g_string_append_len(json, (const char *)declared.data, declared.length);
     if (number >= 0) {
         g_string_printf(name, "%d", number);
@@ -112,8 +112,8 @@ bool exec_read_table(struct exec_program *exec, struct plugin_program *program, 
         {"files", &protocol->files},   {"mistakes", &protocol->mistakes},
     };
     int64_t version = 0;
-    if (!exec_integer(exec_member(table, "zksim"), &version) || version != 1) {
-        return refuse(program, "zksim", "1, the only version that this zksim speaks", exec_member(table, "zksim"),
+    if (!json_read_int(json_member(table, "zksim"), &version) || version != 1) {
+        return refuse(program, "zksim", "1, the only version that this zksim speaks", json_member(table, "zksim"),
                       error);
     }
     for (size_t i = 0; i < G_N_ELEMENTS(lists); i++) {

@@ -294,7 +294,7 @@ static bool fields(GString *json, size_t start, bool are_variables)
 {
     require(take() == ENTRY_FIELDS);
     const char *text = take_optional();
-    if (text == NULL || !require(fields_are_valid(fields_of(playing.octets)) && (!are_variables || text[0] == '{'))) {
+    if (text == NULL || !require(json_is_compact(fields_of(playing.octets)) && (!are_variables || text[0] == '{'))) {
         return are_variables;
     }
     g_string_append(g_string_truncate(json, start), text);

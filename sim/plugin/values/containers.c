@@ -30,7 +30,7 @@ static void add_key(struct reader *reader, const struct type *type, const uint8_
     fields_print_value(
         key, (struct bytes){(const uint8_t *)reader->json->str + start, (int32_t)(reader->json->len - start)});
     g_string_append_c(key, ']');
-    fields_add_string(g_string_truncate(reader->json, start), key->str, key->len);
+    json_add_string(g_string_truncate(reader->json, start), key->str, key->len);
     g_string_append_c(reader->json, ':');
     g_string_free(key, TRUE);
 }
@@ -223,7 +223,7 @@ void container_add(struct reader *reader, const struct type *type, const uint8_t
         reader_add(reader, wrapped_in(type)->type, octets, type->size);
     } else if (!add_elements(reader, type, octets)) {
         char *name = g_strdup_printf("<%.*s>", (int)strcspn(type->name, "<"), type->name);
-        fields_add_string(reader->json, name, strlen(name));
+        json_add_string(reader->json, name, strlen(name));
         g_free(name);
     }
 }

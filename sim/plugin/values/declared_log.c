@@ -136,7 +136,7 @@ static void add_error(GString *json, struct bytes declared, const char *part, co
         text == NULL ? g_strdup("ZKSIM_REPLICATED_LOG needs .entries, the name of the variable that holds the log")
                      : g_strdup_printf("ZKSIM_REPLICATED_LOG has .%s = '%s', but %s", part, text, reason);
     g_string_append(json, "{\"error\":");
-    fields_add_string(json, line, strlen(line));
+    json_add_string(json, line, strlen(line));
     g_string_append_c(json, '}');
 }
 

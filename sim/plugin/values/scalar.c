@@ -122,7 +122,7 @@ void scalar_add_string(struct reader *reader, const uint8_t *octets, uint64_t le
     while (shown < length && shown > 0 && (octets[shown] & 0xc0) == 0x80) {
         shown--;
     }
-    fields_add_string(reader->json, (const char *)octets, shown);
+    json_add_string(reader->json, (const char *)octets, shown);
     if (shown < length) {
         g_string_insert(reader->json, (gssize)reader->json->len - 1, "...");
     }

@@ -15,7 +15,7 @@ static const struct type opaque = {.kind = TYPE_OPAQUE, .name = "", .alignment =
 const char *type_quote(const char *text)
 {
     GString *json = g_string_new(NULL);
-    fields_add_string(json, text, strlen(text));
+    json_add_string(json, text, strlen(text));
     const char *kept = g_intern_string(json->str);
     g_string_free(json, TRUE);
     return kept;

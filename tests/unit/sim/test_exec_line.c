@@ -35,7 +35,8 @@ static void check_spellings(void)
         struct exec_line line;
         spell(samples[i % G_N_ELEMENTS(samples)].text, NULL, plain);
         spell(samples[i % G_N_ELEMENTS(samples)].text, random, text);
-        CHECK(exec_line_compact(text->str, text->len, g_string_truncate(json, 0)) && g_string_equal(json, plain));
+        CHECK(json_is_object(json_parse(text->str, text->len, g_string_truncate(json, 0))) &&
+              g_string_equal(json, plain));
         CHECK(exec_line_read(fields_of(plain), &line) && line.kind == samples[i % G_N_ELEMENTS(samples)].kind);
     }
 }
@@ -68,18 +69,18 @@ static void check_values(void)
     g_autoptr(GString) text = g_string_new(NULL);
     g_autoptr(GString) json = g_string_new(NULL);
     int64_t number = 0;
-    CHECK(exec_integer(exec_bytes("-9223372036854775808"), &number) && number == INT64_MIN);
-    CHECK(!exec_integer(exec_bytes("9223372036854775808"), &number) && !exec_integer(exec_bytes("1.0"), &number));
-    CHECK(exec_text(exec_bytes("\"\\ud83d\\ude00\\ud83d\\/\\n\""), text));
+    CHECK(json_read_int(exec_bytes("-9223372036854775808"), &number) && number == INT64_MIN);
+    CHECK(!json_read_int(exec_bytes("9223372036854775808"), &number) && !json_read_int(exec_bytes("1.0"), &number));
+    CHECK(json_read_text(exec_bytes("\"\\ud83d\\ude00\\ud83d\\/\\n\""), text));
     CHECK(g_str_equal(text->str, "\xf0\x9f\x98\x80\xef\xbf\xbd/\n"));
-    CHECK(exec_octets(exec_bytes("\"\xc3\xa4\\u00e4\""), text) && g_str_equal(text->str, "\xe4\xe4"));
-    CHECK(!exec_octets(exec_bytes("\"\\u0100\""), text));
-    uint8_t all[256];
+    CHECK(json_read_bytes(exec_bytes("\"\xc3\xa4\\u00e4\""), text) && g_str_equal(text->str, "\xe4\xe4"));
+    CHECK(!json_read_bytes(exec_bytes("\"\\u0100\""), text));
+    char all[256];
     for (size_t i = 0; i < sizeof all; i++) {
-        all[i] = (uint8_t)i;
+        all[i] = (char)i;
     }
-    exec_add_octets(json, all, sizeof all);
-    CHECK(exec_octets(fields_of(json), text) && text->len == sizeof all && memcmp(text->str, all, sizeof all) == 0);
+    json_add_bytes(json, all, sizeof all);
+    CHECK(json_read_bytes(fields_of(json), text) && text->len == sizeof all && memcmp(text->str, all, sizeof all) == 0);
 }
 
 static void check_damage(void)

@@ -43,7 +43,7 @@ static void check_validity(void)
     for (int round = 0; round < 5000; round++) {
         static const char noise[] = "{}[]\",:\\0123-.eu";
         add_random_value(random, 0, g_string_truncate(json, 0));
-        CHECK(fields_are_valid(fields_of(json)));
+        CHECK(json_is_compact(fields_of(json)));
         json->str[g_rand_int_range(random, 0, (gint32)json->len)] =
             noise[g_rand_int_range(random, 0, sizeof noise - 1)];
         sqlite3_bind_text(ask, 1, json->str, -1, SQLITE_TRANSIENT);
@@ -51,16 +51,16 @@ static void check_validity(void)
         bool is_valid = sqlite3_column_int(ask, 0) == 1 && g_utf8_validate(json->str, -1, NULL);
         sqlite3_reset(ask);
         valid += is_valid;
-        disagreements += fields_are_valid(fields_of(json)) != is_valid;
+        disagreements += json_is_compact(fields_of(json)) != is_valid;
     }
     CHECK_INT(disagreements, 0);
     CHECK(valid > 100 && valid < 4000);
-    for (int depth = FIELDS_DEPTH_MAX; depth <= FIELDS_DEPTH_MAX + 1; depth++) {
+    for (int depth = JSON_DEPTH_MAX; depth <= JSON_DEPTH_MAX + 1; depth++) {
         g_string_assign(json, "1");
         for (int i = 0; i < depth; i++) {
             g_string_append_c(g_string_prepend_c(json, '['), ']');
         }
-        CHECK_INT(fields_are_valid(fields_of(json)), depth == FIELDS_DEPTH_MAX);
+        CHECK_INT(json_is_compact(fields_of(json)), depth == JSON_DEPTH_MAX);
     }
     sqlite3_finalize(ask);
     sqlite3_close(database);
@@ -115,7 +115,7 @@ static void check_text(void)
     CHECK_TEXT(out->str, "a=[LEADER \"7\" \"true\" \"x y\" <freed> \"\"] b={} d={[4]=0}");
     fields_cut(out, 0, 24);
     CHECK_TEXT(out->str, "a=[LEADER \"7\" \"true\" ...");
-    fields_add_string(g_string_truncate(out, 0), "\0\xff\xe2\x80\xae\x7f\xc3", 7);
+    json_add_string(g_string_truncate(out, 0), "\0\xff\xe2\x80\xae\x7f\xc3", 7);
     CHECK_TEXT(out->str, "\"\\u0000\xef\xbf\xbd\\u202e\\u007f\xef\xbf\xbd\"");
     g_string_free(out, TRUE);
 }

@@ -125,7 +125,7 @@ static void check_damage(void)
         int at = g_rand_int_range(random, 0, (gint32)out->len);
         out->str[at] = (char)g_rand_int_range(random, 0, round % 2 == 0 ? 256 : ENTRY_ZK_ASK + 1);
         garbled += is_garbled(stand_in_boot(out->str, out->len, variables));
-        CHECK(fields_are_valid(fields_of(variables)));
+        CHECK(json_is_compact(fields_of(variables)));
     }
     CHECK(garbled > 200 && garbled < 1800);
 }
