@@ -9,6 +9,7 @@ BUILD_PACKAGES := gcc,gcc,gcc,gcc,cc libc6-dev,glibc-devel,glibc,glibc-devel,std
     libgsasl-dev,libgsasl-devel,gsasl,libgsasl-devel,libgsasl.pc \
     libsqlite3-dev,sqlite-devel,sqlite,sqlite3-devel,sqlite3.pc \
     libdw-dev,elfutils-devel,libelf,libdw-devel,libdw.pc \
+    libseccomp-dev,libseccomp-devel,libseccomp,libseccomp-devel,libseccomp.pc \
     libarchive-dev,libarchive-devel,libarchive,libarchive-devel,archive.h \
     uthash-dev,uthash-devel,uthash,uthash-devel,uthash.h
 PLOT_PACKAGES := gnuplot-nox,gnuplot,gnuplot,gnuplot,gnuplot sqlite3,sqlite,sqlite,sqlite3,sqlite3
@@ -67,7 +68,7 @@ else
 PRECOMPILE := -Xclang -fno-pch-timestamp
 endif
 
-HOST_LIBRARIES := gio-2.0 gio-unix-2.0 gnutls libgsasl sqlite3 libdw
+HOST_LIBRARIES := gio-2.0 gio-unix-2.0 gnutls libgsasl sqlite3 libdw libseccomp
 # The oldest GLib that will do.  What a later one adds is a warning, and what it deprecates is none.
 GLIB_API := -DGLIB_VERSION_MIN_REQUIRED=GLIB_VERSION_2_70 -DGLIB_VERSION_MAX_ALLOWED=GLIB_VERSION_2_70
 # Each is asked for once, when it is first needed: set-up may still have to install pkg-config.

@@ -3,180 +3,128 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <glib.h>
-#include <linux/audit.h>
-#include <linux/filter.h>
 #include <linux/futex.h>
-#include <linux/seccomp.h>
+#include <seccomp.h>
 #include <signal.h>
-#include <stddef.h>
 #include <stdint.h>
 #include <sys/ioctl.h>
-#include <sys/prctl.h>
-#include <sys/syscall.h>
 #include <sys/time.h>
 #include <unistd.h>
 
-#if defined(__x86_64__)
-#define ARCHITECTURE AUDIT_ARCH_X86_64
-#elif defined(__aarch64__)
-#define ARCHITECTURE AUDIT_ARCH_AARCH64
+#if defined(__x86_64__) || defined(__aarch64__)
+#define KNOWS_PROCESSOR true
 #else
-#define ARCHITECTURE 0 /* the calls of another processor have not been tried */
+#define KNOWS_PROCESSOR false /* the calls of another processor have not been tried */
 #endif
 
 #define WRITING (O_ACCMODE | O_CREAT | O_TRUNC)
 #define STATUS_OF_SIGNAL 0x80U /* bubblewrap reports a signal so, and the process must not imitate that */
 
-/* A call is allowed if the low half of each named argument, masked, has its value. */
-struct conditional_call {
-    uint32_t number;
-    struct condition {
-        uint32_t argument, mask, value;
-    } conditions[2];
-};
+/* The kernel ignores the high half of these arguments, so the filter does too. */
+#define MASKED(argument, mask, value) SCMP_CMP(argument, SCMP_CMP_MASKED_EQ, (uint32_t)(mask), (uint32_t)(value))
+#define EQUAL(argument, value) MASKED(argument, UINT32_MAX, value)
 
-static const uint32_t plain_calls[] = {
-    SYS_read,
-    SYS_write,
-    SYS_pread64,
-    SYS_lseek,
-    SYS_close,
-    SYS_fstat,
-    SYS_newfstatat,
-    SYS_statx,
-    SYS_getdents64,
-    SYS_readlinkat,
-    SYS_faccessat,
-    SYS_getcwd,
-    SYS_mmap,
-    SYS_munmap,
-    SYS_mremap,
-    SYS_mprotect,
-    SYS_madvise,
-    SYS_mincore,
-    SYS_brk,
-    SYS_rt_sigaction,
-    SYS_rt_sigprocmask,
-    SYS_rt_sigreturn,
-    SYS_sigaltstack,
-    SYS_getpid,
-    SYS_gettid,
-    SYS_getuid,
-    SYS_geteuid,
-    SYS_getrandom,
-    SYS_getrusage,
-    SYS_getrlimit,
-    SYS_sysinfo,
-    SYS_clock_gettime,
-    SYS_gettimeofday,
-    SYS_sched_getaffinity,
-#ifdef __x86_64__
-    SYS_stat,
-    SYS_lstat,
-    SYS_readlink,
-    SYS_access,
-#endif
+/* libseccomp leaves out a call that this processor does not have. */
+static const int plain_calls[] = {
+    SCMP_SYS(read),
+    SCMP_SYS(write),
+    SCMP_SYS(pread64),
+    SCMP_SYS(lseek),
+    SCMP_SYS(close),
+    SCMP_SYS(fstat),
+    SCMP_SYS(newfstatat),
+    SCMP_SYS(statx),
+    SCMP_SYS(getdents64),
+    SCMP_SYS(readlinkat),
+    SCMP_SYS(faccessat),
+    SCMP_SYS(getcwd),
+    SCMP_SYS(mmap),
+    SCMP_SYS(munmap),
+    SCMP_SYS(mremap),
+    SCMP_SYS(mprotect),
+    SCMP_SYS(madvise),
+    SCMP_SYS(mincore),
+    SCMP_SYS(brk),
+    SCMP_SYS(rt_sigaction),
+    SCMP_SYS(rt_sigprocmask),
+    SCMP_SYS(rt_sigreturn),
+    SCMP_SYS(sigaltstack),
+    SCMP_SYS(getpid),
+    SCMP_SYS(gettid),
+    SCMP_SYS(getuid),
+    SCMP_SYS(geteuid),
+    SCMP_SYS(getrandom),
+    SCMP_SYS(getrusage),
+    SCMP_SYS(getrlimit),
+    SCMP_SYS(sysinfo),
+    SCMP_SYS(clock_gettime),
+    SCMP_SYS(gettimeofday),
+    SCMP_SYS(sched_getaffinity),
+    SCMP_SYS(stat),
+    SCMP_SYS(lstat),
+    SCMP_SYS(readlink),
+    SCMP_SYS(access),
 };
 
 /* The loader and Python need these to start. */
-static const uint32_t starting_calls[] = {
-    SYS_execve,
-    SYS_set_tid_address,
-    SYS_set_robust_list,
-    SYS_dup,
-    SYS_dup3,
-    SYS_getgid,
-    SYS_getegid,
-    SYS_uname,
-    SYS_clock_getres,
-#ifdef __x86_64__
-    SYS_arch_prctl,
-    SYS_dup2,
-#endif
+static const int starting_calls[] = {
+    SCMP_SYS(execve),
+    SCMP_SYS(set_tid_address),
+    SCMP_SYS(set_robust_list),
+    SCMP_SYS(dup),
+    SCMP_SYS(dup3),
+    SCMP_SYS(getgid),
+    SCMP_SYS(getegid),
+    SCMP_SYS(uname),
+    SCMP_SYS(clock_getres),
+    SCMP_SYS(arch_prctl),
+    SCMP_SYS(dup2),
 };
 
-static const struct conditional_call conditional_starting_calls[] = {
-    {SYS_fcntl, {{1, UINT32_MAX, F_DUPFD_CLOEXEC}}},
-    {SYS_ioctl, {{1, UINT32_MAX, FIOCLEX}}},
-    {SYS_ioctl, {{1, UINT32_MAX, FIONCLEX}}},
-};
-
-static void add(GArray *filter, uint16_t code, uint32_t value, uint8_t if_true, uint8_t if_false)
+static bool allow_all(scmp_filter_ctx filter, const int *calls, size_t count)
 {
-    struct sock_filter instruction = {code, if_true, if_false, value};
-    g_array_append_val(filter, instruction);
-}
-
-static void load(GArray *filter, size_t offset)
-{
-    add(filter, BPF_LD | BPF_W | BPF_ABS, (uint32_t)offset, 0, 0);
-}
-
-static void skip_unless(GArray *filter, uint32_t value, uint8_t instructions)
-{
-    add(filter, BPF_JMP | BPF_JEQ | BPF_K, value, 0, instructions);
-}
-
-static void decide(GArray *filter, uint32_t decision)
-{
-    add(filter, BPF_RET | BPF_K, decision, 0, 0);
-}
-
-static void add_conditional(GArray *filter, const struct conditional_call *call)
-{
-    const uint8_t per_condition = 3;
-    uint8_t rest = (uint8_t)(G_N_ELEMENTS(call->conditions) * per_condition + 1);
-    load(filter, offsetof(struct seccomp_data, nr));
-    skip_unless(filter, call->number, rest);
-    for (size_t i = 0; i < G_N_ELEMENTS(call->conditions); i++) {
-        const struct condition *condition = &call->conditions[i];
-        rest -= per_condition;
-        load(filter, offsetof(struct seccomp_data, args) + condition->argument * sizeof(uint64_t));
-        add(filter, BPF_ALU | BPF_AND | BPF_K, condition->mask, 0, 0);
-        skip_unless(filter, condition->value, rest);
+    bool ok = true;
+    for (size_t i = 0; ok && i < count; i++) {
+        ok = seccomp_rule_add(filter, SCMP_ACT_ALLOW, calls[i], 0) == 0;
     }
-    decide(filter, SECCOMP_RET_ALLOW);
+    return ok;
 }
 
-static void add_plain(GArray *filter, const uint32_t *calls, size_t count)
+static bool allow_if(scmp_filter_ctx filter, int call, struct scmp_arg_cmp condition)
 {
-    load(filter, offsetof(struct seccomp_data, nr));
-    for (size_t i = 0; i < count; i++) {
-        skip_unless(filter, calls[i], 1);
-        decide(filter, SECCOMP_RET_ALLOW);
-    }
+    return seccomp_rule_add(filter, SCMP_ACT_ALLOW, call, 1, condition) == 0;
+}
+
+static bool allow_running(scmp_filter_ctx filter)
+{
+    return allow_all(filter, plain_calls, G_N_ELEMENTS(plain_calls)) &&
+           allow_if(filter, SCMP_SYS(openat), MASKED(2, WRITING, 0)) &&
+           allow_if(filter, SCMP_SYS(open), MASKED(1, WRITING, 0)) &&
+           allow_if(filter, SCMP_SYS(fcntl),
+                    MASKED(1, ~3U, 0)) && /* up to F_GETFL; later commands can signal or wait */
+           allow_if(filter, SCMP_SYS(futex), MASKED(1, FUTEX_CMD_MASK, FUTEX_WAKE)) &&
+           allow_if(filter, SCMP_SYS(setitimer), EQUAL(0, ITIMER_VIRTUAL)) &&
+           allow_if(filter, SCMP_SYS(prlimit64), EQUAL(0, 0)) &&
+           allow_if(filter, SCMP_SYS(exit_group), MASKED(0, STATUS_OF_SIGNAL, 0)) &&
+           seccomp_rule_add(filter, SCMP_ACT_ALLOW, SCMP_SYS(tgkill), 2, EQUAL(0, getpid()), EQUAL(2, SIGABRT)) == 0;
+}
+
+static bool allow_starting(scmp_filter_ctx filter)
+{
+    return allow_all(filter, starting_calls, G_N_ELEMENTS(starting_calls)) &&
+           allow_if(filter, SCMP_SYS(fcntl), EQUAL(1, F_DUPFD_CLOEXEC)) &&
+           allow_if(filter, SCMP_SYS(ioctl), EQUAL(1, FIOCLEX)) &&
+           allow_if(filter, SCMP_SYS(ioctl), EQUAL(1, FIONCLEX));
 }
 
 bool system_calls_restrict(bool may_execute)
 {
-    const struct conditional_call conditional_calls[] = {
-        {SYS_openat, {{2, WRITING, 0}}},
-#ifdef __x86_64__
-        {SYS_open, {{1, WRITING, 0}}},
-#endif
-        {SYS_fcntl, {{1, ~3U, 0}}}, /* up to F_GETFL; later commands can signal or wait */
-        {SYS_futex, {{1, (uint32_t)FUTEX_CMD_MASK, FUTEX_WAKE}}},
-        {SYS_setitimer, {{0, UINT32_MAX, ITIMER_VIRTUAL}}},
-        {SYS_prlimit64, {{0, UINT32_MAX, 0}}},
-        {SYS_tgkill, {{0, UINT32_MAX, (uint32_t)getpid()}, {2, UINT32_MAX, SIGABRT}}},
-        {SYS_exit_group, {{0, STATUS_OF_SIGNAL, 0}}},
-    };
-    g_autoptr(GArray) filter = g_array_new(FALSE, FALSE, sizeof(struct sock_filter));
-    load(filter, offsetof(struct seccomp_data, arch));
-    add(filter, BPF_JMP | BPF_JEQ | BPF_K, ARCHITECTURE, 1, 0);
-    decide(filter, SECCOMP_RET_KILL_PROCESS);
-    add_plain(filter, plain_calls, G_N_ELEMENTS(plain_calls));
-    if (may_execute) {
-        add_plain(filter, starting_calls, G_N_ELEMENTS(starting_calls));
-        for (size_t i = 0; i < G_N_ELEMENTS(conditional_starting_calls); i++) {
-            add_conditional(filter, &conditional_starting_calls[i]);
-        }
+    scmp_filter_ctx filter = KNOWS_PROCESSOR ? seccomp_init(SCMP_ACT_ERRNO(EPERM)) : NULL;
+    if (filter == NULL) {
+        return false;
     }
-    for (size_t i = 0; i < G_N_ELEMENTS(conditional_calls); i++) {
-        add_conditional(filter, &conditional_calls[i]);
-    }
-    decide(filter, SECCOMP_RET_ERRNO | EPERM);
-    const struct sock_fprog program = {(unsigned short)filter->len, &g_array_index(filter, struct sock_filter, 0)};
-    return ARCHITECTURE != 0 && prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&
-           prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) == 0;
+    bool ok = seccomp_attr_set(filter, SCMP_FLTATR_ACT_BADARCH, SCMP_ACT_KILL_PROCESS) == 0 && allow_running(filter) &&
+              (!may_execute || allow_starting(filter)) && seccomp_load(filter) == 0;
+    seccomp_release(filter);
+    return ok;
 }
