@@ -34,6 +34,9 @@ want 0 'digest 5a07c1483577565d' zksim check history-gossip.db
 also 'sometimes learned count>0'
 want 0 '(duplicate) elements=6' zksim show --variables history-gossip.db
 also 'ever_known=2 known=2'
+want 0 'digest abe1c4b06847d27f' zksim check history-3a27bab4.db
+want 0 'clock-jump server 1 30..31s' zksim show --timeline history-3a27bab4.db
+want 0 '' zksim plot clocks history-3a27bab4.db -o clocks.svg
 
 # schedules: the same guarantee breaks, or the same moves are made
 want 0 'ac-agreement is violated' zksim replay found.schedule
@@ -54,6 +57,7 @@ want 1 'violated committed-never-truncated' zksim run shrunk-0951bb3e.scn --regr
 also 'with simulation 2'
 want '0|1' 'digest' zksim run shrunk-37d30921.scn
 want '0|1' 'digest' zksim run shrunk-10085f75.scn
+want '0|1' 'digest' zksim run shrunk-3a27bab4.scn
 want 0 'is violated' zksim run failures/blackout-4-linearizable-writes/shrunk.scn
 want 1 'linearizable-writes is violated' zksim check failures/blackout-4-linearizable-writes/history.db
 want 1 'linearizable-writes is violated' bash failures/blackout-4-linearizable-writes/command.txt
@@ -65,6 +69,7 @@ also 'digest 24eb60eaa72ebacc'
 want 1 'digest 5d065efa06fbd72b' zksim merge shard-0951bb3e.json
 want 1 '6 runs, 4 not as expected' zksim merge shard-1.0-1.json shard-1.0-2.json shard-0951bb3e.json
 want 1 'digest 5d065efa06fbd72b' zksim merge shard-37d30921.json
+want 1 'digest 5d065efa06fbd72b' zksim merge shard-3a27bab4.json
 
 # disks
 want 0 'as expected' zksim run ../scn/small.scn --seed 3 --load-disks disks

@@ -4,7 +4,7 @@
 . "$(dirname "$0")/../common.sh"
 cd "$compat/words" || exit 2
 
-for scenario in faults targets observations messages guarantees flaws statements chaos scripts 37d30921 10085f75 commit-2pc commit-3pc commit-quorum commit-zookeeper; do
+for scenario in faults targets observations messages guarantees flaws statements chaos scripts 37d30921 10085f75 3a27bab4 ensemble commit-2pc commit-3pc commit-quorum commit-zookeeper; do
     want '0|1' 'digest' zksim run ./$scenario.scn
 done
 want '0|1' 'distinct' zksim explore ./explore.scn
@@ -22,3 +22,7 @@ while read -r workload; do
 done < workloads.txt
 mapfile -t flaws < <(sed -n 's/^flaw /--flaw=/p' names.txt)
 want '0|1' 'digest' zksim run "$scratch/nothing.scn" "${flaws[@]}"
+while read -ra pairs; do
+    want '0|1' 'digest' zksim run "$scratch/nothing.scn" "${pairs[@]/#/--set=}"
+done < spellings.txt
+want '0|1' 'digest' zksim run "$compat/samples/faults.scn"
