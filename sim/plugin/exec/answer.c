@@ -66,15 +66,16 @@ static const char *describe_end(struct exec_child *child)
 
 static const char *describe(struct exec_child *child, enum exec_child_event event)
 {
-    answer.is_endless = event == CHILD_BUSY;
-    if (event == CHILD_FORBIDDEN) {
+    answer.is_endless = event == EXEC_CHILD_BUSY;
+    if (event == EXEC_CHILD_FORBIDDEN) {
         return supervisor_look(child);
     }
-    return event == CHILD_ENDED    ? describe_end(child)
-           : event == CHILD_BUSY   ? "does not return"
-           : event == CHILD_ASLEEP ? "the program waits and does not answer; it has to write its last line, such as "
-                                     "{\"done\":true}, with a newline, and flush its output"
-                                   : "the program writes more than 64 MiB in one step";
+    return event == EXEC_CHILD_ENDED  ? describe_end(child)
+           : event == EXEC_CHILD_BUSY ? "does not return"
+           : event == EXEC_CHILD_ASLEEP
+               ? "the program waits and does not answer; it has to write its last line, such as "
+                 "{\"done\":true}, with a newline, and flush its output"
+               : "the program writes more than 64 MiB in one step";
 }
 
 /* ---- lines ---- */
@@ -86,7 +87,7 @@ static const char *take_line(struct exec_child *child)
     size_t length = 0;
     do {
         enum exec_child_event event = exec_child_receive(child, &text, &length);
-        if (event != CHILD_LINE) {
+        if (event != EXEC_CHILD_LINE) {
             return describe(child, event);
         }
     } while (length == 0 || (length == 1 && *text == '\r'));
@@ -135,7 +136,7 @@ static const char *take_lines(struct exec_child *child, exec_replier *reply, voi
             exec_child_send(child, (const char *)value.data, bytes_size(value));
         }
     }
-    return describe(child, CHILD_BUSY);
+    return describe(child, EXEC_CHILD_BUSY);
 }
 
 /* The program may be waiting for a reply, or be in the middle of a line.  Then it is stopped without a place. */

@@ -2,7 +2,7 @@
 #ifndef SIM_PLUGIN_EXEC_EXEC_INTERNAL_H
 #define SIM_PLUGIN_EXEC_EXEC_INTERNAL_H
 
-#include "sim/plugin/exec/child.h"
+#include "sim/plugin/exec/exec_child.h"
 #include "sim/plugin/exec/line.h"
 #include "sim/plugin/plugin_internal.h"
 

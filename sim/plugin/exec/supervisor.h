@@ -3,7 +3,7 @@
 #define SIM_PLUGIN_EXEC_SUPERVISOR_H
 
 #include "protocol/base/types.h"
-#include "sim/plugin/exec/child.h"
+#include "sim/plugin/exec/exec_child.h"
 
 struct journal;
 struct plugin;

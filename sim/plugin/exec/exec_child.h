@@ -1,10 +1,10 @@
-/* child.h -- Exchanges lines with the process of an external program, within limits of time and size.
+/* exec_child.h -- Exchanges lines with the process of an external program, within limits of time and size.
  *
  * Time is CPU time, or time in which all of the program's threads sleep.  So a busy machine reaches no limit.  A copy
  * of zksim that fork() has made has no child until it starts its own.
  */
-#ifndef SIM_PLUGIN_EXEC_CHILD_H
-#define SIM_PLUGIN_EXEC_CHILD_H
+#ifndef SIM_PLUGIN_EXEC_EXEC_CHILD_H
+#define SIM_PLUGIN_EXEC_EXEC_CHILD_H
 
 #include <glib.h>
 #include <stdbool.h>
@@ -12,7 +12,7 @@
 
 #include "sim/plugin/exec/keeper.h"
 
-#define CHILD_OCTETS_MAX ((size_t)64 << 20) /* in one answer, the standard error included */
+#define EXEC_CHILD_OCTETS_MAX ((size_t)64 << 20) /* in one answer, the standard error included */
 
 struct exec_child_limits {
     int cpu_ms, asleep_ms;
@@ -36,12 +36,12 @@ struct exec_child {
 };
 
 enum exec_child_event {
-    CHILD_LINE,
-    CHILD_ENDED, /* it has closed its standard output */
-    CHILD_BUSY,
-    CHILD_ASLEEP,
-    CHILD_TOO_MUCH,
-    CHILD_FORBIDDEN, /* supervisor.h */
+    EXEC_CHILD_LINE,
+    EXEC_CHILD_ENDED, /* it has closed its standard output */
+    EXEC_CHILD_BUSY,
+    EXEC_CHILD_ASLEEP,
+    EXEC_CHILD_TOO_MUCH,
+    EXEC_CHILD_FORBIDDEN, /* supervisor.h */
 };
 
 /* `child` stays where it is until zksim ends.  Returns false with errno. */

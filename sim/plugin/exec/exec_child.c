@@ -1,5 +1,5 @@
 #define _GNU_SOURCE /* pipe2() */ /* NOLINT(bugprone-reserved-identifier,readability-identifier-naming) */
-#include "sim/plugin/exec/child.h"
+#include "sim/plugin/exec/exec_child.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -118,7 +118,7 @@ static bool read_into(struct exec_child *child, int *file, GString *text)
 
 static void read_errors(struct exec_child *child)
 {
-    while (child->octets <= CHILD_OCTETS_MAX && read_into(child, &child->error, child->errors)) {
+    while (child->octets <= EXEC_CHILD_OCTETS_MAX && read_into(child, &child->error, child->errors)) {
     }
 }
 
@@ -176,22 +176,22 @@ void exec_child_send(struct exec_child *child, const char *text, size_t length)
 /* Reading /proc takes longer than most steps do, so the CPU time counts from the first look. */
 static enum exec_child_event check_limits(struct exec_child *child)
 {
-    if (child->octets > CHILD_OCTETS_MAX) {
-        return CHILD_TOO_MUCH;
+    if (child->octets > EXEC_CHILD_OCTETS_MAX) {
+        return EXEC_CHILD_TOO_MUCH;
     }
     if (supervisor_look(child) != NULL) {
-        return CHILD_FORBIDDEN;
+        return EXEC_CHILD_FORBIDDEN;
     }
     if (g_get_monotonic_time() < child->next_look_us) {
-        return CHILD_LINE;
+        return EXEC_CHILD_LINE;
     }
     struct activity activity = descendants_activity(child->keeper);
     child->next_look_us = g_get_monotonic_time() + LOOK_MS * G_TIME_SPAN_MILLISECOND;
     child->first_cpu_ms = child->first_cpu_ms < 0 ? activity.cpu_ms : child->first_cpu_ms;
     child->asleep_ms += activity.is_asleep ? LOOK_MS : 0;
-    return activity.cpu_ms - child->first_cpu_ms >= child->limits.cpu_ms ? CHILD_BUSY
-           : child->asleep_ms >= child->limits.asleep_ms                 ? CHILD_ASLEEP
-                                                                         : CHILD_LINE;
+    return activity.cpu_ms - child->first_cpu_ms >= child->limits.cpu_ms ? EXEC_CHILD_BUSY
+           : child->asleep_ms >= child->limits.asleep_ms                 ? EXEC_CHILD_ASLEEP
+                                                                         : EXEC_CHILD_LINE;
 }
 
 static void wait_for_more(struct exec_child *child)
@@ -221,10 +221,10 @@ enum exec_child_event exec_child_receive(struct exec_child *child, char **line, 
             *line = received->str + child->taken;
             *length = (size_t)(end - *line);
             child->taken = child->searched = child->taken + *length + 1;
-            return CHILD_LINE;
+            return EXEC_CHILD_LINE;
         }
-        enum exec_child_event event = child->output < 0 ? CHILD_ENDED : check_limits(child);
-        if (event != CHILD_LINE) {
+        enum exec_child_event event = child->output < 0 ? EXEC_CHILD_ENDED : check_limits(child);
+        if (event != EXEC_CHILD_LINE) {
             return event;
         }
         wait_for_more(child);
