@@ -15,6 +15,7 @@
 #include "sim/cmd/labs/sandbox/judge.h"
 #include "sim/cmd/labs/sandbox/runner_main.h"
 #include "sim/host/installed.h"
+#include "sim/host/parent.h"
 #include "sim/host/terminal.h"
 #include "sim/plugin/contain.h"
 #include "sim/plugin/exec/exec.h"
@@ -67,7 +68,7 @@ static void fatal_message(const char *domain, GLogLevelFlags level, const char *
     (void)domain;
     (void)level;
     (void)unused;
-    host_machine_failed(message);
+    host_machine_failed(strstr(message, "failed to allocate") != NULL ? ENSURE_MEMORY : message);
 }
 
 /* ---- a broken invariant: a mistake in zksim itself -------------------------------------------------------------- */
@@ -81,8 +82,10 @@ void ensure_failed(const char *condition, const char *file, int line)
         fprintf(stderr, "zksim: %s\n", condition);
         _exit(STATUS_USAGE);
     }
-    fprintf(stderr, "zksim: internal error: %s:%d: '%s' does not hold. This is a bug in zksim.\n", file, line,
-            condition);
+    char broken[CHILD_REASON_MAX];
+    snprintf(broken, sizeof broken, "%s:%d: '%s' does not hold", file, line, condition);
+    parent_report(CHILD_INTERNAL_ERROR, broken);
+    fprintf(stderr, "zksim: internal error: %s. This is a bug in zksim.\n", broken);
     char *repeat = repeat_of_running();
     if (repeat != NULL) {
         fprintf(stderr, "zksim: while running: %s\n", repeat);
@@ -182,6 +185,8 @@ static void require_room_for_stack(void)
 
 int main(int argc, char **argv)
 {
+    parent_find();
+    host_keep_statuses();
     require_room_for_stack();
     claim_stack();
     keep_standard_files_apart();

@@ -1,15 +1,8 @@
-/* budget.h -- Reads the limits of time and memory that a command is given, and measures the CPU time that it used. */
+/* budget.h -- Measures the CPU time that a command used. */
 #ifndef SIM_HOST_BUDGET_H
 #define SIM_HOST_BUDGET_H
 
 #include <sys/resource.h>
-
-#include <glib.h>
-
-#include "sim/words/quantity.h"
-
-/* Reads a quantity above 0.  If `text` is NULL, `value` stays as it is. */
-bool budget_parse(const char *option, const char *text, enum quantity quantity, int64_t *value, GError **error);
 
 double budget_cpu_seconds(const struct rusage *used);
 

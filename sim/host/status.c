@@ -3,12 +3,24 @@
 #include <signal.h>
 #include <stdbool.h>
 #include <stdio.h>
+#include <string.h>
 #include <sys/prctl.h>
 #include <unistd.h>
+
+#include "protocol/base/ensure.h"
+#include "sim/host/parent.h"
 
 G_DEFINE_QUARK(zksim - usage - error, usage_error)
 
 static bool is_worker;
+
+void host_keep_statuses(void)
+{
+    struct sigaction action;
+    if (sigaction(SIGCHLD, NULL, &action) == 0 && action.sa_handler == SIG_IGN) {
+        signal(SIGCHLD, SIG_DFL);
+    }
+}
 
 void host_be_worker(pid_t parent)
 {
@@ -24,6 +36,7 @@ void host_be_worker(pid_t parent)
 
 void host_machine_failed(const char *what)
 {
+    parent_report(strcmp(what, ENSURE_MEMORY) == 0 ? CHILD_NO_MEMORY : CHILD_NO_RESOURCE, what);
     if (is_worker) {
         _exit(STATUS_WORKER_MACHINE);
     }

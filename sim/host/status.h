@@ -17,6 +17,9 @@ enum exit_status {
 #define USAGE_ERROR usage_error_quark()
 GQuark usage_error_quark(void);
 
+/* If the caller of zksim ignores SIGCHLD, the system discards the statuses of children.  This undoes that. */
+void host_keep_statuses(void);
+
 /* For a new process that works for its parent: it ends with it, and leaves interrupts to it. */
 void host_be_worker(pid_t parent);
 

@@ -64,6 +64,7 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
 
         may["checker/runs"] = may["checker/timeline"] = may["checker/timeline/logs"] = "below"
         may["checker/expect"] = may["checker/debug"] = "below checker/runs"
+        may["checker/campaign"] = "below"
 
         may["plots/bars"] = may["plots/diagram"] = may["plots/gnuplot"] = "below"
         may["plots/slide"] = may["plots/story"] = "below plots/diagram"

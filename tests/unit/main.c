@@ -25,7 +25,9 @@ extern const struct test_suite test_suite_arena;
 extern const struct test_suite test_suite_capture_quorum;
 extern const struct test_suite test_suite_capture_replay;
 extern const struct test_suite test_suite_captures;
+extern const struct test_suite test_suite_campaign;
 extern const struct test_suite test_suite_chaos;
+extern const struct test_suite test_suite_child;
 extern const struct test_suite test_suite_settling;
 extern const struct test_suite test_suite_client;
 extern const struct test_suite test_suite_client_scenarios;
@@ -122,6 +124,8 @@ static const struct test_suite *const suites[] = {
     &test_suite_activation,
     &test_suite_capture_quorum,
     &test_suite_arena,         &test_suite_capture_replay, &test_suite_captures,      &test_suite_chaos,    &test_suite_client, &test_suite_client_scenarios,
+    &test_suite_campaign,
+    &test_suite_child,
     &test_suite_client_port,
     &test_suite_membership,
     &test_suite_server_check,

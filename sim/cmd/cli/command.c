@@ -118,6 +118,13 @@ bool command_parse(int *argc, char ***argv, const char *arguments, const char *s
     add_sanitize_option(context, name, &sanitizes);
     g_option_context_add_main_entries(context, help_entries, NULL);
     g_set_prgname(program);
+    static char **split; /* The caller uses the remaining arguments until the program ends. */
+    for (const GOptionEntry *entry = entries; entry->long_name != NULL; entry++) {
+        if (entry->short_name == 'j') {
+            g_free(split);
+            *argv = split = command_split_short_option(argc, *argv);
+        }
+    }
     GError *error = NULL;
     bool ok = g_option_context_parse(context, argc, argv, &error);
     if (sanitizes) {

@@ -10,6 +10,8 @@
 
 #include <glib.h>
 
+#define child_free compared_child_free /* sim/host/child.h has this name too */
+
 enum child_state {
     CHILD_RUNS,
     CHILD_ENDED,

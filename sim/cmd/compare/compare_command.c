@@ -2,6 +2,7 @@
 #include "checker/runs/choice.h"
 #include "checker/runs/scenario_files.h"
 #include "sim/cmd/cli/command.h"
+#include "sim/cmd/cli/limit_options.h"
 #include "sim/cmd/cli/seeds.h"
 #include "sim/cmd/compare/compare.h"
 #include "sim/host/budget.h"

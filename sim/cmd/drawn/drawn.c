@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sim/cmd/cli/limit_options.h"
 #include "sim/cmd/cli/seeds.h"
 #include "sim/cmd/drawn/findings.h"
 #include "sim/cmd/drawn/pool.h"
@@ -101,9 +102,9 @@ static int sweep(const struct order *order, const struct trial_options *options)
     struct findings findings = {.options = options, .folder = order->folder, .shrinks = !order->no_shrink};
     int64_t began_us = g_get_monotonic_time();
     interrupt_heed();
-    struct pool *pool = pool_new(options, budget.seeds, budget.jobs);
+    struct pool *pool = drawn_pool_new(options, budget.seeds, budget.jobs);
     for (bool goes_on = true; goes_on && findings.seeds < budget.seeds.count;) {
-        struct growth *growth = pool_next(pool);
+        struct growth *growth = drawn_pool_next(pool);
         if (growth != NULL && growth->trial.end >= TRIAL_REFUSED) {
             terminal_progress_end();
         }
@@ -113,7 +114,7 @@ static int sweep(const struct order *order, const struct trial_options *options)
         goes_on = goes_on && (findings.count == 0 || order->keep_going) && !(is_late && findings.seeds > 0) &&
                   interrupt_came() == 0 && ferror(stdout) == 0;
     }
-    pool_free(pool);
+    drawn_pool_free(pool);
     terminal_progress_end();
     if (error != NULL) {
         return command_fail(error);

@@ -25,7 +25,7 @@ struct pool {
     struct growth *results; /* a ring in shared memory */
 };
 
-struct pool *pool_new(const struct trial_options *options, struct seed_series seeds, unsigned jobs)
+struct pool *drawn_pool_new(const struct trial_options *options, struct seed_series seeds, unsigned jobs)
 {
     struct pool *pool = g_new0(struct pool, 1);
     pool->options = options;
@@ -79,7 +79,7 @@ static bool is_ready(const struct pool *pool)
     return pool->returned < pool->started;
 }
 
-struct growth *pool_next(struct pool *pool)
+struct growth *drawn_pool_next(struct pool *pool)
 {
     for (unsigned i = 0; i < pool->job_count; i++) {
         if (pool->jobs[i].process == 0 && pool->started < MIN(pool->seeds.count, pool->returned + pool->capacity)) {
@@ -95,7 +95,7 @@ struct growth *pool_next(struct pool *pool)
     return is_ready(pool) ? &pool->results[pool->returned++ % pool->capacity] : NULL;
 }
 
-void pool_free(struct pool *pool)
+void drawn_pool_free(struct pool *pool)
 {
     for (unsigned i = 0; i < pool->job_count; i++) {
         if (pool->jobs[i].process != 0) {

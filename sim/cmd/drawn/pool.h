@@ -13,12 +13,12 @@ struct seed_series {
 
 struct pool;
 
-struct pool *pool_new(const struct trial_options *options, struct seed_series seeds, unsigned jobs);
+struct pool *drawn_pool_new(const struct trial_options *options, struct seed_series seeds, unsigned jobs);
 
 /* Returns the result of the next seed, which is valid until the next call.  NULL if it is not there within a moment. */
-struct growth *pool_next(struct pool *pool);
+struct growth *drawn_pool_next(struct pool *pool);
 
 /* Kills the processes that still run. */
-void pool_free(struct pool *pool);
+void drawn_pool_free(struct pool *pool);
 
 #endif

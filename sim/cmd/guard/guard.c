@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "checker/runs/choice.h"
+#include "sim/cmd/cli/limit_options.h"
 #include "sim/host/budget.h"
 #include "sim/host/installed.h"
 #include "sim/host/interrupt.h"

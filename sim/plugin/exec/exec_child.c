@@ -10,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "sim/host/parent.h"
 #include "sim/plugin/exec/descendants.h"
 #include "sim/plugin/exec/exec.h"
 #include "sim/plugin/exec/supervisor.h"
@@ -61,6 +62,7 @@ static void enlist(struct exec_child *child)
         children = g_ptr_array_new();
         pthread_atfork(NULL, NULL, forget_all);
         atexit(exec_stop_all);
+        parent_at_leave(exec_stop_all);
     }
     g_ptr_array_add(children, child);
     child->input = child->input_reader = child->output = child->error = -1;

@@ -1,0 +1,137 @@
+#include "checker/campaign/campaign.h"
+
+#include <string.h>
+
+#include "protocol/base/ensure.h"
+#include "sim/host/interrupt.h"
+#include "sim/host/terminal.h"
+
+#define AHEAD_PER_JOB 256U /* While one seed is slow, each other job may finish so many. */
+
+/* ---- tasks ---- */
+
+uint64_t campaign_count(const struct campaign_seeds *seeds)
+{
+    ensure(seeds->first <= seeds->last && seeds->shard <= seeds->shards);
+    uint64_t all = (seeds->last - seeds->first + 1) * MAX(seeds->subjects, 1);
+    return seeds->shards == 0 ? all : (all + seeds->shards - seeds->shard) / seeds->shards;
+}
+
+static bool choose(const struct campaign *campaign, struct campaign_task *task)
+{
+    const struct campaign_seeds *seeds = &campaign->seeds;
+    *task = (struct campaign_task){.number = campaign->begun, .count = 1};
+    if (campaign->choose != NULL) {
+        return campaign->choose(campaign->self, task);
+    }
+    uint64_t per_subject = seeds->last - seeds->first + 1;
+    task->number = seeds->shards == 0 ? task->number : task->number * seeds->shards + seeds->shard - 1;
+    task->subject = (uint32_t)(task->number / per_subject);
+    task->seed = seeds->first + task->number % per_subject;
+    return campaign->begun < campaign->due;
+}
+
+static void work(void *self, const void *task, GString *answer)
+{
+    const struct campaign *campaign = self;
+    campaign->work(campaign->self, task, answer);
+}
+
+/* Returns whether any result is still to come. */
+static bool begin_tasks(struct campaign *campaign, struct worker_pool *pool)
+{
+    for (struct campaign_task task; pool_has_room(pool) && choose(campaign, &task); campaign->begun++) {
+        if (campaign->work != NULL) {
+            pool_ask(pool, &task, sizeof task);
+        } else {
+            pool_add(pool, campaign->execute(campaign->self, &task), &task, sizeof task);
+        }
+    }
+    return !pool_is_empty(pool);
+}
+
+/* ---- results ---- */
+
+void campaign_end(struct campaign *campaign, enum campaign_end end, const char *format, ...)
+{
+    ensure(end != CAMPAIGN_COMPLETE);
+    if (campaign->end == CAMPAIGN_COMPLETE || (end == CAMPAIGN_MACHINE_FAILED && campaign->end != end)) {
+        va_list values;
+        va_start(values, format);
+        campaign->end = end;
+        g_vsnprintf(campaign->reason, sizeof campaign->reason, format, values);
+        va_end(values);
+    }
+}
+
+static void take(struct campaign *campaign, const struct pool_result *result)
+{
+    const struct campaign_task *task = result->question;
+    enum campaign_verdict verdict = campaign->take(campaign->self, task, result);
+    campaign->done += verdict != CAMPAIGN_NO_RESULT;
+    campaign->failed += verdict == CAMPAIGN_FAILED;
+    if (!campaign->survives_machine && result->answer == NULL && child_machine_failed(result->child)) {
+        campaign_end(campaign, CAMPAIGN_MACHINE_FAILED, "seed %" G_GUINT64_FORMAT ": %s", task->seed,
+                     result->child->reason);
+    }
+}
+
+static void take_rest(struct campaign *campaign, struct worker_pool *pool)
+{
+    for (pool_stop(pool); !pool_is_empty(pool);) {
+        const struct pool_result *result = pool_next(pool);
+        if (result->answer != NULL || result->child->end != CHILD_STOPPED || campaign->execute != NULL) {
+            take(campaign, result);
+        }
+    }
+}
+
+double campaign_seconds(const struct campaign *campaign)
+{
+    return (double)(g_get_monotonic_time() - campaign->started_us) / 1e6;
+}
+
+static bool goes_on(struct campaign *campaign)
+{
+    if (interrupt_came() != 0) {
+        campaign_end(campaign, CAMPAIGN_INTERRUPTED, "interrupted (%s)", strsignal(interrupt_came()));
+    } else if (campaign->budget_ns != 0 && campaign->done > 0 && campaign->done != campaign->due &&
+               campaign_seconds(campaign) * 1e9 >= (double)campaign->budget_ns) {
+        campaign_end(campaign, CAMPAIGN_OUT_OF_TIME, "the time was over");
+    }
+    return campaign->end == CAMPAIGN_COMPLETE;
+}
+
+void campaign_run(struct campaign *campaign)
+{
+    ensure((campaign->work == NULL) != (campaign->execute == NULL) && campaign->begun == 0);
+    struct worker_pool *pool = pool_new(&(struct pool_options){
+        .jobs = campaign->jobs,
+        .ahead = campaign->choose == NULL ? campaign->jobs * AHEAD_PER_JOB : 0,
+        .is_unordered = campaign->choose != NULL,
+        .hurries_machine = !campaign->survives_machine,
+        .work = work,
+        .self = campaign,
+        .workers_last = campaign->work != NULL && !campaign->forks_anew,
+    });
+    campaign->due = campaign->choose == NULL ? campaign_count(&campaign->seeds) : 0;
+    campaign->started_us = g_get_monotonic_time();
+    while (goes_on(campaign) && begin_tasks(campaign, pool)) {
+        const struct pool_result *result = pool_next(pool);
+        if (result != NULL) {
+            take(campaign, result);
+        }
+        if (campaign->progress != NULL) {
+            campaign->progress(campaign->self);
+        }
+    }
+    if (campaign->takes_rest) {
+        take_rest(campaign, pool);
+    }
+    pool_free(pool);
+    terminal_progress_end();
+    campaign->due = campaign->choose != NULL  ? campaign->begun
+                    : campaign->seeds.is_open ? campaign->done
+                                              : campaign->due;
+    ensure(campaign->failed <= campaign->done && campaign->done <= campaign->due);
+}

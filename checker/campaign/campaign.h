@@ -1,0 +1,80 @@
+/* campaign.h -- Runs many seeds in child processes, and knows what was left out and why.
+ *
+ * The tasks are every subject, such as a scenario, with every seed.  They are dealt out to the shards in turn.  Their
+ * results arrive in order, so nothing depends on the number of jobs.  An interrupt (interrupt.h) ends the campaign.
+ */
+#ifndef CHECKER_CAMPAIGN_CAMPAIGN_H
+#define CHECKER_CAMPAIGN_CAMPAIGN_H
+
+#include "sim/host/pool.h"
+
+struct campaign_seeds {
+    uint64_t first, last;
+    uint32_t subjects;      /* 0 means 1 */
+    uint64_t shard, shards; /* this one of that many, from 1; both 0: all */
+    bool is_open;           /* only as many are asked for as the budget allows */
+};
+
+struct campaign_task {
+    uint64_t number; /* among the tasks of all shards, from 0 */
+    uint32_t subject;
+    uint64_t seed, count; /* Only `choose` makes tasks of several seeds. */
+};
+
+enum campaign_verdict {
+    CAMPAIGN_PASSED,
+    CAMPAIGN_FAILED,
+    CAMPAIGN_NO_RESULT,
+};
+
+enum campaign_end {
+    CAMPAIGN_COMPLETE,
+    CAMPAIGN_STOPPED, /* as the user asked, such as after the first failure */
+    CAMPAIGN_OUT_OF_TIME,
+    CAMPAIGN_INTERRUPTED,
+    CAMPAIGN_REFUSED, /* because of its input */
+    CAMPAIGN_MACHINE_FAILED,
+};
+
+struct campaign {
+    /* The caller sets these. */
+    struct campaign_seeds seeds;
+    unsigned jobs;
+    int64_t budget_ns;     /* of real time; 0: no limit.  The first task may take longer. */
+    bool takes_rest;       /* after an early end, `take` also gets later answers, and the programs that were stopped */
+    bool survives_machine; /* otherwise a child that the machine fails is taken at once, and ends the campaign */
+    void *self;
+
+    /* Optional, and replaces `seeds`.  Returns false if nothing is to begin now, which is the end if nothing runs.
+     * Results then arrive as they come. */
+    bool (*choose)(void *self, struct campaign_task *task);
+
+    /* One of these two is set.  `work` runs in a forked worker, which lasts unless `forks_anew`. */
+    void (*work)(void *self, const struct campaign_task *task, GString *answer);
+    struct child *(*execute)(void *self, const struct campaign_task *task);
+    bool forks_anew;
+
+    enum campaign_verdict (*take)(void *self, const struct campaign_task *task, const struct pool_result *result);
+
+    /* Optional.  Calls terminal_progress(); the campaign removes that line at its end. */
+    void (*progress)(void *self);
+
+    /* The campaign fills these.  They count tasks, and `done` includes `failed`. */
+    uint64_t due, begun, done, failed;
+    int64_t started_us;
+    enum campaign_end end;
+    char reason[2 * CHILD_REASON_MAX]; /* of an early end */
+};
+
+/* The number of tasks in this shard. */
+uint64_t campaign_count(const struct campaign_seeds *seeds);
+
+void campaign_run(struct campaign *campaign);
+
+/* For the callbacks.  The first reason counts, unless the machine fails later. */
+void campaign_end(struct campaign *campaign, enum campaign_end end, const char *format, ...) G_GNUC_PRINTF(3, 4);
+
+/* The real time since it began. */
+double campaign_seconds(const struct campaign *campaign);
+
+#endif
