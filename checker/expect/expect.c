@@ -17,17 +17,6 @@ enum wish {
     WISH_VIOLATED,
 };
 
-static void complain(GString *why, const char *format, ...) G_GNUC_PRINTF(2, 3);
-
-static void complain(GString *why, const char *format, ...)
-{
-    va_list arguments;
-    va_start(arguments, format);
-    g_string_append(why, why->len > 0 ? ", " : "");
-    g_string_append_vprintf(why, format, arguments);
-    va_end(arguments);
-}
-
 /* ---- what the scenario wants ------------------------------------------------------------------------------------------- */
 
 static enum wish general_wish(const struct scenario *scenario)
@@ -94,15 +83,17 @@ static bool is_granted(enum wish wish, enum verdict verdict)
 
 /* ---- what it got --------------------------------------------------------------------------------------------------------- */
 
-static void complain_of_unknown(const struct run_info *run, const GPtrArray *names, GString *why)
+static void complain_of_unknown(const struct run_info *run, GPtrArray *names, enum exit_status status,
+                                struct check_outcome *outcome)
 {
     if (names->len > UNKNOWN_NAMED_MAX) {
-        complain(why, "%u guarantees are unknown%s", names->len,
-                 run->finished ? "" : " because the run was stopped half way");
-        return;
-    }
-    for (guint i = 0; i < names->len; i++) {
-        complain(why, "unknown %s", (const char *)names->pdata[i]);
+        outcome_gap(outcome, GAP_UNKNOWN, status, "%u guarantees are unknown%s", names->len,
+                    run->finished ? "" : " because the run was stopped half way");
+    } else if (names->len > 0) {
+        g_ptr_array_add(names, NULL);
+        g_autofree char *all = g_strjoinv(", unknown ", (char **)names->pdata);
+        outcome_gap(outcome, GAP_UNKNOWN, status, "%sunknown %s", status == STATUS_AS_EXPECTED ? "it ended with " : "",
+                    all);
     }
 }
 
@@ -130,39 +121,40 @@ static enum verdict unwanted_verdict(const struct scenario *scenario, const stru
 
 /* Complains if the scenario expects a violation under this name and there is none. */
 static bool misses_violation(const struct scenario *scenario, const struct record *record, const char *name,
-                             GString *why)
+                             struct check_outcome *outcome)
 {
     const struct verdict_row *row = verdict_named(record, name);
     enum wish wish;
     bool is_missed = row != NULL && named_wish(scenario, &record->run, name, &wish) && wish == WISH_VIOLATED &&
                      violation_of(record, name) == NULL;
     if (is_missed) {
-        complain(why, "%s %s (expected to be violated)", record_verdict_name((int32_t)row->verdict), name);
+        outcome_fail(outcome, "%s %s (expected to be violated)", record_verdict_name((int32_t)row->verdict), name);
     }
     return is_missed;
 }
 
-static void judge_verdicts(const struct scenario *scenario, const struct record *record, bool is_live, GString *why)
+static void judge_verdicts(const struct scenario *scenario, const struct record *record, bool is_live,
+                           struct check_outcome *outcome)
 {
     GPtrArray *unknown = g_ptr_array_new_with_free_func(g_free);
     bool may_be_unknown = is_live && scenario->expectations->len == 0;
     if (record->rules->len > 0) { /* then the loop meets the rules, and not their sum */
-        misses_violation(scenario, record, guarantee_info(GUARANTEE_RULES)->name, why);
+        misses_violation(scenario, record, guarantee_info(GUARANTEE_RULES)->name, outcome);
     }
     const struct verdict_row *row;
     for (guint i = 0; (row = verdict_shown(record, i)) != NULL; i++) {
         char *name = record_copy(record, row->guarantee);
-        enum verdict unwanted = misses_violation(scenario, record, name, why)
+        enum verdict unwanted = misses_violation(scenario, record, name, outcome)
                                     ? VERDICT_HOLDS
                                     : unwanted_verdict(scenario, record, row, name);
         if (unwanted == VERDICT_VIOLATED) {
-            complain(why, "violated %s", name);
+            outcome_fail(outcome, "violated %s", name);
         } else if (unwanted == VERDICT_UNKNOWN && !may_be_unknown) {
             g_ptr_array_add(unknown, g_strdup(name));
         }
         g_free(name);
     }
-    complain_of_unknown(&record->run, unknown, why);
+    complain_of_unknown(&record->run, unknown, STATUS_BROKEN, outcome);
     g_ptr_array_free(unknown, TRUE);
 }
 
@@ -181,7 +173,7 @@ void judge_observations(const struct scenario *scenario, const struct record *re
     for (guint i = 0; i < scenario->expectations->len; i++) {
         const struct expectation *expectation = &g_array_index(scenario->expectations, struct expectation, i);
         if (expectation->kind == EXPECT_OBSERVED && !judge_was_observed(record, &expectation->observation)) {
-            complain(why, "never observed %s", expectation->name);
+            g_string_append_printf(why, "%snever observed %s", why->len > 0 ? ", " : "", expectation->name);
         }
     }
 }
@@ -198,36 +190,80 @@ static bool expects_refusal(const struct scenario *scenario)
     return false;
 }
 
-static void judge_service(const struct scenario *scenario, const struct record *record, GString *why)
+static void judge_service(const struct scenario *scenario, const struct record *record, struct check_outcome *outcome)
 {
     char *missing = expects_refusal(scenario) ? NULL : service_missing(record);
     char *limit = service_limit(record);
     if (missing != NULL) {
-        complain(why, "no server ever served (%s)", missing);
+        outcome_fail(outcome, "no server ever served (%s)", missing);
     }
     if (limit != NULL) {
-        complain(why, "a limit of zksim was reached: %s", limit);
+        outcome_gap(outcome, GAP_BUDGET, STATUS_BROKEN, "a limit of zksim was reached: %s", limit);
     }
     g_free(missing);
     g_free(limit);
 }
 
-static bool judge_run(const struct scenario *scenario, const struct record *record, bool is_live, GString *why)
+/* Histories keep warnings as text, so this goes by the words of judge_warn_of_idle(). */
+static enum gap_kind kind_of_warning(const char *text)
 {
-    judge_verdicts(scenario, record, is_live, why);
-    judge_observations(scenario, record, why);
-    judge_service(scenario, record, why);
-    return why->len == 0;
+    bool is_idle =
+        g_str_has_prefix(text, "'always ") || (*text == '\'' && strstr(text, "' had nothing to check") != NULL);
+    return is_idle ? GAP_NOTHING_TO_CHECK : GAP_LEFT_OUT;
 }
 
-bool judge(const struct scenario *scenario, const struct record *record, GString *why)
+void judge_gaps(const struct record *record, struct check_outcome *outcome)
 {
-    return judge_run(scenario, record, false, why);
+    outcome->asked = outcome->checked = 1;
+    /* A violation stands whatever else the run has left out. */
+    bool is_violated = violation_of(record, NULL) != NULL;
+    for (guint i = 0; i < record->warnings->len; i++) {
+        g_autofree char *text = record_copy(record, g_array_index(record->warnings, struct warning_row, i).text);
+        if (!is_violated || g_str_has_prefix(text, "'expect ")) {
+            outcome_gap(outcome, kind_of_warning(text), STATUS_AS_EXPECTED, "%s", text);
+        }
+    }
+    if (!record->run.finished) {
+        outcome_gap(outcome, GAP_INTERRUPTED, STATUS_AS_EXPECTED, "the run was stopped half way");
+    }
+    g_autoptr(GPtrArray) unknown = g_ptr_array_new_with_free_func(g_free);
+    const struct verdict_row *row;
+    for (guint i = 0; !is_violated && outcome->gaps[GAP_UNKNOWN].count == 0 && (row = verdict_shown(record, i)) != NULL;
+         i++) {
+        if (row->verdict == VERDICT_UNKNOWN) {
+            g_ptr_array_add(unknown, record_copy(record, row->guarantee));
+        }
+    }
+    complain_of_unknown(&record->run, unknown, STATUS_AS_EXPECTED, outcome);
 }
 
-bool judge_live(const struct scenario *scenario, const struct record *record, GString *why)
+void judge_unmet(const GString *why, struct check_outcome *outcome)
 {
-    return judge_run(scenario, record, true, why);
+    if (why->len > 0) {
+        outcome_fail(outcome, "%s", why->str);
+    }
+}
+
+static bool judge_run(const struct scenario *scenario, const struct record *record, bool is_live,
+                      struct check_outcome *outcome)
+{
+    g_autoptr(GString) unobserved = g_string_new(NULL);
+    judge_verdicts(scenario, record, is_live, outcome);
+    judge_observations(scenario, record, unobserved);
+    judge_unmet(unobserved, outcome);
+    judge_service(scenario, record, outcome);
+    judge_gaps(record, outcome);
+    return outcome_status(outcome) == STATUS_AS_EXPECTED;
+}
+
+bool judge(const struct scenario *scenario, const struct record *record, struct check_outcome *outcome)
+{
+    return judge_run(scenario, record, false, outcome);
+}
+
+bool judge_live(const struct scenario *scenario, const struct record *record, struct check_outcome *outcome)
+{
+    return judge_run(scenario, record, true, outcome);
 }
 
 static bool is_idle(const struct record *record, const char *guarantee)
@@ -279,10 +315,10 @@ void judge_warn_of_idle(const struct scenario *scenario, struct record *record)
     }
 }
 
-bool judge_warnings(const struct record *record, GString *why)
+bool judge_warnings(const struct record *record, struct check_outcome *outcome)
 {
     if (record->warnings->len > 0) {
-        complain(why, record->warnings->len == 1 ? "%u warning" : "%u warnings", record->warnings->len);
+        outcome_fail(outcome, record->warnings->len == 1 ? "%u warning" : "%u warnings", record->warnings->len);
     }
-    return why->len == 0;
+    return outcome_status(outcome) == STATUS_AS_EXPECTED;
 }

@@ -14,11 +14,17 @@
 #ifndef CHECKER_EXPECT_EXPECT_H
 #define CHECKER_EXPECT_EXPECT_H
 
+#include "checker/outcome.h"
 #include "sim/record/record.h"
 #include "sim/scenario/scenario.h"
 
-/* True as expected; otherwise `why` says what is not, in one line without a newline. */
-bool judge(const struct scenario *scenario, const struct record *record, GString *why);
+/* Adds the failures and the gaps of one run to the outcome.  Returns whether its status is then 0. */
+bool judge(const struct scenario *scenario, const struct record *record, struct check_outcome *outcome);
+
+/* These serve callers that decide themselves what fails.  The first counts the run and adds what it left unchecked,
+ * at no cost to the status.  The second adds a failure unless `why` is empty. */
+void judge_gaps(const struct record *record, struct check_outcome *outcome);
+void judge_unmet(const GString *why, struct check_outcome *outcome);
 
 bool judge_was_observed(const struct record *record, const struct observation_match *match);
 
@@ -30,9 +36,9 @@ void judge_observations(const struct scenario *scenario, const struct record *re
 void judge_warn_of_idle(const struct scenario *scenario, struct record *record);
 
 /* What --strict adds: a run with warnings is not as expected.  Returns as judge(). */
-bool judge_warnings(const struct record *record, GString *why);
+bool judge_warnings(const struct record *record, struct check_outcome *outcome);
 
 /* judge() of a run that its user ended: what could not be judged until then is no failure, unless the scenario expects something. */
-bool judge_live(const struct scenario *scenario, const struct record *record, GString *why);
+bool judge_live(const struct scenario *scenario, const struct record *record, struct check_outcome *outcome);
 
 #endif

@@ -24,15 +24,15 @@ static GArray *recorded_verdicts(const struct record *record)
 }
 
 /* The same checks have to say the same of the same rows; a file written by another version may differ. */
-static void compare(const struct record *record, const GArray *before, GString *unmet)
+static void compare(const struct record *record, const GArray *before, struct check_outcome *outcome)
 {
     for (guint i = 0; i < record->verdicts->len && before->len == record->verdicts->len; i++) {
         const struct verdict_row *row = &g_array_index(record->verdicts, struct verdict_row, i);
         enum verdict was = g_array_index(before, enum verdict, i);
         if (was != row->verdict) {
             struct bytes name = record_octets(record, row->guarantee);
-            g_string_append_printf(unmet, "%s%.*s was recorded as %s", unmet->len > 0 ? ", " : "", name.length,
-                                   (const char *)name.data, record_verdict_name((int32_t)was));
+            outcome_fail(outcome, "%.*s was recorded as %s", name.length, (const char *)name.data,
+                         record_verdict_name((int32_t)was));
         }
     }
 }
@@ -49,31 +49,29 @@ static int check_record(struct record *record, const char *path, const struct ch
 {
     GArray *before = recorded_verdicts(record);
     struct scenario *scenario = recorded_expectations(record);
-    GString *unmet = g_string_new(NULL);
+    struct check_outcome outcome = {0};
     check_all(record);
     judge_warn_of_idle(scenario, record);
-    judge(scenario, record, unmet);
+    judge(scenario, record, &outcome);
     if (options->strict) {
-        judge_warnings(record, unmet);
+        judge_warnings(record, &outcome);
     }
-    compare(record, before, unmet);
+    compare(record, before, &outcome);
     char *repeat = recorded_command(record);
     const struct report_of_saved saved = {.simulation = saved_in_history(record)};
     saved_tell(path, saved.simulation);
-    ci_print_report(
-        options->ci,
-        &(struct report_of_run){record, scenario->title, unmet->str, repeat, options->is_verbose, &saved, NULL, NULL},
-        options->format, path);
-    int status = unmet->len == 0 ? STATUS_AS_EXPECTED : STATUS_BROKEN;
     GError *error = NULL;
     if (!story_write(options->report, record, repeat, &error)) {
-        status = command_fail(error);
+        command_lose_output(&outcome, error);
     }
-    g_string_free(unmet, TRUE);
+    ci_print_report(
+        options->ci,
+        &(struct report_of_run){record, scenario->title, &outcome, repeat, options->is_verbose, &saved, NULL, NULL},
+        options->format, path);
     g_free(repeat);
     g_array_free(before, TRUE);
     scenario_free(scenario);
-    return status;
+    return command_finish(&outcome);
 }
 
 static int check_file(const char *path, struct check_options *options)

@@ -109,7 +109,29 @@ bool foreign_options_apply(const char *command, const char *path, const struct f
 
 /* ---- text --------------------------------------------------------------------------------------------------- */
 
-static void add_text(GString *out, const struct foreign_story *story)
+static struct check_outcome outcome_of_verdict(const struct verdict_on_history *verdict)
+{
+    struct check_outcome outcome = {.asked = 1, .checked = verdict->judgement != JUDGEMENT_UNKNOWN};
+    if (verdict->judgement == JUDGEMENT_VIOLATED) {
+        outcome_fail(&outcome, "%s", judgement_name(verdict->judgement));
+    } else if (verdict->judgement == JUDGEMENT_UNKNOWN) {
+        outcome_gap(&outcome, GAP_UNKNOWN, STATUS_MACHINE, "%s", verdict->reason == NULL ? "unknown" : verdict->reason);
+    } else if (judge_unchecked(verdict) != NULL) {
+        outcome_gap(&outcome, GAP_LEFT_OUT, STATUS_AS_EXPECTED, "%s", judge_unchecked(verdict));
+    }
+    return outcome;
+}
+
+/* An unknown verdict has its gap as its reason. */
+static char *headline_of(const struct verdict_on_history *verdict, const struct check_outcome *outcome)
+{
+    g_autofree char *gaps = verdict->judgement == JUDGEMENT_UNKNOWN ? g_strdup("") : outcome_gaps_text(outcome);
+    return g_strconcat(promises[verdict->promise], ": ", judgement_name(verdict->judgement),
+                       verdict->reason == NULL ? "" : ": ", verdict->reason == NULL ? "" : verdict->reason,
+                       *gaps == '\0' ? "" : "; NOT CHECKED: ", gaps, NULL);
+}
+
+static void add_text(GString *out, const struct foreign_story *story, const struct check_outcome *outcome)
 {
     const struct verdict_on_history *verdict = story->verdict;
     const struct foreign_history *history = verdict->history;
@@ -122,8 +144,8 @@ static void add_text(GString *out, const struct foreign_story *story)
     if (verdict->hint != NULL) {
         g_string_append_printf(out, "hint: %s\n", verdict->hint);
     }
-    g_string_append_printf(out, "%s: %s%s%s\n", promises[verdict->promise], judgement_name(verdict->judgement),
-                           verdict->reason == NULL ? "" : ": ", verdict->reason == NULL ? "" : verdict->reason);
+    g_autofree char *headline = headline_of(verdict, outcome);
+    g_string_append_printf(out, "%s\n", headline);
 }
 
 /* ---- JSON and JUnit ----------------------------------------------------------------------------------------- */
@@ -217,7 +239,7 @@ static void add_json_finding(GString *out, const struct verdict_on_history *verd
     json_object_end(out);
 }
 
-static void add_json(GString *out, const struct foreign_story *story)
+static void add_json(GString *out, const struct foreign_story *story, const struct check_outcome *outcome)
 {
     const struct verdict_on_history *verdict = story->verdict;
     const struct foreign_history *history = verdict->history;
@@ -239,29 +261,16 @@ static void add_json(GString *out, const struct foreign_story *story)
         add_json_finding(out, verdict, &verdict->findings[i], foreign_story_excerpt(story, i));
     }
     json_array_end(out);
+    outcome_json(out, outcome);
     json_line_end(out);
 }
 
-static void add_junit(GString *out, const struct foreign_story *story)
+static void add_junit(GString *out, const struct foreign_story *story, const struct check_outcome *outcome)
 {
     const struct verdict_on_history *verdict = story->verdict;
-    bool holds = verdict->judgement == JUDGEMENT_HOLDS;
-    char *name = printable_xml(verdict->history->name, strlen(verdict->history->name));
-    report_junit_begin(out, 1, holds ? 0 : 1, 0);
-    g_string_append_printf(out, "  <testcase classname=\"%s\" name=\"%s\"", name, promises[verdict->promise]);
-    if (holds) {
-        g_string_append(out, "/>\n");
-    } else {
-        GString *told = g_string_new(NULL);
-        add_text(told, story);
-        char *text = printable_xml(told->str, told->len);
-        g_string_append_printf(out, ">\n    <failure message=\"%s\">%s</failure>\n  </testcase>\n",
-                               judgement_name(verdict->judgement), text);
-        g_string_free(told, TRUE);
-        g_free(text);
-    }
-    report_junit_end(out);
-    g_free(name);
+    g_autoptr(GString) text = g_string_new(NULL);
+    add_text(text, story, outcome);
+    junit_single(out, verdict->history->name, promises[verdict->promise], outcome, text->str, NULL);
 }
 
 /* ---- the command -------------------------------------------------------------------------------------------- */
@@ -300,7 +309,8 @@ static bool parse_options(const struct foreign_options *typed, struct judge_opti
 }
 
 /* At the line of the answer that no order explains, or of the last transaction of an anomaly. */
-static void annotate(enum ci_service ci, const struct foreign_story *story, GString *out)
+static void annotate(enum ci_service ci, const struct foreign_story *story, const struct check_outcome *outcome,
+                     GString *out)
 {
     const struct verdict_on_history *verdict = story->verdict;
     const struct excerpt *excerpt = story->count == 0 ? NULL : &story->excerpts[0];
@@ -309,23 +319,22 @@ static void annotate(enum ci_service ci, const struct foreign_story *story, GStr
                          ? excerpt->operations[excerpt->count - 1]
                          : excerpt->wrong;
     uint32_t line = wrong == FOREIGN_OPEN ? 0 : verdict->history->places[wrong].returned_line;
-    char *message =
-        g_strdup_printf("%s: %s%s%s", promises[verdict->promise], judgement_name(verdict->judgement),
-                        verdict->reason == NULL ? "" : ": ", verdict->reason == NULL ? "" : verdict->reason);
+    char *message = headline_of(verdict, outcome);
     ci_disarm(ci, out);
-    if (verdict->judgement != JUDGEMENT_HOLDS) {
+    if (outcome_status(outcome) != STATUS_AS_EXPECTED) {
         ci_annotate(ci, verdict->history->name, line, message, out);
     }
     g_free(message);
 }
 
-static void print(const struct foreign_story *story, enum format format, enum ci_service ci)
+static void print(const struct foreign_story *story, const struct check_outcome *outcome, enum format format,
+                  enum ci_service ci)
 {
-    static void (*const add[])(GString *, const struct foreign_story *) = {
+    static void (*const add[])(GString *, const struct foreign_story *, const struct check_outcome *) = {
         [FORMAT_TEXT] = add_text, [FORMAT_JSON] = add_json, [FORMAT_JUNIT] = add_junit};
     GString *out = g_string_new(NULL);
-    add[format](out, story);
-    annotate(ci, story, out);
+    add[format](out, story, outcome);
+    annotate(ci, story, outcome, out);
     command_print(out->str);
     g_string_free(out, TRUE);
 }
@@ -367,7 +376,9 @@ static bool write_report(const struct foreign_story *story, const char *path, co
     g_autofree char *command = command_of(path, typed);
     g_autoptr(GString) text = g_string_new(NULL);
     g_autoptr(GString) out = g_string_new(NULL);
-    add_text(text, story);
+    struct check_outcome outcome = outcome_of_verdict(story->verdict);
+    add_text(text, story, &outcome);
+    outcome_clear(&outcome);
     if (page_is_meant(typed->report)) {
         page_add_foreign(out, story, text->str, command);
     } else {
@@ -381,17 +392,18 @@ static bool write_report(const struct foreign_story *story, const char *path, co
 static int tell(struct verdict_on_history *verdict, const char *path, enum format format, enum ci_service ci,
                 const struct foreign_options *typed)
 {
-    static const int statuses[] = {[JUDGEMENT_HOLDS] = STATUS_AS_EXPECTED,
-                                   [JUDGEMENT_VIOLATED] = STATUS_BROKEN,
-                                   [JUDGEMENT_UNKNOWN] = STATUS_MACHINE};
+    struct check_outcome outcome = outcome_of_verdict(verdict);
     GError *error = NULL;
     struct foreign_story story;
     foreign_story_begin(&story, verdict, typed->svg != NULL);
-    print(&story, format, ci);
     bool ok = (typed->svg == NULL || write_figure(&story, typed->svg, &error)) &&
               (typed->report == NULL || write_report(&story, path, typed, &error));
+    if (!ok) {
+        command_lose_output(&outcome, error);
+    }
+    print(&story, &outcome, format, ci);
     foreign_story_end(&story);
-    return ok ? statuses[verdict->judgement] : command_fail(error);
+    return command_finish(&outcome);
 }
 
 /* Refuses bad options and files that may not be overwritten before it begins. */

@@ -55,15 +55,18 @@ static bool is_as_listed(const struct exhibit *exhibit, enum verdict wanted, con
                          const struct record *record, GError **error)
 {
     const struct verdict_row *row = verdict_named(record, exhibit->guarantee);
-    g_autoptr(GString) why = g_string_new(NULL);
+    struct check_outcome outcome = {0};
     if (row == NULL || row->verdict != wanted || row->checked == 0) {
-        g_string_printf(why, "%s %s", exhibit->guarantee,
-                        wanted == VERDICT_HOLDS ? "was not shown to hold" : "is not violated");
-    } else if (judge(scenario, record, why)) {
-        return true;
+        outcome_fail(&outcome, "%s %s", exhibit->guarantee,
+                     wanted == VERDICT_HOLDS ? "was not shown to hold" : "is not violated");
+    } else {
+        judge(scenario, record, &outcome);
     }
-    g_set_error_literal(error, USAGE_ERROR, 0, why->str);
-    return false;
+    g_autofree char *why = outcome_why(&outcome);
+    if (*why != '\0') {
+        g_set_error_literal(error, USAGE_ERROR, 0, why);
+    }
+    return command_finish(&outcome) == STATUS_AS_EXPECTED;
 }
 
 /* The caller clears `run` in any case. */

@@ -46,31 +46,37 @@ struct run_output {
 };
 
 /* Judges by the scenario's expectations.  `note` says so if the expected violation did not happen. */
-static void judge_as_written(const struct scenario *scenario, const struct record *record, GString *unmet, char **note)
+static void judge_as_written(const struct scenario *scenario, const struct record *record,
+                             struct check_outcome *outcome, char **note)
 {
     const struct regression regression = {.scenario = scenario};
     GString *still = g_string_new(NULL);
     bool is_gone = regression_has_subject(&regression) && regression_is_gone(&regression, record, still);
     *note = is_gone ? regression_note_of_seed(&regression, record->run.seed) : NULL;
-    judge(scenario, record, unmet);
+    judge(scenario, record, outcome);
     g_string_free(still, TRUE);
 }
 
 /* Judges by the scenario's expectations; with --regression, its violation must be gone.  Returns false with an
  * error. */
 static bool judge_run(const struct regression_order *order, bool wants_mended, struct report_of_saved *saved,
-                      GString *unmet, GError **error)
+                      struct check_outcome *outcome, GError **error)
 {
     bool ok = true;
+    g_autoptr(GString) unmet = g_string_new(NULL);
     if (!wants_mended) {
-        judge_as_written(order->scenario, order->record, unmet, &saved->note);
+        judge_as_written(order->scenario, order->record, outcome, &saved->note);
     } else if (regression_is_gone(&(struct regression){.scenario = order->scenario}, order->record, unmet)) {
         ok = regression_try_seeds(order, saved, unmet, error);
     } else {
         saved->seeds_tried = 1;
     }
+    if (wants_mended) {
+        judge_unmet(unmet, outcome);
+        judge_gaps(order->record, outcome);
+    }
     if (order->options->strict) {
-        judge_warnings(order->record, unmet);
+        judge_warnings(order->record, outcome);
     }
     return ok;
 }
@@ -99,28 +105,29 @@ static int report_on(const struct scenario *scenario, const struct simulation_op
                      const struct record *record, const struct run_options *options, const struct run_output *output)
 {
     GError *error = NULL;
-    GString *unmet = g_string_new(NULL);
+    struct check_outcome outcome = {0};
     struct report_of_saved saved = {.simulation = simulation_of_scenario(scenario)};
     char *repeat = repeat_of(scenario, record->run.seed, options, output);
     const struct regression_order order = {scenario, record, options, output->tries};
-    bool ok = judge_run(&order, output->wants_mended != FALSE, &saved, unmet, &error);
+    bool ok = judge_run(&order, output->wants_mended != FALSE, &saved, &outcome, &error);
     if (ok) {
+        if (!story_write(output->report, record, repeat, &error)) {
+            command_lose_output(&outcome, error);
+        }
         const char *failing = saved.failing_command != NULL ? saved.failing_command : repeat;
         char *drawn = drawn_settings_text(scenario, &options->settings, record->run.seed);
         struct cause *cause = repeat == NULL ? NULL : cause_find(scenario, simulation, record, NULL);
-        const struct report_of_run report = {record, scenario->title, unmet->str, failing, output->is_verbose,
+        const struct report_of_run report = {record, scenario->title, &outcome, failing, output->is_verbose,
                                              &saved, drawn,           cause};
         ci_print_report(output->ci, &report, options->format, scenario->name);
         cause_free(cause);
         g_free(drawn);
-        ok = story_write(output->report, record, repeat, &error);
     }
-    int status = !ok ? command_fail(error) : unmet->len == 0 ? STATUS_AS_EXPECTED : STATUS_BROKEN;
+    int status = command_finish(&outcome);
     g_free(saved.note);
     g_free(saved.failing_command);
     g_free(repeat);
-    g_string_free(unmet, TRUE);
-    return status;
+    return ok ? status : command_fail(error);
 }
 
 static int run_scenario(const struct scenario *scenario, const struct run_options *options, uint64_t seed,

@@ -29,6 +29,19 @@ int command_fail(GError *error)
     return status;
 }
 
+void command_lose_output(struct check_outcome *outcome, GError *error)
+{
+    outcome_gap(outcome, GAP_OUTPUT_LOST, (enum exit_status)status_of_error(error), "%s", error->message);
+    command_fail(error);
+}
+
+int command_finish(struct check_outcome *outcome)
+{
+    int status = (int)outcome_status(outcome);
+    outcome_clear(outcome);
+    return status;
+}
+
 int command_usage(const char *command, const char *format, ...)
 {
     va_list arguments;

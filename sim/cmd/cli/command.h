@@ -8,6 +8,7 @@
 
 #include <glib.h>
 
+#include "checker/outcome.h"
 #include "checker/runs/choice.h"
 #include "checker/runs/repeat.h"
 #include "sim/words/printable.h"
@@ -42,6 +43,12 @@ void command_print(const char *text);
 
 /* Prints "zksim: MESSAGE" and returns the status that the error stands for; frees the error. */
 int command_fail(GError *error);
+
+/* Prints the error about a file that could not be written, frees it, and adds it to the outcome as a gap. */
+void command_lose_output(struct check_outcome *outcome, GError *error);
+
+/* Clears the outcome and returns its exit status. */
+int command_finish(struct check_outcome *outcome);
 
 /* Prints a mistake in the usage of a command; returns STATUS_USAGE. */
 int command_usage(const char *command, const char *format, ...) G_GNUC_PRINTF(2, 3);

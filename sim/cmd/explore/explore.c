@@ -131,16 +131,10 @@ static int search_once(const struct scenario *scenario, const struct order *orde
                 memory->limit >> 20, memory->limit_asked >> 20);
     }
     GString *note = g_string_new(NULL);
-    int status = STATUS_AS_EXPECTED;
-    bool is_kept = keep_run(&order->keep, explorer, note, &error);
+    keep_run(&order->keep, explorer, note, &error);
     clear_progress(search);
-    if (explorer->end != SEARCH_DIED) {
-        status = explore_report(explorer, NULL, &order->run, order->schedule);
-        print_note(order->run.format, note);
-    }
-    if (!is_kept) {
-        status = command_fail(error);
-    }
+    int status = explore_report(explorer, NULL, &order->run, order->schedule, error);
+    print_note(order->run.format, note);
     g_string_free(note, TRUE);
     explorer_free(explorer);
     return status;
@@ -158,7 +152,7 @@ static int search_in_rounds(const struct scenario *scenario, const struct order 
         return command_fail(error);
     }
     int status = check_subjects(order, search, rounds->result, &error)
-                     ? explore_report(rounds->result, rounds, &order->run, order->schedule)
+                     ? explore_report(rounds->result, rounds, &order->run, order->schedule, NULL)
                      : command_fail(error);
     rounds_free(rounds);
     return status;

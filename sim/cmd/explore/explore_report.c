@@ -28,7 +28,7 @@ struct found {
     uint64_t checked;                        /* bit per enum guarantee_id: the search had something to check */
     struct counterexamples *counterexamples; /* NULL: there is none */
     bool has_omissions;
-    const char *unmet;
+    struct check_outcome outcome;
     const char *schedule; /* file written, or NULL */
 };
 
@@ -300,8 +300,11 @@ static void print_text(GString *out, const struct found *found)
 {
     const struct explorer *explorer = found->explorer;
     char *end = end_text(found);
-    g_string_append_printf(out, "%s, seed %" G_GUINT64_FORMAT ": %s\n", explorer->scenario->name,
-                           explorer->options.seed, end);
+    /* The other ends say themselves what is missing. */
+    bool looks_whole = explorer->end == SEARCH_COMPLETE || explorer->end == SEARCH_VIOLATION;
+    g_autofree char *gaps = looks_whole ? outcome_gaps_text(&found->outcome) : g_strdup("");
+    g_string_append_printf(out, "%s, seed %" G_GUINT64_FORMAT ": %s%s%s\n", explorer->scenario->name,
+                           explorer->options.seed, end, *gaps == '\0' ? "" : "; NOT CHECKED: ", gaps);
     g_free(end);
     g_autofree char *within = plan_text(&explorer->plan);
     g_string_append_printf(out, "  within   %s\n", within);
@@ -337,8 +340,9 @@ static void print_text(GString *out, const struct found *found)
         struct pool_text warning = g_array_index(found->record->warnings, struct warning_row, i).text;
         g_string_append_printf(out, "%swarning: %s\n", i == 0 ? "\n" : "", text_of(found->record, warning));
     }
-    if (*found->unmet != '\0') {
-        g_string_append_printf(out, "\nNOT AS EXPECTED: %s\n", found->unmet);
+    g_autofree char *unmet = outcome_why(&found->outcome);
+    if (*unmet != '\0') {
+        g_string_append_printf(out, "\nNOT AS EXPECTED: %s\n", unmet);
     }
 }
 
@@ -443,7 +447,8 @@ static void print_json(GString *out, const struct found *found)
     print_json_left_out(out, explorer);
     print_json_names(out, "not_confirmed", seen == NULL ? 0 : seen->refuted);
     json_string(out, "schedule", found->schedule);
-    json_bool(out, "as_expected", *found->unmet == '\0');
+    json_bool(out, "as_expected", outcome_status(&found->outcome) == STATUS_AS_EXPECTED);
+    outcome_json(out, &found->outcome);
     json_line_end(out);
     g_free(end);
 }
@@ -462,20 +467,62 @@ static bool write_schedule(const struct found *found, GError **error)
     return written;
 }
 
-static int tell_of_disagreement(const struct found *found, GString *unmet)
+static void tell_of_disagreement(struct found *found)
 {
     const char *name = guarantee_info((enum guarantee_id)__builtin_ctzll(disagreements(found)))->name;
     fprintf(stderr,
             "zksim: the search found %s violated, but a replay of its path does not; this is a bug in zksim%s; please "
             "report it with the scenario and the command\n",
             name, found->explorer->monitors.plugins == 0 ? "" : ", unless your protocol is not deterministic");
-    g_string_append_printf(unmet, "%ssearch and replay disagree about %s", unmet->len == 0 ? "" : ", ", name);
-    return STATUS_MACHINE;
+    outcome_gap(&found->outcome, GAP_UNKNOWN, STATUS_MACHINE, "search and replay disagree about %s", name);
+}
+
+/* A search that ended early costs the status that its unknown verdicts cost, unless the machine failed. */
+static void add_early_end(enum search_end end, struct check_outcome *outcome)
+{
+    if (end == SEARCH_COMPLETE || end == SEARCH_VIOLATION) {
+        return;
+    }
+    enum gap_kind kind = end == SEARCH_DISK                                  ? GAP_OUTPUT_LOST
+                         : end == SEARCH_DIED                                ? GAP_WORKER_LOST
+                         : end == SEARCH_INTERRUPTED || end == SEARCH_PAUSED ? GAP_INTERRUPTED
+                                                                             : GAP_BUDGET;
+    outcome->checked = 0;
+    outcome_gap(outcome, kind, kind <= GAP_WORKER_LOST ? STATUS_MACHINE : STATUS_AS_EXPECTED, "the search is %s",
+                search_end_text(end));
+}
+
+/* The worker may have died half way through a change of the shared memory, so nothing is read from there. */
+static int report_death(const struct explorer *explorer, enum format format, GError *error)
+{
+    struct check_outcome outcome = {.asked = 1};
+    add_early_end(explorer->end, &outcome);
+    g_autoptr(GString) out = g_string_new(NULL);
+    if (format == FORMAT_JSON) {
+        json_object(out, NULL);
+        json_string(out, "scenario", explorer->scenario->name);
+        json_bool(out, "complete", false);
+        json_string(out, "end_reason", end_reason(explorer->end));
+        json_bool(out, "as_expected", false);
+        outcome_json(out, &outcome);
+        json_line_end(out);
+    } else {
+        g_string_printf(out, "%s, seed %" G_GUINT64_FORMAT ": %s\n", explorer->scenario->name, explorer->options.seed,
+                        search_end_text(explorer->end));
+    }
+    report_print_outcome(format, explorer->scenario->name, "explore", &outcome, out->str);
+    if (error != NULL) {
+        command_fail(error);
+    }
+    return command_finish(&outcome);
 }
 
 int explore_report(struct explorer *explorer, const struct rounds *rounds, const struct run_options *options,
-                   const char *schedule)
+                   const char *schedule, GError *lost)
 {
+    if (explorer->end == SEARCH_DIED) {
+        return report_death(explorer, options->format, lost);
+    }
     GError *error = NULL;
     struct record *record = record_new();
     struct found found = {.explorer = explorer, .record = record, .options = &explorer->asked, .rounds = rounds};
@@ -487,25 +534,28 @@ int explore_report(struct explorer *explorer, const struct rounds *rounds, const
     found.has_omissions = record->warnings->len > 0;
     fill_record(&found, record);
     judge_warn_of_idle(explorer->scenario, record);
-    GString *unmet = g_string_new(NULL);
-    judge(explorer->scenario, record, unmet);
-    explore_rules_judge(explorer, record, unmet);
-    int status = unmet->len == 0 ? STATUS_AS_EXPECTED : STATUS_BROKEN;
-    if (options->strict && !judge_warnings(record, unmet)) {
-        status = STATUS_BROKEN;
+    judge(explorer->scenario, record, &found.outcome);
+    explore_rules_judge(explorer, record, &found.outcome);
+    add_early_end(explorer->end, &found.outcome);
+    if (lost != NULL) {
+        command_lose_output(&found.outcome, lost);
     }
-    if (found.counterexamples != NULL) {
-        status = disagreements(&found) != 0 ? tell_of_disagreement(&found, unmet) : status;
-        found.schedule = schedule;
-        status = schedule == NULL || write_schedule(&found, &error) ? status : command_fail(error);
+    if (options->strict) {
+        judge_warnings(record, &found.outcome);
     }
-    found.unmet = unmet->str;
+    if (found.counterexamples != NULL && disagreements(&found) != 0) {
+        tell_of_disagreement(&found);
+    }
+    found.schedule = found.counterexamples == NULL ? NULL : schedule;
+    if (found.schedule != NULL && !write_schedule(&found, &error)) {
+        found.schedule = NULL;
+        command_lose_output(&found.outcome, error);
+    }
     GString *out = g_string_new(NULL);
     (format == FORMAT_JSON ? print_json : print_text)(out, &found);
-    report_print_text(format, explorer->scenario->name, "explore", unmet->str, out->str);
+    report_print_outcome(format, explorer->scenario->name, "explore", &found.outcome, out->str);
     g_string_free(out, TRUE);
-    g_string_free(unmet, TRUE);
     counterexamples_free(found.counterexamples);
     record_free(record);
-    return status;
+    return command_finish(&found.outcome);
 }

@@ -153,13 +153,13 @@ void explore_rules_fill(const struct explorer *explorer, const struct counterexa
     sum_up(record, (guint)(sum - &g_array_index(record->verdicts, struct verdict_row, 0)));
 }
 
-void explore_rules_judge(const struct explorer *explorer, const struct record *record, GString *unmet)
+void explore_rules_judge(const struct explorer *explorer, const struct record *record, struct check_outcome *outcome)
 {
     for (guint i = 0; explorer->end != SEARCH_VIOLATION && i < record->sometimes->len; i++) {
         const struct sometimes_row *row = &g_array_index(record->sometimes, struct sometimes_row, i);
         g_autofree char *line = record_copy(record, row->line);
         if (row->seen == 0) {
-            g_string_append_printf(unmet, "%s'%s' was never seen", unmet->len == 0 ? "" : ", ", line);
+            outcome_fail(outcome, "'%s' was never seen", line);
         }
     }
 }

@@ -2,6 +2,7 @@
 #ifndef SIM_CMD_EXPLORE_EXPLORE_RULES_H
 #define SIM_CMD_EXPLORE_EXPLORE_RULES_H
 
+#include "checker/outcome.h"
 #include "sim/cmd/explore/counterexample.h"
 
 /* Fills record->rules and record->sometimes, after the verdicts of the guarantees.  `seen` may be NULL.  A rule that had
@@ -9,8 +10,8 @@
 void explore_rules_fill(const struct explorer *explorer, const struct counterexamples *seen, int64_t transitions,
                         const char *reason, struct record *record);
 
-/* Adds each `sometimes` line that the search missed to `unmet`. */
-void explore_rules_judge(const struct explorer *explorer, const struct record *record, GString *unmet);
+/* Adds each `sometimes` line that the search missed to the outcome. */
+void explore_rules_judge(const struct explorer *explorer, const struct record *record, struct check_outcome *outcome);
 
 void explore_rules_print(GString *out, const struct record *record);
 

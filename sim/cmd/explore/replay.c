@@ -35,8 +35,8 @@ static void judge_mended(const struct regression *regression, const struct recor
 
 /* Judges by the schedule's expectations.  With --regression its violation must be gone, and the note says so if it
  * is. */
-static bool is_as_expected(const struct regression *regression, const struct record *record, bool wants_mended,
-                           GString *unmet, struct report_of_saved *saved)
+static void judge_replay(const struct regression *regression, const struct record *record, bool wants_mended,
+                         struct check_outcome *outcome, struct report_of_saved *saved)
 {
     GString *still = g_string_new(NULL);
     bool is_gone = regression_has_subject(regression) && regression_is_gone(regression, record, still);
@@ -47,41 +47,39 @@ static bool is_as_expected(const struct regression *regression, const struct rec
     }
     saved->note = is_gone ? regression_note(regression, evidence) : NULL;
     if (wants_mended) {
-        g_string_append(unmet, still->str);
+        judge_unmet(still, outcome);
+        judge_gaps(record, outcome);
     } else if (regression->stop != NULL) {
-        g_string_append(unmet, is_gone ? saved->note : regression->stop);
+        judge_gaps(record, outcome);
+        outcome_fail(outcome, "%s", is_gone ? saved->note : regression->stop);
         g_clear_pointer(&saved->note, g_free);
     } else {
-        judge(regression->scenario, record, unmet);
+        judge(regression->scenario, record, outcome);
         if (regression->shows != NULL && violation_of(record, regression->shows) == NULL) {
-            g_string_append_printf(unmet, "%s%s is not violated, but the schedule should show that it is",
-                                   unmet->len == 0 ? "" : ", ", regression->shows);
+            outcome_fail(outcome, "%s is not violated, but the schedule should show that it is", regression->shows);
         }
     }
     g_string_free(still, TRUE);
-    return unmet->len == 0;
 }
 
 static int report_on(const struct schedule *schedule, const struct record *record, const char *stop, enum format format,
                      const struct replay_texts *texts)
 {
     GError *error = NULL;
-    GString *unmet = g_string_new(NULL);
+    struct check_outcome outcome = {0};
     char *repeat = repeat_of_replay(schedule->file, texts->settle);
     struct report_of_saved saved = {.simulation = schedule->simulation};
     const struct regression regression = {schedule->scenario, schedule->shows, stop};
-    bool expected = is_as_expected(&regression, record, texts->wants_mended, unmet, &saved);
-    int status = expected ? STATUS_AS_EXPECTED : STATUS_BROKEN;
-    report_print(
-        &(struct report_of_run){record, schedule->title, unmet->str, repeat, texts->is_verbose, &saved, NULL, NULL},
-        format);
+    judge_replay(&regression, record, texts->wants_mended, &outcome, &saved);
     if (!story_write(texts->report, record, repeat, &error)) {
-        status = command_fail(error);
+        command_lose_output(&outcome, error);
     }
+    report_print(
+        &(struct report_of_run){record, schedule->title, &outcome, repeat, texts->is_verbose, &saved, NULL, NULL},
+        format);
     g_free(saved.note);
     g_free(repeat);
-    g_string_free(unmet, TRUE);
-    return status;
+    return command_finish(&outcome);
 }
 
 /* A path that was kept because it broke something may have become impossible: that is a result. */

@@ -124,8 +124,10 @@ static void add_deserter(const struct scenario *scenario, const struct record *r
 bool lab_meets_demands(const struct scenario *scenario, const struct record *record, const struct lab_demands *demands,
                        GString *reason, const char **rule)
 {
-    g_autoptr(GString) unmet = g_string_new(NULL);
-    bool is_as_expected = judge(scenario, record, unmet);
+    struct check_outcome outcome = {0};
+    bool is_as_expected = judge(scenario, record, &outcome);
+    g_autofree char *unmet = outcome_why(&outcome);
+    outcome_clear(&outcome);
     bool wants_violation = expects_violation(scenario);
     const char *no_crash = guarantee_info(GUARANTEE_NO_CRASH)->name;
     const struct verdict_row *crash = main_violation(record, no_crash);
@@ -147,7 +149,7 @@ bool lab_meets_demands(const struct scenario *scenario, const struct record *rec
         add_unknown(record, is_as_expected, reason);
     }
     if (!is_as_expected && reason->len == 0) {
-        g_string_append_printf(reason, "The run is not what the scenario expects: %s.\n", unmet->str);
+        g_string_append_printf(reason, "The run is not what the scenario expects: %s.\n", unmet);
     }
     return reason->len == 0;
 }

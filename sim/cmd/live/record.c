@@ -135,10 +135,13 @@ static int record_to_end(struct record_options *options)
     struct scenario *scenario = describe(options, record);
     int status;
     if (watch(options, record, unmet, &error)) {
-        status = judge_live(scenario, record, unmet) ? STATUS_AS_EXPECTED : STATUS_BROKEN;
+        struct check_outcome outcome = {0};
+        judge_unmet(unmet, &outcome);
+        judge_live(scenario, record, &outcome);
         ci_print_report(options->ci,
-                        &(struct report_of_run){record, scenario->title, unmet->str, NULL, false, NULL, NULL, NULL},
+                        &(struct report_of_run){record, scenario->title, &outcome, NULL, false, NULL, NULL, NULL},
                         options->format, NULL);
+        status = command_finish(&outcome);
     } else {
         status = command_fail(error);
     }

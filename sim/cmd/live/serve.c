@@ -296,9 +296,12 @@ static int serve_scenario(struct scenario *scenario, struct serve_options *optio
     GString *unmet = g_string_new(NULL);
     int status;
     if (serve(scenario, options, &simulation, record, unmet, &error)) {
-        status = judge_live(scenario, record, unmet) ? STATUS_AS_EXPECTED : STATUS_BROKEN;
-        report_print(&(struct report_of_run){record, scenario->title, unmet->str, NULL, false, NULL, NULL, NULL},
+        struct check_outcome outcome = {0};
+        judge_unmet(unmet, &outcome);
+        judge_live(scenario, record, &outcome);
+        report_print(&(struct report_of_run){record, scenario->title, &outcome, NULL, false, NULL, NULL, NULL},
                      options->run.format);
+        status = command_finish(&outcome);
     } else {
         status = command_fail(error);
     }

@@ -17,19 +17,6 @@
 
 #define DRAWN_COLUMNS 120U
 
-/* Histories keep warnings as text, so this goes by the words of judge_warn_of_idle().  The gaps of a rule make no
- * result look better than it is once something is violated. */
-static bool has_idle_expectation(const struct record *record)
-{
-    bool is_idle = false;
-    for (guint i = 0; i < record->warnings->len && !is_idle; i++) {
-        g_autofree char *text = record_copy(record, g_array_index(record->warnings, struct warning_row, i).text);
-        is_idle = g_str_has_prefix(text, "'always ") ? violation_of(record, NULL) == NULL
-                                                     : *text == '\'' && strstr(text, "' had nothing to check") != NULL;
-    }
-    return is_idle;
-}
-
 /* ---- JSON ---------------------------------------------------------------------------------------------------------- */
 
 static void add_pooled(GString *out, const char *key, const struct record *record, struct pool_text text)
@@ -158,7 +145,7 @@ void report_json_members(GString *out, const struct report_of_run *report)
     json_int(out, "simulated_ns", run->simulated_ns);
     json_uint(out, "events", run->events);
     json_bool(out, "finished", run->finished);
-    json_bool(out, "as_expected", *report->unmet == '\0');
+    json_bool(out, "as_expected", outcome_status(report->outcome) == STATUS_AS_EXPECTED);
     if (report->saved != NULL) {
         add_saved(out, report->saved);
     }
@@ -170,7 +157,8 @@ void report_json_members(GString *out, const struct report_of_run *report)
         add_pooled(out, NULL, record, g_array_index(record->warnings, struct warning_row, i).text);
     }
     json_array_end(out);
-    json_bool(out, "expectations_checked", !has_idle_expectation(record));
+    json_bool(out, "expectations_checked", report->outcome->gaps[GAP_NOTHING_TO_CHECK].count == 0);
+    outcome_json(out, report->outcome);
     outage_json(out, record);
     report_json_counts(out, &tally);
 }
@@ -401,15 +389,15 @@ static void add_outage(GString *out, const struct record *record)
     g_free(outage);
 }
 
-/* Returns the last line for a run that does not fail. */
-static const char *conclusion(const struct record *record)
+static char *conclusion(const struct report_of_run *report)
 {
-    if (record->run.quiet_from_ns != RECORD_NEVER && record->run.quiet_from_ns > record->run.simulated_ns) {
-        return "nothing broke so far";
+    const struct run_info *run = &report->record->run;
+    bool has_ended_early = run->quiet_from_ns != RECORD_NEVER && run->quiet_from_ns > run->simulated_ns;
+    if (has_ended_early && outcome_status(report->outcome) == STATUS_AS_EXPECTED) {
+        g_autofree char *gaps = outcome_gaps_text(report->outcome);
+        return g_strconcat("nothing broke so far", *gaps == '\0' ? "" : ", but ", gaps, NULL);
     }
-    return has_idle_expectation(record) ? "NOT CHECKED: nothing failed, but an expectation was never put to the test "
-                                          "(--strict makes that a failure)"
-                                        : "as expected";
+    return outcome_headline(report->outcome, "as expected", "NOT as expected");
 }
 
 void report_drawn(GString *out, const struct report_of_run *report, const char *indent)
@@ -438,7 +426,7 @@ void report_text(GString *out, const struct report_of_run *report)
     add_counts(out, record);
     add_outage(out, record);
     chosen_summarise(out, record);
-    if (*report->unmet != '\0' || report->is_verbose) {
+    if (outcome_status(report->outcome) != STATUS_AS_EXPECTED || report->is_verbose) {
         report_drawn(out, report, "");
     }
     add_explanations(out, record, VERDICT_VIOLATED);
@@ -459,11 +447,8 @@ void report_text(GString *out, const struct report_of_run *report)
     if (report->saved != NULL && report->saved->note != NULL) {
         g_string_append_printf(out, "\n%s\n", report->saved->note);
     }
-    if (*report->unmet == '\0') {
-        g_string_append_printf(out, "\n%s\n", conclusion(record));
-    } else {
-        g_string_append_printf(out, "\nNOT as expected: %s\n", report->unmet);
-    }
+    g_autofree char *headline = conclusion(report);
+    g_string_append_printf(out, "\n%s\n", headline);
     if (record->run.digest != 0) { /* of a live run there is none */
         g_string_append_printf(out, "digest %016" G_GINT64_MODIFIER "x\n", record->run.digest);
     }
@@ -489,45 +474,20 @@ void report_junit_end(GString *out)
     g_string_append(out, "</testsuite>\n");
 }
 
-static void add_junit_failure(GString *out, const struct report_of_run *report)
-{
-    GString *story = g_string_new(NULL); /* begins with the message, which not all show */
-    g_string_append_printf(story, "%s\n%s\n", report->unmet, report->repeat == NULL ? "" : report->repeat);
-    add_explanations(story, report->record, VERDICT_VIOLATED);
-    add_reasons(story, report->record);
-    cause_text(story, report->cause);
-    char *text = printable_xml(story->str, story->len);
-    char *unmet = printable_xml(report->unmet, strlen(report->unmet));
-    g_string_append_printf(out, "    <failure message=\"%s\">%s</failure>\n", unmet, text);
-    g_string_free(story, TRUE);
-    g_free(text);
-    g_free(unmet);
-}
-
 void report_junit(GString *out, const struct report_of_run *report)
 {
     const struct record *record = report->record;
-    char *scenario = printable_xml(octets_of(record, record->run.scenario), (size_t)length_of(record->run.scenario));
-    g_string_append_printf(out, "  <testcase classname=\"%s\" name=\"seed %" G_GUINT64_FORMAT "\"", scenario,
-                           record->run.seed);
-    g_free(scenario);
-    if (*report->unmet == '\0' && record->warnings->len == 0) {
-        g_string_append(out, "/>\n");
-        return;
-    }
-    g_string_append(out, ">\n");
-    if (*report->unmet != '\0') {
-        add_junit_failure(out, report);
-    }
-    if (record->warnings->len > 0) {
-        GString *warnings = g_string_new(NULL);
-        add_warnings(warnings, record);
-        char *text = printable_xml(warnings->str + 1, warnings->len - 1);
-        g_string_append_printf(out, "    <system-out>%s</system-out>\n", text);
-        g_free(text);
-        g_string_free(warnings, TRUE);
-    }
-    g_string_append(out, "  </testcase>\n");
+    g_autofree char *scenario =
+        g_strndup(octets_of(record, record->run.scenario), (size_t)length_of(record->run.scenario));
+    g_autofree char *name = g_strdup_printf("seed %" G_GUINT64_FORMAT, record->run.seed);
+    g_autoptr(GString) story = g_string_new(report->repeat);
+    g_autoptr(GString) warnings = g_string_new(NULL);
+    g_string_append_c(story, '\n');
+    add_explanations(story, record, VERDICT_VIOLATED);
+    add_reasons(story, record);
+    cause_text(story, report->cause);
+    add_warnings(warnings, record);
+    junit_case(out, scenario, name, report->outcome, story->str, warnings->len > 0 ? warnings->str + 1 : NULL);
 }
 
 void report_junit_case(GString *out, const char *class_name, const char *name, const char *why)
@@ -584,8 +544,19 @@ void report_print_text(enum format format, const char *class_name, const char *n
     }
 }
 
+void report_print_outcome(enum format format, const char *class_name, const char *name,
+                          const struct check_outcome *outcome, const char *text)
+{
+    g_autoptr(GString) suite = g_string_new(NULL);
+    if (format == FORMAT_JUNIT) {
+        junit_single(suite, class_name, name, outcome, NULL, text);
+    }
+    command_print(format == FORMAT_JUNIT ? suite->str : text);
+}
+
 void report_print(const struct report_of_run *report, enum format format)
 {
+    struct junit_counts counts = {0};
     GString *out = g_string_new(NULL);
     switch (format) {
     case FORMAT_TEXT:
@@ -595,9 +566,10 @@ void report_print(const struct report_of_run *report, enum format format)
         report_json(out, report);
         break;
     case FORMAT_JUNIT:
-        report_junit_begin(out, 1, *report->unmet == '\0' ? 0 : 1, 0);
+        junit_count(&counts, report->outcome);
+        junit_begin(out, &counts);
         report_junit(out, report);
-        report_junit_end(out);
+        junit_end(out);
         break;
     }
     command_print(out->str);

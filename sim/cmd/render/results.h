@@ -3,6 +3,7 @@
 #define SIM_CMD_RENDER_RESULTS_H
 
 #include "sim/cmd/cli/command.h"
+#include "sim/cmd/render/junit.h"
 #include "sim/record/record.h"
 #include "sim/store/tally.h"
 #include "sim/text/json.h"
@@ -22,8 +23,8 @@ struct cause;
 
 struct report_of_run {
     const struct record *record;
-    const char *title;  /* of the scenario, or NULL */
-    const char *unmet;  /* what is not as expected; "" if all is */
+    const char *title; /* of the scenario, or NULL */
+    const struct check_outcome *outcome;
     const char *repeat; /* the command that repeats the run, or NULL */
     bool is_verbose;    /* text: also what had nothing to check, and why each unknown verdict is unknown */
     const struct report_of_saved *saved; /* or NULL */
@@ -61,6 +62,10 @@ void report_junit_error(GString *out, const char *class_name, const char *name, 
 /* Prints `text` as it is, or for JUnit as the output of a suite's only test case, which fails unless `unmet` is "". */
 void report_print_text(enum format format, const char *class_name, const char *name, const char *unmet,
                        const char *text);
+
+/* Prints `text` as it is, or for JUnit as the output of a suite's only case. */
+void report_print_outcome(enum format format, const char *class_name, const char *name,
+                          const struct check_outcome *outcome, const char *text);
 
 /* On stdout, in that format; as JUnit a suite of its own. */
 void report_print(const struct report_of_run *report, enum format format);

@@ -205,10 +205,10 @@ void ci_print_report(enum ci_service service, const struct report_of_run *report
     GString *out = g_string_new(NULL);
     report_text(out, report);
     ci_disarm(service, out);
-    if (*report->unmet != '\0') {
-        char *message = report->repeat == NULL
-                            ? g_strdup(report->unmet)
-                            : g_strdup_printf("%s\nTo reproduce it: %s", report->unmet, report->repeat);
+    g_autofree char *unmet = outcome_why(report->outcome);
+    if (*unmet != '\0') {
+        char *message = report->repeat == NULL ? g_strdup(unmet)
+                                               : g_strdup_printf("%s\nTo reproduce it: %s", unmet, report->repeat);
         ci_annotate(service, file, 0, message, out);
         g_free(message);
     }

@@ -69,20 +69,22 @@ static void add_json(const struct sweep_job *job, const struct scenario *scenari
     json_object(out, NULL);
     report_json_members(out, report);
     if (job->wants_measures) {
-        measures_json(out, report->record, scenario->plugins.program, *report->unmet != '\0');
+        measures_json(out, report->record, scenario->plugins.program,
+                      outcome_status(report->outcome) != STATUS_AS_EXPECTED);
         behaviour_json(out, report->record);
     }
     json_line_end(out);
 }
 
 static void describe_run(struct sweep_worker *worker, const struct sweep_task *task, const struct scenario *scenario,
-                         const char *unmet, struct sweep_answer *answer)
+                         const struct check_outcome *outcome, struct sweep_answer *answer)
 {
+    g_autofree char *unmet = outcome_why(outcome);
     const char *path = worker->job->scenarios[task->scenario];
     char *repeat = repeat_of_run(path, task->seed, worker->job->options);
     const struct report_of_saved saved = {.simulation = simulation_of_scenario(scenario)};
     char *drawn = drawn_settings_text(scenario, &worker->job->options->settings, task->seed);
-    const struct report_of_run report = {worker->record, scenario->title, unmet, repeat, false, &saved, drawn, NULL};
+    const struct report_of_run report = {worker->record, scenario->title, outcome, repeat, false, &saved, drawn, NULL};
     if (*unmet != '\0') {
         log_failure(path, task->seed, unmet, repeat, answer->texts[SWEEP_TEXT_LOG]);
         report_drawn(answer->texts[SWEEP_TEXT_LOG], &report, "       ");
@@ -164,13 +166,20 @@ static void sign(const struct record *record, const char *unmet, struct sweep_re
 }
 
 static bool is_as_expected(const struct sweep_job *job, const struct scenario *scenario, const struct record *record,
-                           GString *unmet)
+                           struct check_outcome *outcome)
 {
-    const struct regression regression = {.scenario = scenario};
-    bool is_good = job->wants_mended ? regression_is_gone(&regression, record, unmet) &&
-                                           regression_lacks_flaws(&regression, record, "this seed misses it", unmet)
-                                     : judge(scenario, record, unmet);
-    return is_good && (!job->options->strict || judge_warnings(record, unmet));
+    if (job->wants_mended) {
+        const struct regression regression = {.scenario = scenario};
+        g_autoptr(GString) unmet = g_string_new(NULL);
+        if (regression_is_gone(&regression, record, unmet)) {
+            regression_lacks_flaws(&regression, record, "this seed misses it", unmet);
+        }
+        judge_unmet(unmet, outcome);
+        judge_gaps(record, outcome);
+    } else {
+        judge(scenario, record, outcome);
+    }
+    return outcome_status(outcome) == STATUS_AS_EXPECTED && (!job->options->strict || judge_warnings(record, outcome));
 }
 
 static bool run_task(struct sweep_worker *worker, const struct sweep_task *task, const struct scenario *scenario,
@@ -195,13 +204,14 @@ static bool run_task(struct sweep_worker *worker, const struct sweep_task *task,
         coverage_look(worker->record, &answer->result.coverage);
         coverage_look_own(worker->record, answer->texts[SWEEP_TEXT_COVERAGE]);
     }
-    GString *unmet = g_string_new(NULL);
-    if (!is_as_expected(worker->job, scenario, worker->record, unmet)) {
+    struct check_outcome outcome = {0};
+    if (!is_as_expected(worker->job, scenario, worker->record, &outcome)) {
+        g_autofree char *unmet = outcome_why(&outcome);
         answer->result.outcome = SWEEP_FAILED;
-        sign(worker->record, unmet->str, &answer->result);
+        sign(worker->record, unmet, &answer->result);
     }
-    describe_run(worker, task, scenario, unmet->str, answer);
-    g_string_free(unmet, TRUE);
+    describe_run(worker, task, scenario, &outcome, answer);
+    outcome_clear(&outcome);
     return true;
 }
 
