@@ -30,18 +30,11 @@ bool operation_is_ephemeral(const struct operation_row *operation)
            (operation->flags == MODE_EPHEMERAL || operation->flags == MODE_EPHEMERAL_SEQUENTIAL);
 }
 
-static bool is_chosen(const struct record *record, const struct fault_row *fault)
-{
-    const char *mark = exit_reason_name(EXIT_ON_PURPOSE);
-    struct bytes detail = record_octets(record, fault->detail);
-    bool is_on_purpose = bytes_size(detail) > strlen(mark) && memcmp(detail.data, mark, strlen(mark)) == 0;
-    return fault->kind == FAULT_RARE_PATH || (fault->kind == FAULT_EXIT && is_on_purpose);
-}
-
 bool record_has_faults(const struct record *record)
 {
     for (guint i = 0; i < record->faults->len; i++) {
-        if (!is_chosen(record, &g_array_index(record->faults, struct fault_row, i))) {
+        const struct fault_row *fault = record_fault_at(record, i);
+        if (fault->kind != FAULT_RARE_PATH && !fault_is_exit(fault, EXIT_ON_PURPOSE)) {
             return true;
         }
     }

@@ -105,11 +105,6 @@ bool shrink_faults(struct shrink *shrink)
 
 /* ---- of two, one ------------------------------------------------------------------------------------------------------- */
 
-static bool cuts(enum fault_kind kind)
-{
-    return kind == FAULT_ISOLATE || kind == FAULT_PARTITION || kind == FAULT_ONE_WAY || kind == FAULT_CLOG;
-}
-
 static int64_t end_of(const struct plan_fault *fault)
 {
     return fault->lasts_ns == 0 ? INT64_MAX : fault->at_ns + fault->lasts_ns;
@@ -140,7 +135,7 @@ static void add_instead(const struct shrink *shrink, GPtrArray *batch, guint fir
 static bool joins(const struct plan_fault *a, const struct plan_fault *b)
 {
     return (fault_ends_process((int32_t)a->fault.kind) && fault_ends_process((int32_t)b->fault.kind)) ||
-           (cuts(a->fault.kind) && cuts(b->fault.kind)) ||
+           (fault_is((int32_t)a->fault.kind, FAULT_CLASS_CUT) && fault_is((int32_t)b->fault.kind, FAULT_CLASS_CUT)) ||
            (a->fault.kind == FAULT_RESTART && b->fault.kind == FAULT_RESTART);
 }
 
@@ -155,7 +150,7 @@ static void add_joined(const struct shrink *shrink, GPtrArray *batch, guint firs
     set_end(&early, end_ns);
     add_instead(shrink, batch, first, second, &early);
     struct plan_fault other = *b;
-    if (!cuts(a->fault.kind)) {
+    if (!fault_is((int32_t)a->fault.kind, FAULT_CLASS_CUT)) {
         add_nodes(&early.fault.a, &b->fault.a);
         add_instead(shrink, batch, first, second, &early);
         add_nodes(&other.fault.a, &a->fault.a);

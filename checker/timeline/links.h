@@ -6,18 +6,7 @@
 #define CHECKER_TIMELINE_LINKS_H
 
 #include "sim/record/record.h"
-
-enum link_state {
-    LINK_BLOCKED = 1,
-    LINK_CLOGGED = 2,
-    LINK_SLOW = 4,
-    LINK_LOSSY = 8,
-    LINK_FLAKY = 16,
-    LINK_TORN = 32,
-    LINK_CUT = LINK_BLOCKED | LINK_CLOGGED,
-};
-
-#define LINK_STATE_COUNT 6U
+#include "sim/world/fault.h"
 
 enum link_side {
     SIDE_A = 1,

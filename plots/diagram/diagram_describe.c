@@ -237,7 +237,7 @@ char *diagram_describe_fault_briefly(const struct record *record, const struct f
             return g_strdup_printf("restart %s", name);
         }
     }
-    if (who != NULL && info->value == NULL && fault_is_injected(fault->kind)) {
+    if (who != NULL && info->unit == FAULT_UNIT_NONE && fault_is_injected(fault->kind)) {
         return g_strdup_printf("%s %s", info->name, who + 2);
     }
     g_autoptr(GRegex) nanoseconds = g_regex_new("([0-9]{7,})ns", G_REGEX_RAW, 0, NULL);

@@ -293,7 +293,7 @@ static int64_t signed_draw(struct random *random, int64_t low, int64_t high)
 /* What `value` of a fault of that kind may be; see sim/world/fault.h. */
 static int64_t draw_value(struct random *random, enum fault_kind kind)
 {
-    switch (kind) {
+    switch ((int)kind) {
     case FAULT_SLOW_LINK:
         return PICK(random, 200, 500, 1500);
     case FAULT_SLOW_CPU:
@@ -313,36 +313,9 @@ static int64_t draw_value(struct random *random, enum fault_kind kind)
         return signed_draw(random, -300000, 300000);
     case FAULT_CLOCK_JUMP:
         return signed_draw(random, -1000, 10000) * (int64_t)MS;
-    case FAULT_NONE:
-    case FAULT_PARTITION:
-    case FAULT_ONE_WAY:
-    case FAULT_ISOLATE:
-    case FAULT_HEAL:
-    case FAULT_RESET:
-    case FAULT_CLOG:
-    case FAULT_UNCLOG:
-    case FAULT_CRASH:
-    case FAULT_KILL:
-    case FAULT_RESTART:
-    case FAULT_PAUSE:
-    case FAULT_RESUME:
-    case FAULT_DISK_FULL:
-    case FAULT_DISK_FREE:
-    case FAULT_FLIP_BIT:
-    case FAULT_TORN_TAIL:
-    case FAULT_DELAY: /* not drawn */
-    case FAULT_TELL:
-    case FAULT_EXIT:
-    case FAULT_RARE_PATH:
-    case FAULT_DATAGRAMS:
-    case FAULT_WIPE_DISK:
-    case FAULT_BACKUP_DISK:
-    case FAULT_RESTORE_DISK:
-    case FAULT_OLD_DISK:
-    case FAULT_CONFIGURE:
-        break;
+    default:
+        return 0;
     }
-    return 0;
 }
 
 duration_ns chaos_draw_about(struct random *random, duration_ns mean)
@@ -365,7 +338,7 @@ void chaos_add_end(struct planner *planner, int32_t begun, enum fault_kind kind,
     step.ambush.lasts = after;
     step.is_ambush = false;
     step.kind = kind;
-    step.value = kind == FAULT_SLOW_LINK || kind == FAULT_SLOW_CPU ? 100 : 0;
+    step.value = fault_info(kind)->neutral;
     step.begins = begun;
     chaos_add_step(planner, &step);
 }

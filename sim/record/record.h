@@ -158,14 +158,29 @@ struct variable_row {
     struct pool_text value; /* JSON; null: the path no longer exists */
 };
 
-/* Faults, role changes of the world, and (at level messages) disk completions: what the world did to the nodes. */
+enum fault_origin {
+    ORIGIN_WORLD = 0,    /* a node did it, or its supervisor, or it was found on a disk */
+    ORIGIN_SCENARIO = 1, /* a line of the scenario, or the same line from `zksim ctl` */
+    ORIGIN_CHAOS = 2,    /* the seed drew it, or the quiet phase began */
+    ORIGIN_SCHEDULE = 3,
+    ORIGIN_LIVE = 4, /* a command about the connections of real clients; it has no sets of nodes */
+};
+
+/* What was done to nodes or to the network.  A fault of several nodes has a row for each node that it changed. */
 struct fault_row {
     int64_t time_ns;
     uint64_t seq;
     int32_t kind;            /* sim/world/fault.h */
     int32_t node;            /* or -1 */
     int32_t peer;            /* or -1 */
-    struct pool_text detail; /* the scenario line or the drawn values, readable */
+    struct pool_text detail; /* a sentence for people; code reads the other members */
+    enum fault_origin origin;
+    struct pool_text a, b;     /* all its targets, as sets of nodes (node_ranges.h) */
+    int64_t value;             /* as it was drawn, in the kind's unit; of an exit the enum exit_reason */
+    bool is_end;               /* it only ends earlier faults */
+    int64_t lasts_ns;          /* it ends after this time, and no row says so; 0: it does not end by itself */
+    struct pool_text setting;  /* the key that `configure` changes; otherwise empty */
+    struct pool_text argument; /* that key's new value, or why a plug-in exited; otherwise empty */
 };
 
 struct disk_row {
@@ -289,6 +304,11 @@ struct pool_text record_string(struct record *record, const char *string); /* NU
 static inline struct bytes record_octets(const struct record *record, struct pool_text text)
 {
     return (struct bytes){text.length < 0 ? NULL : record->pool->data + text.offset, text.length};
+}
+
+static inline const struct fault_row *record_fault_at(const struct record *record, size_t index)
+{
+    return &g_array_index(record->faults, struct fault_row, index);
 }
 
 /* The text in a new string; "" for null. */

@@ -60,3 +60,13 @@ const char *disk_result_name(int32_t result)
 {
     return name_at(disk_results, ARRAY_LENGTH(disk_results), result);
 }
+
+const char *fault_origin_name(int32_t origin)
+{
+    static const char *const names[] = {[ORIGIN_WORLD] = "world",
+                                        [ORIGIN_SCENARIO] = "scenario",
+                                        [ORIGIN_CHAOS] = "chaos",
+                                        [ORIGIN_SCHEDULE] = "schedule",
+                                        [ORIGIN_LIVE] = "live"};
+    return (size_t)origin < ARRAY_LENGTH(names) ? names[origin] : NULL;
+}

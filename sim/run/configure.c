@@ -165,14 +165,12 @@ void configure_apply(const struct ensemble *ensemble, const struct fault *fault)
     }
 }
 
-char *configure_text(const struct ensemble *ensemble, const struct scenario_change *change)
+char *configure_argument(const struct ensemble *ensemble, const struct scenario_change *change)
 {
     g_autoptr(GString) ids = g_string_new(NULL);
     for (uint64_t left = change->servers; left != 0; left &= left - 1) {
         g_string_append_printf(ids, "%s%" G_GINT64_FORMAT, ids->len == 0 ? "" : ",",
                                scenario_members_id(&ensemble->members, (uint32_t)__builtin_ctzll(left)));
     }
-    GString *text = g_string_new(fault_info(FAULT_CONFIGURE)->name);
-    scenario_print_change(text, change->value, ids->str);
-    return g_string_free(text, FALSE);
+    return scenario_change_argument(change->value, ids->str);
 }

@@ -29,7 +29,7 @@ struct server_config configure_extreme(const struct settings *extreme);
 /* Makes a server's OBSERVE_PATIENCE tell the longest waits of any server. */
 void configure_patience(const struct ensemble *ensemble, struct observation *said);
 
-/* Returns "configure KEY=VALUE" in a new string. */
-char *configure_text(const struct ensemble *ensemble, const struct scenario_change *change);
+/* Returns the VALUE of its KEY=VALUE in a new string. */
+char *configure_argument(const struct ensemble *ensemble, const struct scenario_change *change);
 
 #endif

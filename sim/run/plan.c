@@ -31,23 +31,19 @@ static bool is_everybody(const struct node_set *set, uint32_t nodes)
 /* `end` is how `begin ... for TIME` would end, among that many nodes. */
 static bool is_end_of(const struct fault *begin, const struct fault *end, uint32_t nodes)
 {
-    enum fault_kind opposite;
-    int64_t value;
-    if (!scenario_fault_can_end(begin->kind, &opposite, &value) || end->kind != opposite ||
-        !is_same_side(&begin->a, &end->a)) {
+    const struct fault_info *info = fault_info(begin->kind);
+    if (info->opposite == FAULT_NONE || end->kind != info->opposite || !is_same_side(&begin->a, &end->a)) {
         return false;
     }
-    bool has_value = fault_info(end->kind)->value != NULL;
+    bool has_value = fault_info(end->kind)->unit != FAULT_UNIT_NONE;
     bool has_side = begin->kind == FAULT_ISOLATE ? is_everybody(&end->b, nodes) : is_same_side(&begin->b, &end->b);
-    return has_side && (!has_value || end->value == value);
+    return has_side && (!has_value || end->value == info->neutral);
 }
 
 /* Is by itself the end of something, so that it begins nothing. */
 static bool restores(const struct fault *fault)
 {
-    enum fault_kind opposite;
-    int64_t value;
-    return scenario_fault_can_end(fault->kind, &opposite, &value) && opposite == fault->kind && value == fault->value;
+    return fault_info(fault->kind)->opposite == fault->kind && fault_is_end(fault->kind, fault->value);
 }
 
 /* A beginning and the next end that fits become one line with `for`. */
@@ -426,7 +422,8 @@ static void add_change(GString *out, const struct plan *plan, const struct fault
                                    scenario_members_id(&plan->members, place_of(plan, i)));
         }
     }
-    scenario_print_change(out, fault->value, ids->str);
+    g_autofree char *argument = scenario_change_argument(fault->value, ids->str);
+    g_string_append_printf(out, " %s=%s", scenario_change_key(fault->value), argument);
 }
 
 static void add_fault(GString *out, const struct plan *plan, const struct plan_fault *fault)
@@ -440,7 +437,7 @@ static void add_fault(GString *out, const struct plan *plan, const struct plan_f
     if (fault->fault.kind == FAULT_CONFIGURE) {
         add_change(out, plan, &fault->fault);
     } else if (node_set_count(&fault->fault.b) > 0) {
-        g_string_append(out, scenario_fault_is_directed(fault->fault.kind) ? " ->" : " |");
+        g_string_append(out, fault_info(fault->fault.kind)->is_directed ? " ->" : " |");
         add_side(out, plan, &fault->fault.b);
     }
     scenario_fault_print_value(out, &fault->fault);

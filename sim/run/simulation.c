@@ -277,7 +277,7 @@ static void begin(struct simulation *simulation)
     }
     clockwork_boot_all(simulation->ensemble->clockwork);
     set_clocks(simulation);
-    simulation_record_datagrams(simulation, "");
+    simulation_record_datagrams(simulation, false);
 }
 
 static bool load_disks(struct simulation *simulation, GError **error)

@@ -2,6 +2,7 @@
 #include "sim/chaos/chaos_quorum.h"
 #include "sim/run/configure.h"
 #include "sim/run/simulation_internal.h"
+#include "sim/scenario/scenario_configure.h"
 #include "sim/scenario/scenario_datagrams.h"
 #include "sim/world/datagram.h"
 #include "sim/world/role.h"
@@ -37,9 +38,10 @@ static void add_names(GString *detail, const struct world *world, const struct n
 }
 
 /* The line as it was written, and whom it meant.  Returns on how many it had an effect. */
-static uint32_t apply(struct simulation *simulation, const struct fault *fault, const char *text, bool is_triggered)
+static uint32_t apply_noted(struct simulation *simulation, const struct fault *fault, struct fault_note note,
+                            bool is_triggered)
 {
-    GString *detail = g_string_new(text);
+    GString *detail = g_string_new(note.detail);
     if (node_set_count(&fault->a) > 0) {
         g_string_append_c(detail, ':');
         add_names(detail, simulation->world, &fault->a);
@@ -50,7 +52,8 @@ static uint32_t apply(struct simulation *simulation, const struct fault *fault, 
     }
     simulation_remember(simulation, fault, is_triggered);
     reach_note(simulation->reach, fault);
-    uint32_t effects = fault_apply(simulation->world, fault, detail->str);
+    note.detail = detail->str;
+    uint32_t effects = fault_apply(simulation->world, fault, &note);
     if (simulation->options->on_action != NULL) {
         simulation->options->on_action(simulation->options->on_action_self, detail->str, effects);
     }
@@ -58,11 +61,18 @@ static uint32_t apply(struct simulation *simulation, const struct fault *fault, 
     return effects;
 }
 
+static uint32_t apply(struct simulation *simulation, const struct fault *fault, const char *text, bool is_triggered)
+{
+    return apply_noted(simulation, fault, (struct fault_note){ORIGIN_SCENARIO, .detail = text}, is_triggered);
+}
+
 static void schedule_end(struct simulation *simulation, uint32_t index, const struct fault *fault)
 {
     const struct scenario_fault *source = simulation_fault_at(simulation, index);
     struct action action = {.source = index, .is_end = true, .ending = *fault};
-    if (source->lasts.most == 0 || !scenario_fault_can_end(fault->kind, &action.ending.kind, &action.ending.value)) {
+    action.ending.kind = fault_info(fault->kind)->opposite;
+    action.ending.value = fault_info(fault->kind)->neutral;
+    if (source->lasts.most == 0 || action.ending.kind == FAULT_NONE) {
         return;
     }
     if (fault->kind == FAULT_ISOLATE) {
@@ -109,9 +119,12 @@ static uint32_t configure(struct simulation *simulation, const struct node_set *
     uint32_t effects = 0;
     for (uint32_t i = 0; i < source->change_count; i++) {
         struct fault fault = configure_fault(simulation->ensemble, &source->changes[i], nodes);
-        g_autofree char *text = configure_text(simulation->ensemble, &source->changes[i]);
+        const char *key = scenario_change_key(fault.value);
+        g_autofree char *argument = configure_argument(simulation->ensemble, &source->changes[i]);
+        g_autofree char *text = g_strdup_printf("%s %s=%s", fault_info(fault.kind)->name, key, argument);
         configure_apply(simulation->ensemble, &fault);
-        effects += apply(simulation, &fault, text, is_triggered);
+        effects +=
+            apply_noted(simulation, &fault, (struct fault_note){ORIGIN_SCENARIO, text, key, argument}, is_triggered);
     }
     return effects;
 }
@@ -206,12 +219,12 @@ void simulation_heal_quorum(struct simulation *simulation)
     g_array_free(faults, TRUE);
 }
 
-void simulation_record_datagrams(struct simulation *simulation, const char *before)
+void simulation_record_datagrams(struct simulation *simulation, bool is_end)
 {
     if (datagrams_are_faulty(&simulation->ensemble->settings)) {
-        GString *detail = g_string_new(before);
+        GString *detail = g_string_new(is_end ? "end of: " : "");
         scenario_print_datagrams(&simulation->ensemble->settings, detail);
-        datagram_record_fault(simulation->world, detail->str);
+        datagram_record_fault(simulation->world, detail->str, is_end);
         g_string_free(detail, TRUE);
     }
 }
@@ -220,6 +233,6 @@ void simulation_become_quiet(struct simulation *simulation)
 {
     stop_faults(simulation);
     chaos_calm(simulation->world);
-    simulation_record_datagrams(simulation, "end of: ");
+    simulation_record_datagrams(simulation, true);
     reach_note(simulation->reach, &(struct fault){.kind = FAULT_HEAL});
 }

@@ -85,7 +85,7 @@ void simulation_unseat(struct simulation *simulation);
 void simulation_heal_quorum(struct simulation *simulation);
 
 /* Records that the network loses, duplicates or delays datagrams, if it does.  Checks then know of these faults. */
-void simulation_record_datagrams(struct simulation *simulation, const char *before);
+void simulation_record_datagrams(struct simulation *simulation, bool is_end);
 
 /* All faults end, and none begins any more. */
 void simulation_become_quiet(struct simulation *simulation);

@@ -217,12 +217,6 @@ const char *scenario_fault_value(enum fault_kind kind);
 /* Appends a space and the fault's value as a scenario writes it; nothing if it takes none. */
 void scenario_fault_print_value(GString *out, const struct fault *fault);
 
-/* Whether `... for TIME` may follow: the fault has an opposite, which takes that value. */
-bool scenario_fault_can_end(enum fault_kind kind, enum fault_kind *opposite, int64_t *value);
-
-/* a -> b rather than a | b. */
-bool scenario_fault_is_directed(enum fault_kind kind);
-
 /* The reference of the language as Markdown, in one new string. */
 char *scenario_reference(void);
 

@@ -108,14 +108,18 @@ void scenario_read_changes(struct scenario_line *line, struct scenario_fault *fa
     } while (!line->failed && line_peek(line) != NULL && strcmp(line_peek(line), "for") != 0);
 }
 
-void scenario_print_change(GString *out, int64_t value, const char *ids)
+const char *scenario_change_key(int64_t value)
+{
+    return change_key(value) < CHANGE_SETTING ? list_keys[change_key(value)]
+                                              : setting_info(change_setting(value))->name;
+}
+
+char *scenario_change_argument(int64_t value, const char *ids)
 {
     if (change_key(value) < CHANGE_SETTING) {
-        g_string_append_printf(out, " %s=%s", list_keys[change_key(value)], *ids == '\0' ? "none" : ids);
-        return;
+        return g_strdup(*ids == '\0' ? "none" : ids);
     }
-    const struct setting_info *info = setting_info(change_setting(value));
     char text[QUANTITY_TEXT_MAX];
-    quantity_print(info->quantity, change_number(value), text);
-    g_string_append_printf(out, " %s=%s", info->name, text);
+    quantity_print(setting_info(change_setting(value))->quantity, change_number(value), text);
+    return g_strdup(text);
 }

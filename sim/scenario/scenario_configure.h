@@ -37,7 +37,9 @@ static inline enum setting change_setting(int64_t value)
 
 void scenario_read_changes(struct scenario_line *line, struct scenario_fault *fault);
 
-/* Appends " KEY=VALUE".  `ids` are those of the servers that it names, with commas between them. */
-void scenario_print_change(GString *out, int64_t value, const char *ids);
+const char *scenario_change_key(int64_t value);
+
+/* Returns its VALUE in a new string.  `ids` are those of the servers that it names, with commas between them. */
+char *scenario_change_argument(int64_t value, const char *ids);
 
 #endif

@@ -212,89 +212,29 @@ static void read_targets(struct scenario_line *line, enum fault_kind kind, struc
 
 /* ---- values ---------------------------------------------------------------------------------------------------- */
 
-enum value_form {
-    VALUE_NONE,
-    VALUE_FACTOR,   /* 500%, kept in percent */
-    VALUE_SHARE,    /* 1%, kept in ppm */
-    VALUE_DURATION, /* not negative */
-    VALUE_STEP,     /* a duration, perhaps negative */
-    VALUE_DRIFT,
-    VALUE_TIMES, /* next 3 */
-    VALUE_FILE,
-    VALUE_CHANGES, /* scenario_configure.h reads and prints them */
-};
-
-/* What kinds of faults need besides their targets, and what ends them. */
-struct fault_form {
-    enum value_form value;
-    enum fault_kind opposite; /* FAULT_NONE: it does not last */
-    int64_t restoring;        /* the opposite's value */
-    bool is_directed;         /* a -> b instead of a | b */
-};
-
-static const struct fault_form forms[FAULT_KIND_COUNT] = {
-    [FAULT_PARTITION] = {.opposite = FAULT_HEAL},
-    [FAULT_ONE_WAY] = {.opposite = FAULT_HEAL, .is_directed = true},
-    [FAULT_ISOLATE] = {.opposite = FAULT_HEAL},
-    [FAULT_SLOW_LINK] = {VALUE_FACTOR, FAULT_SLOW_LINK, 100, false},
-    [FAULT_CLOG] = {.opposite = FAULT_UNCLOG, .is_directed = true},
-    [FAULT_UNCLOG] = {.is_directed = true},
-    [FAULT_LOSS] = {VALUE_SHARE, FAULT_LOSS, 0, false},
-    [FAULT_FLAKY] = {VALUE_SHARE, FAULT_FLAKY, 0, false},
-    [FAULT_TORN_BATCH] = {VALUE_SHARE, FAULT_TORN_BATCH, 0, false},
-    [FAULT_CRASH] = {.opposite = FAULT_RESTART},
-    [FAULT_KILL] = {.opposite = FAULT_RESTART},
-    [FAULT_TORN_TAIL] = {.opposite = FAULT_RESTART},
-    [FAULT_PAUSE] = {.opposite = FAULT_RESUME},
-    [FAULT_SLOW_CPU] = {VALUE_FACTOR, FAULT_SLOW_CPU, 100, false},
-    [FAULT_DISK_STALL] = {.value = VALUE_DURATION},
-    [FAULT_DISK_FULL] = {.opposite = FAULT_DISK_FREE},
-    [FAULT_FSYNC_FAIL] = {.value = VALUE_TIMES},
-    [FAULT_FLIP_BIT] = {.value = VALUE_FILE},
-    [FAULT_WIPE_DISK] = {.opposite = FAULT_RESTART},
-    [FAULT_RESTORE_DISK] = {.opposite = FAULT_RESTART},
-    [FAULT_CLOCK_OFFSET] = {VALUE_STEP, FAULT_CLOCK_OFFSET, 0, false},
-    [FAULT_CLOCK_DRIFT] = {VALUE_DRIFT, FAULT_CLOCK_DRIFT, 0, false},
-    [FAULT_CONFIGURE] = {.value = VALUE_CHANGES},
-    [FAULT_CLOCK_JUMP] = {.value = VALUE_STEP},
-    [FAULT_DELAY] = {.value = VALUE_DURATION, .is_directed = true},
-};
-
 const char *scenario_fault_value(enum fault_kind kind)
 {
-    switch (forms[kind].value) {
-    case VALUE_NONE:
+    switch (fault_info(kind)->unit) {
+    case FAULT_UNIT_NONE:
         return NULL;
-    case VALUE_FACTOR:
+    case FAULT_UNIT_FACTOR:
         return "500%";
-    case VALUE_SHARE:
+    case FAULT_UNIT_SHARE:
         return "1%";
-    case VALUE_DURATION:
+    case FAULT_UNIT_DURATION:
         return "2s";
-    case VALUE_STEP:
+    case FAULT_UNIT_STEP:
         return "-3s";
-    case VALUE_DRIFT:
+    case FAULT_UNIT_DRIFT:
         return "200ppm";
-    case VALUE_TIMES:
+    case FAULT_UNIT_TIMES:
         return "next 3";
-    case VALUE_FILE:
+    case FAULT_UNIT_FILE:
         return "log";
-    case VALUE_CHANGES:
+    case FAULT_UNIT_CHANGES:
         return "tickTime=1s";
     }
     return NULL;
-}
-
-bool scenario_fault_can_end(enum fault_kind kind, enum fault_kind *opposite, int64_t *value)
-{
-    *opposite = forms[kind].opposite;
-    *value = forms[kind].restoring;
-    return *opposite != FAULT_NONE;
-}
-
-bool scenario_fault_is_directed(enum fault_kind kind)
-{
-    return forms[kind].is_directed;
 }
 
 static const char *file_names(const void *self, size_t index)
@@ -317,29 +257,29 @@ static int64_t take_file_kind(struct scenario_line *line)
     return 0;
 }
 
-static int64_t take_value(struct scenario_line *line, enum value_form form)
+static int64_t take_value(struct scenario_line *line, enum fault_unit unit)
 {
-    switch (form) {
-    case VALUE_NONE:
-    case VALUE_CHANGES:
+    switch (unit) {
+    case FAULT_UNIT_NONE:
+    case FAULT_UNIT_CHANGES:
         break;
-    case VALUE_FACTOR:
+    case FAULT_UNIT_FACTOR:
         return line_take_quantity(line, QUANTITY_PERCENT, 10000, INT64_C(60000) * 10000) / 10000;
-    case VALUE_SHARE:
+    case FAULT_UNIT_SHARE:
         return line_take_quantity(line, QUANTITY_PERCENT, 0, 1000000);
-    case VALUE_DURATION:
+    case FAULT_UNIT_DURATION:
         return line_take_quantity(line, QUANTITY_DURATION, 0, SCENARIO_TIME_NS_MAX);
-    case VALUE_STEP:
+    case FAULT_UNIT_STEP:
         return line_take_quantity(line, QUANTITY_DURATION, -SCENARIO_TIME_NS_MAX, SCENARIO_TIME_NS_MAX);
-    case VALUE_DRIFT:
+    case FAULT_UNIT_DRIFT:
         return line_take_quantity(line, QUANTITY_DRIFT, -CLOCK_DRIFT_PPM_MAX, CLOCK_DRIFT_PPM_MAX);
-    case VALUE_TIMES:
+    case FAULT_UNIT_TIMES:
         if (!line_accept(line, "next")) {
             line_fail(line, line->next, "expected how many, such as 'next 3'");
             return 0;
         }
         return line_take_quantity(line, QUANTITY_COUNT, 0, 1000000);
-    case VALUE_FILE:
+    case FAULT_UNIT_FILE:
         return take_file_kind(line);
     }
     return 0;
@@ -354,27 +294,27 @@ static void print_quantity(GString *out, enum quantity quantity, int64_t value)
 
 void scenario_fault_print_value(GString *out, const struct fault *fault)
 {
-    switch (forms[fault->kind].value) {
-    case VALUE_NONE:
-    case VALUE_CHANGES:
+    switch (fault_info(fault->kind)->unit) {
+    case FAULT_UNIT_NONE:
+    case FAULT_UNIT_CHANGES:
         break;
-    case VALUE_FACTOR:
+    case FAULT_UNIT_FACTOR:
         print_quantity(out, QUANTITY_PERCENT, fault->value * 10000);
         break;
-    case VALUE_SHARE:
+    case FAULT_UNIT_SHARE:
         print_quantity(out, QUANTITY_PERCENT, fault->value);
         break;
-    case VALUE_DURATION:
-    case VALUE_STEP:
+    case FAULT_UNIT_DURATION:
+    case FAULT_UNIT_STEP:
         print_quantity(out, QUANTITY_DURATION, fault->value);
         break;
-    case VALUE_DRIFT:
+    case FAULT_UNIT_DRIFT:
         print_quantity(out, QUANTITY_DRIFT, fault->value);
         break;
-    case VALUE_TIMES:
+    case FAULT_UNIT_TIMES:
         g_string_append_printf(out, " next %d", (int)fault->value);
         break;
-    case VALUE_FILE:
+    case FAULT_UNIT_FILE:
         g_string_append_printf(out, " %s", file_kind_name((int32_t)fault->value));
         break;
     }
@@ -401,7 +341,7 @@ static void read_both_targets(struct scenario_line *line, struct scenario_fault 
     if (line->failed) {
         return;
     }
-    const char *separator = forms[fault->kind].is_directed ? "->" : "|";
+    const char *separator = fault_info(fault->kind)->is_directed ? "->" : "|";
     if (!line_accept(line, separator)) {
         line_fail(line, line->next, "expected '%s' and the other targets", separator);
         return;
@@ -434,7 +374,7 @@ static void read_lasting(struct scenario_line *line, struct scenario_fault *faul
     if (!line_accept(line, "for")) {
         return;
     }
-    if (forms[fault->kind].opposite == FAULT_NONE) {
+    if (fault_info(fault->kind)->opposite == FAULT_NONE) {
         line_fail(line, word, "'%s' has no duration; remove 'for' and its time", fault_info(fault->kind)->name);
         return;
     }
@@ -469,11 +409,11 @@ void scenario_read_fault(struct scenario_line *line, struct scenario_fault *faul
     if (has_rest(&fault->a) && (has_rest(&fault->b) || fault->b.count == 0)) {
         line_fail(line, first, "'rest' needs targets on the other side");
     }
-    if (!line->failed && forms[fault->kind].value == VALUE_CHANGES) {
+    if (!line->failed && fault_info(fault->kind)->unit == FAULT_UNIT_CHANGES) {
         scenario_read_changes(line, fault);
     }
     if (!line->failed) {
-        fault->value = take_value(line, forms[fault->kind].value);
+        fault->value = take_value(line, fault_info(fault->kind)->unit);
         read_lasting(line, fault);
         line_end(line);
     }

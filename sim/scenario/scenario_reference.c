@@ -33,7 +33,7 @@ static const char *example_targets(enum fault_kind kind)
     case FAULT_TARGETS_NODES:
         return " TARGETS";
     case FAULT_TARGETS_PAIR:
-        return scenario_fault_is_directed(kind) ? " TARGETS -> TARGETS" : " TARGETS \\| TARGETS";
+        return fault_info(kind)->is_directed ? " TARGETS -> TARGETS" : " TARGETS \\| TARGETS";
     case FAULT_TARGETS_OPTIONAL:
         return " [TARGETS \\| TARGETS]";
     }
@@ -46,17 +46,15 @@ static void add_faults(GString *out)
         out, "\n### Faults\n\nA fault is written `FAULT [TARGETS] [VALUE] [for TIME]`. Only the faults marked * take "
              "`for TIME`; zksim undoes them after that time.\n\n| fault | value | meaning |\n|---|---|---|\n");
     for (size_t i = 0; i < FAULT_KIND_COUNT; i++) {
-        enum fault_kind kind, opposite;
-        int64_t restoring;
+        enum fault_kind kind;
         const struct fault_info *info = fault_info((enum fault_kind)i);
         if (info->name == NULL || !fault_find(info->name, &kind)) {
             continue;
         }
         const char *value = scenario_fault_value(kind);
         g_string_append_printf(out, "| `%s%s`%s | %s%s%s | %s |\n", info->name, example_targets(kind),
-                               scenario_fault_can_end(kind, &opposite, &restoring) ? " *" : "",
-                               value == NULL ? "" : "`", value == NULL ? "" : value, value == NULL ? "" : "`",
-                               info->description);
+                               info->opposite != FAULT_NONE ? " *" : "", value == NULL ? "" : "`",
+                               value == NULL ? "" : value, value == NULL ? "" : "`", info->description);
     }
 }
 

@@ -6,6 +6,7 @@
 #include "protocol/server/server.h"
 #include "protocol/storage/epoch_file.h"
 #include "protocol/storage/recovery.h"
+#include "sim/record/node_ranges.h"
 #include "sim/record/record.h"
 #include "sim/store/log_proof.h"
 #include "sim/words/printable.h"
@@ -152,6 +153,8 @@ static void compare_with_leader(const struct inheritance *inheritance, uint32_t 
             .peer = is_proved ? (int32_t)holder : -1,
             .detail = record_string(record, text->str),
         };
+        row.a = node_ranges_only(record, row.node);
+        row.b = node_ranges_only(record, row.peer);
         g_array_append_val(record->faults, row);
     }
     g_string_free(text, TRUE);

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "protocol/base/ensure.h"
+#include "sim/store/old_faults.h"
 #include "sim/store/store_file.h"
 #include "sim/store/store_schema.h"
 #include "sim/store/store_tables.h"
@@ -487,6 +488,7 @@ static bool is_left_out(sqlite3 *database, const char *table)
 
 static bool read_record(sqlite3 *database, const char *path, uint32_t version, struct record *record, GError **error)
 {
+    bool has_old_faults = lacks(database, "faults", "origin") && version < 5;
     if (store_words_read(database, record) != SQLITE_OK) {
         return fail(path, database, "read it", error);
     }
@@ -494,6 +496,8 @@ static bool read_record(sqlite3 *database, const char *path, uint32_t version, s
         struct row_source rows = {path, store_tables[i].name, store_tables[i].columns, store_tables[i].read, 0};
         if (strcmp(rows.table, "messages") == 0 && lacks(database, rows.table, "fields")) {
             rows.columns = store_message_columns_of_schema_3;
+        } else if (strcmp(rows.table, "faults") == 0 && has_old_faults) {
+            rows.columns = store_fault_columns_of_schema_4;
         }
         if (!is_left_out(database, rows.table) && !read_rows(database, &rows, record, error)) {
             return false;
@@ -509,6 +513,9 @@ static bool read_record(sqlite3 *database, const char *path, uint32_t version, s
                     store_is_being_written(path) ? "nothing has been written yet; try again in a second"
                                                  : "the run was killed before anything was written");
         return false;
+    }
+    if (has_old_faults) {
+        old_faults_convert(record);
     }
     record->seq = last_seq(record);
     return true;

@@ -29,6 +29,7 @@ const char *const store_schema_tables[] = {
     "CREATE TABLE disk_results (code INTEGER PRIMARY KEY, name TEXT NOT NULL)",
     "CREATE TABLE observation_types (code INTEGER PRIMARY KEY, name TEXT NOT NULL, meaning TEXT NOT NULL)",
     "CREATE TABLE fault_kinds (code INTEGER PRIMARY KEY, name TEXT NOT NULL, meaning TEXT NOT NULL)",
+    "CREATE TABLE fault_origins (code INTEGER PRIMARY KEY, name TEXT NOT NULL)",
     "CREATE TABLE opcodes (code INTEGER PRIMARY KEY, name TEXT NOT NULL)",
     "CREATE TABLE errors (code INTEGER PRIMARY KEY, name TEXT NOT NULL)",
     "CREATE TABLE event_types (code INTEGER PRIMARY KEY, name TEXT NOT NULL)",
@@ -89,7 +90,9 @@ const char *const store_schema_tables[] = {
     "CREATE TABLE faults ("
     " id INTEGER PRIMARY KEY, time_ns INTEGER NOT NULL, seq INTEGER NOT NULL, kind INTEGER NOT NULL REFERENCES "
     "fault_kinds,"
-    " node INTEGER REFERENCES nodes, peer INTEGER REFERENCES nodes, detail TEXT)",
+    " node INTEGER REFERENCES nodes, peer INTEGER REFERENCES nodes, detail TEXT,"
+    " origin INTEGER REFERENCES fault_origins, targets TEXT, other_targets TEXT, drawn_value INTEGER,"
+    " is_end INTEGER, lasts_ns INTEGER, setting TEXT, argument TEXT)",
     "CREATE TABLE verdicts ("
     " id INTEGER PRIMARY KEY, guarantee TEXT NOT NULL, verdict INTEGER NOT NULL REFERENCES verdict_names,"
     " checked INTEGER NOT NULL, explanation TEXT)",
@@ -296,6 +299,7 @@ int store_schema_fill_names(sqlite3 *database)
         {"disk_operation_names", disk_operation_name, 0, 20},
         {"file_kinds", file_kind_name, 0, 9},
         {"disk_results", disk_result_name, 0, 9},
+        {"fault_origins", fault_origin_name, 0, 9},
         {"opcodes", opcode_name, -20, 110},
         {"errors", zk_error_name, -130, 0},
         {"event_types", event_type_name, -1, 9},

@@ -5,6 +5,7 @@
 #include "protocol/node.h"
 #include "protocol/observed_server.h"
 #include "sim/fields/fields.h"
+#include "sim/record/node_ranges.h"
 #include "sim/record/record_names.h"
 #include "sim/world/fault.h"
 
@@ -731,6 +732,26 @@ static GArray *fault_rows(const struct record *record)
     return record->faults;
 }
 
+static void put_nodes(struct row_binder *binder, struct pool_text set)
+{
+    sqlite3_bind_text(binder->statement, ++binder->column, node_ranges_print(binder->record, set), -1, g_free);
+}
+
+static void put_unless_empty(struct row_binder *binder, struct pool_text text)
+{
+    put_text(binder, text.length > 0 ? text : (struct pool_text){.length = -1});
+}
+
+static struct pool_text take_nodes(struct row_reader *reader)
+{
+    const char *text = (const char *)sqlite3_column_text(reader->statement, reader->column++);
+    struct pool_text set = {0};
+    if (text == NULL || !node_ranges_parse(reader->record, text, &set)) {
+        fail(reader, "ascending ranges of nodes are expected");
+    }
+    return set;
+}
+
 static void bind_fault(sqlite3_stmt *statement, int base, const struct record *record, guint index)
 {
     const struct fault_row *row = &g_array_index(record->faults, struct fault_row, index);
@@ -742,6 +763,14 @@ static void bind_fault(sqlite3_stmt *statement, int base, const struct record *r
     put_node(&binder, row->node);
     put_node(&binder, row->peer);
     put_text(&binder, row->detail);
+    put_integer(&binder, row->origin);
+    put_nodes(&binder, row->a);
+    put_nodes(&binder, row->b);
+    put_integer(&binder, row->value);
+    put_integer(&binder, row->is_end);
+    put_null_if(&binder, row->lasts_ns, 0);
+    put_unless_empty(&binder, row->setting);
+    put_unless_empty(&binder, row->argument);
 }
 
 static void read_fault(struct row_reader *reader)
@@ -757,6 +786,14 @@ static void read_fault(struct row_reader *reader)
     row.node = take_optional_node(reader);
     row.peer = take_optional_node(reader);
     row.detail = take_text(reader);
+    row.origin = (enum fault_origin)take_enum(reader, fault_origin_name);
+    row.a = take_nodes(reader);
+    row.b = take_nodes(reader);
+    row.value = take_integer(reader);
+    row.is_end = take_integer(reader) != 0;
+    row.lasts_ns = take_or(reader, 0);
+    row.setting = take_text(reader);
+    row.argument = take_text(reader);
     g_array_append_val(reader->record->faults, row);
 }
 
@@ -871,6 +908,10 @@ static void read_warning(struct row_reader *reader)
 
 const char *const store_message_columns_of_schema_3 = MESSAGE_COLUMNS_OF_SCHEMA_3 ", NULL";
 
+#define FAULT_COLUMNS_OF_SCHEMA_4 "id, time_ns, seq, kind, node, peer, detail"
+
+const char *const store_fault_columns_of_schema_4 = FAULT_COLUMNS_OF_SCHEMA_4 ", 0, '[]', '[]', 0, 0, NULL, NULL, NULL";
+
 const struct store_table store_tables[STORE_TABLE_COUNT] = {
     {"nodes", "id, is_server, is_observer, server, name", 5, 0, node_rows, bind_node, read_node, node_is_pending},
     {"stats",
@@ -898,7 +939,9 @@ const struct store_table store_tables[STORE_TABLE_COUNT] = {
     {"variables", "id, node, time_ns, seq, name, value", 6, 1, variable_rows, bind_variable, read_variable, NULL},
     {"disk_operations", "id, node, operation, file_kind, file_zxid, octets, result, started_ns, finished_ns, seq", 10,
      1, disk_rows, bind_disk, read_disk, NULL},
-    {"faults", "id, time_ns, seq, kind, node, peer, detail", 7, 1, fault_rows, bind_fault, read_fault, NULL},
+    {"faults",
+     FAULT_COLUMNS_OF_SCHEMA_4 ", origin, targets, other_targets, drawn_value, is_end, lasts_ns, setting, argument", 15,
+     1, fault_rows, bind_fault, read_fault, NULL},
     {"verdicts", "id, guarantee, verdict, checked, explanation", 5, 1, verdict_rows, bind_verdict, read_verdict, NULL},
     {"rules", "id, rule, verdict, checked, explanation", 5, 1, rule_rows, bind_rule, read_rule, NULL},
     {"sometimes", "id, line, seen", 3, 1, sometimes_rows, bind_sometimes, read_sometimes, NULL},

@@ -37,6 +37,9 @@ extern const struct store_table store_tables[STORE_TABLE_COUNT];
 /* Selects the columns of `messages` in a file that lacks `fields`. */
 extern const char *const store_message_columns_of_schema_3;
 
+/* Selects the columns of `faults` in a file that has only their sentences (old_faults.h). */
+extern const char *const store_fault_columns_of_schema_4;
+
 /* The single row of table run. */
 extern const char *const store_run_columns;
 extern const char *const store_run_columns_of_schema_3; /* to select the same of such a file */

@@ -25,14 +25,12 @@ static void count_operations(const struct record *record, struct tally *tally)
 
 static void count_faults(const struct record *record, struct tally *tally)
 {
-    const uint64_t partitions =
-        UINT64_C(1) << FAULT_PARTITION | UINT64_C(1) << FAULT_ONE_WAY | UINT64_C(1) << FAULT_ISOLATE;
     for (guint i = 0; i < record->faults->len; i++) {
         int32_t kind = g_array_index(record->faults, struct fault_row, i).kind;
         if (kind >= 0 && kind < FAULT_KIND_COUNT) {
             tally->faults += kind != FAULT_RARE_PATH;
             tally->crashes += fault_ends_process(kind);
-            tally->partitions += partitions >> kind & 1U;
+            tally->partitions += fault_info((enum fault_kind)kind)->links == LINK_BLOCKED;
         }
     }
 }

@@ -105,7 +105,11 @@ uint32_t datagram_copy(struct world *world, uint32_t slot)
     return copy;
 }
 
-void datagram_record_fault(struct world *world, const char *detail)
+void datagram_record_fault(struct world *world, const char *detail, bool is_end)
 {
-    world_record_fault(world, FAULT_DATAGRAMS, NODE_NONE, NODE_NONE, detail);
+    const struct fault_note note = {ORIGIN_SCENARIO, .detail = detail};
+    struct fault_row *row = world_record_fault(world, FAULT_DATAGRAMS, NODE_NONE, NODE_NONE, &note);
+    if (row != NULL) {
+        row->is_end = is_end;
+    }
 }

@@ -43,6 +43,6 @@ void datagram_lose(struct world *world, uint32_t slot);
 uint32_t datagram_copy(struct world *world, uint32_t slot);
 
 /* Adds a row of FAULT_DATAGRAMS to the record. */
-void datagram_record_fault(struct world *world, const char *detail);
+void datagram_record_fault(struct world *world, const char *detail, bool is_end);
 
 #endif

@@ -5,81 +5,106 @@
 
 #include "protocol/base/ensure.h"
 #include "protocol/wire/op.h"
+#include "sim/record/node_ranges.h"
 #include "sim/record/trace.h"
 #include "sim/world/external.h"
 #include "sim/world/world_internal.h"
 
 static const struct fault_info infos[FAULT_KIND_COUNT] = {
-    [FAULT_NONE] = {"none", "nothing happens", FAULT_TARGETS_NONE, NULL},
+    [FAULT_NONE] = {"none", "nothing happens", FAULT_TARGETS_NONE, .class = FAULT_CLASS_OTHER},
     [FAULT_PARTITION] = {"partition",
                          "two groups of nodes cannot reach each other; what they send arrives after the heal",
-                         FAULT_TARGETS_PAIR, NULL},
+                         FAULT_TARGETS_PAIR, .class = FAULT_CLASS_CUT, .opposite = FAULT_HEAL, .links = LINK_BLOCKED},
     [FAULT_ONE_WAY] = {"one-way", "the second group receives nothing from the first until the heal", FAULT_TARGETS_PAIR,
-                       NULL},
+                       .class = FAULT_CLASS_CUT, .opposite = FAULT_HEAL, .links = LINK_BLOCKED, .is_directed = true},
     [FAULT_ISOLATE] = {"isolate", "these nodes can reach no other node, and no other node can reach them",
-                       FAULT_TARGETS_NODES, NULL},
+                       FAULT_TARGETS_NODES, .class = FAULT_CLASS_CUT, .opposite = FAULT_HEAL, .links = LINK_BLOCKED},
     [FAULT_HEAL] = {"heal", "ends the partitions and clogs between two groups, or all of them", FAULT_TARGETS_OPTIONAL,
-                    NULL},
-    [FAULT_RESET] = {"reset", "all connections between two groups break", FAULT_TARGETS_PAIR, NULL},
+                    .class = FAULT_CLASS_LINK, .links = LINK_CUT, .is_end = true},
+    [FAULT_RESET] = {"reset", "all connections between two groups break", FAULT_TARGETS_PAIR,
+                     .class = FAULT_CLASS_TRAFFIC},
     [FAULT_SLOW_LINK] = {"slow-link", "the latency between two groups is multiplied", FAULT_TARGETS_PAIR,
-                         "percent; 100 is normal"},
+                         .class = FAULT_CLASS_LINK, .unit = FAULT_UNIT_FACTOR, .opposite = FAULT_SLOW_LINK,
+                         .neutral = 100, .links = LINK_SLOW},
     [FAULT_CLOG] = {"clog", "the network holds back what the first group sends to the second", FAULT_TARGETS_PAIR,
-                    NULL},
-    [FAULT_UNCLOG] = {"unclog", "the network delivers everything that it held back", FAULT_TARGETS_PAIR, NULL},
+                    .class = FAULT_CLASS_CUT, .opposite = FAULT_UNCLOG, .links = LINK_CLOGGED, .is_directed = true},
+    [FAULT_UNCLOG] = {"unclog", "the network delivers everything that it held back", FAULT_TARGETS_PAIR,
+                      .class = FAULT_CLASS_LINK, .links = LINK_CLOGGED, .is_directed = true, .is_end = true},
     [FAULT_LOSS] = {"loss", "the network loses segments between two groups; TCP sends them again after a timeout",
-                    FAULT_TARGETS_PAIR, "per million; 0 is normal"},
+                    FAULT_TARGETS_PAIR, .class = FAULT_CLASS_LINK, .unit = FAULT_UNIT_SHARE, .opposite = FAULT_LOSS,
+                    .links = LINK_LOSSY},
     [FAULT_FLAKY] = {"flaky", "a segment between two groups may break its connection", FAULT_TARGETS_PAIR,
-                     "per million; 0 is normal"},
-    [FAULT_CRASH] = {"crash", "the process ends; everything it has written survives", FAULT_TARGETS_NODES, NULL},
+                     .class = FAULT_CLASS_LINK, .unit = FAULT_UNIT_SHARE, .opposite = FAULT_FLAKY, .links = LINK_FLAKY},
+    [FAULT_CRASH] = {"crash", "the process ends; everything it has written survives", FAULT_TARGETS_NODES,
+                     .class = FAULT_CLASS_STOP, .opposite = FAULT_RESTART},
     [FAULT_KILL] = {"kill", "the machine loses power: some unsynced writes are lost, and peers see no connection close",
-                    FAULT_TARGETS_NODES, NULL},
-    [FAULT_RESTART] = {"restart", "the nodes that are down start again", FAULT_TARGETS_NODES, NULL},
-    [FAULT_PAUSE] = {"pause", "the process stops while its clock runs on, as in a GC pause", FAULT_TARGETS_NODES, NULL},
+                    FAULT_TARGETS_NODES, .class = FAULT_CLASS_STOP, .opposite = FAULT_RESTART},
+    [FAULT_RESTART] = {"restart", "the nodes that are down start again", FAULT_TARGETS_NODES,
+                       .class = FAULT_CLASS_PROCESS, .is_end = true},
+    [FAULT_PAUSE] = {"pause", "the process stops while its clock runs on, as in a GC pause", FAULT_TARGETS_NODES,
+                     .class = FAULT_CLASS_PROCESS, .opposite = FAULT_RESUME},
     [FAULT_RESUME] = {"resume", "a paused process continues and handles everything that arrived in the meantime",
-                      FAULT_TARGETS_NODES, NULL},
-    [FAULT_SLOW_CPU] = {"slow-cpu", "every step takes longer", FAULT_TARGETS_NODES, "percent; 100 is normal"},
+                      FAULT_TARGETS_NODES, .class = FAULT_CLASS_PROCESS, .is_end = true},
+    [FAULT_SLOW_CPU] = {"slow-cpu", "every step takes longer", FAULT_TARGETS_NODES, .class = FAULT_CLASS_PROCESS,
+                        .unit = FAULT_UNIT_FACTOR, .opposite = FAULT_SLOW_CPU, .neutral = 100},
     [FAULT_DISK_STALL] = {"disk-stall", "no disk operation finishes during this time", FAULT_TARGETS_NODES,
-                          "nanoseconds"},
-    [FAULT_DISK_FULL] = {"disk-full", "writes fail because the disk is full", FAULT_TARGETS_NODES, NULL},
-    [FAULT_DISK_FREE] = {"disk-free", "the disk has space again", FAULT_TARGETS_NODES, NULL},
+                          .class = FAULT_CLASS_DISK, .unit = FAULT_UNIT_DURATION},
+    [FAULT_DISK_FULL] = {"disk-full", "writes fail because the disk is full", FAULT_TARGETS_NODES,
+                         .class = FAULT_CLASS_DISK, .opposite = FAULT_DISK_FREE},
+    [FAULT_DISK_FREE] = {"disk-free", "the disk has space again", FAULT_TARGETS_NODES, .class = FAULT_CLASS_DISK,
+                         .is_end = true},
     [FAULT_FSYNC_FAIL] = {"fsync-fail", "the next fsyncs fail with an I/O error", FAULT_TARGETS_NODES,
-                          "number of fsyncs"},
+                          .class = FAULT_CLASS_DISK, .unit = FAULT_UNIT_TIMES},
     [FAULT_FLIP_BIT] = {"flip-bit", "one bit flips in a file of a stopped server", FAULT_TARGETS_NODES,
-                        "file type: 0 log, 1 snapshot, 2 acceptedEpoch, 3 currentEpoch"},
-    [FAULT_TORN_TAIL] = {"torn-tail", "the machine loses power while it writes a record", FAULT_TARGETS_NODES, NULL},
+                        .class = FAULT_CLASS_DISK, .unit = FAULT_UNIT_FILE},
+    [FAULT_TORN_TAIL] = {"torn-tail", "the machine loses power while it writes a record", FAULT_TARGETS_NODES,
+                         .class = FAULT_CLASS_STOP, .opposite = FAULT_RESTART},
     [FAULT_CLOCK_OFFSET] = {"clock-offset", "the wall clock is off by this much; timeouts do not notice",
-                            FAULT_TARGETS_NODES, "nanoseconds"},
+                            FAULT_TARGETS_NODES, .class = FAULT_CLASS_CLOCK, .unit = FAULT_UNIT_STEP,
+                            .opposite = FAULT_CLOCK_OFFSET},
     [FAULT_CLOCK_DRIFT] = {"clock-drift", "both clocks of a machine run too fast or too slow, and so do its timeouts",
-                           FAULT_TARGETS_NODES, "parts per million"},
+                           FAULT_TARGETS_NODES, .class = FAULT_CLASS_CLOCK, .unit = FAULT_UNIT_DRIFT,
+                           .opposite = FAULT_CLOCK_DRIFT},
     [FAULT_CLOCK_JUMP] = {"clock-jump", "the wall clock jumps forwards or backwards; timeouts do not notice",
-                          FAULT_TARGETS_NODES, "nanoseconds"},
+                          FAULT_TARGETS_NODES, .class = FAULT_CLASS_CLOCK, .unit = FAULT_UNIT_STEP},
     [FAULT_DELAY] = {"delay", "messages on their way from the first group to the second arrive this much later",
-                     FAULT_TARGETS_PAIR, "nanoseconds"},
+                     FAULT_TARGETS_PAIR, .class = FAULT_CLASS_TRAFFIC, .unit = FAULT_UNIT_DURATION,
+                     .is_directed = true},
     [FAULT_TELL] = {"tell", "a client's application is told to continue, by a channel outside ZooKeeper",
-                    FAULT_TARGETS_NODES, NULL},
-    [FAULT_EXIT] = {"exit", "the process exited by itself", FAULT_TARGETS_NODES, NULL},
-    [FAULT_RARE_PATH] = {"rare-path", "a plug-in took a rare path", FAULT_TARGETS_NODES, NULL},
-    [FAULT_DATAGRAMS] = {"datagrams", "the network loses, duplicates or delays datagrams", FAULT_TARGETS_NONE, NULL},
+                    FAULT_TARGETS_NODES, .class = FAULT_CLASS_OTHER},
+    [FAULT_EXIT] = {"exit", "the process exited by itself", FAULT_TARGETS_NODES, .class = FAULT_CLASS_STOP},
+    [FAULT_RARE_PATH] = {"rare-path", "a plug-in took a rare path", FAULT_TARGETS_NODES, .class = FAULT_CLASS_OTHER},
+    [FAULT_DATAGRAMS] = {"datagrams", "the network loses, duplicates or delays datagrams", FAULT_TARGETS_NONE,
+                         .class = FAULT_CLASS_OTHER},
     [FAULT_TORN_BATCH] = {"torn-batch",
                           "a connection between two groups may break after a message while the next one is on its way",
-                          FAULT_TARGETS_PAIR, "per million; 0 is normal"},
+                          FAULT_TARGETS_PAIR, .class = FAULT_CLASS_LINK, .unit = FAULT_UNIT_SHARE,
+                          .opposite = FAULT_TORN_BATCH, .links = LINK_TORN},
     [FAULT_WIPE_DISK] = {"wipe-disk", "the disk comes back empty; a running server stops for that and starts again",
-                         FAULT_TARGETS_NODES, NULL},
+                         FAULT_TARGETS_NODES, .class = FAULT_CLASS_DISK, .opposite = FAULT_RESTART},
     [FAULT_BACKUP_DISK] = {"backup-disk", "the disk is copied as it is now, for `restore-disk`", FAULT_TARGETS_NODES,
-                           NULL},
+                           .class = FAULT_CLASS_DISK},
     [FAULT_RESTORE_DISK] =
         {"restore-disk", "the disk comes back from its last backup; a running server stops for that and starts again",
-         FAULT_TARGETS_NODES, NULL},
-    [FAULT_OLD_DISK] = {"old-disk", "a loaded disk is empty, or older than another", FAULT_TARGETS_NODES, NULL},
+         FAULT_TARGETS_NODES, .class = FAULT_CLASS_DISK, .opposite = FAULT_RESTART},
+    [FAULT_OLD_DISK] = {"old-disk", "a loaded disk is empty, or older than another", FAULT_TARGETS_NODES,
+                        .class = FAULT_CLASS_DISK},
     [FAULT_CONFIGURE] = {"configure",
                          "changes the settings, the list of servers or the id that a server reads at its next start",
-                         FAULT_TARGETS_NODES, "a key and its value"},
+                         FAULT_TARGETS_NODES, .class = FAULT_CLASS_OTHER, .unit = FAULT_UNIT_CHANGES},
 };
 
 const struct fault_info *fault_info(enum fault_kind kind)
 {
     ensure((unsigned)kind < FAULT_KIND_COUNT);
     return &infos[kind];
+}
+
+bool fault_is_end(enum fault_kind kind, int64_t value)
+{
+    const struct fault_info *info = fault_info(kind);
+    bool is_amount = info->unit != FAULT_UNIT_NONE && info->unit != FAULT_UNIT_FILE && info->unit != FAULT_UNIT_CHANGES;
+    return info->is_end || (is_amount && value == info->neutral);
 }
 
 bool fault_find(const char *name, enum fault_kind *kind)
@@ -132,11 +157,6 @@ static bool set_path(struct path *path, const struct fault *fault)
     return memcmp(&before, path, sizeof before) != 0;
 }
 
-static bool concerns_one_way(enum fault_kind kind)
-{
-    return kind == FAULT_ONE_WAY || kind == FAULT_CLOG || kind == FAULT_UNCLOG;
-}
-
 static bool is_concerned(const struct fault *fault, bool everything, uint32_t from, uint32_t to)
 {
     if (everything) {
@@ -148,7 +168,7 @@ static bool is_concerned(const struct fault *fault, bool everything, uint32_t fr
     if (node_set_has(&fault->a, from) && node_set_has(&fault->b, to)) {
         return true;
     }
-    return !concerns_one_way(fault->kind) && node_set_has(&fault->b, from) && node_set_has(&fault->a, to);
+    return !infos[fault->kind].is_directed && node_set_has(&fault->b, from) && node_set_has(&fault->a, to);
 }
 
 static uint32_t apply_to_paths(struct world *world, const struct fault *fault)
@@ -210,11 +230,11 @@ static bool kill_node(struct world *world, uint32_t index, enum loss loss)
     return true;
 }
 
-static bool apply_to_life(struct world *world, uint32_t index, enum fault_kind kind)
+static bool apply_to_life(struct world *world, uint32_t index, const struct fault *fault)
 {
     struct world_node *node = &world->nodes[index];
     bool is_up = node->life == LIFE_UP;
-    switch ((int)kind) {
+    switch ((int)fault->kind) {
     case FAULT_CRASH:
         if (is_up) {
             world_crash(world, index);
@@ -241,6 +261,9 @@ static bool apply_to_life(struct world *world, uint32_t index, enum fault_kind k
             return false;
         }
         world_resume(world, index);
+        return true;
+    case FAULT_SLOW_CPU:
+        node->slow_percent = (uint32_t)fault->value;
         return true;
     default:
         ensure(false && "a fault of lives");
@@ -313,53 +336,21 @@ static bool apply_to_node(struct world *world, uint32_t index, const struct faul
     if (world_is_foreign(world, index)) {
         return false; /* its process, its disk and its clock are somewhere else */
     }
-    switch (fault->kind) {
-    case FAULT_CRASH:
-    case FAULT_KILL:
-    case FAULT_RESTART:
-    case FAULT_PAUSE:
-    case FAULT_RESUME:
-    case FAULT_TORN_TAIL:
-        return apply_to_life(world, index, fault->kind);
-    case FAULT_SLOW_CPU:
-        world->nodes[index].slow_percent = (uint32_t)fault->value;
-        return true;
-    case FAULT_DISK_STALL:
-    case FAULT_DISK_FULL:
-    case FAULT_DISK_FREE:
-    case FAULT_FSYNC_FAIL:
-    case FAULT_FLIP_BIT:
-    case FAULT_WIPE_DISK:
-    case FAULT_BACKUP_DISK:
-    case FAULT_RESTORE_DISK:
-        return world->nodes[index].kind != NODE_CLIENT &&
-               apply_to_disk(world, index, fault); /* clients write nothing */
-    case FAULT_TELL:
-        return tell(world, index);
-    case FAULT_CONFIGURE:
-        return world->nodes[index].kind == NODE_SERVER;
-    case FAULT_CLOCK_OFFSET:
-    case FAULT_CLOCK_DRIFT:
-    case FAULT_CLOCK_JUMP:
+    switch (infos[fault->kind].class) {
+    case FAULT_CLASS_STOP:
+    case FAULT_CLASS_PROCESS:
+        return apply_to_life(world, index, fault);
+    case FAULT_CLASS_DISK: /* clients write nothing */
+        return world->nodes[index].kind != NODE_CLIENT && apply_to_disk(world, index, fault);
+    case FAULT_CLASS_CLOCK:
         apply_to_clock(world, index, fault);
         return true;
-    case FAULT_NONE:
-    case FAULT_PARTITION:
-    case FAULT_ONE_WAY:
-    case FAULT_ISOLATE:
-    case FAULT_HEAL:
-    case FAULT_RESET:
-    case FAULT_SLOW_LINK:
-    case FAULT_CLOG:
-    case FAULT_UNCLOG:
-    case FAULT_LOSS:
-    case FAULT_FLAKY:
-    case FAULT_TORN_BATCH:
-    case FAULT_DELAY:
-    case FAULT_EXIT:
-    case FAULT_RARE_PATH:
-    case FAULT_DATAGRAMS:
-    case FAULT_OLD_DISK:
+    case FAULT_CLASS_OTHER:
+        ensure(fault->kind == FAULT_TELL || fault->kind == FAULT_CONFIGURE);
+        return fault->kind == FAULT_TELL ? tell(world, index) : world->nodes[index].kind == NODE_SERVER;
+    case FAULT_CLASS_CUT:
+    case FAULT_CLASS_LINK:
+    case FAULT_CLASS_TRAFFIC:
         break;
     }
     ensure(false && "a fault of nodes");
@@ -393,30 +384,59 @@ static void describe(const struct world *world, const struct fault *fault, char 
         snprintf(text + used, size - used, " |");
         add_names(world, &fault->b, text, size);
     }
-    if (infos[fault->kind].value != NULL) {
+    if (infos[fault->kind].unit != FAULT_UNIT_NONE) {
         size_t used = strlen(text);
         snprintf(text + used, size - used, "%s%lld", used > 0 ? " " : "", (long long)fault->value);
     }
 }
 
-static uint32_t apply_to_nodes(struct world *world, const struct fault *fault, const char *detail)
+static struct pool_text keep_set(const struct world *world, const struct node_set *set)
+{
+    GArray *ranges = node_ranges_new();
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        if (node_set_has(set, i)) {
+            node_ranges_add(ranges, (int32_t)i);
+        }
+    }
+    return node_ranges_keep(world->record, ranges);
+}
+
+static void add_row(struct world *world, const struct fault *fault, uint32_t node, uint32_t peer,
+                    const struct fault_note *note)
+{
+    struct fault_row *row = world_record_fault(world, (int32_t)fault->kind, node, peer, note);
+    if (row == NULL) {
+        return;
+    }
+    row->a = keep_set(world, &fault->a);
+    if (fault->kind != FAULT_CONFIGURE) { /* the numbers of settings may change, so its note names the key */
+        row->b = keep_set(world, &fault->b);
+        row->value = infos[fault->kind].unit == FAULT_UNIT_NONE ? 0 : fault->value;
+    }
+    row->is_end = fault_is_end(fault->kind, fault->value);
+    row->lasts_ns = fault->kind == FAULT_DISK_STALL ? fault->value : 0;
+}
+
+static uint32_t apply_to_nodes(struct world *world, const struct fault *fault, const struct fault_note *note)
 {
     uint32_t count = 0;
     for (uint32_t i = 0; i < world->node_count; i++) {
         if (node_set_has(&fault->a, i) && apply_to_node(world, i, fault)) {
-            world_record_fault(world, (int32_t)fault->kind, i, NODE_NONE, detail);
+            add_row(world, fault, i, NODE_NONE, note);
             count++;
         }
     }
     return count;
 }
 
-static uint32_t carry_out(struct world *world, const struct fault *fault, const char *detail, bool is_undoing)
+static uint32_t carry_out(struct world *world, const struct fault *fault, const struct fault_note *note,
+                          bool is_undoing)
 {
     char text[512];
-    if (detail == NULL) {
+    const struct fault_note drawn = {ORIGIN_CHAOS, .detail = text};
+    if (note == NULL) {
         describe(world, fault, text, sizeof text);
-        detail = text;
+        note = &drawn;
     }
     world->trace = trace_mix(world->trace, world->now, (uint64_t)fault->kind << 56 ^ (uint64_t)fault->value);
     for (uint32_t i = 0; i < 4 || i * 64 < world->node_count; i++) { /* four words were once all there were */
@@ -427,20 +447,20 @@ static uint32_t carry_out(struct world *world, const struct fault *fault, const 
     }
     ensure(fault_is_injected((int32_t)fault->kind));
     if (fault->kind != FAULT_ISOLATE && infos[fault->kind].targets == FAULT_TARGETS_NODES) {
-        return apply_to_nodes(world, fault, detail);
+        return apply_to_nodes(world, fault, note);
     }
     uint32_t count = fault->kind == FAULT_RESET   ? apply_reset(world, fault)
                      : fault->kind == FAULT_DELAY ? apply_delay(world, fault)
                                                   : apply_to_paths(world, fault);
     if (count > 0 || !is_undoing) {
-        world_record_fault(world, (int32_t)fault->kind, only_member(&fault->a), only_member(&fault->b), detail);
+        add_row(world, fault, only_member(&fault->a), only_member(&fault->b), note);
     }
     return count;
 }
 
-uint32_t fault_apply(struct world *world, const struct fault *fault, const char *detail)
+uint32_t fault_apply(struct world *world, const struct fault *fault, const struct fault_note *note)
 {
-    return carry_out(world, fault, detail, false);
+    return carry_out(world, fault, note, false);
 }
 
 uint32_t fault_undo(struct world *world, const struct fault *fault)

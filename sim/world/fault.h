@@ -7,6 +7,7 @@
 #ifndef SIM_WORLD_FAULT_H
 #define SIM_WORLD_FAULT_H
 
+#include "sim/record/record.h"
 #include "sim/world/world.h"
 
 /* Histories store these numbers: a new kind takes the next one, and none ever changes. */
@@ -75,12 +76,60 @@ enum fault_targets {
     FAULT_TARGETS_OPTIONAL, /* a and b, or neither */
 };
 
+enum fault_class {
+    FAULT_CLASS_OTHER,
+    FAULT_CLASS_CUT,     /* nothing passes a link */
+    FAULT_CLASS_LINK,    /* another lasting change of links */
+    FAULT_CLASS_TRAFFIC, /* it hits what is under way, and leaves the links as they are */
+    FAULT_CLASS_STOP,    /* the process ends */
+    FAULT_CLASS_PROCESS, /* the process starts, pauses or changes its speed */
+    FAULT_CLASS_DISK,
+    FAULT_CLASS_CLOCK,
+};
+
+enum fault_unit {
+    FAULT_UNIT_NONE,
+    FAULT_UNIT_FACTOR,   /* percent */
+    FAULT_UNIT_SHARE,    /* parts per million */
+    FAULT_UNIT_DURATION, /* nanoseconds, not negative */
+    FAULT_UNIT_STEP,     /* nanoseconds, perhaps negative */
+    FAULT_UNIT_DRIFT,    /* parts per million, perhaps negative */
+    FAULT_UNIT_TIMES,
+    FAULT_UNIT_FILE,    /* enum file_kind */
+    FAULT_UNIT_CHANGES, /* sim/scenario/scenario_configure.h */
+};
+
+/* What faults have left of the way from one node to another. */
+enum link_state {
+    LINK_BLOCKED = 1,
+    LINK_CLOGGED = 2,
+    LINK_SLOW = 4,
+    LINK_LOSSY = 8,
+    LINK_FLAKY = 16,
+    LINK_TORN = 32,
+    LINK_CUT = LINK_BLOCKED | LINK_CLOGGED,
+};
+#define LINK_STATE_COUNT 6U
+
 struct fault_info {
     const char *name;        /* lower case with dashes */
     const char *description; /* one line */
     enum fault_targets targets;
-    const char *value; /* what `value` means; NULL when it means nothing */
+    enum fault_class class;
+    enum fault_unit unit;
+    enum fault_kind opposite; /* what `for TIME` applies with the neutral value; FAULT_NONE: it does not last */
+    int64_t neutral;          /* the value that does no harm */
+    unsigned links;           /* the enum link_state that it sets or ends */
+    bool is_directed;         /* a -> b instead of a | b */
+    bool is_end;              /* it only ends other faults */
 };
+
+const struct fault_info *fault_info(enum fault_kind kind);
+
+static inline bool fault_is(int32_t kind, enum fault_class class)
+{
+    return fault_info((enum fault_kind)kind)->class == class;
+}
 
 struct fault {
     enum fault_kind kind;
@@ -91,7 +140,7 @@ struct fault {
 /* Whether the process of a node is over with it: what only the process knew is gone, and it believes and holds nothing any more. */
 static inline bool fault_ends_process(int32_t kind)
 {
-    return kind == FAULT_CRASH || kind == FAULT_KILL || kind == FAULT_TORN_TAIL || kind == FAULT_EXIT;
+    return fault_is(kind, FAULT_CLASS_STOP);
 }
 
 /* Whether the node forgets what it had made durable, against which no protocol is proof. */
@@ -106,14 +155,26 @@ static inline bool fault_is_injected(int32_t kind)
     return kind != FAULT_EXIT && kind != FAULT_RARE_PATH && kind != FAULT_DATAGRAMS && kind != FAULT_OLD_DISK;
 }
 
-const struct fault_info *fault_info(enum fault_kind kind);
+static inline bool fault_is_exit(const struct fault_row *row, enum exit_reason reason)
+{
+    return row->kind == FAULT_EXIT && row->value == reason;
+}
+
+/* Whether a fault with this value only ends others. */
+bool fault_is_end(enum fault_kind kind, int64_t value);
 
 /* False when no fault that can be applied has that name. */
 bool fault_find(const char *name, enum fault_kind *kind);
 
-/* Carries it out and records it, with `detail` (NULL: the names of the nodes) as readable text.  Returns on how many
+/* What a fault's row holds besides the fault itself.  Each text may be NULL. */
+struct fault_note {
+    enum fault_origin origin;
+    const char *detail, *setting, *argument;
+};
+
+/* Carries it out and records it.  Without a note it comes from chaos.  Returns on how many
  * nodes or connections or ordered pairs it had an effect: 0 for killing what is off, say. */
-uint32_t fault_apply(struct world *world, const struct fault *fault, const char *detail);
+uint32_t fault_apply(struct world *world, const struct fault *fault, const struct fault_note *note);
 
 /* The same for a fault that only ends others, such as a heal; nothing is recorded if there was none. */
 uint32_t fault_undo(struct world *world, const struct fault *fault);

@@ -265,9 +265,9 @@ static bool fault_is_possible(const struct world *world, const struct move *move
 }
 
 /* With the choice the move names instead of a draw. */
-static void end_node(struct world *world, const struct move *move, const char *text)
+static void end_node(struct world *world, const struct move *move, const struct fault_note *note)
 {
-    world_record_fault(world, move->kind == MOVE_CRASH ? FAULT_CRASH : FAULT_KILL, move->node, NODE_NONE, text);
+    world_record_fault(world, move->kind == MOVE_CRASH ? FAULT_CRASH : FAULT_KILL, move->node, NODE_NONE, note);
     bool happened = move->kind == MOVE_CRASH ? move->subject == 1 : move->subject == LOSS_NONE;
     disk_end_operations(&world->nodes[move->node].disk, happened);
     if (move->kind == MOVE_CRASH) {
@@ -277,24 +277,24 @@ static void end_node(struct world *world, const struct move *move, const char *t
     }
 }
 
-static void apply_fault(struct world *world, const struct move *move, const char *text)
+static void apply_fault(struct world *world, const struct move *move, const struct fault_note *note)
 {
     struct fault fault = {.kind = FAULT_NONE};
     switch ((int)move->kind) {
     case MOVE_CRASH:
     case MOVE_KILL:
-        end_node(world, move, text);
+        end_node(world, move, note);
         return;
     case MOVE_RESET:
-        world_record_fault(world, FAULT_RESET, move->node, move->peer, text);
+        world_record_fault(world, FAULT_RESET, move->node, move->peer, note);
         world_reset_connection(world, move_connection(world, move));
         return;
     case MOVE_LOSE:
-        world_record_fault(world, FAULT_DATAGRAMS, move->node, move->peer, text);
+        world_record_fault(world, FAULT_DATAGRAMS, move->node, move->peer, note);
         datagram_lose(world, move_connection(world, move));
         return;
     case MOVE_DUPLICATE:
-        world_record_fault(world, FAULT_DATAGRAMS, move->node, move->peer, text);
+        world_record_fault(world, FAULT_DATAGRAMS, move->node, move->peer, note);
         datagram_copy(world, move_connection(world, move));
         return;
     case MOVE_PARTITION:
@@ -307,7 +307,7 @@ static void apply_fault(struct world *world, const struct move *move, const char
         break;
     case MOVE_FAIL_DISK:
         if (move->subject != 0) {
-            world_record_fault(world, FAULT_DISK_FULL, move->node, NODE_NONE, text);
+            world_record_fault(world, FAULT_DISK_FULL, move->node, NODE_NONE, note);
             world->nodes[move->node].disk.is_short = true;
             return;
         }
@@ -320,7 +320,7 @@ static void apply_fault(struct world *world, const struct move *move, const char
         node_set_add(&fault.a, move->node);
         break;
     }
-    fault_apply(world, &fault, text);
+    fault_apply(world, &fault, note);
 }
 
 static void make_fault(struct world *world, const struct move *move)
@@ -333,7 +333,7 @@ static void make_fault(struct world *world, const struct move *move)
         text = g_string_new(NULL);
         move_print(world, move, text);
     }
-    apply_fault(world, move, text == NULL ? "" : text->str);
+    apply_fault(world, move, &(struct fault_note){ORIGIN_SCHEDULE, .detail = text == NULL ? "" : text->str});
     if (text != NULL) {
         g_string_free(text, TRUE);
     }

@@ -306,7 +306,8 @@ void world_boot(struct world *world, uint32_t index)
         disk_write_back(&node->disk);
     }
     if (node->kind == NODE_PLUGIN && node->exited && !node->starting) {
-        world_record_fault(world, FAULT_RESTART, index, NODE_NONE, "supervisor"); /* no other row says that it runs */
+        /* No other row says that it runs. */
+        world_record_fault(world, FAULT_RESTART, index, NODE_NONE, &(struct fault_note){.detail = "supervisor"});
     }
     node->life = LIFE_UP;
     node->paused = false;
@@ -396,7 +397,15 @@ void world_exit(struct world *world, uint32_t index, const struct output *output
 {
     enum exit_reason reason = output->exit.reason;
     const char *detail = (const char *)output->exit.detail.data;
-    world_record_fault(world, FAULT_EXIT, index, NODE_NONE, detail == NULL ? exit_reason_name(reason) : detail);
+    struct fault_note note = {.detail = exit_reason_name(reason)};
+    if (detail != NULL) { /* an output's detail is the reason's name, ": " and the cause */
+        ensure(g_str_has_prefix(detail, note.detail));
+        note = (struct fault_note){.detail = detail, .argument = detail + strlen(note.detail) + strlen(": ")};
+    }
+    struct fault_row *row = world_record_fault(world, FAULT_EXIT, index, NODE_NONE, &note);
+    if (row != NULL) {
+        row->value = reason;
+    }
     world->trace = trace_mix(world->trace, (uint64_t)reason, world->now);
     close_ends_of(world, index);
     if (world->timeless) {

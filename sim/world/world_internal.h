@@ -5,6 +5,7 @@
 #ifndef SIM_WORLD_WORLD_INTERNAL_H
 #define SIM_WORLD_WORLD_INTERNAL_H
 
+#include "sim/world/fault.h"
 #include "sim/world/world.h"
 
 /* Carries out what the node's step put out. */
@@ -58,7 +59,9 @@ void world_forget_if_over(struct world *world, uint32_t connection);
 void world_exit(struct world *world, uint32_t node, const struct output *output);
 
 /* A row of record->faults; nodes may be NODE_NONE, detail NULL. */
-void world_record_fault(struct world *world, int32_t kind, uint32_t node, uint32_t peer, const char *detail);
+/* Returns the new row, whose targets are `node` and `peer`; NULL if nothing is recorded. */
+struct fault_row *world_record_fault(struct world *world, int32_t kind, uint32_t node, uint32_t peer,
+                                     const struct fault_note *note);
 
 void world_record_disk(struct world *world, uint32_t node, const struct output *output);
 void world_record_disk_done(struct world *world, uint32_t node, const struct disk_operation *operation,

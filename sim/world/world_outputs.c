@@ -1,5 +1,6 @@
 /* Carrying out what a step put out. */
 #include "protocol/base/ensure.h"
+#include "sim/record/node_ranges.h"
 #include "sim/record/record.h"
 #include "sim/record/trace.h"
 #include "sim/world/datagram.h"
@@ -343,20 +344,29 @@ static int32_t row_node(uint32_t node)
     return node == NODE_NONE ? -1 : (int32_t)node;
 }
 
-void world_record_fault(struct world *world, int32_t kind, uint32_t node, uint32_t peer, const char *detail)
+struct fault_row *world_record_fault(struct world *world, int32_t kind, uint32_t node, uint32_t peer,
+                                     const struct fault_note *note)
 {
-    if (world->record == NULL) {
-        return;
+    struct record *record = world->record;
+    if (record == NULL) {
+        return NULL;
     }
     struct fault_row row = {
         .time_ns = (int64_t)world->now,
-        .seq = record_next_seq(world->record),
+        .seq = record_next_seq(record),
         .kind = kind,
         .node = row_node(node),
         .peer = row_node(peer),
-        .detail = record_string(world->record, detail),
+        .origin = note->origin,
+        .is_end = fault_info((enum fault_kind)kind)->is_end,
     };
-    g_array_append_val(world->record->faults, row);
+    row.detail = record_string(record, note->detail);
+    row.a = node_ranges_only(record, row.node);
+    row.b = node_ranges_only(record, row.peer);
+    row.setting = record_string(record, note->setting);
+    row.argument = record_string(record, note->argument);
+    g_array_append_val(record->faults, row);
+    return &g_array_index(record->faults, struct fault_row, record->faults->len - 1);
 }
 
 void world_set_record(struct world *world, struct record *record, int level)
@@ -532,7 +542,8 @@ static void carry_out(struct world *world, uint32_t index, const struct output *
         note_loopback(world, index, output);
         break;
     case OUTPUT_RARE_PATH:
-        world_record_fault(world, FAULT_RARE_PATH, index, NODE_NONE, (const char *)output->log.text.data);
+        world_record_fault(world, FAULT_RARE_PATH, index, NODE_NONE,
+                           &(struct fault_note){.detail = (const char *)output->log.text.data});
         break;
     }
 }

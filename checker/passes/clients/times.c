@@ -80,9 +80,8 @@ static bool is_clock_set(const struct history *history, int32_t node, int64_t fr
 {
     for (guint i = 0; i < history->record->faults->len; i++) {
         const struct fault_row *fault = &g_array_index(history->record->faults, struct fault_row, i);
-        bool is_of_clock =
-            fault->kind == FAULT_CLOCK_OFFSET || fault->kind == FAULT_CLOCK_DRIFT || fault->kind == FAULT_CLOCK_JUMP;
-        if (is_of_clock && fault->node == node && fault->time_ns >= from_ns && fault->time_ns <= until_ns) {
+        if (fault_is(fault->kind, FAULT_CLASS_CLOCK) && fault->node == node && fault->time_ns >= from_ns &&
+            fault->time_ns <= until_ns) {
             return true;
         }
     }

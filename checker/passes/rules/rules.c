@@ -6,31 +6,21 @@
 #include "sim/store/query.h"
 #include "sim/world/fault.h"
 
-/* The rest of the fault's detail, which says why and where, if it is an exit for this reason; otherwise NULL. */
-static char *cause_of_exit(const struct record *record, const struct fault_row *fault, enum exit_reason reason)
-{
-    const char *mark = exit_reason_name(reason);
-    struct bytes detail = record_octets(record, fault->detail);
-    bool is_such =
-        fault->kind == FAULT_EXIT && bytes_size(detail) > strlen(mark) && memcmp(detail.data, mark, strlen(mark)) == 0;
-    return is_such ? g_strndup((const char *)detail.data + strlen(mark), bytes_size(detail) - strlen(mark)) : NULL;
-}
-
 /* Each node that ended for that reason is a violation. */
 static void judge_ends(const struct record *record, enum exit_reason reason, struct report *report)
 {
     bool is_invariant = reason == EXIT_INVARIANT;
     for (guint i = 0; i < record->faults->len; i++) {
         const struct fault_row *fault = &g_array_index(record->faults, struct fault_row, i);
-        g_autofree char *rest = cause_of_exit(record, fault, reason);
-        if (rest != NULL && report_violation(report, is_invariant ? "broken-invariant" : "node-crash")) {
+        if (fault_is_exit(fault, reason) &&
+            report_violation(report, is_invariant ? "broken-invariant" : "node-crash")) {
             struct finding *finding = report->finding;
-            const char *cause = rest + strspn(rest, ": ");
+            g_autofree char *cause = record_copy(record, fault->argument);
             finding_variant(finding, cause);
             finding_cite(finding, EVIDENCE_FAULT, i, cause);
-            finding_detail(finding, "%s%s %s %s%s", is_invariant ? "after a step of " : "",
+            finding_detail(finding, "%s%s %s %s: %s", is_invariant ? "after a step of " : "",
                            finding_name(finding, fault->node), is_invariant ? "at" : "ended at",
-                           finding_instant(finding, fault->time_ns), rest);
+                           finding_instant(finding, fault->time_ns), cause);
         }
     }
 }
@@ -50,9 +40,7 @@ static void judge_invariant(struct history *history)
     const struct record *record = history->record;
     bool has_invariant = record->run.invariant_checks > 0;
     for (guint i = 0; i < record->faults->len && !has_invariant; i++) {
-        g_autofree char *cause =
-            cause_of_exit(record, &g_array_index(record->faults, struct fault_row, i), EXIT_INVARIANT);
-        has_invariant = cause != NULL;
+        has_invariant = fault_is_exit(record_fault_at(record, i), EXIT_INVARIANT);
     }
     if (has_invariant) {
         struct report *report = rule_report(history->reports, RECORD_INVARIANT);

@@ -125,13 +125,11 @@ static void follow_observation(void *context, const struct observation_row *row)
     }
 }
 
-/* The row says "configure KEY=VALUE: NODES".  Returns these four parts if it changes a setting, and otherwise NULL. */
-static char **setting_in(const struct record *record, const struct fault_row *fault)
+static bool changes_setting(const struct record *record, const struct fault_row *fault)
 {
     static const char *const others[] = {"servers", "observers", "myid", NULL};
-    g_autofree char *detail = record_copy(record, fault->detail);
-    g_auto(GStrv) words = g_strsplit_set(detail, " =:", 4);
-    return g_strv_length(words) == 4 && !g_strv_contains(others, words[1]) ? g_steal_pointer(&words) : NULL;
+    g_autofree char *key = record_copy(record, fault->setting);
+    return fault->setting.length > 0 && !g_strv_contains(others, key);
 }
 
 static void follow_fault(void *context, const struct fault_row *row)
@@ -143,9 +141,8 @@ static void follow_fault(void *context, const struct fault_row *row)
     }
     if (fault_ends_process(row->kind)) {
         set_up(ensemble, server, false, row->time_ns);
-    } else if (row->kind == FAULT_CONFIGURE) {
-        g_auto(GStrv) setting = setting_in(ensemble->history->record, row);
-        server->edited = setting == NULL ? row : server->edited;
+    } else if (row->kind == FAULT_CONFIGURE && !changes_setting(ensemble->history->record, row)) {
+        server->edited = row;
     }
 }
 
@@ -335,9 +332,8 @@ static GTree *settings_of(const struct history *history, int32_t node, int64_t u
         if (fault->kind != FAULT_CONFIGURE || fault->node != node || fault->seq > started) {
             continue;
         }
-        g_auto(GStrv) words = setting_in(record, fault);
-        if (words != NULL) {
-            g_tree_replace(settings, g_strdup(words[1]), g_strdup(words[2]));
+        if (changes_setting(record, fault)) {
+            g_tree_replace(settings, record_copy(record, fault->setting), record_copy(record, fault->argument));
         }
     }
     return settings;

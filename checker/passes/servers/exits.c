@@ -5,7 +5,6 @@
  * flipped, or where it was written before the run; and a write that failed excuses who ends itself for it.  The reason that it gives must be the one
  * that it has: a damaged log is no damaged snapshot, and a full disk is not a broken one.
  */
-#include <string.h>
 
 #include "checker/history/explain.h"
 #include "sim/world/fault.h"
@@ -51,15 +50,13 @@ static unsigned excuses_of(enum exit_reason reason)
     return HARM_ANY;
 }
 
-/* Of a flipped bit the detail ends with the kind of file, if chaos drew it; a scenario's line is not read again. */
-static unsigned harm_of(const struct history *history, const struct fault_row *fault)
+/* Chaos flips only bits whose damage stays in one kind of file.  A scenario may flip any. */
+static unsigned harm_of(const struct fault_row *fault)
 {
-    struct bytes detail = record_octets(history->record, fault->detail);
-    size_t length = bytes_size(detail);
-    bool is_told = length >= 2 && detail.data[length - 2] == ' ' && g_ascii_isdigit((char)detail.data[length - 1]);
+    bool is_confined = fault->origin == ORIGIN_CHAOS && fault->value >= 0 && fault->value < __builtin_ctz(HARM_FULL);
     switch (fault->kind) {
     case FAULT_FLIP_BIT:
-        return is_told ? 1U << (detail.data[length - 1] - '0') : HARM_LOG | HARM_SNAPSHOT | HARM_EPOCHS;
+        return is_confined ? 1U << fault->value : HARM_LOG | HARM_SNAPSHOT | HARM_EPOCHS;
     case FAULT_DISK_FULL:
         return HARM_FULL;
     case FAULT_FSYNC_FAIL:
@@ -67,18 +64,6 @@ static unsigned harm_of(const struct history *history, const struct fault_row *f
     default:
         return 0;
     }
-}
-
-static enum exit_reason reason_of(const struct history *history, const struct fault_row *exit)
-{
-    struct bytes detail = record_octets(history->record, exit->detail);
-    for (enum exit_reason reason = EXIT_NONE + 1; reason <= EXIT_INVARIANT; reason++) {
-        const char *name = exit_reason_name(reason);
-        if (strlen(name) == bytes_size(detail) && memcmp(name, detail.data, strlen(name)) == 0) {
-            return reason;
-        }
-    }
-    return EXIT_NONE;
 }
 
 /* A server that has never read its disk was given one that somebody else wrote. */
@@ -124,8 +109,8 @@ void pass_exits(struct history *history)
         if (fault->node < 0 || !g_array_index(record->nodes, struct node_row, fault->node).is_server) {
             continue;
         }
-        harm[fault->node] |= harm_of(history, fault);
-        enum exit_reason reason = fault->kind == FAULT_EXIT ? reason_of(history, fault) : EXIT_NONE;
+        harm[fault->node] |= harm_of(fault);
+        enum exit_reason reason = fault->kind == FAULT_EXIT ? (enum exit_reason)fault->value : EXIT_NONE;
         unsigned excuses = excuses_of(reason);
         if (excuses != HARM_ANY && (excuses & (before | harm[fault->node])) == 0 && has_started(history, fault)) {
             report_exit(history, fault, reason);

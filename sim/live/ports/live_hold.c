@@ -179,7 +179,7 @@ static void begin_hold(struct live_ports *ports, const struct client *client, in
     touch_all(ports);
 }
 
-static void note(const struct live_ports *ports, enum fault_kind kind, const char *line)
+static void note(const struct live_ports *ports, enum fault_kind kind, int64_t lasts_ns, const char *line)
 {
     struct world *world = ports->config.world;
     if (world->record != NULL) {
@@ -190,6 +190,10 @@ static void note(const struct live_ports *ports, enum fault_kind kind, const cha
             .node = (int32_t)ports->config.outside,
             .peer = -1,
             .detail = record_string(world->record, line),
+            .origin = ORIGIN_LIVE,
+            .value = kind == FAULT_DELAY ? lasts_ns : 0,
+            .is_end = kind == FAULT_HEAL,
+            .lasts_ns = lasts_ns,
         };
         g_array_append_val(world->record->faults, row);
     }
@@ -225,7 +229,7 @@ bool live_hold_command(struct live_ports *ports, const char *line, GString *answ
     } else if (is_meant) {
         bool had_effect = apply(ports, kind, &client, lasts_ns);
         *ok = true;
-        note(ports, kind, line);
+        note(ports, kind, lasts_ns, line);
         g_string_append_printf(answer, "%s%s\n", line, had_effect ? "" : " (nothing changed)");
     }
     g_strfreev(words);

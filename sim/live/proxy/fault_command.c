@@ -127,6 +127,10 @@ static void note(struct relays *relays, const struct network_fault *fault, const
             .node = server == 0 ? -1 : (int32_t)relays->upstream[server - 1].node,
             .peer = -1,
             .detail = record_string(record, line),
+            .origin = ORIGIN_LIVE,
+            .value = fault->kind == FAULT_DELAY ? fault->lasts_ns : 0,
+            .is_end = fault->kind == FAULT_HEAL,
+            .lasts_ns = fault->lasts_ns,
         };
         g_array_append_val(record->faults, row);
     }

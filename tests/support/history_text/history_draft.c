@@ -6,6 +6,7 @@
 
 #include "protocol/base/hash.h"
 #include "protocol/wire/op.h"
+#include "sim/store/old_faults.h"
 
 #define SESSION_OF_CLIENT 0x10000
 
@@ -107,6 +108,7 @@ void draft_add_fault(struct draft *draft, int32_t node, int32_t kind, const char
     struct fault_row row = {
         .time_ns = ns, .kind = kind, .node = node, .peer = -1, .detail = record_string(record, detail)};
     g_array_append_val(record->faults, row);
+    old_faults_convert(record); /* a text history has only the sentence */
     draft_remember_moment(draft, record->faults, sizeof row, offsetof(struct fault_row, seq), ns);
 }
 

@@ -195,12 +195,10 @@ static void every_kind_of_fault_comes_back(void)
     struct plan *base;
     record_free(run("servers 3\nclients 2\nrun for 300ms\n", 1, &base));
     for (unsigned kind = FAULT_NONE + 1; kind < FAULT_EXIT; kind++) {
-        enum fault_kind opposite;
-        int64_t value;
         for (int64_t file = 0; file < (kind == FAULT_FLIP_BIT ? 5 : 1); file++) {
             struct fault fault = example_of((enum fault_kind)kind, file);
             comes_back(base, &fault, 0);
-            if (scenario_fault_can_end((enum fault_kind)kind, &opposite, &value)) {
+            if (fault_info((enum fault_kind)kind)->opposite != FAULT_NONE) {
                 comes_back(base, &fault, SECOND / 9);
             }
         }

@@ -9,6 +9,7 @@
 #include "protocol/base/random.h"
 #include "protocol/node.h"
 #include "protocol/wire/op.h"
+#include "sim/record/node_ranges.h"
 #include "sim/store/store.h"
 #include "tests/support/test.h"
 
@@ -108,7 +109,13 @@ static void add_happenings(struct record *record, struct random *random)
     struct observation_row observation = {
         1, {OBSERVE_DELIVERED, {1, -2, INT64_MAX, INT64_MIN, 5, draw(random)}}, draw(random), record_next_seq(record)};
     g_array_append_val(record->observations, observation);
-    struct fault_row fault = {draw(random), record_next_seq(record), 3, -1, 2, draw_text(record, random)};
+    struct fault_row fault = {
+        draw(random), record_next_seq(record), 3, -1, 2, .origin = ORIGIN_CHAOS, .value = -5, .is_end = true,
+        .lasts_ns = 7};
+    fault.detail = draw_text(record, random);
+    fault.a = node_ranges_only(record, 1);
+    fault.setting = record_string(record, "key");
+    fault.argument = record_string(record, NULL);
     g_array_append_val(record->faults, fault);
     struct disk_row disk = {
         1, OUTPUT_FSYNC, FILE_LOG, draw(random), draw(random), DISK_FAILED, 1, RECORD_NEVER, record_next_seq(record)};
@@ -271,6 +278,12 @@ static void dump_happenings(GString *out, const struct record *record, guint i)
     g_string_append_printf(out, "\nfault %" PRId64 " %" PRIu64 " %d %d %d", fault->time_ns, fault->seq, fault->kind,
                            fault->node, fault->peer);
     add_text(out, record, fault->detail);
+    g_string_append_printf(out, " %d %" PRId64 " %d %" PRId64, fault->origin, fault->value, fault->is_end,
+                           fault->lasts_ns);
+    add_text(out, record, fault->a);
+    add_text(out, record, fault->b);
+    add_text(out, record, fault->setting);
+    add_text(out, record, fault->argument);
     g_string_append_c(out, '\n');
 }
 
