@@ -88,8 +88,9 @@ $(B)/sim/world/world_step.o: private DEBUG_INFO := -g
 $(B)/sim/%.o $(B)/checker/%.o $(B)/plots/%.o $(B)/tests/%.o: private CFLAGS += -D_DEFAULT_SOURCE $(HOST_CFLAGS)
 $(B)/sim/host/version.o: private CFLAGS += -DZKSIM_VERSION='"$(VERSION)"'
 $(B)/sim/host/version.o: build/version
-# These hold other files as texts.
-$(B)/sim/plugin/runtime.o: $(wildcard sim/plugin/inside/*)
+# These hold other files.
+$(B)/sim/plugin/runtime.o: $(B)/sim/plugin/inside/inside.o
+$(B)/sim/plugin/runtime.o: private CFLAGS += -Wa,-I,$(B)/sim/plugin/inside
 $(B)/sim/cmd/new.o: scenarios/protocols/echo.c scenarios/protocols/echo.py scenarios/protocols/echo.scn
 $(B)/plots/page/page_frame.o: $(wildcard plots/page/*.js plots/page/*.css)
 # ccache would not notice that those files have changed.
@@ -180,7 +181,8 @@ $(B)/zksim: $(call objects,$(COMMANDS) $(PLOTS) $(PROTOCOL) $(SIM) $(CHECKER))
 # What is linked into a compiled protocol of one's own (zksim.h): with the options that compile.c uses.
 $(B)/sim/plugin/inside/inside.o: sim/plugin/inside/inside.c $(wildcard sim/plugin/inside/*)
 	@mkdir -p $(@D)
-	$(CC) -std=gnu11 -O2 -g -fPIC -fno-builtin -fno-lto -w -U_FORTIFY_SOURCE -c $< -o $@
+	$(CC) -std=gnu11 -O2 -g -fPIC -fno-builtin -fno-lto -w -U_FORTIFY_SOURCE -ffp-contract=off -fno-strict-aliasing -fsigned-char -fwrapv \
+	    -c $< -o $@
 $(B)/libzksim.a: $(B)/sim/plugin/inside/inside.o | $(B)/empty/libstdc++.a
 # zksim.pc.in says why.
 $(B)/empty/libstdc++.a:

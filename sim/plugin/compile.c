@@ -23,7 +23,6 @@
 #define OPTIONS_PLUGIN                                                                                                 \
     "-g -Wall -include guard.h -ftrivial-auto-var-init=zero -fsanitize-coverage=trace-pc -fno-omit-frame-pointer "     \
     "-fsanitize=integer-divide-by-zero,signed-integer-overflow,float-cast-overflow"
-#define OPTIONS_INSIDE "-g -w -fno-builtin"
 #define OPTIONS_LINK "-shared -static-libgcc -Wl,-z,now,-z,relro,-Bsymbolic"
 #define OPTION_OLD_CLANG "-enable-trivial-auto-var-init-zero-knowing-it-will-be-removed-from-clang"
 #define OLD_CLANG_LAST 15
@@ -219,25 +218,6 @@ static bool compile_unit(const struct job *job, const struct unit *unit, GError 
     return ok;
 }
 
-/* Returns the runtime, compiled.  Its preprocessed text tells compilers apart by the folders of their headers. */
-static struct unit *compile_runtime(const struct job *job, GError **error)
-{
-    char *source = g_build_filename(job->parts, "inside.c", NULL);
-    struct unit *unit = unit_new(job, source);
-    unit->compiler.source = job->source;
-    unit->options = g_strdup(OPTIONS_C " " OPTIONS_ALL " " OPTIONS_INSIDE);
-    char *text = preprocess(job, unit, unit->options, error);
-    if (text != NULL) {
-        unit->object = name_by(job->folder, ".o", text, unit->compiler.command, unit->options, NULL);
-    }
-    if (text == NULL || !compile_unit(job, unit, error)) {
-        g_clear_pointer(&unit, unit_free);
-    }
-    g_free(text);
-    g_free(source);
-    return unit;
-}
-
 /* ---- what the sources name ---- */
 
 static char *path_beside(const struct job *job, const char *name)
@@ -405,16 +385,14 @@ static bool link_object(const struct job *job, const char *address, const char *
         ok = compile_unit(job, unit, error);
         g_strv_builder_add(arguments, unit->object);
     }
-    struct unit *runtime = ok ? compile_runtime(job, error) : NULL;
-    ok = runtime != NULL;
+    g_autofree char *runtime = g_build_filename(job->parts, RUNTIME_OBJECT, NULL);
     if (ok) {
-        g_strv_builder_add_many(arguments, runtime->object, "-Wl,--start-group", NULL); /* they may need one another */
+        g_strv_builder_add_many(arguments, runtime, "-Wl,--start-group", NULL); /* they may need one another */
         for (guint i = 0; i < job->libraries->len; i++) {
             g_strv_builder_add(arguments, g_ptr_array_index(job->libraries, i));
         }
         ok = add_cxx_library(job, &linker, arguments, error);
         g_strv_builder_add_many(arguments, "-Wl,--end-group", "-lm", NULL);
-        unit_free(runtime);
     }
     ok = ok && make(&linker, OPTIONS_LINK, arguments, path, error);
     g_strv_builder_unref(arguments);
@@ -435,7 +413,7 @@ char *compile_plugin(const char *source, uint64_t address, bool is_sanitized, bo
     char *path = NULL;
     job.parts = runtime_write(job.folder, error);
     if (job.parts != NULL && gather(&job, error)) {
-        path = name_by(job.folder, ".so", job.digests->str, option, OPTIONS_INSIDE OPTIONS_LINK, job.parts, NULL);
+        path = name_by(job.folder, ".so", job.digests->str, option, OPTIONS_LINK, job.parts, NULL);
         if (!object_file_is_whole(path) && !link_object(&job, option, path, error)) {
             g_clear_pointer(&path, g_free);
         }

@@ -1,44 +1,36 @@
 #include "sim/plugin/runtime.h"
 
 #include <errno.h>
-#include <string.h>
+#include <stdint.h>
+#include <sys/stat.h>
 
 #include "sim/plugin/embed.h"
 #include "sim/plugin/program.h"
 
-#define FILES(FILE)                                                                                                    \
-    FILE(zksim, h)                                                                                                     \
-    FILE(host, h)                                                                                                      \
-    FILE(refused, h)                                                                                                   \
-    FILE(exports, map)                                                                                                 \
-    FILE(guard, h)                                                                                                     \
-    FILE(inside, h)                                                                                                    \
-    FILE(inside, c)                                                                                                    \
-    FILE(inside_access, c)                                                                                             \
-    FILE(inside_api, c)                                                                                                \
-    FILE(inside_checks, c)                                                                                             \
-    FILE(inside_heap, c)                                                                                               \
-    FILE(inside_languages, c)                                                                                          \
-    FILE(inside_libc, c)                                                                                               \
-    FILE(inside_output, c)                                                                                             \
-    FILE(inside_refused, c)                                                                                            \
-    FILE(inside_sanitizer, c)                                                                                          \
-    FILE(inside_start, c)                                                                                              \
-    FILE(inside_threads, c)
+EMBED(runtime_header, "sim/plugin/inside/zksim.h");
+EMBED(runtime_guard, "sim/plugin/inside/guard.h");
+EMBED(runtime_refused, "sim/plugin/inside/refused.h");
+EMBED(runtime_exports, "sim/plugin/inside/exports.map");
+EMBED(runtime_object, RUNTIME_OBJECT); /* The Makefile tells the assembler its folder. */
 
-#define TEXT(name, ending) EMBED(runtime_##name##_##ending, "sim/plugin/inside/" #name "." #ending);
-FILES(TEXT)
-
-#define ENTRY(name, ending) {#name "." #ending, runtime_##name##_##ending},
 static const struct {
-    const char *name, *text;
-} files[] = {FILES(ENTRY)};
+    const char *name, *begin, *end;
+} files[] = {
+    {"zksim.h", runtime_header, runtime_header_end},      {"guard.h", runtime_guard, runtime_guard_end},
+    {"refused.h", runtime_refused, runtime_refused_end},  {"exports.map", runtime_exports, runtime_exports_end},
+    {RUNTIME_OBJECT, runtime_object, runtime_object_end},
+};
+
+static gssize size_of(size_t file)
+{
+    return (gssize)((uintptr_t)files[file].end - (uintptr_t)files[file].begin);
+}
 
 static char *name_folder(const char *cache)
 {
-    GChecksum *sum = g_checksum_new(G_CHECKSUM_SHA256);
+    GChecksum *sum = g_checksum_new(G_CHECKSUM_MD5);
     for (size_t i = 0; i < G_N_ELEMENTS(files); i++) {
-        g_checksum_update(sum, (const guchar *)files[i].text, (gssize)strlen(files[i].text) + 1);
+        g_checksum_update(sum, (const guchar *)files[i].begin, size_of(i) + 1);
     }
     char *folder = g_strdup_printf("%s/%.24s", cache, g_checksum_get_string(sum));
     g_checksum_free(sum);
@@ -54,7 +46,9 @@ char *runtime_write(const char *cache, GError **error)
     }
     for (size_t i = 0; ok && i < G_N_ELEMENTS(files); i++) {
         char *path = g_build_filename(folder, files[i].name, NULL);
-        ok = g_file_test(path, G_FILE_TEST_EXISTS) || g_file_set_contents(path, files[i].text, -1, error);
+        struct stat there;
+        ok = (stat(path, &there) == 0 && there.st_size == size_of(i)) ||
+             g_file_set_contents(path, files[i].begin, size_of(i), error);
         g_free(path);
     }
     if (!ok) {
