@@ -8,7 +8,13 @@ $(B)/checked/node.o: protocol/node.c
 	@mkdir -p $(@D)
 	$(CC) $(CFLAGS) -DZKSIM_CHECK_STEPS -c $< -o $@
 
-$(B)/run-tests: $(call objects,$(TESTS)) $(B)/checked/node.o $(LIBRARIES)
+SUITE_NAMES := $(patsubst test_%.c,test_suite_%,$(notdir $(sort $(wildcard tests/unit/*/test_*.c))))
+$(B)/suites.o: $(wildcard tests/unit/*/)
+	@mkdir -p $(@D)
+	{ printf 'extern const struct test_suite %s;\n' $(SUITE_NAMES); \
+	  echo 'const struct test_suite *const test_suites[] = {$(SUITE_NAMES:%=&%,) 0};'; } | $(CC) -x c -c - -o $@
+
+$(B)/run-tests: $(call objects,$(TESTS)) $(B)/suites.o $(B)/checked/node.o $(LIBRARIES)
 	$(CC) $(OPTIMISE) $(LINK) $^ -o $@ $(HOST_LDLIBS) -lcunit
 
 $(B)/mt_client: $(B)/tests/apache/mt_client.o
@@ -58,10 +64,7 @@ ARGUMENT_manual.sh := build/installed/usr
 ARGUMENT_lecturers.sh := build/installed/usr
 argument = $(if $(filter undefined,$(origin ARGUMENT_$(1))),$(PROGRAM),$(ARGUMENT_$(1)))
 try-tests/%: FORCE
-	@log=$(B)/logs/$*.log; mkdir -p $$(dirname $$log); start=$$(date +%s); \
-	env -u MAKEFLAGS -u MAKELEVEL -u MODE -u PROGRAM tests/$* $(call argument,$(*F)) \
-	    > $$log 2>&1 || { cat $$log; exit 1; }; \
-	sed '$$d' $$log | grep SKIPPED; echo "$*, $$(($$(date +%s) - start)) s: $$(tail -n 1 $$log)"
+	@tests/support/try.sh $(B)/logs/$*.log tests/$* $(call argument,$(*F))
 UNIT_LOG = $(B)/run-tests$(if $(SUITES),-long).log
 try-run-tests: FORCE
 	@$(B)/run-tests $(SUITES) > $(UNIT_LOG) 2>&1 || { cat $(UNIT_LOG); exit 1; }

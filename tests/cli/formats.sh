@@ -5,7 +5,7 @@ set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 1
 zksim=$(realpath "$1")
 source tests/support/expect.sh
-export XDG_CACHE_HOME=$scratch/cache XDG_RUNTIME_DIR=$scratch
+export XDG_RUNTIME_DIR=$scratch
 cp -r scenarios/labs/1-exactly-once/start "$scratch/student"
 cp tests/data/foreign/late-write.edn "$scratch"
 cd "$scratch" || exit 1

@@ -5,7 +5,7 @@ set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 1
 zksim=$(realpath "$1")
 source tests/support/expect.sh
-export XDG_CACHE_HOME=$scratch/cache TMPDIR=$scratch/tmp
+export TMPDIR=$scratch/tmp
 sources=$PWD/scenarios
 mkdir "$TMPDIR"
 cd "$scratch" || exit 1

@@ -6,7 +6,6 @@ set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 1
 zksim=$(realpath "$1")
 source tests/support/expect.sh
-export XDG_CACHE_HOME=$scratch/cache
 lab=$PWD/scenarios/labs/9-find-the-flaw
 mistakes=(counts-twice disk-is-slower equal-stamps forgets-the-stamp half-is-enough old-answers reads-do-not-store takes-what-comes)
 

@@ -4,7 +4,6 @@ set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 1
 zksim=$(realpath "$1")
 source tests/support/expect.sh
-export XDG_CACHE_HOME=$scratch/cache
 labs=$PWD/scenarios/labs
 first=$labs/1-exactly-once
 cd "$scratch" || exit 1

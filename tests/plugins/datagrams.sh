@@ -5,7 +5,6 @@ zksim=$(realpath "$1")
 cd "$(dirname "$0")/../.." || exit
 # shellcheck source=tests/support/expect.sh
 source tests/support/expect.sh
-export XDG_CACHE_HOME=$scratch/cache
 examples=$PWD/scenarios/protocols
 cp tests/data/plugins/datagrams.{c,scn} "$scratch"
 cd "$scratch" || exit

@@ -6,7 +6,6 @@ cd "$(dirname "$0")/../.." || exit 1
 zksim=$(realpath "$1")
 # shellcheck source=tests/support/expect.sh
 source tests/support/expect.sh
-export XDG_CACHE_HOME=$scratch/cache
 unset CC CFLAGS
 
 case=$scratch/case.scn

@@ -8,7 +8,6 @@ cd "$(dirname "$0")/../.." || exit
 source tests/support/expect.sh
 # shellcheck source=tests/support/runtime.sh
 source tests/support/runtime.sh
-export XDG_CACHE_HOME=$scratch/cache
 unset CC CFLAGS CXX CXXFLAGS
 here="$scratch/a b,c" # options of the linker are split at commas
 cp -r tests/data/plugins/languages "$here"

@@ -5,7 +5,6 @@ cd "$(dirname "$0")/../.." || exit
 zksim=$1
 # shellcheck source=tests/support/expect.sh
 source tests/support/expect.sh
-export XDG_CACHE_HOME=$scratch/cache
 folder=scenarios/protocols/libraft
 
 fail() {

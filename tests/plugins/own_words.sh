@@ -5,7 +5,6 @@ zksim=$(realpath "$1")
 cd "$(dirname "$0")/../.." || exit
 # shellcheck source=tests/support/expect.sh
 source tests/support/expect.sh
-export XDG_CACHE_HOME=$scratch/cache
 mkdir -p "$scratch/project/"{src,tests/deep} "$scratch/elsewhere"
 cp tests/data/plugins/datagrams.c "$scratch/project/src"
 cd "$scratch/project" || exit

@@ -5,7 +5,6 @@ zksim=$(realpath "$1")
 cd "$(dirname "$0")/../.." || exit 1
 # shellcheck source=tests/support/expect.sh
 source tests/support/expect.sh
-export XDG_CACHE_HOME=$scratch/cache
 folder=scenarios/protocols
 broken='violated always same command in decided per slot'
 

@@ -10,7 +10,6 @@ cd "$(dirname "$0")/../.." || exit
 source tests/support/expect.sh
 # shellcheck source=tests/support/runtime.sh
 source tests/support/runtime.sh
-export XDG_CACHE_HOME=$scratch/cache
 unset CFLAGS
 source=tests/data/plugins/machines.c
 

@@ -6,7 +6,6 @@ zksim=$(realpath "$1")
 cd "$(dirname "$0")/../.." || exit
 # shellcheck source=tests/support/expect.sh
 source tests/support/expect.sh
-export XDG_CACHE_HOME=$scratch/cache
 unset CC CFLAGS CXX CXXFLAGS
 data=$PWD/tests/data/plugins
 

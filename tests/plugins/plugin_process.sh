@@ -5,7 +5,6 @@ zksim=$(realpath "$1")
 cd "$(dirname "$0")/../.." || exit 1
 # shellcheck source=tests/support/expect.sh
 source tests/support/expect.sh
-export XDG_CACHE_HOME=$scratch/cache
 cp tests/data/plugins/process.c "$scratch"
 cd "$scratch" || exit 1
 

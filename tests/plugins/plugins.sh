@@ -5,7 +5,6 @@ set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 1
 zksim=$(realpath "$1")
 source tests/support/expect.sh
-export XDG_CACHE_HOME=$scratch/cache
 unset CC CFLAGS
 
 fail() {

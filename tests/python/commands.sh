@@ -7,7 +7,6 @@ cd "$(dirname "$0")/../.." || exit
 top=$PWD
 # shellcheck source=tests/support/expect.sh
 source tests/support/expect.sh
-export XDG_CACHE_HOME=$scratch/cache
 mkdir "$scratch/my project"
 cd "$scratch/my project" || exit
 cp "$top/tests/data/python/kept.py" .

@@ -2,6 +2,8 @@
 # shellcheck shell=bash disable=SC2034 # scratch is for those who source this
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
+# The scripts share compiled plug-ins.  One that looks into the cache sets its own.
+export XDG_CACHE_HOME=$PWD/build/test-cache
 checks=0
 failures=0
 

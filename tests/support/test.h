@@ -1,6 +1,6 @@
 /* test.h -- What a test file offers to the runner, and the checks that print both values when they fail.
  *
- * A file tests/test_x.c defines `const struct test_suite test_suite_x` and stands in main.c's list.
+ * A file tests/unit/FOLDER/test_x.c defines `const struct test_suite test_suite_x`, and the build finds it.
  */
 #ifndef TESTS_SUPPORT_TEST_H
 #define TESTS_SUPPORT_TEST_H
