@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "checker/campaign/drawn/reduce.h"
 #include "checker/guarantee.h"
-#include "sim/cmd/drawn/reduce.h"
 #include "sim/host/budget.h"
 #include "sim/text/json.h"
 #include "sim/words/output_file.h"

@@ -2,7 +2,7 @@
 #ifndef SIM_CMD_DRAWN_FINDINGS_H
 #define SIM_CMD_DRAWN_FINDINGS_H
 
-#include "sim/cmd/drawn/growth.h"
+#include "checker/campaign/drawn/growth.h"
 
 struct findings {
     /* The caller sets these and zeroes the rest. */

@@ -2,7 +2,7 @@
 #ifndef SIM_CMD_DRAWN_POOL_H
 #define SIM_CMD_DRAWN_POOL_H
 
-#include "sim/cmd/drawn/growth.h"
+#include "checker/campaign/drawn/growth.h"
 
 #define POOL_JOBS_MAX 256U
 

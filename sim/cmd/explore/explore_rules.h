@@ -2,8 +2,8 @@
 #ifndef SIM_CMD_EXPLORE_EXPLORE_RULES_H
 #define SIM_CMD_EXPLORE_EXPLORE_RULES_H
 
+#include "checker/explore/search/counterexample.h"
 #include "checker/outcome.h"
-#include "sim/cmd/explore/counterexample.h"
 
 /* Fills record->rules and record->sometimes, after the verdicts of the guarantees.  `seen` may be NULL.  A rule that had
  * something to check gets the count `transitions`; if the search is not complete, it is unknown for `reason`. */

@@ -1,6 +1,6 @@
 /* A failing run becomes the smallest scenario that fails in the same way. */
 #include "checker/runs/choice.h"
-#include "sim/cmd/shrink/shrink.h"
+#include "checker/shrink/reruns/shrinking.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -9,10 +9,10 @@
 #include "checker/expect/repeatable.h"
 #include "checker/guarantee.h"
 #include "checker/runs/saved.h"
+#include "checker/shrink/reruns/attempt.h"
 #include "checker/shrink/shrink.h"
 #include "checker/shrink/signature.h"
 #include "sim/cmd/render/results.h"
-#include "sim/cmd/shrink/attempt.h"
 #include "sim/scenario/protocol_path.h"
 #include "sim/words/output_file.h"
 

@@ -1,6 +1,6 @@
 /* shrink.h -- zksim shrink as other commands use it. */
-#ifndef SIM_CMD_SHRINK_SHRINK_H
-#define SIM_CMD_SHRINK_SHRINK_H
+#ifndef CHECKER_SHRINK_RERUNS_SHRINKING_H
+#define CHECKER_SHRINK_RERUNS_SHRINKING_H
 
 #include "sim/cmd/cli/command.h"
 

@@ -1,4 +1,4 @@
-#include "sim/cmd/drawn/outline.h"
+#include "checker/campaign/drawn/outline.h"
 
 #include <string.h>
 

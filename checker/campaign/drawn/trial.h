@@ -1,9 +1,9 @@
 /* trial.h -- Explores one drawn scenario in a process of its own, so that a crash or an endless step is a result. */
-#ifndef SIM_CMD_DRAWN_TRIAL_H
-#define SIM_CMD_DRAWN_TRIAL_H
+#ifndef CHECKER_CAMPAIGN_DRAWN_TRIAL_H
+#define CHECKER_CAMPAIGN_DRAWN_TRIAL_H
 
+#include "checker/campaign/drawn/outline.h"
 #include "checker/explore/monitors/monitor.h"
-#include "sim/cmd/drawn/outline.h"
 
 #define TRIAL_STATES_DEFAULT 20000
 

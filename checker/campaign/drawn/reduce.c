@@ -1,4 +1,4 @@
-#include "sim/cmd/drawn/reduce.h"
+#include "checker/campaign/drawn/reduce.h"
 
 #include <string.h>
 

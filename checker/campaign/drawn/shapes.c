@@ -1,9 +1,9 @@
-#include "sim/cmd/drawn/shapes.h"
+#include "checker/campaign/drawn/shapes.h"
 
 #include <string.h>
 
-#include "sim/cmd/drawn/recipe_shape.h"
-#include "sim/cmd/drawn/topics.h"
+#include "checker/campaign/drawn/recipe_shape.h"
+#include "checker/campaign/drawn/topics.h"
 
 #define FAULTS                                                                                                         \
     (FEATURE(WITH_CRASH) | FEATURE(WITH_KILL) | FEATURE(WITH_QUORUM_RESET) | FEATURE(WITH_TIMEOUT) |                   \

@@ -1,4 +1,4 @@
-#include "sim/cmd/drawn/topics.h"
+#include "checker/campaign/drawn/topics.h"
 
 static const struct topic topics[] = {
     {.write = "set /a #",

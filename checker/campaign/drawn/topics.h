@@ -1,6 +1,6 @@
 /* topics.h -- What drawn scenarios do: one write, the reads that show it, and the writes that conflict with it. */
-#ifndef SIM_CMD_DRAWN_TOPICS_H
-#define SIM_CMD_DRAWN_TOPICS_H
+#ifndef CHECKER_CAMPAIGN_DRAWN_TOPICS_H
+#define CHECKER_CAMPAIGN_DRAWN_TOPICS_H
 
 #include "protocol/base/random.h"
 

@@ -3,10 +3,10 @@
  * An extension stays only if its search reaches clearly more distinct steps of nodes.  Otherwise the next one takes its place.  Only
  * counts decide, and no seed depends on another, so the result is the same in every shard and for any number of processes.
  */
-#ifndef SIM_CMD_DRAWN_GROWTH_H
-#define SIM_CMD_DRAWN_GROWTH_H
+#ifndef CHECKER_CAMPAIGN_DRAWN_GROWTH_H
+#define CHECKER_CAMPAIGN_DRAWN_GROWTH_H
 
-#include "sim/cmd/drawn/trial.h"
+#include "checker/campaign/drawn/trial.h"
 
 struct growth {
     uint64_t complete, incomplete, states; /* of all its searches */

@@ -1,6 +1,6 @@
-#include "sim/cmd/drawn/growth.h"
+#include "checker/campaign/drawn/growth.h"
 
-#include "sim/cmd/drawn/shapes.h"
+#include "checker/campaign/drawn/shapes.h"
 
 #define EXTENSIONS_MAX 4U
 #define ROOM_FACTOR 80U        /* an extension rarely multiplies the states by more */

@@ -1,4 +1,4 @@
-#include "sim/cmd/explore/counterexample.h"
+#include "checker/explore/search/counterexample.h"
 
 #include "checker/finding.h"
 #include "checker/passes/check_all.h"

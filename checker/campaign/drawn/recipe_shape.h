@@ -3,10 +3,10 @@
  * These scenarios are never extended.  A recipe keeps its promises only if a client hears of a closed connection before the others go on,
  * which holds with one server and prompt messages to clients.
  */
-#ifndef SIM_CMD_DRAWN_RECIPE_SHAPE_H
-#define SIM_CMD_DRAWN_RECIPE_SHAPE_H
+#ifndef CHECKER_CAMPAIGN_DRAWN_RECIPE_SHAPE_H
+#define CHECKER_CAMPAIGN_DRAWN_RECIPE_SHAPE_H
 
-#include "sim/cmd/drawn/shapes.h"
+#include "checker/campaign/drawn/shapes.h"
 
 void recipe_shape_draw(struct drawing *drawing);
 

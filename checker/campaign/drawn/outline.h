@@ -3,8 +3,8 @@
  * The voters are numbered from 1, and the last of them is elected first.  The observers follow.
  * Memory: an outline holds no pointers, so it may be copied and passed between processes.
  */
-#ifndef SIM_CMD_DRAWN_OUTLINE_H
-#define SIM_CMD_DRAWN_OUTLINE_H
+#ifndef CHECKER_CAMPAIGN_DRAWN_OUTLINE_H
+#define CHECKER_CAMPAIGN_DRAWN_OUTLINE_H
 
 #include "sim/cmd/cli/command.h"
 

@@ -1,4 +1,4 @@
-#include "sim/cmd/shrink/attempt.h"
+#include "checker/shrink/reruns/attempt.h"
 
 #include <fcntl.h>
 #include <string.h>

@@ -1,4 +1,4 @@
-#include "sim/cmd/drawn/trial.h"
+#include "checker/campaign/drawn/trial.h"
 
 #include <errno.h>
 #include <signal.h>
@@ -9,8 +9,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "checker/explore/search/counterexample.h"
 #include "protocol/base/ensure.h"
-#include "sim/cmd/explore/counterexample.h"
 #include "sim/cmd/explore/explore.h"
 
 #define MEMORY_OCTETS (UINT64_C(512) << 20)

@@ -3,8 +3,8 @@
  * Monitors and the offline checker are two implementations of the guarantees.  Where they disagree one of them is wrong, which is
  * zksim's bug and says nothing about the protocol.
  */
-#ifndef SIM_CMD_EXPLORE_COUNTEREXAMPLE_H
-#define SIM_CMD_EXPLORE_COUNTEREXAMPLE_H
+#ifndef CHECKER_EXPLORE_SEARCH_COUNTEREXAMPLE_H
+#define CHECKER_EXPLORE_SEARCH_COUNTEREXAMPLE_H
 
 #include "checker/explore/search/explorer.h"
 #include "sim/schedules/schedule.h"

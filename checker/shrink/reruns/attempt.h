@@ -2,8 +2,8 @@
  *
  * A process that dies, or computes for longer than ATTEMPT_SECONDS_MAX, is a "no".
  */
-#ifndef SIM_CMD_SHRINK_ATTEMPT_H
-#define SIM_CMD_SHRINK_ATTEMPT_H
+#ifndef CHECKER_SHRINK_RERUNS_ATTEMPT_H
+#define CHECKER_SHRINK_RERUNS_ATTEMPT_H
 
 #include "sim/cmd/cli/command.h"
 

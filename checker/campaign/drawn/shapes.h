@@ -3,11 +3,11 @@
  * A draw picks a topic and a shape.  The topic is one write, the reads that show it and the writes that conflict with it.  The shape
  * says which clients do that at which servers, what may fail, and which moves must be interleaved for that to matter.
  */
-#ifndef SIM_CMD_DRAWN_SHAPES_H
-#define SIM_CMD_DRAWN_SHAPES_H
+#ifndef CHECKER_CAMPAIGN_DRAWN_SHAPES_H
+#define CHECKER_CAMPAIGN_DRAWN_SHAPES_H
 
+#include "checker/campaign/drawn/outline.h"
 #include "protocol/base/random.h"
-#include "sim/cmd/drawn/outline.h"
 
 struct topic;
 

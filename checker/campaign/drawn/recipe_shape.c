@@ -1,4 +1,4 @@
-#include "sim/cmd/drawn/recipe_shape.h"
+#include "checker/campaign/drawn/recipe_shape.h"
 
 #define BEGUN FEATURE(FROM_ALL_BEGUN)
 #define EXPIRY FEATURE(WITH_TIMEOUT)
