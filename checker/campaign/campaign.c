@@ -97,7 +97,7 @@ static bool goes_on(struct campaign *campaign)
         campaign_end(campaign, CAMPAIGN_INTERRUPTED, "interrupted (%s)", strsignal(interrupt_came()));
     } else if (campaign->budget_ns != 0 && campaign->done > 0 && campaign->done != campaign->due &&
                campaign_seconds(campaign) * 1e9 >= (double)campaign->budget_ns) {
-        campaign_end(campaign, CAMPAIGN_OUT_OF_TIME, "the time was over");
+        campaign_end(campaign, CAMPAIGN_OUT_OF_TIME, "the time was over before all seeds had run");
     }
     return campaign->end == CAMPAIGN_COMPLETE;
 }
@@ -134,4 +134,33 @@ void campaign_run(struct campaign *campaign)
                     : campaign->seeds.is_open ? campaign->done
                                               : campaign->due;
     ensure(campaign->failed <= campaign->done && campaign->done <= campaign->due);
+}
+
+/* ---- the outcome ---- */
+
+void campaign_gap(const struct campaign *campaign, struct check_outcome *outcome)
+{
+    static const struct {
+        enum gap_kind kind;
+        enum exit_status status;
+    } gaps[] = {
+        [CAMPAIGN_STOPPED] = {GAP_LEFT_OUT, STATUS_AS_EXPECTED},
+        [CAMPAIGN_OUT_OF_TIME] = {GAP_BUDGET, STATUS_AS_EXPECTED},
+        [CAMPAIGN_INTERRUPTED] = {GAP_INTERRUPTED, STATUS_BROKEN},
+        [CAMPAIGN_REFUSED] = {GAP_LEFT_OUT, STATUS_USAGE},
+        [CAMPAIGN_MACHINE_FAILED] = {GAP_WORKER_LOST, STATUS_MACHINE},
+    };
+    enum exit_status status = gaps[campaign->end].status;
+    bool has_all = campaign->choose == NULL && campaign->done == campaign->due;
+    if (campaign->end != CAMPAIGN_COMPLETE && (status != STATUS_AS_EXPECTED || !has_all)) {
+        outcome_gap(outcome, gaps[campaign->end].kind, status, "%s", campaign->reason);
+    }
+}
+
+void campaign_outcome(const struct campaign *campaign, struct check_outcome *outcome)
+{
+    outcome->asked += campaign->due;
+    outcome->checked += campaign->done;
+    outcome->failed += campaign->failed;
+    campaign_gap(campaign, outcome);
 }

@@ -6,6 +6,7 @@
 #ifndef CHECKER_CAMPAIGN_CAMPAIGN_H
 #define CHECKER_CAMPAIGN_CAMPAIGN_H
 
+#include "checker/outcome.h"
 #include "sim/host/pool.h"
 
 struct campaign_seeds {
@@ -73,6 +74,12 @@ void campaign_run(struct campaign *campaign);
 
 /* For the callbacks.  The first reason counts, unless the machine fails later. */
 void campaign_end(struct campaign *campaign, enum campaign_end end, const char *format, ...) G_GNUC_PRINTF(3, 4);
+
+/* Adds the counts of tasks, and the gap of an early end. */
+void campaign_outcome(const struct campaign *campaign, struct check_outcome *outcome);
+
+/* Adds only that gap, for a caller that counts in another unit. */
+void campaign_gap(const struct campaign *campaign, struct check_outcome *outcome);
 
 /* The real time since it began. */
 double campaign_seconds(const struct campaign *campaign);

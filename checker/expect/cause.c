@@ -1,16 +1,10 @@
 #include "checker/expect/cause.h"
 
-#include <errno.h>
-#include <fcntl.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <sys/wait.h>
-#include <unistd.h>
-
 #include "checker/expect/trees.h"
 #include "checker/guarantee.h"
 #include "checker/shrink/signature.h"
 #include "protocol/flaw_history.h"
+#include "sim/host/child.h"
 #include "sim/words/release_words.h"
 
 /* The limit counts events and not time, so that the result is the same on every machine. */
@@ -72,43 +66,24 @@ static const char *choose_guarantee(const struct scenario *scenario, const struc
 
 /* ---- reruns ---- */
 
-struct rerun_result {
+struct rerun {
+    const struct search *search;
+    bool has_run, is_violated;
     uint64_t events;
-    uint64_t is_violated;
 };
 
-/* The child of rerun(). */
-_Noreturn static void report_rerun(const struct search *search, int to)
+/* A rerun has a process of its own, so that the first run's verdict outlives its death. */
+static void rerun_in_child(void *data)
 {
-    dup2(open("/dev/null", O_WRONLY), STDERR_FILENO);
+    struct rerun *rerun = data;
+    const struct search *search = rerun->search;
     struct record *record = record_new();
-    if (!simulation_run(search->scenario, &search->options, record, NULL)) {
-        _exit(EXIT_FAILURE);
+    rerun->has_run = simulation_run(search->scenario, &search->options, record, NULL);
+    if (rerun->has_run) {
+        check_run(search->scenario, &search->options, record);
+        rerun->events = record->run.events;
+        rerun->is_violated = shows(record, search->cause->guarantee, search->signature);
     }
-    check_run(search->scenario, &search->options, record);
-    const struct rerun_result outcome = {record->run.events,
-                                         shows(record, search->cause->guarantee, search->signature)};
-    _exit(write(to, &outcome, sizeof outcome) == (ssize_t)sizeof outcome ? EXIT_SUCCESS : EXIT_FAILURE);
-}
-
-/* A rerun has a process of its own, so that the first run's verdict outlives its death.  Returns false if it has no outcome. */
-static bool rerun(const struct search *search, struct rerun_result *outcome)
-{
-    int ends[2];
-    if (pipe(ends) != 0) {
-        return false;
-    }
-    fflush(NULL);
-    pid_t pid = fork();
-    if (pid == 0) {
-        report_rerun(search, ends[1]);
-    }
-    close(ends[1]);
-    while (pid > 0 && waitpid(pid, NULL, 0) < 0 && errno == EINTR) {
-    }
-    bool ok = read(ends[0], outcome, sizeof *outcome) == (ssize_t)sizeof *outcome;
-    close(ends[0]);
-    return ok;
 }
 
 /* Runs with `bugs` and no other suspect.  Beyond the limit nothing runs, and the answer is no. */
@@ -123,13 +98,11 @@ static bool breaks(struct search *search, const struct flaws *bugs, unsigned see
     search->options.repaired = search->suspects;
     flaws_remove(&search->options.repaired, bugs);
     cause->reruns++;
-    struct rerun_result outcome;
-    if (!rerun(search, &outcome)) {
-        cause->is_complete = false;
-        return false;
-    }
-    search->events += outcome.events;
-    return outcome.is_violated != 0;
+    struct rerun rerun = {.search = search};
+    child_free(child_call(rerun_in_child, &rerun, sizeof rerun, &(struct child_options){.errors = CHILD_DISCARDS}));
+    cause->is_complete &= rerun.has_run;
+    search->events += rerun.events;
+    return rerun.is_violated;
 }
 
 /* Takes away each group of `size` bugs that the violation can do without.  Returns whether there was one. */

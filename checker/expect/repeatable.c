@@ -1,16 +1,9 @@
 #include "checker/expect/repeatable.h"
 
-#include <errno.h>
-#include <signal.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <sys/prctl.h>
-#include <sys/wait.h>
-#include <unistd.h>
-
 #include "checker/expect/trees.h"
 #include "checker/guarantee.h"
 #include "checker/shrink/signature.h"
+#include "sim/host/child.h"
 
 G_DEFINE_QUARK(zksim - repeatable - error, repeatable_error)
 
@@ -83,26 +76,27 @@ static bool repeat_here(const struct scenario *scenario, const struct simulation
     return ok;
 }
 
+struct copy {
+    const struct scenario *scenario;
+    const struct simulation_options *options;
+    struct repetition repetition;
+    bool has_run;
+};
+
+static void run_copy(void *data)
+{
+    struct copy *copy = data;
+    copy->has_run = repeat_here(copy->scenario, copy->options, &copy->repetition, NULL);
+}
+
 /* A copy of zksim starts its own process of the program. */
 static bool repeat_in_copy(const struct scenario *scenario, const struct simulation_options *options,
                            struct repetition *repetition, GError **error)
 {
-    int ends[2] = {-1, -1};
-    pid_t parent = getpid();
-    fflush(NULL);
-    pid_t pid = pipe(ends) == 0 ? fork() : -1;
-    if (pid == 0) {
-        bool ok = prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 && getppid() == parent &&
-                  (repeat_here(scenario, options, repetition, NULL) || repetition->parting.has_parted);
-        _exit(ok && write(ends[1], &repetition->parting, sizeof repetition->parting) > 0 ? EXIT_SUCCESS : EXIT_FAILURE);
-    }
-    int status = -1;
-    while (pid > 0 && waitpid(pid, &status, 0) < 0 && errno == EINTR) {
-    }
-    bool ok = status == 0 &&
-              read(ends[0], &repetition->parting, sizeof repetition->parting) == (ssize_t)sizeof repetition->parting;
-    close(ends[0]);
-    close(ends[1]);
+    struct copy copy = {scenario, options, *repetition, false};
+    child_free(child_call(run_copy, &copy, sizeof copy, &(struct child_options){0}));
+    repetition->parting = copy.repetition.parting;
+    bool ok = copy.has_run || repetition->parting.has_parted;
     if (!ok) {
         g_set_error(error, SIMULATION_ERROR, SIMULATION_ERROR_MACHINE,
                     "cannot repeat the run in another process to check that the program is deterministic");

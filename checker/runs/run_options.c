@@ -220,13 +220,3 @@ struct scenario *run_load_with_seed(const char *path, const char *seed_text, uin
     }
     return scenario;
 }
-
-bool run_take_seed(const char *path, const char *seed_text, uint64_t *seed, const struct run_options *options,
-                   GError **error)
-{
-    struct scenario *scenario = run_load_with_seed(path, seed_text, seed, options, error);
-    if (scenario != NULL) {
-        scenario_free(scenario);
-    }
-    return scenario != NULL;
-}

@@ -57,10 +57,6 @@ void run_refuse_value(enum setting setting, const char *name, const char *value,
 struct scenario *run_load_with_seed(const char *path, const char *seed_text, uint64_t *seed,
                                     const struct run_options *options, GError **error);
 
-/* Only the seed of those; false with an error if there is no such scenario. */
-bool run_take_seed(const char *path, const char *seed_text, uint64_t *seed, const struct run_options *options,
-                   GError **error);
-
 /* False with an error if the scenario has a protocol of one's own and the command cannot deal with that yet. */
 bool run_is_offered(const char *command, const struct scenario *scenario, GError **error);
 

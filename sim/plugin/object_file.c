@@ -1,15 +1,13 @@
 #include "sim/plugin/object_file.h"
 
-#include <errno.h>
 #include <fcntl.h>
 #include <link.h>
 #include <signal.h>
-#include <stdio.h>
 #include <string.h>
-#include <sys/resource.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <unistd.h>
+
+#include "sim/host/parent.h"
 
 #define LOADING_CPU_S 5
 
@@ -44,38 +42,20 @@ bool object_file_is_whole(const char *path)
     return is_whole;
 }
 
-static void be_quiet_and_mortal(void)
-{
-    static const int fatal[] = {SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT, SIGTRAP};
-    for (size_t i = 0; i < sizeof fatal / sizeof *fatal; i++) {
-        signal(fatal[i], SIG_DFL);
-    }
-    setrlimit(RLIMIT_CORE, &(struct rlimit){0, 0});
-    setrlimit(RLIMIT_CPU, &(struct rlimit){LOADING_CPU_S, LOADING_CPU_S});
-    int nowhere = open("/dev/null", O_WRONLY);
-    dup2(nowhere, STDOUT_FILENO);
-    dup2(nowhere, STDERR_FILENO);
-}
-
-/* The answer comes through a pipe: an exit status of 0 could be the object's own. */
+/* Only the answer counts: an exit status of 0 could be the object's own. */
 bool object_file_survives(void (*load)(void *self), void *self)
 {
-    int ends[2];
-    if (pipe(ends) != 0) {
-        return true;
-    }
-    char answer = 0;
-    pid_t child = fork();
-    if (child == 0) {
-        be_quiet_and_mortal();
+    static const int fatal[] = {SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT, SIGTRAP};
+    g_autoptr(child_process) child = child_fork(&(struct child_options){
+        .limits.cpu_seconds = LOADING_CPU_S, .output = CHILD_DISCARDS, .errors = CHILD_DISCARDS});
+    if (child == NULL) {
+        for (size_t i = 0; i < sizeof fatal / sizeof *fatal; i++) {
+            signal(fatal[i], SIG_DFL);
+        }
         load(self);
-        _exit(write(ends[1], "y", 1) == 1 ? 0 : 1);
+        parent_answer(NULL, 0);
+        parent_leave();
     }
-    close(ends[1]);
-    while (read(ends[0], &answer, 1) < 0 && errno == EINTR) {
-    }
-    close(ends[0]);
-    while (child > 0 && waitpid(child, NULL, 0) < 0 && errno == EINTR) {
-    }
-    return child < 0 || answer != 0; /* what could not be tried is not known to be damaged */
+    child_wait(child, false);
+    return child->answer != NULL || child->end == CHILD_NO_RESOURCE; /* what was not tried is not known to be damaged */
 }

@@ -60,11 +60,14 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
         may["checker/explore/store"] = "sim/addresses"
         may["checker/explore/monitors"] = "checker checker/history checker/passes/rules sim/record"
         may["checker/explore/space"] = run " checker/explore/store checker/explore/monitors"
-        may["checker/explore/search"] = may["checker/explore/space"] " checker/explore/space checker/passes/rules"
+        may["checker/explore/search"] = may["checker/explore/space"] " checker/explore/space checker checker/passes checker/passes/rules"
 
         may["checker/runs"] = may["checker/timeline"] = may["checker/timeline/logs"] = "below"
         may["checker/expect"] = may["checker/debug"] = "below checker/runs"
-        may["checker/campaign"] = "below"
+        may["checker/campaign"] = "below checker/expect checker/runs"
+        may["checker/shrink/reruns"] = "below checker/expect checker/runs"
+        may["checker/campaign/drawn"] = "below checker/campaign checker/runs"
+        may["checker/campaign/sweep"] = "below checker/campaign checker/expect checker/runs"
 
         may["plots/bars"] = may["plots/diagram"] = may["plots/gnuplot"] = "below"
         may["plots/slide"] = may["plots/story"] = "below plots/diagram"

@@ -5,7 +5,6 @@
 #define EXTENSIONS_MAX 4U
 #define ROOM_FACTOR 80U        /* an extension rarely multiplies the states by more */
 #define FAULT_ROOM_FACTOR 250U /* but a fault may */
-#define CREDIT_PERCENT 125U    /* of the node steps before the extension */
 
 /* A guarantee may break during the prepared operations.  Only a search that includes them can show how. */
 static struct trial try(struct outline *outline, const struct trial_options *options, struct growth *growth)
@@ -39,10 +38,7 @@ void growth_run(uint64_t seed, const struct trial_options *options, struct growt
     for (unsigned i = 0; grows && i < EXTENSIONS_MAX && has_room(&growth->trial, options); i++) {
         drawing.outline = growth->outline;
         shapes_extend(&drawing, growth->trial.states <= options->states / FAULT_ROOM_FACTOR);
-        struct trial trial = try(&drawing.outline, options, growth);
-        if (trial.end != TRIAL_COMPLETE || trial.node_steps * 100 >= growth->trial.node_steps * CREDIT_PERCENT) {
-            growth->outline = drawing.outline;
-            growth->trial = trial;
-        }
+        growth->outline = drawing.outline;
+        growth->trial = try(&growth->outline, options, growth);
     }
 }

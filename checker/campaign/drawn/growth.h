@@ -1,7 +1,6 @@
 /* growth.h -- The explorations of one seed: its first scenario, and extensions of it while the searches stay small.
  *
- * An extension stays only if its search reaches clearly more distinct steps of nodes.  Otherwise the next one takes its place.  Only
- * counts decide, and no seed depends on another, so the result is the same in every shard and for any number of processes.
+ * Only counts decide, and no seed depends on another.  So the result is the same in every shard and at any -j.
  */
 #ifndef CHECKER_CAMPAIGN_DRAWN_GROWTH_H
 #define CHECKER_CAMPAIGN_DRAWN_GROWTH_H
@@ -10,7 +9,7 @@
 
 struct growth {
     uint64_t complete, incomplete, states; /* of all its searches */
-    struct outline outline;                /* the one with a finding, or else the last one that stayed */
+    struct outline outline;                /* the one with a finding, or else the last one */
     struct trial trial;                    /* of that outline */
 };
 

@@ -6,7 +6,7 @@
 #ifndef CHECKER_CAMPAIGN_DRAWN_OUTLINE_H
 #define CHECKER_CAMPAIGN_DRAWN_OUTLINE_H
 
-#include "sim/cmd/cli/command.h"
+#include "checker/runs/run_options.h"
 
 #define OUTLINE_SERVERS_MAX 4U
 #define OUTLINE_CLIENTS_MAX 4U

@@ -11,15 +11,18 @@ struct reducer {
     struct trial *trial;
     const struct trial_options *options;
     unsigned kept;
+    bool is_lost;
 };
 
 /* Takes the candidate if it has the same finding. */
 static bool keep(struct reducer *self, const struct outline *candidate)
 {
-    if (interrupt_came() != 0 || (self->trial->end == TRIAL_ENDLESS && self->kept == ENDLESS_TRIALS_MAX)) {
+    if (self->is_lost || interrupt_came() != 0 ||
+        (self->trial->end == TRIAL_ENDLESS && self->kept == ENDLESS_TRIALS_MAX)) {
         return false;
     }
     struct trial trial = trial_run(candidate, self->options);
+    self->is_lost = trial.end == TRIAL_LOST;
     uint64_t first = self->trial->guarantees & -self->trial->guarantees;
     if (trial.end != self->trial->end || (trial.guarantees & -trial.guarantees) != first) {
         return false;
@@ -151,13 +154,14 @@ static void drop_all_that_can_go(struct reducer *self)
 }
 
 /* The start lines go late, because the searches are larger without them.  A prepared write may then take the place of another. */
-void reduce(struct outline *outline, struct trial *trial, const struct trial_options *options)
+bool reduce(struct outline *outline, struct trial *trial, const struct trial_options *options)
 {
-    struct reducer self = {outline, trial, options, 0};
+    struct reducer self = {outline, trial, options, 0, false};
     drop_all_that_can_go(&self);
     struct outline candidate = *outline;
     outline_unprepare(&candidate);
     if (keep(&self, &candidate)) {
         drop_all_that_can_go(&self);
     }
+    return !self.is_lost;
 }

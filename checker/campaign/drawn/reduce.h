@@ -4,7 +4,8 @@
 
 #include "checker/campaign/drawn/trial.h"
 
-/* Replaces both until no single removal keeps the finding, or until an interrupt. */
-void reduce(struct outline *outline, struct trial *trial, const struct trial_options *options);
+/* Replaces both until no single removal keeps the finding, or until an interrupt.  Returns false if the machine
+ * failed first. */
+bool reduce(struct outline *outline, struct trial *trial, const struct trial_options *options);
 
 #endif

@@ -4,6 +4,7 @@
 
 #include "checker/campaign/drawn/outline.h"
 #include "checker/explore/monitors/monitor.h"
+#include "checker/explore/search/search.h"
 
 #define TRIAL_STATES_DEFAULT 20000
 
@@ -11,6 +12,7 @@ enum trial_end {
     TRIAL_COMPLETE,
     TRIAL_INCOMPLETE, /* the search reached a limit, and proves nothing */
     TRIAL_REFUSED,    /* the search could not begin */
+    TRIAL_LOST,       /* the machine failed */
     /* findings */
     TRIAL_VIOLATION,
     TRIAL_UNCONFIRMED, /* the replay does not violate the guarantee */
@@ -22,13 +24,15 @@ enum trial_end {
 struct trial_options {
     const struct run_options *run;
     uint64_t states; /* the limit of each search */
+
+    /* Returns the search that `zksim explore` makes, so that it repeats each finding. */
+    struct search_options (*search_of)(const struct scenario *scenario);
 };
 
 struct trial {
     enum trial_end end;
     uint64_t guarantees; /* a bit for each one that is violated or unconfirmed */
     uint32_t states;
-    uint64_t node_steps; /* distinct ones */
     char explanation[MONITOR_EXPLANATION_MAX];
 };
 
@@ -37,10 +41,6 @@ static inline bool trial_is_finding(const struct trial *trial)
     return trial->end >= TRIAL_VIOLATION;
 }
 
-/* Ends the program if the machine fails. */
 struct trial trial_run(const struct outline *outline, const struct trial_options *options);
-
-/* Returns zeroed memory that child processes share.  Free it with munmap(). */
-void *trial_shared_memory(size_t octets);
 
 #endif

@@ -5,7 +5,7 @@
 #ifndef CHECKER_SHRINK_RERUNS_ATTEMPT_H
 #define CHECKER_SHRINK_RERUNS_ATTEMPT_H
 
-#include "sim/cmd/cli/command.h"
+#include "checker/runs/run_options.h"
 
 #define ATTEMPT_SECONDS_MAX 30
 #define ATTEMPT_EXTERNAL_WEIGHT 20U /* an event of an external program takes about as long as so many others */
@@ -18,19 +18,23 @@ bool attempt_run(const char *text, uint64_t seed, const struct run_options *opti
 struct attempt {
     const char *signature;
     const struct run_options *options; /* besides what the texts say; NULL: none */
-    unsigned jobs;
-    int64_t until_us;        /* of g_get_monotonic_time(); 0: never */
-    unsigned killed;         /* out: so many computed for too long */
-    struct lasting *lasting; /* NULL: each attempt has a process of its own */
+    int64_t until_us;                  /* of g_get_monotonic_time(); 0: never */
+    unsigned too_long, lost;           /* out: so many computed for too long, and so many were killed */
+    unsigned weight;                   /* of an event */
+    struct worker_pool *pool;
 };
 
-/* For a scenario with an external program: keeps the processes, and so the program, from one attempt to the next.
- * Each event then counts ATTEMPT_EXTERNAL_WEIGHT times. */
-void attempt_keep_processes(struct attempt *attempt);
+/* An external program is slow to start, so its processes last from one attempt to the next. */
+void attempt_begin(struct attempt *attempt, unsigned jobs, bool is_external);
 void attempt_end(struct attempt *attempt);
 
-/* The index of the first that does, in order, -1 if none, -2 when the time is over.  `texts` are char *, `seeds` uint64_t.  Fills
- * `events` up to that index: of each run. */
-int attempt_first(struct attempt *attempt, const GPtrArray *texts, const GArray *seeds, uint64_t *events);
+struct attempt_candidate {
+    const char *text;
+    uint64_t seed;
+};
+
+/* The index of the first that does, in order, -1 if none, SHRINK_STOP when the time is over.  Fills `events` up to that
+ * index: of each run. */
+int attempt_first(struct attempt *attempt, const struct attempt_candidate *candidates, size_t count, uint64_t *events);
 
 #endif

@@ -1,10 +1,14 @@
-/* shrink.h -- zksim shrink as other commands use it. */
+/* shrinking.h -- A failing run becomes the smallest scenario that fails in the same way. */
 #ifndef CHECKER_SHRINK_RERUNS_SHRINKING_H
 #define CHECKER_SHRINK_RERUNS_SHRINKING_H
 
-#include "sim/cmd/cli/command.h"
+#include "checker/outcome.h"
+#include "checker/runs/run_options.h"
+#include "sim/run/plan.h"
 
 #define SHRINK_EFFORT 100000000U /* simulated events: under a minute */
+#define SHRINK_BUDGET_US (600 * INT64_C(1000000))
+#define SEEDS_SHOWN 20U
 
 struct shrink_order {
     const char *path;
@@ -16,7 +20,7 @@ struct shrink_order {
     uint64_t
         effort_max;    /* in simulated events (checker/shrink/shrink.h); ends the search in the same place everywhere */
     int64_t budget_us; /* of wall-clock time, for emergencies; 0: none */
-    bool quietly;
+    void (*progress)(const struct plan *smallest, uint64_t tries); /* or NULL */
 };
 
 struct shrink_outcome {
@@ -31,10 +35,11 @@ struct shrink_outcome {
     bool out_of_effort;        /* might have become smaller */
     bool out_of_time;          /* wall-clock time ended it: elsewhere the result may be another one */
     unsigned killed;           /* candidates that computed for too long: the same */
+    struct check_outcome check;
 };
 
-/* False with an error; *nothing says that no guarantee broke. */
-bool shrink_failure(const struct shrink_order *order, struct shrink_outcome *outcome, bool *nothing, GError **error);
+/* False with an error; `text` is NULL if there is no result, and `check` then says why. */
+bool shrink_failure(const struct shrink_order *order, struct shrink_outcome *outcome, GError **error);
 void shrink_outcome_clear(struct shrink_outcome *outcome);
 
 #endif

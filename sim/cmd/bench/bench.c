@@ -6,13 +6,14 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "checker/passes/check_all.h"
 #include "protocol/base/ensure.h"
 #include "sim/cmd/bench/bench.h"
 #include "sim/cmd/cli/command.h"
+#include "sim/host/budget.h"
+#include "sim/host/child.h"
 #include "sim/store/store.h"
 #include "sim/text/json.h"
 #include "sim/time/event_queue.h"
@@ -112,48 +113,40 @@ static bool measure_run(const struct bench *bench, const struct case_of_bench *w
     return ok;
 }
 
-static _Noreturn void measure_in_child(const struct bench *bench, const struct case_of_bench *which, int answer)
+struct measuring {
+    const struct bench *bench;
+    const struct case_of_bench *which;
+    struct measurement measurement;
+    int status;
+};
+
+static void measure_in_child(void *data)
 {
-    struct measurement measurement = {0};
+    struct measuring *self = data;
     struct rusage usage;
     GError *error = NULL;
-    if (which->seconds == 0) {
-        measure_queue(&measurement);
-    } else if (!measure_run(bench, which, &measurement, &error)) {
-        _exit(command_fail(error));
+    if (self->which->seconds == 0) {
+        measure_queue(&self->measurement);
+    } else if (!measure_run(self->bench, self->which, &self->measurement, &error)) {
+        self->status = command_fail(error);
     }
     getrusage(RUSAGE_SELF, &usage);
-    measurement.cpu_s = (double)(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
-                        (double)(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1e6;
-    measurement.peak_mib = (double)usage.ru_maxrss / 1024;
-    _exit(write(answer, &measurement, sizeof measurement) == sizeof measurement ? 0 : STATUS_MACHINE);
+    self->measurement.cpu_s = budget_cpu_seconds(&usage);
+    self->measurement.peak_mib = (double)usage.ru_maxrss / 1024;
 }
 
 /* STATUS_AS_EXPECTED, or what the child ended with, which has told why. */
 static int measure(const struct bench *bench, const struct case_of_bench *which, struct measurement *measurement)
 {
-    int answer[2];
-    int status = 0;
-    fflush(NULL);
-    pid_t child = pipe(answer) == 0 ? fork() : -1;
-    if (child < 0) {
-        host_machine_failed("cannot start a process");
+    struct measuring measuring = {.bench = bench, .which = which};
+    g_autoptr(child_process) child =
+        child_call(measure_in_child, &measuring, sizeof measuring, &(struct child_options){0});
+    if (child->answer == NULL) {
+        fprintf(stderr, "zksim: a process that was measuring died: %s\n", child->reason);
+        return STATUS_MACHINE;
     }
-    if (child == 0) {
-        close(answer[0]);
-        measure_in_child(bench, which, answer[1]);
-    }
-    close(answer[1]);
-    bool got = read(answer[0], measurement, sizeof *measurement) == sizeof *measurement;
-    close(answer[0]);
-    waitpid(child, &status, 0);
-    if (got) {
-        return STATUS_AS_EXPECTED;
-    }
-    if (!WIFEXITED(status)) {
-        host_machine_failed("a process that was measuring died");
-    }
-    return WEXITSTATUS(status) != 0 ? WEXITSTATUS(status) : STATUS_MACHINE;
+    *measurement = measuring.measurement;
+    return measuring.status;
 }
 
 /* ---- several, and what they say ------------------------------------------------------------------------------------- */
@@ -200,7 +193,7 @@ static void print_text(const struct case_of_bench *which, const struct measureme
 static int run_case(const struct bench *bench, const struct case_of_bench *which)
 {
     double rates[REPETITIONS_MAX];
-    struct measurement last;
+    struct measurement last = {0};
     for (unsigned i = 0; i < bench->repetitions; i++) {
         int status = measure(bench, which, &last);
         if (status != STATUS_AS_EXPECTED) {

@@ -1,16 +1,13 @@
 /* zksim drawn: explores many small scenarios, each drawn from a seed. */
 #include <errno.h>
-#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "sim/cmd/cli/limit_options.h"
 #include "sim/cmd/cli/seeds.h"
 #include "sim/cmd/drawn/findings.h"
-#include "sim/cmd/drawn/pool.h"
-#include "sim/host/budget.h"
+#include "sim/cmd/explore/explore.h"
 #include "sim/host/interrupt.h"
-#include "sim/host/terminal.h"
 
 #define STATES_MAX UINT64_C(2000000)
 
@@ -18,12 +15,6 @@ struct order {
     struct run_options run;
     char *seeds, *time, *shard, *jobs, *states, *folder, *print;
     gboolean keep_going, no_shrink;
-};
-
-struct budget {
-    struct seed_series seeds;
-    int64_t time_ns; /* 0: no limit */
-    unsigned jobs;
 };
 
 /* ---- options ----------------------------------------------------------------------------------------------------- */
@@ -49,33 +40,25 @@ static bool check_names(const struct run_options *run, GError **error)
     return are_known;
 }
 
-static bool read_budget(const struct order *order, struct budget *budget, GError **error)
+static bool read_campaign(const struct order *order, struct campaign *campaign, GError **error)
 {
-    uint64_t first = 1, last = SEEDS_MAX, shard, shards, jobs = 1;
-    if (!budget_parse("--time", order->time, QUANTITY_DURATION, &budget->time_ns, error) ||
-        (order->seeds != NULL && !seeds_parse(order->seeds, &first, &last, error)) ||
-        !seeds_parse_shard(order->shard, &shard, &shards, error) ||
-        (order->jobs != NULL && !choice_number(order->jobs, "-j", 1, POOL_JOBS_MAX, &jobs, error))) {
+    *campaign = (struct campaign){.seeds = {.first = 1, .last = SEEDS_MAX, .is_open = order->seeds == NULL}, .jobs = 1};
+    struct campaign_seeds *seeds = &campaign->seeds;
+    if (!budget_parse("--time", order->time, QUANTITY_DURATION, &campaign->budget_ns, error) ||
+        (order->seeds != NULL && !seeds_parse(order->seeds, &seeds->first, &seeds->last, error)) ||
+        !seeds_parse_shard(order->shard, &seeds->shard, &seeds->shards, error) ||
+        !jobs_parse(order->jobs, POOL_JOBS_MAX, &campaign->jobs, error)) {
         return false;
     }
-    budget->seeds = (struct seed_series){first + shard - 1, shards, (last - first + 1 + shards - shard) / shards};
-    budget->jobs = (unsigned)jobs;
     if (order->folder != NULL && g_mkdir_with_parents(order->folder, 0777) != 0) {
-        g_set_error(error, USAGE_ERROR, 0, "--out %s: %s", order->folder, g_strerror(errno));
+        g_set_error(error, G_FILE_ERROR, (gint)g_file_error_from_errno(errno), "--out %s: %s", order->folder,
+                    g_strerror(errno));
         return false;
     }
     return true;
 }
 
 /* ---- the work ---------------------------------------------------------------------------------------------------- */
-
-static bool check_begun(const struct growth *growth, GError **error)
-{
-    if (growth->trial.end == TRIAL_REFUSED) {
-        g_set_error_literal(error, USAGE_ERROR, 0, growth->trial.explanation);
-    }
-    return growth->trial.end != TRIAL_REFUSED;
-}
 
 static int print_scenario(const struct order *order, const struct trial_options *options)
 {
@@ -86,52 +69,45 @@ static int print_scenario(const struct order *order, const struct trial_options 
         return command_fail(error);
     }
     growth_run(seed, options, &growth);
+    if (growth.trial.end == TRIAL_LOST) {
+        host_machine_failed(growth.trial.explanation);
+    }
     g_autofree char *text = outline_text(&growth.outline, options->run);
     command_print(text);
     return STATUS_AS_EXPECTED;
 }
 
-/* The first seed may take longer than the budget, so that a sweep never passes without a search. */
 static int sweep(const struct order *order, const struct trial_options *options)
 {
     GError *error = NULL;
-    struct budget budget = {0};
-    if (!read_budget(order, &budget, &error)) {
+    struct findings findings = {
+        .sweep = {.options = options,
+                  .shrinks = !order->no_shrink,
+                  .keeps_going = order->keep_going,
+                  .found = findings_report,
+                  .self = &findings},
+        .folder = order->folder,
+    };
+    struct campaign *campaign = &findings.sweep.campaign;
+    if (!read_campaign(order, campaign, &error)) {
         return command_fail(error);
     }
-    struct findings findings = {.options = options, .folder = order->folder, .shrinks = !order->no_shrink};
-    int64_t began_us = g_get_monotonic_time();
     interrupt_heed();
-    struct pool *pool = drawn_pool_new(options, budget.seeds, budget.jobs);
-    for (bool goes_on = true; goes_on && findings.seeds < budget.seeds.count;) {
-        struct growth *growth = drawn_pool_next(pool);
-        if (growth != NULL && growth->trial.end >= TRIAL_REFUSED) {
-            terminal_progress_end();
-        }
-        goes_on = growth == NULL || (check_begun(growth, &error) && findings_add(&findings, growth, &error));
-        terminal_progress("%" PRIu64 " seeds, %" PRIu64 " states", findings.seeds, findings.states);
-        bool is_late = budget.time_ns != 0 && (g_get_monotonic_time() - began_us) * 1000 >= budget.time_ns;
-        goes_on = goes_on && (findings.count == 0 || order->keep_going) && !(is_late && findings.seeds > 0) &&
-                  interrupt_came() == 0 && ferror(stdout) == 0;
+    drawn_sweep_run(&findings.sweep);
+    if (campaign->end == CAMPAIGN_REFUSED || campaign->end == CAMPAIGN_MACHINE_FAILED) {
+        command_fail(g_error_new_literal(USAGE_ERROR, 0, campaign->reason));
     }
-    drawn_pool_free(pool);
-    terminal_progress_end();
-    if (error != NULL) {
-        return command_fail(error);
+    if (campaign->end != CAMPAIGN_REFUSED) {
+        findings_summarise(&findings.sweep);
     }
-    bool is_cut = interrupt_came() != 0 || (order->seeds != NULL && findings.seeds < budget.seeds.count);
-    findings_summarise(&findings, (double)(g_get_monotonic_time() - began_us) / 1e6, is_cut);
-    bool proves_nothing = findings.incomplete > 0 && findings.complete + findings.count == 0;
-    if (findings.count > findings.unconfirmed || proves_nothing || interrupt_came() != 0) {
-        return STATUS_BROKEN;
-    }
-    return findings.unconfirmed > 0 ? STATUS_MACHINE : STATUS_AS_EXPECTED;
+    return command_finish(&findings.sweep.outcome);
 }
 
 static int perform(struct order *order)
 {
     GError *error = NULL;
-    struct trial_options options = {.run = &order->run, .states = TRIAL_STATES_DEFAULT};
+    struct trial_options options = {
+        .run = &order->run, .states = TRIAL_STATES_DEFAULT, .search_of = explore_plain_search};
     if (!run_options_check(&order->run, &error) || !check_names(&order->run, &error) ||
         (order->states != NULL && !choice_number(order->states, "--states", 1, STATES_MAX, &options.states, &error))) {
         return command_fail(error);
@@ -148,7 +124,7 @@ int command_drawn(int argc, char **argv)
         {"seeds", 0, 0, G_OPTION_ARG_STRING, &order.seeds, "Seeds to draw from (default: from 1 until --time is over)",
          "A..B"},
         {"time", 0, 0, G_OPTION_ARG_STRING, &order.time, "Stop after this much real time", "TIME"},
-        {"jobs", 'j', 0, G_OPTION_ARG_STRING, &order.jobs, "Number of parallel processes (default 1)", "N"},
+        jobs_entry(&order.jobs, NULL),
         {"shard", 0, 0, G_OPTION_ARG_STRING, &order.shard, "Run only part K of M equal parts", "K/M"},
         {"states", 0, 0, G_OPTION_ARG_STRING, &order.states,
          "Limit of each search; a higher one lets the scenarios grow larger (default " G_STRINGIFY(
@@ -165,7 +141,6 @@ int command_drawn(int argc, char **argv)
         {0},
     };
     int status;
-    char **split = argv = command_split_short_option(&argc, argv);
     if (command_parse(&argc, &argv, "",
                       "Draws small ZooKeeper scenarios from seeds, tries every order of events in each, and shrinks "
                       "what breaks.",
@@ -181,6 +156,5 @@ int command_drawn(int argc, char **argv)
     for (size_t i = 0; i < ARRAY_LENGTH(texts); i++) {
         g_free(texts[i]);
     }
-    g_free(split);
     return status;
 }

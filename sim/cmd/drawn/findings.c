@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "checker/campaign/drawn/reduce.h"
 #include "checker/guarantee.h"
+#include "sim/cmd/cli/command.h"
 #include "sim/host/budget.h"
 #include "sim/text/json.h"
 #include "sim/words/output_file.h"
@@ -83,15 +83,6 @@ static void print(GString *out)
     g_string_free(out, TRUE);
 }
 
-static bool is_first_of_its_kind(struct findings *findings, const struct trial *trial)
-{
-    uint64_t *seen = trial->end == TRIAL_VIOLATION ? &findings->shrunk_guarantees : &findings->shrunk_ends;
-    uint64_t kind = trial->end == TRIAL_VIOLATION ? trial->guarantees & -trial->guarantees : UINT64_C(1) << trial->end;
-    bool is_first = (*seen & kind) == 0;
-    *seen |= kind;
-    return is_first;
-}
-
 static bool write_scenario(const struct findings *findings, struct report *report, GError **error)
 {
     g_autofree char *name = g_strdup_printf("drawn-%" PRIu64 ".scn", report->growth->outline.seed);
@@ -103,39 +94,28 @@ static bool write_scenario(const struct findings *findings, struct report *repor
     return report->path != NULL;
 }
 
-static bool report_finding(struct findings *findings, struct growth *growth, GError **error)
+bool findings_report(void *self, const struct growth *growth, bool is_shrunk)
 {
-    struct report report = {.growth = growth};
-    report.is_shrunk =
-        findings->shrinks && growth->trial.end != TRIAL_NO_START && is_first_of_its_kind(findings, &growth->trial);
-    if (report.is_shrunk) {
-        reduce(&growth->outline, &growth->trial, findings->options);
-    }
+    struct findings *findings = self;
+    const struct trial_options *options = findings->sweep.options;
+    struct report report = {.growth = growth, .is_shrunk = is_shrunk};
+    GError *error = NULL;
     if (growth->trial.guarantees != 0) {
         report.guarantee = guarantee_info((enum guarantee_id)__builtin_ctzll(growth->trial.guarantees))->name;
     }
-    report.text = outline_text(&growth->outline, findings->options->run);
-    report.command = command_of(growth->outline.seed, findings->options);
-    bool is_written = findings->folder == NULL || write_scenario(findings, &report, error);
+    report.text = outline_text(&growth->outline, options->run);
+    report.command = command_of(growth->outline.seed, options);
+    bool is_written = findings->folder == NULL || write_scenario(findings, &report, &error);
+    if (!is_written) {
+        command_lose_output(&findings->sweep.outcome, error);
+    }
     GString *out = g_string_new(NULL);
-    (findings->options->run->format == FORMAT_JSON ? print_json : print_text)(&report, out);
+    (options->run->format == FORMAT_JSON ? print_json : print_text)(&report, out);
     print(out);
     g_free(report.text);
     g_free(report.command);
     g_free(report.path);
-    return is_written;
-}
-
-bool findings_add(struct findings *findings, struct growth *growth, GError **error)
-{
-    findings->last_seed = growth->outline.seed;
-    findings->first_seed = findings->seeds++ == 0 ? findings->last_seed : findings->first_seed;
-    findings->complete += growth->complete;
-    findings->incomplete += growth->incomplete;
-    findings->states += growth->states;
-    findings->count += trial_is_finding(&growth->trial);
-    findings->unconfirmed += growth->trial.end == TRIAL_UNCONFIRMED;
-    return !trial_is_finding(&growth->trial) || report_finding(findings, growth, error);
+    return is_written && ferror(stdout) == 0;
 }
 
 static const char *plural(uint64_t count)
@@ -143,42 +123,47 @@ static const char *plural(uint64_t count)
     return count == 1 ? "" : "s";
 }
 
-static void summarise_text(const struct findings *findings, uint64_t explorations, bool is_cut, GString *out)
+static void summarise_text(const struct drawn_sweep *sweep, uint64_t explorations, bool is_cut, GString *out)
 {
-    g_string_append_printf(out, "%" PRIu64 " seed%s", findings->seeds, plural(findings->seeds));
-    if (findings->seeds > 1) {
-        g_string_append_printf(out, " from %" PRIu64 " to %" PRIu64, findings->first_seed, findings->last_seed);
+    g_string_append_printf(out, "%" PRIu64 " seed%s", sweep->campaign.done, plural(sweep->campaign.done));
+    if (sweep->campaign.done > 1) {
+        g_string_append_printf(out, " from %" PRIu64 " to %" PRIu64, sweep->first_seed, sweep->last_seed);
     }
     g_string_append_printf(out, "%s: %" PRIu64 " exploration%s, %" PRIu64 " states\n", is_cut ? ", stopped early" : "",
-                           explorations, plural(explorations), findings->states);
-    g_string_append_printf(out, "  %" PRIu64 " complete\n", findings->complete);
+                           explorations, plural(explorations), sweep->states);
+    g_string_append_printf(out, "  %" PRIu64 " complete\n", sweep->complete);
     g_string_append_printf(out, "  %" PRIu64 " not complete (%.1f%%); a search that reaches a limit proves nothing\n",
-                           findings->incomplete, 100.0 * (double)findings->incomplete / (double)MAX(explorations, 1));
-    g_string_append_printf(out, "  %" PRIu64 " with a finding\n", findings->count);
+                           sweep->incomplete, 100.0 * (double)sweep->incomplete / (double)MAX(explorations, 1));
+    g_string_append_printf(out, "  %" PRIu64 " with a finding\n", sweep->findings);
+    g_autofree char *headline = outcome_headline(&sweep->outcome, "as expected", "NOT as expected");
+    g_string_append_printf(out, "%s\n", headline);
 }
 
-void findings_summarise(const struct findings *findings, double seconds, bool is_cut)
+void findings_summarise(const struct drawn_sweep *sweep)
 {
+    const struct campaign *campaign = &sweep->campaign;
+    bool is_cut = campaign->end >= CAMPAIGN_INTERRUPTED || campaign->done < campaign->due;
     GString *out = g_string_new(NULL);
-    uint64_t explorations = findings->complete + findings->incomplete + findings->count;
-    if (findings->options->run->format == FORMAT_TEXT) {
-        summarise_text(findings, explorations, is_cut, out);
+    uint64_t explorations = sweep->complete + sweep->incomplete + sweep->findings;
+    if (sweep->options->run->format == FORMAT_TEXT) {
+        summarise_text(sweep, explorations, is_cut, out);
         print(out);
         return;
     }
     json_object(out, NULL);
     json_bool(out, "summary", true);
-    json_uint(out, "seeds", findings->seeds);
-    json_uint(out, "first_seed", findings->first_seed);
-    json_uint(out, "last_seed", findings->last_seed);
+    json_uint(out, "seeds", sweep->campaign.done);
+    json_uint(out, "first_seed", sweep->first_seed);
+    json_uint(out, "last_seed", sweep->last_seed);
     json_bool(out, "stopped_early", is_cut);
     json_uint(out, "explorations", explorations);
-    json_uint(out, "complete", findings->complete);
-    json_uint(out, "incomplete", findings->incomplete);
-    json_uint(out, "findings", findings->count);
-    json_uint(out, "states", findings->states);
-    json_double(out, "seconds", "%.3f", seconds);
+    json_uint(out, "complete", sweep->complete);
+    json_uint(out, "incomplete", sweep->incomplete);
+    json_uint(out, "findings", sweep->findings);
+    json_uint(out, "states", sweep->states);
+    json_double(out, "seconds", "%.3f", campaign_seconds(campaign));
     json_double(out, "cpu_seconds", "%.3f", budget_cpu_seconds_so_far());
+    outcome_json(out, &sweep->outcome);
     json_line_end(out);
     print(out);
 }

@@ -20,8 +20,6 @@
 #include "sim/store/store.h"
 #include "sim/words/output_file.h"
 
-#define SHRINK_BUDGET_US (600 * INT64_C(1000000))
-
 static void free_failure(gpointer at)
 {
     struct failure *failure = at;
@@ -378,14 +376,12 @@ static bool write_shrunk(const struct failure *failure, const char *folder, cons
                                  .output = output,
                                  .jobs = jobs,
                                  .effort_max = SHRINK_EFFORT,
-                                 .budget_us = SHRINK_BUDGET_US,
-                                 .quietly = true};
+                                 .budget_us = SHRINK_BUDGET_US};
     enum guarantee_id id;
     struct shrink_outcome outcome = {0};
-    bool nothing = true;
     bool ok = true;
     GError *problem = NULL;
-    if (guarantee_find(guarantee, &id) && shrink_failure(&order, &outcome, &nothing, &problem) && !nothing) {
+    if (guarantee_find(guarantee, &id) && shrink_failure(&order, &outcome, &problem) && outcome.text != NULL) {
         ok = write_text(folder, "shrunk.scn", outcome.text, error);
     }
     if (problem != NULL) {

@@ -1,0 +1,212 @@
+/* zksim shrink: its options, and how it prints the smallest scenario. */
+#include <stdio.h>
+#include <string.h>
+
+#include "checker/runs/saved.h"
+#include "checker/shrink/reruns/attempt.h"
+#include "checker/shrink/reruns/shrinking.h"
+#include "sim/cmd/cli/limit_options.h"
+#include "sim/cmd/shrink/no_result.h"
+#include "sim/host/pool.h"
+#include "sim/host/terminal.h"
+#include "sim/words/output_file.h"
+
+#define MILLION UINT64_C(1000000)
+
+static char *nodes_text(uint32_t servers, uint32_t clients, uint32_t plugins)
+{
+    return plugins == 0  ? g_strdup_printf("%u servers, %u clients", servers, clients)
+           : servers > 0 ? g_strdup_printf("%u servers, %u nodes", servers, plugins)
+                         : g_strdup_printf("%u nodes", plugins);
+}
+
+static void show_progress(const struct plan *plan, uint64_t tries)
+{
+    g_autofree char *nodes =
+        nodes_text(plan_count(plan, PLAN_SERVER), plan_count(plan, PLAN_CLIENT), plan_count(plan, PLAN_PLUGIN));
+    terminal_progress("%" G_GUINT64_FORMAT " tried: %s, %u faults, %.1f s", tries, nodes, plan->faults->len,
+                      (double)plan->run_for_ns / 1e9);
+}
+
+/* What a reader must not miss. */
+static void warn(const struct shrink_outcome *outcome)
+{
+    if (outcome->out_of_effort) {
+        fputs("zksim: the search used up its effort; a larger --effort may find a smaller scenario\n", stderr);
+    }
+    if (outcome->out_of_time) {
+        fputs("zksim: WARNING: the time limit --budget ended the search, so another machine may give another result\n",
+              stderr);
+    }
+    if (outcome->killed > 0) {
+        fprintf(stderr,
+                "zksim: WARNING: %u candidates took longer than %d s and were skipped, so another machine may give "
+                "another result\n",
+                outcome->killed, ATTEMPT_SECONDS_MAX);
+    }
+}
+
+static void write_text(const struct shrink_outcome *outcome)
+{
+    char *nodes = nodes_text(outcome->servers, outcome->clients, outcome->plugins);
+    g_autofree char *gaps = outcome_gaps_text(&outcome->check);
+    g_autofree char *shown = printable_line(gaps);
+    char *sites = outcome->sites > 0 ? g_strdup_printf(", %u sites", outcome->sites) : g_strdup("");
+    fprintf(stderr,
+            "%u faults in %.0f s became %u faults in %.1f s, %s%s, %" G_GUINT64_FORMAT " operations; %" G_GUINT64_FORMAT
+            " tries, %.1f million events; shows with %u of the seeds 1 to %u%s%s\n",
+            outcome->faults_before, (double)outcome->before_ns / 1e9, outcome->faults, (double)outcome->after_ns / 1e9,
+            nodes, sites, outcome->operations, outcome->tries, (double)outcome->effort / 1e6, outcome->shows,
+            SEEDS_SHOWN, *gaps == '\0' ? "" : "; incomplete: ", shown);
+    g_free(sites);
+    g_free(nodes);
+}
+
+static void write_json(const struct shrink_outcome *outcome, double seconds)
+{
+    GString *out = g_string_new(NULL);
+    json_object(out, NULL);
+    json_string(out, "signature", outcome->signature);
+    json_uint(out, "seed", outcome->seed);
+    json_uint(out, "simulation", SIMULATION_VERSION);
+    saved_json(out, outcome->saved_simulation);
+    json_uint(out, "servers", outcome->servers);
+    json_uint(out, "clients", outcome->clients);
+    json_uint(out, "sites", outcome->sites);
+    json_uint(out, "faults_before", outcome->faults_before);
+    json_uint(out, "faults", outcome->faults);
+    json_uint(out, "operations_before", outcome->operations_before);
+    json_uint(out, "operations", outcome->operations);
+    json_int(out, "before_ns", outcome->before_ns);
+    json_int(out, "after_ns", outcome->after_ns);
+    json_uint(out, "trials", outcome->tries);
+    json_uint(out, "events", outcome->effort);
+    json_uint(out, "shows", outcome->shows);
+    json_uint(out, "shows_of", SEEDS_SHOWN);
+    json_bool(out, "out_of_effort", outcome->out_of_effort);
+    json_bool(out, "out_of_time", outcome->out_of_time);
+    json_uint(out, "killed", outcome->killed);
+    json_double(out, "seconds", "%.1f", seconds);
+    json_string(out, "scenario", outcome->text);
+    outcome_json(out, &outcome->check);
+    json_line_end(out);
+    command_print(out->str);
+    g_string_free(out, TRUE);
+}
+
+static void write_outcome(struct shrink_outcome *outcome, const struct shrink_order *order, double seconds)
+{
+    const char *path = order->output;
+    GError *error = NULL;
+    if (path != NULL && !output_write(path, OUTPUT_SCENARIO, outcome->text, strlen(outcome->text), &error)) {
+        command_lose_output(&outcome->check, error);
+    }
+    enum format format = order->options->format;
+    if (format == FORMAT_JSON) {
+        write_json(outcome, seconds);
+    } else {
+        report_print_outcome(format, order->path, "shrink", &outcome->check,
+                             path == NULL || format == FORMAT_JUNIT ? outcome->text : "");
+        write_text(outcome);
+    }
+    warn(outcome);
+}
+
+static int shrink_file(struct shrink_order *order, uint32_t saved_simulation)
+{
+    GError *error = NULL;
+    struct shrink_outcome outcome;
+    int64_t start_us = g_get_monotonic_time();
+    bool ok = shrink_failure(order, &outcome, &error);
+    terminal_progress_end();
+    outcome.saved_simulation = saved_simulation;
+    if (outcome.text != NULL) {
+        write_outcome(&outcome, order, (double)(g_get_monotonic_time() - start_us) / 1e6);
+    } else if (ok) {
+        no_result_print(order->options->format, order->path, "shrink", &outcome.check);
+    }
+    int status = ok ? (int)outcome_status(&outcome.check) : command_fail(error);
+    shrink_outcome_clear(&outcome);
+    return status;
+}
+
+struct shrink_texts {
+    char *seed, *jobs, *effort, *budget, *guarantee, *output;
+};
+
+/* Reads the file's seed and simulation version without running it.  Returns false with an error. */
+static bool look_at(const char *path, const char *seed_text, const struct run_options *options, uint64_t *seed,
+                    uint32_t *saved_simulation, GError **error)
+{
+    struct scenario *scenario = run_load_with_seed(path, seed_text, seed, options, error);
+    if (scenario == NULL) {
+        return false;
+    }
+    *saved_simulation = simulation_of_scenario(scenario);
+    scenario_free(scenario);
+    return true;
+}
+
+static int shrink_texts(const char *path, const struct shrink_texts *texts, struct run_options *options)
+{
+    GError *error = NULL;
+    unsigned jobs = 1;
+    uint64_t seed;
+    uint64_t effort = SHRINK_EFFORT / MILLION;
+    int64_t budget_ns = SHRINK_BUDGET_US * 1000;
+    uint32_t saved_simulation;
+    if (!run_options_check(options, &error) || !look_at(path, texts->seed, options, &seed, &saved_simulation, &error) ||
+        (texts->effort != NULL && !choice_number(texts->effort, "--effort", 1, 1000000000, &effort, &error)) ||
+        !jobs_parse(texts->jobs, POOL_JOBS_MAX, &jobs, &error) ||
+        !output_check(texts->output, OUTPUT_SCENARIO, &error) ||
+        !budget_parse_or_none(texts->budget, &budget_ns, &error) || !choice_check_subject(texts->guarantee, &error)) {
+        return command_fail(error);
+    }
+    struct shrink_order order = {.path = path,
+                                 .seed = seed,
+                                 .options = options,
+                                 .guarantee = texts->guarantee,
+                                 .output = texts->output,
+                                 .jobs = jobs,
+                                 .effort_max = effort * MILLION,
+                                 .budget_us = (budget_ns + 999) / 1000,
+                                 .progress = show_progress};
+    saved_tell(path, saved_simulation);
+    return shrink_file(&order, saved_simulation);
+}
+
+int command_shrink(int argc, char **argv)
+{
+    struct run_options options = {0};
+    struct shrink_texts texts = {0};
+    GOptionEntry entries[13] = {
+        {"seed", 0, 0, G_OPTION_ARG_STRING, &texts.seed,
+         "The failing seed (default: the first that the scenario names, or 1)", "N"},
+        {"output", 'o', 0, G_OPTION_ARG_FILENAME, &texts.output,
+         "Write the scenario to FILE (default: standard output)", "FILE"},
+        {"guarantee", 0, 0, G_OPTION_ARG_STRING, &texts.guarantee,
+         "The guarantee or rule whose violation to keep (default: the one closest to the cause)", "NAME"},
+        jobs_entry(&texts.jobs, NULL),
+        {"effort", 0, 0, G_OPTION_ARG_STRING, &texts.effort,
+         "Shrink for N million simulated events at most (default 100)", "N"},
+        {"budget", 0, 0, G_OPTION_ARG_STRING, &texts.budget,
+         "Stop after this real time with the best result so far (default 10min; 0: never)", "TIME"},
+    };
+    command_run_entries(&options, entries + 6);
+    int status;
+    if (command_parse(&argc, &argv, "SCENARIO --seed N",
+                      "Finds the smallest scenario that still breaks the same guarantee in the same way.\nThe result "
+                      "is the same on every machine and with any -j, unless --budget ends the search; zksim then warns "
+                      "you.\nWith --format json, zksim prints a summary that contains the scenario.",
+                      entries, &status)) {
+        status = argc == 2 ? shrink_texts(argv[1], &texts, &options) : command_usage("shrink", "expected one SCENARIO");
+    }
+    run_options_clear(&options);
+    g_free(texts.seed);
+    g_free(texts.jobs);
+    g_free(texts.budget);
+    g_free(texts.effort);
+    g_free(texts.guarantee);
+    g_free(texts.output);
+    return status;
+}
