@@ -8,12 +8,12 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "checker/labs/sandbox/judge.h"
+#include "checker/labs/sandbox/runner_main.h"
 #include "checker/runs/choice.h"
 #include "protocol/base/ensure.h"
 #include "sim/cmd/assess/assess.h"
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/labs/sandbox/judge.h"
-#include "sim/cmd/labs/sandbox/runner_main.h"
 #include "sim/host/installed.h"
 #include "sim/host/parent.h"
 #include "sim/host/terminal.h"

@@ -3,8 +3,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "checker/labs/grading/class_names.c" /* NOLINT(bugprone-suspicious-include): sim/cmd is in no library */
 #include "protocol/base/ensure.h"
-#include "sim/cmd/labs/class_names.c" /* NOLINT(bugprone-suspicious-include): sim/cmd is in no library */
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

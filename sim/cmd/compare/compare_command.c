@@ -1,10 +1,10 @@
 /* zksim compare: its command line. */
+#include "checker/campaign/compare/compare.h"
 #include "checker/runs/choice.h"
 #include "checker/runs/scenario_files.h"
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/cli/limit_options.h"
 #include "sim/cmd/cli/seeds.h"
-#include "sim/cmd/compare/compare.h"
 #include "sim/host/budget.h"
 #include "sim/host/interrupt.h"
 #include "sim/host/terminal.h"

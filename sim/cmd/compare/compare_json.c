@@ -1,6 +1,6 @@
 /* A comparison as JSON, with every measure. */
-#include "sim/cmd/compare/compare.h"
-#include "sim/cmd/compare/differences.h"
+#include "checker/campaign/compare/compare.h"
+#include "checker/campaign/compare/differences.h"
 #include "sim/text/json.h"
 
 #define FIGURE "%.9g"

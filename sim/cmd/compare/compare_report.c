@@ -2,9 +2,9 @@
 #include <math.h>
 #include <string.h>
 
+#include "checker/campaign/compare/compare.h"
+#include "checker/campaign/compare/differences.h"
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/compare/compare.h"
-#include "sim/cmd/compare/differences.h"
 #include "sim/text/markdown.h"
 
 #define VERDICTS_SHOWN 3U

@@ -1,4 +1,4 @@
-#include "sim/cmd/guard/guard.h"
+#include "checker/campaign/guard/guard.h"
 #include "sim/host/budget.h"
 #include "sim/host/interrupt.h"
 #include "sim/text/json.h"

@@ -4,7 +4,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "sim/cmd/labs/class.h"
+#include "checker/labs/grading/class.h"
 #include "sim/text/json.h"
 #include "sim/words/output_file.h"
 #include "sim/words/printable.h"

@@ -1,7 +1,7 @@
 /* The grades of a class as text, CSV, JSON and JUnit, and one submission's for Gradescope. */
 #include <string.h>
 
-#include "sim/cmd/labs/class.h"
+#include "checker/labs/grading/class.h"
 #include "sim/cmd/render/results.h"
 #include "sim/words/printable.h"
 

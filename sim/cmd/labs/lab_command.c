@@ -5,8 +5,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "sim/cmd/labs/grade.h"
-#include "sim/cmd/labs/lab.h"
+#include "checker/labs/grading/grade.h"
+#include "checker/labs/lab.h"
 #include "sim/cmd/render/results.h"
 #include "sim/host/installed.h"
 

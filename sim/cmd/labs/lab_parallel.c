@@ -8,7 +8,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "sim/cmd/labs/lab.h"
+#include "checker/labs/lab.h"
 #include "sim/plugin/exec/exec.h"
 
 /* Tests differ in length.  With more of them than processors, a long one does not begin last and then run alone. */

@@ -2,8 +2,8 @@
 #include <errno.h>
 #include <string.h>
 
+#include "checker/labs/lab.h"
 #include "plots/page/page.h"
-#include "sim/cmd/labs/lab.h"
 #include "sim/cmd/render/results.h"
 #include "sim/words/output_file.h"
 #include "sim/words/shell_word.h"

@@ -1,0 +1,302 @@
+#include "checker/campaign/compare/compare.h"
+
+#include <string.h>
+
+#include "checker/campaign/compare/differences.h"
+#include "checker/campaign/compare/parting.h"
+#include "checker/campaign/compare/runs.h"
+#include "checker/campaign/compare/side.h"
+#include "checker/runs/scenario_files.h"
+#include "sim/cmd/cli/command.h"
+#include "sim/host/interrupt.h"
+#include "sim/words/folder.h"
+
+#define HISTORIES_MAX 20U /* pairs that are read in search of a parting */
+
+/* A seed whose two runs have different digests. */
+struct suspect {
+    guint scenario, index;
+    uint64_t nodes, events;
+};
+
+struct census {
+    GArray *suspects;
+    guint inside;  /* runs that differ only in what is not behaviour */
+    guint errors;  /* seeds without a result on either side */
+    guint active;  /* seeds in which something happened */
+    guint changed; /* seeds that are known to differ */
+};
+
+static void add_sentence(GPtrArray *sentences, const char *format, ...) G_GNUC_PRINTF(2, 3);
+
+static void add_sentence(GPtrArray *sentences, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    g_ptr_array_add(sentences, g_strdup_vprintf(format, arguments));
+    va_end(arguments);
+}
+
+/* ---- which runs differ ---- */
+
+static bool behave_alike(const struct side_run *base, const struct side_run *changed)
+{
+    return base->digest == changed->digest ||
+           (base->by_bytes != 0 && (base->by_bytes == changed->by_bytes || base->by_fields == changed->by_fields));
+}
+
+/* The text of an error may name a line of the source. */
+static bool have_same_verdict(const struct side_run *base, const struct side_run *changed)
+{
+    return base->verdict == changed->verdict || (base->has_error && changed->has_error);
+}
+
+/* A build has to repeat everything, and not only its behaviour. */
+static bool is_repeated(const struct side_run *base, const struct side_run *changed)
+{
+    return base->digest == changed->digest && base->by_bytes == changed->by_bytes;
+}
+
+static void count_seed(struct comparison *comparison, guint which, guint index, struct census *census)
+{
+    struct compared_scenario *scenario = &comparison->scenarios[which];
+    const struct side_run *base = run_at(scenario, BASE, index), *changed = run_at(scenario, CHANGED, index);
+    bool is_alike = comparison->is_of_itself ? is_repeated(base, changed) : behave_alike(base, changed);
+    bool has_results = !base->has_error && !changed->has_error;
+    if (!have_same_verdict(base, changed)) {
+        const struct verdict_change change = {comparison->order->first_seed + index, {base->verdict, changed->verdict}};
+        g_array_append_val(scenario->verdict_changes, change);
+    }
+    if (!is_alike && has_results) {
+        const struct suspect suspect = {which, index, MAX(base->nodes, changed->nodes), changed->events};
+        g_array_append_val(census->suspects, suspect);
+    }
+    scenario->different_runs += !have_same_verdict(base, changed) || (!is_alike && has_results);
+    census->changed += !have_same_verdict(base, changed) || (!is_alike && comparison->is_of_itself);
+    census->inside += is_alike && base->digest != changed->digest;
+    census->active += has_results && base->events > 0 && changed->events > 0;
+    if (base->has_error && changed->has_error && census->errors++ == 0) {
+        add_sentence(comparison->failures,
+                     "Seed %" G_GUINT64_FORMAT " of %s cannot be compared, because both sides have %s.",
+                     comparison->order->first_seed + index, scenario->name, changed->verdict);
+    }
+}
+
+static gint compare_sizes(gconstpointer a, gconstpointer b)
+{
+    const struct suspect *left = a, *right = b;
+    if (left->nodes != right->nodes) {
+        return left->nodes < right->nodes ? -1 : 1;
+    }
+    return (left->events > right->events) - (left->events < right->events);
+}
+
+/* Looks at the smallest runs first.  A pair of histories without a parting clears its seed. */
+static bool look_for_parting(struct comparison *comparison, struct census *census, GError **error)
+{
+    g_array_sort(census->suspects, compare_sizes);
+    guint most = comparison->is_of_itself ? 3 : HISTORIES_MAX;
+    for (guint i = 0; i < most && census->suspects->len > 0 && interrupt_came() == 0; i++) {
+        const struct suspect suspect = g_array_index(census->suspects, struct suspect, 0);
+        struct compared_scenario *scenario = &comparison->scenarios[suspect.scenario];
+        if (!parting_find(comparison, suspect.scenario, comparison->order->first_seed + suspect.index, error)) {
+            return false;
+        }
+        if (comparison->parting != NULL) {
+            return true;
+        }
+        g_array_remove_index(census->suspects, 0);
+        if (!comparison->is_of_itself) {
+            census->inside++;
+            scenario->different_runs -=
+                have_same_verdict(run_at(scenario, BASE, suspect.index), run_at(scenario, CHANGED, suspect.index));
+        }
+    }
+    return true;
+}
+
+/* ---- what follows from that ---- */
+
+static void decide_behaviour(struct comparison *comparison, const struct census *census)
+{
+    /* After an interrupt no history is read, so the sides' digests of their behaviour decide. */
+    bool digests_decide =
+        interrupt_came() != 0 && comparison->sides[BASE].has_measures && comparison->sides[CHANGED].has_measures;
+    if (comparison->parting != NULL || census->changed > 0 || (digests_decide && census->suspects->len > 0)) {
+        comparison->behaviour = BEHAVIOUR_DIFFERENT;
+    } else if (interrupt_came() != 0 || census->errors > 0) {
+        comparison->behaviour = BEHAVIOUR_UNKNOWN;
+    } else if (census->suspects->len > 0) {
+        comparison->behaviour = BEHAVIOUR_UNKNOWN;
+        add_sentence(
+            comparison->failures,
+            "The digests of %u more runs differ, but the histories of the %u smallest show the same behaviour. "
+            "Compare at most %u seeds at a time to have them all read.",
+            census->suspects->len, HISTORIES_MAX, HISTORIES_MAX);
+    } else if (census->active == 0) {
+        comparison->behaviour = BEHAVIOUR_UNKNOWN;
+        add_sentence(comparison->failures, "No node did anything in these runs, so there is nothing to compare.");
+    } else {
+        comparison->behaviour = BEHAVIOUR_SAME;
+    }
+    if (interrupt_came() != 0) {
+        add_sentence(comparison->failures, "The comparison was interrupted by signal %d.", interrupt_came());
+    }
+    if (comparison->behaviour == BEHAVIOUR_DIFFERENT && comparison->is_of_itself) {
+        add_sentence(comparison->failures,
+                     "The same program ran the same seed in two ways, so it is not deterministic.");
+    } else if (comparison->behaviour == BEHAVIOUR_DIFFERENT && comparison->order->wants_same) {
+        add_sentence(comparison->failures, "The sides behave differently, which --same forbids.");
+    }
+    if (census->inside > 0 && comparison->behaviour == BEHAVIOUR_SAME) {
+        add_sentence(comparison->notes,
+                     "In %u runs only the digests differ. They also cover printed lines, the layout of structs, the "
+                     "bytes in files and the numbers of timers.",
+                     census->inside);
+    }
+}
+
+/* If the base fails too, other draws move its failures to other seeds.  The measure failed-runs then compares them. */
+static void tell_of_new_failures(struct comparison *comparison, const struct compared_scenario *scenario)
+{
+    guint failed[SIDE_COUNT] = {0};
+    for (guint i = 0; i < scenario->seeds; i++) {
+        failed[BASE] += run_at(scenario, BASE, i)->has_failed;
+        failed[CHANGED] += run_at(scenario, CHANGED, i)->has_failed;
+    }
+    if (failed[CHANGED] > 0 && failed[BASE] == 0) {
+        add_sentence(comparison->failures, "The new side fails %u of %u runs of %s, and the base fails none.",
+                     failed[CHANGED], scenario->seeds, scenario->name);
+    } else if (failed[BASE] > 0) {
+        add_sentence(comparison->notes, "The base fails %u of %u runs of %s, and the new side fails %u.", failed[BASE],
+                     scenario->seeds, scenario->name, failed[CHANGED]);
+    }
+}
+
+static void tell_of_releases(struct comparison *comparison)
+{
+    const struct side *sides = comparison->sides;
+    for (guint i = 0; i < SIDE_COUNT; i++) {
+        if (!sides[i].has_measures) {
+            add_sentence(comparison->notes,
+                         "The %s side is a release without measures. Only longest-outage, sessions-lost and "
+                         "failed-runs can be compared.",
+                         sides[i].name);
+        }
+    }
+    if (sides[BASE].simulation != sides[CHANGED].simulation) {
+        add_sentence(comparison->notes, "The sides have different versions of the simulation, so a difference may come "
+                                        "from the simulator and not from the protocol.");
+    }
+}
+
+/* An interrupt also ends the children, so their errors say nothing then. */
+static bool goes_on(bool ok, GError **error)
+{
+    if (!ok && interrupt_came() != 0) {
+        g_clear_error(error);
+        return true;
+    }
+    return ok;
+}
+
+static bool compare(struct comparison *comparison, const struct threshold *thresholds, GError **error)
+{
+    if (!goes_on(sides_prepare(comparison, error) && runs_perform(comparison, error), error)) {
+        return false;
+    }
+    g_autoptr(GArray) suspects = g_array_new(FALSE, FALSE, sizeof(struct suspect));
+    struct census census = {.suspects = suspects};
+    for (guint i = 0; i < comparison->scenario_count; i++) {
+        for (guint k = 0; k < comparison->scenarios[i].seeds; k++) {
+            count_seed(comparison, i, k, &census);
+        }
+    }
+    if (!goes_on(look_for_parting(comparison, &census, error), error)) {
+        return false;
+    }
+    decide_behaviour(comparison, &census);
+    for (guint i = 0; i < comparison->scenario_count; i++) {
+        comparison->different_runs += comparison->scenarios[i].different_runs;
+        tell_of_new_failures(comparison, &comparison->scenarios[i]);
+    }
+    if (comparison->behaviour == BEHAVIOUR_DIFFERENT) {
+        tell_of_releases(comparison);
+    }
+    differences_find(comparison, thresholds);
+    return true;
+}
+
+/* ---- before and after ---- */
+
+static struct comparison *comparison_new(const struct compare_order *order)
+{
+    struct comparison *comparison = g_new0(struct comparison, 1);
+    comparison->order = order;
+    comparison->scenario_count = g_strv_length(order->scenarios);
+    comparison->scenarios = g_new0(struct compared_scenario, comparison->scenario_count + 1);
+    comparison->failures = g_ptr_array_new_with_free_func(g_free);
+    comparison->notes = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < comparison->scenario_count; i++) {
+        comparison->scenarios[i] = (struct compared_scenario){
+            .name = scenario_to_type(order->scenarios[i]),
+            .runs = {g_array_new(FALSE, TRUE, sizeof(struct side_run)),
+                     g_array_new(FALSE, TRUE, sizeof(struct side_run))},
+            .verdict_changes = g_array_new(FALSE, FALSE, sizeof(struct verdict_change)),
+            .differences = g_array_new(FALSE, FALSE, sizeof(struct difference)),
+        };
+    }
+    return comparison;
+}
+
+void comparison_free(struct comparison *comparison)
+{
+    if (comparison == NULL) {
+        return;
+    }
+    for (guint i = 0; i < comparison->scenario_count; i++) {
+        struct compared_scenario *scenario = &comparison->scenarios[i];
+        g_free(scenario->name);
+        g_array_unref(scenario->runs[BASE]);
+        g_array_unref(scenario->runs[CHANGED]);
+        g_array_unref(scenario->verdict_changes);
+        g_array_unref(scenario->differences);
+    }
+    side_clear(&comparison->sides[BASE]);
+    side_clear(&comparison->sides[CHANGED]);
+    parting_free(comparison->parting);
+    g_ptr_array_unref(comparison->failures);
+    g_ptr_array_unref(comparison->notes);
+    g_free(comparison->scenarios);
+    g_free(comparison);
+}
+
+bool compare_check_thresholds(char *const *texts, GError **error)
+{
+    struct threshold thresholds[MEASURE_COUNT];
+    return thresholds_parse(texts, thresholds, error);
+}
+
+struct comparison *compare_run(const struct compare_order *order, GError **error)
+{
+    struct threshold thresholds[MEASURE_COUNT];
+    if (order->seed_count * g_strv_length(order->scenarios) > COMPARE_RUNS_MAX) {
+        g_set_error(error, USAGE_ERROR, 0, "--seeds: a comparison has at most %u runs of each side; use fewer seeds",
+                    COMPARE_RUNS_MAX);
+        return NULL;
+    }
+    if (!thresholds_parse(order->thresholds, thresholds, error) || !parting_check_folder(order->folder, error)) {
+        return NULL;
+    }
+    struct comparison *comparison = comparison_new(order);
+    comparison->scratch = g_dir_make_tmp("zksim-compare-XXXXXX", error);
+    bool ok = comparison->scratch != NULL && compare(comparison, thresholds, error);
+    if (comparison->scratch != NULL) {
+        folder_remove(comparison->scratch);
+        g_clear_pointer(&comparison->scratch, g_free);
+    }
+    if (!ok) {
+        g_clear_pointer(&comparison, comparison_free);
+    }
+    return comparison;
+}

@@ -1,0 +1,126 @@
+/* compare.h -- Runs the same scenarios and seeds on two sides, and says how they differ.
+ *
+ * Each side is a zksim program with options, which runs `sweep` for batches of seeds and `run` for a history.  So a
+ * side may be any release, and nothing here loads a protocol.  The output calls the sides "base" and "new".
+ */
+#ifndef CHECKER_CAMPAIGN_COMPARE_COMPARE_H
+#define CHECKER_CAMPAIGN_COMPARE_COMPARE_H
+
+#include "checker/paired.h"
+#include "checker/timeline/measures.h"
+
+#define COMPARE_RUNS_MAX 1000000U /* of one side, over all scenarios */
+#define COMPARE_JOBS_MAX 256U
+
+enum { BASE, CHANGED, SIDE_COUNT };
+
+/* Any member may be NULL. */
+struct compare_side {
+    char *program;  /* NULL: this one */
+    char *protocol; /* replaces the scenarios' own; a folder stands for the file of the same name in it */
+    char **set_pairs, **flaw_names;
+    char **environment; /* of its processes; NULL: that of this one */
+};
+
+struct compare_order {
+    struct compare_side base, changed;
+    struct compare_side both; /* only its settings and flaws count */
+    char **scenarios;         /* paths, as scenario_files() gives them */
+    uint64_t first_seed;
+    uint64_t seed_count; /* 0: until the time is over */
+    int64_t time_ns;     /* after which no further runs begin; 0: no limit */
+    int64_t timeout_ns;  /* for one run; 0: the default */
+    unsigned jobs;
+    char **thresholds; /* as typed */
+    bool wants_same, shows_all;
+    char *folder; /* for the two histories of the parting; NULL: they are not kept */
+    int width;    /* of the two diagrams together; 0: the default */
+};
+
+enum behaviour {
+    BEHAVIOUR_SAME,
+    BEHAVIOUR_DIFFERENT,
+    BEHAVIOUR_UNKNOWN,
+};
+
+enum threshold_result {
+    THRESHOLD_NONE,
+    THRESHOLD_WITHIN,
+    THRESHOLD_UNDECIDED, /* the interval reaches beyond it */
+    THRESHOLD_EXCEEDED,
+};
+
+struct difference {
+    enum measure measure;
+    struct paired_estimate estimate;
+    bool is_worse;
+    enum threshold_result threshold;
+};
+
+struct verdict_change {
+    uint64_t seed;
+    const char *verdicts[SIDE_COUNT];
+};
+
+struct compared_scenario {
+    char *name;               /* as users type it */
+    GArray *runs[SIDE_COUNT]; /* struct side_run (runs.h), by seed */
+    guint seeds, different_runs;
+    GArray *verdict_changes; /* struct verdict_change */
+    GArray *differences;     /* struct difference: each measure that both sides have */
+};
+
+/* The first event at which the two runs of a seed differ. */
+struct parting {
+    const struct compared_scenario *scenario;
+    uint64_t seed;
+    int64_t time_ns;
+    char *events[SIDE_COUNT]; /* in words */
+    char *diagram;
+    char *command; /* shows more */
+};
+
+struct side {
+    const char *name;
+    char *program, *version;
+    char *label;         /* the program and the options that only this side has */
+    GPtrArray *options;  /* char *: for each of its commands */
+    GPtrArray *files;    /* char *: of the scenarios, as it runs them */
+    char **environment;  /* belongs to the order */
+    uint64_t simulation; /* its version; 0: it does not say */
+    bool has_measures;
+};
+
+struct comparison {
+    const struct compare_order *order;
+    enum behaviour behaviour;
+    bool is_of_itself; /* it checks determinism */
+    struct side sides[SIDE_COUNT];
+    struct compared_scenario *scenarios;
+    guint scenario_count, runs, different_runs;
+    struct parting *parting;     /* NULL: none was found */
+    GPtrArray *failures, *notes; /* char *: sentences */
+    char *scratch;               /* a temporary folder while the sides run */
+};
+
+/* For a caller that refuses a mistake before other long work.  Returns false with an error. */
+bool compare_check_thresholds(char *const *texts, GError **error);
+
+/* Returns NULL with an error for command_fail().  The order must outlive the result.  After interrupt_heed(), an
+ * interrupt ends the runs, and the result has those that were complete. */
+struct comparison *compare_run(const struct compare_order *order, GError **error);
+void comparison_free(struct comparison *comparison);
+
+static inline bool comparison_passed(const struct comparison *comparison)
+{
+    return comparison->failures->len == 0;
+}
+
+/* The text needs command_print(), because it holds users' text.  The Markdown has no top heading. */
+void comparison_text(const struct comparison *comparison, GString *out);
+void comparison_markdown(const struct comparison *comparison, GString *out);
+
+/* Appends one object, without a newline; `key` is NULL at the top level. */
+void comparison_json(const struct comparison *comparison, const char *key, GString *out);
+
+#endif

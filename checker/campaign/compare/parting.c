@@ -1,0 +1,137 @@
+#include "checker/campaign/compare/parting.h"
+
+#include <errno.h>
+#include <unistd.h>
+
+#include "checker/campaign/compare/side.h"
+#include "plots/story/parting_diagram.h"
+#include "sim/cmd/cli/command.h"
+#include "sim/host/interrupt.h"
+#include "sim/words/shell_word.h"
+
+#define WIDTH 120
+#define CONTEXT_NS (20 * (int64_t)NS_PER_MS) /* `zksim show` begins so long before the parting */
+
+static const char *const history_names[SIDE_COUNT] = {"base.db", "new.db"};
+
+static char *history_path(const struct comparison *comparison, guint side)
+{
+    const char *folder = comparison->order->folder != NULL ? comparison->order->folder : comparison->scratch;
+    return g_strdup_printf("%s%s/%s", *folder == '-' ? "./" : "", folder, history_names[side]);
+}
+
+bool parting_check_folder(const char *folder, GError **error)
+{
+    if (folder != NULL && (g_mkdir_with_parents(folder, 0777) != 0 || access(folder, W_OK) != 0)) {
+        g_set_error(error, USAGE_ERROR, 0, "--out %s: %s", folder, g_strerror(errno));
+        return false;
+    }
+    for (guint side = 0; folder != NULL && side < SIDE_COUNT; side++) {
+        g_autofree char *path = g_build_filename(folder, history_names[side], NULL);
+        g_autoptr(GError) problem = NULL;
+        record_free(g_file_test(path, G_FILE_TEST_EXISTS) ? store_load(path, &problem) : NULL);
+        if (problem != NULL) {
+            g_set_error(error, USAGE_ERROR, 0, "--out would overwrite %s, which is not a history; remove it first",
+                        path);
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool write_histories(const struct comparison *comparison, guint scenario, uint64_t seed, GError **error)
+{
+    g_autofree char *number = g_strdup_printf("%" G_GUINT64_FORMAT, seed);
+    struct child *children[SIDE_COUNT] = {NULL};
+    bool ok = true;
+    for (guint side = 0; ok && side < SIDE_COUNT; side++) {
+        g_autofree char *path = history_path(comparison, side);
+        const char *const options[] = {"--seed", number, "--record", "messages", "--history", path, NULL};
+        children[side] = side_start(&comparison->sides[side], "run", scenario, options, error);
+        ok = children[side] != NULL;
+        bool waits = side == CHANGED || comparison->order->jobs <= 1;
+        while (ok && waits && interrupt_came() == 0 &&
+               (children[BASE]->state == CHILD_RUNS || children[side]->state == CHILD_RUNS)) {
+            children_wait(children, SIDE_COUNT, side_timeout_ns(comparison->order));
+        }
+    }
+    for (guint side = 0; side < SIDE_COUNT; side++) {
+        ok = ok && side_check(comparison, &comparison->sides[side], scenario, children[side], error);
+        child_free(children[side]);
+    }
+    return ok;
+}
+
+static char *command_for_more(const struct comparison *comparison, const struct parting *parting)
+{
+    GString *line = g_string_new(NULL);
+    if (comparison->order->folder == NULL) {
+        g_string_append(line, "zksim compare");
+        shell_add_path(line, parting->scenario->name);
+        sides_add_options(comparison->order, line);
+        g_string_append_printf(line, " --seeds %" G_GUINT64_FORMAT " --out parting", parting->seed);
+        return g_string_free(line, FALSE);
+    }
+    for (guint side = 0; side < SIDE_COUNT; side++) {
+        g_autofree char *path = history_path(comparison, side);
+        g_string_append(line, side == BASE ? "zksim show" : "; zksim show");
+        shell_add_path(line, path);
+        g_string_append_printf(line, " --pings --from %" G_GINT64_FORMAT "ms",
+                               MAX(parting->time_ns - CONTEXT_NS, 0) / (int64_t)NS_PER_MS);
+    }
+    return g_string_free(line, FALSE);
+}
+
+static struct parting *compare_acts(const struct course courses[SIDE_COUNT], int width)
+{
+    guint common = 0;
+    while (course_act(&courses[BASE], common) != NULL && course_act(&courses[CHANGED], common) != NULL &&
+           act_equals(course_act(&courses[BASE], common), course_act(&courses[CHANGED], common))) {
+        common++;
+    }
+    if (common == courses[BASE].acts->len && common == courses[CHANGED].acts->len) {
+        return NULL;
+    }
+    struct parting *parting = g_new0(struct parting, 1);
+    parting_describe(courses, common, width, parting);
+    return parting;
+}
+
+bool parting_find(struct comparison *comparison, guint scenario, uint64_t seed, GError **error)
+{
+    struct course courses[SIDE_COUNT] = {{0}};
+    bool ok = write_histories(comparison, scenario, seed, error);
+    for (guint side = 0; ok && side < SIDE_COUNT; side++) {
+        g_autofree char *path = history_path(comparison, side);
+        courses[side].record = store_load(path, error);
+        ok = courses[side].record != NULL;
+        courses[side].acts = ok ? behaviour_acts(courses[side].record) : NULL;
+        if (!ok) {
+            g_prefix_error(error, "the history of the %s side: ", comparison->sides[side].name);
+        }
+    }
+    struct parting *parting =
+        ok ? compare_acts(courses, comparison->order->width > 0 ? comparison->order->width : WIDTH) : NULL;
+    if (parting != NULL) {
+        parting->scenario = &comparison->scenarios[scenario];
+        parting->seed = seed;
+        parting->command = command_for_more(comparison, parting);
+        comparison->parting = parting;
+    }
+    for (guint side = 0; side < SIDE_COUNT; side++) {
+        g_clear_pointer(&courses[side].acts, g_array_unref);
+        record_free(courses[side].record);
+    }
+    return ok;
+}
+
+void parting_free(struct parting *parting)
+{
+    if (parting != NULL) {
+        g_free(parting->events[BASE]);
+        g_free(parting->events[CHANGED]);
+        g_free(parting->diagram);
+        g_free(parting->command);
+        g_free(parting);
+    }
+}

@@ -1,0 +1,29 @@
+/* runs.h -- Has both sides run the seeds, and keeps what a comparison needs of each run.
+ *
+ * The seeds are taken in order, and a seed that one side has begun is also run by the other.  So a limit in time drops
+ * no slow run, and it favours neither side.
+ */
+#ifndef CHECKER_CAMPAIGN_COMPARE_RUNS_H
+#define CHECKER_CAMPAIGN_COMPARE_RUNS_H
+
+#include "checker/campaign/compare/compare.h"
+
+struct side_run {
+    const char *verdict; /* in words, interned; NULL: the run is not complete */
+    bool has_failed;
+    bool has_error; /* it has no result; the verdict says why */
+    uint64_t digest;
+    uint64_t by_bytes, by_fields; /* see behaviour.h; 0: the side does not tell */
+    uint64_t nodes, events;
+    double values[MEASURE_COUNT]; /* NAN: the run has no such measure */
+};
+
+static inline const struct side_run *run_at(const struct compared_scenario *scenario, guint side, guint index)
+{
+    return &g_array_index(scenario->runs[side], struct side_run, index);
+}
+
+/* Fills the runs of each scenario, and sets `seeds` to the number that both sides have.  Returns false with an error. */
+bool runs_perform(struct comparison *comparison, GError **error);
+
+#endif

@@ -1,0 +1,309 @@
+#include <errno.h>
+#include <glib/gstdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "checker/campaign/compare/runs.h"
+#include "checker/campaign/guard/guard.h"
+#include "sim/host/terminal.h"
+#include "sim/plugin/exec/exec.h"
+
+#define SHORT_COMMIT 10
+
+/* ---- another build ---- */
+
+bool guard_take_program(struct guard *guard, const char *program, GError **error)
+{
+    g_auto(GStrv) arguments = g_new0(char *, 3);
+    /* As in `zksim compare`, a file in this folder comes before a program in PATH. */
+    bool is_here = strchr(program, '/') == NULL && g_file_test(program, G_FILE_TEST_IS_REGULAR);
+    arguments[0] = g_strconcat(is_here ? "./" : "", program, NULL);
+    arguments[1] = g_strdup("--version");
+    struct job *job = job_run(arguments, NULL, &guard->limits, NULL);
+    bool ok = job != NULL && job->status == 0 && g_str_has_prefix(job->output, "zksim ");
+    if (ok) {
+        guard->base.program = g_strdup(arguments[0]);
+        guard->base.name = g_strndup(job->output, strcspn(job->output, "\n"));
+    } else {
+        g_set_error(error, USAGE_ERROR, 0, "--base %s: expected a build of zksim; for a git revision, use --revision",
+                    program);
+    }
+    job_free(job);
+    return ok;
+}
+
+/* ---- a revision of an own protocol ---- */
+
+/* Returns the first line that git prints, in a new string, or NULL if it fails.  The arguments end with NULL. */
+static char *git(char **environment, ...) G_GNUC_NULL_TERMINATED;
+
+static char *git(char **environment, ...)
+{
+    g_autoptr(GStrvBuilder) builder = g_strv_builder_new();
+    va_list words;
+    va_start(words, environment);
+    for (const char *word = "git"; word != NULL; word = va_arg(words, const char *)) {
+        g_strv_builder_add(builder, word);
+    }
+    va_end(words);
+    g_auto(GStrv) arguments = g_strv_builder_end(builder);
+    struct job *job = job_run(arguments, environment, &(struct job_limits){INT64_MAX, INT64_MAX}, NULL);
+    char *line = job == NULL || job->status != 0 ? NULL : g_strndup(job->output, strcspn(job->output, "\n"));
+    job_free(job);
+    return line;
+}
+
+/* The copy has the whole repository, since a source may include any file of it.  It uses an index of its own, so the
+ * user's stays as it is.  It gets its final name only when it is whole. */
+static bool copy_revision(const struct guard_base *base, const char *commit, GError **error)
+{
+    g_autofree char *parent = g_path_get_dirname(base->copy);
+    g_autofree char *partial = g_strdup_printf("%s.%d.partial", base->copy, (int)getpid());
+    g_autofree char *index = g_strconcat(partial, ".index", NULL);
+    g_autofree char *prefix = g_strdup_printf("--prefix=%s/", partial);
+    g_auto(GStrv) environment = g_environ_setenv(g_get_environ(), "GIT_INDEX_FILE", index, TRUE);
+    g_autofree char *read = g_mkdir_with_parents(partial, 0777) != 0
+                                ? NULL
+                                : git(environment, "-C", base->top, "read-tree", "--no-sparse-checkout", commit, NULL);
+    g_autofree char *written =
+        read == NULL ? NULL : git(environment, "-C", base->top, "checkout-index", "--all", "--force", prefix, NULL);
+    g_unlink(index);
+    if (written == NULL || (g_rename(partial, base->copy) != 0 && !g_file_test(base->copy, G_FILE_TEST_IS_DIR))) {
+        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_IO, "git cannot copy commit %s into %s", commit, parent);
+        return false;
+    }
+    return true;
+}
+
+/* Returns the revision's version of a file or folder, in a new string, or NULL if it lies outside the repository. */
+static char *path_in_copy(const struct guard_base *base, const char *path)
+{
+    char *real = realpath(path, NULL);
+    size_t length = strlen(base->top);
+    bool is_inside = real != NULL && g_str_has_prefix(real, base->top) && (real[length] == '/' || real[length] == '\0');
+    char *copied = is_inside ? g_strconcat(base->copy, real + length, NULL) : NULL;
+    free(real);
+    return copied;
+}
+
+/* Without this, the base would be compiled with the headers of the working tree. */
+static void move_include_folders(struct guard_base *base, const char *variable)
+{
+    static const char *const options[] = {"-I", "-iquote", "-isystem", "-idirafter", "-include"};
+    if (g_getenv(variable) == NULL) {
+        return;
+    }
+    g_auto(GStrv) words = g_strsplit_set(g_getenv(variable), " ", -1);
+    for (char **word = words; *word != NULL; word++) {
+        size_t start = 0; /* A word that is no option is the value of the one before. */
+        for (size_t i = 0; i < ARRAY_LENGTH(options); i++) {
+            start = g_str_has_prefix(*word, options[i]) ? strlen(options[i]) : start;
+        }
+        g_autofree char *copied = path_in_copy(base, *word + start);
+        if (copied != NULL && g_file_test(copied, G_FILE_TEST_EXISTS)) {
+            g_autofree char *before = *word;
+            *word = g_strdup_printf("%.*s%s", (int)start, before, copied);
+        }
+    }
+    g_autofree char *flags = g_strjoinv(" ", words);
+    base->environment = g_environ_setenv(base->environment, variable, flags, TRUE);
+}
+
+/* A project that is not in git yet can still be searched, unless the user asked for a certain revision. */
+static bool go_without(struct guard *guard, const char *revision, const char *why, GError **error)
+{
+    if (strcmp(revision, "HEAD") != 0) {
+        g_set_error(error, USAGE_ERROR, 0, "--revision %s: %s", revision, why);
+        return false;
+    }
+    guard->not_compared = g_strdup(why);
+    return true;
+}
+
+bool guard_take_revision(struct guard *guard, const char *revision, GError **error)
+{
+    struct guard_base *base = &guard->base;
+    base->top = git(NULL, "rev-parse", "--show-toplevel", NULL);
+    if (base->top == NULL) {
+        g_autofree char *program = g_find_program_in_path("git");
+        return go_without(guard, revision,
+                          program == NULL ? "git is not installed" : "git finds no repository here that it can use",
+                          error);
+    }
+    g_autofree char *wanted = g_strconcat(revision, "^{commit}", NULL);
+    g_autofree char *commit = git(NULL, "rev-parse", "--verify", "--quiet", "--end-of-options", wanted, NULL);
+    if (commit == NULL) {
+        return go_without(guard, revision,
+                          strcmp(revision, "HEAD") == 0 ? "this repository has no commit yet"
+                                                        : "git knows no such commit; 'git log' lists them",
+                          error);
+    }
+    g_autofree char *copy = g_build_filename(g_get_user_cache_dir(), "zksim", "revisions", commit, NULL);
+    base->copy = g_canonicalize_filename(copy, NULL);
+    base->lock = guard_reserve_copy(base->copy);
+    if (!g_file_test(base->copy, G_FILE_TEST_IS_DIR) && !copy_revision(base, commit, error)) {
+        return false;
+    }
+    base->name = g_strdup_printf("commit %.*s", SHORT_COMMIT, commit);
+    base->environment = g_get_environ();
+    move_include_folders(base, "CFLAGS");
+    move_include_folders(base, "CXXFLAGS");
+    return true;
+}
+
+/* Returns the folder of a protocol's file, or that of its command, in a new string. */
+static char *folder_of(const char *protocol)
+{
+    char *folder = NULL;
+    return exec_is_command(protocol) && exec_name_split(protocol, &folder) != NULL ? folder
+                                                                                   : g_path_get_dirname(protocol);
+}
+
+/* Returns NULL if the revision lacks the file, or the folder of the command. */
+static char *protocol_in_copy(const struct guard_base *base, const char *protocol)
+{
+    if (protocol != NULL && exec_is_command(protocol)) {
+        g_autofree char *folder = NULL;
+        const char *command = exec_name_split(protocol, &folder);
+        g_autofree char *copied = path_in_copy(base, folder);
+        return copied != NULL && g_file_test(copied, G_FILE_TEST_IS_DIR) ? exec_name_join(copied, command) : NULL;
+    }
+    g_autofree char *copied = protocol == NULL ? NULL : path_in_copy(base, protocol);
+    return copied != NULL && g_file_test(copied, G_FILE_TEST_IS_REGULAR) ? g_steal_pointer(&copied) : NULL;
+}
+
+/* ---- running it ---- */
+
+/* Returns the path of a temporary scenario that names the revision's protocol, or NULL. */
+static char *write_for_revision(const struct guard *guard, const char *path)
+{
+    struct scenario *scenario = scenario_load(path, guard->seed, run_vocabulary(), NULL);
+    const struct plugin_program *program = scenario == NULL ? NULL : scenario->plugins.program;
+    g_autofree char *copied = protocol_in_copy(&guard->base, program == NULL ? NULL : program->full_path);
+    char *written = NULL;
+    int file = copied == NULL ? -1 : g_file_open_tmp("zksim-XXXXXX.scn", &written, NULL);
+    if (file >= 0) {
+        g_autofree char *own = scenario_plugins_text(scenario);
+        g_autoptr(GString) text = g_string_new(own);
+        g_string_replace(text, program->full_path, copied, 0);
+        close(file);
+        g_file_set_contents_full(written, text->str, -1, G_FILE_SET_CONTENTS_NONE, 0600, NULL);
+    }
+    scenario_free(scenario);
+    return written;
+}
+
+struct job *guard_run_base(const struct guard *guard, char **arguments, const char *path)
+{
+    const struct guard_base *base = &guard->base;
+    g_autofree char *written = base->copy == NULL ? NULL : write_for_revision(guard, path);
+    if (base->copy != NULL && written == NULL) {
+        return NULL;
+    }
+    g_autoptr(GStrvBuilder) builder = g_strv_builder_new();
+    g_strv_builder_add(builder, base->program != NULL ? base->program : guard->program);
+    g_strv_builder_addv(builder, (const char **)(void *)arguments);
+    g_strv_builder_add_many(builder, "--", written != NULL ? written : path, NULL);
+    g_auto(GStrv) all = g_strv_builder_end(builder);
+    struct job *job = job_run(all, base->environment, &guard->limits, NULL);
+    if (written != NULL) {
+        g_unlink(written);
+    }
+    if (written != NULL && job != NULL) { /* The user does not know the temporary file. */
+        GString *complaints = g_string_new(job->complaints);
+        g_string_replace(complaints, written, path, 0);
+        g_free(job->complaints);
+        job->complaints = g_string_free(complaints, FALSE);
+    }
+    return job;
+}
+
+/* ---- comparing with it ---- */
+
+/* Returns why the target cannot be compared, in a new string, or NULL.  The first protocol sets the order's folder. */
+static char *obstacle_of(struct guard *guard, const struct guard_target *target)
+{
+    if (guard->base.copy != NULL) {
+        g_autofree char *copied = protocol_in_copy(&guard->base, target->protocol);
+        if (copied == NULL) {
+            return g_strdup(target->protocol == NULL ? "it has no protocol of your own"
+                                                     : "the base lacks its protocol");
+        }
+        g_autofree char *folder = folder_of(copied);
+        char **chosen = &guard->order.base.protocol;
+        *chosen = *chosen != NULL ? *chosen : g_strdup(folder);
+        if (strcmp(*chosen, folder) != 0) {
+            return g_strdup("its protocol is in another folder than the others; guard it separately");
+        }
+    }
+    /* A scenario may use words that came with the change.  This shard has no seeds, so the base only reads it. */
+    g_auto(GStrv) arguments = g_strsplit("sweep --seeds=1 --shard=2/2", " ", -1);
+    struct job *job = guard_run_base(guard, arguments, target->path);
+    g_autofree char *complaint = job != NULL && job->status == STATUS_USAGE ? job_complaint(job) : NULL;
+    job_free(job);
+    return complaint == NULL ? NULL : g_strdup_printf("the base refuses it: %s", complaint);
+}
+
+static char **comparable_scenarios(struct guard *guard)
+{
+    g_autoptr(GStrvBuilder) paths = g_strv_builder_new();
+    for (guint i = 0; i < guard->compared->len; i++) {
+        const struct guard_target *target = guard->compared->pdata[i];
+        g_autofree char *obstacle = obstacle_of(guard, target);
+        if (obstacle == NULL) {
+            g_strv_builder_add(paths, target->path);
+        } else {
+            g_ptr_array_add(guard->notes, g_strdup_printf("%s was not compared, because %s", target->path, obstacle));
+        }
+    }
+    return g_strv_builder_end(paths);
+}
+
+/* The comparison runs more seeds of its scenarios than the search did. */
+static void take_new_failure(struct guard *guard, const struct compared_scenario *scenario, const char *path)
+{
+    guint index = 0;
+    while (index < scenario->seeds && !run_at(scenario, CHANGED, index)->has_failed) {
+        index++;
+    }
+    for (guint i = 0; index < scenario->seeds && guard->failure == NULL && i < guard->compared->len; i++) {
+        struct guard_target *target = guard->compared->pdata[i];
+        if (strcmp(target->path, path) == 0) {
+            guard_try_seed(guard, target, guard->seed + index);
+        }
+    }
+}
+
+void guard_compare(struct guard *guard, int64_t time_us)
+{
+    struct compare_order *order = &guard->order;
+    terminal_progress("comparing with the base");
+    order->scenarios = comparable_scenarios(guard);
+    if (order->scenarios[0] == NULL) {
+        guard->not_compared = g_strdup("no scenario runs with both versions");
+        return;
+    }
+    order->base.program = guard->base.program;
+    order->base.environment = guard->base.environment;
+    order->changed.flaw_names = guard->flaws;
+    order->first_seed = guard->seed;
+    order->time_ns = time_us * 1000;
+    order->timeout_ns = guard->limits.cpu_ns * 4; /* This one counts real time, and the machine may be busy. */
+    order->jobs = guard->jobs;
+    order->thresholds = guard->thresholds;
+    g_autoptr(GError) error = NULL;
+    guard->comparison = compare_run(order, &error);
+    if (guard->comparison == NULL) {
+        guard->not_compared = g_strdup(error->message);
+        guard->has_gap = true;
+        return;
+    }
+    if (guard->base.copy != NULL) {
+        g_free(guard->comparison->sides[BASE].label);
+        guard->comparison->sides[BASE].label = g_strdup(guard->base.name);
+    }
+    for (guint i = 0; i < guard->comparison->scenario_count; i++) {
+        take_new_failure(guard, &guard->comparison->scenarios[i], order->scenarios[i]);
+    }
+}

@@ -1,0 +1,202 @@
+#define _GNU_SOURCE /* program_invocation_name */ /* NOLINT(readability-identifier-naming) */
+#include <errno.h>
+#include <string.h>
+
+#include "checker/campaign/guard/guard.h"
+#include "checker/runs/scenario_files.h"
+#include "sim/host/interrupt.h"
+#include "sim/host/terminal.h"
+#include "sim/words/shell_word.h"
+
+/* Each step after a failure gets this much even if the budget is spent. */
+#define LEAST_US (3 * (int64_t)G_USEC_PER_SEC)
+#define SHRINK_MOST_US (20 * (int64_t)G_USEC_PER_SEC)
+
+char *guard_file_for(const struct guard *guard, const struct guard_target *target, uint64_t seed, enum output_kind kind)
+{
+    g_autofree char *name = g_path_get_basename(target->path);
+    int length = (int)(strlen(name) - (g_str_has_suffix(name, ".scn") ? strlen(".scn") : 0));
+    const char *ending = kind == OUTPUT_SCHEDULE ? "schedule" : "scn";
+    g_autofree char *file = g_strdup_printf("%.*s-%" G_GUINT64_FORMAT, length, name, seed);
+    g_autofree char *stem = g_build_filename(guard->folder, file, NULL);
+    char *path = g_strdup_printf("%s.%s", stem, ending);
+    for (unsigned number = 2; g_file_test(path, G_FILE_TEST_EXISTS) && !output_check(path, kind, NULL); number++) {
+        g_free(path);
+        path = g_strdup_printf("%s-%u.%s", stem, number, ending);
+    }
+    return path;
+}
+
+void guard_failure_free(struct guard_failure *failure)
+{
+    if (failure != NULL) {
+        g_free(failure->guarantee);
+        g_free(failure->summary);
+        g_free(failure->cause);
+        g_free(failure->explanation);
+        g_free(failure->command);
+        g_free(failure->scenario);
+        g_free(failure->file);
+        g_free(failure->file_command);
+        g_free(failure);
+    }
+}
+
+/* ---- commands ---- */
+
+/* Returns the command and its options, without the scenario and the flaws of the command line. */
+static char **arguments_of(const struct guard_failure *failure)
+{
+    const struct guard_target *target = failure->target;
+    g_autoptr(GStrvBuilder) arguments = g_strv_builder_new();
+    if (target->part == PART_DRAWN) {
+        g_strv_builder_add_many(arguments, "drawn", "--seeds", NULL);
+        guard_add_argument(arguments, "%" G_GUINT64_FORMAT, failure->seed);
+    } else if (failure->harm == HARM_NEVER_SEEN) {
+        g_strv_builder_add_many(arguments, "sweep", "--seeds", NULL);
+        guard_add_argument(arguments, "%" G_GUINT64_FORMAT "..%" G_GUINT64_FORMAT, failure->seed,
+                           target->next_seed - 1);
+    } else {
+        g_strv_builder_add_many(arguments, target->part == PART_EXPLORATIONS ? "explore" : "run", "--seed", NULL);
+        guard_add_argument(arguments, "%" G_GUINT64_FORMAT, failure->seed);
+    }
+    guard_add_target_options(target, arguments);
+    return g_strv_builder_end(arguments);
+}
+
+/* The program is named as the user named it, because another zksim on the PATH would lack the change. */
+static char *command_line(char **arguments, const char *path, char **flaws)
+{
+    GString *line = g_string_new(NULL);
+    shell_add_word(line, program_invocation_name);
+    shell_add_word(line, arguments[0]);
+    if (path != NULL) {
+        g_autofree char *typed = scenario_to_type(path);
+        shell_add_path(line, typed);
+    }
+    for (char **argument = arguments + 1; *argument != NULL; argument++) {
+        shell_add_word(line, *argument);
+    }
+    for (char **flaw = flaws; flaw != NULL && *flaw != NULL; flaw++) {
+        shell_add_word(line, "--flaw");
+        shell_add_word(line, *flaw);
+    }
+    return g_string_free(g_string_erase(line, 0, 1), FALSE);
+}
+
+/* ---- the smallest scenario ---- */
+
+/* Returns the statements of a scenario without its comments and empty lines, and frees the text. */
+static char *only_statements(char *text)
+{
+    g_auto(GStrv) lines = g_strsplit_set(text, "\n", -1);
+    GString *statements = g_string_new(NULL);
+    for (char **line = lines; *line != NULL; line++) {
+        if (*g_strstrip(*line) != '\0' && **line != '#') {
+            g_string_append_printf(statements, "%s\n", *line);
+        }
+    }
+    g_free(text);
+    return g_string_free(statements, FALSE);
+}
+
+/* Half of the remaining time stays for the base and the comparison. */
+static void shrink(struct guard *guard, struct guard_failure *failure)
+{
+    int64_t time_us = CLAMP(guard_left_us(guard) / 2, LEAST_US, SHRINK_MOST_US);
+    g_autofree char *file = guard_file_for(guard, failure->target, failure->seed, OUTPUT_SCENARIO);
+    g_autoptr(GStrvBuilder) builder = g_strv_builder_new();
+    g_strv_builder_add_many(builder, guard->program, "shrink", "--format=json", "--output", file, "--guarantee",
+                            failure->guarantee, NULL);
+    guard_add_argument(builder, "--seed=%" G_GUINT64_FORMAT, failure->seed);
+    guard_add_argument(builder, "--jobs=%u", guard->jobs);
+    guard_add_argument(builder, "--budget=%" G_GINT64_FORMAT "us", time_us);
+    guard_add_target_options(failure->target, builder);
+    guard_add_flaws(guard, builder);
+    g_strv_builder_add_many(builder, "--", failure->target->path, NULL);
+    g_auto(GStrv) arguments = g_strv_builder_end(builder);
+
+    terminal_progress("shrinking a violation of %s", failure->guarantee);
+    g_autoptr(GError) error = NULL;
+    struct job *job = job_run(arguments, NULL, &guard->limits, &error);
+    failure->scenario = job == NULL ? NULL : guard_select(job->output, "SELECT json_extract(?1, '$.scenario')");
+    if (failure->scenario != NULL) {
+        g_autofree char *is_cut = guard_select(job->output, "SELECT 1 WHERE json_extract(?1, '$.out_of_time')");
+        failure->file = g_steal_pointer(&file);
+        if (is_cut != NULL) {
+            g_ptr_array_add(guard->notes, g_strdup("shrinking ran out of time; 'zksim shrink' may get further"));
+        }
+    } else if (job != NULL || error != NULL) {
+        g_autofree char *why = job != NULL ? job_complaint(job) : g_strdup(error->message);
+        g_ptr_array_add(guard->notes, g_strdup_printf("the failure could not be shrunk: %s", why));
+    }
+    job_free(job);
+}
+
+/* The operations of the smallest run say more than those of the one that was found.  Returns its cause. */
+static char *explain(const struct guard *guard, struct guard_failure *failure, const char *command)
+{
+    g_autoptr(GStrvBuilder) builder = g_strv_builder_new();
+    g_strv_builder_add_many(builder, guard->program, command, "--format=json", "--", failure->file, NULL);
+    g_auto(GStrv) arguments = g_strv_builder_end(builder);
+    struct job *job = job_run(arguments, NULL, &guard->limits, NULL);
+    failure->explanation = job == NULL ? NULL : guard_explanation_of(job->output, failure->guarantee);
+    char *cause = job == NULL ? NULL : guard_cause_of(job->output, failure->guarantee);
+    job_free(job);
+    return cause;
+}
+
+/* ---- the base ---- */
+
+static enum guard_base_does try_base(const struct guard *guard, char **arguments, const char *path)
+{
+    g_autoptr(GStrvBuilder) builder = g_strv_builder_new();
+    g_strv_builder_addv(builder, (const char **)(void *)arguments);
+    g_strv_builder_add(builder, "--format=json");
+    if (strcmp(arguments[0], "explore") == 0) {
+        /* Without the failure, the search may be much longer than it was with it. */
+        guard_add_exploration_limits(guard, guard->failure->target, MAX(guard_left_us(guard) / 3, LEAST_US), builder);
+    }
+    g_auto(GStrv) all = g_strv_builder_end(builder);
+    struct job *job = guard_run_base(guard, all, path);
+    g_autofree char *is_cut =
+        job == NULL ? NULL : guard_select(job->output, "SELECT 1 WHERE json_extract(?1, '$.end_reason') = 'time'");
+    enum guard_base_does does = job == NULL || job->status == STATUS_USAGE || is_cut != NULL ? BASE_CANNOT_TELL
+                                : guard_shows_failure(job, guard->failure)                   ? BASE_FAILS_TOO
+                                                                                             : BASE_PASSES;
+    job_free(job);
+    return does;
+}
+
+void guard_follow_up(struct guard *guard)
+{
+    struct guard_failure *failure = guard->failure;
+    const struct guard_target *target = failure->target;
+    g_auto(GStrv) arguments = arguments_of(failure);
+    failure->command = command_line(arguments, target->path, guard->flaws);
+    if (target->part == PART_EXPLORATIONS) {
+        g_file_get_contents(target->path, &failure->scenario, NULL, NULL);
+    } else if (target->part != PART_DRAWN && failure->harm == HARM_VIOLATION && guard->shrinks) {
+        shrink(guard, failure);
+    }
+    failure->scenario = failure->scenario == NULL ? NULL : only_statements(failure->scenario);
+
+    const char *reader = target->part == PART_EXPLORATIONS ? "replay" : target->part == PART_DRAWN ? "explore" : "run";
+    g_auto(GStrv) of_file = g_strsplit(reader, " ", 1);
+    failure->file_command = failure->file == NULL ? NULL : command_line(of_file, failure->file, NULL);
+    g_autofree char *cause_in_file =
+        failure->file != NULL && failure->harm == HARM_VIOLATION ? explain(guard, failure, reader) : NULL;
+    if (guard->base.name == NULL || interrupt_came() != 0) {
+        return;
+    }
+    terminal_progress("trying the failure with the base");
+    failure->base = target->path == NULL ? BASE_CANNOT_TELL : try_base(guard, arguments, target->path);
+    /* The base may draw differently from the same seed, so a scenario with fixed times says more.  A schedule fits only
+     * one version, and the file has the flaws of the command line in it. */
+    if (failure->base != BASE_FAILS_TOO && failure->file != NULL && target->part != PART_EXPLORATIONS &&
+        guard->flaws == NULL) {
+        g_free(failure->cause);
+        failure->cause = g_steal_pointer(&cause_in_file);
+        failure->base = try_base(guard, of_file, failure->file);
+    }
+}

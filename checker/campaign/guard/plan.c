@@ -1,0 +1,174 @@
+#include <string.h>
+
+#include "checker/campaign/guard/guard.h"
+#include "checker/runs/scenario_files.h"
+
+#define LIBRARY "scenarios"
+#define FIRST_STATES 3000
+
+const char *const guard_part_names[] = {"chaos", "conformance", "scenarios", "explorations", "drawn", "compare", NULL};
+
+struct planning {
+    struct guard *guard;
+    bool is_library;
+    GPtrArray *unplanned; /* holds the targets of own protocols whose scenarios have no `explore` lines */
+    bool has_explorations;
+};
+
+void guard_target_free(gpointer at)
+{
+    struct guard_target *target = at;
+    g_free(target->path);
+    g_free(target->protocol);
+    g_free(target);
+}
+
+static struct guard_target *target_new(const struct guard *guard, enum guard_part part, const char *path,
+                                       const struct scenario *scenario)
+{
+    const struct plugin_program *program = scenario->plugins.program;
+    const struct flaws flaws = simulation_flaws(scenario, &(struct simulation_options){0});
+    struct guard_target *target = g_new(struct guard_target, 1);
+    *target = (struct guard_target){.part = part,
+                                    .path = g_strdup(path),
+                                    .protocol = program == NULL ? NULL : g_strdup(program->full_path),
+                                    .removes_flaws = !flaws_are_off(&flaws) || scenario->plugins.mistakes != 0,
+                                    .next_seed = guard->seed,
+                                    .size = part == PART_EXPLORATIONS ? FIRST_STATES : 1};
+    return target;
+}
+
+static void keep_if_wanted(struct guard *guard, struct guard_target *target)
+{
+    if (guard_wants(guard, target->part)) {
+        g_ptr_array_add(guard->targets, target);
+    } else {
+        guard_target_free(target);
+    }
+}
+
+static bool is_in_folder(const char *path, const char *name)
+{
+    g_autofree char *folder = g_path_get_dirname(path);
+    g_autofree char *last = g_path_get_basename(folder);
+    return strcmp(last, name) == 0;
+}
+
+static bool expects_violation(const struct scenario *scenario)
+{
+    for (guint i = 0; i < scenario->expectations->len; i++) {
+        if (g_array_index(scenario->expectations, struct expectation, i).kind == EXPECT_VIOLATED) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static enum guard_part part_of(const char *path, const struct scenario *scenario)
+{
+    g_autofree char *name = g_path_get_basename(path);
+    if (is_in_folder(path, "explore")) {
+        return PART_EXPLORATIONS;
+    }
+    if (scenario->settings.value[SETTING_VISITS] > 0) {
+        return PART_CONFORMANCE;
+    }
+    return scenario->has_chaos || g_str_has_prefix(name, "chaos") ? PART_CHAOS : PART_SCENARIOS;
+}
+
+static void add_scenario(struct planning *planning, const char *path, const struct scenario *scenario)
+{
+    struct guard *guard = planning->guard;
+    struct guard_target *target = target_new(guard, part_of(path, scenario), path, scenario);
+    /* Such a violation may vanish with any change of timing, and that would be no harm. */
+    if (expects_violation(scenario) && !target->removes_flaws) {
+        if (!planning->is_library) {
+            g_ptr_array_add(guard->notes, g_strdup_printf("%s was left out, because it expects a violation", path));
+        }
+        guard_target_free(target);
+        return;
+    }
+    bool is_swept = target->part != PART_EXPLORATIONS;
+    bool has_plan = !explore_plan_is_default(&scenario->explore);
+    bool is_measured = !planning->is_library || is_in_folder(path, "compare") || g_str_has_suffix(path, "/chaos.scn");
+    if (is_swept && is_measured && !target->removes_flaws) {
+        g_ptr_array_add(guard->compared, target_new(guard, PART_COMPARE, path, scenario));
+    }
+    if (is_swept && has_plan) {
+        keep_if_wanted(guard, target_new(guard, PART_EXPLORATIONS, path, scenario));
+    } else if (is_swept && target->protocol != NULL && !target->removes_flaws) {
+        struct guard_target *explored = target_new(guard, PART_EXPLORATIONS, path, scenario);
+        explored->may_be_refused = true;
+        g_ptr_array_add(planning->unplanned, explored);
+    }
+    planning->has_explorations = planning->has_explorations || !is_swept || has_plan;
+    keep_if_wanted(guard, target);
+}
+
+/* A project's folder may hold the failures of earlier calls. */
+static bool is_output(const struct guard *guard, const char *path, const char *named)
+{
+    g_autofree char *folder = g_canonicalize_filename(guard->folder, NULL);
+    g_autofree char *file = g_canonicalize_filename(path, NULL);
+    g_autofree char *whole = g_canonicalize_filename(named, NULL);
+    return strlen(folder) > strlen(whole) && g_str_has_prefix(file, folder) && file[strlen(folder)] == '/';
+}
+
+static bool add_files(struct planning *planning, char *name, GError **error)
+{
+    g_auto(GStrv) files = scenario_files((char *[]){name, NULL}, error);
+    for (char **file = files; files != NULL && *file != NULL; file++) {
+        if (planning->is_library && is_in_folder(*file, "protocols")) {
+            continue; /* The examples of own protocols hardly use protocol/, and each would have to be compiled. */
+        }
+        if (!planning->is_library && is_output(planning->guard, *file, name)) {
+            continue;
+        }
+        struct scenario *scenario = scenario_load(*file, planning->guard->seed, run_vocabulary(), error);
+        struct run_options options = {.flaw_names = planning->guard->flaws};
+        bool ok = scenario != NULL;
+        if (ok) {
+            add_scenario(planning, *file + (g_str_has_prefix(*file, "./") ? 2 : 0), scenario);
+            ok = run_add_own(scenario, &options, error);
+        }
+        scenario_free(scenario);
+        if (!ok) {
+            return false;
+        }
+    }
+    return files != NULL;
+}
+
+/* A sweep of a folder leaves out its explorations. */
+static bool add_named(struct planning *planning, const char *name, GError **error)
+{
+    g_autofree char *whole = g_strdup(name);
+    g_autofree char *explored = g_build_filename(name, "explore", NULL);
+    return add_files(planning, whole, error) && (!(planning->is_library || g_file_test(explored, G_FILE_TEST_IS_DIR)) ||
+                                                 add_files(planning, explored, error));
+}
+
+bool guard_plan(struct guard *guard, char **names, GError **error)
+{
+    g_autoptr(GPtrArray) unplanned = g_ptr_array_new_with_free_func(guard_target_free);
+    struct planning planning = {.guard = guard, .is_library = *names == NULL, .unplanned = unplanned};
+    bool ok = !planning.is_library || add_named(&planning, LIBRARY, error);
+    for (char **name = names; ok && *name != NULL; name++) {
+        ok = add_named(&planning, *name, error);
+    }
+    /* Whoever has written explorations has chosen what to explore.  A lease, for one, holds only in a timed run. */
+    while (!planning.has_explorations && unplanned->len > 0) {
+        keep_if_wanted(guard, g_ptr_array_steal_index(unplanned, 0));
+    }
+    if (planning.is_library) {
+        /* A harmless change can make an exploration impossible that starts with given moves. */
+        for (guint i = 0; i < guard->targets->len; i++) {
+            struct guard_target *target = guard->targets->pdata[i];
+            target->may_be_refused = target->part == PART_EXPLORATIONS;
+        }
+        struct guard_target *drawn = g_new(struct guard_target, 1);
+        *drawn = (struct guard_target){.part = PART_DRAWN, .next_seed = guard->seed, .size = 1};
+        keep_if_wanted(guard, drawn);
+    }
+    return ok;
+}

@@ -1,0 +1,69 @@
+/* class.h -- The students of a class, from what they handed in to their grades.
+ *
+ *   class_read.c     finds the students and keeps their sources in memory
+ *   class_choose.c   decides which lab and which files are a student's work
+ *   class_print.c    the grades as text, CSV, JSON, JUnit and for Gradescope
+ *   class_out.c      the folder of --out
+ */
+#ifndef CHECKER_LABS_GRADING_CLASS_H
+#define CHECKER_LABS_GRADING_CLASS_H
+
+#include "checker/labs/grading/grade.h"
+#include "checker/labs/grading/submission.h"
+
+struct handed_file {
+    char *path;       /* among the student's files, where an archive counts as a folder */
+    const char *name; /* the last part of it */
+    GBytes *octets;
+};
+
+struct student {
+    char *name;       /* UTF-8 */
+    bool is_exported; /* Moodle or Canvas made the name */
+    bool is_late;     /* Canvas says so */
+    GPtrArray *files; /* struct handed_file */
+    GPtrArray *notes; /* sentences for the lecturer and the student */
+    bool is_refused;  /* not all could be looked at; a note says why */
+    unsigned entries, unread;
+    uint64_t unpacked_octets, kept_octets;
+
+    const struct lab *lab; /* NULL: there is nothing to check */
+    bool is_in_python;
+    GHashTable *chosen;            /* from paths in the folder that is checked to struct handed_file */
+    struct submission *submission; /* NULL: not checked */
+};
+
+/* The students (struct student) in the folder or archive, in the order of their names; NULL with an error if there are none.  For Gradescope, all of
+ * it is one student's. */
+GPtrArray *class_read(const GPtrArray *labs, const char *path, const struct grading *grading, GError **error);
+
+void student_note(struct student *student, const char *format, ...) G_GNUC_PRINTF(2, 3);
+
+/* Sets the students' `lab` and `chosen`.  A note tells of each choice among files that differ, and why there is nothing to check. */
+void class_choose(GPtrArray *students, const GPtrArray *labs, const struct lab *wanted);
+
+/* Writes the chosen files into the folder, which is made; false with an error. */
+bool student_copy(const struct student *student, const char *folder, GError **error);
+
+bool student_is_graded(const struct student *student);
+
+/* What the student is told, in a new string. */
+GString *student_text(const struct student *student);
+
+void class_print(const GPtrArray *students, const struct grading *grading);
+
+/* The labs (const struct lab *) that the class is graded by, in the order of their numbers. */
+GArray *class_labs(const GPtrArray *students, const struct grading *grading);
+
+/* In a new string. */
+char *class_csv(const GPtrArray *students, const struct grading *grading);
+
+/* Makes the folder of --out.  False with an error if one of the files that the grades may need cannot be written there. */
+bool class_out_check(const GPtrArray *students, const struct grading *grading, GError **error);
+
+/* Writes them, and removes what is left of an earlier grading. */
+bool class_out_write(const GPtrArray *students, const struct grading *grading, GError **error);
+
+#define CLASS_TABLE "grades.csv"
+
+#endif

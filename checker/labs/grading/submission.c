@@ -1,0 +1,344 @@
+#include "checker/labs/grading/submission.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <glib/gstdio.h>
+
+#include "checker/labs/lab.h"
+#include "checker/labs/sandbox/interpreter.h"
+#include "checker/labs/sandbox/runner.h"
+#include "protocol/base/ensure.h"
+#include "sim/host/installed.h"
+#include "sim/text/json.h"
+#include "sim/words/folder.h"
+
+#define TRIAL_MS 60000
+#define PAGES "pages"
+
+/* A judge also checks the histories, which can cost several times as much as running them. */
+#define JUDGE_SECONDS(of_runners) (4 * (of_runners) + 30)
+
+struct checking {
+    char *folder; /* holds the work folders, and a cache for the labs' own programs that only judges can reach */
+    struct grading_state start, start_in_python;
+    uint64_t first_seed;
+};
+
+static void free_test(gpointer at)
+{
+    struct submission_test *test = at;
+    g_free(test->name);
+    g_free(test->title);
+    g_free(test->why);
+    g_free(test->page);
+    g_free(test);
+}
+
+struct submission *submission_new(const char *name)
+{
+    struct submission *submission = g_new0(struct submission, 1);
+    submission->name = g_strdup(name);
+    submission->tests = g_ptr_array_new_with_free_func(free_test);
+    return submission;
+}
+
+void submission_free(struct submission *submission)
+{
+    g_ptr_array_free(submission->tests, TRUE);
+    g_free(submission->name);
+    g_free(submission->text);
+    g_free(submission);
+}
+
+/* ---- work folders ---- */
+
+static bool fail_at(const char *path, GError **error)
+{
+    g_set_error(error, USAGE_ERROR, 0, "%s: %s", path, g_strerror(errno));
+    return false;
+}
+
+static bool resolve(const char *path, char *real, GError **error)
+{
+    return realpath(path, real) != NULL || fail_at(path, error);
+}
+
+static bool make_work_folder(const struct checking *checking, struct grading_state *state, GError **error)
+{
+    static const char *const names[] = {GRADING_OBJECTS, GRADING_TEMPORARY, GRADING_SCRATCH, PAGES};
+    g_autofree char *work = g_build_filename(checking->folder, "XXXXXX", NULL);
+    bool ok = (g_mkdtemp(work) != NULL || fail_at(work, error)) && resolve(work, state->work, error);
+    for (size_t i = 0; ok && i < G_N_ELEMENTS(names); i++) {
+        g_autofree char *path = g_build_filename(work, names[i], NULL);
+        ok = g_mkdir(path, 0700) == 0 || fail_at(path, error);
+    }
+    return ok;
+}
+
+/* ---- choosing the confinement ---- */
+
+static bool does_work(const struct grading_state *start, bool needs_compiler)
+{
+    g_autofree struct grading_state *state = g_memdup2(start, sizeof *start);
+    g_autofree struct runner *runner = g_new(struct runner, 1);
+    state->limit_ms = TRIAL_MS;
+    g_snprintf(state->submission, sizeof state->submission, "%s/" GRADING_OBJECTS, start->work);
+    runner_start(runner, state, (const char *const[]){"try", NULL}, (const char *const[]){NULL}, true);
+    bool works = transcript_take_number(&runner->reader, 1) == 1 || (!needs_compiler && !runner->reader.failed);
+    runner_stop(runner);
+    return works;
+}
+
+/* All compilers give the same runs, so the system's is better than a weaker confinement. */
+static bool does_work_somehow(struct grading_state *state)
+{
+    state->ignores_cc = false;
+    if (does_work(state, true)) {
+        return true;
+    }
+    state->ignores_cc = g_getenv("CC") != NULL && state->confinement != CONFINED_BY_LIMITS;
+    return state->ignores_cc && does_work(state, true);
+}
+
+static void choose_for_c(struct grading_state *state)
+{
+    while (!does_work_somehow(state)) {
+        if (state->confinement == CONFINED_BY_LIMITS) {
+            g_strlcpy(state->fault, "no C compiler works here; install gcc and libc6-dev, or name one with CC=NAME",
+                      sizeof state->fault);
+            return;
+        }
+        state->confinement++;
+    }
+}
+
+/* No confinement is given up for the sake of an interpreter. */
+static void choose_for_python(struct grading_state *state)
+{
+    while (state->confinement != CONFINED_BY_LIMITS && !does_work(state, false)) {
+        state->confinement++;
+    }
+    interpreter_choose(state);
+}
+
+static void choose_confinements(struct checking *checking, struct checking_seconds seconds)
+{
+    struct grading_state *state = &checking->start;
+    g_autofree char *bubblewrap = g_find_program_in_path("bwrap");
+    bool has_bubblewrap = bubblewrap != NULL && resolve(bubblewrap, state->bubblewrap, NULL);
+    state->confinement = has_bubblewrap ? CONFINED_BY_BUBBLEWRAP : CONFINED_BY_LANDLOCK;
+    if (!g_file_test("/proc/self/stat", G_FILE_TEST_EXISTS)) {
+        g_strlcpy(state->fault, "CPU time cannot be counted without /proc; mount it", sizeof state->fault);
+    }
+    checking->start_in_python = *state;
+    if (seconds.c > 0) {
+        choose_for_c(state);
+    }
+    if (seconds.python > 0) {
+        choose_for_python(&checking->start_in_python);
+    }
+    state->limit_ms = seconds.c * 1000;
+    checking->start_in_python.limit_ms = seconds.python * 1000;
+    state->work[0] = checking->start_in_python.work[0] = '\0';
+}
+
+struct checking *checking_open(struct checking_seconds seconds, uint64_t first_seed, GError **error)
+{
+    char *folder = g_dir_make_tmp("zksim-XXXXXX", error);
+    if (folder == NULL) {
+        return NULL;
+    }
+    struct checking *checking = g_new0(struct checking, 1);
+    checking->folder = g_canonicalize_filename(folder, NULL);
+    checking->first_seed = first_seed;
+    g_free(folder);
+    if (!make_work_folder(checking, &checking->start, error)) {
+        checking_close(checking);
+        return NULL;
+    }
+    choose_confinements(checking, seconds);
+    return checking;
+}
+
+/* A judge has its state mapped, and looks at `stopped` whenever it waits for a runner. */
+void checking_stop(const struct checking *checking)
+{
+    static const char why[] = "is stopped, because the grading was interrupted";
+    g_autoptr(GDir) folder = g_dir_open(checking->folder, 0, NULL);
+    for (const char *name; folder != NULL && (name = g_dir_read_name(folder)) != NULL;) {
+        g_autofree char *path = g_build_filename(checking->folder, name, GRADING_STATE, NULL);
+        int file = open(path, O_WRONLY | O_CLOEXEC);
+        if (file >= 0) {
+            (void)!pwrite(file, why, sizeof why, offsetof(struct grading_state, stopped));
+            close(file);
+        }
+    }
+}
+
+void checking_close(struct checking *checking)
+{
+    folder_remove(checking->folder);
+    g_free(checking->folder);
+    g_free(checking);
+}
+
+#define WITHOUT_SANDBOX                                                                                                \
+    "Submissions run with limits, but without a sandbox: bubblewrap is missing or may not work here."
+
+const char *checking_describe(const struct checking *checking)
+{
+    static const char *const lines[] = {
+        [CONFINED_BY_BUBBLEWRAP] = "Each submission runs in a sandbox (bubblewrap).\n",
+        [CONFINED_BY_LANDLOCK] = WITHOUT_SANDBOX "  Landlock keeps them from other files.\n",
+        [CONFINED_BY_LIMITS] = WITHOUT_SANDBOX "  They can read your files.\n",
+    };
+    return lines[MAX(checking->start.confinement, checking->start_in_python.confinement)];
+}
+
+/* ---- the judge's answer ---- */
+
+static struct submission_test *add_test(struct submission *submission, const struct lab_test *of, int points,
+                                        const char *why)
+{
+    struct submission_test *test = g_new(struct submission_test, 1);
+    *test = (struct submission_test){.name = g_strdup(of->name),
+                                     .title = g_strdup(of->title),
+                                     .why = g_strdup(why),
+                                     .points = points,
+                                     .most = (int)of->points};
+    g_ptr_array_add(submission->tests, test);
+    submission->points += points;
+    submission->most += test->most;
+    return test;
+}
+
+static bool read_answer(struct submission *submission, const struct lab *lab, const char *json, const char *work)
+{
+    sqlite3_stmt *rows = json_query(json, "SELECT json_extract(value, '$.points'), json_extract(value, '$.why'), "
+                                          "json_extract(?1, '$.page') FROM json_each(?1, '$.tests')");
+    for (guint i = 0; i < lab->tests->len && sqlite3_step(rows) == SQLITE_ROW; i++) {
+        g_autofree char *page = g_strdup_printf("%s/" PAGES "/%u.html", work, i + 1);
+        struct submission_test *test =
+            add_test(submission, g_ptr_array_index(lab->tests, i), sqlite3_column_int(rows, 0),
+                     (const char *)sqlite3_column_text(rows, 1));
+        g_file_get_contents(page, &test->page, NULL, NULL);
+        submission->text = i == 0 ? g_strdup((const char *)sqlite3_column_text(rows, 2)) : submission->text;
+    }
+    json_query_end(rows);
+    return submission->text != NULL;
+}
+
+static void give_nothing(struct submission *submission, const struct lab *lab, const char *why)
+{
+    for (guint i = 0; i < lab->tests->len; i++) {
+        add_test(submission, g_ptr_array_index(lab->tests, i), 0, why);
+    }
+    g_autofree char *number = lab->number == 0 ? g_strdup("Lab: ") : g_strdup_printf("Lab %d: ", submission->lab);
+    submission->text = g_strdup_printf("%s%s\n\n   0 of %d points\n\n%s\n", number, lab->title, submission->most, why);
+}
+
+static void leave_ungraded(struct submission *submission, const char *why)
+{
+    submission->text = g_strdup_printf("It could not be graded: %s%s", why, g_str_has_suffix(why, "\n") ? "" : "\n");
+}
+
+/* A judge without an answer has met its own limits, which only the student's nodes can drive it to, or has a fault. */
+static void explain_silence(struct submission *submission, const struct lab *lab, int status, const char *said)
+{
+    bool has_no_memory = WIFEXITED(status) && WEXITSTATUS(status) == STATUS_MACHINE &&
+                         (strstr(said, ENSURE_MEMORY) != NULL || strstr(said, "failed to allocate") != NULL);
+    if (has_no_memory && confine_lacks_memory()) {
+        leave_ungraded(submission, "its judge is out of memory: " CONFINE_LACKS_MEMORY);
+    } else if (has_no_memory) {
+        give_nothing(submission, lab,
+                     "Its nodes do so much that their history needs more than the " G_STRINGIFY(
+                         CONFINE_MEMORY_GIB) " GiB of memory that a submission may use.");
+    } else if (WIFSIGNALED(status) && WTERMSIG(status) == SIGXCPU) {
+        give_nothing(submission, lab,
+                     "Its nodes do so much that checking their history needs more CPU time than a submission may use.");
+    } else {
+        leave_ungraded(submission, *said != '\0'         ? said
+                                   : WIFSIGNALED(status) ? strsignal(WTERMSIG(status))
+                                                         : "its judge gave no answer");
+    }
+}
+
+/* ---- the judge ---- */
+
+static void limit_judge(gpointer state)
+{
+    confine_limit(JUDGE_SECONDS(((const struct grading_state *)state)->limit_ms / 1000));
+}
+
+static char **command_of_judge(const struct checking *checking, const struct grading_state *state)
+{
+    g_autoptr(GStrvBuilder) words = g_strv_builder_new();
+    g_autofree char *program = installed_program();
+    g_autofree char *pages = g_build_filename(state->work, PAGES, NULL);
+    g_autofree char *page = g_build_filename(pages, "first.html", NULL);
+    g_autofree char *seed = g_strdup_printf("--seed=%" G_GUINT64_FORMAT, checking->first_seed);
+    g_strv_builder_add_many(words, program, "lab", "check", "--lab", state->lab, "--format", "json", "--report", page,
+                            "--pages", pages, checking->first_seed == 0 ? NULL : seed, NULL);
+    return g_strv_builder_end(words);
+}
+
+static char **environment_of_judge(const struct checking *checking, const struct grading_state *state)
+{
+    g_autofree char *temporary = g_build_filename(state->work, GRADING_TEMPORARY, NULL);
+    char **environment = g_environ_setenv(confine_environment(), GRADING_VARIABLE, state->work, TRUE);
+    environment = state->ignores_cc ? g_environ_unsetenv(environment, "CC") : environment;
+    environment = g_environ_setenv(environment, "TMPDIR", temporary, TRUE);
+    return g_environ_setenv(environment, "XDG_CACHE_HOME", checking->folder, TRUE);
+}
+
+static bool run_judge(struct submission *submission, const struct checking *checking, const struct lab *lab,
+                      struct grading_state *state, GError **error)
+{
+    g_auto(GStrv) words = command_of_judge(checking, state);
+    g_auto(GStrv) environment = environment_of_judge(checking, state);
+    g_autofree char *file = g_build_filename(state->work, GRADING_STATE, NULL);
+    g_autofree char *answer = NULL;
+    g_autofree char *said = NULL;
+    g_autofree char *octets = NULL;
+    gsize size = 0;
+    int status = 0;
+    if (!g_file_set_contents_full(file, (const char *)state, sizeof *state, G_FILE_SET_CONTENTS_NONE, 0600, error) ||
+        !g_spawn_sync(state->submission, words, environment, G_SPAWN_DEFAULT, limit_judge, state, &answer, &said,
+                      &status, error) ||
+        !g_file_get_contents(file, &octets, &size, error)) {
+        return false;
+    }
+    memcpy(state, octets, MIN(size, sizeof *state));
+    submission->differs_alone = state->differs_alone;
+    if (state->fault[0] != '\0') {
+        leave_ungraded(submission, state->fault);
+    } else if (!WIFEXITED(status) || WEXITSTATUS(status) > STATUS_BROKEN ||
+               !read_answer(submission, lab, answer, state->work)) {
+        explain_silence(submission, lab, status, said);
+    }
+    return true;
+}
+
+void submission_check(struct submission *submission, const struct checking *checking, const struct lab *lab,
+                      const char *folder)
+{
+    g_autofree struct grading_state *state =
+        g_memdup2(submission->is_in_python ? &checking->start_in_python : &checking->start, sizeof checking->start);
+    g_autoptr(GError) error = NULL;
+    submission->lab = (int)lab->number;
+    if (state->fault[0] != '\0') {
+        leave_ungraded(submission, state->fault);
+    } else if (!resolve(lab->folder, state->lab, &error) || !resolve(folder, state->submission, &error) ||
+               !make_work_folder(checking, state, &error) || !run_judge(submission, checking, lab, state, &error)) {
+        leave_ungraded(submission, error->message);
+    }
+    if (state->work[0] != '\0') {
+        folder_remove(state->work);
+    }
+}

@@ -1,0 +1,48 @@
+/* confine.h -- Starts zksim in a process that sees only the system's programs and the files that it is given.
+ *
+ * With bubblewrap nothing else exists for it.  With Landlock it can open nothing else.  With neither it only has limits.
+ */
+#ifndef CHECKER_LABS_SANDBOX_CONFINE_H
+#define CHECKER_LABS_SANDBOX_CONFINE_H
+
+#include <glib.h>
+#include <stdbool.h>
+
+#include "checker/labs/sandbox/grading_state.h"
+
+#define CONFINE_MEMORY_GIB 4
+
+struct confined_process {
+    const char *const *arguments; /* of zksim */
+    const char *const *readable;  /* files and folders besides the submission; NULL after the last */
+    bool compiles;                /* it gets a folder to write in */
+    int channel;                  /* becomes its standard input, output and error */
+};
+
+/* It runs in the submission's folder, leads a session, and dies with the caller.  The caller reaps it. */
+bool confine_start(const struct grading_state *state, const struct confined_process *process, GPid *pid,
+                   GError **error);
+
+/* The two halves of confine_start(), for a caller that starts the process itself. */
+struct confined_command {
+    char **words, **environment;
+    const struct grading_state *state;
+    char **readable;
+    char *program, *scratch;
+    bool compiles;
+};
+struct confined_command *confine_prepare(const struct grading_state *state, const struct confined_process *process);
+void confine_enter(void *command); /* between fork and exec */
+
+/* Limits this process and its children.  It is safe between fork and exec. */
+void confine_limit(uint64_t cpu_seconds);
+
+/* Whether the user's own limit is below CONFINE_MEMORY_GIB.  Running out of memory is then no fault of the student's. */
+bool confine_lacks_memory(void);
+#define CONFINE_LACKS_MEMORY "'ulimit -v' allows less than " G_STRINGIFY(CONFINE_MEMORY_GIB) " GiB; raise it"
+
+/* Returns what zksim and the compiler need of this process's environment.  Search paths keep only absolute folders,
+ * because the current folder will be a student's. */
+char **confine_environment(void);
+
+#endif

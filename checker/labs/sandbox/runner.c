@@ -1,0 +1,317 @@
+#include "checker/labs/sandbox/runner.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "sim/cmd/cli/command.h"
+
+#define LOOK_MS 500
+#define IDLE_LOOKS 3
+#define STATUS_OF_SIGNAL 128
+
+/* ---- its processes ---- */
+
+struct process {
+    int pid, parent;
+    char state;
+    uint64_t ticks; /* of CPU time, with that of the children that it has reaped */
+};
+
+/* The name in parentheses may hold anything. */
+static bool read_process(const char *pid, struct process *process)
+{
+    g_autofree char *path = g_build_filename("/proc", pid, "stat", NULL);
+    g_autofree char *text = NULL;
+    if (!g_ascii_isdigit(pid[0]) || !g_file_get_contents(path, &text, NULL, NULL) || strrchr(text, ')') == NULL) {
+        return false;
+    }
+    enum { STATE = 1, PARENT = 2, FIRST_TIME = 12, AFTER_TIMES = 16 };
+    g_auto(GStrv) fields = g_strsplit_set(strrchr(text, ')'), " ", AFTER_TIMES + 1);
+    if (g_strv_length(fields) < AFTER_TIMES) {
+        return false;
+    }
+    *process = (struct process){.pid = (int)g_ascii_strtoll(pid, NULL, 10),
+                                .parent = (int)g_ascii_strtoll(fields[PARENT], NULL, 10),
+                                .state = fields[STATE][0]};
+    for (int i = FIRST_TIME; i < AFTER_TIMES; i++) {
+        process->ticks += g_ascii_strtoull(fields[i], NULL, 10);
+    }
+    return true;
+}
+
+/* Returns that process and its descendants, each after its parent. */
+static GArray *find_family(int first)
+{
+    g_autoptr(GArray) others = g_array_new(FALSE, FALSE, sizeof(struct process));
+    GArray *family = g_array_new(FALSE, FALSE, sizeof(struct process));
+    g_autoptr(GDir) folder = g_dir_open("/proc", 0, NULL);
+    for (const char *name; folder != NULL && (name = g_dir_read_name(folder)) != NULL;) {
+        struct process process;
+        if (read_process(name, &process)) {
+            g_array_append_val(process.pid == first ? family : others, process);
+        }
+    }
+    for (guint i = 0; i < family->len; i++) {
+        for (guint k = others->len; k-- > 0;) {
+            if (g_array_index(others, struct process, k).parent == g_array_index(family, struct process, i).pid) {
+                g_array_append_val(family, g_array_index(others, struct process, k));
+                g_array_remove_index_fast(others, k);
+            }
+        }
+    }
+    return family;
+}
+
+/* `ms` is what the runner has used since its start. */
+static void charge(struct runner *runner, uint64_t ms)
+{
+    runner->state->used_ms += ms - MIN(ms, runner->counted_ms);
+    runner->counted_ms = MAX(ms, runner->counted_ms);
+}
+
+/* Charges the submission for the CPU time since the last count.  Returns whether any process works or wants to. */
+static bool count_time(struct runner *runner, const GArray *family)
+{
+    uint64_t ticks = 0;
+    bool is_working = false;
+    for (guint i = 0; i < family->len; i++) {
+        const struct process *process = &g_array_index(family, struct process, i);
+        ticks += process->ticks;
+        is_working = is_working || (process->state != 'S' && process->state != 'Z');
+    }
+    uint64_t ms = ticks * 1000 / (uint64_t)sysconf(_SC_CLK_TCK);
+    is_working = is_working || ms > runner->counted_ms;
+    charge(runner, ms);
+    return is_working;
+}
+
+void runner_stop_for_time(struct grading_state *state)
+{
+    g_snprintf(state->stopped, sizeof state->stopped,
+               "is stopped, because the submission has used up its %" G_GUINT64_FORMAT " s of CPU time",
+               state->limit_ms / 1000);
+}
+
+void runner_stop_for_sleep(struct grading_state *state)
+{
+    g_strlcpy(state->stopped, "is stopped, because the submission waits for something that never comes",
+              sizeof state->stopped);
+}
+
+static void look(struct runner *runner)
+{
+    struct grading_state *state = runner->state;
+    g_autoptr(GArray) family = find_family(runner->pid);
+    runner->idle_looks = count_time(runner, family) ? 0 : runner->idle_looks + 1;
+    runner->looked_at_us = g_get_monotonic_time();
+    if (state->used_ms > state->limit_ms) {
+        runner_stop_for_time(state);
+    } else if (runner->idle_looks > IDLE_LOOKS) {
+        runner_stop_for_sleep(state);
+    }
+}
+
+uint64_t runner_ms_of_reaped_children(void)
+{
+    struct rusage usage;
+    getrusage(RUSAGE_CHILDREN, &usage);
+    return (uint64_t)((usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) * 1000 +
+                      (usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1000);
+}
+
+/* Returns the status of the first process.  Orphans become children of this process (runner_start()).  Their time is
+ * known only when they are reaped, and that of processes which die with their sandbox only before. */
+static int end_family(struct runner *runner)
+{
+    int status = 0;
+    g_autoptr(GArray) family = find_family(runner->pid);
+    count_time(runner, family);
+    uint64_t before = runner_ms_of_reaped_children();
+    kill(-runner->pid, SIGKILL);
+    while (waitpid(runner->pid, &status, 0) < 0 && errno == EINTR) {
+    }
+    while (waitpid(-runner->pid, NULL, 0) > 0 || errno == EINTR) {
+    }
+    charge(runner, runner_ms_of_reaped_children() - before);
+    close(runner->channel);
+    runner->pid = 0;
+    return status;
+}
+
+void runner_stop(struct runner *runner)
+{
+    if (runner->pid != 0) {
+        end_family(runner);
+    }
+}
+
+/* ---- the channel ---- */
+
+/* Returns false if the submission is stopped. */
+static bool await(struct runner *runner, short events)
+{
+    bool is_ready = false;
+    while (!is_ready && runner->state->stopped[0] == '\0') {
+        is_ready = poll(&(struct pollfd){runner->channel, events, 0}, 1, LOOK_MS) > 0;
+        runner->idle_looks = is_ready ? 0 : runner->idle_looks;
+        if (g_get_monotonic_time() - runner->looked_at_us >= LOOK_MS * INT64_C(1000)) {
+            look(runner);
+        }
+    }
+    return runner->state->stopped[0] == '\0';
+}
+
+static size_t receive(void *self, uint8_t *buffer, size_t room)
+{
+    struct runner *runner = self;
+    while (runner->pid != 0 && await(runner, POLLIN)) {
+        ssize_t size = recv(runner->channel, buffer, room, MSG_DONTWAIT);
+        if (size >= 0 || (errno != EINTR && errno != EAGAIN)) {
+            runner->has_closed = size <= 0;
+            return (size_t)MAX(size, 0);
+        }
+    }
+    return 0;
+}
+
+void runner_send(struct runner *runner, const GString *octets)
+{
+    for (size_t sent = 0; sent < octets->len && !runner->reader.failed;) {
+        if (!await(runner, POLLOUT)) {
+            runner->reader.failed = true;
+            return;
+        }
+        ssize_t size = send(runner->channel, octets->str + sent, octets->len - sent, MSG_DONTWAIT | MSG_NOSIGNAL);
+        runner->has_closed = size < 0 && errno != EINTR && errno != EAGAIN;
+        runner->reader.failed = runner->has_closed;
+        sent += (size_t)MAX(size, 0);
+    }
+}
+
+/* ---- beginning and end ---- */
+
+void runner_blame_machine(struct grading_state *state, const char *what, const char *detail)
+{
+    g_snprintf(state->fault, sizeof state->fault, "%s: %.*s", what, (int)strcspn(detail, "\n"), detail);
+    g_strlcpy(state->stopped, "is stopped, because the machine has failed", sizeof state->stopped);
+}
+
+/* Whatever comes before RUNNER_READY is a complaint of bubblewrap or of the loader. */
+static void await_ready(struct runner *runner)
+{
+    uint8_t said[GRADING_TEXT_OCTETS] = {0};
+    runner->reader.failed = receive(runner, said, 1) != 1 || said[0] != RUNNER_READY;
+    if (runner->reader.failed && runner->state->stopped[0] == '\0') {
+        for (size_t at = 1, size = 1; size > 0 && at < sizeof said - 1; at += size) {
+            size = receive(runner, said + at, sizeof said - 1 - at);
+        }
+        runner_blame_machine(runner->state, "the confined process does not start",
+                             said[0] == 0 ? "it gives no reason" : (char *)said);
+    }
+}
+
+char **runner_arguments(const struct grading_state *state, const char *const *task)
+{
+    g_autoptr(GStrvBuilder) builder = g_strv_builder_new();
+    g_strv_builder_add_many(builder, RUNNER_OPTION, state->confinement == CONFINED_BY_LIMITS ? "lax" : "strict", NULL);
+    for (; *task != NULL; task++) {
+        g_strv_builder_add(builder, *task);
+    }
+    return g_strv_builder_end(builder);
+}
+
+void runner_start(struct runner *runner, struct grading_state *state, const char *const *arguments,
+                  const char *const *readable, bool compiles)
+{
+    *runner = (struct runner){.state = state,
+                              .reader = {.fill = receive, .source = runner, .failed = true},
+                              .looked_at_us = g_get_monotonic_time()};
+    int ends[2];
+    if (state->used_ms > state->limit_ms) {
+        runner_stop_for_time(state);
+    }
+    if (state->stopped[0] != '\0') {
+        return;
+    }
+    if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
+        runner_blame_machine(runner->state, "there is no socket", g_strerror(errno));
+        return;
+    }
+    g_auto(GStrv) words = runner_arguments(state, arguments);
+    g_autoptr(GError) error = NULL;
+    const struct confined_process process = {(const char *const *)words, readable, compiles, ends[1]};
+    prctl(PR_SET_CHILD_SUBREAPER, 1);
+    bool has_started = confine_start(state, &process, &runner->pid, &error);
+    close(ends[1]);
+    runner->channel = ends[0];
+    if (has_started) {
+        await_ready(runner);
+    } else {
+        close(ends[0]);
+        runner->pid = 0;
+        runner_blame_machine(runner->state, "the confined process does not start", error->message);
+    }
+}
+
+/* Its channel closes a moment before it has ended.  A process that has only closed the channel goes on, and is stopped
+ * in the usual ways. */
+static bool await_end(struct runner *runner)
+{
+    while (runner->state->stopped[0] == '\0') {
+        siginfo_t ended = {0};
+        if (waitid(P_PID, (id_t)runner->pid, &ended, WEXITED | WNOHANG | WNOWAIT) != 0 || ended.si_pid != 0) {
+            return true;
+        }
+        g_usleep(1000);
+        if (g_get_monotonic_time() - runner->looked_at_us >= LOOK_MS * INT64_C(1000)) {
+            look(runner);
+        }
+    }
+    return false;
+}
+
+static void explain_end(struct runner *runner, int status)
+{
+    int code = WIFEXITED(status) ? WEXITSTATUS(status) : STATUS_OF_SIGNAL + WTERMSIG(status);
+    if (code == STATUS_OF_SIGNAL + SIGXCPU) {
+        runner_stop_for_time(runner->state);
+    } else if (code == STATUS_OF_SIGNAL + SIGKILL) {
+        runner_blame_machine(runner->state, "its process was killed", "perhaps the machine is short of memory");
+    } else if (code == STATUS_MACHINE && confine_lacks_memory()) {
+        runner_blame_machine(runner->state, "its process is out of memory", CONFINE_LACKS_MEMORY);
+    } else if (code == STATUS_MACHINE) {
+        g_snprintf(runner->why, sizeof runner->why, "needs more than the %d GiB of memory that a submission may use",
+                   CONFINE_MEMORY_GIB);
+    } else if (code > STATUS_OF_SIGNAL) {
+        g_snprintf(runner->why, sizeof runner->why, "crashes the process that simulates it (%s)",
+                   strsignal(code - STATUS_OF_SIGNAL));
+    } else {
+        g_snprintf(runner->why, sizeof runner->why, "ends the process that simulates it (status %d)", code);
+    }
+}
+
+const char *runner_explain(struct runner *runner)
+{
+    if (runner->pid != 0 && runner->has_closed && await_end(runner)) {
+        explain_end(runner, end_family(runner));
+    }
+    runner_stop(runner);
+    return runner->state->stopped[0] != '\0' ? runner->state->stopped
+           : runner->why[0] != '\0'          ? runner->why
+                                    : "garbles what its process tells the grader; it may write outside its memory";
+}
+
+char *runner_name_object(const char *source, bool is_sanitized, bool has_libraries)
+{
+    g_autofree char *full = g_canonicalize_filename(source, NULL);
+    g_autofree char *digest = g_compute_checksum_for_string(G_CHECKSUM_SHA256, full, -1);
+    return g_strdup_printf("%.24s%s%s.so", digest, is_sanitized ? "-sanitized" : "", has_libraries ? "-linked" : "");
+}

@@ -1,0 +1,15 @@
+/* system_calls.h -- Leaves a process only the system calls that a simulation needs (seccomp).
+ *
+ * It can then read files, use memory and its open descriptors, and exit.  It cannot write to a file, sleep, open a
+ * socket, start a process or a thread, or signal another.  Such a call fails with EPERM.
+ */
+#ifndef CHECKER_LABS_SANDBOX_SYSTEM_CALLS_H
+#define CHECKER_LABS_SANDBOX_SYSTEM_CALLS_H
+
+#include <stdbool.h>
+
+/* Returns false if the kernel does not offer that.  With `may_execute`, the process can also become another program, for
+ * which the same holds. */
+bool system_calls_restrict(bool may_execute);
+
+#endif

@@ -1,0 +1,157 @@
+/* What a student is told of a run that failed: the rule, the few messages that led there, and what he may have forgotten. */
+#include <string.h>
+
+#include "checker/expect/trees.h"
+#include "checker/guarantee.h"
+#include "checker/labs/lab.h"
+#include "plots/diagram/diagram.h"
+#include "plots/page/page.h"
+#include "sim/plugin/contain.h"
+#include "sim/world/fault.h"
+
+#define WIDTH 100
+#define END_ROWS 12U
+
+static void add_names(GString *out, const char *what, const struct program_names *names, uint64_t used,
+                      const char *never)
+{
+    for (uint32_t i = 0; i < names->count; i++) {
+        if ((used >> i & 1U) == 0) {
+            g_string_append_printf(out, "  The %s '%s' was never %s.\n", what, names->items[i], never);
+        }
+    }
+}
+
+static uint64_t messages_sent(const struct program_names *names, const struct record *record)
+{
+    uint64_t sent = 0;
+    for (guint i = 0; i < record->messages->len; i++) {
+        int kind =
+            program_find(names, diagram_name_message(record, &g_array_index(record->messages, struct message_row, i)));
+        sent |= kind < 0 ? 0 : UINT64_C(1) << kind;
+    }
+    return sent;
+}
+
+static bool had_written(const struct record *record, const struct fault_row *restart)
+{
+    for (guint i = 0; i < record->disks->len; i++) {
+        const struct disk_row *row = &g_array_index(record->disks, struct disk_row, i);
+        if (row->node == restart->node && row->seq < restart->seq) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The first node that came back and remembered nothing, where the protocol has files to remember by. */
+static void add_forgetful(GString *out, const struct plugin_program *program, const struct record *record)
+{
+    for (guint i = 0; i < record->faults->len && program->files.count > 0; i++) {
+        const struct fault_row *row = &g_array_index(record->faults, struct fault_row, i);
+        if (row->kind == FAULT_RESTART && row->node >= 0 && !had_written(record, row)) {
+            struct bytes name =
+                record_octets(record, g_array_index(record->nodes, struct node_row, (guint)row->node).name);
+            g_string_append_printf(out, "  %.*s started again at %.3f s without any file: it remembered nothing.\n",
+                                   name.length, (const char *)name.data, (double)row->time_ns / 1e9);
+            return;
+        }
+    }
+}
+
+static void add_remarks(GString *out, const struct plugin_program *program, const struct record *record)
+{
+    gsize before = out->len;
+    add_names(out, "timer", &program->timers, plugin_take_armed(), "armed");
+    add_names(out, "message", &program->messages, messages_sent(&program->messages, record), "sent");
+    add_forgetful(out, program, record);
+    if (out->len > before) {
+        g_string_insert(out, (gssize)before, "\nIn this run:\n");
+    }
+}
+
+static void add_violation(GString *out, const struct record *record, const struct verdict_row *violation)
+{
+    struct bytes name = record_octets(record, violation->guarantee);
+    struct bytes explanation = record_octets(record, violation->explanation);
+    g_string_append_printf(out, "%.*s is violated:\n  %.*s\n\n", name.length, (const char *)name.data,
+                           explanation.length, (const char *)explanation.data);
+    struct diagram *slide = slide_new(record, violation);
+    g_clear_pointer(&slide->title, g_free); /* it says the same */
+    diagram_text(slide, WIDTH, out);
+    diagram_free(slide);
+}
+
+/* The last things that happened show what went on when the run ended or was stopped. */
+static void add_end(GString *out, const struct record *record)
+{
+    const struct diagram_choice choice = {
+        .until_ns = RECORD_NEVER, .rows_max = END_ROWS, .keep_ns = MAX(record->run.simulated_ns, 1)};
+    struct diagram *diagram = diagram_new(record, &choice, NULL);
+    if (diagram != NULL && diagram->rows->len > 0) {
+        g_string_append(out, record->run.finished ? "\nThe end of the run:\n" : "\nA part of the run:\n");
+        diagram->left_out_before = diagram->left_out = 0; /* their line names options of `zksim show` */
+        diagram_text(diagram, WIDTH, out);
+    }
+    g_clear_pointer(&diagram, diagram_free);
+}
+
+static void add_warnings(GString *out, const struct record *record)
+{
+    for (guint i = 0; i < record->warnings->len; i++) {
+        g_autofree char *text = record_copy(record, g_array_index(record->warnings, struct warning_row, i).text);
+        g_string_append_printf(out, "  %s\n", text);
+    }
+}
+
+static void add_story(GString *out, const struct lab_failure *failure, const struct record *record, bool is_whole)
+{
+    const struct verdict_row *violation = is_whole ? main_violation(record, failure->rule) : NULL;
+    if (failure->reason != NULL) {
+        g_string_append(out, failure->reason);
+        add_warnings(out, record);
+    }
+    if (violation != NULL) {
+        g_string_append(out, failure->reason == NULL ? "" : "\n");
+        add_violation(out, record, violation);
+    } else {
+        g_string_append(out,
+                        failure->reason == NULL ? "A rule was violated, but not when the run was repeated.\n" : "");
+        add_end(out, record);
+    }
+    if (is_whole && failure->scenario->plugins.program != NULL) {
+        add_remarks(out, failure->scenario->plugins.program, record);
+    }
+    if (is_whole) { /* `zksim run` has no limit of events */
+        g_string_append_printf(out, "\nTo see that run again, in the folder of your file:\n  %s\n", failure->repeat);
+    }
+}
+
+bool lab_tell(const struct lab_failure *failure, struct lab_result *result, GError **error)
+{
+    const struct simulation_options options = {.seed = failure->seed,
+                                               .level = RECORD_MESSAGES,
+                                               .version = program_version,
+                                               .events_most = failure->events_most};
+    struct record *record = record_new();
+    plugin_take_armed();
+    contain_hurry(result->hurries);
+    bool ok = simulation_run(failure->scenario, &options, record, error);
+    if (ok) {
+        check_run(failure->scenario, &options, record);
+        GString *out = g_string_new(NULL);
+        add_story(out, failure, record, record->run.finished);
+        result->why = g_string_free(out, FALSE);
+    }
+    if (ok && result->wants_page) {
+        GString *page = g_string_new(NULL);
+        page_add_failed(page, record,
+                        &(struct page_failure){.title = failure->scenario->title,
+                                               .reason = failure->reason,
+                                               .rule = failure->rule,
+                                               .repeat = record->run.finished ? failure->repeat : NULL});
+        result->page = g_string_free(page, FALSE);
+    }
+    record_free(record);
+    return ok;
+}

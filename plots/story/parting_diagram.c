@@ -1,0 +1,262 @@
+#include "plots/story/parting_diagram.h"
+
+#include <string.h>
+
+#include "plots/diagram/diagram.h"
+#include "protocol/vocabulary.h"
+#include "protocol/wire/op.h"
+#include "sim/cmd/cli/command.h"
+#include "sim/record/record_names.h"
+
+#define ROWS_BEFORE 4U
+#define ROWS_AFTER 6U
+#define NODES_WANTED 3U /* the two events themselves may need four */
+#define GAP " # "
+#define MARK_COLUMNS 2
+#define NOTE_MARGIN 14 /* the time and two brackets */
+
+/* ---- an event in words ---- */
+
+static const struct message_row *message_of(const struct course *course, const struct act *act)
+{
+    bool is_message = act != NULL && (act->kind == ACT_SEND || act->kind == ACT_ARRIVAL);
+    return is_message ? &g_array_index(course->record->messages, struct message_row, act->row) : NULL;
+}
+
+static char *name_of(const struct course *course, int32_t node)
+{
+    return record_copy(course->record, g_array_index(course->record->nodes, struct node_row, node).name);
+}
+
+static const char *known(const char *name)
+{
+    return name != NULL ? name : "?";
+}
+
+static char *describe_operation(const struct record *record, const struct act *act)
+{
+    const struct operation_row *row = &g_array_index(record->operations, struct operation_row, act->row);
+    g_autofree char *request = diagram_describe_request(record, row);
+    g_autofree char *reply = act->kind == ACT_ANSWER ? diagram_describe_reply(record, row) : NULL;
+    return reply == NULL ? g_strconcat("asks ", request, NULL) : g_strconcat(request, ": ", reply, NULL);
+}
+
+static char *describe(const struct course *course, const struct act *act)
+{
+    const struct record *record = course->record;
+    switch (act->kind) {
+    case ACT_SEND:
+    case ACT_ARRIVAL:
+        return diagram_describe_message(record, message_of(course, act));
+    case ACT_FAULT:
+        return diagram_describe_fault(record, &g_array_index(record->faults, struct fault_row, act->row));
+    case ACT_DISK: {
+        const struct disk_row *row = &g_array_index(record->disks, struct disk_row, act->row);
+        return g_strdup_printf("%s of %" G_GINT64_FORMAT " bytes: %s", known(disk_operation_name(row->operation)),
+                               row->octets, known(disk_result_name(row->result)));
+    }
+    case ACT_SESSION:
+        return g_strconcat(
+            "session ", known(session_state_name(g_array_index(record->sessions, struct session_row, act->row).state)),
+            NULL);
+    case ACT_WATCH: {
+        const struct event_row *row = &g_array_index(record->events, struct event_row, act->row);
+        g_autofree char *path = record_copy(record, row->path);
+        return g_strconcat(known(event_type_name(row->type)), " ", path, NULL);
+    }
+    case ACT_REQUEST:
+    case ACT_ANSWER:
+        return describe_operation(record, act);
+    case ACT_OBSERVATION:
+    case ACT_KIND_COUNT:
+        break;
+    }
+    return diagram_describe_observation(
+        record, &g_array_index(record->observations, struct observation_row, act->row).observation);
+}
+
+static char *sentence_of(const struct course *course, const struct act *act)
+{
+    if (act == NULL) {
+        return g_strdup("nothing more happens");
+    }
+    g_autofree char *what = describe(course, act);
+    g_autofree char *node = act->node < 0 ? NULL : name_of(course, act->node);
+    g_autofree char *peer = act->peer < 0 ? NULL : name_of(course, act->peer);
+    g_autofree char *who = act->kind == ACT_FAULT     ? g_strdup("fault")
+                           : act->kind == ACT_SEND    ? g_strconcat(node, " sends to ", peer, NULL)
+                           : act->kind == ACT_ARRIVAL ? g_strconcat(peer, " receives from ", node, NULL)
+                                                      : g_strdup(node);
+    g_autofree char *sentence =
+        g_strdup_printf("at %" G_GINT64_FORMAT ".%09" G_GINT64_FORMAT " s, %s: %s",
+                        act->time_ns / (int64_t)NS_PER_SECOND, act->time_ns % (int64_t)NS_PER_SECOND, who, what);
+    return printable_line(sentence);
+}
+
+/* Descriptions leave something out, so two different events may read the same. */
+static char *hidden_part(const struct course *course, const struct act *act, struct bytes other)
+{
+    GString *text = g_string_new(NULL);
+    if (message_of(course, act) != NULL) {
+        struct bytes octets = record_octets(course->record, message_of(course, act)->octets);
+        int32_t at = 0;
+        while (at < octets.length && at < other.length && octets.data[at] == other.data[at]) {
+            at++;
+        }
+        g_string_printf(text, " (%d bytes", octets.length);
+        if (at < octets.length) {
+            g_string_append_printf(text, "; byte %d is 0x%02x", at, octets.data[at]);
+        }
+        g_string_append_c(text, ')');
+    } else if (act->kind == ACT_OBSERVATION) {
+        const struct observation *said =
+            &g_array_index(course->record->observations, struct observation_row, act->row).observation;
+        for (size_t i = 0; i < ARRAY_LENGTH(said->value); i++) {
+            g_string_append_printf(text, "%s%" G_GINT64_FORMAT, i == 0 ? " (values " : ", ", said->value[i]);
+        }
+        g_string_append_c(text, ')');
+    }
+    return g_string_free(text, FALSE);
+}
+
+static void describe_events(const struct course *courses, guint common, struct parting *parting)
+{
+    for (guint side = 0; side < SIDE_COUNT; side++) {
+        parting->events[side] = sentence_of(&courses[side], course_act(&courses[side], common));
+    }
+    if (strcmp(parting->events[BASE], parting->events[CHANGED]) != 0) {
+        return;
+    }
+    for (guint side = 0; side < SIDE_COUNT; side++) {
+        const struct course *other = &courses[SIDE_COUNT - 1 - side];
+        const struct message_row *message = message_of(other, course_act(other, common));
+        g_autofree char *hidden =
+            hidden_part(&courses[side], course_act(&courses[side], common),
+                        message == NULL ? bytes_null() : record_octets(other->record, message->octets));
+        g_autofree char *shown = parting->events[side];
+        parting->events[side] = g_strconcat(shown, hidden, NULL);
+    }
+}
+
+/* ---- which nodes and rows ---- */
+
+/* Both diagrams have the same nodes.  They are kept by name, because their numbers may differ. */
+static bool is_chosen(GPtrArray *names, const struct course *course, int32_t node)
+{
+    g_autofree char *name = node < 0 ? NULL : name_of(course, node);
+    return name == NULL || g_ptr_array_find_with_equal_func(names, name, g_str_equal, NULL);
+}
+
+static void choose(GPtrArray *names, const struct course *course, const struct act *act)
+{
+    if (act != NULL && !is_chosen(names, course, act->node)) {
+        g_ptr_array_add(names, name_of(course, act->node));
+    }
+    if (act != NULL && !is_chosen(names, course, act->peer)) {
+        g_ptr_array_add(names, name_of(course, act->peer));
+    }
+}
+
+/* The nodes of the two events come first, and then those with which they talk next. */
+static GPtrArray *choose_nodes(const struct course *courses, guint common)
+{
+    GPtrArray *names = g_ptr_array_new_with_free_func(g_free);
+    choose(names, &courses[BASE], course_act(&courses[BASE], common));
+    choose(names, &courses[CHANGED], course_act(&courses[CHANGED], common));
+    const struct course *course = &courses[CHANGED];
+    for (guint i = common; i < course->acts->len && names->len < NODES_WANTED; i++) {
+        const struct act *act = course_act(course, i);
+        if (act->kind == ACT_SEND &&
+            (names->len == 0 || is_chosen(names, course, act->node) || is_chosen(names, course, act->peer))) {
+            choose(names, course, act);
+        }
+    }
+    return names;
+}
+
+static bool is_context(GPtrArray *names, const struct course *course, const struct act *act)
+{
+    bool is_telling = act->kind == ACT_SEND || act->kind == ACT_OBSERVATION || act->kind == ACT_FAULT;
+    return is_telling && is_chosen(names, course, act->node) && is_chosen(names, course, act->peer);
+}
+
+static void add_row(struct diagram *diagram, const struct course *course, const struct act *act, int width)
+{
+    g_autofree char *words = describe(course, act);
+    g_autofree char *printable = printable_line(words);
+    g_autofree char *text = g_str_to_ascii(printable, "C"); /* a diagram takes a byte for a column */
+    g_autofree char *label = g_strndup(text, (gsize)(width - NOTE_MARGIN));
+    struct diagram_row row = {.kind = act->kind == ACT_FAULT ? DIAGRAM_BAND : DIAGRAM_NOTE,
+                              .time_ns = act->time_ns,
+                              .from = act->node,
+                              .to = act->peer,
+                              .label = label};
+    g_autofree char *detail = NULL;
+    if (message_of(course, act) != NULL && act->node != act->peer) {
+        size_t length = MIN(strlen(diagram_name_message(course->record, message_of(course, act))), strlen(text));
+        length += strcspn(text + length, " "); /* the short name of LOOKING is LOOK */
+        label[MIN(length, strlen(label))] = '\0';
+        row.kind = DIAGRAM_ARROW;
+        row.detail = detail = g_strconcat(act->kind == ACT_ARRIVAL ? "(arrives)" : "", text + length, NULL);
+        row.is_lost = message_of(course, act)->delivered_seq == 0;
+    }
+    diagram_add(diagram, &row);
+}
+
+/* Returns the lines of one side.  `marked` is that of the first event that differs. */
+static char **draw(const struct course *course, guint common, GPtrArray *names, int width, guint *marked)
+{
+    struct diagram *diagram = diagram_empty(course->record);
+    guint first = common;
+    for (guint rows = 0; first > 0 && rows < ROWS_BEFORE;) {
+        rows += is_context(names, course, course_act(course, --first));
+    }
+    *marked = G_MAXUINT;
+    for (guint i = first, after = 0; i < course->acts->len && after < ROWS_AFTER; i++) {
+        if (i == common || is_context(names, course, course_act(course, i))) {
+            add_row(diagram, course, course_act(course, i), width);
+            *marked = i == common ? diagram->rows->len : *marked; /* the heads take the first line */
+            after += i >= common;
+        }
+    }
+    for (int32_t node = 0; node < (int32_t)course->record->nodes->len; node++) {
+        if (is_chosen(names, course, node)) {
+            g_array_append_val(diagram->columns, node);
+        }
+    }
+    g_autoptr(GString) text = g_string_new(NULL);
+    diagram_text(diagram, width, text);
+    diagram_free(diagram);
+    g_autofree char *ascii = g_str_to_ascii(text->str, "C");
+    return g_strsplit_set(g_strchomp(ascii), "\n", -1);
+}
+
+static char *draw_both(const struct course *courses, guint common, int width)
+{
+    int half = (width - (int)strlen(GAP)) / SIDE_COUNT - MARK_COLUMNS;
+    g_autoptr(GPtrArray) names = choose_nodes(courses, common);
+    guint marked[SIDE_COUNT];
+    g_auto(GStrv) left = draw(&courses[BASE], common, names, half, &marked[BASE]);
+    g_auto(GStrv) right = draw(&courses[CHANGED], common, names, half, &marked[CHANGED]);
+    guint left_count = g_strv_length(left), right_count = g_strv_length(right);
+    GString *out = g_string_new(NULL);
+    g_string_printf(out, "  %-*s" GAP "  new\n", half, "base");
+    for (guint i = 0; i < MAX(left_count, right_count); i++) {
+        g_autofree char *line = g_strdup_printf("%c %-*.*s" GAP "%c %.*s", i == marked[BASE] ? '>' : ' ', half, half,
+                                                i < left_count ? left[i] : "", i == marked[CHANGED] ? '>' : ' ', half,
+                                                i < right_count ? right[i] : "");
+        g_string_append_printf(out, "%s\n", g_strchomp(line));
+    }
+    return g_string_free(out, FALSE);
+}
+
+void parting_describe(const struct course courses[SIDE_COUNT], guint common, int width, struct parting *parting)
+{
+    parting->time_ns = INT64_MAX;
+    for (guint side = 0; side < SIDE_COUNT; side++) {
+        const struct act *act = course_act(&courses[side], common);
+        parting->time_ns = MIN(parting->time_ns, act == NULL ? INT64_MAX : act->time_ns);
+    }
+    describe_events(courses, common, parting);
+    parting->diagram = draw_both(courses, common, width);
+}
