@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "checker/runs/choice.h"
 #include "sim/host/installed.h"
 
 #define LABS "scenarios/labs"

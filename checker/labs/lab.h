@@ -6,16 +6,16 @@
  *
  *   lab_ini.c     reads one lab             lab_trial.c   runs one test, and with it the student's code
  *   lab.c         finds the lab that is meant   lab_judge.c   turns the results into points
- *   lab_story.c   tells of a run that failed    lab_print.c   prints them
+ *   lab_start.c   gives a student the files     lab_watch.c   checks again after each change
  *   lab_language.c  chooses between C and Python
- *   lab_parallel.c  runs several tests at once
  */
 #ifndef CHECKER_LABS_LAB_H
 #define CHECKER_LABS_LAB_H
 
 #include <glib.h>
 
-#include "sim/cmd/cli/command.h"
+#include "checker/outcome.h"
+#include "checker/runs/run_options.h"
 
 /* One of the scenarios of a test. */
 struct lab_part {
@@ -73,6 +73,10 @@ const struct lab *lab_named(GPtrArray *labs, const char *text, GError **error);
 /* The lab whose file lies in the present folder; NULL with an error if there is none, or if it may be another. */
 const struct lab *lab_of_folder(const GPtrArray *labs, GError **error);
 
+/* Writes what a student begins with into `folder`, and overwrites nothing.  The number of the `student` chooses a
+ * mistake; with 0, chance does. */
+bool lab_start(const struct lab *lab, uint64_t student, const char *folder, GError **error);
+
 /* ---- languages ----
  *
  * The versions of a lab are the lab itself and its `in_python`.
@@ -102,17 +106,22 @@ char *lab_read_text(const struct lab *lab, const char *name, GError **error);
 char *lab_mistaken_file(const struct lab *lab, uint64_t number, GError **error);
 
 /* A new folder with the file that this student was given and a copy of that scenario, both from the present folder; NULL with an error.
- * lab_close_given() removes it. */
+ * scratch_remove() removes it. */
 char *lab_open_given(const struct lab *lab, const char *scenario, GError **error);
-void lab_close_given(const struct lab *lab, const char *scenario, char *folder);
 
 /* ---- running one test ---- */
+
+struct lab_failure;
+struct lab_result;
 
 struct lab_options {
     uint64_t seed;               /* where the ranges of the lab's own scenarios begin; 0: as lab.ini says */
     bool fails_fast;             /* no test runs after one that has failed */
     bool wants_all_pages;        /* otherwise only the first test that fails gets one */
     const struct lab_test *only; /* runs only this test and those that it counts after; NULL: all */
+
+    /* Fills `why` and `page`.  It belongs to a higher layer: plots/labs/lab_story.h. */
+    bool (*tell)(const struct lab_failure *failure, struct lab_result *result, GError **error);
 };
 
 struct lab_result {
@@ -125,6 +134,8 @@ struct lab_result {
     bool is_cut_short;     /* one was ended early.  Perhaps it would have returned, so the test gives no points */
     bool is_unable;        /* the file does not compile, or a scenario cannot be read */
     bool is_machine_fault; /* the test says nothing about the student's work */
+    bool is_idle;          /* it fails because a rule had nothing to check, or something never happened */
+    bool is_over_limit;    /* it fails because a run or a search did not end within its limit */
     bool passed;
     uint64_t seed; /* the first that failed; of a search: 0 */
     char *why;     /* what broke, or why nothing ran; NULL if it passed */
@@ -154,11 +165,7 @@ struct lab_failure {
     const char *rule;     /* whose violation is told; NULL: the main one */
 };
 
-/* Runs it again with all messages, and fills result->why and result->page.  False with an error when it could not
- * run. */
-bool lab_tell(const struct lab_failure *failure, struct lab_result *result, GError **error);
-
-/* Searches for an order of events that breaks a guarantee, and tells it as lab_tell() does.  If the test fails without
+/* Searches for an order of events that breaks a guarantee, and tells it as `tell` does.  If the test fails without
  * one, `reason` gets sentences.  False with an error when it could not search. */
 bool lab_search(const struct lab_part *part, const struct scenario *scenario, GString *reason, GString *notes,
                 struct lab_result *result, GError **error);
@@ -166,6 +173,7 @@ bool lab_search(const struct lab_part *part, const struct scenario *scenario, GS
 /* ---- points ---- */
 
 struct lab_score {
+    struct check_outcome outcome; /* counts the tests that the options ask for */
     unsigned points, most;
     bool does_run;              /* false: some test was unable to run */
     struct lab_result *results; /* by test */
@@ -175,24 +183,15 @@ struct lab_score {
 void lab_judge(const struct lab *lab, const struct lab_options *options, struct lab_score *score);
 void lab_score_clear(const struct lab *lab, struct lab_score *score);
 
-/* Fills the results of the wanted tests by trying them side by side.  A result stays empty if its process could not
- * start or has died, and no test begins once one has shown an endless loop. */
-void lab_try_parallel(const struct lab *lab, const struct lab_options *options, const bool *wanted,
-                      struct lab_score *score);
-
 /* The first test that this one counts after and that has not passed, or NULL. */
 const struct lab_test *lab_awaited(const struct lab *lab, const struct lab_score *score, const struct lab_test *test);
 
-/* Appends the points of each test, and then the story of the first one that failed, or of each. */
-void lab_add_text(const struct lab *lab, const struct lab_score *score, bool tells_all, GString *out);
+/* Fills an empty outcome for one test.  The test earns its points if the status is 0. */
+void lab_test_outcome(const struct lab_test *test, const struct lab_result *result, struct check_outcome *outcome);
 
-/* Prints that text with one story, or JSON or JUnit with all. */
-void lab_print(const struct lab *lab, const struct lab_score *score, enum format format);
-
-/* Writes the page of the first test that failed.  False if there is none, or with an error if that is impossible. */
-bool lab_write_page(const struct lab *lab, const struct lab_score *score, const char *path, GError **error);
-
-/* Writes a page into that folder for each test that has not passed: 1.html for the first test, and so on. */
-bool lab_write_pages(const struct lab *lab, const struct lab_score *score, const char *folder, GError **error);
+/* Runs `command` now and whenever one of the lab's files is saved, and calls `waits` after each time.  Returns only with
+ * an error. */
+void lab_watch(const struct lab *lab, char **command, void (*waits)(const void *self), const void *self,
+               GError **error);
 
 #endif

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "checker/labs/lab.h"
+#include "checker/runs/choice.h"
 #include "sim/scenario/protocol_path.h"
 #include "sim/words/lookalike.h"
 #include "sim/words/text_file.h"

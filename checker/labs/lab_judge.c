@@ -1,8 +1,13 @@
 /* Decides which tests run, and turns their results into points. */
 #include <string.h>
 
+#include "checker/campaign/campaign.h"
 #include "checker/labs/lab.h"
+#include "protocol/base/ensure.h"
 #include "sim/plugin/exec/supervisor.h"
+
+/* Tests differ in length.  With more of them than processors, a long one does not begin last and then run alone. */
+#define TESTS_PER_PROCESSOR 4
 
 const struct lab_test *lab_awaited(const struct lab *lab, const struct lab_score *score, const struct lab_test *test)
 {
@@ -44,6 +49,119 @@ static void forget_compiler_options(void)
     }
 }
 
+/* ---- tests side by side ---- */
+
+struct side_by_side {
+    const struct lab *lab;
+    const struct lab_options *options;
+    struct lab_score *score;
+    bool *is_due; /* by test */
+    bool has_loop;
+};
+
+static bool choose_test(void *self, struct campaign_task *task)
+{
+    const struct side_by_side *tests = self;
+    for (guint i = 0; i < tests->lab->tests->len && !tests->has_loop; i++) {
+        if (tests->is_due[i] && lab_awaited(tests->lab, tests->score, tests->lab->tests->pdata[i]) == NULL) {
+            tests->is_due[i] = false;
+            task->subject = i;
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The result is followed by those of its texts that are not NULL, each with its zero byte. */
+static void try_test(void *self, const struct campaign_task *task, GString *answer)
+{
+    const struct side_by_side *tests = self;
+    const struct lab_result *earlier = tests->score->results;
+    struct lab_result result = {.wants_page = true, .has_run = true};
+    for (guint i = 0; i < task->subject && !tests->options->wants_all_pages; i++) {
+        result.wants_page = result.wants_page && (!earlier[i].has_run || earlier[i].passed);
+    }
+    lab_try(tests->lab, tests->lab->tests->pdata[task->subject], tests->options, &result);
+    g_string_append_len(answer, (const char *)&result, sizeof result);
+    const char *const texts[] = {result.why, result.page, result.notes};
+    for (size_t i = 0; i < G_N_ELEMENTS(texts); i++) {
+        if (texts[i] != NULL) {
+            g_string_append_len(answer, texts[i], (gssize)strlen(texts[i]) + 1);
+        }
+    }
+}
+
+static enum campaign_verdict take_test(void *self, const struct campaign_task *task, const struct pool_result *sent)
+{
+    struct side_by_side *tests = self;
+    struct lab_result *result = &tests->score->results[task->subject];
+    if (sent->answer == NULL) {
+        return CAMPAIGN_NO_RESULT;
+    }
+    ensure(sent->answer->len >= sizeof *result);
+    memcpy(result, sent->answer->str, sizeof *result);
+    const char *next = sent->answer->str + sizeof *result;
+    char **const texts[] = {&result->why, &result->page, &result->notes};
+    for (size_t i = 0; i < G_N_ELEMENTS(texts); i++) {
+        if (*texts[i] != NULL) {
+            *texts[i] = g_strdup(next);
+            next += strlen(next) + 1;
+        }
+    }
+    tests->has_loop = tests->has_loop || result->has_loop;
+    return result->passed ? CAMPAIGN_PASSED : CAMPAIGN_FAILED;
+}
+
+/* A result stays empty if its process has died, so that test runs again. */
+static void try_side_by_side(const struct lab *lab, const struct lab_options *options, const bool *wanted,
+                             struct lab_score *score)
+{
+    g_autofree bool *is_due = g_memdup2(wanted, lab->tests->len * sizeof *wanted);
+    struct side_by_side tests = {.lab = lab, .options = options, .score = score, .is_due = is_due};
+    campaign_run(&(struct campaign){.jobs = TESTS_PER_PROCESSOR * g_get_num_processors(),
+                                    .survives_machine = true,
+                                    .self = &tests,
+                                    .choose = choose_test,
+                                    .work = try_test,
+                                    .forks_anew = true,
+                                    .take = take_test});
+}
+
+/* ---- points ---- */
+
+void lab_test_outcome(const struct lab_test *test, const struct lab_result *result, struct check_outcome *outcome)
+{
+    outcome->asked = 1;
+    if (result->is_machine_fault) {
+        outcome_gap(outcome, GAP_WORKER_LOST, STATUS_MACHINE, "%s", result->why);
+    } else if (!result->has_run || result->is_unable) {
+        outcome_gap(outcome, GAP_LEFT_OUT, STATUS_BROKEN, "'%s' did not run", test->title);
+    } else if (result->is_cut_short || result->is_over_limit) {
+        outcome_gap(outcome, GAP_BUDGET, STATUS_BROKEN, "'%s' did not end within its limits", test->title);
+    } else if (result->is_idle) {
+        outcome_gap(outcome, GAP_NOTHING_TO_CHECK, STATUS_BROKEN, "'%s' had nothing to check", test->title);
+    } else {
+        outcome->checked = 1;
+        if (!result->passed) {
+            outcome_fail(outcome, "'%s' fails", test->title);
+        }
+    }
+    g_auto(GStrv) notes = g_strsplit_set(result->notes == NULL ? "" : result->notes, "\n", -1);
+    for (char **note = notes; *note != NULL && **note != '\0'; note++) {
+        outcome_gap(outcome, GAP_LEFT_OUT, STATUS_AS_EXPECTED, "%s", g_strchug(*note));
+    }
+    ensure(result->passed == (outcome_status(outcome) == STATUS_AS_EXPECTED));
+}
+
+static void add_points(const struct lab_test *test, const struct lab_result *result, struct lab_score *score)
+{
+    struct check_outcome outcome = {0};
+    lab_test_outcome(test, result, &outcome);
+    score->points += outcome_status(&outcome) == STATUS_AS_EXPECTED ? test->points : 0;
+    outcome_add(&score->outcome, &outcome);
+    outcome_clear(&outcome);
+}
+
 static void clear_result(struct lab_result *result)
 {
     g_free(result->why);
@@ -59,7 +177,7 @@ void lab_judge(const struct lab *lab, const struct lab_options *options, struct 
     forget_compiler_options();
     /* C is fast enough in one process.  The sandbox counts on one, since it charges its CPU time and repeats its steps. */
     if (lab_is_python(lab) && exec_supervisor == NULL && !options->fails_fast && g_get_num_processors() > 1) {
-        lab_try_parallel(lab, options, wanted, score);
+        try_side_by_side(lab, options, wanted, score);
     }
     bool has_loop = false, has_failed = false;
     for (guint i = 0; i < lab->tests->len; i++) {
@@ -84,7 +202,9 @@ void lab_judge(const struct lab *lab, const struct lab_options *options, struct 
         has_loop = has_loop || result->has_loop;
         score->does_run = score->does_run && !result->is_unable;
         score->most += test->points;
-        score->points += result->passed ? test->points : 0;
+        if (wanted[i]) {
+            add_points(test, result, score);
+        }
     }
 }
 
@@ -94,4 +214,5 @@ void lab_score_clear(const struct lab *lab, struct lab_score *score)
         clear_result(&score->results[i]);
     }
     g_free(score->results);
+    outcome_clear(&score->outcome);
 }

@@ -3,10 +3,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include <gio/gio.h>
-#include <glib/gstdio.h>
-
 #include "checker/labs/lab.h"
+#include "sim/host/child.h"
+#include "sim/host/scratch.h"
 #include "sim/words/input_file.h"
 
 #define NUMBER "Your number: "
@@ -40,28 +39,16 @@ static char *find_numbered(const char *folder, const char *suffix, uint64_t numb
 /* patch keeps its work in the present folder, which may be one that nobody can write to. */
 static char *apply(const char *patch, const char *file, GError **error)
 {
-    char *text = NULL;
-    char *changes = NULL;
-    GSubprocess *process = NULL;
-    GSubprocessLauncher *launcher =
-        g_subprocess_launcher_new(G_SUBPROCESS_FLAGS_STDIN_PIPE | G_SUBPROCESS_FLAGS_STDOUT_PIPE);
-    g_subprocess_launcher_set_cwd(launcher, g_get_tmp_dir());
-    bool ok = g_file_get_contents(patch, &changes, NULL, error);
-    if (ok) {
-        process =
-            g_subprocess_launcher_spawn(launcher, error, "patch", "--silent", "--fuzz=0", "--output=-", file, NULL);
-        ok = process != NULL;
+    g_autofree char *changes = g_canonicalize_filename(patch, NULL);
+    const char *const command[] = {"patch", "--silent", "--fuzz=0", "--output=-", "--input", changes, file, NULL};
+    g_autoptr(child_process) child =
+        child_run(command, &(struct child_options){.output = CHILD_CAPTURES, .folder = g_get_tmp_dir()});
+    if (!child_succeeded(child)) {
+        g_set_error(error, G_FILE_ERROR, child_machine_failed(child) ? G_FILE_ERROR_AGAIN : G_FILE_ERROR_FAILED,
+                    "the file of this lab needs patch (Debian package: patch): %s", child->reason);
+        return NULL;
     }
-    ok = ok && g_subprocess_communicate_utf8(process, changes, NULL, &text, NULL, error) &&
-         g_subprocess_wait_check(process, NULL, error);
-    if (!ok) {
-        g_prefix_error(error, "the file of this lab needs patch (Debian package: patch): ");
-        g_clear_pointer(&text, g_free);
-    }
-    g_clear_object(&process);
-    g_object_unref(launcher);
-    g_free(changes);
-    return text;
+    return g_strdup(child->output->str);
 }
 
 static char *patch_solution(const struct lab *lab, const char *patch, GError **error)
@@ -136,34 +123,15 @@ static bool read_number(const struct lab *lab, uint64_t *number, GError **error)
 char *lab_open_given(const struct lab *lab, const char *scenario, GError **error)
 {
     uint64_t number;
-    char *text = read_number(lab, &number, error) ? lab_mistaken_file(lab, number, error) : NULL;
-    char *own = NULL;
-    char *folder = text != NULL && is_regular(scenario, error) && g_file_get_contents(scenario, &own, NULL, error)
-                       ? g_dir_make_tmp("zksim-XXXXXX", error)
-                       : NULL;
-    if (folder != NULL) {
-        char *file = g_build_filename(folder, lab->file, NULL);
-        char *copy = g_build_filename(folder, scenario, NULL);
-        if (!g_file_set_contents(file, text, -1, error) || !g_file_set_contents(copy, own, -1, error)) {
-            lab_close_given(lab, scenario, folder);
-            folder = NULL;
-        }
-        g_free(copy);
-        g_free(file);
+    g_autofree char *text = read_number(lab, &number, error) ? lab_mistaken_file(lab, number, error) : NULL;
+    g_autofree char *own = NULL;
+    bool ok = text != NULL && is_regular(scenario, error) && g_file_get_contents(scenario, &own, NULL, error);
+    g_autoptr(scratch_path) folder = ok ? scratch_folder(error) : NULL;
+    if (folder == NULL) {
+        return NULL;
     }
-    g_free(own);
-    g_free(text);
-    return folder;
-}
-
-void lab_close_given(const struct lab *lab, const char *scenario, char *folder)
-{
-    char *file = g_build_filename(folder, lab->file, NULL);
-    char *copy = g_build_filename(folder, scenario, NULL);
-    g_unlink(file);
-    g_unlink(copy);
-    g_rmdir(folder);
-    g_free(copy);
-    g_free(file);
-    g_free(folder);
+    g_autofree char *file = g_build_filename(folder, lab->file, NULL);
+    g_autofree char *copy = g_build_filename(folder, scenario, NULL);
+    ok = g_file_set_contents(file, text, -1, error) && g_file_set_contents(copy, own, -1, error);
+    return ok ? g_steal_pointer(&folder) : NULL;
 }

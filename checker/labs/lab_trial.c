@@ -5,6 +5,8 @@
 #include "checker/labs/lab.h"
 #include "checker/labs/lab_demands.h"
 #include "checker/passes/check_all.h"
+#include "checker/runs/repeat.h"
+#include "sim/host/scratch.h"
 #include "sim/plugin/contain.h"
 
 #define FLOOD_SHOWN 20000U /* events; a page with all would be too large for a browser */
@@ -12,6 +14,7 @@
 struct trial {
     const struct lab *lab;
     const struct lab_test *test;
+    const struct lab_options *options;
     struct lab_result *result;
     struct lab_tally *tally;
     struct record *record;
@@ -40,7 +43,7 @@ static bool tell(const struct trial *trial, const struct run *run, struct lab_fa
     failure.repeat = repeat;
     failure.seed = trial->result->seed = run->seed;
     failure.events_most = failure.events_most == 0 ? trial->test->events_most : failure.events_most;
-    return lab_tell(&failure, trial->result, error);
+    return trial->options->tell(&failure, trial->result, error);
 }
 
 static bool simulate(const struct trial *trial, const struct run *run, const struct scenario *scenario, GError **error)
@@ -61,6 +64,7 @@ static bool simulate(const struct trial *trial, const struct run *run, const str
     }
     if (!trial->record->run.finished) {
         g_autofree char *reason = lab_describe_flood(trial->record, options.events_most);
+        result->is_over_limit = true;
         failure.reason = reason;
         failure.events_most = MIN(options.events_most, FLOOD_SHOWN);
         return tell(trial, run, failure, error);
@@ -126,14 +130,12 @@ static bool try_seeds(const struct trial *trial, const struct lab_part *part, co
 /* The student's scenario shows what is wrong with the file as it was given, also when the student has mended it. */
 static bool try_given(const struct trial *trial, const struct lab_part *part, GError **error)
 {
-    char *folder = lab_open_given(trial->lab, part->scenario, error);
+    g_autoptr(scratch_path) folder = lab_open_given(trial->lab, part->scenario, error);
     if (folder == NULL) {
         return false;
     }
     g_autofree char *path = g_build_filename(folder, part->scenario, NULL);
-    bool ok = try_seeds(trial, part, path, part->first_seed, error);
-    lab_close_given(trial->lab, part->scenario, folder);
-    return ok;
+    return try_seeds(trial, part, path, part->first_seed, error);
 }
 
 static bool try_part(const struct trial *trial, const struct lab_part *part, uint64_t seed, GError **error)
@@ -157,6 +159,7 @@ static bool judge_all_runs(const struct trial *trial, GError **error)
         lab_tally_add_notes(trial->tally, trial->notes);
         return true;
     }
+    trial->result->is_idle = true;
     run.path = run.part->scenario;
     struct scenario *scenario = load(&run, error);
     bool ok =
@@ -168,8 +171,14 @@ static bool judge_all_runs(const struct trial *trial, GError **error)
 void lab_try(const struct lab *lab, const struct lab_test *test, const struct lab_options *options,
              struct lab_result *result)
 {
-    const struct trial trial = {
-        lab, test, result, lab_tally_new(), record_new(), g_string_new(NULL), lab->is_mistaken && test->faults != NULL};
+    const struct trial trial = {lab,
+                                test,
+                                options,
+                                result,
+                                lab_tally_new(),
+                                record_new(),
+                                g_string_new(NULL),
+                                lab->is_mistaken && test->faults != NULL};
     g_autoptr(GError) error = NULL;
     bool ok = true;
     for (guint i = 0; ok && i < test->parts->len && result->why == NULL; i++) {

@@ -1,9 +1,9 @@
-/* What a student is told of a run that failed: the rule, the few messages that led there, and what he may have forgotten. */
+#include "plots/labs/lab_story.h"
+
 #include <string.h>
 
 #include "checker/expect/trees.h"
 #include "checker/guarantee.h"
-#include "checker/labs/lab.h"
 #include "plots/diagram/diagram.h"
 #include "plots/page/page.h"
 #include "sim/plugin/contain.h"

@@ -2,11 +2,12 @@
 
 #include <string.h>
 
+#include "checker/runs/run_options.h"
 #include "plots/diagram/diagram.h"
 #include "protocol/vocabulary.h"
 #include "protocol/wire/op.h"
-#include "sim/cmd/cli/command.h"
 #include "sim/record/record_names.h"
+#include "sim/words/printable.h"
 
 #define ROWS_BEFORE 4U
 #define ROWS_AFTER 6U
@@ -17,13 +18,13 @@
 
 /* ---- an event in words ---- */
 
-static const struct message_row *message_of(const struct course *course, const struct act *act)
+static const struct message_row *message_of(const struct side_course *course, const struct act *act)
 {
     bool is_message = act != NULL && (act->kind == ACT_SEND || act->kind == ACT_ARRIVAL);
     return is_message ? &g_array_index(course->record->messages, struct message_row, act->row) : NULL;
 }
 
-static char *name_of(const struct course *course, int32_t node)
+static char *name_of(const struct side_course *course, int32_t node)
 {
     return record_copy(course->record, g_array_index(course->record->nodes, struct node_row, node).name);
 }
@@ -41,7 +42,7 @@ static char *describe_operation(const struct record *record, const struct act *a
     return reply == NULL ? g_strconcat("asks ", request, NULL) : g_strconcat(request, ": ", reply, NULL);
 }
 
-static char *describe(const struct course *course, const struct act *act)
+static char *describe(const struct side_course *course, const struct act *act)
 {
     const struct record *record = course->record;
     switch (act->kind) {
@@ -75,7 +76,7 @@ static char *describe(const struct course *course, const struct act *act)
         record, &g_array_index(record->observations, struct observation_row, act->row).observation);
 }
 
-static char *sentence_of(const struct course *course, const struct act *act)
+static char *sentence_of(const struct side_course *course, const struct act *act)
 {
     if (act == NULL) {
         return g_strdup("nothing more happens");
@@ -94,7 +95,7 @@ static char *sentence_of(const struct course *course, const struct act *act)
 }
 
 /* Descriptions leave something out, so two different events may read the same. */
-static char *hidden_part(const struct course *course, const struct act *act, struct bytes other)
+static char *hidden_part(const struct side_course *course, const struct act *act, struct bytes other)
 {
     GString *text = g_string_new(NULL);
     if (message_of(course, act) != NULL) {
@@ -119,7 +120,7 @@ static char *hidden_part(const struct course *course, const struct act *act, str
     return g_string_free(text, FALSE);
 }
 
-static void describe_events(const struct course *courses, guint common, struct parting *parting)
+static void describe_events(const struct side_course *courses, guint common, struct parting *parting)
 {
     for (guint side = 0; side < SIDE_COUNT; side++) {
         parting->events[side] = sentence_of(&courses[side], course_act(&courses[side], common));
@@ -128,7 +129,7 @@ static void describe_events(const struct course *courses, guint common, struct p
         return;
     }
     for (guint side = 0; side < SIDE_COUNT; side++) {
-        const struct course *other = &courses[SIDE_COUNT - 1 - side];
+        const struct side_course *other = &courses[SIDE_COUNT - 1 - side];
         const struct message_row *message = message_of(other, course_act(other, common));
         g_autofree char *hidden =
             hidden_part(&courses[side], course_act(&courses[side], common),
@@ -141,13 +142,13 @@ static void describe_events(const struct course *courses, guint common, struct p
 /* ---- which nodes and rows ---- */
 
 /* Both diagrams have the same nodes.  They are kept by name, because their numbers may differ. */
-static bool is_chosen(GPtrArray *names, const struct course *course, int32_t node)
+static bool is_chosen(GPtrArray *names, const struct side_course *course, int32_t node)
 {
     g_autofree char *name = node < 0 ? NULL : name_of(course, node);
     return name == NULL || g_ptr_array_find_with_equal_func(names, name, g_str_equal, NULL);
 }
 
-static void choose(GPtrArray *names, const struct course *course, const struct act *act)
+static void choose(GPtrArray *names, const struct side_course *course, const struct act *act)
 {
     if (act != NULL && !is_chosen(names, course, act->node)) {
         g_ptr_array_add(names, name_of(course, act->node));
@@ -158,12 +159,12 @@ static void choose(GPtrArray *names, const struct course *course, const struct a
 }
 
 /* The nodes of the two events come first, and then those with which they talk next. */
-static GPtrArray *choose_nodes(const struct course *courses, guint common)
+static GPtrArray *choose_nodes(const struct side_course *courses, guint common)
 {
     GPtrArray *names = g_ptr_array_new_with_free_func(g_free);
     choose(names, &courses[BASE], course_act(&courses[BASE], common));
     choose(names, &courses[CHANGED], course_act(&courses[CHANGED], common));
-    const struct course *course = &courses[CHANGED];
+    const struct side_course *course = &courses[CHANGED];
     for (guint i = common; i < course->acts->len && names->len < NODES_WANTED; i++) {
         const struct act *act = course_act(course, i);
         if (act->kind == ACT_SEND &&
@@ -174,13 +175,13 @@ static GPtrArray *choose_nodes(const struct course *courses, guint common)
     return names;
 }
 
-static bool is_context(GPtrArray *names, const struct course *course, const struct act *act)
+static bool is_context(GPtrArray *names, const struct side_course *course, const struct act *act)
 {
     bool is_telling = act->kind == ACT_SEND || act->kind == ACT_OBSERVATION || act->kind == ACT_FAULT;
     return is_telling && is_chosen(names, course, act->node) && is_chosen(names, course, act->peer);
 }
 
-static void add_row(struct diagram *diagram, const struct course *course, const struct act *act, int width)
+static void add_row(struct diagram *diagram, const struct side_course *course, const struct act *act, int width)
 {
     g_autofree char *words = describe(course, act);
     g_autofree char *printable = printable_line(words);
@@ -204,7 +205,7 @@ static void add_row(struct diagram *diagram, const struct course *course, const 
 }
 
 /* Returns the lines of one side.  `marked` is that of the first event that differs. */
-static char **draw(const struct course *course, guint common, GPtrArray *names, int width, guint *marked)
+static char **draw(const struct side_course *course, guint common, GPtrArray *names, int width, guint *marked)
 {
     struct diagram *diagram = diagram_empty(course->record);
     guint first = common;
@@ -231,7 +232,7 @@ static char **draw(const struct course *course, guint common, GPtrArray *names, 
     return g_strsplit_set(g_strchomp(ascii), "\n", -1);
 }
 
-static char *draw_both(const struct course *courses, guint common, int width)
+static char *draw_both(const struct side_course *courses, guint common, int width)
 {
     int half = (width - (int)strlen(GAP)) / SIDE_COUNT - MARK_COLUMNS;
     g_autoptr(GPtrArray) names = choose_nodes(courses, common);
@@ -250,7 +251,7 @@ static char *draw_both(const struct course *courses, guint common, int width)
     return g_string_free(out, FALSE);
 }
 
-void parting_describe(const struct course courses[SIDE_COUNT], guint common, int width, struct parting *parting)
+void parting_describe(const struct side_course courses[SIDE_COUNT], guint common, int width, struct parting *parting)
 {
     parting->time_ns = INT64_MAX;
     for (guint side = 0; side < SIDE_COUNT; side++) {

@@ -28,7 +28,7 @@ shutil.copy(f"{TOP}/tests/data/plugins/compared.c", HERE)
 def run(line, status=0):
     done = subprocess.run([ZKSIM, *shlex.split(line)], cwd=HERE, env=ENVIRONMENT, capture_output=True, text=True, check=False)
     check(done.returncode == status, f"{line}: {done}")
-    check(not list((HERE / "tmp").glob("zksim-compare-*")), "a temporary folder is left")
+    check(not list((HERE / "tmp").glob("zksim-??????")), "a temporary folder is left")
     return done
 
 
@@ -39,6 +39,13 @@ def compare(line, status=0):
 def refuses(line, words, status=2):
     done = run(f"compare {line}", status)
     check(done.stdout == "" and done.stderr.count("\n") == 1 and words in done.stderr, f"{line}: {done}")
+
+
+def has_gap(line, kind, words, status):
+    gaps = compare(line, status)["outcome"]["gaps"]
+    check(any(gap["kind"] == kind and words in gap["reasons"][0] for gap in gaps), gaps)
+    done = run(f"compare {line}", status)
+    check(words in done.stdout.splitlines()[0] and done.stderr.count("\n") == (status == 3), done)
 
 
 def measures(result):
@@ -113,6 +120,7 @@ def test_smallest_run_and_time():
     (HERE / "large.scn").write_text(SMALL.replace("servers 3", "servers 5"))
     result = compare(f"large.scn {SLOWER} --time 1ms")
     check(result["parting"]["scenario"] == "small.scn" and all(each["seeds"] >= 1 for each in result["scenarios"]), result)
+    has_gap("small.scn --seeds 1..100000 --time 1ms", "budget", "the time was over", 0)
 
 
 def test_own_protocol():
@@ -179,8 +187,8 @@ def test_bad_input():
 
 
 def test_broken_sides():
-    refuses(f"small.scn --seeds 4 --base {side('crashes', in_sweeps('kill -KILL $$'))}", "died of signal 9", 3)
-    refuses(f"small.scn --seeds 4 --base {side('mumbles', in_sweeps('echo {; exit 0'))}", "no result for seed 4", 3)
+    has_gap(f"small.scn --seeds 4 --base {side('crashes', in_sweeps('kill -KILL $$'))}", "worker-lost", "died of signal 9", 3)
+    has_gap(f"small.scn --seeds 4 --base {side('mumbles', in_sweeps('echo {; exit 0'))}", "worker-lost", "no result for seed 4", 3)
     hangs = side("hangs", "sleep 999 & echo $! > sleeper; wait")
     refuses(f"small.scn --base {hangs} --timeout 200ms", "raise --timeout")
     wait_until(lambda: not is_alive(HERE / "sleeper"), "the side's child ends")

@@ -64,15 +64,22 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
 
         may["checker/runs"] = may["checker/timeline"] = may["checker/timeline/logs"] = "below"
         may["checker/expect"] = may["checker/debug"] = "below checker/runs"
-        may["checker/campaign"] = "below checker/expect checker/runs"
+        may["checker/campaign"] = "below checker/expect checker/runs checker/timeline"
         may["checker/shrink/reruns"] = "below checker/expect checker/runs"
         may["checker/campaign/drawn"] = "below checker/campaign checker/runs"
         may["checker/campaign/sweep"] = "below checker/campaign checker/expect checker/runs"
 
+        answers = "below checker/runs checker/timeline checker/campaign"
+        may["checker/campaign/compare"] = answers
+        may["checker/campaign/guard"] = answers " checker/campaign/compare"
+        may["checker/labs"] = answers " checker/expect"
+        may["checker/labs/sandbox"] = "below checker/runs"
+        may["checker/labs/grading"] = "below checker/runs checker/labs checker/labs/sandbox"
+
         may["plots/bars"] = may["plots/diagram"] = may["plots/gnuplot"] = "below"
         may["plots/slide"] = may["plots/story"] = "below plots/diagram"
         may["plots/page"] = "below plots/bars plots/diagram plots/slide plots/story"
-        may["plots/gallery"] = "below plots/diagram plots/page"
+        may["plots/labs"] = may["plots/gallery"] = "below plots/diagram plots/page"
 
         may["sim/cmd/cli"] = "below"
         may["sim/cmd/render"] = "below sim/cmd/cli"
@@ -80,12 +87,11 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
         may["sim/cmd/compare"] = may["sim/cmd/plot"] = may["sim/cmd/explore"] = command
         may["sim/cmd/bench"] = may["sim/cmd/shrink"] = command " sim/cmd/plot"
         may["sim/cmd/assess"] = may["sim/cmd/debug"] = may["sim/cmd/sweep"] = command " sim/cmd/shrink"
-        may["sim/cmd/labs/sandbox"] = "below sim/cmd/cli"
-        may["sim/cmd/labs"] = command " sim/cmd/shrink sim/cmd/labs/sandbox"
+        may["sim/cmd/labs"] = command
         may["sim/cmd/drawn"] = command " sim/cmd/explore"
         may["sim/cmd/guard"] = command " sim/cmd/compare"
         may["sim/cmd/live"] = command " sim/cmd/sweep"
-        may["sim/cmd"] = command " sim/cmd/assess sim/cmd/plot sim/cmd/shrink sim/cmd/sweep sim/cmd/labs/sandbox"
+        may["sim/cmd"] = command " sim/cmd/assess sim/cmd/plot sim/cmd/shrink sim/cmd/sweep"
     }
     { from = $1; to = $3; sub(/\/[^\/]*$/, "", from); sub(/\/[^\/]*$/, "", to) }
     from == to || $3 !~ /\// || to ~ /^protocol/ { next }

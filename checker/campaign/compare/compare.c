@@ -4,14 +4,16 @@
 
 #include "checker/campaign/compare/differences.h"
 #include "checker/campaign/compare/parting.h"
+#include "checker/campaign/compare/remarks.h"
 #include "checker/campaign/compare/runs.h"
 #include "checker/campaign/compare/side.h"
+#include "checker/runs/run_options.h"
 #include "checker/runs/scenario_files.h"
-#include "sim/cmd/cli/command.h"
+#include "protocol/base/ensure.h"
 #include "sim/host/interrupt.h"
-#include "sim/words/folder.h"
+#include "sim/host/scratch.h"
 
-#define HISTORIES_MAX 20U /* pairs that are read in search of a parting */
+#define HISTORIES_MAX 20 /* pairs that are read in search of a parting */
 
 /* A seed whose two runs have different digests. */
 struct suspect {
@@ -27,22 +29,18 @@ struct census {
     guint changed; /* seeds that are known to differ */
 };
 
-static void add_sentence(GPtrArray *sentences, const char *format, ...) G_GNUC_PRINTF(2, 3);
-
-static void add_sentence(GPtrArray *sentences, const char *format, ...)
+static bool was_stopped(const struct comparison *comparison)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    g_ptr_array_add(sentences, g_strdup_vprintf(format, arguments));
-    va_end(arguments);
+    return interrupt_came() != 0 || outcome_status(&comparison->outcome) == STATUS_MACHINE;
 }
 
 /* ---- which runs differ ---- */
 
 static bool behave_alike(const struct side_run *base, const struct side_run *changed)
 {
-    return base->digest == changed->digest ||
-           (base->by_bytes != 0 && (base->by_bytes == changed->by_bytes || base->by_fields == changed->by_fields));
+    return base->figures.digest == changed->figures.digest ||
+           (base->figures.by_bytes != 0 && (base->figures.by_bytes == changed->figures.by_bytes ||
+                                            base->figures.by_fields == changed->figures.by_fields));
 }
 
 /* The text of an error may name a line of the source. */
@@ -54,7 +52,7 @@ static bool have_same_verdict(const struct side_run *base, const struct side_run
 /* A build has to repeat everything, and not only its behaviour. */
 static bool is_repeated(const struct side_run *base, const struct side_run *changed)
 {
-    return base->digest == changed->digest && base->by_bytes == changed->by_bytes;
+    return base->figures.digest == changed->figures.digest && base->figures.by_bytes == changed->figures.by_bytes;
 }
 
 static void count_seed(struct comparison *comparison, guint which, guint index, struct census *census)
@@ -68,17 +66,18 @@ static void count_seed(struct comparison *comparison, guint which, guint index, 
         g_array_append_val(scenario->verdict_changes, change);
     }
     if (!is_alike && has_results) {
-        const struct suspect suspect = {which, index, MAX(base->nodes, changed->nodes), changed->events};
+        const struct suspect suspect = {which, index, MAX(base->figures.nodes, changed->figures.nodes),
+                                        changed->figures.events};
         g_array_append_val(census->suspects, suspect);
     }
     scenario->different_runs += !have_same_verdict(base, changed) || (!is_alike && has_results);
     census->changed += !have_same_verdict(base, changed) || (!is_alike && comparison->is_of_itself);
-    census->inside += is_alike && base->digest != changed->digest;
-    census->active += has_results && base->events > 0 && changed->events > 0;
+    census->inside += is_alike && base->figures.digest != changed->figures.digest;
+    census->active += has_results && base->figures.events > 0 && changed->figures.events > 0;
     if (base->has_error && changed->has_error && census->errors++ == 0) {
-        add_sentence(comparison->failures,
-                     "Seed %" G_GUINT64_FORMAT " of %s cannot be compared, because both sides have %s.",
-                     comparison->order->first_seed + index, scenario->name, changed->verdict);
+        remark_gap(comparison, GAP_WORKER_LOST, STATUS_BROKEN, NULL,
+                   "seed %" G_GUINT64_FORMAT " of %s cannot be compared, because both sides have %s",
+                   comparison->order->first_seed + index, scenario->name, changed->verdict);
     }
 }
 
@@ -96,7 +95,7 @@ static bool look_for_parting(struct comparison *comparison, struct census *censu
 {
     g_array_sort(census->suspects, compare_sizes);
     guint most = comparison->is_of_itself ? 3 : HISTORIES_MAX;
-    for (guint i = 0; i < most && census->suspects->len > 0 && interrupt_came() == 0; i++) {
+    for (guint i = 0; i < most && census->suspects->len > 0 && !was_stopped(comparison); i++) {
         const struct suspect suspect = g_array_index(census->suspects, struct suspect, 0);
         struct compared_scenario *scenario = &comparison->scenarios[suspect.scenario];
         if (!parting_find(comparison, suspect.scenario, comparison->order->first_seed + suspect.index, error)) {
@@ -119,40 +118,40 @@ static bool look_for_parting(struct comparison *comparison, struct census *censu
 
 static void decide_behaviour(struct comparison *comparison, const struct census *census)
 {
-    /* After an interrupt no history is read, so the sides' digests of their behaviour decide. */
+    /* After a stop no history is read, so the sides' digests of their behaviour decide. */
     bool digests_decide =
-        interrupt_came() != 0 && comparison->sides[BASE].has_measures && comparison->sides[CHANGED].has_measures;
+        was_stopped(comparison) && comparison->sides[BASE].has_measures && comparison->sides[CHANGED].has_measures;
     if (comparison->parting != NULL || census->changed > 0 || (digests_decide && census->suspects->len > 0)) {
         comparison->behaviour = BEHAVIOUR_DIFFERENT;
-    } else if (interrupt_came() != 0 || census->errors > 0) {
+    } else if (was_stopped(comparison) || census->errors > 0) {
         comparison->behaviour = BEHAVIOUR_UNKNOWN;
     } else if (census->suspects->len > 0) {
         comparison->behaviour = BEHAVIOUR_UNKNOWN;
-        add_sentence(
-            comparison->failures,
-            "The digests of %u more runs differ, but the histories of the %u smallest show the same behaviour. "
-            "Compare at most %u seeds at a time to have them all read.",
-            census->suspects->len, HISTORIES_MAX, HISTORIES_MAX);
+        remark_gap(comparison, GAP_BUDGET, STATUS_BROKEN,
+                   "Compare at most " G_STRINGIFY(HISTORIES_MAX) " seeds at a time to have them all read.",
+                   "the digests of %u more runs differ, but the histories of the %d smallest show the same behaviour",
+                   census->suspects->len, HISTORIES_MAX);
     } else if (census->active == 0) {
         comparison->behaviour = BEHAVIOUR_UNKNOWN;
-        add_sentence(comparison->failures, "No node did anything in these runs, so there is nothing to compare.");
+        remark_gap(comparison, GAP_NOTHING_TO_CHECK, STATUS_BROKEN, NULL,
+                   "no node did anything in these runs, so there is nothing to compare");
     } else {
         comparison->behaviour = BEHAVIOUR_SAME;
     }
     if (interrupt_came() != 0) {
-        add_sentence(comparison->failures, "The comparison was interrupted by signal %d.", interrupt_came());
+        remark_gap(comparison, GAP_INTERRUPTED, STATUS_BROKEN, NULL, "the comparison was interrupted by signal %d",
+                   interrupt_came());
     }
     if (comparison->behaviour == BEHAVIOUR_DIFFERENT && comparison->is_of_itself) {
-        add_sentence(comparison->failures,
-                     "The same program ran the same seed in two ways, so it is not deterministic.");
+        remark_failure(comparison, "the same program ran the same seed in two ways, so it is not deterministic");
     } else if (comparison->behaviour == BEHAVIOUR_DIFFERENT && comparison->order->wants_same) {
-        add_sentence(comparison->failures, "The sides behave differently, which --same forbids.");
+        remark_failure(comparison, "the sides behave differently, which --same forbids");
     }
     if (census->inside > 0 && comparison->behaviour == BEHAVIOUR_SAME) {
-        add_sentence(comparison->notes,
-                     "In %u runs only the digests differ. They also cover printed lines, the layout of structs, the "
-                     "bytes in files and the numbers of timers.",
-                     census->inside);
+        remark_note(comparison,
+                    "in %u runs only the digests differ. They also cover printed lines, the layout of structs, the "
+                    "bytes in files and the numbers of timers",
+                    census->inside);
     }
 }
 
@@ -165,11 +164,11 @@ static void tell_of_new_failures(struct comparison *comparison, const struct com
         failed[CHANGED] += run_at(scenario, CHANGED, i)->has_failed;
     }
     if (failed[CHANGED] > 0 && failed[BASE] == 0) {
-        add_sentence(comparison->failures, "The new side fails %u of %u runs of %s, and the base fails none.",
-                     failed[CHANGED], scenario->seeds, scenario->name);
+        remark_failure(comparison, "the new side fails %u of %u runs of %s, and the base fails none", failed[CHANGED],
+                       scenario->seeds, scenario->name);
     } else if (failed[BASE] > 0) {
-        add_sentence(comparison->notes, "The base fails %u of %u runs of %s, and the new side fails %u.", failed[BASE],
-                     scenario->seeds, scenario->name, failed[CHANGED]);
+        remark_note(comparison, "the base fails %u of %u runs of %s, and the new side fails %u", failed[BASE],
+                    scenario->seeds, scenario->name, failed[CHANGED]);
     }
 }
 
@@ -178,31 +177,45 @@ static void tell_of_releases(struct comparison *comparison)
     const struct side *sides = comparison->sides;
     for (guint i = 0; i < SIDE_COUNT; i++) {
         if (!sides[i].has_measures) {
-            add_sentence(comparison->notes,
-                         "The %s side is a release without measures. Only longest-outage, sessions-lost and "
-                         "failed-runs can be compared.",
-                         sides[i].name);
+            remark_gap(comparison, GAP_LEFT_OUT, STATUS_AS_EXPECTED,
+                       "Only longest-outage, sessions-lost and failed-runs can be compared.",
+                       "the %s side is a release without measures", sides[i].name);
         }
     }
     if (sides[BASE].simulation != sides[CHANGED].simulation) {
-        add_sentence(comparison->notes, "The sides have different versions of the simulation, so a difference may come "
-                                        "from the simulator and not from the protocol.");
+        remark_note(comparison, "the sides have different versions of the simulation, so a difference may come from "
+                                "the simulator and not from the protocol");
     }
 }
 
-/* An interrupt also ends the children, so their errors say nothing then. */
-static bool goes_on(bool ok, GError **error)
+static void count_runs(struct comparison *comparison, const struct census *census)
 {
-    if (!ok && interrupt_came() != 0) {
-        g_clear_error(error);
-        return true;
+    struct check_outcome *outcome = &comparison->outcome;
+    outcome->asked = MAX(comparison->order->seed_count * comparison->scenario_count, comparison->runs);
+    outcome->checked = comparison->runs - census->errors;
+    if (comparison->runs < outcome->asked && !was_stopped(comparison)) {
+        remark_gap(comparison, GAP_BUDGET, STATUS_AS_EXPECTED, NULL,
+                   "the time was over after %u of %" G_GUINT64_FORMAT " runs", comparison->runs, outcome->asked);
     }
-    return ok;
+}
+
+/* A failure of the machine becomes a gap.  An interrupt also ends the children, so their errors say nothing then. */
+static bool goes_on(struct comparison *comparison, enum gap_kind kind, bool ok, GError **error)
+{
+    if (!ok && interrupt_came() == 0) {
+        if (status_of_error(*error) != STATUS_MACHINE) {
+            return false;
+        }
+        remark_gap(comparison, kind, STATUS_MACHINE, NULL, "%s", (*error)->message);
+    }
+    g_clear_error(error);
+    return true;
 }
 
 static bool compare(struct comparison *comparison, const struct threshold *thresholds, GError **error)
 {
-    if (!goes_on(sides_prepare(comparison, error) && runs_perform(comparison, error), error)) {
+    if (!goes_on(comparison, GAP_WORKER_LOST, sides_prepare(comparison, error) && runs_perform(comparison, error),
+                 error)) {
         return false;
     }
     g_autoptr(GArray) suspects = g_array_new(FALSE, FALSE, sizeof(struct suspect));
@@ -212,7 +225,7 @@ static bool compare(struct comparison *comparison, const struct threshold *thres
             count_seed(comparison, i, k, &census);
         }
     }
-    if (!goes_on(look_for_parting(comparison, &census, error), error)) {
+    if (!goes_on(comparison, GAP_OUTPUT_LOST, look_for_parting(comparison, &census, error), error)) {
         return false;
     }
     decide_behaviour(comparison, &census);
@@ -224,6 +237,9 @@ static bool compare(struct comparison *comparison, const struct threshold *thres
         tell_of_releases(comparison);
     }
     differences_find(comparison, thresholds);
+    count_runs(comparison, &census);
+    ensure(comparison->different_runs <= comparison->runs);
+    ensure((comparison->failures->len == 0) == (outcome_status(&comparison->outcome) == STATUS_AS_EXPECTED));
     return true;
 }
 
@@ -264,6 +280,7 @@ void comparison_free(struct comparison *comparison)
     }
     side_clear(&comparison->sides[BASE]);
     side_clear(&comparison->sides[CHANGED]);
+    outcome_clear(&comparison->outcome);
     parting_free(comparison->parting);
     g_ptr_array_unref(comparison->failures);
     g_ptr_array_unref(comparison->notes);
@@ -289,12 +306,9 @@ struct comparison *compare_run(const struct compare_order *order, GError **error
         return NULL;
     }
     struct comparison *comparison = comparison_new(order);
-    comparison->scratch = g_dir_make_tmp("zksim-compare-XXXXXX", error);
+    comparison->scratch = scratch_folder(error);
     bool ok = comparison->scratch != NULL && compare(comparison, thresholds, error);
-    if (comparison->scratch != NULL) {
-        folder_remove(comparison->scratch);
-        g_clear_pointer(&comparison->scratch, g_free);
-    }
+    g_clear_pointer(&comparison->scratch, scratch_remove);
     if (!ok) {
         g_clear_pointer(&comparison, comparison_free);
     }

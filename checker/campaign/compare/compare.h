@@ -6,11 +6,12 @@
 #ifndef CHECKER_CAMPAIGN_COMPARE_COMPARE_H
 #define CHECKER_CAMPAIGN_COMPARE_COMPARE_H
 
+#include "checker/outcome.h"
 #include "checker/paired.h"
+#include "checker/timeline/behaviour.h"
 #include "checker/timeline/measures.h"
 
 #define COMPARE_RUNS_MAX 1000000U /* of one side, over all scenarios */
-#define COMPARE_JOBS_MAX 256U
 
 enum { BASE, CHANGED, SIDE_COUNT };
 
@@ -21,6 +22,20 @@ struct compare_side {
     char **set_pairs, **flaw_names;
     char **environment; /* of its processes; NULL: that of this one */
 };
+
+/* The run of one side. */
+struct side_course {
+    struct record *record;
+    GArray *acts;
+};
+
+/* Returns NULL after the last one. */
+static inline const struct act *course_act(const struct side_course *course, guint index)
+{
+    return index < course->acts->len ? &g_array_index(course->acts, struct act, index) : NULL;
+}
+
+struct parting;
 
 struct compare_order {
     struct compare_side base, changed;
@@ -35,6 +50,9 @@ struct compare_order {
     bool wants_same, shows_all;
     char *folder; /* for the two histories of the parting; NULL: they are not kept */
     int width;    /* of the two diagrams together; 0: the default */
+
+    /* Fills the time, the events and the diagram.  It belongs to a higher layer: plots/story/parting_diagram.h. */
+    void (*describe)(const struct side_course courses[SIDE_COUNT], guint common, int width, struct parting *parting);
 };
 
 enum behaviour {
@@ -98,29 +116,18 @@ struct comparison {
     struct side sides[SIDE_COUNT];
     struct compared_scenario *scenarios;
     guint scenario_count, runs, different_runs;
-    struct parting *parting;     /* NULL: none was found */
-    GPtrArray *failures, *notes; /* char *: sentences */
-    char *scratch;               /* a temporary folder while the sides run */
+    struct parting *parting;      /* NULL: none was found */
+    struct check_outcome outcome; /* counts pairs of runs */
+    GPtrArray *failures, *notes;  /* char *: sentences; a failure is one that costs a status */
+    char *scratch;                /* a temporary folder while the sides run */
 };
 
 /* For a caller that refuses a mistake before other long work.  Returns false with an error. */
 bool compare_check_thresholds(char *const *texts, GError **error);
 
-/* Returns NULL with an error for command_fail().  The order must outlive the result.  After interrupt_heed(), an
- * interrupt ends the runs, and the result has those that were complete. */
+/* Returns NULL with an error for bad input.  The order must outlive the result.  An interrupt or a failure of the machine
+ * ends the runs, and the result has those that were complete. */
 struct comparison *compare_run(const struct compare_order *order, GError **error);
 void comparison_free(struct comparison *comparison);
-
-static inline bool comparison_passed(const struct comparison *comparison)
-{
-    return comparison->failures->len == 0;
-}
-
-/* The text needs command_print(), because it holds users' text.  The Markdown has no top heading. */
-void comparison_text(const struct comparison *comparison, GString *out);
-void comparison_markdown(const struct comparison *comparison, GString *out);
-
-/* Appends one object, without a newline; `key` is NULL at the top level. */
-void comparison_json(const struct comparison *comparison, const char *key, GString *out);
 
 #endif

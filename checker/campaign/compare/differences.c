@@ -3,9 +3,10 @@
 #include <math.h>
 #include <string.h>
 
+#include "checker/campaign/compare/remarks.h"
 #include "checker/campaign/compare/runs.h"
 #include "checker/runs/choice.h"
-#include "sim/cmd/cli/command.h"
+#include "sim/host/status.h"
 
 #define SEEDS_USUAL 20 /* further seeds make more measures differ, and each of those raises the least number */
 
@@ -121,8 +122,8 @@ static void tell_of_threshold(struct comparison *comparison, const struct compar
         g_autofree char *text = threshold->is_relative && estimate->base > 0
                                     ? difference_percent_text(difference, amount)
                                     : difference_amount_text(difference->measure, amount, true);
-        g_ptr_array_add(comparison->failures, g_strdup_printf("In %s, %s changed by %s, beyond its threshold of %s.",
-                                                              scenario->name, name, text, threshold->text));
+        remark_failure(comparison, "in %s, %s changed by %s, beyond its threshold of %s", scenario->name, name, text,
+                       threshold->text);
     }
 }
 
@@ -136,8 +137,8 @@ static struct paired_values values_of(const struct compared_scenario *scenario, 
                                       const struct columns *columns)
 {
     for (guint i = 0; i < scenario->seeds; i++) {
-        columns->base[i] = run_at(scenario, BASE, i)->values[measure];
-        columns->changed[i] = run_at(scenario, CHANGED, i)->values[measure];
+        columns->base[i] = run_at(scenario, BASE, i)->figures.values[measure];
+        columns->changed[i] = run_at(scenario, CHANGED, i)->figures.values[measure];
     }
     return (struct paired_values){columns->base, columns->changed, scenario->seeds, measure_info(measure)->shift};
 }
@@ -161,9 +162,9 @@ static void add_difference(struct comparison *comparison, struct compared_scenar
     const struct measure_info *info = measure_info(difference.measure);
     bool both_measure = comparison->sides[BASE].has_measures && comparison->sides[CHANGED].has_measures;
     if (both_measure && estimate->unpaired > estimate->pairs) {
-        g_ptr_array_add(comparison->notes,
-                        g_strdup_printf("In %s, only one side has %s for %zu of %u seeds.", scenario->name, info->name,
-                                        estimate->unpaired, scenario->seeds));
+        remark_gap(comparison, GAP_NOTHING_TO_CHECK, STATUS_AS_EXPECTED, NULL,
+                   "in %s, only one side has %s for %zu of %u seeds", scenario->name, info->name, estimate->unpaired,
+                   scenario->seeds);
     }
     if (estimate->pairs == 0) {
         return;
@@ -193,9 +194,9 @@ static void tell_of_few_seeds(struct comparison *comparison, double critical)
         }
     }
     if (names->len > 0) {
-        g_ptr_array_add(comparison->notes,
-                        g_strdup_printf("Measures need about %.0f seeds, so they cannot be compared for %s.",
-                                        fmax(SEEDS_USUAL, floor(critical * critical) + 1), names->str));
+        remark_gap(comparison, GAP_BUDGET, STATUS_AS_EXPECTED, NULL,
+                   "measures need about %.0f seeds, so they cannot be compared for %s",
+                   fmax(SEEDS_USUAL, floor(critical * critical) + 1), names->str);
     }
 }
 
@@ -217,22 +218,19 @@ static void tell_of_unjudged(struct comparison *comparison, const struct thresho
     for (size_t i = 0; i < MEASURE_COUNT; i++) {
         has_general = has_general || (thresholds[i].text != NULL && !thresholds[i].is_named);
         if (thresholds[i].is_named && !is_judged[i]) {
-            g_ptr_array_add(comparison->failures,
-                            g_strdup_printf("The threshold for %s was not checked, because too few seeds have that "
-                                            "measure on both sides.",
-                                            measure_info((enum measure)i)->name));
+            remark_gap(comparison, GAP_NOTHING_TO_CHECK, STATUS_BROKEN, NULL,
+                       "the threshold for %s was not checked, because too few seeds have that measure on both sides",
+                       measure_info((enum measure)i)->name);
         }
     }
     if (has_general && !has_any && comparison->different_runs > 0) {
-        g_ptr_array_add(
-            comparison->failures,
-            g_strdup("The threshold was not checked, because too few seeds ran. Allow more seeds or time."));
+        remark_gap(comparison, GAP_BUDGET, STATUS_BROKEN, "Allow more seeds or time.",
+                   "the threshold was not checked, because too few seeds ran");
     }
     if (undecided > 0) {
-        g_ptr_array_add(comparison->notes,
-                        g_strdup_printf("For %u %s the interval reaches beyond the threshold. More seeds narrow it, "
-                                        "and --all shows it.",
-                                        undecided, undecided == 1 ? "measure" : "measures"));
+        remark_gap(comparison, GAP_UNKNOWN, STATUS_AS_EXPECTED, "More seeds narrow it, and --all shows it.",
+                   "for %u %s the interval reaches beyond the threshold", undecided,
+                   undecided == 1 ? "measure" : "measures");
     }
 }
 

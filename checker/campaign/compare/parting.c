@@ -4,9 +4,7 @@
 #include <unistd.h>
 
 #include "checker/campaign/compare/side.h"
-#include "plots/story/parting_diagram.h"
-#include "sim/cmd/cli/command.h"
-#include "sim/host/interrupt.h"
+#include "checker/runs/run_options.h"
 #include "sim/words/shell_word.h"
 
 #define WIDTH 120
@@ -23,7 +21,8 @@ static char *history_path(const struct comparison *comparison, guint side)
 bool parting_check_folder(const char *folder, GError **error)
 {
     if (folder != NULL && (g_mkdir_with_parents(folder, 0777) != 0 || access(folder, W_OK) != 0)) {
-        g_set_error(error, USAGE_ERROR, 0, "--out %s: %s", folder, g_strerror(errno));
+        g_set_error(error, G_FILE_ERROR, (int)g_file_error_from_errno(errno), "--out %s: %s", folder,
+                    g_strerror(errno));
         return false;
     }
     for (guint side = 0; folder != NULL && side < SIDE_COUNT; side++) {
@@ -42,20 +41,18 @@ bool parting_check_folder(const char *folder, GError **error)
 static bool write_histories(const struct comparison *comparison, guint scenario, uint64_t seed, GError **error)
 {
     g_autofree char *number = g_strdup_printf("%" G_GUINT64_FORMAT, seed);
-    struct child *children[SIDE_COUNT] = {NULL};
-    bool ok = true;
-    for (guint side = 0; ok && side < SIDE_COUNT; side++) {
+    struct child *children[SIDE_COUNT];
+    for (guint side = 0; side < SIDE_COUNT; side++) {
         g_autofree char *path = history_path(comparison, side);
         const char *const options[] = {"--seed", number, "--record", "messages", "--history", path, NULL};
-        children[side] = side_start(&comparison->sides[side], "run", scenario, options, error);
-        ok = children[side] != NULL;
-        bool waits = side == CHANGED || comparison->order->jobs <= 1;
-        while (ok && waits && interrupt_came() == 0 &&
-               (children[BASE]->state == CHILD_RUNS || children[side]->state == CHILD_RUNS)) {
-            children_wait(children, SIDE_COUNT, side_timeout_ns(comparison->order));
+        children[side] = side_start(comparison->order, &comparison->sides[side], "run", scenario, options);
+        if (comparison->order->jobs == 1) {
+            child_wait(children[side], true);
         }
     }
+    bool ok = true;
     for (guint side = 0; side < SIDE_COUNT; side++) {
+        child_wait(children[side], true);
         ok = ok && side_check(comparison, &comparison->sides[side], scenario, children[side], error);
         child_free(children[side]);
     }
@@ -82,7 +79,7 @@ static char *command_for_more(const struct comparison *comparison, const struct 
     return g_string_free(line, FALSE);
 }
 
-static struct parting *compare_acts(const struct course courses[SIDE_COUNT], int width)
+static struct parting *compare_acts(const struct side_course courses[SIDE_COUNT], const struct compare_order *order)
 {
     guint common = 0;
     while (course_act(&courses[BASE], common) != NULL && course_act(&courses[CHANGED], common) != NULL &&
@@ -93,13 +90,13 @@ static struct parting *compare_acts(const struct course courses[SIDE_COUNT], int
         return NULL;
     }
     struct parting *parting = g_new0(struct parting, 1);
-    parting_describe(courses, common, width, parting);
+    order->describe(courses, common, order->width > 0 ? order->width : WIDTH, parting);
     return parting;
 }
 
 bool parting_find(struct comparison *comparison, guint scenario, uint64_t seed, GError **error)
 {
-    struct course courses[SIDE_COUNT] = {{0}};
+    struct side_course courses[SIDE_COUNT] = {{0}};
     bool ok = write_histories(comparison, scenario, seed, error);
     for (guint side = 0; ok && side < SIDE_COUNT; side++) {
         g_autofree char *path = history_path(comparison, side);
@@ -110,8 +107,7 @@ bool parting_find(struct comparison *comparison, guint scenario, uint64_t seed, 
             g_prefix_error(error, "the history of the %s side: ", comparison->sides[side].name);
         }
     }
-    struct parting *parting =
-        ok ? compare_acts(courses, comparison->order->width > 0 ? comparison->order->width : WIDTH) : NULL;
+    struct parting *parting = ok ? compare_acts(courses, comparison->order) : NULL;
     if (parting != NULL) {
         parting->scenario = &comparison->scenarios[scenario];
         parting->seed = seed;

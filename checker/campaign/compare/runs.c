@@ -3,20 +3,15 @@
 #include <math.h>
 #include <string.h>
 
+#include "checker/campaign/campaign.h"
 #include "checker/campaign/compare/side.h"
-#include "sim/cmd/cli/command.h"
-#include "sim/host/interrupt.h"
+#include "checker/runs/run_options.h"
 #include "sim/host/terminal.h"
-#include "sim/text/json.h"
 
 #define BATCH_MAX 200U
 #define BATCH_GROWTH 8U
 #define BATCH_TRIAL 3U
 #define BATCH_US 1500000 /* a longer batch saves little, and a limit in time is kept less well */
-
-struct batch {
-    guint scenario, side, first, count;
-};
 
 struct cost {
     int64_t spent_us;
@@ -25,117 +20,68 @@ struct cost {
     guint later_runs;
 };
 
+/* A task is a batch of seeds of one scenario.  The sides take turns, so two tasks in a row have the same seeds. */
 struct runner {
     struct comparison *comparison;
-    struct child *children[COMPARE_JOBS_MAX];
-    struct batch batches[COMPARE_JOBS_MAX];
-    guint jobs, busy, done;
-    struct batch last; /* the other side's turn comes next if this was the base's */
+    struct campaign campaign;
+    struct campaign_task last;
+    guint done;
     struct cost *costs;
     int64_t deadline_us;
-    sqlite3_stmt *query;
+    GError *error;
 };
+
+static const struct side *side_of(const struct runner *runner, const struct campaign_task *task)
+{
+    return &runner->comparison->sides[task->number % SIDE_COUNT];
+}
 
 /* ---- what a side says of a run ---- */
 
-enum column {
-    COLUMN_SEED,
-    COLUMN_DIGEST,
-    COLUMN_AS_EXPECTED,
-    COLUMN_ERROR,
-    COLUMN_VIOLATED,
-    COLUMN_BY_BYTES,
-    COLUMN_BY_FIELDS,
-    COLUMN_NODES,
-    COLUMN_EVENTS,
-    COLUMN_MEASURES,
-};
-
-/* Releases without --measures have these among their other results. */
-static const char *const older_measures[MEASURE_COUNT] = {
-    [MEASURE_LONGEST_OUTAGE] = "CASE json_type(?1, '$.longest_outage') WHEN 'null' THEN 0 "
-                               "ELSE json_extract(?1, '$.longest_outage.duration_ns') END",
-    [MEASURE_SESSIONS_LOST] = "json_extract(?1, '$.counts.sessions_expired')",
-    [MEASURE_FAILED_RUNS] = "NOT json_extract(?1, '$.as_expected')",
-};
-
-static sqlite3_stmt *prepare_query(void)
+/* The names are sorted, because releases list them in different orders. */
+static char *verdict_of(const command_answer *answer)
 {
-    g_autoptr(GString) sql = g_string_new(
-        "SELECT json_extract(?1, '$.seed'), json_extract(?1, '$.digest'), json_extract(?1, '$.as_expected'), "
-        "json_extract(?1, '$.error'), (SELECT group_concat(name, ', ') FROM ("
-        "SELECT json_extract(value, '$.guarantee') AS name FROM json_each(?1, '$.verdicts') "
-        "WHERE json_extract(value, '$.verdict') = 'violated' UNION "
-        "SELECT quote(json_extract(value, '$.rule')) FROM json_each(?1, '$.rules') "
-        "WHERE json_extract(value, '$.verdict') = 'violated') WHERE name != 'rules'), "
-        "json_extract(?1, '$.behaviour.by_bytes'), json_extract(?1, '$.behaviour.by_fields'), "
-        "json_extract(?1, '$.behaviour.nodes'), "
-        "coalesce(json_extract(?1, '$.behaviour.events'), json_extract(?1, '$.events'))");
-    for (size_t i = 0; i < MEASURE_COUNT; i++) {
-        g_string_append_printf(
-            sql, ", iif(json_type(?1, '$.measures') IS NULL, %s, json_extract(?1, '$.measures.\"%s\"'))",
-            older_measures[i] != NULL ? older_measures[i] : "NULL", measure_info((enum measure)i)->name);
+    if (answer->run.error != NULL) {
+        return g_strconcat("no result: ", answer->run.error, NULL);
     }
-    return json_query("", sql->str);
-}
-
-static const char *text_in(sqlite3_stmt *query, enum column column)
-{
-    return (const char *)sqlite3_column_text(query, (int)column);
-}
-
-static uint64_t digest_in(sqlite3_stmt *query, enum column column)
-{
-    return text_in(query, column) == NULL ? 0 : g_ascii_strtoull(text_in(query, column), NULL, 16);
-}
-
-static char *verdict_in(sqlite3_stmt *query, bool has_failed)
-{
-    const char *violated = text_in(query, COLUMN_VIOLATED);
-    if (text_in(query, COLUMN_ERROR) != NULL) {
-        return g_strconcat("no result: ", text_in(query, COLUMN_ERROR), NULL);
+    GSList *names = NULL;
+    for (guint i = 0; i < answer->checks->len; i++) {
+        const struct answered_check *check = answer->checks->pdata[i];
+        if (check->is_violated && strcmp(check->name, "rules") != 0) {
+            char *name = g_strdup_printf(check->kind == ANSWERED_RULE ? "'%s'" : "%s", check->name);
+            names = g_slist_insert_sorted(names, name, (GCompareFunc)g_strcmp0);
+        }
     }
-    return violated != NULL ? g_strconcat("violates ", violated, has_failed ? "" : " as expected", NULL)
-                            : g_strdup(has_failed ? "misses an expectation" : "as expected");
-}
-
-static void take_run(const struct runner *runner, const struct batch *batch, struct side_run *run)
-{
-    sqlite3_stmt *query = runner->query;
-    run->has_failed = sqlite3_column_int(query, COLUMN_AS_EXPECTED) == 0;
-    run->has_error = text_in(query, COLUMN_ERROR) != NULL;
-    g_autofree char *verdict = verdict_in(query, run->has_failed);
-    g_autofree char *message =
-        side_message(runner->comparison, &runner->comparison->sides[batch->side], batch->scenario, verdict);
-    run->verdict = g_intern_string(g_strdelimit(message, "\n", ' '));
-    run->digest = digest_in(query, COLUMN_DIGEST);
-    run->by_bytes = digest_in(query, COLUMN_BY_BYTES);
-    run->by_fields = digest_in(query, COLUMN_BY_FIELDS);
-    run->nodes = (uint64_t)sqlite3_column_int64(query, COLUMN_NODES);
-    run->events = (uint64_t)sqlite3_column_int64(query, COLUMN_EVENTS);
-    for (int i = 0; i < MEASURE_COUNT; i++) {
-        bool is_missing = sqlite3_column_type(query, COLUMN_MEASURES + i) == SQLITE_NULL ||
-                          (run->has_error && i != MEASURE_FAILED_RUNS);
-        double value = sqlite3_column_double(query, COLUMN_MEASURES + i);
-        run->values[i] = is_missing || !isfinite(value) || value < 0 ? (double)NAN : value;
+    if (names == NULL) {
+        return g_strdup(answer->run.as_expected ? "as expected" : "misses an expectation");
     }
+    GString *text = g_string_new("violates ");
+    for (const GSList *name = names; name != NULL; name = name->next) {
+        g_string_append_printf(text, "%s%s", name == names ? "" : ", ", (const char *)name->data);
+    }
+    g_slist_free_full(names, g_free);
+    g_string_append(text, answer->run.as_expected ? " as expected" : "");
+    return g_string_free(text, FALSE);
 }
 
 /* A sweep prints its runs in order.  Returns how many there were. */
-static guint take_runs(const struct runner *runner, const struct batch *batch, const GString *output)
+static guint take_runs(const struct runner *runner, const struct campaign_task *task, const char *output)
 {
-    GArray *runs = runner->comparison->scenarios[batch->scenario].runs[batch->side];
-    uint64_t seed = runner->comparison->order->first_seed + batch->first;
+    const struct comparison *comparison = runner->comparison;
+    GArray *runs = comparison->scenarios[task->subject].runs[task->number % SIDE_COUNT];
     guint taken = 0;
-    for (const char *line = output->str, *end;
-         taken < batch->count && (end = memchr(line, '\n', (size_t)(output->str + output->len - line))) != NULL;
-         line = end + 1) {
-        sqlite3_bind_text(runner->query, 1, line, (int)(end - line), SQLITE_TRANSIENT);
-        if (sqlite3_step(runner->query) == SQLITE_ROW && text_in(runner->query, COLUMN_DIGEST) != NULL &&
-            (uint64_t)sqlite3_column_int64(runner->query, COLUMN_SEED) == seed + taken) {
-            take_run(runner, batch, &g_array_index(runs, struct side_run, batch->first + taken++));
+    for (const char *line = output, *end; taken < task->count && (end = strchr(line, '\n')) != NULL; line = end + 1) {
+        g_autoptr(command_answer) answer = answer_decode(line);
+        if (answer->run.is_there && answer->seed == task->seed + taken) {
+            g_autofree char *verdict = verdict_of(answer);
+            g_autofree char *message = side_message(comparison, side_of(runner, task), task->subject, verdict);
+            g_array_index(runs, struct side_run, answer->seed - comparison->order->first_seed) =
+                (struct side_run){.verdict = g_intern_string(g_strdelimit(message, "\n", ' ')),
+                                  .has_failed = !answer->run.as_expected,
+                                  .has_error = answer->run.error != NULL,
+                                  .figures = answer->run.figures};
+            taken++;
         }
-        sqlite3_reset(runner->query);
     }
     return taken;
 }
@@ -158,7 +104,7 @@ static guint batch_size(const struct runner *runner, guint scenario, int64_t lef
 {
     const struct compare_order *order = runner->comparison->order;
     if (order->time_ns == 0) {
-        return (guint)MIN((order->seed_count + runner->jobs - 1) / runner->jobs, BATCH_MAX);
+        return (guint)MIN((order->seed_count + order->jobs - 1) / order->jobs, BATCH_MAX);
     }
     double share_us = fmin(BATCH_US, (double)left_us / 2 / runner->comparison->scenario_count);
     /* Loading an own protocol may take as long as ten runs, so only a batch of several runs shows what one costs. */
@@ -174,7 +120,7 @@ static guint batch_size(const struct runner *runner, guint scenario, int64_t lef
 }
 
 /* The scenario that has had the least time comes next.  Each gets one seed, however short the time is. */
-static bool choose_batch(struct runner *runner, struct batch *batch)
+static bool choose_batch(struct runner *runner, struct campaign_task *batch)
 {
     const struct comparison *comparison = runner->comparison;
     uint64_t most = comparison->order->seed_count > 0 ? comparison->order->seed_count
@@ -185,106 +131,86 @@ static bool choose_batch(struct runner *runner, struct batch *batch)
         guint given = given_of(runner, i);
         if (given < most && (given == 0 || left_us > 0) && given * run_us(runner, i) < least_us) {
             least_us = given * run_us(runner, i);
-            *batch = (struct batch){i, BASE, given, (guint)MIN(batch_size(runner, i, left_us), most - given)};
+            *batch = (struct campaign_task){.subject = i,
+                                            .seed = comparison->order->first_seed + given,
+                                            .count = MIN(batch_size(runner, i, left_us), most - given)};
         }
     }
     return isfinite(least_us);
 }
 
-static bool next_batch(struct runner *runner)
+static bool next_batch(void *self, struct campaign_task *task)
 {
-    if (runner->last.side == BASE) {
-        runner->last.side = CHANGED;
-        return true;
-    }
-    if (!choose_batch(runner, &runner->last)) {
+    struct runner *runner = self;
+    if (task->number % SIDE_COUNT == BASE && !choose_batch(runner, &runner->last)) {
         return false;
     }
-    for (guint side = 0; side < SIDE_COUNT; side++) {
-        g_array_set_size(runner->comparison->scenarios[runner->last.scenario].runs[side],
-                         runner->last.first + runner->last.count);
-    }
+    runner->last.number = task->number;
+    *task = runner->last;
+    GArray *runs = runner->comparison->scenarios[task->subject].runs[task->number % SIDE_COUNT];
+    g_array_set_size(runs, runs->len + (guint)task->count);
     return true;
 }
 
 /* ---- the processes ---- */
 
-static bool start_batches(struct runner *runner, GError **error)
+static struct child *start_batch(void *self, const struct campaign_task *task)
 {
-    for (guint i = 0; i < runner->jobs; i++) {
-        if (runner->children[i] != NULL || !next_batch(runner)) {
-            continue;
-        }
-        const struct batch *batch = &runner->last;
-        const struct side *side = &runner->comparison->sides[batch->side];
-        uint64_t first = runner->comparison->order->first_seed + batch->first;
-        g_autofree char *seeds =
-            g_strdup_printf("%" G_GUINT64_FORMAT "..%" G_GUINT64_FORMAT, first, first + batch->count - 1);
-        const char *const options[] = {"--seeds", seeds, side->has_measures ? "--measures" : NULL, NULL};
-        runner->batches[i] = *batch;
-        runner->children[i] = side_start(side, "sweep", batch->scenario, options, error);
-        if (runner->children[i] == NULL) {
-            return false;
-        }
-        runner->busy++;
-    }
-    return true;
+    const struct runner *runner = self;
+    const struct side *side = side_of(runner, task);
+    g_autofree char *seeds =
+        g_strdup_printf("%" G_GUINT64_FORMAT "..%" G_GUINT64_FORMAT, task->seed, task->seed + task->count - 1);
+    const char *const options[] = {"--seeds", seeds, side->has_measures ? "--measures" : NULL, NULL};
+    return side_start(runner->comparison->order, side, "sweep", task->subject, options);
 }
 
-static bool finish_batch(struct runner *runner, const struct batch *batch, const struct child *child, GError **error)
+static bool check_batch(struct runner *runner, const struct campaign_task *task, const struct child *child, guint taken)
 {
-    const struct comparison *comparison = runner->comparison;
-    const struct side *side = &comparison->sides[batch->side];
-    guint taken = take_runs(runner, batch, child->output);
-    uint64_t seed = comparison->order->first_seed + batch->first + taken;
+    const struct side *side = side_of(runner, task);
     g_autoptr(GError) problem = NULL;
-    if (!side_check(comparison, side, batch->scenario, child, &problem)) {
-        g_autofree char *where = status_of_error(problem) == STATUS_USAGE || taken == batch->count
+    if (!side_check(runner->comparison, side, task->subject, child, &problem)) {
+        g_autofree char *where = status_of_error(problem) == STATUS_USAGE || taken == task->count
                                      ? g_strdup("")
-                                     : g_strdup_printf(" (seed %" G_GUINT64_FORMAT ")", seed);
-        g_set_error(error, problem->domain, problem->code, "%s%s", problem->message, where);
-        return false;
-    }
-    if (taken < batch->count) {
-        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_AGAIN,
+                                     : g_strdup_printf(" (seed %" G_GUINT64_FORMAT ")", task->seed + taken);
+        g_set_error(&runner->error, problem->domain, problem->code, "%s%s", problem->message, where);
+    } else if (taken < task->count) {
+        g_set_error(&runner->error, G_FILE_ERROR, G_FILE_ERROR_AGAIN,
                     "the %s side failed in %s: it printed no result for seed %" G_GUINT64_FORMAT, side->name,
-                    comparison->scenarios[batch->scenario].name, seed);
-        return false;
+                    runner->comparison->scenarios[task->subject].name, task->seed + taken);
     }
-    struct cost *cost = &runner->costs[batch->scenario];
+    return runner->error == NULL;
+}
+
+static enum campaign_verdict finish_batch(void *self, const struct campaign_task *task,
+                                          const struct pool_result *result)
+{
+    struct runner *runner = self;
+    const struct child *child = result->child;
+    guint taken = take_runs(runner, task, child->output->str);
+    if (runner->campaign.end != CAMPAIGN_COMPLETE || !check_batch(runner, task, child, taken)) {
+        campaign_end(&runner->campaign, CAMPAIGN_STOPPED, "a side failed");
+        return CAMPAIGN_NO_RESULT;
+    }
+    struct cost *cost = &runner->costs[task->subject];
     cost->spent_us += g_get_monotonic_time() - child->started_us;
     cost->runs += taken;
     if (taken > 1) {
-        cost->later_us += child->heard_us - child->first_heard_us;
+        cost->later_us += child->last_line_us - child->first_line_us;
         cost->later_runs += taken - 1;
     }
     runner->done += taken;
-    return true;
+    return CAMPAIGN_PASSED;
 }
 
-static bool run_batches(struct runner *runner, GError **error)
+static void show_progress(void *self)
 {
-    bool ok = start_batches(runner, error);
-    while (ok && runner->busy > 0 && interrupt_came() == 0) {
-        children_wait(runner->children, runner->jobs, side_timeout_ns(runner->comparison->order));
-        for (guint i = 0; ok && i < runner->jobs; i++) {
-            if (runner->children[i] != NULL && runner->children[i]->state != CHILD_RUNS) {
-                ok = finish_batch(runner, &runner->batches[i], runner->children[i], error);
-                g_clear_pointer(&runner->children[i], child_free);
-                runner->busy--;
-            }
-        }
-        ok = ok && start_batches(runner, error);
-        terminal_progress("%u seeds compared", runner->done / SIDE_COUNT);
-    }
-    terminal_progress_end();
-    return ok;
+    terminal_progress("%u seeds compared", ((const struct runner *)self)->done / SIDE_COUNT);
 }
 
 static guint count_pairs(const struct compared_scenario *scenario)
 {
     guint count = 0;
-    while (count < scenario->runs[BASE]->len && run_at(scenario, BASE, count)->verdict != NULL &&
+    while (count < scenario->runs[CHANGED]->len && run_at(scenario, BASE, count)->verdict != NULL &&
            run_at(scenario, CHANGED, count)->verdict != NULL) {
         count++;
     }
@@ -296,24 +222,24 @@ bool runs_perform(struct comparison *comparison, GError **error)
     const struct compare_order *order = comparison->order;
     struct runner runner = {
         .comparison = comparison,
-        .jobs = CLAMP(order->jobs, 1, COMPARE_JOBS_MAX),
-        .last = {.side = CHANGED},
+        .campaign = {.jobs = order->jobs,
+                     .takes_rest = true,
+                     .self = &runner,
+                     .choose = next_batch,
+                     .execute = start_batch,
+                     .take = finish_batch,
+                     .progress = show_progress},
         .costs = g_new0(struct cost, comparison->scenario_count + 1),
         .deadline_us = order->time_ns == 0 ? INT64_MAX : g_get_monotonic_time() + order->time_ns / 1000,
-        .query = prepare_query(),
     };
-    bool ok = run_batches(&runner, error);
-    for (guint i = 0; i < runner.jobs; i++) {
-        if (runner.children[i] != NULL) {
-            take_runs(&runner, &runner.batches[i], runner.children[i]->output);
-            child_free(runner.children[i]);
-        }
-    }
+    campaign_run(&runner.campaign);
     for (guint i = 0; i < comparison->scenario_count; i++) {
         comparison->scenarios[i].seeds = count_pairs(&comparison->scenarios[i]);
         comparison->runs += comparison->scenarios[i].seeds;
     }
-    json_query_end(runner.query);
     g_free(runner.costs);
-    return ok;
+    if (runner.error != NULL) {
+        g_propagate_error(error, runner.error);
+    }
+    return runner.error == NULL;
 }

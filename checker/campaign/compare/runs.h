@@ -6,16 +6,14 @@
 #ifndef CHECKER_CAMPAIGN_COMPARE_RUNS_H
 #define CHECKER_CAMPAIGN_COMPARE_RUNS_H
 
+#include "checker/campaign/answer.h"
 #include "checker/campaign/compare/compare.h"
 
 struct side_run {
     const char *verdict; /* in words, interned; NULL: the run is not complete */
     bool has_failed;
     bool has_error; /* it has no result; the verdict says why */
-    uint64_t digest;
-    uint64_t by_bytes, by_fields; /* see behaviour.h; 0: the side does not tell */
-    uint64_t nodes, events;
-    double values[MEASURE_COUNT]; /* NAN: the run has no such measure */
+    struct run_figures figures;
 };
 
 static inline const struct side_run *run_at(const struct compared_scenario *scenario, guint side, guint index)

@@ -2,69 +2,37 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <sys/wait.h>
 
+#include "checker/campaign/answer.h"
 #include "checker/campaign/compare/side_scenario.h"
-#include "sim/cmd/cli/command.h"
+#include "checker/runs/run_options.h"
 #include "sim/host/installed.h"
-#include "sim/host/interrupt.h"
-#include "sim/words/printable.h"
 #include "sim/words/shell_word.h"
 
 #define TIMEOUT_NS (120 * (int64_t)NS_PER_SECOND)
 #define MESSAGE_MAX 600U
+#define OUTPUT_MAX (64U << 20)
 
-int64_t side_timeout_ns(const struct compare_order *order)
+static int64_t side_timeout_ns(const struct compare_order *order)
 {
     return order->timeout_ns > 0 ? order->timeout_ns : TIMEOUT_NS;
 }
 
 /* ---- what goes wrong ---- */
 
-/* Warnings come before zksim's last message, and a compiler's lines follow it. */
-static char *complaint_of(const struct child *child)
-{
-    g_auto(GStrv) lines = g_strsplit_set(child->diagnostics->str, "\n", -1);
-    const char *own = NULL, *quoted = NULL;
-    for (char **line = lines; *line != NULL; line++) {
-        if (g_str_has_prefix(*line, "zksim") && !g_str_has_prefix(*line, "zksim: while running")) {
-            own = g_str_has_prefix(*line, "zksim: ") ? *line + strlen("zksim: ") : *line;
-            quoted = NULL;
-        } else if (quoted == NULL && (strstr(*line, "error") != NULL || strstr(*line, "undefined") != NULL)) {
-            quoted = *line;
-        }
-    }
-    own = own != NULL ? own : quoted != NULL ? "" : lines[0] != NULL ? lines[0] : "";
-    GString *text = g_string_new(own);
-    if (quoted != NULL) {
-        g_string_append_printf(text, "%s%s", text->len > 0 ? " " : "", quoted);
-    }
-    printable_shorten(text, 0, MESSAGE_MAX);
-    return g_string_free(text, FALSE);
-}
-
 static char *fate_of(const struct compare_order *order, const struct child *child)
 {
-    if (child->state == CHILD_HUNG) {
+    if (child->end == CHILD_SILENT) {
         char timeout[QUANTITY_TEXT_MAX];
         quantity_print(QUANTITY_DURATION, side_timeout_ns(order), timeout);
         return g_strdup_printf("it gave no result for %s; raise --timeout if it is only slow", timeout);
     }
-    if (child->state == CHILD_FLOODED) {
-        return g_strdup("it printed far more than results");
-    }
-    if (WIFSIGNALED(child->status)) {
-        return g_strdup_printf("it died of signal %d (%s)", WTERMSIG(child->status),
-                               strsignal(WTERMSIG(child->status)));
-    }
-    g_autofree char *complaint = complaint_of(child);
-    return *complaint != '\0' ? g_steal_pointer(&complaint)
-                              : g_strdup_printf("it ended with status %d", WEXITSTATUS(child->status));
+    return answer_complaint(child);
 }
 
 static int status_of(const struct child *child)
 {
-    return child->state == CHILD_ENDED && WIFEXITED(child->status) ? WEXITSTATUS(child->status) : STATUS_MACHINE;
+    return child->end == CHILD_EXITED ? child->status : STATUS_MACHINE;
 }
 
 char *side_message(const struct comparison *comparison, const struct side *side, guint scenario, const char *text)
@@ -92,19 +60,18 @@ bool side_check(const struct comparison *comparison, const struct side *side, gu
 
 /* ---- the program ---- */
 
-static struct child *start(const struct side *side, GPtrArray *arguments, GError **error)
+static struct child *start(const struct compare_order *order, const struct side *side, GPtrArray *arguments)
 {
-    g_autoptr(GError) problem = NULL;
+    const struct child_options options = {.limits = {.silence_ns = side_timeout_ns(order), .output_bytes = OUTPUT_MAX},
+                                          .output = CHILD_CAPTURES,
+                                          .errors = CHILD_CAPTURES,
+                                          .has_group = true,
+                                          .environment = side->environment,
+                                          .is_zksim = true};
     g_ptr_array_insert(arguments, 0, g_strdup(side->program));
     g_ptr_array_add(arguments, NULL);
-    struct child *child = child_start((char **)arguments->pdata, side->environment, &problem);
+    struct child *child = child_execute((const char *const *)arguments->pdata, &options);
     g_ptr_array_unref(arguments);
-    if (child == NULL) {
-        bool is_machine = problem->domain != G_SPAWN_ERROR || problem->code == G_SPAWN_ERROR_FORK ||
-                          problem->code == G_SPAWN_ERROR_NOMEM;
-        g_set_error(error, is_machine ? G_FILE_ERROR : USAGE_ERROR, is_machine ? G_FILE_ERROR_AGAIN : 0,
-                    "the %s side cannot start: %s", side->name, problem->message);
-    }
     return child;
 }
 
@@ -116,31 +83,28 @@ static GPtrArray *add_words(GPtrArray *array, const char *const *words)
     return array;
 }
 
-struct child *side_start(const struct side *side, const char *command, guint scenario, const char *const *options,
-                         GError **error)
+struct child *side_start(const struct compare_order *order, const struct side *side, const char *command,
+                         guint scenario, const char *const *options)
 {
     GPtrArray *arguments = g_ptr_array_new_with_free_func(g_free);
     add_words(arguments, (const char *const[]){command, side->files->pdata[scenario], "--format", "json", NULL});
     for (guint i = 0; i < side->options->len; i++) {
         g_ptr_array_add(arguments, g_strdup(side->options->pdata[i]));
     }
-    return start(side, add_words(arguments, options), error);
+    return start(order, side, add_words(arguments, options));
 }
 
 /* Returns what the program prints as a new string, if it begins as expected. */
 static char *ask(const struct compare_order *order, const struct side *side, const char *const *question,
                  const char *beginning, GError **error)
 {
-    struct child *child = start(side, add_words(g_ptr_array_new_with_free_func(g_free), question), error);
-    if (child == NULL) {
-        return NULL;
-    }
-    while (child->state == CHILD_RUNS && interrupt_came() == 0) {
-        children_wait(&child, 1, side_timeout_ns(order));
-    }
+    struct child *child = start(order, side, add_words(g_ptr_array_new_with_free_func(g_free), question));
+    child_wait(child, true);
     char *answer = NULL;
     if (status_of(child) == STATUS_AS_EXPECTED && g_str_has_prefix(child->output->str, beginning)) {
-        answer = g_strconcat(child->output->str, child->diagnostics->str, NULL);
+        answer = g_strconcat(child->output->str, child->errors->str, NULL);
+    } else if (child_machine_failed(child)) {
+        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_AGAIN, "the %s side cannot start: %s", side->name, child->reason);
     } else {
         g_autofree char *asked = g_strjoinv(" ", (char **)(uintptr_t)question);
         g_autofree char *why =

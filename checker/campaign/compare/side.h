@@ -3,7 +3,7 @@
 #define CHECKER_CAMPAIGN_COMPARE_SIDE_H
 
 #include "checker/campaign/compare/compare.h"
-#include "sim/cmd/compare/child.h"
+#include "sim/host/child.h"
 
 /* Asks both programs what they are, and prepares their scenarios.  Returns false with an error. */
 bool sides_prepare(struct comparison *comparison, GError **error);
@@ -12,11 +12,9 @@ void side_clear(struct side *side);
 /* Appends the options of `zksim compare` that name the sides. */
 void sides_add_options(const struct compare_order *order, GString *line);
 
-int64_t side_timeout_ns(const struct compare_order *order);
-
-/* Starts `run` or `sweep` for a scenario; `options` ends with NULL.  Returns NULL with an error. */
-struct child *side_start(const struct side *side, const char *command, guint scenario, const char *const *options,
-                         GError **error);
+/* Starts `run` or `sweep` for a scenario; `options` ends with NULL. */
+struct child *side_start(const struct compare_order *order, const struct side *side, const char *command,
+                         guint scenario, const char *const *options);
 
 /* Whether the child ended with a verdict.  If not, the error says in one line what became of it. */
 bool side_check(const struct comparison *comparison, const struct side *side, guint scenario, const struct child *child,

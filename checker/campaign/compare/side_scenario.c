@@ -3,11 +3,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/cmd/cli/command.h"
+#include "sim/host/status.h"
 #include "sim/plugin/exec/exec.h"
 #include "sim/scenario/protocol_path.h"
 #include "sim/scenario/role_file.h"
+#include "sim/scenario/scenario.h"
 #include "sim/words/lookalike.h"
+#include "sim/words/printable.h"
 #include "sim/words/text_file.h"
 
 #define STATEMENT "protocol"

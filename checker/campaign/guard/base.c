@@ -6,6 +6,7 @@
 
 #include "checker/campaign/compare/runs.h"
 #include "checker/campaign/guard/guard.h"
+#include "sim/host/scratch.h"
 #include "sim/host/terminal.h"
 #include "sim/plugin/exec/exec.h"
 
@@ -15,21 +16,19 @@
 
 bool guard_take_program(struct guard *guard, const char *program, GError **error)
 {
-    g_auto(GStrv) arguments = g_new0(char *, 3);
+    g_autoptr(GStrvBuilder) arguments = g_strv_builder_new();
     /* As in `zksim compare`, a file in this folder comes before a program in PATH. */
     bool is_here = strchr(program, '/') == NULL && g_file_test(program, G_FILE_TEST_IS_REGULAR);
-    arguments[0] = g_strconcat(is_here ? "./" : "", program, NULL);
-    arguments[1] = g_strdup("--version");
-    struct job *job = job_run(arguments, NULL, &guard->limits, NULL);
-    bool ok = job != NULL && job->status == 0 && g_str_has_prefix(job->output, "zksim ");
+    guard->base.program = g_strconcat(is_here ? "./" : "", program, NULL);
+    g_strv_builder_add_many(arguments, guard->base.program, "--version", NULL);
+    g_autoptr(child_process) job = guard_run_job(guard, arguments, NULL);
+    bool ok = child_succeeded(job) && g_str_has_prefix(job->output->str, "zksim ");
     if (ok) {
-        guard->base.program = g_strdup(arguments[0]);
-        guard->base.name = g_strndup(job->output, strcspn(job->output, "\n"));
+        guard->base.name = g_strndup(job->output->str, strcspn(job->output->str, "\n"));
     } else {
         g_set_error(error, USAGE_ERROR, 0, "--base %s: expected a build of zksim; for a git revision, use --revision",
                     program);
     }
-    job_free(job);
     return ok;
 }
 
@@ -48,10 +47,11 @@ static char *git(char **environment, ...)
     }
     va_end(words);
     g_auto(GStrv) arguments = g_strv_builder_end(builder);
-    struct job *job = job_run(arguments, environment, &(struct job_limits){INT64_MAX, INT64_MAX}, NULL);
-    char *line = job == NULL || job->status != 0 ? NULL : g_strndup(job->output, strcspn(job->output, "\n"));
-    job_free(job);
-    return line;
+    const struct child_options options = {
+        .output = CHILD_CAPTURES, .errors = CHILD_DISCARDS, .has_group = true, .environment = environment};
+    g_autoptr(child_process) child = child_execute((const char *const *)arguments, &options);
+    child_wait(child, true);
+    return child_succeeded(child) ? g_strndup(child->output->str, strcspn(child->output->str, "\n")) : NULL;
 }
 
 /* The copy has the whole repository, since a source may include any file of it.  It uses an index of its own, so the
@@ -182,22 +182,20 @@ static char *write_for_revision(const struct guard *guard, const char *path)
     const struct plugin_program *program = scenario == NULL ? NULL : scenario->plugins.program;
     g_autofree char *copied = protocol_in_copy(&guard->base, program == NULL ? NULL : program->full_path);
     char *written = NULL;
-    int file = copied == NULL ? -1 : g_file_open_tmp("zksim-XXXXXX.scn", &written, NULL);
-    if (file >= 0) {
+    if (copied != NULL) {
         g_autofree char *own = scenario_plugins_text(scenario);
         g_autoptr(GString) text = g_string_new(own);
         g_string_replace(text, program->full_path, copied, 0);
-        close(file);
-        g_file_set_contents_full(written, text->str, -1, G_FILE_SET_CONTENTS_NONE, 0600, NULL);
+        written = scratch_file(".scn", text->str, NULL);
     }
     scenario_free(scenario);
     return written;
 }
 
-struct job *guard_run_base(const struct guard *guard, char **arguments, const char *path)
+struct child *guard_run_base(const struct guard *guard, char **arguments, const char *path)
 {
     const struct guard_base *base = &guard->base;
-    g_autofree char *written = base->copy == NULL ? NULL : write_for_revision(guard, path);
+    g_autoptr(scratch_path) written = base->copy == NULL ? NULL : write_for_revision(guard, path);
     if (base->copy != NULL && written == NULL) {
         return NULL;
     }
@@ -205,16 +203,9 @@ struct job *guard_run_base(const struct guard *guard, char **arguments, const ch
     g_strv_builder_add(builder, base->program != NULL ? base->program : guard->program);
     g_strv_builder_addv(builder, (const char **)(void *)arguments);
     g_strv_builder_add_many(builder, "--", written != NULL ? written : path, NULL);
-    g_auto(GStrv) all = g_strv_builder_end(builder);
-    struct job *job = job_run(all, base->environment, &guard->limits, NULL);
-    if (written != NULL) {
-        g_unlink(written);
-    }
-    if (written != NULL && job != NULL) { /* The user does not know the temporary file. */
-        GString *complaints = g_string_new(job->complaints);
-        g_string_replace(complaints, written, path, 0);
-        g_free(job->complaints);
-        job->complaints = g_string_free(complaints, FALSE);
+    struct child *job = guard_run_job(guard, builder, base->environment);
+    if (written != NULL) { /* The user does not know the temporary file. */
+        g_string_replace(job->errors, written, path, 0);
     }
     return job;
 }
@@ -239,9 +230,8 @@ static char *obstacle_of(struct guard *guard, const struct guard_target *target)
     }
     /* A scenario may use words that came with the change.  This shard has no seeds, so the base only reads it. */
     g_auto(GStrv) arguments = g_strsplit("sweep --seeds=1 --shard=2/2", " ", -1);
-    struct job *job = guard_run_base(guard, arguments, target->path);
-    g_autofree char *complaint = job != NULL && job->status == STATUS_USAGE ? job_complaint(job) : NULL;
-    job_free(job);
+    g_autoptr(child_process) job = guard_run_base(guard, arguments, target->path);
+    g_autofree char *complaint = job != NULL && job->status == STATUS_USAGE ? answer_complaint(job) : NULL;
     return complaint == NULL ? NULL : g_strdup_printf("the base refuses it: %s", complaint);
 }
 
@@ -254,7 +244,8 @@ static char **comparable_scenarios(struct guard *guard)
         if (obstacle == NULL) {
             g_strv_builder_add(paths, target->path);
         } else {
-            g_ptr_array_add(guard->notes, g_strdup_printf("%s was not compared, because %s", target->path, obstacle));
+            guard_gap(guard, GAP_LEFT_OUT, STATUS_AS_EXPECTED, "%s was not compared, because %s", target->path,
+                      obstacle);
         }
     }
     return g_strv_builder_end(paths);
@@ -289,14 +280,14 @@ void guard_compare(struct guard *guard, int64_t time_us)
     order->changed.flaw_names = guard->flaws;
     order->first_seed = guard->seed;
     order->time_ns = time_us * 1000;
-    order->timeout_ns = guard->limits.cpu_ns * 4; /* This one counts real time, and the machine may be busy. */
+    order->timeout_ns = guard->limits.member_cpu_ns * 4; /* This one counts real time, and the machine may be busy. */
     order->jobs = guard->jobs;
     order->thresholds = guard->thresholds;
     g_autoptr(GError) error = NULL;
     guard->comparison = compare_run(order, &error);
     if (guard->comparison == NULL) {
         guard->not_compared = g_strdup(error->message);
-        guard->has_gap = true;
+        guard->needs_comparison = true;
         return;
     }
     if (guard->base.copy != NULL) {

@@ -114,23 +114,19 @@ static void shrink(struct guard *guard, struct guard_failure *failure)
     guard_add_target_options(failure->target, builder);
     guard_add_flaws(guard, builder);
     g_strv_builder_add_many(builder, "--", failure->target->path, NULL);
-    g_auto(GStrv) arguments = g_strv_builder_end(builder);
 
     terminal_progress("shrinking a violation of %s", failure->guarantee);
-    g_autoptr(GError) error = NULL;
-    struct job *job = job_run(arguments, NULL, &guard->limits, &error);
-    failure->scenario = job == NULL ? NULL : guard_select(job->output, "SELECT json_extract(?1, '$.scenario')");
-    if (failure->scenario != NULL) {
-        g_autofree char *is_cut = guard_select(job->output, "SELECT 1 WHERE json_extract(?1, '$.out_of_time')");
+    g_autoptr(child_process) job = guard_run_job(guard, builder, NULL);
+    g_autoptr(command_answer) answer = answer_decode(job->output->str);
+    failure->scenario = g_strdup(answer->found.scenario);
+    if (failure->scenario != NULL && job->status <= STATUS_BROKEN) {
         failure->file = g_steal_pointer(&file);
-        if (is_cut != NULL) {
-            g_ptr_array_add(guard->notes, g_strdup("shrinking ran out of time; 'zksim shrink' may get further"));
-        }
-    } else if (job != NULL || error != NULL) {
-        g_autofree char *why = job != NULL ? job_complaint(job) : g_strdup(error->message);
-        g_ptr_array_add(guard->notes, g_strdup_printf("the failure could not be shrunk: %s", why));
+    } else if (job->end != CHILD_STOPPED) {
+        guard_lose_file(guard, job);
     }
-    job_free(job);
+    if (answer->found.is_out_of_time) {
+        guard_gap(guard, GAP_BUDGET, STATUS_AS_EXPECTED, "shrinking ran out of time; 'zksim shrink' may get further");
+    }
 }
 
 /* The operations of the smallest run say more than those of the one that was found.  Returns its cause. */
@@ -138,12 +134,11 @@ static char *explain(const struct guard *guard, struct guard_failure *failure, c
 {
     g_autoptr(GStrvBuilder) builder = g_strv_builder_new();
     g_strv_builder_add_many(builder, guard->program, command, "--format=json", "--", failure->file, NULL);
-    g_auto(GStrv) arguments = g_strv_builder_end(builder);
-    struct job *job = job_run(arguments, NULL, &guard->limits, NULL);
-    failure->explanation = job == NULL ? NULL : guard_explanation_of(job->output, failure->guarantee);
-    char *cause = job == NULL ? NULL : guard_cause_of(job->output, failure->guarantee);
-    job_free(job);
-    return cause;
+    g_autoptr(child_process) job = guard_run_job(guard, builder, NULL);
+    g_autoptr(command_answer) answer = answer_decode(job->output->str);
+    const struct answered_check *violation = answer_violation(answer, failure->guarantee);
+    failure->explanation = violation == NULL ? NULL : g_strdup(violation->explanation);
+    return violation == NULL ? NULL : g_strdup(violation->cause);
 }
 
 /* ---- the base ---- */
@@ -158,14 +153,8 @@ static enum guard_base_does try_base(const struct guard *guard, char **arguments
         guard_add_exploration_limits(guard, guard->failure->target, MAX(guard_left_us(guard) / 3, LEAST_US), builder);
     }
     g_auto(GStrv) all = g_strv_builder_end(builder);
-    struct job *job = guard_run_base(guard, all, path);
-    g_autofree char *is_cut =
-        job == NULL ? NULL : guard_select(job->output, "SELECT 1 WHERE json_extract(?1, '$.end_reason') = 'time'");
-    enum guard_base_does does = job == NULL || job->status == STATUS_USAGE || is_cut != NULL ? BASE_CANNOT_TELL
-                                : guard_shows_failure(job, guard->failure)                   ? BASE_FAILS_TOO
-                                                                                             : BASE_PASSES;
-    job_free(job);
-    return does;
+    g_autoptr(child_process) job = guard_run_base(guard, all, path);
+    return job == NULL ? BASE_CANNOT_TELL : guard_read_base(job, guard->failure);
 }
 
 void guard_follow_up(struct guard *guard)

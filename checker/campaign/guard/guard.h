@@ -1,19 +1,23 @@
 /* guard.h -- What the files of `zksim guard` share.  docs/guides/guard.md describes the command.
  *
+ *   guard.c     runs the steps
  *   plan.c      sorts the scenarios into the parts of the search
- *   search.c    shares the time among them, as short jobs (jobs.h)
+ *   search.c    shares the time among them, as short jobs
  *   answers.c   reads what a job printed
  *   failure.c   shrinks what was found, and tries it with the base
  *   base.c      finds the version before the change, and compares with it
  *   copies.c    bounds the number of revisions in the cache
- *   verdict.c   prints the result
+ *   conclusion.c  adds up what was checked and left out
+ *
+ * A changed protocol may loop or allocate for ever, so it only runs in jobs: child processes with limits.
  */
 #ifndef CHECKER_CAMPAIGN_GUARD_GUARD_H
 #define CHECKER_CAMPAIGN_GUARD_GUARD_H
 
+#include "checker/campaign/answer.h"
+#include "checker/campaign/campaign.h"
 #include "checker/campaign/compare/compare.h"
-#include "sim/cmd/cli/command.h"
-#include "sim/cmd/guard/jobs.h"
+#include "checker/runs/run_options.h"
 #include "sim/words/output_file.h"
 
 enum guard_part {
@@ -41,15 +45,11 @@ struct guard_target {
     double charged; /* The target that was charged least gets its part's next job. */
     unsigned running;
     bool is_finished;
-    bool may_be_refused; /* is set for an exploration that the user did not name */
+    bool may_be_refused;           /* is set for an exploration that the user did not name */
+    unsigned starved;              /* counts the explorations to which a busy machine gave too little time */
+    struct check_outcome explored; /* is that of its latest exploration */
     uint64_t runs, complete, states;
     bool has_checked;
-};
-
-/* A task is what one job does. */
-struct guard_task {
-    struct guard_target *target;
-    uint64_t first_seed, size;
 };
 
 enum guard_harm {
@@ -83,6 +83,7 @@ struct guard_failure {
 };
 
 struct guard_base {
+    bool is_named;      /* The user asked for a base, which may not exist. */
     char *program;      /* is another build, or NULL for this one */
     char *name;         /* is NULL if there is no base */
     char *top, *copy;   /* A revision of the repository `top` has been copied to the folder `copy`. */
@@ -90,11 +91,7 @@ struct guard_base {
     char **environment; /* is NULL if it needs none of its own */
 };
 
-enum guard_format {
-    GUARD_TEXT,
-    GUARD_JSON,
-    GUARD_MARKDOWN,
-};
+enum guard_result { GUARD_BROKE, GUARD_INCOMPLETE, GUARD_NOT_COMPARED, GUARD_SAME, GUARD_CHANGED };
 
 struct guard {
     /* The command line sets these. */
@@ -103,7 +100,7 @@ struct guard {
     unsigned jobs;
     unsigned wanted; /* has a bit for each part */
     bool shrinks;
-    struct job_limits limits;
+    struct child_limits limits;
     char **flaws, **thresholds;
     char *folder;
     char *program;
@@ -117,9 +114,10 @@ struct guard {
     struct guard_failure *failure;
     struct compare_order order;
     struct comparison *comparison;
-    char *not_compared;    /* says why there is no comparison */
-    bool needs_comparison; /* The user gave a threshold. */
-    bool has_gap;          /* A scenario could not run, or the comparison broke down. */
+    char *not_compared;           /* says why there is no comparison */
+    bool needs_comparison;        /* The user gave a threshold, or the comparison has begun. */
+    struct check_outcome outcome; /* counts targets, and the comparison as one more */
+    enum guard_result result;
 };
 
 static inline bool guard_wants(const struct guard *guard, enum guard_part part)
@@ -132,6 +130,15 @@ static inline int64_t guard_left_us(const struct guard *guard)
     return guard->started_us + guard->budget_us - g_get_monotonic_time();
 }
 
+/* ---- guard.c ---- */
+
+/* The caller then sets the options, calls guard_plan(), and may take a base. */
+void guard_init(struct guard *guard);
+void guard_clear(struct guard *guard);
+
+/* Searches, follows up a failure, compares and concludes. */
+void guard_run(struct guard *guard);
+
 /* ---- plan.c ---- */
 
 /* Fills `targets` and `compared` from the scenarios and folders, or from the library if there are none. */
@@ -141,7 +148,10 @@ void guard_target_free(gpointer target);
 /* ---- search.c ---- */
 
 /* Searches until `until_us` or the first failure.  Each part gets one job even if the time is over. */
-bool guard_search(struct guard *guard, int64_t until_us, GError **error);
+void guard_search(struct guard *guard, int64_t until_us);
+
+/* Runs a zksim within the limits, until it ends or an interrupt comes.  `environment` may be NULL. */
+struct child *guard_run_job(const struct guard *guard, GStrvBuilder *arguments, char **environment);
 
 /* Runs one seed of a scenario, and may set `failure`. */
 void guard_try_seed(struct guard *guard, struct guard_target *target, uint64_t seed);
@@ -161,22 +171,17 @@ void guard_add_flaws(const struct guard *guard, GStrvBuilder *arguments);
 /* ---- answers.c ---- */
 
 /* Counts what the job did, and may set `failure`. */
-void guard_read_answer(struct guard *guard, const struct guard_task *task, const struct job *job);
+void guard_read_answer(struct guard *guard, struct guard_target *target, const struct campaign_task *task,
+                       const struct child *job);
+
+/* Notes that the job was to write the file of a failure, and did not. */
+void guard_lose_file(struct guard *guard, const struct child *job);
 
 /* Reports the rules and `sometimes` lines that no sweep got to see. */
 void guard_judge_unchecked(struct guard *guard);
 
-/* Says whether a job of `run` or `explore` shows the same failure. */
-bool guard_shows_failure(const struct job *job, const struct guard_failure *failure);
-
-/* Returns the explanation of a violation in the result of a run or an exploration, or NULL if it has no such one. */
-char *guard_explanation_of(const char *result, const char *name);
-
-/* Returns the cause of that violation in the same way.  It has no numbers or folders, which differ between versions. */
-char *guard_cause_of(const char *result, const char *name);
-
-/* Returns the first value of a query about the JSON text ?1, in a new string, or NULL. */
-char *guard_select(const char *json, const char *sql);
+/* Says whether the base's `run` or `explore` shows the same failure. */
+enum guard_base_does guard_read_base(const struct child *job, const struct guard_failure *failure);
 
 /* ---- failure.c ---- */
 
@@ -195,7 +200,7 @@ bool guard_take_revision(struct guard *guard, const char *revision, GError **err
 
 /* Runs the base with the arguments and a scenario.  If the base is a revision, the scenario gets that revision's
  * protocol.  Returns NULL if the base cannot be started with it. */
-struct job *guard_run_base(const struct guard *guard, char **arguments, const char *path);
+struct child *guard_run_base(const struct guard *guard, char **arguments, const char *path);
 
 /* Sets `comparison` or `not_compared`, and may set `failure`. */
 void guard_compare(struct guard *guard, int64_t time_us);
@@ -206,11 +211,23 @@ void guard_compare(struct guard *guard, int64_t time_us);
  * open, no other guard removes a copy. */
 int guard_reserve_copy(const char *copy);
 
-/* ---- verdict.c ---- */
+/* ---- conclusion.c ---- */
 
-/* Nothing broke, every part checked something, and the comparison passed. */
-bool guard_has_passed(const struct guard *guard);
+struct part_sum {
+    uint64_t scenarios, tried, runs, complete, states;
+    bool has_checked;
+};
 
-void guard_print(const struct guard *guard, enum guard_format format);
+struct part_sum guard_sum(const struct guard *guard, enum guard_part part);
+
+/* Names what broke in a few words. */
+const char *guard_subject(const struct guard_failure *failure);
+
+/* Adds a gap to the outcome, and a note with the same words. */
+void guard_gap(struct guard *guard, enum gap_kind kind, enum exit_status status, const char *format, ...)
+    G_GNUC_PRINTF(4, 5);
+
+/* Completes `outcome`, and sets `result`. */
+void guard_conclude(struct guard *guard);
 
 #endif

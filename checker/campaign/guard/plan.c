@@ -18,6 +18,7 @@ struct planning {
 void guard_target_free(gpointer at)
 {
     struct guard_target *target = at;
+    outcome_clear(&target->explored);
     g_free(target->path);
     g_free(target->protocol);
     g_free(target);
@@ -83,7 +84,7 @@ static void add_scenario(struct planning *planning, const char *path, const stru
     /* Such a violation may vanish with any change of timing, and that would be no harm. */
     if (expects_violation(scenario) && !target->removes_flaws) {
         if (!planning->is_library) {
-            g_ptr_array_add(guard->notes, g_strdup_printf("%s was left out, because it expects a violation", path));
+            guard_gap(guard, GAP_LEFT_OUT, STATUS_AS_EXPECTED, "%s was left out, because it expects a violation", path);
         }
         guard_target_free(target);
         return;

@@ -1,12 +1,12 @@
 #include "checker/campaign/guard/guard.h"
-#include "sim/host/interrupt.h"
 #include "sim/host/terminal.h"
 
 /* A batch of seeds doubles while it takes less than this, so that a failure or the deadline is noticed soon. */
 #define BATCH_SECONDS 0.3
 #define BATCH_MAX 256U
 #define STATES_GROWTH 6U
-#define EXPLORATION_LEAST_US 500000
+#define EXPLORATION_LEAST_US INT64_C(500000)
+#define IDLE_FACTOR 40 /* A job that uses no processor is ended after so many times its limit. */
 
 /* Every run is charged this much besides its time.  Otherwise a tiny scenario would get as much time as a rich one. */
 #define RUN_SECONDS 0.03
@@ -18,7 +18,7 @@ static const double shares[PART_COMPARE] = {
 struct search {
     struct guard *guard;
     int64_t until_us;
-    GPtrArray *jobs;
+    struct campaign campaign; /* The subject of a task is the index of its target. */
     unsigned running[PART_COMPARE];
 };
 
@@ -98,8 +98,8 @@ void guard_add_flaws(const struct guard *guard, GStrvBuilder *arguments)
 void guard_add_exploration_limits(const struct guard *guard, const struct guard_target *target, int64_t time_us,
                                   GStrvBuilder *arguments)
 {
-    guard_add_argument(arguments, "--time=%" G_GINT64_FORMAT "us", MIN(time_us, guard->limits.cpu_ns / 2000));
-    guard_add_argument(arguments, "--memory=%" G_GINT64_FORMAT, guard->limits.memory_octets / 2);
+    guard_add_argument(arguments, "--time=%" G_GINT64_FORMAT "us", MIN(time_us, guard->limits.member_cpu_ns / 2000));
+    guard_add_argument(arguments, "--memory=%" G_GINT64_FORMAT, guard->limits.member_memory_bytes / 2);
     /* An own protocol has growing rounds anyway. */
     if (target->part == PART_EXPLORATIONS && target->protocol == NULL) {
         guard_add_argument(arguments, "--states=%" G_GUINT64_FORMAT, target->size);
@@ -109,24 +109,24 @@ void guard_add_exploration_limits(const struct guard *guard, const struct guard_
 static void add_exploration(const struct search *search, const struct guard_target *target, GStrvBuilder *arguments)
 {
     const struct guard *guard = search->guard;
-    int64_t time_us = MAX((search->until_us - g_get_monotonic_time()) / 2, EXPLORATION_LEAST_US);
+    int64_t time_us = MAX((search->until_us - g_get_monotonic_time()) / 2, EXPLORATION_LEAST_US << target->starved);
     g_autofree char *schedule = guard_file_for(guard, target, guard->seed, OUTPUT_SCHEDULE);
     g_strv_builder_add_many(arguments, "explore", "--schedule", schedule, NULL);
     guard_add_argument(arguments, "--seed=%" G_GUINT64_FORMAT, guard->seed);
     guard_add_exploration_limits(guard, target, time_us, arguments);
 }
 
-static char **arguments_of(const struct search *search, const struct guard_task *task)
+static GStrvBuilder *arguments_of(const struct search *search, const struct guard_target *target,
+                                  const struct campaign_task *task)
 {
-    const struct guard_target *target = task->target;
-    g_autoptr(GStrvBuilder) arguments = g_strv_builder_new();
+    GStrvBuilder *arguments = g_strv_builder_new();
     g_strv_builder_add(arguments, search->guard->program);
     if (target->part == PART_EXPLORATIONS) {
         add_exploration(search, target, arguments);
     } else {
         g_strv_builder_add(arguments, target->part == PART_DRAWN ? "drawn" : "sweep");
-        guard_add_argument(arguments, "--seeds=%" G_GUINT64_FORMAT "..%" G_GUINT64_FORMAT, task->first_seed,
-                           task->first_seed + task->size - 1);
+        guard_add_argument(arguments, "--seeds=%" G_GUINT64_FORMAT "..%" G_GUINT64_FORMAT, task->seed,
+                           task->seed + task->count - 1);
     }
     g_strv_builder_add(arguments, "--format=json");
     guard_add_target_options(target, arguments);
@@ -142,84 +142,109 @@ static char **arguments_of(const struct search *search, const struct guard_task 
     if (target->path != NULL) {
         g_strv_builder_add_many(arguments, "--", target->path, NULL);
     }
-    return g_strv_builder_end(arguments);
+    return arguments;
 }
 
 /* ---- jobs ---- */
 
-static bool start(struct search *search, struct guard_target *target, GError **error)
+static struct child *start_job(const struct guard *guard, GStrvBuilder *arguments, char **environment)
 {
-    const struct guard_task task = {target, target->next_seed, target->size};
-    g_auto(GStrv) arguments = arguments_of(search, &task);
-    struct job *job = job_start(arguments, NULL, &search->guard->limits, error);
-    if (job == NULL) {
+    g_auto(GStrv) words = g_strv_builder_end(arguments);
+    struct child_options options = {.limits = guard->limits,
+                                    .output = CHILD_CAPTURES,
+                                    .errors = CHILD_CAPTURES,
+                                    .has_group = true,
+                                    .environment = environment,
+                                    .is_zksim = true};
+    options.limits.wall_ns =
+        CLAMP(guard->limits.member_cpu_ns, (int64_t)NS_PER_SECOND, INT64_MAX / IDLE_FACTOR) * IDLE_FACTOR;
+    return child_execute((const char *const *)words, &options);
+}
+
+struct child *guard_run_job(const struct guard *guard, GStrvBuilder *arguments, char **environment)
+{
+    struct child *job = start_job(guard, arguments, environment);
+    child_wait(job, true);
+    return job;
+}
+
+static bool choose(void *self, struct campaign_task *task)
+{
+    struct search *search = self;
+    struct guard_target *target = next_target(search);
+    if (target == NULL) {
         return false;
     }
-    job->subject = g_memdup2(&task, sizeof task);
-    g_ptr_array_add(search->jobs, job);
+    g_ptr_array_find(search->guard->targets, target, &task->subject);
+    task->seed = target->next_seed;
+    task->count = target->size;
     search->running[target->part]++;
     target->running++;
     if (target->part != PART_EXPLORATIONS) {
-        target->next_seed += task.size;
-        target->charged += (double)task.size * RUN_SECONDS;
+        target->next_seed += task->count;
+        target->charged += (double)task->count * RUN_SECONDS;
     }
     return true;
 }
 
-static void free_with_task(gpointer at)
+static struct child *start(void *self, const struct campaign_task *task)
 {
-    struct job *job = at;
-    g_free(job->subject);
-    job_free(job);
+    const struct search *search = self;
+    g_autoptr(GStrvBuilder) arguments = arguments_of(search, search->guard->targets->pdata[task->subject], task);
+    return start_job(search->guard, arguments, NULL);
 }
 
-static void finish(struct search *search, const struct job *job)
+static enum campaign_verdict finish(void *self, const struct campaign_task *task, const struct pool_result *result)
 {
-    const struct guard_task *task = job->subject;
-    struct guard_target *target = task->target;
+    struct search *search = self;
+    struct guard *guard = search->guard;
+    struct guard_target *target = guard->targets->pdata[task->subject];
+    const struct child *job = result->child;
     search->running[target->part]--;
-    search->guard->cpu_seconds[target->part] += job->cpu_seconds;
+    guard->cpu_seconds[target->part] += job->cpu_seconds;
     target->running--;
     target->charged += job->cpu_seconds;
     if (target->part == PART_EXPLORATIONS) {
-        target->size = task->size * STATES_GROWTH;
+        target->size = task->count * STATES_GROWTH;
     } else if (job->cpu_seconds < BATCH_SECONDS) {
-        target->size = MIN(2 * task->size, BATCH_MAX);
+        target->size = MIN(2 * task->count, BATCH_MAX);
     }
-    guard_read_answer(search->guard, task, job);
+    guard_read_answer(guard, target, task, job);
+    if (guard->failure != NULL || outcome_status(&guard->outcome) == STATUS_MACHINE) {
+        campaign_end(&search->campaign, CAMPAIGN_STOPPED, "a job failed");
+        return CAMPAIGN_FAILED;
+    }
+    return CAMPAIGN_PASSED;
 }
 
-bool guard_search(struct guard *guard, int64_t until_us, GError **error)
+static void show_progress(void *self)
 {
-    g_autoptr(GPtrArray) jobs = g_ptr_array_new_with_free_func(free_with_task);
-    struct search search = {.guard = guard, .until_us = until_us, .jobs = jobs};
-    while (guard->failure == NULL) {
-        for (struct guard_target *next; jobs->len < guard->jobs && (next = next_target(&search)) != NULL;) {
-            if (!start(&search, next, error)) {
-                return false;
-            }
-        }
-        struct job *job = jobs->len == 0 ? NULL : jobs_wait(jobs);
-        if (job == NULL) {
-            break;
-        }
-        finish(&search, job);
-        free_with_task(job);
-        terminal_progress("searching; %.0f s of the budget are left", (double)MAX(guard_left_us(guard), 0) / 1e6);
-    }
-    if (guard->failure == NULL && interrupt_came() == 0) {
+    const struct search *search = self;
+    terminal_progress("searching; %.0f s of the budget are left", (double)MAX(guard_left_us(search->guard), 0) / 1e6);
+}
+
+void guard_search(struct guard *guard, int64_t until_us)
+{
+    struct search search = {.guard = guard,
+                            .until_us = until_us,
+                            .campaign = {.jobs = guard->jobs,
+                                         .self = &search,
+                                         .choose = choose,
+                                         .execute = start,
+                                         .take = finish,
+                                         .progress = show_progress}};
+    campaign_run(&search.campaign);
+    if (search.campaign.end == CAMPAIGN_COMPLETE) {
         guard_judge_unchecked(guard);
     }
-    return true;
 }
 
 void guard_try_seed(struct guard *guard, struct guard_target *target, uint64_t seed)
 {
-    const struct guard_task task = {target, seed, 1};
-    g_auto(GStrv) arguments = arguments_of(&(struct search){.guard = guard}, &task);
-    struct job *job = job_run(arguments, NULL, &guard->limits, NULL);
-    if (job != NULL) {
-        guard_read_answer(guard, &task, job);
+    const struct campaign_task task = {.seed = seed, .count = 1};
+    g_autoptr(GStrvBuilder) arguments = arguments_of(&(struct search){.guard = guard}, target, &task);
+    g_autoptr(child_process) job = guard_run_job(guard, arguments, NULL);
+    if (job->end != CHILD_STOPPED) {
+        guard_read_answer(guard, target, &task, job);
     }
-    job_free(job);
 }

@@ -2,8 +2,7 @@
  *
  *   class_read.c     finds the students and keeps their sources in memory
  *   class_choose.c   decides which lab and which files are a student's work
- *   class_print.c    the grades as text, CSV, JSON, JUnit and for Gradescope
- *   class_out.c      the folder of --out
+ *   grade.c          has their work checked
  */
 #ifndef CHECKER_LABS_GRADING_CLASS_H
 #define CHECKER_LABS_GRADING_CLASS_H
@@ -47,22 +46,8 @@ bool student_copy(const struct student *student, const char *folder, GError **er
 
 bool student_is_graded(const struct student *student);
 
-/* What the student is told, in a new string. */
-GString *student_text(const struct student *student);
-
-void class_print(const GPtrArray *students, const struct grading *grading);
-
-/* The labs (const struct lab *) that the class is graded by, in the order of their numbers. */
-GArray *class_labs(const GPtrArray *students, const struct grading *grading);
-
-/* In a new string. */
-char *class_csv(const GPtrArray *students, const struct grading *grading);
-
-/* Makes the folder of --out.  False with an error if one of the files that the grades may need cannot be written there. */
-bool class_out_check(const GPtrArray *students, const struct grading *grading, GError **error);
-
-/* Writes them, and removes what is left of an earlier grading. */
-bool class_out_write(const GPtrArray *students, const struct grading *grading, GError **error);
+/* Adds the outcomes of the student's tests, or a gap with that status if there is no grade. */
+void student_outcome(const struct student *student, enum exit_status if_ungraded, struct check_outcome *outcome);
 
 #define CLASS_TABLE "grades.csv"
 

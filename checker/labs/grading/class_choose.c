@@ -438,7 +438,8 @@ bool student_copy(const struct student *student, const char *folder, GError **er
         gsize length = 0;
         const char *text = g_bytes_get_data(((struct handed_file *)file)->octets, &length);
         if (g_mkdir_with_parents(above, 0700) != 0) {
-            g_set_error(error, USAGE_ERROR, 0, "cannot make the folder %s: %s", above, g_strerror(errno));
+            g_set_error(error, G_FILE_ERROR, (int)g_file_error_from_errno(errno), "cannot make the folder %s: %s",
+                        above, g_strerror(errno));
             return false;
         }
         ok = g_file_set_contents_full(path, length == 0 ? "" : text, (gssize)length, G_FILE_SET_CONTENTS_NONE, 0644,

@@ -5,6 +5,7 @@
 #include "checker/labs/grading/class.h"
 #include "checker/labs/grading/class_names.h"
 #include "checker/labs/grading/class_walk.h"
+#include "sim/words/printable.h"
 
 /* Of one student.  docs/guides/grading.md states these limits. */
 #define ENTRIES 10000U

@@ -9,8 +9,9 @@
 #include <unistd.h>
 
 #include "checker/labs/grading/class_names.h"
-#include "sim/cmd/cli/command.h"
+#include "sim/host/status.h"
 #include "sim/words/libarchive.h"
+#include "sim/words/printable.h"
 
 #define BLOCK_OCTETS 16384
 #define PATH_OCTETS 1024U

@@ -1,31 +1,26 @@
 #include "checker/labs/grading/grade.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "checker/labs/grading/class.h"
 #include "sim/host/interrupt.h"
+#include "sim/host/pool.h"
+#include "sim/host/scratch.h"
 #include "sim/host/terminal.h"
-#include "sim/words/folder.h"
 
-#define LOOK_US 200000 /* between two looks whether the user has interrupted */
-#define INTERRUPTED "zksim: interrupted; no grades were written\n"
+bool student_is_graded(const struct student *student)
+{
+    return student->submission != NULL && student->submission->most > 0;
+}
 
-struct work {
-    const struct checking *checking;
-    GAsyncQueue *done; /* struct student */
+struct judged_work {
+    struct student *student;
+    scratch_path *folder;
 };
 
-/* The submission is checked in a folder of copies, so that nothing else of the student's is ever opened. */
-static void check(struct student *student, const struct checking *checking)
+static void finish(const struct judged_work *work, const GError *error)
 {
-    g_autoptr(GError) error = NULL;
-    g_autofree char *folder = g_dir_make_tmp("zksim-XXXXXX", &error);
-    if (folder != NULL && student_copy(student, folder, &error)) {
-        student->submission = submission_new(student->name);
-        student->submission->is_in_python = student->is_in_python;
-        submission_check(student->submission, checking, student->lab, folder);
-    }
+    struct student *student = work->student;
     if (!student_is_graded(student)) {
         g_autofree char *why = g_strstrip(g_strdup(error == NULL ? student->submission->text : error->message));
         student_note(student, "%s", why);
@@ -35,38 +30,55 @@ static void check(struct student *student, const struct checking *checking)
                      "Read the code before you accept the points.",
                      student->is_in_python ? "an oversight" : "a memory error");
     }
-    if (folder != NULL) {
-        folder_remove(folder);
+    scratch_remove(work->folder);
+}
+
+/* The submission is checked in a folder of copies, so that nothing else of the student's is ever opened. */
+static void begin(struct student *student, const struct checking *checking, struct worker_pool *judges)
+{
+    g_autoptr(GError) error = NULL;
+    const struct judged_work work = {student, scratch_folder(&error)};
+    struct child *judge = NULL;
+    if (work.folder != NULL && student_copy(student, work.folder, &error)) {
+        student->submission = submission_new(student->name);
+        student->submission->is_in_python = student->is_in_python;
+        judge = submission_begin(student->submission, checking, student->lab, work.folder);
+    }
+    if (judge != NULL) {
+        pool_add(judges, judge, &work, sizeof work);
+    } else {
+        finish(&work, error);
     }
 }
 
-static void work_on(gpointer at, gpointer data)
+/* An interrupt does not kill the judges, because they have to stop their runners and compilers. */
+static void check_all_of(GPtrArray *students, const struct checking *checking, unsigned jobs)
 {
-    struct student *student = at;
-    const struct work *work = data;
-    if (student->lab != NULL && interrupt_came() == 0) {
-        check(student, work->checking);
-    }
-    g_async_queue_push(work->done, student);
-}
-
-static void check_all_of(GPtrArray *students, const struct checking *checking, uint64_t jobs)
-{
-    struct work work = {checking, g_async_queue_new()};
-    GThreadPool *pool = g_thread_pool_new(work_on, &work, (int)jobs, FALSE, NULL);
-    for (guint i = 0; i < students->len; i++) {
-        g_thread_pool_push(pool, g_ptr_array_index(students, i), NULL);
-    }
-    for (guint done = 0; done < students->len; done += g_async_queue_timeout_pop(work.done, LOOK_US) != NULL) {
+    struct worker_pool *judges = pool_new(&(struct pool_options){.jobs = jobs, .is_unordered = true});
+    for (guint next = 0, done = 0; next < students->len || !pool_is_empty(judges);) {
+        for (; next < students->len && pool_has_room(judges); next++) {
+            struct student *student = g_ptr_array_index(students, next);
+            if (student->lab != NULL && interrupt_came() == 0) {
+                begin(student, checking, judges);
+            } else {
+                done++;
+            }
+        }
+        const struct pool_result *result = pool_is_empty(judges) ? NULL : pool_next(judges);
+        if (result != NULL) {
+            const struct judged_work *work = result->question;
+            submission_end(work->student->submission, work->student->lab, result->child);
+            finish(work, NULL);
+            done++;
+        }
         terminal_progress("%u of %u submissions", done, students->len);
         if (interrupt_came() != 0) {
             checking_stop(checking);
-            interrupt_may_end(INTERRUPTED);
+            interrupt_may_end(GRADING_INTERRUPTED);
         }
     }
     terminal_progress_end();
-    g_thread_pool_free(pool, FALSE, TRUE);
-    g_async_queue_unref(work.done);
+    pool_free(judges);
 }
 
 /* A lecturer's copy takes the place of the lab that has the same file. */
@@ -98,36 +110,50 @@ static struct checking_seconds seconds_for(const GPtrArray *students, const stru
                                      has_python ? grading->python_seconds : 0};
 }
 
-int grade_class(const GPtrArray *labs, const char *path, const struct grading *grading, GError **error)
+GPtrArray *grade_find_work(const GPtrArray *labs, const char *path, const struct grading *grading, GError **error)
 {
     g_autoptr(GPtrArray) known = labs_with(labs, grading->lab);
-    g_autoptr(GPtrArray) students = class_read(known, path, grading, error);
-    if (students == NULL) {
-        return STATUS_USAGE;
+    GPtrArray *students = class_read(known, path, grading, error);
+    if (students != NULL) {
+        class_choose(students, known, grading->lab);
     }
-    class_choose(students, known, grading->lab);
-    bool may_write = grading->output == NULL || class_out_check(students, grading, error);
-    interrupt_heed(); /* from here on there is a temporary folder to remove */
-    struct checking *checking = may_write ? checking_open(seconds_for(students, grading), grading->seed, error) : NULL;
+    return students;
+}
+
+bool grade_class(GPtrArray *students, const struct grading *grading, GError **error)
+{
+    struct checking *checking = checking_open(seconds_for(students, grading), grading->seed, error);
     if (checking == NULL) {
-        return STATUS_USAGE;
+        return false;
     }
-    fputs(checking_describe(checking), stderr);
+    grading->begins(checking_describe(checking));
     check_all_of(students, checking, grading->jobs);
     checking_close(checking);
-    if (interrupt_came() != 0) {
-        fputs(INTERRUPTED, stderr);
-        return STATUS_BROKEN;
+    return true;
+}
+
+void student_outcome(const struct student *student, enum exit_status if_ungraded, struct check_outcome *outcome)
+{
+    if (!student_is_graded(student)) {
+        outcome->asked++;
+        outcome_gap(outcome, student->lab == NULL ? GAP_NOTHING_TO_CHECK : GAP_WORKER_LOST, if_ungraded,
+                    "could not be checked");
+        return;
     }
-    /* The files come first: a reader of stdout may go away, and that ends the program. */
-    bool is_written = grading->output == NULL || class_out_write(students, grading, error);
-    class_print(students, grading);
-    if (is_written && grading->output != NULL && grading->seed != 0) {
-        fputs("The students' texts and pages show the seeds.  Choose another --seed for later work.\n", stderr);
+    for (guint i = 0; i < student->submission->tests->len; i++) {
+        outcome_add(outcome, &((const struct submission_test *)student->submission->tests->pdata[i])->outcome);
     }
-    bool are_all_graded = true;
+}
+
+void grade_outcome(const GPtrArray *students, struct check_outcome *outcome)
+{
     for (guint i = 0; i < students->len; i++) {
-        are_all_graded = are_all_graded && student_is_graded(g_ptr_array_index(students, i));
+        const struct student *student = g_ptr_array_index(students, i);
+        struct check_outcome own = {0};
+        student_outcome(student, STATUS_BROKEN, &own);
+        outcome->asked++;
+        outcome->checked += student_is_graded(student);
+        outcome_add_gaps(outcome, &own, student->name, student_is_graded(student) ? STATUS_AS_EXPECTED : STATUS_BROKEN);
+        outcome_clear(&own);
     }
-    return !is_written ? STATUS_USAGE : are_all_graded ? STATUS_AS_EXPECTED : STATUS_BROKEN;
 }

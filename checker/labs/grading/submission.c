@@ -2,10 +2,8 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <glib/gstdio.h>
@@ -15,8 +13,8 @@
 #include "checker/labs/sandbox/runner.h"
 #include "protocol/base/ensure.h"
 #include "sim/host/installed.h"
-#include "sim/text/json.h"
-#include "sim/words/folder.h"
+#include "sim/host/scratch.h"
+#include "sim/text/json_read.h"
 
 #define TRIAL_MS 60000
 #define PAGES "pages"
@@ -37,6 +35,7 @@ static void free_test(gpointer at)
     g_free(test->title);
     g_free(test->why);
     g_free(test->page);
+    outcome_clear(&test->outcome);
     g_free(test);
 }
 
@@ -60,7 +59,7 @@ void submission_free(struct submission *submission)
 
 static bool fail_at(const char *path, GError **error)
 {
-    g_set_error(error, USAGE_ERROR, 0, "%s: %s", path, g_strerror(errno));
+    g_set_error(error, G_FILE_ERROR, (int)g_file_error_from_errno(errno), "%s: %s", path, g_strerror(errno));
     return false;
 }
 
@@ -150,7 +149,7 @@ static void choose_confinements(struct checking *checking, struct checking_secon
 
 struct checking *checking_open(struct checking_seconds seconds, uint64_t first_seed, GError **error)
 {
-    char *folder = g_dir_make_tmp("zksim-XXXXXX", error);
+    char *folder = scratch_folder(error);
     if (folder == NULL) {
         return NULL;
     }
@@ -183,8 +182,7 @@ void checking_stop(const struct checking *checking)
 
 void checking_close(struct checking *checking)
 {
-    folder_remove(checking->folder);
-    g_free(checking->folder);
+    scratch_remove(checking->folder);
     g_free(checking);
 }
 
@@ -203,41 +201,47 @@ const char *checking_describe(const struct checking *checking)
 
 /* ---- the judge's answer ---- */
 
-static struct submission_test *add_test(struct submission *submission, const struct lab_test *of, int points,
-                                        const char *why)
+/* Takes over the outcome. */
+static struct submission_test *add_test(struct submission *submission, const struct lab_test *of,
+                                        const struct check_outcome *outcome, const char *why)
 {
     struct submission_test *test = g_new(struct submission_test, 1);
     *test = (struct submission_test){.name = g_strdup(of->name),
                                      .title = g_strdup(of->title),
                                      .why = g_strdup(why),
-                                     .points = points,
-                                     .most = (int)of->points};
+                                     .points = outcome_status(outcome) == STATUS_AS_EXPECTED ? (int)of->points : 0,
+                                     .most = (int)of->points,
+                                     .outcome = *outcome};
     g_ptr_array_add(submission->tests, test);
-    submission->points += points;
+    submission->points += test->points;
     submission->most += test->most;
     return test;
 }
 
-static bool read_answer(struct submission *submission, const struct lab *lab, const char *json, const char *work)
+static bool read_answer(struct submission *submission, const struct lab *lab, const GString *output)
 {
-    sqlite3_stmt *rows = json_query(json, "SELECT json_extract(value, '$.points'), json_extract(value, '$.why'), "
-                                          "json_extract(?1, '$.page') FROM json_each(?1, '$.tests')");
-    for (guint i = 0; i < lab->tests->len && sqlite3_step(rows) == SQLITE_ROW; i++) {
-        g_autofree char *page = g_strdup_printf("%s/" PAGES "/%u.html", work, i + 1);
-        struct submission_test *test =
-            add_test(submission, g_ptr_array_index(lab->tests, i), sqlite3_column_int(rows, 0),
-                     (const char *)sqlite3_column_text(rows, 1));
+    g_autoptr(GString) buffer = g_string_new(NULL);
+    struct bytes json = json_parse(output->str, output->len, buffer), tests = json_member(json, "tests");
+    for (struct json_item item = {0}; json_next(tests, &item) && item.index < lab->tests->len;) {
+        g_autofree char *page = g_strdup_printf("%s/" PAGES "/%u.html", submission->work, item.index + 1);
+        g_autofree char *why = json_get_text(item.value, "why");
+        struct check_outcome outcome = {0};
+        if (!outcome_from_json(item.value, &outcome)) {
+            return false;
+        }
+        struct submission_test *test = add_test(submission, g_ptr_array_index(lab->tests, item.index), &outcome, why);
         g_file_get_contents(page, &test->page, NULL, NULL);
-        submission->text = i == 0 ? g_strdup((const char *)sqlite3_column_text(rows, 2)) : submission->text;
     }
-    json_query_end(rows);
+    submission->text = submission->tests->len == lab->tests->len ? json_get_text(json, "page") : NULL;
     return submission->text != NULL;
 }
 
 static void give_nothing(struct submission *submission, const struct lab *lab, const char *why)
 {
     for (guint i = 0; i < lab->tests->len; i++) {
-        add_test(submission, g_ptr_array_index(lab->tests, i), 0, why);
+        struct check_outcome outcome = {.asked = 1};
+        outcome_gap(&outcome, GAP_BUDGET, STATUS_BROKEN, "the submission exceeded its limits");
+        add_test(submission, g_ptr_array_index(lab->tests, i), &outcome, why);
     }
     g_autofree char *number = lab->number == 0 ? g_strdup("Lab: ") : g_strdup_printf("Lab %d: ", submission->lab);
     submission->text = g_strdup_printf("%s%s\n\n   0 of %d points\n\n%s\n", number, lab->title, submission->most, why);
@@ -245,27 +249,27 @@ static void give_nothing(struct submission *submission, const struct lab *lab, c
 
 static void leave_ungraded(struct submission *submission, const char *why)
 {
+    submission->most = 0;
     submission->text = g_strdup_printf("It could not be graded: %s%s", why, g_str_has_suffix(why, "\n") ? "" : "\n");
 }
 
 /* A judge without an answer has met its own limits, which only the student's nodes can drive it to, or has a fault. */
-static void explain_silence(struct submission *submission, const struct lab *lab, int status, const char *said)
+static void explain_silence(struct submission *submission, const struct lab *lab, const struct child *judge)
 {
-    bool has_no_memory = WIFEXITED(status) && WEXITSTATUS(status) == STATUS_MACHINE &&
-                         (strstr(said, ENSURE_MEMORY) != NULL || strstr(said, "failed to allocate") != NULL);
+    bool has_no_memory = judge->end == CHILD_NO_MEMORY;
     if (has_no_memory && confine_lacks_memory()) {
         leave_ungraded(submission, "its judge is out of memory: " CONFINE_LACKS_MEMORY);
     } else if (has_no_memory) {
         give_nothing(submission, lab,
                      "Its nodes do so much that their history needs more than the " G_STRINGIFY(
                          CONFINE_MEMORY_GIB) " GiB of memory that a submission may use.");
-    } else if (WIFSIGNALED(status) && WTERMSIG(status) == SIGXCPU) {
+    } else if (judge->end == CHILD_OVER_CPU) {
         give_nothing(submission, lab,
                      "Its nodes do so much that checking their history needs more CPU time than a submission may use.");
     } else {
-        leave_ungraded(submission, *said != '\0'         ? said
-                                   : WIFSIGNALED(status) ? strsignal(WTERMSIG(status))
-                                                         : "its judge gave no answer");
+        leave_ungraded(submission, judge->errors->len > 0       ? judge->errors->str
+                                   : judge->end != CHILD_EXITED ? judge->reason
+                                                                : "its judge gave no answer");
     }
 }
 
@@ -297,48 +301,56 @@ static char **environment_of_judge(const struct checking *checking, const struct
     return g_environ_setenv(environment, "XDG_CACHE_HOME", checking->folder, TRUE);
 }
 
-static bool run_judge(struct submission *submission, const struct checking *checking, const struct lab *lab,
-                      struct grading_state *state, GError **error)
+static struct child *start_judge(const struct checking *checking, struct grading_state *state, GError **error)
 {
     g_auto(GStrv) words = command_of_judge(checking, state);
     g_auto(GStrv) environment = environment_of_judge(checking, state);
     g_autofree char *file = g_build_filename(state->work, GRADING_STATE, NULL);
-    g_autofree char *answer = NULL;
-    g_autofree char *said = NULL;
-    g_autofree char *octets = NULL;
-    gsize size = 0;
-    int status = 0;
-    if (!g_file_set_contents_full(file, (const char *)state, sizeof *state, G_FILE_SET_CONTENTS_NONE, 0600, error) ||
-        !g_spawn_sync(state->submission, words, environment, G_SPAWN_DEFAULT, limit_judge, state, &answer, &said,
-                      &status, error) ||
-        !g_file_get_contents(file, &octets, &size, error)) {
-        return false;
-    }
-    memcpy(state, octets, MIN(size, sizeof *state));
-    submission->differs_alone = state->differs_alone;
-    if (state->fault[0] != '\0') {
-        leave_ungraded(submission, state->fault);
-    } else if (!WIFEXITED(status) || WEXITSTATUS(status) > STATUS_BROKEN ||
-               !read_answer(submission, lab, answer, state->work)) {
-        explain_silence(submission, lab, status, said);
-    }
-    return true;
+    const struct child_options options = {.output = CHILD_CAPTURES,
+                                          .errors = CHILD_CAPTURES,
+                                          .folder = state->submission,
+                                          .environment = environment,
+                                          .is_zksim = true,
+                                          .prepare = limit_judge,
+                                          .self = state};
+    bool ok = g_file_set_contents_full(file, (const char *)state, sizeof *state, G_FILE_SET_CONTENTS_NONE, 0600, error);
+    return ok ? child_execute((const char *const *)words, &options) : NULL;
 }
 
-void submission_check(struct submission *submission, const struct checking *checking, const struct lab *lab,
-                      const char *folder)
+struct child *submission_begin(struct submission *submission, const struct checking *checking, const struct lab *lab,
+                               const char *folder)
 {
     g_autofree struct grading_state *state =
         g_memdup2(submission->is_in_python ? &checking->start_in_python : &checking->start, sizeof checking->start);
     g_autoptr(GError) error = NULL;
     submission->lab = (int)lab->number;
-    if (state->fault[0] != '\0') {
-        leave_ungraded(submission, state->fault);
-    } else if (!resolve(lab->folder, state->lab, &error) || !resolve(folder, state->submission, &error) ||
-               !make_work_folder(checking, state, &error) || !run_judge(submission, checking, lab, state, &error)) {
-        leave_ungraded(submission, error->message);
+    bool ok = state->fault[0] == '\0' && resolve(lab->folder, state->lab, &error) &&
+              resolve(folder, state->submission, &error) && make_work_folder(checking, state, &error);
+    struct child *judge = ok ? start_judge(checking, state, &error) : NULL;
+    if (judge != NULL) {
+        submission->work = g_strdup(state->work);
+    } else {
+        leave_ungraded(submission, error != NULL ? error->message : state->fault);
     }
-    if (state->work[0] != '\0') {
-        folder_remove(state->work);
+    return judge;
+}
+
+void submission_end(struct submission *submission, const struct lab *lab, const struct child *judge)
+{
+    ensure(judge->end != CHILD_RUNS && submission->work != NULL);
+    g_autofree struct grading_state *state = g_new0(struct grading_state, 1);
+    g_autofree char *file = g_build_filename(submission->work, GRADING_STATE, NULL);
+    g_autofree char *bytes = NULL;
+    g_autoptr(GError) error = NULL;
+    gsize size = 0;
+    if (g_file_get_contents(file, &bytes, &size, &error)) {
+        memcpy(state, bytes, MIN(size, sizeof *state));
     }
+    submission->differs_alone = state->differs_alone;
+    if (error != NULL || state->fault[0] != '\0') {
+        leave_ungraded(submission, error != NULL ? error->message : state->fault);
+    } else if (judge->status > STATUS_BROKEN || !read_answer(submission, lab, judge->output)) {
+        explain_silence(submission, lab, judge);
+    }
+    g_clear_pointer(&submission->work, scratch_remove);
 }

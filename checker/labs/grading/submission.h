@@ -5,10 +5,8 @@
 #ifndef CHECKER_LABS_GRADING_SUBMISSION_H
 #define CHECKER_LABS_GRADING_SUBMISSION_H
 
-#include <stdbool.h>
-#include <stdint.h>
-
-#include <glib.h>
+#include "checker/outcome.h"
+#include "sim/host/child.h"
 
 struct lab;
 
@@ -17,6 +15,7 @@ struct submission_test {
     char *why;  /* "": it passed */
     char *page; /* the run that failed as HTML; NULL: there is none */
     int points, most;
+    struct check_outcome outcome;
 };
 
 struct submission {
@@ -27,6 +26,7 @@ struct submission {
     char *text;         /* what `zksim lab check` says, or why it said nothing */
     bool differs_alone; /* it lost points because a node acts differently in a process of its own */
     GPtrArray *tests;   /* struct submission_test, in the order of the lab's */
+    char *work;         /* the work folder, while its judge runs */
 };
 
 struct submission *submission_new(const char *name);
@@ -51,9 +51,12 @@ void checking_stop(const struct checking *checking);
 /* Returns a line that says how submissions are confined. */
 const char *checking_describe(const struct checking *checking);
 
-/* The folder holds only regular files and folders, and all of it is visible to the student's code.  Several threads may
- * call this at once. */
-void submission_check(struct submission *submission, const struct checking *checking, const struct lab *lab,
-                      const char *folder);
+/* The folder holds only regular files and folders, and all of it is visible to the student's code.  Returns its judge,
+ * or NULL if it cannot be graded. */
+struct child *submission_begin(struct submission *submission, const struct checking *checking, const struct lab *lab,
+                               const char *folder);
+
+/* Takes the points from the judge, which has ended. */
+void submission_end(struct submission *submission, const struct lab *lab, const struct child *judge);
 
 #endif

@@ -11,7 +11,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "sim/cmd/cli/command.h"
+#include "sim/host/status.h"
 
 #define LOOK_MS 500
 #define IDLE_LOOKS 3

@@ -14,7 +14,7 @@
 #include "checker/labs/sandbox/lives.h"
 #include "checker/labs/sandbox/runner.h"
 #include "checker/labs/sandbox/system_calls.h"
-#include "sim/cmd/cli/command.h"
+#include "checker/runs/run_options.h"
 #include "sim/plugin/compile.h"
 #include "sim/plugin/compiler.h"
 #include "sim/plugin/contain.h"

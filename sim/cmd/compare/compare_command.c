@@ -1,12 +1,14 @@
 /* zksim compare: its command line. */
-#include "checker/campaign/compare/compare.h"
 #include "checker/runs/choice.h"
 #include "checker/runs/scenario_files.h"
+#include "plots/story/parting_diagram.h"
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/cli/limit_options.h"
 #include "sim/cmd/cli/seeds.h"
+#include "sim/cmd/compare/compare_report.h"
 #include "sim/host/budget.h"
 #include "sim/host/interrupt.h"
+#include "sim/host/pool.h"
 #include "sim/host/terminal.h"
 
 #define SEEDS_DEFAULT 100U
@@ -33,19 +35,18 @@ static bool parse_seeds(const char *text, struct compare_order *order, GError **
 static bool take_texts(const struct compare_texts *texts, struct compare_order *order, size_t *form, GError **error)
 {
     static const char *const forms[] = {"text", "json", "markdown", NULL};
-    uint64_t jobs = 1;
+    order->jobs = 1;
     order->first_seed = 1;
     order->seed_count = texts->time == NULL ? SEEDS_DEFAULT : 0;
     if ((texts->seeds != NULL && !parse_seeds(texts->seeds, order, error)) ||
         !budget_parse("--time", texts->time, QUANTITY_DURATION, &order->time_ns, error) ||
         !budget_parse("--timeout", texts->timeout, QUANTITY_DURATION, &order->timeout_ns, error) ||
-        (texts->jobs != NULL && !choice_number(texts->jobs, "-j", 1, COMPARE_JOBS_MAX, &jobs, error)) ||
+        !jobs_parse(texts->jobs, POOL_JOBS_MAX, &order->jobs, error) ||
         (texts->format != NULL && !choice_find("format", texts->format, name_in_strings, forms, form, error))) {
         return false;
     }
     int width = *form == FORM_TEXT ? terminal_width(stdout) : 0;
     order->width = width == 0 ? 0 : CLAMP(width, WIDTH_LEAST, WIDTH_MOST);
-    order->jobs = (unsigned)jobs;
     order->wants_same = texts->wants_same != FALSE;
     order->shows_all = texts->shows_all != FALSE;
     return true;
@@ -75,7 +76,11 @@ static int compare_and_print(char **names, const struct compare_texts *texts, st
         comparison_text(comparison, out);
         command_print(out->str);
     }
-    int status = comparison_passed(comparison) ? STATUS_AS_EXPECTED : STATUS_BROKEN;
+    int status = (int)outcome_status(&comparison->outcome);
+    if (status == STATUS_MACHINE) {
+        g_autofree char *why = outcome_why(&comparison->outcome);
+        command_fail(g_error_new_literal(G_FILE_ERROR, G_FILE_ERROR_AGAIN, why));
+    }
     comparison_free(comparison);
     return status;
 }
@@ -106,7 +111,7 @@ static void clear_options(struct compare_texts *texts, struct compare_order *ord
 int command_compare(int argc, char **argv)
 {
     g_autofree char **split = command_split_short_option(&argc, argv);
-    struct compare_order order = {0};
+    struct compare_order order = {.describe = parting_describe};
     struct compare_texts texts = {0};
     const GOptionArg file = G_OPTION_ARG_FILENAME, list = G_OPTION_ARG_FILENAME_ARRAY, word = G_OPTION_ARG_STRING;
     const GOptionEntry entries[] = {
@@ -123,7 +128,7 @@ int command_compare(int argc, char **argv)
         {"flaw", 0, 0, list, &order.both.flaw_names, "Build a known bug into both sides", "NAME"},
         {"seeds", 0, 0, word, &texts.seeds, "Seeds to run (default 1..100, or as many as --time allows)", "A..B"},
         {"time", 0, 0, word, &texts.time, "Begin no further seeds after this time, such as 30s", "TIME"},
-        {"jobs", 'j', 0, word, &texts.jobs, "Number of parallel processes (default 1)", "N"},
+        jobs_entry(&texts.jobs, NULL),
         {"threshold", 0, 0, list, &order.thresholds,
          "Fail if a measure gets worse by more than this, such as 10% or time-to-elect=50ms; may be repeated", "LIMIT"},
         {"same", 0, 0, G_OPTION_ARG_NONE, &texts.wants_same, "Fail unless the sides behave the same", NULL},

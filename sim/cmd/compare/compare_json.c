@@ -1,18 +1,9 @@
 /* A comparison as JSON, with every measure. */
-#include "checker/campaign/compare/compare.h"
 #include "checker/campaign/compare/differences.h"
+#include "sim/cmd/compare/compare_report.h"
 #include "sim/text/json.h"
 
 #define FIGURE "%.9g"
-
-static void add_sentences(GString *out, const char *key, const GPtrArray *sentences)
-{
-    json_array(out, key);
-    for (guint i = 0; i < sentences->len; i++) {
-        json_string(out, NULL, sentences->pdata[i]);
-    }
-    json_array_end(out);
-}
 
 static void add_side(GString *out, const struct side *side)
 {
@@ -94,9 +85,10 @@ void comparison_json(const struct comparison *comparison, const char *key, GStri
     static const char *const behaviours[] = {"same", "different", "unknown"};
     json_object(out, key);
     json_string(out, "behaviour", behaviours[comparison->behaviour]);
-    json_bool(out, "passed", comparison_passed(comparison));
-    add_sentences(out, "failures", comparison->failures);
-    add_sentences(out, "notes", comparison->notes);
+    json_bool(out, "passed", outcome_status(&comparison->outcome) == STATUS_AS_EXPECTED);
+    outcome_json(out, &comparison->outcome);
+    json_strings(out, "failures", comparison->failures);
+    json_strings(out, "notes", comparison->notes);
     add_side(out, &comparison->sides[BASE]);
     add_side(out, &comparison->sides[CHANGED]);
     json_uint(out, "runs", comparison->runs);

@@ -2,14 +2,14 @@
 #include <math.h>
 #include <string.h>
 
-#include "checker/campaign/compare/compare.h"
 #include "checker/campaign/compare/differences.h"
 #include "sim/cmd/cli/command.h"
+#include "sim/cmd/compare/compare_report.h"
 #include "sim/text/markdown.h"
+#include "sim/text/table.h"
 
 #define VERDICTS_SHOWN 3U
 #define SCENARIOS_SHOWN 100U /* in Markdown: GitHub refuses a page of more than 1 MiB */
-#define CELLS 6U
 
 struct page {
     GString *out;
@@ -52,27 +52,14 @@ static void add_block(const struct page *page, const char *text)
     }
 }
 
-/* The first row of the cells is the head.  No cell holds users' text. */
-static void add_table(const struct page *page, const GPtrArray *cells)
+static void add_table(const struct page *page, const struct text_table *table)
 {
-    int widths[CELLS] = {0};
-    for (guint i = 0; i < cells->len; i++) {
-        widths[i % CELLS] = MAX(widths[i % CELLS], (int)strlen(cells->pdata[i]));
+    if (page->is_markdown) {
+        text_table_markdown(table, page->out);
+        g_string_append_c(page->out, '\n');
+    } else {
+        text_table_plain(table, 2, 2, page->out);
     }
-    for (guint row = 0; row < cells->len; row += CELLS) {
-        g_autoptr(GString) line = g_string_new(NULL);
-        for (guint i = 0; i < CELLS; i++) {
-            bool is_figure = i == 1 || i == 2;
-            g_string_append_printf(line, page->is_markdown ? "| %*s " : "  %*s",
-                                   page->is_markdown ? 0
-                                   : is_figure       ? widths[i]
-                                                     : -widths[i],
-                                   (const char *)cells->pdata[row + i]);
-        }
-        g_string_append_printf(page->out, "%s%s\n", g_strchomp(line->str), page->is_markdown ? " |" : "");
-        g_string_append(page->out, page->is_markdown && row == 0 ? "|---|--:|--:|---|---|---|\n" : "");
-    }
-    g_string_append(page->out, page->is_markdown ? "\n" : "");
 }
 
 /* ---- a scenario ---- */
@@ -109,25 +96,27 @@ static const char *judgement_of(const struct difference *difference)
     return difference->is_worse ? "worse" : difference->estimate.is_real ? "better" : "";
 }
 
-static GPtrArray *table_of(const struct compared_scenario *scenario, bool shows_all)
+static struct text_table *table_of(const struct compared_scenario *scenario, bool shows_all)
 {
-    static const char *const heads[CELLS] = {"measure", "base", "new", "difference", "in per cent", ""};
-    GPtrArray *cells = g_ptr_array_new_with_free_func(g_free);
-    for (guint i = 0; i < CELLS; i++) {
-        g_ptr_array_add(cells, g_strdup(heads[i]));
-    }
+    static const struct text_column columns[] = {{.heading = "measure"},
+                                                 {.heading = "base", .is_right = true},
+                                                 {.heading = "new", .is_right = true},
+                                                 {.heading = "difference"},
+                                                 {.heading = "in per cent"},
+                                                 {.heading = ""}};
+    struct text_table *table = text_table_new(columns, G_N_ELEMENTS(columns));
     for (guint i = 0; i < scenario->differences->len; i++) {
         const struct difference *difference = &g_array_index(scenario->differences, struct difference, i);
         if (shows_all || difference->estimate.is_real) {
-            g_ptr_array_add(cells, g_strdup(measure_info(difference->measure)->name));
-            g_ptr_array_add(cells, difference_amount_text(difference->measure, difference->estimate.base, false));
-            g_ptr_array_add(cells, difference_amount_text(difference->measure, difference->estimate.changed, false));
-            g_ptr_array_add(cells, interval_text(difference, false));
-            g_ptr_array_add(cells, interval_text(difference, true));
-            g_ptr_array_add(cells, g_strdup(judgement_of(difference)));
+            text_table_take(table, g_strdup(measure_info(difference->measure)->name));
+            text_table_take(table, difference_amount_text(difference->measure, difference->estimate.base, false));
+            text_table_take(table, difference_amount_text(difference->measure, difference->estimate.changed, false));
+            text_table_take(table, interval_text(difference, false));
+            text_table_take(table, interval_text(difference, true));
+            text_table_take(table, g_strdup(judgement_of(difference)));
         }
     }
-    return cells;
+    return table;
 }
 
 static void add_verdicts(const struct page *page, const GArray *changes)
@@ -156,35 +145,45 @@ static bool has_intervals(const struct compared_scenario *scenario)
 static bool add_scenario(const struct page *page, const struct comparison *comparison,
                          const struct compared_scenario *scenario)
 {
-    g_autoptr(GPtrArray) cells = table_of(scenario, comparison->order->shows_all);
+    struct text_table *table = table_of(scenario, comparison->order->shows_all);
     add_gap(page);
     g_string_append(page->out, page->is_markdown ? "#### " : "");
     add_line(page, false, "%s: %u of %u %s", scenario->name, scenario->different_runs, scenario->seeds,
              scenario->seeds == 1 ? "run differs" : "runs differ");
     add_verdicts(page, scenario->verdict_changes);
-    if (cells->len > CELLS) {
-        add_table(page, cells);
+    bool has_rows = text_table_rows(table) > 0;
+    if (has_rows) {
+        add_table(page, table);
     } else if (has_intervals(scenario)) {
         add_line(page, true, "No measure differs by more than chance explains.");
     }
-    return cells->len > CELLS;
+    text_table_free(table);
+    return has_rows;
 }
 
 /* ---- the whole ---- */
+
+char *headline_of_gaps(const struct check_outcome *outcome)
+{
+    g_autofree char *gaps = outcome_gaps_text(outcome);
+    return *gaps == '\0' ? g_strdup("") : g_strdup_printf(" Not checked: %s.", gaps);
+}
 
 static void add_headline(const struct page *page, const struct comparison *comparison)
 {
     g_autofree char *runs =
         g_strdup_printf("%u %s of %u %s", comparison->runs, comparison->runs == 1 ? "run" : "runs",
                         comparison->scenario_count, comparison->scenario_count == 1 ? "scenario" : "scenarios");
+    g_autofree char *rest = headline_of_gaps(&comparison->outcome);
     if (comparison->behaviour == BEHAVIOUR_UNKNOWN) {
-        add_line(page, false, "Unknown: after %s, zksim cannot tell whether the sides behave alike.", runs);
+        add_line(page, false, "Unknown: after %s, zksim cannot tell whether the sides behave alike.%s", runs, rest);
     } else if (comparison->behaviour == BEHAVIOUR_DIFFERENT) {
-        add_line(page, false, "Different: the sides behave differently in %u of %s.", comparison->different_runs, runs);
+        add_line(page, false, "Different: the sides behave differently in %u of %s.%s", comparison->different_runs,
+                 runs, rest);
     } else if (comparison->is_of_itself) {
-        add_line(page, false, "Same: a second process repeated %s exactly.", runs);
+        add_line(page, false, "Same: a second process repeated %s exactly.%s", runs, rest);
     } else {
-        add_line(page, false, "Same: the sides behave alike in %s.", runs);
+        add_line(page, false, "Same: the sides behave alike in %s.%s", runs, rest);
     }
     const struct side *sides = comparison->sides;
     bool has_versions = sides[BASE].version != NULL && sides[CHANGED].version != NULL &&

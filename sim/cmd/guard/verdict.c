@@ -1,59 +1,32 @@
-#include "checker/campaign/guard/guard.h"
+#include "sim/cmd/guard/verdict.h"
+
+#include "sim/cmd/cli/command.h"
+#include "sim/cmd/compare/compare_report.h"
 #include "sim/host/budget.h"
 #include "sim/host/interrupt.h"
 #include "sim/text/json.h"
 #include "sim/text/markdown.h"
+#include "sim/text/table.h"
 
-struct part_sum {
-    uint64_t scenarios, tried, runs, complete, states;
-    bool has_checked;
-};
-
-static struct part_sum sum_of(const struct guard *guard, enum guard_part part)
-{
-    struct part_sum sum = {0};
-    for (guint i = 0; i < guard->targets->len; i++) {
-        const struct guard_target *target = guard->targets->pdata[i];
-        if (target->part == part) {
-            sum.scenarios++;
-            sum.tried += target->runs > 0;
-            sum.runs += target->runs;
-            sum.complete += target->complete;
-            sum.states += target->states;
-            bool has_failed = guard->failure != NULL && guard->failure->target == target;
-            sum.has_checked = sum.has_checked || target->has_checked || has_failed;
-        }
-    }
-    return sum;
-}
+#define REASONS_SHOWN 5U /* of each kind of gap */
 
 /* ---- the verdict ---- */
 
-static bool is_incomplete(const struct guard *guard)
+static bool has_passed(const struct guard *guard)
 {
-    bool is_missing = interrupt_came() != 0 || guard->has_gap ||
-                      ((guard->targets->len == 0 || guard->needs_comparison) && guard->comparison == NULL);
-    for (enum guard_part part = 0; part < PART_COMPARE; part++) {
-        struct part_sum sum = sum_of(guard, part);
-        is_missing = is_missing || (sum.scenarios > 0 && !sum.has_checked);
-    }
-    return is_missing || (guard->comparison != NULL && guard->comparison->behaviour == BEHAVIOUR_UNKNOWN);
+    return outcome_status(&guard->outcome) == STATUS_AS_EXPECTED;
 }
 
-bool guard_has_passed(const struct guard *guard)
+static const char *with_gaps(const struct guard *guard)
 {
-    return guard->failure == NULL && !is_incomplete(guard) &&
-           (guard->comparison == NULL || comparison_passed(guard->comparison));
+    return has_passed(guard) && outcome_result(&guard->outcome) != RESULT_PASSED ? " with gaps" : "";
 }
 
-static const char *result_of(const struct guard *guard)
-{
-    return guard->failure != NULL                           ? "broke"
-           : is_incomplete(guard)                           ? "incomplete"
-           : guard->comparison == NULL                      ? "not compared"
-           : guard->comparison->behaviour == BEHAVIOUR_SAME ? "same"
-                                                            : "changed";
-}
+static const char *const result_names[] = {[GUARD_BROKE] = "broke",
+                                           [GUARD_INCOMPLETE] = "incomplete",
+                                           [GUARD_NOT_COMPARED] = "not compared",
+                                           [GUARD_SAME] = "same",
+                                           [GUARD_CHANGED] = "changed"};
 
 static const char *const harm_names[] = {[HARM_VIOLATION] = "violation",
                                          [HARM_EXPECTATION] = "expectation",
@@ -62,22 +35,35 @@ static const char *const harm_names[] = {[HARM_VIOLATION] = "violation",
                                          [HARM_HANG] = "hang",
                                          [HARM_MEMORY] = "memory"};
 
-static const char *subject_of(const struct guard_failure *failure)
+static char *nothing_broke(const struct guard *guard)
 {
-    static const char *const subjects[] = {[HARM_EXPECTATION] = "a scenario's expectation",
-                                           [HARM_NEVER_SEEN] = "a scenario's expectation",
-                                           [HARM_CRASH] = "zksim crashed",
-                                           [HARM_HANG] = "zksim hangs",
-                                           [HARM_MEMORY] = "zksim runs out of memory"};
-    return failure->harm == HARM_VIOLATION ? failure->guarantee : subjects[failure->harm];
+    g_autofree char *gaps = headline_of_gaps(&guard->outcome);
+    const char *start = interrupt_came() != 0               ? "Nothing broke until guard was interrupted."
+                        : guard->targets->len == 0          ? "Nothing was searched."
+                        : guard->result == GUARD_INCOMPLETE ? "Nothing broke, but a part is missing; see below."
+                                                            : "Nothing broke.";
+    return g_strconcat(start, gaps, NULL);
 }
 
-static const char *nothing_broke(const struct guard *guard)
+/* Returns the notes, and the first reasons of the other gaps. */
+static GPtrArray *notes_of(const struct guard *guard)
 {
-    return interrupt_came() != 0      ? "Nothing broke until guard was interrupted."
-           : guard->targets->len == 0 ? "Nothing was searched."
-           : is_incomplete(guard)     ? "Nothing broke, but a part is missing; see below."
-                                      : "Nothing broke.";
+    GPtrArray *notes = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < guard->notes->len; i++) {
+        g_ptr_array_add(notes, g_strdup(guard->notes->pdata[i]));
+    }
+    for (size_t kind = 0; kind < GAP_KIND_COUNT; kind++) {
+        const struct gaps *gaps = &guard->outcome.gaps[kind];
+        for (size_t i = 0; i < REASONS_SHOWN && gaps->reasons[i] != NULL; i++) {
+            if (!g_ptr_array_find_with_equal_func(notes, gaps->reasons[i], g_str_equal, NULL)) {
+                g_ptr_array_add(notes, g_strdup(gaps->reasons[i]));
+            }
+        }
+        if (gaps->reasons[REASONS_SHOWN] != NULL) {
+            g_ptr_array_add(notes, g_strdup_printf("there are %" G_GUINT64_FORMAT " such gaps in all", gaps->count));
+        }
+    }
+    return notes;
 }
 
 static const char *const base_sentences[] = {[BASE_PASSES] = "The base does not fail in this way.",
@@ -88,7 +74,7 @@ static const char *const base_sentences[] = {[BASE_PASSES] = "The base does not 
 /* Returns a new string. */
 static char *work_of(const struct guard *guard, enum guard_part part)
 {
-    struct part_sum sum = sum_of(guard, part);
+    struct part_sum sum = guard_sum(guard, part);
     if (!guard_wants(guard, part)) {
         return g_strdup("left out by --only");
     }
@@ -117,6 +103,24 @@ static char *work_of(const struct guard *guard, enum guard_part part)
     return g_string_free(text, FALSE);
 }
 
+static void add_work(const struct guard *guard, bool is_markdown, GString *out)
+{
+    g_autofree char *seed = g_strdup_printf("from seed %" G_GUINT64_FORMAT, guard->seed);
+    const struct text_column columns[] = {{.heading = is_markdown ? "part" : NULL},
+                                          {.heading = is_markdown ? seed : NULL}};
+    struct text_table *table = text_table_new(columns, G_N_ELEMENTS(columns));
+    for (enum guard_part part = 0; part < PART_COMPARE; part++) {
+        text_table_add(table, "%s", guard_part_names[part]);
+        text_table_take(table, work_of(guard, part));
+    }
+    if (is_markdown) {
+        text_table_markdown(table, out);
+    } else {
+        text_table_plain(table, 2, 2, out);
+    }
+    text_table_free(table);
+}
+
 static double seconds_of(const struct guard *guard)
 {
     return (double)(g_get_monotonic_time() - guard->started_us) / 1e6;
@@ -136,7 +140,7 @@ static void add_indented(GString *out, const char *text)
 
 static void add_failure_text(const struct guard_failure *failure, GString *out)
 {
-    g_string_append_printf(out, "BROKE: %s\n%s\n\n", subject_of(failure),
+    g_string_append_printf(out, "BROKE: %s\n%s\n\n", guard_subject(failure),
                            failure->explanation != NULL ? failure->explanation : failure->summary);
     if (failure->scenario != NULL) {
         add_indented(out, failure->scenario);
@@ -156,7 +160,8 @@ static void add_text(const struct guard *guard, GString *out)
     if (guard->failure != NULL) {
         add_failure_text(guard->failure, out);
     } else {
-        g_string_append_printf(out, "%s\n", nothing_broke(guard));
+        g_autofree char *headline = nothing_broke(guard);
+        g_string_append_printf(out, "%s\n", headline);
     }
     if (guard->comparison != NULL) {
         g_string_append_c(out, '\n');
@@ -165,17 +170,15 @@ static void add_text(const struct guard *guard, GString *out)
         g_string_append_printf(out, "\nNot compared: %s.\n", guard->not_compared);
     }
     g_string_append_printf(out, "\nWhat ran, from seed %" G_GUINT64_FORMAT ":\n", guard->seed);
-    for (enum guard_part part = 0; part < PART_COMPARE; part++) {
-        g_autofree char *work = work_of(guard, part);
-        g_string_append_printf(out, "  %-13s %s\n", guard_part_names[part], work);
+    add_work(guard, false, out);
+    g_autoptr(GPtrArray) notes = notes_of(guard);
+    for (guint i = 0; i < notes->len; i++) {
+        g_string_append_printf(out, "note: %s\n", (const char *)notes->pdata[i]);
     }
-    for (guint i = 0; i < guard->notes->len; i++) {
-        g_string_append_printf(out, "note: %s\n", (const char *)guard->notes->pdata[i]);
-    }
-    g_string_append_printf(out, "\nguard %s in %.0f s: %s", guard_has_passed(guard) ? "passed" : "FAILED",
-                           seconds_of(guard), result_of(guard));
+    g_string_append_printf(out, "\nguard %s in %.0f s%s: %s", has_passed(guard) ? "passed" : "FAILED",
+                           seconds_of(guard), with_gaps(guard), result_names[guard->result]);
     if (guard->failure != NULL) { /* The top may have scrolled out of sight. */
-        g_string_append_printf(out, " (%s)", subject_of(guard->failure));
+        g_string_append_printf(out, " (%s)", guard_subject(guard->failure));
     }
     g_string_append_c(out, '\n');
 }
@@ -191,7 +194,7 @@ static void add_paragraph(GString *out, const char *before, const char *text)
 
 static void add_failure_markdown(const struct guard_failure *failure, GString *out)
 {
-    add_paragraph(out, "### Broke: ", subject_of(failure));
+    add_paragraph(out, "### Broke: ", guard_subject(failure));
     if (failure->explanation != NULL) {
         markdown_add_block(out, failure->explanation);
     } else {
@@ -213,12 +216,13 @@ static void add_failure_markdown(const struct guard_failure *failure, GString *o
 
 static void add_markdown(const struct guard *guard, GString *out)
 {
-    g_string_append_printf(out, "## zksim guard %s: %s\n\n", guard_has_passed(guard) ? "passed" : "failed",
-                           result_of(guard));
+    g_string_append_printf(out, "## zksim guard %s%s: %s\n\n", has_passed(guard) ? "passed" : "failed",
+                           with_gaps(guard), result_names[guard->result]);
     if (guard->failure != NULL) {
         add_failure_markdown(guard->failure, out);
     } else {
-        add_paragraph(out, "", nothing_broke(guard));
+        g_autofree char *headline = nothing_broke(guard);
+        add_paragraph(out, "", headline);
     }
     g_string_append(out, "### What changed\n\n");
     if (guard->comparison != NULL) {
@@ -227,14 +231,12 @@ static void add_markdown(const struct guard *guard, GString *out)
     } else {
         add_paragraph(out, "Not compared: ", guard->not_compared);
     }
-    g_string_append_printf(out, "### What ran\n\n| part | from seed %" G_GUINT64_FORMAT " |\n|---|---|\n", guard->seed);
-    for (enum guard_part part = 0; part < PART_COMPARE; part++) {
-        g_autofree char *work = work_of(guard, part);
-        g_string_append_printf(out, "| %s | %s |\n", guard_part_names[part], work);
-    }
+    g_string_append(out, "### What ran\n\n");
+    add_work(guard, true, out);
     g_string_append_c(out, '\n');
-    for (guint i = 0; i < guard->notes->len; i++) {
-        add_paragraph(out, "Note: ", guard->notes->pdata[i]);
+    g_autoptr(GPtrArray) notes = notes_of(guard);
+    for (guint i = 0; i < notes->len; i++) {
+        add_paragraph(out, "Note: ", notes->pdata[i]);
     }
 }
 
@@ -260,7 +262,7 @@ static void add_failure_json(const struct guard_failure *failure, GString *out)
 
 static void add_part_json(const struct guard *guard, enum guard_part part, GString *out)
 {
-    struct part_sum sum = sum_of(guard, part);
+    struct part_sum sum = guard_sum(guard, part);
     json_object(out, NULL);
     json_string(out, "part", guard_part_names[part]);
     json_bool(out, "checked", sum.has_checked);
@@ -276,8 +278,8 @@ static void add_part_json(const struct guard *guard, enum guard_part part, GStri
 static void add_json(const struct guard *guard, GString *out)
 {
     json_object(out, NULL);
-    json_string(out, "result", result_of(guard));
-    json_bool(out, "passed", guard_has_passed(guard));
+    json_string(out, "result", result_names[guard->result]);
+    json_bool(out, "passed", has_passed(guard));
     if (guard->failure != NULL) {
         add_failure_json(guard->failure, out);
     } else {
@@ -294,11 +296,9 @@ static void add_json(const struct guard *guard, GString *out)
         add_part_json(guard, part, out);
     }
     json_array_end(out);
-    json_array(out, "notes");
-    for (guint i = 0; i < guard->notes->len; i++) {
-        json_string(out, NULL, guard->notes->pdata[i]);
-    }
-    json_array_end(out);
+    g_autoptr(GPtrArray) notes = notes_of(guard);
+    json_strings(out, "notes", notes);
+    outcome_json(out, &guard->outcome);
     json_uint(out, "seed", guard->seed);
     json_string(out, "version", program_version);
     json_double(out, "seconds", "%.1f", seconds_of(guard));

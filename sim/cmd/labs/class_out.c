@@ -4,8 +4,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "checker/labs/grading/class.h"
+#include "sim/cmd/labs/class_print.h"
 #include "sim/text/json.h"
+#include "sim/text/json_read.h"
 #include "sim/words/output_file.h"
 #include "sim/words/printable.h"
 
@@ -81,7 +82,8 @@ static bool may_write(const char *folder, const char *name, GError **error)
 bool class_out_check(const GPtrArray *students, const struct grading *grading, GError **error)
 {
     if (g_mkdir_with_parents(grading->output, 0755) != 0) {
-        g_set_error(error, USAGE_ERROR, 0, "cannot make the folder %s: %s", grading->output, g_strerror(errno));
+        g_set_error(error, G_FILE_ERROR, (int)g_file_error_from_errno(errno), "cannot make the folder %s: %s",
+                    grading->output, g_strerror(errno));
         return false;
     }
     g_autoptr(GPtrArray) all = name_files(students);
@@ -119,11 +121,11 @@ static void remove_earlier(const char *folder, const GPtrArray *all)
     g_autofree char *path = g_build_filename(folder, RECORD, NULL);
     g_autofree char *record = NULL;
     if (g_file_get_contents(path, &record, NULL, NULL)) {
-        sqlite3_stmt *rows = json_query(record, "SELECT value FROM json_each(?1, '$.files') WHERE type = 'text'");
-        while (sqlite3_step(rows) == SQLITE_ROW) {
-            remove_own(folder, (const char *)sqlite3_column_text(rows, 0));
+        g_autoptr(GString) buffer = g_string_new(NULL);
+        g_auto(GStrv) names = json_get_texts(json_parse(record, strlen(record), buffer), "files");
+        for (char **name = names; *name != NULL; name++) {
+            remove_own(folder, *name);
         }
-        json_query_end(rows);
     }
     for (guint i = 0; i < all->len; i++) {
         const GPtrArray *names = g_ptr_array_index(all, i);

@@ -1,16 +1,13 @@
 /* The grades of a class as text, CSV, JSON and JUnit, and one submission's for Gradescope. */
 #include <string.h>
 
-#include "checker/labs/grading/class.h"
-#include "sim/cmd/render/results.h"
+#include "sim/cmd/cli/command.h"
+#include "sim/cmd/labs/class_print.h"
+#include "sim/cmd/render/junit.h"
+#include "sim/text/json.h"
 #include "sim/words/printable.h"
 
 #define NOT_CHECKED "It could not be checked: "
-
-bool student_is_graded(const struct student *student)
-{
-    return student->submission != NULL && student->submission->most > 0;
-}
 
 static int points_of(const struct student *student)
 {
@@ -203,6 +200,10 @@ static void add_json(GString *out, const struct student *student)
         json_object_end(out);
     }
     json_array_end(out);
+    struct check_outcome outcome = {0};
+    student_outcome(student, STATUS_BROKEN, &outcome);
+    outcome_json(out, &outcome);
+    outcome_clear(&outcome);
     json_line_end(out);
 }
 
@@ -210,26 +211,26 @@ static void add_json(GString *out, const struct student *student)
 static void add_junit(GString *out, const GPtrArray *students)
 {
     g_autoptr(GString) cases = g_string_new(NULL);
-    uint64_t tests = 0;
-    uint64_t failures = 0;
-    uint64_t errors = 0;
+    struct junit_counts counts = {0};
     for (guint i = 0; i < students->len; i++) {
         const struct student *student = g_ptr_array_index(students, i);
         if (!student_is_graded(student)) {
             g_autofree char *notes = notes_of(student);
-            report_junit_error(cases, student->name, "lab check", "could not be checked", notes);
-            errors++;
+            struct check_outcome outcome = {0};
+            student_outcome(student, STATUS_MACHINE, &outcome);
+            junit_case(cases, student->name, "lab check", &outcome, notes, NULL);
+            junit_count(&counts, &outcome);
+            outcome_clear(&outcome);
         }
         for (guint k = 0; k < tests_of(student); k++) {
             const struct submission_test *test = test_of(student, k);
-            report_junit_case(cases, student->name, test->title, test->points == test->most ? NULL : test->why);
-            failures += test->points < test->most;
-            tests++;
+            junit_case(cases, student->name, test->title, &test->outcome, test->why, NULL);
+            junit_count(&counts, &test->outcome);
         }
     }
-    report_junit_begin(out, tests + errors, failures, errors);
+    junit_begin(out, &counts);
     g_string_append(out, cases->str);
-    report_junit_end(out);
+    junit_end(out);
 }
 
 /* Gradescope reads the top output as HTML unless it is told otherwise.  A test's story names its seed, so with secret seeds the tests stay hidden until

@@ -2,15 +2,18 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
-#include "checker/labs/grading/grade.h"
-#include "checker/labs/lab.h"
+#include "plots/labs/lab_story.h"
+#include "sim/cmd/cli/command.h"
+#include "sim/cmd/cli/limit_options.h"
+#include "sim/cmd/labs/class_print.h"
+#include "sim/cmd/labs/lab_print.h"
 #include "sim/cmd/render/results.h"
 #include "sim/host/installed.h"
+#include "sim/host/interrupt.h"
+#include "sim/host/pool.h"
 
-#define LOOK_US 200000 /* between two looks whether the file was saved */
 #define PYTHON_SECONDS 300
 
 struct call {
@@ -33,7 +36,8 @@ struct call {
 static void print_result(const struct call *call, GString *out)
 {
     if (out->len > 0) {
-        report_print_text(call->format, "lab", call->what, "", out->str);
+        report_print_outcome(call->format, "lab", call->what, &(struct check_outcome){.asked = 1, .checked = 1},
+                             out->str);
     }
     g_string_free(out, TRUE);
 }
@@ -71,75 +75,6 @@ static int list(const struct call *call, GError **error)
 
 /* ---- start ----------------------------------------------------------------------------------------------------------------- */
 
-static bool is_free(const char *folder, const char *name, GError **error)
-{
-    g_autofree char *target = g_build_filename(folder, name, NULL);
-    bool exists = g_file_test(target, G_FILE_TEST_EXISTS);
-    if (exists) {
-        g_set_error(error, USAGE_ERROR, 0, "%s exists already; name another folder", target);
-    }
-    return !exists;
-}
-
-/* A file that is there may be somebody's work.  Then nothing is written, so that no folder gets two languages. */
-static bool has_room(const struct lab *lab, const char *folder, GError **error)
-{
-    bool ok = is_free(folder, lab->file, error);
-    for (char **file = lab->files; ok && *file != NULL; file++) {
-        ok = is_free(folder, *file, error);
-    }
-    return ok && is_free(folder, "README.md", error);
-}
-
-static bool put(const char *folder, const char *name, const char *text, gssize length, GError **error)
-{
-    g_autofree char *target = g_build_filename(folder, name, NULL);
-    return g_file_set_contents(target, text, length, error);
-}
-
-static bool copy(const struct lab *lab, const char *name, const char *folder, GError **error)
-{
-    g_autofree char *source = lab_start_file(lab, name);
-    g_autofree char *text = NULL;
-    gsize length = 0;
-    if (!g_file_get_contents(source, &text, &length, error)) {
-        return false;
-    }
-    g_autofree char *scenario = g_str_has_suffix(name, ".scn") ? lab_name_file_in(lab, text) : NULL;
-    return scenario != NULL ? put(folder, name, scenario, -1, error) : put(folder, name, text, (gssize)length, error);
-}
-
-static bool write_text(const struct lab *lab, const char *folder, GError **error)
-{
-    g_autofree char *text = lab_read_text(lab, "README.md", error);
-    return text != NULL && put(folder, "README.md", text, -1, error);
-}
-
-/* A file with a mistake, which the number chooses; without one chance does. */
-static bool write_mistaken(const struct lab *lab, const struct call *call, const char *folder, GError **error)
-{
-    uint64_t number = call->student == 0 ? 1 + g_random_int() % 10000 : call->student;
-    g_autofree char *text = lab_mistaken_file(lab, number, error);
-    return text != NULL && put(folder, lab->file, text, -1, error);
-}
-
-/* The usual name of the student's folder is that of the lab, and a copy may lie in the present folder. */
-static bool is_no_lab(const char *folder, GError **error)
-{
-    g_autofree char *ini = g_build_filename(folder, "lab.ini", NULL);
-    bool is_lab = g_file_test(ini, G_FILE_TEST_EXISTS);
-    if (is_lab) {
-        g_set_error(error, USAGE_ERROR, 0, "%s is a lab itself; name another folder", folder);
-    }
-    return !is_lab;
-}
-
-static bool mark_copy(const struct lab *lab, const char *folder, GError **error)
-{
-    g_autofree char *text = g_strconcat(lab->folder, "\n", NULL);
-    return put(folder, LAB_COPY_MARK, text, -1, error);
-}
-
 static int start(const struct call *call, GError **error)
 {
     if (call->lab == NULL && call->first == NULL) {
@@ -153,16 +88,7 @@ static int start(const struct call *call, GError **error)
     char *name = lab == NULL ? NULL : g_path_get_basename(lab->folder);
     const char *folder = call->lab != NULL ? call->first : call->second;
     folder = folder == NULL ? name : folder;
-    bool ok = lab != NULL && is_no_lab(folder, error) && has_room(lab, folder, error);
-    if (ok && g_mkdir_with_parents(folder, 0755) != 0) {
-        g_set_error(error, USAGE_ERROR, 0, "cannot make the folder %s: %s", folder, g_strerror(errno));
-        ok = false;
-    }
-    for (char **file = ok ? lab->files : NULL; ok && *file != NULL; file++) {
-        ok = copy(lab, *file, folder, error);
-    }
-    ok = ok && (!lab->is_mistaken || write_mistaken(lab, call, folder, error));
-    ok = ok && write_text(lab, folder, error) && (!lab->is_copy || mark_copy(lab, folder, error));
+    bool ok = lab != NULL && lab_start(lab, call->student, folder, error);
     GString *out = g_string_new(NULL);
     if (ok && call->format == FORMAT_JSON) {
         json_object(out, NULL);
@@ -214,27 +140,6 @@ static bool find_test(const struct lab *lab, const char *name, const struct lab_
     return false;
 }
 
-static bool has_failed(const struct lab *lab, const struct lab_score *score)
-{
-    for (guint i = 0; i < lab->tests->len; i++) {
-        if (score->results[i].has_run && !score->results[i].passed) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool is_reliable(const struct lab *lab, const struct lab_score *score, GError **error)
-{
-    for (guint i = 0; i < lab->tests->len; i++) {
-        if (score->results[i].is_machine_fault) {
-            g_set_error_literal(error, SIMULATION_ERROR, SIMULATION_ERROR_MACHINE, score->results[i].why);
-            return false;
-        }
-    }
-    return true;
-}
-
 static int check(const struct call *call, GError **error)
 {
     const struct lab *lab = enter(call, error);
@@ -244,7 +149,9 @@ static int check(const struct call *call, GError **error)
     }
     struct lab_score score;
     lab_judge(lab, &options, &score);
-    if (!is_reliable(lab, &score, error)) {
+    if (outcome_status(&score.outcome) == STATUS_MACHINE) { /* The points would say nothing about the student's work. */
+        g_set_error_literal(error, SIMULATION_ERROR, SIMULATION_ERROR_MACHINE,
+                            score.outcome.gaps[GAP_WORKER_LOST].reasons[0]);
         lab_score_clear(lab, &score);
         return STATUS_MACHINE;
     }
@@ -257,25 +164,9 @@ static int check(const struct call *call, GError **error)
     if (*error == NULL && call->pages != NULL) {
         lab_write_pages(lab, &score, call->pages, error);
     }
-    int status = *error != NULL ? STATUS_USAGE : has_failed(lab, &score) ? STATUS_BROKEN : STATUS_AS_EXPECTED;
+    int status = *error != NULL ? STATUS_USAGE : (int)outcome_status(&score.outcome);
     lab_score_clear(lab, &score);
     return status;
-}
-
-static int64_t nanoseconds(const struct timespec *time)
-{
-    return time->tv_sec * INT64_C(1000000000) + time->tv_nsec;
-}
-
-/* The last time that one of the lab's files was saved. */
-static int64_t saved_at(const struct lab *lab)
-{
-    struct stat status;
-    int64_t latest = stat(lab->file, &status) == 0 ? nanoseconds(&status.st_mtim) : -1;
-    for (char **file = lab->files; *file != NULL; file++) {
-        latest = stat(*file, &status) == 0 ? MAX(latest, nanoseconds(&status.st_mtim)) : latest;
-    }
-    return latest;
 }
 
 static void add_option(GStrvBuilder *words, const char *name, const char *value)
@@ -300,20 +191,19 @@ static char **command_to_check(const struct call *call, const struct lab *lab)
     return g_strv_builder_end(words);
 }
 
-/* Each time in a process of its own: a compiled file stays in the one that loaded it. */
+static void tell_of_waiting(const void *self)
+{
+    const struct call *call = self;
+    fputs("\nWaiting until you save a file; Ctrl-C ends.\n\n", call->format == FORMAT_TEXT ? stdout : stderr);
+    fflush(stdout);
+}
+
 static int watch(const struct call *call, GError **error)
 {
     const struct lab *lab = enter(call, error);
-    bool ok = lab != NULL;
-    g_auto(GStrv) arguments = ok ? command_to_check(call, lab) : NULL;
-    while (ok) {
-        int64_t seen = saved_at(lab);
-        ok = g_spawn_sync(NULL, arguments, NULL, G_SPAWN_CHILD_INHERITS_STDIN, NULL, NULL, NULL, NULL, NULL, error);
-        fputs("\nWaiting until you save a file; Ctrl-C ends.\n\n", call->format == FORMAT_TEXT ? stdout : stderr);
-        fflush(stdout);
-        while (ok && saved_at(lab) == seen) {
-            g_usleep(LOOK_US);
-        }
+    if (lab != NULL) {
+        g_auto(GStrv) command = command_to_check(call, lab);
+        lab_watch(lab, command, tell_of_waiting, call, error);
     }
     return STATUS_USAGE;
 }
@@ -359,6 +249,11 @@ static int hint(const struct call *call, GError **error)
 
 /* ---- the command line --------------------------------------------------------------------------------------------------------- */
 
+static void tell_of_confinement(const char *line)
+{
+    fputs(line, stderr);
+}
+
 static int grade(const struct call *call, GError **error)
 {
     if (call->first == NULL) {
@@ -367,7 +262,29 @@ static int grade(const struct call *call, GError **error)
     if (call->language != NULL) {
         return command_usage("lab", "grade: each student's files tell the language; leave out --language");
     }
-    return grade_class(call->labs, call->first, &call->grading, error);
+    const struct grading *grading = &call->grading;
+    g_autoptr(GPtrArray) students = grade_find_work(call->labs, call->first, grading, error);
+    if (students == NULL || (grading->output != NULL && !class_out_check(students, grading, error))) {
+        return STATUS_USAGE;
+    }
+    interrupt_heed(); /* from here on there is a temporary folder to remove */
+    if (!grade_class(students, grading, error)) {
+        return STATUS_USAGE;
+    }
+    if (interrupt_came() != 0) {
+        fputs(GRADING_INTERRUPTED, stderr);
+        return STATUS_BROKEN;
+    }
+    /* The files come first: a reader of stdout may go away, and that ends the program. */
+    bool is_written = grading->output == NULL || class_out_write(students, grading, error);
+    class_print(students, grading);
+    if (is_written && grading->output != NULL && grading->seed != 0) {
+        fputs("The students' texts and pages show the seeds.  Choose another --seed for later work.\n", stderr);
+    }
+    struct check_outcome outcome = {0};
+    grade_outcome(students, &outcome);
+    int status = command_finish(&outcome);
+    return is_written ? status : STATUS_USAGE;
 }
 
 static int carry_out(const struct call *call, GError **error)
@@ -433,7 +350,7 @@ int command_lab(int argc, char **argv)
         {"pages", 0, 0, G_OPTION_ARG_FILENAME, &pages, "check: Write a page for each test that failed to DIR", "DIR"},
         {"out", 0, 0, G_OPTION_ARG_FILENAME, &output,
          "grade: Write grades.csv, and texts and pages for the students, there", "DIR"},
-        {"jobs", 'j', 0, G_OPTION_ARG_STRING, &jobs, "grade: Number of submissions checked at once (default 1)", "N"},
+        jobs_entry(&jobs, "grade: Number of submissions checked at once (default 1)"),
         {"time-limit", 0, 0, G_OPTION_ARG_STRING, &seconds,
          "grade: CPU seconds for each submission (default 60; Python 300)", "S"},
         {"format", 0, 0, G_OPTION_ARG_STRING, &format, "text (default), json, junit or gradescope (grade)", "FORMAT"},
@@ -454,18 +371,16 @@ int command_lab(int argc, char **argv)
                             .language = language,
                             .test = test,
                             .pages = all_pages,
-                            .options = {.fails_fast = fails_fast, .wants_all_pages = pages != NULL},
+                            .options = {.fails_fast = fails_fast, .wants_all_pages = pages != NULL, .tell = lab_tell},
                             .page = page == NULL ? "failure.html" : absolute,
-                            .grading = {.output = output, .jobs = 1, .seconds = 60}};
-        bool ok =
-            read_format(format, &call, &error) &&
-            (jobs == NULL || choice_number(jobs, "-j", 1, 256, &call.grading.jobs, &error)) &&
-            (student == NULL || choice_number(student, "--student", 1, UINT64_MAX, &call.student, &error)) &&
-            (seconds == NULL || choice_number(seconds, "--time-limit", 1, 86400, &call.grading.seconds, &error)) &&
-            (seed == NULL || choice_number(seed, "--seed", 1, UINT64_MAX / 2, &call.options.seed, &error)) &&
-            (call.labs = labs_read(&error)) != NULL &&
-            (lab == NULL ||
-             ((call.lab = lab_named(call.labs, lab, &error)) != NULL && lab_check_queries(call.lab, &error)));
+                            .grading = {.output = output, .jobs = 1, .seconds = 60, .begins = tell_of_confinement}};
+        bool ok = read_format(format, &call, &error) && jobs_parse(jobs, POOL_JOBS_MAX, &call.grading.jobs, &error) &&
+                  (student == NULL || choice_number(student, "--student", 1, UINT64_MAX, &call.student, &error)) &&
+                  time_limit_parse(seconds, 86400, &call.grading.seconds, &error) &&
+                  (seed == NULL || choice_number(seed, "--seed", 1, UINT64_MAX / 2, &call.options.seed, &error)) &&
+                  (call.labs = labs_read(&error)) != NULL &&
+                  (lab == NULL ||
+                   ((call.lab = lab_named(call.labs, lab, &error)) != NULL && lab_check_queries(call.lab, &error)));
         complete_grading(&call, seconds != NULL);
         status = ok ? carry_out(&call, &error) : STATUS_USAGE;
         if (error != NULL) {

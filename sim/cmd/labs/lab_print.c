@@ -1,10 +1,12 @@
-/* Prints the points of a submission, and why some are missing. */
+#include "sim/cmd/labs/lab_print.h"
+
 #include <errno.h>
 #include <string.h>
 
-#include "checker/labs/lab.h"
 #include "plots/page/page.h"
-#include "sim/cmd/render/results.h"
+#include "sim/cmd/cli/command.h"
+#include "sim/cmd/render/junit.h"
+#include "sim/text/json.h"
 #include "sim/words/output_file.h"
 #include "sim/words/shell_word.h"
 
@@ -51,6 +53,9 @@ static void add_points(const struct lab *lab, const struct lab_score *score, gui
     } else if (!result->passed && !result->is_unable) {
         g_string_append(out, ": fails");
         add_seed(result, out);
+        g_string_append(out, result->is_idle         ? " (nothing to check)"
+                             : result->is_over_limit ? " (stopped at a limit)"
+                                                     : "");
     }
     g_string_append_c(out, '\n');
 }
@@ -127,28 +132,36 @@ static void add_json(const struct lab *lab, const struct lab_score *score, GStri
         json_string(out, "why", result->why == NULL ? "" : result->why);
         json_bool(out, "ran", result->has_run);
         json_string(out, "notes", result->notes == NULL ? "" : result->notes);
+        struct check_outcome outcome = {0};
+        lab_test_outcome(test, result, &outcome);
+        outcome_json(out, &outcome);
+        outcome_clear(&outcome);
         json_object_end(out);
     }
     json_array_end(out);
     GString *page = g_string_new(NULL);
     lab_add_text(lab, score, true, page);
     json_string(out, "page", page->str);
+    outcome_json(out, &score->outcome);
     json_line_end(out);
     g_string_free(page, TRUE);
 }
 
 static void add_junit(const struct lab *lab, const struct lab_score *score, GString *out)
 {
-    uint64_t failures = 0;
-    for (guint i = 0; i < lab->tests->len; i++) {
-        failures += !score->results[i].passed;
-    }
-    report_junit_begin(out, lab->tests->len, failures, 0);
+    g_autoptr(GString) cases = g_string_new(NULL);
+    struct junit_counts counts = {0};
     for (guint i = 0; i < lab->tests->len; i++) {
         const struct lab_test *test = g_ptr_array_index(lab->tests, i);
-        report_junit_case(out, lab->title, test->title, score->results[i].why);
+        struct check_outcome outcome = {0};
+        lab_test_outcome(test, &score->results[i], &outcome);
+        junit_case(cases, lab->title, test->title, &outcome, score->results[i].why, NULL);
+        junit_count(&counts, &outcome);
+        outcome_clear(&outcome);
     }
-    report_junit_end(out);
+    junit_begin(out, &counts);
+    g_string_append(out, cases->str);
+    junit_end(out);
 }
 
 void lab_print(const struct lab *lab, const struct lab_score *score, enum format format)
@@ -174,7 +187,8 @@ bool lab_write_pages(const struct lab *lab, const struct lab_score *score, const
 {
     bool ok = g_mkdir_with_parents(folder, 0755) == 0;
     if (!ok) {
-        g_set_error(error, USAGE_ERROR, 0, "cannot make the folder %s: %s", folder, g_strerror(errno));
+        g_set_error(error, G_FILE_ERROR, (int)g_file_error_from_errno(errno), "cannot make the folder %s: %s", folder,
+                    g_strerror(errno));
     }
     for (guint i = 0; ok && i < lab->tests->len; i++) {
         const struct lab_result *result = &score->results[i];

@@ -1,0 +1,87 @@
+/* answer.h -- Decodes what another zksim has printed with --format json (docs/reference/json.md).
+ *
+ * That program may be of any release, and may have died half way.  So a missing member is 0, false or NULL.
+ */
+#ifndef CHECKER_CAMPAIGN_ANSWER_H
+#define CHECKER_CAMPAIGN_ANSWER_H
+
+#include "checker/outcome.h"
+#include "checker/timeline/measures.h"
+#include "sim/host/child.h"
+
+/* Rules come first, because each is more exact than the guarantee `rules`. */
+enum answered_kind { ANSWERED_RULE, ANSWERED_GUARANTEE, ANSWERED_SOMETIMES };
+
+struct answered_check {
+    enum answered_kind kind;
+    char *name;
+    bool holds, is_violated; /* in one run or search */
+    uint64_t checked;        /* how often it had something to check, or was seen; a sweep counts runs */
+    uint64_t runs;           /* of a sweep that looked for a `sometimes` line */
+    char *explanation;       /* of a violation */
+    char *cause;             /* tells violations apart; it lacks numbers and folders, which differ between versions */
+};
+
+struct run_figures {
+    uint64_t digest;
+    uint64_t by_bytes, by_fields; /* see behaviour.h */
+    uint64_t nodes, events;
+    double values[MEASURE_COUNT]; /* NAN: the run has no such measure */
+};
+
+enum answered_end {
+    ANSWERED_NO_END,
+    ANSWERED_COMPLETE,
+    ANSWERED_STATES,
+    ANSWERED_DEPTH,
+    ANSWERED_TIME,
+    ANSWERED_OTHER_END
+};
+
+/* One line.  Only the part for the command that printed it has a meaning. */
+typedef struct command_answer {
+    uint64_t seed;
+    GPtrArray *checks;            /* struct answered_check, in the order of their kinds */
+    struct check_outcome outcome; /* If the release prints none, its warnings are the gaps. */
+    struct {
+        bool is_there, as_expected;
+        char *error;
+        struct run_figures figures;
+    } run;
+    struct {
+        enum answered_end end;
+        uint64_t distinct;
+        bool has_schedule;
+    } explore;
+    struct {
+        uint64_t runs, failures, died, failed_seed;
+        char *signature, *incomplete_because;
+    } sweep;
+    struct {
+        uint64_t seeds, explorations, complete, states;
+    } drawn;
+    struct {
+        char *kind, *guarantee, *explanation, *scenario, *file;
+        bool is_out_of_time;
+    } found; /* by drawn or shrink */
+} command_answer;
+
+/* Reads the first line of the text.  The result is never NULL. */
+command_answer *answer_decode(const char *text);
+
+/* Counts whole lines from the end, where 0 is the last. */
+command_answer *answer_decode_last(const char *text, unsigned index);
+
+void answer_free(command_answer *answer);
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(command_answer, answer_free)
+
+/* Returns the violation with that name, or any if the name is NULL.  Returns NULL if there is none. */
+const struct answered_check *answer_violation(const command_answer *answer, const char *name);
+
+/* If there are rules, only they count.  A protocol that does nothing does not crash either. */
+bool answer_has_checked(const command_answer *answer);
+
+/* Says why a zksim gave no answer, in one line and a new string. */
+char *answer_complaint(const struct child *child);
+
+#endif

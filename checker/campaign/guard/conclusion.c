@@ -1,0 +1,121 @@
+#include "checker/campaign/guard/guard.h"
+#include "protocol/base/ensure.h"
+#include "sim/host/interrupt.h"
+
+struct part_sum guard_sum(const struct guard *guard, enum guard_part part)
+{
+    struct part_sum sum = {0};
+    for (guint i = 0; i < guard->targets->len; i++) {
+        const struct guard_target *target = guard->targets->pdata[i];
+        if (target->part == part) {
+            sum.scenarios++;
+            sum.tried += target->runs > 0;
+            sum.runs += target->runs;
+            sum.complete += target->complete;
+            sum.states += target->states;
+            bool has_failed = guard->failure != NULL && guard->failure->target == target;
+            sum.has_checked = sum.has_checked || target->has_checked || has_failed;
+        }
+    }
+    return sum;
+}
+
+const char *guard_subject(const struct guard_failure *failure)
+{
+    static const char *const subjects[] = {[HARM_EXPECTATION] = "a scenario's expectation",
+                                           [HARM_NEVER_SEEN] = "a scenario's expectation",
+                                           [HARM_CRASH] = "zksim crashed",
+                                           [HARM_HANG] = "zksim hangs",
+                                           [HARM_MEMORY] = "zksim runs out of memory"};
+    return failure->harm == HARM_VIOLATION ? failure->guarantee : subjects[failure->harm];
+}
+
+void guard_gap(struct guard *guard, enum gap_kind kind, enum exit_status status, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    char *clause = g_strdup_vprintf(format, arguments);
+    va_end(arguments);
+    outcome_gap(&guard->outcome, kind, status, "%s", clause);
+    g_ptr_array_add(guard->notes, clause);
+}
+
+/* No budget suffices for every scenario of the library, so those that did not run cost no status. */
+static void add_parts(struct guard *guard)
+{
+    for (enum guard_part part = 0; part < PART_COMPARE; part++) {
+        struct part_sum sum = guard_sum(guard, part);
+        if (sum.scenarios > 0 && !sum.has_checked) {
+            outcome_gap(&guard->outcome, GAP_NOTHING_TO_CHECK, STATUS_BROKEN, "the part '%s' checked nothing",
+                        guard_part_names[part]);
+        }
+    }
+    guint waiting = 0;
+    for (guint i = 0; i < guard->targets->len; i++) {
+        const struct guard_target *target = guard->targets->pdata[i];
+        waiting += target->runs == 0 && !target->is_finished;
+    }
+    if (waiting > 0) {
+        outcome_gap(&guard->outcome, GAP_BUDGET, STATUS_AS_EXPECTED, "%u of %u scenarios did not get a turn", waiting,
+                    guard->targets->len);
+    }
+    struct part_sum explored = guard_sum(guard, PART_EXPLORATIONS);
+    if (explored.runs > 0 && explored.complete + guard_sum(guard, PART_DRAWN).complete == 0) {
+        guard_gap(guard, GAP_BUDGET, STATUS_BROKEN, "no exploration was complete");
+    }
+}
+
+static void add_search(struct guard *guard)
+{
+    struct check_outcome *outcome = &guard->outcome;
+    for (guint i = 0; i < guard->targets->len; i++) {
+        const struct guard_target *target = guard->targets->pdata[i];
+        outcome->asked++;
+        outcome->checked += target->has_checked;
+        outcome_add_gaps(outcome, &target->explored, target->path, STATUS_AS_EXPECTED);
+    }
+    if (interrupt_came() != 0) {
+        outcome_gap(outcome, GAP_INTERRUPTED, STATUS_BROKEN, "guard was interrupted");
+    }
+    if (guard->failure != NULL) {
+        outcome_fail(outcome, "broke: %s", guard_subject(guard->failure));
+    } else {
+        add_parts(guard);
+    }
+}
+
+/* A base that dies is no failure of the machine, so the comparison costs at most status 1. */
+static void add_comparison(struct check_outcome *outcome, const struct comparison *comparison)
+{
+    outcome->asked++;
+    outcome->checked += comparison->behaviour != BEHAVIOUR_UNKNOWN;
+    outcome_add_gaps(outcome, &comparison->outcome, guard_part_names[PART_COMPARE], STATUS_BROKEN);
+    if (comparison->outcome.failed > 0) {
+        outcome_fail(outcome, "%s", comparison->outcome.failure);
+    }
+}
+
+static enum guard_result result_of(const struct guard *guard)
+{
+    static const enum guard_result compared[] = {
+        [BEHAVIOUR_SAME] = GUARD_SAME, [BEHAVIOUR_DIFFERENT] = GUARD_CHANGED, [BEHAVIOUR_UNKNOWN] = GUARD_INCOMPLETE};
+    return guard->failure != NULL                                  ? GUARD_BROKE
+           : outcome_status(&guard->outcome) != STATUS_AS_EXPECTED ? GUARD_INCOMPLETE
+           : guard->comparison == NULL                             ? GUARD_NOT_COMPARED
+                                                                   : compared[guard->comparison->behaviour];
+}
+
+void guard_conclude(struct guard *guard)
+{
+    add_search(guard);
+    bool is_needed = guard->targets->len == 0 || guard->needs_comparison;
+    if (guard->comparison == NULL && (is_needed || (guard->base.is_named && guard_wants(guard, PART_COMPARE)))) {
+        outcome_gap(&guard->outcome, GAP_LEFT_OUT, is_needed ? STATUS_BROKEN : STATUS_AS_EXPECTED,
+                    "nothing was compared, because %s", guard->not_compared);
+    }
+    guard->result = result_of(guard); /* A comparison that fails still says "changed". */
+    if (guard->comparison != NULL) {
+        add_comparison(&guard->outcome, guard->comparison);
+    }
+    ensure(guard->result > GUARD_INCOMPLETE || outcome_status(&guard->outcome) != STATUS_AS_EXPECTED);
+}

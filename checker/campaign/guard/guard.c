@@ -1,0 +1,86 @@
+#include "checker/campaign/guard/guard.h"
+
+#include <string.h>
+#include <unistd.h>
+
+#include "sim/host/installed.h"
+#include "sim/host/interrupt.h"
+#include "sim/host/terminal.h"
+
+/* The search leaves this share of the budget to the comparison, or to shrinking if it finds something late. */
+#define RESERVE_PERCENT 22
+#define COMPARE_LEAST_US G_USEC_PER_SEC
+#define COMPARE_AFTER_FAILURE_US (5 * (int64_t)G_USEC_PER_SEC)
+
+static gint compare_names(gconstpointer a, gconstpointer b, gpointer unused)
+{
+    (void)unused;
+    return strcmp(a, b);
+}
+
+void guard_init(struct guard *guard)
+{
+    *guard = (struct guard){.started_us = g_get_monotonic_time(),
+                            .program = installed_program(),
+                            .base = {.lock = -1},
+                            .targets = g_ptr_array_new_with_free_func(guard_target_free),
+                            .compared = g_ptr_array_new_with_free_func(guard_target_free),
+                            .unchecked = g_tree_new_full(compare_names, NULL, g_free, g_free),
+                            .notes = g_ptr_array_new_with_free_func(g_free)};
+}
+
+void guard_clear(struct guard *guard)
+{
+    comparison_free(guard->comparison);
+    outcome_clear(&guard->outcome);
+    guard_failure_free(guard->failure);
+    g_strfreev(guard->order.scenarios);
+    g_free(guard->order.base.protocol);
+    g_free(guard->not_compared);
+    if (guard->base.lock >= 0) {
+        close(guard->base.lock);
+    }
+    g_free(guard->base.program);
+    g_free(guard->base.name);
+    g_free(guard->base.top);
+    g_free(guard->base.copy);
+    g_strfreev(guard->base.environment);
+    g_free(guard->program);
+    g_tree_unref(guard->unchecked);
+    g_ptr_array_unref(guard->notes);
+    g_ptr_array_unref(guard->compared);
+    g_ptr_array_unref(guard->targets);
+}
+
+static bool can_compare(struct guard *guard)
+{
+    const struct guard_failure *failure = guard->failure;
+    const char *why = guard->base.name == NULL                         ? "no --base or --revision was given"
+                      : !guard_wants(guard, PART_COMPARE)              ? "--only leaves it out"
+                      : interrupt_came() != 0                          ? "guard was interrupted"
+                      : failure != NULL && failure->harm >= HARM_CRASH ? "not every run comes to an end"
+                                                                       : NULL;
+    guard->not_compared = guard->not_compared != NULL ? guard->not_compared : g_strdup(why);
+    return why == NULL;
+}
+
+void guard_run(struct guard *guard)
+{
+    int64_t reserve_us = guard->shrinks || can_compare(guard) ? guard->budget_us / 100 * RESERVE_PERCENT : 0;
+    guard_search(guard, guard->started_us + guard->budget_us - reserve_us);
+    bool search_has_failed = guard->failure != NULL;
+    if (search_has_failed) {
+        guard_follow_up(guard);
+    }
+    if (can_compare(guard)) {
+        /* The search may have ended early.  More time than its share would only keep the user waiting. */
+        int64_t most_us = guard->targets->len == 0 ? guard->budget_us : reserve_us;
+        most_us = guard->failure != NULL ? MIN(most_us, COMPARE_AFTER_FAILURE_US) : most_us;
+        guard_compare(guard, MAX(MIN(guard_left_us(guard), most_us), MIN(reserve_us, COMPARE_LEAST_US)));
+    }
+    if (!search_has_failed && guard->failure != NULL) {
+        guard_follow_up(guard);
+    }
+    terminal_progress_end();
+    guard_conclude(guard);
+}

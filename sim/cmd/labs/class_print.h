@@ -1,0 +1,24 @@
+/* class_print.h -- The grades of a class as they are printed, and in the folder of --out (class_out.c). */
+#ifndef SIM_CMD_LABS_CLASS_PRINT_H
+#define SIM_CMD_LABS_CLASS_PRINT_H
+
+#include "checker/labs/grading/class.h"
+
+/* What the student is told, in a new string. */
+GString *student_text(const struct student *student);
+
+void class_print(const GPtrArray *students, const struct grading *grading);
+
+/* The labs (const struct lab *) that the class is graded by, in the order of their numbers. */
+GArray *class_labs(const GPtrArray *students, const struct grading *grading);
+
+/* In a new string. */
+char *class_csv(const GPtrArray *students, const struct grading *grading);
+
+/* Makes the folder of --out.  False with an error if one of the files that the grades may need cannot be written there. */
+bool class_out_check(const GPtrArray *students, const struct grading *grading, GError **error);
+
+/* Writes them, and removes what is left of an earlier grading. */
+bool class_out_write(const GPtrArray *students, const struct grading *grading, GError **error);
+
+#endif
