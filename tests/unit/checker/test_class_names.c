@@ -53,8 +53,8 @@ static void variations(void)
 
 static char *random_name(GRand *random)
 {
-    static const char *const pieces[] = {"_", "_",  "7", "81_",  "LATE_", "anon_", MOODLE, "file",
-                                         "/", "..", ".", "\x81", "bob",   ".c",    " ",    "text.html"};
+    static const char *const pieces[] = {"_",  "_", "7",    "81_", "LATE_", "anon_", "_assignsubmission_", "file", "/",
+                                         "..", ".", "\x81", "bob", ".c",    " ",     "text.html"};
     GString *name = g_string_new(NULL);
     for (int n = g_rand_int_range(random, 0, 9); n > 0; n--) {
         g_string_append(name, pieces[g_rand_int_range(random, 0, G_N_ELEMENTS(pieces))]);
