@@ -141,6 +141,12 @@ static void read_exploration(struct bytes json, command_answer *answer)
     while (answer->explore.end < ANSWERED_OTHER_END && g_strcmp0(end, ends[answer->explore.end]) != 0) {
         answer->explore.end++;
     }
+    answer->explore.is_out_of_time = answer->explore.end == ANSWERED_TIME;
+    struct bytes rounds = json_member(json, "rounds");
+    for (struct json_item round = {0}; json_next(rounds, &round);) {
+        g_autofree char *reason = json_get_text(round.value, "end_reason");
+        answer->explore.is_out_of_time |= g_strcmp0(reason, ends[ANSWERED_TIME]) == 0;
+    }
     answer->explore.distinct = json_get_uint(json, "distinct");
     answer->explore.has_schedule = json_member(json, "schedule").data != NULL;
 }

@@ -52,6 +52,7 @@ typedef struct command_answer {
         enum answered_end end;
         uint64_t distinct;
         bool has_schedule;
+        bool is_out_of_time; /* An earlier round may still have been complete. */
     } explore;
     struct {
         uint64_t runs, failures, died, failed_seed;

@@ -148,23 +148,3 @@ void json_hex(GString *out, const char *key, uint64_t value)
     begin_value(out, key);
     g_string_append_printf(out, "\"%016" G_GINT64_MODIFIER "x\"", value);
 }
-
-sqlite3_stmt *json_query(const char *json, const char *sql)
-{
-    sqlite3 *database = NULL;
-    sqlite3_stmt *query = NULL;
-    if (sqlite3_open(":memory:", &database) != SQLITE_OK ||
-        sqlite3_prepare_v2(database, sql, -1, &query, NULL) != SQLITE_OK) {
-        sqlite3_close(database);
-        return NULL;
-    }
-    sqlite3_bind_text(query, 1, json, -1, SQLITE_STATIC);
-    return query;
-}
-
-void json_query_end(sqlite3_stmt *query)
-{
-    sqlite3 *database = sqlite3_db_handle(query);
-    sqlite3_finalize(query);
-    sqlite3_close(database);
-}

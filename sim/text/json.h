@@ -10,7 +10,6 @@
 #include <stdint.h>
 
 #include <glib.h>
-#include <sqlite3.h>
 
 void json_object(GString *out, const char *key);
 void json_object_end(GString *out);
@@ -41,10 +40,5 @@ void json_add_string(GString *out, const char *bytes, size_t length);
 
 /* The same with a character for each byte, as json_read_bytes() reads it. */
 void json_add_bytes(GString *out, const char *bytes, size_t length);
-
-/* A query with SQLite's JSON functions, in which ?1 is `json`.  NULL if SQLite cannot prepare it; sqlite3_step() then
- * gives no row.  `json` must live until json_query_end(). */
-sqlite3_stmt *json_query(const char *json, const char *sql);
-void json_query_end(sqlite3_stmt *query);
 
 #endif

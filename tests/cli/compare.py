@@ -194,6 +194,14 @@ def test_broken_sides():
     wait_until(lambda: not is_alive(HERE / "sleeper"), "the side's child ends")
 
 
+def test_full_disk():
+    full = side("full", 'case "$*" in *--history*) for last; do :; done; : > "$last"; echo "zksim: disk full" >&2; exit 3;; esac')
+    (HERE / "disk").mkdir()
+    (HERE / "disk/base.db").touch()  # An earlier release left it.
+    has_gap(f"{SLOWER} --seeds 1 --base {full} --new {full} --out disk", "output-lost", "disk full", 3)
+    check(not list((HERE / "disk").iterdir()), "an empty history is left")
+
+
 def test_signals():
     waits = side("waits", in_sweeps("echo $$ > pid.new; mv pid.new pid; exec sleep 999"))
     for number in signal.SIGTERM, signal.SIGKILL:

@@ -10,6 +10,7 @@ patient=(-j 2 --timeout 10min)
 guard() { "$zksim" guard --out "$scratch/failures" "${patient[@]}" --budget 1ms "$@"; }
 said() { expect 0 '' grep -qE -- "$1" "$scratch/said"; }
 keep() { cp "$scratch/out" "$scratch/said"; }
+cp tests/data/plugins/abd.py "$scratch"
 cd "$scratch" || exit 2
 
 # ---- bad input ----
@@ -56,6 +57,12 @@ expect 1 'ephemeral-lifetime is violated' bash -c "$(sed -n 's/^repeat it: *//p'
 mkdir -p two/explore && printf '%s\n' 'servers 1' 'clients 1' 'script client 1: create /a 0' 'run for 2s' > two/explore/a.scn
 { cat two/explore/a.scn && echo 'explore start restart server-1'; } > two/explore/b.scn
 expect 1 'b.scn could not run' guard two/explore/b.scn two/explore/a.scn
+
+# A complete exploration has checked nothing if its rule needs a second request.
+printf '%s\n' 'protocol abd.py' 'nodes 1 replica' 'nodes 1 client' 'ask clients every 100ms..300ms: write $, read' \
+    'run for 1s' 'always linearizable register' 'explore requests 1' > abd.scn
+expect 1 ': incomplete' guard abd.scn --flaw no-write-back --only explorations --budget 10min && keep
+said "^Nothing broke, but .*'always linearizable register' had nothing to check"
 
 # A run that would take hours stands for a protocol that hangs, or that allocates without end.
 printf '%s\n' 'servers 3' 'clients 8' 'workload register rate=500/s' 'run for 10000s' > long.scn

@@ -1,6 +1,7 @@
 #include "checker/campaign/compare/parting.h"
 
 #include <errno.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "checker/campaign/compare/side.h"
@@ -18,6 +19,13 @@ static char *history_path(const struct comparison *comparison, guint side)
     return g_strdup_printf("%s%s/%s", *folder == '-' ? "./" : "", folder, history_names[side]);
 }
 
+/* A side may leave such a file on a full disk. */
+static bool is_empty_file(const char *path)
+{
+    struct stat status;
+    return lstat(path, &status) == 0 && S_ISREG(status.st_mode) && status.st_size == 0;
+}
+
 bool parting_check_folder(const char *folder, GError **error)
 {
     if (folder != NULL && (g_mkdir_with_parents(folder, 0777) != 0 || access(folder, W_OK) != 0)) {
@@ -28,7 +36,7 @@ bool parting_check_folder(const char *folder, GError **error)
     for (guint side = 0; folder != NULL && side < SIDE_COUNT; side++) {
         g_autofree char *path = g_build_filename(folder, history_names[side], NULL);
         g_autoptr(GError) problem = NULL;
-        record_free(g_file_test(path, G_FILE_TEST_EXISTS) ? store_load(path, &problem) : NULL);
+        record_free(g_file_test(path, G_FILE_TEST_EXISTS) && !is_empty_file(path) ? store_load(path, &problem) : NULL);
         if (problem != NULL) {
             g_set_error(error, USAGE_ERROR, 0, "--out would overwrite %s, which is not a history; remove it first",
                         path);
@@ -55,6 +63,10 @@ static bool write_histories(const struct comparison *comparison, guint scenario,
         child_wait(children[side], true);
         ok = ok && side_check(comparison, &comparison->sides[side], scenario, children[side], error);
         child_free(children[side]);
+        g_autofree char *path = history_path(comparison, side);
+        if (is_empty_file(path)) {
+            unlink(path);
+        }
     }
     return ok;
 }

@@ -83,8 +83,10 @@ struct sighting {
     uint64_t runs, seen;
 };
 
-static void count_sightings(struct guard *guard, const struct guard_target *target, const command_answer *summary)
+/* Returns whether the scenario has rules or `sometimes` lines. */
+static bool count_sightings(struct guard *guard, const struct guard_target *target, const command_answer *summary)
 {
+    bool has_rules = false;
     for (guint i = 0; i < summary->checks->len; i++) {
         const struct answered_check *check = summary->checks->pdata[i];
         if (check->kind == ANSWERED_GUARANTEE) {
@@ -99,7 +101,9 @@ static void count_sightings(struct guard *guard, const struct guard_target *targ
         }
         sighting->runs += check->runs;
         sighting->seen += check->checked;
+        has_rules = true;
     }
+    return has_rules;
 }
 
 /* A sweep of the same seeds would judge them in the same way. */
@@ -182,17 +186,18 @@ static void read_sweep(struct guard *guard, struct guard_target *target, const s
     g_autoptr(command_answer) summary = answer_decode_last(job->output->str, 0);
     target->runs += summary->sweep.runs;
     target->has_checked = target->has_checked || answer_has_checked(summary);
-    count_sightings(guard, target, summary);
+    bool has_rules = count_sightings(guard, target, summary);
     if (summary->sweep.failures > 0) {
         read_failed_run(guard, target, job, summary);
     } else if (summary->sweep.runs < task->count) {
         read_early_end(guard, target, task->seed + summary->sweep.runs, job, summary->sweep.incomplete_because);
     } else {
-        /* Another batch may check what this one could not, so the sightings and `has_checked` decide about that. */
-        struct check_outcome others = summary->outcome;
-        others.gaps[GAP_NOTHING_TO_CHECK] = (struct gaps){0};
-        others.asked = 0;
-        outcome_add_gaps(&guard->outcome, &others, target->path, STATUS_AS_EXPECTED);
+        struct check_outcome kept = summary->outcome;
+        if (has_rules) { /* Another batch may check what this one could not, so the sightings decide about that. */
+            kept.gaps[GAP_NOTHING_TO_CHECK] = (struct gaps){0};
+            kept.asked = 0;
+        }
+        guard_keep_gaps(guard, target, &kept);
     }
 }
 
@@ -207,7 +212,7 @@ static void read_exploration(struct guard *guard, struct guard_target *target, c
         return;
     }
     bool has_checked = target->checks_only_crashes ? answer->explore.distinct > 1 : answer_has_checked(answer);
-    bool lacked_time = end == ANSWERED_TIME || (!has_checked && answer->outcome.gaps[GAP_BUDGET].count > 0);
+    bool lacked_time = end == ANSWERED_TIME || (!has_checked && answer->explore.is_out_of_time);
     if (violation == NULL && lacked_time && job->cpu_seconds < STARVED_SECONDS && target->starved < STARVED_TURNS) {
         target->starved++; /* The machine may be busy, so it gets a longer turn. */
         return;
@@ -218,8 +223,8 @@ static void read_exploration(struct guard *guard, struct guard_target *target, c
     target->is_finished = end != ANSWERED_STATES || target->protocol != NULL;
     target->has_checked = target->has_checked || has_checked;
     outcome_clear(&target->explored);
-    outcome_add_gaps(&target->explored, &answer->outcome, NULL, STATUS_AS_EXPECTED);
     if (violation == NULL) {
+        outcome_add_gaps(&target->explored, &answer->outcome, NULL, STATUS_AS_EXPECTED);
         return;
     }
     fail_by_violation(guard, target, guard->seed, violation);
@@ -240,7 +245,7 @@ static void read_drawn(struct guard *guard, struct guard_target *target, const s
     target->states += summary->drawn.states;
     target->has_checked = target->has_checked || target->complete > 0;
     if (first->found.kind == NULL) {
-        outcome_add_gaps(&guard->outcome, &summary->outcome, name_of(target), STATUS_AS_EXPECTED);
+        guard_keep_gaps(guard, target, &summary->outcome);
         if (job->status > STATUS_BROKEN || summary->drawn.seeds < task->count) {
             read_early_end(guard, target, task->seed + summary->drawn.seeds, job, NULL);
         }

@@ -1,4 +1,5 @@
 #include "checker/campaign/guard/guard.h"
+#include "checker/runs/scenario_files.h"
 #include "protocol/base/ensure.h"
 #include "sim/host/interrupt.h"
 
@@ -40,6 +41,13 @@ void guard_gap(struct guard *guard, enum gap_kind kind, enum exit_status status,
     g_ptr_array_add(guard->notes, clause);
 }
 
+void guard_keep_gaps(struct guard *guard, const struct guard_target *target, const struct check_outcome *of_job)
+{
+    g_autofree char *name =
+        target->path == NULL ? g_strdup(guard_part_names[target->part]) : scenario_to_type(target->path);
+    outcome_add_gaps(&guard->outcome, of_job, name, STATUS_AS_EXPECTED);
+}
+
 /* No budget suffices for every scenario of the library, so those that did not run cost no status. */
 static void add_parts(struct guard *guard)
 {
@@ -72,7 +80,7 @@ static void add_search(struct guard *guard)
         const struct guard_target *target = guard->targets->pdata[i];
         outcome->asked++;
         outcome->checked += target->has_checked;
-        outcome_add_gaps(outcome, &target->explored, target->path, STATUS_AS_EXPECTED);
+        guard_keep_gaps(guard, target, &target->explored);
     }
     if (interrupt_came() != 0) {
         outcome_gap(outcome, GAP_INTERRUPTED, STATUS_BROKEN, "guard was interrupted");

@@ -227,6 +227,9 @@ const char *guard_subject(const struct guard_failure *failure);
 void guard_gap(struct guard *guard, enum gap_kind kind, enum exit_status status, const char *format, ...)
     G_GNUC_PRINTF(4, 5);
 
+/* Adds a job's gaps under the name of its target.  They cost no status. */
+void guard_keep_gaps(struct guard *guard, const struct guard_target *target, const struct check_outcome *of_job);
+
 /* Completes `outcome`, and sets `result`. */
 void guard_conclude(struct guard *guard);
 

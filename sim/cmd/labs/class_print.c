@@ -180,7 +180,7 @@ static void add_text(GString *out, const GPtrArray *students)
     }
 }
 
-static void add_json(GString *out, const struct student *student)
+static void add_json(GString *out, const struct student *student, const struct check_outcome *of_files)
 {
     g_autofree char *notes = notes_of(student);
     json_object(out, NULL);
@@ -202,6 +202,7 @@ static void add_json(GString *out, const struct student *student)
     json_array_end(out);
     struct check_outcome outcome = {0};
     student_outcome(student, STATUS_BROKEN, &outcome);
+    outcome_add(&outcome, of_files);
     outcome_json(out, &outcome);
     outcome_clear(&outcome);
     json_line_end(out);
@@ -265,7 +266,7 @@ static void add_gradescope(GString *out, const struct student *student, const st
     json_line_end(out);
 }
 
-void class_print(const GPtrArray *students, const struct grading *grading)
+void class_print(const GPtrArray *students, const struct grading *grading, const struct check_outcome *of_files)
 {
     g_autoptr(GString) out = g_string_new(NULL);
     if (grading->is_for_gradescope) {
@@ -273,10 +274,14 @@ void class_print(const GPtrArray *students, const struct grading *grading)
     } else if (grading->format == FORMAT_JUNIT) {
         add_junit(out, students);
     } else if (grading->format == FORMAT_TEXT) {
+        g_autofree char *lost = outcome_why(of_files);
         add_text(out, students);
+        if (*lost != '\0') {
+            g_string_append_printf(out, "\nIncomplete: %s\n", lost);
+        }
     } else {
         for (guint i = 0; i < students->len; i++) {
-            add_json(out, g_ptr_array_index(students, i));
+            add_json(out, g_ptr_array_index(students, i), of_files);
         }
     }
     command_print(out->str);

@@ -7,7 +7,8 @@
 /* What the student is told, in a new string. */
 GString *student_text(const struct student *student);
 
-void class_print(const GPtrArray *students, const struct grading *grading);
+/* `of_files` has a gap if the folder of --out could not be written. */
+void class_print(const GPtrArray *students, const struct grading *grading, const struct check_outcome *of_files);
 
 /* The labs (const struct lab *) that the class is graded by, in the order of their numbers. */
 GArray *class_labs(const GPtrArray *students, const struct grading *grading);

@@ -152,19 +152,20 @@ static int check(const struct call *call, GError **error)
     if (outcome_status(&score.outcome) == STATUS_MACHINE) { /* The points would say nothing about the student's work. */
         g_set_error_literal(error, SIMULATION_ERROR, SIMULATION_ERROR_MACHINE,
                             score.outcome.gaps[GAP_WORKER_LOST].reasons[0]);
+        lab_print_unjudged(lab, &score, call->format);
         lab_score_clear(lab, &score);
         return STATUS_MACHINE;
     }
+    bool has_page = lab_write_page(lab, &score, call->page, error);
+    if (*error != NULL || (call->pages != NULL && !lab_write_pages(lab, &score, call->pages, error))) {
+        command_lose_output(&score.outcome, g_steal_pointer(error));
+    }
     lab_print(lab, &score, call->format);
-    if (lab_write_page(lab, &score, call->page, error) && call->format == FORMAT_TEXT) {
-        char *page = call->first == NULL ? g_strdup(call->page) : g_canonicalize_filename(call->page, NULL);
+    if (has_page && call->format == FORMAT_TEXT) {
+        g_autofree char *page = call->first == NULL ? g_strdup(call->page) : g_canonicalize_filename(call->page, NULL);
         printf("%s shows that run in your browser.\n", page);
-        g_free(page);
     }
-    if (*error == NULL && call->pages != NULL) {
-        lab_write_pages(lab, &score, call->pages, error);
-    }
-    int status = *error != NULL ? STATUS_USAGE : (int)outcome_status(&score.outcome);
+    int status = (int)outcome_status(&score.outcome);
     lab_score_clear(lab, &score);
     return status;
 }
@@ -277,14 +278,16 @@ static int grade(const struct call *call, GError **error)
     }
     /* The files come first: a reader of stdout may go away, and that ends the program. */
     bool is_written = grading->output == NULL || class_out_write(students, grading, error);
-    class_print(students, grading);
+    struct check_outcome outcome = {0};
+    if (!is_written) {
+        command_lose_output(&outcome, g_steal_pointer(error));
+    }
+    class_print(students, grading, &outcome);
     if (is_written && grading->output != NULL && grading->seed != 0) {
         fputs("The students' texts and pages show the seeds.  Choose another --seed for later work.\n", stderr);
     }
-    struct check_outcome outcome = {0};
     grade_outcome(students, &outcome);
-    int status = command_finish(&outcome);
-    return is_written ? status : STATUS_USAGE;
+    return command_finish(&outcome);
 }
 
 static int carry_out(const struct call *call, GError **error)

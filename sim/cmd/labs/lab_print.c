@@ -109,6 +109,10 @@ void lab_add_text(const struct lab *lab, const struct lab_score *score, bool tel
         add_points(lab, score, i, out);
     }
     g_string_append_printf(out, "%4u of %u points\n", score->points, score->most);
+    if (outcome_result(&score->outcome) == RESULT_INCOMPLETE || outcome_status(&score->outcome) > STATUS_BROKEN) {
+        g_autofree char *gaps = outcome_gaps_text(&score->outcome);
+        g_string_append_printf(out, "Incomplete: %s\n", gaps);
+    }
     add_notes(lab, score, out);
     add_stories(lab, score, tells_all, out);
 }
@@ -174,6 +178,20 @@ void lab_print(const struct lab *lab, const struct lab_score *score, enum format
     }
     command_print(out->str);
     g_string_free(out, TRUE);
+}
+
+void lab_print_unjudged(const struct lab *lab, const struct lab_score *score, enum format format)
+{
+    g_autoptr(GString) out = g_string_new(NULL);
+    if (format == FORMAT_JSON) {
+        json_object(out, NULL);
+        json_uint(out, "lab", lab->number);
+        outcome_json(out, &score->outcome);
+        json_line_end(out);
+    } else if (format == FORMAT_JUNIT) {
+        add_junit(lab, score, out);
+    }
+    command_print(out->str);
 }
 
 bool lab_write_page(const struct lab *lab, const struct lab_score *score, const char *path, GError **error)

@@ -10,6 +10,9 @@ void lab_add_text(const struct lab *lab, const struct lab_score *score, bool tel
 /* Prints that text with one story, or JSON or JUnit with all. */
 void lab_print(const struct lab *lab, const struct lab_score *score, enum format format);
 
+/* Prints the outcome without points, after a failure of the machine.  As text, the error says it all. */
+void lab_print_unjudged(const struct lab *lab, const struct lab_score *score, enum format format);
+
 /* Writes the page of the first test that failed.  False if there is none, or with an error if that is impossible. */
 bool lab_write_page(const struct lab *lab, const struct lab_score *score, const char *path, GError **error);
 
