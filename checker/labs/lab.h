@@ -189,8 +189,8 @@ const struct lab_test *lab_awaited(const struct lab *lab, const struct lab_score
 /* Fills an empty outcome for one test.  The test earns its points if the status is 0. */
 void lab_test_outcome(const struct lab_test *test, const struct lab_result *result, struct check_outcome *outcome);
 
-/* Runs `command` now and whenever one of the lab's files is saved, and calls `waits` after each time.  Returns only with
- * an error. */
+/* Runs `command` now and whenever one of the lab's files is saved, and calls `waits` after each time.  Returns only
+ * with an error. */
 void lab_watch(const struct lab *lab, char **command, void (*waits)(const void *self), const void *self,
                GError **error);
 

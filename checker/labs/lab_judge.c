@@ -175,7 +175,7 @@ void lab_judge(const struct lab *lab, const struct lab_options *options, struct 
     *score = (struct lab_score){.does_run = true, .results = g_new0(struct lab_result, lab->tests->len)};
     g_autofree bool *wanted = find_wanted(lab, options);
     forget_compiler_options();
-    /* C is fast enough in one process.  The sandbox counts on one, since it charges its CPU time and repeats its steps. */
+    /* C is fast enough in one process.  The sandbox counts on one, to charge its CPU time and repeat its steps. */
     if (lab_is_python(lab) && exec_supervisor == NULL && !options->fails_fast && g_get_num_processors() > 1) {
         try_side_by_side(lab, options, wanted, score);
     }
@@ -184,7 +184,7 @@ void lab_judge(const struct lab *lab, const struct lab_options *options, struct 
         const struct lab_test *test = g_ptr_array_index(lab->tests, i);
         const struct lab_test *awaited = lab_awaited(lab, score, test);
         struct lab_result *result = &score->results[i];
-        /* The outcome must not depend on which test ended first.  So what would have had other conditions runs again. */
+        /* It must not matter which test ended first.  So what would have had other conditions runs again. */
         if (has_loop || awaited != NULL || (!result->passed && !has_failed && !result->wants_page)) {
             clear_result(result);
         }

@@ -188,13 +188,6 @@ bool json_next(struct bytes json, struct json_item *item)
     return true;
 }
 
-bool json_is_named(const struct json_item *item, const char *name)
-{
-    size_t length = bytes_size(item->name);
-    return length > 0 && item->name.data[0] == (uint8_t)name[0] &&
-           strncmp(name, (const char *)item->name.data, length) == 0 && name[length] == '\0';
-}
-
 struct bytes json_name(const struct json_item *item)
 {
     return bytes_is_null(item->name) ? item->name : (struct bytes){item->name.data - 1, item->name.length + 2};

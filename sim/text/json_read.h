@@ -12,6 +12,7 @@
 #define SIM_TEXT_JSON_READ_H
 
 #include <glib.h>
+#include <string.h>
 
 #include "protocol/base/types.h"
 
@@ -50,8 +51,13 @@ static inline bool json_is_container(struct bytes json)
 /* Steps through a container:  for (struct json_item item = {0}; json_next(json, &item);) */
 bool json_next(struct bytes json, struct json_item *item);
 
-/* Compares without decoding escapes. */
-bool json_is_named(const struct json_item *item, const char *name);
+/* Compares without decoding escapes.  It is inline because the line protocol tries many names for each key. */
+static inline bool json_is_named(const struct json_item *item, const char *name)
+{
+    size_t length = bytes_size(item->name);
+    return length > 0 && item->name.data[0] == (uint8_t)name[0] &&
+           strncmp(name, (const char *)item->name.data, length) == 0 && name[length] == '\0';
+}
 
 /* The name as a string value, for json_read_text() and json_copy_text(). */
 struct bytes json_name(const struct json_item *item);

@@ -125,8 +125,8 @@ struct comparison {
 /* For a caller that refuses a mistake before other long work.  Returns false with an error. */
 bool compare_check_thresholds(char *const *texts, GError **error);
 
-/* Returns NULL with an error for bad input.  The order must outlive the result.  An interrupt or a failure of the machine
- * ends the runs, and the result has those that were complete. */
+/* Returns NULL with an error for bad input.  The order must outlive the result.  An interrupt or a failure of the
+ * machine ends the runs, and the result has those that were complete. */
 struct comparison *compare_run(const struct compare_order *order, GError **error);
 void comparison_free(struct comparison *comparison);
 

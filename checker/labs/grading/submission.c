@@ -268,6 +268,7 @@ static void explain_silence(struct submission *submission, const struct lab *lab
                      "Its nodes do so much that checking their history needs more CPU time than a submission may use.");
     } else {
         leave_ungraded(submission, judge->errors->len > 0       ? judge->errors->str
+                                   : judge->signal != 0         ? strsignal(judge->signal)
                                    : judge->end != CHILD_EXITED ? judge->reason
                                                                 : "its judge gave no answer");
     }

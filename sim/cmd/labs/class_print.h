@@ -16,7 +16,7 @@ GArray *class_labs(const GPtrArray *students, const struct grading *grading);
 /* In a new string. */
 char *class_csv(const GPtrArray *students, const struct grading *grading);
 
-/* Makes the folder of --out.  False with an error if one of the files that the grades may need cannot be written there. */
+/* Makes the folder of --out.  False with an error if a file that the grades may need cannot be written there. */
 bool class_out_check(const GPtrArray *students, const struct grading *grading, GError **error);
 
 /* Writes them, and removes what is left of an earlier grading. */
