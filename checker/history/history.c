@@ -47,15 +47,29 @@ int64_t history_calm_from(const struct history *history)
     return quiet_from_ns == RECORD_NEVER && !history->has_faults ? 0 : quiet_from_ns;
 }
 
-bool process_ended_since(const struct record *record, int32_t node, uint64_t seq)
+const struct fault_row *process_next_end(const struct record *record, int32_t node, uint64_t seq)
 {
-    for (guint i = 0; i < record->faults->len; i++) {
-        const struct fault_row *fault = &g_array_index(record->faults, struct fault_row, i);
-        if (fault->node == node && fault->seq > seq && fault_ends_process(fault->kind)) {
-            return true;
+    guint low = 0, high = record->faults->len;
+    while (low < high) {
+        guint middle = low + (high - low) / 2;
+        if (record_fault_at(record, middle)->seq <= seq) {
+            low = middle + 1;
+        } else {
+            high = middle;
         }
     }
-    return false;
+    for (guint i = low; i < record->faults->len; i++) {
+        const struct fault_row *fault = record_fault_at(record, i);
+        if (fault->node == node && fault_ends_process(fault->kind)) {
+            return fault;
+        }
+    }
+    return NULL;
+}
+
+bool process_ended_since(const struct record *record, int32_t node, uint64_t seq)
+{
+    return process_next_end(record, node, seq) != NULL;
 }
 
 bool operation_is_abandoned(const struct record *record, const struct operation_row *operation)

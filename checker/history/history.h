@@ -276,6 +276,8 @@ bool record_has_faults(const struct record *record);
 /* From here on nothing goes wrong: the quiet phase, or all of a run without a fault; RECORD_NEVER: no such time. */
 int64_t history_calm_from(const struct history *history);
 
+/* The first fault after row `seq` that ended a process of this node, or NULL. */
+const struct fault_row *process_next_end(const struct record *record, int32_t node, uint64_t seq);
 bool process_ended_since(const struct record *record, int32_t node, uint64_t seq);
 
 /* It has no answer, and its client's process has ended since: nobody waits for it. */

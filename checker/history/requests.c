@@ -2,8 +2,6 @@
 
 #include <string.h>
 
-#include "sim/world/fault.h"
-
 #define ROLE_SHOWN_MAX 16 /* the name of a node has only this much of its role */
 
 bool request_failed_on_condition(const struct record *record, const struct operation_row *row)
@@ -35,13 +33,9 @@ bool requests_only_failed_on_condition(const struct record *record)
 
 int64_t request_end_ns(const struct record *record, const struct operation_row *row)
 {
-    for (guint i = 0; row->returned_ns == RECORD_NEVER && i < record->faults->len; i++) {
-        const struct fault_row *fault = &g_array_index(record->faults, struct fault_row, i);
-        if (fault->node == row->client && fault->seq > row->invoked_seq && fault_ends_process(fault->kind)) {
-            return fault->time_ns;
-        }
-    }
-    return MIN(row->returned_ns, record->run.simulated_ns);
+    const struct fault_row *end =
+        row->returned_ns == RECORD_NEVER ? process_next_end(record, row->client, row->invoked_seq) : NULL;
+    return end != NULL ? end->time_ns : MIN(row->returned_ns, record->run.simulated_ns);
 }
 
 static void add_text(GString *words, const struct record *record, const char *before, struct pool_text text)

@@ -105,14 +105,13 @@ static bool stays_down(const struct record *record, guint fault)
 /* The rules excuse the requests of a node that has ended, so a submission could end its way out of a hard run. */
 static void add_deserter(const struct scenario *scenario, const struct record *record, GString *reason)
 {
-    const char *mark = exit_reason_name(EXIT_ON_PURPOSE);
     bool is_supervised = scenario->settings.value[SETTING_SUPERVISOR] > 0;
     for (guint i = 0; i < record->faults->len && reason->len == 0; i++) {
         const struct fault_row *row = &g_array_index(record->faults, struct fault_row, i);
-        bool has_users = row->kind == FAULT_EXIT && (uint32_t)row->node < scenario->plugins.roster.count &&
+        bool has_users = fault_is_exit(row, EXIT_ON_PURPOSE) && (uint32_t)row->node < scenario->plugins.roster.count &&
                          scenario->plugins.ask_of[row->node] != 0;
         g_autofree char *detail = has_users && !is_supervised ? record_copy(record, row->detail) : NULL;
-        if (detail != NULL && g_str_has_prefix(detail, mark) && stays_down(record, i)) {
+        if (detail != NULL && stays_down(record, i)) {
             g_string_append_printf(reason,
                                    "%s ended itself at %.3f s, and nothing starts it again, so its users get no more "
                                    "answers:\n  %s\n",

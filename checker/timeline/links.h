@@ -1,25 +1,16 @@
-/* links.h -- Which ways through the network are cut or degraded, told from the faults of a record in their order.
- *
- * A fault's row has no sets of nodes, so they are read from its text.
- */
+/* links.h -- Which ways through the network are cut or degraded, told from the faults of a record in their order. */
 #ifndef CHECKER_TIMELINE_LINKS_H
 #define CHECKER_TIMELINE_LINKS_H
 
-#include "sim/record/record.h"
 #include "sim/world/fault.h"
-
-enum link_side {
-    SIDE_A = 1,
-    SIDE_B = 2,
-};
 
 struct links {
     const struct record *record;
-    GHashTable *nodes; /* name -> id + 1 */
     guint count;
-    guint8 *states; /* from * count + to */
-    /* A partition in force whose text does not say between whom, as those of `zksim record`; or NULL. */
-    const struct fault_row *unread;
+    guint8 *states;  /* enum link_state, at from * count + to */
+    gsize cut_count; /* of the ways that are cut */
+    /* The cut of real clients that lasts longest, or NULL.  It concerns connections, and no nodes. */
+    const struct fault_row *hold;
 };
 
 void links_init(struct links *links, const struct record *record);
@@ -28,20 +19,18 @@ void links_clear(struct links *links);
 /* Returns the states that this kind of fault sets or ends; 0 if it does not concern links. */
 unsigned links_apply(struct links *links, const struct fault_row *fault);
 
-/* Returns a new array with each node's sides in a fault between two groups. */
-guint8 *links_sides(const struct links *links, const struct fault_row *fault);
-
-static inline bool links_are_opposite(unsigned one, unsigned other)
-{
-    return ((one & SIDE_A) != 0 && (other & SIDE_B) != 0) || ((one & SIDE_B) != 0 && (other & SIDE_A) != 0);
-}
-
-/* Tells whether the row ends a slowdown or a loss by setting the normal value again. */
-bool fault_row_restores(const struct record *record, const struct fault_row *fault);
+/* Ends a hold whose time is over.  Returns when the remaining one ends, or RECORD_NEVER. */
+int64_t links_expire(struct links *links, int64_t now_ns);
 
 static inline unsigned links_state(const struct links *links, guint from, guint to)
 {
     return links->states[(gsize)from * links->count + to];
 }
+
+/* Whether the two nodes are on opposite sides of the fault. */
+bool fault_is_between(const struct record *record, const struct fault_row *fault, int32_t one, int32_t other);
+
+/* The fault's time plus its `lasts_ns`. */
+int64_t fault_runs_out_ns(const struct fault_row *fault);
 
 #endif

@@ -18,7 +18,7 @@ enum fitness {
 };
 
 struct scene {
-    const struct conditions *conditions;
+    const struct timeline *timeline;
     const struct outage *outage;
     int64_t now_ns;
     bool is_zookeeper; /* the servers are ZooKeeper's, and not the nodes of one's own protocol */
@@ -28,7 +28,7 @@ struct scene {
 
 static const struct node_row *row_of(const struct scene *scene, guint node)
 {
-    return &g_array_index(scene->conditions->record->nodes, struct node_row, node);
+    return &g_array_index(scene->timeline->record->nodes, struct node_row, node);
 }
 
 static guint server_at(const struct scene *scene, guint index)
@@ -38,7 +38,7 @@ static guint server_at(const struct scene *scene, guint index)
 
 static enum fitness fitness_of(const struct scene *scene, guint node)
 {
-    const struct node_condition *condition = &scene->conditions->nodes[node];
+    const struct node_condition *condition = &scene->timeline->nodes[node];
     return condition->end != NULL                        ? FIT_DOWN
            : condition->is_paused                        ? FIT_PAUSED
            : condition->stalled_until_ns > scene->now_ns ? FIT_STALLED
@@ -48,7 +48,7 @@ static enum fitness fitness_of(const struct scene *scene, guint node)
 
 static unsigned link_between(const struct scene *scene, guint a, guint b)
 {
-    return links_state(&scene->conditions->links, a, b) | links_state(&scene->conditions->links, b, a);
+    return links_state(&scene->timeline->links, a, b) | links_state(&scene->timeline->links, b, a);
 }
 
 static bool is_cut(const struct scene *scene, guint a, guint b)
@@ -70,8 +70,7 @@ static bool has_quorum(const struct scene *scene, enum fitness least, int32_t ce
             count++;
         }
     }
-    return scene->is_zookeeper ? electorate_holds(&scene->conditions->electorate, bits)
-                               : 2 * count > scene->servers->len;
+    return scene->is_zookeeper ? electorate_holds(&scene->timeline->electorate, bits) : 2 * count > scene->servers->len;
 }
 
 /* Whether some server that could lead a quorum is `node` or reaches it; -1: whether there is one at all. */
@@ -89,7 +88,7 @@ static bool is_near_quorum(const struct scene *scene, enum fitness least, int32_
 
 static bool votes(const struct scene *scene, guint node)
 {
-    return !scene->is_zookeeper || (electorate_bit(row_of(scene, node)) & scene->conditions->electorate.voters) != 0;
+    return !scene->is_zookeeper || (electorate_bit(row_of(scene, node)) & scene->timeline->electorate.voters) != 0;
 }
 
 /* ---- words ---- */
@@ -101,7 +100,7 @@ static void say(const struct scene *scene, const char *words)
 
 static void say_pooled(const struct scene *scene, struct pool_text text)
 {
-    struct bytes octets = record_octets(scene->conditions->record, text);
+    struct bytes octets = record_octets(scene->timeline->record, text);
     g_string_append_len(scene->obstacle->text, (const char *)octets.data, (gssize)bytes_size(octets));
 }
 
@@ -171,7 +170,7 @@ static void say_exit(const struct scene *scene)
 {
     for (guint i = 0; i < scene->obstacle->nodes->len; i++) {
         guint node = g_array_index(scene->obstacle->nodes, guint, i);
-        const struct fault_row *end = scene->conditions->nodes[node].end;
+        const struct fault_row *end = scene->timeline->nodes[node].end;
         if (end != NULL && end->kind == FAULT_EXIT) {
             say_one(scene, " (", node, " had ended itself: ");
             say_pooled(scene, end->detail);
@@ -254,12 +253,12 @@ static bool lacks_followers(const struct scene *scene, guint leader)
     uint64_t bits = 0;
     for (guint i = 0; i < scene->servers->len; i++) {
         guint node = server_at(scene, i);
-        if (scene->conditions->nodes[node].serves && fitness_of(scene, node) == FIT_WELL &&
+        if (scene->timeline->nodes[node].serves && fitness_of(scene, node) == FIT_WELL &&
             !is_cut(scene, leader, node)) {
             bits |= electorate_bit(row_of(scene, node));
         }
     }
-    if (electorate_holds(&scene->conditions->electorate, bits | electorate_bit(row_of(scene, leader)))) {
+    if (electorate_holds(&scene->timeline->electorate, bits | electorate_bit(row_of(scene, leader)))) {
         return false;
     }
     say_one(scene, "too few working servers had joined the leader ", leader, "");
@@ -268,17 +267,17 @@ static bool lacks_followers(const struct scene *scene, guint leader)
 
 static bool lacks_leader(const struct scene *scene)
 {
-    const struct conditions *conditions = scene->conditions;
-    if (!conditions->knows_roles) {
+    const struct timeline *timeline = scene->timeline;
+    if (!timeline->knows_roles) {
         return false;
     }
-    if (conditions->leader < 0) {
+    if (timeline->leader < 0) {
         say(scene, "the first election had not ended");
         return found(scene, "election");
     }
-    guint leader = (guint)conditions->leader;
-    if (conditions->leader_end != NULL) {
-        int32_t kind = conditions->leader_end->kind;
+    guint leader = (guint)timeline->leader;
+    if (timeline->leader_end != NULL) {
+        int32_t kind = timeline->leader_end->kind;
         say_one(scene, "the leader ", leader,
                 kind == FAULT_CRASH  ? " had crashed"
                 : kind == FAULT_EXIT ? " had ended itself"
@@ -289,9 +288,9 @@ static bool lacks_leader(const struct scene *scene)
     if (leader_is_out_of_reach(scene, leader)) {
         return true;
     }
-    if (conditions->leader_resignation != NULL) {
+    if (timeline->leader_resignation != NULL) {
         say_one(scene, "the leader ", leader, " had stepped down (");
-        say(scene, step_down_reason_name((enum step_down_reason)conditions->leader_resignation->observation.value[1]));
+        say(scene, step_down_reason_name((enum step_down_reason)timeline->leader_resignation->observation.value[1]));
         say(scene, "), and the next election had not ended");
         return found(scene, "election");
     }
@@ -324,7 +323,7 @@ static bool is_waiting(const struct scene *scene, guint node)
 
 static bool clients_are_away(const struct scene *scene)
 {
-    guint count = scene->conditions->record->nodes->len, paused = 0;
+    guint count = scene->timeline->record->nodes->len, paused = 0;
     for (guint node = 0; node < count; node++) {
         if (is_waiting(scene, node) && is_running(scene, node) && reaches_quorum(scene, node)) {
             return false;
@@ -356,7 +355,7 @@ static const char *const *flaw_of_server(const struct scene *scene, guint client
         [FIT_FULL] = {"disk-full", "out of disk space"},
         [FIT_WELL] = {"partition", "cut off by a partition"},
     };
-    int32_t leader = scene->conditions->leader;
+    int32_t leader = scene->timeline->leader;
     enum fitness fitness = fitness_of(scene, server);
     bool is_apart = is_cut(scene, client, server) || (leader >= 0 && is_cut(scene, (guint)leader, server));
     return fitness == FIT_WELL && !is_apart ? NULL : flaws[is_apart && fitness >= FIT_STALLED ? FIT_WELL : fitness];
@@ -366,8 +365,8 @@ static const char *const *flaw_of_server(const struct scene *scene, guint client
 static bool own_servers_fail(const struct scene *scene)
 {
     const char *const *flaw = NULL;
-    for (guint node = 0; node < scene->conditions->record->nodes->len; node++) {
-        int32_t server = scene->conditions->nodes[node].server;
+    for (guint node = 0; node < scene->timeline->record->nodes->len; node++) {
+        int32_t server = scene->timeline->nodes[node].server;
         if (!is_waiting(scene, node) || server < 0) {
             continue;
         }
@@ -411,7 +410,7 @@ static bool minority_fails(const struct scene *scene)
 static bool say_link(const struct scene *scene, unsigned states, const char *before, const char *after)
 {
     for (guint i = 0; i < scene->servers->len; i++) {
-        for (guint node = 0; node < scene->conditions->record->nodes->len; node++) {
+        for (guint node = 0; node < scene->timeline->record->nodes->len; node++) {
             bool matters = is_waiting(scene, node) || row_of(scene, node)->is_server || !scene->is_zookeeper;
             if (matters && (link_between(scene, server_at(scene, i), node) & states) != 0) {
                 say_one(scene, before, server_at(scene, i), "");
@@ -426,8 +425,7 @@ static bool say_link(const struct scene *scene, unsigned states, const char *bef
 static bool say_fault(const struct scene *scene, const struct fault_row *fault)
 {
     const char *name = fault_info((enum fault_kind)fault->kind)->name;
-    struct bytes detail = record_octets(scene->conditions->record, fault->detail);
-    bool has_name = bytes_size(detail) > strlen(name) && memcmp(detail.data, name, strlen(name)) == 0;
+    bool has_name = fault->origin != ORIGIN_CHAOS;
     g_string_append_printf(scene->obstacle->text, "the fault '%s%s", has_name ? "" : name, has_name ? "" : " ");
     say_pooled(scene, fault->detail);
     say(scene, "'");
@@ -436,9 +434,9 @@ static bool say_fault(const struct scene *scene, const struct fault_row *fault)
 
 static bool is_degraded(const struct scene *scene)
 {
-    const struct conditions *conditions = scene->conditions;
-    if (conditions->links.unread != NULL) {
-        return say_fault(scene, conditions->links.unread) && found(scene, "partition");
+    const struct timeline *timeline = scene->timeline;
+    if (timeline->links.hold != NULL) {
+        return say_fault(scene, timeline->links.hold) && found(scene, "partition");
     }
     if (say_link(scene, LINK_SLOW, "the servers could work, but links were slow, such as that between ", "") ||
         say_link(scene, LINK_LOSSY, "the servers could work, but links lost segments, such as that between ", "") ||
@@ -447,12 +445,12 @@ static bool is_degraded(const struct scene *scene)
         return found(scene, "network");
     }
     for (guint i = 0; i < scene->servers->len; i++) {
-        if (conditions->nodes[server_at(scene, i)].is_slow) {
+        if (timeline->nodes[server_at(scene, i)].is_slow) {
             say_one(scene, "the servers could work, but ", server_at(scene, i), " had a slow processor");
             return found(scene, "slow-cpu");
         }
     }
-    const struct fault_row *upset = conditions->upset;
+    const struct fault_row *upset = timeline->upset;
     bool is_at_start = scene->now_ns == scene->outage->from_ns;
     return upset != NULL &&
            (upset->time_ns == scene->now_ns || (is_at_start && scene->now_ns - upset->time_ns <= UPSET_NS)) &&
@@ -465,13 +463,13 @@ static void blame_lost_disks(const struct scene *scene)
     if (scene->outage->has_ended || scene->outage->until_ns - scene->outage->from_ns < REFUSED_NS) {
         return;
     }
-    for (guint node = 0; node < scene->conditions->record->nodes->len; node++) {
-        if (is_waiting(scene, node) && scene->conditions->nodes[node].server >= 0) {
+    for (guint node = 0; node < scene->timeline->record->nodes->len; node++) {
+        if (is_waiting(scene, node) && scene->timeline->nodes[node].server >= 0) {
             return;
         }
     }
     for (guint i = 0; i < scene->servers->len; i++) {
-        if (scene->conditions->nodes[server_at(scene, i)].has_lost_disk) {
+        if (scene->timeline->nodes[server_at(scene, i)].has_lost_disk) {
             blame(scene, server_at(scene, i));
         }
     }
@@ -490,7 +488,7 @@ static void choose_servers(struct scene *scene, bool is_zookeeper)
     scene->is_zookeeper = is_zookeeper;
     g_array_set_size(scene->servers, 0);
     for (int with_users = 0; with_users < 2 && scene->servers->len == 0; with_users++) {
-        for (guint node = 0; node < scene->conditions->record->nodes->len; node++) {
+        for (guint node = 0; node < scene->timeline->record->nodes->len; node++) {
             const struct node_row *row = row_of(scene, node);
             if (is_zookeeper ? row->is_server
                              : !row->is_server && row->server != 0 && (with_users || !scene->outage->is_user[node])) {
@@ -516,10 +514,10 @@ static bool own_protocol_is_hindered(struct scene *scene)
              found(scene, "partition")));
 }
 
-struct obstacle obstacle_at(const struct conditions *conditions, const struct outage *outage, int64_t now_ns)
+struct obstacle obstacle_at(const struct timeline *timeline, const struct outage *outage, int64_t now_ns)
 {
     struct obstacle obstacle = {NULL, g_string_new(NULL), g_array_new(FALSE, FALSE, sizeof(guint))};
-    struct scene scene = {conditions, outage, now_ns, true, g_array_new(FALSE, FALSE, sizeof(guint)), &obstacle};
+    struct scene scene = {timeline, outage, now_ns, true, g_array_new(FALSE, FALSE, sizeof(guint)), &obstacle};
     if (!zookeeper_is_hindered(&scene) &&
         !(outage->is_of_users ? own_protocol_is_hindered(&scene) : own_servers_fail(&scene)) && !is_degraded(&scene) &&
         !outage->is_of_users) {

@@ -7,8 +7,8 @@
 #ifndef CHECKER_TIMELINE_OBSTACLE_H
 #define CHECKER_TIMELINE_OBSTACLE_H
 
-#include "checker/timeline/conditions.h"
 #include "checker/timeline/outage.h"
+#include "checker/timeline/timeline.h"
 
 struct obstacle {
     const char *name; /* NULL: nothing is in the way */
@@ -16,7 +16,7 @@ struct obstacle {
     GArray *nodes; /* guint: those that the text blames */
 };
 
-struct obstacle obstacle_at(const struct conditions *conditions, const struct outage *outage, int64_t now_ns);
+struct obstacle obstacle_at(const struct timeline *timeline, const struct outage *outage, int64_t now_ns);
 void obstacle_clear(struct obstacle *obstacle);
 
 #endif

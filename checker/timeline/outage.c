@@ -6,7 +6,6 @@
 #include "protocol/node.h"
 #include "protocol/wire/op.h"
 #include "sim/text/json.h"
-#include "sim/world/fault.h"
 
 #define MS ((int64_t)NS_PER_MS)
 #define NOTICED_NS (100 * MS)      /* a shorter wait is no outage */
@@ -34,13 +33,8 @@ struct demand {
 
 static int64_t end_of_process(const struct record *record, int32_t node, uint64_t after_seq)
 {
-    for (guint i = 0; i < record->faults->len; i++) {
-        const struct fault_row *fault = &g_array_index(record->faults, struct fault_row, i);
-        if (fault->node == node && fault->seq > after_seq && fault_ends_process(fault->kind)) {
-            return fault->time_ns;
-        }
-    }
-    return record->run.simulated_ns;
+    const struct fault_row *end = process_next_end(record, node, after_seq);
+    return end == NULL ? record->run.simulated_ns : end->time_ns;
 }
 
 /* A server may close a local session without a quorum. */

@@ -41,10 +41,10 @@ static guint add_part(struct tally_of_causes *tally, struct obstacle *obstacle, 
     return tally->parts->len - 1;
 }
 
-static void add_stretch(struct tally_of_causes *tally, const struct conditions *conditions, int64_t from_ns,
+static void add_stretch(struct tally_of_causes *tally, const struct timeline *timeline, int64_t from_ns,
                         int64_t until_ns)
 {
-    struct obstacle obstacle = obstacle_at(conditions, tally->outage, from_ns);
+    struct obstacle obstacle = obstacle_at(timeline, tally->outage, from_ns);
     guint index = add_part(tally, &obstacle, until_ns - from_ns);
     const struct part *part = part_at(tally, index);
     if (part->obstacle.name != NULL) {
@@ -122,13 +122,13 @@ struct outage_causes *outage_causes_new(const struct record *record, const struc
 {
     struct tally_of_causes tally = {
         .parts = g_array_new(FALSE, FALSE, sizeof(struct part)), .outage = outage, .first_ns = RECORD_NEVER};
-    struct conditions *conditions = conditions_new(record);
+    struct timeline *timeline = timeline_new(record, TIMELINE_LINKS);
     for (int64_t from_ns = outage->from_ns; from_ns < outage->until_ns;) {
-        int64_t change_ns = conditions_advance(conditions, from_ns);
-        add_stretch(&tally, conditions, from_ns, MIN(change_ns, outage->until_ns));
+        int64_t change_ns = timeline_advance(timeline, from_ns);
+        add_stretch(&tally, timeline, from_ns, MIN(change_ns, outage->until_ns));
         from_ns = change_ns;
     }
-    conditions_free(conditions);
+    timeline_free(timeline);
     const struct obstacle *obstacle = &main_part(&tally)->obstacle;
     struct outage_causes *causes = g_new(struct outage_causes, 1);
     *causes =

@@ -22,19 +22,12 @@ static char *printable(const struct record *record, struct pool_text text)
 /* Returns the description without the node's name, or NULL. */
 static char *action_of(const struct record *record, const struct fault_row *fault)
 {
-    if (fault_is_injected(fault->kind) || fault->node < 0 || (guint)fault->node >= record->nodes->len) {
+    bool is_rare = fault->kind == FAULT_RARE_PATH;
+    if ((!is_rare && !fault_is_exit(fault, EXIT_ON_PURPOSE)) || (guint)fault->node >= record->nodes->len) {
         return NULL;
     }
-    const char *mark = exit_reason_name(EXIT_ON_PURPOSE);
-    char *detail = printable(record, fault->detail);
-    char *action = NULL;
-    if (fault->kind == FAULT_RARE_PATH) {
-        action = g_strdup_printf("takes the rare path '%s'", detail);
-    } else if (g_str_has_prefix(detail, mark)) {
-        action = g_strdup_printf("exits on purpose%s", detail + strlen(mark));
-    }
-    g_free(detail);
-    return action;
+    g_autofree char *text = printable(record, is_rare ? fault->detail : fault->argument);
+    return is_rare ? g_strdup_printf("takes the rare path '%s'", text) : g_strdup_printf("exits on purpose: %s", text);
 }
 
 static char *with_name(const struct record *record, const struct fault_row *fault, const char *action)

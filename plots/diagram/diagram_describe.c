@@ -7,6 +7,7 @@
 #include "protocol/message.h"
 #include "sim/fields/fields_text.h"
 #include "sim/fields/recorded_fields.h"
+#include "sim/record/node_ranges.h"
 #include "sim/world/fault.h"
 
 #define DETAIL_MAX 160
@@ -158,41 +159,48 @@ static char *shorten_rows(const char *text)
     return g_string_free(out, FALSE);
 }
 
-/* Chaos ends a fault's text with its bare value.  Returns the text with a unit, and frees the one it got. */
-static char *with_unit(char *text, int32_t kind)
+static void add_names(GString *text, const struct record *record, struct pool_text set)
 {
-    char *blank = strrchr(text, ' ');
-    gint64 value;
-    if (blank == NULL || strstr(text, ": ") != NULL ||
-        !g_ascii_string_to_signed(blank + 1, 10, G_MININT64, G_MAXINT64, &value, NULL)) {
-        return text;
+    for (int32_t node = node_ranges_next(record, set, 0); node >= 0; node = node_ranges_next(record, set, node + 1)) {
+        g_autofree char *name = record_copy(record, node_at(record, node)->name);
+        g_string_append_printf(text, " %s", name);
     }
-    g_autofree char *head = g_strndup(text, (gsize)(blank - text));
-    char *readable;
-    switch (kind) {
-    case FAULT_CLOCK_OFFSET:
-    case FAULT_CLOCK_JUMP:
-        readable = g_strdup_printf("%s %+.3f s", head, (double)value / 1e9);
+}
+
+static void add_fault_value(GString *text, enum fault_unit unit, int64_t value)
+{
+    switch (unit) {
+    case FAULT_UNIT_STEP:
+        g_string_append_printf(text, " %+.3f s", (double)value / 1e9);
         break;
-    case FAULT_DISK_STALL:
-    case FAULT_DELAY:
-        readable = g_strdup_printf("%s for %.3f s", head, (double)value / 1e9);
+    case FAULT_UNIT_DURATION:
+        g_string_append_printf(text, " for %.3f s", (double)value / 1e9);
         break;
-    case FAULT_CLOCK_DRIFT:
-    case FAULT_LOSS:
-    case FAULT_FLAKY:
-    case FAULT_TORN_BATCH:
-        readable = g_strdup_printf("%s %g%%", head, (double)value / 1e4);
+    case FAULT_UNIT_DRIFT:
+    case FAULT_UNIT_SHARE:
+        g_string_append_printf(text, " %g%%", (double)value / 1e4);
         break;
-    case FAULT_SLOW_LINK:
-    case FAULT_SLOW_CPU:
-        readable = g_strdup_printf("%s %" G_GINT64_FORMAT "%%", head, value);
+    case FAULT_UNIT_FACTOR:
+    case FAULT_UNIT_TIMES:
+    case FAULT_UNIT_FILE:
+        g_string_append_printf(text, " %" G_GINT64_FORMAT "%s", value, unit == FAULT_UNIT_FACTOR ? "%" : "");
         break;
-    default:
-        return text;
+    case FAULT_UNIT_NONE:
+    case FAULT_UNIT_CHANGES:
+        break;
     }
-    g_free(text);
-    return readable;
+}
+
+/* "slow-link server-1 | server-2 500%", whatever line caused it. */
+static char *describe_effect(const struct record *record, const struct fault_row *fault)
+{
+    const struct fault_info *info = fault_info((enum fault_kind)fault->kind);
+    g_autoptr(GString) text = g_string_new(info->name);
+    add_names(text, record, fault->a);
+    g_string_append(text, fault->b.length > 0 ? " |" : "");
+    add_names(text, record, fault->b);
+    add_fault_value(text, info->unit, fault->value);
+    return shorten_rows(text->str);
 }
 
 char *diagram_describe_fault(const struct record *record, const struct fault_row *fault)
@@ -201,16 +209,14 @@ char *diagram_describe_fault(const struct record *record, const struct fault_row
     if (chosen != NULL) {
         return chosen;
     }
-    struct bytes octets = record_octets(record, fault->detail);
-    char *detail = octets.data == NULL ? g_strdup("") : g_strndup((const char *)octets.data, (gsize)octets.length);
+    if (fault->origin == ORIGIN_CHAOS) {
+        return describe_effect(record, fault);
+    }
+    g_autofree char *detail = record_copy(record, fault->detail);
     const char *name = fault_info((enum fault_kind)fault->kind)->name;
-    char *text = strstr(detail, name) != NULL ? g_strdup(detail) : g_strdup_printf("%s %s", name, detail);
-    text = with_unit(text, fault->kind);
+    g_autofree char *text = strstr(detail, name) != NULL ? g_strdup(detail) : g_strdup_printf("%s %s", name, detail);
     cut_repetition(text);
-    char *shorter = shorten_rows(text);
-    g_free(text);
-    g_free(detail);
-    return shorter;
+    return shorten_rows(text);
 }
 
 /* A shrunk scenario may give a duration in nanoseconds. */
@@ -225,21 +231,17 @@ static gboolean to_seconds(const GMatchInfo *match, GString *out, gpointer unuse
 char *diagram_describe_fault_briefly(const struct record *record, const struct fault_row *fault)
 {
     const struct fault_info *info = fault_info((enum fault_kind)fault->kind);
+    bool is_failure = fault->kind == FAULT_EXIT && !fault_is_exit(fault, EXIT_ON_PURPOSE);
+    if (fault->origin == ORIGIN_WORLD && fault->node >= 0 && (is_failure || fault->kind == FAULT_RESTART)) {
+        g_autofree char *name = record_copy(record, node_at(record, fault->node)->name);
+        g_autofree char *detail = record_copy(record, fault->detail);
+        return is_failure ? g_strdup_printf("%s exits: %s", name, g_strchomp(detail))
+                          : g_strdup_printf("restart %s", name);
+    }
+    if (fault->origin == ORIGIN_SCENARIO && info->unit == FAULT_UNIT_NONE && fault_is_injected(fault->kind)) {
+        return describe_effect(record, fault);
+    }
     g_autofree char *text = g_strchomp(diagram_describe_fault(record, fault));
-    const char *who = g_strrstr(text, ": ");
-    if (fault->kind == FAULT_EXIT && g_str_has_prefix(text, "exit ") && (guint)fault->node < record->nodes->len) {
-        g_autofree char *name = record_copy(record, node_at(record, fault->node)->name);
-        return g_strdup_printf("%s exits: %s", name, text + strlen("exit "));
-    }
-    if (fault->kind == FAULT_RESTART && (guint)fault->node < record->nodes->len) {
-        g_autofree char *name = record_copy(record, node_at(record, fault->node)->name);
-        if (strstr(text, name) == NULL) {
-            return g_strdup_printf("restart %s", name);
-        }
-    }
-    if (who != NULL && info->unit == FAULT_UNIT_NONE && fault_is_injected(fault->kind)) {
-        return g_strdup_printf("%s %s", info->name, who + 2);
-    }
     g_autoptr(GRegex) nanoseconds = g_regex_new("([0-9]{7,})ns", G_REGEX_RAW, 0, NULL);
     return g_regex_replace_eval(nanoseconds, text, -1, 0, 0, to_seconds, NULL, NULL);
 }

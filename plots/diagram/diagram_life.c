@@ -1,7 +1,7 @@
 /* Life lines that show what a node takes itself for at the time. */
+#include "checker/timeline/timeline.h"
 #include "plots/diagram/figure.h"
 #include "sim/record/own_words.h"
-#include "sim/world/fault.h"
 
 static const struct {
     const char *name;
@@ -21,34 +21,6 @@ static const struct {
     [LOOK_PAUSED] = {"paused", "#d7b8e8", 7, 7, "3 3"},
     [LOOK_DOWN] = {"down", "#ffffff", 5, 0, NULL},
 };
-
-/* LOOK_COUNT: it stays what it is. */
-static enum look after_observation(struct own_states states, const struct observation *observation)
-{
-    int32_t state = (int32_t)observation->type - states.first;
-    if (state >= 0 && state < states.count) {
-        return state + 1 == states.count ? LOOK_LEADS : LOOK_USUAL;
-    }
-    struct belief belief;
-    return belief_after(observation, &belief) && !belief.is_about_waiting ? belief.look : LOOK_COUNT;
-}
-
-static enum look after_fault(int32_t kind, enum look before_pause)
-{
-    if (fault_ends_process(kind)) {
-        return LOOK_DOWN;
-    }
-    switch (kind) {
-    case FAULT_RESTART:
-        return LOOK_USUAL;
-    case FAULT_PAUSE:
-        return LOOK_PAUSED;
-    case FAULT_RESUME:
-        return before_pause;
-    default:
-        return LOOK_COUNT;
-    }
-}
 
 /* Where an event stands between the rows; past the last one: the bottom.  An event without a row stands at a row of
  * the same time, such as the band of a fault that hits several nodes.  Otherwise it stands between two rows. */
@@ -91,42 +63,25 @@ static void add_state(struct figure *figure, int x, enum look look, int from, in
     figure->shown[look] = true;
 }
 
-/* What happened to one node, in the order of the record: faults and observations are each in it already. */
 void figure_add_life(struct figure *figure, int32_t node, int x)
 {
-    const struct record *record = figure->diagram->record;
-    struct own_states states = own_states_of(record);
+    struct timeline *timeline = timeline_new(figure->diagram->record, TIMELINE_NODES);
+    const struct node_condition *condition = &timeline->nodes[node];
     enum look look = LOOK_USUAL;
-    enum look before_pause = LOOK_USUAL;
     int from = figure->top;
-    guint faults = 0;
-    guint observations = 0;
-    while (faults < figure->faults->len || observations < record->observations->len) {
-        const struct fault_row *fault = &g_array_index(figure->faults, struct fault_row, faults);
-        const struct observation_row *said = &g_array_index(record->observations, struct observation_row, observations);
-        bool is_fault =
-            observations == record->observations->len || (faults < figure->faults->len && fault->seq < said->seq);
-        enum look next = LOOK_COUNT;
-        uint64_t seq = is_fault ? fault->seq : said->seq;
-        if (is_fault) {
-            next = fault->node == node ? after_fault(fault->kind, before_pause) : LOOK_COUNT;
-            faults++;
-        } else {
-            next = said->node == node ? after_observation(states, &said->observation) : LOOK_COUNT;
-            observations++;
-        }
-        if (next == LOOK_COUNT || next == look) {
+    for (struct timeline_step step; timeline_next(timeline, &step);) {
+        enum look next = condition_look(condition, condition->role);
+        if (next == look) {
             continue;
         }
-        int until = MAX(from, y_of(figure, seq, is_fault ? fault->time_ns : said->time_ns));
-        bool is_before = figure->diagram->rows->len == 0 || seq < diagram_row_at(figure->diagram, 0)->seq;
-        until = is_before ? from : until;
+        bool is_before = figure->diagram->rows->len == 0 || step.seq < diagram_row_at(figure->diagram, 0)->seq;
+        int until = is_before ? from : MAX(from, y_of(figure, step.seq, step.time_ns));
         add_state(figure, x, look, from, until);
-        before_pause = next == LOOK_PAUSED ? look : before_pause;
         look = next;
         from = until;
     }
     add_state(figure, x, look, from, figure->bottom);
+    timeline_free(timeline);
 }
 
 void figure_add_life_legend(struct figure *figure)

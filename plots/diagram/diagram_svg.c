@@ -1,7 +1,6 @@
 /* A diagram as a figure: messages in the colour of their kind, life lines that show what each node is at the time, faults as bands. */
 #include <string.h>
 
-#include "checker/timeline/restarts.h"
 #include "plots/diagram/figure.h"
 #include "sim/fields/fields_text.h"
 #include "sim/words/printable.h"
@@ -511,7 +510,6 @@ static bool are_names_tight(const struct figure *figure)
 static void add_nodes(struct figure *figure)
 {
     bool are_tight = are_names_tight(figure);
-    figure->faults = faults_with_restarts(figure->diagram->record);
     for (guint i = 0; i < figure->diagram->columns->len; i++) {
         int32_t node = g_array_index(figure->diagram->columns, int32_t, i);
         g_autofree char *name = diagram_column_name(figure->diagram, i);
@@ -520,7 +518,6 @@ static void add_nodes(struct figure *figure)
                         figure->top - 8 - (are_tight && i % 2 == 0 ? LINE : 0), "name", name);
         figure_add_life(figure, node, x_of(figure, node));
     }
-    g_array_free(figure->faults, TRUE);
 }
 
 /* The names begin at that height. */

@@ -21,8 +21,7 @@ struct figure {
     const struct diagram *diagram;
     const struct figure_layout *layout;
     GString *out;
-    GArray *faults; /* with the restarts that a replayed schedule lacks */
-    int *y;         /* by row */
+    int *y; /* by row */
     int top, bottom, right, width;
     int column;             /* the width of a lane */
     int legend_x;           /* where the next entry of the legend stands, in the line at `bottom` */

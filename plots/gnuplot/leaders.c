@@ -9,19 +9,13 @@
 
 #include <string.h>
 
-#include "checker/timeline/restarts.h"
-#include "protocol/belief.h"
+#include "checker/timeline/timeline.h"
 #include "sim/record/own_words.h"
-#include "sim/world/fault.h"
 
 #define LABEL_LINES 3U         /* they take one row above that of the elections */
 #define AXIS_CHARACTERS 160.0  /* so many characters of a label fill the time axis */
 #define NAMES_MAX 32U          /* more names than these would overlap */
 #define ROWS_WITH_ALL_LINES 12 /* with more rows, there is room for only one line of labels */
-
-struct period {
-    int64_t from_ns, until_ns;
-};
 
 struct label {
     double left, right;
@@ -30,12 +24,11 @@ struct label {
 
 struct table {
     const struct record *record;
-    GArray *faults; /* struct fault_row */
     GString *out;
     guint rows, all_rows;
     bool has_both; /* servers of ZooKeeper, and an own protocol with states */
     bool is_own;   /* the rows that are being added belong to an own protocol */
-    GArray *leads; /* struct period, of those rows */
+    GArray *leads; /* struct timeline_period, of those rows */
 };
 
 /* What a node has been since some time. */
@@ -104,59 +97,30 @@ static void change(struct table *table, struct state *state, enum look look, int
                                seconds(state->since_ns), seconds(time_ns));
     }
     if (state->look == LOOK_LEADS) {
-        g_array_append_vals(table->leads, &(struct period){state->since_ns, time_ns}, 1);
+        g_array_append_vals(table->leads, &(struct timeline_period){state->since_ns, time_ns}, 1);
     }
     *state = (struct state){look, time_ns};
 }
 
-/* An own protocol's last state leads, and its first one follows. */
-static enum look look_after(const struct table *table, const struct own_states *states, const struct observation *said,
-                            enum look before)
+/* The first state of an own protocol follows. */
+static enum look role_of(const struct table *table, const struct node_condition *node)
 {
-    struct belief belief;
-    int32_t type = (int32_t)said->type;
-    if (!table->is_own) {
-        return belief_after(said, &belief) && !belief.is_about_waiting ? belief.look : before;
-    }
-    if (!is_state(states, said->type)) {
-        return before;
-    }
-    return type == states->first + states->count - 1 ? LOOK_LEADS : type == states->first ? LOOK_FOLLOWS : LOOK_USUAL;
+    bool follows = table->is_own && node->end == NULL && node->own_state == 0 && node->role != LOOK_LEADS;
+    return follows ? LOOK_FOLLOWS : node->role;
 }
 
 /* A paused leader still believes that it leads, so the role and the process each have their own bars. */
 static void add_node(struct table *table, int32_t node)
 {
     const struct record *record = table->record;
-    const struct own_states states = own_states_of(record);
-    const enum look first = table->is_own ? LOOK_FOLLOWS : LOOK_USUAL;
-    struct state role = {first, 0}, process = {LOOK_USUAL, 0};
-    guint faults = 0;
-    for (guint i = 0; i <= record->observations->len; i++) {
-        const struct observation_row *said =
-            i < record->observations->len ? &g_array_index(record->observations, struct observation_row, i) : NULL;
-        for (; faults < table->faults->len; faults++) {
-            const struct fault_row *fault = &g_array_index(table->faults, struct fault_row, faults);
-            if (said != NULL && fault->seq > said->seq) {
-                break;
-            }
-            if (fault->node != node) {
-                continue;
-            }
-            if (fault_ends_process(fault->kind)) {
-                change(table, &role, LOOK_USUAL, fault->time_ns);
-                change(table, &process, LOOK_DOWN, fault->time_ns);
-            } else if (fault->kind == FAULT_RESTART) {
-                change(table, &role, first, fault->time_ns);
-                change(table, &process, LOOK_USUAL, fault->time_ns);
-            } else if ((fault->kind == FAULT_PAUSE || fault->kind == FAULT_RESUME) && process.look != LOOK_DOWN) {
-                change(table, &process, fault->kind == FAULT_PAUSE ? LOOK_PAUSED : LOOK_USUAL, fault->time_ns);
-            }
-        }
-        if (said != NULL && said->node == node) {
-            change(table, &role, look_after(table, &states, &said->observation, role.look), said->time_ns);
-        }
+    struct timeline *timeline = timeline_new(record, TIMELINE_NODES);
+    const struct node_condition *condition = &timeline->nodes[node];
+    struct state role = {role_of(table, condition), 0}, process = {LOOK_USUAL, 0};
+    for (struct timeline_step step; timeline_next(timeline, &step);) {
+        change(table, &role, role_of(table, condition), step.time_ns);
+        change(table, &process, condition_look(condition, LOOK_USUAL), step.time_ns);
     }
+    timeline_free(timeline);
     change(table, &role, LOOK_USUAL, record->run.simulated_ns);
     change(table, &process, LOOK_USUAL, record->run.simulated_ns);
 }
@@ -165,11 +129,11 @@ static void add_node(struct table *table, int32_t node)
 
 static gint compare_starts(gconstpointer a, gconstpointer b)
 {
-    const struct period *left = a, *right = b;
+    const struct timeline_period *left = a, *right = b;
     return (left->from_ns > right->from_ns) - (left->from_ns < right->from_ns);
 }
 
-static int64_t length_of(const struct period *period)
+static int64_t length_of(const struct timeline_period *period)
 {
     return period->until_ns - period->from_ns;
 }
@@ -180,7 +144,7 @@ static gint compare_longest_first(gconstpointer a, gconstpointer b)
 }
 
 /* The label takes the lowest line that has room for it.  It is left out if there is none. */
-static void add_label(struct table *table, GArray *labels, const struct period *gap)
+static void add_label(struct table *table, GArray *labels, const struct timeline_period *gap)
 {
     g_autofree char *text = g_strdup_printf("%.2f s", seconds(length_of(gap)));
     double end = seconds(table->record->run.simulated_ns);
@@ -203,14 +167,14 @@ static void add_label(struct table *table, GArray *labels, const struct period *
 
 static void add_elections(struct table *table)
 {
-    g_autoptr(GArray) gaps = g_array_new(FALSE, FALSE, sizeof(struct period));
+    g_autoptr(GArray) gaps = g_array_new(FALSE, FALSE, sizeof(struct timeline_period));
     g_autoptr(GArray) labels = g_array_new(FALSE, FALSE, sizeof(struct label));
     int64_t led_until_ns = 0, longest_ns = 0, end_ns = table->record->run.simulated_ns;
     g_array_sort(table->leads, compare_starts);
     for (guint i = 0; i < table->leads->len; i++) {
-        const struct period *lead = &g_array_index(table->leads, struct period, i);
+        const struct timeline_period *lead = &g_array_index(table->leads, struct timeline_period, i);
         if (lead->from_ns > led_until_ns) {
-            g_array_append_vals(gaps, &(struct period){led_until_ns, lead->from_ns}, 1);
+            g_array_append_vals(gaps, &(struct timeline_period){led_until_ns, lead->from_ns}, 1);
             longest_ns = MAX(longest_ns, lead->from_ns - led_until_ns);
         }
         led_until_ns = MAX(led_until_ns, lead->until_ns);
@@ -222,13 +186,13 @@ static void add_elections(struct table *table)
                                seconds(longest_ns));
     }
     if (led_until_ns < end_ns) {
-        g_array_append_vals(gaps, &(struct period){led_until_ns, end_ns}, 1);
+        g_array_append_vals(gaps, &(struct timeline_period){led_until_ns, end_ns}, 1);
         g_string_append_printf(table->out, "; no leader for the last %.3f s", seconds(end_ns - led_until_ns));
     }
     g_string_append_printf(table->out, "\nname\t%u\tno leader\n", ++table->rows);
     g_array_sort(gaps, compare_longest_first);
     for (guint i = 0; i < gaps->len; i++) {
-        const struct period *gap = &g_array_index(gaps, struct period, i);
+        const struct timeline_period *gap = &g_array_index(gaps, struct timeline_period, i);
         g_string_append_printf(table->out, "election\t%u\t%.6f\t%.6f\n", table->rows, seconds(gap->from_ns),
                                seconds(gap->until_ns));
         add_label(table, labels, gap);
@@ -262,9 +226,8 @@ char *leaders_series(const struct record *record)
 {
     g_autoptr(GArray) servers = nodes_of(record, false);
     g_autoptr(GArray) own = nodes_of(record, true);
-    g_autoptr(GArray) leads = g_array_new(FALSE, FALSE, sizeof(struct period));
-    g_autoptr(GArray) faults = faults_with_restarts(record);
-    struct table table = {.record = record, .faults = faults, .out = g_string_new(NULL), .leads = leads};
+    g_autoptr(GArray) leads = g_array_new(FALSE, FALSE, sizeof(struct timeline_period));
+    struct table table = {.record = record, .out = g_string_new(NULL), .leads = leads};
     table.has_both = servers->len > 0 && own->len > 0;
     table.all_rows = servers->len + own->len + (table.has_both ? 4 : 2);
     add_group(&table, servers, false);

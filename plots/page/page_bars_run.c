@@ -2,9 +2,9 @@
 #include <string.h>
 
 #include "checker/history/explain.h"
+#include "checker/history/history.h"
 #include "plots/diagram/diagram.h"
 #include "plots/page/page_bars.h"
-#include "sim/world/fault.h"
 
 #define BYTES_MAX 110000U
 #define MARKED_MAX 12U
@@ -14,7 +14,6 @@
 struct run {
     const struct record *record;
     bool has_users;
-    GArray *process_ends; /* struct fault_row, by node and then by time */
 };
 
 static const struct operation_row *row_at(const struct record *record, uint32_t index)
@@ -23,43 +22,6 @@ static const struct operation_row *row_at(const struct record *record, uint32_t 
 }
 
 /* ---- the source ----------------------------------------------------------------------------------------------- */
-
-static gint compare_faults(gconstpointer left, gconstpointer right)
-{
-    const struct fault_row *a = left, *b = right;
-    return a->node != b->node ? (a->node > b->node) - (a->node < b->node) : (a->seq > b->seq) - (a->seq < b->seq);
-}
-
-static GArray *list_process_ends(const struct record *record)
-{
-    GArray *ends = g_array_new(FALSE, FALSE, sizeof(struct fault_row));
-    for (guint i = 0; i < record->faults->len; i++) {
-        const struct fault_row *fault = &g_array_index(record->faults, struct fault_row, i);
-        if (fault_ends_process(fault->kind)) {
-            g_array_append_vals(ends, fault, 1);
-        }
-    }
-    g_array_sort(ends, compare_faults);
-    return ends;
-}
-
-/* Returns the fault that ended the process which waited for this operation, or NULL. */
-static const struct fault_row *process_end_after(const struct run *run, const struct operation_row *row)
-{
-    const struct fault_row invocation = {.node = row->client, .seq = row->invoked_seq};
-    guint low = 0, high = run->process_ends->len;
-    while (low < high) {
-        guint middle = (low + high) / 2;
-        if (compare_faults(&g_array_index(run->process_ends, struct fault_row, middle), &invocation) <= 0) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    const struct fault_row *end =
-        low < run->process_ends->len ? &g_array_index(run->process_ends, struct fault_row, low) : NULL;
-    return end != NULL && end->node == row->client ? end : NULL;
-}
 
 static bool measure(const void *context, struct bar *bar)
 {
@@ -78,7 +40,7 @@ static bool measure(const void *context, struct bar *bar)
     bar->ends = row->returned_seq;
     bar->until_ns = row->returned_ns;
     if (row->returned_ns == RECORD_NEVER) {
-        const struct fault_row *end = process_end_after(run, row);
+        const struct fault_row *end = process_next_end(run->record, row->client, row->invoked_seq);
         bar->ends = end == NULL ? BAR_OPEN : end->seq;
         bar->until_ns = end == NULL ? -1 : end->time_ns;
     }
@@ -199,7 +161,7 @@ static const struct finding *mark_first_finding(struct bars *bars, const struct 
 void page_add_bars_of_run(struct page_data *data, int64_t opens_ns)
 {
     const struct record *record = data->record;
-    struct run run = {record, false, list_process_ends(record)};
+    struct run run = {record, false};
     uint64_t opens = 0;
     for (uint32_t i = 0; i < record->operations->len; i++) {
         const struct operation_row *row = row_at(record, i);
@@ -222,5 +184,4 @@ void page_add_bars_of_run(struct page_data *data, int64_t opens_ns)
                   &(struct bars_legend){named, contradict ? "the violation shows here" : wrong,
                                         contradict && finding == explained});
     bars_end(&bars);
-    g_array_free(run.process_ends, TRUE);
 }

@@ -1,7 +1,7 @@
 /* What every node believes at any instant: its role, how far its log and its state are, whom it is connected to, what it waits for. */
 #include <string.h>
 
-#include "checker/timeline/restarts.h"
+#include "checker/timeline/timeline.h"
 #include "plots/diagram/diagram.h"
 #include "plots/page/page_data.h"
 #include "plots/page/page_ring.h"
@@ -24,7 +24,6 @@
 struct life {
     const char *class_name;
     guint role; /* text */
-    bool is_paused, is_down;
     int64_t epoch, promised, logged, committed;
     bool has_states; /* some node of its role in an own protocol changes its state */
     bool awaits_term;
@@ -33,6 +32,7 @@ struct life {
 
 struct teller {
     struct page_data *data;
+    struct timeline *timeline;
     GArray *states, *spans; /* struct page_state */
     struct life *lives;     /* by node */
     int64_t time_ns;        /* of what is being told */
@@ -53,10 +53,10 @@ static void tell_role(struct teller *teller, int32_t node)
 {
     struct life *life = &teller->lives[node];
     const char *role = teller->data->texts->pdata[life->role];
-    if (life->is_down) {
+    if (teller->timeline->nodes[node].end != NULL) {
         tell(teller, node, PAGE_FIELD_CLASS, page_text(teller->data, "down"));
         tell(teller, node, PAGE_FIELD_ROLE, page_text(teller->data, "down"));
-    } else if (life->is_paused) {
+    } else if (teller->timeline->nodes[node].is_paused) {
         tell(teller, node, PAGE_FIELD_CLASS, page_text(teller->data, "paused"));
         tell(teller, node, PAGE_FIELD_ROLE,
              page_text_printf(teller->data, "paused%s%s", *role == '\0' ? "" : "; ", role));
@@ -347,8 +347,6 @@ static void tell_of_plugin(struct teller *teller, int32_t node, const struct obs
 
 static void tell_observation(struct teller *teller, const struct observation_row *row)
 {
-    teller->time_ns = row->time_ns;
-    teller->seq = row->seq;
     if ((int)row->observation.type >= OBSERVE_PLUGIN_FIRST) {
         tell_of_plugin(teller, row->node, &row->observation);
     } else if (!tell_of_role(teller, row->node, &row->observation) &&
@@ -362,15 +360,8 @@ static void tell_observation(struct teller *teller, const struct observation_row
 
 static void tell_fault(struct teller *teller, const struct fault_row *row)
 {
-    if (row->node < 0) {
-        return;
-    }
     struct life *life = &teller->lives[row->node];
-    teller->time_ns = row->time_ns;
-    teller->seq = row->seq;
     if (fault_ends_process(row->kind)) {
-        life->is_down = true;
-        life->is_paused = false;
         tell_peer(teller, row->node, -1);
     } else if (row->kind == FAULT_RESTART && life->has_states) {
         *life = (struct life){.has_states = true};
@@ -380,32 +371,21 @@ static void tell_fault(struct teller *teller, const struct fault_row *row)
         bool is_server = g_array_index(teller->data->record->nodes, struct node_row, row->node).is_server;
         *life = (struct life){.class_name = "usual",
                               .role = page_text(teller->data, is_server ? "starts" : "has restarted")};
-    } else if (row->kind == FAULT_PAUSE || row->kind == FAULT_RESUME) {
-        life->is_paused = row->kind == FAULT_PAUSE;
-    } else {
+    } else if (row->kind != FAULT_PAUSE && row->kind != FAULT_RESUME) {
         return;
     }
     tell_role(teller, row->node);
 }
 
-/* Both arrays are in the order of the record. */
 static void tell_lives(struct teller *teller)
 {
-    const struct record *record = teller->data->record;
-    g_autoptr(GArray) all = faults_with_restarts(record);
-    guint faults = 0;
-    for (guint i = 0; i <= record->observations->len; i++) {
-        const struct observation_row *said =
-            i == record->observations->len ? NULL : &g_array_index(record->observations, struct observation_row, i);
-        for (; faults < all->len; faults++) {
-            const struct fault_row *fault = &g_array_index(all, struct fault_row, faults);
-            if (said != NULL && fault->seq > said->seq) {
-                break;
-            }
-            tell_fault(teller, fault);
-        }
-        if (said != NULL) {
-            tell_observation(teller, said);
+    for (struct timeline_step step; timeline_next(teller->timeline, &step);) {
+        teller->time_ns = step.time_ns;
+        teller->seq = step.seq;
+        if (step.said != NULL) {
+            tell_observation(teller, step.said);
+        } else if (step.node >= 0) {
+            tell_fault(teller, step.fault);
         }
     }
 }
@@ -553,6 +533,7 @@ static void print(struct page_data *data, const char *name, const GArray *states
 void page_add_beliefs(struct page_data *data)
 {
     struct teller teller = {.data = data,
+                            .timeline = timeline_new(data->record, TIMELINE_NODES),
                             .states = g_array_new(FALSE, FALSE, sizeof(struct page_state)),
                             .spans = g_array_new(FALSE, FALSE, sizeof(struct page_state)),
                             .lives = g_new0(struct life, data->record->nodes->len + 1),
@@ -572,6 +553,7 @@ void page_add_beliefs(struct page_data *data)
     print(data, "spans", teller.spans, true);
     g_free(teller.term_path);
     g_free(teller.lives);
+    timeline_free(teller.timeline);
     g_array_free(teller.states, TRUE);
     g_array_free(teller.spans, TRUE);
 }

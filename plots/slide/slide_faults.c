@@ -3,7 +3,6 @@
 
 #include "checker/timeline/links.h"
 #include "plots/slide/slide_story.h"
-#include "sim/words/quantity.h"
 #include "sim/world/fault.h"
 
 #define DRAWN_MAX 4U
@@ -47,7 +46,7 @@ static const struct fault_row *fault_at(const struct story *story, guint index)
 
 static bool is_clock(int32_t kind)
 {
-    return kind == FAULT_CLOCK_OFFSET || kind == FAULT_CLOCK_DRIFT || kind == FAULT_CLOCK_JUMP;
+    return fault_is(kind, FAULT_CLASS_CLOCK);
 }
 
 static bool stops(int32_t kind)
@@ -88,20 +87,6 @@ static void choose_nodes(struct weighing *weighing)
     }
 }
 
-/* A stall has no row at its end.  Its text has the duration: as the scenario wrote it, or last, in nanoseconds. */
-static int64_t duration_of_stall(const struct record *record, const struct fault_row *fault)
-{
-    g_autofree char *detail = record_copy(record, fault->detail);
-    g_auto(GStrv) words = g_strsplit_set(detail, " :", -1);
-    int64_t length_ns = 0;
-    for (char **word = words; *word != NULL && length_ns == 0; word++) {
-        if (!quantity_parse(QUANTITY_DURATION, *word, &length_ns)) {
-            length_ns = word[1] == NULL ? g_ascii_strtoll(*word, NULL, 10) : 0;
-        }
-    }
-    return CLAMP(length_ns, 0, record->run.simulated_ns);
-}
-
 static void end_hit(struct hit *hit, const struct fault_row *end)
 {
     hit->end = end;
@@ -110,8 +95,7 @@ static void end_hit(struct hit *hit, const struct fault_row *end)
 
 static void add_hit(struct weighing *weighing, const struct fault_row *fault, bool lasts, int32_t node, int32_t peer)
 {
-    int64_t until_ns = lasts ? RECORD_NEVER : fault->time_ns;
-    until_ns += fault->kind == FAULT_DISK_STALL ? duration_of_stall(weighing->story->record, fault) : 0;
+    int64_t until_ns = lasts ? RECORD_NEVER : fault_runs_out_ns(fault);
     g_array_append_vals(weighing->hits, &(struct hit){fault, NULL, node, peer, until_ns, WEIGHT_NONE}, 1);
 }
 
@@ -136,13 +120,12 @@ static void follow_network(struct weighing *weighing, struct links *links, const
 {
     guint count = weighing->nodes->len;
     bool lasts = links_apply(links, fault) != 0;
-    g_autofree guint8 *sides = lasts ? NULL : links_sides(links, fault);
     for (guint pair = 0; pair < count * count; pair++) {
         int32_t from = g_array_index(weighing->nodes, int32_t, pair / count);
         int32_t to = g_array_index(weighing->nodes, int32_t, pair % count);
         if (lasts) {
             follow_way(weighing, fault, pair, links_state(links, (guint)from, (guint)to));
-        } else if (from != to && links_are_opposite(sides[from], sides[to])) {
+        } else if (from != to && fault_is_between(links->record, fault, from, to)) {
             add_hit(weighing, fault, false, from, to);
         }
     }
@@ -150,9 +133,9 @@ static void follow_network(struct weighing *weighing, struct links *links, const
 
 static bool ends(const struct fault_row *fault, int32_t kind)
 {
-    return (fault->kind == FAULT_RESTART && stops(kind)) || (fault->kind == FAULT_RESUME && kind == FAULT_PAUSE) ||
-           (fault->kind == FAULT_DISK_FREE && kind == FAULT_DISK_FULL) ||
-           (fault->kind == kind && (is_clock(kind) || kind == FAULT_SLOW_CPU));
+    return (fault->kind == FAULT_RESTART && stops(kind)) ||
+           fault->kind == (int32_t)fault_info((enum fault_kind)kind)->opposite ||
+           (fault->kind == kind && is_clock(kind));
 }
 
 /* `lasting` has the indexes of the node's hits that have not ended. */
@@ -166,11 +149,9 @@ static void follow_node(struct weighing *weighing, const struct fault_row *fault
         }
     }
     bool lasts =
-        stops(fault->kind) || is_clock(fault->kind) || fault->kind == FAULT_DISK_FULL || fault->kind == FAULT_SLOW_CPU;
-    bool is_end = fault->kind == FAULT_RESTART || fault->kind == FAULT_RESUME || fault->kind == FAULT_DISK_FREE ||
-                  ((fault->kind == FAULT_SLOW_CPU || is_clock(fault->kind)) &&
-                   fault_row_restores(weighing->story->record, fault));
-    for (guint i = 0; i < weighing->nodes->len && !is_end; i++) {
+        stops(fault->kind) || is_clock(fault->kind) ||
+        (fault_info((enum fault_kind)fault->kind)->opposite != FAULT_NONE && !fault_replaces_disk(fault->kind));
+    for (guint i = 0; i < weighing->nodes->len && !fault->is_end; i++) {
         if (g_array_index(weighing->nodes, int32_t, i) == fault->node) {
             g_array_append_vals(lasting, &weighing->hits->len, lasts ? 1 : 0);
             add_hit(weighing, fault, lasts, fault->node, -1);
@@ -273,7 +254,6 @@ static bool carries_wall_time(const struct diagram_row *row)
  * sets it, if the slide's messages carry its time, or if it drifts under a rule about leases. */
 static enum weight weigh_clock(const struct story *story, const struct hit *hit)
 {
-    g_autofree char *detail = record_copy(story->record, hit->fault->detail);
     const char *rule = story->finding->rule;
     bool is_drift = hit->fault->kind == FAULT_CLOCK_DRIFT;
     bool is_used = is_drift && rule != NULL && strstr(rule, " excludes ") != NULL;
@@ -281,7 +261,7 @@ static enum weight weigh_clock(const struct story *story, const struct hit *hit)
         is_used |=
             diagram_row_at(story->slide, i)->from == hit->node && carries_wall_time(diagram_row_at(story->slide, i));
     }
-    return strstr(detail, ": ") != NULL ? WEIGHT_MEANWHILE : is_used ? WEIGHT_POSSIBLE : WEIGHT_NONE;
+    return hit->fault->origin == ORIGIN_SCENARIO ? WEIGHT_MEANWHILE : is_used ? WEIGHT_POSSIBLE : WEIGHT_NONE;
 }
 
 static enum weight weigh_node(const struct story *story, const struct hit *hit)
@@ -319,7 +299,7 @@ static enum weight weigh_way(const struct weighing *weighing, const struct hit *
                           (row->rank >= RANK_LINK || row->rank == RANK_NEAR) && row->seq < hit->fault->seq;
     }
     int32_t kind = hit->fault->kind;
-    bool cuts = kind == FAULT_PARTITION || kind == FAULT_ONE_WAY || kind == FAULT_ISOLATE || kind == FAULT_CLOG;
+    bool cuts = fault_is(kind, FAULT_CLASS_CUT);
     bool is_among_servers = weighing->serves[hit->node] && weighing->serves[hit->peer];
     bool is_involved = story->last_act[hit->node] != 0 || story->last_act[hit->peer] != 0;
     bool keeps_waiting =

@@ -3,7 +3,6 @@
 
 #include "checker/passes/applications/recipes_internal.h"
 #include "protocol/node.h"
-#include "sim/world/fault.h"
 
 static void client_is_gone(struct scan *scan, int32_t client)
 {
@@ -44,14 +43,8 @@ static bool lost_its_session(const struct scan *scan, int32_t client, uint64_t f
 /* A process that ended has forgotten its round as well. */
 static bool has_restarted(const struct scan *scan, int32_t client, uint64_t from_seq, uint64_t until_seq)
 {
-    const GArray *faults = scan->history->record->faults;
-    for (guint i = 0; i < faults->len; i++) {
-        const struct fault_row *row = &g_array_index(faults, struct fault_row, i);
-        if (row->node == client && row->seq > from_seq && row->seq < until_seq && fault_ends_process(row->kind)) {
-            return true;
-        }
-    }
-    return false;
+    const struct fault_row *end = process_next_end(scan->history->record, client, from_seq);
+    return end != NULL && end->seq < until_seq;
 }
 
 static bool begins_anew(const struct scan *scan, int32_t client, uint64_t from_seq, uint64_t until_seq)

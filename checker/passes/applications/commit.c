@@ -337,13 +337,7 @@ static void check_validity(struct commit_check *check, const struct transaction 
 /* Whether it has said nothing since its process ended. */
 static bool is_down(const struct history *history, const struct site *site)
 {
-    for (guint i = 0; i < history->record->faults->len; i++) {
-        const struct fault_row *row = &g_array_index(history->record->faults, struct fault_row, i);
-        if (row->node == site->node && fault_ends_process(row->kind) && row->seq > site->last_seq) {
-            return true;
-        }
-    }
-    return false;
+    return process_ended_since(history->record, site->node, site->last_seq);
 }
 
 static void explain_blocked(struct finding *finding, const struct history *history,

@@ -1,6 +1,7 @@
 /* The rules about what nodes observe: `at most`, `same`, `excludes` and `leads to`. */
 #include "checker/history/explain.h"
 #include "checker/passes/rules/rules.h"
+#include "protocol/base/hash.h"
 #include "sim/world/fault.h"
 
 #define NODES_MAX 64
@@ -8,30 +9,47 @@
 /* What was said with one value of the key. */
 struct case_state {
     int64_t key;
-    uint64_t nodes;           /* at most: who said it; leads to: who waits */
-    int64_t last;             /* excludes: the observation of the holder, same: the first one; -1: none */
-    int64_t began[NODES_MAX]; /* leads to: the observation with which the node began to wait */
+    uint64_t nodes;  /* at most: who said it; leads to: who waits */
+    int64_t last;    /* excludes: the observation of the holder, same: the first one; -1: none */
+    guint order;     /* of its first mention */
+    int64_t began[]; /* leads to, by node: the observation with which it began to wait */
 };
 
 struct judging {
     struct history *history;
     const struct bound_rule *rule;
     struct report *report;
-    GArray *cases;      /* struct case_state, in the order of their first mention */
+    GPtrArray *cases; /* struct case_state, in the order of their first mention */
+    GHashTable *by_key;
+    GPtrArray **begun;  /* by node, or NULL: the cases that its process has held or waited for */
     bool is_due_at_end; /* see rules_idle_at_end() */
 };
 
+/* GLib's hash of 64 bits would be the same for many keys, such as those that differ only in their upper half. */
+static guint hash_key(gconstpointer key)
+{
+    return (guint)hash_finish(hash_mix(HASH_START, *(const uint64_t *)key));
+}
+
 static struct case_state *case_of(struct judging *judging, int64_t key)
 {
-    for (guint i = judging->cases->len; i-- > 0;) {
-        struct case_state *known = &g_array_index(judging->cases, struct case_state, i);
-        if (known->key == key) {
-            return known;
-        }
+    struct case_state *known = g_hash_table_lookup(judging->by_key, &key);
+    if (known == NULL) {
+        size_t waiters = judging->rule->kind == RULE_LEADS_TO ? judging->history->record->nodes->len : 0;
+        known = g_malloc(sizeof *known + waiters * sizeof known->began[0]);
+        *known = (struct case_state){.key = key, .last = -1, .order = judging->cases->len};
+        g_ptr_array_add(judging->cases, known);
+        g_hash_table_insert(judging->by_key, &known->key, known);
     }
-    const struct case_state fresh = {.key = key, .last = -1};
-    g_array_append_val(judging->cases, fresh);
-    return &g_array_index(judging->cases, struct case_state, judging->cases->len - 1);
+    return known;
+}
+
+static void note_begun(struct judging *judging, int32_t node, struct case_state *now)
+{
+    if (judging->begun[node] == NULL) {
+        judging->begun[node] = g_ptr_array_new();
+    }
+    g_ptr_array_add(judging->begun[node], now);
 }
 
 static void judge_at_most(struct judging *judging, const struct observation_row *row, int64_t index)
@@ -80,6 +98,7 @@ static void judge_holding(struct judging *judging, const struct observation_row 
         rules_tell_observation(judging->report, index);
     }
     now->last = index;
+    note_begun(judging, row->node, now);
 }
 
 static void end_holding(struct judging *judging, const struct observation_row *row)
@@ -96,6 +115,7 @@ static void begin_waiting(struct judging *judging, const struct observation_row 
     if ((now->nodes >> row->node & 1U) == 0) {
         now->nodes |= UINT64_C(1) << row->node;
         now->began[row->node] = index;
+        note_begun(judging, row->node, now);
     }
 }
 
@@ -156,11 +176,22 @@ static void give_up_waiting(struct judging *judging, int32_t node, struct case_s
     end_waiting(judging, node, now, time_ns);
 }
 
+static gint compare_cases(gconstpointer a, gconstpointer b)
+{
+    const struct case_state *const *left = a, *const *right = b;
+    return ((*left)->order > (*right)->order) - ((*left)->order < (*right)->order);
+}
+
 /* A process that ended neither holds nor waits. */
 static void forget_node(struct judging *judging, int32_t node, int64_t time_ns)
 {
-    for (guint i = 0; i < judging->cases->len; i++) {
-        struct case_state *now = &g_array_index(judging->cases, struct case_state, i);
+    g_autoptr(GPtrArray) begun = g_steal_pointer(&judging->begun[node]);
+    if (begun == NULL) {
+        return;
+    }
+    g_ptr_array_sort(begun, compare_cases);
+    for (guint i = 0; i < begun->len; i++) {
+        struct case_state *now = begun->pdata[i];
         bool is_holder = judging->rule->kind == RULE_EXCLUDES && now->last >= 0 &&
                          observation_at(judging->history, now->last)->node == node;
         now->last = is_holder ? -1 : now->last;
@@ -189,8 +220,7 @@ static void end_all_waiting(struct judging *judging)
 {
     for (guint i = 0; i < judging->cases->len; i++) {
         for (int32_t node = 0; node < NODES_MAX; node++) {
-            give_up_waiting(judging, node, &g_array_index(judging->cases, struct case_state, i),
-                            judging->history->record->run.simulated_ns);
+            give_up_waiting(judging, node, judging->cases->pdata[i], judging->history->record->run.simulated_ns);
         }
     }
 }
@@ -219,8 +249,11 @@ void rules_judge_observations(struct history *history, const struct bound_rule *
     if (rule->kind == RULE_LEADS_TO && !rules_deadline_fits(report, rule, history_calm_from(history))) {
         return;
     }
-    struct judging judging = {history, rule, report, g_array_new(FALSE, FALSE, sizeof(struct case_state)), false};
     const struct record *record = history->record;
+    g_autoptr(GPtrArray) cases = g_ptr_array_new_with_free_func(g_free);
+    g_autoptr(GHashTable) by_key = g_hash_table_new(hash_key, g_int64_equal);
+    g_autofree GPtrArray **begun = g_new0(GPtrArray *, record->nodes->len + 1);
+    struct judging judging = {history, rule, report, cases, by_key, begun, false};
     guint faults = 0;
     for (guint i = 0; i < record->observations->len; i++) {
         take_faults(&judging, &faults, observation_at(history, i)->seq);
@@ -230,7 +263,9 @@ void rules_judge_observations(struct history *history, const struct bound_rule *
     if (rule->kind == RULE_LEADS_TO) {
         end_all_waiting(&judging);
     }
-    g_array_free(judging.cases, TRUE);
+    for (guint i = 0; i < record->nodes->len; i++) {
+        g_clear_pointer(&begun[i], g_ptr_array_unref);
+    }
     if (judging.is_due_at_end) {
         rules_idle_at_end(report);
     }

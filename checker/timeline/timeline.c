@@ -1,0 +1,231 @@
+#include "checker/timeline/timeline.h"
+
+#include "checker/timeline/restarts.h"
+#include "protocol/base/ensure.h"
+#include "protocol/node.h"
+
+struct timeline *timeline_new(const struct record *record, enum timeline_scope scope)
+{
+    struct timeline *timeline = g_new(struct timeline, 1);
+    *timeline = (struct timeline){.record = record,
+                                  .faults = faults_with_restarts(record),
+                                  .own_states = own_states_of(record),
+                                  .nodes = g_new0(struct node_condition, record->nodes->len + 1),
+                                  .leader = -1};
+    for (guint i = 0; i < record->nodes->len; i++) {
+        timeline->nodes[i].server = -1;
+    }
+    if (scope == TIMELINE_LINKS) {
+        links_init(&timeline->links, record);
+    }
+    electorate_init(&timeline->electorate, record);
+    return timeline;
+}
+
+void timeline_free(struct timeline *timeline)
+{
+    links_clear(&timeline->links);
+    g_array_free(timeline->faults, TRUE);
+    g_free(timeline->nodes);
+    g_free(timeline);
+}
+
+/* ---- faults ---- */
+
+static void end_role(struct timeline *timeline, int32_t node, const struct fault_row *end,
+                     const struct observation_row *resignation)
+{
+    if (node == timeline->leader && timeline->leader_end == NULL && timeline->leader_resignation == NULL) {
+        timeline->leader_end = end;
+        timeline->leader_resignation = resignation;
+    }
+    timeline->nodes[node].serves = false;
+}
+
+static void change_node(struct timeline *timeline, struct node_condition *node, const struct fault_row *fault)
+{
+    node->has_lost_disk = node->has_lost_disk || fault_replaces_disk(fault->kind);
+    if (fault_ends_process(fault->kind) || fault->kind == FAULT_RESTART) {
+        node->end = fault->kind == FAULT_RESTART ? NULL : fault;
+        end_role(timeline, fault->node, node->end, NULL);
+        node->is_paused = false;
+        node->role = LOOK_USUAL;
+        node->own_state = 0;
+        node->server = -1;
+    } else if (fault->kind == FAULT_PAUSE || fault->kind == FAULT_RESUME) {
+        node->is_paused = !fault->is_end;
+    } else if (fault->kind == FAULT_DISK_FULL || fault->kind == FAULT_DISK_FREE) {
+        node->is_full = !fault->is_end;
+    } else if (fault->kind == FAULT_SLOW_CPU) {
+        node->is_slow = !fault->is_end;
+    } else if (fault->kind == FAULT_DISK_STALL) {
+        node->stalled_until_ns = fault_runs_out_ns(fault);
+    }
+}
+
+static void suffer(struct timeline *timeline, const struct fault_row *fault)
+{
+    timeline->upset = fault_is(fault->kind, FAULT_CLASS_TRAFFIC) ? fault : timeline->upset;
+    if (timeline->links.states != NULL) {
+        links_apply(&timeline->links, fault);
+    }
+    if (fault->node >= 0) {
+        struct node_condition *node = &timeline->nodes[fault->node];
+        timeline->stopped -= node->end != NULL || node->is_paused;
+        change_node(timeline, node, fault);
+        timeline->stopped += node->end != NULL || node->is_paused;
+        ensure(timeline->stopped <= timeline->record->nodes->len);
+    }
+}
+
+/* ---- what nodes say ---- */
+
+/* The last state of an own protocol leads. */
+static void hear_role(struct own_states states, struct node_condition *node, const struct observation *said)
+{
+    int64_t state = (int64_t)said->type - states.first;
+    struct belief belief;
+    if (state >= 0 && state < states.count) {
+        node->own_state = (int32_t)state;
+        node->role = state + 1 == states.count ? LOOK_LEADS : LOOK_USUAL;
+    } else if (belief_after(said, &belief) && !belief.is_about_waiting) {
+        node->role = belief.look;
+    }
+}
+
+static void hear(struct timeline *timeline, const struct observation_row *row)
+{
+    struct node_condition *node = &timeline->nodes[row->node];
+    electorate_hear(&timeline->electorate, row);
+    hear_role(timeline->own_states, node, &row->observation);
+    switch ((int)row->observation.type) {
+    case OBSERVE_LOOKING:
+        timeline->knows_roles = true;
+        break;
+    case OBSERVE_ESTABLISHED:
+        timeline->leader = row->node;
+        timeline->leader_end = NULL;
+        timeline->leader_resignation = NULL;
+        node->serves = true;
+        break;
+    case OBSERVE_FOLLOWING:
+        node->serves = true;
+        break;
+    case OBSERVE_STEPPED_DOWN:
+        end_role(timeline, row->node, NULL, row);
+        break;
+    case OBSERVE_LOGGED:
+    case OBSERVE_EPOCH_ACCEPTED:
+    case OBSERVE_EPOCH_CURRENT:
+        node->stalled_until_ns = 0;
+        break;
+    default:
+        break;
+    }
+}
+
+/* ---- going forward ---- */
+
+/* Applies the changes of sessions up to this time and row.  Returns the time of the next one. */
+static int64_t follow_sessions(struct timeline *timeline, int64_t now_ns, uint64_t seq)
+{
+    const GArray *sessions = timeline->record->sessions;
+    for (; timeline->next_session < sessions->len; timeline->next_session++) {
+        const struct session_row *row = &g_array_index(sessions, struct session_row, timeline->next_session);
+        if (row->time_ns > now_ns || row->seq > seq) {
+            return row->time_ns;
+        }
+        timeline->nodes[row->client].server = row->state == SESSION_CONNECTED ? row->server : -1;
+    }
+    return RECORD_NEVER;
+}
+
+/* An inferred restart has the number of the node's first step, and comes before that. */
+static bool peek(const struct timeline *timeline, struct timeline_step *step)
+{
+    const GArray *observations = timeline->record->observations;
+    *step = (struct timeline_step){.time_ns = RECORD_NEVER, .seq = UINT64_MAX};
+    if (timeline->next_observation < observations->len) {
+        const struct observation_row *said =
+            &g_array_index(observations, struct observation_row, timeline->next_observation);
+        *step = (struct timeline_step){NULL, said, said->node, said->time_ns, said->seq};
+    }
+    if (timeline->next_fault < timeline->faults->len) {
+        const struct fault_row *fault = &g_array_index(timeline->faults, struct fault_row, timeline->next_fault);
+        if (fault->seq <= step->seq) {
+            *step = (struct timeline_step){fault, NULL, fault->node, fault->time_ns, fault->seq};
+        }
+    }
+    return step->fault != NULL || step->said != NULL;
+}
+
+static void take(struct timeline *timeline, const struct timeline_step *step)
+{
+    follow_sessions(timeline, step->time_ns, step->seq);
+    links_expire(&timeline->links, step->time_ns);
+    if (step->fault != NULL) {
+        suffer(timeline, step->fault);
+        timeline->next_fault++;
+    } else {
+        hear(timeline, step->said);
+        timeline->next_observation++;
+    }
+}
+
+bool timeline_next(struct timeline *timeline, struct timeline_step *step)
+{
+    bool has_more = peek(timeline, step);
+    if (has_more) {
+        take(timeline, step);
+    }
+    return has_more;
+}
+
+int64_t timeline_advance(struct timeline *timeline, int64_t now_ns)
+{
+    struct timeline_step step;
+    while (peek(timeline, &step) && step.time_ns <= now_ns) {
+        take(timeline, &step);
+    }
+    int64_t session_ns = follow_sessions(timeline, now_ns, UINT64_MAX);
+    int64_t hold_ns = links_expire(&timeline->links, now_ns);
+    int64_t change_ns = MIN(step.time_ns, MIN(session_ns, hold_ns));
+    for (guint i = 0; i < timeline->record->nodes->len; i++) {
+        int64_t until_ns = timeline->nodes[i].stalled_until_ns;
+        change_ns = until_ns > now_ns ? MIN(change_ns, until_ns) : change_ns;
+    }
+    return change_ns;
+}
+
+static void add_period(GArray *periods, struct timeline_period period, int64_t gap_ns)
+{
+    struct timeline_period *last =
+        periods->len == 0 ? NULL : &g_array_index(periods, struct timeline_period, periods->len - 1);
+    if (last != NULL && period.from_ns - last->until_ns <= gap_ns) {
+        last->until_ns = period.until_ns;
+    } else {
+        g_array_append_val(periods, period);
+    }
+}
+
+GArray *timeline_disruptions(const struct record *record, int64_t gap_ns)
+{
+    GArray *periods = g_array_new(FALSE, FALSE, sizeof(struct timeline_period));
+    struct timeline *timeline = timeline_new(record, TIMELINE_LINKS);
+    const GArray *faults = timeline->faults;
+    for (int64_t now_ns = 0, until_ns; now_ns < record->run.simulated_ns; now_ns = until_ns) {
+        int64_t change_ns = timeline_advance(timeline, now_ns);
+        /* Only a fault or the end of a hold changes the answer. */
+        until_ns = links_expire(&timeline->links, now_ns);
+        if (timeline->next_fault < faults->len) {
+            until_ns = MIN(until_ns, g_array_index(faults, struct fault_row, timeline->next_fault).time_ns);
+        }
+        until_ns = MIN(MAX(until_ns, change_ns), record->run.simulated_ns);
+        ensure(until_ns > now_ns);
+        if (timeline->stopped > 0 || timeline->links.cut_count > 0 || timeline->links.hold != NULL) {
+            add_period(periods, (struct timeline_period){now_ns, until_ns}, gap_ns);
+        }
+    }
+    timeline_free(timeline);
+    return periods;
+}

@@ -1,0 +1,78 @@
+/* timeline.h -- Who was up, paused, cut off and leading at each moment of a record.
+ *
+ * A timeline goes forward through the faults and the observations, row by row or up to a time.
+ */
+#ifndef CHECKER_TIMELINE_TIMELINE_H
+#define CHECKER_TIMELINE_TIMELINE_H
+
+#include "checker/passes/servers/electorate.h"
+#include "checker/timeline/links.h"
+#include "protocol/belief.h"
+#include "sim/record/own_words.h"
+
+struct node_condition {
+    const struct fault_row *end;      /* of its process; NULL: it runs */
+    bool is_paused, is_slow, is_full; /* its process, its processor, its disk */
+    bool has_lost_disk;               /* it got an empty one, or a backup */
+    bool serves;                      /* it leads, follows or observes */
+    enum look role;                   /* what its process believes, even while it is paused */
+    int32_t own_state;                /* of an own protocol, from 0 */
+    int64_t stalled_until_ns;         /* its disk */
+    int32_t server;                   /* of a client that is connected, or else -1 */
+};
+
+enum timeline_scope {
+    TIMELINE_NODES,
+    TIMELINE_LINKS, /* also the links, which take time and memory for each pair of nodes */
+};
+
+struct timeline {
+    const struct record *record;
+    GArray *faults; /* with the restarts that the record lacks (restarts.h) */
+    struct own_states own_states;
+    struct node_condition *nodes;
+    guint stopped; /* how many nodes are down or paused */
+    struct links links;
+    struct electorate electorate;
+    bool knows_roles; /* the servers tell of elections */
+    int32_t leader;   /* the one that was established last, or -1 */
+    /* Why it does not lead any more; both NULL while it does. */
+    const struct fault_row *leader_end;
+    const struct observation_row *leader_resignation;
+    const struct fault_row *upset; /* the last reset or delay, which leaves no state behind */
+    guint next_fault, next_observation, next_session;
+};
+
+/* One row; either `fault` or `said` is NULL. */
+struct timeline_step {
+    const struct fault_row *fault;
+    const struct observation_row *said;
+    int32_t node; /* or -1 */
+    int64_t time_ns;
+    uint64_t seq;
+};
+
+struct timeline *timeline_new(const struct record *record, enum timeline_scope scope);
+void timeline_free(struct timeline *timeline);
+
+/* Applies the next row and describes it.  False after the last one. */
+bool timeline_next(struct timeline *timeline, struct timeline_step *step);
+
+/* Applies all up to and at this time.  Returns a later time before which nothing changes, or RECORD_NEVER. */
+int64_t timeline_advance(struct timeline *timeline, int64_t now_ns);
+
+/* LOOK_DOWN or LOOK_PAUSED, and `running` for a process that is neither. */
+static inline enum look condition_look(const struct node_condition *node, enum look running)
+{
+    return node->end != NULL ? LOOK_DOWN : node->is_paused ? LOOK_PAUSED : running;
+}
+
+struct timeline_period {
+    int64_t from_ns, until_ns;
+};
+
+/* Returns a new array of the periods in which a process was down or paused, or a link was cut.  Periods that are at
+ * most `gap_ns` apart become one. */
+GArray *timeline_disruptions(const struct record *record, int64_t gap_ns);
+
+#endif
