@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "checker/runs/choice.h"
-#include "sim/cmd/assess/table.h"
+#include "plots/story/assessment_text.h"
 #include "sim/cmd/cli/seeds.h"
 #include "sim/words/output_file.h"
 #include "sim/words/shell_word.h"

@@ -1,6 +1,6 @@
 /* outcome.h -- What one run of a row shows.  docs/guides/assess.md defines each figure. */
-#ifndef SIM_CMD_ASSESS_OUTCOME_H
-#define SIM_CMD_ASSESS_OUTCOME_H
+#ifndef CHECKER_CAMPAIGN_ASSESS_ROW_RUN_H
+#define CHECKER_CAMPAIGN_ASSESS_ROW_RUN_H
 
 #include "sim/cmd/cli/command.h"
 

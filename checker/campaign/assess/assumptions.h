@@ -1,8 +1,8 @@
 /* assumptions.h -- What an assessment takes for granted, in sentences. */
-#ifndef SIM_CMD_ASSESS_ASSUMPTIONS_H
-#define SIM_CMD_ASSESS_ASSUMPTIONS_H
+#ifndef CHECKER_CAMPAIGN_ASSESS_ASSUMPTIONS_H
+#define CHECKER_CAMPAIGN_ASSESS_ASSUMPTIONS_H
 
-#include "sim/cmd/assess/assessment.h"
+#include "checker/campaign/assess/assessment.h"
 
 struct assumption {
     const char *topic;

@@ -1,4 +1,4 @@
-#include "sim/cmd/assess/assumptions.h"
+#include "checker/campaign/assess/assumptions.h"
 
 #include "protocol/flaw_history.h"
 

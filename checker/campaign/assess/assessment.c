@@ -1,4 +1,4 @@
-#include "sim/cmd/assess/assessment.h"
+#include "checker/campaign/assess/assessment.h"
 
 #include <string.h>
 #include <sys/mman.h>

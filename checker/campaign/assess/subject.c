@@ -1,4 +1,4 @@
-#include "sim/cmd/assess/subject.h"
+#include "checker/campaign/assess/subject.h"
 
 #include <string.h>
 

@@ -1,10 +1,10 @@
-#include "sim/cmd/assess/table.h"
+#include "plots/story/assessment_text.h"
 
 #include <string.h>
 
+#include "checker/campaign/assess/assumptions.h"
 #include "plots/page/page_frame.h"
 #include "plots/story/release_text.h"
-#include "sim/cmd/assess/assumptions.h"
 #include "sim/host/terminal.h"
 #include "sim/run/simulation_version.h"
 #include "sim/text/json.h"

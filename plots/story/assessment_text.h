@@ -1,8 +1,8 @@
 /* table.h -- An assessment as text, as JSON and as a page. */
-#ifndef SIM_CMD_ASSESS_TABLE_H
-#define SIM_CMD_ASSESS_TABLE_H
+#ifndef PLOTS_STORY_ASSESSMENT_TEXT_H
+#define PLOTS_STORY_ASSESSMENT_TEXT_H
 
-#include "sim/cmd/assess/assessment.h"
+#include "checker/campaign/assess/assessment.h"
 
 /* Each returns a new string. */
 char *table_text(const struct assessment *assessment);

@@ -1,4 +1,4 @@
-#include "sim/cmd/assess/rows.h"
+#include "checker/campaign/assess/rows.h"
 
 #define SECOND ((int64_t)NS_PER_SECOND)
 #define RATE 10000                  /* thousandths of a write per second */

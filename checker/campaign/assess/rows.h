@@ -1,8 +1,8 @@
 /* rows.h -- The standard failures of `zksim assess`, each as a scenario. */
-#ifndef SIM_CMD_ASSESS_ROWS_H
-#define SIM_CMD_ASSESS_ROWS_H
+#ifndef CHECKER_CAMPAIGN_ASSESS_ROWS_H
+#define CHECKER_CAMPAIGN_ASSESS_ROWS_H
 
-#include "sim/cmd/assess/subject.h"
+#include "checker/campaign/assess/subject.h"
 
 /* The scenarios are as long as the ensemble's timeouts require. */
 struct row_timing {

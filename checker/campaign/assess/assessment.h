@@ -1,10 +1,10 @@
 /* assessment.h -- Runs every row with every seed, and sums up each row. */
-#ifndef SIM_CMD_ASSESS_ASSESSMENT_H
-#define SIM_CMD_ASSESS_ASSESSMENT_H
+#ifndef CHECKER_CAMPAIGN_ASSESS_ASSESSMENT_H
+#define CHECKER_CAMPAIGN_ASSESS_ASSESSMENT_H
 
+#include "checker/campaign/assess/row_run.h"
+#include "checker/campaign/assess/rows.h"
 #include "checker/expect/cause.h"
-#include "sim/cmd/assess/outcome.h"
-#include "sim/cmd/assess/rows.h"
 
 /* Of the seeds whose service is known.  The median of an even number is the higher one. */
 struct spread {

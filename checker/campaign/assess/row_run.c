@@ -1,4 +1,4 @@
-#include "sim/cmd/assess/outcome.h"
+#include "checker/campaign/assess/row_run.h"
 
 #include <string.h>
 

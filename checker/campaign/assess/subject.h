@@ -2,8 +2,8 @@
  *
  * All of it becomes the text of a scenario, so that each row runs without the file and without options.
  */
-#ifndef SIM_CMD_ASSESS_SUBJECT_H
-#define SIM_CMD_ASSESS_SUBJECT_H
+#ifndef CHECKER_CAMPAIGN_ASSESS_SUBJECT_H
+#define CHECKER_CAMPAIGN_ASSESS_SUBJECT_H
 
 #include "sim/cmd/cli/command.h"
 
