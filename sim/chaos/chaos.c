@@ -653,6 +653,7 @@ static void sort_steps(struct chaos *chaos)
     chaos->steps = sorted;
     g_free(order);
     g_free(place);
+    chaos_index_steps(chaos);
 }
 
 struct chaos *chaos_new(uint64_t seed, const struct chaos_knobs *knobs, instant_ns from, instant_ns until)
@@ -666,6 +667,8 @@ struct chaos *chaos_new(uint64_t seed, const struct chaos_knobs *knobs, instant_
     chaos->until = until - finale;
     chaos->steps = g_array_new(FALSE, TRUE, sizeof(struct chaos_step));
     chaos->chosen = g_array_new(FALSE, TRUE, sizeof(uint64_t));
+    chaos->sprung = g_array_new(FALSE, FALSE, sizeof(guint));
+    chaos->ambushes = g_array_new(FALSE, FALSE, sizeof(guint));
     chaos->alert = g_array_new(FALSE, FALSE, sizeof(guint));
     static const char *const purposes[FAMILY_COUNT] = {"chaos crashes", "chaos cuts", "chaos others"};
     const duration_ns gaps[FAMILY_COUNT] = {knobs->crash_gap_ns, knobs->network_gap_ns, knobs->other_gap_ns};
@@ -702,18 +705,33 @@ struct chaos *chaos_new(uint64_t seed, const struct chaos_knobs *knobs, instant_
     return chaos;
 }
 
-void chaos_replace_rest(struct chaos *chaos, guint *next, const struct chaos *other, instant_ns now)
+/* Keeps only the steps that were taken, and after them their ends, in the order in which a run takes them. */
+static void keep_begun(struct chaos *chaos)
 {
-    guint begun = *next < chaos->steps->len ? *next : chaos->steps->len;
-    GArray *ends = g_array_new(FALSE, FALSE, sizeof(struct chaos_step));
-    for (guint i = begun; i < chaos->steps->len; i++) {
-        const struct chaos_step *step = &g_array_index(chaos->steps, struct chaos_step, i);
-        if (step->begins >= 0 && (guint)step->begins < begun) {
-            g_array_append_vals(ends, step, 1);
-        }
+    guint begun = chaos->performed;
+    while (chaos_next_time(chaos) != INSTANT_NEVER) {
+        chaos_take(chaos);
     }
-    g_array_set_size(chaos->steps, begun);
-    g_array_append_vals(chaos->steps, ends->data, ends->len);
+    g_autoptr(GArray) all = chaos->steps;
+    g_autofree guint *order = g_new0(guint, all->len + 1);
+    for (guint i = 0; i < all->len; i++) {
+        guint turn = g_array_index(all, struct chaos_step, i).performed;
+        order[turn > 0 ? turn - 1 : chaos->performed++] = i;
+    }
+    chaos->steps = g_array_new(FALSE, TRUE, sizeof(struct chaos_step));
+    chaos->performed = begun;
+    for (guint i = 0; i < all->len; i++) {
+        struct chaos_step step = g_array_index(all, struct chaos_step, order[i]);
+        guint beginning = step.begins < 0 ? 0 : g_array_index(all, struct chaos_step, step.begins).performed;
+        step.begins = beginning <= begun ? (int32_t)beginning - 1 : -1;
+        step.performed = i < begun ? step.performed : 0;
+        g_array_append_vals(chaos->steps, &step, i < begun || step.begins >= 0);
+    }
+}
+
+void chaos_replace_rest(struct chaos *chaos, const struct chaos *other, instant_ns now)
+{
+    keep_begun(chaos);
     int32_t *place = g_new(int32_t, other->steps->len + 1);
     for (guint i = 0; i < other->steps->len; i++) {
         struct chaos_step step = g_array_index(other->steps, struct chaos_step, i);
@@ -725,8 +743,6 @@ void chaos_replace_rest(struct chaos *chaos, guint *next, const struct chaos *ot
         }
     }
     sort_steps(chaos); /* what has begun stays in front: it is earlier, and the sort is stable */
-    chaos->alert_until = 0;
-    g_array_free(ends, TRUE);
     g_free(place);
 }
 
@@ -735,6 +751,8 @@ void chaos_free(struct chaos *chaos)
     if (chaos != NULL) {
         g_array_free(chaos->steps, TRUE);
         g_array_free(chaos->chosen, TRUE);
+        g_array_free(chaos->sprung, TRUE);
+        g_array_free(chaos->ambushes, TRUE);
         g_array_free(chaos->alert, TRUE);
         g_free(chaos);
     }

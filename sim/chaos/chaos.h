@@ -146,21 +146,28 @@ struct chaos_step {
     enum chaos_target target;
     uint32_t subject, other;
     int64_t value;
-    uint64_t draw;  /* seeds the choice among those that the target allows */
-    int32_t begins; /* an index: this step ends what that step began, with the same nodes; -1: it begins something */
-    bool is_one;    /* an end: only of one node, drawn, among those that are down */
-    uint32_t turn;  /* an end: no two are the same, nor at the same instant because the schedule ends */
+    uint64_t draw;   /* seeds the choice among those that the target allows */
+    int32_t begins;  /* an index: this step ends what that step began, with the same nodes; -1: it begins something */
+    bool is_one;     /* an end: only of one node, drawn, among those that are down */
+    uint32_t turn;   /* an end: no two are the same, nor at the same instant because the schedule ends */
+    guint performed; /* its place among the steps that were taken, from 1; 0: it has not been taken */
+    guint first_end, next_end; /* indexes that list the ends of an ambush; 0 ends the list */
     bool is_ambush;
     struct chaos_ambush ambush;
 };
 
 struct chaos {
     struct chaos_knobs knobs;
-    GArray *steps;                /* struct chaos_step, by time */
+    GArray *steps;                /* struct chaos_step, by their planned times; a run does not move them */
     GArray *chosen;               /* whom each step concerned, for the steps that end it (chaos_perform.c) */
     instant_ns until;             /* of all but the finale */
     uint32_t turns;               /* given out */
-    GArray *alert;                /* guint: the ambushes that wait for their moment now, the last first */
+    guint next;                   /* the first planned step that has not been taken */
+    guint planned;                /* how many steps had a time from the start */
+    guint performed;              /* how many were taken */
+    GArray *sprung;               /* guint: the steps that got their time in the run and are still to come, by time */
+    GArray *ambushes;             /* guint: those that do not wait yet, the earliest last */
+    GArray *alert;                /* guint: the ambushes that wait for their moment now, in ascending order */
     instant_ns alert_until;       /* when another one begins to wait; 0: `alert` is out of date */
     struct observation_set heard; /* what they wait for */
 };
@@ -179,10 +186,16 @@ uint64_t chaos_kinds(void);
 struct chaos *chaos_new(uint64_t seed, const struct chaos_knobs *knobs, instant_ns from, instant_ns until);
 void chaos_free(struct chaos *chaos);
 
-/* Instead of the steps from *next on: those of `other` after `now`, and the ends of what has begun. */
-void chaos_replace_rest(struct chaos *chaos, guint *next, const struct chaos *other, instant_ns now);
+/* Instead of the steps that are still to come: those of `other` after `now`, and the ends of what has begun. */
+void chaos_replace_rest(struct chaos *chaos, const struct chaos *other, instant_ns now);
 
-/* Carries out step `index`, at the world's present; `servers` are the node indices in the ensemble's order.  The caller calls
+/* The time of the next step, or INSTANT_NEVER. */
+instant_ns chaos_next_time(const struct chaos *chaos);
+
+/* Returns the index of the next step, and counts it as taken. */
+guint chaos_take(struct chaos *chaos);
+
+/* Carries out the taken step `index`, at the world's present; `servers` are the node indices in the ensemble's order.  The caller calls
  * clockwork_refresh().  Returns what was applied; FAULT_NONE: it concerned nobody. */
 struct fault chaos_perform(struct chaos *chaos, struct world *world, const uint32_t *servers, uint32_t index);
 

@@ -298,8 +298,9 @@ static size_t words_of_set(const struct world *world)
 static uint64_t *chosen_by(struct chaos *chaos, const struct world *world, uint32_t step)
 {
     size_t row = 1 + 2 * words_of_set(world);
-    g_array_set_size(chaos->chosen, (guint)MAX(chaos->chosen->len, (step + 1) * row));
-    return &g_array_index(chaos->chosen, uint64_t, step * row);
+    guint place = g_array_index(chaos->steps, struct chaos_step, step).performed;
+    g_array_set_size(chaos->chosen, (guint)MAX(chaos->chosen->len, (place + 1) * row));
+    return &g_array_index(chaos->chosen, uint64_t, place * row);
 }
 
 static void keep_chosen(struct chaos *chaos, const struct world *world, uint32_t step, const struct fault *fault)

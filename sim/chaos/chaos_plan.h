@@ -88,4 +88,7 @@ void chaos_plan_races(struct planner *planner, instant_ns from);
 /* Draws from planner->random; from then on nothing else happens. */
 void chaos_plan_finale(struct planner *planner, instant_ns from);
 
+/* Prepares freshly sorted steps for a run. */
+void chaos_index_steps(struct chaos *chaos);
+
 #endif

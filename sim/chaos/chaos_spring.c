@@ -1,23 +1,107 @@
-/* Fires triggered faults during a run, and sorts them in among the steps that already have a time. */
-#include <string.h>
-
+/* Fires triggered faults during a run, and says which step comes next.
+ *
+ * A long run has many steps, so an observation looks only at the ambushes that wait at its time.
+ */
+#include "protocol/base/ensure.h"
 #include "sim/chaos/chaos_plan.h"
 #include "sim/world/role.h"
 
-/* Gives the triggered fault its time, and also the steps that end it. */
+static struct chaos_step *step_at(const struct chaos *chaos, guint index)
+{
+    return &g_array_index(chaos->steps, struct chaos_step, index);
+}
+
+static gint compare_latest_first(gconstpointer a, gconstpointer b, gpointer chaos)
+{
+    instant_ns left = step_at(chaos, *(const guint *)a)->ambush.from;
+    instant_ns right = step_at(chaos, *(const guint *)b)->ambush.from;
+    return (left < right) - (left > right);
+}
+
+void chaos_index_steps(struct chaos *chaos)
+{
+    ensure(chaos->sprung->len == 0);
+    g_array_set_size(chaos->ambushes, 0);
+    g_array_set_size(chaos->alert, 0);
+    chaos->alert_until = 0;
+    chaos->next = chaos->performed;
+    chaos->planned = 0;
+    for (guint i = 0; i < chaos->steps->len; i++) {
+        struct chaos_step *step = step_at(chaos, i);
+        step->first_end = 0;
+        if (step->at != INSTANT_NEVER) {
+            chaos->planned++;
+        } else if (step->is_ambush) {
+            g_array_append_val(chaos->ambushes, i);
+        } else if (step->begins >= 0) {
+            step->next_end = step_at(chaos, (guint)step->begins)->first_end;
+            step_at(chaos, (guint)step->begins)->first_end = i;
+        }
+    }
+    g_array_sort_with_data(chaos->ambushes, compare_latest_first, chaos);
+}
+
+static instant_ns planned_time(const struct chaos *chaos)
+{
+    return chaos->next < chaos->planned ? step_at(chaos, chaos->next)->at : INSTANT_NEVER;
+}
+
+instant_ns chaos_next_time(const struct chaos *chaos)
+{
+    instant_ns planned = planned_time(chaos);
+    return chaos->sprung->len == 0 ? planned : MIN(planned, step_at(chaos, g_array_index(chaos->sprung, guint, 0))->at);
+}
+
+/* At the same time, a planned step comes first. */
+guint chaos_take(struct chaos *chaos)
+{
+    ensure(chaos_next_time(chaos) != INSTANT_NEVER);
+    guint index;
+    if (planned_time(chaos) == chaos_next_time(chaos)) {
+        index = chaos->next++;
+    } else {
+        index = g_array_index(chaos->sprung, guint, 0);
+        g_array_remove_index(chaos->sprung, 0);
+    }
+    step_at(chaos, index)->performed = ++chaos->performed;
+    return index;
+}
+
+/* Gives the triggered fault its time, and also the steps that end it.  Appends them to `sprung`. */
 static void spring(struct chaos *chaos, guint index, instant_ns now)
 {
-    struct chaos_step *step = &g_array_index(chaos->steps, struct chaos_step, index);
+    struct chaos_step *step = step_at(chaos, index);
     step->is_ambush = false;
     if (now + step->ambush.delay + CHAOS_TURNS_NS >= chaos->until) {
         return; /* too late */
     }
     step->at = now + step->ambush.delay;
-    for (guint i = index + 1; i < chaos->steps->len; i++) {
-        struct chaos_step *end = &g_array_index(chaos->steps, struct chaos_step, i);
-        if (end->begins == (int32_t)index) {
-            end->at = chaos_no_later_in_turn(step->at + end->ambush.lasts, chaos->until, end->turn);
-        }
+    g_array_append_val(chaos->sprung, index);
+    for (guint i = step->first_end; i != 0; i = step_at(chaos, i)->next_end) {
+        struct chaos_step *end = step_at(chaos, i);
+        end->at = chaos_no_later_in_turn(step->at + end->ambush.lasts, chaos->until, end->turn);
+        g_array_append_val(chaos->sprung, i);
+    }
+}
+
+static gint compare_indexes(gconstpointer a, gconstpointer b)
+{
+    return (*(const guint *)a > *(const guint *)b) - (*(const guint *)a < *(const guint *)b);
+}
+
+static gint compare_times(gconstpointer a, gconstpointer b, gpointer chaos)
+{
+    instant_ns left = step_at(chaos, *(const guint *)a)->at, right = step_at(chaos, *(const guint *)b)->at;
+    return (left > right) - (left < right);
+}
+
+/* GLib's sort is stable.  So among equal times the new steps come last, and in the order of the plan. */
+static void sort_in_sprung(struct chaos *chaos, guint first_new)
+{
+    GArray *sprung = chaos->sprung;
+    if (sprung->len > first_new) {
+        qsort(&g_array_index(sprung, guint, first_new), sprung->len - first_new, sizeof(guint), compare_indexes);
+        g_array_sort_with_data(sprung, compare_times, chaos);
     }
 }
 
@@ -31,59 +115,28 @@ static uint32_t index_of(const struct chaos *chaos, const uint32_t *servers, uin
     return index < count ? index : UINT32_MAX;
 }
 
-/* Counts how many of the first steps, which are sorted, are due by that time. */
-static guint count_timed(const struct chaos *chaos, guint end, instant_ns until)
-{
-    guint low = 0;
-    while (low < end) {
-        guint middle = low + (end - low) / 2;
-        if (g_array_index(chaos->steps, struct chaos_step, middle).at <= until) {
-            low = middle + 1;
-        } else {
-            end = middle;
-        }
-    }
-    return low;
-}
-
-/* Moves a newly timed step behind those that come no later.  The steps before it are sorted. */
-static void move_forward(struct chaos *chaos, guint from)
-{
-    struct chaos_step *steps = &g_array_index(chaos->steps, struct chaos_step, 0), moved = steps[from];
-    guint to = count_timed(chaos, from, moved.at);
-    memmove(&steps[to + 1], &steps[to], (from - to) * sizeof moved);
-    steps[to] = moved;
-    for (guint i = 0; i < chaos->steps->len; i++) {
-        int32_t begins = steps[i].begins;
-        if (begins >= (int32_t)to && begins <= (int32_t)from) {
-            steps[i].begins = begins == (int32_t)from ? (int32_t)to : begins + 1;
-        }
-    }
-}
-
-static void sort_in_sprung(struct chaos *chaos, guint first)
-{
-    for (guint i = first; i < chaos->steps->len; i++) {
-        if (g_array_index(chaos->steps, struct chaos_step, i).at != INSTANT_NEVER) {
-            move_forward(chaos, i);
-        }
-    }
-}
-
 static void find_alert(struct chaos *chaos, instant_ns now)
 {
-    g_array_set_size(chaos->alert, 0);
     chaos->alert_until = INSTANT_NEVER;
+    while (chaos->ambushes->len > 0) {
+        guint index = g_array_index(chaos->ambushes, guint, chaos->ambushes->len - 1);
+        if (now < step_at(chaos, index)->ambush.from) {
+            chaos->alert_until = step_at(chaos, index)->ambush.from;
+            break;
+        }
+        g_array_append_val(chaos->alert, index);
+        g_array_set_size(chaos->ambushes, chaos->ambushes->len - 1);
+    }
     chaos->heard = (struct observation_set){{0}};
-    for (guint i = chaos->steps->len, timed = count_timed(chaos, i, INSTANT_NEVER - 1); i-- > timed;) {
-        const struct chaos_step *step = &g_array_index(chaos->steps, struct chaos_step, i);
-        if (step->is_ambush && now < step->ambush.from) {
-            chaos->alert_until = MIN(chaos->alert_until, step->ambush.from);
-        } else if (step->is_ambush && now <= step->ambush.until) {
-            g_array_append_val(chaos->alert, i);
+    for (guint k = chaos->alert->len; k-- > 0;) {
+        const struct chaos_step *step = step_at(chaos, g_array_index(chaos->alert, guint, k));
+        if (step->is_ambush && now <= step->ambush.until) {
             observation_set_add(&chaos->heard, (int32_t)chaos_moment_type(step->ambush.moment));
+        } else {
+            g_array_remove_index_fast(chaos->alert, k);
         }
     }
+    g_array_sort(chaos->alert, compare_indexes);
 }
 
 bool chaos_notice(struct chaos *chaos, const struct world *world, const uint32_t *servers, uint32_t node,
@@ -97,7 +150,8 @@ bool chaos_notice(struct chaos *chaos, const struct world *world, const uint32_t
     }
     bool sprang = false;
     uint32_t here = index_of(chaos, servers, node);
-    for (guint k = 0; k < chaos->alert->len && here != UINT32_MAX; k++) {
+    guint first_new = chaos->sprung->len;
+    for (guint k = chaos->alert->len; here != UINT32_MAX && k-- > 0;) {
         guint i = g_array_index(chaos->alert, guint, k);
         struct chaos_step *step = &g_array_index(chaos->steps, struct chaos_step, i);
         if (world->now > step->ambush.until || !chaos_is_moment(step->ambush.moment, observation)) {
@@ -119,7 +173,7 @@ bool chaos_notice(struct chaos *chaos, const struct world *world, const uint32_t
         }
     }
     if (sprang) {
-        sort_in_sprung(chaos, g_array_index(chaos->alert, guint, chaos->alert->len - 1));
+        sort_in_sprung(chaos, first_new);
         chaos->alert_until = 0;
     }
     return sprang;

@@ -39,10 +39,8 @@ static const struct action *next_action(const struct simulation *simulation)
 
 static instant_ns next_chaos_time(const struct simulation *simulation)
 {
-    if (simulation->chaos == NULL || simulation->chaos_next >= simulation->chaos->steps->len) {
-        return INSTANT_NEVER;
-    }
-    return g_array_index(simulation->chaos->steps, struct chaos_step, simulation->chaos_next).at;
+    return simulation->chaos == NULL || simulation->has_chaos_ended ? INSTANT_NEVER
+                                                                    : chaos_next_time(simulation->chaos);
 }
 
 static instant_ns earliest(instant_ns a, instant_ns b)
@@ -350,7 +348,7 @@ void simulation_reseed(struct simulation *simulation, uint64_t seed)
         struct chaos *chaos =
             chaos_new(seed, &simulation->ensemble->knobs, (instant_ns)simulation->scenario->chaos_from_ns,
                       (instant_ns)simulation->scenario->chaos_until_ns);
-        chaos_replace_rest(simulation->chaos, &simulation->chaos_next, chaos, world->now);
+        chaos_replace_rest(simulation->chaos, chaos, world->now);
         chaos_free(chaos);
     }
 }

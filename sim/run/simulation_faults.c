@@ -164,7 +164,7 @@ void simulation_perform_action(struct simulation *simulation, const struct actio
 
 void simulation_perform_chaos(struct simulation *simulation)
 {
-    guint index = simulation->chaos_next++;
+    guint index = chaos_take(simulation->chaos);
     struct fault fault = chaos_perform(simulation->chaos, simulation->world, simulation->ensemble->struck, index);
     if (fault.kind != FAULT_NONE) {
         simulation_remember(simulation, &fault, false);
@@ -175,7 +175,7 @@ void simulation_perform_chaos(struct simulation *simulation)
 static void stop_faults(struct simulation *simulation)
 {
     g_array_set_size(simulation->actions, 0);
-    simulation->chaos_next = UINT32_MAX;
+    simulation->has_chaos_ended = true;
     world_set_watcher(simulation->world, NULL, NULL);
     world_set_message_watcher(simulation->world, NULL, NULL);
 }

@@ -26,7 +26,7 @@ struct simulation {
     struct record *record;
     struct inheritance *inheritance; /* NULL: the disks are empty at the start */
     struct chaos *chaos;
-    guint chaos_next;
+    bool has_chaos_ended;
     GArray *actions;                /* struct action, the next one last */
     uint64_t order;                 /* last one given out */
     struct random *randoms;         /* by fault */

@@ -277,9 +277,18 @@ static void check_ambushes_wait_for_their_moment(void)
         with_ambushes += waiting > 0 ? 1 : 0;
         sprung += notice_until(chaos, world, UNTIL) > 0 ? 1 : 0;
         uint32_t bad = 0;
+        for (instant_ns before = 0; chaos_next_time(chaos) != INSTANT_NEVER;) {
+            instant_ns at = step_at(chaos, chaos_take(chaos))->at;
+            bad += at < before ? 1 : 0;
+            before = at;
+        }
         for (guint i = 0; i < chaos->steps->len; i++) {
             const struct chaos_step *step = step_at(chaos, i);
-            bad += i > 0 && step->at < step_at(chaos, i - 1)->at ? 1 : 0;
+            bad += (step->at == INSTANT_NEVER) != (step->performed == 0) ? 1 : 0;
+            bad += step->begins >= 0 && step->performed > 0 &&
+                           step_at(chaos, (guint)step->begins)->performed >= step->performed
+                       ? 1
+                       : 0;
             bad += step->begins >= (int32_t)i ? 1 : 0;
             bad += step->begins >= 0 && step->at < step_at(chaos, (guint)step->begins)->at ? 1 : 0;
         }
