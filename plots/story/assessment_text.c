@@ -3,31 +3,14 @@
 #include <string.h>
 
 #include "checker/campaign/assess/assumptions.h"
-#include "plots/page/page_frame.h"
 #include "plots/story/release_text.h"
 #include "sim/host/terminal.h"
+#include "sim/host/version.h"
 #include "sim/run/simulation_version.h"
 #include "sim/text/json.h"
 #include "sim/words/printable.h"
 
 #define TEXT_WIDTH 120
-
-enum column {
-    COLUMN_FAILURE,
-    COLUMN_SERVICE,
-    COLUMN_MEDIAN,
-    COLUMN_WORST,
-    COLUMN_SESSIONS,
-    COLUMN_LOSSES,
-    COLUMN_NAME,
-    COLUMN_COUNT,
-};
-
-/* Each heading has two lines. */
-static const char *const headings[2][COLUMN_COUNT] = {
-    {"", "", "writes stop", "", "sessions expired", "seeds that", ""},
-    {"failure", "ensemble", "median", "worst", "median, worst", "lose data", "scenario"},
-};
 
 static const char *const service_names[SERVICE_COUNT] = {"goes on", "stops", "does not recover", "unknown"};
 
@@ -47,33 +30,31 @@ static char *failure_cell(const struct assessment *assessment, const struct row_
                                        : g_strdup_printf("%s (leader in %u)", label, hits);
 }
 
-static char **cells_of(const struct assessment *assessment, const struct row_result *result)
+void assessment_add_cells(struct text_table *table, const struct assessment *assessment,
+                          const struct row_result *result)
 {
-    char **cells = g_new0(char *, COLUMN_COUNT + 1);
     uint32_t seeds = assessment->seeds, so_many = result->services[result->service];
     uint32_t judged = seeds - result->services[SERVICE_UNKNOWN], endless = result->services[SERVICE_NEVER_RETURNS];
     bool has_figures = judged > 0;
-    cells[COLUMN_FAILURE] = failure_cell(assessment, result);
-    cells[COLUMN_SERVICE] = so_many == seeds
-                                ? g_strdup(service_names[result->service])
-                                : g_strdup_printf("%s in %u of %u", service_names[result->service], so_many, seeds);
-    cells[COLUMN_MEDIAN] = has_figures ? outage_cell(result->outage_ns.median, 2 * endless >= judged) : g_strdup("?");
-    cells[COLUMN_WORST] = has_figures ? outage_cell(result->outage_ns.worst, endless > 0) : g_strdup("?");
-    cells[COLUMN_SESSIONS] = has_figures
-                                 ? g_strdup_printf("%" G_GINT64_FORMAT ", %" G_GINT64_FORMAT,
-                                                   result->sessions_expired.median, result->sessions_expired.worst)
-                                 : g_strdup("?");
-    cells[COLUMN_LOSSES] = result->data_unknown == seeds
+    text_table_take(table, failure_cell(assessment, result));
+    text_table_take(table, so_many == seeds
+                               ? g_strdup(service_names[result->service])
+                               : g_strdup_printf("%s in %u of %u", service_names[result->service], so_many, seeds));
+    text_table_take(table, has_figures ? outage_cell(result->outage_ns.median, 2 * endless >= judged) : g_strdup("?"));
+    text_table_take(table, has_figures ? outage_cell(result->outage_ns.worst, endless > 0) : g_strdup("?"));
+    text_table_take(table, has_figures
+                               ? g_strdup_printf("%" G_GINT64_FORMAT ", %" G_GINT64_FORMAT,
+                                                 result->sessions_expired.median, result->sessions_expired.worst)
+                               : g_strdup("?"));
+    text_table_take(table, result->data_unknown == seeds
                                ? g_strdup("?")
-                               : g_strdup_printf("%u of %u", result->losses.count, seeds - result->data_unknown);
-    cells[COLUMN_NAME] = g_strdup(result->row->name);
-    return cells;
+                               : g_strdup_printf("%u of %u", result->losses.count, seeds - result->data_unknown));
 }
 
-static const struct run_outcome *first_of(const struct assessment *assessment, const struct row_result *result,
-                                          const struct seed_count *seeds)
+static const struct row_run *first_of(const struct assessment *assessment, const struct row_result *result,
+                                      const struct seed_count *seeds)
 {
-    return &result->outcomes[seeds->first - assessment->first_seed];
+    return &result->runs[seeds->first - assessment->first_seed];
 }
 
 static void add_seeds(GString *note, const char *what, const struct seed_count *seeds)
@@ -82,8 +63,7 @@ static void add_seeds(GString *note, const char *what, const struct seed_count *
                            seeds->count == 1 ? "" : "s", seeds->first);
 }
 
-/* Returns what the cells cannot say, in a new string; NULL if there is nothing. */
-static char *note_of(const struct assessment *assessment, const struct row_result *result)
+char *assessment_note(const struct assessment *assessment, const struct row_result *result)
 {
     GString *note = g_string_new(NULL);
     if (result->losses.count > 0) {
@@ -113,7 +93,7 @@ static void add_rows(GString *text, const char *what, uint32_t count)
     }
 }
 
-static char *summary_of(const struct assessment *assessment)
+char *assessment_summary(const struct assessment *assessment)
 {
     guint first = assessment->subject->is_complete ? 0 : 1; /* the standard rows begin with one without a failure */
     uint32_t failures = assessment->rows->len - first, survived = 0, endless = 0, losing = 0, broken = 0, unknown = 0;
@@ -136,39 +116,33 @@ static char *summary_of(const struct assessment *assessment)
     g_string_append(text, losing + unknown == 0 ? " No run lost acknowledged data." : "");
     add_rows(text, "Another guarantee is violated", broken);
     add_rows(text, "Some runs could not be judged", unknown);
+    g_autofree char *gaps = outcome_gaps_text(&assessment->outcome);
+    if (*gaps != '\0') {
+        g_string_append_printf(text, " NOT CHECKED: %s.", gaps);
+    }
     return g_string_free(text, FALSE);
 }
 
 /* ---- text ---- */
 
-static void add_line(GString *out, const char *const *cells, const int *widths)
-{
-    for (size_t i = 0; i < COLUMN_COUNT; i++) {
-        int padding = MAX(widths[i] - (int)g_utf8_strlen(cells[i], -1), 0);
-        bool is_figure = i >= COLUMN_MEDIAN && i <= COLUMN_LOSSES;
-        g_string_append_printf(out, "%*s%s%*s  ", is_figure ? padding : 0, "", cells[i], is_figure ? 0 : padding, "");
-    }
-    g_string_truncate(out, strlen(g_strchomp(out->str)));
-    g_string_append_c(out, '\n');
-}
-
 static void add_table(GString *out, const struct assessment *assessment)
 {
-    g_autoptr(GPtrArray) lines = g_ptr_array_new_with_free_func((GDestroyNotify)g_strfreev);
-    int widths[COLUMN_COUNT] = {0};
+    static const struct text_column columns[] = {
+        {.heading = "\nfailure"},
+        {.heading = "\nensemble"},
+        {"writes stop\nmedian", .is_right = true},
+        {"\nworst", .is_right = true},
+        {"sessions expired\nmedian, worst", .is_right = true},
+        {"seeds that\nlose data", .is_right = true},
+        {.heading = "\nscenario"},
+    };
+    struct text_table *table = text_table_new(columns, ARRAY_LENGTH(columns));
     for (guint i = 0; i < assessment->rows->len; i++) {
-        char **cells = cells_of(assessment, &assessment->results[i]);
-        g_ptr_array_add(lines, cells);
-        for (size_t k = 0; k < COLUMN_COUNT; k++) {
-            size_t heading = MAX(strlen(headings[0][k]), strlen(headings[1][k]));
-            widths[k] = MAX(widths[k], MAX((int)heading, (int)g_utf8_strlen(cells[k], -1)));
-        }
+        assessment_add_cells(table, assessment, &assessment->results[i]);
+        text_table_add(table, "%s", assessment->results[i].row->name);
     }
-    add_line(out, headings[0], widths);
-    add_line(out, headings[1], widths);
-    for (guint i = 0; i < lines->len; i++) {
-        add_line(out, lines->pdata[i], widths);
-    }
+    text_table_plain(table, 0, 2, out);
+    text_table_free(table);
 }
 
 static void add_folded(GString *out, const char *topic, int width, const char *text)
@@ -179,16 +153,16 @@ static void add_folded(GString *out, const char *topic, int width, const char *t
     g_string_append(out, folded);
 }
 
-char *table_text(const struct assessment *assessment)
+char *assessment_text(const struct assessment *assessment)
 {
     GString *out = g_string_new(NULL);
-    g_autofree char *summary = summary_of(assessment);
+    g_autofree char *summary = assessment_summary(assessment);
     g_autoptr(GArray) assumptions = assumptions_new(assessment);
     add_table(out, assessment);
     g_autofree char *folded = terminal_fold(summary, TEXT_WIDTH);
     g_string_append_printf(out, "\n%s\n", folded);
     for (guint i = 0; i < assessment->rows->len; i++) {
-        g_autofree char *note = note_of(assessment, &assessment->results[i]);
+        g_autofree char *note = assessment_note(assessment, &assessment->results[i]);
         if (note != NULL) {
             add_folded(out, assessment->results[i].row->name, 0, note);
         }
@@ -223,7 +197,7 @@ static void add_spread(GString *out, const char *key, const struct spread *sprea
 static void add_row_json(GString *out, const struct assessment *assessment, const struct row_result *result)
 {
     bool has_figures = result->services[SERVICE_UNKNOWN] < assessment->seeds;
-    g_autofree char *note = note_of(assessment, result);
+    g_autofree char *note = assessment_note(assessment, result);
     json_object(out, NULL);
     json_string(out, "name", result->row->name);
     json_string(out, "failure", result->row->label);
@@ -246,10 +220,10 @@ static void add_row_json(GString *out, const struct assessment *assessment, cons
     json_object_end(out);
 }
 
-char *table_json(const struct assessment *assessment)
+char *assessment_json(const struct assessment *assessment)
 {
     GString *out = g_string_new(NULL);
-    g_autofree char *summary = summary_of(assessment);
+    g_autofree char *summary = assessment_summary(assessment);
     g_autoptr(GArray) assumptions = assumptions_new(assessment);
     json_object(out, NULL);
     json_string(out, "file", assessment->path);
@@ -258,6 +232,7 @@ char *table_json(const struct assessment *assessment)
     json_uint(out, "first_seed", assessment->first_seed);
     json_uint(out, "seeds", assessment->seeds);
     json_string(out, "summary", summary);
+    outcome_json(out, &assessment->outcome);
     json_array(out, "rows");
     for (guint i = 0; i < assessment->rows->len; i++) {
         add_row_json(out, assessment, &assessment->results[i]);
@@ -271,69 +246,4 @@ char *table_json(const struct assessment *assessment)
     json_object_end(out);
     json_line_end(out);
     return g_string_free(out, FALSE);
-}
-
-/* ---- the page ---- */
-
-static void add_page_row(GString *out, const struct assessment *assessment, const struct row_result *result)
-{
-    g_auto(GStrv) cells = cells_of(assessment, result);
-    g_string_append_printf(out, "<tr class=\"%s\">\n",
-                           !row_result_is_sound(result)       ? "broken"
-                           : result->service == SERVICE_STOPS ? "stops"
-                                                              : "goes-on");
-    g_string_append_printf(out, "<th scope=\"row\"><a href=\"#%s\">", result->row->name);
-    page_add_short(out, cells[COLUMN_FAILURE]);
-    g_string_append(out, "</a></th>\n");
-    for (size_t i = COLUMN_SERVICE; i < COLUMN_NAME; i++) {
-        page_add_element(out, "td", "", cells[i]);
-    }
-    g_string_append(out, "</tr>\n");
-}
-
-static void add_page_table(GString *out, const struct assessment *assessment)
-{
-    g_string_append(out, "<div class=\"rows\" tabindex=\"0\">\n<table>\n<tr><th>failure</th><th>ensemble</th>"
-                         "<th>writes stop, median</th><th>writes stop, worst</th>"
-                         "<th>sessions expired, median and worst</th><th>seeds that lose data</th></tr>\n");
-    for (guint i = 0; i < assessment->rows->len; i++) {
-        add_page_row(out, assessment, &assessment->results[i]);
-    }
-    g_string_append(out, "</table>\n</div>\n");
-    for (guint i = 0; i < assessment->rows->len; i++) {
-        g_autofree char *note = note_of(assessment, &assessment->results[i]);
-        g_autofree char *line =
-            note == NULL ? NULL : g_strdup_printf("%s: %s", assessment->results[i].row->label, note);
-        page_add_element(out, "p", " class=\"warning\"", line);
-    }
-}
-
-char *table_page(const struct assessment *assessment)
-{
-    g_autoptr(GString) out = g_string_new(NULL);
-    g_autofree char *summary = summary_of(assessment);
-    g_autofree char *title = g_strdup_printf("What %s survives", assessment->path);
-    g_autoptr(GArray) assumptions = assumptions_new(assessment);
-    page_frame_begin(out, title);
-    page_frame_add_first_screen(
-        out, &(struct page_first_screen){.subject = title, .sentence = summary, .command = assessment->command});
-    g_string_append(out, "<div class=\"assessment\">\n");
-    add_page_table(out, assessment);
-    g_string_append(out, "<h2>Assumed</h2>\n<dl>\n");
-    for (guint i = 0; i < assumptions->len; i++) {
-        page_add_element(out, "dt", "", g_array_index(assumptions, struct assumption, i).topic);
-        page_add_element(out, "dd", "", g_array_index(assumptions, struct assumption, i).text);
-    }
-    g_string_append(out, "</dl>\n<h2>Scenarios</h2>\n");
-    for (guint i = 0; i < assessment->rows->len; i++) {
-        const struct row *row = assessment->results[i].row;
-        g_string_append(out, "<details>\n");
-        page_add_element(out, "summary", "", row->label);
-        g_string_append_printf(out, "<pre id=\"%s\">", row->name);
-        page_add_escaped(out, row->text);
-        g_string_append(out, "</pre>\n</details>\n");
-    }
-    g_string_append(out, "</div>\n");
-    page_frame_end(out, NULL);
-    return printable_text(out->str, out->len);
 }

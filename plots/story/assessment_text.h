@@ -1,12 +1,20 @@
-/* table.h -- An assessment as text, as JSON and as a page. */
+/* assessment_text.h -- An assessment as text and as JSON, and the words that its page shares with them. */
 #ifndef PLOTS_STORY_ASSESSMENT_TEXT_H
 #define PLOTS_STORY_ASSESSMENT_TEXT_H
 
 #include "checker/campaign/assess/assessment.h"
+#include "sim/text/table.h"
 
 /* Each returns a new string. */
-char *table_text(const struct assessment *assessment);
-char *table_json(const struct assessment *assessment);
-char *table_page(const struct assessment *assessment);
+char *assessment_text(const struct assessment *assessment);
+char *assessment_json(const struct assessment *assessment);
+char *assessment_summary(const struct assessment *assessment);
+
+/* Returns what the cells cannot say, in a new string; NULL if there is nothing. */
+char *assessment_note(const struct assessment *assessment, const struct row_result *result);
+
+/* Adds six cells: the failure, the service, the median and the worst outage, the sessions and the losses. */
+void assessment_add_cells(struct text_table *table, const struct assessment *assessment,
+                          const struct row_result *result);
 
 #endif

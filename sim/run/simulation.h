@@ -36,6 +36,7 @@ struct applied_fault {
 struct simulation_trail {
     struct settings settings; /* in effect */
     GArray *workloads;        /* struct workload_setting: in effect */
+    GArray *had_effect;       /* bool, by fault of the scenario: it changed something at least once */
     GPtrArray *names;         /* char *: of the nodes, by index */
     GArray
         *faults; /* struct applied_fault, in order; clocks that start wrong come first; not those of the quiet phase */

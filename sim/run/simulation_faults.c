@@ -144,6 +144,10 @@ static void perform_fault(struct simulation *simulation, uint32_t index)
                                ? replace_disks(simulation, &fault, source, is_at_once)
                                : apply(simulation, &fault, source->text, is_at_once);
         fate->had_effect |= effects > 0;
+        const struct simulation_trail *trail = simulation->options->trail;
+        if (trail != NULL && index < trail->had_effect->len) {
+            g_array_index(trail->had_effect, bool, index) = fate->had_effect;
+        }
         schedule_end(simulation, index, &fault);
     }
     if (source->trigger == TRIGGER_EVERY) {

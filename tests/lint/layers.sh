@@ -65,6 +65,7 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
         may["checker/runs"] = may["checker/timeline"] = may["checker/timeline/logs"] = "below"
         may["checker/expect"] = may["checker/debug"] = "below checker/runs"
         may["checker/campaign"] = "below checker/expect checker/runs checker/timeline"
+        may["checker/campaign/assess"] = "below checker/campaign checker/expect checker/runs checker/timeline"
         may["checker/shrink/reruns"] = "below checker/expect checker/runs"
         may["checker/campaign/drawn"] = "below checker/campaign checker/runs"
         may["checker/campaign/sweep"] = "below checker/campaign checker/expect checker/runs"
@@ -76,8 +77,8 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
         may["checker/labs/sandbox"] = "below checker/runs"
         may["checker/labs/grading"] = "below checker/runs checker/labs checker/labs/sandbox"
 
-        may["plots/bars"] = may["plots/diagram"] = may["plots/gnuplot"] = "below"
-        may["plots/slide"] = may["plots/story"] = "below plots/diagram"
+        may["plots/bars"] = may["plots/diagram"] = "below"
+        may["plots/gnuplot"] = may["plots/slide"] = may["plots/story"] = "below plots/diagram"
         may["plots/page"] = "below plots/bars plots/diagram plots/slide plots/story"
         may["plots/labs"] = may["plots/gallery"] = "below plots/diagram plots/page"
 

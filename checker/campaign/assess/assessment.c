@@ -1,25 +1,29 @@
 #include "checker/campaign/assess/assessment.h"
 
 #include <string.h>
-#include <sys/mman.h>
 
+#include "checker/campaign/campaign.h"
 #include "checker/guarantee.h"
 #include "checker/passes/check_all.h"
 #include "checker/shrink/signature.h"
 #include "protocol/base/ensure.h"
-#include "sim/cmd/shrink/workers.h"
 #include "sim/host/terminal.h"
+#include "sim/host/version.h"
 
-#define SEEDS_PER_WORKER 10U
+struct assessor {
+    struct assessment *assessment;
+    struct campaign campaign;
+    struct record *record; /* each worker reuses its copy */
+};
+
+struct run_answer {
+    bool is_refused; /* then `seen.doubt` says why */
+    struct row_run seen;
+};
 
 static const struct row *row_at(const struct assessment *assessment, size_t index)
 {
     return &g_array_index(assessment->rows, struct row, index);
-}
-
-static size_t outcomes_octets(const struct assessment *assessment)
-{
-    return (size_t)assessment->rows->len * assessment->seeds * sizeof *assessment->outcomes;
 }
 
 static struct scenario *parse_row(const struct row *row, uint64_t seed, GError **error)
@@ -29,51 +33,88 @@ static struct scenario *parse_row(const struct row *row, uint64_t seed, GError *
 
 /* ---- the runs ---- */
 
-/* In a worker.  If a run cannot be made, its outcome keeps the reason and the answer is no. */
-static G_GNUC_NORETURN void work(const struct assessment *assessment, size_t row, uint32_t from)
+static void work(void *self, const struct campaign_task *task, GString *out)
 {
-    struct record *record = record_new();
-    for (uint32_t i = from; i < MIN(from + SEEDS_PER_WORKER, assessment->seeds); i++) {
-        struct run_outcome *outcome = &assessment->outcomes[row * assessment->seeds + i];
-        GError *error = NULL;
-        struct scenario *scenario = parse_row(row_at(assessment, row), assessment->first_seed + i, &error);
-        if (scenario == NULL || !outcome_of_run(scenario, assessment->first_seed + i, record, outcome, &error)) {
-            if (status_of_error(error) == STATUS_MACHINE) {
-                host_machine_failed(error->message);
-            }
-            g_strlcpy(assessment->outcomes[row * assessment->seeds + from].doubt, error->message, OUTCOME_TEXT_MAX);
-            worker_exit(false);
-        }
-        scenario_free(scenario);
+    const struct assessor *assessor = self;
+    struct run_answer answer = {0};
+    g_autoptr(GError) error = NULL;
+    struct scenario *scenario = parse_row(row_at(assessor->assessment, task->subject), task->seed, &error);
+    answer.is_refused = scenario == NULL || !row_run_make(scenario, task->seed, assessor->record, &answer.seen, &error);
+    if (answer.is_refused && status_of_error(error) == STATUS_MACHINE) {
+        host_machine_failed(error->message);
+    } else if (answer.is_refused) {
+        g_strlcpy(answer.seen.doubt, error->message, sizeof answer.seen.doubt);
     }
-    worker_exit(true);
+    g_clear_pointer(&scenario, scenario_free);
+    g_string_append_len(out, (const char *)&answer, sizeof answer);
 }
 
-static bool run_all(const struct assessment *assessment, unsigned jobs, GError **error)
+static enum campaign_verdict take(void *self, const struct campaign_task *task, const struct pool_result *result)
 {
-    size_t parts = (assessment->seeds + SEEDS_PER_WORKER - 1) / SEEDS_PER_WORKER;
-    struct workers workers = {.count = assessment->rows->len * parts, .jobs = jobs};
-    enum worker_answer answer = WORKER_YES;
-    for (size_t task = 0; task < workers.count && answer == WORKER_YES; task++) {
-        if (workers_fork(&workers)) {
-            work(assessment, workers.started / parts, (uint32_t)(workers.started % parts * SEEDS_PER_WORKER));
-        }
-        size_t row = task / parts;
-        terminal_progress("row %zu of %u", row + 1, assessment->rows->len);
-        answer = workers_wait(&workers);
-        if (answer == WORKER_NO) {
-            g_set_error(error, USAGE_ERROR, 0, "%s cannot be run: %s", assessment->path,
-                        assessment->outcomes[row * assessment->seeds + task % parts * SEEDS_PER_WORKER].doubt);
-        } else if (answer != WORKER_YES) {
-            g_set_error(error, SIMULATION_ERROR, SIMULATION_ERROR_MACHINE,
-                        "a process %s in a run of the row %s; --scenario %s prints its scenario",
-                        answer == WORKER_KILLED ? "was killed" : "died", row_at(assessment, row)->name,
-                        row_at(assessment, row)->name);
-        }
+    struct assessor *assessor = self;
+    struct check_outcome *outcome = &assessor->assessment->outcome;
+    const char *name = row_at(assessor->assessment, task->subject)->name;
+    if (result->answer == NULL) {
+        campaign_end(&assessor->campaign, CAMPAIGN_MACHINE_FAILED,
+                     "the row %s lost its process with seed %" G_GUINT64_FORMAT ": %s", name, task->seed,
+                     result->child->reason);
+        return CAMPAIGN_NO_RESULT;
     }
-    workers_end(&workers);
-    terminal_progress_end();
-    return answer == WORKER_YES;
+    struct run_answer answer;
+    ensure(result->answer->len == sizeof answer);
+    memcpy(&answer, result->answer->str, sizeof answer);
+    const struct row_run *seen = &answer.seen;
+    if (answer.is_refused) {
+        campaign_end(&assessor->campaign, CAMPAIGN_REFUSED, "%s", seen->doubt);
+        return CAMPAIGN_NO_RESULT;
+    }
+    assessor->assessment->runs[task->number] = *seen;
+    bool has_failed = seen->service == SERVICE_NEVER_RETURNS || seen->violated[0] != '\0';
+    if (seen->doubt[0] != '\0') {
+        outcome_gap(outcome, GAP_UNKNOWN, STATUS_BROKEN, "%s", seen->doubt);
+    } else if (seen->undecided[0] != '\0' && !has_failed) {
+        outcome_gap(outcome, GAP_UNKNOWN, STATUS_AS_EXPECTED, "%s is unknown in the row %s", seen->undecided, name);
+    }
+    return has_failed ? CAMPAIGN_FAILED : CAMPAIGN_PASSED;
+}
+
+static void show_progress(void *self)
+{
+    const struct assessor *assessor = self;
+    guint rows = assessor->assessment->rows->len;
+    terminal_progress("row %u of %u", MIN((guint)(assessor->campaign.done / assessor->assessment->seeds) + 1, rows),
+                      rows);
+}
+
+static bool run_all(struct assessment *assessment, unsigned jobs, GError **error)
+{
+    struct assessor assessor = {assessment, .record = record_new()};
+    struct campaign *campaign = &assessor.campaign;
+    *campaign = (struct campaign){
+        .seeds = {assessment->first_seed, assessment->first_seed + assessment->seeds - 1,
+                  .subjects = assessment->rows->len},
+        .jobs = jobs,
+        .self = &assessor,
+        .work = work,
+        .take = take,
+        .progress = show_progress,
+    };
+    uint64_t count = campaign_count(&campaign->seeds);
+    assessment->runs = g_new(struct row_run, count);
+    for (uint64_t i = 0; i < count; i++) {
+        assessment->runs[i] = (struct row_run){SERVICE_UNKNOWN, .is_data_unknown = true, .doubt = "it was not run"};
+    }
+    campaign_run(campaign);
+    record_free(assessor.record);
+    if (campaign->end == CAMPAIGN_REFUSED) {
+        g_set_error(error, USAGE_ERROR, 0, "%s cannot be run: %s", assessment->path, campaign->reason);
+        return false;
+    }
+    campaign_outcome(campaign, &assessment->outcome);
+    if (campaign->failed > 0) {
+        outcome_fail(&assessment->outcome, "a guarantee is violated, or the ensemble does not recover");
+    }
+    return true;
 }
 
 /* ---- the sums ---- */
@@ -113,18 +154,18 @@ static void sum_up(struct assessment *assessment, struct row_result *result)
     g_autoptr(GArray) outages = g_array_new(FALSE, FALSE, sizeof(struct sample));
     g_autoptr(GArray) expiries = g_array_new(FALSE, FALSE, sizeof(struct sample));
     for (uint32_t i = 0; i < assessment->seeds; i++) {
-        const struct run_outcome *outcome = &result->outcomes[i];
+        const struct row_run *seen = &result->runs[i];
         uint64_t seed = assessment->first_seed + i;
-        result->service = MAX(result->service, outcome->service);
-        result->services[outcome->service]++;
-        result->data_unknown += outcome->is_data_unknown;
-        count_seed(&result->leader_hits, outcome->hits_leader, seed);
-        count_seed(&result->losses, outcome->loses_data, seed);
-        count_seed(&result->violations, outcome->violated[0] != '\0', seed);
-        count_seed(&result->doubts, outcome->doubt[0] != '\0', seed);
-        assessment->session_timeout_ms = MAX(assessment->session_timeout_ms, outcome->session_timeout_ms);
-        if (outcome->service != SERVICE_UNKNOWN) {
-            const struct sample outage = {outcome->outage_ns, seed}, expired = {outcome->sessions_expired, seed};
+        result->service = MAX(result->service, seen->service);
+        result->services[seen->service]++;
+        result->data_unknown += seen->is_data_unknown;
+        count_seed(&result->leader_hits, seen->hits_leader, seed);
+        count_seed(&result->losses, seen->loses_data, seed);
+        count_seed(&result->violations, seen->violated[0] != '\0', seed);
+        count_seed(&result->doubts, seen->doubt[0] != '\0', seed);
+        assessment->session_timeout_ms = MAX(assessment->session_timeout_ms, seen->session_timeout_ms);
+        if (seen->service != SERVICE_UNKNOWN) {
+            const struct sample outage = {seen->outage_ns, seed}, expired = {seen->sessions_expired, seed};
             g_array_append_val(outages, outage);
             g_array_append_val(expiries, expired);
         }
@@ -154,11 +195,7 @@ static struct cause *find_cause(const struct row *row, uint64_t seed)
 
 bool assessment_run(struct assessment *assessment, unsigned jobs, GError **error)
 {
-    void *shared = mmap(NULL, outcomes_octets(assessment), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    if (shared == MAP_FAILED) {
-        host_machine_failed(ENSURE_MEMORY);
-    }
-    assessment->outcomes = shared;
+    ensure(assessment->seeds > 0 && assessment->rows->len > 0);
     assessment->results = g_new0(struct row_result, assessment->rows->len);
     if (!run_all(assessment, jobs, error)) {
         return false;
@@ -166,7 +203,7 @@ bool assessment_run(struct assessment *assessment, unsigned jobs, GError **error
     for (size_t i = 0; i < assessment->rows->len; i++) {
         struct row_result *result = &assessment->results[i];
         result->row = row_at(assessment, i);
-        result->outcomes = &assessment->outcomes[i * assessment->seeds];
+        result->runs = &assessment->runs[i * assessment->seeds];
         sum_up(assessment, result);
         if (result->violations.count > 0 &&
             version_is_release(settings_version(&assessment->subject->scenario->settings))) {
@@ -183,7 +220,8 @@ void assessment_clear(struct assessment *assessment)
         g_clear_pointer(&assessment->results[i].cause, cause_free);
     }
     g_free(assessment->results);
-    munmap(assessment->outcomes, outcomes_octets(assessment));
+    g_free(assessment->runs);
+    outcome_clear(&assessment->outcome);
 }
 
 bool row_result_is_sound(const struct row_result *result)

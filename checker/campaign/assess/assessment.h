@@ -5,6 +5,7 @@
 #include "checker/campaign/assess/row_run.h"
 #include "checker/campaign/assess/rows.h"
 #include "checker/expect/cause.h"
+#include "checker/outcome.h"
 
 /* Of the seeds whose service is known.  The median of an even number is the higher one. */
 struct spread {
@@ -20,9 +21,9 @@ struct seed_count {
 
 struct row_result {
     const struct row *row;
-    const struct run_outcome *outcomes; /* by seed */
-    enum service service;               /* the worst */
-    uint32_t services[SERVICE_COUNT];   /* how many seeds had each */
+    const struct row_run *runs;       /* by seed */
+    enum service service;             /* the worst */
+    uint32_t services[SERVICE_COUNT]; /* how many seeds had each */
     struct spread outage_ns, sessions_expired;
     struct seed_count leader_hits, losses, violations, doubts;
     uint32_t data_unknown;
@@ -37,12 +38,14 @@ struct assessment {
     uint64_t first_seed;
     uint32_t seeds;
     /* assessment_run() fills the rest. */
-    struct run_outcome *outcomes;
+    struct check_outcome outcome; /* counts runs */
+    struct row_run *runs;
     struct row_result *results; /* by row */
     int32_t session_timeout_ms; /* as granted; 0: no session began */
 };
 
-/* The results do not depend on `jobs`.  False with an error if a row cannot run.  The caller clears it in any case. */
+/* The results do not depend on `jobs`.  False with an error if a row cannot run.  A run whose process is lost counts
+ * as unknown, and is a gap in the outcome.  The caller clears the assessment in any case. */
 bool assessment_run(struct assessment *assessment, unsigned jobs, GError **error);
 void assessment_clear(struct assessment *assessment);
 

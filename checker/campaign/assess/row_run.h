@@ -1,10 +1,10 @@
-/* outcome.h -- What one run of a row shows.  docs/guides/assess.md defines each figure. */
+/* row_run.h -- What one run of a row shows.  docs/guides/assess.md defines each figure. */
 #ifndef CHECKER_CAMPAIGN_ASSESS_ROW_RUN_H
 #define CHECKER_CAMPAIGN_ASSESS_ROW_RUN_H
 
-#include "sim/cmd/cli/command.h"
+#include "checker/runs/run_options.h"
 
-#define OUTCOME_TEXT_MAX 400U
+#define ROW_RUN_TEXT_MAX 400U
 
 /* From the best to the worst. */
 enum service {
@@ -16,7 +16,7 @@ enum service {
 #define SERVICE_COUNT 4
 
 /* Plain data, because it comes from another process. */
-struct run_outcome {
+struct row_run {
     enum service service;
     int64_t outage_ns;
     int64_t sessions_expired;
@@ -24,12 +24,13 @@ struct run_outcome {
     bool hits_leader;
     bool loses_data;
     bool is_data_unknown;
-    char doubt[OUTCOME_TEXT_MAX];    /* why the service or the data is unknown */
-    char violated[OUTCOME_TEXT_MAX]; /* the guarantee that is closest to the cause; empty: none */
+    char doubt[ROW_RUN_TEXT_MAX];     /* why the service or the data is unknown */
+    char violated[ROW_RUN_TEXT_MAX];  /* the guarantee that is closest to the cause; empty: none */
+    char undecided[ROW_RUN_TEXT_MAX]; /* the first guarantee whose verdict is unknown; empty: none */
 };
 
 /* Runs the scenario and checks it, in `record`.  False with an error if it cannot run. */
-bool outcome_of_run(const struct scenario *scenario, uint64_t seed, struct record *record, struct run_outcome *outcome,
-                    GError **error);
+bool row_run_make(const struct scenario *scenario, uint64_t seed, struct record *record, struct row_run *seen,
+                  GError **error);
 
 #endif

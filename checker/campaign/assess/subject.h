@@ -5,7 +5,7 @@
 #ifndef CHECKER_CAMPAIGN_ASSESS_SUBJECT_H
 #define CHECKER_CAMPAIGN_ASSESS_SUBJECT_H
 
-#include "sim/cmd/cli/command.h"
+#include "checker/runs/run_options.h"
 
 struct subject_options {
     char **datacenters; /* NAME=SERVER,SERVER... */

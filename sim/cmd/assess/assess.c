@@ -3,14 +3,17 @@
 #include <string.h>
 
 #include "checker/runs/choice.h"
+#include "plots/page/page_assess.h"
 #include "plots/story/assessment_text.h"
+#include "sim/cmd/cli/command.h"
+#include "sim/cmd/cli/limit_options.h"
 #include "sim/cmd/cli/seeds.h"
+#include "sim/host/pool.h"
 #include "sim/words/output_file.h"
 #include "sim/words/shell_word.h"
 
 #define SEEDS "1..20"
 #define SEEDS_MOST 10000U
-#define JOBS_MOST 256U
 
 struct order {
     const char *path;
@@ -56,30 +59,25 @@ static int print_scenario(const GArray *rows, const char *name)
     return STATUS_AS_EXPECTED;
 }
 
-static int tell(const struct order *order, const struct assessment *assessment)
+static int tell(const struct order *order, struct assessment *assessment)
 {
-    g_autofree char *table = (order->subject.run.format == FORMAT_JSON ? table_json : table_text)(assessment);
-    command_print(table);
     GError *error = NULL;
-    g_autofree char *page = order->report == NULL ? NULL : table_page(assessment);
+    g_autofree char *page = order->report == NULL ? NULL : assessment_page(assessment);
     if (page != NULL && !output_write(order->report, OUTPUT_PAGE, page, strlen(page), &error)) {
-        return command_fail(error);
+        command_lose_output(&assessment->outcome, error);
     }
-    for (guint i = 0; i < assessment->rows->len; i++) {
-        if (!row_result_is_sound(&assessment->results[i])) {
-            return STATUS_BROKEN;
-        }
-    }
-    return STATUS_AS_EXPECTED;
+    g_autofree char *table = (order->subject.run.format == FORMAT_JSON ? assessment_json : assessment_text)(assessment);
+    command_print(table);
+    return (int)outcome_status(&assessment->outcome);
 }
 
 static int assess_rows(const struct order *order, const struct subject *subject, const GArray *rows)
 {
     GError *error = NULL;
-    uint64_t first, last, jobs = MIN(g_get_num_processors(), JOBS_MOST);
+    uint64_t first, last;
+    unsigned jobs = MIN(g_get_num_processors(), POOL_JOBS_MAX);
     if (!seeds_parse(order->seeds != NULL ? order->seeds : SEEDS, &first, &last, &error) ||
-        (order->jobs != NULL && !choice_number(order->jobs, "-j", 1, JOBS_MOST, &jobs, &error)) ||
-        !output_check(order->report, OUTPUT_PAGE, &error)) {
+        !jobs_parse(order->jobs, POOL_JOBS_MAX, &jobs, &error) || !output_check(order->report, OUTPUT_PAGE, &error)) {
         return command_fail(error);
     }
     if (last - first >= SEEDS_MOST) {
@@ -92,7 +90,7 @@ static int assess_rows(const struct order *order, const struct subject *subject,
                                     .rows = rows,
                                     .first_seed = first,
                                     .seeds = (uint32_t)(last - first + 1)};
-    int status = assessment_run(&assessment, (unsigned)jobs, &error) ? tell(order, &assessment) : command_fail(error);
+    int status = assessment_run(&assessment, jobs, &error) ? tell(order, &assessment) : command_fail(error);
     assessment_clear(&assessment);
     return status;
 }
@@ -137,25 +135,22 @@ int command_assess(int argc, char **argv)
         {"flaw", 0, 0, G_OPTION_ARG_STRING_ARRAY, &subject->run.flaw_names,
          "Build a known bug into every node; may be repeated", "NAME"},
         {"seeds", 0, 0, G_OPTION_ARG_STRING, &order.seeds, "Seeds that each row runs with (default " SEEDS ")", "A..B"},
-        {"jobs", 'j', 0, G_OPTION_ARG_STRING, &order.jobs,
-         "Number of parallel processes (default: one for each processor)", "N"},
+        jobs_entry(&order.jobs, "Number of parallel processes (default: one for each processor)"),
         {"format", 0, 0, G_OPTION_ARG_STRING, &subject->run.format_text, "text (default) or json", "FORMAT"},
         {"report", 0, 0, G_OPTION_ARG_FILENAME, &order.report, "Also write the table as a page for any browser",
          "FILE.html"},
         {"scenario", 0, 0, G_OPTION_ARG_STRING, &order.row, "Only print the scenario of this row", "NAME"},
         {0},
     };
-    g_autofree char **split = command_split_short_option(&argc, argv);
-    char **words = split;
     int status;
     if (command_parse(
-            &argc, &words, "FILE",
+            &argc, &argv, "FILE",
             "Runs standard failures against an ensemble, and prints what each does to writes, sessions and data.\n"
             "FILE is a zoo.cfg, or a scenario without faults and without 'run for'. A whole scenario is measured "
             "as one row.\nThe exit status is 1 if a run loses data, violates a guarantee, does not recover or "
             "cannot be judged.",
             entries, &status)) {
-        order.path = words[1];
+        order.path = argv[1];
         status = argc == 2 ? assess(&order) : command_usage("assess", "expected one FILE");
     }
     run_options_clear(&subject->run);

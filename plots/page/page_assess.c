@@ -1,0 +1,65 @@
+#include "plots/page/page_assess.h"
+
+#include "checker/campaign/assess/assumptions.h"
+#include "plots/page/page_frame.h"
+#include "plots/story/assessment_text.h"
+#include "sim/words/printable.h"
+
+static void add_page_table(GString *out, const struct assessment *assessment)
+{
+    static const struct text_column columns[] = {
+        {.heading = "failure"},
+        {.heading = "ensemble"},
+        {.heading = "writes stop, median"},
+        {.heading = "writes stop, worst"},
+        {.heading = "sessions expired, median and worst"},
+        {.heading = "seeds that lose data"},
+    };
+    struct text_table *table = text_table_new(columns, ARRAY_LENGTH(columns));
+    for (guint i = 0; i < assessment->rows->len; i++) {
+        const struct row_result *result = &assessment->results[i];
+        const char *service = result->service == SERVICE_STOPS ? "stops" : "goes-on";
+        assessment_add_cells(table, assessment, result);
+        text_table_mark_row(table, row_result_is_sound(result) ? service : "broken", result->row->name);
+    }
+    g_string_append(out, "<div class=\"rows\" tabindex=\"0\">\n");
+    text_table_html(table, out);
+    g_string_append(out, "</div>\n");
+    text_table_free(table);
+    for (guint i = 0; i < assessment->rows->len; i++) {
+        g_autofree char *note = assessment_note(assessment, &assessment->results[i]);
+        g_autofree char *line =
+            note == NULL ? NULL : g_strdup_printf("%s: %s", assessment->results[i].row->label, note);
+        page_add_element(out, "p", " class=\"warning\"", line);
+    }
+}
+
+char *assessment_page(const struct assessment *assessment)
+{
+    g_autoptr(GString) out = g_string_new(NULL);
+    g_autofree char *summary = assessment_summary(assessment);
+    g_autofree char *title = g_strdup_printf("What %s survives", assessment->path);
+    g_autoptr(GArray) assumptions = assumptions_new(assessment);
+    page_frame_begin(out, title);
+    page_frame_add_first_screen(
+        out, &(struct page_first_screen){.subject = title, .sentence = summary, .command = assessment->command});
+    g_string_append(out, "<div class=\"assessment\">\n");
+    add_page_table(out, assessment);
+    g_string_append(out, "<h2>Assumed</h2>\n<dl>\n");
+    for (guint i = 0; i < assumptions->len; i++) {
+        page_add_element(out, "dt", "", g_array_index(assumptions, struct assumption, i).topic);
+        page_add_element(out, "dd", "", g_array_index(assumptions, struct assumption, i).text);
+    }
+    g_string_append(out, "</dl>\n<h2>Scenarios</h2>\n");
+    for (guint i = 0; i < assessment->rows->len; i++) {
+        const struct row *row = assessment->results[i].row;
+        g_string_append(out, "<details>\n");
+        page_add_element(out, "summary", "", row->label);
+        g_string_append_printf(out, "<pre id=\"%s\">", row->name);
+        page_add_escaped(out, row->text);
+        g_string_append(out, "</pre>\n</details>\n");
+    }
+    g_string_append(out, "</div>\n");
+    page_frame_end(out, NULL);
+    return printable_text(out->str, out->len);
+}

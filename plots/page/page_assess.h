@@ -1,0 +1,10 @@
+/* page_assess.h -- An assessment as a page. */
+#ifndef PLOTS_PAGE_PAGE_ASSESS_H
+#define PLOTS_PAGE_PAGE_ASSESS_H
+
+#include "checker/campaign/assess/assessment.h"
+
+/* Returns a new string. */
+char *assessment_page(const struct assessment *assessment);
+
+#endif
