@@ -1,8 +1,8 @@
 # Requests a second of saturated ensembles over their share of reads, a line for each size.  `zksim throughput -o OUT` runs this with three
-# environment variables: ZKSIM_HISTORY (here a table: servers, reads in percent, requests a second), ZKSIM_OUTPUT, ZKSIM_TERMINAL.
+# environment variables: ZKSIM_SERIES (here a table: servers, reads in percent, requests a second), ZKSIM_OUTPUT, ZKSIM_TERMINAL.
 
-table = system("printf %s \"$ZKSIM_HISTORY\"")
-sizes = system("cut -f1 \"$ZKSIM_HISTORY\" | sort -nu | tr '\\n' ' '")
+table = system("printf %s \"$ZKSIM_SERIES\"")
+sizes = system("cut -f1 \"$ZKSIM_SERIES\" | sort -nu | tr '\\n' ' '")
 
 eval("set terminal " . system("printf %s \"$ZKSIM_TERMINAL\""))
 set output system("printf %s \"$ZKSIM_OUTPUT\"")
@@ -19,5 +19,5 @@ set grid back lc rgb "#dddddd"
 set key left top
 
 plot for [i = 1 : words(sizes)] \
-  sprintf("< awk -F'\\t' '$1 == %s' \"$ZKSIM_HISTORY\" | sort -t '\t' -k2n", word(sizes, i)) \
+  sprintf("< awk -F'\\t' '$1 == %s' \"$ZKSIM_SERIES\" | sort -t '\t' -k2n", word(sizes, i)) \
     using 2:($3 / 1000) with linespoints lw 2 pt 7 lc rgb word(colours, (i - 1) % words(colours) + 1) title word(sizes, i) . " servers"

@@ -13,7 +13,6 @@ set encoding utf8
 
 end = answer("SELECT max(simulated_s, 0.001) FROM v_run") + 0
 heading = system("printf %s \"$ZKSIM_HEADING\"")
-quiet = answer("SELECT min(coalesce(quiet_from_ns, 9e18), simulated_ns) / 1e9 FROM run") + 0 # from here on there are no faults
 part = end / 120 # of the time axis: what is counted together
 parts = "WITH RECURSIVE parts(part) AS (SELECT 0 UNION ALL SELECT part + 1 FROM parts WHERE part < 119), "
 part_of(ms) = sprintf("min(cast(%s / 1e3 / %.9f AS INTEGER), 119)", ms, part)
@@ -35,16 +34,7 @@ do for [i = 1 : 10] { # colours that the colour-blind tell apart, too
 }
 
 # Whenever a process is down or paused, or nodes cannot reach each other.
-spans = answer("WITH f AS MATERIALIZED (SELECT seq, time_ms, fault, node, coalesce(detail, '') AS detail FROM v_faults)," \
-  . " spans AS (SELECT time_ms AS a, coalesce((SELECT min(e.time_ms) FROM f e WHERE e.seq > f.seq AND (" \
-  . "   (f.fault IN ('crash', 'kill', 'torn-tail', 'exit') AND e.fault = 'restart' AND e.node = f.node)" \
-  . "   OR (f.fault = 'pause' AND e.fault IN ('resume', 'restart') AND e.node = f.node)" \
-  . "   OR (f.fault IN ('partition', 'one-way', 'isolate', 'clog') AND e.fault IN ('heal', 'unclog')" \
-  . "     AND (e.detail IN ('', f.detail, 'end of: ' || f.detail) OR e.detail LIKE 'heal%')))), 1e18) AS b" \
-  . "   FROM f WHERE fault IN ('crash', 'kill', 'torn-tail', 'exit', 'pause', 'partition', 'one-way', 'isolate', 'clog'))," \
-  . " marked AS (SELECT a, b, max(b) OVER (ORDER BY a, b ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING) AS before FROM spans)," \
-  . " islands AS (SELECT a, b, sum(before IS NULL OR a > before) OVER (ORDER BY a, b) AS island FROM marked)" \
-  . " SELECT printf('%.6f %.6f', min(a) / 1e3, min(max(b) / 1e3, " . sprintf("%.6f", quiet) . ")) FROM islands GROUP BY island")
+spans = system("printf %s \"$ZKSIM_SHADED\"")
 do for [i = 1 : words(spans) / 2] {
     set object rectangle from first word(spans, 2 * i - 1) + 0, graph 0 to first word(spans, 2 * i) + 0, graph 1 behind fc rgb "#f7dede" fs solid noborder
 }

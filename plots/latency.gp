@@ -1,5 +1,6 @@
 # Operation latency over time, with faults and leaders.
 load system("printf %s \"$ZKSIM_COMMON\"")
+series = system("printf %s \"$ZKSIM_SERIES\"") # lines of: seconds, the faults at that time
 
 set title heading . shading noenhanced
 set ylabel "latency (ms)"
@@ -15,8 +16,7 @@ plot \
     using 1:2 with points pt 2 ps 0.6 lc rgb "#ee6677" title (has_users ? "refused or lost" : "lost"), \
   query("SELECT time_ms / 1e3, 0.06 FROM v_faults GROUP BY time_ms, fault") \
     using 1:2 with impulses lw 1 dt 2 lc rgb "#aa3377" title "faults", \
-  query("SELECT time_ms / 1e3, 3, CASE WHEN sum(length(label) + 2) <= 70 THEN group_concat(label, ', ') ELSE group_concat(DISTINCT fault) END FROM (SELECT DISTINCT time_ms, fault, CASE WHEN detail LIKE fault || ' %' OR detail LIKE 'end of%' THEN substr(detail, 1, instr(replace(detail, 'end of:', 'end of ') || ':', ':') - 1) ELSE fault END AS label FROM v_faults) WHERE (SELECT count(*) FROM v_faults) <= 60 GROUP BY time_ms") \
-    using 1:2:3 with labels rotate left offset 0,0.4 font ",7" tc rgb "#aa3377" noenhanced notitle, \
+  series using 1:(3):2 with labels rotate left offset 0,0.4 font ",7" tc rgb "#aa3377" noenhanced notitle, \
   query("SELECT time_ms / 1e3, 0.05, 200000 - 0.05 FROM v_faults GROUP BY time_ms, fault") \
     using 1:2:(0):3 with vectors nohead lw 0.5 dt 3 lc rgb "#ccaabb" notitle, \
   query("SELECT from_ms / 1e3, 100000, (coalesce(until_ms, (SELECT simulated_s FROM v_run) * 1e3) - from_ms) / 1e3 FROM v_leaders") \

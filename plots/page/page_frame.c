@@ -38,11 +38,17 @@ void page_add_escaped(GString *out, const char *text)
     g_string_append(out, escaped);
 }
 
+char *page_shorten(const char *text)
+{
+    GString *shown = g_string_new(text);
+    printable_shorten(shown, 0, TEXT_MAX);
+    return g_string_free(shown, FALSE);
+}
+
 void page_add_short(GString *out, const char *text)
 {
-    g_autoptr(GString) shown = g_string_new(text);
-    printable_shorten(shown, 0, TEXT_MAX);
-    page_add_escaped(out, shown->str);
+    g_autofree char *shown = page_shorten(text);
+    page_add_escaped(out, shown);
 }
 
 void page_add_element(GString *out, const char *tag, const char *attributes, const char *text)

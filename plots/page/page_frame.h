@@ -33,6 +33,9 @@ void page_frame_end(GString *out, const char *json);
 void page_add_escaped(GString *out, const char *text);
 void page_add_short(GString *out, const char *text); /* without the middle of a very long text */
 
+/* Returns what that shows of the text, in a new string and not yet escaped. */
+char *page_shorten(const char *text);
+
 /* Shortens `text` too, and adds nothing if it is NULL.  `attributes` begins with a blank, or is empty. */
 void page_add_element(GString *out, const char *tag, const char *attributes, const char *text);
 

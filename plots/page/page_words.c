@@ -12,9 +12,11 @@
 #include "sim/fields/fields_text.h"
 #include "sim/fields/recorded_fields.h"
 #include "sim/record/record_names.h"
+#include "sim/text/table.h"
 
 #define WORDS_END 200000U    /* lists stop when the page has this many bytes */
 #define VARIABLES_MAX 60000U /* bytes for all nodes together */
+#define ROW_MARKUP 60U       /* bytes for the tags and the count of one row of a table */
 #define WARNINGS_MAX 5U
 #define NS_PER_S 1e9
 
@@ -167,28 +169,40 @@ static void add_other_violations(GString *out, const struct record *record, cons
     }
 }
 
+/* Returns about how many bytes the row adds to the page. */
+static size_t add_row(struct text_table *table, const char *name, const char *verdict, int64_t checked)
+{
+    g_autoptr(GString) escaped = g_string_new(NULL);
+    page_add_short(escaped, name);
+    page_add_short(escaped, verdict);
+    text_table_take(table, page_shorten(name));
+    text_table_take(table, page_shorten(verdict));
+    text_table_add(table, "%" G_GINT64_FORMAT, checked);
+    return escaped->len + ROW_MARKUP;
+}
+
 static void add_table(GString *out, const struct record *record)
 {
-    g_string_append(out, "<table><tr><th>guarantee</th><th>verdict</th><th>checked</th></tr>\n");
+    static const struct text_column columns[] = {
+        {.heading = "guarantee"}, {.heading = "verdict"}, {.heading = "checked"}};
+    struct text_table *table = text_table_new(columns, ARRAY_LENGTH(columns));
+    size_t end = out->len;
     const struct verdict_row *row;
-    for (guint i = 0; has_room(out) && (row = verdict_shown(record, i)) != NULL; i++) {
-        if (!is_listed(record, row)) {
-            continue;
+    for (guint i = 0; end < WORDS_END && (row = verdict_shown(record, i)) != NULL; i++) {
+        if (is_listed(record, row)) {
+            g_autofree char *name = page_pooled(record, row->guarantee);
+            g_autofree char *why = row->verdict == VERDICT_UNKNOWN ? page_pooled(record, row->explanation) : NULL;
+            g_autofree char *verdict = g_strjoin(": ", record_verdict_name((int32_t)row->verdict), why, NULL);
+            end += add_row(table, name, verdict, row->checked);
         }
-        add_pooled(g_string_append(out, "<tr><td>"), record, row->guarantee);
-        g_string_append_printf(out, "</td><td>%s", record_verdict_name((int32_t)row->verdict));
-        if (row->verdict == VERDICT_UNKNOWN) {
-            add_pooled(g_string_append(out, ": "), record, row->explanation);
-        }
-        g_string_append_printf(out, "</td><td>%" G_GINT64_FORMAT "</td></tr>\n", row->checked);
     }
-    for (guint i = 0; has_room(out) && i < record->sometimes->len; i++) {
+    for (guint i = 0; end < WORDS_END && i < record->sometimes->len; i++) {
         const struct sometimes_row *sometimes = &g_array_index(record->sometimes, struct sometimes_row, i);
-        add_pooled(g_string_append(out, "<tr><td>"), record, sometimes->line);
-        g_string_append_printf(out, "</td><td>%s</td><td>%" G_GINT64_FORMAT "</td></tr>\n",
-                               sometimes->seen > 0 ? "seen" : "not seen", sometimes->seen);
+        g_autofree char *line = page_pooled(record, sometimes->line);
+        end += add_row(table, line, sometimes->seen > 0 ? "seen" : "not seen", sometimes->seen);
     }
-    g_string_append(out, "</table>\n");
+    text_table_html(table, out);
+    text_table_free(table);
 }
 
 static void add_verdicts(GString *out, const struct record *record, const struct verdict_row *first)

@@ -4,9 +4,9 @@
 #include "checker/guarantee.h"
 #include "checker/runs/choice.h"
 #include "checker/runs/scenario_files.h"
+#include "plots/gnuplot/figures.h"
 #include "plots/story/release_text.h"
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/plot/plot.h"
 #include "sim/host/terminal.h"
 #include "sim/text/json.h"
 #include "sim/time/setting_spelling.h"
@@ -232,9 +232,9 @@ static int list_words(void)
 
 static int list_plots(void)
 {
-    const char *help;
-    for (size_t i = 0; plot_kind_at(i, &help) != NULL; i++) {
-        print_item(plot_kind_at(i, &help), help);
+    const struct history_figure *figure;
+    for (size_t i = 0; (figure = history_figure_at(i)) != NULL; i++) {
+        print_item(figure->kind, figure->help);
     }
     return STATUS_AS_EXPECTED;
 }

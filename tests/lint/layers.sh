@@ -86,7 +86,7 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
         may["sim/cmd/render"] = "below sim/cmd/cli"
         command = may["sim/cmd/render"] " sim/cmd/render"
         may["sim/cmd/compare"] = may["sim/cmd/plot"] = may["sim/cmd/explore"] = command
-        may["sim/cmd/bench"] = may["sim/cmd/shrink"] = command " sim/cmd/plot"
+        may["sim/cmd/bench"] = may["sim/cmd/shrink"] = command
         may["sim/cmd/assess"] = may["sim/cmd/debug"] = may["sim/cmd/sweep"] = command " sim/cmd/shrink"
         may["sim/cmd/labs"] = command
         may["sim/cmd/drawn"] = command " sim/cmd/explore"

@@ -2,10 +2,9 @@
  * reads; and which resource is full then.  Each cell of the table is a run of its own. */
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
+#include "plots/gnuplot/gnuplot.h"
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/plot/plot.h"
 #include "sim/cmd/render/results.h"
 #include "sim/run/ensemble.h"
 #include "sim/world/role.h"
@@ -193,19 +192,9 @@ static void print_so_far(GString *out, enum format format)
 /* A line for each size, over the share of reads. */
 static int draw(const GString *points, const char *output)
 {
-    char *path = NULL;
     GError *error = NULL;
-    int file = g_file_open_tmp("zksim-XXXXXX", &path, &error);
-    if (file < 0) {
-        return command_fail(error);
-    }
-    close(file);
-    int status = g_file_set_contents(path, points->str, (gssize)points->len, &error)
-                     ? plot_with("capacity.gp", path, output)
-                     : command_fail(error);
-    unlink(path);
-    g_free(path);
-    return status;
+    const struct gnuplot_figure figure = {"capacity.gp", .series = points->str};
+    return gnuplot_draw(&figure, output, &error) ? STATUS_AS_EXPECTED : command_fail(error);
 }
 
 /* The same as text that GitHub and GitLab draw; the lines have no legend, so the title names them. */
@@ -315,7 +304,7 @@ int command_throughput(int argc, char **argv)
         table.scenario = argc == 2 ? argv[1] : table.scenario;
         if (argc > 2) {
             status = command_usage("throughput", "one SCENARIO at most is possible");
-        } else if (output != NULL && !plot_can_write(output)) {
+        } else if (output != NULL && !gnuplot_can_write(output)) {
             status = command_usage("throughput", "-o %s: a name that ends with .png or .svg is needed", output);
         } else if (!run_options_check(&table.options, &error) ||
                    (seed != NULL && !choice_number(seed, "--seed", 0, UINT64_MAX, &table.seed, &error)) ||

@@ -4,13 +4,12 @@
 #include "checker/runs/saved.h"
 #include "checker/shrink/signature.h"
 #include "plots/diagram/diagram.h"
+#include "plots/gnuplot/gnuplot.h"
 #include "sim/cmd/cli/limit_options.h"
-#include "sim/cmd/plot/plot.h"
 #include "sim/cmd/shrink/no_result.h"
 #include "sim/fields/fields_text.h"
 #include "sim/fields/recorded_fields.h"
 #include "sim/host/pool.h"
-#include "sim/host/scratch.h"
 #include "sim/words/output_file.h"
 
 #define STEPS_MAX 500U
@@ -141,11 +140,9 @@ static void plot_points(struct why *why, const char *output)
                                why_share(point), point->samples);
     }
     GError *error = NULL;
-    g_autoptr(scratch_path) path = scratch_file("", data->str, &error);
-    plot_set_heading(why->scenario->title, why->scenario->name, why->seed);
-    int status = path == NULL ? command_fail(error) : plot_with("why.gp", path, output);
-    if (status != STATUS_AS_EXPECTED) {
-        outcome_gap(&why->outcome, GAP_OUTPUT_LOST, (enum exit_status)status, "the plot could not be written");
+    g_autofree char *heading = gnuplot_heading(why->scenario->title, why->scenario->name, why->seed);
+    if (!gnuplot_draw(&(struct gnuplot_figure){"why.gp", heading, .series = data->str}, output, &error)) {
+        command_lose_output(&why->outcome, error);
     }
 }
 
@@ -187,7 +184,7 @@ static int why_texts(const char *path, const struct why_texts *texts, struct run
         !jobs_parse(texts->jobs, POOL_JOBS_MAX, &why.jobs, &error) || !choice_check_subject(texts->guarantee, &error)) {
         return command_fail(error);
     }
-    if (texts->output != NULL && !plot_can_write(texts->output)) {
+    if (texts->output != NULL && !gnuplot_can_write(texts->output)) {
         return command_usage("why", "-o %s: use a file name that ends in .png or .svg", texts->output);
     }
     if (!output_check(texts->output, OUTPUT_FIGURE, &error)) {
