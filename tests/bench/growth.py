@@ -10,6 +10,9 @@ import tempfile
 
 HEAD = "title growth\n"
 ROUNDS = 5
+CHAOS = "servers 3\nclients 10\nworkload mixed rate=100/s\nseeds 2\nchaos 0s..{0}s\nquiet from {0}s\nrun for {1}s\n"
+PROTOCOL = os.path.abspath(os.path.join(os.path.dirname(__file__), "../data/growth/many-keys.c"))
+KEYS = f"protocol {PROTOCOL}\nnodes 1 server\nalways same term in applied per index\n"
 # Each client has one request a second, so that runs differ in their size alone.
 RUNS = [
     ("3 servers, 10 clients, 1 hour", "servers 3\nclients 10\nworkload register rate=10/s keys=8\nrun for 3600s\n"),
@@ -21,6 +24,11 @@ RUNS = [
     ("101 servers, 96 of them observers", "servers 5\nobservers 96\nclients 200\nworkload register rate=200/s keys=8\nrun for 10s\n"),
     ("3 servers, 100,000 watches", "servers 3\nclients 2000\nworkload watch read=99% rate=15000/s keys=64\nrun for 10s\n"),
     ("3 servers, 1,000,000 znodes", "servers 3\nclients 1\nnetwork loopback\nworkload load window=1 read=100% keys=1000000 value=8\nrun for 1000s\n"),
+    # The two runs of each pair should cost the same for an event.
+    ("chaos, 12 minutes", CHAOS.format(708, 720)),
+    ("chaos, 2 hours", CHAOS.format(7188, 7200)),
+    ("a rule with 100,000 keys", KEYS + "run for 10s\n"),
+    ("a rule with 1,000,000 keys", KEYS + "run for 100s\n"),
 ]
 
 
