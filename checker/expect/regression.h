@@ -1,7 +1,7 @@
 /* regression.h -- A scenario or schedule that was kept because it broke a guarantee: does it still?
  *
  * On a mended protocol it breaks nothing any more, which is a failure of what it expects and a success of the mending: `--regression` asks
- * for that.  That one run shows nothing is no proof, though: a flaw may still be on, and a seed may miss the bug (sim/cmd/run_regression.h).
+ * for that.  That one run shows nothing is no proof, though: a flaw may still be on, and a seed may miss the bug (checker/campaign/run_regression.h).
  */
 #ifndef CHECKER_EXPECT_REGRESSION_H
 #define CHECKER_EXPECT_REGRESSION_H

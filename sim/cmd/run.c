@@ -1,6 +1,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "checker/campaign/run_regression.h"
 #include "checker/expect/cause.h"
 #include "checker/expect/expect.h"
 #include "checker/expect/regression.h"
@@ -10,7 +11,6 @@
 #include "plots/page/story_file.h"
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/render/results.h"
-#include "sim/cmd/run_regression.h"
 #include "sim/cmd/sweep/ci.h"
 #include "sim/host/terminal.h"
 #include "sim/run/drawn_settings.h"

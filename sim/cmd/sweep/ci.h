@@ -10,8 +10,8 @@
 #ifndef SIM_CMD_SWEEP_CI_H
 #define SIM_CMD_SWEEP_CI_H
 
+#include "checker/campaign/sweep/sweep_summary.h"
 #include "sim/cmd/render/results.h"
-#include "sim/cmd/sweep/sweep_summary.h"
 
 enum ci_service {
     CI_NONE,

@@ -5,13 +5,13 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "checker/campaign/sweep/sweep_summary.h"
 #include "checker/expect/regression.h"
 #include "checker/runs/choice.h"
 #include "checker/runs/saved.h"
 #include "checker/runs/scenario_files.h"
 #include "sim/cmd/cli/seeds.h"
 #include "sim/cmd/sweep/ci.h"
-#include "sim/cmd/sweep/sweep_summary.h"
 #include "sim/cmd/sweep/sweep_team.h"
 #include "sim/host/interrupt.h"
 #include "sim/words/output_file.h"

@@ -6,7 +6,7 @@
 #ifndef SIM_CMD_SWEEP_SWEEP_TEAM_H
 #define SIM_CMD_SWEEP_SWEEP_TEAM_H
 
-#include "sim/cmd/sweep/sweep_worker.h"
+#include "checker/campaign/sweep/sweep_worker.h"
 
 #define SWEEP_WORKERS_MAX 256U
 

@@ -3,13 +3,13 @@
  * A sweep is every scenario with every seed of a range.  Its runs can be dealt out to shards; a part is what one shard made of them, or, with
  * one shard, all.  The summary says which parts it is about, so that `zksim merge` notices what is missing.
  */
-#ifndef SIM_CMD_SWEEP_SWEEP_SUMMARY_H
-#define SIM_CMD_SWEEP_SWEEP_SUMMARY_H
+#ifndef CHECKER_CAMPAIGN_SWEEP_SWEEP_SUMMARY_H
+#define CHECKER_CAMPAIGN_SWEEP_SWEEP_SUMMARY_H
 
+#include "checker/campaign/sweep/failures.h"
+#include "checker/campaign/sweep/sweep_rules.h"
+#include "checker/campaign/sweep/sweep_worker.h"
 #include "checker/guarantee.h"
-#include "sim/cmd/sweep/failures.h"
-#include "sim/cmd/sweep/sweep_rules.h"
-#include "sim/cmd/sweep/sweep_worker.h"
 
 struct sweep_part {
     char **scenarios; /* their paths, NULL after the last */

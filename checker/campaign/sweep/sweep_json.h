@@ -1,10 +1,10 @@
 /* sweep_json.h -- Reads what `zksim sweep --format json` prints, also when other programs have passed it on: as `jq -c` writes it, with
  * Windows' ends of lines, with a byte-order mark.
  */
-#ifndef SIM_CMD_SWEEP_SWEEP_JSON_H
-#define SIM_CMD_SWEEP_SWEEP_JSON_H
+#ifndef CHECKER_CAMPAIGN_SWEEP_SWEEP_JSON_H
+#define CHECKER_CAMPAIGN_SWEEP_SWEEP_JSON_H
 
-#include "sim/cmd/sweep/sweep_summary.h"
+#include "checker/campaign/sweep/sweep_summary.h"
 
 struct sweep_json;
 

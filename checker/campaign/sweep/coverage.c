@@ -1,4 +1,4 @@
-#include "sim/cmd/sweep/coverage.h"
+#include "checker/campaign/sweep/coverage.h"
 
 #include <string.h>
 

@@ -1,4 +1,4 @@
-#include "sim/cmd/sweep/failures.h"
+#include "checker/campaign/sweep/failures.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -7,6 +7,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "checker/campaign/sweep/sweep_worker.h"
 #include "checker/expect/cause.h"
 #include "checker/expect/trees.h"
 #include "checker/guarantee.h"
@@ -14,7 +15,6 @@
 #include "plots/diagram/mishaps.h"
 #include "plots/page/story_file.h"
 #include "sim/cmd/render/results.h"
-#include "sim/cmd/sweep/sweep_worker.h"
 #include "sim/host/interrupt.h"
 #include "sim/run/simulation_version.h"
 #include "sim/store/store.h"

@@ -6,11 +6,11 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "checker/campaign/sweep/sweep_json.h"
+#include "checker/campaign/sweep/sweep_summary.h"
 #include "checker/runs/saved.h"
 #include "protocol/base/hash.h"
 #include "sim/cmd/sweep/ci.h"
-#include "sim/cmd/sweep/sweep_json.h"
-#include "sim/cmd/sweep/sweep_summary.h"
 #include "sim/words/input_file.h"
 
 #define LINE_OCTETS_MAX (16U << 20)

@@ -1,9 +1,10 @@
-#include "sim/cmd/sweep/sweep_worker.h"
+#include "checker/campaign/sweep/sweep_worker.h"
 
 #include <signal.h>
 #include <string.h>
 #include <sys/wait.h>
 
+#include "checker/campaign/sweep/sweep_rules.h"
 #include "checker/expect/expect.h"
 #include "checker/expect/regression.h"
 #include "checker/expect/repeatable.h"
@@ -13,7 +14,6 @@
 #include "checker/timeline/measures.h"
 #include "protocol/base/ensure.h"
 #include "sim/cmd/render/results.h"
-#include "sim/cmd/sweep/sweep_rules.h"
 #include "sim/run/drawn_settings.h"
 #include "sim/run/plugin_reader.h"
 #include "sim/run/saved_simulation.h"

@@ -2,8 +2,8 @@
  *
  * A change of the protocol or of the simulation makes another run of the saved seed, which may miss a bug that is still there.
  */
-#ifndef SIM_CMD_RUN_REGRESSION_H
-#define SIM_CMD_RUN_REGRESSION_H
+#ifndef CHECKER_CAMPAIGN_RUN_REGRESSION_H
+#define CHECKER_CAMPAIGN_RUN_REGRESSION_H
 
 #include "sim/cmd/render/results.h"
 

@@ -2,13 +2,13 @@
  *
  * Results cross a pipe between a process and its child: plain structs of the same program, and behind them the texts.
  */
-#ifndef SIM_CMD_SWEEP_SWEEP_WORKER_H
-#define SIM_CMD_SWEEP_SWEEP_WORKER_H
+#ifndef CHECKER_CAMPAIGN_SWEEP_SWEEP_WORKER_H
+#define CHECKER_CAMPAIGN_SWEEP_SWEEP_WORKER_H
 
+#include "checker/campaign/sweep/coverage.h"
+#include "checker/campaign/sweep/failures.h"
 #include "checker/guarantee.h"
 #include "sim/cmd/cli/command.h"
-#include "sim/cmd/sweep/coverage.h"
-#include "sim/cmd/sweep/failures.h"
 #include "sim/store/tally.h"
 
 struct sweep_job {

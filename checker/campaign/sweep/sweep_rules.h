@@ -2,8 +2,8 @@
  *
  * The counts are sorted by scenario and text, so merged shards give the same as the whole sweep.
  */
-#ifndef SIM_CMD_SWEEP_SWEEP_RULES_H
-#define SIM_CMD_SWEEP_SWEEP_RULES_H
+#ifndef CHECKER_CAMPAIGN_SWEEP_SWEEP_RULES_H
+#define CHECKER_CAMPAIGN_SWEEP_SWEEP_RULES_H
 
 #include "sim/record/record.h"
 

@@ -1,4 +1,4 @@
-#include "sim/cmd/run_regression.h"
+#include "checker/campaign/run_regression.h"
 
 #include <string.h>
 

@@ -1,4 +1,4 @@
-#include "sim/cmd/sweep/sweep_summary.h"
+#include "checker/campaign/sweep/sweep_summary.h"
 
 #include <string.h>
 

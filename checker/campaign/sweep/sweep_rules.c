@@ -1,4 +1,4 @@
-#include "sim/cmd/sweep/sweep_rules.h"
+#include "checker/campaign/sweep/sweep_rules.h"
 
 #include <string.h>
 

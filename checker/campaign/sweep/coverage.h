@@ -4,8 +4,8 @@
  * at the same server, and when one came while the other was the last thing that happened to another server.  Clients have none.
  * The moments of a user's protocol are its observations and its states.  They are known by their names, and have no pairs.
  */
-#ifndef SIM_CMD_SWEEP_COVERAGE_H
-#define SIM_CMD_SWEEP_COVERAGE_H
+#ifndef CHECKER_CAMPAIGN_SWEEP_COVERAGE_H
+#define CHECKER_CAMPAIGN_SWEEP_COVERAGE_H
 
 #include "sim/record/record.h"
 

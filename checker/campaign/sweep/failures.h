@@ -1,8 +1,8 @@
 /* failures.h -- The failures of a sweep, each way of failing once, whichever scenarios show it: with how many runs fail like that,
  * and the scenario and seed whose run is the shortest to follow (the fewest events).
  */
-#ifndef SIM_CMD_SWEEP_FAILURES_H
-#define SIM_CMD_SWEEP_FAILURES_H
+#ifndef CHECKER_CAMPAIGN_SWEEP_FAILURES_H
+#define CHECKER_CAMPAIGN_SWEEP_FAILURES_H
 
 #include "sim/cmd/cli/command.h"
 

@@ -1,4 +1,4 @@
-#include "sim/cmd/sweep/sweep_json.h"
+#include "checker/campaign/sweep/sweep_json.h"
 
 #include <sqlite3.h>
 #include <string.h>
