@@ -2,8 +2,11 @@
 
 #include <string.h>
 
+#include "checker/campaign/campaign.h"
+#include "checker/expect/expect.h"
 #include "checker/expect/regression.h"
 #include "checker/passes/check_all.h"
+#include "checker/runs/repeat.h"
 #include "protocol/base/random.h"
 #include "sim/host/terminal.h"
 #include "sim/run/saved_simulation.h"
@@ -12,13 +15,14 @@
 #define SHIFT_DOUBLINGS 13U /* up to 0.8 s */
 
 struct trial {
-    bool shifts;      /* the times of faults, for each seed by another amount */
-    int64_t shift_ns; /* the last one */
-    uint64_t tried;   /* seeds */
-    uint64_t judged;  /* of those: the guarantee had a verdict, in a run that was whole */
-    uint64_t seed;    /* the last one */
-    bool was_checked; /* in some of them the guarantee had something to check */
-    GString *broke;   /* in that one; empty: nothing did */
+    bool shifts;                   /* the times of faults, for each seed by another amount */
+    int64_t shift_ns;              /* the last one */
+    uint64_t tried;                /* seeds */
+    uint64_t judged;               /* of those: the guarantee had a verdict, in a run that was whole */
+    uint64_t seed;                 /* the last one */
+    bool was_checked;              /* in some of them the guarantee had something to check */
+    GString *broke;                /* in that one; empty: nothing did */
+    struct check_outcome *outcome; /* gets the gap of a lost worker */
 };
 
 /* ---- other times ------------------------------------------------------------------------------------------------------- */
@@ -71,62 +75,127 @@ static int64_t shift_faults(struct scenario *scenario, int64_t shift_ns)
 
 /* ---- other seeds ------------------------------------------------------------------------------------------------------- */
 
+struct seed_run {
+    struct campaign campaign;
+    const struct regression_order *order;
+    const struct run_options *options;
+    const uint64_t *done; /* a seed to leave out, or NULL */
+    uint64_t next;
+    struct trial *trial;
+};
+
+/* What broke follows it in a worker's answer, or else the error. */
+struct seed_result {
+    int64_t shift_ns;
+    bool was_checked, is_judged;
+    enum campaign_end end; /* of an error */
+};
+
 /* It parses the text again, because the file may have been a pipe. */
-static bool try_seed(const struct regression_order *order, const struct run_options *options, struct trial *trial,
-                     struct record *record, GError **error)
+static bool try_seed(const struct seed_run *run, uint64_t seed, struct seed_result *result, GString *broke,
+                     GError **error)
 {
-    const struct scenario *saved = order->scenario;
+    const struct run_options *options = run->options;
+    const struct scenario *saved = run->order->scenario;
     struct scenario *scenario =
-        scenario_parse(saved->name, saved->text, strlen(saved->text), trial->seed, run_vocabulary(), error);
+        scenario_parse(saved->name, saved->text, strlen(saved->text), seed, run_vocabulary(), error);
     if (scenario == NULL) {
         return false;
     }
     if (options->without_flaws) {
         scenario_remove_flaws(scenario);
     }
-    if (trial->shifts) {
-        trial->shift_ns = shift_faults(scenario, draw_shift(trial->seed));
+    if (run->trial->shifts) {
+        result->shift_ns = shift_faults(scenario, draw_shift(seed));
     }
     const struct simulation_options simulation = {
-        .seed = trial->seed,
+        .seed = seed,
         .level = RECORD_OPS,
         .flaws = options->flaws,
         .settings = &options->settings,
         .version = program_version,
         .load_disks = options->load_disks,
     };
-    repeat_now_running(saved->name, trial->seed, options);
+    repeat_now_running(saved->name, seed, options);
+    struct record *record = record_new();
     bool ok = run_add_own(scenario, options, error) && simulation_run(scenario, &simulation, record, error);
     if (ok) {
         const struct regression regression = {.scenario = scenario};
         check_all(record);
-        regression_add_violations(trial->shifts ? &regression : NULL, record, trial->broke);
-        trial->tried++;
-        trial->was_checked |= regression_was_checked(&regression, record);
-        trial->judged += regression_is_judged(&regression, record);
+        regression_add_violations(run->trial->shifts ? &regression : NULL, record, broke);
+        result->was_checked = regression_was_checked(&regression, record);
+        result->is_judged = regression_is_judged(&regression, record);
     }
     repeat_now_running(NULL, 0, NULL);
+    record_free(record);
     scenario_free(scenario);
     return ok;
 }
 
-/* The seeds that the file names and those after them, until one breaks something.  `done`: one to leave out, or NULL. */
+static void work(void *self, const struct campaign_task *task, GString *answer)
+{
+    struct seed_result result = {0};
+    g_autoptr(GError) error = NULL;
+    if (!try_seed(self, task->seed, &result, answer, &error)) {
+        result.end = status_of_error(error) == STATUS_MACHINE ? CAMPAIGN_MACHINE_FAILED : CAMPAIGN_REFUSED;
+        g_string_assign(answer, error->message);
+    }
+    g_string_prepend_len(answer, (const char *)&result, sizeof result);
+}
+
+static bool choose(void *self, struct campaign_task *task)
+{
+    struct seed_run *run = self;
+    run->next += run->done != NULL && run->next == *run->done;
+    task->seed = run->next++;
+    terminal_progress("%" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " seeds tried", run->trial->tried,
+                      run->order->tries);
+    return run->trial->tried < run->order->tries && run->trial->broke->len == 0;
+}
+
+static enum campaign_verdict take(void *self, const struct campaign_task *task, const struct pool_result *answered)
+{
+    struct seed_run *run = self;
+    struct seed_result result;
+    if (answered->answer == NULL) {
+        campaign_end(&run->campaign,
+                     answered->child->status == STATUS_USAGE ? CAMPAIGN_REFUSED : CAMPAIGN_MACHINE_FAILED,
+                     "seed %" G_GUINT64_FORMAT " has no result: %s", task->seed, answered->child->reason);
+        return CAMPAIGN_NO_RESULT;
+    }
+    memcpy(&result, answered->answer->str, sizeof result);
+    const char *text = answered->answer->str + sizeof result;
+    if (result.end != CAMPAIGN_COMPLETE) {
+        campaign_end(&run->campaign, result.end, "%s", text);
+        return CAMPAIGN_NO_RESULT;
+    }
+    run->trial->seed = task->seed;
+    run->trial->shift_ns = result.shift_ns;
+    run->trial->tried++;
+    run->trial->was_checked |= result.was_checked;
+    run->trial->judged += result.is_judged;
+    return g_string_assign(run->trial->broke, text)->len > 0 ? CAMPAIGN_FAILED : CAMPAIGN_PASSED;
+}
+
+/* The seeds that the file names and those after them, until one breaks something.  `done`: one to leave out, or NULL.
+ * Returns false with an error or a gap. */
 static bool try_seeds(const struct regression_order *order, const struct run_options *options, const uint64_t *done,
                       struct trial *trial, GError **error)
 {
-    struct record *record = record_new();
-    uint64_t next = order->scenario->has_seeds ? order->scenario->first_seed : 1;
-    bool ok = true;
-    for (; ok && trial->tried < order->tries && trial->broke->len == 0; next++) {
-        if (done == NULL || next != *done) {
-            trial->seed = next;
-            terminal_progress("%" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " seeds tried", trial->tried, order->tries);
-            ok = try_seed(order, options, trial, record, error);
-        }
+    struct seed_run run = {
+        .campaign = {.jobs = 1, .self = &run, .choose = choose, .work = work, .take = take},
+        .order = order,
+        .options = options,
+        .done = done,
+        .next = order->scenario->has_seeds ? order->scenario->first_seed : 1,
+        .trial = trial,
+    };
+    campaign_run(&run.campaign);
+    campaign_gap(&run.campaign, trial->outcome);
+    if (run.campaign.end == CAMPAIGN_REFUSED) {
+        g_set_error_literal(error, USAGE_ERROR, 0, run.campaign.reason);
     }
-    terminal_progress_end();
-    record_free(record);
-    return ok;
+    return run.campaign.end == CAMPAIGN_COMPLETE;
 }
 
 /* If nothing has broken yet, runs the same seeds with the faults at other times.  A violation becomes the trial's
@@ -136,7 +205,7 @@ static bool try_around(const struct regression_order *order, const struct run_op
 {
     bool ok = try_seeds(order, options, done, trial, error);
     if (ok && trial->broke->len == 0 && has_saved_times(order->scenario)) {
-        struct trial shifted = {.shifts = true, .broke = trial->broke};
+        struct trial shifted = {.shifts = true, .broke = trial->broke, .outcome = trial->outcome};
         ok = try_seeds(order, options, NULL, &shifted, error);
         trial->shifts = true;
         trial->shift_ns = shifted.shift_ns;
@@ -148,17 +217,17 @@ static bool try_around(const struct regression_order *order, const struct run_op
 /* ---- what follows from them -------------------------------------------------------------------------------------------- */
 
 /* A clean run without the flaws proves nothing if this simulation is also clean with them. */
-static bool try_with_flaws(const struct regression_order *order, GString *unmet, GError **error)
+static bool try_with_flaws(const struct regression_order *order, struct check_outcome *outcome, GError **error)
 {
     struct run_options flawed = *order->options;
     flawed.without_flaws = FALSE;
-    struct trial trial = {.broke = g_string_new(NULL)};
+    struct trial trial = {.broke = g_string_new(NULL), .outcome = outcome};
     bool ok = try_around(order, &flawed, NULL, &trial, error);
     if (ok && trial.broke->len == 0) {
-        g_string_append_printf(unmet,
-                               "even with its flaws none of %" G_GUINT64_FORMAT " seeds shows the violation in this "
-                               "simulation, so the file tests nothing; find the failure again and shrink it",
-                               trial.tried);
+        outcome_gap(outcome, GAP_NOTHING_TO_CHECK, STATUS_BROKEN,
+                    "even with its flaws none of %" G_GUINT64_FORMAT " seeds shows the violation in this "
+                    "simulation, so the file tests nothing; find the failure again and shrink it",
+                    trial.tried);
     }
     g_string_free(trial.broke, TRUE);
     return ok;
@@ -191,25 +260,30 @@ static bool weigh(const struct regression_order *order, const struct trial *tria
     char *none = g_strdup_printf("none of %" G_GUINT64_FORMAT " seeds shows it%s", trial->judged,
                                  trial->shifts ? ", even with its faults earlier or later" : "");
     bool ok = true;
-    if (trial->judged * 2 < trial->tried) {
-        g_string_append_printf(unmet, "only %" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " seeds could be judged",
-                               trial->judged, trial->tried);
-    } else if (!trial->was_checked && !regression_was_checked(&regression, order->record)) {
-        g_string_append_printf(unmet, "what was to break had nothing to check with any of %" G_GUINT64_FORMAT " seeds",
-                               trial->tried);
+    if (trial->judged < trial->tried) {
+        outcome_gap(trial->outcome, GAP_UNKNOWN, trial->judged * 2 < trial->tried ? STATUS_BROKEN : STATUS_AS_EXPECTED,
+                    "only %" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " seeds could be judged", trial->judged,
+                    trial->tried);
+    }
+    if (!trial->was_checked && !regression_was_checked(&regression, order->record)) {
+        outcome_gap(trial->outcome, GAP_NOTHING_TO_CHECK, STATUS_BROKEN,
+                    "what was to break had nothing to check with any of %" G_GUINT64_FORMAT " seeds", trial->tried);
     } else if (regression_lacks_flaws(&regression, order->record, none, unmet) &&
                regression_removed_flaws(&regression) && simulation_differs(saved->simulation)) {
-        ok = try_with_flaws(order, unmet, error);
+        ok = try_with_flaws(order, trial->outcome, error);
     }
-    saved->note = unmet->len == 0 ? regression_note(&regression, none) : NULL;
+    saved->note = unmet->len == 0 && outcome_status(trial->outcome) == STATUS_AS_EXPECTED
+                      ? regression_note(&regression, none)
+                      : NULL;
     g_free(none);
     return ok;
 }
 
-bool regression_try_seeds(const struct regression_order *order, struct report_of_saved *saved, GString *unmet,
-                          GError **error)
+bool regression_try_seeds(const struct regression_order *order, struct report_of_saved *saved,
+                          struct check_outcome *outcome, GError **error)
 {
-    struct trial trial = {.tried = 1, .judged = 1, .broke = g_string_new(NULL)};
+    g_autoptr(GString) unmet = g_string_new(NULL);
+    struct trial trial = {.tried = 1, .judged = 1, .broke = g_string_new(NULL), .outcome = outcome};
     bool ok = try_around(order, order->options, &order->record->run.seed, &trial, error);
     saved->seeds_tried = trial.tried;
     if (ok && trial.broke->len > 0) {
@@ -218,5 +292,6 @@ bool regression_try_seeds(const struct regression_order *order, struct report_of
         ok = weigh(order, &trial, saved, unmet, error);
     }
     g_string_free(trial.broke, TRUE);
-    return ok;
+    judge_unmet(unmet, outcome);
+    return ok || outcome->gaps[GAP_WORKER_LOST].count > 0;
 }

@@ -5,7 +5,9 @@
 #ifndef CHECKER_CAMPAIGN_RUN_REGRESSION_H
 #define CHECKER_CAMPAIGN_RUN_REGRESSION_H
 
-#include "sim/cmd/render/results.h"
+#include "checker/outcome.h"
+#include "checker/runs/run_options.h"
+#include "checker/runs/saved.h"
 
 #define REGRESSION_TRIES 200
 
@@ -16,8 +18,9 @@ struct regression_order {
     uint64_t tries; /* seeds, with that one */
 };
 
-/* Fills the members of `saved` about seeds, and `note` or `unmet`: why the violation counts as mended, or why not.  False with an error. */
-bool regression_try_seeds(const struct regression_order *order, struct report_of_saved *saved, GString *unmet,
-                          GError **error);
+/* Fills the members of `saved` about seeds, and `note` if the violation counts as mended.  Otherwise the outcome says
+ * why not.  False with an error. */
+bool regression_try_seeds(const struct regression_order *order, struct report_of_saved *saved,
+                          struct check_outcome *outcome, GError **error);
 
 #endif

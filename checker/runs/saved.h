@@ -8,6 +8,17 @@
 #include "sim/record/record.h"
 #include "sim/run/saved_simulation.h"
 
+/* What there is to say of a scenario or schedule that was saved because it broke something. */
+struct report_of_saved {
+    uint32_t simulation;  /* the version that saved it; 0: it does not say */
+    char *note;           /* text: a line before the last ones, or NULL */
+    uint64_t seeds_tried; /* by --regression; 0: nobody asked */
+    bool has_failed;      /* another seed than the report's did */
+    uint64_t failing_seed;
+    int64_t shift_ns;      /* only with the faults so much later; 0: as written */
+    char *failing_command; /* repeats that run; NULL: there is none */
+};
+
 /* One line on stderr, if the version differs. */
 void saved_tell(const char *file, uint32_t saved);
 

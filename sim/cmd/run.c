@@ -67,7 +67,7 @@ static bool judge_run(const struct regression_order *order, bool wants_mended, s
     if (!wants_mended) {
         judge_as_written(order->scenario, order->record, outcome, &saved->note);
     } else if (regression_is_gone(&(struct regression){.scenario = order->scenario}, order->record, unmet)) {
-        ok = regression_try_seeds(order, saved, unmet, error);
+        ok = regression_try_seeds(order, saved, outcome, error);
     } else {
         saved->seeds_tried = 1;
     }

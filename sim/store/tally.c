@@ -4,6 +4,7 @@
 
 #include "protocol/node.h"
 #include "protocol/wire/op.h"
+#include "sim/text/json.h"
 #include "sim/world/fault.h"
 
 static bool is_write(int32_t opcode)
@@ -116,4 +117,15 @@ void tally_set_item(struct tally *tally, size_t index, uint64_t value)
     if (index < ARRAY_LENGTH(items)) {
         *items[index] = value;
     }
+}
+
+void tally_json(GString *out, const struct tally *tally)
+{
+    const char *name;
+    uint64_t value;
+    json_object(out, "counts");
+    for (size_t i = 0; tally_item(tally, i, &name, &value); i++) {
+        json_uint(out, name, value);
+    }
+    json_object_end(out);
 }

@@ -26,4 +26,7 @@ bool tally_item(const struct tally *tally, size_t index, const char **name, uint
 /* Sets the counter at the same index. */
 void tally_set_item(struct tally *tally, size_t index, uint64_t value);
 
+/* Writes the member "counts". */
+void tally_json(GString *out, const struct tally *tally);
+
 #endif

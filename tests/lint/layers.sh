@@ -81,6 +81,7 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
         may["plots/gnuplot"] = may["plots/slide"] = may["plots/story"] = "below plots/diagram"
         may["plots/page"] = "below plots/bars plots/diagram plots/slide plots/story"
         may["plots/labs"] = may["plots/gallery"] = "below plots/diagram plots/page"
+        may["plots/failures"] = "below plots/diagram plots/page"
 
         may["sim/cmd/cli"] = "below"
         may["sim/cmd/render"] = "below sim/cmd/cli"

@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "protocol/base/ensure.h"
-#include "sim/cmd/render/results.h"
 #include "sim/plugin/program.h"
 #include "sim/text/json.h"
 

@@ -4,11 +4,9 @@
 #ifndef CHECKER_CAMPAIGN_SWEEP_FAILURES_H
 #define CHECKER_CAMPAIGN_SWEEP_FAILURES_H
 
-#include "sim/cmd/cli/command.h"
+#include "checker/runs/run_options.h"
 
 #define FAILURE_SIGNATURE_MAX 240
-
-struct sweep_job;
 
 struct failure {
     char *scenario;
@@ -20,6 +18,9 @@ struct failure {
 
 /* GPtrArray of struct failure *. */
 GPtrArray *failures_new(void);
+
+/* What its signature begins with, in a new string. */
+char *failure_guarantee(const struct failure *failure);
 
 /* The command that repeats it, in a new string.  If nobody knows it, only the scenario and the seed. */
 char *failure_repeat(const struct failure *failure);
@@ -33,14 +34,5 @@ void failures_explain(GPtrArray *failures, const struct run_options *options);
 
 void failures_text(const GPtrArray *failures, GString *out);
 void failures_json(const GPtrArray *failures, GString *out);
-
-/* Whether failures of these scenarios can be written into the folder: what has such a name there has to be zksim's. */
-bool failures_check(const char *folder, const struct sweep_job *job, GError **error);
-
-/* For each a folder in `folder` with seed, version, command, history.db, report.txt and, if it can be shrunk, shrunk.scn; error.txt
- * is there if the program died.  What takes longer
- * comes last, for all: whoever is interrupted has the commands at least.  With no `jobs` nothing is shrunk. */
-bool failures_write(const GPtrArray *failures, const char *folder, const struct sweep_job *job, unsigned jobs,
-                    GError **error);
 
 #endif

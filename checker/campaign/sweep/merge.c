@@ -1,41 +1,16 @@
-/* The JSON results of a sweep's shards become those of the whole sweep, octet for octet.
- *
- * What is missing is said and makes the result incomplete; what is given twice, cut short or not ours is refused: it would count wrongly. */
+#include "checker/campaign/sweep/merge.h"
+
 #include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "checker/campaign/sweep/sweep_json.h"
-#include "checker/campaign/sweep/sweep_summary.h"
-#include "checker/runs/saved.h"
 #include "protocol/base/hash.h"
-#include "sim/cmd/sweep/ci.h"
 #include "sim/words/input_file.h"
 
 #define LINE_OCTETS_MAX (16U << 20)
 #define PIPED_LINES_MAX 10000000U
-
-/* A line about one run; sorted by scenario, in the order they were first named, then by seed. */
-struct run_line {
-    char *text; /* NULL: it will not be printed */
-    uint64_t scenario, seed, digest;
-    const char *file;
-};
-
-struct merge {
-    struct sweep_json *json;
-    enum format format;
-    enum ci_service ci;
-    GPtrArray *scenarios;
-    GArray *runs; /* struct run_line */
-    struct sweep_summary summary;
-    GPtrArray *part_files; /* for each part of the summary the file that it comes from */
-    const char *old_file;  /* one that does not say which part it is; NULL: all do */
-    unsigned summaries;
-    uint32_t simulation;         /* of all shards; 0: none has told yet */
-    const char *simulation_file; /* the first that did */
-};
 
 static uint64_t scenario_number(struct merge *merge, const char *name)
 {
@@ -56,6 +31,7 @@ struct file_reader {
     uint64_t lines_of_runs, runs; /* found, and told of by the summaries */
     unsigned summaries;
     bool tells_parts;
+    uint32_t unnumbered; /* the simulation of the last runs, should their summary not say it; 0: there were none */
 };
 
 /* A seed is another run in another version, so such shards are no parts of one sweep. */
@@ -80,16 +56,19 @@ static bool read_line(struct merge *merge, struct file_reader *reader, const cha
     struct sweep_json_run run;
     guint parts = merge->summary.parts->len;
     uint64_t runs = merge->summary.runs;
-    switch (sweep_json_read(merge->json, text, &run, &merge->summary, error)) {
+    switch (sweep_json_read(text, &run, &merge->summary, error)) {
     case SWEEP_JSON_RUN: {
-        struct run_line line = {merge->format == FORMAT_JSON ? g_strdup(text) : NULL,
-                                scenario_number(merge, run.scenario), run.seed, run.digest, reader->path};
+        struct run_line line = {merge->keeps_lines ? g_strdup(text) : NULL, scenario_number(merge, run.scenario),
+                                run.seed, run.digest, reader->path};
         g_array_append_val(merge->runs, line);
         g_free(run.scenario);
         reader->lines_of_runs++;
+        reader->unnumbered = run.simulation;
         return true;
     }
     case SWEEP_JSON_SUMMARY:
+        merge->summary.simulation = merge->summary.simulation != 0 ? merge->summary.simulation : reader->unnumbered;
+        reader->unnumbered = 0;
         reader->summaries++;
         merge->summaries++;
         reader->runs += merge->summary.runs - runs;
@@ -181,6 +160,14 @@ static void order_scenarios(struct merge *merge)
 
 /* ---- what is missing, what is there twice -------------------------------------------------------------------------------- */
 
+G_GNUC_PRINTF(2, 3) static void remark(const struct merge *merge, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    g_ptr_array_add(merge->remarks, g_strdup_vprintf(format, arguments));
+    va_end(arguments);
+}
+
 static gint compare_runs(gconstpointer a, gconstpointer b)
 {
     const struct run_line *left = a;
@@ -214,10 +201,9 @@ static bool has_double_shard(const struct merge *merge)
         for (guint k = 0; k < i; k++) {
             const struct sweep_part *part = part_at(merge, i);
             if (part->shard == part_at(merge, k)->shard && is_same_sweep(part, part_at(merge, k))) {
-                fprintf(stderr,
-                        "zksim: shard %" G_GUINT64_FORMAT "/%" G_GUINT64_FORMAT " appears twice: in %s and in %s\n",
-                        part->shard, part->shards, (const char *)merge->part_files->pdata[k],
-                        (const char *)merge->part_files->pdata[i]);
+                remark(merge, "shard %" G_GUINT64_FORMAT "/%" G_GUINT64_FORMAT " appears twice: in %s and in %s",
+                       part->shard, part->shards, (const char *)merge->part_files->pdata[k],
+                       (const char *)merge->part_files->pdata[i]);
                 is_double = true;
             }
         }
@@ -247,8 +233,8 @@ static bool has_double_run(const struct merge *merge)
         const struct run_line *run = &g_array_index(merge->runs, struct run_line, i);
         const struct run_line *before = run - 1;
         if (compare_runs(run, before) == 0 && !is_named_twice(merge, merge->scenarios->pdata[run->scenario])) {
-            fprintf(stderr, "zksim: %s seed %" G_GUINT64_FORMAT " appears twice: in %s and in %s\n",
-                    (const char *)merge->scenarios->pdata[run->scenario], run->seed, before->file, run->file);
+            remark(merge, "%s seed %" G_GUINT64_FORMAT " appears twice: in %s and in %s",
+                   (const char *)merge->scenarios->pdata[run->scenario], run->seed, before->file, run->file);
             return true;
         }
     }
@@ -340,12 +326,15 @@ static void join(struct merge *merge)
             join_shards(merge, i, reasons);
         }
     }
-    merge->summary.incomplete = reasons->len > 0 ? g_strdup(reasons->str) : NULL;
+    if (reasons->len > 0) {
+        merge->summary.incomplete = g_strdup(reasons->str);
+        outcome_gap(&merge->summary.gaps, GAP_LEFT_OUT, STATUS_BROKEN, "%s", reasons->str);
+    }
     g_string_free(reasons, TRUE);
     if (merge->old_file != NULL) {
-        fprintf(stderr,
-                "zksim: %s does not say which shard it is, because an older zksim wrote it; shards may be missing\n",
-                merge->old_file);
+        remark(merge, "%s does not say which shard it is, because an older zksim wrote it; shards may be missing",
+               merge->old_file);
+        outcome_gap(&merge->summary.gaps, GAP_UNKNOWN, STATUS_AS_EXPECTED, "shards may be missing");
         g_ptr_array_set_size(merge->summary.parts, 0);
     }
 }
@@ -355,107 +344,54 @@ static void check_coverage(struct merge *merge)
 {
     struct coverage *coverage = merge->summary.coverage;
     if (coverage != NULL && coverage->summaries < merge->summaries) {
-        fprintf(stderr, "zksim: the coverage is left out: only %u of %u shards have it; sweep all with --coverage\n",
-                coverage->summaries, merge->summaries);
+        remark(merge, "the coverage is left out: only %u of %u shards have it; sweep all with --coverage",
+               coverage->summaries, merge->summaries);
         merge->summary.coverage = NULL;
         coverage_free(coverage);
     }
 }
 
-/* ---- writing ----------------------------------------------------------------------------------------------------------- */
-
-static int print_merged(struct merge *merge)
-{
-    GString *out = g_string_new(NULL);
-    for (guint i = 0; i < merge->runs->len; i++) {
-        const struct run_line *run = &g_array_index(merge->runs, struct run_line, i);
-        merge->summary.digest = hash_finish(hash_mix(merge->summary.digest, run->digest));
-        if (run->text != NULL) {
-            puts(run->text);
-        }
-    }
-    if (merge->format == FORMAT_JSON) {
-        sweep_summary_json(&merge->summary, out);
-    } else {
-        ci_add_summary(merge->ci, &merge->summary, out);
-    }
-    fwrite(out->str, 1, out->len, stdout);
-    if (merge->format == FORMAT_JSON && merge->summary.incomplete != NULL) {
-        fprintf(stderr, "zksim: incomplete: %s\n", merge->summary.incomplete);
-    }
-    g_string_free(out, TRUE);
-    return sweep_summary_is_good(&merge->summary) ? STATUS_AS_EXPECTED : STATUS_BROKEN;
-}
+/* ---- the whole ---- */
 
 static void clear_run(void *run)
 {
     g_free(((struct run_line *)run)->text);
 }
 
-static int merge_files(char **paths, int count, enum format format, enum ci_service ci)
+bool merge_read(struct merge *merge, char *const *paths, GError **error)
 {
-    GError *error = NULL;
-    struct merge merge = {.format = format, .ci = ci, .json = sweep_json_new(&error)};
-    if (merge.json == NULL) {
-        return command_fail(error);
-    }
-    merge.scenarios = g_ptr_array_new_with_free_func(g_free);
-    merge.runs = g_array_new(FALSE, FALSE, sizeof(struct run_line));
-    merge.part_files = g_ptr_array_new();
-    g_array_set_clear_func(merge.runs, clear_run);
-    sweep_summary_init(&merge.summary);
-    int status = STATUS_AS_EXPECTED;
-    for (int i = 0; i < count && status == STATUS_AS_EXPECTED; i++) {
-        status = read_file(&merge, paths[i], &error) ? STATUS_AS_EXPECTED : command_fail(error);
-    }
-    if (status == STATUS_AS_EXPECTED) {
-        saved_tell(merge.simulation_file, merge.simulation);
-        order_scenarios(&merge);
-        g_array_sort(merge.runs, compare_runs);
-        if (has_double_shard(&merge) || has_double_run(&merge)) {
-            status = STATUS_BROKEN;
-        } else {
-            join(&merge);
-            check_coverage(&merge);
-            failures_sort(merge.summary.differences);
-            status = print_merged(&merge);
-            if (!ci_write_page(ci, &merge.summary, &error)) {
-                status = command_fail(error);
-            }
+    merge->remarks = g_ptr_array_new_with_free_func(g_free);
+    merge->scenarios = g_ptr_array_new_with_free_func(g_free);
+    merge->runs = g_array_new(FALSE, FALSE, sizeof(struct run_line));
+    merge->part_files = g_ptr_array_new();
+    g_array_set_clear_func(merge->runs, clear_run);
+    sweep_summary_init(&merge->summary);
+    for (; *paths != NULL; paths++) {
+        if (!read_file(merge, *paths, error)) {
+            return false;
         }
     }
-    sweep_json_free(merge.json);
-    g_ptr_array_free(merge.scenarios, TRUE);
-    g_array_free(merge.runs, TRUE);
-    g_ptr_array_free(merge.part_files, TRUE);
-    sweep_summary_clear(&merge.summary);
-    return status;
+    order_scenarios(merge);
+    g_array_sort(merge->runs, compare_runs);
+    merge->has_double = has_double_shard(merge) || has_double_run(merge);
+    if (merge->has_double) {
+        return true;
+    }
+    join(merge);
+    check_coverage(merge);
+    failures_sort(merge->summary.differences);
+    for (guint i = 0; i < merge->runs->len; i++) {
+        uint64_t digest = g_array_index(merge->runs, struct run_line, i).digest;
+        merge->summary.digest = hash_finish(hash_mix(merge->summary.digest, digest));
+    }
+    return true;
 }
 
-int command_merge(int argc, char **argv)
+void merge_clear(struct merge *merge)
 {
-    char *format_text = NULL;
-    const GOptionEntry entries[] = {
-        {"format", 0, 0, G_OPTION_ARG_STRING, &format_text,
-         "text (default), json, or github or gitlab for the log of a CI job", "FORMAT"},
-        {0},
-    };
-    int status;
-    enum format format;
-    enum ci_service ci;
-    GError *error = NULL;
-    if (command_parse(&argc, &argv, "FILE...",
-                      "Joins the results that a sweep's shards printed with --format json. With --format json, the "
-                      "output is the same as the whole sweep's.",
-                      entries, &status)) {
-        if (!ci_take_format(&format_text, &ci, &error) || !run_parse_format(format_text, &format, &error)) {
-            status = command_fail(error);
-        } else if (argc < 2 || format == FORMAT_JUNIT) {
-            status = command_usage("merge", argc < 2 ? "expected a FILE" : "use --format text or --format json");
-        } else {
-            status = merge_files(argv + 1, argc - 1, format, ci);
-        }
-    }
-    g_free(format_text);
-    return status;
+    g_ptr_array_free(merge->remarks, TRUE);
+    g_ptr_array_free(merge->scenarios, TRUE);
+    g_array_free(merge->runs, TRUE);
+    g_ptr_array_free(merge->part_files, TRUE);
+    sweep_summary_clear(&merge->summary);
 }

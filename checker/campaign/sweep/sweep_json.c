@@ -1,86 +1,13 @@
 #include "checker/campaign/sweep/sweep_json.h"
 
-#include <sqlite3.h>
 #include <string.h>
 
 #include "checker/runs/repeat.h"
+#include "sim/run/saved_simulation.h"
+#include "sim/text/json_read.h"
 #include "sim/words/shell_word.h"
 
-#include "sim/run/saved_simulation.h"
-
 #define SHARDS_MAX 1000000
-
-enum query {
-    QUERY_LINE,
-    QUERY_COUNT,
-    QUERY_VERDICTS,
-    QUERY_RULES,
-    QUERY_FAILURES,
-    QUERY_PARTS,
-    QUERY_SCENARIOS,
-    QUERY_MOMENTS,
-    QUERY_OWN_MOMENTS,
-    QUERY_PAIRS,
-    QUERY_TOTAL,
-};
-
-#define MEMBER(name) "json_extract(value, '$." name "')"
-
-static const char *const queries[QUERY_TOTAL] = {
-    [QUERY_LINE] = "SELECT json_extract(?1, '$.summary'), json_extract(?1, '$.scenario'), json_extract(?1, '$.seed'), "
-                   "json_extract(?1, '$.digest'), json_extract(?1, '$.version'), json_extract(?1, '$.simulation')",
-    [QUERY_COUNT] = "SELECT json_extract(?1, ?2)",
-    [QUERY_VERDICTS] = "SELECT " MEMBER("guarantee") ", " MEMBER("holds") ", " MEMBER("violated") ", " MEMBER(
-        "unknown") ", " MEMBER("nothing_to_check") " FROM json_each(?1, '$.verdicts')",
-    [QUERY_RULES] =
-        "SELECT value, " MEMBER("scenario") ", json_extract(value, '$.' || ?3) FROM json_each(?1, '$.' || ?2)",
-    [QUERY_FAILURES] =
-        "SELECT json_extract(value, '$.signature'), json_extract(value, '$.scenario'), json_extract(value, '$.seed'), "
-        "json_extract(value, '$.events'), json_extract(value, '$.count'), json_extract(value, '$.command'), "
-        "(SELECT CASE WHEN count(DISTINCT json_extract(value, '$.options')) = 1 "
-        "THEN min(json_extract(value, '$.options')) END FROM json_each(?1, '$.parts')), "
-        "json_extract(value, '$.cause_summary') FROM json_each(?1, '$.different_failures')",
-    [QUERY_PARTS] = "SELECT " MEMBER("scenarios") ", " MEMBER("options") ", " MEMBER("first_seed") ", " MEMBER(
-        "last_seed") ", " MEMBER("shard") ", " MEMBER("shards") ", " MEMBER("due") ", " MEMBER("runs") //
-    " FROM json_each(?1, '$.parts')",
-    [QUERY_SCENARIOS] = "SELECT value FROM json_each(?1)",
-    [QUERY_MOMENTS] = "SELECT " MEMBER("moment") ", " MEMBER("runs") " FROM json_each(?1, '$.coverage.moments')",
-    [QUERY_OWN_MOMENTS] =
-        "SELECT " MEMBER("moment") ", " MEMBER("runs") " FROM json_each(?1, '$.coverage.own_moments')",
-    [QUERY_PAIRS] = "SELECT " MEMBER("first") ", " MEMBER("then") ", " MEMBER("at") ", " MEMBER("runs") ", " MEMBER(
-        "first_run") " FROM json_each(?1, '$.coverage.pairs')",
-};
-
-struct sweep_json {
-    sqlite3 *reader; /* an empty database: its functions read JSON */
-    sqlite3_stmt *statements[QUERY_TOTAL];
-    uint32_t unnumbered; /* the simulation of the last runs, should their summary not say it; 0: there were none */
-};
-
-struct sweep_json *sweep_json_new(GError **error)
-{
-    struct sweep_json *json = g_new0(struct sweep_json, 1);
-    bool ok = sqlite3_open(":memory:", &json->reader) == SQLITE_OK;
-    for (size_t i = 0; i < QUERY_TOTAL && ok; i++) {
-        ok = sqlite3_prepare_v2(json->reader, queries[i], -1, &json->statements[i], NULL) == SQLITE_OK;
-    }
-    if (!ok) {
-        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_IO, "this SQLite cannot read JSON: %s",
-                    sqlite3_errmsg(json->reader));
-        sweep_json_free(json);
-        return NULL;
-    }
-    return json;
-}
-
-void sweep_json_free(struct sweep_json *json)
-{
-    for (size_t i = 0; i < QUERY_TOTAL; i++) {
-        sqlite3_finalize(json->statements[i]);
-    }
-    sqlite3_close(json->reader);
-    g_free(json);
-}
 
 char *sweep_json_trim(char *line, size_t length, GError **error)
 {
@@ -96,85 +23,88 @@ char *sweep_json_trim(char *line, size_t length, GError **error)
     return g_strstrip(line + (strncmp(line, mark, strlen(mark)) == 0 ? strlen(mark) : 0));
 }
 
-/* ---- values ------------------------------------------------------------------------------------------------------------ */
+/* ---- values ---- */
 
-static sqlite3_stmt *ask(struct sweep_json *json, enum query query, const char *text)
+/* Makes `ok` false, once and for all, if there is no number.  jq writes a large one with an exponent. */
+static uint64_t number_of(struct bytes object, const char *name, bool *ok)
 {
-    sqlite3_stmt *statement = json->statements[query];
-    sqlite3_reset(statement);
-    sqlite3_bind_text(statement, 1, text, -1, SQLITE_STATIC);
-    return statement;
+    struct bytes value = json_member(object, name);
+    uint64_t number;
+    double rounded;
+    if (json_read_uint(value, &number)) {
+        return number;
+    }
+    bool is_number = json_read_double(value, &rounded) && rounded >= 0 && rounded < 0x1p64;
+    *ok = *ok && is_number;
+    return is_number ? (uint64_t)rounded : 0;
 }
 
-static const char *text_of(sqlite3_stmt *row, int column)
+/* A new string, which is empty if the member is missing. */
+static char *text_of(struct bytes object, const char *name)
 {
-    const char *text = (const char *)sqlite3_column_text(row, column);
-    return text == NULL ? "" : text;
+    char *text = json_get_text(object, name);
+    return text != NULL ? text : g_strdup("");
 }
 
-/* False, once and for all, if there is no number. */
-static uint64_t number_of(sqlite3_stmt *row, int column, bool *ok)
-{
-    int type = sqlite3_column_type(row, column);
-    *ok = *ok && (type == SQLITE_INTEGER || type == SQLITE_FLOAT);
-    return (uint64_t)sqlite3_column_int64(row, column);
-}
-
-static uint64_t number_at(struct sweep_json *json, const char *line, const char *path, bool *ok)
-{
-    sqlite3_stmt *row = ask(json, QUERY_COUNT, line);
-    sqlite3_bind_text(row, 2, path, -1, SQLITE_STATIC);
-    *ok = *ok && sqlite3_step(row) == SQLITE_ROW;
-    return number_of(row, 0, ok);
-}
-
-/* ---- a summary --------------------------------------------------------------------------------------------------------- */
+/* ---- a summary ---- */
 
 /* By name: another version may have others. */
-static bool read_verdicts(struct sweep_json *json, const char *line, struct sweep_summary *summary)
+static bool read_verdicts(struct bytes verdicts, struct sweep_summary *summary)
 {
-    sqlite3_stmt *row = ask(json, QUERY_VERDICTS, line);
     bool ok = true;
-    while (ok && sqlite3_step(row) == SQLITE_ROW) {
+    for (struct json_item item = {0}; ok && json_next(verdicts, &item);) {
+        g_autofree char *name = text_of(item.value, "guarantee");
         enum guarantee_id id;
-        ok = guarantee_find(text_of(row, 0), &id);
+        ok = guarantee_find(name, &id);
         if (ok) {
-            summary->holds[id] += number_of(row, 1, &ok);
-            summary->violated[id] += number_of(row, 2, &ok);
-            summary->unknown[id] += number_of(row, 3, &ok);
-            summary->empty[id] += number_of(row, 4, &ok);
+            summary->holds[id] += number_of(item.value, "holds", &ok);
+            summary->violated[id] += number_of(item.value, "violated", &ok);
+            summary->unknown[id] += number_of(item.value, "unknown", &ok);
+            summary->empty[id] += number_of(item.value, "nothing_to_check", &ok);
         }
     }
     return ok;
 }
 
-static bool read_rules(struct sweep_json *json, const char *line, enum sweep_count_kind kind, struct sweep_rules *rules)
+static bool read_rules(struct bytes line, enum sweep_count_kind kind, struct sweep_rules *rules)
 {
     const struct sweep_count_names *names = &sweep_count_names[kind];
-    sqlite3_stmt *row = ask(json, QUERY_RULES, line);
-    sqlite3_bind_text(row, 2, names->array, -1, SQLITE_STATIC);
-    sqlite3_bind_text(row, 3, names->text, -1, SQLITE_STATIC);
-    bool ok = true;
-    int result = SQLITE_DONE;
-    while (ok && (result = sqlite3_step(row)) == SQLITE_ROW) {
+    struct bytes array = json_member(line, names->array);
+    bool ok = array.data == NULL || json_is_array(array);
+    for (struct json_item item = {0}; ok && json_next(array, &item);) {
+        g_autofree char *scenario = text_of(item.value, "scenario");
+        g_autofree char *text = text_of(item.value, names->text);
         uint64_t counts[SWEEP_COUNTS_MAX] = {0};
         for (size_t i = 0; i < SWEEP_COUNTS_MAX && names->counts[i] != NULL; i++) {
-            g_autofree char *path = g_strconcat("$.", names->counts[i], NULL);
-            counts[i] = number_at(json, text_of(row, 0), path, &ok);
+            counts[i] = number_of(item.value, names->counts[i], &ok);
         }
-        sweep_rules_add(rules, kind, text_of(row, 1), text_of(row, 2), counts);
+        sweep_rules_add(rules, kind, scenario, text, counts);
     }
-    return ok && result == SQLITE_DONE;
+    return ok;
+}
+
+/* The options that all parts have, in a new string, or NULL. */
+static char *common_options(struct bytes parts)
+{
+    g_autofree char *common = NULL;
+    for (struct json_item item = {0}; json_next(parts, &item);) {
+        g_autofree char *options = text_of(item.value, "options");
+        if (common == NULL) {
+            common = g_steal_pointer(&options);
+        } else if (strcmp(common, options) != 0) {
+            return NULL;
+        }
+    }
+    return g_steal_pointer(&common);
 }
 
 /* The command of a failure; an older shard has only the options of its sweep, or not even those.  In a new string, or NULL. */
-static char *read_command(sqlite3_stmt *row, const char *scenario)
+static char *read_command(struct bytes failure, const char *scenario, uint64_t seed, const char *options)
 {
-    GString *text = g_string_new(text_of(row, 5));
-    if (text->len == 0 && sqlite3_column_type(row, 6) == SQLITE_TEXT) {
-        g_string_append(text, "zksim run");
-        shell_add_path(text, scenario);
-        g_string_append_printf(text, " --seed %s %s", text_of(row, 2), text_of(row, 6));
+    g_autoptr(GString) text = g_string_new(NULL);
+    if (!json_read_text(json_member(failure, "command"), text) && options != NULL) {
+        shell_add_path(g_string_assign(text, "zksim run"), scenario);
+        g_string_append_printf(text, " --seed %" G_GUINT64_FORMAT " %s", seed, options);
     }
     struct repeat repeat;
     char *command = NULL;
@@ -182,90 +112,77 @@ static char *read_command(sqlite3_stmt *row, const char *scenario)
         command = repeat_text(&repeat);
         repeat_clear(&repeat);
     }
-    g_string_free(text, TRUE);
     return command;
 }
 
-static bool read_failures(struct sweep_json *json, const char *line, struct sweep_summary *summary)
+static bool read_failures(struct bytes line, struct sweep_summary *summary)
 {
-    sqlite3_stmt *row = ask(json, QUERY_FAILURES, line);
+    g_autofree char *options = common_options(json_member(line, "parts"));
+    struct bytes failures = json_member(line, "different_failures");
     bool ok = true;
-    while (ok && sqlite3_step(row) == SQLITE_ROW) {
-        char *signature = g_strdup(text_of(row, 0));
-        char *scenario = g_strdup(text_of(row, 1));
-        char *command = read_command(row, scenario);
-        g_autofree char *cause = *text_of(row, 7) == '\0' ? NULL : g_strdup(text_of(row, 7));
-        const struct failure failure = {
-            scenario, signature, number_of(row, 2, &ok), number_of(row, 3, &ok), number_of(row, 4, &ok),
-            command,  cause};
-        failures_add(summary->differences, &failure);
-        g_free(command);
-        g_free(scenario);
-        g_free(signature);
+    for (struct json_item item = {0}; ok && json_next(failures, &item);) {
+        uint64_t seed = number_of(item.value, "seed", &ok);
+        uint64_t events = number_of(item.value, "events", &ok), count = number_of(item.value, "count", &ok);
+        g_autofree char *signature = text_of(item.value, "signature");
+        g_autofree char *scenario = text_of(item.value, "scenario");
+        g_autofree char *command = read_command(item.value, scenario, seed, options);
+        g_autofree char *cause = json_get_text(item.value, "cause_summary");
+        failures_add(summary->differences, &(struct failure){scenario, signature, seed, events, count, command, cause});
     }
     return ok;
 }
 
-static char **read_strings(struct sweep_json *json, const char *array)
+static bool read_parts(struct bytes parts, struct sweep_summary *summary)
 {
-    sqlite3_stmt *row = ask(json, QUERY_SCENARIOS, array);
-    GPtrArray *strings = g_ptr_array_new();
-    while (sqlite3_step(row) == SQLITE_ROW) {
-        g_ptr_array_add(strings, g_strdup(text_of(row, 0)));
-    }
-    g_ptr_array_add(strings, NULL);
-    return (char **)(void *)g_ptr_array_free(strings, FALSE);
-}
-
-static bool read_parts(struct sweep_json *json, const char *line, struct sweep_summary *summary)
-{
-    sqlite3_stmt *row = ask(json, QUERY_PARTS, line);
     bool ok = true;
-    while (ok && sqlite3_step(row) == SQLITE_ROW) {
+    for (struct json_item item = {0}; ok && json_next(parts, &item);) {
         struct sweep_part *part = sweep_part_new();
         g_ptr_array_add(summary->parts, part);
-        part->scenarios = read_strings(json, text_of(row, 0));
-        part->options = g_strdup(text_of(row, 1));
-        part->first_seed = number_of(row, 2, &ok);
-        part->last_seed = number_of(row, 3, &ok);
-        part->shard = number_of(row, 4, &ok);
-        part->shards = number_of(row, 5, &ok);
-        part->due = number_of(row, 6, &ok);
-        part->runs = number_of(row, 7, &ok);
+        part->scenarios = json_get_texts(item.value, "scenarios");
+        part->options = text_of(item.value, "options");
+        part->first_seed = number_of(item.value, "first_seed", &ok);
+        part->last_seed = number_of(item.value, "last_seed", &ok);
+        part->shard = number_of(item.value, "shard", &ok);
+        part->shards = number_of(item.value, "shards", &ok);
+        part->due = number_of(item.value, "due", &ok);
+        part->runs = number_of(item.value, "runs", &ok);
         ok = ok && part->shard >= 1 && part->shard <= part->shards && part->shards <= SHARDS_MAX &&
-             part->first_seed <= part->last_seed && part->runs <= part->due;
+             part->first_seed <= part->last_seed && part->runs <= part->due && part->scenarios[0] != NULL;
     }
     return ok;
 }
 
-static bool read_moments(struct sweep_json *json, const char *line, struct coverage *coverage)
+/* As number_of(). */
+static uint32_t moment_of(struct bytes object, const char *member, bool *ok)
 {
-    sqlite3_stmt *row = ask(json, QUERY_MOMENTS, line);
-    bool ok = true;
-    while (ok && sqlite3_step(row) == SQLITE_ROW) {
-        uint32_t moment = coverage_find_moment(text_of(row, 0));
-        ok = moment < COVERAGE_MOMENTS_MAX;
-        if (ok) {
-            coverage->came[moment] += number_of(row, 1, &ok);
-        }
-    }
-    for (row = ask(json, QUERY_OWN_MOMENTS, line); ok && sqlite3_step(row) == SQLITE_ROW;) {
-        coverage_add_own(coverage, text_of(row, 0), number_of(row, 1, &ok));
-    }
-    return ok;
+    g_autofree char *name = text_of(object, member);
+    uint32_t moment = coverage_find_moment(name);
+    *ok = *ok && moment < COVERAGE_MOMENTS_MAX;
+    return *ok ? moment : 0;
 }
 
-static bool read_pairs(struct sweep_json *json, const char *line, struct coverage *coverage)
+static bool read_coverage(struct bytes json, struct coverage *coverage)
 {
-    sqlite3_stmt *row = ask(json, QUERY_PAIRS, line);
     bool ok = true;
-    while (ok && sqlite3_step(row) == SQLITE_ROW) {
-        uint32_t first = coverage_find_moment(text_of(row, 0));
-        uint32_t then = coverage_find_moment(text_of(row, 1));
+    uint64_t last = number_of(json, "last_run", &ok);
+    coverage->last = MAX(coverage->last, last);
+    coverage->summaries++;
+    struct bytes moments = json_member(json, "moments"), own = json_member(json, "own_moments");
+    for (struct json_item item = {0}; ok && json_next(moments, &item);) {
+        uint32_t moment = moment_of(item.value, "moment", &ok);
+        coverage->came[moment] += number_of(item.value, "runs", &ok);
+    }
+    for (struct json_item item = {0}; ok && json_next(own, &item);) {
+        g_autofree char *name = text_of(item.value, "moment");
+        coverage_add_own(coverage, name, number_of(item.value, "runs", &ok));
+    }
+    struct bytes pairs = json_member(json, "pairs");
+    for (struct json_item item = {0}; ok && json_next(pairs, &item);) {
+        uint32_t first = moment_of(item.value, "first", &ok), then = moment_of(item.value, "then", &ok);
+        struct coverage_pair pair = {number_of(item.value, "runs", &ok), number_of(item.value, "first_run", &ok)};
+        g_autofree char *at = text_of(item.value, "at");
         enum coverage_place place;
-        struct coverage_pair pair = {number_of(row, 3, &ok), number_of(row, 4, &ok)};
-        ok = ok && first < COVERAGE_MOMENTS_MAX && then < COVERAGE_MOMENTS_MAX &&
-             coverage_find_place(text_of(row, 2), &place);
+        ok = ok && coverage_find_place(at, &place);
         if (ok) {
             coverage_add_pair(coverage, place, first, then, &pair);
         }
@@ -273,78 +190,96 @@ static bool read_pairs(struct sweep_json *json, const char *line, struct coverag
     return ok;
 }
 
-/* Nothing if the sweep was not asked for it. */
-static bool read_coverage(struct sweep_json *json, const char *line, struct sweep_summary *summary)
+/* That a shard's machine failed costs the merge nothing.  The runs that are missing do. */
+static bool read_ending(struct bytes json, struct sweep_summary *summary)
 {
-    sqlite3_stmt *row = ask(json, QUERY_COUNT, line);
-    sqlite3_bind_text(row, 2, "$.coverage", -1, SQLITE_STATIC);
-    if (sqlite3_step(row) == SQLITE_ROW && sqlite3_column_type(row, 0) == SQLITE_NULL) {
-        return true;
-    }
-    bool ok = true;
-    uint64_t last = number_at(json, line, "$.coverage.last_run", &ok);
-    if (summary->coverage == NULL) {
-        summary->coverage = coverage_new();
-    }
-    summary->coverage->last = MAX(summary->coverage->last, last);
-    summary->coverage->summaries++;
-    return ok && read_moments(json, line, summary->coverage) && read_pairs(json, line, summary->coverage);
+    struct check_outcome ending = {0};
+    bool ok = json.data == NULL || outcome_from_json(json, &ending);
+    outcome_add_gaps(&summary->ending, &ending, NULL, STATUS_AS_EXPECTED);
+    outcome_clear(&ending);
+    return ok;
 }
 
-static bool read_summary(struct sweep_json *json, const char *line, struct sweep_summary *summary)
+static bool read_summary(struct bytes line, struct sweep_summary *summary)
 {
     bool ok = true;
-    summary->runs += number_at(json, line, "$.runs", &ok);
-    summary->failures += number_at(json, line, "$.failures", &ok);
-    summary->died += number_at(json, line, "$.died", &ok);
-    summary->own_runs += number_at(json, line, "$.own_protocol_runs", &(bool){true});
-    summary->events += number_at(json, line, "$.events", &ok);
-    summary->simulated_ns += (int64_t)number_at(json, line, "$.simulated_ns", &ok);
+    uint64_t simulation = json_get_uint(line, "simulation");
+    summary->simulation = simulation <= INT32_MAX ? (uint32_t)simulation : 0;
+    summary->runs += number_of(line, "runs", &ok);
+    summary->failures += number_of(line, "failures", &ok);
+    summary->died += number_of(line, "died", &ok);
+    summary->own_runs += json_get_uint(line, "own_protocol_runs");
+    summary->events += number_of(line, "events", &ok);
+    summary->simulated_ns = (int64_t)((uint64_t)summary->simulated_ns + number_of(line, "simulated_ns", &ok));
+    struct bytes counts = json_member(line, "counts"), coverage = json_member(line, "coverage");
     const char *name;
     uint64_t value;
-    for (size_t i = 0; tally_item(&summary->tally, i, &name, &value); i++) {
-        bool is_there = true; /* another version may count other things */
-        char *path = g_strdup_printf("$.counts.%s", name);
-        uint64_t more = number_at(json, line, path, &is_there);
-        tally_set_item(&summary->tally, i, is_there ? value + more : value);
-        g_free(path);
+    for (size_t i = 0; tally_item(&summary->tally, i, &name, &value); i++) { /* another version may count others */
+        tally_set_item(&summary->tally, i, value + number_of(counts, name, &(bool){true}));
     }
     for (enum sweep_count_kind kind = 0; kind < SWEEP_COUNT_KINDS; kind++) {
-        ok = ok && read_rules(json, line, kind, summary->rules);
+        ok = ok && read_rules(line, kind, summary->rules);
     }
-    return ok && read_verdicts(json, line, summary) && read_failures(json, line, summary) &&
-           read_parts(json, line, summary) && read_coverage(json, line, summary);
+    if (coverage.data != NULL) {
+        summary->coverage = summary->coverage != NULL ? summary->coverage : coverage_new();
+        ok = ok && read_coverage(coverage, summary->coverage);
+    }
+    return ok && read_verdicts(json_member(line, "verdicts"), summary) && read_failures(line, summary) &&
+           read_parts(json_member(line, "parts"), summary) && read_ending(json_member(line, "ending"), summary);
 }
 
-/* ---- a line ------------------------------------------------------------------------------------------------------------ */
+/* ---- a run ---- */
 
-enum sweep_json_kind sweep_json_read(struct sweep_json *json, const char *line, struct sweep_json_run *run,
-                                     struct sweep_summary *summary, GError **error)
+/* Earlier releases wrote no outcome, so their gaps are their warnings and unknown verdicts. */
+static void read_older_gaps(struct bytes line, struct check_outcome *outcome)
 {
-    sqlite3_stmt *row = ask(json, QUERY_LINE, line);
-    if (sqlite3_step(row) != SQLITE_ROW) {
-        g_set_error(error, USAGE_ERROR, 0, "not a line of 'zksim sweep --format json', or cut short");
-        return SWEEP_JSON_WRONG;
+    g_auto(GStrv) warnings = json_get_texts(line, "warnings");
+    for (char **warning = warnings; *warning != NULL; warning++) {
+        outcome_gap(outcome, GAP_LEFT_OUT, STATUS_AS_EXPECTED, "%s", *warning);
     }
-    if (sqlite3_column_int(row, 0) == 1) {
-        int64_t said = sqlite3_column_int64(row, 5);
-        summary->simulation = said > 0 && said <= INT32_MAX ? (uint32_t)said : json->unnumbered;
-        json->unnumbered = 0;
-        if (read_summary(json, line, summary)) {
-            return SWEEP_JSON_SUMMARY;
+    struct bytes verdicts = json_member(line, "verdicts");
+    for (struct json_item item = {0}; json_next(verdicts, &item);) {
+        g_autofree char *verdict = text_of(item.value, "verdict");
+        if (strcmp(verdict, "unknown") == 0) {
+            g_autofree char *name = text_of(item.value, "guarantee");
+            outcome_gap(outcome, GAP_UNKNOWN, STATUS_AS_EXPECTED, "it ended with unknown %s", name);
         }
-        g_set_error(error, USAGE_ERROR, 0,
-                    "this summary is not in the format of this zksim; did a newer version write it?");
-        return SWEEP_JSON_WRONG;
     }
-    bool ok = sqlite3_column_type(row, 1) == SQLITE_TEXT && sqlite3_column_type(row, 3) == SQLITE_TEXT;
-    *run =
-        (struct sweep_json_run){.seed = number_of(row, 2, &ok), .digest = g_ascii_strtoull(text_of(row, 3), NULL, 16)};
+}
+
+static bool read_run(struct bytes line, struct sweep_json_run *run, struct sweep_summary *summary)
+{
+    g_autofree char *scenario = json_get_text(line, "scenario");
+    g_autofree char *digest = json_get_text(line, "digest");
+    g_autofree char *version = text_of(line, "version");
+    bool ok = scenario != NULL && digest != NULL;
+    uint64_t seed = number_of(line, "seed", &ok);
     if (!ok) {
-        g_set_error(error, USAGE_ERROR, 0, "not a line of 'zksim sweep --format json'");
-        return SWEEP_JSON_WRONG;
+        return false;
     }
-    json->unnumbered = simulation_of_release(text_of(row, 4));
-    run->scenario = g_strdup(text_of(row, 1));
-    return SWEEP_JSON_RUN;
+    struct check_outcome outcome = {0};
+    if (!outcome_from_json(line, &outcome)) {
+        read_older_gaps(line, &outcome);
+    }
+    outcome_add_gaps(&summary->gaps, &outcome, scenario, STATUS_BROKEN);
+    outcome_clear(&outcome);
+    *run = (struct sweep_json_run){g_steal_pointer(&scenario), seed, g_ascii_strtoull(digest, NULL, 16),
+                                   simulation_of_release(version)};
+    return true;
+}
+
+enum sweep_json_kind sweep_json_read(const char *line, struct sweep_json_run *run, struct sweep_summary *summary,
+                                     GError **error)
+{
+    g_autoptr(GString) buffer = g_string_new(NULL);
+    struct bytes json = json_parse(line, strlen(line), buffer);
+    bool is_summary = json_get_bool(json, "summary");
+    if (is_summary ? read_summary(json, summary) : read_run(json, run, summary)) {
+        return is_summary ? SWEEP_JSON_SUMMARY : SWEEP_JSON_RUN;
+    }
+    g_set_error(error, USAGE_ERROR, 0, "%s%s",
+                is_summary ? "this summary is not in the format of this zksim; did a newer version write it?"
+                           : "not a line of 'zksim sweep --format json'",
+                json.data == NULL ? ", or cut short" : "");
+    return SWEEP_JSON_WRONG;
 }

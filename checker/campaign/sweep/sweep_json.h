@@ -6,11 +6,10 @@
 
 #include "checker/campaign/sweep/sweep_summary.h"
 
-struct sweep_json;
-
 struct sweep_json_run {
     char *scenario; /* the caller's to free */
     uint64_t seed, digest;
+    uint32_t simulation; /* of its release, should the summary not say it */
 };
 
 enum sweep_json_kind {
@@ -19,15 +18,12 @@ enum sweep_json_kind {
     SWEEP_JSON_SUMMARY,
 };
 
-/* NULL with an error if this SQLite, which reads the JSON, cannot. */
-struct sweep_json *sweep_json_new(GError **error);
-void sweep_json_free(struct sweep_json *json);
-
 /* The line without what does not belong to it; NULL with an error if it is no UTF-8 text. */
 char *sweep_json_trim(char *line, size_t length, GError **error);
 
-/* Fills `run`, or adds the line to `summary`, all but its digest.  The simulation of `summary` becomes that of the line; 0 if it cannot be told. */
-enum sweep_json_kind sweep_json_read(struct sweep_json *json, const char *line, struct sweep_json_run *run,
-                                     struct sweep_summary *summary, GError **error);
+/* Fills `run` and adds its gaps to `summary`, or adds the line to `summary`, all but its digest.  The simulation of
+ * `summary` becomes that of the line; 0 if it does not say. */
+enum sweep_json_kind sweep_json_read(const char *line, struct sweep_json_run *run, struct sweep_summary *summary,
+                                     GError **error);
 
 #endif

@@ -2,8 +2,8 @@
 
 #include <string.h>
 
-#include "sim/cmd/cli/command.h"
 #include "sim/text/json.h"
+#include "sim/words/printable.h"
 
 #define NAME_COLUMNS_LEAST 30 /* as in the table of guarantees */
 
@@ -140,12 +140,12 @@ static char *say_unseen(const struct count *sometimes)
     return printable_line(text);
 }
 
-GPtrArray *sweep_rules_missed(const struct sweep_rules *rules, bool is_whole)
+GPtrArray *sweep_rules_unseen(const struct sweep_rules *rules, bool is_whole, bool fails)
 {
     GPtrArray *missed = g_ptr_array_new_with_free_func(g_free);
     const struct count *count;
     for (gint i = 0; (count = count_at(rules, SWEEP_COUNT_SOMETIMES, i)) != NULL; i++) {
-        if (is_missed(count, is_whole)) {
+        if (count->runs[SEEN] == 0 && is_missed(count, is_whole) == fails) {
             g_ptr_array_add(missed, say_unseen(count));
         }
     }

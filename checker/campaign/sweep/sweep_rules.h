@@ -36,8 +36,9 @@ void sweep_rules_add_packed(struct sweep_rules *rules, const char *scenario, con
 
 /* `is_whole` says below that no run and no shard is missing. */
 
-/* The `sometimes` lines that fail the sweep, as sentences in a new array.  One run of a scenario is too few to fail. */
-GPtrArray *sweep_rules_missed(const struct sweep_rules *rules, bool is_whole);
+/* The `sometimes` lines that no run saw, as sentences in a new array: those that fail the sweep, or the others.
+ * One run of a scenario is too few to fail. */
+GPtrArray *sweep_rules_unseen(const struct sweep_rules *rules, bool is_whole, bool fails);
 
 /* A row for each rule and each `sometimes` line; scenarios with the same line share it. */
 void sweep_rules_table(const struct sweep_rules *rules, GString *out);

@@ -4,8 +4,9 @@
 
 #include "checker/runs/own_protocol.h"
 #include "protocol/base/hash.h"
-#include "sim/cmd/render/results.h"
 #include "sim/run/simulation_version.h"
+#include "sim/text/json.h"
+#include "sim/words/printable.h"
 
 static void free_part(gpointer at)
 {
@@ -34,6 +35,8 @@ void sweep_summary_clear(struct sweep_summary *summary)
     g_ptr_array_free(summary->differences, TRUE);
     sweep_rules_free(summary->rules);
     g_free(summary->incomplete);
+    outcome_clear(&summary->gaps);
+    outcome_clear(&summary->ending);
     coverage_free(summary->coverage);
 }
 
@@ -69,9 +72,9 @@ static bool is_whole(const struct sweep_summary *summary)
     return has_all;
 }
 
-GPtrArray *sweep_summary_missed(const struct sweep_summary *summary)
+GPtrArray *sweep_summary_unseen(const struct sweep_summary *summary, bool fails)
 {
-    return sweep_rules_missed(summary->rules, is_whole(summary));
+    return sweep_rules_unseen(summary->rules, is_whole(summary), fails);
 }
 
 bool sweep_summary_is_of_own_protocols(const struct sweep_summary *summary)
@@ -79,10 +82,30 @@ bool sweep_summary_is_of_own_protocols(const struct sweep_summary *summary)
     return summary->own_runs > 0 && summary->own_runs + summary->errors >= summary->runs;
 }
 
-bool sweep_summary_is_good(const struct sweep_summary *summary)
+bool sweep_summary_has_ending(const struct sweep_summary *summary)
 {
-    g_autoptr(GPtrArray) missed = sweep_summary_missed(summary);
-    return summary->failures == 0 && summary->incomplete == NULL && missed->len == 0;
+    bool has_gap = false;
+    for (size_t kind = 0; kind < GAP_KIND_COUNT; kind++) {
+        has_gap |= summary->ending.gaps[kind].count > 0;
+    }
+    return has_gap;
+}
+
+struct check_outcome sweep_summary_outcome(const struct sweep_summary *summary)
+{
+    struct check_outcome outcome = {
+        .asked = MAX(summary->due, summary->runs), .checked = summary->runs, .failed = summary->failures};
+    outcome_add_gaps(&outcome, &summary->gaps, NULL, STATUS_BROKEN);
+    outcome_add_gaps(&outcome, &summary->ending, NULL, STATUS_MACHINE);
+    g_autoptr(GPtrArray) missed = sweep_summary_unseen(summary, true);
+    g_autoptr(GPtrArray) unseen = sweep_summary_unseen(summary, false);
+    for (guint i = 0; i < missed->len; i++) {
+        outcome_gap(&outcome, GAP_NOTHING_TO_CHECK, STATUS_BROKEN, "%s", (const char *)missed->pdata[i]);
+    }
+    for (guint i = 0; i < unseen->len; i++) {
+        outcome_gap(&outcome, GAP_NOTHING_TO_CHECK, STATUS_AS_EXPECTED, "%s", (const char *)unseen->pdata[i]);
+    }
+    return outcome;
 }
 
 /* ---- text -------------------------------------------------------------------------------------------------------------- */
@@ -127,6 +150,15 @@ static void add_runs(const struct sweep_summary *summary, GString *out)
     }
 }
 
+static void end_headline(const struct sweep_summary *summary, GString *out)
+{
+    struct check_outcome outcome = sweep_summary_outcome(summary);
+    g_autofree char *gaps = outcome_gaps_text(&outcome);
+    g_autofree char *shown = printable_line(gaps);
+    g_string_append_printf(out, "%s%s\n", *gaps == '\0' ? "" : "; NOT CHECKED: ", shown);
+    outcome_clear(&outcome);
+}
+
 static void add_missing(const struct sweep_summary *summary, GString *out)
 {
     sweep_rules_remarks(summary->rules, is_whole(summary), out);
@@ -139,7 +171,7 @@ static void add_missing(const struct sweep_summary *summary, GString *out)
 void sweep_summary_result(const struct sweep_summary *summary, GString *out)
 {
     add_runs(summary, out);
-    g_string_append_c(out, '\n');
+    end_headline(summary, out);
     add_missing(summary, out);
 }
 
@@ -148,8 +180,9 @@ void sweep_summary_counts(const struct sweep_summary *summary, GString *out)
     const char *name;
     uint64_t value;
     add_runs(summary, out);
-    g_string_append_printf(out, ", %.0f s simulated, %" G_GUINT64_FORMAT " events\n",
-                           (double)summary->simulated_ns / 1e9, summary->events);
+    g_string_append_printf(out, ", %.0f s simulated, %" G_GUINT64_FORMAT " events", (double)summary->simulated_ns / 1e9,
+                           summary->events);
+    end_headline(summary, out);
     for (size_t i = 0; tally_item(&summary->tally, i, &name, &value); i++) {
         if (sweep_summary_is_of_own_protocols(summary) && !own_protocol_has_count(name)) {
             continue;
@@ -226,30 +259,18 @@ void sweep_summary_json(const struct sweep_summary *summary, GString *out)
     json_array_end(out);
     sweep_rules_json(summary->rules, is_whole(summary), out);
     failures_json(summary->differences, out);
-    report_json_counts(out, &summary->tally);
+    tally_json(out, &summary->tally);
     if (summary->coverage != NULL) {
         coverage_json(summary->coverage, out);
     }
     add_parts(summary, out);
+    if (sweep_summary_has_ending(summary)) {
+        json_object(out, "ending");
+        outcome_json(out, &summary->ending);
+        json_object_end(out);
+    }
+    struct check_outcome outcome = sweep_summary_outcome(summary);
+    outcome_json(out, &outcome);
+    outcome_clear(&outcome);
     json_line_end(out);
-}
-
-/* ---- JUnit ------------------------------------------------------------------------------------------------------------- */
-
-void sweep_summary_junit(const struct sweep_summary *summary, const GString *cases, GString *out)
-{
-    uint64_t missing = summary->incomplete == NULL ? 0 : 1;
-    g_autoptr(GPtrArray) missed = sweep_summary_missed(summary);
-    report_junit_begin(out, summary->runs + missing + missed->len, summary->failures - summary->errors + missed->len,
-                       summary->errors + missing);
-    g_string_append_len(out, cases->str, (gssize)cases->len);
-    for (guint i = 0; i < missed->len; i++) {
-        report_junit_case(out, "zksim sweep", missed->pdata[i], missed->pdata[i]);
-    }
-    if (summary->incomplete != NULL) {
-        char *what = g_strdup_printf("%" G_GUINT64_FORMAT " runs", summary->due);
-        report_junit_error(out, "zksim sweep", what, summary->incomplete, "");
-        g_free(what);
-    }
-    report_junit_end(out);
 }

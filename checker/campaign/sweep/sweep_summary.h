@@ -34,6 +34,10 @@ struct sweep_summary {
     GPtrArray *parts;          /* struct sweep_part *; none: an older zksim did not tell */
     GPtrArray *differences;    /* each way of failing once (failures.h) */
     char *incomplete;          /* why runs are missing; NULL: all are there */
+
+    /* These two hold only gaps.  A merge makes the first anew from the runs, and reads the second from each summary. */
+    struct check_outcome gaps;   /* of the runs, and of missing shards */
+    struct check_outcome ending; /* why the sweep ended early, and which files it lost */
 };
 
 void sweep_summary_init(struct sweep_summary *summary);
@@ -57,13 +61,12 @@ void sweep_summary_counts(const struct sweep_summary *summary, GString *out);
 
 void sweep_summary_json(const struct sweep_summary *summary, GString *out);
 
-/* A whole JUnit file around these test cases.  That runs are missing is an error of its own in it. */
-void sweep_summary_junit(const struct sweep_summary *summary, const GString *cases, GString *out);
+/* As sweep_rules_unseen(). */
+GPtrArray *sweep_summary_unseen(const struct sweep_summary *summary, bool fails);
 
-/* The `sometimes` lines that fail the sweep, as sentences in a new array. */
-GPtrArray *sweep_summary_missed(const struct sweep_summary *summary);
+bool sweep_summary_has_ending(const struct sweep_summary *summary);
 
-/* As expected means: all runs are there, none failed, and no `sometimes` line was missed. */
-bool sweep_summary_is_good(const struct sweep_summary *summary);
+/* It counts runs.  The caller clears it. */
+struct check_outcome sweep_summary_outcome(const struct sweep_summary *summary);
 
 #endif

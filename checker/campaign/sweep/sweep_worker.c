@@ -1,144 +1,47 @@
 #include "checker/campaign/sweep/sweep_worker.h"
 
-#include <signal.h>
 #include <string.h>
-#include <sys/wait.h>
 
 #include "checker/campaign/sweep/sweep_rules.h"
 #include "checker/expect/expect.h"
 #include "checker/expect/regression.h"
 #include "checker/expect/repeatable.h"
 #include "checker/runs/own_protocol.h"
+#include "checker/runs/repeat.h"
 #include "checker/shrink/signature.h"
-#include "checker/timeline/behaviour.h"
-#include "checker/timeline/measures.h"
 #include "protocol/base/ensure.h"
-#include "sim/cmd/render/results.h"
-#include "sim/run/drawn_settings.h"
 #include "sim/run/plugin_reader.h"
-#include "sim/run/saved_simulation.h"
+#include "sim/text/json.h"
+#include "sim/text/json_read.h"
 
-struct sweep_worker {
-    const struct sweep_job *job;
-    struct record *record; /* its memory serves all runs */
-};
-
-struct sweep_worker *sweep_worker_new(const struct sweep_job *job)
-{
-    struct sweep_worker *worker = g_new0(struct sweep_worker, 1);
-    worker->job = job;
-    worker->record = record_new();
-    if (job->wants_measures) {
-        plugin_reader_skip_variables();
-    }
-    return worker;
-}
-
-struct sweep_answer *sweep_answer_new(void)
+static struct sweep_answer *new_answer(const struct sweep_job *job, const struct campaign_task *task)
 {
     struct sweep_answer *answer = g_new0(struct sweep_answer, 1);
+    answer->path = job->scenarios[task->subject];
+    answer->seed = task->seed;
     for (size_t i = 0; i < SWEEP_TEXT_COUNT; i++) {
         answer->texts[i] = g_string_new(NULL);
     }
     return answer;
 }
 
-void sweep_answer_free(gpointer at)
+void sweep_answer_free(struct sweep_answer *answer)
 {
-    struct sweep_answer *answer = at;
+    outcome_clear(&answer->outcome);
     for (size_t i = 0; i < SWEEP_TEXT_COUNT; i++) {
         g_string_free(answer->texts[i], TRUE);
     }
     g_free(answer);
 }
 
-/* ---- what is told about a run ------------------------------------------------------------------------------------------ */
-
-static void log_failure(const char *scenario, uint64_t seed, const char *why, const char *repeat, GString *log)
-{
-    char *name = printable_line(scenario);
-    char *reason = printable_line(why);
-    g_string_append_printf(log, "FAILED %s seed %" G_GUINT64_FORMAT ": %s\n       %s\n", name, seed, reason, repeat);
-    g_free(reason);
-    g_free(name);
-}
-
-static void add_json(const struct sweep_job *job, const struct scenario *scenario, const struct report_of_run *report,
-                     GString *out)
-{
-    json_object(out, NULL);
-    report_json_members(out, report);
-    if (job->wants_measures) {
-        measures_json(out, report->record, scenario->plugins.program,
-                      outcome_status(report->outcome) != STATUS_AS_EXPECTED);
-        behaviour_json(out, report->record);
-    }
-    json_line_end(out);
-}
-
-static void describe_run(struct sweep_worker *worker, const struct sweep_task *task, const struct scenario *scenario,
-                         const struct check_outcome *outcome, struct sweep_answer *answer)
-{
-    g_autofree char *unmet = outcome_why(outcome);
-    const char *path = worker->job->scenarios[task->scenario];
-    char *repeat = repeat_of_run(path, task->seed, worker->job->options);
-    const struct report_of_saved saved = {.simulation = simulation_of_scenario(scenario)};
-    char *drawn = drawn_settings_text(scenario, &worker->job->options->settings, task->seed);
-    const struct report_of_run report = {worker->record, scenario->title, outcome, repeat, false, &saved, drawn, NULL};
-    if (*unmet != '\0') {
-        log_failure(path, task->seed, unmet, repeat, answer->texts[SWEEP_TEXT_LOG]);
-        report_drawn(answer->texts[SWEEP_TEXT_LOG], &report, "       ");
-    }
-    if (worker->job->options->format == FORMAT_JSON) {
-        add_json(worker->job, scenario, &report, answer->texts[SWEEP_TEXT_JSON]);
-    }
-    if (worker->job->wants_junit) {
-        report_junit(answer->texts[SWEEP_TEXT_JUNIT], &report);
-    }
-    g_free(drawn);
-    g_free(repeat);
-}
-
-/* With the members of every run, so that whoever reads the lines needs no case of its own. */
-static void add_json_of_no_run(const char *scenario, uint64_t seed, const char *why, GString *out)
-{
-    static const struct tally nothing;
-    json_object(out, NULL);
-    json_string(out, "scenario", scenario);
-    json_uint(out, "seed", seed);
-    json_string(out, "version", program_version);
-    json_uint(out, "simulation", SIMULATION_VERSION);
-    json_string(out, "flaws", "");
-    json_hex(out, "digest", 0);
-    json_int(out, "simulated_ns", 0);
-    json_uint(out, "events", 0);
-    json_bool(out, "finished", false);
-    json_bool(out, "as_expected", false);
-    json_string(out, "error", why);
-    json_array(out, "verdicts");
-    json_array_end(out);
-    json_array(out, "warnings");
-    json_array_end(out);
-    report_json_counts(out, &nothing);
-    json_line_end(out);
-}
-
-/* There is no history to tell of. */
-static void describe_no_run(const struct sweep_job *job, const struct sweep_task *task, const char *why,
+static void describe_no_run(const struct sweep_job *job, enum sweep_outcome outcome, const char *why,
                             struct sweep_answer *answer)
 {
-    const char *scenario = job->scenarios[task->scenario];
-    char *repeat = repeat_of_run(scenario, task->seed, job->options);
-    log_failure(scenario, task->seed, why, repeat, answer->texts[SWEEP_TEXT_LOG]);
-    if (job->options->format == FORMAT_JSON) {
-        add_json_of_no_run(scenario, task->seed, why, answer->texts[SWEEP_TEXT_JSON]);
-    }
-    if (job->wants_junit) {
-        char *name = g_strdup_printf("seed %" G_GUINT64_FORMAT, task->seed);
-        report_junit_error(answer->texts[SWEEP_TEXT_JUNIT], scenario, name, why, repeat);
-        g_free(name);
-    }
-    g_free(repeat);
+    answer->result.outcome = outcome;
+    g_strlcpy(answer->result.signature, why, sizeof answer->result.signature);
+    answer->outcome.asked = 1;
+    outcome_fail(&answer->outcome, "%s", why);
+    job->describe(job, NULL, NULL, answer);
 }
 
 /* ---- a run ------------------------------------------------------------------------------------------------------------- */
@@ -182,77 +85,101 @@ static bool is_as_expected(const struct sweep_job *job, const struct scenario *s
     return outcome_status(outcome) == STATUS_AS_EXPECTED && (!job->options->strict || judge_warnings(record, outcome));
 }
 
-static bool run_task(struct sweep_worker *worker, const struct sweep_task *task, const struct scenario *scenario,
+static bool run_task(const struct sweep_job *job, const struct scenario *scenario, struct record *record,
                      struct sweep_answer *answer, GError **error)
 {
-    const struct run_options *options = worker->job->options;
+    const struct run_options *options = job->options;
     const struct simulation_options simulation = {
-        .seed = task->seed,
-        .level = worker->job->wants_measures ? RECORD_MESSAGES : options->level,
+        .seed = answer->seed,
+        .level = job->wants_measures ? RECORD_MESSAGES : options->level,
         .flaws = options->flaws,
         .settings = &options->settings,
         .version = program_version,
     };
-    if (!repeatable_run(scenario, &simulation, worker->record, error)) {
+    if (!repeatable_run(scenario, &simulation, record, error)) {
         return false;
     }
-    judge_warn_of_idle(scenario, worker->record);
-    fill_result(worker->record, &answer->result);
-    answer->result.is_of_own_protocol = own_protocol_ran_alone(worker->record);
-    sweep_rules_pack(worker->record, answer->texts[SWEEP_TEXT_RULES]);
-    if (worker->job->wants_coverage) {
-        coverage_look(worker->record, &answer->result.coverage);
-        coverage_look_own(worker->record, answer->texts[SWEEP_TEXT_COVERAGE]);
+    judge_warn_of_idle(scenario, record);
+    fill_result(record, &answer->result);
+    answer->result.is_of_own_protocol = own_protocol_ran_alone(record);
+    sweep_rules_pack(record, answer->texts[SWEEP_TEXT_RULES]);
+    if (job->wants_coverage) {
+        coverage_look(record, &answer->result.coverage);
+        coverage_look_own(record, answer->texts[SWEEP_TEXT_COVERAGE]);
     }
-    struct check_outcome outcome = {0};
-    if (!is_as_expected(worker->job, scenario, worker->record, &outcome)) {
-        g_autofree char *unmet = outcome_why(&outcome);
+    if (!is_as_expected(job, scenario, record, &answer->outcome)) {
+        g_autofree char *unmet = outcome_why(&answer->outcome);
         answer->result.outcome = SWEEP_FAILED;
-        sign(worker->record, unmet, &answer->result);
+        sign(record, unmet, &answer->result);
     }
-    describe_run(worker, task, scenario, &outcome, answer);
-    outcome_clear(&outcome);
+    job->describe(job, scenario, record, answer);
     return true;
 }
 
-void sweep_worker_run(struct sweep_worker *worker, const struct sweep_task *task, struct sweep_answer *answer)
+/* ---- from the worker to its parent ---- */
+
+static void pack(struct sweep_answer *answer, GString *packed)
 {
-    GError *error = NULL;
-    const char *path = worker->job->scenarios[task->scenario];
-    answer->result.task = task->number;
-    repeat_now_running(path, task->seed, worker->job->options);
-    struct scenario *scenario = run_load_scenario(path, task->seed, worker->job->options, &error);
-    if (scenario == NULL || !run_task(worker, task, scenario, answer, &error)) {
-        answer->result.outcome = error->domain == REPEATABLE_ERROR          ? SWEEP_UNREPEATABLE
-                                 : status_of_error(error) == STATUS_MACHINE ? SWEEP_MACHINE
-                                                                            : SWEEP_REFUSED;
-        g_strlcpy(answer->result.signature, error->message, sizeof answer->result.signature);
-        describe_no_run(worker->job, task, error->message, answer);
-        g_error_free(error);
+    GString *outcome = answer->texts[SWEEP_TEXT_OUTCOME];
+    json_object(outcome, NULL);
+    outcome_json(outcome, &answer->outcome);
+    json_object_end(outcome);
+    for (size_t i = 0; i < SWEEP_TEXT_COUNT; i++) {
+        answer->result.lengths[i] = answer->texts[i]->len;
+        g_string_append_len(packed, answer->texts[i]->str, (gssize)answer->texts[i]->len);
+    }
+    g_string_prepend_len(packed, (const char *)&answer->result, sizeof answer->result);
+}
+
+static void unpack(const GString *packed, struct sweep_answer *answer)
+{
+    size_t at = sizeof answer->result;
+    memcpy(&answer->result, packed->str, at);
+    for (size_t i = 0; i < SWEEP_TEXT_COUNT; at += answer->result.lengths[i++]) {
+        g_string_append_len(answer->texts[i], packed->str + at, (gssize)answer->result.lengths[i]);
+    }
+    const GString *outcome = answer->texts[SWEEP_TEXT_OUTCOME];
+    g_autoptr(GString) buffer = g_string_new(NULL);
+    bool has_outcome = outcome_from_json(json_parse(outcome->str, outcome->len, buffer), &answer->outcome);
+    ensure(has_outcome && at == packed->len);
+}
+
+void sweep_worker_run(const struct sweep_job *job, const struct campaign_task *task, struct record *record,
+                      GString *packed)
+{
+    g_autoptr(GError) error = NULL;
+    struct sweep_answer *answer = new_answer(job, task);
+    if (job->wants_measures) {
+        plugin_reader_skip_variables();
+    }
+    repeat_now_running(answer->path, task->seed, job->options);
+    struct scenario *scenario = run_load_scenario(answer->path, task->seed, job->options, &error);
+    if (scenario == NULL || !run_task(job, scenario, record, answer, &error)) {
+        enum sweep_outcome outcome = error->domain == REPEATABLE_ERROR          ? SWEEP_UNREPEATABLE
+                                     : status_of_error(error) == STATUS_MACHINE ? SWEEP_MACHINE
+                                                                                : SWEEP_REFUSED;
+        describe_no_run(job, outcome, error->message, answer);
     }
     scenario_free(scenario);
     repeat_now_running(NULL, 0, NULL);
+    pack(answer, packed);
+    sweep_answer_free(answer);
 }
 
-struct sweep_answer *sweep_answer_of_death(const struct sweep_job *job, const struct sweep_task *task, int status)
+struct sweep_answer *sweep_answer_of(const struct sweep_job *job, const struct campaign_task *task,
+                                     const struct pool_result *result)
 {
-    struct sweep_answer *answer = sweep_answer_new();
-    struct sweep_result *result = &answer->result;
-    result->task = task->number;
-    result->outcome = SWEEP_DIED;
-    if (WIFEXITED(status) && WEXITSTATUS(status) == STATUS_WORKER_MACHINE) {
-        result->outcome = SWEEP_MACHINE;
-        g_strlcpy(result->signature, ENSURE_MEMORY, sizeof result->signature);
-    } else if (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL) {
-        result->outcome = SWEEP_MACHINE;
-        g_strlcpy(result->signature, "its process was killed (signal 9); the system may have run out of memory",
-                  sizeof result->signature);
-    } else if (WIFSIGNALED(status)) {
-        g_snprintf(result->signature, sizeof result->signature, "zksim died: signal %d (%s)", WTERMSIG(status),
-                   strsignal(WTERMSIG(status)));
+    struct sweep_answer *answer = new_answer(job, task);
+    const struct child *child = result->child;
+    if (result->answer != NULL) {
+        unpack(result->answer, answer);
+    } else if (child_machine_failed(child)) {
+        describe_no_run(job, SWEEP_MACHINE, child->reason, answer);
+    } else if (child->signal != 0) {
+        g_autofree char *why = g_strdup_printf("zksim died: signal %d (%s)", child->signal, strsignal(child->signal));
+        describe_no_run(job, SWEEP_DIED, why, answer);
     } else {
-        g_strlcpy(result->signature, "zksim died because of an internal error", sizeof result->signature);
+        describe_no_run(job, SWEEP_DIED, "zksim died because of an internal error", answer);
     }
-    describe_no_run(job, task, result->signature, answer);
     return answer;
 }

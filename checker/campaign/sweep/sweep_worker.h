@@ -5,23 +5,11 @@
 #ifndef CHECKER_CAMPAIGN_SWEEP_SWEEP_WORKER_H
 #define CHECKER_CAMPAIGN_SWEEP_SWEEP_WORKER_H
 
+#include "checker/campaign/campaign.h"
 #include "checker/campaign/sweep/coverage.h"
 #include "checker/campaign/sweep/failures.h"
 #include "checker/guarantee.h"
-#include "sim/cmd/cli/command.h"
 #include "sim/store/tally.h"
-
-struct sweep_job {
-    char **scenarios;
-    uint32_t scenario_count;
-    const struct run_options *options;
-    bool wants_junit, wants_coverage, wants_mended, wants_measures;
-};
-
-struct sweep_task {
-    uint64_t number, seed;
-    uint32_t scenario;
-};
 
 enum sweep_outcome {
     SWEEP_AS_EXPECTED,
@@ -38,11 +26,12 @@ enum sweep_text {
     SWEEP_TEXT_JUNIT,    /* a test case, if the job wants it */
     SWEEP_TEXT_RULES,    /* see sweep_rules_pack() */
     SWEEP_TEXT_COVERAGE, /* of a user's protocol, if the job wants it (coverage_look_own()) */
+    SWEEP_TEXT_OUTCOME,  /* an object with the member "outcome" */
     SWEEP_TEXT_COUNT,
 };
 
 struct sweep_result {
-    uint64_t task, digest, events;
+    uint64_t digest, events;
     int64_t simulated_ns;
     enum sweep_outcome outcome;
     bool is_of_own_protocol; /* the run had no ZooKeeper */
@@ -57,19 +46,30 @@ struct sweep_result {
 struct sweep_answer {
     struct sweep_result result;
     GString *texts[SWEEP_TEXT_COUNT];
+    const char *path;
+    uint64_t seed;
+    struct check_outcome outcome;
 };
 
-struct sweep_answer *sweep_answer_new(void);
-void sweep_answer_free(gpointer answer);
+struct sweep_job {
+    char **scenarios;
+    uint32_t scenario_count;
+    const struct run_options *options;
+    bool wants_junit, wants_coverage, wants_mended, wants_measures;
 
-struct sweep_worker;
+    /* Fills the texts for the log, JSON and JUnit, where the record is.  Without a run, `scenario` and `record` are
+     * NULL. */
+    void (*describe)(const struct sweep_job *job, const struct scenario *scenario, const struct record *record,
+                     struct sweep_answer *answer);
+};
 
-struct sweep_worker *sweep_worker_new(const struct sweep_job *job);
+/* Makes a run in a worker, and packs its answer.  The memory of `record` serves all runs. */
+void sweep_worker_run(const struct sweep_job *job, const struct campaign_task *task, struct record *record,
+                      GString *packed);
 
-/* Fills an answer that is new. */
-void sweep_worker_run(struct sweep_worker *worker, const struct sweep_task *task, struct sweep_answer *answer);
-
-/* The answer to a task whose worker ended with this wait status. */
-struct sweep_answer *sweep_answer_of_death(const struct sweep_job *job, const struct sweep_task *task, int status);
+/* Unpacks that in the parent, or describes the worker's death. */
+struct sweep_answer *sweep_answer_of(const struct sweep_job *job, const struct campaign_task *task,
+                                     const struct pool_result *result);
+void sweep_answer_free(struct sweep_answer *answer);
 
 #endif

@@ -25,17 +25,6 @@ static void add_pooled(GString *out, const char *key, const struct record *recor
     json_bytes(out, key, bytes.data, bytes_size(bytes));
 }
 
-void report_json_counts(GString *out, const struct tally *tally)
-{
-    const char *name;
-    uint64_t value;
-    json_object(out, "counts");
-    for (size_t i = 0; tally_item(tally, i, &name, &value); i++) {
-        json_uint(out, name, value);
-    }
-    json_object_end(out);
-}
-
 static const struct verdict_row *verdict_at(const struct record *record, guint index)
 {
     return &g_array_index(record->verdicts, struct verdict_row, index);
@@ -160,7 +149,7 @@ void report_json_members(GString *out, const struct report_of_run *report)
     json_bool(out, "expectations_checked", report->outcome->gaps[GAP_NOTHING_TO_CHECK].count == 0);
     outcome_json(out, report->outcome);
     outage_json(out, record);
-    report_json_counts(out, &tally);
+    tally_json(out, &tally);
 }
 
 void report_json(GString *out, const struct report_of_run *report)

@@ -2,22 +2,12 @@
 #ifndef SIM_CMD_RENDER_RESULTS_H
 #define SIM_CMD_RENDER_RESULTS_H
 
+#include "checker/runs/saved.h"
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/render/junit.h"
 #include "sim/record/record.h"
 #include "sim/store/tally.h"
 #include "sim/text/json.h"
-
-/* What there is to say of a scenario or schedule that was saved because it broke something. */
-struct report_of_saved {
-    uint32_t simulation;  /* the version that saved it; 0: it does not say */
-    char *note;           /* text: a line before the last ones, or NULL */
-    uint64_t seeds_tried; /* by --regression; 0: nobody asked */
-    bool has_failed;      /* another seed than the report's did */
-    uint64_t failing_seed;
-    int64_t shift_ns;      /* only with the faults so much later; 0: as written */
-    char *failing_command; /* repeats that run; NULL: there is none */
-};
 
 struct cause;
 
@@ -44,9 +34,8 @@ void report_json(GString *out, const struct report_of_run *report);
 /* The members of that object, for a caller that adds more. */
 void report_json_members(GString *out, const struct report_of_run *report);
 
-/* Its members "verdicts" and "counts", which other reports have too. */
+/* Its member "verdicts", which other reports have too. */
 void report_json_verdicts(GString *out, const struct record *record);
-void report_json_counts(GString *out, const struct tally *tally);
 
 /* One <testcase>. */
 void report_junit(GString *out, const struct report_of_run *report);

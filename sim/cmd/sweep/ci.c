@@ -8,6 +8,7 @@
 
 #include "checker/runs/choice.h"
 #include "sim/text/markdown.h"
+#include "sim/text/table.h"
 #include "sim/words/printable.h"
 
 #define ANNOTATIONS_MAX 10U /* of a step: GitHub drops the others */
@@ -242,7 +243,7 @@ static void add_annotations(enum ci_service service, const struct sweep_summary 
     if (summary->incomplete != NULL) {
         add_annotation(out, NULL, 0, "zksim: runs are missing", summary->incomplete);
     }
-    g_autoptr(GPtrArray) missed = sweep_summary_missed(summary);
+    g_autoptr(GPtrArray) missed = sweep_summary_unseen(summary, true);
     for (guint i = 0; i < missed->len && i < ANNOTATIONS_MAX; i++) {
         add_annotation(out, NULL, 0, "zksim: not as expected", missed->pdata[i]);
     }
@@ -288,19 +289,19 @@ static void add_part(const struct sweep_part *part, GString *out)
 
 static void add_failures(const GPtrArray *failures, GString *out)
 {
-    if (failures->len > 0) {
-        g_string_append(out, "\n| runs | what broke | how to reproduce it |\n|---:|---|---|\n");
-    }
+    static const struct text_column columns[] = {
+        {"runs", .is_right = true}, {"what broke", .is_code = true}, {"how to reproduce it", .is_code = true}};
+    struct text_table *table = text_table_new(columns, ARRAY_LENGTH(columns));
     for (guint i = 0; i < failures->len && i < ROWS_MAX; i++) {
         const struct failure *failure = failures->pdata[i];
-        char *repeat = failure_repeat(failure);
-        g_string_append_printf(out, "| %" G_GUINT64_FORMAT " | ", failure->count);
-        markdown_add_code(out, failure->signature);
-        g_string_append(out, " | ");
-        markdown_add_code(out, repeat);
-        g_string_append(out, " |\n");
-        g_free(repeat);
+        text_table_add(table, "%" G_GUINT64_FORMAT, failure->count);
+        text_table_add(table, "%s", failure->signature);
+        text_table_take(table, failure_repeat(failure));
     }
+    if (failures->len > 0) {
+        text_table_markdown(table, g_string_append_c(out, '\n'));
+    }
+    text_table_free(table);
     if (failures->len > ROWS_MAX) {
         g_string_append_printf(out, "\nThe log lists %u more.\n", failures->len - ROWS_MAX);
     }
@@ -308,13 +309,16 @@ static void add_failures(const GPtrArray *failures, GString *out)
 
 static void add_page(const struct sweep_summary *summary, GString *out)
 {
+    struct check_outcome outcome = sweep_summary_outcome(summary);
+    g_autofree char *gaps = outcome_gaps_text(&outcome);
+    outcome_clear(&outcome);
     char *runs = count_of_runs(summary->runs);
     g_string_append_printf(out, "### zksim: %s, ", runs);
     g_free(runs);
     if (summary->failures > 0) {
         g_string_append_printf(out, "%" G_GUINT64_FORMAT " not as expected\n\n", summary->failures);
     } else {
-        g_string_append(out, sweep_summary_is_good(summary) ? "all as expected\n\n" : "none failed\n\n");
+        g_string_append(out, *gaps == '\0' ? "all as expected\n\n" : "none failed, but not all was checked\n\n");
     }
     for (guint i = 0; i < summary->parts->len; i++) {
         add_part(summary->parts->pdata[i], out);
@@ -325,10 +329,15 @@ static void add_page(const struct sweep_summary *summary, GString *out)
         markdown_add_code(out, summary->incomplete);
         g_string_append_c(out, '\n');
     }
-    g_autoptr(GPtrArray) missed = sweep_summary_missed(summary);
+    g_autoptr(GPtrArray) missed = sweep_summary_unseen(summary, true);
     for (guint i = 0; i < missed->len && i < ROWS_MAX; i++) {
         g_string_append(out, "\n**Not as expected:** ");
         markdown_add_code(out, missed->pdata[i]);
+        g_string_append_c(out, '\n');
+    }
+    if (*gaps != '\0') {
+        g_string_append(out, "\n**Not checked:** ");
+        markdown_add_code(out, gaps);
         g_string_append_c(out, '\n');
     }
     add_failures(summary->differences, out);

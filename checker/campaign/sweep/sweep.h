@@ -1,0 +1,21 @@
+/* sweep.h -- Runs and checks scenarios with many seeds, and sums up their results. */
+#ifndef CHECKER_CAMPAIGN_SWEEP_SWEEP_H
+#define CHECKER_CAMPAIGN_SWEEP_SWEEP_H
+
+#include "checker/campaign/sweep/sweep_summary.h"
+
+struct sweep {
+    /* The caller sets these, and the seeds and jobs of the campaign. */
+    struct campaign campaign;
+    struct sweep_job job;
+    bool stops; /* at the first result that was not expected: what comes after it is neither told nor counted */
+    void (*tell)(void *self, const struct sweep_answer *answer); /* of each run in order, and of SWEEP_MACHINE */
+    void *self;
+
+    struct sweep_summary summary; /* the caller clears it */
+    struct record *record;        /* of a worker */
+};
+
+void sweep_run(struct sweep *sweep);
+
+#endif

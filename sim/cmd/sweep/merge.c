@@ -1,0 +1,66 @@
+/* zksim merge: its options, and how it prints the joined shards. */
+#include <stdio.h>
+
+#include "checker/campaign/sweep/merge.h"
+#include "sim/cmd/sweep/ci.h"
+
+static int print_merged(struct merge *merge, enum ci_service ci)
+{
+    saved_tell(merge->simulation_file, merge->simulation);
+    for (guint i = 0; i < merge->remarks->len; i++) {
+        g_autofree char *remark = printable_line(merge->remarks->pdata[i]);
+        fprintf(stderr, "zksim: %s\n", remark);
+    }
+    if (merge->has_double) {
+        return STATUS_BROKEN;
+    }
+    GError *error = NULL;
+    if (!ci_write_page(ci, &merge->summary, &error)) {
+        command_lose_output(&merge->summary.ending, error);
+    }
+    g_autoptr(GString) out = g_string_new(NULL);
+    if (merge->keeps_lines) {
+        for (guint i = 0; i < merge->runs->len; i++) {
+            puts(g_array_index(merge->runs, struct run_line, i).text);
+        }
+        sweep_summary_json(&merge->summary, out);
+    } else {
+        ci_add_summary(ci, &merge->summary, out);
+    }
+    fwrite(out->str, 1, out->len, stdout);
+    if (merge->keeps_lines && merge->summary.incomplete != NULL) {
+        fprintf(stderr, "zksim: incomplete: %s\n", merge->summary.incomplete);
+    }
+    struct check_outcome outcome = sweep_summary_outcome(&merge->summary);
+    return command_finish(&outcome);
+}
+
+int command_merge(int argc, char **argv)
+{
+    char *format_text = NULL;
+    const GOptionEntry entries[] = {
+        {"format", 0, 0, G_OPTION_ARG_STRING, &format_text,
+         "text (default), json, or github or gitlab for the log of a CI job", "FORMAT"},
+        {0},
+    };
+    int status;
+    enum format format;
+    enum ci_service ci;
+    GError *error = NULL;
+    if (command_parse(&argc, &argv, "FILE...",
+                      "Joins the results that a sweep's shards printed with --format json. With --format json, the "
+                      "output is the same as the whole sweep's.",
+                      entries, &status)) {
+        if (!ci_take_format(&format_text, &ci, &error) || !run_parse_format(format_text, &format, &error)) {
+            status = command_fail(error);
+        } else if (argc < 2 || format == FORMAT_JUNIT) {
+            status = command_usage("merge", argc < 2 ? "expected a FILE" : "use --format text or --format json");
+        } else {
+            struct merge merge = {.keeps_lines = format == FORMAT_JSON};
+            status = merge_read(&merge, argv + 1, &error) ? print_merged(&merge, ci) : command_fail(error);
+            merge_clear(&merge);
+        }
+    }
+    g_free(format_text);
+    return status;
+}
