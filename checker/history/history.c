@@ -47,7 +47,7 @@ int64_t history_calm_from(const struct history *history)
     return quiet_from_ns == RECORD_NEVER && !history->has_faults ? 0 : quiet_from_ns;
 }
 
-const struct fault_row *process_next_end(const struct record *record, int32_t node, uint64_t seq)
+const struct fault_row *process_next_end(const struct record *record, int32_t node, uint64_t seq, uint64_t until_seq)
 {
     guint low = 0, high = record->faults->len;
     while (low < high) {
@@ -58,7 +58,7 @@ const struct fault_row *process_next_end(const struct record *record, int32_t no
             high = middle;
         }
     }
-    for (guint i = low; i < record->faults->len; i++) {
+    for (guint i = low; i < record->faults->len && record_fault_at(record, i)->seq < until_seq; i++) {
         const struct fault_row *fault = record_fault_at(record, i);
         if (fault->node == node && fault_ends_process(fault->kind)) {
             return fault;
@@ -67,15 +67,27 @@ const struct fault_row *process_next_end(const struct record *record, int32_t no
     return NULL;
 }
 
-bool process_ended_since(const struct record *record, int32_t node, uint64_t seq)
+bool process_ended_since(const struct history *history, int32_t node, uint64_t seq)
 {
-    return process_next_end(record, node, seq) != NULL;
+    return history->last_ends[node] > seq;
+}
+
+static uint64_t *find_last_ends(const struct record *record)
+{
+    uint64_t *ends = g_new0(uint64_t, record->nodes->len + 1);
+    for (guint i = 0; i < record->faults->len; i++) {
+        const struct fault_row *fault = record_fault_at(record, i);
+        if (fault->node >= 0 && fault_ends_process(fault->kind)) {
+            ends[fault->node] = MAX(ends[fault->node], fault->seq);
+        }
+    }
+    return ends;
 }
 
 bool operation_is_abandoned(const struct record *record, const struct operation_row *operation)
 {
     return operation->returned_ns == RECORD_NEVER &&
-           process_ended_since(record, operation->client, operation->invoked_seq);
+           process_next_end(record, operation->client, operation->invoked_seq, UINT64_MAX) != NULL;
 }
 
 /* ---- operations to changes -------------------------------------------------------------------------------------- */
@@ -614,6 +626,7 @@ struct history *history_new(const struct record *record)
 {
     struct history *history = g_new0(struct history, 1);
     history->record = record;
+    history->last_ends = find_last_ends(record);
     history->has_faults = record_has_faults(record);
     sort_out_operations(history);
     history->is_silent = is_silent(record);
@@ -644,6 +657,7 @@ struct history *history_new(const struct record *record)
 void history_free(struct history *history)
 {
     reports_free(history->reports);
+    g_free(history->last_ends);
     g_array_free(history->writes, TRUE);
     g_array_free(history->unanswered, TRUE);
     g_array_free(history->watching, TRUE);

@@ -128,8 +128,9 @@ struct history {
     bool is_silent;
     zxid_t unseen_until; /* then: the last transaction that the record lacks */
 
-    bool has_faults;  /* record_has_faults() */
-    bool has_foreign; /* a server is not simulated: nobody knows what it proposes, logs and delivers */
+    uint64_t *last_ends; /* by node: the seq of the last fault that ended its process, or 0 */
+    bool has_faults;     /* record_has_faults() */
+    bool has_foreign;    /* a server is not simulated: nobody knows what it proposes, logs and delivers */
 
     bool is_judged; /* its transactions are replayed for their effects alone */
     struct report reports[GUARANTEE_COUNT];
@@ -276,9 +277,9 @@ bool record_has_faults(const struct record *record);
 /* From here on nothing goes wrong: the quiet phase, or all of a run without a fault; RECORD_NEVER: no such time. */
 int64_t history_calm_from(const struct history *history);
 
-/* The first fault after row `seq` that ended a process of this node, or NULL. */
-const struct fault_row *process_next_end(const struct record *record, int32_t node, uint64_t seq);
-bool process_ended_since(const struct record *record, int32_t node, uint64_t seq);
+/* The first fault between these two rows that ended a process of this node, or NULL. */
+const struct fault_row *process_next_end(const struct record *record, int32_t node, uint64_t seq, uint64_t until_seq);
+bool process_ended_since(const struct history *history, int32_t node, uint64_t seq);
 
 /* It has no answer, and its client's process has ended since: nobody waits for it. */
 bool operation_is_abandoned(const struct record *record, const struct operation_row *operation);

@@ -34,7 +34,7 @@ bool requests_only_failed_on_condition(const struct record *record)
 int64_t request_end_ns(const struct record *record, const struct operation_row *row)
 {
     const struct fault_row *end =
-        row->returned_ns == RECORD_NEVER ? process_next_end(record, row->client, row->invoked_seq) : NULL;
+        row->returned_ns == RECORD_NEVER ? process_next_end(record, row->client, row->invoked_seq, UINT64_MAX) : NULL;
     return end != NULL ? end->time_ns : MIN(row->returned_ns, record->run.simulated_ns);
 }
 

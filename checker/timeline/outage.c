@@ -31,9 +31,9 @@ struct demand {
 
 /* ---- who asked, and when ---- */
 
-static int64_t end_of_process(const struct record *record, int32_t node, uint64_t after_seq)
+static int64_t end_of_process(const struct record *record, int32_t node, uint64_t after_seq, uint64_t until_seq)
 {
-    const struct fault_row *end = process_next_end(record, node, after_seq);
+    const struct fault_row *end = process_next_end(record, node, after_seq, until_seq);
     return end == NULL ? record->run.simulated_ns : end->time_ns;
 }
 
@@ -67,15 +67,17 @@ static void add_requests(struct demand *demand)
         if (is_answered) {
             g_array_append_val(demand->answers, row->returned_ns);
         } else if (row->returned_ns == RECORD_NEVER) {
-            wait.until_ns = end_of_process(record, row->client, row->invoked_seq);
+            wait.until_ns = end_of_process(record, row->client, row->invoked_seq, UINT64_MAX);
         }
         g_array_append_val(demand->waits, wait);
     }
 }
 
-static void add_wait_for_session(struct demand *demand, const struct session_row *expired, int64_t until_ns)
+static void add_wait_for_session(struct demand *demand, const struct session_row *expired, int64_t until_ns,
+                                 uint64_t until_seq)
 {
-    struct wait wait = {expired->time_ns, MIN(until_ns, end_of_process(demand->record, expired->client, expired->seq)),
+    struct wait wait = {expired->time_ns,
+                        MIN(until_ns, end_of_process(demand->record, expired->client, expired->seq, until_seq)),
                         expired->client, true, false};
     g_array_append_val(demand->waits, wait);
 }
@@ -102,13 +104,13 @@ static void add_waits_for_sessions(struct demand *demand)
         if (row->state == SESSION_CONNECTING && was_refused[row->client] && since[row->client] == NULL) {
             since[row->client] = row;
         } else if ((is_connected || row->state == SESSION_CLOSED) && since[row->client] != NULL) {
-            add_wait_for_session(demand, since[row->client], row->time_ns);
+            add_wait_for_session(demand, since[row->client], row->time_ns, row->seq);
             since[row->client] = NULL;
         }
     }
     for (guint i = 0; i < record->nodes->len; i++) {
         if (since[i] != NULL) {
-            add_wait_for_session(demand, since[i], record->run.simulated_ns);
+            add_wait_for_session(demand, since[i], record->run.simulated_ns, UINT64_MAX);
         }
     }
     g_free(was_refused);

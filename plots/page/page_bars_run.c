@@ -40,7 +40,7 @@ static bool measure(const void *context, struct bar *bar)
     bar->ends = row->returned_seq;
     bar->until_ns = row->returned_ns;
     if (row->returned_ns == RECORD_NEVER) {
-        const struct fault_row *end = process_next_end(run->record, row->client, row->invoked_seq);
+        const struct fault_row *end = process_next_end(run->record, row->client, row->invoked_seq, UINT64_MAX);
         bar->ends = end == NULL ? BAR_OPEN : end->seq;
         bar->until_ns = end == NULL ? -1 : end->time_ns;
     }

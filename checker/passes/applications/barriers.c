@@ -43,8 +43,7 @@ static bool lost_its_session(const struct scan *scan, int32_t client, uint64_t f
 /* A process that ended has forgotten its round as well. */
 static bool has_restarted(const struct scan *scan, int32_t client, uint64_t from_seq, uint64_t until_seq)
 {
-    const struct fault_row *end = process_next_end(scan->history->record, client, from_seq);
-    return end != NULL && end->seq < until_seq;
+    return process_next_end(scan->history->record, client, from_seq, until_seq) != NULL;
 }
 
 static bool begins_anew(const struct scan *scan, int32_t client, uint64_t from_seq, uint64_t until_seq)

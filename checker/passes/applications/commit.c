@@ -337,7 +337,7 @@ static void check_validity(struct commit_check *check, const struct transaction 
 /* Whether it has said nothing since its process ended. */
 static bool is_down(const struct history *history, const struct site *site)
 {
-    return process_ended_since(history->record, site->node, site->last_seq);
+    return process_ended_since(history, site->node, site->last_seq);
 }
 
 static void explain_blocked(struct finding *finding, const struct history *history,

@@ -97,7 +97,7 @@ static bool may_have_died_with_it(const struct history *history, const struct th
             continue;
         }
         const struct operation_row *take = operation_at(history, (guint)row->parent - 1);
-        if (!operation_is_answered(take) && process_ended_since(record, take->client, take->invoked_seq)) {
+        if (!operation_is_answered(take) && process_ended_since(history, take->client, take->invoked_seq)) {
             return true;
         }
     }

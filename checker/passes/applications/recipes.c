@@ -224,7 +224,7 @@ static GHashTable *sessions_left_behind(const struct history *history)
         }
         struct session_row *last =
             &g_array_index(record->sessions, struct session_row, history->session_states[session->state_end - 1]);
-        if (last->state == SESSION_EXPIRED || process_ended_since(record, last->client, last->seq)) {
+        if (last->state == SESSION_EXPIRED || process_ended_since(history, last->client, last->seq)) {
             g_hash_table_insert(left, &last->session, last);
         }
     }

@@ -135,7 +135,7 @@ static bool is_connected_since(const struct history *history, int32_t client, in
         const struct session_row *row = &g_array_index(sessions, struct session_row, i - 1);
         if (row->client == client) {
             return row->state == SESSION_CONNECTED && row->time_ns < time_ns &&
-                   !process_ended_since(history->record, client, row->seq);
+                   !process_ended_since(history, client, row->seq);
         }
     }
     return false;

@@ -35,7 +35,7 @@ static int32_t server_since(const struct history *history, const struct session_
     const struct session_row *row = &g_array_index(history->record->sessions, struct session_row, last);
     bool has_held = row->state == SESSION_CONNECTED && row->time_ns < time_ns &&
                     time_ns - history_calm_from(history) > row->timeout_ms * (int64_t)NS_PER_MS &&
-                    !process_ended_since(history->record, row->client, row->seq);
+                    !process_ended_since(history, row->client, row->seq);
     return has_held ? row->server : -1;
 }
 

@@ -122,7 +122,7 @@ static bool is_cut_off(const struct history *history, int32_t state, int64_t *si
     bool gave_up = last->state == SESSION_EXPIRED && last->session == 0; /* before a server gave it a session */
     bool wants_more = last->state == SESSION_CONNECTING || last->state == SESSION_DISCONNECTED ||
                       last->state == SESSION_CONNECTED_READ_ONLY || gave_up;
-    return wants_more && !process_ended_since(history->record, last->client, last->seq);
+    return wants_more && !process_ended_since(history, last->client, last->seq);
 }
 
 /* The request that a client without a connection makes of each server in turn. */

@@ -40,7 +40,7 @@ static bool has_stayed(const struct history *history, const struct session_row *
 {
     int64_t calm_ns = history->record->run.simulated_ns - history_calm_from(history);
     return row->time_ns > service->from_ns && calm_ns > row->timeout_ms * (int64_t)NS_PER_MS &&
-           !process_ended_since(history->record, row->client, row->seq);
+           !process_ended_since(history, row->client, row->seq);
 }
 
 static void count_connections(const struct history *history, struct service *services)
@@ -73,13 +73,15 @@ static void count_connections(const struct history *history, struct service *ser
 }
 
 /* A learner that hears nothing of its leader's end serves until its read times out after syncLimit (Learner.syncWithLeader). */
-static bool has_lost_leader(const struct record *record, const struct service *services, const struct service *service)
+static bool has_lost_leader(const struct history *history, const struct service *services,
+                            const struct service *service)
 {
+    const struct record *record = history->record;
     for (guint i = 0; service->following != NULL && i < record->nodes->len; i++) {
         const struct node_row *node = &g_array_index(record->nodes, struct node_row, i);
         if (node->is_server && node->server == service->following->observation.value[1]) {
             return services[i].ended_ns > service->from_ns ||
-                   process_ended_since(record, (int32_t)i, service->following->seq);
+                   process_ended_since(history, (int32_t)i, service->following->seq);
         }
     }
     return false;
@@ -103,7 +105,7 @@ static struct service *services_of(const struct history *history)
         }
     }
     for (guint i = 0; i < record->nodes->len; i++) {
-        services[i].is_alone = services[i].is_alone || has_lost_leader(record, services, &services[i]);
+        services[i].is_alone = services[i].is_alone || has_lost_leader(history, services, &services[i]);
     }
     for (guint i = 0; i < record->operations->len; i++) {
         const struct operation_row *row = operation_at(history, i);
