@@ -62,7 +62,7 @@ static void add_value(const struct world *world, const char *path, GString *text
 /* ---- a tree ---------------------------------------------------------------------------------------------------------- */
 
 /* NULL, after a word about it, if there is none. */
-static const struct tree *tree_at(const struct world *world, uint32_t node, GString *text)
+static const struct tree *value_element(const struct world *world, uint32_t node, GString *text)
 {
     const struct world_node *of = &world->nodes[node];
     const struct tree *tree = of->life == LIFE_UP ? server_tree(of->node) : NULL;
@@ -88,7 +88,7 @@ static void add_znode(const struct znode *znode, GString *text)
 
 static void add_tree(const struct world *world, uint32_t node, const char *path, GString *text)
 {
-    const struct tree *tree = tree_at(world, node, text);
+    const struct tree *tree = value_element(world, node, text);
     if (tree == NULL) {
         return;
     }

@@ -73,11 +73,6 @@ static bool is_below_zookeeper(const struct reading *reading, const struct opera
            (octets.length == (int32_t)strlen(path) || octets.data[strlen(path)] == '/');
 }
 
-static value_t word(struct values *values, const char *name)
-{
-    return value_of_octets(values, VALUE_KIND_KEYWORD, name, strlen(name));
-}
-
 /* Null and empty data are the same to clients. */
 static value_t text(const struct reading *reading, struct pool_text pool)
 {
@@ -101,9 +96,9 @@ static size_t list_arguments(const struct reading *reading, const struct operati
     case OP_CREATE2:
         arguments[1] = text(reading, row->data);
         arguments[2] = row->flags == MODE_PERSISTENT              ? VALUE_NIL
-                       : row->flags == MODE_EPHEMERAL             ? word(values, "ephemeral")
-                       : row->flags == MODE_PERSISTENT_SEQUENTIAL ? word(values, "sequential")
-                                                                  : word(values, "ephemeral-sequential");
+                       : row->flags == MODE_EPHEMERAL             ? value_of_keyword(values, "ephemeral")
+                       : row->flags == MODE_PERSISTENT_SEQUENTIAL ? value_of_keyword(values, "sequential")
+                                                                  : value_of_keyword(values, "ephemeral-sequential");
         arguments[3] = value_of_integer(values, session);
         return operation_is_ephemeral(row) ? 4 : 3;
     case OP_SET_DATA:
@@ -118,7 +113,7 @@ static size_t list_arguments(const struct reading *reading, const struct operati
         arguments[0] = value_of_integer(values, session);
         return 1;
     default:
-        arguments[1] = word(values, "watch");
+        arguments[1] = value_of_keyword(values, "watch");
         return row->watch ? 2 : 1;
     }
 }
@@ -147,7 +142,7 @@ static value_t input_of(const struct reading *reading, guint index)
     for (guint i = 0; i < count; i++) {
         const struct operation_row *part = row_at(reading, index + 1 + i);
         const char *name = function_of(part);
-        arguments[0] = word(reading->values, name == NULL ? opcode_name(part->opcode) : name);
+        arguments[0] = value_of_keyword(reading->values, name == NULL ? opcode_name(part->opcode) : name);
         size_t length = list_arguments(reading, part, session_of(row), arguments + 1);
         parts[i] = value_of_elements(reading->values, VALUE_KIND_LIST, arguments, length + 1);
     }
@@ -230,7 +225,7 @@ static value_t answer_of_multi(const struct reading *reading, guint index)
         const struct operation_row *part = row_at(reading, index + 1 + i);
         if (has_failed && part->error != ZOK) {
             is_known = error_word(part->error) != NULL;
-            answers[i] = is_known ? word(reading->values, error_word(part->error)) : VALUE_NIL;
+            answers[i] = is_known ? value_of_keyword(reading->values, error_word(part->error)) : VALUE_NIL;
             told = i + 1;
             break;
         }
@@ -258,7 +253,7 @@ static void set_completion(const struct reading *reading, guint index, struct fo
         event->type = FOREIGN_RETURN_OK;
     } else {
         const char *error = error_word(row->error);
-        event->value = error == NULL ? VALUE_NIL : word(reading->values, error);
+        event->value = error == NULL ? VALUE_NIL : value_of_keyword(reading->values, error);
         event->type = error == NULL ? FOREIGN_RETURN_FAIL : FOREIGN_RETURN_OK;
     }
 }
@@ -364,10 +359,11 @@ static bool take_event(struct reading *reading, guint index, GError **error)
     const struct event_row *row = &g_array_index(reading->record->events, struct event_row, index);
     struct values *values = reading->values;
     bool is_change = row->type >= EVENT_NODE_CREATED && row->type <= EVENT_NODE_CHILDREN_CHANGED;
-    value_t arguments[2] = {text(reading, row->path), is_change ? word(values, changes[row->type]) : VALUE_NIL};
+    value_t arguments[2] = {text(reading, row->path),
+                            is_change ? value_of_keyword(values, changes[row->type]) : VALUE_NIL};
     struct foreign_event event = {.type = FOREIGN_INVOKE,
                                   .process = value_of_integer(values, row->session),
-                                  .function = word(values, "notified"),
+                                  .function = value_of_keyword(values, "notified"),
                                   .key = VALUE_NONE,
                                   .value = value_of_elements(values, VALUE_KIND_LIST, arguments, 2),
                                   .time = row->time_ns,
@@ -389,7 +385,7 @@ static bool take_moment(struct reading *reading, const struct moment *moment, GE
     const char *name = moment->kind == MOMENT_CLOSE ? "closeSession" : function_of(row);
     struct foreign_event event = {.type = FOREIGN_INVOKE,
                                   .process = session,
-                                  .function = word(values, name),
+                                  .function = value_of_keyword(values, name),
                                   .key = VALUE_NONE,
                                   .time = moment->kind == MOMENT_RETURN ? row->returned_ns : row->invoked_ns,
                                   .line = moment->row + 1};

@@ -15,15 +15,9 @@
 
 #define SET_COMMENT "# --set "
 
-static char *pooled(const struct record *record, struct pool_text text)
-{
-    struct bytes octets = record_octets(record, text);
-    return octets.data == NULL ? g_strdup("") : g_strndup((const char *)octets.data, (gsize)octets.length);
-}
-
 static char **flaws_of(const struct record *record)
 {
-    char *text = pooled(record, record->run.flaws);
+    char *text = record_copy(record, record->run.flaws);
     char **names = g_strsplit(text, " ", -1);
     g_free(text);
     return names;
@@ -32,7 +26,7 @@ static char **flaws_of(const struct record *record)
 /* Older releases added their first comment to the last word of a scenario that did not end with a newline. */
 static char *text_of(const struct record *record)
 {
-    char *kept = pooled(record, record->run.scenario_text);
+    char *kept = record_copy(record, record->run.scenario_text);
     GString *text = g_string_new(kept);
     const char *comment = strstr(kept, SET_COMMENT);
     if (comment != NULL && comment > kept && !g_ascii_isspace(comment[-1]) && record->run.command.length < 0) {
@@ -58,7 +52,7 @@ static void take_note_of(struct record *record, const char *path)
         output_keep_private();
     }
     if (record->run.simulation == SIMULATION_UNNUMBERED) {
-        char *release = pooled(record, record->run.version);
+        char *release = record_copy(record, record->run.version);
         record->run.simulation = simulation_of_release(release);
         g_free(release);
     }
@@ -126,7 +120,7 @@ static int32_t own_observation(const struct record *record, const char *line)
     bool is_about_one = has_word(line, 0, "expect") && has_word(line, 1, "observed");
     for (guint i = 0; is_about_one && code == 0 && i < record->words->len; i++) {
         const struct word_row *word = &g_array_index(record->words, struct word_row, i);
-        char *name = pooled(record, word->name);
+        char *name = record_copy(record, word->name);
         code = word->kind == WORD_OBSERVATION && has_word(line, 2, name) ? word->code : 0;
         g_free(name);
     }
@@ -247,7 +241,7 @@ struct scenario *recorded_expectations(const struct record *record)
 
 struct scenario *recorded_scenario(const struct record *record, GError **error)
 {
-    char *name = pooled(record, record->run.scenario);
+    char *name = record_copy(record, record->run.scenario);
     char *text = text_of(record);
     struct scenario *scenario = scenario_parse(name, text, strlen(text), record->run.seed, run_vocabulary(), error);
     g_free(name);
@@ -322,7 +316,7 @@ static bool is_schedule(const char *path)
 
 static void infer_repeat(const struct record *record, struct repeat *repeat)
 {
-    char *name = pooled(record, record->run.scenario);
+    char *name = record_copy(record, record->run.scenario);
     struct scenario *scenario = parse_as_written(record);
     *repeat = (struct repeat){.path = scenario_to_type(name), .is_replay = is_schedule(name), .seed = record->run.seed};
     repeat->options.without_flaws = ran_without_flaws(scenario, record);
@@ -337,7 +331,7 @@ static void infer_repeat(const struct record *record, struct repeat *repeat)
 bool recorded_repeat(const struct record *record, struct repeat *repeat, GError **error)
 {
     const char *why = NULL;
-    char *command = pooled(record, record->run.command);
+    char *command = record_copy(record, record->run.command);
     if (*command != '\0') {
         why = repeat_parse(command, repeat) ? NULL : "its command is damaged";
     } else if (record->run.digest == 0 && record->run.has_real_data) {
@@ -370,7 +364,7 @@ static bool is_text_of(const struct record *record, const char *path)
     gsize length = 0;
     char *octets = text_file_read(path, SCENARIO_OCTETS_MAX, &length, NULL);
     char *text = octets == NULL ? NULL : text_decode(path, octets, length, SCENARIO_OCTETS_MAX, NULL);
-    char *kept = pooled(record, record->run.scenario_text);
+    char *kept = record_copy(record, record->run.scenario_text);
     if (text != NULL) {
         text_plain_blanks(text);
     }

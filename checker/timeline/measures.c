@@ -8,6 +8,7 @@
 #include "protocol/wire/op.h"
 #include "sim/store/tally.h"
 #include "sim/text/json.h"
+#include "sim/words/order.h"
 #include "sim/world/fault.h"
 
 #define NONE INT64_C(-1)
@@ -169,12 +170,6 @@ static void set_leads(struct leadership *self, int32_t node, bool leads, int64_t
     self->since_ns = time_ns;
 }
 
-static gint compare_times(gconstpointer a, gconstpointer b)
-{
-    int64_t left = *(const int64_t *)a, right = *(const int64_t *)b;
-    return (left > right) - (left < right);
-}
-
 /* Service resumes with the first success after a gap.  Gaps without a success between them are one wait. */
 static double time_to_success(const struct record *record, const GArray *gaps)
 {
@@ -185,7 +180,7 @@ static double time_to_success(const struct record *record, const GArray *gaps)
             g_array_append_val(successes, row->returned_ns);
         }
     }
-    g_array_sort(successes, compare_times);
+    g_array_sort(successes, order_int64);
     struct waits waits = {0};
     int64_t served_ns = 0;
     for (guint i = 0, next = 0; i < gaps->len; i += 2) {
@@ -258,7 +253,7 @@ static struct traffic count_traffic(const struct record *record)
 static void measure_latencies(GArray *latencies, double *median, double *tail)
 {
     if (latencies->len > 0) {
-        g_array_sort(latencies, compare_times);
+        g_array_sort(latencies, order_int64);
         size_t middle = (latencies->len - 1) / 2, high = ((size_t)latencies->len * 99 - 1) / 100;
         *median = (double)g_array_index(latencies, int64_t, middle);
         *tail = (double)g_array_index(latencies, int64_t, high);

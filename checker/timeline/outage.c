@@ -6,6 +6,7 @@
 #include "protocol/node.h"
 #include "protocol/wire/op.h"
 #include "sim/text/json.h"
+#include "sim/words/order.h"
 
 #define MS ((int64_t)NS_PER_MS)
 #define NOTICED_NS (100 * MS)      /* a shorter wait is no outage */
@@ -117,13 +118,6 @@ static void add_waits_for_sessions(struct demand *demand)
     g_free(since);
 }
 
-/* Also of waits, which begin with their time. */
-static gint compare_times(gconstpointer a, gconstpointer b)
-{
-    int64_t left = *(const int64_t *)a, right = *(const int64_t *)b;
-    return (left > right) - (left < right);
-}
-
 static void gather(struct demand *demand, const struct record *record, bool is_of_writes)
 {
     *demand = (struct demand){record, is_of_writes, false, g_array_new(FALSE, FALSE, sizeof(struct wait)),
@@ -135,8 +129,8 @@ static void gather(struct demand *demand, const struct record *record, bool is_o
     if (!demand->is_of_users) {
         add_waits_for_sessions(demand);
     }
-    g_array_sort(demand->waits, compare_times);
-    g_array_sort(demand->answers, compare_times);
+    g_array_sort(demand->waits, order_int64);
+    g_array_sort(demand->answers, order_int64);
 }
 
 static void demand_clear(struct demand *demand)

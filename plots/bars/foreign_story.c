@@ -1,4 +1,5 @@
 #include "plots/bars/foreign_story.h"
+#include "sim/words/order.h"
 
 #include <stdlib.h>
 
@@ -114,12 +115,6 @@ static void add_order(const struct foreign_history *history, uint32_t wrong, GSt
 
 /* ---- bars ----------------------------------------------------------------------------------------------------- */
 
-static int compare_positions(const void *left, const void *right)
-{
-    const uint32_t *a = left, *b = right;
-    return (*a > *b) - (*a < *b);
-}
-
 /* All events of an excerpt in their order: positions, FOREIGN_OPEN last.  Returns how many. */
 static size_t list_events(const struct foreign_history *history, const struct excerpt *excerpt,
                           uint32_t events[static 2 * EXCERPT_CAPACITY])
@@ -128,7 +123,7 @@ static size_t list_events(const struct foreign_history *history, const struct ex
         events[2 * i] = history->operations[excerpt->operations[i]].invoked;
         events[2 * i + 1] = history->operations[excerpt->operations[i]].returned;
     }
-    qsort(events, 2 * (size_t)excerpt->count, sizeof *events, compare_positions);
+    qsort(events, 2 * (size_t)excerpt->count, sizeof *events, order_uint32);
     size_t count = 2 * (size_t)excerpt->count;
     while (count > 0 && events[count - 1] == FOREIGN_OPEN) {
         count--;

@@ -103,6 +103,13 @@ void diagram_settle(struct diagram *diagram);
 void diagram_add_message(struct diagram *diagram, const struct message_row *message, bool is_overtaken,
                          int64_t until_ns);
 
+/* Whether observations of this type are too many for a life line, or follow from the messages. */
+bool diagram_is_routine(enum observation_type type);
+
+/* A fault has a row for each node that it hit, but only one band.  Returns its label in a new string, or NULL if the
+ * row before has the same band. */
+char *diagram_band_of(const struct record *record, guint fault);
+
 /* Whether a message arrives, but long after it was sent or after a later one. */
 bool diagram_is_late(const struct message_row *message, bool is_overtaken);
 

@@ -29,12 +29,6 @@ static const struct node_row *node_at(const struct record *record, int32_t node)
     return &g_array_index(record->nodes, struct node_row, (guint)node);
 }
 
-static char *pooled(const struct record *record, struct pool_text text)
-{
-    struct bytes octets = record_octets(record, text);
-    return octets.data == NULL ? g_strdup("") : g_strndup((const char *)octets.data, (gsize)octets.length);
-}
-
 /* ---- which ------------------------------------------------------------------------------------------------------------- */
 
 static bool is_in_window(const struct picker *picker, int64_t time_ns)
@@ -140,6 +134,22 @@ void diagram_add_message(struct diagram *diagram, const struct message_row *mess
     pick_message(&(struct picker){diagram->record, &choice, diagram, .client = -1}, message, is_overtaken);
 }
 
+bool diagram_is_routine(enum observation_type type)
+{
+    static const enum observation_type routine[] = {
+        OBSERVE_PROPOSED,       OBSERVE_LOGGED,         OBSERVE_COMMITTED,        OBSERVE_DELIVERED,
+        OBSERVE_EPOCH_ACCEPTED, OBSERVE_EPOCH_CURRENT,  OBSERVE_SYNC_SENT,        OBSERVE_NEWLEADER_ACKED,
+        OBSERVE_SESSION_OPENED, OBSERVE_SNAPSHOT_TAKEN, OBSERVE_SESSION_ATTACHED, OBSERVE_ELECTED,
+        OBSERVE_LOOKING,        OBSERVE_TIMEOUTS,       OBSERVE_DELAYS,           OBSERVE_REACH,
+    };
+    for (size_t i = 0; i < ARRAY_LENGTH(routine); i++) {
+        if (routine[i] == type) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* What a reader wants to see at a life line. */
 static bool is_telling(const struct picker *picker, const struct observation *observation)
 {
@@ -152,19 +162,8 @@ static bool is_telling(const struct picker *picker, const struct observation *ob
     case OBSERVE_COMMITTED:
     case OBSERVE_DELIVERED:
         return picker->zxid != 0 && observation->value[0] == picker->zxid;
-    case OBSERVE_EPOCH_ACCEPTED:
-    case OBSERVE_EPOCH_CURRENT:
-    case OBSERVE_SYNC_SENT:
-    case OBSERVE_NEWLEADER_ACKED:
-    case OBSERVE_SESSION_ATTACHED:
-    case OBSERVE_SESSION_OPENED:
-    case OBSERVE_SNAPSHOT_TAKEN:
-    case OBSERVE_TIMEOUTS:
-    case OBSERVE_DELAYS:
-    case OBSERVE_REACH:
-        return false;
     default:
-        return picker->zxid == 0;
+        return picker->zxid == 0 && !diagram_is_routine(observation->type);
     }
 }
 
@@ -200,25 +199,26 @@ static void pick_changes(struct picker *picker)
     }
 }
 
+char *diagram_band_of(const struct record *record, guint fault)
+{
+    const struct fault_row *row = record_fault_at(record, fault);
+    g_autofree char *label = diagram_describe_fault(record, row);
+    g_autofree char *before =
+        fault > 0 && row[-1].time_ns == row->time_ns ? diagram_describe_fault(record, row - 1) : NULL;
+    return g_strcmp0(label, before) == 0 ? NULL : g_steal_pointer(&label);
+}
+
 static void pick_faults(struct picker *picker)
 {
-    const struct record *record = picker->record;
-    char *before = g_strdup("");
-    int64_t before_ns = -1;
-    for (guint i = 0; i < record->faults->len; i++) {
-        const struct fault_row *fault = &g_array_index(record->faults, struct fault_row, i);
-        char *label = diagram_describe_fault(record, fault);
-        bool is_again = fault->time_ns == before_ns && strcmp(label, before) == 0;
-        if (is_in_window(picker, fault->time_ns) && !is_again) {
+    for (guint i = 0; i < picker->record->faults->len; i++) {
+        const struct fault_row *fault = record_fault_at(picker->record, i);
+        g_autofree char *label = is_in_window(picker, fault->time_ns) ? diagram_band_of(picker->record, i) : NULL;
+        if (label != NULL) {
             struct diagram_row row = {DIAGRAM_BAND, fault->time_ns, fault->seq,
                                       fault->node,  fault->peer,    .label = label};
             diagram_add(picker->diagram, &row);
         }
-        g_free(before);
-        before = label;
-        before_ns = fault->time_ns;
     }
-    g_free(before);
 }
 
 /* ---- operations, for want of messages ---------------------------------------------------------------------------------- */
@@ -230,7 +230,7 @@ static void pick_operation(struct picker *picker, const struct operation_row *op
         return;
     }
     char *name = record_word(record, WORD_OPERATION, operation->opcode);
-    char *path = pooled(record, operation->path);
+    char *path = record_copy(record, operation->path);
     char *label = g_strdup_printf("%s%s%s", name, *path == '\0' ? "" : " ", path);
     g_free(name);
     bool is_answered = operation->returned_ns != RECORD_NEVER && operation->server >= 0;
@@ -261,7 +261,7 @@ static bool choose_nodes(struct picker *picker, GError **error)
     char **known = g_new0(char *, count + 1);
     picker->is_chosen = g_new0(bool, count + 1);
     for (guint i = 0; i < count; i++) {
-        known[i] = pooled(picker->record, node_at(picker->record, (int32_t)i)->name);
+        known[i] = record_copy(picker->record, node_at(picker->record, (int32_t)i)->name);
         picker->is_chosen[i] = picker->choice->nodes == NULL;
     }
     bool ok = true;
@@ -380,7 +380,7 @@ void timeline_text(const struct record *record, int64_t from_ns, int64_t until_n
         const struct diagram_row *row = diagram_row_at(diagram, i);
         if (row->kind == DIAGRAM_BAND || is_turn(row)) {
             char *name =
-                row->kind == DIAGRAM_BAND ? g_strdup("fault") : pooled(record, node_at(record, row->from)->name);
+                row->kind == DIAGRAM_BAND ? g_strdup("fault") : record_copy(record, node_at(record, row->from)->name);
             g_string_append_printf(out, "  %10.6f s  %-12s %s\n", diagram_seconds(row->time_ns), name, row->label);
             g_free(name);
         }

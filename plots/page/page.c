@@ -43,7 +43,7 @@ static const char *expected_name(const struct scenario *scenario, const struct r
 static struct page_heading heading_of_violation(const struct record *record, const struct verdict_row *violation,
                                                 bool is_expected)
 {
-    g_autofree char *name = page_pooled(record, violation->guarantee);
+    g_autofree char *name = record_copy(record, violation->guarantee);
     return (struct page_heading){
         .verdict = g_strdup_printf("%s is violated%s", name, is_expected ? ", as the scenario expects" : ""),
         .sentence = summary_sentence(record, finding_of(record, violation)),

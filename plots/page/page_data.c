@@ -44,12 +44,6 @@ guint page_text_printf(struct page_data *data, const char *format, ...)
     return number;
 }
 
-char *page_pooled(const struct record *record, struct pool_text text)
-{
-    struct bytes octets = record_octets(record, text);
-    return octets.data == NULL ? g_strdup("") : g_strndup((const char *)octets.data, (gsize)octets.length);
-}
-
 /* ---- moments ------------------------------------------------------------------------------------------------------- */
 
 int64_t page_distance(const struct page_data *data, int64_t time_ns)
@@ -127,7 +121,7 @@ static void add_nodes(struct page_data *data)
     page_begin_array(data, "nodes");
     for (guint i = 0; i < data->record->nodes->len; i++) {
         const struct node_row *node = &g_array_index(data->record->nodes, struct node_row, i);
-        char *name = page_pooled(data->record, node->name);
+        char *name = record_copy(data->record, node->name);
         page_add_text(data, page_text(data, name));
         page_add_text(data, page_text(data, node->is_server ? "server" : node->server != 0 ? "site" : "client"));
         g_free(name);

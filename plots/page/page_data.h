@@ -90,7 +90,6 @@ struct page_data {
 /* The number of a text.  Only texts that are printed get into the page. */
 guint page_text(struct page_data *data, const char *text);
 guint page_text_printf(struct page_data *data, const char *format, ...) G_GNUC_PRINTF(2, 3);
-char *page_pooled(const struct record *record, struct pool_text text); /* a new string; "" for null */
 
 /* A limit on what goes into the page.  If the page gets too large all the same, it is made again with all limits halved. */
 static inline guint page_most(const struct page_data *data, guint most)

@@ -3,6 +3,7 @@
 #include "checker/finding.h"
 #include "plots/diagram/summary.h"
 #include "plots/slide/slide_story.h"
+#include "sim/words/order.h"
 
 #define MOMENTS_MAX 2000U /* of a run without a violation; later faults and leaders are no moments */
 
@@ -11,13 +12,6 @@ static void add_moments_of(GArray *moments, const struct finding *finding)
     for (guint i = 0; finding != NULL && i < finding->times->len; i++) {
         g_array_append_val(moments, g_array_index(finding->times, struct finding_time, i).ns);
     }
-}
-
-static gint compare_times(gconstpointer a, gconstpointer b)
-{
-    int64_t left = *(const int64_t *)a;
-    int64_t right = *(const int64_t *)b;
-    return (left > right) - (left < right);
 }
 
 static void add_moments_of_peace(const struct record *record, GArray *moments)
@@ -121,7 +115,7 @@ void page_focus_init(struct page_focus *focus, const struct record *record, cons
         add_moments_of_peace(record, focus->moments);
         focus->opens_ns = first_busy_moment(record, focus->moments);
     }
-    g_array_sort(focus->moments, compare_times);
+    g_array_sort(focus->moments, order_int64);
 }
 
 void page_focus_init_with(struct page_focus *focus, struct diagram *picture, int64_t opens_ns)
@@ -134,7 +128,7 @@ void page_focus_init_with(struct page_focus *focus, struct diagram *picture, int
     for (guint i = 0; i < picture->rows->len; i++) {
         g_array_append_val(focus->moments, diagram_row_at(picture, i)->time_ns);
     }
-    g_array_sort(focus->moments, compare_times);
+    g_array_sort(focus->moments, order_int64);
     add_nodes_of_story(focus, NULL);
 }
 

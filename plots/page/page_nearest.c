@@ -1,4 +1,5 @@
 #include "plots/page/page_nearest.h"
+#include "sim/words/order.h"
 
 int64_t page_stretch_distance(const struct page_data *data, int64_t from_ns, int64_t until_ns)
 {
@@ -6,15 +7,8 @@ int64_t page_stretch_distance(const struct page_data *data, int64_t from_ns, int
     return MAX(page_distance(data, from_ns + half_ns) - half_ns, 0);
 }
 
-static gint compare_distances(gconstpointer a, gconstpointer b)
-{
-    int64_t left = *(const int64_t *)a;
-    int64_t right = *(const int64_t *)b;
-    return (left > right) - (left < right);
-}
-
 int64_t page_radius_of(GArray *distances, guint most)
 {
-    g_array_sort(distances, compare_distances);
+    g_array_sort(distances, order_int64);
     return distances->len <= most ? RECORD_NEVER : most == 0 ? 0 : g_array_index(distances, int64_t, most - 1);
 }

@@ -18,7 +18,6 @@
 #define ROWS_MAX 3000U /* messages; about 100 octets each */
 #define RARE_MAX 1000U /* of them of rare kinds, wherever they are */
 #define OTHERS_MAX 2000U
-#define LATE_NS (200 * INT64_C(1000000))
 #define NS_PER_US 1000
 #define DETAIL_MAX 400
 #define CHANGES_MAX 600U /* steps that change variables */
@@ -214,7 +213,7 @@ static void pick_message(struct picker *picker, const struct message_row *messag
     const struct operation_row *operation;
     guint subject = page_subject_of_message(picker->subjects, message, &operation);
     bool is_lost = message->delivered_seq == 0;
-    bool is_late = is_overtaken || (!is_lost && message->delivered_ns - message->sent_ns > LATE_NS);
+    bool is_late = diagram_is_late(message, is_overtaken);
     bool is_duplicate = message_is_duplicate(message);
     struct page_row row = {
         .time_ns = message->sent_ns,
@@ -257,7 +256,7 @@ static void pick_operation(struct picker *picker, const struct operation_row *op
         return;
     }
     char *name = record_word(data->record, WORD_OPERATION, operation->opcode);
-    char *path = page_pooled(data->record, operation->path);
+    char *path = record_copy(data->record, operation->path);
     struct page_row row = {
         .time_ns = operation->invoked_ns,
         .seq = operation->invoked_seq,
@@ -293,19 +292,7 @@ static void pick_operation(struct picker *picker, const struct operation_row *op
 /* The others are too many, or follow from messages. */
 static bool tells_much(enum observation_type type)
 {
-    static const enum observation_type quiet[] = {
-        OBSERVE_PROPOSED,       OBSERVE_LOGGED,         OBSERVE_COMMITTED,        OBSERVE_DELIVERED,
-        OBSERVE_EPOCH_ACCEPTED, OBSERVE_EPOCH_CURRENT,  OBSERVE_SYNC_SENT,        OBSERVE_NEWLEADER_ACKED,
-        OBSERVE_SESSION_OPENED, OBSERVE_SNAPSHOT_TAKEN, OBSERVE_SESSION_ATTACHED, OBSERVE_ELECTED,
-        OBSERVE_LOOKING,        OBSERVE_READ_BEGUN,     OBSERVE_INCREMENT_BEGUN,  OBSERVE_TIMEOUTS,
-        OBSERVE_DELAYS,         OBSERVE_REACH,
-    };
-    for (size_t i = 0; i < G_N_ELEMENTS(quiet); i++) {
-        if (quiet[i] == type) {
-            return false;
-        }
-    }
-    return true;
+    return !diagram_is_routine(type) && type != OBSERVE_READ_BEGUN && type != OBSERVE_INCREMENT_BEGUN;
 }
 
 static bool changes_leader(const struct picker *picker, enum observation_type type)
@@ -414,14 +401,10 @@ static void pick_fault(struct picker *picker, guint index)
 {
     const struct record *record = picker->data->record;
     const struct fault_row *fault = &g_array_index(record->faults, struct fault_row, index);
-    char *words = diagram_describe_fault(record, fault);
-    guint label = page_text(picker->data, words);
-    g_free(words);
-    const struct page_row *before =
-        picker->rows->len == 0 ? NULL : &g_array_index(picker->rows, struct page_row, picker->rows->len - 1);
-    bool is_again =
-        before != NULL && before->kind == PAGE_ROW_FAULT && before->time_ns == fault->time_ns && before->label == label;
-    if (!is_again && page_distance(picker->data, fault->time_ns) <= picker->others_ns) {
+    bool is_near = page_distance(picker->data, fault->time_ns) <= picker->others_ns;
+    g_autofree char *words = is_near ? diagram_band_of(record, index) : NULL;
+    if (words != NULL) {
+        guint label = page_text(picker->data, words);
         struct page_row row = {
             .time_ns = fault->time_ns,
             .seq = fault->seq,

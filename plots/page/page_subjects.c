@@ -122,7 +122,7 @@ static guint paths_of(struct page_subjects *subjects, int64_t index)
             break;
         }
         bool is_made = operation->result_path.length > 0; /* with its sequence number */
-        char *path = page_pooled(record, is_made ? operation->result_path : operation->path);
+        char *path = record_copy(record, is_made ? operation->result_path : operation->path);
         g_string_append_printf(paths, "%s%s", paths->len > 0 && *path != '\0' ? "\n" : "", path);
         g_free(path);
     }

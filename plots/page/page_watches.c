@@ -12,7 +12,7 @@ struct watcher {
 /* Of a znode's data, of its children, or persistent. */
 static char *key_of(const struct record *record, int32_t client, char kind, struct pool_text path)
 {
-    char *text = page_pooled(record, path);
+    char *text = record_copy(record, path);
     char *key = g_strdup_printf("%d %c %s", client, kind, text);
     g_free(text);
     return key;
@@ -33,7 +33,7 @@ static void arm(struct watcher *watcher, const struct operation_row *operation)
         g_free(key);
         return;
     }
-    char *path = page_pooled(record, operation->path);
+    char *path = record_copy(record, operation->path);
     struct page_state span = {.time_ns = operation->returned_ns,
                               .until_ns = RECORD_NEVER,
                               .node = operation->client,

@@ -29,7 +29,7 @@ static bool has_room(const GString *out)
 
 static void add_pooled(GString *out, const struct record *record, struct pool_text text)
 {
-    g_autofree char *pooled = page_pooled(record, text);
+    g_autofree char *pooled = record_copy(record, text);
     page_add_short(out, pooled);
 }
 
@@ -139,7 +139,7 @@ static void add_variables(GString *out, const struct record *record, const struc
 /* ZooKeeper's guarantees say nothing about an own protocol that ran alone. */
 static bool is_listed(const struct record *record, const struct verdict_row *row)
 {
-    g_autofree char *name = page_pooled(record, row->guarantee);
+    g_autofree char *name = record_copy(record, row->guarantee);
     return row->verdict != VERDICT_HOLDS || row->checked > 0 || verdict_is_of_rule(record, row) ||
            !own_protocol_ran_alone(record) || own_protocol_has_guarantee(name);
 }
@@ -190,15 +190,15 @@ static void add_table(GString *out, const struct record *record)
     const struct verdict_row *row;
     for (guint i = 0; end < WORDS_END && (row = verdict_shown(record, i)) != NULL; i++) {
         if (is_listed(record, row)) {
-            g_autofree char *name = page_pooled(record, row->guarantee);
-            g_autofree char *why = row->verdict == VERDICT_UNKNOWN ? page_pooled(record, row->explanation) : NULL;
+            g_autofree char *name = record_copy(record, row->guarantee);
+            g_autofree char *why = row->verdict == VERDICT_UNKNOWN ? record_copy(record, row->explanation) : NULL;
             g_autofree char *verdict = g_strjoin(": ", record_verdict_name((int32_t)row->verdict), why, NULL);
             end += add_row(table, name, verdict, row->checked);
         }
     }
     for (guint i = 0; end < WORDS_END && i < record->sometimes->len; i++) {
         const struct sometimes_row *sometimes = &g_array_index(record->sometimes, struct sometimes_row, i);
-        g_autofree char *line = page_pooled(record, sometimes->line);
+        g_autofree char *line = record_copy(record, sometimes->line);
         end += add_row(table, line, sometimes->seen > 0 ? "seen" : "not seen", sometimes->seen);
     }
     text_table_html(table, out);
@@ -235,7 +235,7 @@ static void add_warnings(GString *out, const struct record *record)
 
 char *page_scenario_name(const struct record *record)
 {
-    g_autofree char *path = page_pooled(record, record->run.scenario);
+    g_autofree char *path = record_copy(record, record->run.scenario);
     return scenario_to_type(path);
 }
 

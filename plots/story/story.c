@@ -1,5 +1,5 @@
-#include "plots/story/release_text.h"
 #include "plots/story/story.h"
+#include "plots/story/release_text.h"
 
 #include <string.h>
 
@@ -11,12 +11,6 @@
 #include "plots/diagram/diagram.h"
 #include "plots/diagram/mishaps.h"
 #include "plots/diagram/summary.h"
-
-static char *pooled(const struct record *record, struct pool_text text)
-{
-    struct bytes octets = record_octets(record, text);
-    return octets.data == NULL ? g_strdup("") : g_strndup((const char *)octets.data, (gsize)octets.length);
-}
 
 static int64_t last_evidence_ns(const struct finding *finding, int64_t otherwise_ns)
 {
@@ -41,8 +35,8 @@ static void add_surroundings(GString *out, const struct record *record, const st
 
 static void add_violation(GString *out, const struct record *record, const struct verdict_row *row)
 {
-    char *name = pooled(record, row->guarantee);
-    char *explanation = pooled(record, row->explanation);
+    char *name = record_copy(record, row->guarantee);
+    char *explanation = record_copy(record, row->explanation);
     enum guarantee_id id;
     int64_t from_ns, until_ns;
     finding_window(finding_of(record, row), &from_ns, &until_ns);
@@ -78,7 +72,7 @@ static void add_leaders(GString *out, const struct record *record)
         if (row->observation.type != OBSERVE_ESTABLISHED && row->observation.type != OBSERVE_STEPPED_DOWN) {
             continue;
         }
-        char *name = pooled(record, g_array_index(record->nodes, struct node_row, (guint)row->node).name);
+        char *name = record_copy(record, g_array_index(record->nodes, struct node_row, (guint)row->node).name);
         if (row->observation.type == OBSERVE_ESTABLISHED) {
             g_string_append_printf(
                 out, "  %10.6f s  %-12s leads epoch %" G_GINT64_FORMAT ", its log ends at 0x%" G_GINT64_MODIFIER "x\n",
@@ -93,9 +87,9 @@ static void add_leaders(GString *out, const struct record *record)
 
 void story_add(GString *out, const struct record *record, const char *repeat)
 {
-    char *scenario = g_strdelimit(pooled(record, record->run.scenario), "\n", ' ');
-    char *version = pooled(record, record->run.version);
-    char *flaws = pooled(record, record->run.flaws);
+    char *scenario = g_strdelimit(record_copy(record, record->run.scenario), "\n", ' ');
+    char *version = record_copy(record, record->run.version);
+    char *flaws = record_copy(record, record->run.flaws);
     const char *release = release_of_run(record);
     g_string_append_printf(out, "%s, seed %" G_GUINT64_FORMAT ", zksim %s%s%s%s%s\n", scenario, record->run.seed,
                            version, release == NULL ? "" : ", ZooKeeper ", release == NULL ? "" : release,

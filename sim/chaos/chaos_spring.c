@@ -4,6 +4,7 @@
  */
 #include "protocol/base/ensure.h"
 #include "sim/chaos/chaos_plan.h"
+#include "sim/words/order.h"
 #include "sim/world/role.h"
 
 static struct chaos_step *step_at(const struct chaos *chaos, guint index)
@@ -84,11 +85,6 @@ static void spring(struct chaos *chaos, guint index, instant_ns now)
     }
 }
 
-static gint compare_indexes(gconstpointer a, gconstpointer b)
-{
-    return (*(const guint *)a > *(const guint *)b) - (*(const guint *)a < *(const guint *)b);
-}
-
 static gint compare_times(gconstpointer a, gconstpointer b, gpointer chaos)
 {
     instant_ns left = step_at(chaos, *(const guint *)a)->at, right = step_at(chaos, *(const guint *)b)->at;
@@ -100,7 +96,7 @@ static void sort_in_sprung(struct chaos *chaos, guint first_new)
 {
     GArray *sprung = chaos->sprung;
     if (sprung->len > first_new) {
-        qsort(&g_array_index(sprung, guint, first_new), sprung->len - first_new, sizeof(guint), compare_indexes);
+        qsort(&g_array_index(sprung, guint, first_new), sprung->len - first_new, sizeof(guint), order_uint32);
         g_array_sort_with_data(sprung, compare_times, chaos);
     }
 }
@@ -136,7 +132,7 @@ static void find_alert(struct chaos *chaos, instant_ns now)
             g_array_remove_index_fast(chaos->alert, k);
         }
     }
-    g_array_sort(chaos->alert, compare_indexes);
+    g_array_sort(chaos->alert, order_uint32);
 }
 
 bool chaos_notice(struct chaos *chaos, const struct world *world, const uint32_t *servers, uint32_t node,

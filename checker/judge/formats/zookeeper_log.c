@@ -290,11 +290,6 @@ static GArray *list_checked(struct reading *reading)
     return checked;
 }
 
-static value_t word(struct values *values, const char *name)
-{
-    return value_of_octets(values, VALUE_KIND_KEYWORD, name, strlen(name));
-}
-
 /* ---- in order ----------------------------------------------------------------------------------------------- */
 
 /* What a create may have made is known from then on. */
@@ -331,7 +326,7 @@ static bool invoke(struct reading *reading, struct call *call, GError **error)
     struct values *values = reading->values;
     struct foreign_event event = {.type = FOREIGN_INVOKE,
                                   .process = value_of_integer(values, call->session),
-                                  .function = word(values, row_function(values, call->request)),
+                                  .function = value_of_keyword(values, row_function(values, call->request)),
                                   .key = VALUE_NONE,
                                   .value = row_input(values, call->request, call->session, call->parts),
                                   .time = call->sent == NO_STAMP ? FOREIGN_NO_TIME : call->sent,
@@ -427,7 +422,7 @@ static bool expire(struct reading *reading, const struct call *call, GError **er
     value_t session = value_of_integer(reading->values, call->session);
     struct foreign_event event = {.type = FOREIGN_INVOKE,
                                   .process = session,
-                                  .function = word(reading->values, "closeSession"),
+                                  .function = value_of_keyword(reading->values, "closeSession"),
                                   .key = VALUE_NONE,
                                   .value = value_of_elements(reading->values, VALUE_KIND_LIST, &session, 1),
                                   .time = FOREIGN_NO_TIME,

@@ -134,11 +134,6 @@ const char *row_lacks(struct values *values, value_t row)
     return NULL;
 }
 
-static value_t word(struct values *values, const char *name)
-{
-    return value_of_octets(values, VALUE_KIND_KEYWORD, name, strlen(name));
-}
-
 /* The arguments of a request, or of a part, behind what `arguments` has already. */
 static value_t arguments_of(struct values *values, value_t row, value_t session, value_t *arguments, size_t count)
 {
@@ -148,9 +143,9 @@ static value_t arguments_of(struct values *values, value_t row, value_t session,
     arguments[count++] = g_strcmp0(function, "closeSession") == 0 ? session : value_member(values, row, "path");
     if (g_str_has_prefix(function, "create")) {
         arguments[count++] = value_member(values, row, "data");
-        arguments[count++] = is_ephemeral && is_sequential ? word(values, "ephemeral-sequential")
-                             : is_ephemeral                ? word(values, "ephemeral")
-                             : is_sequential               ? word(values, "sequential")
+        arguments[count++] = is_ephemeral && is_sequential ? value_of_keyword(values, "ephemeral-sequential")
+                             : is_ephemeral                ? value_of_keyword(values, "ephemeral")
+                             : is_sequential               ? value_of_keyword(values, "sequential")
                                                            : VALUE_NIL;
         arguments[count++] = session;
     } else if (g_strcmp0(function, "setData") == 0) {
@@ -178,7 +173,7 @@ value_t row_input(struct values *values, value_t request, int64_t session, const
         value_t row = g_array_index(parts, value_t, i);
         const char *function = row_function(values, row);
         if (function != NULL) {
-            arguments[0] = word(values, function);
+            arguments[0] = value_of_keyword(values, function);
             all[count++] = arguments_of(values, row, client, arguments, 1);
         }
     }
@@ -230,7 +225,7 @@ static value_t error_of(struct values *values, value_t request, value_t response
                         !row_is(values, request, "op_num", "TryRemove") &&
                         !row_is(values, request, "op_num", "CheckStat") &&
                         (!g_str_equal(error, "bad-version") || row_has_number(values, request, "version"));
-    return is_explained ? word(values, error) : VALUE_NONE;
+    return is_explained ? value_of_keyword(values, error) : VALUE_NONE;
 }
 
 static value_t answer_of(struct values *values, value_t request, value_t response)

@@ -364,3 +364,24 @@ void value_show(const struct values *values, value_t value, GString *text)
     value_print(values, value, text);
     printable_shorten(text, start, SHOWN_OCTETS_MAX);
 }
+
+size_t value_length(const struct values *values, value_t list)
+{
+    size_t count = 0;
+    if (value_kind(values, list) == VALUE_KIND_LIST) {
+        value_elements(values, list, &count);
+    }
+    return count;
+}
+
+value_t value_element(const struct values *values, value_t list, size_t index)
+{
+    size_t count = 0;
+    const value_t *elements = value_kind(values, list) == VALUE_KIND_LIST ? value_elements(values, list, &count) : NULL;
+    return index < count ? elements[index] : VALUE_NIL;
+}
+
+value_t value_of_keyword(struct values *values, const char *name)
+{
+    return value_of_octets(values, VALUE_KIND_KEYWORD, name, strlen(name));
+}

@@ -72,6 +72,10 @@ int64_t value_integer(const struct values *values, value_t value);
 const char *value_octets(const struct values *values, value_t value, size_t *length);
 /* Of what value_of_elements() made; valid until the next value is made. */
 const value_t *value_elements(const struct values *values, value_t value, size_t *count);
+/* Anything but a list has the length 0.  An element that is missing is nil. */
+size_t value_length(const struct values *values, value_t list);
+value_t value_element(const struct values *values, value_t list, size_t index);
+value_t value_of_keyword(struct values *values, const char *name);
 /* Whether it is the keyword, symbol or text `name`. */
 bool value_is_named(const struct values *values, value_t value, const char *name);
 

@@ -41,18 +41,11 @@ static enum kind kind_named(const char *name)
     return KIND_OTHER;
 }
 
-static value_t element(const struct values *values, value_t list, size_t index)
-{
-    size_t count = 0;
-    const value_t *elements = value_kind(values, list) == VALUE_KIND_LIST ? value_elements(values, list, &count) : NULL;
-    return index < count ? elements[index] : VALUE_NIL;
-}
-
 static struct watch *watch_at(struct watches *watches, const struct foreign_operation *operation, bool is_of_children)
 {
     value_t name[4] = {value_of_integer(watches->values, operation->process),
                        value_of_integer(watches->values, watches->lost[operation->process]),
-                       element(watches->values, operation->input, 0),
+                       value_element(watches->values, operation->input, 0),
                        value_of_integer(watches->values, is_of_children)};
     uint32_t *index = value_map_at(&watches->index_of, value_of_elements(watches->values, VALUE_KIND_LIST, name, 4),
                                    (uint32_t)watches->count);
@@ -68,13 +61,13 @@ static struct watch *watch_at(struct watches *watches, const struct foreign_oper
 static value_t seen_by(const struct watches *watches, enum kind kind, value_t output)
 {
     bool has_version = value_kind(watches->values, output) == VALUE_KIND_LIST;
-    return has_version ? element(watches->values, output, kind == KIND_DATA ? 1 : 0) : output;
+    return has_version ? value_element(watches->values, output, kind == KIND_DATA ? 1 : 0) : output;
 }
 
 /* An event uses up the watches that it may be for; one that names no change says that all are gone. */
 static void take_event(struct watches *watches, const struct foreign_operation *event)
 {
-    value_t change = element(watches->values, event->input, 1);
+    value_t change = value_element(watches->values, event->input, 1);
     if (change == VALUE_NIL) {
         watches->lost[event->process]++;
         return;
@@ -98,7 +91,7 @@ static bool take_answer(struct watches *watches, enum kind kind, uint32_t index,
     }
     bool is_there = value_kind(watches->values, read->output) == VALUE_KIND_LIST ||
                     value_kind(watches->values, read->output) == VALUE_KIND_SET;
-    if (element(watches->values, read->input, 1) != VALUE_NIL && (is_there || kind == KIND_EXISTS)) {
+    if (value_element(watches->values, read->input, 1) != VALUE_NIL && (is_there || kind == KIND_EXISTS)) {
         *watch = (struct watch){seen, index};
     }
     return true;

@@ -26,22 +26,6 @@ struct znodes {
     GArray *unnamed;   /* indices of requests that might have created names with a number */
 };
 
-static value_t element(const struct values *values, value_t list, size_t index)
-{
-    size_t count = 0;
-    const value_t *elements = value_kind(values, list) == VALUE_KIND_LIST ? value_elements(values, list, &count) : NULL;
-    return index < count ? elements[index] : VALUE_NIL;
-}
-
-static size_t length_of(const struct values *values, value_t list)
-{
-    size_t count = 0;
-    if (value_kind(values, list) == VALUE_KIND_LIST) {
-        value_elements(values, list, &count);
-    }
-    return count;
-}
-
 static const char *name_of(const struct znodes *znodes, const struct foreign_operation *operation)
 {
     const struct bound_model *model = znodes->part->model;
@@ -74,8 +58,8 @@ struct request {
 /* The znode that it asked for; VALUE_NONE for a number that nobody was told. */
 static value_t path_of(const struct values *values, const struct request *request)
 {
-    value_t path = element(values, request->input, request->first);
-    if (!request->is_create || !is_numbered(values, element(values, request->input, request->first + 2))) {
+    value_t path = value_element(values, request->input, request->first);
+    if (!request->is_create || !is_numbered(values, value_element(values, request->input, request->first + 2))) {
         return path;
     }
     return value_kind(values, request->told) == VALUE_KIND_TEXT ? request->told : VALUE_NONE;
@@ -90,10 +74,10 @@ static bool is_kept(const struct values *values, value_t told)
 /* The arguments for a znode with this path and no number. */
 static value_t arguments_for(struct values *values, const struct request *request, value_t path)
 {
-    size_t count = length_of(values, request->input);
+    size_t count = value_length(values, request->input);
     value_t *arguments = g_new0(value_t, MAX(count, request->first + 3)); /* nil, as far as nothing was said */
     for (size_t i = 0; i < count; i++) {
-        arguments[i] = element(values, request->input, i);
+        arguments[i] = value_element(values, request->input, i);
     }
     arguments[request->first] = path;
     if (request->is_create) {
@@ -116,9 +100,9 @@ static struct request request_of(const struct foreign_operation *operation, cons
 
 static struct request part_of(const struct values *values, const struct foreign_operation *multi, size_t index)
 {
-    value_t input = element(values, multi->input, index);
-    value_t told = multi->output == VALUE_NONE ? VALUE_NIL : element(values, multi->output, index);
-    value_t name = element(values, input, 0);
+    value_t input = value_element(values, multi->input, index);
+    value_t told = multi->output == VALUE_NONE ? VALUE_NIL : value_element(values, multi->output, index);
+    value_t name = value_element(values, input, 0);
     return (struct request){
         input, told, 1, value_is_named(values, name, "create") || value_is_named(values, name, "createIfNotExists")};
 }
@@ -126,8 +110,8 @@ static struct request part_of(const struct values *values, const struct foreign_
 /* A multi that failed did nothing. */
 static bool has_failed(const struct values *values, const struct foreign_operation *multi)
 {
-    size_t count = multi->output == VALUE_NONE ? 0 : length_of(values, multi->output);
-    return count > 0 && value_kind(values, element(values, multi->output, count - 1)) == VALUE_KIND_KEYWORD;
+    size_t count = multi->output == VALUE_NONE ? 0 : value_length(values, multi->output);
+    return count > 0 && value_kind(values, value_element(values, multi->output, count - 1)) == VALUE_KIND_KEYWORD;
 }
 
 /* ---- who asked for which znode -------------------------------------------------------------------------------- */
@@ -160,9 +144,9 @@ static void note_all(struct znodes *znodes)
         const struct foreign_operation *operation = part_operation(znodes->part, i);
         const char *name = name_of(znodes, operation);
         if (strcmp(name, "multi") == 0) {
-            for (size_t j = 0; j < length_of(znodes->values, operation->input); j++) {
+            for (size_t j = 0; j < value_length(znodes->values, operation->input); j++) {
                 struct request request = part_of(znodes->values, operation, j);
-                value_t function = element(znodes->values, request.input, 0);
+                value_t function = value_element(znodes->values, request.input, 0);
                 note_request(znodes, &request, i);
                 if (value_is_named(znodes->values, function, "tryDelete") ||
                     value_is_named(znodes->values, function, "deleteRecursive")) {
@@ -170,7 +154,7 @@ static void note_all(struct znodes *znodes)
                 }
             }
         } else if (strcmp(name, "tryDelete") == 0 || strcmp(name, "deleteRecursive") == 0) {
-            g_hash_table_add(znodes->swept, GUINT_TO_POINTER(element(znodes->values, operation->input, 0)));
+            g_hash_table_add(znodes->swept, GUINT_TO_POINTER(value_element(znodes->values, operation->input, 0)));
         } else if (strcmp(name, "closeSession") != 0) {
             struct request request = request_of(operation, name);
             note_request(znodes, &request, i);
@@ -184,12 +168,13 @@ static void note_all(struct znodes *znodes)
 static bool rewrite_multi(struct znodes *znodes, struct foreign_operation *operation, value_t path)
 {
     struct values *values = znodes->values;
-    size_t count = length_of(values, operation->input), kept = 0;
+    size_t count = value_length(values, operation->input), kept = 0;
     value_t *inputs = g_new(value_t, count + 1), *outputs = g_new(value_t, count + 1);
     for (size_t i = 0; i < count && !has_failed(values, operation); i++) {
         struct request request = part_of(values, operation, i);
         value_t asked = path_of(values, &request);
-        if (asked == path || (asked == VALUE_NONE && may_be_of(values, path, element(values, request.input, 1)))) {
+        if (asked == path ||
+            (asked == VALUE_NONE && may_be_of(values, path, value_element(values, request.input, 1)))) {
             inputs[kept] = arguments_for(values, &request, path);
             outputs[kept++] = request.told;
         }
@@ -215,14 +200,14 @@ static bool rewrite(struct znodes *znodes, struct foreign_operation *operation, 
     value_t asked = path_of(values, &request);
     bool has_no_parent = request.is_create && value_is_named(values, request.told, "no-node");
     if (!is_kept(values, request.told) || has_no_parent ||
-        (asked == VALUE_NONE && !may_be_of(values, path, element(values, operation->input, 0)))) {
+        (asked == VALUE_NONE && !may_be_of(values, path, value_element(values, operation->input, 0)))) {
         return false;
     }
     operation->input = arguments_for(values, &request, path);
     bool is_found = operation->output != VALUE_NONE && value_kind(values, operation->output) != VALUE_KIND_KEYWORD &&
                     value_kind(values, operation->output) != VALUE_KIND_TEXT;
     if (is_found && strcmp(name, "exists") == 0) {
-        value_t stat[2] = {element(values, operation->output, 0), value_of_integer(values, 0)};
+        value_t stat[2] = {value_element(values, operation->output, 0), value_of_integer(values, 0)};
         operation->output = value_of_elements(values, VALUE_KIND_LIST, stat, 2);
     } else if (is_found && strcmp(name, "getChildren") == 0) {
         operation->output = value_of_elements(values, VALUE_KIND_SET, NULL, 0);
@@ -261,7 +246,7 @@ static bool may_own(const struct znodes *znodes, const GArray *indices, const st
 {
     for (guint i = 0; i < indices->len; i++) {
         const struct foreign_operation *operation = part_operation(znodes->part, g_array_index(indices, uint32_t, i));
-        value_t mode = element(znodes->values, operation->input, 2);
+        value_t mode = value_element(znodes->values, operation->input, 2);
         bool is_ephemeral = value_is_named(znodes->values, mode, "ephemeral") ||
                             value_is_named(znodes->values, mode, "ephemeral-sequential");
         if (operation->process == closing->process &&

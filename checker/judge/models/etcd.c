@@ -18,20 +18,10 @@ static const struct model_function functions[] = {
     {NULL, ROLE_OTHER},
 };
 
-/* Reports may hold anything: what is no list has no elements, what is no number is 0, and what is no text is empty. */
-static size_t length_of(const struct values *values, value_t list)
-{
-    size_t count = 0;
-    if (value_kind(values, list) == VALUE_KIND_LIST) {
-        value_elements(values, list, &count);
-    }
-    return count;
-}
-
 static value_t at(const struct values *values, value_t list, size_t index)
 {
     size_t count;
-    return index < length_of(values, list) ? value_elements(values, list, &count)[index] : VALUE_NIL;
+    return index < value_length(values, list) ? value_elements(values, list, &count)[index] : VALUE_NIL;
 }
 
 static int64_t number_at(const struct values *values, value_t list, size_t index)
@@ -96,7 +86,7 @@ static bool shows(struct values *values, value_t store, value_t bounds, size_t f
     g_array_sort_with_data(range.keys, compare_keys, values);
     int64_t limit = number_at(values, bounds, first + 2);
     size_t shown = limit == 0 ? range.keys->len : MIN(range.keys->len, (size_t)limit);
-    bool ok = count == value_of_integer(values, range.keys->len) && length_of(values, pairs) == shown;
+    bool ok = count == value_of_integer(values, range.keys->len) && value_length(values, pairs) == shown;
     for (size_t i = 0; ok && i < shown; i++) {
         value_t key = g_array_index(range.keys, value_t, i), held = store_get(values, store, key);
         value_t pair[3] = {key, at(values, held, 0), at(values, held, 1)};
@@ -129,7 +119,7 @@ static bool answers_range(struct values *values, value_t state, const struct for
 /* A key that is not there has revision 0. */
 static bool meets_conditions(struct values *values, value_t store, value_t conditions)
 {
-    for (size_t i = 0; i < length_of(values, conditions); i++) {
+    for (size_t i = 0; i < value_length(values, conditions); i++) {
         value_t condition = at(values, conditions, i), held = store_get(values, store, at(values, condition, 0));
         value_t revision = held == VALUE_NONE ? value_of_integer(values, 0) : at(values, held, 1);
         if (revision != at(values, condition, 1)) {
@@ -168,9 +158,9 @@ static value_t commit(struct values *values, value_t state, const struct foreign
     int64_t revision = number_at(values, state, 0);
     value_t next = value_of_integer(values, revision + 1);
     value_t operations = at(values, operation->input, is_met ? 1 : 2);
-    for (size_t i = 0; store != VALUE_NONE && i < length_of(values, operations); i++) {
+    for (size_t i = 0; store != VALUE_NONE && i < value_length(values, operations); i++) {
         bool has_results =
-            is_answered && length_of(values, at(values, output, 2)) > 0; /* not if only watchers were told */
+            is_answered && value_length(values, at(values, output, 2)) > 0; /* not if only watchers were told */
         value_t result = has_results ? at(values, at(values, output, 2), i) : VALUE_NONE;
         store = perform(values, store, next, at(values, operations, i), result);
     }
@@ -193,7 +183,7 @@ static value_t step(struct values *values, value_t state, unsigned function, con
 /* Revisions grow: an answer tells of the last one, or of the one that it made. */
 static bool leads_to(const struct values *values, value_t state, const struct foreign_operation *operation)
 {
-    bool is_range = length_of(values, operation->input) == 4;
+    bool is_range = value_length(values, operation->input) == 4;
     value_t first = at(values, at(values, operation->input, 1), 0);
     bool makes_one = !is_range && at(values, operation->output, 1) != VALUE_TRUE &&
                      value_is_named(values, at(values, first, 0), "put");

@@ -20,7 +20,7 @@ static value_t parent_of(struct values *values, value_t path)
 
 static bool has_children_known(const struct values *values, value_t node)
 {
-    return tree_at(values, node, NODE_CHILDREN) != VALUE_ANY;
+    return value_element(values, node, NODE_CHILDREN) != VALUE_ANY;
 }
 
 /* An unanswered create may have made any name with a number. */
@@ -79,7 +79,7 @@ static bool suppose_node(struct values *values, value_t *state, value_t path, va
 static bool suppose_nothing(struct values *values, value_t *state, value_t path)
 {
     value_t found = find(values, *state, path);
-    if (found == VALUE_ANY || (found != VALUE_NIL && tree_at(values, found, NODE_OWNER) == VALUE_ANY)) {
+    if (found == VALUE_ANY || (found != VALUE_NIL && value_element(values, found, NODE_OWNER) == VALUE_ANY)) {
         *state = store_set(values, *state, path, VALUE_NIL);
         return true;
     }
@@ -178,13 +178,13 @@ static enum older_answer learn_read(struct values *values, value_t *state, enum 
     if (!suppose_node(values, state, path, node)) {
         return OLDER_IMPOSSIBLE;
     }
-    value_t version = tree_at(values, told, function == EXISTS ? 0 : 1);
+    value_t version = value_element(values, told, function == EXISTS ? 0 : 1);
     if (function != GET_CHILDREN) {
         if (value_kind(values, version) != VALUE_KIND_INTEGER) {
             return OLDER_IMPOSSIBLE;
         }
         suppose(&node[NODE_VERSION], version);
-        suppose(&node[NODE_DATA], function == GET_DATA ? tree_at(values, told, 0) : VALUE_ANY);
+        suppose(&node[NODE_DATA], function == GET_DATA ? value_element(values, told, 0) : VALUE_ANY);
         save(values, state, path, node);
     }
     if (function == GET_DATA || node[NODE_CHILDREN] != VALUE_ANY) {
@@ -201,7 +201,7 @@ static enum older_answer learn_create_if_not_exists(struct values *values, value
     if (found == VALUE_NIL || told != path) {
         return learn_create(values, state, path, mode, told);
     }
-    if (found == VALUE_ANY || tree_at(values, found, NODE_OWNER) == VALUE_ANY) {
+    if (found == VALUE_ANY || value_element(values, found, NODE_OWNER) == VALUE_ANY) {
         *state = older_forget(values, *state, CREATE_IF_NOT_EXISTS, path);
         suppose_node(values, state, path, node);
     }
@@ -212,7 +212,7 @@ static enum older_answer learn_create_if_not_exists(struct values *values, value
 static enum older_answer learn_lenient_delete(struct values *values, value_t *state, enum function function,
                                               value_t input, size_t first, value_t told)
 {
-    value_t path = tree_at(values, input, first);
+    value_t path = value_element(values, input, first);
     if (told != VALUE_NIL || older_is_certain(values, *state, DELETE, input, first)) {
         return known_if(told == VALUE_NIL);
     }
@@ -226,7 +226,7 @@ static enum older_answer learn_lenient_delete(struct values *values, value_t *st
 static enum older_answer learn_check_not_exists(struct values *values, value_t *state, value_t input, size_t first,
                                                 value_t told)
 {
-    value_t path = tree_at(values, input, first), asked = tree_at(values, input, first + 1);
+    value_t path = value_element(values, input, first), asked = value_element(values, input, first + 1);
     if (told != VALUE_NIL) {
         return learn_update(values, state, CHECK, path, asked, VALUE_NIL);
     }
@@ -239,12 +239,12 @@ static enum older_answer learn_check_not_exists(struct values *values, value_t *
 enum older_answer older_learn(struct values *values, value_t *state, enum function function, value_t input,
                               size_t first, value_t told)
 {
-    value_t path = tree_at(values, input, first);
+    value_t path = value_element(values, input, first);
     switch (function) {
     case CREATE:
-        return learn_create(values, state, path, tree_at(values, input, first + 2), told);
+        return learn_create(values, state, path, value_element(values, input, first + 2), told);
     case CREATE_IF_NOT_EXISTS:
-        return learn_create_if_not_exists(values, state, path, tree_at(values, input, first + 2), told);
+        return learn_create_if_not_exists(values, state, path, value_element(values, input, first + 2), told);
     case TRY_DELETE:
     case DELETE_RECURSIVE:
         return learn_lenient_delete(values, state, function, input, first, told);
@@ -253,9 +253,9 @@ enum older_answer older_learn(struct values *values, value_t *state, enum functi
     case DELETE:
     case CHECK:
     case LOCAL_CHECK:
-        return learn_update(values, state, function, path, tree_at(values, input, first + 1), told);
+        return learn_update(values, state, function, path, value_element(values, input, first + 1), told);
     case SET_DATA:
-        return learn_update(values, state, function, path, tree_at(values, input, first + 2), told);
+        return learn_update(values, state, function, path, value_element(values, input, first + 2), told);
     case EXISTS:
     case GET_DATA:
     case GET_CHILDREN:
@@ -273,13 +273,13 @@ enum older_answer older_learn(struct values *values, value_t *state, enum functi
 /* An older znode may have expired. */
 static bool has(const struct values *values, value_t found, size_t field)
 {
-    return found == VALUE_NIL || (found != VALUE_ANY && tree_at(values, found, NODE_OWNER) != VALUE_ANY &&
-                                  tree_at(values, found, field) != VALUE_ANY);
+    return found == VALUE_NIL || (found != VALUE_ANY && value_element(values, found, NODE_OWNER) != VALUE_ANY &&
+                                  value_element(values, found, field) != VALUE_ANY);
 }
 
 bool older_is_certain(struct values *values, value_t state, enum function function, value_t input, size_t first)
 {
-    value_t path = tree_at(values, input, first);
+    value_t path = value_element(values, input, first);
     if (function == NOTIFIED || function == CLOSE_SESSION) {
         return true;
     }

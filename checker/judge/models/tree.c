@@ -23,18 +23,6 @@ const struct model_function tree_functions[] = {
     {NULL, ROLE_OTHER},
 };
 
-static value_t word(struct values *values, const char *name)
-{
-    return value_of_octets(values, VALUE_KIND_KEYWORD, name, strlen(name));
-}
-
-value_t tree_at(const struct values *values, value_t list, size_t index)
-{
-    size_t count = 0;
-    const value_t *elements = value_kind(values, list) == VALUE_KIND_LIST ? value_elements(values, list, &count) : NULL;
-    return index < count ? elements[index] : VALUE_NIL;
-}
-
 static bool load(const struct request *request, value_t path, value_t node[static NODE_FIELDS])
 {
     size_t count;
@@ -96,7 +84,7 @@ static value_t create(struct request *request, value_t path, value_t data, value
     value_t parent_path, name, parent[NODE_FIELDS], other[NODE_FIELDS];
     tree_split(values, path, &parent_path, &name);
     if (!load(request, parent_path, parent)) {
-        return word(values, "no-node");
+        return value_of_keyword(values, "no-node");
     }
     bool is_ephemeral =
         value_is_named(values, mode, "ephemeral") || value_is_named(values, mode, "ephemeral-sequential");
@@ -105,10 +93,10 @@ static value_t create(struct request *request, value_t path, value_t data, value
         tree_split(values, path, &parent_path, &name);
     }
     if (load(request, path, other)) {
-        return word(values, "node-exists");
+        return value_of_keyword(values, "node-exists");
     }
     if (parent[NODE_OWNER] != VALUE_NIL) {
-        return word(values, "no-children-for-ephemerals");
+        return value_of_keyword(values, "no-children-for-ephemerals");
     }
     parent[NODE_CREATES] = add(request, parent[NODE_CREATES], 1);
     parent[NODE_COUNT] = add(request, parent[NODE_COUNT], 1);
@@ -142,13 +130,13 @@ static value_t delete (struct request *request, value_t path, value_t version)
 {
     value_t node[NODE_FIELDS];
     if (!load(request, path, node)) {
-        return word(request->values, "no-node");
+        return value_of_keyword(request->values, "no-node");
     }
     if (!is_version(request, node[NODE_VERSION], version)) {
-        return word(request->values, "bad-version");
+        return value_of_keyword(request->values, "bad-version");
     }
     if (node[NODE_CHILDREN] != STORE_EMPTY) {
-        return word(request->values, "not-empty");
+        return value_of_keyword(request->values, "not-empty");
     }
     remove_node(request, path);
     return VALUE_NIL;
@@ -198,8 +186,8 @@ static value_t delete_recursive(struct request *request, value_t path)
 static value_t check(const struct request *request, value_t path, value_t version)
 {
     value_t node[NODE_FIELDS];
-    return !load(request, path, node)                          ? word(request->values, "no-node")
-           : !is_version(request, node[NODE_VERSION], version) ? word(request->values, "bad-version")
+    return !load(request, path, node)                          ? value_of_keyword(request->values, "no-node")
+           : !is_version(request, node[NODE_VERSION], version) ? value_of_keyword(request->values, "bad-version")
                                                                : VALUE_NIL;
 }
 
@@ -207,10 +195,10 @@ static value_t set_data(struct request *request, value_t path, value_t data, val
 {
     value_t node[NODE_FIELDS];
     if (!load(request, path, node)) {
-        return word(request->values, "no-node");
+        return value_of_keyword(request->values, "no-node");
     }
     if (!is_version(request, node[NODE_VERSION], version)) {
-        return word(request->values, "bad-version");
+        return value_of_keyword(request->values, "bad-version");
     }
     node[NODE_DATA] = data;
     node[NODE_VERSION] = add(request, node[NODE_VERSION], 1);
@@ -227,7 +215,7 @@ struct ephemerals {
 static void add_if_owned(void *self, value_t path, value_t node)
 {
     struct ephemerals *ephemerals = self;
-    if (tree_at(ephemerals->values, node, NODE_OWNER) == ephemerals->session) {
+    if (value_element(ephemerals->values, node, NODE_OWNER) == ephemerals->session) {
         g_array_append_val(ephemerals->paths, path);
     }
 }
@@ -270,7 +258,7 @@ static value_t read_node(const struct request *request, enum function function, 
 {
     value_t node[NODE_FIELDS];
     if (!load(request, path, node)) {
-        return word(request->values, "no-node");
+        return value_of_keyword(request->values, "no-node");
     }
     if (function == GET_CHILDREN) {
         return children(request, node);
@@ -295,18 +283,19 @@ static value_t perform(struct request *request, enum function function, value_t 
     if (learned != OLDER_KNOWN) {
         return learned == OLDER_POSSIBLE ? request->told : VALUE_NONE;
     }
-    value_t path = tree_at(request->values, input, first), second = tree_at(request->values, input, first + 1);
+    value_t path = value_element(request->values, input, first),
+            second = value_element(request->values, input, first + 1);
     switch (function) {
     case CREATE:
-        return create(request, path, second, tree_at(request->values, input, first + 2),
-                      tree_at(request->values, input, first + 3));
+        return create(request, path, second, value_element(request->values, input, first + 2),
+                      value_element(request->values, input, first + 3));
     case DELETE:
         return delete (request, path, second);
     case SET_DATA:
-        return set_data(request, path, second, tree_at(request->values, input, first + 2));
+        return set_data(request, path, second, value_element(request->values, input, first + 2));
     case CREATE_IF_NOT_EXISTS: {
-        value_t told = create(request, path, second, tree_at(request->values, input, first + 2),
-                              tree_at(request->values, input, first + 3));
+        value_t told = create(request, path, second, value_element(request->values, input, first + 2),
+                              value_element(request->values, input, first + 3));
         return value_is_named(request->values, told, "node-exists") ? path : told;
     }
     case TRY_DELETE:
@@ -318,7 +307,7 @@ static value_t perform(struct request *request, enum function function, value_t 
     case LOCAL_CHECK:
         return check(request, path, second);
     case CHECK_NOT_EXISTS:
-        return check(request, path, second) == VALUE_NIL ? word(request->values, "node-exists") : VALUE_NIL;
+        return check(request, path, second) == VALUE_NIL ? value_of_keyword(request->values, "node-exists") : VALUE_NIL;
     case CLOSE_SESSION:
         return close_session(request, path);
     case NOTIFIED:
@@ -351,9 +340,9 @@ static value_t perform_all(struct request *request, value_t parts)
     value_t *answers = g_new(value_t, count + 1);
     size_t i = 0;
     for (bool has_failed = false; i < count && !has_failed; i++) {
-        value_t part = tree_at(values, parts, i);
-        struct request one = {values, request->state, request->is_older, tree_at(values, request->told, i)};
-        answers[i] = perform(&one, tree_function_named(values, tree_at(values, part, 0)), part, 1);
+        value_t part = value_element(values, parts, i);
+        struct request one = {values, request->state, request->is_older, value_element(values, request->told, i)};
+        answers[i] = perform(&one, tree_function_named(values, value_element(values, part, 0)), part, 1);
         request->state = one.state;
         has_failed = value_kind(values, answers[i]) == VALUE_KIND_KEYWORD;
         if (has_failed) {

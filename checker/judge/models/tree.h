@@ -49,9 +49,6 @@ value_t tree_perform(struct request *request, enum function function, value_t in
 /* The function that a part of a multi names. */
 enum function tree_function_named(const struct values *values, value_t name);
 
-/* An element of a list; nil if there is none. */
-value_t tree_at(const struct values *values, value_t list, size_t index);
-
 /* The path of a znode's parent, and its own last name. */
 void tree_split(struct values *values, value_t path, value_t *parent, value_t *name);
 

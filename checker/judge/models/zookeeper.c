@@ -36,8 +36,8 @@ static bool is_certain(struct values *values, value_t state, enum function funct
     size_t count = 0;
     value_elements(values, input, &count);
     for (size_t i = 0; i < count; i++) {
-        value_t part = tree_at(values, input, i);
-        if (!older_is_certain(values, state, tree_function_named(values, tree_at(values, part, 0)), part, 1)) {
+        value_t part = value_element(values, input, i);
+        if (!older_is_certain(values, state, tree_function_named(values, value_element(values, part, 0)), part, 1)) {
             return false;
         }
     }
@@ -112,12 +112,12 @@ static value_t step_unanswered(struct request *request, enum function function, 
     if (function == MULTI) {
         value_elements(values, input, &count);
     }
-    value_t state =
-        function == MULTI ? request->state : older_forget(values, request->state, function, tree_at(values, input, 0));
+    value_t state = function == MULTI ? request->state
+                                      : older_forget(values, request->state, function, value_element(values, input, 0));
     for (size_t i = 0; i < count; i++) {
-        value_t part = tree_at(values, input, i);
-        state = older_forget(values, state, tree_function_named(values, tree_at(values, part, 0)),
-                             tree_at(values, part, 1));
+        value_t part = value_element(values, input, i);
+        state = older_forget(values, state, tree_function_named(values, value_element(values, part, 0)),
+                             value_element(values, part, 1));
     }
     return state;
 }
@@ -159,10 +159,10 @@ static bool trace_of(struct values *values, enum function function, value_t inpu
 {
     bool is_create = function == CREATE && value_kind(values, told) == VALUE_KIND_TEXT;
     bool is_set = function == SET_DATA && value_kind(values, told) == VALUE_KIND_INTEGER;
-    value_t name[2] = {is_create ? told : tree_at(values, input, first),
+    value_t name[2] = {is_create ? told : value_element(values, input, first),
                        is_create ? value_of_integer(values, 0) : told};
     trace[0] = value_of_elements(values, VALUE_KIND_LIST, name, 2);
-    trace[1] = tree_at(values, input, first + 1);
+    trace[1] = value_element(values, input, first + 1);
     return is_create || is_set;
 }
 
@@ -175,18 +175,18 @@ static bool trace(struct values *values, value_t state, unsigned function, const
         return false;
     }
     if (function == GET_DATA && value_kind(values, told) == VALUE_KIND_LIST) {
-        value_t name[2] = {tree_at(values, operation->input, 0), tree_at(values, told, 1)};
+        value_t name[2] = {value_element(values, operation->input, 0), value_element(values, told, 1)};
         trace[0] = value_of_elements(values, VALUE_KIND_LIST, name, 2);
-        trace[1] = tree_at(values, told, 0);
+        trace[1] = value_element(values, told, 0);
         return true;
     }
     if (function != MULTI) {
         return trace_of(values, (enum function)function, operation->input, 0, told, trace);
     }
-    for (size_t i = 0; tree_at(values, operation->input, i) != VALUE_NIL; i++) {
-        value_t part = tree_at(values, operation->input, i);
-        if (trace_of(values, tree_function_named(values, tree_at(values, part, 0)), part, 1, tree_at(values, told, i),
-                     trace)) {
+    for (size_t i = 0; value_element(values, operation->input, i) != VALUE_NIL; i++) {
+        value_t part = value_element(values, operation->input, i);
+        if (trace_of(values, tree_function_named(values, value_element(values, part, 0)), part, 1,
+                     value_element(values, told, i), trace)) {
             return true;
         }
     }
@@ -197,7 +197,7 @@ static bool trace(struct values *values, value_t state, unsigned function, const
 
 static bool accepts_part(const struct values *values, enum function function, value_t input, size_t first)
 {
-    value_t path = tree_at(values, input, first);
+    value_t path = value_element(values, input, first);
     return function < MULTI && (function < EXISTS || first == 0) && value_kind(values, path) == VALUE_KIND_TEXT &&
            (function != DELETE_RECURSIVE || !value_is_named(values, path, "/"));
 }
@@ -216,8 +216,8 @@ static bool accepts(const struct values *values, unsigned function, const struct
     }
     value_elements(values, operation->input, &count);
     for (size_t i = 0; i < count; i++) {
-        value_t part = tree_at(values, operation->input, i);
-        if (!accepts_part(values, tree_function_named(values, tree_at(values, part, 0)), part, 1)) {
+        value_t part = value_element(values, operation->input, i);
+        if (!accepts_part(values, tree_function_named(values, value_element(values, part, 0)), part, 1)) {
             return false;
         }
     }

@@ -4,6 +4,7 @@
 
 #include "checker/history/requests.h"
 #include "checker/passes/rules/final_value.h"
+#include "sim/words/order.h"
 #include "sim/world/fault.h"
 
 struct judging {
@@ -98,18 +99,13 @@ static void judge_reader(struct judging *judging, guint node)
 
 /* ---- the answers are equal ---- */
 
-static int compare_words(const void *a, const void *b)
-{
-    return strcmp(*(char *const *)a, *(char *const *)b);
-}
-
 /* The elements of a set may come in any order. */
 static char *answer_of(const struct judging *judging, int32_t read)
 {
     char *answer = record_copy(judging->history->record, operation_at(judging->history, read)->result_data);
     if (judging->model != NULL && judging->model->kind == FINAL_SET) {
         char **elements = g_strsplit(answer, " ", -1);
-        qsort(elements, g_strv_length(elements), sizeof *elements, compare_words);
+        qsort(elements, g_strv_length(elements), sizeof *elements, order_strings);
         g_free(answer);
         answer = g_strchug(g_strjoinv(" ", elements));
         g_strfreev(elements);

@@ -2,6 +2,7 @@
 #include "checker/timeline/logs/logs.h"
 #include "protocol/node.h"
 #include "protocol/wire/packet.h"
+#include "sim/words/order.h"
 
 enum table { OBSERVATION, FAULT, MESSAGE, OPERATION };
 
@@ -30,12 +31,6 @@ static const struct observation_row *observation_row_at(const struct record *rec
 
 /* ---- columns ---- */
 
-static gint compare_zxids(gconstpointer a, gconstpointer b)
-{
-    int64_t left = *(const int64_t *)a, right = *(const int64_t *)b;
-    return (left > right) - (left < right);
-}
-
 /* A zxid with the counter 0 begins an epoch, and is no transaction. */
 static void find_columns(struct logs *logs)
 {
@@ -49,7 +44,7 @@ static void find_columns(struct logs *logs)
             g_array_append_val(zxids, said->value[0]);
         }
     }
-    g_array_sort(zxids, compare_zxids);
+    g_array_sort(zxids, order_int64);
     for (guint i = 0; i < zxids->len; i++) {
         if (count == 0 || g_array_index(zxids, int64_t, i) != g_array_index(zxids, int64_t, count - 1)) {
             g_array_index(zxids, int64_t, count++) = g_array_index(zxids, int64_t, i);

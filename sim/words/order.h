@@ -1,0 +1,25 @@
+/* order.h -- Ascending orders for qsort() and the sorts of GLib, which pass pointers to the elements. */
+#ifndef SIM_WORDS_ORDER_H
+#define SIM_WORDS_ORDER_H
+
+#include <stdint.h>
+#include <string.h>
+
+static inline int order_int64(const void *a, const void *b)
+{
+    const int64_t *left = a, *right = b;
+    return (*left > *right) - (*left < *right);
+}
+
+static inline int order_uint32(const void *a, const void *b)
+{
+    const uint32_t *left = a, *right = b;
+    return (*left > *right) - (*left < *right);
+}
+
+static inline int order_strings(const void *a, const void *b)
+{
+    return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+#endif
