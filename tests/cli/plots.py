@@ -104,4 +104,18 @@ def test_late_first_request(folder):
     check(json.loads(zksim("check", path, "--format", "json"))["longest_outage"] is None, "the summary agrees")
 
 
+def test_ranges_of_clocks(folder):
+    for fault in "clock-jump leader 30..31s", "clock-offset leader 30..31s for 2s":
+        path = history(folder, fault.split()[0], f"servers 3\nat 1s {fault}\nrun for 4s\n")
+        said = words(plot("clocks", path))
+        check("30000" in said, f"{fault}: {said}")
+
+
+def test_labels_of_faults(folder):
+    calm = "servers 3\nclients 1\nworkload register rate=5/s\nrun for 3s\n"
+    said = words(plot("latency", history(folder, "cut", calm + "at 1s isolate 2 for 1s\n")))
+    check("isolate server-2" in said and "shaded" in " ".join(said), said)
+    check("shaded" not in " ".join(words(plot("latency", history(folder, "calm", calm)))), "nothing is shaded")
+
+
 run_tests(globals())
