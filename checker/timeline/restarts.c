@@ -27,7 +27,7 @@ static GArray **find_absences(const struct record *record)
     return by_node;
 }
 
-/* Outside of schedules only a server's recovery counts, because every other start has its row. */
+/* After an exit only a server's recovery counts, because the start of a plug-in then has its row. */
 static void note_step(GArray *absences, int64_t time_ns, uint64_t seq, bool is_recovery)
 {
     guint low = 0, high = absences == NULL ? 0 : absences->len;
@@ -40,8 +40,7 @@ static void note_step(GArray *absences, int64_t time_ns, uint64_t seq, bool is_r
         }
     }
     struct absence *absence = low == 0 ? NULL : &g_array_index(absences, struct absence, low - 1);
-    if (absence != NULL && absence->end->kind != FAULT_RESTART &&
-        (is_recovery || absence->end->origin == ORIGIN_SCHEDULE) &&
+    if (absence != NULL && absence->end->kind != FAULT_RESTART && (is_recovery || absence->end->kind != FAULT_EXIT) &&
         (absence->start_seq == 0 || seq < absence->start_seq)) {
         absence->start_ns = time_ns;
         absence->start_seq = seq;

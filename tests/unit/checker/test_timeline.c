@@ -72,12 +72,14 @@ static void a_range_gives_its_drawn_value(void)
 static void a_supervisor_starts_a_server_without_a_row(void)
 {
     struct record *record =
-        recorded_run(THREE "set supervisor 1s\nat 1s crash 2 for 1s\nat 4s fsync-fail 1 next 1\n", 1);
+        recorded_run(THREE "set supervisor 1s\nat 1s crash 1 for 1s\nat 1s configure 1 servers=2,3\n"
+                           "at 5s configure 1 servers=1,2,3\n",
+                     1);
     g_autoptr(GArray) faults = faults_with_restarts(record);
     CHECK_INT(faults->len, record->faults->len + 1);
     struct timeline *timeline = timeline_new(record, TIMELINE_NODES);
     timeline_advance(timeline, 4800 * MS);
-    CHECK(timeline->nodes[0].end != NULL && fault_is_exit(timeline->nodes[0].end, EXIT_DISK_FAILED));
+    CHECK(timeline->nodes[0].end != NULL && fault_is_exit(timeline->nodes[0].end, EXIT_NOT_LISTED));
     timeline_advance(timeline, 9000 * MS);
     CHECK_INT(timeline->stopped, 0);
     timeline_free(timeline);
