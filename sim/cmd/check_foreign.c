@@ -11,6 +11,7 @@
 #include "plots/page/story_file.h"
 #include "sim/cmd/cli/allocation.h"
 #include "sim/cmd/cli/command.h"
+#include "sim/cmd/cli/limit_options.h"
 #include "sim/cmd/render/results.h"
 #include "sim/cmd/sweep/ci.h"
 #include "sim/words/output_file.h"
@@ -283,19 +284,14 @@ static bool parse_promise(const char *text, enum promise *promise, GError **erro
     return ok;
 }
 
-static bool parse_limit(const char *text, const char *what, uint64_t otherwise, uint64_t *number, GError **error)
-{
-    *number = otherwise;
-    return text == NULL || choice_number(text, what, 1, UINT32_MAX, number, error);
-}
-
 static bool parse_options(const struct foreign_options *typed, struct judge_options *options, GError **error)
 {
-    uint64_t seconds, megabytes;
+    uint64_t seconds = TIME_LIMIT_S, megabytes = MEMORY_LIMIT_MB;
     *options = (struct judge_options){.format = typed->from, .model = typed->model, .initial = typed->initial};
     if (!parse_promise(typed->promise, &options->promise, error) ||
-        !parse_limit(typed->time_limit, "--time-limit", TIME_LIMIT_S, &seconds, error) ||
-        !parse_limit(typed->memory_limit, "--memory-limit", MEMORY_LIMIT_MB, &megabytes, error)) {
+        !time_limit_parse(typed->time_limit, UINT32_MAX, &seconds, error) ||
+        (typed->memory_limit != NULL &&
+         !choice_number(typed->memory_limit, "--memory-limit", 1, UINT32_MAX, &megabytes, error))) {
         return false;
     }
     options->is_promise_default = typed->promise == NULL;

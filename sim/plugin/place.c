@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "sim/host/child.h"
 #include "sim/plugin/plugin_internal.h"
 
 #define FILES_OF_OTHERS                                                                                                \
@@ -29,17 +30,13 @@ static char *describe_frame(const char *function, const char *line)
 
 static char *ask_addr2line(char **arguments)
 {
-    char *told = NULL;
+    const struct child_options options = {.output = CHILD_CAPTURES, .errors = CHILD_DISCARDS};
+    g_autoptr(child_process) child = child_run((const char *const *)arguments, &options);
+    g_auto(GStrv) lines = g_strsplit(child->output->str, "\n", -1);
     char *found = NULL;
-    if (g_spawn_sync(NULL, arguments, NULL, G_SPAWN_SEARCH_PATH | G_SPAWN_STDERR_TO_DEV_NULL, NULL, NULL, &told, NULL,
-                     NULL, NULL)) {
-        char **lines = g_strsplit(told, "\n", -1);
-        for (char **frame = lines; found == NULL && frame[0] != NULL && frame[1] != NULL; frame += 2) {
-            found = describe_frame(frame[0], frame[1]);
-        }
-        g_strfreev(lines);
+    for (char **frame = lines; found == NULL && frame[0] != NULL && frame[1] != NULL; frame += 2) {
+        found = describe_frame(frame[0], frame[1]);
     }
-    g_free(told);
     return found == NULL ? g_strdup("") : found;
 }
 

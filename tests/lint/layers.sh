@@ -88,12 +88,12 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
         command = may["sim/cmd/render"] " sim/cmd/render"
         may["sim/cmd/compare"] = may["sim/cmd/plot"] = may["sim/cmd/explore"] = command
         may["sim/cmd/bench"] = may["sim/cmd/shrink"] = command
-        may["sim/cmd/assess"] = may["sim/cmd/debug"] = may["sim/cmd/sweep"] = command " sim/cmd/shrink"
+        may["sim/cmd/assess"] = may["sim/cmd/debug"] = may["sim/cmd/sweep"] = command
         may["sim/cmd/labs"] = command
         may["sim/cmd/drawn"] = command " sim/cmd/explore"
         may["sim/cmd/guard"] = command " sim/cmd/compare"
         may["sim/cmd/live"] = command " sim/cmd/sweep"
-        may["sim/cmd"] = command " sim/cmd/assess sim/cmd/plot sim/cmd/shrink sim/cmd/sweep"
+        may["sim/cmd"] = command " sim/cmd/assess sim/cmd/plot sim/cmd/sweep"
     }
     { from = $1; to = $3; sub(/\/[^\/]*$/, "", from); sub(/\/[^\/]*$/, "", to) }
     from == to || $3 !~ /\// || to ~ /^protocol/ { next }

@@ -251,7 +251,8 @@ static bool run_table(const struct table *table, GString *points, GError **error
     if (table->is_chart) {
         print_chart(table, cells);
     } else {
-        report_print_text(format, table->scenario, "throughput", "", out->str);
+        report_print_outcome(format, table->scenario, "throughput", &(struct check_outcome){.asked = 1, .checked = 1},
+                             out->str);
     }
     g_string_free(out, TRUE);
     g_array_free(cells, TRUE);

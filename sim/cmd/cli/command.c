@@ -114,6 +114,24 @@ static void add_sanitize_option(GOptionContext *context, const char *command, gb
     }
 }
 
+/* GLib's parser wants -j and its number apart. */
+static char **split_short_option(int *argc, char **argv)
+{
+    char **split = g_new0(char *, 2 * (gsize)*argc + 1);
+    int count = 0;
+    for (int i = 0; i < *argc; i++) {
+        if (strncmp(argv[i], "-j", 2) == 0 && argv[i][2] != '\0') {
+            static char option[] = "-j";
+            split[count++] = option;
+            split[count++] = argv[i] + 2;
+        } else {
+            split[count++] = argv[i];
+        }
+    }
+    *argc = count;
+    return split;
+}
+
 bool command_parse(int *argc, char ***argv, const char *arguments, const char *summary, const GOptionEntry *entries,
                    int *status)
 {
@@ -135,7 +153,7 @@ bool command_parse(int *argc, char ***argv, const char *arguments, const char *s
     for (const GOptionEntry *entry = entries; entry->long_name != NULL; entry++) {
         if (entry->short_name == 'j') {
             g_free(split);
-            *argv = split = command_split_short_option(argc, *argv);
+            *argv = split = split_short_option(argc, *argv);
         }
     }
     GError *error = NULL;
@@ -159,24 +177,6 @@ bool command_parse(int *argc, char ***argv, const char *arguments, const char *s
     g_free(program);
     g_free(name);
     return ok;
-}
-
-/* GLib's parser wants -j and its number apart. */
-char **command_split_short_option(int *argc, char **argv)
-{
-    char **split = g_new0(char *, 2 * (gsize)*argc + 1);
-    int count = 0;
-    for (int i = 0; i < *argc; i++) {
-        if (strncmp(argv[i], "-j", 2) == 0 && argv[i][2] != '\0') {
-            static char option[] = "-j";
-            split[count++] = option;
-            split[count++] = argv[i] + 2;
-        } else {
-            split[count++] = argv[i];
-        }
-    }
-    *argc = count;
-    return split;
 }
 
 void command_run_entries(struct run_options *options, GOptionEntry entries[6])

@@ -58,9 +58,6 @@ int command_usage(const char *command, const char *format, ...) G_GNUC_PRINTF(2,
 bool command_parse(int *argc, char ***argv, const char *arguments, const char *summary, const GOptionEntry *entries,
                    int *status);
 
-/* GLib's parser wants -j and its number apart: "-j2" becomes two arguments, in a new array of the same strings. */
-char **command_split_short_option(int *argc, char **argv);
-
 /* The entries that fill the texts of run_options, ended by an empty one; append none. */
 void command_run_entries(struct run_options *options, GOptionEntry entries[6]);
 

@@ -110,7 +110,6 @@ static void clear_options(struct compare_texts *texts, struct compare_order *ord
 
 int command_compare(int argc, char **argv)
 {
-    g_autofree char **split = command_split_short_option(&argc, argv);
     struct compare_order order = {.describe = parting_describe};
     struct compare_texts texts = {0};
     const GOptionArg file = G_OPTION_ARG_FILENAME, list = G_OPTION_ARG_FILENAME_ARRAY, word = G_OPTION_ARG_STRING;
@@ -139,7 +138,6 @@ int command_compare(int argc, char **argv)
         {0},
     };
     int status;
-    argv = split;
     if (command_parse(
             &argc, &argv, "SCENARIO|FOLDER...",
             "Runs the same seeds with two builds, two versions of your own protocol or two settings, and says "

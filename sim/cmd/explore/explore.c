@@ -11,6 +11,7 @@
 #include "checker/runs/choice.h"
 #include "protocol/base/ensure.h"
 #include "sim/cmd/cli/command.h"
+#include "sim/cmd/cli/limit_options.h"
 #include "sim/cmd/explore/explore_keep.h"
 #include "sim/cmd/explore/explore_order.h"
 #include "sim/cmd/explore/explore_report.h"
@@ -301,10 +302,11 @@ struct search_options explore_plain_search(const struct scenario *scenario)
 static int explore_file(const char *path, struct order *order)
 {
     GError *error = NULL;
-    uint64_t seed = 1, jobs = 1;
+    uint64_t seed = 1;
+    unsigned jobs = 1;
     if (!run_options_check(&order->run, &error) ||
         (order->seed != NULL && !choice_number(order->seed, "--seed", 0, UINT64_MAX, &seed, &error)) ||
-        (order->jobs != NULL && !choice_number(order->jobs, "-j", 1, 64, &jobs, &error))) {
+        !jobs_parse(order->jobs, 64, &jobs, &error)) {
         return command_fail(error);
     }
     struct scenario *scenario = output_check(order->schedule, OUTPUT_SCHEDULE, &error)
@@ -316,7 +318,7 @@ static int explore_file(const char *path, struct order *order)
     struct telling telling = {.is_terminal = isatty(STDERR_FILENO) != 0, .frontier = "frontier"};
     struct explore_plan plan = scenario->explore;
     struct search_options search = {
-        .jobs = (uint32_t)jobs,
+        .jobs = jobs,
         .seed = seed,
         .keep_going = order->keep_going || wants_all(scenario),
         .run_every_step = order->run_every_step,
@@ -351,7 +353,7 @@ int command_explore(int argc, char **argv)
     GOptionEntry entries[9 + ORDER_ENTRIES + KEEP_ENTRIES + KEYS_MAX + 8] = {
         {"seed", 0, 0, G_OPTION_ARG_STRING, &order.seed,
          "Seed for the nodes' own random choices and for random walks (default 1)", "N"},
-        {"jobs", 'j', 0, G_OPTION_ARG_STRING, &order.jobs, "Number of worker processes (default 1)", "N"},
+        jobs_entry(&order.jobs, "Number of worker processes (default 1)"),
         {"schedule", 'o', 0, G_OPTION_ARG_FILENAME, &order.schedule,
          "Write the counterexample to FILE, for 'zksim replay'", "FILE"},
         {"run-every-step", 0, 0, G_OPTION_ARG_NONE, &order.run_every_step,
@@ -382,7 +384,6 @@ int command_explore(int argc, char **argv)
     command_run_entries(&order.run, entries + count);
     int status;
     keep_command(&order.keep, argc, argv);
-    char **split = argv = command_split_short_option(&argc, argv);
     if (command_parse(
             &argc, &argv, "SCENARIO",
             "Tries every order of a scenario's events, without regard to time and within the budgets you set.", entries,
@@ -390,7 +391,6 @@ int command_explore(int argc, char **argv)
         status = argc == 2 ? explore_file(argv[1], &order) : command_usage("explore", "expected one SCENARIO");
     }
     run_options_clear(&order.run);
-    g_free(split);
     g_free(order.seed);
     g_free(order.jobs);
     g_free(order.schedule);

@@ -117,7 +117,6 @@ static void clear(struct guard *guard, const GOptionEntry *entries)
 
 int command_guard(int argc, char **argv)
 {
-    char **split = argv = command_split_short_option(&argc, argv);
     struct guard_texts texts = {0};
     struct guard guard;
     guard_init(&guard);
@@ -156,6 +155,5 @@ int command_guard(int argc, char **argv)
         status = run_guard(&guard, &texts, argv + 1);
     }
     clear(&guard, entries);
-    g_free(split);
     return status;
 }

@@ -324,7 +324,6 @@ static void complete_grading(struct call *call, bool has_time_limit)
 
 int command_lab(int argc, char **argv)
 {
-    char **split = argv = command_split_short_option(&argc, argv);
     char *format = NULL;
     char *jobs = NULL;
     char *seconds = NULL;
@@ -398,6 +397,5 @@ int command_lab(int argc, char **argv)
     g_free(output);
     g_free(page);
     g_free(student);
-    g_free(split);
     return status;
 }
