@@ -54,6 +54,7 @@ def test_no_false_alarm_and_searches_end():
 def test_a_search_at_its_limit_is_not_complete():
     _, summary = drawn("--seeds", "1..2", "--states", "1", status=1)
     check((summary["complete"], summary["incomplete"]) == (0, 2), summary)
+    check([(gap["kind"], gap["count"]) for gap in summary["outcome"]["gaps"]] == [("budget", 2)], summary)
 
 
 def test_jobs_and_shards_change_nothing():
@@ -92,6 +93,7 @@ def test_a_late_write_between_observers_is_found():
 def test_a_budget_of_time_finishes_the_first_seed():
     _, summary = drawn("--time", "1ns", *SMALL)
     check((summary["seeds"], summary["stopped_early"]) == (1, False), summary)
+    check("but the time was over" in zksim("drawn", "--seeds", "1..9", "--time", "1ns"), "the headline hides the gap")
 
 
 def test_a_crash_and_an_endless_step_are_findings(folder):

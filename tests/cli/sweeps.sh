@@ -101,6 +101,15 @@ expect 2 'the summary is missing' "$zksim" merge "$scratch/empty"
 expect 2 'png:1: not a line' sh -c "printf '\211PNG\r\n' > '$scratch/png'; '$zksim' merge '$scratch/png'"
 expect 2 "$scratch: Is a directory" "$zksim" merge "$scratch"
 
+# ---- a merge loses no gap, and finds those of a release that wrote no outcome ----
+printf '%s\n' 'servers 1' 'run for 1s' 'expect mutual-exclusion' > "$scratch/idle.scn"
+shard idle "$scratch/idle.scn" 1..3 1/1
+for k in 1 2; do shard idle-$k "$scratch/idle.scn" 1..3 $k/2; done
+expect 0 '' cmp "$scratch/idle" <("$zksim" merge --format json "$scratch"/idle-[12])
+expect 0 '"kind": "nothing-to-check", "count": 3' tail -1 "$scratch/idle"
+expect 0 "events; NOT CHECKED: $scratch/idle.scn: 'expect mutual-exclusion'" "$zksim" merge "$scratch"/idle-[12]
+expect 0 "events; NOT CHECKED: $scratch/idle.scn: 'expect mutual-exclusion'" "$zksim" merge <(sed 's/"outcome"/"other"/' "$scratch/idle")
+
 # ---- what servers went through ----
 "$zksim" sweep scenarios/follower-trunc.scn "$short" --seeds 1..2 --coverage > "$scratch/seen" 2> /dev/null
 expect 0 '' grep -qE '^established +4$' "$scratch/seen"
@@ -156,6 +165,7 @@ start json --format json
 ended 1 HUP
 expect 0 '"complete": false, "incomplete_because": "interrupted (Hangup)"' tail -1 "$scratch/json.out"
 expect 1 'a sweep ended early' "$zksim" merge "$scratch/json.out"
+expect 1 'NOT CHECKED: interrupted (Hangup)' "$zksim" merge "$scratch/json.out"
 start junit --format junit
 ended 1 INT "$sweep $(ps -o pid= --ppid "$sweep" | xargs)" # as a terminal does it
 expect 0 '<error message="interrupted (Interrupt)"' cat "$scratch/junit.out"
