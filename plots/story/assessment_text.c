@@ -106,7 +106,8 @@ char *assessment_summary(const struct assessment *assessment)
         unknown += result->doubts.count > 0;
     }
     const struct row_result *calm = &assessment->results[0];
-    bool is_unwell = first > 0 && (calm->service != SERVICE_GOES_ON || calm->sessions_expired.worst > 0);
+    uint64_t made = MIN(assessment->outcome.checked, assessment->seeds); /* fewer if a process was lost */
+    bool is_unwell = first > 0 && (calm->services[SERVICE_GOES_ON] < made || calm->sessions_expired.worst > 0);
     GString *text =
         g_string_new(is_unwell ? "Sessions expire or writes stop even without a failure; check the timeouts. " : "");
     g_string_append_printf(text, "The ensemble goes on in %u of %u failure%s.", survived, failures,
