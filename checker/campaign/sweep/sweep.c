@@ -57,15 +57,21 @@ static enum campaign_verdict take(void *self, const struct campaign_task *task, 
     return !has_result ? CAMPAIGN_NO_RESULT : outcome == SWEEP_AS_EXPECTED ? CAMPAIGN_PASSED : CAMPAIGN_FAILED;
 }
 
-static void show_progress(void *self)
+char *sweep_progress(const struct sweep *sweep)
 {
-    const struct campaign *campaign = &((const struct sweep *)self)->campaign;
+    const struct campaign *campaign = &sweep->campaign;
     char bar[BAR_WIDTH + 1] = "";
     for (uint64_t i = 0; i < BAR_WIDTH; i++) {
-        bar[i] = i < campaign->done * BAR_WIDTH / campaign->due ? '#' : '.';
+        bar[i] = (i + 1) * campaign->due <= campaign->done * BAR_WIDTH ? '#' : '.';
     }
-    terminal_progress("[%s] %" PRIu64 "/%" PRIu64 "  %.1f/s  %" PRIu64 " failed", bar, campaign->done, campaign->due,
-                      (double)campaign->done / campaign_seconds(campaign), campaign->failed);
+    return g_strdup_printf("[%s] %" PRIu64 "/%" PRIu64 "  %.1f/s  %" PRIu64 " failed", bar, campaign->done,
+                           campaign->due, (double)campaign->done / campaign_seconds(campaign), campaign->failed);
+}
+
+static void show_progress(void *self)
+{
+    g_autofree char *line = sweep_progress(self);
+    terminal_progress("%s", line);
 }
 
 static struct sweep_part *part_of(const struct sweep *sweep)

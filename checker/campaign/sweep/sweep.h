@@ -18,4 +18,7 @@ struct sweep {
 
 void sweep_run(struct sweep *sweep);
 
+/* The progress bar with its counts, in a new string. */
+char *sweep_progress(const struct sweep *sweep);
+
 #endif

@@ -124,6 +124,10 @@ static int run_sweep(struct sweep *sweep, struct sweep_output *output)
     output->log = sweep->job.options->format == FORMAT_TEXT ? stdout : stderr;
     interrupt_heed();
     sweep_run(sweep);
+    if (isatty(STDERR_FILENO) != 0) {
+        g_autofree char *bar = sweep_progress(sweep);
+        fprintf(stderr, "%s\n", bar);
+    }
     bool keeps = output->folder != NULL && write_failures(sweep, output->folder, FAILURE_COMMANDS);
     write_for_ci(&sweep->summary, output);
     print_summary(sweep, output);

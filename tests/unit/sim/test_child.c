@@ -95,7 +95,7 @@ static void answer_task(void *self, const void *question, GString *answer)
     if (task == FATAL_TASK) {
         raise(SIGKILL);
     }
-    while (task == TASKS) {
+    if (task == TASKS) {
         pause();
     }
     g_string_printf(answer, "%c%c%300000s", 'a' + task, ++*(char *)self, "");
