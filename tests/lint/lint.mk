@@ -26,7 +26,7 @@ lint-structure:
 lint-format:
 	@clang-format --dry-run -Werror $(C_FILES) $(SCENARIO_C)
 lint-cppcheck:
-	@$(CPPCHECK) -I. '-DG_DEFINE_QUARK(a,b)=' -itests/compat protocol sim checker plots tests
+	@$(CPPCHECK) -I. '-DG_DEFINE_QUARK(a,b)=' '-DG_DEFINE_AUTOPTR_CLEANUP_FUNC(a,b)=' '-D_Noreturn=__attribute__((noreturn))' -itests/compat protocol sim checker plots tests
 lint-tidy:
 	@$(call tidy,$(filter-out tests/apache/%,$(filter %.c,$(C_FILES))),-std=c11 -I. -D_DEFAULT_SOURCE "-DZKSIM_VERSION=\"\"" $(HOST_CFLAGS))
 # cppcheck takes `.number = ++number` in an initialiser for two changes of one variable.
