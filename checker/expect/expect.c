@@ -212,6 +212,21 @@ static enum gap_kind kind_of_warning(const char *text)
     return is_idle ? GAP_NOTHING_TO_CHECK : GAP_LEFT_OUT;
 }
 
+/* These warnings give advice or report what was seen.  Every other one says that something was left out. */
+static bool is_advice(const char *text)
+{
+    static const char *const marks[] = {
+        "ZKSIM_REPLICATED_LOG",   "endWhenSettled has no effect", " left out transactions when ",
+        " without its history: ", " still used session ",         " as if it held ",
+    };
+    for (size_t i = 0; i < G_N_ELEMENTS(marks); i++) {
+        if (strstr(text, marks[i]) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void judge_gaps(const struct record *record, struct check_outcome *outcome)
 {
     outcome->asked = outcome->checked = 1;
@@ -219,7 +234,7 @@ void judge_gaps(const struct record *record, struct check_outcome *outcome)
     bool is_violated = violation_of(record, NULL) != NULL;
     for (guint i = 0; i < record->warnings->len; i++) {
         g_autofree char *text = record_copy(record, g_array_index(record->warnings, struct warning_row, i).text);
-        if (!is_violated || g_str_has_prefix(text, "'expect ")) {
+        if (is_violated ? g_str_has_prefix(text, "'expect ") : !is_advice(text)) {
             outcome_gap(outcome, kind_of_warning(text), STATUS_AS_EXPECTED, "%s", text);
         }
     }

@@ -42,7 +42,7 @@ expect 0 'as expected' "$zksim" run "$scratch/one-server.scn"
 # ---- what the network lost before the quiet phase is sent at its beginning ----
 scenario lossy 'servers 7' 'clients 1' 'network loopback' 'workload master-worker' 'at 9076ms kill leader for 1242ms' \
     'whenever any follower sends ACK after 1ms loss minority | rest of servers 33% for 5729ms' 'quiet from 18s' 'run for 30s'
-expect 0 'as expected' "$zksim" run "$scratch/lossy.scn"
+expect 0 'nothing failed, but the workload master-worker needs' "$zksim" run "$scratch/lossy.scn"
 
 # ---- whose process ended begins its round at a barrier anew ----
 scenario restarted 'clients 5' 'workload barrier' 'every 1700ms kill any client for 900ms' 'run for 40s'

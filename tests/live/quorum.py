@@ -63,7 +63,7 @@ def test_two_processes_are_one_ensemble():
         two.await_role(2, "follows")
         check(read(let_in(two.addresses[1]), "/b") == b"2", "who comes back gets what it lacks")
         out, _ = one.end()
-        check("as expected" in out, out)
+        check("NOT CHECKED: nothing failed, but 9 guarantees are unknown" in out, out)
         out, _ = two.end()
         check("server-3 follows server-2" in out or "server-3 leads" in out, "it says what the foreign server does: " + out)
         check(re.search("agreement +unknown", out) and "a server is foreign" in out, "nobody saw inside: " + out)

@@ -212,7 +212,7 @@ def test_others_write_too():
         check(stranger.do(2, text("/b") + struct.pack(">i", -1))[0] == 0, "past the proxy")
     one.close()
     out, err = record.end()
-    check("as expected" in out and "from clients outside the record" in out, out + err)
+    check("NOT CHECKED: nothing failed" in out and "from clients outside the record" in out, out + err)
     ensemble.end()
 
 # ---- habits of client libraries -------------------------------------------------------------------------------------

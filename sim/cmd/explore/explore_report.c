@@ -477,7 +477,7 @@ static void tell_of_disagreement(struct found *found)
     outcome_gap(&found->outcome, GAP_UNKNOWN, STATUS_MACHINE, "search and replay disagree about %s", name);
 }
 
-/* A search that ended early costs the status that its unknown verdicts cost, unless the machine failed. */
+/* A search that ended early costs the status that its unknown verdicts cost, unless a worker died. */
 static void add_early_end(enum search_end end, struct check_outcome *outcome)
 {
     if (end == SEARCH_COMPLETE || end == SEARCH_VIOLATION) {
@@ -488,7 +488,7 @@ static void add_early_end(enum search_end end, struct check_outcome *outcome)
                          : end == SEARCH_INTERRUPTED || end == SEARCH_PAUSED ? GAP_INTERRUPTED
                                                                              : GAP_BUDGET;
     outcome->checked = 0;
-    outcome_gap(outcome, kind, kind <= GAP_WORKER_LOST ? STATUS_MACHINE : STATUS_AS_EXPECTED, "the search is %s",
+    outcome_gap(outcome, kind, end == SEARCH_DIED ? STATUS_MACHINE : STATUS_AS_EXPECTED, "the search is %s",
                 search_end_text(end));
 }
 

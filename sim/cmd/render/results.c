@@ -147,8 +147,8 @@ void report_json_members(GString *out, const struct report_of_run *report)
     }
     json_array_end(out);
     json_bool(out, "expectations_checked", report->outcome->gaps[GAP_NOTHING_TO_CHECK].count == 0);
-    outcome_json(out, report->outcome);
     outage_json(out, record);
+    outcome_json(out, report->outcome);
     tally_json(out, &tally);
 }
 
@@ -383,8 +383,7 @@ static char *conclusion(const struct report_of_run *report)
     const struct run_info *run = &report->record->run;
     bool has_ended_early = run->quiet_from_ns != RECORD_NEVER && run->quiet_from_ns > run->simulated_ns;
     if (has_ended_early && outcome_status(report->outcome) == STATUS_AS_EXPECTED) {
-        g_autofree char *gaps = outcome_gaps_text(report->outcome);
-        return g_strconcat("nothing broke so far", *gaps == '\0' ? "" : ", but ", gaps, NULL);
+        return g_strdup("nothing broke so far");
     }
     return outcome_headline(report->outcome, "as expected", "NOT as expected");
 }
@@ -445,24 +444,6 @@ void report_text(GString *out, const struct report_of_run *report)
 
 /* ---- JUnit --------------------------------------------------------------------------------------------------------- */
 
-void report_junit_begin(GString *out, uint64_t tests, uint64_t failures, uint64_t errors)
-{
-    g_string_append_printf(
-        out,
-        "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuite name=\"zksim\" tests=\"%" G_GUINT64_FORMAT
-        "\" failures=\"%" G_GUINT64_FORMAT "\"",
-        tests, failures);
-    if (errors > 0) {
-        g_string_append_printf(out, " errors=\"%" G_GUINT64_FORMAT "\"", errors);
-    }
-    g_string_append(out, ">\n");
-}
-
-void report_junit_end(GString *out)
-{
-    g_string_append(out, "</testsuite>\n");
-}
-
 void report_junit(GString *out, const struct report_of_run *report)
 {
     const struct record *record = report->record;
@@ -479,59 +460,7 @@ void report_junit(GString *out, const struct report_of_run *report)
     junit_case(out, scenario, name, report->outcome, story->str, warnings->len > 0 ? warnings->str + 1 : NULL);
 }
 
-void report_junit_case(GString *out, const char *class_name, const char *name, const char *why)
-{
-    char *parts[] = {printable_xml(class_name, strlen(class_name)), printable_xml(name, strlen(name)),
-                     why == NULL ? NULL : printable_xml(why, strlen(why))};
-    g_string_append_printf(out, "  <testcase classname=\"%s\" name=\"%s\"", parts[0], parts[1]);
-    if (why == NULL) {
-        g_string_append(out, "/>\n");
-    } else {
-        g_string_append_printf(out, ">\n    <failure message=\"%s\">%s</failure>\n  </testcase>\n", parts[1], parts[2]);
-    }
-    for (size_t i = 0; i < ARRAY_LENGTH(parts); i++) {
-        g_free(parts[i]);
-    }
-}
-
-void report_junit_error(GString *out, const char *class_name, const char *name, const char *message, const char *text)
-{
-    char *parts[] = {printable_xml(class_name, strlen(class_name)), printable_xml(name, strlen(name)),
-                     printable_xml(message, strlen(message)), printable_xml(text, strlen(text))};
-    g_string_append_printf(out,
-                           "  <testcase classname=\"%s\" name=\"%s\">\n    <error message=\"%s\">%s\n%s</error>\n"
-                           "  </testcase>\n",
-                           parts[0], parts[1], parts[2], parts[2], parts[3]); /* not all show the message */
-    for (size_t i = 0; i < ARRAY_LENGTH(parts); i++) {
-        g_free(parts[i]);
-    }
-}
-
 /* ---- printing ------------------------------------------------------------------------------------------------------ */
-
-void report_print_text(enum format format, const char *class_name, const char *name, const char *unmet,
-                       const char *text)
-{
-    if (format != FORMAT_JUNIT) {
-        command_print(text);
-        return;
-    }
-    char *parts[] = {printable_xml(class_name, strlen(class_name)), printable_xml(name, strlen(name)),
-                     printable_xml(unmet, strlen(unmet)), printable_xml(text, strlen(text))};
-    GString *out = g_string_new(NULL);
-    report_junit_begin(out, 1, *unmet != '\0', 0);
-    g_string_append_printf(out, "  <testcase classname=\"%s\" name=\"%s\">\n", parts[0], parts[1]);
-    if (*unmet != '\0') {
-        g_string_append_printf(out, "    <failure message=\"%s\">%s</failure>\n", parts[2], parts[2]);
-    }
-    g_string_append_printf(out, "    <system-out>%s</system-out>\n  </testcase>\n", parts[3]);
-    report_junit_end(out);
-    command_print(out->str);
-    g_string_free(out, TRUE);
-    for (size_t i = 0; i < ARRAY_LENGTH(parts); i++) {
-        g_free(parts[i]);
-    }
-}
 
 void report_print_outcome(enum format format, const char *class_name, const char *name,
                           const struct check_outcome *outcome, const char *text)

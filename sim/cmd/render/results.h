@@ -39,18 +39,6 @@ void report_json_verdicts(GString *out, const struct record *record);
 
 /* One <testcase>. */
 void report_junit(GString *out, const struct report_of_run *report);
-void report_junit_begin(GString *out, uint64_t tests, uint64_t failures, uint64_t errors);
-void report_junit_end(GString *out);
-
-/* A <testcase> of whatever was tried; `why` NULL: it passed. */
-void report_junit_case(GString *out, const char *class_name, const char *name, const char *why);
-
-/* A <testcase> without a result. */
-void report_junit_error(GString *out, const char *class_name, const char *name, const char *message, const char *text);
-
-/* Prints `text` as it is, or for JUnit as the output of a suite's only test case, which fails unless `unmet` is "". */
-void report_print_text(enum format format, const char *class_name, const char *name, const char *unmet,
-                       const char *text);
 
 /* Prints `text` as it is, or for JUnit as the output of a suite's only case. */
 void report_print_outcome(enum format format, const char *class_name, const char *name,
