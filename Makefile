@@ -80,7 +80,7 @@ VERSION := $(shell sim/cmd/package/version.sh)
 # char and floating point as on x86-64, wherever it is built.
 CFLAGS = -std=c11 -fsigned-char -ffp-contract=off $(OPTIMISE) $(WARNINGS) -I. -MMD -MP $(EXTRA_CFLAGS)
 # Code that does not run for every event, state or operation compiles faster with less optimisation.
-COLD := sim/cmd plots tests/unit $(addprefix sim/,conformance host live/auth plugin/sandbox scenario schedules store words) \
+COLD := sim/cmd plots tests/unit $(addprefix sim/,conformance host live/auth scenario schedules store words) \
 	$(addprefix checker/,campaign debug expect labs runs shrink timeline)
 $(COLD:%=$(B)/%/%.o): private LEVEL := -O1
 # `zksim debug --break` stops there.
@@ -113,6 +113,8 @@ COMMANDS := $(shell find sim/cmd -name '*.c' | sort)
 objects = $(1:%.c=$(B)/%.o)
 LIBRARIES := $(B)/libplots.a $(B)/libchecker.a $(B)/libsim.a $(B)/libprotocol.a
 
+# Trying make's own rules on every file would slow down each call.
+MAKEFLAGS += --no-builtin-rules
 .DEFAULT_GOAL := all
 .PHONY: all help clean FORCE
 all: build/zksim
@@ -123,6 +125,7 @@ help:
 #: make                 build build/zksim
 #: make demo            set up, build, and show a run, a caught flaw, a query and a figure
 #: make test            set up, build, and run every quick test
+#: make quick           about a minute of tests, for use after each edit
 #: make guard           what the edits since BASE=HEAD broke and changed, within BUDGET=120 seconds; GUARD=OPTIONS of zksim guard
 #: make install         the trained build into $(DESTDIR)$(PREFIX), /usr/local by default
 #: make install-lecturers  after that, the labs' solutions and mistakes, which students must not see
@@ -131,8 +134,8 @@ help:
 #: make clean           remove build/
 #:
 #: make lint            who may include whom, links, format, and the linters of C, Python, shell and JavaScript
-#: make check-long      every other deterministic check; CI runs it.  Its parts:
-#:   make long-tests      the long parts of the tests, every flaw, and the library with several seeds
+#: make check-long      every deterministic check.  CI runs its parts:
+#:   make long-tests      make test TIER=long: the tests with their long parts, every flaw, and the library with several seeds
 #:   make determinism     the golden digests with gcc and clang, -O0 and -O2, plain and trained
 #:   make sanitized       the tests under the address and undefined-behaviour sanitizers
 #:   make fuzz            each fuzz target for FUZZ_RUNS runs from FUZZ_SEED, or for FUZZ_SECONDS

@@ -34,13 +34,30 @@ endif
 check-guard: setup setup-guard
 	@tests/tools/changes.sh '$(BUDGET)'
 
+# TIER=long runs each test once with its long parts, and with the program that users install.
+IS_LONG := $(filter long,$(TIER))
 # A broken protocol fails most tests, so guard first says what broke.
-test: setup-libraft
-	@$(SUBMAKE) all $(B)/run-tests purity
+test: $(if $(IS_LONG),setup-languages,setup-libraft)
+	@$(SUBMAKE) all $(B)/run-tests purity $(PROGRAM)
 	@build/zksim guard --budget 6s --out build/failures > $(B)/guard.log || { cat $(B)/guard.log; exit 1; }
 	@rm -rf build/installed && $(MAKE) -s --no-print-directory install LTO= DESTDIR=build/installed PREFIX=/usr
-	@$(call try,run-tests $(SCRIPTS) $(INSTALL_SCRIPTS))
+	@$(if $(IS_LONG),ZKSIM_SLOW=1) $(call try,run-tests $(if $(IS_LONG),$(ONLY_LONG)) $(SCRIPTS) $(INSTALL_SCRIPTS))
+ifdef IS_LONG
+# The library's faults happen with every seed, so a warning is a failure.
+	@$(call sweep,scenarios/ --seeds 1..4 --strict)
+	@$(call sweep,scenarios/chaos.scn --seeds 1..1000)
+endif
 	@cat $(B)/run-tests.log
+
+# The unit suites that search little, the golden digests, and a short script for most commands.
+.PHONY: quick
+QUICK_SUITES = $(filter-out shrink library explore explore_%,$(SUITE_NAMES:test_suite_%=%))
+QUICK_SCRIPTS := $(addprefix tests/,cli/digests.sh cli/verdicts.sh cli/drawn.sh cli/explore_agrees.py cli/findings.sh \
+	cli/compare.py ensembles/assess.py labs/lab_judging.sh pages/gallery.py plugins/rules.sh python/commands.sh)
+quick: setup
+	@$(SUBMAKE) all $(B)/run-tests
+	@$(call try,run-tests $(QUICK_SCRIPTS)) SUITES='$(QUICK_SUITES)'
+	@tail -n 6 $(B)/run-tests-some.log
 
 ONLY_LONG := tests/cli/flaws.sh tests/cli/explore_whole.sh
 # The tests of the program as users run it.  They run side by side, so the longest stand first.
@@ -48,14 +65,10 @@ LONGEST := tests/plugins/plugins.sh tests/cli/cli.sh tests/labs/labs.sh tests/co
 SCRIPT_FOLDERS := cli ensembles histories labs live pages plugins python
 SCRIPTS := $(LONGEST) $(filter-out $(LONGEST) $(ONLY_LONG) tests/cli/browser.py,$(sort $(wildcard $(SCRIPT_FOLDERS:%=tests/%/*.sh) $(SCRIPT_FOLDERS:%=tests/%/*.py))))
 INSTALL_SCRIPTS := tests/install/installed.sh tests/install/completion.sh tests/install/manual.sh tests/install/version.sh tests/install/setup.sh tests/install/lecturers.sh
-# Those that do more with ZKSIM_SLOW=1, and those that are long as a whole.
-LONG_SCRIPTS = $(ONLY_LONG) $(shell grep -lE '(is_slow|IS_SLOW|by_tier)\b' $(SCRIPTS))
-
-LONG_SUITES = $(subst _,-,$(patsubst test_%.c,%,$(notdir $(shell grep -l tier_is_slow tests/unit/*/*.c))))
 
 # $(call try,TESTS): what a test prints is shown whole if it fails, and otherwise its last line and what it skipped.
 try = $(SUBMAKE) -k -Otarget $(1:%=try-%)
-PROGRAM := build/zksim
+PROGRAM := $(if $(IS_LONG),$(FASTEST),build/zksim)
 ARGUMENT_readme.sh :=
 ARGUMENT_flaws.sh = $(PROGRAM) 20
 ARGUMENT_installed.sh := build/installed/usr
@@ -65,7 +78,7 @@ ARGUMENT_lecturers.sh := build/installed/usr
 argument = $(if $(filter undefined,$(origin ARGUMENT_$(1))),$(PROGRAM),$(ARGUMENT_$(1)))
 try-tests/%: FORCE
 	@tests/support/try.sh $(B)/logs/$*.log tests/$* $(call argument,$(*F))
-UNIT_LOG = $(B)/run-tests$(if $(SUITES),-long).log
+UNIT_LOG = $(B)/run-tests$(if $(SUITES),-some).log
 try-run-tests: FORCE
 	@$(B)/run-tests $(SUITES) > $(UNIT_LOG) 2>&1 || { cat $(UNIT_LOG); exit 1; }
 
@@ -91,12 +104,8 @@ nice-%: FORCE
 # $(call sweep,ARGUMENTS[,FILES]): the files are too many to print.
 sweep = $(FASTEST) sweep $(1) $(2) $(JOBS) > $(B)/sweep.log 2>&1 && echo "sweep $(1): $$(grep 'not as expected,' $(B)/sweep.log)" || { cat $(B)/sweep.log; exit 1; }
 
-# With the program that users install.  The library's faults happen with every seed, so a warning is a failure.
-long-tests: setup-languages
-	@$(SUBMAKE) all $(B)/run-tests $(FASTEST)
-	@ZKSIM_SLOW=1 $(call try,run-tests $(LONG_SCRIPTS)) PROGRAM=$(FASTEST) SUITES='$(filter-out explore-lockstep,$(LONG_SUITES))'
-	@$(call sweep,scenarios/ --seeds 1..4 --strict)
-	@$(call sweep,scenarios/chaos.scn --seeds 1..1000)
+long-tests:
+	@$(MAKE) -s --no-print-directory test TIER=long
 
 # The seeds for which CI has no time.
 many-seeds: setup-libraft

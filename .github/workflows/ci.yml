@@ -7,6 +7,16 @@ permissions:
   contents: read
 jobs:
   ci:
+    name: ${{ matrix.stage }}
+    strategy:
+      fail-fast: false
+      matrix:
+        # These are the stages of .ci/run.
+        stage: [lint, long-tests, sanitized, fuzz, determinism, check-container]
+    env:
+      WERROR: 1
+      CCACHE_DIR: /var/cache/ccache
+      CCACHE_MAXSIZE: 300M
     runs-on: ubuntu-latest
     timeout-minutes: 60
     container:
@@ -15,13 +25,18 @@ jobs:
       options: --privileged --init
     steps:
       # Without git, checkout unpacks an archive; the version and `make lint` need the history.
-      - name: Install git and make
+      - name: Install git, make and ccache
         run: |
           apt-get update -qq
-          apt-get install -y -qq --no-install-recommends ca-certificates git make
+          apt-get install -y -qq --no-install-recommends ca-certificates ccache git make
           git config --system --add safe.directory '*'
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0
           persist-credentials: false
-      - run: .ci/run
+      - uses: actions/cache@v5
+        with:
+          path: /var/cache/ccache
+          key: ccache-${{ matrix.stage }}-${{ github.sha }}
+          restore-keys: ccache-${{ matrix.stage }}-
+      - run: make ${{ matrix.stage }}

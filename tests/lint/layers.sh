@@ -104,3 +104,14 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
     layer(to) > layer(from) { print $1 " includes " $3 ", which lies in a higher layer"; next }
     index(" " may[from] " ", " " to " ") == 0 { print $1 " includes " $3 ": the row of " from " is \"" may[from] "\"" }
 ' | sort -u | { ! grep . >&2; }
+
+# forbid RULE PATTERN PATH...: prints each call that breaks the rule.
+forbid() {
+    local rule=$1 pattern=$2
+    shift 2
+    { git grep --untracked -nE "(^|[^_a-z.>])($pattern)\(" -- "$@" || true; } | sed "s|\$| <- $rule|" | { ! grep . >&2; }
+}
+forbid 'only sim/host/child.c starts children' 'v?fork|popen|system|posix_spawnp?|g_spawn_a?sync\w*|g_subprocess_\w+|g_thread_pool_new' \
+    'sim/cmd/*.c' 'plots/*.c' 'checker/*.c' ':!checker/labs/sandbox' ':!checker/debug/travel.c' ':!checker/explore/search/search_workers.c'
+forbid 'an engine in checker/ runs the seeds' 'campaign_run|pool_new' 'sim/cmd/*.c'
+forbid 'only sim/cmd prints results' 'printf|puts|putchar|g_print' 'checker/*.c' 'plots/*.c'

@@ -12,4 +12,11 @@ static inline bool tier_is_slow(void)
     return slow != NULL && (strcmp(slow, "1") == 0 || strcmp(slow, "2") == 0);
 }
 
+/* This tier has the parts for which CI has no time. */
+static inline bool tier_is_slowest(void)
+{
+    const char *slow = getenv("ZKSIM_SLOW");
+    return slow != NULL && strcmp(slow, "2") == 0;
+}
+
 #endif

@@ -5,7 +5,7 @@ set -u
 log=$1
 shift
 mkdir -p "$(dirname "$log")"
-unset MAKEFLAGS MAKELEVEL MODE PROGRAM
+unset MAKEFLAGS MAKELEVEL MODE PROGRAM TIER
 TIMEFORMAT='%0R s, CPU %1U + %1S s'
 times=$({ time "$@" > "$log" 2>&1; } 2>&1) || { cat "$log"; echo "FAILED: ${1#tests/}, $times"; exit 1; }
 sed '$d' "$log" | grep SKIPPED

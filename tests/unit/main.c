@@ -99,8 +99,9 @@ static void add_suite(const struct test_suite *suite)
 
 static const struct test_suite *find_suite(const char *name)
 {
+    g_autofree char *with_dashes = g_strdelimit(g_strdup(name), "_", '-');
     for (const struct test_suite *const *suite = test_suites; *suite != NULL; suite++) {
-        if (strcmp((*suite)->name, name) == 0) {
+        if (strcmp((*suite)->name, name) == 0 || strcmp((*suite)->name, with_dashes) == 0) {
             return *suite;
         }
     }

@@ -611,7 +611,7 @@ static const char *const configurations[] = {
 static void the_explorer_walks_as_the_world_does(void)
 {
     for (size_t i = 0; i < ARRAY_LENGTH(configurations); i++) {
-        walk_many(configurations[i], tier_is_slow() ? 400 : 4, STEPS_MAX);
+        walk_many(configurations[i], tier_is_slowest() ? 400 : 4, STEPS_MAX);
     }
 }
 
@@ -637,7 +637,7 @@ static const char *const prompt_plans[] = {
 static void prompt_moves_follow_in_the_same_order(void)
 {
     for (size_t i = 0; i < ARRAY_LENGTH(prompt_plans); i++) {
-        walk_promptly(prompt_plans[i], tier_is_slow() ? 2000 : 30);
+        walk_promptly(prompt_plans[i], tier_is_slowest() ? 2000 : 30);
     }
 }
 
