@@ -325,6 +325,12 @@ void store_file_release(struct store_file *file, const char *copy)
     } else if (is_apart && !has_journal(file->name)) {
         g_rename(file->name, final);
     }
+    struct stat status;
+    if (copy == NULL && fstat(file->lock, &status) == 0 && status.st_size == 0) { /* the disk was full from the start */
+        remove_journals(file->name);
+        g_unlink(file->name);
+        g_unlink(final);
+    }
     g_free(final);
     forget(file);
 }
