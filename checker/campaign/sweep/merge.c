@@ -78,6 +78,8 @@ static bool read_line(struct merge *merge, struct file_reader *reader, const cha
             g_ptr_array_add(merge->part_files, (gpointer)(uintptr_t)reader->path);
         }
         return check_simulation(merge, reader->path, error);
+    case SWEEP_JSON_POSTSCRIPT:
+        return true;
     case SWEEP_JSON_WRONG:
         g_prefix_error(error, "%s:%u: ", reader->path, reader->line);
         return false;

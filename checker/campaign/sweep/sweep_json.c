@@ -273,6 +273,9 @@ enum sweep_json_kind sweep_json_read(const char *line, struct sweep_json_run *ru
 {
     g_autoptr(GString) buffer = g_string_new(NULL);
     struct bytes json = json_parse(line, strlen(line), buffer);
+    if (json_get_bool(json, "postscript") && read_ending(json_member(json, "ending"), summary)) {
+        return SWEEP_JSON_POSTSCRIPT;
+    }
     bool is_summary = json_get_bool(json, "summary");
     if (is_summary ? read_summary(json, summary) : read_run(json, run, summary)) {
         return is_summary ? SWEEP_JSON_SUMMARY : SWEEP_JSON_RUN;

@@ -16,6 +16,7 @@ enum sweep_json_kind {
     SWEEP_JSON_WRONG, /* no line of a sweep, or cut short */
     SWEEP_JSON_RUN,
     SWEEP_JSON_SUMMARY,
+    SWEEP_JSON_POSTSCRIPT,
 };
 
 /* The line without what does not belong to it; NULL with an error if it is no UTF-8 text. */

@@ -232,6 +232,19 @@ static void add_parts(const struct sweep_summary *summary, GString *out)
     json_array_end(out);
 }
 
+static void end_line(const struct sweep_summary *summary, const struct check_outcome *ending, GString *out)
+{
+    if (sweep_summary_has_ending(summary)) {
+        json_object(out, "ending");
+        outcome_json(out, ending);
+        json_object_end(out);
+    }
+    struct check_outcome outcome = sweep_summary_outcome(summary);
+    outcome_json(out, &outcome);
+    outcome_clear(&outcome);
+    json_line_end(out);
+}
+
 void sweep_summary_json(const struct sweep_summary *summary, GString *out)
 {
     json_object(out, NULL);
@@ -264,13 +277,12 @@ void sweep_summary_json(const struct sweep_summary *summary, GString *out)
         coverage_json(summary->coverage, out);
     }
     add_parts(summary, out);
-    if (sweep_summary_has_ending(summary)) {
-        json_object(out, "ending");
-        outcome_json(out, &summary->ending);
-        json_object_end(out);
-    }
-    struct check_outcome outcome = sweep_summary_outcome(summary);
-    outcome_json(out, &outcome);
-    outcome_clear(&outcome);
-    json_line_end(out);
+    end_line(summary, &summary->ending, out);
+}
+
+void sweep_summary_postscript(const struct sweep_summary *summary, const struct check_outcome *late, GString *out)
+{
+    json_object(out, NULL);
+    json_bool(out, "postscript", true);
+    end_line(summary, late, out);
 }

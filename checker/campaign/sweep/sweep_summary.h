@@ -69,4 +69,7 @@ bool sweep_summary_has_ending(const struct sweep_summary *summary);
 /* It counts runs.  The caller clears it. */
 struct check_outcome sweep_summary_outcome(const struct sweep_summary *summary);
 
+/* Writes the line of JSON for gaps that came after the summary was printed.  `ending` must include them already. */
+void sweep_summary_postscript(const struct sweep_summary *summary, const struct check_outcome *late, GString *out);
+
 #endif

@@ -94,26 +94,48 @@ static void print_end(const struct sweep *sweep)
 
 /* ---- files ---- */
 
+static bool write_junit(const struct sweep_summary *summary, const struct sweep_output *output, GError **error)
+{
+    g_autoptr(GString) junit = g_string_new(NULL);
+    sweep_junit(summary, output->cases, output->counts.skipped, junit);
+    return output->junit_path == NULL || output_write(output->junit_path, OUTPUT_JUNIT, junit->str, junit->len, error);
+}
+
 static void write_for_ci(struct sweep_summary *summary, const struct sweep_output *output)
 {
     GError *error = NULL;
-    g_autoptr(GString) junit = g_string_new(NULL);
-    sweep_junit(summary, output->cases, output->counts.skipped, junit);
-    if ((output->junit_path != NULL &&
-         !output_write(output->junit_path, OUTPUT_JUNIT, junit->str, junit->len, &error)) ||
-        !ci_write_page(output->ci, summary, &error)) {
+    if (!write_junit(summary, output, &error) || !ci_write_page(output->ci, summary, &error)) {
         command_lose_output(&summary->ending, error);
     }
 }
 
-static bool write_failures(struct sweep *sweep, const char *folder, enum failure_files files)
+static bool write_failures(struct sweep *sweep, const char *folder, enum failure_files files,
+                           struct check_outcome *lost)
 {
     GError *error = NULL;
     bool ok = failures_write(files, sweep->summary.differences, folder, &sweep->job, sweep->campaign.jobs, &error);
     if (!ok) {
-        command_lose_output(&sweep->summary.ending, error);
+        command_lose_output(lost, error);
     }
     return ok;
+}
+
+/* The summary is printed already, so the headline comes once more, and JSON gets another line. */
+static void amend_results(struct sweep *sweep, const struct sweep_output *output, const struct check_outcome *late)
+{
+    outcome_add_gaps(&sweep->summary.ending, late, NULL, STATUS_MACHINE);
+    g_autoptr(GString) out = g_string_new(NULL);
+    sweep_summary_result(&sweep->summary, out);
+    ci_disarm(output->ci, out);
+    print_text(out, output->log);
+    if (sweep->job.options->format == FORMAT_JSON) {
+        sweep_summary_postscript(&sweep->summary, late, g_string_truncate(out, 0));
+        print_text(out, stdout);
+    }
+    GError *error = NULL;
+    if (!write_junit(&sweep->summary, output, &error)) {
+        command_lose_output(&sweep->summary.ending, error);
+    }
 }
 
 /* What is quick to write comes before the summary, which can then name a full disk.  The rest comes after it, because
@@ -128,14 +150,20 @@ static int run_sweep(struct sweep *sweep, struct sweep_output *output)
         g_autofree char *bar = sweep_progress(sweep);
         fprintf(stderr, "%s\n", bar);
     }
-    bool keeps = output->folder != NULL && write_failures(sweep, output->folder, FAILURE_COMMANDS);
+    bool keeps =
+        output->folder != NULL && write_failures(sweep, output->folder, FAILURE_COMMANDS, &sweep->summary.ending);
     write_for_ci(&sweep->summary, output);
     print_summary(sweep, output);
     print_end(sweep);
     interrupt_may_end("zksim: interrupted; some failures in --out lack a history or a shrunk scenario\n");
-    if (keeps && write_failures(sweep, output->folder, FAILURE_HISTORIES) && interrupt_came() == 0) {
-        write_failures(sweep, output->folder, FAILURE_SHRUNK);
+    struct check_outcome late = {0};
+    if (keeps && write_failures(sweep, output->folder, FAILURE_HISTORIES, &late) && interrupt_came() == 0) {
+        write_failures(sweep, output->folder, FAILURE_SHRUNK, &late);
     }
+    if (outcome_status(&late) != STATUS_AS_EXPECTED) {
+        amend_results(sweep, output, &late);
+    }
+    outcome_clear(&late);
     struct check_outcome outcome = sweep_summary_outcome(&sweep->summary);
     sweep_summary_clear(&sweep->summary);
     g_string_free(output->cases, TRUE);
