@@ -19,12 +19,6 @@ static void free_check(gpointer at)
     g_free(check);
 }
 
-static char *text_or_empty(struct bytes json, const char *name)
-{
-    char *text = json_get_text(json, name);
-    return text != NULL ? text : g_strdup("");
-}
-
 static char *cause_of(struct bytes finding)
 {
     g_autofree char *check = json_get_text(finding, "check");
@@ -44,7 +38,7 @@ static void read_checks(struct bytes array, enum answered_kind kind, const char 
         g_autofree char *verdict = json_get_text(json, "verdict");
         struct answered_check *check = g_new(struct answered_check, 1);
         *check = (struct answered_check){.kind = kind,
-                                         .name = text_or_empty(json, key),
+                                         .name = json_text_or_empty(json, key),
                                          .holds = g_strcmp0(verdict, "holds") == 0,
                                          .is_violated = g_strcmp0(verdict, "violated") == 0};
         if (kind == ANSWERED_SOMETIMES) {
@@ -57,7 +51,7 @@ static void read_checks(struct bytes array, enum answered_kind kind, const char 
                              json_get_uint(json, "nothing_to_check");
         }
         if (check->is_violated) {
-            check->explanation = text_or_empty(json, "explanation");
+            check->explanation = json_text_or_empty(json, "explanation");
             check->cause = cause_of(json_member(json, "finding"));
         }
         g_ptr_array_add(checks, check);
@@ -90,7 +84,7 @@ bool answer_has_checked(const command_answer *answer)
 
 static uint64_t digest_of(struct bytes json, const char *name)
 {
-    g_autofree char *digits = text_or_empty(json, name);
+    g_autofree char *digits = json_text_or_empty(json, name);
     return g_ascii_strtoull(digits, NULL, 16);
 }
 
@@ -159,7 +153,7 @@ static void read_summary(struct bytes json, command_answer *answer)
     answer->sweep.failures = json_get_uint(json, "failures");
     answer->sweep.died = json_get_uint(json, "died");
     answer->sweep.failed_seed = json_get_uint(failure.value, "seed");
-    answer->sweep.signature = text_or_empty(failure.value, "signature");
+    answer->sweep.signature = json_text_or_empty(failure.value, "signature");
     answer->sweep.incomplete_because = json_get_text(json, "incomplete_because");
     answer->drawn.seeds = json_get_uint(json, "seeds");
     answer->drawn.explorations = json_get_uint(json, "explorations");

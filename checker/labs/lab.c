@@ -16,7 +16,7 @@ static void free_lab(gpointer at)
     lab_free(at);
 }
 
-static gint compare_labs(gconstpointer a, gconstpointer b)
+gint lab_compare(gconstpointer a, gconstpointer b)
 {
     const struct lab *left = *(struct lab *const *)a;
     const struct lab *right = *(struct lab *const *)b;
@@ -44,7 +44,7 @@ GPtrArray *labs_read(GError **error)
         g_dir_close(dir);
     }
     if (labs != NULL) {
-        g_ptr_array_sort(labs, compare_labs);
+        g_ptr_array_sort(labs, lab_compare);
     }
     g_free(folder);
     return labs;

@@ -52,6 +52,9 @@ struct lab {
 struct lab *lab_read(const char *folder, GError **error);
 void lab_free(struct lab *lab);
 
+/* Sorts an array of pointers to labs by their numbers. */
+gint lab_compare(gconstpointer a, gconstpointer b);
+
 /* The path of a file as the student gets it, in a new string. */
 char *lab_start_file(const struct lab *lab, const char *name);
 

@@ -5,6 +5,7 @@
 #include "checker/runs/choice.h"
 #include "sim/scenario/protocol_path.h"
 #include "sim/words/lookalike.h"
+#include "sim/words/order.h"
 #include "sim/words/text_file.h"
 
 #define START "start"
@@ -339,11 +340,6 @@ static bool read_groups(GKeyFile *file, const char *path, struct lab *lab, GErro
     return ok && lab->tests->len > 0;
 }
 
-static gint compare_texts(gconstpointer a, gconstpointer b)
-{
-    return strcmp(*(char *const *)a, *(char *const *)b);
-}
-
 static bool is_of_c(const char *name)
 {
     return g_str_has_suffix(name, ".c") || g_str_has_suffix(name, ".h");
@@ -370,7 +366,7 @@ static bool list_files(struct lab *lab, GError **error)
     GPtrArray *names = g_ptr_array_new();
     bool ok =
         (!lab->is_translation || add_files(lab, PYTHON_START, names, error)) && add_files(lab, START, names, error);
-    g_ptr_array_sort(names, compare_texts);
+    g_ptr_array_sort(names, order_strings);
     g_ptr_array_add(names, NULL);
     lab->files = (char **)g_ptr_array_free(names, FALSE);
     return ok;

@@ -7,13 +7,9 @@
 #include "sim/host/child.h"
 #include "sim/host/scratch.h"
 #include "sim/words/input_file.h"
+#include "sim/words/order.h"
 
 #define NUMBER "Your number: "
-
-static gint compare_texts(gconstpointer a, gconstpointer b)
-{
-    return strcmp(*(char *const *)a, *(char *const *)b);
-}
 
 /* The path of the file with that number among those with the suffix, counted round and round; NULL with an error. */
 static char *find_numbered(const char *folder, const char *suffix, uint64_t number, GError **error)
@@ -26,7 +22,7 @@ static char *find_numbered(const char *folder, const char *suffix, uint64_t numb
             g_ptr_array_add(names, g_strdup(name));
         }
     }
-    g_ptr_array_sort(names, compare_texts);
+    g_ptr_array_sort(names, order_strings);
     char *path = names->len == 0 ? NULL : g_build_filename(folder, g_ptr_array_index(names, number % names->len), NULL);
     if (dir != NULL && path == NULL) {
         g_set_error(error, USAGE_ERROR, 0, "%s has no file whose name ends in %s", folder, suffix);

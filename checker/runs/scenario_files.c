@@ -5,14 +5,10 @@
 #include "checker/runs/choice.h"
 #include "sim/host/installed.h"
 #include "sim/host/status.h"
+#include "sim/words/order.h"
 #include "sim/words/scenario_line.h"
 
 /* ---- folders ------------------------------------------------------------------------------------------------------ */
-
-static int compare_names(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
 
 /* What is in the folder, as paths, sorted. */
 static GPtrArray *list_folder(const char *folder, GError **error)
@@ -27,7 +23,7 @@ static GPtrArray *list_folder(const char *folder, GError **error)
         g_ptr_array_add(paths, g_build_filename(folder, name, NULL));
     }
     g_dir_close(dir);
-    g_ptr_array_sort(paths, compare_names);
+    g_ptr_array_sort(paths, order_strings);
     return paths;
 }
 

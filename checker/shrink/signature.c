@@ -44,11 +44,6 @@ char *signature_sentence_of_finding(const struct finding *finding)
     return without_values(finding_headline(finding));
 }
 
-char *signature_sentence(const struct record *record, const struct verdict_row *verdict)
-{
-    return signature_sentence_of_finding(finding_of(record, verdict));
-}
-
 bool signature_is_of_progress(const char *signature)
 {
     static const char *const marks[] = {": service-stopped", ": never-served", ": client-starved",

@@ -13,7 +13,6 @@ char *signature_of(const struct record *record, const struct verdict_row *verdic
 char *signature_of_finding(const struct finding *finding);
 
 /* Its headline without numbers, paths and quoted texts, in a new string: what went wrong, not to whom. */
-char *signature_sentence(const struct record *record, const struct verdict_row *verdict);
 char *signature_sentence_of_finding(const struct finding *finding);
 
 /* Whether some verdict of the record is a violation with that signature. */

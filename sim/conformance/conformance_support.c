@@ -7,6 +7,7 @@
 #include "protocol/wire/describe.h"
 #include "sim/conformance/conformance_test.h"
 #include "sim/record/remark.h"
+#include "sim/words/order.h"
 
 #define DEED_MAX 240
 
@@ -115,15 +116,10 @@ bool test_expect_text(struct conformance_test *test, enum assertion assertion, i
     return conclude(test, assertion, expected_digest == seen_digest);
 }
 
-static int compare_lines(const void *a, const void *b)
-{
-    return strcmp(*(char *const *)a, *(char *const *)b);
-}
-
 static struct bytes sort_lines(struct conformance_test *test, struct bytes text)
 {
     char **lines = g_strsplit_set((const char *)test_keep(test, text).data, "\n", -1);
-    qsort(lines, g_strv_length(lines), sizeof *lines, compare_lines);
+    qsort(lines, g_strv_length(lines), sizeof *lines, order_strings);
     char *sorted = g_strjoinv("\n", lines);
     g_strfreev(lines);
     g_ptr_array_add(test->kept, sorted);

@@ -7,6 +7,7 @@
 #include "protocol/outputs.h"
 #include "protocol/wire/record.h"
 #include "sim/plugin/contain.h"
+#include "sim/words/order.h"
 
 #define HAS_NUMBER(ours, zookeepers) ((int)(ours) == (int)(zookeepers))
 _Static_assert(HAS_NUMBER(ZK_CREATE, OP_CREATE2) && HAS_NUMBER(ZK_DELETE, OP_DELETE) &&
@@ -215,11 +216,6 @@ static char *lend(struct callback_context *context, struct bytes text)
     return plugin_lend(&context->lent, text.data, bytes_size(text));
 }
 
-static int compare_names(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
 static const char *const *lend_children(struct callback_context *context, struct string_list list)
 {
     size_t count = (size_t)MAX(list.count, 0);
@@ -232,7 +228,7 @@ static const char *const *lend_children(struct callback_context *context, struct
     for (size_t i = 0; i < count && string_list_next(&walk, &name); i++) {
         names[i] = lend(context, name);
     }
-    qsort(names, count, sizeof *names, compare_names);
+    qsort(names, count, sizeof *names, order_strings);
     return names;
 }
 

@@ -322,6 +322,12 @@ char *json_get_text(struct bytes object, const char *name)
     return json_copy_text(json_member(object, name));
 }
 
+char *json_text_or_empty(struct bytes object, const char *name)
+{
+    char *text = json_get_text(object, name);
+    return text != NULL ? text : g_strdup("");
+}
+
 char **json_get_texts(struct bytes object, const char *name)
 {
     GPtrArray *texts = g_ptr_array_new();

@@ -82,6 +82,9 @@ uint64_t json_get_uint(struct bytes object, const char *name);
 bool json_get_bool(struct bytes object, const char *name);
 char *json_get_text(struct bytes object, const char *name); /* a new string */
 
+/* A new string, which is empty if the member is missing. */
+char *json_text_or_empty(struct bytes object, const char *name);
+
 /* The strings of an array, for g_strfreev(); never NULL. */
 char **json_get_texts(struct bytes object, const char *name);
 

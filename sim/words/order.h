@@ -17,9 +17,22 @@ static inline int order_uint32(const void *a, const void *b)
     return (*left > *right) - (*left < *right);
 }
 
+static inline int order_double(const void *a, const void *b)
+{
+    const double *left = a, *right = b;
+    return (*left > *right) - (*left < *right);
+}
+
 static inline int order_strings(const void *a, const void *b)
 {
     return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+/* For g_tree_new_full(), which passes the strings themselves. */
+static inline int order_string_keys(const void *a, const void *b, void *unused)
+{
+    (void)unused;
+    return strcmp(a, b);
 }
 
 #endif

@@ -1,22 +1,16 @@
 #include "checker/campaign/guard/guard.h"
 
-#include <string.h>
 #include <unistd.h>
 
 #include "sim/host/installed.h"
 #include "sim/host/interrupt.h"
 #include "sim/host/terminal.h"
+#include "sim/words/order.h"
 
 /* The search leaves this share of the budget to the comparison, or to shrinking if it finds something late. */
 #define RESERVE_PERCENT 22
 #define COMPARE_LEAST_US G_USEC_PER_SEC
 #define COMPARE_AFTER_FAILURE_US (5 * (int64_t)G_USEC_PER_SEC)
-
-static gint compare_names(gconstpointer a, gconstpointer b, gpointer unused)
-{
-    (void)unused;
-    return strcmp(a, b);
-}
 
 void guard_init(struct guard *guard)
 {
@@ -25,7 +19,7 @@ void guard_init(struct guard *guard)
                             .base = {.lock = -1},
                             .targets = g_ptr_array_new_with_free_func(guard_target_free),
                             .compared = g_ptr_array_new_with_free_func(guard_target_free),
-                            .unchecked = g_tree_new_full(compare_names, NULL, g_free, g_free),
+                            .unchecked = g_tree_new_full(order_string_keys, NULL, g_free, g_free),
                             .notes = g_ptr_array_new_with_free_func(g_free)};
 }
 

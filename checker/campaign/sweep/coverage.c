@@ -5,6 +5,7 @@
 #include "protocol/base/ensure.h"
 #include "sim/plugin/program.h"
 #include "sim/text/json.h"
+#include "sim/words/order.h"
 
 /* ---- the moments ------------------------------------------------------------------------------------------------------- */
 
@@ -175,16 +176,10 @@ void coverage_look_own(const struct record *record, GString *lines)
 
 /* ---- of all runs ------------------------------------------------------------------------------------------------------- */
 
-static gint compare_names(gconstpointer a, gconstpointer b, gpointer nothing)
-{
-    (void)nothing;
-    return strcmp(a, b);
-}
-
 struct coverage *coverage_new(void)
 {
     struct coverage *coverage = g_new0(struct coverage, 1);
-    coverage->own = g_tree_new_full(compare_names, NULL, g_free, g_free);
+    coverage->own = g_tree_new_full(order_string_keys, NULL, g_free, g_free);
     return coverage;
 }
 

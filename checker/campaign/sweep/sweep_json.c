@@ -39,13 +39,6 @@ static uint64_t number_of(struct bytes object, const char *name, bool *ok)
     return is_number ? (uint64_t)rounded : 0;
 }
 
-/* A new string, which is empty if the member is missing. */
-static char *text_of(struct bytes object, const char *name)
-{
-    char *text = json_get_text(object, name);
-    return text != NULL ? text : g_strdup("");
-}
-
 /* ---- a summary ---- */
 
 /* By name: another version may have others. */
@@ -53,7 +46,7 @@ static bool read_verdicts(struct bytes verdicts, struct sweep_summary *summary)
 {
     bool ok = true;
     for (struct json_item item = {0}; ok && json_next(verdicts, &item);) {
-        g_autofree char *name = text_of(item.value, "guarantee");
+        g_autofree char *name = json_text_or_empty(item.value, "guarantee");
         enum guarantee_id id;
         ok = guarantee_find(name, &id);
         if (ok) {
@@ -72,8 +65,8 @@ static bool read_rules(struct bytes line, enum sweep_count_kind kind, struct swe
     struct bytes array = json_member(line, names->array);
     bool ok = array.data == NULL || json_is_array(array);
     for (struct json_item item = {0}; ok && json_next(array, &item);) {
-        g_autofree char *scenario = text_of(item.value, "scenario");
-        g_autofree char *text = text_of(item.value, names->text);
+        g_autofree char *scenario = json_text_or_empty(item.value, "scenario");
+        g_autofree char *text = json_text_or_empty(item.value, names->text);
         uint64_t counts[SWEEP_COUNTS_MAX] = {0};
         for (size_t i = 0; i < SWEEP_COUNTS_MAX && names->counts[i] != NULL; i++) {
             counts[i] = number_of(item.value, names->counts[i], &ok);
@@ -88,7 +81,7 @@ static char *common_options(struct bytes parts)
 {
     g_autofree char *common = NULL;
     for (struct json_item item = {0}; json_next(parts, &item);) {
-        g_autofree char *options = text_of(item.value, "options");
+        g_autofree char *options = json_text_or_empty(item.value, "options");
         if (common == NULL) {
             common = g_steal_pointer(&options);
         } else if (strcmp(common, options) != 0) {
@@ -123,8 +116,8 @@ static bool read_failures(struct bytes line, struct sweep_summary *summary)
     for (struct json_item item = {0}; ok && json_next(failures, &item);) {
         uint64_t seed = number_of(item.value, "seed", &ok);
         uint64_t events = number_of(item.value, "events", &ok), count = number_of(item.value, "count", &ok);
-        g_autofree char *signature = text_of(item.value, "signature");
-        g_autofree char *scenario = text_of(item.value, "scenario");
+        g_autofree char *signature = json_text_or_empty(item.value, "signature");
+        g_autofree char *scenario = json_text_or_empty(item.value, "scenario");
         g_autofree char *command = read_command(item.value, scenario, seed, options);
         g_autofree char *cause = json_get_text(item.value, "cause_summary");
         failures_add(summary->differences, &(struct failure){scenario, signature, seed, events, count, command, cause});
@@ -139,7 +132,7 @@ static bool read_parts(struct bytes parts, struct sweep_summary *summary)
         struct sweep_part *part = sweep_part_new();
         g_ptr_array_add(summary->parts, part);
         part->scenarios = json_get_texts(item.value, "scenarios");
-        part->options = text_of(item.value, "options");
+        part->options = json_text_or_empty(item.value, "options");
         part->first_seed = number_of(item.value, "first_seed", &ok);
         part->last_seed = number_of(item.value, "last_seed", &ok);
         part->shard = number_of(item.value, "shard", &ok);
@@ -155,7 +148,7 @@ static bool read_parts(struct bytes parts, struct sweep_summary *summary)
 /* As number_of(). */
 static uint32_t moment_of(struct bytes object, const char *member, bool *ok)
 {
-    g_autofree char *name = text_of(object, member);
+    g_autofree char *name = json_text_or_empty(object, member);
     uint32_t moment = coverage_find_moment(name);
     *ok = *ok && moment < COVERAGE_MOMENTS_MAX;
     return *ok ? moment : 0;
@@ -173,14 +166,14 @@ static bool read_coverage(struct bytes json, struct coverage *coverage)
         coverage->came[moment] += number_of(item.value, "runs", &ok);
     }
     for (struct json_item item = {0}; ok && json_next(own, &item);) {
-        g_autofree char *name = text_of(item.value, "moment");
+        g_autofree char *name = json_text_or_empty(item.value, "moment");
         coverage_add_own(coverage, name, number_of(item.value, "runs", &ok));
     }
     struct bytes pairs = json_member(json, "pairs");
     for (struct json_item item = {0}; ok && json_next(pairs, &item);) {
         uint32_t first = moment_of(item.value, "first", &ok), then = moment_of(item.value, "then", &ok);
         struct coverage_pair pair = {number_of(item.value, "runs", &ok), number_of(item.value, "first_run", &ok)};
-        g_autofree char *at = text_of(item.value, "at");
+        g_autofree char *at = json_text_or_empty(item.value, "at");
         enum coverage_place place;
         ok = ok && coverage_find_place(at, &place);
         if (ok) {
@@ -239,9 +232,9 @@ static void read_older_gaps(struct bytes line, struct check_outcome *outcome)
     }
     struct bytes verdicts = json_member(line, "verdicts");
     for (struct json_item item = {0}; json_next(verdicts, &item);) {
-        g_autofree char *verdict = text_of(item.value, "verdict");
+        g_autofree char *verdict = json_text_or_empty(item.value, "verdict");
         if (strcmp(verdict, "unknown") == 0) {
-            g_autofree char *name = text_of(item.value, "guarantee");
+            g_autofree char *name = json_text_or_empty(item.value, "guarantee");
             outcome_gap(outcome, GAP_UNKNOWN, STATUS_AS_EXPECTED, "it ended with unknown %s", name);
         }
     }
@@ -251,7 +244,7 @@ static bool read_run(struct bytes line, struct sweep_json_run *run, struct sweep
 {
     g_autofree char *scenario = json_get_text(line, "scenario");
     g_autofree char *digest = json_get_text(line, "digest");
-    g_autofree char *version = text_of(line, "version");
+    g_autofree char *version = json_text_or_empty(line, "version");
     bool ok = scenario != NULL && digest != NULL;
     uint64_t seed = number_of(line, "seed", &ok);
     if (!ok) {

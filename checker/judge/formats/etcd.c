@@ -9,11 +9,11 @@
  *                an operation: [:put key value] [:delete key] [:range start end limit]
  */
 #include <stdlib.h>
-#include <string.h>
 
 #include "checker/judge/formats/etcd_watch.h"
 #include "checker/judge/formats/format.h"
 #include "checker/judge/formats/rows.h"
+#include "sim/words/order.h"
 
 #define OPERATIONS "operations.json"
 
@@ -331,11 +331,6 @@ static bool take_calls(struct report *report, struct foreign_history *history, G
     return ok;
 }
 
-static int compare_paths(const void *left, const void *right)
-{
-    return strcmp(*(const char *const *)left, *(const char *const *)right);
-}
-
 /* The files of all clients that are called so, sorted; freed with g_strfreev(). */
 static char **files_named(const char *folder, const char *file)
 {
@@ -352,7 +347,7 @@ static char **files_named(const char *folder, const char *file)
     if (dir != NULL) {
         g_dir_close(dir);
     }
-    g_ptr_array_sort(files, compare_paths);
+    g_ptr_array_sort(files, order_strings);
     g_ptr_array_add(files, NULL);
     return (char **)g_ptr_array_free(files, FALSE);
 }

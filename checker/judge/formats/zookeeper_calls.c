@@ -1,5 +1,7 @@
 #include "checker/judge/formats/zookeeper_calls.h"
 
+#include "sim/words/order.h"
+
 #define OVERTAKEN_MAX 1024U /* requests that pass one whose thread has its xid, but has not queued it yet */
 
 static struct call *call_at(const GPtrArray *calls, guint index)
@@ -117,11 +119,6 @@ void calls_order(GPtrArray *calls)
 
 /* ---- updates without rows ----------------------------------------------------------------------------------- */
 
-static int compare_zxids(const void *left, const void *right)
-{
-    return compare(*(const int64_t *)left, *(const int64_t *)right);
-}
-
 /* The zxids of the updates from `first` on, sorted. */
 static GArray *list_zxids(const GPtrArray *calls, int64_t first)
 {
@@ -131,7 +128,7 @@ static GArray *list_zxids(const GPtrArray *calls, int64_t first)
             g_array_append_val(zxids, call_at(calls, i)->zxid);
         }
     }
-    g_array_sort(zxids, compare_zxids);
+    g_array_sort(zxids, order_int64);
     return zxids;
 }
 

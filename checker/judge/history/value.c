@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "protocol/base/ensure.h"
+#include "sim/words/order.h"
 #include "sim/words/printable.h"
 
 #define FIRST_WORD 4U
@@ -177,17 +178,11 @@ value_t value_of_octets(struct values *values, enum value_kind kind, const char 
     return keep(values, 1 + payload_words(words[0]));
 }
 
-static int compare_elements(const void *left, const void *right)
-{
-    const value_t *a = left, *b = right;
-    return (*a > *b) - (*a < *b);
-}
-
 value_t value_of_elements(struct values *values, enum value_kind kind, value_t *elements, size_t count)
 {
     if (count > 1 && (kind == VALUE_KIND_SET || kind == VALUE_KIND_MAP)) {
         size_t width = kind == VALUE_KIND_MAP ? 2 : 1;
-        qsort(elements, count / width, width * sizeof *elements, compare_elements);
+        qsort(elements, count / width, width * sizeof *elements, order_uint32);
     }
     uint32_t *words = begin(values, kind, count);
     if (words == NULL) {

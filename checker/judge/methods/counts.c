@@ -14,20 +14,14 @@ struct counts {
     bool may_be_empty; /* whatever the numbers say: a drain has begun, or nil is an item */
 };
 
-static bool is_called(const struct part *part, uint32_t index, const char *name)
-{
-    const struct foreign_history *history = part->history;
-    return value_is_named(&history->values, history->functions[part_operation(part, index)->function], name);
-}
-
 static void invoke(struct counts *counts, uint32_t index)
 {
     counts->came_before[counts->walk.slot_of[index]] = counts->came;
-    if (is_called(counts->part, index, "enqueue")) {
+    if (part_is_called(counts->part, index, "enqueue")) {
         value_t item = part_operation(counts->part, index)->input;
         (*value_map_at(&counts->left, item, 0))++;
         counts->may_be_empty |= item == VALUE_NIL;
-    } else if (is_called(counts->part, index, "dequeue")) {
+    } else if (part_is_called(counts->part, index, "dequeue")) {
         counts->dequeues++;
     } else {
         counts->may_be_empty = true;
@@ -38,8 +32,8 @@ static void invoke(struct counts *counts, uint32_t index)
 static const char *complete(struct counts *counts, uint32_t index)
 {
     value_t item = part_operation(counts->part, index)->output;
-    counts->came += is_called(counts->part, index, "enqueue");
-    if (!is_called(counts->part, index, "dequeue")) {
+    counts->came += part_is_called(counts->part, index, "enqueue");
+    if (!part_is_called(counts->part, index, "dequeue")) {
         return NULL;
     }
     if (item == VALUE_NIL) {

@@ -1,19 +1,13 @@
 #include "checker/judge/methods/fifo.h"
 
-static bool is_called(const struct part *part, uint32_t index, const char *name)
-{
-    const struct foreign_history *history = part->history;
-    return value_is_named(&history->values, history->functions[part_operation(part, index)->function], name);
-}
-
 static void take_in(struct fifo *fifo, const struct part *part, uint32_t index)
 {
     const struct foreign_operation *operation = part_operation(part, index);
     bool is_answered = operation->outcome == FOREIGN_OUTCOME_OK;
-    if (is_called(part, index, "enqueue")) {
+    if (part_is_called(part, index, "enqueue")) {
         fifo->is_on = fifo->is_on && value_map_find(&fifo->came, operation->input, 0) == 0;
         *value_map_at(&fifo->came, operation->input, 1) = 1;
-    } else if (!is_called(part, index, "dequeue")) {
+    } else if (!part_is_called(part, index, "dequeue")) {
         fifo->is_on = false; /* a drain takes many */
     } else if (!is_answered) {
         fifo->may_lose = true;
@@ -71,7 +65,7 @@ bool fifo_is_in_vain(const struct fifo *fifo, const struct part *part, value_t s
 
 bool fifo_overtakes(const struct fifo *fifo, const struct part *part, uint32_t operation, uint32_t other)
 {
-    return fifo->is_on && is_called(part, operation, "enqueue") && is_called(part, other, "enqueue") &&
+    return fifo->is_on && part_is_called(part, operation, "enqueue") && part_is_called(part, other, "enqueue") &&
            is_wrong_way(fifo, taker_of(fifo, part, part_operation(part, operation)->input),
                         taker_of(fifo, part, part_operation(part, other)->input));
 }

@@ -71,6 +71,12 @@ static inline const struct foreign_operation *part_operation(const struct part *
     return &part->history->operations[part->operations[index]];
 }
 
+static inline bool part_is_called(const struct part *part, uint32_t index, const char *name)
+{
+    const struct foreign_history *history = part->history;
+    return value_is_named(&history->values, history->functions[part_operation(part, index)->function], name);
+}
+
 /* One order that explains every answer of a part, for people: indices of history->operations, in `order`, which has room for all of the part's.
  * Returns how many they are (operations without an answer take part only if they are needed); 0 if there is no order, or no budget. */
 uint32_t search_order(const struct part *part, uint32_t *order);

@@ -11,6 +11,7 @@
 #include "checker/labs/grading/class_names.h"
 #include "sim/host/status.h"
 #include "sim/words/libarchive.h"
+#include "sim/words/order.h"
 #include "sim/words/printable.h"
 
 #define BLOCK_OCTETS 16384
@@ -162,11 +163,6 @@ bool walk_archive(GBytes *archive, walk_visit visit, void *data, GError **error)
 
 /* ---- folders ---------------------------------------------------------------------------------------------------------------- */
 
-static gint compare_texts(gconstpointer a, gconstpointer b)
-{
-    return strcmp(*(char *const *)a, *(char *const *)b);
-}
-
 static GPtrArray *names_in(int folder)
 {
     GPtrArray *names = g_ptr_array_new_with_free_func(g_free);
@@ -179,7 +175,7 @@ static GPtrArray *names_in(int folder)
     if (dir != NULL) {
         closedir(dir);
     }
-    g_ptr_array_sort(names, compare_texts);
+    g_ptr_array_sort(names, order_strings);
     return names;
 }
 

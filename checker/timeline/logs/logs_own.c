@@ -8,6 +8,7 @@
 #include "sim/fields/fields_text.h"
 #include "sim/fields/log_layout.h"
 #include "sim/fields/recorded_fields.h"
+#include "sim/words/order.h"
 
 #define COLUMNS_MAX (1 << 20)
 
@@ -67,12 +68,6 @@ static gint compare_places(gconstpointer a, gconstpointer b, gpointer unused)
     int64_t left = *(const int64_t *)a, right = *(const int64_t *)b;
     (void)unused;
     return (left > right) - (left < right);
-}
-
-static gint compare_paths(gconstpointer a, gconstpointer b, gpointer unused)
-{
-    (void)unused;
-    return strcmp(a, b);
 }
 
 static void free_element(gpointer element)
@@ -177,7 +172,7 @@ static void change_element(struct replica *replica, const char *rest, struct byt
     struct element *element = g_tree_lookup(replica->elements, &place);
     if (element == NULL) {
         element = g_new(struct element, 1);
-        *element = (struct element){.place = place, .parts = g_tree_new_full(compare_paths, NULL, g_free, g_free)};
+        *element = (struct element){.place = place, .parts = g_tree_new_full(order_string_keys, NULL, g_free, g_free)};
         g_tree_insert(replica->elements, &element->place, element);
     }
     element->is_read = false;

@@ -17,6 +17,7 @@
 #include "sim/store/store.h"
 #include "sim/text/json.h"
 #include "sim/time/event_queue.h"
+#include "sim/words/order.h"
 
 #define REPETITIONS_MAX 100U
 #define QUEUE_SOURCES 64U
@@ -151,13 +152,6 @@ static int measure(const struct bench *bench, const struct case_of_bench *which,
 
 /* ---- several, and what they say ------------------------------------------------------------------------------------- */
 
-static int compare_rates(const void *a, const void *b)
-{
-    double left = *(const double *)a;
-    double right = *(const double *)b;
-    return (left > right) - (left < right);
-}
-
 static void print_json(const struct case_of_bench *which, const struct measurement *last, const double *rates,
                        unsigned count)
 {
@@ -201,7 +195,7 @@ static int run_case(const struct bench *bench, const struct case_of_bench *which
         }
         rates[i] = (double)last.events / last.cpu_s;
     }
-    qsort(rates, bench->repetitions, sizeof rates[0], compare_rates);
+    qsort(rates, bench->repetitions, sizeof rates[0], order_double);
     if (bench->format == FORMAT_JSON) {
         print_json(which, &last, rates, bench->repetitions);
     } else {

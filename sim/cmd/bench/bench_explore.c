@@ -8,6 +8,7 @@
 #include "sim/cmd/bench/bench.h"
 #include "sim/cmd/cli/command.h"
 #include "sim/text/json.h"
+#include "sim/words/order.h"
 
 #define STATES_MAX 3000000U
 #define REPETITIONS_MAX 100U
@@ -55,13 +56,6 @@ static bool measure_once(const struct scenario *scenario, uint32_t jobs, unsigne
     rates->octets_per_state = (double)size.resident_octets / (double)size.states;
     explorer_free(explorer);
     return true;
-}
-
-static int compare_rates(const void *a, const void *b)
-{
-    double left = *(const double *)a;
-    double right = *(const double *)b;
-    return (left > right) - (left < right);
 }
 
 static void print_json(uint32_t jobs, unsigned repetitions, const struct rates *rates)
@@ -113,8 +107,8 @@ int bench_explore(unsigned repetitions, enum format format)
             status = measure_once(scenario, jobs, i, &rates, &error) ? STATUS_AS_EXPECTED : command_fail(error);
         }
         if (status == STATUS_AS_EXPECTED) {
-            qsort(rates.transitions, repetitions, sizeof rates.transitions[0], compare_rates);
-            qsort(rates.states, repetitions, sizeof rates.states[0], compare_rates);
+            qsort(rates.transitions, repetitions, sizeof rates.transitions[0], order_double);
+            qsort(rates.states, repetitions, sizeof rates.states[0], order_double);
             (format == FORMAT_JSON ? print_json : print_text)(jobs, repetitions, &rates);
         }
     }

@@ -76,13 +76,6 @@ static void add_cell(GString *out, const char *text)
     g_string_append_c(out, '"');
 }
 
-static gint compare_labs(gconstpointer a, gconstpointer b)
-{
-    const struct lab *left = *(struct lab *const *)a;
-    const struct lab *right = *(struct lab *const *)b;
-    return (left->number > right->number) - (left->number < right->number);
-}
-
 GArray *class_labs(const GPtrArray *students, const struct grading *grading)
 {
     GArray *labs = g_array_new(FALSE, FALSE, sizeof(const struct lab *));
@@ -97,7 +90,7 @@ GArray *class_labs(const GPtrArray *students, const struct grading *grading)
             g_array_append_val(labs, lab);
         }
     }
-    g_array_sort(labs, compare_labs);
+    g_array_sort(labs, lab_compare);
     return labs;
 }
 

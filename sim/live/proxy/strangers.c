@@ -2,12 +2,7 @@
 
 #include "protocol/node.h"
 #include "protocol/wire/op.h"
-
-static int compare_zxids(const void *a, const void *b)
-{
-    zxid_t left = *(const zxid_t *)a, right = *(const zxid_t *)b;
-    return left < right ? -1 : left > right;
-}
+#include "sim/words/order.h"
 
 /* Returns the zxids that clients saw, in order: those of their writes, and those that their reads revealed. */
 static GArray *told_zxids(const struct record *record, guint *writes_lost)
@@ -22,7 +17,7 @@ static GArray *told_zxids(const struct record *record, guint *writes_lost)
         }
         *writes_lost += row->parent == 0 && !is_answered && !opcode_is_read(row->opcode);
     }
-    g_array_sort(zxids, compare_zxids);
+    g_array_sort(zxids, order_int64);
     return zxids;
 }
 
