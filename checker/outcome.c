@@ -98,7 +98,7 @@ void outcome_add_gaps(struct check_outcome *sum, const struct check_outcome *par
         const struct gaps *gaps = &part->gaps[kind];
         count_gaps(&sum->gaps[kind], gaps->count, MIN(gaps->status, status_max));
         for (char *const *reason = gaps->reasons; *reason != NULL; reason++) {
-            keep_reason(&sum->gaps[kind], g_strconcat(prefix, *reason, NULL));
+            keep_reason(&sum->gaps[kind], g_strconcat(g_str_has_prefix(*reason, prefix) ? "" : prefix, *reason, NULL));
         }
     }
     g_autofree char *unexplained = part->asked == 0 ? NULL : unexplained_gap(part);

@@ -126,7 +126,8 @@ static struct check_outcome outcome_of_verdict(const struct verdict_on_history *
 /* An unknown verdict has its gap as its reason. */
 static char *headline_of(const struct verdict_on_history *verdict, const struct check_outcome *outcome)
 {
-    g_autofree char *gaps = verdict->judgement == JUDGEMENT_UNKNOWN ? g_strdup("") : outcome_gaps_text(outcome);
+    bool is_all_said = verdict->judgement == JUDGEMENT_UNKNOWN && outcome->gaps[GAP_OUTPUT_LOST].count == 0;
+    g_autofree char *gaps = is_all_said ? g_strdup("") : outcome_gaps_text(outcome);
     return g_strconcat(promises[verdict->promise], ": ", judgement_name(verdict->judgement),
                        verdict->reason == NULL ? "" : ": ", verdict->reason == NULL ? "" : verdict->reason,
                        *gaps == '\0' ? "" : "; NOT CHECKED: ", gaps, NULL);

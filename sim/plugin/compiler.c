@@ -1,7 +1,9 @@
 #include "sim/plugin/compiler.h"
 
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/wait.h>
 
 #include "protocol/base/ensure.h"
 #include "sim/plugin/program.h"
@@ -136,7 +138,8 @@ char *compiler_run(const struct compiler *compiler, const char *options, const c
     bool ran =
         g_spawn_sync(NULL, (char **)all->pdata, NULL, G_SPAWN_SEARCH_PATH, NULL, NULL, &output, &said, &status, NULL);
     bool ok = ran && g_spawn_check_wait_status(status, NULL);
-    if (ran && !ok && has_broken_down(said)) {
+    bool is_killed = WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
+    if (ran && !ok && (is_killed || has_broken_down(said))) {
         fputs(said, stderr);
         ensure_memory(NULL);
     }

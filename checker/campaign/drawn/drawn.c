@@ -99,6 +99,9 @@ void drawn_sweep_run(struct drawn_sweep *sweep)
     campaign->progress = show_progress;
     campaign_run(campaign);
     campaign_outcome(campaign, &sweep->outcome);
+    if (sweep->outcome.asked == 0) {
+        outcome_gap(&sweep->outcome, GAP_NOTHING_TO_CHECK, STATUS_AS_EXPECTED, "nothing was checked");
+    }
     if (campaign->failed > 0) {
         outcome_fail(&sweep->outcome, "%" PRIu64 " %s a finding", campaign->failed,
                      campaign->failed == 1 ? "seed has" : "seeds have");

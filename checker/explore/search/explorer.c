@@ -15,7 +15,6 @@
 #include "sim/schedules/schedule.h"
 
 #define MEMORY_DEFAULT (UINT64_C(8) << 30)
-#define NOT_ENOUGH_TO_BEGIN "the memory limit is too low to begin; raise it with --memory"
 #define PARTITION_NODES_MAX 9U /* 255 ways to cut them in two, half of SPACE_EVENTS_MAX */
 #define WORLD_OCTETS shared_addresses_for(UINT64_C(4) << 40)
 
@@ -115,11 +114,19 @@ static void describe_rules(const struct explorer *explorer, struct monitor_confi
     }
 }
 
+static void fail_to_begin(const struct explorer *explorer, GError **error)
+{
+    g_set_error_literal(error, SIMULATION_ERROR, SIMULATION_ERROR_MACHINE,
+                        atomic_load(&explorer->shared->disk_full)
+                            ? "the disk of --spill is too full to begin"
+                            : "the memory limit is too low to begin; raise it with --memory");
+}
+
 static bool make_world(struct explorer *explorer, GError **error)
 {
     struct simulation_options options = explorer->options;
     if (!find_place(explorer->shared, &options.place)) {
-        g_set_error(error, SIMULATION_ERROR, SIMULATION_ERROR_MACHINE, NOT_ENOUGH_TO_BEGIN);
+        fail_to_begin(explorer, error);
         return false;
     }
     explorer->ensemble = ensemble_new_timeless(explorer->scenario, &options, NULL, error);
@@ -255,7 +262,7 @@ static bool make_memory(struct explorer *explorer, const struct explorer_files *
         return find_root(explorer, files->resume, error);
     }
     if (!make_root(explorer)) {
-        g_set_error(error, SIMULATION_ERROR, SIMULATION_ERROR_MACHINE, NOT_ENOUGH_TO_BEGIN);
+        fail_to_begin(explorer, error);
         return false;
     }
     return true;
@@ -276,7 +283,7 @@ static bool check_beginning(const struct explorer *explorer, uint32_t started, G
 {
     const struct space_sight *prefix = &explorer->prefix;
     if (prefix->exhausted) {
-        g_set_error(error, SIMULATION_ERROR, SIMULATION_ERROR_MACHINE, NOT_ENOUGH_TO_BEGIN);
+        fail_to_begin(explorer, error);
     } else if (prefix->overflow) {
         g_set_error(error, SIMULATION_ERROR, SIMULATION_ERROR_SCENARIO,
                     "%s: the start of the exploration never finishes; try 'explore from boot'",
@@ -393,7 +400,7 @@ static bool make_search(struct explorer *explorer, const struct search_options *
         return false;
     }
     if (explorer->search == NULL) {
-        g_set_error(error, SIMULATION_ERROR, SIMULATION_ERROR_MACHINE, NOT_ENOUGH_TO_BEGIN);
+        fail_to_begin(explorer, error);
         return false;
     }
     uint32_t started = search_begin(explorer->search, &explorer->prefix);

@@ -101,6 +101,7 @@ static int replay(const struct schedule *schedule, struct replay_options *option
     bool ok = replay_run(schedule, options, record, &stop) || is_result(schedule, stop);
     if (ok) {
         check_replay(schedule, options, record);
+        judge_warn_of_idle(schedule->scenario, record);
         ok = options->store == NULL || store_finish(options->store, record, &error);
     } else {
         store_abandon(options->store);

@@ -138,9 +138,13 @@ static void add_indented(GString *out, const char *text)
     }
 }
 
-static void add_failure_text(const struct guard_failure *failure, GString *out)
+static void add_failure_text(const struct guard *guard, GString *out)
 {
-    g_string_append_printf(out, "BROKE: %s\n%s\n\n", guard_subject(failure),
+    /* Beside a failure, only what the machine lost belongs in the headline.  The notes have the other gaps. */
+    const struct guard_failure *failure = guard->failure;
+    g_autofree char *gaps =
+        outcome_status(&guard->outcome) == STATUS_MACHINE ? headline_of_gaps(&guard->outcome) : g_strdup("");
+    g_string_append_printf(out, "BROKE: %s%s%s\n%s\n\n", guard_subject(failure), *gaps == '\0' ? "" : ".", gaps,
                            failure->explanation != NULL ? failure->explanation : failure->summary);
     if (failure->scenario != NULL) {
         add_indented(out, failure->scenario);
@@ -158,7 +162,7 @@ static void add_failure_text(const struct guard_failure *failure, GString *out)
 static void add_text(const struct guard *guard, GString *out)
 {
     if (guard->failure != NULL) {
-        add_failure_text(guard->failure, out);
+        add_failure_text(guard, out);
     } else {
         g_autofree char *headline = nothing_broke(guard);
         g_string_append_printf(out, "%s\n", headline);

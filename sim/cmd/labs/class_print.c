@@ -139,6 +139,19 @@ char *class_csv(const GPtrArray *students, const struct grading *grading)
 
 /* ---- what is printed -------------------------------------------------------------------------------------------------------- */
 
+/* A test that is left out because an earlier one failed is too common to be mentioned alone. */
+static void add_gaps(GString *out, const struct student *student)
+{
+    struct check_outcome outcome = {0};
+    student_outcome(student, STATUS_BROKEN, &outcome);
+    if (outcome.gaps[GAP_BUDGET].count > 0 || outcome.gaps[GAP_NOTHING_TO_CHECK].count > 0) {
+        g_autofree char *gaps = outcome_gaps_text(&outcome);
+        g_autofree char *shown = printable_line(gaps);
+        g_string_append_printf(out, "          Incomplete: %s\n", shown);
+    }
+    outcome_clear(&outcome);
+}
+
 /* Those who are graded, or the others; returns how many. */
 static guint add_lines(GString *out, const GPtrArray *students, bool are_graded)
 {
@@ -157,6 +170,9 @@ static guint add_lines(GString *out, const GPtrArray *students, bool are_graded)
         }
         for (guint k = 0; k < student->notes->len; k++) {
             g_string_append_printf(out, "          %s\n", (const char *)g_ptr_array_index(student->notes, k));
+        }
+        if (are_graded) {
+            add_gaps(out, student);
         }
         count++;
     }
