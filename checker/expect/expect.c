@@ -194,7 +194,9 @@ static void judge_service(const struct scenario *scenario, const struct record *
 {
     char *missing = expects_refusal(scenario) ? NULL : service_missing(record);
     char *limit = service_limit(record);
-    if (missing != NULL) {
+    if (missing != NULL && !record->run.finished) {
+        outcome_gap(outcome, GAP_NOTHING_TO_CHECK, STATUS_BROKEN, "no server ever served (%s)", missing);
+    } else if (missing != NULL) {
         outcome_fail(outcome, "no server ever served (%s)", missing);
     }
     if (limit != NULL) {
@@ -252,6 +254,15 @@ void judge_gaps(const struct record *record, struct check_outcome *outcome)
     complain_of_unknown(&record->run, unknown, STATUS_AS_EXPECTED, outcome);
 }
 
+char *judge_caveat(const struct record *record)
+{
+    struct check_outcome outcome = {0};
+    judge_gaps(record, &outcome);
+    g_autofree char *gaps = outcome_gaps_text(&outcome);
+    outcome_clear(&outcome);
+    return g_strconcat(*gaps == '\0' ? "" : ", but ", gaps, NULL);
+}
+
 void judge_unmet(const GString *why, struct check_outcome *outcome)
 {
     if (why->len > 0) {
@@ -281,10 +292,11 @@ bool judge_live(const struct scenario *scenario, const struct record *record, st
     return judge_run(scenario, record, true, outcome);
 }
 
+/* A guarantee without a verdict, such as one that a search does not watch, was not checked either. */
 static bool is_idle(const struct record *record, const char *guarantee)
 {
     const struct verdict_row *row = verdict_named(record, guarantee);
-    return row != NULL && row->verdict == VERDICT_HOLDS && row->warning.length <= 0 &&
+    return (row == NULL || (row->verdict == VERDICT_HOLDS && row->warning.length <= 0)) &&
            !was_checked(record, guarantee) && violation_of(record, guarantee) == NULL;
 }
 

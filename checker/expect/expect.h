@@ -26,6 +26,9 @@ bool judge(const struct scenario *scenario, const struct record *record, struct 
 void judge_gaps(const struct record *record, struct check_outcome *outcome);
 void judge_unmet(const GString *why, struct check_outcome *outcome);
 
+/* Returns ", but GAPS" or "" in a new string, for a report which says that nothing is violated. */
+char *judge_caveat(const struct record *record);
+
 bool judge_was_observed(const struct record *record, const struct observation_match *match);
 
 /* Adds each `expect observed` that nobody said to `why`. */

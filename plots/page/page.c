@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "checker/expect/expect.h"
 #include "checker/finding.h"
 #include "checker/runs/recorded.h"
 #include "checker/runs/saved.h"
@@ -61,6 +62,9 @@ static struct page_heading heading_of_peace(const struct record *record, const c
         g_string_append_printf(sentence, ", but %u could not be judged", count.unknown);
     } else if (count.held == 0) {
         g_string_append(sentence, ", but none had anything to check");
+    } else {
+        g_autofree char *caveat = judge_caveat(record);
+        g_string_append(sentence, caveat);
     }
     return (struct page_heading){.sentence = g_string_free(g_string_append_c(sentence, '.'), FALSE)};
 }

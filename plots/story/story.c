@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "checker/expect/expect.h"
 #include "checker/finding.h"
 #include "checker/runs/own_protocol.h"
 #include "checker/runs/saved.h"
@@ -98,7 +99,8 @@ void story_add(GString *out, const struct record *record, const char *repeat)
     if (first != NULL) {
         add_violation(out, record, first);
     } else {
-        g_string_append(out, "\nNo guarantee is violated.\n");
+        g_autofree char *caveat = judge_caveat(record);
+        g_string_append_printf(out, "\nNo guarantee is violated%s.\n", caveat);
     }
     char *outage = outage_text(record);
     g_string_append_printf(out, "\n%s\n", outage);

@@ -14,6 +14,10 @@ expect 0 '' grep -q '^NOT CHECKED: ' "$scratch/lost.txt"
 expect 1 '' grep 'as expected' "$scratch/lost.txt"
 expect 0 "$outage" "$zksim" check "$scratch/lost.db"
 expect 0 'NOT CHECKED: ' "$zksim" check "$scratch/lost.db"
+for report in lost.html lost.report; do
+    "$zksim" check "$scratch/lost.db" --report "$scratch/$report" > /dev/null
+    expect 0 'No guarantee is violated, but ' cat "$scratch/$report"
+done
 expect 1 'NOT as expected: 1 warning' "$zksim" check "$scratch/lost.db" --strict
 expect 0 '"expectations_checked": false' "$zksim" check "$scratch/lost.db" --format json
 expect 0 '"ended": false, "cause": "no-quorum", "nodes": ["server-1", "server-2", "server-3"]' \

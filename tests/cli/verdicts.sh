@@ -35,6 +35,11 @@ expect 0 'as expected' "$zksim" check "$scratch/mended.db"
 scenario no-memory 'set serverMemory 1' 'workload register rate=400/s value=4000 keys=64 read=0%' 'run for 3s'
 expect 1 'used up the memory that it is given (serverMemory)' "$zksim" run "$scratch/no-memory.scn"
 
+# ---- what was asked for, and never looked at ----
+{ cat scenarios/explore/2pc-no.scn; echo 'expect ac-conformance'; } > "$scratch/unwatched.scn"
+expect 0 "NOT CHECKED: 'expect ac-conformance'" "$zksim" explore "$scratch/unwatched.scn"
+expect 0 '<skipped message="nothing was checked"' "$zksim" sweep calm --seeds 1..2 --shard 3/3 --format junit
+
 # ---- an ensemble of one ----
 scenario one-server 'servers 1' 'clients 1' 'workload everything' 'run for 10s'
 expect 0 'as expected' "$zksim" run "$scratch/one-server.scn"

@@ -148,6 +148,7 @@ expect 0 'Test unobserved: what happened with seed 70' cat all.json
 
 expect 1 'Test unseen: not run' "$zksim" lab check work --lab copy --fail-fast
 expect 0 '   1/1    Test if-any' "$zksim" lab check work --lab copy --test if-any
+expect 0 'failures="0" skipped=' "$zksim" lab check work --lab copy --test if-any --format junit
 if is_slow; then
     expect 1 '  --test unseen' "$zksim" lab check work --lab copy
     expect 1 'Test idle: what happened' "$zksim" lab check work --lab copy --test later

@@ -159,6 +159,9 @@ static void add_junit(const struct lab *lab, const struct lab_score *score, GStr
         const struct lab_test *test = g_ptr_array_index(lab->tests, i);
         struct check_outcome outcome = {0};
         lab_test_outcome(test, &score->results[i], &outcome);
+        /* A test that --test leaves out costs no status. */
+        struct gaps *left_out = &outcome.gaps[GAP_LEFT_OUT];
+        left_out->status = MIN(left_out->status, score->outcome.gaps[GAP_LEFT_OUT].status);
         junit_case(cases, lab->title, test->title, &outcome, score->results[i].why, NULL);
         junit_count(&counts, &outcome);
         outcome_clear(&outcome);

@@ -117,6 +117,10 @@ void sweep_junit(const struct sweep_summary *summary, const GString *cases, uint
         add_junit_error(own, "zksim sweep", name, why, NULL);
         counts.tests++;
         counts.errors++;
+    } else if (summary->runs == 0) {
+        const struct check_outcome nothing = {0};
+        junit_case(own, "zksim sweep", "0 runs", &nothing, NULL, NULL);
+        junit_count(&counts, &nothing);
     }
     junit_begin(out, &counts);
     g_string_append(out, cases->str);
