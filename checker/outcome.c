@@ -198,10 +198,10 @@ void outcome_json(GString *out, const struct check_outcome *outcome)
     json_uint(out, "failed", outcome->failed);
     json_string(out, "failure", outcome->failure);
     json_array(out, "gaps");
-    g_autofree char *reason = unexplained_gap(outcome);
-    const struct gaps unexplained = {.count = 1, .reasons = {reason}};
+    g_autofree char *words = unexplained_gap(outcome);
+    const struct gaps unexplained = {.count = 1, .reasons = {words}};
     for (size_t kind = 0; kind < GAP_KIND_COUNT; kind++) {
-        const struct gaps *gaps = kind == GAP_LEFT_OUT && reason != NULL ? &unexplained : &outcome->gaps[kind];
+        const struct gaps *gaps = kind == GAP_LEFT_OUT && words != NULL ? &unexplained : &outcome->gaps[kind];
         if (gaps->count == 0) {
             continue;
         }
