@@ -1,5 +1,5 @@
-#include "checker/runs/choice.h"
 #include "sim/cmd/explore/explore_order.h"
+#include "checker/runs/choice.h"
 #include "sim/text/json.h"
 
 #include <math.h>
