@@ -50,7 +50,7 @@ DEBUG_INFO := -g1
 OPTIMISE_release = $(LEVEL) $(DEBUG_INFO)
 # ZKSIM_CHECK_STEPS: each node's state is checked after each of its steps (protocol/node_internal.h)
 OPTIMISE_debug := -O0 -g -DZKSIM_CHECK_STEPS
-OPTIMISE_asan := -O1 -g1 -DZKSIM_CHECK_STEPS -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer
+OPTIMISE_asan = -O1 $(DEBUG_INFO) -DZKSIM_CHECK_STEPS -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer
 OPTIMISE_coverage := -O0 -g --coverage
 OPTIMISE_fuzz := $(OPTIMISE_asan) -fsanitize=fuzzer-no-link
 # At fixed addresses: the explorer's checkpoints hold addresses of code (checker/explore/store/checkpoint.h), and calls cost less.
