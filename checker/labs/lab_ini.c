@@ -1,4 +1,5 @@
 /* Reads the folder of one lab, and above all its lab.ini. */
+#include <stdio.h>
 #include <string.h>
 
 #include "checker/labs/lab.h"
@@ -6,6 +7,7 @@
 #include "sim/scenario/protocol_path.h"
 #include "sim/words/lookalike.h"
 #include "sim/words/order.h"
+#include "sim/words/printable.h"
 #include "sim/words/text_file.h"
 
 #define START "start"
@@ -96,18 +98,19 @@ static bool load(GKeyFile *file, const char *path, GError **error)
     return ok;
 }
 
-static bool has_only(GKeyFile *file, const char *group, const char *keys_known, GError **error)
+/* Lecturers keep notes of their own in the file, such as its author. */
+static void warn_of_other_keys(GKeyFile *file, const struct lab *lab, const char *group, const char *keys_known)
 {
     g_auto(GStrv) known = g_strsplit(keys_known, ", ", -1);
     g_auto(GStrv) keys = g_key_file_get_keys(file, group, NULL, NULL);
-    for (char **key = keys; key != NULL && *key != NULL; key++) {
+    for (char **key = keys; !lab->is_translation && key != NULL && *key != NULL; key++) {
         if (!g_strv_contains((const char *const *)known, *key) &&
             strchr(*key, '[') == NULL) { /* title[de] is a translation */
-            g_set_error(error, USAGE_ERROR, 0, "unknown key '%s'; the keys are %s", *key, keys_known);
-            return false;
+            g_autofree char *text = g_strdup_printf("%s/lab.ini: [%s]: unknown key '%s'", lab->folder, group, *key);
+            g_autofree char *shown = printable_text(text, strlen(text));
+            fprintf(stderr, "zksim: warning: %s is ignored; the keys are %s\n", shown, keys_known);
         }
     }
-    return true;
 }
 
 static bool read_text(GKeyFile *file, const char *group, const char *key, char **text, GError **error)
@@ -296,7 +299,8 @@ static bool read_test(GKeyFile *file, const char *group, struct lab *lab, GError
     test->faults = words_of(file, group, "faults");
     test->events_most = lab_is_python(lab) ? EVENTS_MOST_IN_PYTHON : EVENTS_MOST;
     uint64_t points = 0;
-    bool ok = has_only(file, group, keys, error) && read_text(file, group, "title", &test->title, error) &&
+    warn_of_other_keys(file, lab, group, keys);
+    bool ok = read_text(file, group, "title", &test->title, error) &&
               read_number(file, group, "points", 1000, &points, error) && read_events(file, "events", test, error) &&
               read_parts(file, lab, test, error) && read_after(file, lab, test, error) &&
               (!lab->is_translation ||
@@ -310,7 +314,8 @@ static bool read_test(GKeyFile *file, const char *group, struct lab *lab, GError
 static bool read_head(GKeyFile *file, struct lab *lab, GError **error)
 {
     static const char keys[] = "title, minutes, file, mistaken";
-    bool ok = has_only(file, "lab", keys, error) && read_text(file, "lab", "title", &lab->title, error) &&
+    warn_of_other_keys(file, lab, "lab", keys);
+    bool ok = read_text(file, "lab", "title", &lab->title, error) &&
               read_text(file, "lab", "file", &lab->file, error) &&
               read_number(file, "lab", "minutes", 1000, &lab->minutes, error);
     g_autofree char *value = g_key_file_get_value(file, "lab", "mistaken", NULL);

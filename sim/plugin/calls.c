@@ -9,6 +9,7 @@
 #include "sim/draws/draws.h"
 #include "sim/plugin/access.h"
 #include "sim/plugin/contain.h"
+#include "sim/plugin/libc.h"
 #include "sim/plugin/patterns.h"
 #include "sim/plugin/printed.h"
 #include "sim/plugin/zookeeper.h"
@@ -468,4 +469,5 @@ const struct zksim_host plugin_calls = {
     .forget_stack = sanitizer_forget_stack,
     .compile_pattern = patterns_compile,
     .match_pattern = patterns_match,
+    .write_stream = libc_write_stream,
 };

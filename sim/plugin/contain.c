@@ -14,6 +14,7 @@
 
 #include "protocol/base/ensure.h"
 #include "sim/plugin/imports.h"
+#include "sim/plugin/libc.h"
 #include "sim/plugin/place.h"
 #include "sim/plugin/plugin_internal.h"
 #include "sim/plugin/sanitizer.h"
@@ -185,6 +186,9 @@ static void on_signal(int number, siginfo_t *info, void *context)
         signal(number, SIG_DFL);
         return;
     }
+    if (number == SIGSEGV && sanitizer_map_shadow(info->si_addr, register_of(context, true))) {
+        return;
+    }
     if ((uintptr_t)info->si_addr == register_of(context, false) && (number == SIGSEGV || number == SIGBUS)) {
         undo_call(context);
     }
@@ -289,11 +293,14 @@ const char *contain(const struct plugin_program *program, void (*call)(void *arg
         clear_stack();
     }
     if (sigsetjmp(contained.back, 0) != 0) {
+        libc_leave(program);
         sanitizer_forget_stack();
         return explanation(program);
     }
     contained.is_inside = 1;
+    libc_enter(program);
     call(argument);
+    libc_leave(program);
     contained.is_inside = 0;
     return NULL;
 }

@@ -319,6 +319,14 @@ size_t heap_size_of(const void *octets)
     return octets == NULL ? 0 : find_held(heap_step.heap, octets, "asks for the size of")->size;
 }
 
+bool heap_is_block(const void *octets, size_t size)
+{
+    const struct heap *heap = heap_step.heap;
+    uintptr_t address = (uintptr_t)octets;
+    const struct block *block = address - heap_range.first < heap_range.size ? heap_find(heap, address) : NULL;
+    return block != NULL && !block->is_freed && octets == block_octets(heap, block) && size == block->size;
+}
+
 /* The patterns need no hashing, because each step of an exploration ends with a check of them all. */
 uint64_t heap_digest(const struct heap *heap, uint64_t hash)
 {

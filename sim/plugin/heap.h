@@ -38,6 +38,7 @@ void *heap_allocate_zeroed(size_t size, const void *place);
 void *heap_reallocate(void *octets, size_t size, const void *place);
 void heap_release(void *octets, const void *place);
 size_t heap_size_of(const void *octets);
+bool heap_is_block(const void *octets, size_t size);
 
 /* `address` lies in heap_range, and `size` is not 0.  `place` is NULL if the bytes are only copied. */
 void heap_check_access(uintptr_t address, size_t size, bool writes, const void *place);

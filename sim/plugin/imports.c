@@ -9,6 +9,8 @@
 
 #include "protocol/base/ensure.h"
 #include "sim/plugin/access.h"
+#include "sim/plugin/libc.h"
+#include "sim/plugin/plugin_internal.h"
 
 #define REFUSED_MAX 4096U  /* the C library has fewer names */
 #define REFUSED_OCTETS 64U /* of addresses for each, since a variable may be a small array */
@@ -40,11 +42,11 @@ static char *plain_name(const char *symbol)
     return name;
 }
 
-/* These libraries only compute.  Of their state, a node could change the rounding and read signgam. */
-static bool is_arithmetic(const char *name, uintptr_t address)
+/* These libraries only compute.  Each node has its own floating-point environment (libc.h). */
+static bool is_arithmetic(uintptr_t address)
 {
     Dl_info info;
-    return !g_str_has_prefix(name, "fe") && strcmp(name, "signgam") != 0 && dladdr((void *)address, &info) != 0 &&
+    return dladdr((void *)address, &info) != 0 &&
            g_regex_match_simple("/lib(m|mvec|gcc_s)[.-][^/]*$", info.dli_fname, G_REGEX_RAW, 0);
 }
 
@@ -89,17 +91,30 @@ static void write_slot(const struct plugin_program *program, uintptr_t slot, uin
     ensure_memory(!is_protected || mprotect((void *)page, page_size, PROT_READ) == 0 ? &page : NULL);
 }
 
+static void note_outside_state(struct plugin_program *program, const char *name)
+{
+    const char *before = program->outside_state;
+    g_autofree char *text = g_strdup_printf("%s%s %s (%s)",
+                                            before == NULL ? "the C library keeps state outside the nodes, which "
+                                                             "crashes do not clear and explorations do not save, for"
+                                                           : before,
+                                            before == NULL ? "" : " and", name, imports_outside_state(name));
+    program->outside_state = g_intern_string(text);
+}
+
 /* Returns the address that the plug-in gets instead of the loader's. */
 static uintptr_t choose(struct tables *tables, const ElfW(Sym) * symbol, uintptr_t address)
 {
     const char *full_name = (const char *)tables->entries[DT_STRTAB] + symbol->st_name;
     uintptr_t chosen = access_find_replacement(full_name);
     char *name = plain_name(full_name);
+    chosen = chosen == 0 ? libc_find(tables->program, full_name) : chosen;
+    chosen = chosen == 0 ? libc_find(tables->program, name) : chosen;
     chosen = chosen == 0 ? imports_find_answer(name) : chosen;
-    if (chosen == 0 && (imports_is_allowed(name) || is_arithmetic(name, address))) {
+    if (chosen == 0 && (imports_is_allowed(name) || is_arithmetic(address))) {
         chosen = address;
-    } else if (chosen == 0 && imports_is_search_table(name) && !tables->program->is_sanitized) {
-        tables->program->uses_search_tables = true;
+    } else if (chosen == 0 && imports_outside_state(name) != NULL && plugin_remote == NULL) {
+        note_outside_state(tables->program, name); /* the nodes of a graded submission may share nothing */
         chosen = address;
     } else if (chosen == 0) {
         bool is_variable = ELF64_ST_TYPE(symbol->st_info) == STT_OBJECT;

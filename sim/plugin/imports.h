@@ -1,7 +1,8 @@
 /* imports.h -- Decides what a plug-in may use of the C library.
  *
- * A list names the functions whose results depend only on their arguments (imports_allowed.c).  Whatever else the
- * object imports is refused, so the same holds for libraries, precompiled plug-ins and later versions of the C library.
+ * A list names the functions whose results depend only on their arguments (imports_allowed.c).  Those with state
+ * keep it in the node (libc.h), or cause a warning.  Whatever else the object imports is refused,
+ * so the same holds for libraries, precompiled plug-ins and later versions of the C library.
  * A refused import is bound to an address without access.  Its use then faults, and the address tells its name.
  */
 #ifndef SIM_PLUGIN_IMPORTS_H
@@ -24,9 +25,11 @@ const char *imports_explain(const void *address);
 
 bool imports_is_allowed(const char *name);
 
-/* The trees and tables of <search.h> lie outside the node's memory.  They work in a plain run, but an exploration cannot
- * save them, and the search for leaks cannot follow their pointers. */
-bool imports_is_search_table(const char *name);
+/* `list` holds patterns that are separated by blanks. */
+bool imports_is_listed(const char *list, const char *name);
+
+/* Returns what the C library keeps outside the node for a function that works otherwise, or NULL. */
+const char *imports_outside_state(const char *name);
 
 /* Sets the time zone of this process. */
 void imports_choose_utc(void);

@@ -1,7 +1,6 @@
 /* imports_allowed.c -- The parts of the C library that work in a node, and what a node uses instead of the others.
  *
- * Each list holds names that are separated by blanks, in which * stands for any text.  zksim never leaves the locale
- * "C", and a plug-in cannot change it.
+ * Each list holds names that are separated by blanks, in which * stands for any text.
  */
 #include <string.h>
 
@@ -24,7 +23,16 @@ static const char *const allowed[] = {
     "strtoumax strfrom* gcvt ecvt_r fcvt_r a64l abs labs llabs imaxabs div ldiv lldiv imaxdiv ffs ffsl ffsll stdc_*",
     /* The C library has these besides the mathematical library, or the sanitizers of zksim's own build have. */
     "copysign* finite* frexp* isinf* isnan* ldexp* modf modff modfl scalbn* signbit* lgamma* remquo* sincos* "
-    "fegetround",
+    "signgam",
+    /* coroutines, whose contexts and stacks lie in the node's memory */
+    "getcontext setcontext makecontext swapcontext",
+    /* vectors of texts, names of domains, and other data that the caller holds */
+    "argz_count argz_extract argz_next argz_stringify envz_entry envz_get envz_strip dn_* ns_name_* inet6_* "
+    "inet_nsap_addr ether_line cmsg_nxthdr cf*speed cfmakeraw gnu_dev_* sched_cpucount alphasort* versionsort* "
+    "glob_pattern_p hasmntopt parse_printf_format obstack_*printf strfmon qecvt_r qfcvt_r qgcvt dysize isctype rpmatch "
+    "strsep_g "
+    "sigandset sigorset sigisemptyset pthread_attr_init pthread_attr_destroy pthread_attr_*detachstate "
+    "pthread_barrierattr_* pthread_barrier_init pthread_barrier_destroy",
     /* searching and sorting; the last one gets its memory from the plug-in's malloc() */
     "qsort qsort_r bsearch lfind lsearch insque remque _obstack_* obstack_free",
     /* generators whose state the caller keeps */
@@ -37,7 +45,7 @@ static const char *const allowed[] = {
     "in6addr_* ether_aton_r ether_ntoa_r fdelt",
     /* fixed texts */
     "errno_location strerror strerror_r strerrordesc_np strerrorname_np strsignal gai_strerror regerror gettext "
-    "dgettext "
+    "dgettext dcgettext *ngettext hstrerror sigabbrev_np sigdescr_np libc_current_sigrtm* "
     "localeconv nl_langinfo duplocale freelocale uselocale",
     /* jumps, exceptions, and what compilers and linkers add */
     "setjmp _setjmp sigsetjmp longjmp _longjmp siglongjmp _Unwind_* dl_iterate_phdr _dl_find_object tls_get_addr "
@@ -58,8 +66,7 @@ static const struct {
     const char *names, *remedy;
     bool is_never_needed;
 } refusals[] = {
-    {"arc4random* *rand48 seed48 lcong48 *rand *random initstate setstate strfry getentropy", "use zksim_random()",
-     true},
+    {"arc4random* *rand48 *rand *random initstate setstate strfry getentropy", "use zksim_random()", true},
     {"time times ftime clock clock_get* gettimeofday timespec_get* ntp_* adjtime* getrusage",
      "use zksim_now() or zksim_monotonic()", true},
     {"get*id gethostname getdomainname uname getlogin* cuserid getpw* getifaddrs", "use zksim_self() or zksim_name()",
@@ -70,17 +77,15 @@ static const struct {
     {"*sleep *alarm pause *itimer timer_* timerfd_*", "arm a timer: zksim_arm()", false},
     {"*sock* bind accept* send* recv* shutdown get*info gethost* getpeername", "use zksim_send()", false},
     {"*poll* *select sig* *wait*", "return: zksim calls when something happens", false},
-    {"pthread_* thrd_* tss_* *context", "a node has one thread: each function runs to its end", false},
+    {"pthread_* thrd_* tss_*", "a node has one thread: each function runs to its end", false},
     {"*fork clone exec* posix_spawn* kill raise", "a node has one process", false},
-    {"*mmap* munmap mremap *brk shm* tsearch tfind tdelete twalk* tdestroy hcreate* hsearch* hdestroy* *memstream "
-     "fmemopen iconv*",
-     "its memory would not belong to the node; use malloc()", false},
+    {"mremap *brk shm* open_wmemstream", "its memory would not belong to the node; use malloc()", false},
     {"*open* *close* *read* *write* *seek* *sync *stat *stat64 statx *dir *dir64 *access* *truncate* *link* remove "
      "*getc *getchar *gets getline getdelim *scanf mk*temp* tmp*",
      "use zksim_append(), zksim_replace() and zksim_read()", false},
 };
 
-static bool is_listed(const char *list, const char *name)
+bool imports_is_listed(const char *list, const char *name)
 {
     bool is_found = false;
     for (const char *at = list; *at != '\0' && !is_found; at += *at == ' ') {
@@ -98,22 +103,38 @@ static bool is_listed(const char *list, const char *name)
 bool imports_is_allowed(const char *name)
 {
     for (size_t i = 0; i < G_N_ELEMENTS(allowed); i++) {
-        if (is_listed(allowed[i], name)) {
+        if (imports_is_listed(allowed[i], name)) {
             return true;
         }
     }
     return false;
 }
 
-bool imports_is_search_table(const char *name)
+const char *imports_outside_state(const char *name)
 {
-    return is_listed("tsearch tfind tdelete twalk* tdestroy hcreate_r hsearch_r hdestroy_r", name);
+    static const struct {
+        const char *names, *state;
+    } kept[] = {
+        {"argz_* envz_*", "the vectors that it allocates"},
+        {"re_*", "its syntax and its compiled expressions"},
+        {"argp_*", "the parser's variables"},
+        {"lcong48", "the generator's parameters"},
+        {"qecvt qfcvt inet_nsap_ntoa", "the text that it returns"},
+        {"obstack_alloc_failed_handler obstack_exit_failure h_errno_location", "its value"},
+        {"sched_cpualloc sched_cpufree", "the sets that it allocates"},
+    };
+    for (size_t i = 0; i < G_N_ELEMENTS(kept); i++) {
+        if (imports_is_listed(kept[i].names, name)) {
+            return kept[i].state;
+        }
+    }
+    return NULL;
 }
 
 const char *imports_remedy(const char *name, bool *is_never_needed)
 {
     for (size_t i = 0; i < G_N_ELEMENTS(refusals); i++) {
-        if (is_listed(refusals[i].names, name)) {
+        if (imports_is_listed(refusals[i].names, name)) {
             *is_never_needed = refusals[i].is_never_needed;
             return refusals[i].remedy;
         }

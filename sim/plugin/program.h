@@ -43,7 +43,8 @@ struct plugin_program {
     uintptr_t first, end;
     bool is_foreign; /* not all of its code was compiled with our options */
     bool is_sanitized;
-    bool uses_search_tables; /* of the C library (imports.h) */
+    bool uses_float_modes, reads_float_flags; /* of <fenv.h> */
+    const char *outside_state;                /* a warning of state that its nodes share (imports.h), or NULL */
     const struct zksim_protocol *protocol;
     void (*attach)(const struct zksim_host *host); /* its calls go to `host` until its variables are replaced */
     void (*construct)(uintptr_t offset);           /* NULL: the loader has run its constructors */
@@ -52,6 +53,8 @@ struct plugin_program {
     size_t data_octets;
     uint8_t *thread_data; /* its thread-local variables, in place; they belong to the node too */
     size_t thread_octets;
+    void *libc_data; /* what the C library keeps for a node (libc.h), if the program uses any of it */
+    size_t libc_octets;
     uint8_t *initial; /* a copy of the variables as loaded */
     struct program_names roles, messages, timers, operations, observations, states, files, mistakes, settings;
     int64_t defaults[PROGRAM_SETTINGS_MAX]; /* of the settings */
@@ -63,10 +66,10 @@ static inline bool program_is_external(const struct plugin_program *program)
     return program->external != NULL;
 }
 
-/* A copy of the variables holds `data`, and then `thread_data`. */
+/* A copy of the variables holds `data`, `thread_data` and `libc_data`. */
 static inline size_t program_variable_octets(const struct plugin_program *program)
 {
-    return program->data_octets + program->thread_octets;
+    return program->data_octets + program->thread_octets + program->libc_octets;
 }
 
 static inline void program_put_variables(const struct plugin_program *program, const uint8_t *copy)
@@ -75,6 +78,9 @@ static inline void program_put_variables(const struct plugin_program *program, c
     if (program->thread_octets > 0) {
         memcpy(program->thread_data, copy + program->data_octets, program->thread_octets);
     }
+    if (program->libc_octets > 0) {
+        memcpy(program->libc_data, copy + program->data_octets + program->thread_octets, program->libc_octets);
+    }
 }
 
 static inline void program_get_variables(const struct plugin_program *program, uint8_t *copy)
@@ -82,6 +88,9 @@ static inline void program_get_variables(const struct plugin_program *program, u
     memcpy(copy, program->data, program->data_octets);
     if (program->thread_octets > 0) {
         memcpy(copy + program->data_octets, program->thread_data, program->thread_octets);
+    }
+    if (program->libc_octets > 0) {
+        memcpy(copy + program->data_octets + program->thread_octets, program->libc_data, program->libc_octets);
     }
 }
 

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/resource.h>
+#include <unistd.h>
 
 #include "sim/addresses/addresses.h"
 #include "sim/plugin/contain.h"
@@ -81,6 +82,14 @@ bool sanitizer_prepare(void)
     }
     stack = (struct zksim_range){first, size};
     return true;
+}
+
+bool sanitizer_map_shadow(const void *address, uintptr_t stack_pointer)
+{
+    size_t size = (size_t)getpagesize();
+    void *page = (void *)((uintptr_t)address / size * size);
+    return entered != NULL && (uintptr_t)address - (uintptr_t)stack_shadow(stack_pointer - size) < STACK_SLACK &&
+           mmap(page, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE, -1, 0) == page;
 }
 
 /* `shadow` belongs to a multiple of GRANULE.  A guard of 0 makes the bytes usable. */
@@ -209,7 +218,7 @@ static _Noreturn void fail_in_frame(uintptr_t address, bool writes, uintptr_t st
 
 static void check_stack(uintptr_t address, size_t size, bool writes, uintptr_t stack_end)
 {
-    if (address < stack_end) {
+    if (address < stack_end && stack_end - stack.first < stack.size) { /* a coroutine has another stack */
         contain_fail(writes ? "writes a variable of a function that has returned"
                             : "reads a variable of a function that has returned",
                      NULL);

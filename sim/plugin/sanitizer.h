@@ -42,4 +42,8 @@ void sanitizer_mark_stack(uintptr_t address, size_t size, int guard);
 /* Removes the guards of frames that end without returning. */
 void sanitizer_forget_stack(void);
 
+/* Sanitized code also writes the shadow of a coroutine's stack, which lies in the node's memory.  If a fault at this
+ * address is such a write, this maps the page and returns true.  Nothing reads that shadow. */
+bool sanitizer_map_shadow(const void *address, uintptr_t stack_pointer);
+
 #endif

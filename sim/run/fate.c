@@ -98,10 +98,25 @@ static void check_datacenters(const struct scenario *scenario, const struct ense
     }
 }
 
+void fates_warn_of_libc(const struct scenario *scenario, struct record *record)
+{
+    const struct scenario_plugins *plugins = &scenario->plugins;
+    const char *said = NULL;
+    for (uint32_t i = 0; i < plugins->roster.count; i++) {
+        const struct plugin_program *other = plugins->role_files[plugins->roster.seats[i].role];
+        const char *text = (other != NULL ? other : plugins->program)->outside_state;
+        if (text != NULL && text != said) {
+            record_warn(record, text);
+            said = text;
+        }
+    }
+}
+
 void fates_record(const struct scenario *scenario, const struct ensemble *ensemble, const struct fate *fates,
                   guint count, instant_ns until, struct record *record)
 {
     check_datacenters(scenario, ensemble, record);
+    fates_warn_of_libc(scenario, record);
     if (scenario->quiet_from_ns > (int64_t)until) {
         record_warn(record, "the run ended before 'quiet from', so nobody knows whether everything recovers");
     }

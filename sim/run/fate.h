@@ -24,4 +24,7 @@ void fates_record_workloads(const struct workload_plan *plan, struct record *rec
 void fates_record(const struct scenario *scenario, const struct ensemble *ensemble, const struct fate *fates,
                   guint count, instant_ns until, struct record *record);
 
+/* Warns of the state that the C library keeps outside the nodes of a protocol. */
+void fates_warn_of_libc(const struct scenario *scenario, struct record *record);
+
 #endif

@@ -161,7 +161,7 @@ refuses() { # TEXT LINE...
     printf '%s\n' '[lab]' title=Bad minutes=1 file=box.c '[calm]' title=Calm points=1 "$@" > copy/lab.ini
     expect 2 "$text" "$zksim" lab check work --lab copy
 }
-refuses "lab.ini: [calm]: unknown key 'seed'" seed=1..2
+refuses "lab.ini: [calm]: unknown key 'seed' is ignored" seed=1..2 scenarios=calm.scn
 refuses "the lab has no scenario 'gone.scn'" scenarios=gone.scn:1..2
 refuses "'calm.scn' has no seeds" scenarios=calm.scn
 refuses "'1-2' is no range of seeds" seeds=1-2

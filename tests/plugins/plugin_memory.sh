@@ -55,7 +55,6 @@ expect 1 'reads at offset 0 of a freed block' "$zksim" explore "$reuses" --set w
 # ---- the C library ----
 expect 2 'real-chance.c: arc4random() is not in a node of zksim: use zksim_random()' "$zksim" run "$data/real-chance.scn"
 TZ=JST-9 LC_ALL=C.UTF-8 check_nodes "$data/outside.c" "$data/outside.c" all
-expect 2 'tsearch() or hsearch_r(), whose memory it cannot save' "$zksim" explore "$scratch/cases.scn"
 
 is_slow || { conclude plugin-memory; exit; }
 

@@ -440,8 +440,6 @@ static bool can_be_explored(const struct scenario *scenario, const struct settin
         unknown = "localSessionsEnabled";
     } else if (is_set(scenario, given, SETTING_CAN_BE_READ_ONLY) && may_close_sessions(scenario)) {
         unknown = "canBeReadOnly with workloads, or with scripts that close a session";
-    } else if (scenario->plugins.program != NULL && scenario->plugins.program->uses_search_tables) {
-        unknown = "a protocol's use of tsearch() or hsearch_r(), whose memory it cannot save";
     }
     if (unknown != NULL) {
         g_set_error(error, SIMULATION_ERROR, SIMULATION_ERROR_SCENARIO,

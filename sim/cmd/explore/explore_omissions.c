@@ -4,6 +4,7 @@
 
 #include "checker/explore/monitors/coverage.h"
 #include "sim/clients/script.h"
+#include "sim/run/fate.h"
 #include "sim/scenario/explore_defaults.h"
 
 G_GNUC_PRINTF(2, 3) static void warn(struct record *record, const char *format, ...)
@@ -136,6 +137,7 @@ void omissions_warn(const struct explorer *explorer, const struct rounds *rounds
 {
     const int64_t *settings = explorer->scenario->settings.value;
     bool has_datagrams = settings[SETTING_DATAGRAMS] == 1;
+    fates_warn_of_libc(explorer->scenario, record);
     if (has_datagrams && settings[SETTING_DATAGRAM_REORDER] == 0 && explorer->end == SEARCH_VIOLATION) {
         warn(record, "an exploration reorders datagrams in spite of 'reorder=0%%', and this path may depend on that");
     }

@@ -107,6 +107,9 @@ struct zksim_host {
     /* regular expressions (../patterns.h) */
     int (*compile_pattern)(const char *pattern, int flags, size_t *groups);
     int (*match_pattern)(const char *text, size_t count, void *matches, int flags);
+
+    /* streams in memory (../libc.h) */
+    size_t (*write_stream)(const void *file, const void *data, size_t size);
 };
 
 /* The object defines this, and zksim calls it once after loading. */

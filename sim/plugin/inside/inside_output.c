@@ -4,6 +4,9 @@
 /* NOLINTBEGIN(readability-identifier-naming): the C library and the compilers choose these names */
 enum { STANDARD_INPUT, STANDARD_OUTPUT, STANDARD_ERROR };
 
+int vasprintf(char **made, const char *format, va_list arguments);
+void free(void *block);
+
 /* Nothing here reads a FILE.  Libraries compiled without -fPIC can reach the standard streams only if they are
  * defined here too. */
 static const char no_files[3];
@@ -13,6 +16,11 @@ const void *const stderr = &no_files[STANDARD_ERROR];
 /* The same holds for the name of the program, which libraft 0.22 reads. */
 __attribute__((weak)) const char *const __progname = "zksim";
 
+static bool is_standard(const void *file)
+{
+    return file == stdin || file == stdout || file == stderr;
+}
+
 static int stream_of(const void *file)
 {
     return file == stderr ? STANDARD_ERROR : STANDARD_OUTPUT;
@@ -20,7 +28,7 @@ static int stream_of(const void *file)
 
 __attribute__((weak)) int fileno(const void *file)
 {
-    return file == stdin ? STANDARD_INPUT : stream_of(file);
+    return !is_standard(file) ? -1 : file == stdin ? STANDARD_INPUT : stream_of(file);
 }
 
 void zksim_log(const char *format, ...)
@@ -33,9 +41,21 @@ void zksim_log(const char *format, ...)
     host->log(line);
 }
 
+static int print_to_memory(const void *file, const char *format, va_list arguments)
+{
+    char *text;
+    int length = vasprintf(&text, format, arguments);
+    bool ok = length >= 0 && host->write_stream(file, text, (size_t)length) == (size_t)length;
+    free(text);
+    return ok ? length : -1;
+}
+
 /* A text that is too long loses its end, and ends its line. */
 int vfprintf(const void *file, const char *format, va_list arguments)
 {
+    if (!is_standard(file)) {
+        return print_to_memory(file, format, arguments);
+    }
     char text[LINE_OCTETS];
     int length = vsnprintf(text, sizeof text, format, arguments);
     if (length >= LINE_OCTETS) {
@@ -70,20 +90,22 @@ int fprintf(const void *file, const char *format, ...)
 
 size_t fwrite(const void *data, size_t size, size_t count, const void *file)
 {
+    if (!is_standard(file)) {
+        return size == 0 ? 0 : host->write_stream(file, data, size * count) / size;
+    }
     host->write(stream_of(file), data, size * count);
     return count;
 }
 
 int fputs(const char *text, const void *file)
 {
-    fwrite(text, 1, strlen(text), file);
-    return 0;
+    size_t length = strlen(text);
+    return fwrite(text, 1, length, file) == length ? 0 : -1;
 }
 
 int fputc(int character, const void *file)
 {
-    fwrite(&(char){(char)character}, 1, 1, file);
-    return (unsigned char)character;
+    return fwrite(&(char){(char)character}, 1, 1, file) == 1 ? (unsigned char)character : -1;
 }
 int putc(int character, const void *file) __attribute__((weak, alias("fputc")));
 
@@ -207,6 +229,22 @@ static void print_line(const char *format, va_list arguments, const char *reason
     fprintf(stderr, "%s%s\n", has_text && *reason != '\0' ? ": " : "", reason);
 }
 
+__attribute__((weak)) void vsyslog(int priority, const char *format, va_list arguments)
+{
+    (void)priority;
+    print_line(format, arguments, "");
+}
+
+__attribute__((weak)) void vwarnx(const char *format, va_list arguments)
+{
+    print_line(format, arguments, "");
+}
+
+__attribute__((weak)) void vwarn(const char *format, va_list arguments)
+{
+    print_line(format, arguments, strerror(*__errno_location()));
+}
+
 #define PRINTS_LINE(function, reason, ...)                                                                             \
     __attribute__((weak)) void function(__VA_ARGS__, ...)                                                              \
     {                                                                                                                  \
@@ -216,6 +254,7 @@ static void print_line(const char *format, va_list arguments, const char *reason
         va_end(arguments);                                                                                             \
     }
 PRINTS_LINE(syslog, "", int priority, const char *format)
+PRINTS_LINE(__syslog_chk, "", int priority, int flag, const char *format)
 PRINTS_LINE(warnx, "", const char *format)
 PRINTS_LINE(warn, strerror(*__errno_location()), const char *format)
 /* NOLINTEND(readability-identifier-naming) */

@@ -356,7 +356,6 @@ bool play_back_program(struct plugin_program *program, const void *table, size_t
         *lists[i] = g_string_chunk_insert(texts, transcript_take_octets(reader, TRANSCRIPT_TEXT_MAX, playing.text));
     }
     program->invariant = transcript_take_number(reader, 1) == 1 ? check_nothing : NULL;
-    program->uses_search_tables = transcript_take_number(reader, 1) == 1;
     if (reader->failed) {
         g_set_error(error, PROGRAM_ERROR, PROGRAM_ERROR_FILE, "%s garbles its table of names", program->path);
         return false;

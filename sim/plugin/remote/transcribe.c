@@ -318,5 +318,4 @@ void transcribe_table(const struct plugin_program *program, GString *out)
         transcript_put_text(out, lists[i]);
     }
     transcript_put_number(out, program->invariant != NULL);
-    transcript_put_number(out, program->uses_search_tables);
 }

@@ -25,6 +25,8 @@ cp class/ann/exactly-once.c trial
 want 0 '100' zksim lab check --lab own-lab trial --seed 5 --fail-fast --pages pages
 want '0|1' 'Requests are answered' zksim lab check --lab own-lab trial --test calm
 want 0 '"score"' zksim lab grade --lab own-lab trial --format gradescope
+sed -i 's/^\[lab\]/&\nauthor=A Teacher/' own-lab/lab.ini
+want 0 "unknown key 'author' is ignored" zksim lab check --lab own-lab trial --seed 5
 
 # A submission in Python for 3a27bab4.
 want 0 '' zksim lab start 1 snake --language python

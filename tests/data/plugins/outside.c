@@ -80,16 +80,16 @@ static void start(void)
     case 0: keep_something(); break;
     case 1: keep_something(); break;
     case 2: compute(); break;
-    case 3: sink = mrand48(); break; /* all: @: calls mrand48(), which does not work in a node of zksim: use zksim_random() */
+    case 3: sink = arc4random(); break; /* all: @: calls arc4random(), which does not work in a node of zksim: use zksim_random() */
     case 4: sink = times(&(struct tms){0}); break; /* all: @: calls times(), which does not work in a node of zksim: use zksim_now() */
     case 5: sink = getrusage(RUSAGE_SELF, &(struct rusage){0}); break; /* all: @: calls getrusage() */
     case 6: sink = uname(&(struct utsname){0}); break; /* all: @: calls uname(), which does not work in a node of zksim: use zksim_self() */
     case 7: sink = ask_parent(); break; /* all: @: calls getppid() */
     case 8: sink = environ != NULL; break; /* all: @: uses environ, which does not work */
     case 9: sink = stat(".", &(struct stat){0}); break; /* all: @: calls stat(), which does not work in a node of zksim: use zksim_append() */
-    case 10: sink = mmap(NULL, 4096, PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0) != NULL; break; /* all: @: calls mmap(), which does not work in a node of zksim: its memory */
-    case 11: sink = hcreate(9); break; /* all: @: calls hcreate() */
-    case 12: sink = fesetround(FE_UPWARD); break; /* all: @: calls fesetround() */
+    case 10: sink = mmap(NULL, 4096, PROT_READ, MAP_PRIVATE, 0, 0) != NULL; break; /* all: @: calls mmap() for a file */
+    case 11: sink = hcreate(9); break;
+    case 12: sink = fesetround(FE_UPWARD); break;
     case 13: sink = sysconf(_SC_NPROCESSORS_ONLN); break; /* all: @: calls sysconf() */
     case 14: sink = getchar(); break; /* all: which does not work in a node of zksim */
     }

@@ -1,0 +1,35 @@
+/* libc_internal.h -- What the files behind libc.h share. */
+#ifndef SIM_PLUGIN_LIBC_INTERNAL_H
+#define SIM_PLUGIN_LIBC_INTERNAL_H
+
+#include "sim/plugin/contain.h"
+#include "sim/plugin/heap.h"
+#include "sim/plugin/libc.h"
+
+#define CALLER __builtin_return_address(0)
+#define LIBC_DIGITS_MAX 352
+
+/* The static variables of the node that is running. */
+extern struct libc_state {
+    void *table; /* of hsearch() */
+    char *option_argument;
+    int option_index, option_reports, option_unknown;
+    int option_letters; /* how many of a word such as -abc have been returned */
+    int rounding, float_flags, float_traps, gamma_sign;
+    unsigned short seed[3], old_seed[3];
+    char *digits; /* of ecvt() and fcvt() */
+    char base64[8], ether_text[18];
+    uint8_t ether[6];
+    bool is_utf8; /* its locale is C.UTF-8 */
+} libc_state;
+
+/* Each table ends with an entry without names. */
+struct libc_import {
+    const char *names; /* as for imports_is_listed() */
+    uintptr_t address;
+    bool needs_state;
+};
+extern const struct libc_import libc_search_imports[], libc_stream_imports[], libc_option_imports[],
+    libc_iconv_imports[], libc_memory_imports[];
+
+#endif
