@@ -4,6 +4,7 @@
 
 #include "sim/plugin/calls.h"
 #include "sim/plugin/contain.h"
+#include "sim/plugin/libc.h"
 
 static struct {
     const struct plugin_program *program;
@@ -95,6 +96,8 @@ const char *invariant_ask(const struct node *const *plugins, uint32_t count)
         return NULL;
     }
     visit((int)first); /* so that nothing depends on which node took the last step */
+    libc_begin_invariant();
     const char *why = contain(asked.program, call, NULL);
+    libc_end_invariant();
     return plugin_is_remote(asked.program) ? plugin_remote->invariant(why) : why;
 }

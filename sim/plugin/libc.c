@@ -12,6 +12,53 @@
 
 struct libc_state libc_state;
 
+/* ---- invariants ---- */
+
+static struct {
+    bool is_running;
+    GSList *blocks;
+    size_t held;
+} invariant;
+
+void libc_begin_invariant(void)
+{
+    invariant.is_running = true;
+    invariant.held = 0;
+}
+
+void libc_end_invariant(void)
+{
+    invariant.is_running = false;
+    g_slist_free_full(g_steal_pointer(&invariant.blocks), g_free);
+}
+
+void libc_need_heap(void)
+{
+    if (invariant.is_running) {
+        contain_fail("an invariant only looks at nodes: it may not use streams, converters or mappings", NULL);
+    }
+}
+
+void *libc_allocate(size_t size, const void *place)
+{
+    if (!invariant.is_running) {
+        return heap_allocate_zeroed(size, place);
+    }
+    invariant.held += size;
+    if (invariant.held > HEAP_OCTETS_MAX) {
+        contain_fail("holds more than 256 MiB of memory", place);
+    }
+    invariant.blocks = g_slist_prepend(invariant.blocks, g_malloc0(size));
+    return invariant.blocks->data;
+}
+
+void libc_release(void *octets, const void *place)
+{
+    if (!invariant.is_running) {
+        heap_release(octets, place);
+    }
+}
+
 /* ---- the locale and the floating-point environment ---- */
 
 static bool use_utf8(void)
@@ -96,8 +143,8 @@ static long node_mrand48(void)
 
 static char *keep_digits(const char *digits)
 {
-    if (libc_state.digits == NULL) {
-        libc_state.digits = heap_allocate_zeroed(LIBC_DIGITS_MAX, NULL);
+    if (libc_state.digits == NULL || invariant.is_running) {
+        libc_state.digits = libc_allocate(LIBC_DIGITS_MAX, NULL);
     }
     g_strlcpy(libc_state.digits, digits, LIBC_DIGITS_MAX);
     return libc_state.digits;

@@ -15,6 +15,10 @@ uintptr_t libc_find(struct plugin_program *program, const char *name);
 void libc_enter(const struct plugin_program *program);
 void libc_leave(const struct plugin_program *program);
 
+/* These surround an invariant.  Its trees and tables get temporary memory, because it may not change a heap. */
+void libc_begin_invariant(void);
+void libc_end_invariant(void);
+
 /* Returns how many bytes the stream has taken. */
 size_t libc_write_stream(const void *file, const void *data, size_t size);
 

@@ -23,6 +23,7 @@ static bool may_shift(const char *encoding)
 
 static void *node_iconv_open(const char *to, const char *from)
 {
+    libc_need_heap();
     iconv_t real = iconv_open(to, from);
     if ((intptr_t)real == -1) {
         return real;
@@ -48,6 +49,7 @@ static void repeat_past(const struct converter *self, iconv_t real)
 static size_t node_iconv(struct converter *self, char **in, size_t *in_left, char **out, size_t *out_left)
 {
     static iconv_t real; /* is left open if the plug-in's pointers fault */
+    libc_need_heap();
     g_clear_pointer(&real, iconv_close);
     int error = errno;
     const char *first = in == NULL ? NULL : *in;
@@ -73,6 +75,7 @@ static int node_iconv_close(struct converter *self)
         errno = EBADF;
         return -1;
     }
+    libc_need_heap();
     heap_release(self->past, CALLER);
     heap_release(self, CALLER);
     return 0;

@@ -23,6 +23,13 @@ extern struct libc_state {
     bool is_utf8; /* its locale is C.UTF-8 */
 } libc_state;
 
+/* These also work in an invariant.  The memory is zeroed. */
+void *libc_allocate(size_t size, const void *place);
+void libc_release(void *octets, const void *place);
+
+/* Fails in an invariant. */
+void libc_need_heap(void);
+
 /* Each table ends with an entry without names. */
 struct libc_import {
     const char *names; /* as for imports_is_listed() */

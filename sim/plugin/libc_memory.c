@@ -14,6 +14,7 @@ static size_t in_whole_pages(size_t size)
 
 static void *node_pvalloc(size_t size)
 {
+    libc_need_heap();
     return memset(heap_allocate(in_whole_pages(size), PAGE_OCTETS, CALLER), 0, in_whole_pages(size));
 }
 
@@ -31,6 +32,7 @@ static void *node_mmap(const void *hint, size_t size, int protection, int flags)
 /* A part of a mapping stays with the node. */
 static int node_munmap(void *first, size_t size)
 {
+    libc_need_heap();
     if (heap_is_block(first, in_whole_pages(size))) {
         heap_release(first, CALLER);
     }
@@ -39,6 +41,7 @@ static int node_munmap(void *first, size_t size)
 
 static wchar_t *node_wcsdup(const wchar_t *text)
 {
+    libc_need_heap();
     size_t size = (wcslen(text) + 1) * sizeof *text;
     return memcpy(heap_allocate(size, 0, CALLER), text, size);
 }

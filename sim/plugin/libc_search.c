@@ -55,7 +55,7 @@ static struct branch *node_tsearch(void *key, struct branch **root, compare_func
         return NULL;
     }
     if (*root == NULL) {
-        *root = heap_allocate_zeroed(sizeof **root, CALLER);
+        *root = libc_allocate(sizeof **root, CALLER);
         **root = (struct branch){.key = key, .height = 1};
         return *root;
     }
@@ -105,7 +105,7 @@ static void *node_tdelete(const void *key, struct branch **root, compare_functio
         memcpy((*root)->sides, top->sides, sizeof top->sides);
         balance(root);
     }
-    heap_release(top, CALLER);
+    libc_release(top, CALLER);
     return root;
 }
 
@@ -146,7 +146,7 @@ static void node_tdestroy(struct branch *tree, void (*release)(void *))
         node_tdestroy(tree->sides[0], release);
         node_tdestroy(tree->sides[1], release);
         release(tree->key);
-        heap_release(tree, CALLER);
+        libc_release(tree, CALLER);
     }
 }
 
@@ -170,7 +170,7 @@ static int node_hcreate_r(size_t least, void **handle)
         size += divides;
         divisor = divides ? 2 : divisor + 1;
     }
-    struct hashed *table = heap_allocate_zeroed(sizeof *table + size * sizeof(ENTRY), CALLER);
+    struct hashed *table = libc_allocate(sizeof *table + size * sizeof(ENTRY), CALLER);
     table->size = size;
     *handle = table;
     return 1;
@@ -203,7 +203,7 @@ static int node_hsearch_r(ENTRY item, ACTION action, ENTRY **found, void *const 
 
 static void node_hdestroy_r(void **handle)
 {
-    heap_release(*handle, CALLER);
+    libc_release(*handle, CALLER);
     *handle = NULL;
 }
 

@@ -38,6 +38,7 @@ static void check_open(const struct stream *self, const char *function)
                    function);
         contain_fail(why, NULL);
     }
+    libc_need_heap();
     access_check_read(self, sizeof *self);
 }
 
@@ -120,6 +121,7 @@ static int close_memory(void *cookie)
 
 static struct stream *node_fopencookie(void *cookie, const char *mode, cookie_io_functions_t functions)
 {
+    libc_need_heap();
     if (strspn(mode, "rwa") == 0) {
         errno = EINVAL;
         return NULL;
@@ -154,6 +156,7 @@ static struct stream *node_fmemopen(char *octets, size_t size, const char *mode)
 
 static struct stream *node_open_memstream(char **octets, size_t *size)
 {
+    libc_need_heap();
     struct stream *self = node_fmemopen(heap_allocate_zeroed(1, CALLER), 1, "w");
     if (self != NULL) {
         self->told_octets = octets;
@@ -232,6 +235,7 @@ static void node_rewind(struct stream *self)
 size_t libc_write_stream(const void *file, const void *data, size_t size)
 {
     struct stream *self = (struct stream *)(uintptr_t)file;
+    libc_need_heap();
     if (is_standard(self)) {
         printed_write(1, data, size);
         return size;

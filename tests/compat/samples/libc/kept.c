@@ -105,5 +105,11 @@ int main(void) { me = 1, begin(), finish(0); }
 #else
 #include <zksim.h>
 static void start(void) { me = zksim_self(), begin(), zksim_arm(0, 500); }
-ZKSIM_PROTOCOL(.roles = "node", .timers = "later", .start = start, .timer = finish);
+static void invariant(void)
+{
+    void *seen = NULL;
+    for (int i = 0; i < 2; i++) if (zksim_visit(i)) tsearch((void *)me, &seen, compare);
+    tdestroy(seen, keep);
+}
+ZKSIM_PROTOCOL(.invariant = invariant, .roles = "node", .timers = "later", .start = start, .timer = finish);
 #endif
