@@ -200,7 +200,7 @@ KAZOO_LEFT_OUT := TestReadOnlyMode
 KAZOO_TESTS := client watchers lock barrier queue counter party partitioner election lease cache connection
 kazoo: setup-apache
 	@$(SUBMAKE) all
-	@PYTHONPATH=sim/live/python ZKSIM=$(CURDIR)/build/zksim /usr/bin/python3 -m pytest -q -p no:cacheprovider tests/kazoo/test_zksim.py
+	@PYTHONPATH=sim/live/python ZKSIM=$(CURDIR)/build/zksim /usr/bin/python3 -m pytest -q -p no:cacheprovider tests/kazoo/test_*.py
 	@PYTHONPATH=tests/kazoo ZKSIM=build/zksim ZKSIM_REPORT=build/kazoo-verdicts.txt timeout 600 /usr/bin/python3 -m pytest -q \
 	    -p zksim_kazoo -p no:cacheprovider -k 'not ($(KAZOO_LEFT_OUT))' --pyargs $(KAZOO_TESTS:%=kazoo.tests.test_%) > build/kazoo.log 2>&1 || \
 	    { tail -40 build/kazoo.log; exit 1; }

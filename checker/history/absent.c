@@ -1,6 +1,7 @@
 #include "checker/history/absent.h"
 
 #include "checker/history/explain.h"
+#include "checker/history/matching.h"
 #include "protocol/node.h"
 #include "sim/world/fault.h"
 
@@ -150,6 +151,16 @@ static int32_t oldest_request(const struct history *history, struct stay at, int
     return NO_INDEX;
 }
 
+static bool proposes(const struct history *history, const struct observation_row *row,
+                     const struct operation_row *request)
+{
+    if (row->observation.type != OBSERVE_PROPOSED || row->observation.value[1] != request->session) {
+        return false;
+    }
+    int32_t index = history_request_of(history, row);
+    return index != NO_INDEX && operation_at(history, index) == request;
+}
+
 /* The furthest step that a write had taken by then. */
 static void append_progress(struct finding *finding, const struct history *history, const struct operation_row *request,
                             struct stay at)
@@ -161,7 +172,7 @@ static void append_progress(struct finding *finding, const struct history *histo
         const struct observation_row *row = observation_at(history, i);
         const int64_t *value = row->observation.value;
         bool is_of_it = proposal != NULL && value[0] == proposal->observation.value[0];
-        if (row->observation.type == OBSERVE_PROPOSED && value[1] == request->session && value[2] == request->xid) {
+        if (proposes(history, row, request)) {
             proposal = row;
         } else if (is_of_it && row->observation.type == OBSERVE_COMMITTED) {
             step = "and committed, but not applied there";

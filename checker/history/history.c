@@ -3,9 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "checker/history/matching.h"
 #include "checker/history/too_long.h"
 #include "protocol/base/ensure.h"
-#include "protocol/base/hash.h"
 #include "protocol/node.h"
 #include "protocol/wire/op.h"
 #include "sim/world/fault.h"
@@ -92,26 +92,6 @@ bool operation_is_abandoned(const struct record *record, const struct operation_
 
 /* ---- operations to changes -------------------------------------------------------------------------------------- */
 
-/* Some client libraries count xids anew on each connection, so that a session may have several requests with the same one. */
-struct write_table {
-    int32_t *slots; /* the latest operation of each session and xid */
-    size_t count;   /* power of two */
-    int32_t *older; /* by operation: the one before with the same session and xid, or NO_INDEX */
-};
-
-static size_t write_slot(const struct history *history, const struct write_table *table, int64_t session, int32_t xid)
-{
-    uint64_t hash = hash_finish(hash_mix(hash_mix(HASH_START, (uint64_t)session), (uint64_t)(uint32_t)xid));
-    size_t slot = hash & (table->count - 1);
-    for (; table->slots[slot] != NO_INDEX; slot = (slot + 1) & (table->count - 1)) {
-        const struct operation_row *operation = operation_at(history, table->slots[slot]);
-        if (operation->session == session && operation->xid == xid) {
-            break;
-        }
-    }
-    return slot;
-}
-
 static bool may_have_happened(const struct operation_row *operation)
 {
     bool refused = operation->outcome == OUTCOME_FAILED && operation->error == ZNOTREADONLY;
@@ -138,33 +118,6 @@ static void sort_out_operations(struct history *history)
     }
 }
 
-/* The row of the k-th write; those of the next ones are on their way. */
-static const struct operation_row *write_at(const struct history *history, guint k)
-{
-    if (k + HISTORY_FORESIGHT < history->writes->len) {
-        fetch(operation_at(history, g_array_index(history->writes, guint, k + HISTORY_FORESIGHT)), 2 * CACHE_LINE);
-    }
-    return operation_at(history, g_array_index(history->writes, guint, k));
-}
-
-static struct write_table index_writes(const struct history *history)
-{
-    struct write_table table = {.count = 16};
-    while (table.count < 4 * (size_t)history->writes->len) {
-        table.count *= 2;
-    }
-    table.slots = index_array(table.count);
-    table.older = index_array(history->record->operations->len);
-    for (guint k = 0; k < history->writes->len; k++) {
-        guint i = g_array_index(history->writes, guint, k);
-        const struct operation_row *operation = write_at(history, k);
-        size_t slot = write_slot(history, &table, operation->session, operation->xid);
-        table.older[i] = table.slots[slot];
-        table.slots[slot] = (int32_t)i;
-    }
-    return table;
-}
-
 /* A session that only one server knows ends without a transaction, be it a local one or that of a server without a quorum. */
 static bool ends_alone(const struct history *history, const struct operation_row *operation)
 {
@@ -183,7 +136,7 @@ static void gather_claims(struct history *history, GArray *more)
 {
     size_t hint = 0;
     for (guint k = 0; k < history->writes->len; k++) {
-        const struct operation_row *operation = write_at(history, k);
+        const struct operation_row *operation = history_write_at(history, k);
         if (!operation_is_answered(operation) || operation->zxid <= 0 || ends_alone(history, operation)) {
             continue;
         }
@@ -204,54 +157,11 @@ static void gather_claims(struct history *history, GArray *more)
     }
 }
 
-/* The request that this transaction was answered to; else the oldest that nothing is known of and that was asked for before. */
-static int32_t choose_request(const struct history *history, const struct write_table *table,
-                              const struct change *change)
-{
-    int32_t latest = table->slots[write_slot(history, table, change->session, change->cxid)];
-    if (latest == NO_INDEX || table->older[latest] == NO_INDEX) {
-        return latest;
-    }
-    uint64_t seen = change->observation == NO_INDEX ? UINT64_MAX : observation_at(history, change->observation)->seq;
-    int32_t chosen = NO_INDEX;
-    for (int32_t i = latest; i != NO_INDEX; i = table->older[i]) {
-        const struct operation_row *operation = operation_at(history, i);
-        if (operation_is_answered(operation) && operation->zxid == change->zxid) {
-            return i;
-        }
-        bool is_open = !operation_is_answered(operation) && history->change_made[i] == NO_INDEX;
-        bool is_alike = change->type == OP_ERROR || change->type == operation->opcode;
-        chosen = is_open && is_alike && operation->invoked_seq < seen ? i : chosen;
-    }
-    return chosen == NO_INDEX ? latest : chosen;
-}
-
-static void match_changes(struct history *history, const struct write_table *table)
-{
-    for (guint i = 0; i < history->changes->len; i++) {
-        struct change *change = &g_array_index(history->changes, struct change, i);
-        bool is_internal = change->type == OP_CREATE_SESSION || change->type == OP_CLOSE_SESSION;
-        if ((change->cxid == 0 && is_internal) || change->alternate) {
-            continue;
-        }
-        int32_t operation = choose_request(history, table, change);
-        if (operation == NO_INDEX) {
-            continue;
-        }
-        if (history->change_made[operation] != NO_INDEX) {
-            g_array_append_val(history->double_changes, i);
-            continue;
-        }
-        change->operation = operation;
-        history->change_made[operation] = (int32_t)i;
-    }
-}
-
 static void find_taken(struct history *history)
 {
     for (guint k = 0; k < history->writes->len; k++) {
         guint i = g_array_index(history->writes, guint, k);
-        const struct operation_row *operation = write_at(history, k);
+        const struct operation_row *operation = history_write_at(history, k);
         if (!operation_is_answered(operation) || operation->zxid <= 0) {
             continue;
         }
@@ -266,18 +176,15 @@ static void find_taken(struct history *history)
     }
 }
 
-static void match_operations(struct history *history)
+static void match_operations(struct history *history, const GArray *preferred)
 {
     GArray *claims = g_array_new(FALSE, FALSE, sizeof(struct change));
     gather_claims(history, claims);
     history_merge_changes(history, claims);
     g_array_free(claims, TRUE);
-    struct write_table table = index_writes(history);
-    match_changes(history, &table);
+    history_match_changes(history, preferred);
     history_match_pending(history);
     find_taken(history);
-    g_free(table.slots);
-    g_free(table.older);
 }
 
 /* ---- sessions --------------------------------------------------------------------------------------------------- */
@@ -624,6 +531,11 @@ static void build_proofs(struct history *history)
 
 struct history *history_new(const struct record *record)
 {
+    return history_new_matched(record, NULL);
+}
+
+struct history *history_new_matched(const struct record *record, const GArray *preferred)
+{
     struct history *history = g_new0(struct history, 1);
     history->record = record;
     history->last_ends = find_last_ends(record);
@@ -637,6 +549,7 @@ struct history *history_new(const struct record *record)
     history->establishments = g_array_new(FALSE, FALSE, sizeof(struct establishment));
     history->sweeps = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, g_free);
     history->double_changes = g_array_new(FALSE, FALSE, sizeof(guint));
+    history->alternatives = g_array_new(FALSE, FALSE, sizeof(struct match));
     history->taken = g_array_new(FALSE, FALSE, sizeof(int32_t));
     history->sessions = g_array_new(FALSE, FALSE, sizeof(struct session_index));
     history->touches = g_array_new(FALSE, FALSE, sizeof(struct touch));
@@ -645,7 +558,7 @@ struct history *history_new(const struct record *record)
     reports_init(history->reports, record);
     history_gather_changes(history);
     find_read_only(history);
-    match_operations(history);
+    match_operations(history, preferred);
     history_number_deliveries(history);
     build_sessions(history);
     build_paths(history);
@@ -668,6 +581,7 @@ void history_free(struct history *history)
     g_array_free(history->establishments, TRUE);
     g_hash_table_destroy(history->sweeps);
     g_array_free(history->double_changes, TRUE);
+    g_array_unref(history->alternatives);
     g_array_free(history->taken, TRUE);
     g_array_free(history->sessions, TRUE);
     g_array_free(history->too_long, TRUE);

@@ -7,7 +7,7 @@
  * A transaction took effect if some server delivered it, or if it stands in the log of a leader at the moment its leadership was
  * established (nobody needs to deliver it then: new leaders apply what they have logged without a word), or in that of a server that looked for
  * a leader (it does the same) and went on behind it in the same epoch, or if a client was told so.
- * It is matched with an operation by session and xid (cxid in the transaction).
+ * matching.h finds its operation.
  *
  * Memory: everything belongs to the history; it borrows the record, which must not change meanwhile.
  */
@@ -105,6 +105,7 @@ struct history {
     GArray *establishments; /* in order of time */
     GHashTable *sweeps;     /* zxid of a deleteContainer -> hash of its path, both int64_t */
     GArray *double_changes; /* indices of changes whose operation had already become another */
+    GArray *alternatives;   /* struct match: other requests that fit a change */
     GArray *taken;          /* operations answered with the zxid of somebody else's transaction */
 
     path_id *paths;       /* of operations */
@@ -137,6 +138,8 @@ struct history {
 };
 
 struct history *history_new(const struct record *record);
+/* The same with other requests for some transactions; see history_match_changes(). */
+struct history *history_new_matched(const struct record *record, const GArray *preferred);
 void history_free(struct history *history);
 
 /* Whether the transaction is part of what the servers' disks held before the run: the next server that starts delivers it again. */
@@ -161,6 +164,9 @@ zxid_t history_prepared_after(const struct history *history, const struct change
 
 /* True if the transaction with this zxid is known to have been proposed only after row `seq`. */
 bool history_proposed_after(const struct history *history, zxid_t zxid, uint64_t seq);
+
+/* The seq of the first row that tells of this transaction, or UINT64_MAX. */
+uint64_t history_first_seen(const struct history *history, const struct change *change);
 
 /* Fills change_of; asks for the changes to be complete. */
 void history_number_deliveries(struct history *history);
@@ -221,6 +227,15 @@ static inline int32_t history_session_operation(const struct history *history, c
         fetch(operation_at(history, history->session_operations[place + HISTORY_FORESIGHT]), 2 * CACHE_LINE);
     }
     return history->session_operations[place];
+}
+
+/* The row of the k-th write; those of the next ones are on their way. */
+static inline const struct operation_row *history_write_at(const struct history *history, guint k)
+{
+    if (k + HISTORY_FORESIGHT < history->writes->len) {
+        fetch(operation_at(history, g_array_index(history->writes, guint, k + HISTORY_FORESIGHT)), 2 * CACHE_LINE);
+    }
+    return operation_at(history, g_array_index(history->writes, guint, k));
 }
 
 static inline const struct observation_row *observation_at(const struct history *history, int64_t index)

@@ -361,18 +361,31 @@ void history_gather_changes(struct history *history)
     g_free(gathering.hints);
 }
 
-zxid_t history_prepared_after(const struct history *history, const struct change *change)
+static const struct change *proposal_of(const struct history *history, const struct change *change)
 {
     for (size_t at = position_in(history->proposals, change->zxid, 0); at > 0; at--) {
         const struct change *proposal = &g_array_index(history->proposals, struct change, at - 1);
         if (proposal->zxid != change->zxid) {
-            return 0;
+            return NULL;
         }
         if (change_same(proposal, change)) {
-            return proposal->after;
+            return proposal;
         }
     }
-    return 0;
+    return NULL;
+}
+
+zxid_t history_prepared_after(const struct history *history, const struct change *change)
+{
+    const struct change *proposal = proposal_of(history, change);
+    return proposal == NULL ? 0 : proposal->after;
+}
+
+uint64_t history_first_seen(const struct history *history, const struct change *change)
+{
+    const struct change *proposal = proposal_of(history, change);
+    int32_t observation = proposal == NULL ? change->observation : proposal->observation;
+    return observation == NO_INDEX ? UINT64_MAX : observation_at(history, observation)->seq;
 }
 
 bool history_proposed_after(const struct history *history, zxid_t zxid, uint64_t seq)
@@ -407,16 +420,8 @@ void history_number_deliveries(struct history *history)
 /* Its leader said so when it proposed it. */
 static bool is_failed_multi(const struct history *history, const struct change *change)
 {
-    for (size_t i = position_in(history->proposals, change->zxid, 0); i > 0; i--) {
-        const struct change *proposal = &g_array_index(history->proposals, struct change, i - 1);
-        if (proposal->zxid != change->zxid) {
-            break;
-        }
-        if (change_same(proposal, change)) {
-            return observation_at(history, proposal->observation)->observation.value[5] == 1;
-        }
-    }
-    return false;
+    const struct change *proposal = proposal_of(history, change);
+    return proposal != NULL && observation_at(history, proposal->observation)->observation.value[5] == 1;
 }
 
 bool history_changed_nothing(const struct history *history, const struct change *change)

@@ -1,5 +1,6 @@
 #include "checker/passes/check_all.h"
 
+#include "checker/history/alternatives.h"
 #include "checker/history/configurations.h"
 #include "checker/history/history.h"
 #include "checker/history/lost_disks.h"
@@ -230,14 +231,18 @@ static void judge_beside_foreign(struct history *history)
     g_array_free(places, TRUE);
 }
 
-static struct history *checked_history(const struct record *record)
+static void judge_history(struct history *history)
 {
-    struct history *history = history_new(record);
     if (history->has_foreign) {
         judge_beside_foreign(history);
     } else {
         run_passes(history, OF_CLIENTS | OF_SERVERS);
     }
+}
+
+static struct history *checked_history(const struct record *record)
+{
+    struct history *history = history_judged(record, judge_history);
     lost_disks_remark(history);
     for (size_t i = 0; i < GUARANTEE_COUNT; i++) {
         for (struct report *report = &history->reports[i]; report != NULL; report = report->next) {

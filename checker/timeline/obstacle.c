@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "protocol/wire/jute.h"
 #include "sim/world/fault.h"
 
 #define NAMES_MAX 5U                             /* more are only counted */
@@ -24,6 +25,7 @@ struct scene {
     bool is_zookeeper; /* the servers are ZooKeeper's, and not the nodes of one's own protocol */
     GArray *servers;   /* guint */
     struct obstacle *obstacle;
+    guint outside; /* see find_outside() */
 };
 
 static const struct node_row *row_of(const struct scene *scene, guint node)
@@ -36,9 +38,27 @@ static guint server_at(const struct scene *scene, guint index)
     return g_array_index(scene->servers, guint, index);
 }
 
+/* The node through which real clients reach simulated servers, or G_MAXUINT.  Their own nodes come after it. */
+static guint find_outside(const struct record *record)
+{
+    for (guint node = 0; record->run.digest == 0 && node < record->nodes->len; node++) {
+        struct bytes name = record_octets(record, g_array_index(record->nodes, struct node_row, node).name);
+        if (bytes_equal(name, bytes_of("outside"))) {
+            return node;
+        }
+    }
+    return G_MAXUINT;
+}
+
+/* The node whose faults hit this one. */
+static guint host_of(const struct scene *scene, guint node)
+{
+    return node > scene->outside && !row_of(scene, node)->is_server ? scene->outside : node;
+}
+
 static enum fitness fitness_of(const struct scene *scene, guint node)
 {
-    const struct node_condition *condition = &scene->timeline->nodes[node];
+    const struct node_condition *condition = &scene->timeline->nodes[host_of(scene, node)];
     return condition->end != NULL                        ? FIT_DOWN
            : condition->is_paused                        ? FIT_PAUSED
            : condition->stalled_until_ns > scene->now_ns ? FIT_STALLED
@@ -48,7 +68,8 @@ static enum fitness fitness_of(const struct scene *scene, guint node)
 
 static unsigned link_between(const struct scene *scene, guint a, guint b)
 {
-    return links_state(&scene->timeline->links, a, b) | links_state(&scene->timeline->links, b, a);
+    guint one = host_of(scene, a), other = host_of(scene, b);
+    return links_state(&scene->timeline->links, one, other) | links_state(&scene->timeline->links, other, one);
 }
 
 static bool is_cut(const struct scene *scene, guint a, guint b)
@@ -517,7 +538,13 @@ static bool own_protocol_is_hindered(struct scene *scene)
 struct obstacle obstacle_at(const struct timeline *timeline, const struct outage *outage, int64_t now_ns)
 {
     struct obstacle obstacle = {NULL, g_string_new(NULL), g_array_new(FALSE, FALSE, sizeof(guint))};
-    struct scene scene = {timeline, outage, now_ns, true, g_array_new(FALSE, FALSE, sizeof(guint)), &obstacle};
+    struct scene scene = {timeline,
+                          outage,
+                          now_ns,
+                          true,
+                          g_array_new(FALSE, FALSE, sizeof(guint)),
+                          &obstacle,
+                          find_outside(timeline->record)};
     if (!zookeeper_is_hindered(&scene) &&
         !(outage->is_of_users ? own_protocol_is_hindered(&scene) : own_servers_fail(&scene)) && !is_degraded(&scene) &&
         !outage->is_of_users) {

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "checker/history/explain.h"
+#include "checker/history/matching.h"
 #include "protocol/wire/jute.h"
 #include "protocol/wire/op.h"
 
@@ -156,15 +157,11 @@ static bool is_among(const GArray *reconfigurations, zxid_t version)
 
 static int32_t operation_of_proposal(const struct history *history, zxid_t zxid)
 {
-    const struct observation *proposed = NULL;
-    for (guint i = 0; i < history->record->observations->len && proposed == NULL; i++) {
-        const struct observation *observation = &observation_at(history, i)->observation;
-        proposed = observation->type == OBSERVE_PROPOSED && observation->value[0] == zxid ? observation : NULL;
-    }
-    for (guint i = 0; i < history->record->operations->len && proposed != NULL; i++) {
-        const struct operation_row *row = operation_at(history, i);
-        if (row->opcode == OP_RECONFIG && row->session == proposed->value[1] && row->xid == proposed->value[2]) {
-            return (int32_t)i;
+    for (guint i = 0; i < history->record->observations->len; i++) {
+        const struct observation_row *row = observation_at(history, i);
+        if (row->observation.type == OBSERVE_PROPOSED && row->observation.value[0] == zxid) {
+            int32_t index = history_request_of(history, row);
+            return index != NO_INDEX && operation_at(history, index)->opcode == OP_RECONFIG ? index : NO_INDEX;
         }
     }
     return NO_INDEX;

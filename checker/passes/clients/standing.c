@@ -158,7 +158,7 @@ static void find_watches(struct standing *standing)
     g_hash_table_remove_all(standing->once);
     standing->halved = false;
     for (size_t event = 0; event < session->event_end - session->event_start; event++) {
-        if (event_at(standing, event)->type != EVENT_NONE) {
+        if (event_at(standing, event)->type != EVENT_NONE || event_at(standing, event)->path.length > 0) {
             continue;
         }
         while (reply < count && replies[reply].seq < event_at(standing, event)->seq) {

@@ -12,7 +12,8 @@
  * comes later, it broke watch-before-state; if it never comes, the watch was lost.  The end of the run counts as such an answer (idle.h).  On a new connection the client sets
  * its watches again and learns of what it missed before any answer, with one documented gap: a znode that was created and deleted
  * again while an exists watch on its absence was away is never heard of.  A client library that sets none again says so with an event
- * of type EVENT_NONE (sim/live/tap/live_tap.h).
+ * of type EVENT_NONE (sim/live/tap/live_tap.h).  With a path, that event says that a watch there is uncertain: no event
+ * is owed, and one more is allowed.
  *
  * A server sends no event about a znode that the client may not read, so none is due then.
  *
@@ -46,6 +47,7 @@ struct watch {
 
 struct watched_path {
     struct watch tables[2];
+    uint32_t uncertain;            /* watches that may each explain one event */
     uint64_t second_deleted_until; /* a second NodeDeleted is allowed before the answer with this number */
 };
 
@@ -358,6 +360,15 @@ static void date_event(struct follower *follower, const struct watched_path *wat
     }
 }
 
+static bool use_uncertain(struct watched_path *watched)
+{
+    if (watched->uncertain == 0) {
+        return false;
+    }
+    watched->uncertain--;
+    return true;
+}
+
 /* Uses up what the event uses up; true if anything was. */
 static bool use_up(struct follower *follower, struct watched_path *watched, const struct event_row *event,
                    size_t replies_seen, bool is_told)
@@ -379,7 +390,7 @@ static bool use_up(struct follower *follower, struct watched_path *watched, cons
         }
         watch->set = false;
     }
-    if (used && !touched && !is_told) {
+    if (used && !touched && !is_told && !use_uncertain(watched)) {
         report_unasked(follower, event, "nothing that the watch covers changed after it was set");
     }
     if (both) {
@@ -426,25 +437,44 @@ static void follow_event(struct follower *follower, int32_t row, size_t replies_
         date_event(follower, watched, row);
     }
     bool second = event->type == EVENT_NODE_DELETED && watched->second_deleted_until == replies_seen + 1;
-    if (!use_up(follower, watched, event, replies_seen, is_told) && !second && !is_told) {
+    if (!use_up(follower, watched, event, replies_seen, is_told) && !second && !is_told && !use_uncertain(watched)) {
         report_unasked(follower, event, "an earlier event had already used up the watch");
     }
 }
 
-/* The client came back to its session without setting its watches again: it has none, and what is not set cannot be lost.  What it had
- * been shown before counts. */
-static void forget_watches(struct follower *follower, size_t replies_seen)
+/* What is not set cannot be lost.  What the client had been shown before counts. */
+static void give_up_path(struct follower *follower, struct watched_path *watched, size_t replies_seen)
 {
     size_t all = follower->reply_count;
     follower->reply_count = replies_seen;
-    for (guint i = 0; i < follower->paths->len; i++) {
-        struct watched_path *watched = &g_array_index(follower->paths, struct watched_path, i);
-        for (enum watch_table table = WATCH_TABLE_DATA; table <= WATCH_TABLE_CHILDREN; table++) {
-            give_up(follower, &watched->tables[table]);
-            watched->tables[table].set = false;
-        }
+    for (enum watch_table table = WATCH_TABLE_DATA; table <= WATCH_TABLE_CHILDREN; table++) {
+        give_up(follower, &watched->tables[table]);
+        watched->tables[table].given_up = true;
     }
     follower->reply_count = all;
+}
+
+/* The client came back to its session without setting its watches again, so it has none. */
+static void forget_watches(struct follower *follower, size_t replies_seen)
+{
+    for (guint i = 0; i < follower->paths->len; i++) {
+        struct watched_path *watched = &g_array_index(follower->paths, struct watched_path, i);
+        give_up_path(follower, watched, replies_seen);
+        watched->tables[WATCH_TABLE_DATA].set = false;
+        watched->tables[WATCH_TABLE_CHILDREN].set = false;
+        watched->uncertain = 0;
+    }
+}
+
+static void follow_reconnection(struct follower *follower, int32_t row, size_t replies_seen)
+{
+    if (g_array_index(follower->history->record->events, struct event_row, row).path.length <= 0) {
+        forget_watches(follower, replies_seen);
+        return;
+    }
+    struct watched_path *watched = watched_path_of(follower, follower->history->event_paths[row], true);
+    give_up_path(follower, watched, replies_seen);
+    watched->uncertain++;
 }
 
 /* The end of the run as an answer. */
@@ -474,7 +504,7 @@ static void follow_session(struct follower *follower)
             follow_reply(follower, reply++);
         }
         if (g_array_index(history->record->events, struct event_row, row).type == EVENT_NONE) {
-            forget_watches(follower, reply);
+            follow_reconnection(follower, row, reply);
         } else {
             follow_event(follower, row, reply, standing_told(follower->standing, i - session->event_start));
         }

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "sim/live/tap/live_watches.h"
 #include "sim/record/record.h"
 
 struct live_sessions {
@@ -10,11 +11,18 @@ struct live_sessions {
     uint32_t met;      /* so far, with the simulated clients */
 };
 
+static void free_session(void *data)
+{
+    struct live_session *session = data;
+    live_watches_free(session->watched);
+    g_free(session);
+}
+
 struct live_sessions *live_sessions_new(struct world *world)
 {
     struct live_sessions *sessions = g_new0(struct live_sessions, 1);
     sessions->world = world;
-    sessions->by_id = g_hash_table_new_full(g_int64_hash, g_int64_equal, NULL, g_free);
+    sessions->by_id = g_hash_table_new_full(g_int64_hash, g_int64_equal, NULL, free_session);
     for (uint32_t i = 0; i < world->node_count; i++) {
         sessions->met += g_str_has_prefix(world->nodes[i].name, "client-") ? 1 : 0;
     }
@@ -70,6 +78,7 @@ struct live_session *live_sessions_meet(struct live_sessions *sessions, session_
         struct record *record = sessions->world->record;
         session = g_new0(struct live_session, 1);
         session->id = id;
+        session->watched = live_watches_new();
         g_snprintf(session->name, sizeof session->name, "client-%u", ++sessions->met);
         session->client = record == NULL ? 0 : add_client(record, session->name, address);
         g_hash_table_insert(sessions->by_id, &session->id, session);

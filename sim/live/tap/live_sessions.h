@@ -16,6 +16,7 @@ struct live_session {
     uint32_t client; /* its row among the record's nodes */
     char name[SESSION_NAME_OCTETS];
     bool watches; /* something was watched since the last connection began */
+    struct live_watches *watched;
     bool closed;
     bool has_beliefs;      /* its program may still report a release */
     bool expired;          /* and its client was told so */

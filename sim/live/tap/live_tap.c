@@ -7,6 +7,7 @@
 #include "sim/clients/operation.h"
 #include "sim/live/tap/live_claims.h"
 #include "sim/live/tap/live_sessions.h"
+#include "sim/live/tap/live_watches.h"
 #include "sim/record/record.h"
 
 #define ANSWER_OCTETS_FIRST (1U << 20) /* what is expected before anything was answered */
@@ -46,6 +47,7 @@ struct tapped {
     bool is_client;     /* it began with a handshake */
     bool resumed;       /* the session lived before this connection */
     bool has_requested; /* something besides the library's own, on this connection */
+    bool has_renewed;   /* it sent setWatches */
     session_id_t asked; /* by the ConnectRequest */
     zxid_t seen;        /* by the client, as that request says */
     const char *unreadable;
@@ -285,15 +287,40 @@ static void receive_connect_request(struct tapped *tapped, struct bytes frame)
     tapped->is_client = !reader.failed;
 }
 
-/* The first request on a new connection tells whether the client still watches what it watched. */
-static void notice_request(struct tapped *tapped, int32_t opcode)
+static void record_uncertain_watches(const struct tapped *tapped, const GPtrArray *paths)
 {
-    if (tapped->has_requested) {
+    for (guint i = 0; i < paths->len; i++) {
+        const char *path = g_ptr_array_index(paths, i);
+        if (*path != '\0') {
+            record_event(tapped, EVENT_NONE, -1, bytes_of(path));
+        }
+    }
+}
+
+static void hear_set_watches(struct tapped *tapped, int32_t opcode, struct jute_reader reader)
+{
+    struct request_body body;
+    request_body_read(&reader, opcode, &body);
+    if (reader.failed || is_left(tapped)) {
+        return;
+    }
+    g_autoptr(GPtrArray) unexpected = live_watches_renew(tapped->session->watched, &body.set_watches, tapped->turn);
+    record_uncertain_watches(tapped, unexpected);
+    tapped->has_renewed = true;
+    tapped->session->watches = true;
+}
+
+/* A watch that is not set again before the application's first request on a connection may miss a change. */
+static void notice_request(struct tapped *tapped)
+{
+    if (tapped->has_requested || is_left(tapped)) {
         return;
     }
     tapped->has_requested = true;
-    bool sets_anew = opcode == OP_SET_WATCHES || opcode == OP_SET_WATCHES2;
-    if (tapped->resumed && tapped->session->watches && !sets_anew) {
+    g_autoptr(GPtrArray) dropped = live_watches_drop_older(tapped->session->watched, tapped->turn);
+    if (tapped->has_renewed) {
+        record_uncertain_watches(tapped, dropped);
+    } else if (tapped->resumed && tapped->session->watches) {
         record_event(tapped, EVENT_NONE, -1, bytes_null());
         tapped->session->watches = false;
     }
@@ -359,8 +386,10 @@ static void receive_request(struct tapped *tapped, struct bytes frame)
     }
     if (header.opcode == OP_AUTH || header.opcode == OP_SASL) {
         hear_claim(tapped, header, reader);
+    } else if (header.opcode == OP_SET_WATCHES || header.opcode == OP_SET_WATCHES2) {
+        hear_set_watches(tapped, header.opcode, reader);
     } else {
-        notice_request(tapped, header.opcode);
+        notice_request(tapped);
     }
     struct waiting waiting = {header.xid, header.opcode, frame.length, is_of_config(header.opcode, reader),
                               record_request(tapped, header, &reader)};
@@ -386,6 +415,9 @@ static void answer(struct tapped *tapped, const struct waiting *asked, struct re
             understood.outcome = zk_error_is_definite(header.error) ? OUTCOME_FAILED : OUTCOME_INDETERMINATE;
         }
         operation_record_answer(tapped->tap->world, asked->row, (int32_t)tapped->server, &output, &understood);
+        const struct record *record = tapped->tap->world->record;
+        live_watches_hear_answer(tapped->session->watched, record,
+                                 &g_array_index(record->operations, struct operation_row, asked->row), tapped->turn);
     }
 }
 
@@ -408,25 +440,29 @@ static void drop_oldest(struct tapped *tapped)
     }
 }
 
-static bool is_waiting(const struct tapped *tapped, int32_t xid)
-{
-    for (guint i = tapped->first; i < tapped->waiting->len; i++) {
-        if (g_array_index(tapped->waiting, struct waiting, i).xid == xid) {
-            return true;
-        }
-    }
-    return false;
-}
-
-bool live_tap_asks_for_config(const struct tapped *tapped, int32_t xid)
+/* The oldest request that waits with this xid, or NULL. */
+static const struct waiting *find_waiting(const struct tapped *tapped, int32_t xid)
 {
     for (guint i = tapped->first; i < tapped->waiting->len; i++) {
         const struct waiting *waiting = &g_array_index(tapped->waiting, struct waiting, i);
         if (waiting->xid == xid) {
-            return waiting->is_of_config;
+            return waiting;
         }
     }
-    return false;
+    return NULL;
+}
+
+bool live_tap_asks_for_config(const struct tapped *tapped, int32_t xid)
+{
+    const struct waiting *waiting = find_waiting(tapped, xid);
+    return waiting != NULL && waiting->is_of_config;
+}
+
+/* A server answers authentication at once, whatever waits before it.  go-zookeeper gives it an ordinary xid. */
+static bool passes_over_others(const struct tapped *tapped, int32_t xid)
+{
+    const struct waiting *meant = find_waiting(tapped, xid);
+    return xid >= 0 && meant != NULL && meant->opcode != OP_AUTH && meant->opcode != OP_SASL;
 }
 
 static void end_with(struct tapped *tapped, const struct waiting *asked, struct reply_header header, struct bytes body)
@@ -438,13 +474,13 @@ static void end_with(struct tapped *tapped, const struct waiting *asked, struct 
     }
 }
 
-/* Answers come in order; what was passed over got none.  But auth is answered at once, whatever waits before it. */
+/* Answers come in order; what was passed over got none. */
 static void receive_reply(struct tapped *tapped, struct reply_header header, struct bytes body)
 {
     while (tapped->first < tapped->waiting->len) {
         struct waiting asked = g_array_index(tapped->waiting, struct waiting, tapped->first);
         bool is_meant = asked.xid == header.xid;
-        if (!is_meant && (header.xid < 0 || !is_waiting(tapped, header.xid))) {
+        if (!is_meant && !passes_over_others(tapped, header.xid)) {
             return;
         }
         drop_oldest(tapped);
@@ -468,6 +504,7 @@ static void receive_notification(struct tapped *tapped, struct reply_header head
     if (jute_is_done(reader) && event.type >= EVENT_NODE_CREATED && event.state == STATE_SYNC_CONNECTED) {
         if (!is_left(tapped)) {
             record_event(tapped, event.type, header.zxid, event.path);
+            live_watches_hear_event(tapped->session->watched, event.type, event.path);
         }
     } else {
         receive_reply(tapped, header, jute_read_rest(&body));

@@ -10,6 +10,8 @@
  * Identities: who authenticated, when the server has agreed (live_claims.h).
  * Watches: a client that resumes a session and sets no watches anew (SetWatches before any other request) has forgotten them: an event
  *          of type EVENT_NONE without a path says so, and the checker expects no more of them.
+ *          Such an event with a path marks a watch as uncertain: SetWatches left it out, named it late, or named it
+ *          after its event (live_watches.h).
  * Left out: sessions of read-only mode, of which nothing is guaranteed; pings and SetWatches are the client library's own.  Octets that are no frames (four-letter words, garbage) are passed over;
  *          whether they mean something is the server's business.
  * Limits:  rows, see live_tap_set_limit(): beyond it nothing more is recorded, and an observation of OBSERVE_CAPACITY says so, which makes

@@ -72,7 +72,7 @@ static void read_event(struct draft *draft, int32_t client, int64_t number)
         words_fail(&draft->words, "not an event:", name);
     }
     row.session = draft_session_of(draft, client, number);
-    row.path = record_string(draft->record, is_none ? NULL : words_next(&draft->words));
+    row.path = record_string(draft->record, is_none && !words_more(&draft->words) ? NULL : words_next(&draft->words));
     while (words_more(&draft->words)) {
         const char *word = words_next(&draft->words);
         const char *value;
