@@ -10,6 +10,7 @@ from kazoo.client import KazooClient, KazooState
 
 BREAKS = 200
 PATIENCE = 30
+FAST = "--speed", "10", "--set", "maxSessionTimeout=1h"  # TCP waits up to a second after a cut
 
 
 def send_write(client: KazooClient, draw: random.Random) -> None:
@@ -30,7 +31,7 @@ def send_write(client: KazooClient, draw: random.Random) -> None:
 def break_connections(ensemble: zksim.Ensemble) -> None:
     draw = random.Random(1)
     connected = threading.Event()
-    client = KazooClient(ensemble.hosts, timeout=PATIENCE, connection_retry={"max_tries": -1, "delay": 0.01, "backoff": 1})
+    client = KazooClient(ensemble.hosts, timeout=3600, connection_retry={"max_tries": -1, "delay": 0.01, "backoff": 1})
     client.add_listener(lambda state: connected.set() if state == KazooState.CONNECTED else None)
     client.start(timeout=PATIENCE)
     client.create("/value")
@@ -55,13 +56,13 @@ def break_connections(ensemble: zksim.Ensemble) -> None:
 
 
 def test_correct_servers_hold() -> None:
-    with zksim.serve() as ensemble:
+    with zksim.serve(*FAST) as ensemble:
         break_connections(ensemble)
     assert re.search(r"linearizable-writes +holds +[1-9]\d\d", ensemble.report), ensemble.report
 
 
 def test_a_flaw_is_still_found() -> None:
     with pytest.raises(zksim.PromiseBroken, match="ephemeral-lifetime is violated") as broken:
-        with zksim.serve("--flaw", "keep-ephemerals") as ensemble:
+        with zksim.serve(*FAST, "--flaw", "keep-ephemerals") as ensemble:
             break_connections(ensemble)
     assert "linearizable-writes is violated" not in str(broken.value)

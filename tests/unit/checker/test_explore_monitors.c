@@ -208,9 +208,9 @@ static bool is_explorable(const char *name, const char *text)
     bool has_dead_client =
         (strstr(name, "session-lifetime") != NULL || strstr(name, "-ended") != NULL) && strstr(text, "breaks") != NULL;
     bool has_real_client = strstr(name, "same-xid") != NULL || strstr(name, "uncertain-watch") != NULL;
-    return is_known && !has_real_client && !has_dead_client && strstr(name, "silent") == NULL && strstr(name, "watch-idle") == NULL &&
-           strcmp(name, "good-client-ended.txt") != 0 && strcmp(name, "good-pending-restart.txt") != 0 &&
-           strcmp(name, "good-multi-refused.txt") != 0;
+    return is_known && !has_real_client && !has_dead_client && strstr(name, "silent") == NULL &&
+           strstr(name, "watch-idle") == NULL && strcmp(name, "good-client-ended.txt") != 0 &&
+           strcmp(name, "good-pending-restart.txt") != 0 && strcmp(name, "good-multi-refused.txt") != 0;
 }
 
 static void every_history_by_hand_gets_the_same_verdicts(void)
