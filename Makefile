@@ -66,6 +66,8 @@ ifeq ($(findstring clang,$(shell $(CC) --version 2> /dev/null)),)
 WARNINGS += -Wcast-align=strict -Wlogical-op -Wduplicated-cond -Wduplicated-branches
 else
 PRECOMPILE := -Xclang -fno-pch-timestamp
+# clang's precompiled header holds the absolute path of its source, so another clone's must not come from the cache.
+$(B)/precompiled.h.gch: private export CCACHE_DISABLE := 1
 endif
 
 HOST_LIBRARIES := gio-2.0 gio-unix-2.0 gnutls libgsasl sqlite3 libdw libseccomp
