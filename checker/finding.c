@@ -9,7 +9,7 @@
 #define TEXT_OCTETS_MAX 2000U /* of a line, whatever paths, lists and ACLs clients send */
 #define MICROSECOND_NS 1000
 #define BEFORE_NS (2 * (int64_t)NS_PER_SECOND)
-#define AFTER_NS ((int64_t)NS_PER_SECOND)
+
 #define CHUNK_BYTES 1024
 
 struct finding *finding_new(const struct record *record, enum guarantee_id guarantee, const char *check)
@@ -383,5 +383,5 @@ void finding_window(const struct finding *finding, int64_t *from_ns, int64_t *un
         }
     }
     *from_ns = last_ns == 0 ? 0 : MAX(first_ns - BEFORE_NS, 0);
-    *until_ns = last_ns == 0 ? RECORD_NEVER : last_ns + AFTER_NS;
+    *until_ns = last_ns == 0 ? RECORD_NEVER : last_ns + FINDING_AFTER_NS;
 }

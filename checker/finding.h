@@ -178,6 +178,7 @@ const char *finding_label(enum line_role role);
 void finding_explain(const struct finding *finding, GString *out);
 
 /* From a little before its first instant to a little after its last; 0 and RECORD_NEVER if it has none. */
+#define FINDING_AFTER_NS ((int64_t)NS_PER_SECOND)
 void finding_window(const struct finding *finding, int64_t *from_ns, int64_t *until_ns);
 
 #endif

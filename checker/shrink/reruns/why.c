@@ -1,5 +1,7 @@
 #include "checker/shrink/reruns/why.h"
 
+#include <math.h>
+
 #include "checker/expect/repeatable.h"
 #include "checker/passes/check_all.h"
 #include "checker/shrink/signature.h"
@@ -11,9 +13,11 @@
 
 #define TRIES 20U          /* the default of steps and samples */
 #define TRIES_EXTERNAL 10U /* each copy starts the program again, and its events are slow */
+#define BY_CHANCE 0.01     /* a rise is no step if equal probabilities would give it more often than this */
 
 /* ---- copies ------------------------------------------------------------------------------------------------------------ */
 
+/* Each copy has another number, so a time that is tried again gets new samples. */
 static uint64_t seed_of(const struct why *why, int64_t at_ns, uint64_t sample)
 {
     return hash_finish(hash_mix(hash_mix(hash_mix(HASH_START, why->seed), (uint64_t)at_ns), sample));
@@ -41,21 +45,33 @@ static void take_copy(struct why *why, const struct pool_result *result, struct 
     point->broke += result->answer->str[0] == VERDICT_VIOLATED;
 }
 
+/* One pass through the run. */
+struct sampling {
+    struct why *why;
+    const int64_t *times_ns;
+    size_t count;
+    uint64_t samples; /* at each time */
+    GArray *points;   /* takes the results */
+};
+
 /* In a copy returns at once, with other chances. */
 static void sample_here(void *self, struct simulation *simulation, int64_t at_ns)
 {
-    struct why *why = self;
+    const struct sampling *sampling = self;
+    struct why *why = sampling->why;
     if (why->is_copy || has_lost_copy(why)) {
         return;
     }
     struct why_point point = {.time_ns = at_ns};
+    uint64_t first = why->outcome.asked;
+    why->outcome.asked += sampling->samples;
     struct worker_pool *pool = pool_new(&(struct pool_options){.jobs = why->jobs, .is_unordered = true});
-    for (uint64_t started = 0; point.samples < why->samples && !has_lost_copy(why);) {
-        for (; started < why->samples && pool_has_room(pool); started++) {
+    for (uint64_t started = 0; point.samples < sampling->samples && !has_lost_copy(why);) {
+        for (; started < sampling->samples && pool_has_room(pool); started++) {
             struct child *copy = child_fork(&(struct child_options){0});
             if (copy == NULL) {
                 why->is_copy = true;
-                simulation_reseed(simulation, seed_of(why, at_ns, started));
+                simulation_reseed(simulation, seed_of(why, at_ns, first + started));
                 return;
             }
             pool_add(pool, copy, NULL, 0);
@@ -68,13 +84,15 @@ static void sample_here(void *self, struct simulation *simulation, int64_t at_ns
     }
     pool_free(pool);
     if (!has_lost_copy(why)) {
-        g_array_append_val(why->points, point);
+        g_array_append_val(sampling->points, point);
     }
 }
 
 /* Runs the scenario; copies never come back from here. */
-static bool run(struct why *why, struct record *record, const int64_t *pauses_ns, size_t count, GError **error)
+static bool run(struct sampling *sampling, struct record *record, GError **error)
 {
+    struct why *why = sampling->why;
+    size_t count = sampling->count;
     const struct scenario *scenario = why->scenario;
     bool is_shown = count == 0 && scenario->plugins.program != NULL; /* the command shows its messages */
     const struct simulation_options options = {
@@ -84,8 +102,8 @@ static bool run(struct why *why, struct record *record, const int64_t *pauses_ns
         .settings = &why->options->settings,
         .version = program_version,
         .pause = sample_here,
-        .pause_self = why,
-        .pauses_ns = pauses_ns,
+        .pause_self = sampling,
+        .pauses_ns = sampling->times_ns,
         .pause_count = count,
     };
     bool ok = count == 0 ? repeatable_run(scenario, &options, record, error)
@@ -108,21 +126,13 @@ static bool run(struct why *why, struct record *record, const int64_t *pauses_ns
     return ok;
 }
 
-/* At so many times, evenly between two. */
-static bool sample_between(struct why *why, int64_t from_ns, int64_t until_ns, uint64_t steps, GError **error)
+static bool sample(struct sampling *sampling, GError **error)
 {
-    int64_t *pauses_ns = g_new(int64_t, steps + 1);
-    for (uint64_t i = 0; i < steps; i++) {
-        pauses_ns[i] = from_ns + (until_ns - from_ns) / (int64_t)(steps + 1) * (int64_t)(i + 1);
-    }
     struct record *record = record_new();
-    bool ok = run(why, record, pauses_ns, steps, error);
+    bool ok = has_lost_copy(sampling->why) || run(sampling, record, error);
     record_free(record);
-    g_free(pauses_ns);
     return ok;
 }
-
-/* ---- the answer -------------------------------------------------------------------------------------------------------- */
 
 static gint compare_points(gconstpointer a, gconstpointer b)
 {
@@ -131,59 +141,120 @@ static gint compare_points(gconstpointer a, gconstpointer b)
     return (left->time_ns > right->time_ns) - (left->time_ns < right->time_ns);
 }
 
-/* The index of the point from which on the share is higher than before: where two levels explain the points best (least squares), so that the
- * noise of two neighbours does not decide it; 0: it does not rise. */
-static guint steepest(const struct why *why)
+/* Adds so many points, evenly from the first time on and before the second. */
+static bool add_points(struct why *why, int64_t from_ns, int64_t until_ns, uint64_t count, GError **error)
+{
+    g_autofree int64_t *times_ns = g_new(int64_t, count);
+    for (uint64_t i = 0; i < count; i++) {
+        times_ns[i] = from_ns + (until_ns - from_ns) / (int64_t)count * (int64_t)i;
+    }
+    bool ok = sample(&(struct sampling){why, times_ns, count, why->samples, why->points}, error);
+    g_array_sort(why->points, compare_points);
+    return ok;
+}
+
+/* ---- the answer -------------------------------------------------------------------------------------------------------- */
+
+/* Returns the point after `first` from which on the share is higher, or 0.  It is where two levels explain the points
+ * best (least squares), so that the noise of two neighbours does not decide. */
+static guint steepest(const struct why *why, guint first, guint count)
 {
     double all = 0;
     double seen = 0;
     guint found = 0;
     double best = 0;
-    guint count = why->points->len;
+    const struct why_point *points = why_point(why, first);
     for (guint i = 0; i < count; i++) {
-        all += why_share(why_point(why, i));
+        all += why_share(&points[i]);
     }
     for (guint i = 1; i < count; i++) {
-        seen += why_share(why_point(why, i - 1));
+        seen += why_share(&points[i - 1]);
         double rise = (all - seen) / (count - i) - seen / i;
         double explained = rise * rise * i * (count - i);
-        bool rises_here = why_share(why_point(why, i)) > why_share(why_point(why, i - 1));
-        if (rise > 0 && rises_here && explained > best) {
+        if (rise > 0 && points[i].broke > points[i - 1].broke && explained > best) {
             best = explained;
-            found = i;
+            found = first + i;
         }
     }
     return found;
 }
 
-/* First over the whole run, then closer where the probability rises most. */
-static bool sample_all(struct why *why, int64_t end_ns, GError **error)
+static double log_choices(uint64_t all, uint64_t chosen)
 {
-    if (!sample_between(why, 0, end_ns, why->steps, error)) {
-        return false;
+    return lgamma((double)all + 1) - lgamma((double)chosen + 1) - lgamma((double)(all - chosen) + 1);
+}
+
+/* Fisher's exact test, one-sided. */
+static bool is_beyond_chance(const struct why_point *before, const struct why_point *after)
+{
+    uint64_t broke = before->broke + after->broke;
+    double chance = 0;
+    for (uint64_t later = after->broke; later <= MIN(broke, after->samples); later++) {
+        chance += exp(log_choices(after->samples, later) + log_choices(before->samples, broke - later) -
+                      log_choices(before->samples + after->samples, broke));
     }
-    if (has_lost_copy(why)) {
-        return true;
+    return chance < BY_CHANCE;
+}
+
+/* The steepest of many noisy intervals always looks like a step, so only new samples can confirm it. */
+static bool confirm(struct why *why, guint from, guint until, GError **error)
+{
+    const int64_t times_ns[] = {why_point(why, from)->time_ns, why_point(why, until)->time_ns};
+    g_autoptr(GArray) ends = g_array_new(FALSE, FALSE, sizeof(struct why_point));
+    bool ok = sample(&(struct sampling){why, times_ns, 2, 2 * why->samples, ends}, error);
+    if (ends->len == 2) {
+        why->before = g_array_index(ends, struct why_point, 0);
+        why->after = g_array_index(ends, struct why_point, 1);
+        why->has_step = is_beyond_chance(&why->before, &why->after);
+    }
+    return ok;
+}
+
+/* Looks closer at the interval before a point.  If the rise in it is gradual, the whole interval is the step. */
+static bool find_step(struct why *why, guint at, GError **error)
+{
+    int64_t from_ns = why_point(why, at - 1)->time_ns, until_ns = why_point(why, at)->time_ns;
+    guint closer = (guint)why->steps / 2;
+    bool ok = add_points(why, from_ns + (until_ns - from_ns) / (closer + 1), until_ns, closer, error);
+    if (!ok || has_lost_copy(why)) {
+        return ok;
+    }
+    guint step = steepest(why, at - 1, closer + 2);
+    return (step == 0 || confirm(why, step - 1, step, error)) &&
+           (why->has_step || confirm(why, at - 1, at + closer, error));
+}
+
+/* Adds the last point.  The finding's evidence may end before the violation is certain, as that of a wait does. */
+static bool add_end(struct why *why, const struct verdict_row *row, GError **error)
+{
+    int64_t from_ns, until_ns, last_ns = MAX(why->record->run.simulated_ns - 1, 0);
+    finding_window(finding_of(why->record, row), &from_ns, &until_ns);
+    for (int64_t end_ns = until_ns - FINDING_AFTER_NS + 1, further_ns = NS_PER_SECOND; end_ns < last_ns;
+         further_ns *= 2) {
+        bool ok = add_points(why, end_ns, end_ns, 1, error);
+        if (!ok || why->points->len == 0 || why_point(why, 0)->broke == why->samples) {
+            return ok;
+        }
+        g_array_set_size(why->points, 0);
+        end_ns += further_ns;
+    }
+    return add_points(why, last_ns, last_ns, 1, error);
+}
+
+static bool sample_all(struct why *why, const struct verdict_row *row, GError **error)
+{
+    bool ok = add_end(why, row, error) &&
+              (why->points->len == 0 || add_points(why, 0, why_point(why, 0)->time_ns, why->steps - 1, error));
+    if (!ok || has_lost_copy(why)) {
+        return ok;
     }
     if (why->points->len < 2) {
         outcome_gap(&why->outcome, GAP_NOTHING_TO_CHECK, STATUS_BROKEN,
                     "there is nothing to explain: the run ends at once");
         return true;
     }
-    guint at = MAX(steepest(why), 1);
-    int64_t from_ns = why_point(why, at - 1)->time_ns;
-    int64_t until_ns = why_point(why, at)->time_ns;
-    bool ok = sample_between(why, from_ns, until_ns, why->steps / 2, error);
-    g_array_sort(why->points, compare_points);
-    return ok;
-}
-
-/* After it has happened the rest of the run tells nothing. */
-static int64_t end_of_story(const struct record *record, const struct verdict_row *row)
-{
-    int64_t from_ns, until_ns;
-    finding_window(finding_of(record, row), &from_ns, &until_ns);
-    return MIN(until_ns, record->run.simulated_ns);
+    guint at = steepest(why, 0, why->points->len);
+    return at == 0 || find_step(why, at, error);
 }
 
 bool why_find(struct why *why, GError **error)
@@ -192,10 +263,9 @@ bool why_find(struct why *why, GError **error)
     uint64_t tries = program != NULL && program_is_external(program) ? TRIES_EXTERNAL : TRIES;
     why->steps = why->steps == 0 ? tries : why->steps;
     why->samples = why->samples == 0 ? tries : why->samples;
-    why->outcome.asked = (why->steps + why->steps / 2) * why->samples;
     why->record = record_new();
     why->points = g_array_new(FALSE, FALSE, sizeof(struct why_point));
-    if (!run(why, why->record, NULL, 0, error)) {
+    if (!run(&(struct sampling){.why = why}, why->record, error)) {
         return false;
     }
     const struct verdict_row *row = main_violation(why->record, why->guarantee);
@@ -207,10 +277,9 @@ bool why_find(struct why *why, GError **error)
     }
     g_free(why->guarantee);
     why->guarantee = record_copy(why->record, row->guarantee);
-    bool ok = sample_all(why, end_of_story(why->record, row), error);
+    bool ok = sample_all(why, row, error);
     terminal_progress_end();
     ensure(!why->is_copy && why->outcome.checked <= why->outcome.asked);
-    why->step = steepest(why);
     return ok;
 }
 

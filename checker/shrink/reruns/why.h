@@ -23,11 +23,12 @@ struct why {
     unsigned jobs;
     char *guarantee; /* a new string; NULL becomes the one that is closest to the cause */
 
-    struct record *record;        /* of the failing run */
-    GArray *points;               /* struct why_point, by time */
-    guint step;                   /* the point from which on the share is higher; 0: it does not rise */
-    struct check_outcome outcome; /* counts copies; the points mean nothing unless its status is 0 */
-    bool is_copy;                 /* this process is one of the copies */
+    struct record *record;          /* of the failing run */
+    GArray *points;                 /* struct why_point, by time */
+    bool has_step;                  /* a rise is beyond chance */
+    struct why_point before, after; /* the ends of the step, with the further samples that confirm it */
+    struct check_outcome outcome;   /* counts copies; the points mean nothing unless its status is 0 */
+    bool is_copy;                   /* this process is one of the copies */
 };
 
 /* Returns false with an error.  Call why_clear() in any case. */

@@ -57,10 +57,8 @@ static void print_own_words(const struct record *record, int64_t from_ns, int64_
 
 static void print_points(const struct why *why, const struct record *record, GString *out)
 {
-    guint at = why->step;
-    bool rises = at > 0;
-    const struct why_point *before = why_point(why, rises ? at - 1 : 0);
-    const struct why_point *after = why_point(why, at);
+    const struct why_point *before = &why->before, *after = &why->after;
+    bool is_certain = true;
     g_string_append_printf(
         out,
         "How probable is it that %s breaks if everything after a given time is random again (%" G_GUINT64_FORMAT
@@ -72,12 +70,18 @@ static void print_points(const struct why *why, const struct record *record, GSt
         for (int k = 0; k < (int)(why_share(point) * BAR); k++) {
             g_string_append_c(out, '#');
         }
-        g_string_append(out, rises && i == at ? "   <- the step\n" : "\n");
+        g_string_append(out, why->has_step && point->time_ns == after->time_ns ? "   <- the step\n" : "\n");
+        is_certain = is_certain && point->broke == point->samples;
     }
-    if (!rises) {
-        g_string_append(out, "\nThe probability never rises: the scenario itself causes the violation, not chance.\n");
+    if (!why->has_step) {
+        g_string_append(
+            out, is_certain
+                     ? "\nThe probability never rises: every rerun failed. The cause lies in the scenario, or in what "
+                       "the\nseed drew before the start.\n"
+                     : "\nNo step was found: the steepest rise is within the noise. More --samples may show one.\n");
         return;
     }
+    g_string_append_printf(out, "\n%" G_GUINT64_FORMAT " further runs at each end confirm the step.", after->samples);
     g_string_append_printf(out, "\nIt rises from %.0f%% to %.0f%% between %.3f s and %.3f s, when this happened:\n",
                            100 * why_share(before), 100 * why_share(after), (double)before->time_ns / 1e9,
                            (double)after->time_ns / 1e9);
@@ -113,15 +117,14 @@ static void print_json(const struct why *why, const char *path, GString *out)
         json_object_end(out);
     }
     json_array_end(out);
-    guint at = why->step;
-    if (at == 0) {
+    if (!why->has_step) {
         json_string(out, "step", NULL);
     } else {
         GString *timeline = g_string_new(NULL);
-        timeline_text(record, why_point(why, at - 1)->time_ns, why_point(why, at)->time_ns, timeline);
+        timeline_text(record, why->before.time_ns, why->after.time_ns, timeline);
         json_object(out, "step");
-        json_int(out, "from_ns", why_point(why, at - 1)->time_ns);
-        json_int(out, "until_ns", why_point(why, at)->time_ns);
+        json_int(out, "from_ns", why->before.time_ns);
+        json_int(out, "until_ns", why->after.time_ns);
         json_string(out, "timeline", timeline->str);
         json_object_end(out);
         g_string_free(timeline, TRUE);
