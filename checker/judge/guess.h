@@ -1,4 +1,4 @@
-/* guess.h -- A violation may come from a wrong guess at the model or at the initial state.  These functions find the other possibility. */
+/* guess.h -- A violation may come from a wrong guess at the model. */
 #ifndef CHECKER_JUDGE_GUESS_H
 #define CHECKER_JUDGE_GUESS_H
 
@@ -6,8 +6,5 @@
 
 /* Returns the name of another model that the operations may be meant for, or NULL.  Only reading the file for that model tells whether it fits. */
 const char *guess_other_model(const struct verdict_on_history *verdict);
-
-/* Returns a hint at --initial, as an interned string, if the violated history holds with that option.  Otherwise it returns NULL. */
-const char *guess_initial(const struct verdict_on_history *verdict);
 
 #endif

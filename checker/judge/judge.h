@@ -41,6 +41,7 @@ struct verdict_on_history {
     enum judgement judgement;
     const char *reason;             /* of `unknown`, in general; NULL if the findings say it */
     const char *hint;               /* an option with which a violated history holds; NULL if none is known */
+    const char *from;               /* continues "violated", as in "from nil, holds with --initial 0"; may be NULL */
     struct judge_finding *findings; /* by key, as keys first occur; one without keys */
     size_t finding_count;
     double read_seconds, judged_seconds; /* of the processor */

@@ -34,6 +34,9 @@ static bool is_violated(struct verdict_on_history *verdict, const uint32_t *oper
     uint64_t readings_max = budget->readings_max;
     budget->readings_max = budget->readings + READINGS_OF_ONE;
     method_sessions(&part, found);
+    if (found->judgement == JUDGEMENT_HOLDS && verdict->promise == PROMISE_LINEARIZABLE) {
+        judge_part(&part, found);
+    }
     budget->readings_max = readings_max;
     budget->is_out_of_time = false;
     return (found->judgement != JUDGEMENT_HOLDS && method_znodes(&part, found)) ||

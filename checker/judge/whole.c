@@ -5,6 +5,7 @@
 #include "checker/history/history.h"
 #include "checker/judge/formats/edn.h"
 #include "checker/judge/guess.h"
+#include "checker/judge/initial.h"
 #include "checker/judge/judge.h"
 #include "checker/judge/recorded.h"
 #include "checker/judge/stretches.h"
@@ -13,12 +14,7 @@
 static bool begin_with(struct values *values, const struct model *model, value_t given, value_t *initial,
                        GError **error)
 {
-    if (model->begin_with != NULL) {
-        *initial = model->begin_with(values, given);
-    } else {
-        bool is_alike = model->is_register || value_kind(values, given) == value_kind(values, model->initial(values));
-        *initial = is_alike ? given : VALUE_NONE;
-    }
+    *initial = model_state_of(model, values, given);
     if (*initial == VALUE_NONE) {
         GString *text = g_string_new(NULL);
         value_show(values, given, text);
@@ -95,6 +91,7 @@ static bool read_source(struct verdict_on_history *verdict, struct source *sourc
     }
     verdict->history = foreign_new(source->name, &verdict->budget);
     verdict->history->format = format->shape;
+    verdict->history->defines_initial = g_str_equal(format->name, "porcupine-kv");
     if (source->unpacked != NULL) {
         budget_take(&verdict->budget, source->length);
     }
@@ -157,13 +154,10 @@ static void judge_as_promised(struct verdict_on_history *verdict, const struct j
 static void weigh_doubts(struct verdict_on_history *verdict)
 {
     const struct foreign_history *history = verdict->history;
-    if (verdict->judgement == JUDGEMENT_VIOLATED && (history->doubt != NULL || history->has_strangers) &&
+    if (verdict->judgement == JUDGEMENT_VIOLATED && history->doubt != NULL &&
         !(verdict->model.model->knows_any && stretches_confirm(verdict))) {
         verdict->judgement = JUDGEMENT_UNKNOWN;
-        verdict->reason =
-            history->doubt != NULL
-                ? history->doubt
-                : "this may be the work of clients whose requests are missing: give the rows of all servers";
+        verdict->reason = history->doubt;
     }
 }
 
@@ -224,7 +218,7 @@ struct verdict_on_history *judge_source(struct source *source, const struct judg
         try_other_model(verdict, source, options);
     }
     if (verdict->judgement == JUDGEMENT_VIOLATED && options->initial == NULL) {
-        verdict->hint = guess_initial(verdict);
+        initial_reconsider(verdict);
     }
     verdict->judged_seconds += seconds();
     return verdict;

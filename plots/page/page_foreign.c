@@ -137,6 +137,9 @@ static char *sentence_of(const struct page *page)
         }
         g_string_append_printf(out, ": %s", reason);
     }
+    if (verdict->from != NULL) {
+        g_string_append_printf(out, ". Its initial value is not known: violated %s", verdict->from);
+    }
     return g_string_free(g_string_append_c(out, '.'), FALSE);
 }
 

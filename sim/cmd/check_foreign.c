@@ -110,11 +110,17 @@ bool foreign_options_apply(const char *command, const char *path, const struct f
 
 /* ---- text --------------------------------------------------------------------------------------------------- */
 
+static char *verdict_words(const struct verdict_on_history *verdict)
+{
+    return g_strjoin(" ", judgement_name(verdict->judgement), verdict->from, NULL);
+}
+
 static struct check_outcome outcome_of_verdict(const struct verdict_on_history *verdict)
 {
     struct check_outcome outcome = {.asked = 1, .checked = verdict->judgement != JUDGEMENT_UNKNOWN};
     if (verdict->judgement == JUDGEMENT_VIOLATED) {
-        outcome_fail(&outcome, "%s", judgement_name(verdict->judgement));
+        g_autofree char *words = verdict_words(verdict);
+        outcome_fail(&outcome, "%s", words);
     } else if (verdict->judgement == JUDGEMENT_UNKNOWN) {
         outcome_gap(&outcome, GAP_UNKNOWN, STATUS_MACHINE, "%s", verdict->reason == NULL ? "unknown" : verdict->reason);
     } else if (judge_unchecked(verdict) != NULL) {
@@ -128,9 +134,10 @@ static char *headline_of(const struct verdict_on_history *verdict, const struct 
 {
     bool is_all_said = verdict->judgement == JUDGEMENT_UNKNOWN && outcome->gaps[GAP_OUTPUT_LOST].count == 0;
     g_autofree char *gaps = is_all_said ? g_strdup("") : outcome_gaps_text(outcome);
-    return g_strconcat(promises[verdict->promise], ": ", judgement_name(verdict->judgement),
-                       verdict->reason == NULL ? "" : ": ", verdict->reason == NULL ? "" : verdict->reason,
-                       *gaps == '\0' ? "" : "; NOT CHECKED: ", gaps, NULL);
+    g_autofree char *words = verdict_words(verdict);
+    return g_strconcat(promises[verdict->promise], ": ", words, verdict->reason == NULL ? "" : ": ",
+                       verdict->reason == NULL ? "" : verdict->reason, *gaps == '\0' ? "" : "; NOT CHECKED: ", gaps,
+                       NULL);
 }
 
 static void add_text(GString *out, const struct foreign_story *story, const struct check_outcome *outcome)

@@ -172,6 +172,11 @@ def test_seeds():
         undecided += check("seed %d, cut" % seed, written(rows[first:last]), [0, 3])[0] == 3
         if seed % 2:
             check("seed %d, one host" % seed, written([row for row in rows[first:] if row["hostname"] == "h1"]), [0, 3])
+        updates = [row for row in rows if row["op_num"] in UPDATES and row["error"] == "ZOK"]
+        for gone in draw.sample(updates, 3):
+            rest = [row for row in rows if (row["session_id"], row["xid"]) != (gone["session_id"], gone["xid"])]
+            check("seed %d, without zxid %d" % (seed, gone["zxid"]), written(rest), [0, 3])
+            check("seed %d, without one row" % seed, written([row for row in rows if row is not gone]), [0, 3])
         # One session reads what it has just replaced.
         top = max(row["zxid"] for row in rows)
         lost = in_turn((9, top + 1, dict(op_num="Set", path="/z", data="b"), dict(stat_version=5)),
@@ -228,6 +233,10 @@ def test_cases():
     for name, (status, *calls) in cases.items():
         check(name, written(in_turn(*calls)), [status])
     check("linearizable", written(in_turn(write, (1, 8, ask("Get"), old))), [1], "--promise", "linearizable")
+    young = [{**row, "xid": row["xid"] - 49} for row in in_turn(write, (1, 9, ask("Get"), dict(data="c", stat_version=6)))]
+    check("a gap that might be the session's beginning", written(young), [3], says="without a row is 9")
+    stale = in_turn((1, 2, ask("Set", "/x"), new), (1, 7, ask("Set", data="a"), old), write, (2, 7, ask("Get", "/x"), new), (2, 7, ask("Get"), old))
+    check("an old read behind a gap", written(stale), [1], "--promise", "linearizable")
     # Another host changes /x without a row.  That hides no violation behind it, and is not shown as one.
     others = [(1, 2, ask("Set", "/x", data="b"), new), (1, 50, ask("Get", "/x"), dict(data="c", stat_version=9)),
               (1, 100, ask("Set", data="b"), new), (1, 100, ask("Get", "/y"), old)]

@@ -121,9 +121,20 @@ def test_guesses():
             ("7", "7", edn(("add", 2, 2), ("read", "nil", 9))),
             ("{:x 0}", "'{:x 0}'", edn(("txn", "[[:r :x nil]]", "[[:r :x 0]]")))]:
         expect(1, "add --initial %s\n" % word, history)
+        # Porcupine's lines begin with empty texts.
+        expect(1, ": violated\n" if ":get" in history else ", holds with --initial %s\n" % word, history)
         expect(0, "holds", history, "--initial", value)
     for history in (STALE, edn(("read", "nil", 0)) + STALE, edn(("read", "nil", 0), ("read", "nil", 1))):
         expect(1, "violated", history, without="--initial")
+    # The first read must not hide the wrong one in lines 7 and 8.
+    for history, *options in [
+            (edn(("read", "nil", 0)) + STALE,),
+            (edn(("read", "nil", 0)) + STALE, "--promise", "zookeeper"),
+            (edn(("read", "nil", 0)) + STALE, "--promise", "sequential"),
+            (edn(("read", "nil", 5), ("add", 1, 1), ("add", 1, 1), ("read", "nil", 6)),),
+            (edn(("read", "nil", "#{5}"), ("add", 1, 1), ("add", 2, 2), ("read", "nil", "#{5 1}")),),
+            (edn(*[("txn", part, part) for part in ("[[:r :x 0]]", "[[:w :x 1]]", "[[:w :x 2]]", "[[:r :x 1]]")]),)]:
+        expect(1, '"invoked_line": 7', history, "--format", "json", *options, without="holds with")
 
 
 def test_elle():
@@ -276,7 +287,8 @@ def test_kv():
                     # A key that nobody writes shows how this store spells absence.
                     history = "".join(event for run in runs for event in run[0]) + "".join(
                         json.dumps({"process": -1, "type": kind, "f": "get", "key": -1, "value": absent}) + "\n" for kind in ("invoke", "ok"))
-                    verdict = json.loads(check(history, "--format", "json", "--model", "kv", "--promise", promise)[1])
+                    start = ["--initial", "nil" if absent is None else '""'] if keys > 1 and "append" not in names else []
+                    verdict = json.loads(check(history, "--format", "json", "--model", "kv", "--promise", promise, *start)[1])
                     got = [finding["verdict"] for finding in verdict["findings"][:keys]] if keys > 1 else [verdict["verdict"]]
                     want = ["holds" if kv_has_order(run[1], absent, promise) else "violated" for run in runs]
                     if got != want or (keys > 1 and min(want.count("holds"), want.count("violated")) < keys // 20):

@@ -188,6 +188,19 @@ bool calls_are_whole_until(const GPtrArray *calls, int64_t zxid)
     return is_whole;
 }
 
+int64_t calls_first_missing(const GPtrArray *calls)
+{
+    int64_t whole = find_start(calls), last = 0;
+    g_autoptr(GArray) zxids = list_zxids(calls, 1);
+    for (guint i = 0; i < zxids->len; i++) {
+        whole += g_array_index(zxids, int64_t, i) - 1 == whole;
+    }
+    for (guint i = 0; i < calls->len; i++) {
+        last = MAX(last, call_at(calls, i)->zxid);
+    }
+    return whole < last ? whole + 1 : 0;
+}
+
 /* The zxids between which a session has all its rows. */
 struct span {
     int64_t first, last;

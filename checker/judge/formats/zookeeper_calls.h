@@ -37,7 +37,10 @@ bool calls_leave_out_oldest(GPtrArray *calls);
 /* Whether each zxid from the start of the log to this one belongs to a call. */
 bool calls_are_whole_until(const GPtrArray *calls, int64_t zxid);
 
-/* Whether the zxids show updates that have no rows. */
+/* Returns the first zxid within the log that belongs to no call, or 0.  Nothing shows where an epoch really ended. */
+int64_t calls_first_missing(const GPtrArray *calls);
+
+/* Whether more zxids are missing than the beginnings and ends of sessions explain. */
 bool calls_lack_updates(const GPtrArray *calls);
 
 #endif

@@ -278,6 +278,14 @@ static GArray *list_checked(struct reading *reading)
         history->age = FOREIGN_AGE_SAME;
     }
     history->has_strangers = calls_lack_updates(reading->calls);
+    int64_t missing = calls_first_missing(reading->calls);
+    if (missing > 0 && history->doubt == NULL) {
+        g_autofree char *doubt =
+            g_strdup_printf("this may be the work of clients whose requests are missing: give the rows of all servers; "
+                            "the first zxid without a row is %" G_GINT64_FORMAT,
+                            missing);
+        history->doubt = g_intern_string(doubt);
+    }
     GArray *checked = g_array_new(FALSE, FALSE, sizeof(struct call));
     for (guint i = 0; i < reading->calls->len; i++) {
         const struct call *call = g_ptr_array_index(reading->calls, i);

@@ -116,6 +116,7 @@ struct foreign_history {
     const char *doubt;     /* why a violation may be none, because the reader left something out; NULL: no reason */
     const char *unchecked; /* what the reader left out; NULL: nothing */
     bool is_of_zookeeper;  /* a log of its clients: it is held to ZooKeeper's promise unless the user names another */
+    bool defines_initial;  /* its format says how the objects begin */
     bool has_no_clients;   /* the file does not say who asked, so the processes are made up */
     bool has_strangers;    /* others changed the objects, too, and the file does not have their requests */
     bool is_partial;       /* a limit was reached before the end of the file */

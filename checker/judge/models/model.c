@@ -203,3 +203,12 @@ value_t model_initial(const struct bound_model *bound, struct foreign_history *h
     }
     return bound->model->initial(&history->values);
 }
+
+value_t model_state_of(const struct model *model, struct values *values, value_t given)
+{
+    if (model->begin_with != NULL) {
+        return model->begin_with(values, given);
+    }
+    bool is_alike = model->is_register || value_kind(values, given) == value_kind(values, model->initial(values));
+    return is_alike ? given : VALUE_NONE;
+}

@@ -83,6 +83,8 @@ const struct model *model_named(const char *name, GError **error);
 
 /* The state at the beginning, as the history's answers show it. */
 value_t model_initial(const struct bound_model *bound, struct foreign_history *history);
+/* Returns the state that a value of --initial stands for, or VALUE_NONE. */
+value_t model_state_of(const struct model *model, struct values *values, value_t given);
 
 /* Those that methods of their own are made for. */
 extern const struct model model_register, model_set, model_list_append, model_txn_register;
