@@ -3,9 +3,10 @@
  *   client  put, get --> primary  --copy--> backup  --copied--> primary --> answer
  *
  * The backup takes over when it has not heard from the primary for a while.  It cannot know whether the primary is dead or only cut off: so the primary
- * serves never serves alone, and waits for its backup for ever.  A replica that died has forgotten what it knew, and stays out.
+ * never serves alone, and waits for its backup for ever.  A replica that died has forgotten what it knew, and stays out.
  * The mistake `split-brain` lets the primary serve alone when it hears nothing from its backup.
  */
+#include <stdlib.h>
 #include <string.h>
 #include <zksim.h>
 
@@ -21,9 +22,9 @@ enum { SPLIT_BRAIN };
 
 /* What replicas and clients tell each other. */
 struct letter {
-    int client;  /* who asked */
-    int number;  /* the client's own, of its request */
-    int version; /* of the value */
+    uint64_t number; /* of the request; a client's numbers ascend, also across a crash */
+    int client;      /* who asked */
+    int version;     /* of the value */
     char value[32];
 };
 
@@ -31,6 +32,7 @@ struct letter {
 
 static struct letter stored;    /* the latest value */
 static struct letter under_way; /* what waits for the backup */
+static uint64_t *last_put;      /* by client: the number of the last one, because a datagram may arrive twice */
 static bool takes_part, is_primary, is_alone, is_busy;
 
 static int other(void)
@@ -49,7 +51,11 @@ static void carry_out(struct letter letter, bool is_put)
     if (!is_primary || is_busy) {
         return; /* the client asks again, perhaps the other one */
     }
+    if (is_put && letter.number <= last_put[letter.client]) {
+        return;
+    }
     if (is_put) {
+        last_put[letter.client] = letter.number;
         letter.version = stored.version + 1;
     } else {
         letter.version = stored.version;
@@ -88,6 +94,7 @@ static void start(void)
 static void stored_life(int file, bool ok)
 {
     takes_part = ok;
+    last_put = calloc(zksim_count(REPLICA) + zksim_count(CLIENT), sizeof *last_put);
     if (zksim_self() == 0) {
         is_primary = true;
         zksim_become(PRIMARY);
@@ -117,7 +124,7 @@ static void replica_timer(int timer)
 /* ---- clients ---- */
 
 static uint64_t asked; /* 0: nothing */
-static int asked_for, number, replica;
+static int asked_for, replica;
 static struct letter wanted;
 
 static void ask(void)
@@ -130,7 +137,7 @@ static void request(uint64_t request, int operation, char **arguments)
 {
     asked = request;
     asked_for = operation;
-    wanted = (struct letter){.client = zksim_self(), .number = ++number};
+    wanted = (struct letter){.client = zksim_self(), .number = request};
     if (operation == PUT) {
         strncpy(wanted.value, arguments[0], sizeof wanted.value - 1);
     }
@@ -165,7 +172,7 @@ static void message(int from, int message, const void *data, size_t size)
         if (takes_part && !is_primary) {
             zksim_arm(SILENCE, SILENCE_MS);
         }
-    } else if (asked != 0 && letter->number == number) {
+    } else if (letter->number == asked) {
         zksim_disarm(RETRY);
         zksim_answer(asked, ZKSIM_OK, asked_for == GET && letter->version > 0 ? letter->value : NULL);
         asked = 0;

@@ -45,6 +45,18 @@ static uint32_t take_waiting(struct clockwork *clockwork, uint32_t index)
     return source;
 }
 
+void clockwork_withdraw_links(struct clockwork *clockwork, uint32_t index)
+{
+    const struct connection *connections = clockwork->world->network.connections;
+    for (uint32_t left = clockwork->nodes[index].waiting.count; left > 0; left--) {
+        uint32_t source = take_waiting(clockwork, index);
+        if (source_is_of_node(clockwork, source) || connection_source_kind(clockwork, source) != SOURCE_LINK ||
+            connections[connection_of_source(clockwork, source)].links[0].waiting) {
+            queue_up(clockwork, index, source);
+        }
+    }
+}
+
 void clockwork_schedule_cpu(struct clockwork *clockwork, uint32_t index)
 {
     uint32_t source = node_source(index, SOURCE_CPU);

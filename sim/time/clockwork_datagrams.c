@@ -1,4 +1,6 @@
 /* Draws whether a datagram is lost, duplicated or delayed, and when it arrives. */
+#include <glib.h>
+
 #include "sim/time/clockwork_internal.h"
 #include "sim/world/datagram.h"
 
@@ -26,11 +28,13 @@ static void set_arrival(struct clockwork *clockwork, uint32_t slot, instant_ns a
 static instant_ns keep_order(struct clockwork *clockwork, size_t pair, instant_ns arrival)
 {
     const struct world *world = clockwork->world;
-    if (clockwork->last_datagram == NULL) {
-        clockwork->last_datagram = arena_alloc(world->arena, sizeof(instant_ns) * world->network.pair_count);
+    if (clockwork->datagram_orders == NULL) {
+        clockwork->datagram_orders =
+            arena_alloc(world->arena, sizeof(struct datagram_order) * world->network.pair_count);
     }
-    clockwork->last_datagram[pair] = later(arrival, clockwork->last_datagram[pair] + 1);
-    return clockwork->last_datagram[pair];
+    struct datagram_order *order = &clockwork->datagram_orders[pair];
+    order->last = later(arrival, order->last + 1);
+    return order->last;
 }
 
 /* The copy may take the slot of a datagram whose end is still on the list of news, so its time is set from that list
@@ -74,4 +78,55 @@ void clockwork_schedule_datagram(struct clockwork *clockwork, uint32_t slot)
     if (is_duplicated) {
         send_copy(clockwork, slot, arrival + 1 + delay_of_copy);
     }
+}
+
+/* ---- clogs ---- */
+
+static struct datagram_order *order_of(const struct clockwork *clockwork, uint32_t slot)
+{
+    const struct network *network = &clockwork->world->network;
+    const struct connection *of = &network->connections[slot];
+    return &clockwork->datagram_orders[network_pair(network, of->ends[0].node, of->ends[1].node)];
+}
+
+static instant_ns arrival_of(const struct network *network, uint32_t slot)
+{
+    return link_segment(&network->connections[slot].links[0], 0)->arrival;
+}
+
+static int compare_arrivals(const void *left, const void *right, void *network)
+{
+    instant_ns a = arrival_of(network, *(const uint32_t *)left), b = arrival_of(network, *(const uint32_t *)right);
+    return (a > b) - (a < b);
+}
+
+void clockwork_hold_datagram(struct clockwork *clockwork, uint32_t slot)
+{
+    order_of(clockwork, slot)->was_held = true;
+}
+
+bool clockwork_sort_held_datagrams(struct clockwork *clockwork, uint32_t slot)
+{
+    struct network *network = &clockwork->world->network;
+    struct datagram_order *order = order_of(clockwork, slot);
+    if (!order->was_held) {
+        return false;
+    }
+    order->was_held = false;
+    g_autoptr(GArray) due = g_array_new(FALSE, FALSE, sizeof(uint32_t));
+    for (uint32_t i = 0; i < network->count; i++) {
+        struct connection *of = &network->connections[i];
+        if (of->serial != 0 && is_datagram(of) && order_of(clockwork, i) == order &&
+            arrival_of(network, i) <= clockwork->world->now) {
+            of->links[0].waiting = false;
+            g_array_append_val(due, i);
+        }
+    }
+    clockwork_withdraw_links(clockwork, network->connections[slot].ends[1].node);
+    g_array_sort_with_data(due, compare_arrivals, network);
+    for (guint i = 0; i < due->len; i++) {
+        event_queue_set(&clockwork->queue, connection_source(clockwork, g_array_index(due, uint32_t, i), SOURCE_LINK),
+                        clockwork->world->now);
+    }
+    return true;
 }

@@ -59,15 +59,20 @@ struct node_schedule {
     instant_ns rested, card_rested; /* when its processor last had nothing to do, and its card nothing to send */
 };
 
+struct datagram_order {
+    instant_ns last; /* the arrival of the last one that was not delayed */
+    bool was_held;   /* a clog has held some back, and its end schedules them in the order of their slots */
+};
+
 struct clockwork {
     struct world *world;
     struct event_queue queue;
     struct clockwork_config config;
     struct node_schedule *nodes;
-    uint64_t ns_per_kib;       /* of a line */
-    struct random *lines;      /* by pair of the network: what its latencies are drawn from */
-    duration_ns *in_pieces;    /* by pair: how long the last message that was cut is under way; NULL if none are cut */
-    instant_ns *last_datagram; /* by pair: the arrival of the last one that was not delayed; NULL before the first */
+    uint64_t ns_per_kib;    /* of a line */
+    struct random *lines;   /* by pair of the network: what its latencies are drawn from */
+    duration_ns *in_pieces; /* by pair: how long the last message that was cut is under way; NULL if none are cut */
+    struct datagram_order *datagram_orders; /* by pair; NULL before the first datagram */
     bool has_limited_processor;
     uint32_t node_count;
     uint32_t connection_base;
@@ -166,6 +171,12 @@ bool clockwork_perform_connection_source(struct clockwork *clockwork, uint32_t n
 /* Decides what becomes of a datagram that was just sent.  It then arrives like the head of any link. */
 void clockwork_schedule_datagram(struct clockwork *clockwork, uint32_t slot);
 
+/* Notes that a clog holds this datagram back. */
+void clockwork_hold_datagram(struct clockwork *clockwork, uint32_t slot);
+
+/* If this is the first datagram after a clog, schedules all that are due on its path in their order, and returns true. */
+bool clockwork_sort_held_datagrams(struct clockwork *clockwork, uint32_t slot);
+
 /* ---- clockwork_nodes.c ---- */
 
 /* Its tasks and its next deadline. */
@@ -190,5 +201,8 @@ bool clockwork_attend(struct clockwork *clockwork, uint32_t node, uint32_t sourc
 
 /* Schedules the moment when the node is free again, if its queue is not empty. */
 void clockwork_schedule_cpu(struct clockwork *clockwork, uint32_t node);
+
+/* Takes the links whose `waiting` was cleared out of a node's queue. */
+void clockwork_withdraw_links(struct clockwork *clockwork, uint32_t index);
 
 #endif

@@ -204,6 +204,8 @@ static void stop(struct clockwork *clockwork, uint32_t index, uint32_t to)
     if (link->stalled && is_datagram(&world->network.connections[index / 2])) {
         datagram_lose(world, index / 2);
         clockwork_refresh(clockwork);
+    } else if (is_datagram(&world->network.connections[index / 2])) {
+        clockwork_hold_datagram(clockwork, index / 2);
     } else if (link->stalled && link->lost_at == 0) {
         link->lost_at = world->now;
     }
@@ -258,6 +260,9 @@ static bool perform_link(struct clockwork *clockwork, uint32_t index, uint32_t t
     }
     if (link->stamped == 0 || link_segment(link, 0)->arrival > clockwork->world->now) {
         clockwork_schedule_link(clockwork, index); /* the segment for this event is gone, and another follows */
+        return false;
+    }
+    if (is_datagram(&network->connections[index / 2]) && clockwork_sort_held_datagrams(clockwork, index / 2)) {
         return false;
     }
     link->lost_at = 0;

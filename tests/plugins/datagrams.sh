@@ -22,6 +22,13 @@ messages() {
 asks='ask sender every 60ms..90ms: send'
 calm='datagrams loss=0% duplicate=0% reorder=0%'
 
+# ---- a clog keeps the order, also for a receiver that is busy when it ends ----
+for also in '' 'at 2s pause receiver for 3s' 'at 0.5s slow-cpu receiver 60000%' 'at 3s heal'; do
+    scenario clogged "$calm" 'network wan' 'ask sender every 5ms..9ms: send' "$also" 'every 1s clog sender -> receiver for 600ms' 'run for 6s'
+    expect 0 '5 runs, 0 not as expected' "$zksim" sweep clogged.scn --seeds 1..5 --flaw assumes-order
+done
+expect 0 '20 runs, 0 not as expected' "$zksim" sweep "$examples/backup.scn" --set datagrams=1 --seeds 1..20
+
 # ---- each fault breaks the protocol that rules it out, and no other ----
 while read -r flaw key setting; do
     for only in loss duplicate reorder; do
