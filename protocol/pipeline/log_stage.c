@@ -365,13 +365,13 @@ void log_stage_applied(struct server *server, zxid_t zxid)
 void log_stage_drain(struct server *server)
 {
     struct log_stage *log = &server->log;
-    if (log->flushes && !log->open) {
+    if (log->flushes) { /* that fsync would not cover what is appended now */
         return;
     }
     while (!STAILQ_EMPTY(&log->queue)) {
         append_batch(server);
     }
-    if (log->dirty && !log->flushes) {
+    if (log->dirty) {
         log_stage_fsync(server);
     }
 }

@@ -17,18 +17,14 @@ struct stored {
     const struct observation_row *row; /* that says so */
 };
 
-/* A server whose role ends appends what is queued, and may report it as logged one fsync early.  It acknowledges none
- * of that, and waits for the disk before it votes. */
-struct stopping {
-    bool is_under_way;
-    struct stored logged;
-};
+/* Stored histories of earlier simulations may have a `logged` of a stopping server before its fsync. */
+#define FIRST_EXACT_SIMULATION 6U
 
 struct disks {
     struct history *history;
-    bool *is_damaged;          /* by node */
-    struct stored *stored;     /* by node */
-    struct stopping *stopping; /* by node */
+    bool *is_damaged;      /* by node */
+    struct stored *stored; /* by node */
+    bool *logs_early;      /* by node */
 };
 
 static void explain_difference(struct finding *finding, const struct observation_row *row)
@@ -100,41 +96,34 @@ static void extend(struct stored *stored, struct stored to)
     *stored = to.zxid > stored->zxid ? to : *stored;
 }
 
-static void end_stopping(struct stopping *stopping, struct stored *stored)
-{
-    extend(stored, stopping->logged);
-    *stopping = (struct stopping){0};
-}
-
 static void observe(void *context, const struct observation_row *row)
 {
     const struct disks *disks = context;
     struct stored *stored = &disks->stored[row->node];
-    struct stopping *stopping = &disks->stopping[row->node];
+    bool *logs_early = &disks->logs_early[row->node];
     const int64_t *value = row->observation.value;
     switch ((int)row->observation.type) {
     case OBSERVE_LOGGED:
-        extend(stopping->is_under_way ? &stopping->logged : stored, (struct stored){value[0], row});
+        extend(stored, (struct stored){*logs_early ? 0 : value[0], row});
         break;
     case OBSERVE_SNAPSHOT_TAKEN:
         extend(stored, (struct stored){value[0], row});
         break;
     case OBSERVE_STEPPED_DOWN:
-        stopping->is_under_way = true;
+        *logs_early = disks->history->record->run.simulation < FIRST_EXACT_SIMULATION;
         break;
-    case OBSERVE_LOOKING:
     case OBSERVE_ELECTED:
-        end_stopping(stopping, stored);
+        *logs_early = false;
         break;
     case OBSERVE_SYNC_RECEIVED:
-        end_stopping(stopping, stored);
+        *logs_early = false;
         stored->zxid = value[1] == PACKET_TRUNC ? MIN(stored->zxid, value[2]) : stored->zxid;
         break;
     case OBSERVE_SNAPSHOT_LOADED:
         stored->zxid = MIN(stored->zxid, value[0]);
         break;
     case OBSERVE_RECOVERED:
-        *stopping = (struct stopping){0};
+        *logs_early = false;
         recover(disks, row);
         break;
     case OBSERVE_SNAPSHOT_EARLY:
@@ -160,9 +149,9 @@ void pass_disks(struct history *history)
 {
     static const struct walk walk = {.observation = observe, .fault = strike};
     guint nodes = history->record->nodes->len + 1;
-    struct disks disks = {history, g_new0(bool, nodes), g_new0(struct stored, nodes), g_new0(struct stopping, nodes)};
+    struct disks disks = {history, g_new0(bool, nodes), g_new0(struct stored, nodes), g_new0(bool, nodes)};
     history_walk(history, &walk, &disks);
-    g_free(disks.stopping);
+    g_free(disks.logs_early);
     g_free(disks.stored);
     g_free(disks.is_damaged);
 }
