@@ -9,7 +9,6 @@
 #define TEXT_OCTETS_MAX 2000U /* of a line, whatever paths, lists and ACLs clients send */
 #define MICROSECOND_NS 1000
 #define BEFORE_NS (2 * (int64_t)NS_PER_SECOND)
-
 #define CHUNK_BYTES 1024
 
 struct finding *finding_new(const struct record *record, enum guarantee_id guarantee, const char *check)

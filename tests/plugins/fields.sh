@@ -83,9 +83,11 @@ printf '%s\n' 1 world | "$zksim" explore $twice --interactive > "$scratch/walk.t
 has "$scratch/walk.txt" ' ask-vote term=1 index=0' 'state=CANDIDATE'
 
 if is_slow; then
-    alone=(scenarios/protocols/raft.scn --flaw reads-alone)
+    # A long run fails with nearly every seed, so its curve has no step.
+    sed "s/^run for.*/run for 5s/; /^quiet/d; s|raft.c|$PWD/scenarios/protocols/&|" scenarios/protocols/raft.scn > "$scratch/brief.scn"
+    alone=("$scratch/brief.scn" --flaw reads-alone)
     seed=$("$zksim" sweep "${alone[@]}" --seeds 1..20 -j 1 | grep -om1 'seed [0-9]*:' | tr -dc 0-9)
-    "$zksim" why "${alone[@]}" --seed "$seed" --steps 4 --samples 4 > "$scratch/why.txt"
+    "$zksim" why "${alone[@]}" --seed "$seed" --steps 4 --samples 16 > "$scratch/why.txt"
     has "$scratch/why.txt" ' term=' 'The variables changed like this:'
 
     # ---- other compilers and formats give the same; without debugging information, messages are numbers ----

@@ -105,9 +105,13 @@ expect 1 "$taken" "$zksim" run case.scn --report story.txt
 expect 0 "$taken" cat story.txt
 expect 0 "$taken" sh -c "printf 'goto 1.4s\\nstep 5\\nquit\\n' | '$zksim' debug case.scn"
 if is_slow; then
-    expect 0 'It rises from' "$zksim" why case.scn --steps 2 --samples 8 -j 1
     expect 0 '0 faults' "$zksim" shrink case.scn --effort 1 -j 1 -o small.scn
     expect 0 "$taken" "$zksim" run small.scn
+    # With one request, one draw decides.
+    scenario rare-bug 'nodes 1 node' 'ask nodes: do 1' 'always same argument in asked per request' \
+        'set rarePaths 100%' 'run for 1s'
+    seed=$("$zksim" sweep case.scn --seeds 1..20 -j 1 | grep -om1 'seed [0-9]*:' | tr -dc 0-9)
+    expect 0 "$taken" "$zksim" why case.scn --seed "$seed" --steps 2 --samples 8 -j 1
 fi
 
 scenario rare-bug 'nodes 1 node' 'ask nodes: do 1' 'always same argument in asked per request' 'run for 1s'
