@@ -74,6 +74,20 @@ def test_what_a_run_or_a_replay_violates_is_found():
         check(guarantee in violated(result("run", path_of(name))), f"the run of {name}")
 
 
+def test_protocols_in_python():
+    broken = violated(result("run", path_of("set-order")))
+    check(broken and broken == violated(explore("set-order")), "the order of a set")
+    holds("class-switch")
+    holds("replaced")
+    for name in ("class-switch", "closure", "replaced"):
+        check(not violated(result("run", path_of(name))), name)
+
+
+def test_an_outage_does_not_pass():
+    done = command("run", path_of("some-succeed"), "--strict")
+    check(done.returncode != 0 and "could not judge" in done.stdout + done.stderr, done.stdout)
+
+
 def test_a_former_name_covers_what_was_split_off():
     found, _ = breaks("holds-one-leader-per-epoch", "durable-server-state", "--seed", "3", "--check", "one-leader-per-epoch")
     check("one-leader-per-epoch" in violated(found), violated(found))

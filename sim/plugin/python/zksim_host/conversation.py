@@ -15,7 +15,7 @@ from zksim_host import determinism, failures, refusals
 from zksim_host.determinism import Serials
 from zksim_host.failures import Refused
 from zksim_host.globals import is_special, teach_deepcopy
-from zksim_host.program import Program, find_user_modules
+from zksim_host.program import Program, find_user_modules, method_of
 from zksim_host.simulator import Printed, Process, Simulator
 from zksim_host.values import attributes, dumps, quote, shown
 
@@ -93,37 +93,38 @@ class Conversation:
         self.simulator.outputs += node.program.printed
         node.files = files
         node.instance = node.role.kind()
-        node.role.kind.start(node.instance)
+        method_of(node.instance, "start")()
         node.files = None
 
     def request(self, node: Process, number: int, operation: str, words: list[Any]) -> None:
         self.simulator.step = operation
-        method: Any = node.role.operations.get(operation)
+        method = node.role.handler(node.instance, "operations", operation)
         if method is None:
-            node.role.kind.any_request(node.instance, number, operation, *words)
+            method_of(node.instance, "any_request")(number, operation, *words)
             return
         code = getattr(method, "__code__", None)
         if code is not None:
-            for index, parameter in enumerate(code.co_varnames[2:code.co_argcount][:len(words)]):
+            first = 2 if hasattr(method, "__self__") else 1
+            for index, parameter in enumerate(code.co_varnames[first:code.co_argcount][:len(words)]):
                 convert = NUMBERS.get(method.__annotations__.get(parameter))
                 try:
                     words[index] = convert(words[index]) if convert else words[index]
                 except ValueError:
                     raise Refused("%s() takes a number as %s, but the request has '%s'" % (method.__name__, parameter, words[index])) from None
-        method(node.instance, number, *words)
+        method(number, *words)
 
     def step(self, node: Process, line: dict[str, Any]) -> None:
         """Takes the steps other than messages."""
-        role = node.role
         if "timer" in line:
             name = self.simulator.step = line["timer"]
             node.armed.discard(name)
-            if name in role.timers:
-                role.timers[name](node.instance)
+            method = node.role.handler(node.instance, "timers", name)
+            if method is not None:
+                method()
             else:
-                role.kind.any_timer(node.instance, name)
+                method_of(node.instance, "any_timer")(name)
         elif "stored" in line:
-            role.kind.stored(node.instance, node.program.files[line["stored"]], line["ok"])
+            method_of(node.instance, "stored")(node.program.files[line["stored"]], line["ok"])
         elif "request" in line:
             self.request(node, line["request"], line["operation"], line.get("arguments", []))
         else:
@@ -216,8 +217,8 @@ class Conversation:
                     if node is not simulator.node:
                         simulator.enter(node)
                     name = simulator.step = line["body"]["type"]
-                    method = node.role.messages.get(name) or node.role.kind.any_message
-                    method(node.instance, line["src"], simulator.message_of(line["body"]))
+                    method = node.role.handler(node.instance, "messages", name) or method_of(node.instance, "any_message")
+                    method(line["src"], simulator.message_of(line["body"]))
                 elif "timer" in line or "stored" in line or "request" in line or "zk" in line:
                     node = simulator.acting = nodes[line["dest"]]
                     if node is not simulator.node:
@@ -228,8 +229,9 @@ class Conversation:
                 else:
                     last = self.inspect(line)
                 acting = simulator.acting
-                if acting is not None and acting.role.after_step is not None:
-                    acting.role.after_step(acting.instance)
+                after_step = None if acting is None else method_of(acting.instance, "after_step")
+                if after_step is not None:
+                    after_step()
             except BaseException as error:
                 last = self.failure(error, line)
             simulator.acting = None

@@ -99,10 +99,20 @@ def check_returns(name: str, function: Any) -> None:
         unreached.refuse(function, "%s() has to return; it cannot yield, and %s" % (name, refusals.ASYNCIO))
 
 
+def method_of(instance: Any, attribute: str) -> Any:
+    """Each step looks its method up again, because a node may replace it.  A variable of the same name hides no method."""
+    method = getattr(instance, attribute, None)
+    if not callable(method):
+        method = getattr(type(instance), attribute, None)
+        return types.MethodType(method, instance) if callable(method) else None
+    check_returns(attribute, method)
+    return method
+
+
 class Role:
     def __init__(self, kind: type[zksim.Node]) -> None:
         self.kind = kind
-        self.methods: dict[str, dict[str, Callable[..., Any]]] = {listed: {} for listed in PREFIXES}
+        self.methods: dict[str, dict[str, str]] = {listed: {} for listed in PREFIXES}  # the attribute for each name
         for attribute in dict.fromkeys(attribute for base in reversed(kind.__mro__) for attribute in vars(base)):
             method = getattr(kind, attribute, None)
             listed = next((listed for listed, prefix in PREFIXES.items() if attribute.startswith(prefix)), None)
@@ -110,9 +120,12 @@ class Role:
                 continue
             check_returns(attribute, method)
             if listed is not None:
-                self.methods[listed][name_of(attribute[len(PREFIXES[listed]):])] = method
+                self.methods[listed][name_of(attribute[len(PREFIXES[listed]):])] = attribute
         self.messages, self.timers, self.operations = self.methods.values()
-        self.after_step = None if kind.after_step is zksim.Node.after_step else kind.after_step
+
+    def handler(self, instance: Any, listed: str, name: str) -> Any:
+        """Returns the bound method for a message, a timer or an operation, or None."""
+        return method_of(instance, self.methods[listed].get(name) or PREFIXES[listed] + name.replace("-", "_"))
 
 
 class Program:

@@ -2,7 +2,7 @@
 
 pickle does not serve: its bytes depend on which equal strings are one object, and on the history of each set.  Here equal states give equal text.
 
-    left out   the order of a set and of an object's attributes; the identity of numbers, strings and tuples
+    left out   the order of a set that _insertions() cannot rebuild, and of an object's attributes; the identity of numbers, strings and tuples
     kept       the order of a dict, because loops follow it; which references lead to the same object, also in cycles
 
 The text is JSON.  None, booleans, numbers and strings stand for themselves, and any other value is an array that begins with a tag.  Objects with an
@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import copyreg
 import enum
+import itertools
 import json
 import marshal
 import random
@@ -24,6 +25,7 @@ from typing import Any, Callable, Dict, Iterable, List, Optional, Tuple
 _ATOMS = frozenset((type(None), bool, int, float, str))
 _HOOKS = ("__reduce_ex__", "__reduce__", "__getstate__", "__setstate__", "__getnewargs__", "__getnewargs_ex__", "__new__", "__slots__")
 _MARSHAL_VERSION = 2  # later ones tell which strings are shared
+_ORDERS_TRIED = 24  # all orders of four elements
 _to_json = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
 
 Form = Any  # a value as JSON has it
@@ -61,6 +63,12 @@ def _name_of(value: Any) -> Optional[str]:
 def _is_plain(kind: type) -> bool:
     """Tells whether an instance is no more than its __dict__."""
     return kind is not object and not any(vars(base).get(hook) for base in kind.__mro__[:-1] for hook in _HOOKS) and kind.__dictoffset__ != 0
+
+
+def _is_hashed_by_value(value: Any) -> bool:
+    if isinstance(value, (tuple, frozenset)):
+        return all(map(_is_hashed_by_value, value))
+    return type(value) in _ATOMS or isinstance(value, (bytes, enum.Enum))
 
 
 def _reduce_random(generator: random.Random) -> Any:
@@ -169,12 +177,20 @@ class Codec:
             self._seen.popitem()
         return text
 
+    def _insertions(self, value: Iterable[Any]) -> Iterable[Any]:
+        """Returns the elements so that a new set of them has the order of this one, or else sorted."""
+        order, ascending = list(value), sorted(value, key=self._sort_key)
+        if not all(map(_is_hashed_by_value, order)):
+            return ascending
+        trials: Iterable[Iterable[Any]] = itertools.chain((ascending,), itertools.islice(itertools.permutations(order), _ORDERS_TRIED))
+        return next((trial for trial in trials if list(set(trial)) == order), ascending)
+
     def _write_set(self, value: Iterable[Any]) -> Form:
         self._number(value)
-        return [SET, self._write_all(sorted(value, key=self._sort_key))]
+        return [SET, self._write_all(self._insertions(value))]
 
     def _write_frozenset(self, value: Iterable[Any]) -> Form:
-        return [FROZENSET, self._write_all(sorted(value, key=self._sort_key))]
+        return [FROZENSET, self._write_all(self._insertions(value))]
 
     def _write_bytes(self, value: bytes) -> Form:
         return [BYTES, value.hex()]
