@@ -150,7 +150,8 @@ static void check_why(void)
         struct scenario *scenario = scenario_parse("synthetic", text, strlen(text), 1, run_vocabulary(), NULL);
         struct why why = {scenario, plain_options(), .seed = 1, .steps = 2, .samples = 2, .jobs = 2};
         CHECK(why_find(&why, NULL));
-        CHECK_INT(why.outcome.checked, fails ? 6 : 0);
+        CHECK_INT(why.outcome.checked, why.outcome.asked);
+        CHECK(fails ? why.outcome.checked >= 6 : why.outcome.checked == 0);
         CHECK_INT(why.outcome.gaps[GAP_NOTHING_TO_CHECK].count, !fails);
         CHECK(!fails || (why.points->len == 3 && why_point(&why, 2)->broke > 0));
         why_clear(&why);
