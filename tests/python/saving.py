@@ -62,7 +62,7 @@ def test_values_come_back():
 
 def test_equal_states_give_equal_text():
     for one, other in (({0, 1, 2}, {2, 1, 0}), (Box(a=1, b=2), Box(b=2, a=1)), (["ab"] * 2, ["ab", "".join("ab")]), ([(1, 2)] * 2, [(1, 2), tuple([1, 2])]),
-                       ({Entry(n) for n in range(50)}, {Entry(n) for n in range(49, -1, -1)})):
+                       ({Box(n=n) for n in range(50)}, {Box(n=n) for n in range(49, -1, -1)})):
         check(CODEC.freeze(one) == CODEC.freeze(other), f"{one} and {other} differ")
 
 
@@ -76,7 +76,7 @@ def test_states_that_can_behave_differently_differ():
 def test_small_sets_keep_their_order():
     draws = random.Random(1)
     for _ in range(200):
-        value = draws.choice((set, frozenset))(draws.sample(range(64), 4))
+        value = draws.choice((set, frozenset))(map(draws.choice((int, Entry)), draws.sample(range(64), 4)))
         check(list(again(value)) == list(value), f"{value} has another order")
 
 

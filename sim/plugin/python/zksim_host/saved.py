@@ -68,6 +68,9 @@ def _is_plain(kind: type) -> bool:
 def _is_hashed_by_value(value: Any) -> bool:
     if isinstance(value, (tuple, frozenset)):
         return all(map(_is_hashed_by_value, value))
+    options = getattr(type(value), "__dataclass_params__", None)
+    if options is not None and options.frozen and options.eq:
+        return all(_is_hashed_by_value(getattr(value, name, None)) for name in value.__dataclass_fields__)
     return type(value) in _ATOMS or isinstance(value, (bytes, enum.Enum))
 
 
