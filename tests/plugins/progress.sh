@@ -53,6 +53,8 @@ done
 expect 1 'up and connected from 4.000000 s to 12.000000 s: node-1 node-2' run --flaw needs-all
 expect 1 "'always some requests succeed' allows that" run --flaw one-serves
 succeeds 'some requests succeed within 3s'
+expect 0 'within 3s not checked' run --flaw one-serves
+scenario 'ask nodes every 100ms..200ms: add 1, read' 'always some requests succeed within 3s' 'run for 12s'
 holds --flaw one-serves
 breaks never-served --flaw read-only
 succeeds 'requests succeed within 2s ignoring add'

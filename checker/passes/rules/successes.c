@@ -115,8 +115,8 @@ static bool is_left_to_other(const struct judging *judging, const struct operati
 }
 
 /* For `some requests`: since when the request has waited for a success at any node.  A late one is not passed. */
-static int64_t unserved_from(struct judging *judging, const struct stretch *stretch, const struct operation_row *row,
-                             int64_t from_ns, int64_t until_ns)
+static int64_t unserved_from(struct judging *judging, const struct operation_row *row, int64_t from_ns,
+                             int64_t until_ns)
 {
     const GArray *times = judging->successes[number_of(row)];
     for (guint i = first_after(times, from_ns);; i++) {
@@ -125,8 +125,7 @@ static int64_t unserved_from(struct judging *judging, const struct stretch *stre
         if (is_late ? !is_left_to_other(judging, row, from_ns, i) : time_ns >= until_ns) {
             return from_ns;
         }
-        /* Requests at random nodes often miss the one that serves for one deadline, so a warning takes two. */
-        judging->has_excused |= is_late && (MIN(time_ns, stretch->until_ns) - from_ns) / 2 > judging->rule->within_ns;
+        judging->has_excused |= is_late;
         if (time_ns >= until_ns) {
             return until_ns;
         }
@@ -182,7 +181,7 @@ static void judge_in_stretch(struct judging *judging, guint index, const struct 
     int64_t from_ns = failed_again ? wish->since_ns : MAX(row->invoked_ns, stretch->from_ns);
     int64_t until_ns = MIN(end_ns, stretch->until_ns);
     if (judging->rule->is_some) {
-        from_ns = unserved_from(judging, stretch, row, from_ns, until_ns);
+        from_ns = unserved_from(judging, row, from_ns, until_ns);
         first = from_ns > operation_at(judging->history, first)->returned_ns ? index : first;
     }
     bool is_late = until_ns - from_ns > judging->rule->within_ns;
@@ -273,7 +272,7 @@ void rules_judge_successes(struct history *history, const struct bound_rule *rul
                                           "that serves was asked too seldom",
                                           rule->text);
     }
-    if (report->checked == 0) {
+    if (report->checked == 0 || report->warning != NULL) { /* a rule that was judged in part does not hold */
         rules_idle(report, has_long_stretch(&judging) ? "no request succeeded or reached its deadline"
                                                       : "no quorum stayed connected for longer than its deadline");
     }
