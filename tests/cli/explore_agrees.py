@@ -7,11 +7,28 @@ import json
 import os
 import subprocess
 import sys
+from pathlib import Path
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
 from harness import SCRATCH, TOP, ZKSIM, check, run_tests
 
 SCHEDULE = os.path.join(SCRATCH.name, "found.schedule")
+TWO_STEPS = """import helper, zksim
+zksim.declare(timers="later", messages="news")
+def function(): pass
+class Box:
+    count = 0
+    def __init__(self): pass
+class Server(zksim.Node):
+    def start(self):
+        zksim.arm("next", 100)
+        %s
+    def timer_next(self):
+        %s
+class _Later(Server):
+    def timer_later(self): zksim.send_all(Server, {"type": "news"})
+    def on_news(self, sender, message): assert False, "the news came"
+"""
 
 
 def command(*arguments):
@@ -81,6 +98,49 @@ def test_protocols_in_python():
     holds("replaced")
     for name in ("class-switch", "closure", "replaced"):
         check(not violated(result("run", path_of(name))), name)
+
+
+def test_protocols_in_c():
+    holds("choice")
+    check(not violated(result("run", path_of("choice"))), "the correct protocol")
+    breaks("choice", "rules", "--flaw", "takes-last")
+    check("rules" in violated(result("run", path_of("choice"), "--flaw", "takes-last")), "the wrong protocol")
+
+
+def two_steps(first, second):
+    folder = Path(SCRATCH.name)
+    (folder / "helper.py").write_text("count, items = 0, []\n")
+    (folder / "steps.py").write_text(TWO_STEPS % (first, second))
+    (folder / "steps.scn").write_text("protocol steps.py\nnodes 2 server\nexplore defaults off\nexplore timeouts any\nrun for 1s\n")
+    return str(folder / "steps.scn")
+
+
+def test_what_saving_loses_is_named():
+    for first, second, remedy in [("self.s = {0, 8}; self.s.remove(0)", "self.s.add(16); print(list(self.s))", "sorted()"),
+                                  ("self.s = {1: set(range(800, 0, -32))}", "print(*self.s[1])", "sorted()"),
+                                  ("self.s = {Box(), Box()}", "print(len(list(self.s)))", "sorted()"),
+                                  ("self.a = self.b = (1, 2)", "print(self.a is self.b)", "==")]:
+        path = two_steps(first, second)
+        done = command("explore", path)
+        check(done.returncode == 0 and all(word in done.stdout.splitlines()[0] for word in ("NOT CHECKED", "assumed", remedy)), done)
+    one, two = (result("explore", path, "--strict", "-j", jobs) for jobs in "12")
+    check(one["outcome"] == two["outcome"] and "assumed" in str(one["outcome"]) and not one["as_expected"], (one, two))
+
+
+def test_what_saving_keeps_needs_no_assumption():
+    for first, second in [("self.s = set(range(800, 0, -32)); self.s.remove(32); self.t = {1, 2}", "assert sorted(self.s)[0] is not None and list(self.t)"),
+                          ("self.b = 1; self.a = 2", "assert list(vars(self)) == ['b', 'a']"),
+                          ("function.count = getattr(function, 'count', 0) + 1; Box.count += 1; helper.count += 1; helper.items.append(0)",
+                           "assert function.count == Box.count == helper.count == helper.items.pop() + 1 == 1; function.count = Box.count = helper.count = 5")]:
+        for verb in ("run", "explore"):
+            found = result(verb, two_steps(first, second))
+            check(not violated(found) and "assumed" not in str(found["outcome"]), found)
+
+
+def test_handlers_of_a_later_class():
+    for verb in ("run", "explore"):
+        done = command(verb, two_steps("self.__class__ = _Later", "zksim.arm('later', 10)"))
+        check(done.returncode == 1 and "the news came" in done.stdout, done)
 
 
 def test_an_outage_does_not_pass():

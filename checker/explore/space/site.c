@@ -216,6 +216,8 @@ struct sites_facts sites_facts(const struct sites *sites)
         .reads_clock = atomic_load(&tally->reads_clock),
         .has_request = atomic_load(&tally->has_request),
         .has_answer = atomic_load(&tally->has_answer),
+        .loses_order = atomic_load(&tally->loses_order),
+        .loses_identity = atomic_load(&tally->loses_identity),
         .unsaved = atomic_load(&tally->has_unsaved) ? tally->unsaved : NULL,
     };
 }

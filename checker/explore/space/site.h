@@ -142,7 +142,8 @@ struct sites_facts {
     uint64_t largest_draw;   /* the number of values of the largest draw that was left to the seed; 0: none */
     bool has_too_many_draws; /* some step had more combinations of draws than were tried */
     bool reads_clock, has_request, has_answer;
-    const char *unsaved; /* why an external program could not save or load a node; NULL: it always could */
+    bool loses_order, loses_identity; /* some saved state did (exec/state.h) */
+    const char *unsaved;              /* why an external program could not save or load a node; NULL: it always could */
 };
 struct sites_facts sites_facts(const struct sites *sites);
 

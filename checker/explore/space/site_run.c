@@ -312,6 +312,9 @@ uint8_t sites_perform(struct sites *sites, uint32_t node, const struct site_inpu
     draws_end();
     note_fact(&sites->tally->reads_clock, draws_made()->reads_clock);
     note_unsaved(sites->tally, exec_take_unsaved());
+    unsigned losses = exec_take_losses();
+    note_fact(&sites->tally->loses_order, (losses & STATE_LOSES_ORDER) != 0);
+    note_fact(&sites->tally->loses_identity, (losses & STATE_LOSES_IDENTITY) != 0);
     note_fact(&sites->tally->has_request, input->kind == SITE_REQUEST);
     const struct outputs *outputs = sites->world->outputs;
     for (size_t i = 0; i < outputs->count; i++) {

@@ -40,6 +40,21 @@ static void warn_of_steps(const struct explorer *explorer, struct record *record
     }
 }
 
+static void warn_of_saving(const struct explorer *explorer, struct record *record)
+{
+    struct sites_facts facts = sites_facts(space_sites(explorer->space));
+    if (facts.loses_order) {
+        warn(record,
+             "a node's saved state may lose the order of a set, and the search assumed that it does not matter; "
+             "keep the set in an attribute and read it through sorted(), or use a dict");
+    }
+    if (facts.loses_identity) {
+        warn(record,
+             "a node's saved state loses which equal numbers, strings or tuples are one object, and the search assumed "
+             "that it does not matter; compare them with ==, not with 'is' or id()");
+    }
+}
+
 static void warn_of_scenario(const struct explorer *explorer, struct record *record)
 {
     const struct scenario *scenario = explorer->scenario;
@@ -151,6 +166,7 @@ void omissions_warn(const struct explorer *explorer, const struct rounds *rounds
     if (has_datagrams) {
         warn_of_datagrams(explorer, record);
     }
+    warn_of_saving(explorer, record);
     warn_of_steps(explorer, record);
     warn_of_scenario(explorer, record);
     if (rounds != NULL) {

@@ -35,6 +35,8 @@ const char *const exec_key_names[KEY_COUNT] = {
     [KEY_VERSION] = "version",
     [KEY_EPHEMERAL] = "ephemeral",
     [KEY_SEQUENTIAL] = "sequential",
+    [KEY_LOSES_ORDER] = "loses_order",
+    [KEY_LOSES_IDENTITY] = "loses_identity",
 };
 
 bool exec_line_read(struct bytes json, struct exec_line *line)

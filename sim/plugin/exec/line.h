@@ -55,6 +55,8 @@ enum line_key {
     KEY_VERSION,
     KEY_EPHEMERAL,
     KEY_SEQUENTIAL,
+    KEY_LOSES_ORDER,
+    KEY_LOSES_IDENTITY,
     KEY_COUNT,
 };
 

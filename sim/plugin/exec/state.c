@@ -5,6 +5,7 @@
 
 static char unsaved[512];
 static bool has_unsaved;
+static unsigned losses;
 static GSList *savers; /* struct exec_child */
 
 bool exec_can_save(const struct plugin_program *program)
@@ -17,6 +18,13 @@ const char *exec_take_unsaved(void)
     bool has_one = has_unsaved;
     has_unsaved = false;
     return has_one ? unsaved : NULL;
+}
+
+unsigned exec_take_losses(void)
+{
+    unsigned taken = losses;
+    losses = 0;
+    return taken;
 }
 
 double exec_saving_seconds(void)
@@ -54,6 +62,11 @@ static const char *refuse(const struct plugin *self, const char *verb, const str
     return unsaved;
 }
 
+static bool is_true(struct bytes value)
+{
+    return value.length > 0 && value.data[0] == 't';
+}
+
 const char *state_save(struct journal *journal, const struct plugin *self)
 {
     static GString *line;
@@ -67,6 +80,8 @@ const char *state_save(struct journal *journal, const struct plugin *self)
     if (answer->problem != NULL || state.data == NULL) {
         return refuse(self, "saved", answer);
     }
+    losses |= is_true(answer->last.values[KEY_LOSES_ORDER]) ? STATE_LOSES_ORDER : 0U;
+    losses |= is_true(answer->last.values[KEY_LOSES_IDENTITY]) ? STATE_LOSES_IDENTITY : 0U;
     g_string_printf(line, "{\"dest\":\"%s\",\"load\":{", name);
     exec_add_setup(line, self);
     g_string_append_len(g_string_append(line, ",\"state\":"), (const char *)state.data, state.length);

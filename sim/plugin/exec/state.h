@@ -17,6 +17,12 @@ bool exec_can_save(const struct plugin_program *program);
 /* Returns why a state could not be saved or loaded since the last call, or NULL.  That step has ended its node. */
 const char *exec_take_unsaved(void);
 
+/* What a program says that a saved state has lost, although its later steps might depend on it. */
+enum { STATE_LOSES_ORDER = 1, STATE_LOSES_IDENTITY = 2 };
+
+/* Returns those bits for the states that were saved since the last call. */
+unsigned exec_take_losses(void);
+
 /* Returns the CPU time of the processes that save states for this one.  getrusage() counts them only after their end. */
 double exec_saving_seconds(void);
 

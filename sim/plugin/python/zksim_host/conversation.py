@@ -17,6 +17,7 @@ from zksim_host.failures import Refused
 from zksim_host.globals import is_special, teach_deepcopy
 from zksim_host.program import Program, find_user_modules, method_of
 from zksim_host.simulator import Printed, Process, Simulator
+from zksim_host.uses import is_value
 from zksim_host.values import attributes, dumps, quote, shown
 
 DONE = '{"done":true}\n'
@@ -179,7 +180,9 @@ class Conversation:
             state = node.program.saver.freeze((node.instance, node.program.globals.changed(), sorted(node.armed), numbered))
         except TypeError as error:
             raise Refused(str(error)) from None
-        return '{"state":%s}\n' % quote(state)
+        loses_identity = node.program.uses.compares_identity or any(map(is_value, numbered))
+        losses = ',"loses_order":true' * node.program.saver.loses_order + ',"loses_identity":true' * loses_identity
+        return '{"state":%s%s}\n' % (quote(state), losses)
 
     def restore(self, name: str, load: dict[str, Any]) -> None:
         node, state = self.nodes.get(name), load.pop("state")

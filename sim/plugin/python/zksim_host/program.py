@@ -19,6 +19,7 @@ import zksim
 from zksim_host import determinism, failures, refusals, saved, unreached
 from zksim_host.failures import Refused
 from zksim_host.globals import Globals, codes_in, names_after
+from zksim_host.uses import Uses
 from zksim_host.values import Codec
 
 MAIN = "__protocol__"
@@ -232,8 +233,12 @@ class Program:
         return {"zksim": 1, **lists, "files": list(self.files), "settings": self.settings, "can": can, **({"log": self.log} if self.log else {})}
 
     @functools.cached_property
+    def uses(self) -> Uses:
+        return Uses(self.modules)
+
+    @functools.cached_property
     def saver(self) -> saved.Codec:
-        return saved.Codec([*self.files.values(), *self.globals.shared.values()])
+        return saved.Codec([*self.files.values(), *self.globals.shared.values()], self.uses)
 
 
 def is_hashed_by_address(kind: Any) -> bool:

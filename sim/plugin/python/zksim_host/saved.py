@@ -2,7 +2,7 @@
 
 pickle does not serve: its bytes depend on which equal strings are one object, and on the history of each set.  Here equal states give equal text.
 
-    left out   the order of a set that _insertions() cannot rebuild, and of an object's attributes; the identity of numbers, strings and tuples
+    left out   the order of a set that _insertions() cannot rebuild; that of attributes, unless the program lists them; the identity of values
     kept       the order of a dict, because loops follow it; which references lead to the same object, also in cycles
 
 The text is JSON.  None, booleans, numbers and strings stand for themselves, and any other value is an array that begins with a tag.  Objects with an
@@ -18,7 +18,10 @@ import marshal
 import random
 import sys
 import types
-from typing import Any, Callable, Dict, Iterable, List, Optional, Tuple
+from typing import TYPE_CHECKING, Any, Callable, Dict, Iterable, List, Optional, Tuple
+
+if TYPE_CHECKING:
+    from zksim_host.uses import Uses
 
 (AGAIN, CONSTANT, NAMED, LIST, TUPLE, DICT, SET, FROZENSET, BYTES, MEMBER, INSTANCE, REDUCED, METHOD, FUNCTION) = range(14)
 
@@ -74,6 +77,20 @@ def _is_hashed_by_value(value: Any) -> bool:
     return type(value) in _ATOMS or isinstance(value, (bytes, enum.Enum))
 
 
+def _is_rebuilt(value: Any, insertions: Iterable[Any]) -> bool:
+    """Tells whether a copy has the order of this set, also after further insertions.  It cannot see the traces of removals."""
+    order = list(value)
+    if not all(map(_is_hashed_by_value, order)):
+        return len(order) < 2
+    copy = set(insertions)
+    if list(copy) != order or copy.__sizeof__() != value.__sizeof__():
+        return False
+    if len(order) > 4:  # the table has at least 16 slots; without a collision, each element has only one place
+        return len({hash(element) % 16 for element in order}) == len(order)
+    histories = [trial for trial in itertools.permutations(order) if list(set(trial)) == order]
+    return all(len({tuple({*trial, probe}) for trial in histories}) == 1 for probe in range(8))
+
+
 def _reduce_random(generator: random.Random) -> Any:
     """A generator that is made without a seed would ask zksim for one.  One that draws from zksim has no state."""
     return type(generator), (0,), generator.getstate() if type(generator).random is random.Random.random else None
@@ -82,7 +99,10 @@ def _reduce_random(generator: random.Random) -> Any:
 class Codec:
     """`constants` are objects that all nodes share and nobody changes, such as files.  They keep their identity.  Each process lists them in one order."""
 
-    def __init__(self, constants: Iterable[object] = ()) -> None:
+    def __init__(self, constants: Iterable[object] = (), uses: Optional[Uses] = None) -> None:
+        self.loses_order = False  # the last freeze() lost the order of a set, and the program might notice
+        self._uses = uses
+        self._holder: Optional[str] = None  # the attribute that is being written
         self._constants = [value for value in constants if type(value) not in _ATOMS and not isinstance(value, (tuple, frozenset, bytes))]
         self._constant_forms = {id(value): [CONSTANT, index] for index, value in enumerate(self._constants)}
         self._seen: Dict[int, Tuple[int, object]] = {}  # by id(); it holds each object, so that no other one gets its id
@@ -112,6 +132,7 @@ class Codec:
 
     def freeze(self, value: object) -> str:
         """Raises Unsavable."""
+        self.loses_order, self._holder = False, None
         try:
             return _to_json(self._write(value))
         except RecursionError:
@@ -135,6 +156,8 @@ class Codec:
             return value
         key = id(value)
         if key in self._seen:
+            if kind is set and self._shows_order():  # it may shrink under its other name
+                self._note_order(value, self._insertions(value), None)
             return [AGAIN, self._seen[key][0]]
         if key in self._constant_forms:
             return self._constant_forms[key]
@@ -188,12 +211,28 @@ class Codec:
         trials: Iterable[Iterable[Any]] = itertools.chain((ascending,), itertools.islice(itertools.permutations(order), _ORDERS_TRIED))
         return next((trial for trial in trials if list(set(trial)) == order), ascending)
 
+    def _shows_order(self) -> bool:
+        return self._uses is not None and not self.loses_order and self._uses.sees_order(self._holder)
+
+    def _note_order(self, value: Any, insertions: Iterable[Any], holder: Optional[str]) -> None:
+        may_have_shrunk = isinstance(value, set) and self._uses is not None and self._uses.removes_from(holder)
+        self.loses_order |= may_have_shrunk or not _is_rebuilt(value, insertions)
+
+    def _write_elements(self, value: Iterable[Any]) -> List[Form]:
+        insertions = self._insertions(value)
+        if self._shows_order():
+            self._note_order(value, insertions, self._holder)
+        holder, self._holder = self._holder, None  # sorted() hands out the sets within a set
+        forms = self._write_all(insertions)
+        self._holder = holder
+        return forms
+
     def _write_set(self, value: Iterable[Any]) -> Form:
         self._number(value)
-        return [SET, self._write_all(self._insertions(value))]
+        return [SET, self._write_elements(value)]
 
     def _write_frozenset(self, value: Iterable[Any]) -> Form:
-        return [FROZENSET, self._write_all(self._insertions(value))]
+        return [FROZENSET, self._write_elements(value)]
 
     def _write_bytes(self, value: bytes) -> Form:
         return [BYTES, value.hex()]
@@ -208,21 +247,25 @@ class Codec:
         key = (type(value), *attributes)
         if key not in self._layouts:
             fields = [name for name in getattr(type(value), "__dataclass_fields__", ()) if name in attributes]
-            self._layouts[key] = self._write(type(value)), fields + sorted(set(attributes).difference(fields))
+            is_listed = self._uses is not None and self._uses.lists_attributes
+            self._layouts[key] = self._write(type(value)), list(attributes) if is_listed else fields + sorted(set(attributes).difference(fields))
         kind, names = self._layouts[key]
         self._number(value)
-        forms = {}
+        forms, holder = {}, self._holder
         for name in names:
-            attribute = attributes[name]
+            attribute, self._holder = attributes[name], name
             try:
                 forms[name] = attribute if type(attribute) in _ATOMS else self._write(attribute)
             except Unsavable as error:
                 error.place = error.place or "%s.%s" % (type(value).__name__, name)
                 raise
+        self._holder = holder
         return [INSTANCE, kind, forms]
 
     def _write_reduced(self, value: Any) -> Form:
         """Takes the value apart as the module copy does."""
+        if isinstance(value, (set, frozenset)) and self._shows_order():
+            self._note_order(value, list(value), self._holder)
         reduce = _reduce_random if type(value).__init__ is random.Random.__init__ else copyreg.dispatch_table.get(type(value))
         try:
             parts = reduce(value) if reduce is not None else value.__reduce_ex__(4)
