@@ -6,6 +6,7 @@
 #include <math.h>
 #include <netinet/ether.h>
 #include <stdlib.h>
+#include <uchar.h>
 
 #include "sim/plugin/imports.h"
 #include "sim/plugin/libc_internal.h"
@@ -119,6 +120,38 @@ void libc_leave(const struct plugin_program *program)
     fesetenv(FE_DFL_ENV);
 }
 
+/* ---- characters that arrive in parts; each function has a state of its own ---- */
+
+static size_t node_mbrtowc(wchar_t *to, const char *from, size_t size, mbstate_t *state)
+{
+    return mbrtowc(to, from, size, state != NULL ? state : &libc_state.partial.wide);
+}
+
+static size_t node_mbrlen(const char *from, size_t size, mbstate_t *state)
+{
+    return mbrtowc(NULL, from, size, state != NULL ? state : &libc_state.partial.length);
+}
+
+static size_t node_mbrtoc16(char16_t *to, const char *from, size_t size, mbstate_t *state)
+{
+    return mbrtoc16(to, from, size, state != NULL ? state : &libc_state.partial.to_utf16);
+}
+
+static size_t node_mbrtoc32(char32_t *to, const char *from, size_t size, mbstate_t *state)
+{
+    return mbrtoc32(to, from, size, state != NULL ? state : &libc_state.partial.to_utf32);
+}
+
+static size_t node_c16rtomb(char *to, char16_t from, mbstate_t *state)
+{
+    return c16rtomb(to, from, state != NULL ? state : &libc_state.partial.from_utf16);
+}
+
+static size_t node_mbsnrtowcs(wchar_t *to, const char **from, size_t size, size_t room, mbstate_t *state)
+{
+    return mbsnrtowcs(to, from, size, room, state != NULL ? state : &libc_state.partial.string);
+}
+
 /* ---- a generator that the program seeds ---- */
 
 static unsigned short *node_seed48(const unsigned short *seed)
@@ -180,6 +213,12 @@ static struct ether_addr *node_ether_aton(const char *text)
 
 static const struct libc_import static_imports[] = {
     {"setlocale", (uintptr_t)node_setlocale, true},
+    {"mbrtowc", (uintptr_t)node_mbrtowc, true},
+    {"mbrlen", (uintptr_t)node_mbrlen, true},
+    {"mbrtoc16", (uintptr_t)node_mbrtoc16, true},
+    {"mbrtoc32", (uintptr_t)node_mbrtoc32, true},
+    {"c16rtomb", (uintptr_t)node_c16rtomb, true},
+    {"mbsnrtowcs", (uintptr_t)node_mbsnrtowcs, true},
     {"seed48", (uintptr_t)node_seed48, true},
     {"srand48", (uintptr_t)node_srand48, true},
     {"mrand48", (uintptr_t)node_mrand48, true},

@@ -2,6 +2,8 @@
 #ifndef SIM_PLUGIN_LIBC_INTERNAL_H
 #define SIM_PLUGIN_LIBC_INTERNAL_H
 
+#include <wchar.h>
+
 #include "sim/plugin/contain.h"
 #include "sim/plugin/heap.h"
 #include "sim/plugin/libc.h"
@@ -16,6 +18,9 @@ extern struct libc_state {
     int option_index, option_reports, option_unknown;
     int option_letters; /* how many of a word such as -abc have been returned */
     int rounding, float_flags, float_traps, gamma_sign;
+    struct {
+        mbstate_t wide, length, to_utf16, to_utf32, from_utf16, string;
+    } partial;
     unsigned short seed[3], old_seed[3];
     char *digits; /* of ecvt() and fcvt() */
     char base64[8], ether_text[18];

@@ -168,6 +168,9 @@ static struct stream *node_open_memstream(char **octets, size_t *size)
 
 static int node_fclose(struct stream *self)
 {
+    if (self != NULL && is_standard(self)) {
+        return 0;
+    }
     check_open(self, "fclose");
     int result = self->functions.close == NULL ? 0 : self->functions.close(self->cookie);
     heap_release(self, CALLER);

@@ -5,7 +5,7 @@
 cd "$scratch/samples/libc" || exit 2
 cc=${CC:-cc}
 
-for name in hsearch fmemopen ucontext fenv tsearch kept; do
+for name in hsearch fmemopen ucontext fenv tsearch mbrtowc kept; do
     want 0 'as expected' zksim run $name.scn --strict
 done
 want 0 'complete' zksim explore tsearch.scn
