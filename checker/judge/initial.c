@@ -106,6 +106,35 @@ static value_t seen_unwritten(const struct verdict_on_history *verdict)
     return found;
 }
 
+/* The same for a counter: a read that no addition overlaps, less the additions before it. */
+static value_t start_of_counter(const struct verdict_on_history *verdict)
+{
+    struct values *values = &verdict->history->values;
+    uint32_t key = violated_key(verdict), adding_until = 0;
+    uint64_t added = 0;
+    const struct foreign_operation *read = NULL;
+    for (size_t i = 0; i < verdict->history->count; i++) {
+        const struct foreign_operation *operation = &verdict->history->operations[i];
+        bool is_ok = operation->outcome == FOREIGN_OUTCOME_OK;
+        if (read != NULL && read->returned < operation->invoked) {
+            break;
+        }
+        if ((key != FOREIGN_NO_KEY && operation->key != key) || operation->outcome == FOREIGN_OUTCOME_FAILED) {
+            continue;
+        }
+        if (model_role(&verdict->model, operation) != ROLE_READ) {
+            added += (uint64_t)value_integer(values, operation->input);
+            adding_until = MAX(adding_until, is_ok ? operation->returned : FOREIGN_OPEN);
+            read = NULL;
+        } else if (read == NULL && is_ok && operation->invoked >= adding_until &&
+                   value_kind(values, operation->output) == VALUE_KIND_INTEGER) {
+            read = operation;
+        }
+    }
+    return read == NULL ? VALUE_NONE
+                        : value_of_integer(values, (int64_t)((uint64_t)value_integer(values, read->output) - added));
+}
+
 /* Returns a map of the keys that transactions read before they wrote them, each with the first value that was read. */
 static value_t first_read_of_each_key(struct foreign_history *history)
 {
@@ -233,7 +262,10 @@ static value_t list_values(const struct verdict_on_history *verdict, struct cand
     if (verdict->history->key_count > 1 && is_ever_read(verdict, verdict->initial)) {
         return VALUE_NONE; /* --initial gives all keys one value, and some began as the model says */
     }
-    value_t seen = guesses->count > 0 || model == &model_set ? seen_unwritten(verdict) : VALUE_NONE;
+    bool is_exact_counter = g_str_equal(model->name, "counter") && verdict->promise == PROMISE_LINEARIZABLE;
+    value_t seen = is_exact_counter                            ? start_of_counter(verdict)
+                   : guesses->count > 0 || model == &model_set ? seen_unwritten(verdict)
+                                                               : VALUE_NONE;
     value_t state = seen == VALUE_NONE ? seen : model_state_of(model, &verdict->history->values, seen);
     return state == VALUE_NONE || state == verdict->initial ? VALUE_NONE : seen;
 }

@@ -245,6 +245,9 @@ static void add_finding(const struct verdict_on_history *verdict, const struct j
         value_show(&history->values, history->keys[finding->key], out);
         g_string_append(out, ": ");
     }
+    if (finding->judgement == JUDGEMENT_VIOLATED && !finding->is_allowed && verdict->judgement == JUDGEMENT_UNKNOWN) {
+        g_string_append(out, "perhaps ");
+    }
     g_string_append_printf(out, "%s%s%s\n",
                            finding->is_allowed ? judge_allowance(verdict->promise) : judgement_name(finding->judgement),
                            finding->reason == NULL ? "" : ": ", finding->reason == NULL ? "" : finding->reason);

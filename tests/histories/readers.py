@@ -132,6 +132,7 @@ def test_guesses():
             (edn(("read", "nil", 0)) + STALE, "--promise", "zookeeper"),
             (edn(("read", "nil", 0)) + STALE, "--promise", "sequential"),
             (edn(("read", "nil", 5), ("add", 1, 1), ("add", 1, 1), ("read", "nil", 6)),),
+            (edn(("add", 5, 5), ("read", "nil", 105), ("add", 3, 3), ("read", "nil", 105)),),
             (edn(("read", "nil", "#{5}"), ("add", 1, 1), ("add", 2, 2), ("read", "nil", "#{5 1}")),),
             (edn(*[("txn", part, part) for part in ("[[:r :x 0]]", "[[:w :x 1]]", "[[:w :x 2]]", "[[:r :x 1]]")]),)]:
         expect(1, '"invoked_line": 7', history, "--format", "json", *options, without="holds with")
