@@ -31,8 +31,7 @@ static const char *const allowed[] = {
     "inet_nsap_addr ether_line cmsg_nxthdr cf*speed cfmakeraw gnu_dev_* sched_cpucount alphasort* versionsort* "
     "glob_pattern_p hasmntopt parse_printf_format obstack_*printf strfmon qecvt_r qfcvt_r qgcvt dysize isctype rpmatch "
     "strsep_g "
-    "sigandset sigorset sigisemptyset pthread_attr_init pthread_attr_destroy pthread_attr_*detachstate "
-    "pthread_barrierattr_* pthread_barrier_init pthread_barrier_destroy",
+    "sigandset sigorset sigisemptyset pthread_barrierattr_* pthread_barrier_init pthread_barrier_destroy",
     /* searching and sorting; the last one gets its memory from the plug-in's malloc() */
     "qsort qsort_r bsearch lfind lsearch insque remque _obstack_* obstack_free",
     /* generators whose state the caller keeps */
