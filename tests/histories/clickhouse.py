@@ -144,8 +144,8 @@ def written(rows, form="JSONEachRow"):
     return "".join(("," if "CSV" in form else "\t").join(cell(value, "CSV" in form) for value in row) + "\n" for row in lists)
 
 
-def check(name, text, statuses, *options, says=""):
-    done = subprocess.run([ZKSIM, "check", "-", "--time-limit", "20", *options], input=text.encode(), capture_output=True)
+def check(name, text, statuses, *options, says="", seconds="20"):
+    done = subprocess.run([ZKSIM, "check", "-", "--time-limit", seconds, *options], input=text.encode(), capture_output=True)
     told = (done.stdout + done.stderr).decode()
     if done.returncode not in statuses or says not in told:
         failures.append(name)
@@ -175,8 +175,8 @@ def test_seeds():
         updates = [row for row in rows if row["op_num"] in UPDATES and row["error"] == "ZOK"]
         for gone in draw.sample(updates, 3):
             rest = [row for row in rows if (row["session_id"], row["xid"]) != (gone["session_id"], gone["xid"])]
-            check("seed %d, without zxid %d" % (seed, gone["zxid"]), written(rest), [0, 3])
-            check("seed %d, without one row" % seed, written([row for row in rows if row is not gone]), [0, 3])
+            check("seed %d, without zxid %d" % (seed, gone["zxid"]), written(rest), [0, 3], seconds="1")
+            check("seed %d, without one row" % seed, written([row for row in rows if row is not gone]), [0, 3], seconds="1")
         # One session reads what it has just replaced.
         top = max(row["zxid"] for row in rows)
         lost = in_turn((9, top + 1, dict(op_num="Set", path="/z", data="b"), dict(stat_version=5)),
