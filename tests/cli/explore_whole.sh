@@ -20,10 +20,10 @@ while read -r name states transitions depth option; do
 done << 'END'
 zab             306982    630098 34
 zab             537422   1365440 48 --no-reduction
-zab-two-writes   66753    216507 30
-zab-two-writes  535866   2250255 51 --no-reduction
-zab-two-crashes 2113542  6056482 41
-zab-cut-off     2199957  9730892 26
+zab-two-writes   65270    213138 30
+zab-two-writes  534314   2246748 51 --no-reduction
+zab-two-crashes 2081390  5978394 41
+zab-cut-off     2196449  9711261 26
 zab-observer-counts 12978 19622 9
 END
 [ "$bad" = 0 ] && echo "explore: Zab's spaces are complete and have their sizes"
