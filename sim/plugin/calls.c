@@ -398,6 +398,48 @@ static void call_zk_ask(const struct zksim_zk_request *request)
     zookeeper_ask(step.self, step.outputs, request);
 }
 
+/* ---- streams ---- */
+
+uint32_t streams_server_count(void)
+{
+    return step.self->config.zookeeper == NULL ? 0 : (uint32_t)step.self->config.zookeeper->server_count;
+}
+
+static conn_id conn_of_stream(uint64_t stream, bool is_open)
+{
+    uint32_t number = check((int)MIN(stream, INT32_MAX), STREAMS_MAX, "stream");
+    if ((step.self->streams >> number & 1U) != is_open) {
+        contain_fail(is_open ? "uses a stream that is closed" : "dials a stream that is open", NULL);
+    }
+    return STREAM_FIRST_CONN + number;
+}
+
+void stream_dial(uint64_t stream, uint64_t server)
+{
+    if (server == 0 || server > streams_server_count()) {
+        contain_fail("dials a ZooKeeper server that the scenario does not have", NULL);
+    }
+    outputs_open(step.outputs, conn_of_stream(stream, false), CHANNEL_CLIENT, (server_id_t)server);
+    step.self->streams |= UINT64_C(1) << stream;
+}
+
+void stream_write(uint64_t stream, const void *data, size_t size)
+{
+    conn_id conn = conn_of_stream(stream, true);
+    if (size > 0) {
+        struct bytes octets = keep(NULL, data, size);
+        struct output *output = outputs_add(step.outputs, OUTPUT_SEND);
+        output->send.conn = conn;
+        output->send.octets = octets;
+    }
+}
+
+void stream_close(uint64_t stream)
+{
+    outputs_close(step.outputs, conn_of_stream(stream, true));
+    step.self->streams &= ~(UINT64_C(1) << stream);
+}
+
 /* ---- memory
  * ------------------------------------------------------------------------------------------------------------ */
 

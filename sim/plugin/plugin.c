@@ -27,6 +27,7 @@ struct call {
     int number; /* of a message, timer, operation or file */
     int from;
     bool ok;
+    bool is_of_stream; /* then `number` is the stream's */
     uint64_t request;
     char *arguments[ARGUMENTS_MAX + 1];
     void *data;
@@ -42,7 +43,12 @@ static void make_call(void *argument)
     if (call->then == NULL && call->type == INPUT_BOOT && call->program->construct != NULL) {
         call->program->construct(call->program->offset);
     }
-    if (call->then != NULL && program_is_external(call->program)) {
+    if (call->is_of_stream) {
+        enum stream_event event = call->type == INPUT_CONNECTED  ? STREAM_CONNECTED
+                                  : call->type == INPUT_RECEIVED ? STREAM_DATA
+                                                                 : STREAM_CLOSED;
+        call->program->stream((uint32_t)call->number, event, call->data, call->size);
+    } else if (call->then != NULL && program_is_external(call->program)) {
         call->program->external->tell((uintptr_t)call->then, call->news);
     } else if (call->then != NULL) {
         call->then(call->news);
@@ -228,6 +234,18 @@ static void disk_done(struct plugin *self, const struct input *input, struct out
     enter(self, &call, input, outputs);
 }
 
+static void take_from_stream(struct plugin *self, const struct input *input, struct outputs *outputs)
+{
+    struct call call = {.is_of_stream = true, .number = (int)stream_of_input(input)};
+    if (input->type == INPUT_RECEIVED) {
+        call.size = bytes_size(input->received.octets);
+        call.data = lend(input->received.octets.data, call.size);
+    } else if (input->type == INPUT_DISCONNECTED) {
+        self->streams &= ~(UINT64_C(1) << call.number);
+    }
+    enter(self, &call, input, outputs);
+}
+
 static void take(struct plugin *self, const struct input *input, struct outputs *outputs)
 {
     switch (input->type) {
@@ -264,7 +282,9 @@ static void plugin_step(struct node *node, const struct input *input, struct out
     if (plugin_remote != NULL && plugin_remote->note_input != NULL) {
         plugin_remote->note_input(self, input);
     }
-    if (zookeeper_takes(self, input)) {
+    if (stream_of_input(input) != STREAM_NONE) {
+        take_from_stream(self, input, outputs);
+    } else if (zookeeper_takes(self, input)) {
         zookeeper_step(self, input, outputs);
     } else {
         take(self, input, outputs);
@@ -318,6 +338,7 @@ static uint64_t plugin_digest(const struct node *node)
     uint64_t hash = hash_mix(HASH_START, self->armed);
     hash = hash_mix(hash, self->state);
     hash = hash_mix(hash, self->request);
+    hash = self->streams == 0 ? hash : hash_mix(hash, self->streams);
     hash = loopback_digest(&self->loopback, hash);
     hash = hash_octets(hash, &self->random, sizeof self->random);
     hash = hash_octets(hash, self->connections, self->config.roster.count * sizeof self->connections[0]);

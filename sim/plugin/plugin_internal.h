@@ -18,6 +18,7 @@ struct plugin {
     uint64_t armed;                        /* bit per timer */
     instant_ns due[PROGRAM_NAMES_MAX];     /* of the armed ones */
     conn_id connections[PLUGIN_NODES_MAX]; /* by seat; CONN_NONE */
+    uint64_t streams;                      /* bit per stream that is open (streams.h) */
     uint8_t *data;                         /* its copy of program->data */
     struct heap *heap;
     struct sanitizer_node *sanitizer; /* NULL: the program is not sanitized */

@@ -13,6 +13,7 @@
 
 #include "protocol/observation.h"
 #include "sim/plugin/inside/host.h"
+#include "sim/plugin/streams.h"
 
 #define PROGRAM_NAMES_MAX 64
 #define PROGRAM_SETTINGS_MAX 16
@@ -59,7 +60,15 @@ struct plugin_program {
     struct program_names roles, messages, timers, operations, observations, states, files, mistakes, settings;
     int64_t defaults[PROGRAM_SETTINGS_MAX]; /* of the settings */
     struct program_external *external;      /* NULL: its code is loaded into zksim */
+    /* Gets what happens to its streams; NULL: it has none. */
+    void (*stream)(uint32_t stream, enum stream_event event, const void *data, size_t size);
 };
+
+/* Whether it brings its own ZooKeeper client, such as kazoo or Apache's C client. */
+static inline bool program_has_streams(const struct plugin_program *program)
+{
+    return program != NULL && program->stream != NULL;
+}
 
 static inline bool program_is_external(const struct plugin_program *program)
 {
