@@ -17,7 +17,7 @@ PLOT_PACKAGES := gnuplot-nox,gnuplot,gnuplot,gnuplot,gnuplot sqlite3,sqlite,sqli
 INSTALL_PACKAGES := help2man,help2man,help2man,help2man,help2man
 # `make guard` keeps the objects of both versions there
 GUARD_PACKAGES := ccache,ccache,ccache,ccache,ccache
-TEST_PACKAGES := libcunit1-dev,CUnit-devel,cunit,cunit-devel,CUnit/CUnit.h python3 python3-yaml openssl clang parallel gdb procps patch bubblewrap,bubblewrap,bubblewrap,bubblewrap,bwrap
+TEST_PACKAGES := libcunit1-dev,CUnit-devel,cunit,cunit-devel,CUnit/CUnit.h python3 python3-yaml python3-kazoo python3-greenlet openssl clang parallel gdb procps patch bubblewrap,bubblewrap,bubblewrap,bubblewrap,bwrap
 LINT_PACKAGES := clang-format clang-tidy cppcheck mypy flake8 shellcheck eslint node-typescript
 # libFuzzer and the sanitizers of clang (those of gcc come with gcc); a bare Debian
 SLOW_PACKAGES := libclang-rt-dev debootstrap
@@ -31,10 +31,12 @@ CLUSTER_PACKAGES := openssh-server openssh-client munge slurmctld slurmd slurm-c
 BROWSER_PACKAGES := chromium chromium-driver
 # somebody else's library, which runs inside a node
 LIBRAFT_PACKAGES := libraft-dev
+# Apache's C client does too.  It conflicts with the multi-threaded one below, so it is only unpacked.
+C_CLIENT_PACKAGE := libzookeeper-st-dev
 # what Debian's packages are made with, checked with and tried in
 PACKAGE_PACKAGES := debhelper lintian zsh
 # the real ZooKeeper and a client of it, to compare with
-APACHE_PACKAGES := zookeeper python3-kazoo python3-pytest libzookeeper-mt-dev libcurator-recipes-java $(JAVA_PACKAGES)
+APACHE_PACKAGES := zookeeper python3-pytest libzookeeper-mt-dev libcurator-recipes-java $(JAVA_PACKAGES)
 
 # ---- how to build --------------------------------------------------------------------------------------------
 # MODE: release (default), debug, asan (address and undefined-behaviour sanitizers), coverage (counts lines), fuzz (libFuzzer)
@@ -91,7 +93,8 @@ $(B)/sim/%.o $(B)/checker/%.o $(B)/plots/%.o $(B)/tests/%.o: private CFLAGS += -
 $(B)/sim/host/version.o: private CFLAGS += -DZKSIM_VERSION='"$(VERSION)"'
 $(B)/sim/host/version.o: build/version
 # These hold other files.
-$(B)/sim/plugin/runtime.o: $(B)/sim/plugin/inside/inside.o
+RUNTIMES := $(addprefix $(B)/sim/plugin/inside/,inside.o inside_c_client.o)
+$(B)/sim/plugin/runtime.o: $(RUNTIMES)
 $(B)/sim/plugin/runtime.o: private CFLAGS += -Wa,-I,$(B)/sim/plugin/inside
 $(B)/sim/cmd/new.o: scenarios/protocols/echo.c scenarios/protocols/echo.py scenarios/protocols/echo.scn
 $(B)/plots/page/page_frame.o: $(wildcard plots/page/*.js plots/page/*.css)
@@ -184,10 +187,10 @@ $(B)/zksim: $(call objects,$(COMMANDS) $(PLOTS) $(PROTOCOL) $(SIM) $(CHECKER))
 	$(CC) $(OPTIMISE) $(LINK) $^ -o $@ $(HOST_LDLIBS)
 
 # What is linked into a compiled protocol of one's own (zksim.h): with the options that compile.c uses.
-$(B)/sim/plugin/inside/inside.o: sim/plugin/inside/inside.c $(wildcard sim/plugin/inside/*)
+$(RUNTIMES): sim/plugin/inside/inside.c $(wildcard sim/plugin/inside/*)
 	@mkdir -p $(@D)
 	$(CC) -std=gnu11 -O2 -g -fPIC -fno-builtin -fno-lto -w -U_FORTIFY_SOURCE -ffp-contract=off -fno-strict-aliasing -fsigned-char -fwrapv \
-	    -c $< -o $@
+	    $(if $(filter %_c_client.o,$@),-DINSIDE_C_CLIENT) -c $< -o $@
 $(B)/libzksim.a: $(B)/sim/plugin/inside/inside.o | $(B)/empty/libstdc++.a
 # zksim.pc.in says why.
 $(B)/empty/libstdc++.a:
@@ -264,16 +267,16 @@ SUDO := $(if $(filter 0,$(shell id -u)),,sudo)
 
 SETUP := sim/cmd/package/setup.sh
 
-.PHONY: setup setup-demo setup-guard setup-lint setup-slow setup-browser setup-package setup-apache setup-libraft setup-languages
+.PHONY: setup setup-demo setup-guard setup-lint setup-slow setup-browser setup-package setup-apache setup-libraft setup-c-client setup-languages
 setup-demo:
 	@$(SETUP) $(BUILD_PACKAGES) $(PLOT_PACKAGES)
 setup-guard:
 	@$(SETUP) $(BUILD_PACKAGES) $(GUARD_PACKAGES)
 setup:
 	@$(SETUP) $(BUILD_PACKAGES) $(PLOT_PACKAGES) $(INSTALL_PACKAGES) $(TEST_PACKAGES)
-setup-lint: setup-libraft
+setup-lint: setup-libraft setup-c-client
 	@$(SETUP) $(LINT_PACKAGES)
-setup-slow: setup-libraft
+setup-slow: setup-libraft setup-c-client
 	@$(SETUP) $(SLOW_PACKAGES)
 setup-browser: setup
 	@$(SETUP) $(BROWSER_PACKAGES)
@@ -285,6 +288,8 @@ setup-languages: setup-libraft
 	@$(SETUP) $(LANGUAGE_PACKAGES)
 setup-libraft: setup
 	@$(SETUP) $(LIBRAFT_PACKAGES)
+setup-c-client: setup
+	@sim/cmd/package/unpack.sh $(C_CLIENT_PACKAGE) build/c-client
 
 # ---- to show and to prove ------------------------------------------------------------------------------------------
 JOBS := -j$(shell nproc 2>/dev/null || echo 1)

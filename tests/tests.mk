@@ -37,7 +37,7 @@ check-guard: setup setup-guard
 # TIER=long runs each test once with its long parts, and with the program that users install.
 IS_LONG := $(filter long,$(TIER))
 # A broken protocol fails most tests, so guard first says what broke.
-test: $(if $(IS_LONG),setup-languages,setup-libraft)
+test: $(if $(IS_LONG),setup-languages,setup-libraft) setup-c-client
 	@$(SUBMAKE) all $(B)/run-tests purity $(PROGRAM)
 	@build/zksim guard --budget 6s --out build/failures > $(B)/guard.log || { cat $(B)/guard.log; exit 1; }
 	@rm -rf build/installed && $(MAKE) -s --no-print-directory install LTO= DESTDIR=build/installed PREFIX=/usr
@@ -108,7 +108,7 @@ long-tests:
 	@$(MAKE) -s --no-print-directory test TIER=long
 
 # The seeds for which CI has no time.
-many-seeds: setup-libraft
+many-seeds: setup-libraft setup-c-client
 	@$(SUBMAKE) $(B)/run-tests $(FASTEST)
 	@ZKSIM_SLOW=2 $(call try,run-tests tests/cli/flaws.sh $(shell grep -li is_slowest $(SCRIPTS))) PROGRAM=$(FASTEST) SUITES=explore-lockstep \
 	    ARGUMENT_flaws.sh='$(FASTEST) 200'
@@ -116,7 +116,7 @@ many-seeds: setup-libraft
 	@$(SUBMAKE) unflawed-seeds
 
 # What `sweep scenarios/` runs, without the scenarios that have a flaw.
-UNFLAWED = $(sort $(shell grep -rL '^flaw ' scenarios --include='*.scn' --exclude-dir=explore --exclude-dir=labs --exclude-dir=libraft --exclude-dir=java))
+UNFLAWED = $(sort $(shell grep -rL '^flaw ' scenarios --include='*.scn' --exclude-dir=explore --exclude-dir=labs --exclude-dir=libraft --exclude-dir=libzookeeper --exclude-dir=java))
 UNFLAWED_SEEDS ?= 21..120
 unflawed-seeds: setup
 	@$(SUBMAKE) $(FASTEST)

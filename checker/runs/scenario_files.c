@@ -34,11 +34,11 @@ static bool is_for_labs(const char *path)
 }
 
 /* What is written for the explorer would break other expectations when simulated, and not everybody has the library libraft.
- * Nor does everybody have Java, but a user's own folder may well be called java. */
+ * Nor does everybody have Java or Apache's C client, but a user's own folder may well be named after those. */
 static bool stands_apart(const char *path)
 {
     return g_str_has_suffix(path, "/explore") || g_str_has_suffix(path, "/libraft") ||
-           g_str_has_suffix(path, "protocols/java");
+           g_str_has_suffix(path, "protocols/java") || g_str_has_suffix(path, "protocols/libzookeeper");
 }
 
 /* Folders in the folder too: what is in them takes their place.  Those that stand apart are left out, and added to `apart` unless that is NULL. */

@@ -4,7 +4,7 @@
  * `lock`, as long as no other has that name, and `scenarios/recipes/lock.scn`.  What is here comes before what came with the program.
  * Its folder `explore` holds what `zksim explore` reads, which simulated would break other expectations: others look there last.
  * A folder `libraft` needs a library that not everybody has: it is looked into when it is named.
- * So is `protocols/java`, which needs Java.
+ * So are `protocols/java` and `protocols/libzookeeper`, which need Java and Apache's C client.
  * Its folder `labs` belongs to `zksim lab` alone.
  */
 #ifndef CHECKER_RUNS_SCENARIO_FILES_H
@@ -19,7 +19,7 @@ char *scenario_find(const char *name, bool explores, GError **error);
 /* What a colleague types who has the program elsewhere: the name of a scenario that came with it, the path of any other; in a new string. */
 char *scenario_to_type(const char *path);
 
-/* The paths, NULL after the last; those of a folder, with all below it but folders `explore`, `libraft`, `protocols/java` and `labs`, in the order of their names.  Free with
+/* The paths, NULL after the last; those of a folder, with all below it but the folders named above, in the order of their names.  Free with
  * g_strfreev(); NULL on an error. */
 char **scenario_files(char *const *names, GError **error);
 

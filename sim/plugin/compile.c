@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "sim/plugin/c_client.h"
 #include "sim/plugin/check_options.h"
 #include "sim/plugin/compiler.h"
 #include "sim/plugin/object_file.h"
@@ -47,7 +48,7 @@ struct job {
     GPtrArray *libraries; /* their paths */
     GHashTable *named;    /* the full paths of both, since a header may name one for several sources */
     GString *digests;     /* of both */
-    bool has_cxx, is_sanitized;
+    bool has_cxx, has_c_client, is_sanitized;
     char *folder; /* the cache */
     char *parts;  /* the runtime's files in the cache */
 };
@@ -289,6 +290,7 @@ static bool add_archive(struct job *job, const char *path, GError **error)
     char *digest = g_compute_checksum_for_data(G_CHECKSUM_SHA256, (const guchar *)octets, size);
     g_string_append(job->digests, digest);
     g_ptr_array_add(job->libraries, g_strdup(path));
+    job->has_c_client = job->has_c_client || g_str_has_suffix(path, "/" C_CLIENT_ARCHIVE);
     g_free(digest);
     g_free(octets);
     return true;
@@ -373,6 +375,11 @@ static bool add_cxx_library(const struct job *job, const struct compiler *linker
     return true;
 }
 
+static const char *link_options(const struct job *job)
+{
+    return job->has_c_client ? OPTIONS_LINK " " C_CLIENT_LINK_OPTION : OPTIONS_LINK;
+}
+
 static bool link_object(const struct job *job, const char *address, const char *path, GError **error)
 {
     const struct compiler linker = compiler_choose(job->has_cxx, job->source, job->parts);
@@ -385,7 +392,8 @@ static bool link_object(const struct job *job, const char *address, const char *
         ok = compile_unit(job, unit, error);
         g_strv_builder_add(arguments, unit->object);
     }
-    g_autofree char *runtime = g_build_filename(job->parts, RUNTIME_OBJECT, NULL);
+    g_autofree char *runtime =
+        g_build_filename(job->parts, job->has_c_client ? RUNTIME_C_CLIENT_OBJECT : RUNTIME_OBJECT, NULL);
     if (ok) {
         g_strv_builder_add_many(arguments, runtime, "-Wl,--start-group", NULL); /* they may need one another */
         for (guint i = 0; i < job->libraries->len; i++) {
@@ -394,7 +402,7 @@ static bool link_object(const struct job *job, const char *address, const char *
         ok = add_cxx_library(job, &linker, arguments, error);
         g_strv_builder_add_many(arguments, "-Wl,--end-group", "-lm", NULL);
     }
-    ok = ok && make(&linker, OPTIONS_LINK, arguments, path, error);
+    ok = ok && make(&linker, link_options(job), arguments, path, error);
     g_strv_builder_unref(arguments);
     g_free(exports);
     return ok;
@@ -413,7 +421,7 @@ char *compile_plugin(const char *source, uint64_t address, bool is_sanitized, bo
     char *path = NULL;
     job.parts = runtime_write(job.folder, error);
     if (job.parts != NULL && gather(&job, error)) {
-        path = name_by(job.folder, ".so", job.digests->str, option, OPTIONS_LINK, job.parts, NULL);
+        path = name_by(job.folder, ".so", job.digests->str, option, link_options(&job), job.parts, NULL);
         if (!object_file_is_whole(path) && !link_object(&job, option, path, error)) {
             g_clear_pointer(&path, g_free);
         }

@@ -162,7 +162,7 @@ static unsigned short *node_seed48(const unsigned short *seed)
     return libc_state.old_seed;
 }
 
-static void node_srand48(unsigned long seed)
+void libc_srand48(unsigned long seed)
 {
     node_seed48((unsigned short[]){0x330e, (unsigned short)seed, (unsigned short)(seed >> 16)});
 }
@@ -220,7 +220,7 @@ static const struct libc_import static_imports[] = {
     {"c16rtomb", (uintptr_t)node_c16rtomb, true},
     {"mbsnrtowcs", (uintptr_t)node_mbsnrtowcs, true},
     {"seed48", (uintptr_t)node_seed48, true},
-    {"srand48", (uintptr_t)node_srand48, true},
+    {"srand48", (uintptr_t)libc_srand48, true},
     {"mrand48", (uintptr_t)node_mrand48, true},
     {"ecvt", (uintptr_t)node_ecvt, true},
     {"fcvt", (uintptr_t)node_fcvt, true},
@@ -239,17 +239,10 @@ static void give_state(struct plugin_program *program)
     program->libc_octets = sizeof libc_state;
 }
 
-uintptr_t libc_find(struct plugin_program *program, const char *name)
+static uintptr_t find_in(struct plugin_program *program, const struct libc_import *const *tables, const char *name)
 {
-    static const struct libc_import *const tables[] = {static_imports,      libc_search_imports, libc_stream_imports,
-                                                       libc_option_imports, libc_iconv_imports,  libc_memory_imports};
-    if (imports_is_listed("fe*except* fe*env fe*mode fesetround signgam", name)) {
-        program->uses_float_modes = true;
-        program->reads_float_flags |= imports_is_listed("fetestexcept fegetexceptflag", name);
-        give_state(program);
-    }
-    for (size_t i = 0; i < G_N_ELEMENTS(tables); i++) {
-        const struct libc_import *one = tables[i];
+    for (; *tables != NULL; tables++) {
+        const struct libc_import *one = *tables;
         while (one->names != NULL && !imports_is_listed(one->names, name)) {
             one++;
         }
@@ -261,4 +254,23 @@ uintptr_t libc_find(struct plugin_program *program, const char *name)
         }
     }
     return 0;
+}
+
+uintptr_t libc_find(struct plugin_program *program, const char *name)
+{
+    static const struct libc_import *const tables[] = {static_imports,
+                                                       libc_search_imports,
+                                                       libc_stream_imports,
+                                                       libc_option_imports,
+                                                       libc_iconv_imports,
+                                                       libc_memory_imports,
+                                                       NULL};
+    static const struct libc_import *const client_tables[] = {libc_socket_imports, libc_machine_imports, NULL};
+    if (imports_is_listed("fe*except* fe*env fe*mode fesetround signgam", name)) {
+        program->uses_float_modes = true;
+        program->reads_float_flags |= imports_is_listed("fetestexcept fegetexceptflag", name);
+        give_state(program);
+    }
+    uintptr_t address = find_in(program, tables, name);
+    return address == 0 && program_has_streams(program) ? find_in(program, client_tables, name) : address;
 }

@@ -22,4 +22,10 @@ void libc_end_invariant(void);
 /* Returns how many bytes the stream has taken. */
 size_t libc_write_stream(const void *file, const void *data, size_t size);
 
+/* Tells the node's socket what has happened to its stream. */
+void libc_socket_event(uint32_t stream, enum stream_event event, const void *data, size_t size);
+
+/* Returns POLLIN and POLLOUT as poll() would, or 0 if the descriptor is no socket. */
+int libc_socket_readiness(int descriptor);
+
 #endif

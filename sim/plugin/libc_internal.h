@@ -10,10 +10,12 @@
 
 #define CALLER __builtin_return_address(0)
 #define LIBC_DIGITS_MAX 352
+#define LIBC_RANDOM_DESCRIPTOR 3 /* of /dev/urandom */
 
 /* The static variables of the node that is running. */
 extern struct libc_state {
     void *table; /* of hsearch() */
+    struct libc_socket *sockets;
     char *option_argument;
     int option_index, option_reports, option_unknown;
     int option_letters; /* how many of a word such as -abc have been returned */
@@ -35,6 +37,8 @@ void libc_release(void *octets, const void *place);
 /* Fails in an invariant. */
 void libc_need_heap(void);
 
+void libc_srand48(unsigned long seed);
+
 /* Each table ends with an entry without names. */
 struct libc_import {
     const char *names; /* as for imports_is_listed() */
@@ -43,5 +47,7 @@ struct libc_import {
 };
 extern const struct libc_import libc_search_imports[], libc_stream_imports[], libc_option_imports[],
     libc_iconv_imports[], libc_memory_imports[];
+/* Only a program with Apache's C client gets these. */
+extern const struct libc_import libc_socket_imports[], libc_machine_imports[];
 
 #endif

@@ -6,6 +6,7 @@
 #include "protocol/base/hash.h"
 #include "protocol/base/text.h"
 #include "protocol/outputs.h"
+#include "sim/plugin/c_client.h"
 #include "sim/plugin/calls.h"
 #include "sim/plugin/contain.h"
 #include "sim/plugin/plugin_internal.h"
@@ -56,12 +57,16 @@ static void make_call(void *argument)
         protocol->start();
     } else if ((call->type == INPUT_RECEIVED || call->type == INPUT_TASK) && protocol->message != NULL) {
         protocol->message(call->from, call->number, call->data, call->size);
-    } else if (call->type == INPUT_DEADLINE && protocol->timer != NULL) {
+    } else if (call->type == INPUT_DEADLINE && protocol->timer != NULL &&
+               !c_client_owns_timer(call->program, call->number)) {
         protocol->timer(call->number);
     } else if (call->type == INPUT_REQUEST && protocol->request != NULL) {
         protocol->request(call->request, call->number, call->arguments);
     } else if (call->type == INPUT_DISK_DONE && protocol->stored != NULL) {
         protocol->stored(call->number, call->ok);
+    }
+    if (call->program->handles != NULL) {
+        c_client_run(call->program);
     }
 }
 
@@ -90,7 +95,7 @@ static const char *run_call(struct plugin *self, void *call)
     return self->has_called_exit ? why : heap_finish_step(why);
 }
 
-/* Tracebacks and a runtime's warnings hold paths, addresses and times. */
+/* Tracebacks, a runtime's warnings and a client library's log hold paths, addresses and times. */
 static void keep_printed_lines_outside_digest(struct outputs *outputs)
 {
     for (size_t i = 0; i < outputs->count; i++) {
@@ -108,7 +113,7 @@ static void enter(struct plugin *self, struct call *call, const struct input *in
     printed_begin(outputs);
     const char *why =
         plugin_is_remote(call->program) ? plugin_remote->step(self, run_call, call) : run_call(self, call);
-    if (program_is_external(call->program)) {
+    if (program_is_external(call->program) || program_has_streams(call->program)) {
         keep_printed_lines_outside_digest(outputs);
     }
     if (why != NULL) {

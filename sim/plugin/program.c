@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "sim/addresses/addresses.h"
+#include "sim/plugin/c_client.h"
 #include "sim/plugin/calls.h"
 #include "sim/plugin/check_options.h"
 #include "sim/plugin/compile.h"
@@ -278,6 +279,10 @@ static bool attach_to(struct plugin_program *program, void *object, GError **err
     if (!program_read_table(program, error)) {
         return false;
     }
+    const char *why = c_client_attach(program, object);
+    if (why != NULL) {
+        return refuse(program->path, why, error);
+    }
     dl_iterate_phdr(find_data, program);
     if (!check_variables(program, object, error) || !bind_imports(program, object, error)) {
         return false;
@@ -302,6 +307,10 @@ static bool fail_to_load(const struct plugin_program *program, GError **error)
     }
     if (strstr(undefined, " __asan_") != NULL || strstr(undefined, " __ubsan_") != NULL) {
         return refuse(program->path, SANITIZED_ELSEWHERE, error);
+    }
+    const char *why = c_client_explain_undefined(strrchr(undefined, ' ') + 1);
+    if (why != NULL) {
+        return refuse(program->path, why, error);
     }
     const char *remedy = g_str_has_suffix(program->path, ".so")
                              ? "link the file or archive that defines it (for C++, libstdc++.a), and end the command "

@@ -60,6 +60,7 @@ struct plugin_program {
     struct program_names roles, messages, timers, operations, observations, states, files, mistakes, settings;
     int64_t defaults[PROGRAM_SETTINGS_MAX]; /* of the settings */
     struct program_external *external;      /* NULL: its code is loaded into zksim */
+    struct zksim_handles *handles; /* of Apache's C client, in place (c_client.h); NULL: it does not link that */
     /* Gets what happens to its streams; NULL: it has none. */
     void (*stream)(uint32_t stream, enum stream_event event, const void *data, size_t size);
 };

@@ -12,13 +12,17 @@ EMBED(runtime_guard, "sim/plugin/inside/guard.h");
 EMBED(runtime_refused, "sim/plugin/inside/refused.h");
 EMBED(runtime_exports, "sim/plugin/inside/exports.map");
 EMBED(runtime_object, RUNTIME_OBJECT); /* The Makefile tells the assembler its folder. */
+EMBED(runtime_c_client, RUNTIME_C_CLIENT_OBJECT);
 
 static const struct {
     const char *name, *begin, *end;
 } files[] = {
-    {"zksim.h", runtime_header, runtime_header_end},      {"guard.h", runtime_guard, runtime_guard_end},
-    {"refused.h", runtime_refused, runtime_refused_end},  {"exports.map", runtime_exports, runtime_exports_end},
+    {"zksim.h", runtime_header, runtime_header_end},
+    {"guard.h", runtime_guard, runtime_guard_end},
+    {"refused.h", runtime_refused, runtime_refused_end},
+    {"exports.map", runtime_exports, runtime_exports_end},
     {RUNTIME_OBJECT, runtime_object, runtime_object_end},
+    {RUNTIME_C_CLIENT_OBJECT, runtime_c_client, runtime_c_client_end},
 };
 
 static gssize size_of(size_t file)

@@ -5,6 +5,7 @@
 #include <glib.h>
 
 #define RUNTIME_OBJECT "inside.o"
+#define RUNTIME_C_CLIENT_OBJECT "inside_c_client.o" /* takes its place for c_client.h */
 
 /* Writes them into a folder of the cache, unless they are there, and returns that folder.  Its name is a digest of
  * their contents.  Returns NULL with an error if it cannot write. */

@@ -57,6 +57,8 @@ const struct plugin_program *role_file_take(struct scenario_line *line, const st
     }
     if (program_is_external(program) != program_is_external(protocol)) {
         line_fail(line, word, "C sends bytes and other languages send JSON, so they cannot share a scenario");
+    } else if (program_has_streams(program) && !program_has_streams(protocol)) {
+        line_fail(line, word, "this file links Apache's C client, so the file of the 'protocol' line must link it too");
     }
     check_names(line, word, protocol, program);
     return line->failed ? NULL : program;

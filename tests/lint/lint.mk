@@ -32,7 +32,7 @@ lint-tidy:
 # cppcheck takes `.number = ++number` in an initialiser for two changes of one variable.
 lint-scenarios:
 	@$(CPPCHECK) --suppress=unknownEvaluationOrder -I sim/plugin/inside scenarios
-	@$(call tidy,$(filter %.c,$(SCENARIO_C)),-std=gnu11 -I sim/plugin/inside)
+	@$(call tidy,$(filter %.c,$(SCENARIO_C)),-std=gnu11 -I sim/plugin/inside -isystem build/c-client/include)
 	@if command -v javac > /dev/null; then javac --release 17 -Xlint:all -Werror -d build/java scenarios/protocols/java/*.java; \
 	else echo 'SKIPPED: the lint of the example in Java needs a JDK'; fi
 # NODE_PATH: a Node.js that is not Debian's does not look where Debian keeps eslint's modules.

@@ -25,4 +25,7 @@ void zksim_attach(const struct zksim_host *given)
 #include "inside_sanitizer.c"
 #include "inside_start.c"
 #include "inside_threads.c"
+#ifdef INSIDE_C_CLIENT
+#include "inside_handles.c"
+#endif
 /* NOLINTEND(bugprone-suspicious-include) */
