@@ -62,7 +62,7 @@ quick: setup
 ONLY_LONG := tests/cli/flaws.sh tests/cli/explore_whole.sh
 # The tests of the program as users run it.  They run side by side, so the longest stand first.
 LONGEST := tests/plugins/plugins.sh tests/cli/cli.sh tests/labs/labs.sh tests/compat/check.sh tests/cli/foreign.sh tests/live/serve.py
-SCRIPT_FOLDERS := cli ensembles histories labs live pages plugins python
+SCRIPT_FOLDERS := cli ensembles histories labs live pages plugins programs python
 SCRIPTS := $(LONGEST) $(filter-out $(LONGEST) $(ONLY_LONG) tests/cli/browser.py,$(sort $(wildcard $(SCRIPT_FOLDERS:%=tests/%/*.sh) $(SCRIPT_FOLDERS:%=tests/%/*.py))))
 INSTALL_SCRIPTS := tests/install/installed.sh tests/install/completion.sh tests/install/manual.sh tests/install/version.sh tests/install/setup.sh tests/install/lecturers.sh
 

@@ -107,7 +107,7 @@ bool recorded_has_protocol(const struct record *record)
     char **lines = lines_of(record);
     bool has = false;
     for (char **line = lines; *line != NULL && !has; line++) {
-        has = has_word(*line, 0, "protocol");
+        has = has_word(*line, 0, "protocol") || has_word(*line, 0, "program");
     }
     g_strfreev(lines);
     return has;

@@ -342,6 +342,12 @@ static void observe(uint32_t index, const int64_t *values)
     outputs_observe(step.outputs, observation);
 }
 
+void plugin_calls_observe(struct observation observation)
+{
+    check_outputs();
+    outputs_observe(step.outputs, observation);
+}
+
 /* The record has the names of the scenario's protocol.  A node that runs another file is silent where it lacks one. */
 static int number_in_record(const struct program_names *own, const struct program_names *recorded, uint32_t index)
 {

@@ -21,4 +21,7 @@ void plugin_calls_for(struct plugin *self, const struct input *input, struct out
 /* Returns the node that takes that step. */
 const struct plugin *plugin_calls_node(void);
 
+/* Reports one of ZooKeeper's own observations, such as `acquired`. */
+void plugin_calls_observe(struct observation observation);
+
 #endif

@@ -19,14 +19,15 @@
 
 G_DEFINE_QUARK(zksim - program - error, program_error)
 
-#define PROGRAMS_MAX 16U
+#define PROGRAMS_MAX 128U
+#define OBJECTS_MAX 16U /* of them are loaded into zksim, each at its own addresses */
 #define SANITIZED_ELSEWHERE                                                                                            \
     "needs a sanitizer's own library; build it without -fsanitize, or name its sources and use --sanitize"
 #define LINK_AGAIN "link it with the options that 'pkg-config --libs zksim' prints"
 
 /* These are static, because saved images of nodes point here, even across processes. */
 static struct plugin_program programs[PROGRAMS_MAX];
-static uint32_t program_count;
+static uint32_t program_count, object_count;
 
 static enum program_policy policy = PROGRAM_LOAD;
 static bool sanitizes_all;
@@ -352,7 +353,7 @@ static bool check_object(struct plugin_program *program, GError **error)
 static bool may_load(const char *path, const char *full, const char *verb, GError **error)
 {
     if (program_count == PROGRAMS_MAX) {
-        return refuse(path, "more than 16 protocols in one process", error);
+        return refuse(path, "more than 128 protocols and programs in one process", error);
     }
     if (policy == PROGRAM_ANNOUNCE) {
         char *shown = printable_text(full, strlen(full));
@@ -381,11 +382,15 @@ static const struct plugin_program *load_once(const char *path, bool is_sanitize
     }
     struct plugin_program *program = &programs[program_count];
     bool is_object = g_str_has_suffix(path, ".so");
+    if (object_count == OBJECTS_MAX) {
+        refuse(path, "more than 16 protocols in one process", error);
+        return NULL;
+    }
     if (!may_load(path, full, is_object ? "loading" : "compiling", error)) {
         return NULL;
     }
     bool has_libraries = false;
-    uint64_t address = addresses()->plugins + program_count * addresses()->plugin_step;
+    uint64_t address = addresses()->plugins + object_count * addresses()->plugin_step;
     char *object = plugin_remote != NULL
                        ? plugin_remote->find_object(path, address, is_sanitized, &has_libraries, error)
                    : is_object ? g_canonicalize_filename(path, NULL)
@@ -403,6 +408,7 @@ static const struct plugin_program *load_once(const char *path, bool is_sanitize
     if (!ok) {
         return NULL;
     }
+    object_count++;
     program_count++;
     return program;
 }

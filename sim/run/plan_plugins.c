@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "sim/plugin/exec/exec.h"
+#include "sim/scenario/program_line.h"
 #include "sim/words/query_text.h"
 
 /* Returns the scenario's lines that begin with one of these words, and the text of its queries. */
@@ -84,12 +86,21 @@ void plan_plugins_print(const struct plan_plugins *plugins, const struct node_se
         g_string_append(out, plugins->lines == NULL ? "" : plugins->lines);
         return;
     }
-    g_string_append_printf(out, "protocol %s\n", plugins->program->path);
+    bool has_programs = exec_has_programs(plugins->program);
+    if (!has_programs) {
+        g_string_append_printf(out, "protocol %s\n", plugins->program->path);
+    }
     g_string_append(out, plugins->program->is_sanitized ? "sanitize\n" : "");
     for (uint32_t i = 0; i < plugins->roster.count; i++) {
         uint32_t role = plugins->roster.seats[i].role;
         uint32_t left = place_of(plugins, removed, role, plugins->roster.count);
-        if (plugins->roster.seats[i].place == 0 && left > 0) {
+        if (plugins->roster.seats[i].place != 0 || left == 0) {
+            continue;
+        }
+        if (has_programs) {
+            g_autofree char *line = program_line_of(plugins->program, role, left);
+            g_string_append_printf(out, "%s\n", line);
+        } else {
             const struct plugin_program *file = plugins->role_files[role];
             g_string_append_printf(out, "nodes    %u %s%s%s\n", left, plugins->program->roles.items[role],
                                    file == NULL ? "" : " from ", file == NULL ? "" : file->path);

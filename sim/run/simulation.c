@@ -8,9 +8,11 @@
 #include "sim/chaos/chaos_quorum.h"
 #include "sim/clients/asker.h"
 #include "sim/conformance/suite.h"
+#include "sim/plugin/exec/exec.h"
 #include "sim/plugin/plugin_internal.h"
 #include "sim/run/checkup.h"
 #include "sim/run/configure.h"
+#include "sim/run/deadlock.h"
 #include "sim/run/final_reads.h"
 #include "sim/run/final_znodes.h"
 #include "sim/run/operator.h"
@@ -18,6 +20,7 @@
 #include "sim/run/settling.h"
 #include "sim/run/simulation_internal.h"
 #include "sim/store/data_directory.h"
+#include "sim/words/printable.h"
 #include "sim/world/external.h"
 
 G_DEFINE_QUARK(zksim - simulation - error, simulation_error)
@@ -172,6 +175,16 @@ static void run_until(struct simulation *simulation, instant_ns until)
     simulation->world->interrupted = false;
 }
 
+static bool is_all_simulated(GError **error)
+{
+    const char *problem = exec_take_unsupported();
+    if (problem != NULL) {
+        g_autofree char *line = printable_line(problem);
+        g_set_error_literal(error, SIMULATION_ERROR, SIMULATION_ERROR_SCENARIO, line);
+    }
+    return problem == NULL;
+}
+
 static bool run_to_end(struct simulation *simulation, struct settling *settling, struct final_reads **reads,
                        GError **error)
 {
@@ -179,7 +192,7 @@ static bool run_to_end(struct simulation *simulation, struct settling *settling,
     while (simulation->world->now < simulation->end && !settling_is_done(settling)) {
         run_until(simulation, earliest(next_stop(simulation), settling_next_look(settling)));
         if (ensemble_note_livelock(simulation->ensemble, simulation->record) || is_over_limit(simulation)) {
-            return true;
+            return is_all_simulated(error);
         }
         checkup_if_due(&checkup, simulation->world);
         simulation_schedule_triggered(simulation);
@@ -188,10 +201,11 @@ static bool run_to_end(struct simulation *simulation, struct settling *settling,
         if (simulation->options->progress != NULL) {
             simulation->options->progress((int64_t)simulation->world->now, (int64_t)simulation->end);
         }
-        if (!simulation_flush(simulation, FLUSH_ROWS, error)) {
+        if (!is_all_simulated(error) || !simulation_flush(simulation, FLUSH_ROWS, error)) {
             return false;
         }
     }
+    deadlock_check(simulation->scenario, simulation->ensemble, simulation->record);
     return true;
 }
 

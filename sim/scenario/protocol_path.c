@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "sim/plugin/exec/exec.h"
+#include "sim/scenario/program_line.h"
 #include "sim/scenario/role_file.h"
 #include "sim/words/printable.h"
 
@@ -186,7 +187,11 @@ char *protocol_path_relocate(const char *text, const char *file)
     for (char **line = lines; *line != NULL; line++) {
         const char *start = *line + (g_str_has_prefix(*line, "| ") ? 2 : 0);
         const char *path = g_str_has_prefix(start, "protocol ") ? start + strlen("protocol ") : role_file_in(start);
-        if (path != NULL) {
+        g_autofree char *program = program_line_file(*line);
+        if (program != NULL) {
+            g_autofree char *name = name_in(file, program);
+            program_line_set_file(line, name);
+        } else if (path != NULL) {
             g_autofree char *name = name_in(file, path);
             g_autofree char *before = *line;
             bool is_readable = strstr(name, " #") == NULL && strchr(name, '\n') == NULL; /* # begins a comment */

@@ -395,16 +395,22 @@ static void check_plugins(struct parser *parser)
 {
     static const char *const others[] = {"clients", "workload", "script", "atomic-commit"};
     const struct scenario_plugins *plugins = &parser->scenario->plugins;
+    bool has_programs = line_of(parser, "program") != 0;
+    parser->scenario->settings.given[SETTING_SERVERS] |= has_programs;
     if (plugins->program != NULL && plugins->roster.count == 0) {
         fail_on(parser, "protocol", "this protocol has no nodes; add 'nodes N ROLE'");
     }
     for (size_t i = 0; plugins->program != NULL && i < ARRAY_LENGTH(others) && *parser->error == NULL; i++) {
         if (line_of(parser, others[i]) != 0) {
-            fail_on(parser, others[i],
-                    "in a scenario with your own protocol, only its nodes are ZooKeeper's clients; remove this line");
+            fail_on(
+                parser, others[i],
+                has_programs
+                    ? "in a scenario with programs, only they are ZooKeeper's clients; remove this line"
+                    : "in a scenario with your own protocol, only its nodes are ZooKeeper's clients; remove this line");
         }
     }
-    if (plugins->program != NULL && line_of(parser, "observers") != 0 && line_of(parser, "servers") == 0) {
+    if (plugins->program != NULL && !has_programs && line_of(parser, "observers") != 0 &&
+        line_of(parser, "servers") == 0) {
         fail_on(parser, "observers", "observers need ZooKeeper's servers; add 'servers N'");
     }
     if (*parser->error == NULL && scenario_is_mixed(parser->scenario)) {

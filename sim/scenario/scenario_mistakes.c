@@ -19,6 +19,7 @@ static const struct {
     const char *statement, *users;
 } declarations[] = {
     {"protocol", "^\\s*(" NAMES_NODES "|sanitize|nodes|datagrams|set|flaw)\\b"},
+    {"program", "^\\s*(" NAMES_NODES ")\\b"},
     {"nodes", "^\\s*(" NAMES_NODES ")\\b"},
     {"ensemble", "^\\s*(" NAMES_NODES ")\\b"},
     {"member", "^\\s*(" NAMES_NODES ")\\b"},

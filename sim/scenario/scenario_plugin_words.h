@@ -9,6 +9,11 @@ void scenario_parse_sanitize(struct scenario_line *line, struct scenario *scenar
 void scenario_parse_nodes(struct scenario_line *line, struct scenario *scenario);
 void scenario_parse_ask(struct scenario_line *line, struct scenario *scenario);
 
+#define PROGRAM_BESIDE_PROTOCOL "a scenario has either 'program' lines or a 'protocol'; remove one of them"
+
+/* Adds so many nodes of a role to the roster, or fails if they are too many. */
+void scenario_add_nodes(struct scenario_line *line, struct scenario_plugins *plugins, uint32_t role, uint32_t count);
+
 /* Reads one node, or all nodes of a role or in a state.  Otherwise returns false and consumes nothing. */
 bool scenario_read_plugin(struct scenario_line *line, struct selector *selector);
 

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/plugin/exec/exec.h"
+#include "sim/scenario/program_line.h"
 #include "sim/scenario/protocol_path.h"
 #include "sim/scenario/role_file.h"
 #include "sim/scenario/scenario_plugin_words.h"
@@ -17,6 +18,9 @@ void scenario_parse_protocol(struct scenario_line *line, struct scenario *scenar
     GError *problem = NULL;
     uint32_t word = line->next;
     line_take(line, "a file, such as echo.c");
+    if (exec_has_programs(scenario->plugins.program)) {
+        line_fail(line, 0, PROGRAM_BESIDE_PROTOCOL);
+    }
     if (line->failed) {
         return;
     }
@@ -85,6 +89,19 @@ static int take_name(struct scenario_line *line, const struct program_names *nam
     return index;
 }
 
+void scenario_add_nodes(struct scenario_line *line, struct scenario_plugins *plugins, uint32_t role, uint32_t count)
+{
+    struct plugin_roster *roster = &plugins->roster;
+    if (roster->count + count > PLUGIN_NODES_MAX) {
+        line_fail(line, 0, "more than %d nodes", PLUGIN_NODES_MAX);
+    }
+    for (uint32_t i = 0; i < count && !line->failed; i++) {
+        struct plugin_seat *seat = &roster->seats[roster->count++];
+        *seat = (struct plugin_seat){.role = (uint8_t)role, .place = (uint8_t)i};
+        g_snprintf(seat->name, sizeof seat->name, "%.16s-%u", plugins->program->roles.items[role], i + 1);
+    }
+}
+
 void scenario_parse_nodes(struct scenario_line *line, struct scenario *scenario)
 {
     const struct plugin_program *program = program_of(line);
@@ -99,16 +116,9 @@ void scenario_parse_nodes(struct scenario_line *line, struct scenario *scenario)
             line_fail(line, 0, "an earlier line already gives the number of nodes with this role");
         }
     }
-    if (roster->count + count > PLUGIN_NODES_MAX) {
-        line_fail(line, 0, "more than %d nodes", PLUGIN_NODES_MAX);
-    }
+    scenario_add_nodes(line, &scenario->plugins, (uint32_t)role, count);
     if (!line->failed && line_accept(line, "from")) {
         scenario->plugins.role_files[role] = role_file_take(line, program);
-    }
-    for (uint32_t i = 0; i < count && !line->failed; i++) {
-        struct plugin_seat *seat = &roster->seats[roster->count++];
-        *seat = (struct plugin_seat){.role = (uint8_t)role, .place = (uint8_t)i};
-        g_snprintf(seat->name, sizeof seat->name, "%.16s-%u", program->roles.items[role], i + 1);
     }
 }
 
@@ -305,7 +315,8 @@ bool scenario_read_plugin(struct scenario_line *line, struct selector *selector)
 
 bool scenario_is_mixed(const struct scenario *scenario)
 {
-    return scenario->plugins.program != NULL && scenario->settings.given[SETTING_SERVERS];
+    return scenario->plugins.program != NULL &&
+           (scenario->settings.given[SETTING_SERVERS] || exec_has_programs(scenario->plugins.program));
 }
 
 bool scenario_plugin_serves(const struct scenario_plugins *plugins, uint32_t seat)
@@ -406,11 +417,16 @@ static const char *next_role_file(const struct scenario_plugins *plugins, uint32
 
 char *scenario_plugins_text(const struct scenario *scenario)
 {
-    uint32_t seat = 0;
+    uint32_t seat = 0, role = 0;
     char **lines = g_strsplit(scenario->text, "\n", -1);
     for (char **line = lines; scenario->plugins.program != NULL && *line != NULL; line++) {
         const char *start = *line + strspn(*line, " \t");
-        if (strncmp(start, "protocol", 8) == 0 && strchr(" \t", start[8]) != NULL) {
+        g_autofree char *named = program_line_file(*line);
+        if (named != NULL) {
+            g_autofree char *absolute = program_line_of(scenario->plugins.program, role++, 1);
+            g_autofree char *file = program_line_file(absolute);
+            program_line_set_file(line, file);
+        } else if (strncmp(start, "protocol", 8) == 0 && strchr(" \t", start[8]) != NULL) {
             g_free(*line);
             *line = g_strdup_printf("protocol %s", scenario->plugins.program->full_path);
         } else if ((start = role_file_in(*line)) != NULL) {

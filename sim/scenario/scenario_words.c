@@ -5,6 +5,7 @@
 #include "protocol/message.h"
 #include "protocol/recipes/recipe.h"
 #include "sim/chaos/chaos.h"
+#include "sim/scenario/program_line.h"
 #include "sim/scenario/scenario_datagrams.h"
 #include "sim/scenario/scenario_ensemble.h"
 #include "sim/scenario/scenario_fault.h"
@@ -605,6 +606,9 @@ const struct statement statements[] = {
      true, scenario_parse_script},
     {"atomic-commit", "atomic-commit PROTOCOL coordinator=NAME participants=NAME,NAME... [KEY=VALUE...]",
      "runs an atomic commit between named sites", false, scenario_parse_commit},
+    {"program", "program [N] [as NAME] [VARIABLE=VALUE...] FILE [ARGUMENT...]",
+     "runs copies of an ordinary Python program that uses kazoo; `$ZKSIM_HOSTS` is its connect string", true,
+     scenario_parse_program},
     {"protocol", "protocol FILE",
      "a protocol of your own: a file in C, C++ or Python, a compiled one (.so), or `exec COMMAND` for any language",
      false, scenario_parse_protocol},

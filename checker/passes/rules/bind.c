@@ -87,17 +87,18 @@ static void bind_line(struct scenario_line *line, void *self)
     bound->other_key = rules_field_of(record, bound->other, rule.key.text);
 }
 
-static void note_protocol(struct scenario_line *line, void *self)
+static void note_line(struct scenario_line *line, void *self)
 {
     (void)line;
-    ((struct bound_rules *)self)->has_protocol = true;
+    *(bool *)self = true;
 }
 
 void rules_bind(const struct record *record, struct bound_rules *rules)
 {
     struct bytes text = record_octets(record, record->run.scenario_text);
-    rules->has_protocol = false;
+    rules->has_protocol = rules->has_programs = false;
     rules->count = 0;
-    rule_each_line(text, "protocol", note_protocol, rules);
+    rule_each_line(text, "protocol", note_line, &rules->has_protocol);
+    rule_each_line(text, "program", note_line, &rules->has_programs);
     rule_each_line(text, "always", bind_line, &(struct binding){record, rules});
 }

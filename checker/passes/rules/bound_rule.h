@@ -27,6 +27,7 @@ struct bound_rule {
 
 struct bound_rules {
     bool has_protocol; /* of one's own */
+    bool has_programs;
     uint32_t count;
     struct bound_rule all[RULES_MAX];
 };

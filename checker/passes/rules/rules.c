@@ -91,7 +91,7 @@ void pass_rules(struct history *history)
 {
     struct bound_rules rules;
     rules_bind(history->record, &rules);
-    if (rules.has_protocol) {
+    if (rules.has_protocol || rules.has_programs) {
         history->reports[GUARANTEE_NO_CRASH].checked += rules_count_nodes(history->record);
         judge_ends(history->record, EXIT_BROKEN, &history->reports[GUARANTEE_NO_CRASH]);
         judge_invariant(history);

@@ -29,6 +29,7 @@ install-files:
 	@install -D -m 644 -t $(SHARED)/zksim/plots plots/*.gp
 	@install -D -m 644 -t $(SHARED)/zksim/python sim/live/python/zksim.py
 	@install -D -m 644 -t $(SHARED)/zksim/python/zksim_host sim/plugin/python/zksim_host/*.py
+	@install -D -m 644 -t $(SHARED)/zksim/python/zksim_host/programs sim/plugin/python/zksim_host/programs/*.py
 	@install -D -m 644 sim/plugin/inside/zksim.h $(DESTDIR)$(PREFIX)/include/zksim.h
 	@install -D -m 644 $(B)/libzksim.a $(DESTDIR)$(PREFIX)/lib/libzksim.a
 	@install -D -m 644 -t $(DESTDIR)$(PREFIX)/lib/zksim sim/plugin/inside/exports.map $(B)/empty/libstdc++.a

@@ -189,9 +189,36 @@ def record(upstream: str, *arguments: str) -> Ensemble:
     return Ensemble("record", "--upstream", upstream, *arguments)
 
 
+# ---- Programs inside the simulation: a scenario runs the file with `program FILE.py` ----
+
+class _SimulatedBelief(Belief):
+    def __init__(self, begins: str, ends: str, group: int, token: int, *more: int) -> None:
+        self._ends, self._values = ends, (group, token)
+        _simulator.believe(begins, group, token, *more)
+
+    def _observe(self, word: str, more: str = "") -> None:
+        _simulator.believe(word, *self._values)
+
+
+def acquired(client: object = None, token: int = 0, lock: int = 1, holders: int = 1) -> Belief:
+    """As Ensemble.acquired(), for the copy that calls it.  Token 0 means that it has none.  Outside a simulation it does nothing."""
+    return _SimulatedBelief("acquired", "released", lock, token, holders)
+
+
+def leading(client: object = None, token: int = 0, group: int = 1) -> Belief:
+    """As Ensemble.leading(), in the same way."""
+    return _SimulatedBelief("leading", "resigned", group, token)
+
+
 # ---- Protocols of your own: a scenario runs the file with `protocol FILE.py` ----
 
 class _NoSimulator:
+    def believe(self, word: str, *values: int) -> None:
+        """A program with such calls also runs against real servers."""
+
+    def observation(self, name: str, fields: Tuple[str, ...]) -> Callable[..., None]:
+        return lambda *values, **named: None
+
     def __getattr__(self, name: str) -> NoReturn:
         if name.startswith("__"):  # tools such as doctest look for these
             raise AttributeError(name)

@@ -5,6 +5,7 @@
 
 #include "protocol/base/hash.h"
 #include "sim/plugin/contain.h"
+#include "sim/plugin/exec/exec.h"
 #include "sim/plugin/exec/supervisor.h"
 #include "sim/words/printable.h"
 
@@ -15,6 +16,7 @@
 
 static const struct exec_child_limits to_start = {.cpu_ms = 30000, .asleep_ms = 10000};
 static const struct exec_child_limits to_step = {.cpu_ms = 2000, .asleep_ms = 5000};
+static const struct exec_child_limits to_import = {.cpu_ms = 5000, .asleep_ms = 5000};
 static const struct exec_child_limits in_hurry = {.cpu_ms = 200, .asleep_ms = 5000};
 
 static struct exec_answer answer;
@@ -176,7 +178,8 @@ static void converse(struct exec_program *exec, struct bytes input, struct exec_
 
 const struct exec_answer *answer_get(struct exec_program *exec, struct bytes input, exec_replier *reply, void *self)
 {
-    converse(exec, input, contain_is_hurrying() ? in_hurry : to_step, reply, self);
+    bool may_import = exec_has_programs(exec->program); /* in any step, and a large library takes seconds */
+    converse(exec, input, may_import ? to_import : contain_is_hurrying() ? in_hurry : to_step, reply, self);
     return &answer;
 }
 

@@ -61,12 +61,17 @@ const char *exec_name_split(const char *name, char **folder)
     return *folder == NULL ? command : quoted + length + strspn(quoted + length, BLANKS);
 }
 
+char *exec_quote(const char *word)
+{
+    return *word != '\0' && word[strspn(word, PLAIN)] == '\0' ? g_strdup(word) : g_shell_quote(word);
+}
+
 char *exec_name_join(const char *folder, const char *command)
 {
     if (folder == NULL) {
         return g_strconcat("exec ", command, NULL);
     }
-    g_autofree char *word = folder[strspn(folder, PLAIN)] == '\0' ? g_strdup(folder) : g_shell_quote(folder);
+    g_autofree char *word = exec_quote(folder);
     return g_strconcat("exec in ", word, " ", command, NULL);
 }
 
@@ -83,9 +88,14 @@ static bool refuse(const char *path, enum program_error code, const char *why, G
     return false;
 }
 
-static bool python_command(const char *path, struct exec_command *command, GError **error)
+static bool python_command(const struct plugin_program *program, struct exec_command *command, GError **error)
 {
-    g_autofree char *python = g_find_program_in_path("python3");
+    const char *path = program->path;
+    const char *chosen = exec_has_programs(program) ? g_getenv("ZKSIM_PYTHON") : NULL;
+    g_autofree char *python = g_find_program_in_path(chosen != NULL ? chosen : "python3");
+    if (python == NULL && chosen != NULL) {
+        return refuse(chosen, PROGRAM_ERROR_COMPILER, "there is no such program; correct ZKSIM_PYTHON", error);
+    }
     if (python == NULL) {
         return refuse(path, PROGRAM_ERROR_COMPILER, "there is no python3 in the PATH; install Python 3.9 or later",
                       error);
@@ -94,19 +104,26 @@ static bool python_command(const char *path, struct exec_command *command, GErro
         return refuse(path, PROGRAM_ERROR_MACHINE, "zksim's Python module is missing; install zksim again", error);
     }
     g_autofree char *file = g_canonicalize_filename(path, NULL);
-    command->words = g_strdupv((char *[]){python, (char[]){"-B"}, python_folder, file, NULL});
+    g_autoptr(GStrvBuilder) words = g_strv_builder_new();
+    g_strv_builder_add_many(words, python, "-B", python_folder, exec_has_programs(program) ? "--programs" : file, NULL);
+    if (exec_has_programs(program)) {
+        g_auto(GStrv) programs = exec_programs_of(program);
+        g_strv_builder_addv(words, (const char **)(void *)programs);
+    }
+    command->words = g_strv_builder_end(words);
     command->environment = g_environ_setenv(g_get_environ(), "PYTHONHASHSEED", "0", TRUE);
     command->folder = g_path_get_dirname(file);
     return true;
 }
 
-bool exec_command_of(const char *path, struct exec_command *command, GError **error)
+bool exec_command_of(const struct plugin_program *program, struct exec_command *command, GError **error)
 {
+    const char *path = program->path;
     if (exec_supervisor != NULL) {
         return exec_supervisor->admit(path, command, error);
     }
     if (!exec_is_command(path)) {
-        return python_command(path, command, error);
+        return python_command(program, command, error);
     }
     const char *line = exec_name_split(path, &command->folder);
     if (!g_shell_parse_argv(line, NULL, &command->words, NULL)) {

@@ -10,7 +10,8 @@ static bool start(struct exec_program *exec, struct plugin_program *program, GEr
     const char *problem = answer_start(exec);
     if (problem != NULL) {
         g_autofree char *name = g_path_get_basename(program->path);
-        bool names_file = strstr(problem, name) != NULL && !exec_is_command(program->path);
+        bool names_file =
+            exec_has_programs(program) || (strstr(problem, name) != NULL && !exec_is_command(program->path));
         g_set_error(error, PROGRAM_ERROR, PROGRAM_ERROR_FILE, "%s%s%s", names_file ? "" : program->path,
                     names_file ? "" : ": ", problem);
         return false;
@@ -28,7 +29,7 @@ static bool open_program(struct plugin_program *program, GError **error)
     exec->external = (struct program_external){
         .variables = exec_show_variables, .log_layout = exec_show_log_layout, .message = exec_show_message};
     program->external = &exec->external;
-    if (!exec_command_of(program->path, &exec->child.command, error) || !start(exec, program, error)) {
+    if (!exec_command_of(program, &exec->child.command, error) || !start(exec, program, error)) {
         exec_child_stop(&exec->child, false);
         return false;
     }
@@ -46,4 +47,28 @@ const struct plugin_program *exec_or_load(const char *path, GError **error)
     }
     g_autofree char *full = exec_is_command(path) ? g_strdup(path) : g_canonicalize_filename(path, NULL);
     return program_load_external(path, full, open_program, error);
+}
+
+/* ---- ordinary programs: the plug-in's full path has a line for each ---- */
+
+#define PROGRAMS "programs"
+
+bool exec_has_programs(const struct plugin_program *program)
+{
+    return program != NULL && g_str_has_prefix(program->full_path, PROGRAMS "\n");
+}
+
+char **exec_programs_of(const struct plugin_program *program)
+{
+    return g_strsplit(program->full_path + strlen(PROGRAMS "\n"), "\n", -1);
+}
+
+const struct plugin_program *exec_add_program(const struct plugin_program *before, const char *file,
+                                              const char *command, GError **error)
+{
+    g_autofree char *full = g_strconcat(before == NULL ? PROGRAMS : before->full_path, "\n", command, NULL);
+    if (before != NULL) { /* it was started only for its table */
+        exec_child_stop(&exec_of(before)->child, false);
+    }
+    return program_load_external(before == NULL ? file : before->path, full, open_program, error);
 }

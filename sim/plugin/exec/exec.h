@@ -30,6 +30,21 @@ const char *exec_python_folder(void);
 /* Starts a Python file or a command and reads its table.  Any other file goes to program_load(). */
 const struct plugin_program *exec_or_load(const char *path, GError **error);
 
+/* Returns the word as a shell would need it, in a new string. */
+char *exec_quote(const char *word);
+
+/* Returns the plug-in that runs the ordinary Python programs of `before`, which may be NULL, and one more.  `command`
+ * is "ROLE [VARIABLE=VALUE...] FILE [ARGUMENT...]".  The plug-in's `path` is its first file. */
+const struct plugin_program *exec_add_program(const struct plugin_program *before, const char *file,
+                                              const char *command, GError **error);
+bool exec_has_programs(const struct plugin_program *program); /* NULL is fine */
+
+/* Returns those commands in a new array. */
+char **exec_programs_of(const struct plugin_program *program);
+
+/* Returns what a program has tried since the last call although it is not simulated, or NULL.  The run is void then. */
+const char *exec_take_unsupported(void);
+
 /* Ends the programs' processes and waits for them, as exit() does.  After _exit() they end a moment later, and their
  * CPU time is not counted as zksim's. */
 void exec_stop_all(void);

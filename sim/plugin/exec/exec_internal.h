@@ -12,6 +12,7 @@ enum exec_ability {
     CAN_SAVE = 2,
     CAN_INVARIANT = 4,
     CAN_INTERRUPT = 8,
+    CAN_STREAMS = 16,
 };
 
 struct exec_program {
@@ -31,7 +32,7 @@ static inline struct exec_program *exec_of(const struct plugin_program *program)
 }
 
 /* command.c: finds out what to start. */
-bool exec_command_of(const char *path, struct exec_command *command, GError **error);
+bool exec_command_of(const struct plugin_program *program, struct exec_command *command, GError **error);
 
 /* table.c: takes the names, the abilities and the layout of the log from exec->table. */
 bool exec_read_table(struct exec_program *exec, struct plugin_program *program, GError **error);

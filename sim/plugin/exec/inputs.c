@@ -7,6 +7,7 @@
 
 #include "sim/plugin/calls.h"
 #include "sim/plugin/contain.h"
+#include "sim/plugin/exec/exec.h"
 #include "sim/plugin/exec/journal.h"
 
 #define RARE_NAME_MAX 64U
@@ -15,6 +16,8 @@
 static struct journal journal; /* of the node that takes the step */
 static GString *lines;         /* the input, and then the replies */
 static GString *text;
+static char unsupported[512];
+static bool has_unsupported;
 
 static const struct plugin_program *program(void)
 {
@@ -72,11 +75,22 @@ static void print(const char *octets, size_t length)
     }
 }
 
+const char *exec_take_unsupported(void)
+{
+    bool has_one = has_unsupported;
+    has_unsupported = false;
+    return has_one ? unsupported : NULL;
+}
+
 static _Noreturn void fail(const struct exec_line *line)
 {
     json_read_text(line->values[KEY_TRACE], text);
     print(text->str, text->len);
     json_read_text(line->values[KEY_FAIL], text);
+    if (exec_line_has(line, KEY_UNSUPPORTED) && program_has_streams(program()) && !has_unsupported) {
+        g_strlcpy(unsupported, text->str, sizeof unsupported);
+        has_unsupported = true;
+    }
     contain_fail(text->len == 0 ? "fails" : g_strdelimit(text->str, "\n", ' '), NULL);
 }
 
@@ -157,11 +171,26 @@ static void add_name(const char *before, const char *name)
     g_string_append_c(g_string_append(g_string_append_c(g_string_append(lines, before), '"'), name), '"');
 }
 
+/* A client library reads clocks and draws numbers too often to ask each time.  The seed is the node's next draw. */
+static void add_clocks_and_seed(void)
+{
+    struct random random = plugin_calls_node()->random;
+    g_string_append(lines, ",\"monotonic\":");
+    add_number(plugin_calls.monotonic());
+    g_string_append(lines, ",\"wall\":");
+    add_number(plugin_calls.now());
+    g_string_append(lines, ",\"seed\":");
+    add_number(random_next(&random) >> 16);
+}
+
 static void begin(void)
 {
     const struct plugin_config *config = &plugin_calls_node()->config;
     g_string_truncate(lines, 0);
     add_name("{\"dest\":", config->roster.seats[config->number].name);
+    if (program_has_streams(program())) {
+        add_clocks_and_seed();
+    }
 }
 
 /* Returns what stands before the next element of the open list or object. */
@@ -212,6 +241,9 @@ static void start(void)
     begin();
     exec_add_setup(g_string_append(lines, ",\"start\":{"), plugin_calls_node());
     add_files();
+    if (program_has_streams(program())) {
+        g_string_append_printf(lines, ",\"servers\":%u", streams_server_count());
+    }
     g_string_append_c(lines, '}');
     take_step();
 }
@@ -278,6 +310,20 @@ static void tell(uintptr_t callback, const struct zksim_zk *news)
     take_step();
 }
 
+static void stream(uint32_t number, enum stream_event event, const void *data, size_t size)
+{
+    static const char *const events[] = {
+        [STREAM_CONNECTED] = "connected", [STREAM_DATA] = "data", [STREAM_CLOSED] = "closed"};
+    begin();
+    g_string_append(lines, ",\"stream\":");
+    add_number(number);
+    add_name(",\"event\":", events[event]);
+    if (event == STREAM_DATA) {
+        json_add_bytes(g_string_append(lines, ",\"data\":"), data, size);
+    }
+    take_step();
+}
+
 static void attach(const struct zksim_host *host)
 {
     (void)host;
@@ -297,6 +343,7 @@ void exec_set_callbacks(struct exec_program *exec, struct plugin_program *loaded
     exec->protocol.stored = stored;
     exec->external.tell = tell;
     loaded->invariant = (exec->abilities & CAN_INVARIANT) != 0 ? exec_check_invariant : NULL;
+    loaded->stream = (exec->abilities & CAN_STREAMS) != 0 ? stream : NULL;
     loaded->attach = attach;
     loaded->data = (uint8_t *)&journal;
     loaded->data_octets = sizeof journal;

@@ -37,6 +37,9 @@ const char *const exec_key_names[KEY_COUNT] = {
     [KEY_SEQUENTIAL] = "sequential",
     [KEY_LOSES_ORDER] = "loses_order",
     [KEY_LOSES_IDENTITY] = "loses_identity",
+    [KEY_STREAM] = "stream",
+    [KEY_SERVER] = "server",
+    [KEY_UNSUPPORTED] = "unsupported",
 };
 
 bool exec_line_read(struct bytes json, struct exec_line *line)

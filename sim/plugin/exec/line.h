@@ -57,6 +57,9 @@ enum line_key {
     KEY_SEQUENTIAL,
     KEY_LOSES_ORDER,
     KEY_LOSES_IDENTITY,
+    KEY_STREAM,
+    KEY_SERVER,
+    KEY_UNSUPPORTED,
     KEY_COUNT,
 };
 

@@ -130,17 +130,22 @@ static void store(const struct plugin_program *program, const struct exec_line *
     (line->kind == KEY_APPEND ? plugin_calls.append : plugin_calls.replace)(file, data, octets->len);
 }
 
-static void observe(const struct plugin_program *program, const struct exec_line *line)
+static void read_values(const struct exec_line *line, int64_t values[static OBSERVED_MAX])
 {
-    int64_t values[1 + OBSERVED_MAX] = {name_of(line, &program->observations, "one of the table's `observations`")};
     struct bytes list = line->values[KEY_VALUES];
     bool ok = list.data == NULL || list.data[0] == '[';
     for (struct json_item field = {0}; ok && list.data != NULL && json_next(list, &field);) {
-        ok = field.index < OBSERVED_MAX && json_read_int(field.value, &values[1 + field.index]);
+        ok = field.index < OBSERVED_MAX && json_read_int(field.value, &values[field.index]);
     }
     if (!ok) {
         refuse(line, "values", "a list of at most six whole numbers of 64 bits");
     }
+}
+
+static void observe(const struct plugin_program *program, const struct exec_line *line)
+{
+    int64_t values[1 + OBSERVED_MAX] = {name_of(line, &program->observations, "one of the table's `observations`")};
+    read_values(line, values + 1);
     plugin_calls.observe_values(values);
 }
 
@@ -203,6 +208,40 @@ static void ask_zookeeper(const struct exec_line *line)
     }
 }
 
+static void observe_belief(const struct exec_line *line)
+{
+    static const char *const words[] = {"acquired", "released", "accessed", "leading", "resigned", NULL};
+    static const enum observation_type types[] = {OBSERVE_ACQUIRED, OBSERVE_RELEASED, OBSERVE_ACCESSED, OBSERVE_LEADING,
+                                                  OBSERVE_RESIGNED};
+    struct observation belief = {
+        .type = types[choice_of(line, KEY_VALUE, words, "acquired, released, accessed, leading or resigned")]};
+    read_values(line, belief.value);
+    if (belief.value[0] < 0 || belief.value[0] > UINT8_MAX) {
+        refuse(line, "values", "a list that begins with a group from 0 to 255");
+    }
+    plugin_calls_observe(belief);
+}
+
+static void use_stream(const struct exec_line *line)
+{
+    enum { WRITE, DIAL, HANG_UP, OBSERVE };
+    static const char *const words[] = {"write", "dial", "hang-up", "observe", NULL};
+    int call = choice_of(line, KEY_ZK, words, "dial, write, hang-up or observe");
+    if (call == OBSERVE) {
+        observe_belief(line);
+        return;
+    }
+    uint64_t stream = count_of(line, KEY_STREAM);
+    if (call == WRITE) {
+        const char *data = data_of(line);
+        stream_write(stream, data, octets->len);
+    } else if (call == DIAL) {
+        stream_dial(stream, count_of(line, KEY_SERVER));
+    } else {
+        stream_close(stream);
+    }
+}
+
 void exec_perform(const struct plugin *self, const struct exec_line *line)
 {
     const struct plugin_program *program = self->config.program;
@@ -240,6 +279,6 @@ void exec_perform(const struct plugin *self, const struct exec_line *line)
         print(line);
         break;
     default:
-        ask_zookeeper(line);
+        (program_has_streams(program) ? use_stream : ask_zookeeper)(line);
     }
 }

@@ -71,7 +71,8 @@ static unsigned read_abilities(const char *list)
     return (strstr(list, " variables ") != NULL ? CAN_VARIABLES : 0U) |
            (strstr(list, " save ") != NULL ? CAN_SAVE : 0U) |
            (strstr(list, " invariant ") != NULL ? CAN_INVARIANT : 0U) |
-           (strstr(list, " interrupt ") != NULL ? CAN_INTERRUPT : 0U);
+           (strstr(list, " interrupt ") != NULL ? CAN_INTERRUPT : 0U) |
+           (strstr(list, " streams ") != NULL ? CAN_STREAMS : 0U);
 }
 
 /* The record has the number of the file in place of its name. */

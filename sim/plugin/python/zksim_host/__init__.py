@@ -10,4 +10,5 @@
     none_hash      does the same for hash(None)
     refusals       refuses threads, sockets, real files and the like
     failures       describes exceptions
+    programs/      runs ordinary programs that use kazoo instead
 """

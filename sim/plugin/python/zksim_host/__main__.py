@@ -1,4 +1,4 @@
-"""zksim starts this as `python3 -B zksim_host FILE.py`, with PYTHONHASHSEED=0."""
+"""zksim starts this as `python3 -B zksim_host FILE.py` or `python3 -B zksim_host --programs PROGRAM...`, with PYTHONHASHSEED=0."""
 import os
 import sys
 
@@ -16,6 +16,15 @@ sys.dont_write_bytecode = True
 from zksim_host import none_hash  # noqa: E402
 
 none_hash.make_constant()
+
+if sys.argv[1] == "--programs":
+    from zksim_host.programs import identities
+
+    identities.install()
+
+    from zksim_host.programs import router
+
+    router.main(sys.argv[2:])
 
 from zksim_host import conversation  # noqa: E402
 

@@ -1,0 +1,16 @@
+"""Runs ordinary programs that use kazoo as nodes (docs/guides/programs.md).  Each copy is a process, and its threads are greenlets.
+
+    router       writes the table, forks a process for each copy, and passes zksim's inputs on
+    sources      reads a program's imports and observations without running it
+    node         takes the steps of one copy
+    module       answers the calls of the module zksim
+    scheduler    picks the next thread
+    threads      puts the module threading on the scheduler
+    sockets      puts the modules socket and select on zksim's streams
+    system       does the same for clocks, chance, signals, exits and output
+    identities   keeps addresses out of hashes
+    unsupported  refuses what is not simulated
+    calls        follows what the program asks of kazoo
+    deadlock     finds threads that will never run again
+    stacks       describes frames and exceptions
+"""

@@ -1,0 +1,128 @@
+"""Follows what a program asks of kazoo, for the story of a run and for the search for deadlocks.  It changes nothing that kazoo does."""
+from __future__ import annotations
+
+import functools
+import linecache
+import logging
+import sys
+from concurrent.futures import Future
+from types import FrameType
+from typing import Any, Callable
+
+from kazoo.client import KazooClient
+
+from zksim_host.programs import scheduler, stacks, system, unsupported
+from zksim_host.programs.stacks import Owner
+
+EPHEMERAL = 1
+
+
+class Call:
+    def __init__(self, client: Any, request: Any, result: Any, file: str) -> None:
+        self.client, self.request, self.result = client, request, result
+        self.file = file  # of the program or the recipe that made it
+        self.dropped_at: int | None = None  # when kazoo forgot its watch, unless one was set on that path since
+
+
+clients: dict[Any, int] = {}  # each client that has been started, and when its state last changed
+latest: dict[int, Call] = {}  # by the number of a task
+latest_watch: dict[int, Call] = {}
+has_ephemeral = False
+
+
+def is_watched(client: Any, path: str) -> bool:
+    return bool(client._data_watchers.get(path) or client._child_watchers.get(path))
+
+
+@functools.lru_cache(maxsize=None)
+def describe_line(path: str, line: int) -> str:
+    return "%s:%d: %s" % (stacks.file_at(path)[1], line, linecache.getline(path, line).strip())
+
+
+def find_caller() -> tuple[str, FrameType | None]:
+    """Returns the file that has called the client, and the frame that a reader knows best: the innermost one outside kazoo."""
+    frame: FrameType | None = sys._getframe(3)
+    nearest, in_recipe = "", None
+    while frame is not None:
+        owner, file = stacks.file_at(frame.f_code.co_filename)
+        if owner > Owner.KAZOO:
+            return nearest or file, frame
+        if not nearest and file.startswith("kazoo/recipe/"):
+            nearest, in_recipe = file, frame
+        frame = frame.f_back
+    return nearest, in_recipe
+
+
+def note_call(client: Any, request: Any, result: Any) -> None:
+    global has_ephemeral
+    file, frame = find_caller()
+    if frame is not None:
+        system.say(describe_line(frame.f_code.co_filename, frame.f_lineno))
+    call = latest[scheduler.current.number] = Call(client, request, result, file)
+    has_ephemeral = has_ephemeral or any(getattr(part, "flags", 0) & EPHEMERAL for part in getattr(request, "operations", (request,)))
+    if getattr(request, "watcher", None) is not None:
+        latest_watch[scheduler.current.number] = call
+        for other in latest_watch.values():
+            if other.request.path == request.path:
+                other.dropped_at = None
+
+
+def note_dropped_watches(client: Any) -> None:
+    for call in latest_watch.values():
+        if call.client is client and is_watched(client, call.request.path):
+            call.dropped_at = scheduler.now
+
+
+def note_state(client: Any, state: Any) -> None:
+    if state != client.state:
+        clients[client] = scheduler.now
+        system.say("kazoo: %s" % getattr(state, "value", state))
+
+
+def note_start(client: Any) -> None:
+    if client.handler.name.endswith(("gevent_handler", "eventlet_handler")):
+        unsupported.refuse(client.handler.name.split("_")[1])
+    if client.use_ssl or client._connection.sasl_options:
+        unsupported.refuse("TLS" if client.use_ssl else "SASL")
+    clients[client] = scheduler.now
+
+
+def note_logged_exception(*arguments: object, **options: object) -> None:
+    """kazoo only logs what a watch or a listener raises."""
+    error = sys.exc_info()[1]
+    catcher = stacks.file_at(sys._getframe(2).f_code.co_filename)[1]
+    if error is not None and catcher in ("kazoo/handlers/threading.py", "kazoo/client.py", "kazoo/recipe/cache.py"):
+        stacks.fail_unless_in_kazoo(error)
+
+
+def note_failed_future(future: object, exception: BaseException) -> None:
+    """Nobody may ever ask for the result."""
+    if isinstance(exception, AssertionError):
+        stacks.fail(exception)
+
+
+def forget_ended() -> None:
+    for by_task in (latest, latest_watch):
+        for number in by_task.keys() - scheduler.tasks.keys():
+            del by_task[number]
+    for client in [client for client in clients if client._stopped.is_set() and client._connection._connection_routine is None]:
+        del clients[client]
+
+
+def before(kind: type, name: str, note: Callable[..., None]) -> None:
+    original = getattr(kind, name)
+
+    def method(*arguments: Any, **options: Any) -> Any:
+        note(*arguments, **options)
+        return original(*arguments, **options)
+
+    setattr(kind, name, method)
+
+
+def install() -> None:
+    before(KazooClient, "_call", note_call)
+    before(KazooClient, "_reset_watchers", note_dropped_watches)
+    before(KazooClient, "_make_state_change", note_state)
+    before(KazooClient, "start_async", note_start)
+    before(logging.Logger, "exception", note_logged_exception)
+    before(Future, "set_exception", note_failed_future)

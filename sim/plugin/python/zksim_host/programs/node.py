@@ -1,0 +1,135 @@
+"""Takes the steps of one copy, in a process of its own."""
+from __future__ import annotations
+
+import gc
+import json
+import os
+import signal
+import sys
+import threading
+import types
+from typing import Any, BinaryIO
+
+import zksim
+from zksim_host.programs import deadlock, identities, scheduler, sockets, stacks, system, threads, unsupported
+from zksim_host.programs.scheduler import NEVER, outputs
+from zksim_host.programs.sources import Program
+
+DONE = '{"done":true}\n'
+# Python's own moment for a collection depends on what it has compiled, and __del__() would show it.
+STEPS_BETWEEN_COLLECTIONS = 2000
+MS_BETWEEN_SEARCHES = 2000
+
+
+def run_main(program: Program) -> None:
+    module = sys.modules["__main__"] = types.ModuleType("__main__")
+    module.__file__ = program.path
+    status: object = None
+    try:
+        try:
+            exec(program.code, vars(module))
+        except SystemExit as error:
+            status = error.code
+        except KeyboardInterrupt:
+            status = 128 + signal.SIGINT
+        if status is not None and not isinstance(status, int):
+            print(status, file=sys.stderr)
+        threads.join_all()
+        while system.exit_functions:
+            function, arguments, options = system.exit_functions.pop()
+            function(*arguments, **options)
+        sys.stdout.flush()
+    except SystemExit:
+        pass
+    except BaseException as error:
+        stacks.fail(error)
+    system.exit_at_once(status if isinstance(status, int) else status is not None)
+
+
+class Node:
+    def __init__(self, program: Program, channel: int) -> None:
+        self.program, self.channel = program, channel
+        self.seed, self.armed, self.next_search = -1, NEVER, 0
+
+    def start(self, name: str, start: dict[str, Any]) -> None:
+        calls = zksim._simulator
+        calls.name, calls.roles = name, {node["name"]: node["role"] for node in start["nodes"]}
+        hosts = sockets.begin(name, zksim.number(), start["servers"])
+        sys.argv[:] = self.program.enter({"ZKSIM_HOSTS": hosts, "ZKSIM_NODE": name, "HOSTNAME": name})
+        sys.path.insert(0, self.program.folder)
+        stacks.file_at(self.program.path)
+        system.process_id = 1000 + 64 * system.entropy.randrange(60000) + zksim.number()
+        signal.signal(signal.SIGINT, signal.default_int_handler)
+        signal.signal(signal.SIGXCPU, self.interrupt)
+        identities.count_from_start()
+        unsupported.install()
+        scheduler.main.green.run = lambda: run_main(self.program)
+        threads.launch(threading.main_thread(), scheduler.main)
+
+    def interrupt(self, number: int, frame: object) -> None:
+        """The line at which the signal arrives differs from run to run, so only the trace has it."""
+        outputs.clear()
+        why = "%s computes without waiting; it is probably in an endless loop (%s)" % (scheduler.current.thread.name, sys.argv[0])
+        self.answer(json.dumps({"fail": why, "trace": "\n".join(stacks.of_all())}) + "\n")
+        signal.signal(signal.SIGXCPU, signal.SIG_IGN)
+
+    def take_timer(self, name: str) -> None:
+        if name == "wake":
+            self.armed = NEVER
+        elif name == "deadlock":
+            scheduler.ending = deadlock.find_among_copies()
+        else:
+            scheduler.ending = deadlock.find_in_copy()
+            if scheduler.ending is None:
+                system.say("\n".join(stacks.of_all()))
+                outputs.append('{"observe":"at-end","values":[%d]}\n' % (deadlock.find_among_copies() is not None))
+
+    def step(self, line: dict[str, Any]) -> str:
+        """Returns the last line."""
+        scheduler.now, scheduler.wall = line["monotonic"], line["wall"]
+        if line["seed"] != self.seed:
+            self.seed = line["seed"]
+            system.seed(self.seed)
+        if "stream" in line:
+            sockets.take(line)
+        elif "timer" in line:
+            self.take_timer(line["timer"])
+        else:
+            self.start(line["dest"], line["start"])
+        scheduler.run()
+        if scheduler.ending is None and scheduler.now >= self.next_search:
+            self.next_search = scheduler.now + MS_BETWEEN_SEARCHES
+            scheduler.ending = deadlock.find_in_copy()
+        if scheduler.ending is not None:
+            return self.end(scheduler.ending)
+        due = min(scheduler.next_due(), self.next_search + deadlock.PATIENCE_MS)
+        if due != self.armed:
+            self.armed = due
+            outputs.append('{"arm":"wake","ms":%d}\n' % (due - scheduler.now))
+        return DONE
+
+    def end(self, last: dict[str, Any]) -> str:
+        if last.get("exit") == 0:  # after `exit` a supervisor would start it again
+            for own in list(sockets.streams.values()):
+                own.close()
+            zksim._simulator.end_beliefs()
+            system.say("%s has ended" % sys.argv[0])
+            return DONE
+        if "exit" in last and not sockets.has_dialed:
+            words = system.Output.last_line or "check its arguments"
+            last = {"fail": "%s exits with status %d before it connects: %s" % (sys.argv[0], last["exit"], words), "unsupported": True}
+        return json.dumps(last) + "\n"
+
+    def answer(self, last: str) -> None:
+        data = ("".join(outputs) + last).encode()
+        outputs.clear()
+        written = os.write(self.channel, data)
+        while written < len(data):
+            written += os.write(self.channel, memoryview(data)[written:])
+
+    def serve(self, inputs: BinaryIO) -> None:
+        parse = getattr(json.JSONDecoder(), "scan_once")
+        for count, text in enumerate(inputs, 1):
+            if count % STEPS_BETWEEN_COLLECTIONS == 0:  # in a thread, because __del__() may wait
+                threading.Thread(target=gc.collect, name="collector", daemon=True).start()
+            self.answer(self.step(parse(text.decode(), 0)[0]) if scheduler.ending is None else DONE)

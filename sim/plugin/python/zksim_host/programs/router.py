@@ -1,0 +1,136 @@
+"""Writes the table, and passes each input to the process of its copy.  That process answers zksim directly.
+
+A copy is a fork of this process, which never runs a program.  So copies share nothing, and a run leaves nothing behind.
+"""
+from __future__ import annotations
+
+import contextlib
+import gc
+import importlib
+import importlib.util
+import json
+import os
+import signal
+import sys
+import traceback
+from os import _exit, kill
+from typing import Any, NoReturn
+
+import zksim
+from zksim_host.programs.sources import Program
+
+SYSTEM_PYTHON = "/usr/bin/python3"
+PACKAGES = ("kazoo", "greenlet")
+DEST = b'{"dest":"'
+
+
+def refuse(why: str) -> NoReturn:
+    sys.stdin.readline()
+    print(json.dumps({"fail": why}), flush=True)
+    _exit(0)
+
+
+def require_packages() -> None:
+    """Debian's packages belong to Debian's Python, which need not be the first in the PATH."""
+    missing = [name for name in PACKAGES if importlib.util.find_spec(name) is None]
+    is_chosen = sys.prefix != sys.base_prefix or "ZKSIM_PYTHON" in os.environ
+    if "kazoo" in missing and not is_chosen and os.path.exists(SYSTEM_PYTHON):
+        os.execve(SYSTEM_PYTHON, [SYSTEM_PYTHON, "-B", *sys.argv], {**os.environ, "ZKSIM_PYTHON": SYSTEM_PYTHON})
+    if missing:
+        refuse("%s lacks %s; install Debian's %s, or run `pip install %s` in your virtual environment" % (
+            sys.executable, " and ".join(missing), " and ".join("python3-" + name for name in missing), " ".join(missing)))
+
+
+def read_program(words: str) -> Program:
+    try:
+        return Program(words)
+    except SyntaxError as error:
+        refuse("%s:%d: SyntaxError: %s" % (error.filename, error.lineno or 1, error.msg) if error.filename else str(error))
+    except (OSError, ValueError, RecursionError, MemoryError) as error:
+        refuse("it cannot be read as Python: %s" % error)
+
+
+class Router:
+    def __init__(self, programs: list[Program]) -> None:
+        self.programs = {program.role: program for program in programs}
+        self.observations = list(dict.fromkeys([("at-end", "blocked")] + [names for program in programs for names in program.observations]))
+        self.copies: dict[bytes, tuple[int, int]] = {}  # the process and its pipe
+        self.acting = 0
+        # The line protocol gets descriptors of its own, so that nothing which a library reads or prints can get into it.
+        self.inputs, self.channel = open(os.dup(0), "rb"), os.dup(1)
+        os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
+        os.dup2(2, 1)
+
+    def say(self, line: dict[str, Any]) -> None:
+        os.write(self.channel, json.dumps(line).encode() + b"\n")
+
+    def load_libraries(self) -> None:
+        """Other libraries load in each copy, because they may keep its name or draw an identity."""
+        from zksim_host.programs import module, sockets, system, threads
+
+        zksim._simulator = module.Calls(self.observations)
+        threads.install()
+        sockets.install()
+        system.install()
+        from zksim_host.programs import calls, node  # noqa: F401
+
+        calls.install()
+        shared = {"kazoo", *getattr(sys, "stdlib_module_names", ())} - {"antigravity", "this"}
+        for name in (name for program in self.programs.values() for name in program.libraries):
+            if name.partition(".")[0] in shared and not name.startswith(("kazoo.handlers.", "kazoo.test")):
+                with contextlib.suppress(ImportError):
+                    importlib.import_module(name)
+        gc.freeze()
+
+    def start(self, name: bytes, role: str) -> None:
+        if not self.copies:
+            self.load_libraries()
+        if name in self.copies:
+            os.close(self.copies.pop(name)[1])  # it ends without running any more of the program
+        reader, writer = os.pipe()
+        process = os.fork()
+        self.copies[name] = process, writer
+        if process == 0:
+            self.become_copy(self.programs[role], reader)
+        os.close(reader)
+
+    def become_copy(self, program: Program, reader: int) -> NoReturn:
+        from zksim_host.programs.node import Node
+
+        try:
+            for _, pipe in self.copies.values():
+                os.close(pipe)
+            Node(program, self.channel).serve(open(reader, "rb"))
+        except BaseException:
+            traceback.print_exc(file=sys.__stderr__)
+            _exit(1)
+        _exit(0)
+
+    def reap(self, number: int, frame: object) -> None:
+        with contextlib.suppress(ChildProcessError):
+            while (ended := os.waitpid(-1, os.WNOHANG))[0] != 0:
+                if ended[0] == self.acting:
+                    status = os.waitstatus_to_exitcode(ended[1])
+                    self.say({"fail": "Python ends abruptly (%s)" % (signal.strsignal(-status) if status < 0 else "status %d" % status)})
+
+    def serve(self) -> None:
+        signal.signal(signal.SIGCHLD, self.reap)
+        signal.signal(signal.SIGXCPU, lambda number, _: kill(self.acting, number) if self.acting else None)
+        self.inputs.readline()
+        self.say({"zksim": 1, "roles": list(self.programs), "timers": ["wake", "end", "deadlock"], "can": ["streams", "interrupt"],
+                  "observations": ["%s(%s)" % (name, ",".join(fields)) if fields else name for name, *fields in self.observations]})
+        for line in self.inputs:
+            name = line[len(DEST):line.index(b'"', len(DEST))]
+            if b',"start":{' in line:
+                self.acting = 0
+                self.start(name, json.loads(line)["start"]["role"])
+            self.acting, pipe = self.copies[name]
+            while line:
+                line = line[os.write(pipe, line):]
+
+
+def main(arguments: list[str]) -> NoReturn:
+    gc.disable()
+    require_packages()
+    Router([read_program(words) for words in arguments]).serve()
+    _exit(0)

@@ -1,0 +1,134 @@
+"""Runs the threads of one copy, one at a time.  A step ends when all of them wait, and no time passes during it."""
+from __future__ import annotations
+
+import heapq
+import itertools
+import math
+import random
+import sys
+from typing import Any, Callable, Dict, NoReturn
+
+from greenlet import getcurrent, greenlet
+
+NEVER = math.inf
+PREEMPTION_CHANCES = (0.0, 0.0, 0.02, 0.2)  # each copy draws one
+POLLS_PER_MILLISECOND = 1000
+
+
+class Task:
+    """What the scheduler knows of a thread."""
+
+    def __init__(self, thread: Any, body: Callable[[], None]) -> None:
+        self.thread, self.number = thread, next(task_numbers)
+        self.green = greenlet(body, hub)
+        self.joiners: Waiters = {}
+        self.interrupts: list[Callable[[], object]] = []  # handlers of signals that it has yet to run
+        self.is_waiting = False
+        # These describe its latest wait.
+        self.reason: object = None
+        self.since, self.due = 0, NEVER
+
+
+Waiters = Dict[int, Task]  # by number, the oldest first
+
+hub = getcurrent()
+task_numbers = itertools.count(1)
+current = main = Task(None, lambda: None)  # stands for the thread that loads libraries, until a copy starts
+tasks: dict[int, Task] = {}
+ready: list[Task] = []
+timers: list[tuple[float, int]] = []  # a heap of times and tasks; an entry may be out of date
+chance = random.Random(0)
+preemption = 0.0
+now = wall = 0  # in milliseconds
+polls = 0
+outputs: list[str] = []
+ending: dict[str, Any] | None = None  # the last line of the copy's last step
+imports_under_way = getattr(sys.modules["_frozen_importlib"], "_module_locks")
+
+
+def start(task: Task) -> None:
+    tasks[task.number] = task
+    ready.append(task)
+
+
+def wake(task: Task) -> None:
+    if task.is_waiting:
+        task.is_waiting = False
+        ready.append(task)
+
+
+def wake_all(waiters: Waiters) -> None:
+    for task in waiters.values():
+        wake(task)
+
+
+def deadline(seconds: float | None) -> float:
+    return NEVER if seconds is None else now + math.ceil(seconds * 1000)
+
+
+def wait(reason: object, due: float, *lists: Waiters) -> bool:
+    """Returns False at once if the time is up.  The caller checks again what it waits for, because a signal wakes it too."""
+    if due <= now:
+        note_poll()
+        return False
+    task = current
+    task.is_waiting, task.reason, task.since, task.due = True, reason, now, due
+    if due != NEVER:
+        heapq.heappush(timers, (due, task.number))
+    for waiters in lists:
+        waiters[task.number] = task
+    hub.switch()
+    for waiters in lists:
+        waiters.pop(task.number, None)
+    while task.interrupts:
+        task.interrupts.pop(0)()
+    return True
+
+
+def give_way() -> None:
+    """Python's locks for imports know only real threads, so another thread could find a module half loaded."""
+    if ready and not imports_under_way:
+        ready.append(current)
+        hub.switch()
+
+
+def preempt() -> None:
+    if ready and not imports_under_way and chance.random() < preemption:
+        give_way()
+
+
+def note_poll() -> None:
+    """A loop that polls a clock or a flag would never end if it took no time."""
+    global polls
+    polls += 1
+    if polls > POLLS_PER_MILLISECOND and getcurrent() is not hub and not imports_under_way:
+        polls = 0
+        wait(None, now + 1)
+
+
+def end(line: dict[str, Any]) -> NoReturn:
+    """Ends the copy as a signal would, so no `except` or `finally` of the program runs."""
+    global ending
+    ending = line
+    while True:
+        hub.switch()
+
+
+def next_due() -> float:
+    while timers:
+        due, number = timers[0]
+        task = tasks.get(number)
+        if task is not None and task.is_waiting and task.due == due:
+            return due
+        heapq.heappop(timers)
+    return NEVER
+
+
+def run() -> None:
+    global current, polls
+    polls = 0
+    while next_due() <= now:
+        wake(tasks[timers[0][1]])
+    while ready and ending is None:
+        current = ready.pop(int(chance.random() * len(ready)) if len(ready) > 1 else 0)
+        current.green.switch()

@@ -1,0 +1,217 @@
+"""Sockets to ZooKeeper's servers, and pairs of sockets within a copy.
+
+`server-2` is that server.  Any other name stands for all servers, so a program with a fixed connect string needs no change.
+"""
+from __future__ import annotations
+
+import collections
+import errno
+import fcntl
+import os
+import select
+import selectors
+import socket
+from json.encoder import encode_basestring_ascii as quote
+from typing import Any, Iterable
+
+from zksim_host.programs import scheduler, stacks, unsupported
+
+PORT = 2181
+STREAMS_MAX = 64  # as in sim/plugin/streams.h
+PAIR_WRITES_MAX = 278  # Linux takes so many small writes before it blocks; kazoo writes a byte for each request
+FIRST_DESCRIPTOR = 256
+OWN_ADDRESS = "10.0.1.%d"
+
+addresses: dict[str, str] = {}  # by the server's name, in order
+streams: dict[int, Socket] = {}
+descriptors: dict[int, Socket] = {}
+host_name = host_address = ""
+has_dialed = False
+
+
+def error_of(number: int) -> OSError:
+    return OSError(number, os.strerror(number))
+
+
+class Socket:
+    def __init__(self, family: int = socket.AF_INET, type: int = socket.SOCK_STREAM, proto: int = 0, fileno: int | None = None) -> None:
+        self.family, self.type, self.proto = family, type & ~socket.SOCK_CLOEXEC, proto
+        self.timeout = socket.getdefaulttimeout()
+        self.inbox: collections.deque[bytes] = collections.deque()
+        self.waiters: scheduler.Waiters = {}
+        self.peer: Socket | None = None
+        self.stream: int | None = None
+        self.address = ("", 0)
+        self.is_connected = self.is_over = False
+        # Libraries pass the descriptor to fcntl() and fstat(), so it is a real one: a copy of the empty standard input.
+        self.descriptor = fcntl.fcntl(0, fcntl.F_DUPFD, FIRST_DESCRIPTOR)
+        descriptors[self.descriptor] = self
+
+    def __getattr__(self, name: str) -> Any:
+        if name.startswith("_") or not hasattr(RealSocket, name):
+            raise AttributeError(name)
+        return unsupported.refusing("socket.%s()" % name)
+
+    def __enter__(self) -> Socket:
+        return self
+
+    def fileno(self) -> int:
+        return self.descriptor
+
+    def getpeername(self) -> tuple[str, int]:
+        return self.address
+
+    def getsockname(self) -> tuple[str, int]:
+        return host_address, 40000 + self.descriptor
+
+    def setsockopt(self, *option: object) -> None:
+        """The scenario's network decides."""
+
+    def gettimeout(self) -> float | None:
+        return self.timeout
+
+    def settimeout(self, seconds: float | None) -> None:
+        self.timeout = seconds
+
+    def setblocking(self, blocks: bool) -> None:
+        self.timeout = None if blocks else 0
+
+    def is_writable(self) -> bool:
+        return self.is_over or self.is_connected and (self.peer is None or len(self.peer.inbox) < PAIR_WRITES_MAX)
+
+    def wait(self, due: float) -> None:
+        if not scheduler.wait(self, due, self.waiters):
+            raise error_of(errno.EAGAIN) if self.timeout == 0 else socket.timeout("timed out")
+
+    def connect(self, address: Any) -> None:
+        global has_dialed
+        is_tcp = self.type == socket.SOCK_STREAM and isinstance(address, tuple)
+        if not is_tcp or address[1] != PORT and all(place.owner is not stacks.Owner.KAZOO for place in stacks.of_task(scheduler.current)[:1]):
+            unsupported.refuse("a connection to anything but ZooKeeper")
+        self.stream = next((number for number in range(STREAMS_MAX) if number not in streams), None)
+        if self.stream is None:
+            unsupported.refuse("a copy with more than %d connections" % STREAMS_MAX)
+        streams[self.stream], self.address, has_dialed = self, (resolve(address[0])[0], address[1]), True
+        server = list(addresses.values()).index(self.address[0]) + 1
+        scheduler.outputs.append('{"zk":"dial","stream":%d,"server":%d}\n' % (self.stream, server))
+        due = scheduler.deadline(self.timeout)
+        while not self.is_writable():
+            self.wait(due)
+        if not self.is_connected:
+            raise error_of(errno.ECONNREFUSED)
+
+    def send(self, data: bytes, flags: int = 0) -> int:
+        if not self.is_connected:
+            raise error_of(errno.ENOTCONN)
+        due = scheduler.deadline(self.timeout)
+        while not self.is_writable():
+            self.wait(due)
+        if self.is_over:
+            raise error_of(errno.EPIPE)
+        if self.peer is None:
+            scheduler.outputs.append('{"zk":"write","stream":%s,"data":%s}\n' % (self.stream, quote(str(data, "latin-1"))))
+        elif data:
+            self.peer.inbox.append(bytes(data))
+            scheduler.wake_all(self.peer.waiters)
+        return len(data)
+
+    def sendall(self, data: bytes, flags: int = 0) -> None:
+        self.send(data)
+
+    def recv(self, size: int, flags: int = 0) -> bytes:
+        if flags:
+            unsupported.refuse("socket.recv() with flags")
+        due = scheduler.deadline(self.timeout)
+        while not self.inbox:
+            if self.is_over:
+                return b""
+            self.wait(due)
+        data = self.inbox.popleft()
+        if len(data) > size:
+            self.inbox.appendleft(data[size:])
+        elif self.peer is not None:
+            scheduler.wake_all(self.peer.waiters)
+        return data[:size]
+
+    def end(self) -> None:
+        if self.stream is not None:
+            del streams[self.stream]
+        self.stream, self.is_over = None, True
+        scheduler.wake_all(self.waiters)
+
+    def close(self, *exception: object) -> None:
+        if self.stream is not None:
+            scheduler.outputs.append('{"zk":"hang-up","stream":%d}\n' % self.stream)
+        if self.peer is not None:
+            self.peer.end()
+        self.end()
+        if descriptors.pop(self.descriptor, None) is not None:
+            os.close(self.descriptor)
+        self.descriptor = -1
+
+    __exit__ = close
+
+
+RealSocket = socket.socket
+
+
+def take(line: dict[str, Any]) -> None:
+    """Takes an input about a stream."""
+    own = streams[line["stream"]]
+    if line["event"] == "data":
+        own.inbox.append(line["data"].encode("latin-1"))
+    elif line["event"] == "connected":
+        own.is_connected = True
+    else:
+        own.end()
+    scheduler.wake_all(own.waiters)
+
+
+def socketpair(*kind: int) -> tuple[Socket, Socket]:
+    unsupported.refuse_event_loop()
+    one, other = Socket(), Socket()
+    one.peer, other.peer = other, one
+    one.is_connected = other.is_connected = True
+    return one, other
+
+
+def socket_of(given: Any) -> Socket:
+    number = given if isinstance(given, int) else given.fileno()
+    if number < 0:
+        raise ValueError("file descriptor cannot be a negative integer (%d)" % number)
+    return descriptors.get(number) or unsupported.refuse("waiting for a file")
+
+
+def wait_for_any(reads: Iterable[Any], writes: Iterable[Any], errors: object, timeout: float | None = None) -> tuple[list[Any], list[Any], list[Any]]:
+    readers, writers = [(given, socket_of(given)) for given in reads], [(given, socket_of(given)) for given in writes]
+    due = scheduler.deadline(timeout)
+    while True:
+        readable = [given for given, own in readers if own.inbox or own.is_over]
+        writable = [given for given, own in writers if own.is_writable()]
+        if readable or writable or not scheduler.wait(None, due, *[own.waiters for _, own in readers + writers]):
+            return readable, writable, []
+
+
+def resolve(host: str) -> list[str]:
+    address = addresses.get(host, host)
+    return [address] if address in addresses.values() else list(addresses.values())
+
+
+def getaddrinfo(host: str, port: int | str | None, *wanted: int, **named: int) -> list[tuple[Any, ...]]:
+    return [(socket.AF_INET, socket.SOCK_STREAM, socket.IPPROTO_TCP, "", (address, int(port or 0))) for address in resolve(host)]
+
+
+def begin(name: str, number: int, servers: int) -> str:
+    """Returns the connect string."""
+    global host_name, host_address
+    host_name, host_address = name, OWN_ADDRESS % (number + 1)
+    addresses.update(("server-%d" % server, "10.0.0.%d" % server) for server in range(1, servers + 1))
+    return ",".join("%s:%d" % (server, PORT) for server in addresses)
+
+
+def install() -> None:
+    vars(socket).update(socket=Socket, socketpair=socketpair, getaddrinfo=getaddrinfo, gethostname=lambda: host_name, getfqdn=lambda name="": name or host_name,
+                        gethostbyname=lambda name: host_address if name == host_name else resolve(name)[0])
+    vars(select).update(select=wait_for_any, poll=unsupported.refusing("select.poll()"), epoll=unsupported.refusing("select.epoll()"))
+    vars(selectors).update(dict.fromkeys(("DefaultSelector", "PollSelector", "EpollSelector"), selectors.SelectSelector))
+    setattr(selectors.SelectSelector, "_select", staticmethod(wait_for_any))

@@ -1,0 +1,62 @@
+"""Reads what zksim has to know of a program before it runs: its observations, and the libraries that can be loaded once for all copies."""
+from __future__ import annotations
+
+import ast
+import os
+import shlex
+import string
+import types
+from typing import Iterator
+
+
+class Program:
+    def __init__(self, words: str) -> None:
+        """Takes "ROLE [NAME=VALUE...] /FILE [ARGUMENT...]"."""
+        self.role, *rest = shlex.split(words)
+        first = next(index for index, word in enumerate(rest) if word.startswith("/"))
+        self.variables, self.path, self.arguments = rest[:first], rest[first], rest[first + 1:]
+        self.folder = os.path.dirname(self.path)
+        self.observations: list[tuple[str, ...]] = []
+        self.libraries: dict[str, None] = {}
+        self.files = {self.path}
+        self.code: types.CodeType = compile(self.read(self.path), self.path, "exec", dont_inherit=True, optimize=0)
+
+    def read(self, path: str) -> ast.Module:
+        with open(path, "rb") as file:
+            tree = ast.parse(file.read(), path)
+        for node in ast.walk(tree):
+            if isinstance(node, ast.Call) and getattr(node.func, "attr", getattr(node.func, "id", "")) == "observation":
+                names = tuple(word.value for word in node.args if isinstance(word, ast.Constant) and isinstance(word.value, str))
+                self.observations += [names] * (0 < len(names) == len(node.args))
+            for name in imported_by(node):
+                level = getattr(node, "level", 0)
+                self.follow(name, os.path.normpath(os.path.join(path, *[".."] * level)) if level else self.folder)
+        return tree
+
+    def follow(self, name: str, folder: str) -> None:
+        stem = os.path.join(folder, *name.split("."))
+        own = [path for path in (os.path.join(stem, "__init__.py"), stem + ".py") if os.path.isfile(path)]
+        if not own:
+            self.libraries[name] = None
+        elif own[0] not in self.files:
+            self.files.add(own[0])
+            self.read(own[0])
+
+    def enter(self, given: dict[str, str]) -> list[str]:
+        """Sets the folder and the environment of a copy, and returns its command line."""
+        def expand(word: str) -> str:
+            return string.Template(word.replace("$$", "$$$$")).safe_substitute(given)
+
+        os.chdir(self.folder)
+        os.environ.update(given)
+        for name, _, value in (word.partition("=") for word in self.variables):
+            os.environ[name] = expand(value)
+        return [os.path.basename(self.path), *map(expand, self.arguments)]
+
+
+def imported_by(node: ast.AST) -> Iterator[str]:
+    """Yields each name that may be a module, after its packages."""
+    if isinstance(node, (ast.Import, ast.ImportFrom)):
+        for alias in node.names:
+            parts = ".".join(filter(None, (getattr(node, "module", None), alias.name))).split(".")
+            yield from (".".join(parts[:count + 1]) for count in range(len(parts)))

@@ -1,0 +1,121 @@
+"""Describes where threads are, and ends a copy that has failed.  The text has no addresses and no absolute paths."""
+from __future__ import annotations
+
+import enum
+import functools
+import linecache
+import os
+import re
+import sys
+import traceback
+from types import FrameType
+from typing import Iterable, NamedTuple, NoReturn
+
+import zksim
+from zksim_host import failures
+from zksim_host.programs import scheduler
+
+HOST = os.path.dirname(failures.__file__) + os.sep
+STANDARD = os.path.dirname(os.__file__) + os.sep
+THREADS_SHOWN = 50
+
+
+class Owner(enum.IntEnum):
+    PYTHON = enum.auto()  # or zksim
+    KAZOO = enum.auto()
+    LIBRARY = enum.auto()
+    PROGRAM = enum.auto()
+
+
+class Place(NamedTuple):
+    owner: Owner
+    file: str  # as it is shown
+    path: str
+    line: int
+    function: str
+
+    def __str__(self) -> str:
+        return "%s:%d" % (self.file, self.line)
+
+    def source(self) -> str:
+        return linecache.getline(self.path, self.line).strip()
+
+
+@functools.lru_cache(maxsize=None)
+def file_at(path: str) -> tuple[Owner, str]:
+    kazoo = sys.modules["kazoo"].__path__[0] + os.sep
+    if path.startswith(kazoo):
+        return Owner.KAZOO, "kazoo/" + path[len(kazoo):]
+    installed = re.search("/(?:site|dist)-packages/(.*)", path)
+    if path.startswith(("<", HOST, zksim.__file__)) or path.startswith(STANDARD) and not installed:
+        return Owner.PYTHON, os.path.basename(path)
+    if installed:
+        return Owner.LIBRARY, installed[1]
+    failures.user_files[path] = os.path.relpath(path, os.path.dirname(next(iter(failures.user_files), path)))
+    return Owner.PROGRAM, failures.user_files[path]
+
+
+def places(frames: Iterable[tuple[FrameType, int]]) -> list[Place]:
+    """Leaves out the standard library."""
+    found = []
+    for frame, line in frames:
+        code = frame.f_code
+        owner, file = file_at(code.co_filename)
+        if owner is not Owner.PYTHON:
+            found.append(Place(owner, file, code.co_filename, line or code.co_firstlineno, code.co_name))
+    return found
+
+
+def of_task(task: scheduler.Task) -> list[Place]:
+    """The innermost call comes first."""
+    frame = sys._getframe() if task.green and task.green.gr_frame is None else task.green.gr_frame
+    return [] if frame is None else places(traceback.walk_stack(frame))
+
+
+def of_error(error: BaseException) -> list[Place]:
+    return places(traceback.walk_tb(error.__traceback__))[::-1]
+
+
+def where(stack: list[Place]) -> str:
+    """Returns the innermost line of the program, or else that of a library."""
+    return str(max(stack, key=lambda place: place.owner)) if stack else os.path.basename(sys.argv[0])
+
+
+def describe(title: str, stack: list[Place]) -> list[str]:
+    if stack and all(place.owner is Owner.KAZOO for place in stack):
+        return ["%s: %s in %s" % (title, stack[0], stack[0].function)]
+    lines = ["  %s in %s: %s" % (place, place.function, place.source()) for place in reversed(stack)]
+    half = failures.FRAMES_SHOWN // 2
+    if len(lines) > failures.FRAMES_SHOWN:
+        lines[half:-half] = ["  [%d more calls]" % (len(lines) - 2 * half)]
+    return [title + ":" * bool(lines)] + lines
+
+
+def of_all(without: scheduler.Task | None = None) -> list[str]:
+    lines = []
+    others = [task for task in scheduler.tasks.values() if task is not without]
+    for task in others[:THREADS_SHOWN]:
+        state = "has waited for %.1f s" % ((scheduler.now - task.since) / 1000) if task.is_waiting else "runs"
+        lines += describe("%s %s" % (task.thread.name, state), of_task(task))
+    return lines + ["[%d more threads]" % (len(others) - THREADS_SHOWN)] * (len(others) > THREADS_SHOWN)
+
+
+def fail(error: BaseException) -> NoReturn:
+    stack = of_error(error)
+    if isinstance(error, ModuleNotFoundError):
+        scheduler.end({"fail": "%s: %s has no module %s; install it" % (where(stack), sys.executable, error.name), "unsupported": True})
+    lines = describe("%s raised %s" % (scheduler.current.thread.name, failures.headline(error)), stack)
+    cause = error.__cause__ or error.__context__
+    if cause is not None:
+        lines += describe("while it handled %s" % failures.headline(cause), of_error(cause))
+    scheduler.end({"fail": failures.summary(error), "trace": "\n".join(lines + of_all(scheduler.current))})
+
+
+def fail_unless_in_kazoo(error: BaseException) -> None:
+    """kazoo lets some of its own threads die when a connection breaks, and starts others later."""
+    stack = of_error(error)
+    is_kazoos = bool(stack) and stack[-1].owner is Owner.KAZOO and stack[-1].function.startswith(("_", "wrapper"))
+    # KazooClient.stop() calls each watch once more, and its requests then fail.
+    if not is_kazoos or any(place.owner is not Owner.KAZOO for place in stack) and type(error).__name__ != "ConnectionClosedError":
+        fail(error)
+    print("%s: %s (%s)" % (scheduler.current.thread.name, failures.headline(error), where(stack)), file=sys.stderr)

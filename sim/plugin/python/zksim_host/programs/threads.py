@@ -1,0 +1,168 @@
+"""Puts threads and locks on the scheduler.  Python builds conditions, events, queues and futures from them."""
+from __future__ import annotations
+
+import _threading_local
+import queue
+import threading
+from typing import Any
+
+from zksim_host.programs import scheduler, stacks
+from zksim_host.programs.scheduler import NEVER, Task
+
+internals: Any = threading
+
+
+class Lock:
+    holder: Task | None = None
+    waiters: scheduler.Waiters | None = None
+    is_scoped = False  # its holder will release it; a plain acquire() may also wait for another thread's signal
+
+    def acquire(self, blocking: bool = True, timeout: float = -1) -> bool:
+        if scheduler.preemption:
+            scheduler.preempt()
+        if self.holder is not None and not self.wait(timeout if blocking else 0):
+            return False
+        self.holder = scheduler.current
+        return True
+
+    def wait(self, timeout: float) -> bool:
+        due = NEVER if timeout < 0 else scheduler.deadline(timeout)
+        if self.waiters is None:
+            self.waiters = {}
+        while self.holder is not None:
+            if not scheduler.wait(self, due, self.waiters):
+                return False
+        return True
+
+    def release(self, *exception: object) -> None:
+        if self.holder is None:
+            raise RuntimeError("release unlocked lock")
+        self.holder, self.is_scoped = None, False
+        if self.waiters:
+            scheduler.wake_all(self.waiters)
+
+    def locked(self) -> bool:
+        return self.holder is not None
+
+    def __enter__(self) -> bool:
+        self.is_scoped = self.acquire()
+        return True
+
+    def _at_fork_reinit(self) -> None:
+        """logging holds its lock while a copy is forked."""
+        vars(self).clear()
+
+    __exit__, _is_owned = release, locked
+
+
+class RLock(Lock):
+    depth = 0
+
+    def acquire(self, blocking: bool = True, timeout: float = -1) -> bool:
+        if self.holder is not scheduler.current and not Lock.acquire(self, blocking, timeout):
+            return False
+        self.depth += 1
+        return True
+
+    def release(self, *exception: object) -> None:
+        if self.holder is not scheduler.current:
+            raise RuntimeError("cannot release un-acquired lock")
+        self.depth -= 1
+        if self.depth == 0:
+            Lock.release(self)
+
+    # threading.Condition needs these three.
+
+    def _is_owned(self) -> bool:
+        return self.holder is scheduler.current
+
+    def _release_save(self) -> int:
+        depth, self.depth = self.depth, 0
+        Lock.release(self)
+        return depth
+
+    def _acquire_restore(self, depth: int) -> None:
+        Lock.acquire(self)
+        self.depth = depth
+
+    __enter__, __exit__ = acquire, release
+
+
+class Notification(Lock):
+    """What a thread waits for in a Condition."""
+
+
+def run(thread: Any) -> None:
+    task = scheduler.current
+    try:
+        thread.run()
+    except SystemExit:
+        pass
+    except BaseException as error:
+        stacks.fail_unless_in_kazoo(error)
+    finish(task)
+    del scheduler.tasks[task.number], internals._active[task.number]
+
+
+def finish(task: Task) -> None:
+    task.thread._task = None
+    scheduler.wake_all(task.joiners)
+
+
+def launch(thread: Any, task: Task) -> None:
+    thread._task, thread._ident, thread._native_id = task, task.number, task.number
+    internals._active[task.number] = thread
+    scheduler.start(task)
+
+
+def start(thread: Any) -> None:
+    if not thread._initialized:
+        raise RuntimeError("thread.__init__() not called")
+    if thread.ident is not None:
+        raise RuntimeError("threads can only be started once")
+    launch(thread, Task(thread, lambda: run(thread)))
+    thread._started._flag = True
+    scheduler.give_way()
+
+
+def join(thread: Any, timeout: float | None = None) -> None:
+    if thread.ident is None:
+        raise RuntimeError("cannot join thread before it is started")
+    if thread is scheduler.current.thread:
+        raise RuntimeError("cannot join current thread")
+    due = scheduler.deadline(timeout)
+    while thread._task is not None and scheduler.wait(thread._task, due, thread._task.joiners):
+        pass
+
+
+def is_alive(thread: Any) -> bool:
+    scheduler.note_poll()
+    return thread._task is not None
+
+
+def is_set(event: Any) -> bool:
+    scheduler.note_poll()
+    return bool(event._flag)
+
+
+def join_all() -> None:
+    """Does what Python does after the main thread's last line."""
+    for function in reversed(internals._threading_atexits):
+        function()
+    finish(scheduler.main)
+    while others := [task for task in scheduler.tasks.values() if task is not scheduler.main and not task.thread.daemon]:
+        for task in others:
+            join(task.thread)
+
+
+def install() -> None:
+    scheduler.current.thread = threading.main_thread()
+    vars(threading).update(Lock=Lock, RLock=RLock, _allocate_lock=Notification, local=_threading_local.local)
+    internals.get_ident = internals.get_native_id = lambda: scheduler.current.number
+    internals._active.clear()
+    internals._active[scheduler.current.number] = threading.main_thread()
+    for name, member in (("start", start), ("join", join), ("is_alive", is_alive), ("_task", None)):
+        setattr(threading.Thread, name, member)
+    setattr(threading.Event, "is_set", is_set)
+    setattr(queue, "SimpleQueue", getattr(queue, "_PySimpleQueue"))
+    setattr(_threading_local, "RLock", RLock)

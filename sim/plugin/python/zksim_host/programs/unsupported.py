@@ -1,0 +1,65 @@
+"""Ends the run at what is not simulated, with one line.  This guards against mistakes.  It is not a sandbox."""
+from __future__ import annotations
+
+import errno
+import os
+import signal
+import ssl
+import sys
+import traceback
+from typing import Any, Callable, NoReturn
+
+from zksim_host import failures
+from zksim_host.programs import scheduler, stacks
+
+FILES = "writing files"
+PROCESSES = "another process"
+# Python announces these events to an audit hook, from whichever library they come.
+EVENTS = {event: what for what, events in (
+    ("a thread of _thread", "_thread.start_new_thread _thread.start_joinable_thread"),
+    ("a real socket", "socket.__new__ socket.getaddrinfo socket.gethostbyname socket.gethostbyaddr socket.getnameinfo syslog.syslog"),
+    ("pdb", "builtins.breakpoint pdb.Pdb"),
+    (PROCESSES, "subprocess.Popen os.system os.fork os.forkpty os.exec os.posix_spawn os.spawn os.kill os.killpg"),
+    (FILES, "open os.mkdir os.remove os.rename os.rmdir os.truncate os.link os.symlink os.chmod os.chown os.utime sqlite3.connect"),
+) for event in events.split()}
+LIBRARIES = ("asyncio", "gevent", "eventlet", "multiprocessing", "twisted", "tornado")
+
+
+def refuse(what: str) -> NoReturn:
+    stack = stacks.of_task(scheduler.current)
+    if failures.is_in_import():  # a library that probes the machine goes on without
+        raise OSError(errno.ENOSYS, "%s is not simulated" % what)
+    for frame, _ in traceback.walk_stack(sys._getframe()):
+        package = frame.f_globals.get("__name__", "").partition(".")[0]
+        what = package if package in LIBRARIES else what
+    scheduler.end({"fail": "%s: %s is not simulated; run this program in real time against `zksim serve`" % (stacks.where(stack), what), "unsupported": True})
+
+
+def refusing(what: str) -> Callable[..., NoReturn]:
+    return lambda *arguments, **options: refuse(what)
+
+
+def is_harmless(event: str, arguments: tuple[Any, ...]) -> bool:
+    if event == "open":
+        return isinstance(arguments[0], int) or arguments[0] == os.devnull or not arguments[2] & (os.O_WRONLY | os.O_RDWR | os.O_CREAT)
+    return event == "sqlite3.connect" and arguments[0] == ":memory:" or event == "os.mkdir" and os.path.isdir(arguments[0])
+
+
+def audit(event: str, arguments: tuple[Any, ...]) -> None:
+    if event in EVENTS and not is_harmless(event, arguments):
+        refuse(EVENTS[event])
+
+
+def refuse_event_loop() -> None:
+    """Many libraries import asyncio without using it.  An event loop shows itself by the pair of sockets that it makes."""
+    if sys._getframe(2).f_globals.get("__name__", "").startswith(LIBRARIES):
+        refuse("an event loop")
+
+
+def install() -> None:
+    """Only a copy calls it, because an audit hook stays."""
+    setattr(ssl.SSLContext, "wrap_socket", refusing("TLS"))
+    setattr(os, "pipe", refusing("a pipe"))
+    for name in ("alarm", "setitimer", "sigwait", "sigwaitinfo", "sigtimedwait", "pthread_kill"):
+        setattr(signal, name, refusing("signal.%s()" % name))
+    sys.addaudithook(audit)

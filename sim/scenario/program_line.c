@@ -1,0 +1,149 @@
+#include "sim/scenario/program_line.h"
+
+#include <string.h>
+
+#include "sim/plugin/exec/exec.h"
+#include "sim/scenario/protocol_path.h"
+#include "sim/scenario/scenario_plugin_words.h"
+
+#define ROLE_OCTETS_MAX 16
+#define ROLE_CHARACTERS G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS "_-"
+#define BLANK "(?:\\s|\xc2\xa0)"
+#define SHELL_WORD "(?:'[^']*'|\"(?:[^\"\\\\]|\\\\.)*\"|\\\\.|(?!" BLANK ")[^'\"\\\\])++"
+#define BEFORE_COMMAND "program" BLANK "+(?:(?:choose\\s+)?[0-9.|]+" BLANK "+)?+(?:as\\s+\\S+\\s+)?+"
+
+/* Offsets in a line. */
+struct parts {
+    int command, file, arguments;
+};
+
+static bool find_parts(const char *line, struct parts *parts)
+{
+    static GRegex *form;
+    if (strstr(line, "program") == NULL) {
+        return false;
+    }
+    if (form == NULL) {
+        form = g_regex_new("^" BLANK "*" BEFORE_COMMAND "((?:\\w+=(?:" SHELL_WORD ")?\\s+)*)(" SHELL_WORD ")",
+                           G_REGEX_RAW, 0, NULL);
+    }
+    g_autoptr(GMatchInfo) match = NULL;
+    return g_regex_match(form, line, 0, &match) && g_match_info_fetch_pos(match, 1, &parts->command, NULL) &&
+           g_match_info_fetch_pos(match, 2, &parts->file, &parts->arguments);
+}
+
+char *program_line_file(const char *line)
+{
+    struct parts parts;
+    if (!find_parts(line, &parts)) {
+        return NULL;
+    }
+    g_autofree char *word = g_strndup(line + parts.file, (size_t)(parts.arguments - parts.file));
+    return g_shell_unquote(word, NULL);
+}
+
+void program_line_set_file(char **line, const char *file)
+{
+    struct parts parts;
+    if (find_parts(*line, &parts)) {
+        g_autofree char *before = *line;
+        g_autofree char *word = exec_quote(file);
+        *line = g_strdup_printf("%.*s%s%s", parts.file, before, word, before + parts.arguments);
+    }
+}
+
+char *program_line_of(const struct plugin_program *program, uint32_t role, uint32_t count)
+{
+    g_auto(GStrv) commands = exec_programs_of(program);
+    return g_strdup_printf("program  %u as %s", count, commands[role]);
+}
+
+/* ---- parsing ---- */
+
+/* A role would hide a target of that name, such as `leader`. */
+static bool is_usable(const char *role)
+{
+    g_autofree char *plural = g_strconcat(role, "s", NULL);
+    const char *target, *help;
+    for (size_t i = 0; scenario_target(i, &target, &help); i++) {
+        g_autofree char *first = g_strndup(target, strcspn(target, " "));
+        if (g_str_equal(first, role) || g_str_equal(first, plural)) {
+            return false;
+        }
+    }
+    size_t length = strspn(role, ROLE_CHARACTERS);
+    return g_ascii_isalpha(*role) && role[length] == '\0' && length <= ROLE_OCTETS_MAX;
+}
+
+static char *role_after(const char *file)
+{
+    g_autofree char *name = g_path_get_basename(file);
+    name[MIN(strcspn(name, "."), ROLE_OCTETS_MAX)] = '\0';
+    return g_strdup(is_usable(name) ? name : "app");
+}
+
+/* Returns the absolute path in a new string, or NULL after a failure. */
+static char *find_file(struct scenario_line *line)
+{
+    g_autofree char *name = program_line_file(line->raw);
+    g_auto(GStrv) words = NULL;
+    if (name == NULL || !g_shell_parse_argv(line->raw, NULL, &words, NULL)) {
+        line_fail(line, line->next, "expected a Python file and its arguments, with every quote closed");
+        return NULL;
+    }
+    g_autofree char *path = protocol_path_find(line->file, name);
+    if (path == NULL || exec_is_command(path)) {
+        line_fail(line, line->next, "there is no file '%.200s' beside the scenario or in the current folder%s", name,
+                  g_str_has_prefix(name, "python") ? "; name the file without its interpreter" : "");
+        return NULL;
+    }
+    return g_canonicalize_filename(path, NULL);
+}
+
+static void load(struct scenario_line *line, struct scenario_plugins *plugins, const char *role, const char *path)
+{
+    struct parts parts = {0};
+    g_autofree char *text = g_strdup(line->raw);
+    find_parts(text, &parts);
+    program_line_set_file(&text, path);
+    g_autofree char *command = g_strconcat(role, " ", text + parts.command, NULL);
+    g_autoptr(GError) problem = NULL;
+    const struct plugin_program *program = exec_add_program(plugins->program, path, command, &problem);
+    if (program == NULL) {
+        line->words[line->next].text = ""; /* the file exists, so its name needs no diagnosis */
+        line_fail(line, line->next, "%s", problem->message);
+    } else {
+        plugins->program = program;
+    }
+}
+
+void scenario_parse_program(struct scenario_line *line, struct scenario *scenario)
+{
+    struct scenario_plugins *plugins = &scenario->plugins;
+    const char *first = line_peek(line);
+    bool has_count = first != NULL && first[strspn(first, G_CSET_DIGITS ".")] == '\0';
+    uint32_t count = has_count ? (uint32_t)line_take_quantity(line, QUANTITY_COUNT, 1, PLUGIN_NODES_MAX) : 1;
+    g_autofree char *role = line_accept(line, "as") ? g_strdup(line_take(line, "a name, such as 'worker'")) : NULL;
+    if (role != NULL && !is_usable(role)) {
+        line_fail(line, line->next - 1, "expected a name of up to %d letters, digits, '_' and '-' that is no target",
+                  ROLE_OCTETS_MAX);
+    } else if (plugins->program != NULL && !exec_has_programs(plugins->program)) {
+        line_fail(line, 0, PROGRAM_BESIDE_PROTOCOL);
+    } else if (line_peek(line) == NULL) {
+        line_take(line, "a Python file, such as counter.py");
+    }
+    g_autofree char *path = line->failed ? NULL : find_file(line);
+    if (path == NULL) {
+        return;
+    }
+    role = role != NULL ? role : role_after(path);
+    if (plugins->program != NULL && program_find(&plugins->program->roles, role) >= 0) {
+        line_fail(line, line->next, "an earlier program is called '%s'; write 'as NAME' before this file", role);
+        return;
+    }
+    load(line, plugins, role, path);
+    line->next = line->count;
+    if (!line->failed) {
+        scenario_add_nodes(line, plugins, plugins->program->roles.count - 1, count);
+    }
+}

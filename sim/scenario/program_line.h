@@ -1,0 +1,21 @@
+/* program_line.h -- The statement `program [COUNT] [as NAME] [VARIABLE=VALUE...] FILE [ARGUMENT...]`.
+ *
+ * All such lines of a scenario make one external plug-in, with a role for each line (sim/plugin/exec/exec.h).
+ */
+#ifndef SIM_SCENARIO_PROGRAM_LINE_H
+#define SIM_SCENARIO_PROGRAM_LINE_H
+
+#include "sim/scenario/scenario.h"
+
+void scenario_parse_program(struct scenario_line *line, struct scenario *scenario);
+
+/* Returns the file that a line names in a new string, or NULL if the line is another statement. */
+char *program_line_file(const char *line);
+
+/* Replaces such a line by one that names this file. */
+void program_line_set_file(char **line, const char *file);
+
+/* Returns the line for so many copies of a role in a new string.  It names the file by its absolute path. */
+char *program_line_of(const struct plugin_program *program, uint32_t role, uint32_t count);
+
+#endif
