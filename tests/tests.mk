@@ -116,7 +116,7 @@ many-seeds: setup-libraft setup-c-client
 	@$(SUBMAKE) unflawed-seeds
 
 # What `sweep scenarios/` runs, without the scenarios that have a flaw.
-UNFLAWED = $(sort $(shell grep -rL '^flaw ' scenarios --include='*.scn' --exclude-dir=explore --exclude-dir=labs --exclude-dir=libraft --exclude-dir=libzookeeper --exclude-dir=java))
+UNFLAWED = $(sort $(shell grep -rL '^flaw ' scenarios --include='*.scn' --exclude-dir=explore --exclude-dir=labs --exclude-dir=libraft --exclude-dir=libzookeeper --exclude-dir=java --exclude-dir=programs))
 UNFLAWED_SEEDS ?= 21..120
 unflawed-seeds: setup
 	@$(SUBMAKE) $(FASTEST)

@@ -38,7 +38,8 @@ static bool is_for_labs(const char *path)
 static bool stands_apart(const char *path)
 {
     return g_str_has_suffix(path, "/explore") || g_str_has_suffix(path, "/libraft") ||
-           g_str_has_suffix(path, "protocols/java") || g_str_has_suffix(path, "protocols/libzookeeper");
+           g_str_has_suffix(path, "protocols/java") || g_str_has_suffix(path, "scenarios/programs") ||
+           g_str_has_suffix(path, "protocols/libzookeeper");
 }
 
 /* Folders in the folder too: what is in them takes their place.  Those that stand apart are left out, and added to `apart` unless that is NULL. */
@@ -213,6 +214,7 @@ enum nearness {
     MEANT_IN_PART,
     FOR_OTHERS_EXACTLY, /* for the explorer when it does not ask, or for simulations when it does */
     FOR_OTHERS_IN_PART,
+    PROGRAM_IN_PART, /* `lock` is the recipe, and not programs/lock */
     NOT_MEANT,
 };
 
@@ -237,6 +239,9 @@ static enum nearness nearness_of(const struct known *known, const struct wanted 
                    strcmp(known->name + length - end, wanted->name) == 0;
     if (!is_exact && !is_part) {
         return NOT_MEANT;
+    }
+    if (is_part && g_str_has_prefix(known->name, "programs/")) {
+        return PROGRAM_IN_PART;
     }
     if (is_explored(known->name) == wanted->explores) {
         return is_exact ? MEANT_EXACTLY : MEANT_IN_PART;

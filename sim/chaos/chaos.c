@@ -100,10 +100,11 @@ static const struct moment_info moments[] = {
     {"delivered", OBSERVE_DELIVERED, 0, 1, true},
     {"session-opened", OBSERVE_SESSION_OPENED, 0, 1, false},
     {"session-expired", OBSERVE_SESSION_EXPIRED, 0, 1, false},
-    /* Only client races wait for these. */
+    /* Only client races and faults of clients wait for these. */
     {"session-attached", OBSERVE_SESSION_ATTACHED, 0, 0, false},
     {"delivered multi", OBSERVE_DELIVERED, OP_MULTI, 0, true},
     {"delivered closeSession", OBSERVE_DELIVERED, OP_CLOSE_SESSION, 0, true},
+    {"delivered create", OBSERVE_DELIVERED, OP_CREATE, 0, true},
 };
 
 const char *chaos_moment_name(uint32_t moment)
@@ -120,6 +121,7 @@ bool chaos_is_moment(uint32_t moment, const struct observation *observation)
 {
     const struct moment_info *info = &moments[moment];
     int64_t packet = observation->value[info->type == OBSERVE_DELIVERED ? 3 : 1];
+    packet = info->type == OBSERVE_DELIVERED && packet == OP_CREATE2 ? OP_CREATE : packet;
     return info->type == observation->type && (info->packet == 0 || info->packet == packet);
 }
 
@@ -696,6 +698,9 @@ struct chaos *chaos_new(uint64_t seed, const struct chaos_knobs *knobs, instant_
         planner.last = planner.until;
         chaos_plan_races(&planner, from);
     }
+    chaos_stream(seed, "chaos clients", &planner.random);
+    planner.last = planner.until;
+    chaos_plan_clients(&planner, from);
     if (finale > 0) {
         chaos_stream(seed, "chaos last shift", &planner.random);
         planner.last = planner.until = until;

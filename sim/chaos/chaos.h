@@ -17,6 +17,7 @@
  * Pressure: two climates of three press on one part (sessions, tasks, shifts, moves) with several rare settings at once.
  * Races:    in some climates the requests of clients overlap, connections break between two messages, and servers lag
  *           while clients move (chaos_races.c).
+ * Programs: a scenario with real programs has an ordinary ensemble, and faults of its clients (chaos_programs.c).
  * Finale:   in some climates the chaos ends earlier, and then all servers crash once more and come back in two parties.
  * Calm:     chaos_calm() ends all that lasts and restarts everything; from there on the ensemble must become available.
  *
@@ -89,6 +90,9 @@ struct chaos_knobs {
     duration_ns finale_ns;      /* length of the finale; 0: there is none */
     bool finale_is_return;      /* of the finale: one server goes and comes back, not all */
     uint32_t victims;           /* bit per server index: participants whose durable data may be hit */
+    bool has_programs;          /* chaos_programs.c */
+    uint64_t client_kinds;      /* bit per enum fault_kind that single clients get */
+    duration_ns client_gap_ns;  /* mean time between those */
 };
 
 /* Whom a step is about.  Servers are counted from 0 in the order of the ensemble, participants first. */
@@ -122,8 +126,11 @@ enum chaos_target {
     TARGET_SERVERS_FROM_SET,          /* the servers that are not in `subject` | those that are */
     TARGET_CLIENTS_FROM_SET,          /* all clients | the servers in `subject` */
     TARGET_SOME_CLIENTS_FROM_SERVERS, /* about half of the clients | all servers */
+    /* of programs */
+    TARGET_CLIENT,     /* one client */
+    TARGET_ITS_CLIENT, /* of an ambush: the client whose transaction it was; subject: its node */
 };
-#define CHAOS_TARGET_COUNT 27
+#define CHAOS_TARGET_COUNT 29
 #define CHAOS_CLIENTS UINT32_MAX
 
 /* Whether a step's `subject` has a bit for each server. */
@@ -179,7 +186,7 @@ void chaos_draw_knobs(uint64_t seed, const struct chaos_given *given, struct cha
 /* Leaves the climate no other kinds of faults than these: neither on the clock nor in its weather, its clocks or its end. */
 void chaos_keep_kinds(struct chaos_knobs *knobs, uint64_t kinds);
 
-/* All kinds that the generator can draw, as a mask like knobs->kinds. */
+/* All kinds that the generator can draw besides FAULTS_OF_CLIENTS, as a mask like knobs->kinds. */
 uint64_t chaos_kinds(void);
 
 /* Draws the steps for these knobs. */
@@ -203,7 +210,8 @@ struct fault chaos_perform(struct chaos *chaos, struct world *world, const uint3
 const char *chaos_moment_name(uint32_t moment);
 
 /* A server said something, and perhaps an ambush waited for that: then its steps get their times, and the caller has to look again what
- * comes next.  Changes nothing in the world. */
+ * comes next.  Changes nothing in the world.
+ * For TARGET_ITS_CLIENT, call it again with the client that the observation is about. */
 bool chaos_notice(struct chaos *chaos, const struct world *world, const uint32_t *servers, uint32_t node,
                   const struct observation *observation);
 

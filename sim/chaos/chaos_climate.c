@@ -362,6 +362,8 @@ void chaos_keep_kinds(struct chaos_knobs *knobs, uint64_t kinds)
 {
     const uint64_t ends = FAULT_BIT(FAULT_CRASH) | FAULT_BIT(FAULT_KILL) | FAULT_BIT(FAULT_TORN_TAIL);
     knobs->kinds = kinds;
+    knobs->client_kinds = knobs->has_programs ? kinds : kinds & FAULTS_OF_CLIENTS;
+    knobs->client_gap_ns = knobs->has_programs ? knobs->client_gap_ns : knobs->other_gap_ns;
     knobs->surprises &= kinds;
     knobs->ambush_gap_ns = knobs->shift_ns = 0;
     knobs->traps = 0;

@@ -33,6 +33,9 @@ void chaos_take_given(const struct settings *settings, struct chaos_knobs *knobs
 /* The knobs become the settings that are not given, and count as given from then on. */
 void chaos_complete_settings(const struct chaos_knobs *knobs, struct settings *settings);
 
+/* Replaces chaos_draw_knobs() and chaos_complete_settings() for programs with a client of their own. */
+void chaos_draw_for_programs(uint64_t seed, struct settings *settings, struct chaos_knobs *knobs);
+
 /* If there are datagrams, draws their rates, as far as those are not given. */
 void chaos_draw_datagrams(uint64_t seed, struct settings *settings);
 

@@ -169,6 +169,9 @@ static bool choose_named(const struct world *world, const uint32_t *servers, con
     case TARGET_HERE:
         fault->a = only(servers[step->subject]);
         break;
+    case TARGET_ITS_CLIENT:
+        fault->a = only(step->subject);
+        break;
     case TARGET_OTHERS:
         fault->a = running(world, &all_servers);
         node_set_remove(&fault->a, servers[step->subject]);
@@ -243,10 +246,11 @@ static void choose(const struct world *world, const uint32_t *servers, const str
     case TARGET_BRIDGE:
         cut_to_bridge(world, fault, &random);
         break;
+    case TARGET_CLIENT:
     case TARGET_CLIENT_FROM_SERVERS:
         fault->a = role_clients(world);
         fault->a = only(role_one_of(&fault->a, &random));
-        fault->b = all_servers;
+        fault->b = step->target == TARGET_CLIENT ? nobody : all_servers;
         break;
     case TARGET_SOME_CLIENTS_FROM_SERVERS:
         fault->a = role_clients(world);
@@ -463,6 +467,8 @@ static const char *const target_names[CHAOS_TARGET_COUNT] = {
     [TARGET_SERVERS_FROM_SET] = "the other servers | servers of mask",
     [TARGET_CLIENTS_FROM_SET] = "clients | servers of mask",
     [TARGET_SOME_CLIENTS_FROM_SERVERS] = "some clients | servers",
+    [TARGET_CLIENT] = "one client",
+    [TARGET_ITS_CLIENT] = "its client",
 };
 
 void chaos_print_step(const struct chaos *chaos, uint32_t index, GString *text)

@@ -35,7 +35,7 @@ void chaos_draw_moments(struct random *random, struct chaos_knobs *knobs);
 /* All moments at which a server says that. */
 uint32_t chaos_moments_of(enum observation_type type);
 
-/* The moment at which a server delivers a multi or a closeSession. */
+/* The moment at which a server delivers a create, a multi or a closeSession. */
 uint32_t chaos_moment_of_delivery(int32_t opcode);
 
 /* What a server says at that moment, and whether this is it. */
@@ -84,6 +84,9 @@ void chaos_draw_races(struct random *random, struct chaos_knobs *knobs);
 
 /* Draws from planner->random. */
 void chaos_plan_races(struct planner *planner, instant_ns from);
+
+/* Draws from planner->random. */
+void chaos_plan_clients(struct planner *planner, instant_ns from);
 
 /* Draws from planner->random; from then on nothing else happens. */
 void chaos_plan_finale(struct planner *planner, instant_ns from);

@@ -187,7 +187,7 @@ static void overrule_knobs(const struct scenario *scenario, struct chaos_knobs *
         knobs->network_gap_ns = (duration_ns)scenario->chaos_network_gap_ns;
     }
     if (scenario->chaos_other_gap_ns != 0) {
-        knobs->other_gap_ns = (duration_ns)scenario->chaos_other_gap_ns;
+        knobs->other_gap_ns = knobs->client_gap_ns = (duration_ns)scenario->chaos_other_gap_ns;
     }
     if (scenario->chaos_outage_ns != 0) {
         knobs->outage_ns = knobs->cut_ns = (duration_ns)scenario->chaos_outage_ns;
@@ -227,13 +227,9 @@ bool drawn_settings_matter(const struct scenario *scenario, enum setting setting
     return matters;
 }
 
-void drawn_settings_settle(const struct scenario *scenario, const struct settings *overruling, uint64_t seed,
-                           struct settings *settings, struct chaos_knobs *knobs)
+static void draw_knobs(const struct scenario *scenario, const struct settings *settings, uint64_t seed,
+                       struct chaos_knobs *knobs)
 {
-    collect_settings(scenario, overruling, settings);
-    if (!scenario->has_chaos) {
-        return;
-    }
     struct chaos_given given;
     chaos_given_default(&given);
     if (has_zookeeper(scenario)) { /* what another protocol needs, only that one knows */
@@ -243,17 +239,33 @@ void drawn_settings_settle(const struct scenario *scenario, const struct setting
     given.has_races_share = scenario->has_chaos_races || is_narrow;
     given.races_ppm = scenario->chaos_races_ppm;
     chaos_draw_knobs(seed, &given, knobs);
+}
+
+void drawn_settings_settle(const struct scenario *scenario, const struct settings *overruling, uint64_t seed,
+                           struct settings *settings, struct chaos_knobs *knobs)
+{
+    collect_settings(scenario, overruling, settings);
+    if (!scenario->has_chaos) {
+        return;
+    }
+    if (program_has_streams(scenario->plugins.program)) {
+        chaos_draw_for_programs(seed, settings, knobs);
+    } else {
+        draw_knobs(scenario, settings, seed, knobs);
+    }
     if (scenario->chaos_kinds != 0) {
         chaos_keep_kinds(knobs, scenario->chaos_kinds);
     }
     chaos_take_given(settings, knobs);
-    chaos_complete_settings(knobs, settings);
+    if (!knobs->has_programs) {
+        chaos_complete_settings(knobs, settings);
+    }
     overrule_knobs(scenario, knobs);
     limit_victims(&scenario->groups, knobs);
     if (settings->value[SETTING_RECONFIG_ENABLED] == 1) {
         spare_durable_data(knobs);
     }
-    if (scenario->plugins.program != NULL) {
+    if (scenario->plugins.program != NULL && !knobs->has_programs) {
         aim_at_plugins(scenario, knobs);
         chaos_draw_datagrams(seed, settings);
     }

@@ -481,6 +481,17 @@ static void list_struck(struct ensemble *ensemble)
     }
 }
 
+uint32_t ensemble_client(const struct ensemble *ensemble, uint32_t number)
+{
+    /* The first plug-in of any other protocol serves. */
+    bool has_programs =
+        ensemble->plugin_count > 0 && ensemble->world->nodes[ensemble->plugins[0]].stands_for == NODE_CLIENT;
+    if (has_programs) {
+        return number <= ensemble->plugin_count ? ensemble->plugins[number - 1] : NODE_NONE;
+    }
+    return number <= ensemble->client_count ? ensemble->clients[number - 1] : NODE_NONE;
+}
+
 struct node_set ensemble_plugins_that(const struct ensemble *ensemble, const struct selector *selector)
 {
     struct node_set set = {{0}};

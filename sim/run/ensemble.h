@@ -63,4 +63,7 @@ struct node_set ensemble_plugins_that(const struct ensemble *ensemble, const str
 
 void ensemble_free(struct ensemble *ensemble);
 
+/* Returns the node of the client or program with this number, from 1, or NODE_NONE. */
+uint32_t ensemble_client(const struct ensemble *ensemble, uint32_t number);
+
 #endif

@@ -22,7 +22,7 @@ static char *line_of(const struct scenario *scenario, uint32_t number)
 static bool is_missing(const struct ensemble *ensemble, const struct selector *selector)
 {
     return (selector->kind == SELECT_SERVER && selector->number > ensemble->server_count) ||
-           (selector->kind == SELECT_CLIENT && selector->number > ensemble->client_count);
+           (selector->kind == SELECT_CLIENT && ensemble_client(ensemble, selector->number) == NODE_NONE);
 }
 
 static const struct selector *missing_among(const struct ensemble *ensemble, const struct targets *targets)

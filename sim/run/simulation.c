@@ -93,6 +93,7 @@ static void perform_due(struct simulation *simulation)
     while (next_chaos_time(simulation) <= now) {
         simulation_perform_chaos(simulation);
     }
+    simulation_perform_client_faults(simulation);
     if (simulation->unseating <= now) {
         simulation_unseat(simulation);
         simulation->unseating = INSTANT_NEVER;
@@ -284,6 +285,9 @@ static void begin(struct simulation *simulation)
         simulation->chaos = chaos_new(simulation->options->seed, &simulation->ensemble->knobs,
                                       (instant_ns)scenario->chaos_from_ns, (instant_ns)scenario->chaos_until_ns);
         simulation_watch(simulation);
+        if (simulation->chaos->knobs.client_kinds != 0) {
+            simulation_watch_clients(simulation);
+        }
     }
     if (simulation->options->trail != NULL) {
         simulation_begin_trail(simulation);
@@ -325,6 +329,7 @@ static void finish(struct simulation *simulation)
     }
     g_array_free(simulation->actions, TRUE);
     g_array_free(simulation->triggered, TRUE);
+    client_faults_free(simulation->client_faults);
     g_free(simulation->randoms);
     g_free(simulation->fates);
     reach_free(simulation->reach);

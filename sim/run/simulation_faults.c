@@ -38,8 +38,7 @@ static void add_names(GString *detail, const struct world *world, const struct n
 }
 
 /* The line as it was written, and whom it meant.  Returns on how many it had an effect. */
-static uint32_t apply_noted(struct simulation *simulation, const struct fault *fault, struct fault_note note,
-                            bool is_triggered)
+static uint32_t carry_out(struct simulation *simulation, const struct fault *fault, struct fault_note note)
 {
     GString *detail = g_string_new(note.detail);
     if (node_set_count(&fault->a) > 0) {
@@ -50,15 +49,34 @@ static uint32_t apply_noted(struct simulation *simulation, const struct fault *f
         g_string_append(detail, " |");
         add_names(detail, simulation->world, &fault->b);
     }
-    simulation_remember(simulation, fault, is_triggered);
     reach_note(simulation->reach, fault);
     note.detail = detail->str;
     uint32_t effects = fault_apply(simulation->world, fault, &note);
+    if ((FAULTS_OF_CLIENTS & FAULT_BIT(fault->kind)) != 0) {
+        effects = client_faults_begin(simulation->client_faults, fault, note.origin);
+    }
     if (simulation->options->on_action != NULL) {
         simulation->options->on_action(simulation->options->on_action_self, detail->str, effects);
     }
     g_string_free(detail, TRUE);
     return effects;
+}
+
+static uint32_t apply_noted(struct simulation *simulation, const struct fault *fault, struct fault_note note,
+                            bool is_triggered)
+{
+    simulation_remember(simulation, fault, is_triggered);
+    return carry_out(simulation, fault, note);
+}
+
+/* The trail leaves them out, because it has their causes. */
+void simulation_perform_client_faults(struct simulation *simulation)
+{
+    struct fault effect;
+    struct fault_note note;
+    while (simulation->client_faults != NULL && client_faults_take(simulation->client_faults, &effect, &note)) {
+        carry_out(simulation, &effect, note);
+    }
 }
 
 static uint32_t apply(struct simulation *simulation, const struct fault *fault, const char *text, bool is_triggered)
@@ -214,6 +232,9 @@ void simulation_perform_chaos(struct simulation *simulation)
     if (fault.kind != FAULT_NONE) {
         simulation_remember(simulation, &fault, false);
         reach_note(simulation->reach, &fault);
+    }
+    if ((FAULTS_OF_CLIENTS & FAULT_BIT(fault.kind)) != 0) {
+        client_faults_begin(simulation->client_faults, &fault, ORIGIN_CHAOS);
     }
 }
 

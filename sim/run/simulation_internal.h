@@ -3,6 +3,7 @@
 #ifndef SIM_RUN_SIMULATION_INTERNAL_H
 #define SIM_RUN_SIMULATION_INTERNAL_H
 
+#include "sim/run/client_faults.h"
 #include "sim/run/ensemble.h"
 #include "sim/run/fate.h"
 #include "sim/run/reach.h"
@@ -27,13 +28,14 @@ struct simulation {
     struct inheritance *inheritance; /* NULL: the disks are empty at the start */
     struct chaos *chaos;
     bool has_chaos_ended;
-    GArray *actions;                /* struct action, the next one last */
-    uint64_t order;                 /* last one given out */
-    struct random *randoms;         /* by fault */
-    struct fate *fates;             /* by fault */
-    guint own_faults;               /* of the scenario as it was written; a live one gets more */
-    GArray *triggered;              /* uint32_t: faults whose observation was just seen */
-    struct observation_set watched; /* those that some fault waits for */
+    struct client_faults *client_faults; /* NULL: the run has none */
+    GArray *actions;                     /* struct action, the next one last */
+    uint64_t order;                      /* last one given out */
+    struct random *randoms;              /* by fault */
+    struct fate *fates;                  /* by fault */
+    guint own_faults;                    /* of the scenario as it was written; a live one gets more */
+    GArray *triggered;                   /* uint32_t: faults whose observation was just seen */
+    struct observation_set watched;      /* those that some fault waits for */
     struct reach *reach;
     instant_ns end, unseating, quorum_from, quiet_from;
     size_t pauses;          /* past */
@@ -72,11 +74,17 @@ void simulation_schedule_triggered(struct simulation *simulation);
 /* Observations are looked at from now on, also for the ambushes of chaos. */
 void simulation_watch(struct simulation *simulation);
 
+/* Messages and sessions are followed from now on, for FAULTS_OF_CLIENTS. */
+void simulation_watch_clients(struct simulation *simulation);
+
 /* An instant of that span from now on, drawn by the fault. */
 instant_ns simulation_later(struct simulation *simulation, uint32_t index, struct span span);
 
 /* ---- simulation_faults.c ---- */
 void simulation_perform_action(struct simulation *simulation, const struct action *action);
+
+/* What FAULTS_OF_CLIENTS have made due. */
+void simulation_perform_client_faults(struct simulation *simulation);
 
 /* The next step of chaos. */
 void simulation_perform_chaos(struct simulation *simulation);

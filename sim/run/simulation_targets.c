@@ -28,8 +28,7 @@ struct node_set simulation_candidates(const struct simulation *simulation, const
                  selector->number <= ensemble->server_count ? ensemble->servers[selector->number - 1] : NODE_NONE);
         return set;
     case SELECT_CLIENT:
-        add_node(&set,
-                 selector->number <= ensemble->client_count ? ensemble->clients[selector->number - 1] : NODE_NONE);
+        add_node(&set, ensemble_client(ensemble, selector->number));
         return set;
     case SELECT_LEADER:
         add_node(&set, role_leader(world));

@@ -40,6 +40,17 @@ void simulation_schedule_fault(struct simulation *simulation, uint32_t index, in
     simulation_schedule(simulation, (struct action){.at = at, .source = index});
 }
 
+static void watch_sessions(struct simulation *simulation, uint32_t node, const struct observation *observation)
+{
+    struct world *world = simulation->world;
+    client_faults_see_observation(simulation->client_faults, node, observation);
+    if (simulation->chaos != NULL && observation->type == OBSERVE_DELIVERED) {
+        uint32_t client = client_faults_owner(simulation->client_faults, observation->value[1]);
+        world->interrupted |= client != NODE_NONE &&
+                              chaos_notice(simulation->chaos, world, simulation->ensemble->struck, client, observation);
+    }
+}
+
 /* The node is at rest: roles can be asked for, but nothing may be changed. */
 static void watch(void *self, struct world *world, uint32_t node, const struct observation *observation)
 {
@@ -47,6 +58,9 @@ static void watch(void *self, struct world *world, uint32_t node, const struct o
     if (simulation->chaos != NULL &&
         chaos_notice(simulation->chaos, world, simulation->ensemble->struck, node, observation)) {
         world->interrupted = true;
+    }
+    if (simulation->client_faults != NULL) {
+        watch_sessions(simulation, node, observation);
     }
     if (!observation_set_has(&simulation->watched, (int32_t)observation->type)) {
         return;
@@ -101,6 +115,9 @@ static bool is_such_a_message(struct simulation *simulation, uint32_t index, con
 static void watch_message(void *self, struct world *world, const struct world_message *message)
 {
     struct simulation *simulation = self;
+    if (simulation->client_faults != NULL) {
+        client_faults_see_message(simulation->client_faults, message);
+    }
     for (guint i = 0; i < simulation->scenario->faults->len; i++) {
         if (is_such_a_message(simulation, i, message)) {
             simulation->fates[i].is_triggered = true;
@@ -108,6 +125,15 @@ static void watch_message(void *self, struct world *world, const struct world_me
             world->interrupted = true;
         }
     }
+}
+
+void simulation_watch_clients(struct simulation *simulation)
+{
+    if (simulation->client_faults == NULL) {
+        simulation->client_faults = client_faults_new(simulation->world);
+    }
+    simulation_watch(simulation);
+    world_set_message_watcher(simulation->world, watch_message, simulation);
 }
 
 void simulation_schedule_triggered(struct simulation *simulation)
@@ -124,6 +150,9 @@ void simulation_schedule_from(struct simulation *simulation, guint first)
 {
     for (guint i = first; i < simulation->scenario->faults->len; i++) {
         const struct scenario_fault *fault = simulation_fault_at(simulation, i);
+        if ((FAULTS_OF_CLIENTS & FAULT_BIT(fault->kind)) != 0) {
+            simulation_watch_clients(simulation);
+        }
         switch (fault->trigger) {
         case TRIGGER_AT:
             simulation_schedule_fault(simulation, i, MAX((instant_ns)fault->at_ns, simulation->world->now));

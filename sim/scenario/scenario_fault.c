@@ -31,7 +31,7 @@ static const struct target_word target_words[] = {
     {"observers", SELECT_OBSERVERS, false, "all running observers"},
     {"servers", SELECT_SERVERS, false, "all servers"},
     {"participants", SELECT_PARTICIPANTS, false, "all servers that vote"},
-    {"clients", SELECT_CLIENTS, false, "all clients"},
+    {"clients", SELECT_CLIENTS, false, "all clients, or all programs"},
     {"any server", SELECT_ANY_SERVER, false, "one server, chosen at random"},
     {"any participant", SELECT_ANY_PARTICIPANT, false, "one voting server, chosen at random"},
     {"any follower", SELECT_ANY_FOLLOWER, false, "one follower, chosen at random"},
@@ -280,6 +280,8 @@ const char *scenario_fault_value(enum fault_kind kind)
         return "log";
     case FAULT_UNIT_CHANGES:
         return "tickTime=1s";
+    case FAULT_UNIT_REQUEST:
+        return "write";
     }
     return NULL;
 }
@@ -302,6 +304,25 @@ static int64_t take_file_kind(struct scenario_line *line)
     }
     line_fail_unknown(line, word, "kind of file", text, file_names, NULL);
     return 0;
+}
+
+static const char *request_names(const void *self, size_t index)
+{
+    (void)self;
+    return fault_request_name((int64_t)index);
+}
+
+static int64_t take_request(struct scenario_line *line)
+{
+    for (int64_t request = 0; request < FAULT_REQUEST_COUNT; request++) {
+        if (line_accept(line, fault_request_name(request))) {
+            return request;
+        }
+    }
+    if (line_peek(line) != NULL && strcmp(line_peek(line), "for") != 0) {
+        line_fail_unknown(line, line->next, "kind of request", line_peek(line), request_names, NULL);
+    }
+    return FAULT_REQUEST_WRITE;
 }
 
 static int64_t take_value(struct scenario_line *line, enum fault_unit unit)
@@ -328,6 +349,8 @@ static int64_t take_value(struct scenario_line *line, enum fault_unit unit)
         return line_take_quantity(line, QUANTITY_COUNT, 0, 1000000);
     case FAULT_UNIT_FILE:
         return take_file_kind(line);
+    case FAULT_UNIT_REQUEST:
+        return take_request(line);
     }
     return 0;
 }
@@ -363,6 +386,9 @@ void scenario_fault_print_value(GString *out, const struct fault *fault)
         break;
     case FAULT_UNIT_FILE:
         g_string_append_printf(out, " %s", file_kind_name((int32_t)fault->value));
+        break;
+    case FAULT_UNIT_REQUEST:
+        g_string_append_printf(out, " %s", fault_request_name(fault->value));
         break;
     }
 }

@@ -326,7 +326,7 @@ bool scenario_plugin_serves(const struct scenario_plugins *plugins, uint32_t sea
     for (uint32_t i = 0; i < plugins->roster.count; i++) {
         is_asked = is_asked || (plugins->roster.seats[i].role == role && plugins->ask_of[i] != 0);
     }
-    return role == plugins->roster.seats[0].role || !is_asked;
+    return !program_has_streams(plugins->program) && (role == plugins->roster.seats[0].role || !is_asked);
 }
 
 /* ---- mistakes and settings

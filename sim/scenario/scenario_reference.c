@@ -214,7 +214,7 @@ static void add_chaos(GString *out)
              "[client races](chaos.md#client-races); default: about a fifth, and none with `kinds=` or a protocol of "
              "your own |\n\nChaos can draw these faults:");
     for (size_t i = 0; i < FAULT_KIND_COUNT; i++) {
-        if ((chaos_kinds() >> i & 1U) != 0) {
+        if (((chaos_kinds() | FAULTS_OF_CLIENTS) >> i & 1U) != 0) {
             g_string_append_printf(out, " `%s`", fault_info((enum fault_kind)i)->name);
         }
     }

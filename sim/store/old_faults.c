@@ -94,6 +94,7 @@ static int64_t written_value(const char *line, enum fault_unit unit)
         break;
     case FAULT_UNIT_NONE:
     case FAULT_UNIT_CHANGES:
+    case FAULT_UNIT_REQUEST:
         break;
     }
     return 0;

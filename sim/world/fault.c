@@ -92,7 +92,20 @@ static const struct fault_info infos[FAULT_KIND_COUNT] = {
     [FAULT_CONFIGURE] = {"configure",
                          "changes the settings, the list of servers or the id that a server reads at its next start",
                          FAULT_TARGETS_NODES, .class = FAULT_CLASS_OTHER, .unit = FAULT_UNIT_CHANGES},
+    [FAULT_LOSE_REQUEST] = {"lose-request", "a client's connection breaks before its next such request arrives",
+                            FAULT_TARGETS_NODES, .class = FAULT_CLASS_OTHER, .unit = FAULT_UNIT_REQUEST},
+    [FAULT_LOSE_ANSWER] = {"lose-answer",
+                           "a client's next such request is carried out, and its connection breaks before the answer",
+                           FAULT_TARGETS_NODES, .class = FAULT_CLASS_OTHER, .unit = FAULT_UNIT_REQUEST},
+    [FAULT_EXPIRE] = {"expire", "a client is cut off from the servers until its session has expired",
+                      FAULT_TARGETS_NODES, .class = FAULT_CLASS_OTHER},
 };
+
+const char *fault_request_name(int64_t request)
+{
+    static const char *const names[FAULT_REQUEST_COUNT] = {"write", "read", "create", "delete", "setData", "multi"};
+    return request >= 0 && request < FAULT_REQUEST_COUNT ? names[request] : NULL;
+}
 
 const struct fault_info *fault_info(enum fault_kind kind)
 {
@@ -103,7 +116,8 @@ const struct fault_info *fault_info(enum fault_kind kind)
 bool fault_is_end(enum fault_kind kind, int64_t value)
 {
     const struct fault_info *info = fault_info(kind);
-    bool is_amount = info->unit != FAULT_UNIT_NONE && info->unit != FAULT_UNIT_FILE && info->unit != FAULT_UNIT_CHANGES;
+    bool is_amount = info->unit != FAULT_UNIT_NONE && info->unit != FAULT_UNIT_FILE &&
+                     info->unit != FAULT_UNIT_CHANGES && info->unit != FAULT_UNIT_REQUEST;
     return info->is_end || (is_amount && value == info->neutral);
 }
 
@@ -346,6 +360,9 @@ static bool apply_to_node(struct world *world, uint32_t index, const struct faul
         apply_to_clock(world, index, fault);
         return true;
     case FAULT_CLASS_OTHER:
+        if ((FAULTS_OF_CLIENTS & FAULT_BIT(fault->kind)) != 0) {
+            return world->nodes[index].kind != NODE_SERVER;
+        }
         ensure(fault->kind == FAULT_TELL || fault->kind == FAULT_CONFIGURE);
         return fault->kind == FAULT_TELL ? tell(world, index) : world->nodes[index].kind == NODE_SERVER;
     case FAULT_CLASS_CUT:
@@ -384,7 +401,10 @@ static void describe(const struct world *world, const struct fault *fault, char 
         snprintf(text + used, size - used, " |");
         add_names(world, &fault->b, text, size);
     }
-    if (infos[fault->kind].unit != FAULT_UNIT_NONE) {
+    if (infos[fault->kind].unit == FAULT_UNIT_REQUEST) {
+        size_t used = strlen(text);
+        snprintf(text + used, size - used, " %s", fault_request_name(fault->value));
+    } else if (infos[fault->kind].unit != FAULT_UNIT_NONE) {
         size_t used = strlen(text);
         snprintf(text + used, size - used, "%s%lld", used > 0 ? " " : "", (long long)fault->value);
     }

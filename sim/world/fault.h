@@ -62,12 +62,32 @@ enum fault_kind {
     FAULT_OLD_DISK = 35,
     /* a, one change (sim/scenario/scenario_configure.h), b: the servers that it names; sim/run/configure.c makes it */
     FAULT_CONFIGURE = 36,
+    /* clients; sim/run/client_faults.c makes them */
+    FAULT_LOSE_REQUEST = 37, /* a, enum fault_request */
+    FAULT_LOSE_ANSWER = 38,  /* a, enum fault_request */
+    FAULT_EXPIRE = 39,       /* a */
 };
-#define FAULT_KIND_COUNT 37
+#define FAULT_KIND_COUNT 40
 
 /* Sets of kinds are masks. */
 #define FAULT_BIT(kind) (UINT64_C(1) << (kind))
 _Static_assert(FAULT_KIND_COUNT <= 64, "a bit for each");
+
+#define FAULTS_OF_CLIENTS (FAULT_BIT(FAULT_LOSE_REQUEST) | FAULT_BIT(FAULT_LOSE_ANSWER) | FAULT_BIT(FAULT_EXPIRE))
+
+/* Which request a fault waits for.  Histories store these numbers too. */
+enum fault_request {
+    FAULT_REQUEST_WRITE,
+    FAULT_REQUEST_READ,
+    FAULT_REQUEST_CREATE,
+    FAULT_REQUEST_DELETE,
+    FAULT_REQUEST_SET_DATA,
+    FAULT_REQUEST_MULTI,
+};
+#define FAULT_REQUEST_COUNT 6
+
+/* Returns NULL for any other number. */
+const char *fault_request_name(int64_t request);
 
 enum fault_targets {
     FAULT_TARGETS_NONE,
@@ -97,6 +117,7 @@ enum fault_unit {
     FAULT_UNIT_TIMES,
     FAULT_UNIT_FILE,    /* enum file_kind */
     FAULT_UNIT_CHANGES, /* sim/scenario/scenario_configure.h */
+    FAULT_UNIT_REQUEST, /* enum fault_request */
 };
 
 /* What faults have left of the way from one node to another. */

@@ -24,7 +24,7 @@ def installed(folder, *arguments, listed=LIST, status=0):
     """Runs the copy with that list, and returns all that it prints."""
     library = Path(folder, "prefix/share/zksim/scenarios")
     if not library.exists():
-        shutil.copytree(Path(TOP, "scenarios"), library, ignore=shutil.ignore_patterns("labs", "explore", "bugs", "protocols"))
+        shutil.copytree(Path(TOP, "scenarios"), library, ignore=shutil.ignore_patterns("labs", "explore", "bugs", "protocols", "programs"))
         Path(folder, "prefix/bin").mkdir()
         shutil.copy(ZKSIM, Path(folder, "prefix/bin/zksim"))
     (library / "gallery.ini").write_text(listed, encoding="utf-8")

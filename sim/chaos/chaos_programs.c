@@ -1,0 +1,157 @@
+/* Chaos for programs that bring their own ZooKeeper client.
+ *
+ * Here the program is tested, not ZooKeeper.  So the ensemble has ordinary settings and serves most of the time, and
+ * most faults hit the programs.
+ */
+#include "protocol/wire/op.h"
+#include "sim/chaos/chaos_fit.h"
+#include "sim/chaos/chaos_plan.h"
+
+#define MS NS_PER_MS
+#define SECOND NS_PER_SECOND
+#define EXPIRY_PERIOD_NS (20 * SECOND) /* an expiry takes a whole session timeout */
+#define PAUSE_NS (500 * MS)            /* no lock is exclusive if its holder pauses until its session expires */
+
+static const struct client_kind {
+    enum fault_kind kind;
+    uint32_t eighths; /* of the seeds have it */
+    uint32_t weight;  /* among the timed faults */
+} kinds[] = {
+    {FAULT_LOSE_ANSWER, 6, 8}, {FAULT_LOSE_REQUEST, 4, 6}, {FAULT_EXPIRE, 4, 0},      {FAULT_RESET, 6, 2},
+    {FAULT_ONE_WAY, 4, 2},     {FAULT_PARTITION, 2, 1},    {FAULT_CRASH, 2, 1},       {FAULT_KILL, 1, 1},
+    {FAULT_PAUSE, 2, 1},       {FAULT_CLOCK_JUMP, 2, 1},   {FAULT_CLOCK_DRIFT, 1, 1},
+};
+
+/* ---- the configuration ---- */
+
+static void suggest(struct settings *settings, enum setting setting, int64_t value)
+{
+    if (!settings->given[setting]) {
+        settings_set_number(settings, setting, value);
+    }
+}
+
+/* Servers grant any usual timeout.  One that is cut off drops its clients well before their sessions expire, and the
+ * ensemble recovers within seconds.  A scenario that gives the tick describes an ensemble of its own. */
+static void settle(struct settings *settings)
+{
+    suggest(settings, SETTING_NOTIFY_MAX, MAX(2 * (int64_t)SECOND, settings->value[SETTING_NOTIFY_MIN]));
+    if (!settings->given[SETTING_TICK_TIME]) {
+        suggest(settings, SETTING_TICK_TIME, 500 * MS);
+        suggest(settings, SETTING_SYNC_LIMIT, 3);
+        suggest(settings, SETTING_MAX_SESSION_TIMEOUT,
+                MAX(60 * (int64_t)SECOND, settings->value[SETTING_MIN_SESSION_TIMEOUT]));
+    }
+}
+
+void chaos_draw_for_programs(uint64_t seed, struct settings *settings, struct chaos_knobs *knobs)
+{
+    struct random random;
+    chaos_stream(seed, "chaos knobs of programs", &random);
+    settle(settings);
+    *knobs = (struct chaos_knobs){.burst_max = 1, .stall_factor = 1, .has_programs = true};
+    struct settings all = *settings;
+    for (size_t i = 0; i < SETTING_COUNT; i++) {
+        all.given[i] = true;
+    }
+    chaos_take_given(&all, knobs);
+    chaos_draw_moments(&random, knobs);
+    knobs->ambush_gap_ns = 0; /* unless the scenario asks for triggered faults */
+    knobs->kinds = random_chance(&random, 2, 3) ? chaos_draw_kinds(&random) : 0;
+    knobs->crash_gap_ns = PICK(&random, 6, 12, 24) * SECOND;
+    knobs->network_gap_ns = PICK(&random, 6, 12, 24) * SECOND;
+    knobs->other_gap_ns = PICK(&random, 3, 6, 12) * SECOND;
+    knobs->outage_ns = PICK(&random, 300, 1000, 2000) * MS;
+    knobs->cut_ns = PICK(&random, 500, 3000) * MS;
+    knobs->client_gap_ns = PICK(&random, 500, 1000, 3000) * MS;
+    while (knobs->client_kinds == 0) {
+        for (size_t i = 0; i < ARRAY_LENGTH(kinds); i++) {
+            knobs->client_kinds |= random_chance(&random, kinds[i].eighths, 8) ? FAULT_BIT(kinds[i].kind) : 0;
+        }
+    }
+}
+
+/* ---- the faults ---- */
+
+static bool is_on(const struct planner *planner, enum fault_kind kind)
+{
+    return (planner->chaos->knobs.client_kinds & FAULT_BIT(kind)) != 0;
+}
+
+static enum fault_kind draw_kind(struct planner *planner)
+{
+    enum fault_kind drawn = FAULT_NONE;
+    uint32_t total = 0;
+    for (size_t i = 0; i < ARRAY_LENGTH(kinds); i++) {
+        if (is_on(planner, kinds[i].kind) && kinds[i].weight > 0) {
+            total += kinds[i].weight;
+            drawn = random_chance(&planner->random, kinds[i].weight, total) ? kinds[i].kind : drawn;
+        }
+    }
+    return drawn;
+}
+
+static int64_t draw_value(struct random *random, enum fault_kind kind)
+{
+    switch ((int)fault_info(kind)->unit) {
+    case FAULT_UNIT_REQUEST:
+        return (int64_t)random_below(random, FAULT_REQUEST_COUNT);
+    case FAULT_UNIT_STEP:
+        return ((int64_t)random_below(random, 30000) - 10000) * (int64_t)MS;
+    case FAULT_UNIT_DRIFT:
+        return (int64_t)random_below(random, 100000) - 50000;
+    default:
+        return 0;
+    }
+}
+
+static void add_timed(struct planner *planner, enum fault_kind kind, instant_ns at)
+{
+    struct random *random = &planner->random;
+    const struct fault_info *info = fault_info(kind);
+    struct chaos_step step = {.at = at, .kind = kind, .begins = -1};
+    step.target = info->targets == FAULT_TARGETS_PAIR ? TARGET_CLIENT_FROM_SERVERS : TARGET_CLIENT;
+    step.value = draw_value(random, kind);
+    step.draw = random_next(random);
+    int32_t begun = chaos_add_step(planner, &step);
+    if (kind == FAULT_ONE_WAY && is_on(planner, FAULT_RESET)) {
+        /* The client learns of it at once and cannot reconnect, so it misses what the others change. */
+        chaos_add_end(planner, begun, FAULT_RESET, 1);
+    }
+    if (info->opposite != FAULT_NONE) {
+        duration_ns mean = PICK(random, 300, 1000, 1000, 3000, 10000) * MS;
+        mean = kind == FAULT_PAUSE ? MIN(mean, PAUSE_NS) : mean;
+        chaos_add_end(planner, begun, info->opposite, chaos_draw_about(random, mean));
+    }
+}
+
+/* A client that has just created a znode often holds a lock, as soon as it has looked at the other contenders.  One
+ * that holds it for long, or had to wait for it, is hit by time. */
+static void add_expiry(struct planner *planner, instant_ns from, instant_ns until)
+{
+    struct random *random = &planner->random;
+    instant_ns at = random_between(random, from, from + (until - from) / 2);
+    if (random_chance(random, 1, 2)) {
+        add_timed(planner, FAULT_EXPIRE, at);
+        return;
+    }
+    struct chaos_step trap = chaos_new_trap(OBSERVE_DELIVERED, FAULT_EXPIRE, TARGET_ITS_CLIENT);
+    trap.ambush.moment = chaos_moment_of_delivery(OP_CREATE);
+    trap.ambush.delay = PICK(random, 5, 20, 100) * MS;
+    chaos_set_between(planner, trap, at, until);
+}
+
+void chaos_plan_clients(struct planner *planner, instant_ns from)
+{
+    for (instant_ns at = from; is_on(planner, FAULT_EXPIRE) && at < planner->last; at += EXPIRY_PERIOD_NS) {
+        add_expiry(planner, at, MIN(at + EXPIRY_PERIOD_NS, planner->last));
+    }
+    instant_ns at = from;
+    for (enum fault_kind kind; (kind = draw_kind(planner)) != FAULT_NONE;) {
+        at += chaos_draw_about(&planner->random, planner->chaos->knobs.client_gap_ns);
+        if (at + CHAOS_TURNS_NS >= planner->last) {
+            return;
+        }
+        add_timed(planner, kind, at);
+    }
+}

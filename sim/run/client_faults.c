@@ -1,0 +1,276 @@
+#include "sim/run/client_faults.h"
+
+#include "protocol/wire/jute.h"
+#include "protocol/wire/op.h"
+#include "sim/world/role.h"
+
+#define LENGTH_OCTETS 4U
+#define HEAD_OCTETS 12U /* of a request: its length, xid and opcode */
+
+/* A `lose-request` or `lose-answer` that waits. */
+struct loss_order {
+    enum fault_kind kind;
+    enum fault_request request;
+    enum fault_origin origin;
+    uint32_t client;
+    uint8_t head[HEAD_OCTETS]; /* a library may write a request in pieces, or several at once */
+    uint32_t head_count, body_left;
+    uint32_t server; /* that owes the answer to `xid`; NODE_NONE: none does */
+    int32_t xid;
+};
+
+struct open_session {
+    session_id_t id;
+    uint32_t client; /* NODE_NONE: it has not attached yet */
+    bool is_global;  /* no leader expires a local session */
+    bool must_expire;
+    enum fault_origin origin;
+};
+
+struct effect {
+    enum fault_kind kind;
+    uint32_t client, server; /* NODE_NONE: all servers */
+    enum fault_origin origin;
+    const char *text;
+};
+
+struct client_faults {
+    struct world *world;
+    GArray *losses, *sessions, *effects;
+};
+
+struct client_faults *client_faults_new(struct world *world)
+{
+    struct client_faults *faults = g_new(struct client_faults, 1);
+    *faults = (struct client_faults){
+        .world = world,
+        .losses = g_array_new(FALSE, FALSE, sizeof(struct loss_order)),
+        .sessions = g_array_new(FALSE, FALSE, sizeof(struct open_session)),
+        .effects = g_array_new(FALSE, FALSE, sizeof(struct effect)),
+    };
+    return faults;
+}
+
+void client_faults_free(struct client_faults *faults)
+{
+    if (faults != NULL) {
+        g_array_free(faults->losses, TRUE);
+        g_array_free(faults->sessions, TRUE);
+        g_array_free(faults->effects, TRUE);
+        g_free(faults);
+    }
+}
+
+/* ---- lost requests and answers ---- */
+
+static bool is_request(enum fault_request request, int32_t opcode)
+{
+    switch (request) {
+    case FAULT_REQUEST_WRITE:
+        return opcode_is_create(opcode) || opcode == OP_DELETE || opcode == OP_SET_DATA || opcode == OP_MULTI ||
+               opcode == OP_SET_ACL || opcode == OP_RECONFIG;
+    case FAULT_REQUEST_READ:
+        return opcode_is_read(opcode);
+    case FAULT_REQUEST_CREATE:
+        return opcode_is_create(opcode);
+    case FAULT_REQUEST_DELETE:
+        return opcode == OP_DELETE;
+    case FAULT_REQUEST_SET_DATA:
+        return opcode == OP_SET_DATA;
+    case FAULT_REQUEST_MULTI:
+        return opcode == OP_MULTI;
+    }
+    return false;
+}
+
+static void read_head(struct loss_order *loss, uint32_t server)
+{
+    struct jute_reader reader = jute_reader_of_bytes((struct bytes){loss->head, HEAD_OCTETS});
+    uint32_t length = (uint32_t)jute_read_int32(&reader) + LENGTH_OCTETS;
+    int32_t xid = jute_read_int32(&reader);
+    int32_t opcode = jute_read_int32(&reader);
+    loss->head_count = 0;
+    loss->body_left = MAX(length, HEAD_OCTETS) - HEAD_OCTETS;
+    if (xid == XID_CREATE_SESSION) { /* a new connection, so the answer will not come */
+        loss->server = NODE_NONE;
+    } else if (loss->server == NODE_NONE && is_request(loss->request, opcode)) {
+        loss->server = server;
+        loss->xid = xid;
+    }
+}
+
+static bool loses_request(struct loss_order *loss, const struct world_message *message)
+{
+    for (size_t i = 0; i < bytes_size(message->octets); i++) {
+        if (loss->body_left > 0) {
+            loss->body_left--;
+            continue;
+        }
+        loss->head[loss->head_count++] = message->octets.data[i];
+        if (loss->head_count == HEAD_OCTETS) {
+            read_head(loss, message->to);
+        }
+    }
+    return loss->kind == FAULT_LOSE_REQUEST && loss->server != NODE_NONE;
+}
+
+/* A refused write has changed nothing, so the fault waits for another one. */
+static bool loses_answer(struct loss_order *loss, const struct world_message *message)
+{
+    struct jute_reader reader = jute_reader_of_bytes(message->octets);
+    jute_read_int32(&reader); /* the length */
+    if (message->from != loss->server || jute_read_int32(&reader) != loss->xid) {
+        return false;
+    }
+    jute_read_int64(&reader); /* the zxid */
+    if (jute_read_int32(&reader) != ZOK && loss->request != FAULT_REQUEST_READ) {
+        loss->server = NODE_NONE;
+    }
+    return loss->server != NODE_NONE;
+}
+
+void client_faults_see_message(struct client_faults *faults, const struct world_message *message)
+{
+    if (message->channel != CHANNEL_CLIENT || message->delivered) {
+        return;
+    }
+    bool is_lost = false;
+    for (guint i = faults->losses->len; i-- > 0;) {
+        struct loss_order *loss = &g_array_index(faults->losses, struct loss_order, i);
+        bool is_due = message->from == loss->client ? loses_request(loss, message)
+                                                    : message->to == loss->client && loses_answer(loss, message);
+        if (is_due && is_lost) {
+            loss->server = NODE_NONE; /* it takes the next one */
+        } else if (is_due) {
+            const char *text =
+                loss->kind == FAULT_LOSE_REQUEST ? "reset, which loses the request" : "reset, which loses the answer";
+            struct effect reset = {FAULT_RESET, loss->client, loss->server, loss->origin, text};
+            g_array_append_val(faults->effects, reset);
+            g_array_remove_index(faults->losses, i);
+            faults->world->interrupted = is_lost = true;
+        }
+    }
+}
+
+/* ---- sessions ---- */
+
+static struct open_session *session_at(const struct client_faults *faults, guint index)
+{
+    return &g_array_index(faults->sessions, struct open_session, index);
+}
+
+/* Returns their number if it is not there. */
+static guint find_session(const struct client_faults *faults, session_id_t id)
+{
+    guint index = 0;
+    while (index < faults->sessions->len && session_at(faults, index)->id != id) {
+        index++;
+    }
+    return index;
+}
+
+static struct open_session *find_or_add_session(struct client_faults *faults, session_id_t id)
+{
+    guint index = find_session(faults, id);
+    if (index == faults->sessions->len) {
+        struct open_session session = {.id = id, .client = NODE_NONE};
+        g_array_append_val(faults->sessions, session);
+    }
+    return session_at(faults, index);
+}
+
+uint32_t client_faults_owner(const struct client_faults *faults, session_id_t session)
+{
+    guint index = find_session(faults, session);
+    return index == faults->sessions->len ? NODE_NONE : session_at(faults, index)->client;
+}
+
+static bool is_expiring(const struct client_faults *faults, uint32_t client)
+{
+    for (guint i = 0; i < faults->sessions->len; i++) {
+        if (session_at(faults, i)->client == client && session_at(faults, i)->must_expire) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void close_session(struct client_faults *faults, session_id_t id)
+{
+    struct open_session closed = *find_or_add_session(faults, id);
+    g_array_remove_index(faults->sessions, find_session(faults, id));
+    if (closed.must_expire && !is_expiring(faults, closed.client)) {
+        struct effect heal = {FAULT_HEAL, closed.client, NODE_NONE, closed.origin, "heal, as the session has expired"};
+        g_array_append_val(faults->effects, heal);
+        faults->world->interrupted = true;
+    }
+}
+
+void client_faults_see_observation(struct client_faults *faults, uint32_t node, const struct observation *observation)
+{
+    const int64_t *value = observation->value;
+    if (observation->type == OBSERVE_SESSION_OPENED) {
+        find_or_add_session(faults, value[0])->is_global = true;
+    } else if (observation->type == OBSERVE_PROPOSED && value[3] == OP_CLOSE_SESSION) {
+        close_session(faults, value[1]);
+    } else if (observation->type == OBSERVE_SESSION_ATTACHED) {
+        const struct network *network = &faults->world->network;
+        uint32_t connection = network_find(network, node, (conn_id)value[1]);
+        if (connection != CONNECTION_NONE) {
+            find_or_add_session(faults, value[0])->client = network->connections[connection].ends[0].node;
+        }
+    }
+}
+
+/* A leader that expired the session before its time would break ZooKeeper's promise, on which correct locks rely. */
+static bool begin_expiry(struct client_faults *faults, uint32_t client, enum fault_origin origin)
+{
+    for (guint i = 0; i < faults->sessions->len; i++) {
+        struct open_session *session = session_at(faults, i);
+        if (session->client == client && session->is_global) {
+            session->must_expire = true;
+            session->origin = origin;
+        }
+    }
+    if (!is_expiring(faults, client)) {
+        return false;
+    }
+    struct effect cut = {FAULT_PARTITION, client, NODE_NONE, origin, "partition, until the session expires"};
+    g_array_append_val(faults->effects, cut);
+    return true;
+}
+
+/* ---- all of them ---- */
+
+uint32_t client_faults_begin(struct client_faults *faults, const struct fault *fault, enum fault_origin origin)
+{
+    uint32_t count = 0;
+    for (uint32_t i = node_set_next(&fault->a, 0); i != NODE_NONE; i = node_set_next(&fault->a, i + 1)) {
+        if (fault->kind == FAULT_EXPIRE) {
+            count += begin_expiry(faults, i, origin);
+        } else if (faults->world->nodes[i].kind != NODE_SERVER) {
+            struct loss_order loss = {fault->kind, (enum fault_request)fault->value, origin, i, .server = NODE_NONE};
+            g_array_append_val(faults->losses, loss);
+            count++;
+        }
+    }
+    return count;
+}
+
+bool client_faults_take(struct client_faults *faults, struct fault *effect, struct fault_note *note)
+{
+    if (faults->effects->len == 0) {
+        return false;
+    }
+    struct effect next = g_array_index(faults->effects, struct effect, 0);
+    g_array_remove_index(faults->effects, 0);
+    *effect = (struct fault){.kind = next.kind};
+    node_set_add(&effect->a, next.client);
+    if (next.server == NODE_NONE) {
+        effect->b = role_servers(faults->world);
+    } else {
+        node_set_add(&effect->b, next.server);
+    }
+    *note = (struct fault_note){next.origin, .detail = next.text};
+    return true;
+}

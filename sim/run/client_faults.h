@@ -1,0 +1,29 @@
+/* client_faults.h -- The faults that follow what a client does: `lose-request`, `lose-answer` and `expire`.
+ *
+ * Each waits for a message or for the end of a session, and then takes effect as an ordinary reset, partition or heal.
+ * So it does the same when other faults are removed and all times change, and the checks need not know it.
+ */
+#ifndef SIM_RUN_CLIENT_FAULTS_H
+#define SIM_RUN_CLIENT_FAULTS_H
+
+#include "sim/world/fault.h"
+
+struct client_faults;
+
+struct client_faults *client_faults_new(struct world *world);
+void client_faults_free(struct client_faults *faults);
+
+/* Returns how many clients it affects. */
+uint32_t client_faults_begin(struct client_faults *faults, const struct fault *fault, enum fault_origin origin);
+
+/* These interrupt the world when an effect is due.  `expire` needs the observations from the start of the run. */
+void client_faults_see_message(struct client_faults *faults, const struct world_message *message);
+void client_faults_see_observation(struct client_faults *faults, uint32_t node, const struct observation *observation);
+
+/* Returns the client that has this open session, or NODE_NONE. */
+uint32_t client_faults_owner(const struct client_faults *faults, session_id_t session);
+
+/* Takes the next effect that is due; false if there is none. */
+bool client_faults_take(struct client_faults *faults, struct fault *effect, struct fault_note *note);
+
+#endif
