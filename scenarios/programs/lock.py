@@ -1,0 +1,23 @@
+"""Works under kazoo's Lock, and stops as soon as its connection is in doubt."""
+import os
+import random
+import threading
+import time
+
+from kazoo.client import KazooClient
+
+import zksim
+
+zk = KazooClient(os.environ["ZKSIM_HOSTS"])
+zk.start(timeout=None)
+lock = zk.Lock("/lock")
+state_changed = threading.Event()
+zk.add_listener(lambda state: state_changed.set())
+
+while True:
+    state_changed.clear()
+    with lock:
+        if not state_changed.is_set():
+            with zksim.acquired(zk):
+                state_changed.wait(1)  # the work
+    time.sleep(random.uniform(0, 2))
