@@ -84,7 +84,7 @@ void operation_sent(struct world *world, const struct operations *self, const st
 void operation_answer(struct world *world, uint32_t client, struct operations *self, const struct output *output,
                       struct answer *answer);
 
-/* ---- the record alone, for operations of clients that are not nodes of the world (live_tap.h) ---- */
+/* ---- the record alone, for operations of clients that are not nodes of the world (wire_tap.h) ---- */
 
 /* The row of an operation that is asked for now, with those of its parts; its index, or -1 without a record. */
 int64_t operation_record(struct world *world, uint32_t client, const struct operation *operation);

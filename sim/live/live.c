@@ -36,7 +36,7 @@ struct live {
     struct record *record;
     struct simulation *simulation;
     struct world *world;
-    struct live_tap *tap;
+    struct wire_tap *tap;
     struct live_ports *ports;   /* the application of the outside has this place's address */
     struct live_quorum *quorum; /* NULL: there are no foreign servers; their application has this place's address */
     struct live_foreign foreign;
@@ -148,7 +148,7 @@ static void announce_leader(struct live *live)
 
 static void tell_limit(struct live *live)
 {
-    if (live_tap_is_full(live->tap) && !live->was_full) {
+    if (wire_tap_is_full(live->tap) && !live->was_full) {
         live->was_full = true;
         live_say(live, "the record has reached its limit (--memory), so nothing more is recorded; guarantees "
                        "that have not broken so far will be 'unknown'");
@@ -405,10 +405,10 @@ struct live *live_new(const struct live_options *options, struct scenario *scena
         return NULL;
     }
     live->world = simulation_ensemble(live->simulation)->world;
-    live->tap = live_tap_new(live->world, frame_octets_max(simulation_ensemble(live->simulation)));
-    live_tap_set_limit(live->tap, options->record_octets_max);
+    live->tap = wire_tap_new(live->world, frame_octets_max(simulation_ensemble(live->simulation)));
+    wire_tap_set_limit(live->tap, options->record_octets_max);
     if (options->jaas != NULL) {
-        live_tap_expect_sasl_steps(live->tap);
+        wire_tap_expect_sasl_steps(live->tap);
     }
     if (!open_ports(live, error)) {
         live_free(live);
@@ -518,7 +518,7 @@ void live_free(struct live *live)
     if (live->ports != NULL) {
         live_ports_free(live->ports);
     }
-    live_tap_free(live->tap);
+    wire_tap_free(live->tap);
     live->ports = NULL;
     live->quorum = NULL;
     simulation_free(live->simulation);
@@ -558,7 +558,7 @@ void live_add_shortcomings(const struct live *live, GString *all)
         add_shortcoming(all, "%s refused (the limit is --connections %u)",
                         COUNTED_AS(refused, "connection was", "connections were"), live->options->connections_max);
     }
-    if (live_tap_is_full(live->tap)) {
+    if (wire_tap_is_full(live->tap)) {
         add_shortcoming(all, "the record is incomplete (the limit is --memory %" G_GUINT64_FORMAT "MiB)",
                         live->options->record_octets_max >> 20);
     }
@@ -568,7 +568,7 @@ void live_add_shortcomings(const struct live *live, GString *all)
         if (row->observation.type == OBSERVE_REFUSED && live->leaders.found == 0) {
             add_shortcoming(all, "%s refused its disk (%s)", name,
                             exit_reason_name((enum exit_reason)row->observation.value[0]));
-        } else if (row->observation.type == OBSERVE_CAPACITY && !live_tap_is_full(live->tap)) {
+        } else if (row->observation.type == OBSERVE_CAPACITY && !wire_tap_is_full(live->tap)) {
             add_shortcoming(all, "%s ran out of memory (the limit is --set serverMemory)", name);
         }
     }
@@ -601,7 +601,7 @@ struct record *live_record(const struct live *live)
     return live->record;
 }
 
-const struct live_tap *live_tap(const struct live *live)
+const struct wire_tap *wire_tap(const struct live *live)
 {
     return live->tap;
 }

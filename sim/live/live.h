@@ -9,7 +9,7 @@
  * Time:    virtual = (wall - start) * speed.  The world may run LEAD ahead of that, because a sleeping process wakes up only to the
  *          millisecond: what is due within it happens at once.  When the machine cannot keep up, or was suspended, virtual time falls
  *          behind and goes on from there; that is said.
- * Record:  clients' operations from the sockets (live_tap.h), everything else from the world, into the simulation's record.
+ * Record:  clients' operations from the sockets (wire_tap.h), everything else from the world, into the simulation's record.
  * Errors:  of making it (an address in use); after that a client can break nothing but its own connection.
  */
 #ifndef SIM_LIVE_LIVE_H
@@ -62,7 +62,7 @@ struct world *live_world(const struct live *live);
 const struct live_options *live_options(const struct live *live);
 struct live_ports *live_ports(const struct live *live);
 struct record *live_record(const struct live *live);
-const struct live_tap *live_tap(const struct live *live);
+const struct wire_tap *wire_tap(const struct live *live);
 
 /* Virtual time comes up to the present. */
 void live_catch_up(struct live *live);

@@ -6,8 +6,8 @@
 #include "protocol/server/server.h"
 #include "sim/live/ports/live_hold.h"
 #include "sim/live/tap/live_belief.h"
-#include "sim/live/tap/live_sessions.h"
 #include "sim/run/ensemble.h"
+#include "sim/tap/wire_sessions.h"
 #include "sim/text/plural.h"
 #include "sim/time/clockwork.h"
 #include "sim/world/external.h"
@@ -102,14 +102,14 @@ static void add_connection(void *self, const struct live_connection *connection)
 {
     const struct listing *listing = self;
     const char *node = listing->world->nodes[listing->world->node_of_server[connection->server]].name;
-    session_id_t session = live_tap_session(connection->tapped);
+    session_id_t session = wire_tap_session(connection->tapped);
     g_string_append_printf(listing->answer, "%s at %s, ", connection->name, node);
     if (session == 0) {
         g_string_append(listing->answer, "without a session");
     } else {
         g_string_append_printf(listing->answer, "session 0x%" PRIx64 ", %s waiting, named %s", (uint64_t)session,
-                               COUNTED(live_tap_waiting(connection->tapped), "request"),
-                               live_tap_name(connection->tapped));
+                               COUNTED(wire_tap_waiting(connection->tapped), "request"),
+                               wire_tap_name(connection->tapped));
     }
     g_string_append(listing->answer, connection->is_cut_off ? ", cut off" : "");
     if (connection->unread > 0) {
@@ -188,7 +188,7 @@ static bool find_deadline(const struct node *leader, session_id_t session, struc
 /* "ann" or "session 0x100012345670000"; 0 if it is neither. */
 static session_id_t read_session(const struct live *live, const char *who)
 {
-    const struct live_session *named = live_sessions_find_name(live_tap_sessions(live_tap(live)), who);
+    const struct wire_session *named = wire_sessions_find_name(wire_tap_sessions(wire_tap(live)), who);
     if (named != NULL) {
         return named->id;
     }
@@ -235,12 +235,12 @@ static bool expire(struct live *live, const char *arguments, GString *answer)
 
 static bool observe(struct live *live, const char *arguments, GString *answer)
 {
-    return live_belief_note(live_world(live), live_tap(live), arguments, answer);
+    return live_belief_note(live_world(live), wire_tap(live), arguments, answer);
 }
 
 static bool name(struct live *live, const char *arguments, GString *answer)
 {
-    return live_belief_name(live_tap(live), arguments, answer);
+    return live_belief_name(wire_tap(live), arguments, answer);
 }
 
 /* ---- the table --------------------------------------------------------------------------------------------------- */

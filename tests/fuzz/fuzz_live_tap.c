@@ -7,8 +7,8 @@
 
 #include "protocol/base/ensure.h"
 #include "protocol/wire/jute.h"
-#include "sim/live/tap/live_tap.h"
 #include "sim/record/record.h"
+#include "sim/tap/wire_tap.h"
 #include "sim/world/external.h"
 
 #define CONNECTIONS 4U
@@ -51,9 +51,9 @@ static void say(struct tapped *tapped, bool inbound, bool framed, struct bytes o
     }
     struct bytes said = jute_written(&writer, 0);
     if (inbound) {
-        ensure(live_tap_inbound(tapped, said, REQUESTS_MAX) <= bytes_size(said));
+        ensure(wire_tap_inbound(tapped, said, REQUESTS_MAX) <= bytes_size(said));
     } else {
-        live_tap_outbound(tapped, said);
+        wire_tap_outbound(tapped, said);
     }
 }
 
@@ -72,27 +72,27 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct world *world = the_world();
     struct record *record = record_new();
     world_set_record(world, record, RECORD_OPS);
-    struct live_tap *tap = live_tap_new(world, FRAME_OCTETS_MAX);
+    struct wire_tap *tap = wire_tap_new(world, FRAME_OCTETS_MAX);
     struct tapped *tapped[CONNECTIONS];
     for (size_t i = 0; i < CONNECTIONS; i++) {
-        tapped[i] = live_tap_open(tap, 0, "a liar");
+        tapped[i] = wire_tap_open(tap, 0, "a liar");
     }
     while (size >= 2) {
         size_t which = data[0] % CONNECTIONS;
         size_t length = data[1] < size - 2 ? data[1] : size - 2;
         if ((data[0] & 0x40) != 0) {
-            live_tap_close(tapped[which]);
-            tapped[which] = live_tap_open(tap, 0, "another");
+            wire_tap_close(tapped[which]);
+            tapped[which] = wire_tap_open(tap, 0, "another");
         }
         say(tapped[which], (data[0] & 0x80) != 0, (data[0] & 0x20) == 0, (struct bytes){data + 2, (int32_t)length});
         data += 2 + length;
         size -= 2 + length;
     }
     for (size_t i = 0; i < CONNECTIONS; i++) {
-        live_tap_close(tapped[i]);
+        wire_tap_close(tapped[i]);
     }
     check_rows(record);
-    live_tap_free(tap);
+    wire_tap_free(tap);
     record_free(record);
     return 0;
 }

@@ -33,7 +33,8 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
         may["sim/step_checks"] = may["sim/time"] = may["sim/conformance"] = may["sim/store"] = may["sim/clients"] = sim
         may["sim/chaos"] = sim " sim/time"
         may["sim/scenario"] = sim " sim/plugin sim/plugin/exec sim/plugin/inside sim/time sim/clients sim/chaos sim/store"
-        may["sim/run"] = may["sim/scenario"] " sim/scenario sim/conformance sim/step_checks"
+        may["sim/tap"] = sim " sim/clients sim/plugin"
+        may["sim/run"] = may["sim/scenario"] " sim/scenario sim/conformance sim/step_checks sim/tap"
         may["sim/schedules"] = may["sim/run"] " sim/run"
         run = may["sim/schedules"] " sim/schedules"
         may["sim/live/io"] = may["sim/live/tap"] = run
@@ -41,7 +42,7 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
         may["sim/live/ports"] = may["sim/live/auth"] " sim/live/auth sim/live/tap"
         may["sim/live/quorum"] = may["sim/live/ports"] " sim/live/ports"
         may["sim/live"] = may["sim/live/quorum"] " sim/live/quorum"
-        may["sim/live/proxy"] = may["sim/store"] " sim/store sim/live/io sim/live/tap"
+        may["sim/live/proxy"] = may["sim/store"] " sim/store sim/live/io sim/live/tap sim/tap"
 
         may["checker/spec"] = "sim/record"
         may["checker"] = "sim/record sim/words"

@@ -5,8 +5,8 @@
 
 #include "sim/live/io/live_words.h"
 #include "sim/live/ports/live_peer.h"
-#include "sim/live/tap/live_sessions.h"
 #include "sim/record/record.h"
+#include "sim/tap/wire_sessions.h"
 
 struct hold {
     LIST_ENTRY(hold) in_list;
@@ -48,7 +48,7 @@ static bool take_client(const struct live_ports *ports, char ***words, struct cl
         *words += 2;
         return true;
     }
-    const struct live_session *named = live_sessions_find_name(live_tap_sessions(ports->config.tap), word);
+    const struct wire_session *named = wire_sessions_find_name(wire_tap_sessions(ports->config.tap), word);
     if (named != NULL || g_str_has_prefix(word, "client-")) {
         client->session = named == NULL ? 0 : named->id;
         client->peer = named == NULL ? NULL : find_peer(ports, named->id, NULL);
@@ -65,7 +65,7 @@ static bool take_client(const struct live_ports *ports, char ***words, struct cl
 static bool is_known(const struct live_ports *ports, const struct client *client)
 {
     return client->peer != NULL ||
-           live_sessions_find_open(live_tap_sessions(ports->config.tap), client->session) != NULL;
+           wire_sessions_find_open(wire_tap_sessions(ports->config.tap), client->session) != NULL;
 }
 
 /* ---- holds ------------------------------------------------------------------------------------------------------------ */

@@ -37,7 +37,7 @@ static bool is_news(struct later_zxids *zxids, struct later_zxid refused)
 void later_zxid_tell(const struct peer *peer)
 {
     const struct live_ports_config *config = &peer->ports->config;
-    struct later_zxid refused = {.seen = live_tap_unanswered_zxid(peer->tapped)};
+    struct later_zxid refused = {.seen = wire_tap_unanswered_zxid(peer->tapped)};
     struct server_status status;
     if (refused.seen <= 0 || !role_status(config->world, peer->port->node, &status) ||
         !(status.serving || status.read_only) || refused.seen <= status.last_processed) {

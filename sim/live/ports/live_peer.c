@@ -90,7 +90,7 @@ static guint left_to_pass(const struct peer *peer)
 session_id_t peer_session(const struct peer *peer)
 {
     struct bytes pending = {peer->incoming->data + peer->passed, (int32_t)left_to_pass(peer)};
-    return live_tap_claimed_session(peer->tapped, pending);
+    return wire_tap_claimed_session(peer->tapped, pending);
 }
 
 static bool is_reachable(const struct peer *peer)
@@ -102,13 +102,13 @@ static bool is_reachable(const struct peer *peer)
 /* How many more requests may go on now: see Flow. */
 static uint32_t requests_wanted(const struct peer *peer)
 {
-    uint32_t waiting = live_tap_waiting(peer->tapped);
+    uint32_t waiting = wire_tap_waiting(peer->tapped);
     guint left = peer_left_to_write(peer);
-    if (left >= ANSWER_OCTETS_MAX || live_tap_waiting_octets(peer->tapped) >= REQUEST_OCTETS_MAX ||
+    if (left >= ANSWER_OCTETS_MAX || wire_tap_waiting_octets(peer->tapped) >= REQUEST_OCTETS_MAX ||
         (left > 0 && peer->ports->outgoing >= OUTGOING_OCTETS_MAX)) {
         return 0;
     }
-    uint32_t most = (ANSWER_OCTETS_MAX - left) / live_tap_answer_octets(peer->tapped);
+    uint32_t most = (ANSWER_OCTETS_MAX - left) / wire_tap_answer_octets(peer->tapped);
     most = CLAMP(most, 1, REQUESTS_WAITING_MAX);
     return most <= waiting ? 0 : MIN(most - waiting, REQUESTS_PER_TURN);
 }
@@ -121,8 +121,8 @@ static void pass_some(struct peer *peer)
         return;
     }
     struct bytes octets = {peer->incoming->data + peer->passed, (int32_t)left_to_pass(peer)};
-    octets.length = (int32_t)live_tap_inbound(peer->tapped, octets, requests_wanted(peer));
-    peer->text = !live_tap_is_client(peer->tapped);
+    octets.length = (int32_t)wire_tap_inbound(peer->tapped, octets, requests_wanted(peer));
+    peer->text = !wire_tap_is_client(peer->tapped);
     if (octets.length > 0) {
         external_send(config->world, config->outside, peer->conn, octets);
         peer->passed += (guint)octets.length;
@@ -188,7 +188,7 @@ static void write_some(struct peer *peer)
 
 void peer_take_octets(struct peer *peer, struct bytes octets)
 {
-    live_tap_outbound(peer->tapped, octets);
+    wire_tap_outbound(peer->tapped, octets);
     g_byte_array_append(peer->outgoing, octets.data, (guint)bytes_size(octets));
     peer->ports->outgoing += bytes_size(octets);
 }
@@ -291,9 +291,9 @@ void peer_add(struct port *port, GSocket *socket, const char *name, const struct
     if (ports->config.sasl != NULL) {
         peer->conversation = conversation_new(ports->config.sasl, ports->config.packet_octets_max);
     }
-    peer->tapped = live_tap_open(ports->config.tap, port->node, peer->name);
+    peer->tapped = wire_tap_open(ports->config.tap, port->node, peer->name);
     if (subject != NULL) {
-        live_tap_introduce(peer->tapped, "x509", subject);
+        wire_tap_introduce(peer->tapped, "x509", subject);
     }
     peer->source = live_socket_watch(&functions, peer, socket, 0, &peer->poll);
     LIST_INSERT_HEAD(&ports->peers, peer, in_list);
@@ -311,7 +311,7 @@ void peer_free(struct peer *peer)
     ports->count--;
     ports->outgoing -= peer_left_to_write(peer);
     live_hold_forget(peer);
-    live_tap_close(peer->tapped);
+    wire_tap_close(peer->tapped);
     conversation_free(peer->conversation);
     g_source_destroy(peer->source);
     g_source_unref(peer->source);

@@ -203,7 +203,7 @@ static bool is_one_too_many(const struct peer *peer)
         others += other != peer && other->port == peer->port && other->up && other->from.length == peer->from.length &&
                   memcmp(other->from.octets, peer->from.octets, peer->from.length) == 0;
     }
-    return limit != 0 && others >= limit && live_tap_session(peer->tapped) == 0 && peer->outgoing->len == 0;
+    return limit != 0 && others >= limit && wire_tap_session(peer->tapped) == 0 && peer->outgoing->len == 0;
 }
 
 /* Inside a step of the world: nothing may be sent or closed there. */
@@ -363,7 +363,7 @@ uint64_t live_ports_waiting(const struct live_ports *ports)
     const struct peer *peer;
     LIST_FOREACH(peer, &ports->peers, in_list)
     {
-        waiting += live_tap_waiting(peer->tapped);
+        waiting += wire_tap_waiting(peer->tapped);
     }
     return waiting;
 }

@@ -21,7 +21,7 @@
 
 #include "sim/live/auth/live_sasl.h"
 #include "sim/live/auth/live_tls.h"
-#include "sim/live/tap/live_tap.h"
+#include "sim/tap/wire_tap.h"
 
 #define LIVE_SERVERS_MAX 16
 
@@ -30,7 +30,7 @@ struct live_ports_config {
     uint32_t outside;
     const uint32_t *servers; /* nodes, by server id from 1 */
     uint32_t server_count;
-    struct live_tap *tap;
+    struct wire_tap *tap;
     const char *address;    /* to listen on */
     uint16_t port;          /* of the first server; 0: free ones */
     struct live_tls *tls;   /* of the second row, freed with the ports; NULL: there is none */

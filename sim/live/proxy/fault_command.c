@@ -4,8 +4,8 @@
 
 #include "sim/live/io/live_words.h"
 #include "sim/live/proxy/hold.h"
-#include "sim/live/tap/live_sessions.h"
 #include "sim/record/record.h"
+#include "sim/tap/wire_sessions.h"
 
 #define EXPECTED_WHO                                                                                                   \
     "expected clients, server N, a client's name, ADDRESS:PORT or session ID, as 'state' lists them, or the "          \
@@ -37,7 +37,7 @@ static bool choose_connection(const struct relays *relays, const char *name, str
     return false;
 }
 
-static bool choose_session(const struct live_session *session, struct choice *choice)
+static bool choose_session(const struct wire_session *session, struct choice *choice)
 {
     choice->session = session == NULL ? 0 : session->id;
     return session != NULL;
@@ -46,7 +46,7 @@ static bool choose_session(const struct live_session *session, struct choice *ch
 /* Consumes the words that name a target.  Returns false if there is no such target. */
 static bool take_who(const struct relays *relays, char ***words, struct choice *choice)
 {
-    const struct live_sessions *sessions = live_tap_sessions(relays->tap);
+    const struct wire_sessions *sessions = wire_tap_sessions(relays->tap);
     const char *word = **words, *next = word == NULL ? NULL : (*words)[1];
     *words += word != NULL;
     if (word == NULL || strcmp(word, "clients") == 0) {
@@ -59,9 +59,9 @@ static bool take_who(const struct relays *relays, char ***words, struct choice *
     }
     if (strcmp(word, "session") == 0 && next != NULL) {
         *words += 1;
-        return choose_session(live_sessions_find_open(sessions, (session_id_t)g_ascii_strtoull(next, NULL, 0)), choice);
+        return choose_session(wire_sessions_find_open(sessions, (session_id_t)g_ascii_strtoull(next, NULL, 0)), choice);
     }
-    return choose_session(live_sessions_find_name(sessions, word), choice) || choose_connection(relays, word, choice);
+    return choose_session(wire_sessions_find_name(sessions, word), choice) || choose_connection(relays, word, choice);
 }
 
 /* One of two sides must be a server and the other clients, because the proxy connects nothing else. */

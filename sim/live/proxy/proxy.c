@@ -152,8 +152,8 @@ struct proxy *proxy_new(const struct proxy_options *options, struct record *reco
     relays->upstream_count = g_strv_length(options->upstream);
     ensure(relays->upstream_count <= RELAY_SERVERS_MAX);
     make_world(proxy);
-    relays->tap = live_tap_new(relays->world, FRAME_OCTETS_MAX);
-    live_tap_set_limit(relays->tap, options->record_octets_max);
+    relays->tap = wire_tap_new(relays->world, FRAME_OCTETS_MAX);
+    wire_tap_set_limit(relays->tap, options->record_octets_max);
     relays->level = options->level;
     relays->address = options->address;
     relays->rewrites_config = options->rewrites_config;
@@ -191,7 +191,7 @@ void proxy_quit(struct proxy *proxy)
 static void tell_limits(struct proxy *proxy)
 {
     struct relays *relays = &proxy->relays;
-    if (live_tap_is_full(relays->tap) && !proxy->was_full) {
+    if (wire_tap_is_full(relays->tap) && !proxy->was_full) {
         proxy->was_full = true;
         say(proxy, "the record has reached its limit (--memory), so nothing more is recorded; guarantees that "
                    "have not broken so far will be 'unknown'");
@@ -285,7 +285,7 @@ static void add_shortcoming(GString *all, const char *format, ...)
 static void add_shortcomings(const struct proxy *proxy, GString *all)
 {
     const struct relays *relays = &proxy->relays;
-    if (live_tap_is_full(relays->tap)) {
+    if (wire_tap_is_full(relays->tap)) {
         add_shortcoming(all, "the record is incomplete (the limit is --memory %" G_GUINT64_FORMAT "MiB)",
                         proxy->options->record_octets_max >> 20);
     }
@@ -339,7 +339,7 @@ void proxy_end(struct proxy *proxy, GString *unmet)
     if (proxy->loop != NULL) {
         g_main_loop_unref(proxy->loop);
     }
-    live_tap_free(relays->tap);
+    wire_tap_free(relays->tap);
     g_object_unref(relays->dialer);
     world_free(relays->world);
     for (uint32_t i = 0; i < relays->upstream_count; i++) {

@@ -6,7 +6,7 @@
  *               +-- control (sim/live/io/live_control.h): lines from stdin and a Unix socket
  *               +-- SIGINT, SIGTERM: the end
  *
- * It connects only to the addresses in `upstream`.  The record holds the clients' side, as live_tap.h writes it.  It
+ * It connects only to the addresses in `upstream`.  The record holds the clients' side, as wire_tap.h writes it.  It
  * has no observations of servers, which is how the checker recognises such a record
  * (docs/internals/checker.md).
  *

@@ -33,13 +33,13 @@ static const char help[] =
 static void add_relay(GString *answer, const struct relay *relay)
 {
     static const char *const cut[] = {"", ", its requests are cut off", ", its answers are cut off", ", cut off"};
-    session_id_t session = live_tap_session(relay->tapped);
+    session_id_t session = wire_tap_session(relay->tapped);
     g_string_append_printf(answer, "%s at server-%u, ", relay->name, relay->upstream->number);
     if (session == 0) {
         g_string_append(answer, "without a session");
     } else {
         g_string_append_printf(answer, "session 0x%" PRIx64 ", %s waiting, named %s", (uint64_t)session,
-                               COUNTED(live_tap_waiting(relay->tapped), "request"), live_tap_name(relay->tapped));
+                               COUNTED(wire_tap_waiting(relay->tapped), "request"), wire_tap_name(relay->tapped));
     }
     g_string_append_printf(answer, "%s\n", cut[hold_ways(relay)]);
 }

@@ -6,7 +6,7 @@
 #include "sim/live/io/live_socket.h"
 #include "sim/live/proxy/config_text.h"
 #include "sim/live/proxy/hold.h"
-#include "sim/live/tap/live_sessions.h"
+#include "sim/tap/wire_sessions.h"
 
 #define READ_OCTETS 65536U /* of one end in one turn */
 
@@ -25,7 +25,7 @@ session_id_t relay_session(const struct relay *relay)
 {
     const struct relay_way *asked = &relay->asked;
     struct bytes pending = {asked->octets->data + asked->tapped, (int32_t)(asked->octets->len - asked->tapped)};
-    return live_tap_claimed_session(relay->tapped, pending);
+    return wire_tap_claimed_session(relay->tapped, pending);
 }
 
 /* ---- what passes
@@ -39,8 +39,8 @@ static void keep_message(struct relay *relay, bool from_client, struct bytes oct
     if (relays->level != RECORD_MESSAGES || record == NULL || bytes_size(octets) == 0) {
         return;
     }
-    const struct live_session *session =
-        live_sessions_find(live_tap_sessions(relays->tap), live_tap_session(relay->tapped));
+    const struct wire_session *session =
+        wire_sessions_find(wire_tap_sessions(relays->tap), wire_tap_session(relay->tapped));
     uint32_t client = session == NULL ? relays->outside : session->client;
     uint8_t *copy = g_memdup2(octets.data, bytes_size(octets));
     secret_blank(relay->secrets, from_client, copy, bytes_size(octets));
@@ -72,7 +72,7 @@ static int32_t rewrite(struct relay *relay, struct relay_way *way)
         return status == DECODE_BAD || way->ended ? (int32_t)left : 0;
     }
     struct jute_reader reader = jute_reader_of_bytes(frame);
-    GByteArray *other = live_tap_asks_for_config(relay->tapped, jute_read_int32(&reader))
+    GByteArray *other = wire_tap_asks_for_config(relay->tapped, jute_read_int32(&reader))
                             ? config_text_replace(relay->relays, frame)
                             : NULL;
     if (other != NULL) {
@@ -88,7 +88,7 @@ static int32_t rewrite(struct relay *relay, struct relay_way *way)
 static void tap_answers(struct relay *relay, struct relay_way *way)
 {
     while (way->tapped < way->octets->len) {
-        int32_t length = relay->relays->rewrites_config && live_tap_is_client(relay->tapped)
+        int32_t length = relay->relays->rewrites_config && wire_tap_is_client(relay->tapped)
                              ? rewrite(relay, way)
                              : (int32_t)(way->octets->len - way->tapped);
         way->is_partial = length == 0;
@@ -97,7 +97,7 @@ static void tap_answers(struct relay *relay, struct relay_way *way)
         }
         struct bytes octets = {way->octets->data + way->tapped, length};
         keep_message(relay, false, octets);
-        live_tap_outbound(relay->tapped, octets);
+        wire_tap_outbound(relay->tapped, octets);
         way->tapped += (guint)length;
     }
 }
@@ -112,7 +112,7 @@ static void tap(struct relay *relay, struct relay_way *way)
     if (way == &relay->told) {
         tap_answers(relay, way);
     } else {
-        octets.length = (int32_t)live_tap_inbound(relay->tapped, octets, UINT32_MAX);
+        octets.length = (int32_t)wire_tap_inbound(relay->tapped, octets, UINT32_MAX);
         keep_message(relay, true, octets);
         way->tapped += (guint)octets.length;
     }
@@ -320,7 +320,7 @@ void relay_add(struct upstream *upstream, GSocket *socket)
         .told.octets = g_byte_array_new(),
     };
     live_socket_describe(socket, relay->name, sizeof relay->name, &from);
-    relay->tapped = live_tap_open(relays->tap, upstream->node, relay->name);
+    relay->tapped = wire_tap_open(relays->tap, upstream->node, relay->name);
     LIST_INSERT_HEAD(&relays->all, relay, in_list);
     relays->count++;
     watch_end(&relay->client, socket);
@@ -338,7 +338,7 @@ static void free_end(const struct relay_end *end)
 
 static void note_unreadable(struct relay *relay)
 {
-    const char *why = live_tap_unreadable(relay->tapped);
+    const char *why = wire_tap_unreadable(relay->tapped);
     if (why != NULL && relay->relays->unreadable++ == 0) {
         relay->relays->why_unreadable = why;
     }
@@ -350,7 +350,7 @@ void relay_free(struct relay *relay)
     relays_look_at_clock(relays);
     note_unreadable(relay);
     hold_forget(relay);
-    live_tap_close(relay->tapped);
+    wire_tap_close(relay->tapped);
     LIST_REMOVE(relay, in_list);
     relays->count--;
     if (relay->dial != NULL) {

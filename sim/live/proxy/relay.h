@@ -1,6 +1,6 @@
 /* relay.h -- One client's connection to one server: two sockets, and the bytes forwarded between them.
  *
- *   client ==> asked ==> server        read, tapped (live_tap.h), written
+ *   client ==> asked ==> server        read, tapped (wire_tap.h), written
  *   client <== told  <== server
  *
  * A request is recorded before it is forwarded, and an answer as soon as it arrives, all by one clock.  So any order
@@ -20,8 +20,8 @@
 #include <sys/queue.h>
 
 #include "sim/live/tap/live_secret.h"
-#include "sim/live/tap/live_tap.h"
 #include "sim/record/record.h"
+#include "sim/tap/wire_tap.h"
 
 #define RELAY_SERVERS_MAX 16
 
@@ -38,7 +38,7 @@ struct upstream {
 
 struct relays {
     struct world *world; /* provides names and time; nothing runs in it */
-    struct live_tap *tap;
+    struct wire_tap *tap;
     enum record_level level;
     uint32_t outside;     /* the node for clients without a session */
     const char *address;  /* of the ports here */

@@ -3,9 +3,9 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "sim/live/tap/live_sessions.h"
 #include "sim/record/record.h"
 #include "sim/scenario/scenario.h"
+#include "sim/tap/wire_sessions.h"
 
 #define GROUP_MAX 255
 
@@ -48,9 +48,9 @@ static bool read_session(char **words, session_id_t *session)
     return end != words[2] && *end == '\0';
 }
 
-static struct live_session *find_session(const struct live_tap *tap, session_id_t id, GString *answer)
+static struct wire_session *find_session(const struct wire_tap *tap, session_id_t id, GString *answer)
 {
-    struct live_session *session = live_sessions_find(live_tap_sessions(tap), id);
+    struct wire_session *session = wire_sessions_find(wire_tap_sessions(tap), id);
     if (session == NULL) {
         g_string_append_printf(answer, "no client has session 0x%" PRIx64 " here\n", (uint64_t)id);
     }
@@ -64,7 +64,7 @@ static bool goes_on(enum observation_type type)
 }
 
 /* A program that was told that its session is over holds nothing any more. */
-static void warn_of_expired(const struct world *world, struct live_session *session, const char *what)
+static void warn_of_expired(const struct world *world, struct wire_session *session, const char *what)
 {
     if (session->is_warned_of || world->record == NULL) {
         return;
@@ -77,7 +77,7 @@ static void warn_of_expired(const struct world *world, struct live_session *sess
     g_free(text);
 }
 
-static bool note(struct world *world, const struct live_tap *tap, char **words, GString *answer)
+static bool note(struct world *world, const struct wire_tap *tap, char **words, GString *answer)
 {
     struct observation_row row = {.time_ns = (int64_t)world->now};
     struct record *record = world->record;
@@ -89,7 +89,7 @@ static bool note(struct world *world, const struct live_tap *tap, char **words, 
                                 "as 'observe acquired 1 42 1 by session 0x100012345670000'\n");
         return false;
     }
-    struct live_session *known = find_session(tap, session, answer);
+    struct wire_session *known = find_session(tap, session, answer);
     if (known == NULL) {
         return false;
     }
@@ -108,7 +108,7 @@ static bool note(struct world *world, const struct live_tap *tap, char **words, 
     return true;
 }
 
-bool live_belief_note(struct world *world, const struct live_tap *tap, const char *words, GString *answer)
+bool live_belief_note(struct world *world, const struct wire_tap *tap, const char *words, GString *answer)
 {
     char **split = g_strsplit(words, " ", -1);
     bool ok = note(world, tap, split, answer);
@@ -138,7 +138,7 @@ static bool is_name(const char *text)
     return g_ascii_isalpha(*text) && text[length] == '\0' && length < SESSION_NAME_OCTETS && !is_taken(text);
 }
 
-bool live_belief_name(const struct live_tap *tap, const char *words, GString *answer)
+bool live_belief_name(const struct wire_tap *tap, const char *words, GString *answer)
 {
     char **split = g_strsplit(words, " ", -1), *end = NULL;
     bool ok = g_strv_length(split) == 3 && strcmp(split[0], "session") == 0 && is_name(split[2]);
@@ -150,10 +150,10 @@ bool live_belief_name(const struct live_tap *tap, const char *words, GString *an
                                SESSION_NAME_OCTETS - 1U);
         ok = false;
     } else {
-        struct live_session *session = find_session(tap, id, answer);
+        struct wire_session *session = find_session(tap, id, answer);
         ok = session != NULL;
         if (ok) {
-            live_sessions_rename(live_tap_sessions(tap), session, split[2]);
+            wire_sessions_rename(wire_tap_sessions(tap), session, split[2]);
             g_string_append_printf(answer, "session 0x%" PRIx64 " is %s\n", (uint64_t)id, split[2]);
         }
     }

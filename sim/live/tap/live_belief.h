@@ -5,14 +5,14 @@
 
 #include <glib.h>
 
-#include "sim/live/tap/live_tap.h"
+#include "sim/tap/wire_tap.h"
 
 /* Executes "WHAT N... by session ID", as in "acquired 1 42 1 by session 0x100012345670000".  Appends the answer, and
  * returns false if that is an error.  The record gets a warning if an application continues with a session that it
  * knows has expired. */
-bool live_belief_note(struct world *world, const struct live_tap *tap, const char *words, GString *answer);
+bool live_belief_note(struct world *world, const struct wire_tap *tap, const char *words, GString *answer);
 
 /* Executes "session ID NAME", which names that session's client here and in the record. */
-bool live_belief_name(const struct live_tap *tap, const char *words, GString *answer);
+bool live_belief_name(const struct wire_tap *tap, const char *words, GString *answer);
 
 #endif

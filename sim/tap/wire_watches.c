@@ -1,21 +1,21 @@
-#include "sim/live/tap/live_watches.h"
+#include "sim/tap/wire_watches.h"
 
 #include "protocol/wire/op.h"
 
 /* Each table maps a path to the number of the connection on which its watch was last set. */
-struct live_watches {
+struct wire_watches {
     GHashTable *data, *children;
 };
 
-struct live_watches *live_watches_new(void)
+struct wire_watches *wire_watches_new(void)
 {
-    struct live_watches *watches = g_new(struct live_watches, 1);
+    struct wire_watches *watches = g_new(struct wire_watches, 1);
     watches->data = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     watches->children = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     return watches;
 }
 
-void live_watches_free(struct live_watches *watches)
+void wire_watches_free(struct wire_watches *watches)
 {
     g_hash_table_destroy(watches->data);
     g_hash_table_destroy(watches->children);
@@ -27,7 +27,7 @@ static char *copy_path(struct bytes path)
     return bytes_size(path) == 0 ? g_strdup("") : g_strndup((const char *)path.data, bytes_size(path));
 }
 
-void live_watches_hear_answer(struct live_watches *watches, const struct record *record,
+void wire_watches_hear_answer(struct wire_watches *watches, const struct record *record,
                               const struct operation_row *row, uint32_t turn)
 {
     if (row->watch && (row->outcome == OUTCOME_OK || (row->opcode == OP_EXISTS && row->error == ZNONODE))) {
@@ -37,7 +37,7 @@ void live_watches_hear_answer(struct live_watches *watches, const struct record 
     }
 }
 
-void live_watches_hear_event(struct live_watches *watches, int32_t type, struct bytes path)
+void wire_watches_hear_event(struct wire_watches *watches, int32_t type, struct bytes path)
 {
     g_autofree char *name = copy_path(path);
     if (type != EVENT_NODE_CHILDREN_CHANGED) {
@@ -61,7 +61,7 @@ static void renew(GHashTable *table, struct string_list paths, uint32_t turn, GP
     }
 }
 
-GPtrArray *live_watches_renew(struct live_watches *watches, const struct set_watches *request, uint32_t turn)
+GPtrArray *wire_watches_renew(struct wire_watches *watches, const struct set_watches *request, uint32_t turn)
 {
     GPtrArray *unexpected = g_ptr_array_new_with_free_func(g_free);
     renew(watches->data, request->data, turn, unexpected);
@@ -82,7 +82,7 @@ static void drop_older(GHashTable *table, uint32_t turn, GPtrArray *dropped)
     }
 }
 
-GPtrArray *live_watches_drop_older(struct live_watches *watches, uint32_t turn)
+GPtrArray *wire_watches_drop_older(struct wire_watches *watches, uint32_t turn)
 {
     GPtrArray *dropped = g_ptr_array_new_with_free_func(g_free);
     drop_older(watches->data, turn, dropped);

@@ -1,4 +1,4 @@
-/* live_tap.h -- What real clients do, read off their connections and written into the record.
+/* wire_tap.h -- What real clients do, read off their connections and written into the record.
  *
  * Model:   a tap hears both directions of every connection between a client and a server, as the octets pass the edge of the world,
  *          and decodes them: handshakes become changes of a session's state, requests and replies operations, notifications
@@ -7,85 +7,85 @@
  *   sent        an operation's row is made when its request is complete at the edge; its session and xid are known then
  *   answered    the reply with its xid; in order, as a server answers
  *   lost        the connection ended before, or its client had gone on at another one: INDETERMINATE, since the server may have it
- * Identities: who authenticated, when the server has agreed (live_claims.h).
+ * Identities: who authenticated, when the server has agreed (wire_claims.h).
  * Watches: a client that resumes a session and sets no watches anew (SetWatches before any other request) has forgotten them: an event
  *          of type EVENT_NONE without a path says so, and the checker expects no more of them.
  *          Such an event with a path marks a watch as uncertain: SetWatches left it out, named it late, or named it
- *          after its event (live_watches.h).
+ *          after its event (wire_watches.h).
  * Left out: sessions of read-only mode, of which nothing is guaranteed; pings and SetWatches are the client library's own.  Octets that are no frames (four-letter words, garbage) are passed over;
  *          whether they mean something is the server's business.
- * Limits:  rows, see live_tap_set_limit(): beyond it nothing more is recorded, and an observation of OBSERVE_CAPACITY says so, which makes
+ * Limits:  rows, see wire_tap_set_limit(): beyond it nothing more is recorded, and an observation of OBSERVE_CAPACITY says so, which makes
  *          every verdict that is not `violated` `unknown`.
  */
-#ifndef SIM_LIVE_TAP_LIVE_TAP_H
-#define SIM_LIVE_TAP_LIVE_TAP_H
+#ifndef SIM_TAP_WIRE_TAP_H
+#define SIM_TAP_WIRE_TAP_H
 
 #include "sim/world/world.h"
 
-struct live_sessions;
-struct live_tap;
+struct wire_sessions;
+struct wire_tap;
 struct tapped; /* one connection */
 
 /* Octets of a frame, at most; longer ones are nobody's request. */
-struct live_tap *live_tap_new(struct world *world, uint32_t frame_octets_max);
-void live_tap_free(struct live_tap *tap);
+struct wire_tap *wire_tap_new(struct world *world, uint32_t frame_octets_max);
+void wire_tap_free(struct wire_tap *tap);
 
 /* `octets_max` of what the record takes; 0: no limit. */
-void live_tap_set_limit(struct live_tap *tap, uint64_t octets_max);
+void wire_tap_set_limit(struct wire_tap *tap, uint64_t octets_max);
 
 /* From now on SASL packets say what came of their tokens (protocol/wire/sasl.h). */
-void live_tap_expect_sasl_steps(struct live_tap *tap);
+void wire_tap_expect_sasl_steps(struct wire_tap *tap);
 
 /* True once the limit was reached. */
-bool live_tap_is_full(const struct live_tap *tap);
+bool wire_tap_is_full(const struct wire_tap *tap);
 
 /* `server` is its node; `name` says where the client came from. */
-struct tapped *live_tap_open(struct live_tap *tap, uint32_t server, const char *name);
+struct tapped *wire_tap_open(struct wire_tap *tap, uint32_t server, const char *name);
 
 /* Before anything passed: its server knows that it is this one. */
-void live_tap_introduce(struct tapped *tapped, const char *scheme, const char *name);
+void wire_tap_introduce(struct tapped *tapped, const char *scheme, const char *name);
 
 /* Of the octets that a client sent, how many may go on now: those of at most so many requests, and none after a handshake that was not
  * answered.  They are taken for passed; the rest comes again.  Octets that are no requests always may. */
-size_t live_tap_inbound(struct tapped *tapped, struct bytes octets, uint32_t requests_max);
+size_t wire_tap_inbound(struct tapped *tapped, struct bytes octets, uint32_t requests_max);
 
 /* Octets for the client, before it gets them. */
-void live_tap_outbound(struct tapped *tapped, struct bytes octets);
+void wire_tap_outbound(struct tapped *tapped, struct bytes octets);
 
 /* The connection ended.  Frees it. */
-void live_tap_close(struct tapped *tapped);
+void wire_tap_close(struct tapped *tapped);
 
 /* Requests without an answer so far. */
-uint32_t live_tap_waiting(const struct tapped *tapped);
+uint32_t wire_tap_waiting(const struct tapped *tapped);
 
 /* And the octets they take. */
-uint64_t live_tap_waiting_octets(const struct tapped *tapped);
+uint64_t wire_tap_waiting_octets(const struct tapped *tapped);
 
 /* How large the next answer may well be, to judge by the last ones; never 0. */
-uint32_t live_tap_answer_octets(const struct tapped *tapped);
+uint32_t wire_tap_answer_octets(const struct tapped *tapped);
 
 /* 0: none. */
-session_id_t live_tap_session(const struct tapped *tapped);
+session_id_t wire_tap_session(const struct tapped *tapped);
 
 /* The same, or the one that a handshake asks for, be it on its way or still in `pending`. */
-session_id_t live_tap_claimed_session(const struct tapped *tapped, struct bytes pending);
+session_id_t wire_tap_claimed_session(const struct tapped *tapped, struct bytes pending);
 
 /* The last zxid that the client has seen, if its handshake has no answer; otherwise 0. */
-zxid_t live_tap_unanswered_zxid(const struct tapped *tapped);
+zxid_t wire_tap_unanswered_zxid(const struct tapped *tapped);
 
 /* "client-3", as the record names it; "" without a session. */
-const char *live_tap_name(const struct tapped *tapped);
+const char *wire_tap_name(const struct tapped *tapped);
 
 /* Whether an answer with that xid would tell the ensemble's configuration. */
-bool live_tap_asks_for_config(const struct tapped *tapped, int32_t xid);
+bool wire_tap_asks_for_config(const struct tapped *tapped, int32_t xid);
 
-/* All that were seen (live_sessions.h). */
-struct live_sessions *live_tap_sessions(const struct live_tap *tap);
+/* All that were seen (wire_sessions.h). */
+struct wire_sessions *wire_tap_sessions(const struct wire_tap *tap);
 
 /* Why its octets could not be read, or not to the end, although they may be of a client; NULL. */
-const char *live_tap_unreadable(const struct tapped *tapped);
+const char *wire_tap_unreadable(const struct tapped *tapped);
 
 /* Whether what came begins with a handshake, as a client's does; false too as long as it is not known. */
-bool live_tap_is_client(const struct tapped *tapped);
+bool wire_tap_is_client(const struct tapped *tapped);
 
 #endif

@@ -1,9 +1,9 @@
-/* live_claims.h -- Keeps the identities that a client claims until its server confirms them.
+/* wire_claims.h -- Keeps the identities that a client claims until its server confirms them.
  *
  * Servers answer auth and SASL packets at once and in order, whatever other requests are pending.
  */
-#ifndef SIM_LIVE_TAP_LIVE_CLAIMS_H
-#define SIM_LIVE_TAP_LIVE_CLAIMS_H
+#ifndef SIM_TAP_WIRE_CLAIMS_H
+#define SIM_TAP_WIRE_CLAIMS_H
 
 #include <glib.h>
 #include <stdbool.h>

@@ -1,14 +1,14 @@
-#include "sim/live/tap/live_tap.h"
+#include "sim/tap/wire_tap.h"
 
 #include <string.h>
 
 #include "protocol/wire/frame.h"
 #include "protocol/wire/record.h"
 #include "sim/clients/operation.h"
-#include "sim/live/tap/live_claims.h"
-#include "sim/live/tap/live_sessions.h"
-#include "sim/live/tap/live_watches.h"
 #include "sim/record/record.h"
+#include "sim/tap/wire_claims.h"
+#include "sim/tap/wire_sessions.h"
+#include "sim/tap/wire_watches.h"
 
 #define ANSWER_OCTETS_FIRST (1U << 20) /* what is expected before anything was answered */
 #define ANSWER_OCTETS_LEAST 64U
@@ -30,18 +30,18 @@ struct waiting {
     int64_t row;       /* or -1 */
 };
 
-struct live_tap {
+struct wire_tap {
     struct world *world;
     uint32_t frame_octets_max;
     uint64_t octets_max;
     bool full;
     bool has_sasl_steps;
-    struct live_sessions *sessions;
+    struct wire_sessions *sessions;
     GArray *parts; /* struct operation, scratch */
 };
 
 struct tapped {
-    struct live_tap *tap;
+    struct wire_tap *tap;
     uint32_t server;
     enum phase phase;
     bool is_client;     /* it began with a handshake */
@@ -51,7 +51,7 @@ struct tapped {
     session_id_t asked; /* by the ConnectRequest */
     zxid_t seen;        /* by the client, as that request says */
     const char *unreadable;
-    struct live_session *session;
+    struct wire_session *session;
     uint32_t turn;        /* of this connection among those of the session */
     GByteArray *in, *out; /* what is not a whole frame yet */
     GArray *waiting;      /* struct waiting, oldest first, from `first` on */
@@ -65,39 +65,39 @@ struct tapped {
 
 /* ---- making --------------------------------------------------------------------------------------------------- */
 
-struct live_tap *live_tap_new(struct world *world, uint32_t frame_octets_max)
+struct wire_tap *wire_tap_new(struct world *world, uint32_t frame_octets_max)
 {
-    struct live_tap *tap = g_new0(struct live_tap, 1);
+    struct wire_tap *tap = g_new0(struct wire_tap, 1);
     tap->world = world;
     tap->frame_octets_max = frame_octets_max;
-    tap->sessions = live_sessions_new(world);
+    tap->sessions = wire_sessions_new(world);
     tap->parts = g_array_new(FALSE, FALSE, sizeof(struct operation));
     return tap;
 }
 
-void live_tap_free(struct live_tap *tap)
+void wire_tap_free(struct wire_tap *tap)
 {
-    live_sessions_free(tap->sessions);
+    wire_sessions_free(tap->sessions);
     g_array_free(tap->parts, TRUE);
     g_free(tap);
 }
 
-void live_tap_set_limit(struct live_tap *tap, uint64_t octets_max)
+void wire_tap_set_limit(struct wire_tap *tap, uint64_t octets_max)
 {
     tap->octets_max = octets_max;
 }
 
-void live_tap_expect_sasl_steps(struct live_tap *tap)
+void wire_tap_expect_sasl_steps(struct wire_tap *tap)
 {
     tap->has_sasl_steps = true;
 }
 
-bool live_tap_is_full(const struct live_tap *tap)
+bool wire_tap_is_full(const struct wire_tap *tap)
 {
     return tap->full;
 }
 
-struct tapped *live_tap_open(struct live_tap *tap, uint32_t server, const char *name)
+struct tapped *wire_tap_open(struct wire_tap *tap, uint32_t server, const char *name)
 {
     struct tapped *tapped = g_new0(struct tapped, 1);
     tapped->tap = tap;
@@ -110,37 +110,37 @@ struct tapped *live_tap_open(struct live_tap *tap, uint32_t server, const char *
     return tapped;
 }
 
-void live_tap_introduce(struct tapped *tapped, const char *scheme, const char *name)
+void wire_tap_introduce(struct tapped *tapped, const char *scheme, const char *name)
 {
     tapped->known = claim_new(0, scheme, name);
 }
 
-uint32_t live_tap_waiting(const struct tapped *tapped)
+uint32_t wire_tap_waiting(const struct tapped *tapped)
 {
     return tapped->waiting->len - tapped->first;
 }
 
-uint64_t live_tap_waiting_octets(const struct tapped *tapped)
+uint64_t wire_tap_waiting_octets(const struct tapped *tapped)
 {
     return tapped->waiting_octets;
 }
 
-uint32_t live_tap_answer_octets(const struct tapped *tapped)
+uint32_t wire_tap_answer_octets(const struct tapped *tapped)
 {
     return tapped->answer_octets;
 }
 
-session_id_t live_tap_session(const struct tapped *tapped)
+session_id_t wire_tap_session(const struct tapped *tapped)
 {
     return tapped->session == NULL ? 0 : tapped->session->id;
 }
 
-zxid_t live_tap_unanswered_zxid(const struct tapped *tapped)
+zxid_t wire_tap_unanswered_zxid(const struct tapped *tapped)
 {
     return tapped->phase == PHASE_ANSWER ? tapped->seen : 0;
 }
 
-session_id_t live_tap_claimed_session(const struct tapped *tapped, struct bytes pending)
+session_id_t wire_tap_claimed_session(const struct tapped *tapped, struct bytes pending)
 {
     if (tapped->session != NULL || tapped->phase != PHASE_HANDSHAKE) {
         return tapped->session != NULL ? tapped->session->id : tapped->asked;
@@ -158,22 +158,22 @@ session_id_t live_tap_claimed_session(const struct tapped *tapped, struct bytes 
     return reader.failed ? 0 : request.session;
 }
 
-const char *live_tap_name(const struct tapped *tapped)
+const char *wire_tap_name(const struct tapped *tapped)
 {
     return tapped->session == NULL ? "" : tapped->session->name;
 }
 
-struct live_sessions *live_tap_sessions(const struct live_tap *tap)
+struct wire_sessions *wire_tap_sessions(const struct wire_tap *tap)
 {
     return tap->sessions;
 }
 
-bool live_tap_is_client(const struct tapped *tapped)
+bool wire_tap_is_client(const struct tapped *tapped)
 {
     return tapped->is_client;
 }
 
-const char *live_tap_unreadable(const struct tapped *tapped)
+const char *wire_tap_unreadable(const struct tapped *tapped)
 {
     return tapped->unreadable;
 }
@@ -191,7 +191,7 @@ static uint64_t octets_recorded(const struct record *record)
 }
 
 /* From here on the world records nothing either: a part of the story is worth as little as none. */
-static void fill_up(struct live_tap *tap)
+static void fill_up(struct wire_tap *tap)
 {
     struct record *record = tap->world->record;
     struct observation_row row = {
@@ -205,13 +205,13 @@ static void fill_up(struct live_tap *tap)
     tap->full = true;
 }
 
-static bool is_too_much(const struct live_tap *tap)
+static bool is_too_much(const struct wire_tap *tap)
 {
     const struct record *record = tap->world->record;
     return (tap->octets_max != 0 && octets_recorded(record) > tap->octets_max) || record->pool->len > TEXT_OCTETS_MAX;
 }
 
-static bool may_record(struct live_tap *tap)
+static bool may_record(struct wire_tap *tap)
 {
     if (!tap->full && is_too_much(tap)) {
         fill_up(tap);
@@ -221,7 +221,7 @@ static bool may_record(struct live_tap *tap)
 
 /* ---- sessions -------------------------------------------------------------------------------------------------- */
 
-static void record_session(const struct tapped *tapped, const struct live_session *session, enum session_state state,
+static void record_session(const struct tapped *tapped, const struct wire_session *session, enum session_state state,
                            int32_t timeout_ms)
 {
     struct world *world = tapped->tap->world;
@@ -304,7 +304,7 @@ static void hear_set_watches(struct tapped *tapped, int32_t opcode, struct jute_
     if (reader.failed || is_left(tapped)) {
         return;
     }
-    g_autoptr(GPtrArray) unexpected = live_watches_renew(tapped->session->watched, &body.set_watches, tapped->turn);
+    g_autoptr(GPtrArray) unexpected = wire_watches_renew(tapped->session->watched, &body.set_watches, tapped->turn);
     record_uncertain_watches(tapped, unexpected);
     tapped->has_renewed = true;
     tapped->session->watches = true;
@@ -317,7 +317,7 @@ static void notice_request(struct tapped *tapped)
         return;
     }
     tapped->has_requested = true;
-    g_autoptr(GPtrArray) dropped = live_watches_drop_older(tapped->session->watched, tapped->turn);
+    g_autoptr(GPtrArray) dropped = wire_watches_drop_older(tapped->session->watched, tapped->turn);
     if (tapped->has_renewed) {
         record_uncertain_watches(tapped, dropped);
     } else if (tapped->resumed && tapped->session->watches) {
@@ -333,7 +333,7 @@ static bool is_recorded(int32_t opcode)
 
 static int64_t record_request(struct tapped *tapped, struct request_header header, struct jute_reader *reader)
 {
-    struct live_tap *tap = tapped->tap;
+    struct wire_tap *tap = tapped->tap;
     struct request_body body;
     request_body_read(reader, header.opcode, &body);
     if (reader->failed || !is_recorded(header.opcode) || !may_record(tap)) {
@@ -416,7 +416,7 @@ static void answer(struct tapped *tapped, const struct waiting *asked, struct re
         }
         operation_record_answer(tapped->tap->world, asked->row, (int32_t)tapped->server, &output, &understood);
         const struct record *record = tapped->tap->world->record;
-        live_watches_hear_answer(tapped->session->watched, record,
+        wire_watches_hear_answer(tapped->session->watched, record,
                                  &g_array_index(record->operations, struct operation_row, asked->row), tapped->turn);
     }
 }
@@ -452,7 +452,7 @@ static const struct waiting *find_waiting(const struct tapped *tapped, int32_t x
     return NULL;
 }
 
-bool live_tap_asks_for_config(const struct tapped *tapped, int32_t xid)
+bool wire_tap_asks_for_config(const struct tapped *tapped, int32_t xid)
 {
     const struct waiting *waiting = find_waiting(tapped, xid);
     return waiting != NULL && waiting->is_of_config;
@@ -504,7 +504,7 @@ static void receive_notification(struct tapped *tapped, struct reply_header head
     if (jute_is_done(reader) && event.type >= EVENT_NODE_CREATED && event.state == STATE_SYNC_CONNECTED) {
         if (!is_left(tapped)) {
             record_event(tapped, event.type, header.zxid, event.path);
-            live_watches_hear_event(tapped->session->watched, event.type, event.path);
+            wire_watches_hear_event(tapped->session->watched, event.type, event.path);
         }
     } else {
         receive_reply(tapped, header, jute_read_rest(&body));
@@ -539,7 +539,7 @@ static void receive_connect_response(struct tapped *tapped, struct bytes frame)
     bool is_refused = response.timeout_ms <= 0 || response.session == 0;
     if (is_refused) {
         tapped->phase = PHASE_OPAQUE;
-        struct live_session *session = live_sessions_find_open(tapped->tap->sessions, tapped->asked);
+        struct wire_session *session = wire_sessions_find_open(tapped->tap->sessions, tapped->asked);
         if (session != NULL) {
             record_session(tapped, session, SESSION_EXPIRED, 0);
             session->expired_at = session->expired ? session->expired_at : tapped->tap->world->now;
@@ -553,8 +553,8 @@ static void receive_connect_response(struct tapped *tapped, struct bytes frame)
     }
     tapped->phase = PHASE_SERVED;
     tapped->resumed = tapped->asked != 0;
-    bool is_older = tapped->resumed && live_sessions_find(tapped->tap->sessions, response.session) == NULL;
-    tapped->session = live_sessions_meet(tapped->tap->sessions, response.session, tapped->name);
+    bool is_older = tapped->resumed && wire_sessions_find(tapped->tap->sessions, response.session) == NULL;
+    tapped->session = wire_sessions_meet(tapped->tap->sessions, response.session, tapped->name);
     /* Older than the record: whoever reads it learns so that there may be watches that it does not know. */
     if (is_older || tapped->session->connections > 0) {
         record_session(tapped, tapped->session, SESSION_DISCONNECTED, 0);
@@ -641,7 +641,7 @@ static bool may_go_on(const struct tapped *tapped, uint32_t requests)
            (tapped->phase == PHASE_SERVED && requests > 0);
 }
 
-size_t live_tap_inbound(struct tapped *tapped, struct bytes octets, uint32_t requests_max)
+size_t wire_tap_inbound(struct tapped *tapped, struct bytes octets, uint32_t requests_max)
 {
     size_t used = 0;
     uint32_t requests = requests_max;
@@ -655,24 +655,24 @@ size_t live_tap_inbound(struct tapped *tapped, struct bytes octets, uint32_t req
     return used;
 }
 
-void live_tap_outbound(struct tapped *tapped, struct bytes octets)
+void wire_tap_outbound(struct tapped *tapped, struct bytes octets)
 {
     for (size_t used = 0; used < bytes_size(octets) && tapped->phase != PHASE_OPAQUE;) {
         used += receive_frame(tapped, tapped->out, bytes_after(octets, used), false);
     }
 }
 
-static void let_go(struct tapped *tapped, struct live_session *session)
+static void let_go(struct tapped *tapped, struct wire_session *session)
 {
     session->connections--;
     if (!session->closed && !is_left(tapped)) {
         record_session(tapped, session, SESSION_DISCONNECTED, 0);
     } else if (session->closed && session->connections == 0 && !session->has_beliefs) {
-        live_sessions_forget(tapped->tap->sessions, session);
+        wire_sessions_forget(tapped->tap->sessions, session);
     }
 }
 
-void live_tap_close(struct tapped *tapped)
+void wire_tap_close(struct tapped *tapped)
 {
     for (; tapped->first < tapped->waiting->len; tapped->first++) {
         lose(tapped, &g_array_index(tapped->waiting, struct waiting, tapped->first));

@@ -1,4 +1,4 @@
-#include "sim/live/tap/live_claims.h"
+#include "sim/tap/wire_claims.h"
 
 #include <string.h>
 

@@ -1,26 +1,26 @@
-#include "sim/live/tap/live_sessions.h"
+#include "sim/tap/wire_sessions.h"
 
 #include <string.h>
 
-#include "sim/live/tap/live_watches.h"
 #include "sim/record/record.h"
+#include "sim/tap/wire_watches.h"
 
-struct live_sessions {
+struct wire_sessions {
     struct world *world;
-    GHashTable *by_id; /* struct live_session */
+    GHashTable *by_id; /* struct wire_session */
     uint32_t met;      /* so far, with the simulated clients */
 };
 
 static void free_session(void *data)
 {
-    struct live_session *session = data;
-    live_watches_free(session->watched);
+    struct wire_session *session = data;
+    wire_watches_free(session->watched);
     g_free(session);
 }
 
-struct live_sessions *live_sessions_new(struct world *world)
+struct wire_sessions *wire_sessions_new(struct world *world)
 {
-    struct live_sessions *sessions = g_new0(struct live_sessions, 1);
+    struct wire_sessions *sessions = g_new0(struct wire_sessions, 1);
     sessions->world = world;
     sessions->by_id = g_hash_table_new_full(g_int64_hash, g_int64_equal, NULL, free_session);
     for (uint32_t i = 0; i < world->node_count; i++) {
@@ -29,31 +29,31 @@ struct live_sessions *live_sessions_new(struct world *world)
     return sessions;
 }
 
-void live_sessions_free(struct live_sessions *sessions)
+void wire_sessions_free(struct wire_sessions *sessions)
 {
     g_hash_table_unref(sessions->by_id);
     g_free(sessions);
 }
 
-struct live_session *live_sessions_find(const struct live_sessions *sessions, session_id_t id)
+struct wire_session *wire_sessions_find(const struct wire_sessions *sessions, session_id_t id)
 {
     return g_hash_table_lookup(sessions->by_id, &id);
 }
 
-struct live_session *live_sessions_find_open(const struct live_sessions *sessions, session_id_t id)
+struct wire_session *wire_sessions_find_open(const struct wire_sessions *sessions, session_id_t id)
 {
-    struct live_session *session = live_sessions_find(sessions, id);
+    struct wire_session *session = wire_sessions_find(sessions, id);
     return session == NULL || session->closed ? NULL : session;
 }
 
-struct live_session *live_sessions_find_name(const struct live_sessions *sessions, const char *name)
+struct wire_session *wire_sessions_find_name(const struct wire_sessions *sessions, const char *name)
 {
-    struct live_session *last = NULL;
+    struct wire_session *last = NULL;
     GHashTableIter iter;
     gpointer value;
     g_hash_table_iter_init(&iter, sessions->by_id);
     while (g_hash_table_iter_next(&iter, NULL, &value)) {
-        struct live_session *session = value;
+        struct wire_session *session = value;
         if (!session->closed && strcmp(session->name, name) == 0 && (last == NULL || session->client > last->client)) {
             last = session;
         }
@@ -71,14 +71,14 @@ static uint32_t add_client(struct record *record, const char *name, const char *
     return (uint32_t)row.id;
 }
 
-struct live_session *live_sessions_meet(struct live_sessions *sessions, session_id_t id, const char *address)
+struct wire_session *wire_sessions_meet(struct wire_sessions *sessions, session_id_t id, const char *address)
 {
-    struct live_session *session = live_sessions_find(sessions, id);
+    struct wire_session *session = wire_sessions_find(sessions, id);
     if (session == NULL) {
         struct record *record = sessions->world->record;
-        session = g_new0(struct live_session, 1);
+        session = g_new0(struct wire_session, 1);
         session->id = id;
-        session->watched = live_watches_new();
+        session->watched = wire_watches_new();
         g_snprintf(session->name, sizeof session->name, "client-%u", ++sessions->met);
         session->client = record == NULL ? 0 : add_client(record, session->name, address);
         g_hash_table_insert(sessions->by_id, &session->id, session);
@@ -86,7 +86,7 @@ struct live_session *live_sessions_meet(struct live_sessions *sessions, session_
     return session;
 }
 
-void live_sessions_rename(struct live_sessions *sessions, struct live_session *session, const char *name)
+void wire_sessions_rename(struct wire_sessions *sessions, struct wire_session *session, const char *name)
 {
     struct record *record = sessions->world->record;
     g_strlcpy(session->name, name, sizeof session->name);
@@ -102,7 +102,7 @@ void live_sessions_rename(struct live_sessions *sessions, struct live_session *s
     g_free(old);
 }
 
-void live_sessions_forget(struct live_sessions *sessions, const struct live_session *session)
+void wire_sessions_forget(struct wire_sessions *sessions, const struct wire_session *session)
 {
     g_hash_table_remove(sessions->by_id, &session->id);
 }
