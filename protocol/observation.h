@@ -169,7 +169,8 @@
     /* a server starts with a list of servers, or an id, that was configured for it alone */                           \
     X(OBSERVE_SERVER_LIST, "server-list", "server whose id it uses, voters (mask), observers (mask)")                  \
     X(OBSERVE_ANSWER_EXPECTED, "answer-expected", "which arrow of the script, id of the operation")                    \
-    X(OBSERVE_FINAL_ZNODE, "final-znode", "path hash, 1 if it exists, data hash, children, zxid")
+    X(OBSERVE_FINAL_ZNODE, "final-znode", "path hash, 1 if it exists, data hash, children, zxid")                      \
+    X(OBSERVE_STREAM_DIALED, "stream-dialed", "server, open streams")
 
 #define MEMBER(member, ...) member,
 enum observation_type { OBSERVATIONS(MEMBER) };

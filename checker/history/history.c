@@ -539,6 +539,7 @@ struct history *history_new_matched(const struct record *record, const GArray *p
     struct history *history = g_new0(struct history, 1);
     history->record = record;
     history->last_ends = find_last_ends(record);
+    history->streams = g_new0(int64_t, record->nodes->len + 1);
     history->has_faults = record_has_faults(record);
     sort_out_operations(history);
     history->is_silent = is_silent(record);
@@ -571,6 +572,7 @@ void history_free(struct history *history)
 {
     reports_free(history->reports);
     g_free(history->last_ends);
+    g_free(history->streams);
     g_array_free(history->writes, TRUE);
     g_array_free(history->unanswered, TRUE);
     g_array_free(history->watching, TRUE);

@@ -130,6 +130,7 @@ struct history {
     zxid_t unseen_until; /* then: the last transaction that the record lacks */
 
     uint64_t *last_ends; /* by node: the seq of the last fault that ended its process, or 0 */
+    int64_t *streams;    /* by node: the most connections that its own client library had at once, or 0 */
     bool has_faults;     /* record_has_faults() */
     bool has_foreign;    /* a server is not simulated: nobody knows what it proposes, logs and delivers */
 
@@ -308,6 +309,12 @@ static inline bool operation_is_answered(const struct operation_row *operation)
 static inline bool history_has_strangers(const struct history *history)
 {
     return history->record->run.digest == 0;
+}
+
+/* So does a node with its own client library, which may also have several sessions at once. */
+static inline bool history_is_stranger(const struct history *history, int32_t client)
+{
+    return history_has_strangers(history) || (client >= 0 && history->streams[client] > 0);
 }
 
 /* The bound of available-after-heal. */

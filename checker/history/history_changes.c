@@ -136,6 +136,9 @@ static void gather(struct gathering *gathering, const struct observation_row *ro
     zxid_t *log = &gathering->log[row->node];
     struct establishment establishment = {value[0], 0, *log, (int32_t)index, false};
     switch ((int)row->observation.type) {
+    case OBSERVE_STREAM_DIALED:
+        gathering->history->streams[row->node] = MAX(gathering->history->streams[row->node], value[1]);
+        break;
     case OBSERVE_DELIVERED:
         go_on(gathering, row->node, value[0]);
         gathering->applied[row->node] = value[0];

@@ -109,6 +109,7 @@ static const struct {
     [OBSERVE_SERVER_LIST] = {OBSERVATION_EVENT, "a server starts with an id or a list of servers of its own"},
     [OBSERVE_ANSWER_EXPECTED] = {OBSERVATION_BOOKKEEPING, "a script sends an operation whose answer it expects"},
     [OBSERVE_FINAL_ZNODE] = {OBSERVATION_BOOKKEEPING, "a znode that an expectation names, at the end of the run"},
+    [OBSERVE_STREAM_DIALED] = {OBSERVATION_BOOKKEEPING, "a program's own client library dials a server"},
 };
 
 enum observation_class observation_class(enum observation_type type)

@@ -11,6 +11,7 @@
 #include "sim/run/configure.h"
 #include "sim/run/drawn_settings.h"
 #include "sim/scenario/scenario_datagrams.h"
+#include "sim/tap/stream_tap.h"
 #include "sim/time/server_setting.h"
 #include "sim/time/setting_spelling.h"
 #include "sim/world/external.h"
@@ -630,6 +631,9 @@ static void set_record(struct world *world, const struct scenario *scenario, con
     if (is_raised && !scenario->plugins.needs_fields) {
         world->reader = NULL;
     }
+    if (record != NULL && scenario_is_mixed(scenario)) {
+        stream_tap_install(world);
+    }
 }
 
 struct ensemble *ensemble_new(const struct scenario *scenario, const struct simulation_options *options,
@@ -697,6 +701,7 @@ bool ensemble_note_livelock(const struct ensemble *ensemble, struct record *reco
 void ensemble_free(struct ensemble *ensemble)
 {
     if (ensemble->world != NULL) {
+        stream_tap_remove(ensemble->world);
         world_free(ensemble->world);
     }
     g_string_chunk_free(ensemble->names);

@@ -71,7 +71,8 @@ static uint32_t add_client(struct record *record, const char *name, const char *
     return (uint32_t)row.id;
 }
 
-struct wire_session *wire_sessions_meet(struct wire_sessions *sessions, session_id_t id, const char *address)
+struct wire_session *wire_sessions_meet(struct wire_sessions *sessions, session_id_t id, uint32_t node,
+                                        const char *address)
 {
     struct wire_session *session = wire_sessions_find(sessions, id);
     if (session == NULL) {
@@ -80,8 +81,11 @@ struct wire_session *wire_sessions_meet(struct wire_sessions *sessions, session_
         session->id = id;
         session->watched = wire_watches_new();
         g_snprintf(session->name, sizeof session->name, "client-%u", ++sessions->met);
-        session->client = record == NULL ? 0 : add_client(record, session->name, address);
+        session->client = record == NULL || node != NODE_NONE ? 0 : add_client(record, session->name, address);
         g_hash_table_insert(sessions->by_id, &session->id, session);
+    }
+    if (node != NODE_NONE) {
+        session->client = node; /* a program may resume the session of another */
     }
     return session;
 }

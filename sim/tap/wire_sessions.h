@@ -1,4 +1,4 @@
-/* wire_sessions.h -- The sessions of real clients.  Each is a separate client in the record.
+/* wire_sessions.h -- The sessions of real clients.  Each one from outside is a separate client in the record.
  *
  * They are named client-1, client-2 ... in order of appearance, until the user renames one.  A program that opens a
  * new session may reuse its name, which then refers to the latest session.
@@ -18,6 +18,7 @@ struct wire_session {
     bool watches; /* something was watched since the last connection began */
     struct wire_watches *watched;
     bool closed;
+    bool is_abandoned;     /* its process ended, and its last row says that it is connected */
     bool has_beliefs;      /* its program may still report a release */
     bool expired;          /* and its client was told so */
     instant_ns expired_at; /* when it was told */
@@ -38,8 +39,9 @@ struct wire_session *wire_sessions_find(const struct wire_sessions *sessions, se
 struct wire_session *wire_sessions_find_open(const struct wire_sessions *sessions, session_id_t id);
 struct wire_session *wire_sessions_find_name(const struct wire_sessions *sessions, const char *name);
 
-/* The same, or a new one of a client at that address. */
-struct wire_session *wire_sessions_meet(struct wire_sessions *sessions, session_id_t id, const char *address);
+/* The same, or a new one.  Its client is `node`, or with NODE_NONE a new client at that address. */
+struct wire_session *wire_sessions_meet(struct wire_sessions *sessions, session_id_t id, uint32_t node,
+                                        const char *address);
 
 /* The name must be shorter than SESSION_NAME_OCTETS; the record has it too. */
 void wire_sessions_rename(struct wire_sessions *sessions, struct wire_session *session, const char *name);

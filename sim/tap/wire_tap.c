@@ -43,6 +43,7 @@ struct wire_tap {
 struct tapped {
     struct wire_tap *tap;
     uint32_t server;
+    uint32_t node; /* of its client; NODE_NONE: that is outside the world */
     enum phase phase;
     bool is_client;     /* it began with a handshake */
     bool resumed;       /* the session lived before this connection */
@@ -102,11 +103,19 @@ struct tapped *wire_tap_open(struct wire_tap *tap, uint32_t server, const char *
     struct tapped *tapped = g_new0(struct tapped, 1);
     tapped->tap = tap;
     tapped->server = server;
+    tapped->node = NODE_NONE;
     tapped->in = g_byte_array_new();
     tapped->out = g_byte_array_new();
     tapped->waiting = g_array_new(FALSE, FALSE, sizeof(struct waiting));
     tapped->answer_octets = ANSWER_OCTETS_FIRST;
     g_strlcpy(tapped->name, name, sizeof tapped->name);
+    return tapped;
+}
+
+struct tapped *wire_tap_open_for_node(struct wire_tap *tap, uint32_t server, uint32_t node)
+{
+    struct tapped *tapped = wire_tap_open(tap, server, tap->world->nodes[node].name);
+    tapped->node = node;
     return tapped;
 }
 
@@ -310,7 +319,7 @@ static void hear_set_watches(struct tapped *tapped, int32_t opcode, struct jute_
     tapped->session->watches = true;
 }
 
-/* A watch that is not set again before the application's first request on a connection may miss a change. */
+/* A watch that is not set again before the first request or ping on a connection may miss a change. */
 static void notice_request(struct tapped *tapped)
 {
     if (tapped->has_requested || is_left(tapped)) {
@@ -382,6 +391,7 @@ static void receive_request(struct tapped *tapped, struct bytes frame)
         return;
     }
     if (header.opcode == OP_PING) {
+        notice_request(tapped);
         return;
     }
     if (header.opcode == OP_AUTH || header.opcode == OP_SASL) {
@@ -554,11 +564,12 @@ static void receive_connect_response(struct tapped *tapped, struct bytes frame)
     tapped->phase = PHASE_SERVED;
     tapped->resumed = tapped->asked != 0;
     bool is_older = tapped->resumed && wire_sessions_find(tapped->tap->sessions, response.session) == NULL;
-    tapped->session = wire_sessions_meet(tapped->tap->sessions, response.session, tapped->name);
+    tapped->session = wire_sessions_meet(tapped->tap->sessions, response.session, tapped->node, tapped->name);
     /* Older than the record: whoever reads it learns so that there may be watches that it does not know. */
-    if (is_older || tapped->session->connections > 0) {
+    if (is_older || tapped->session->connections > 0 || tapped->session->is_abandoned) {
         record_session(tapped, tapped->session, SESSION_DISCONNECTED, 0);
     }
+    tapped->session->is_abandoned = false;
     tapped->session->connections++;
     tapped->turn = ++tapped->session->turn;
     record_session(tapped, tapped->session, SESSION_CONNECTED, response.timeout_ms);
@@ -672,6 +683,16 @@ static void let_go(struct tapped *tapped, struct wire_session *session)
     }
 }
 
+static void free_tapped(struct tapped *tapped)
+{
+    g_byte_array_free(tapped->in, TRUE);
+    g_byte_array_free(tapped->out, TRUE);
+    g_array_free(tapped->waiting, TRUE);
+    claims_free(&tapped->claims);
+    claim_free(tapped->known);
+    g_free(tapped);
+}
+
 void wire_tap_close(struct tapped *tapped)
 {
     for (; tapped->first < tapped->waiting->len; tapped->first++) {
@@ -680,10 +701,14 @@ void wire_tap_close(struct tapped *tapped)
     if (tapped->session != NULL) {
         let_go(tapped, tapped->session);
     }
-    g_byte_array_free(tapped->in, TRUE);
-    g_byte_array_free(tapped->out, TRUE);
-    g_array_free(tapped->waiting, TRUE);
-    claims_free(&tapped->claims);
-    claim_free(tapped->known);
-    g_free(tapped);
+    free_tapped(tapped);
+}
+
+void wire_tap_abandon(struct tapped *tapped)
+{
+    if (tapped->session != NULL) {
+        tapped->session->connections--;
+        tapped->session->is_abandoned = true;
+    }
+    free_tapped(tapped);
 }

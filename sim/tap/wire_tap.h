@@ -2,13 +2,13 @@
  *
  * Model:   a tap hears both directions of every connection between a client and a server, as the octets pass the edge of the world,
  *          and decodes them: handshakes become changes of a session's state, requests and replies operations, notifications
- *          watch events.  Each session is a client of its own in the record, with a row among the nodes; a process that opens a new session
+ *          watch events.  Each session from outside is a client of its own in the record, with a row among the nodes; a process that opens a new session
  *          after the old one expired is a new client.  The rows are those of simulated clients, so the same checks judge them.
  *   sent        an operation's row is made when its request is complete at the edge; its session and xid are known then
  *   answered    the reply with its xid; in order, as a server answers
  *   lost        the connection ended before, or its client had gone on at another one: INDETERMINATE, since the server may have it
  * Identities: who authenticated, when the server has agreed (wire_claims.h).
- * Watches: a client that resumes a session and sets no watches anew (SetWatches before any other request) has forgotten them: an event
+ * Watches: a client that resumes a session and sets no watches anew (SetWatches before any request or ping) has forgotten them: an event
  *          of type EVENT_NONE without a path says so, and the checker expects no more of them.
  *          Such an event with a path marks a watch as uncertain: SetWatches left it out, named it late, or named it
  *          after its event (wire_watches.h).
@@ -42,6 +42,9 @@ bool wire_tap_is_full(const struct wire_tap *tap);
 /* `server` is its node; `name` says where the client came from. */
 struct tapped *wire_tap_open(struct wire_tap *tap, uint32_t server, const char *name);
 
+/* The same for a connection of a node of the world, which is then the client of its session. */
+struct tapped *wire_tap_open_for_node(struct wire_tap *tap, uint32_t server, uint32_t node);
+
 /* Before anything passed: its server knows that it is this one. */
 void wire_tap_introduce(struct tapped *tapped, const char *scheme, const char *name);
 
@@ -54,6 +57,9 @@ void wire_tap_outbound(struct tapped *tapped, struct bytes octets);
 
 /* The connection ended.  Frees it. */
 void wire_tap_close(struct tapped *tapped);
+
+/* Its client's process ended, so nobody learns that anything was lost.  Frees it, and records nothing. */
+void wire_tap_abandon(struct tapped *tapped);
 
 /* Requests without an answer so far. */
 uint32_t wire_tap_waiting(const struct tapped *tapped);

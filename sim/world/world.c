@@ -367,6 +367,9 @@ static void end_process(struct world *world, uint32_t index, enum node_life life
     node->paused = false;
     node->node = NULL;
     stop_application(world, index);
+    if (world->tap != NULL) {
+        world->tap->hear_end(world, index);
+    }
     world_announce(world, FRESH_LIFE, index);
 }
 

@@ -238,6 +238,13 @@ struct world_reader {
     void (*read_messages)(const struct world *world, uint32_t node, uint32_t first_row); /* afterwards */
 };
 
+/* Hears what plug-ins do on their connections (sim/tap/stream_tap.h). */
+struct world_tap {
+    void (*hear_input)(struct world *world, uint32_t node, const struct input *input);    /* before the step */
+    void (*hear_output)(struct world *world, uint32_t node, const struct output *output); /* open, send or close */
+    void (*hear_end)(struct world *world, uint32_t node);                                 /* of a process */
+};
+
 typedef void(world_message_watcher)(void *self, struct world *world, const struct world_message *message);
 
 /* Called before each step of a node, or after it and before its outputs are carried out. */
@@ -289,6 +296,7 @@ struct world {
     world_step_watcher *before_step, *after_step; /* NULL: nobody watches */
     void *step_watcher_self;
     const struct world_reader *reader; /* NULL: the world has no plug-ins */
+    struct world_tap *tap;             /* NULL: none */
     world_inspector *inspector;        /* NULL: nobody looks */
     world_gate *gate;                  /* NULL: none */
     void *gate_self;

@@ -53,6 +53,7 @@ static const uint8_t *restore_region(struct arena *region, const uint8_t *saved)
 
 void world_restore(struct world *world, const struct world_image *image)
 {
+    ensure(world->tap == NULL); /* its state is not in the image */
     struct disk_file *scratch = world->image_files;
     uint32_t scratch_capacity = world->image_capacity;
     region_copy(world->arena, image->data, image->world_octets);

@@ -495,6 +495,9 @@ static void use_network(struct world *world, uint32_t index, const struct output
     if (world->network_is_elsewhere) {
         return;
     }
+    if (world->tap != NULL && world->nodes[index].kind == NODE_PLUGIN) {
+        world->tap->hear_output(world, index, output);
+    }
     if (output->type == OUTPUT_OPEN) {
         open_connection(world, index, output);
     } else if (output->type == OUTPUT_CLOSE) {

@@ -39,6 +39,9 @@ void world_step_node(struct world *world, uint32_t index, struct input *input)
     if (world->before_step != NULL) {
         world->before_step(world->step_watcher_self, world, index, input);
     }
+    if (world->tap != NULL && node->kind == NODE_PLUGIN) {
+        world->tap->hear_input(world, index, input);
+    }
     outputs_clear(world->outputs);
     node_step(node->node, input, world->outputs);
     if (world->after_step != NULL) {

@@ -100,6 +100,11 @@ static void update_abandoned(struct scan *scan, int32_t number, int64_t now)
 
 /* ---- tokens ---- */
 
+static bool lacks_token(const struct scan *scan, const struct hold *hold)
+{
+    return hold->token == 0 && history_is_stranger(scan->history, hold->node);
+}
+
 static struct floor *floor_of(const struct group *group, int32_t node)
 {
     for (guint i = 0; i < group->floors->len; i++) {
@@ -206,7 +211,7 @@ void locks_acquire(struct scan *scan, const struct observation_row *row, int64_t
     struct group *group = recipes_group(scan, fresh.group);
     group->has_lock = true;
     check_conflicts(scan, &fresh);
-    if (fresh.limit == 1) {
+    if (fresh.limit == 1 && !lacks_token(scan, &fresh)) {
         check_token(scan, &fresh);
     }
     drop_floor(group, row->node);
@@ -249,7 +254,7 @@ void locks_use(struct scan *scan, const struct observation_row *row, int64_t ind
     struct report *report = report_of(scan, GUARANTEE_FENCED_EXCLUSION);
     const struct hold *hold = hold_of(scan, (int32_t)row->observation.value[0], row->node);
     int64_t token = row->observation.value[1];
-    if (hold == NULL || hold->limit != 1) {
+    if (hold == NULL || hold->limit != 1 || lacks_token(scan, hold)) {
         return;
     }
     report->checked++;

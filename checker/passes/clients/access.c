@@ -74,6 +74,17 @@ static struct proofs proofs_of(const struct history *history, const struct opera
     return (struct proofs){from, low};
 }
 
+/* The record has no passwords, and a server may have accepted an identity whose confirmation was lost. */
+static bool is_surely_anonymous(const struct history *history, const struct operation_row *row)
+{
+    for (guint i = 0; i < history->proofs[row->client]->len; i++) {
+        if (proof_at(history, row->client, i)->session == row->session) {
+            return false;
+        }
+    }
+    return operation_is_answered(row);
+}
+
 /* Simulated clients have one password for each name.  What was under way when a client proved it may count or not. */
 static enum access proves(const struct history *history, const struct operation_row *row, const char *name,
                           size_t length)
@@ -111,6 +122,9 @@ static enum access judge_entry(const struct history *history, const struct opera
 {
     if (g_str_has_prefix(entry, "world:anyone:")) {
         return ACCESS_GRANTED;
+    }
+    if (history_is_stranger(history, row->client)) {
+        return is_surely_anonymous(history, row) && !g_str_has_prefix(entry, "ip:") ? ACCESS_DENIED : ACCESS_UNCLEAR;
     }
     if (g_str_has_prefix(entry, "digest:")) {
         const char *name = entry + strlen("digest:");

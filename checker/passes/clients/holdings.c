@@ -130,21 +130,39 @@ void holdings_compare(const struct holdings *holdings, size_t position)
 
 /* ---- watches of those who are gone ------------------------------------------------------------------------------------ */
 
-/* By node: until when a client may have been connected there, as far as the server knows. */
-static int64_t *last_visits(const struct record *record)
+/* Numbers the clients from 0 to client_count(): one for each node, and one for each session of a node with streams. */
+static guint client_of(const struct history *history, int32_t node, int64_t session)
 {
+    for (guint i = history->streams[node] > 0 ? history->sessions->len : 0; i > 0; i--) {
+        if (g_array_index(history->sessions, struct session_index, i - 1).session == session) {
+            return history->record->nodes->len + i - 1;
+        }
+    }
+    return (guint)node;
+}
+
+static guint client_count(const struct history *history)
+{
+    return history->record->nodes->len + history->sessions->len;
+}
+
+/* By node: until when a client may have been connected there, as far as the server knows. */
+static int64_t *last_visits(const struct history *history)
+{
+    const struct record *record = history->record;
     int64_t *visits = g_new0(int64_t, record->nodes->len + 1);
-    int32_t *last = index_array(record->nodes->len);
+    int32_t *last = index_array(client_count(history));
     for (guint i = 0; i < record->sessions->len; i++) {
         const struct session_row *row = &g_array_index(record->sessions, struct session_row, i);
-        if (last[row->client] != NO_INDEX) {
-            const struct session_row *before = &g_array_index(record->sessions, struct session_row, last[row->client]);
+        guint client = client_of(history, row->client, row->session);
+        if (last[client] != NO_INDEX) {
+            const struct session_row *before = &g_array_index(record->sessions, struct session_row, last[client]);
             int64_t noticed_ns = row->time_ns + 2 * before->timeout_ms * (int64_t)NS_PER_MS;
             visits[before->server] = MAX(visits[before->server], noticed_ns);
         }
-        last[row->client] = row->server < 0 ? NO_INDEX : (int32_t)i;
+        last[client] = row->server < 0 ? NO_INDEX : (int32_t)i;
     }
-    for (guint i = 0; i < record->nodes->len; i++) {
+    for (guint i = 0; i < client_count(history); i++) {
         if (last[i] != NO_INDEX) {
             visits[g_array_index(record->sessions, struct session_row, last[i]).server] = RECORD_NEVER;
         }
@@ -164,30 +182,34 @@ struct service {
 };
 
 /* `seekers`: clients that are nowhere yet, as far as they know, and may be with any server. */
-static struct service *services_of(const struct record *record, int64_t *seekers)
+static struct service *services_of(const struct history *history, int64_t *seekers)
 {
+    const struct record *record = history->record;
     struct service *services = g_new0(struct service, record->nodes->len + 1);
-    int32_t *at = index_array(record->nodes->len); /* by client: its server */
+    int32_t *at = index_array(client_count(history)); /* by client: its server */
     for (guint i = 0; i < record->sessions->len; i++) {
         const struct session_row *row = &g_array_index(record->sessions, struct session_row, i);
-        if (at[row->client] != NO_INDEX) {
-            services[at[row->client]].left_ns = row->time_ns;
+        guint client = client_of(history, row->client, row->session);
+        if (at[client] != NO_INDEX) {
+            services[at[client]].left_ns = row->time_ns;
         }
-        at[row->client] = session_state_is_connected((enum session_state)row->state) ? row->server : NO_INDEX;
+        at[client] = session_state_is_connected((enum session_state)row->state) ? row->server : NO_INDEX;
     }
     *seekers = 0;
-    for (guint i = 0; i < record->nodes->len; i++) {
+    for (guint i = 0; i < client_count(history); i++) {
         if (at[i] != NO_INDEX) {
             services[at[i]].connections++;
             services[at[i]].requests += OWN_REQUESTS;
-        } else if (!g_array_index(record->nodes, struct node_row, i).is_server) {
-            *seekers += 1;
+        } else if (i < record->nodes->len && !g_array_index(record->nodes, struct node_row, i).is_server) {
+            *seekers += MAX(1, history->streams[i]);
         }
     }
     for (guint i = 0; i < record->operations->len; i++) {
         const struct operation_row *row = &g_array_index(record->operations, struct operation_row, i);
-        if (row->parent == 0 && row->outcome == OUTCOME_PENDING && at[row->client] != NO_INDEX) {
-            services[at[row->client]].requests++;
+        bool is_open = row->parent == 0 && row->outcome == OUTCOME_PENDING;
+        int32_t server = is_open ? at[client_of(history, row->client, row->session)] : NO_INDEX;
+        if (server != NO_INDEX) {
+            services[server].requests++;
         }
     }
     g_free(at);
@@ -212,7 +234,7 @@ void holdings_check_clients(const struct holdings *holdings)
     const struct run_info *run = &history->record->run;
     int64_t seekers;
     int64_t behind_until_ns = pace_of(history).behind_until_ns;
-    struct service *services = services_of(history->record, &seekers);
+    struct service *services = services_of(history, &seekers);
     for (guint i = holdings->first; i < history->record->observations->len; i++) {
         const struct observation_row *row = observation_at(history, i);
         const struct service *service = &services[row->node];
@@ -246,7 +268,7 @@ void holdings_check_watches(const struct holdings *holdings)
 {
     struct history *history = holdings->history;
     struct report *report = split_report(history->reports, GUARANTEE_NO_LEAK, GUARANTEE_REPLICA_AGREEMENT);
-    int64_t *visits = last_visits(history->record);
+    int64_t *visits = last_visits(history);
     for (guint i = holdings->first; i < history->record->observations->len; i++) {
         const struct observation_row *row = observation_at(history, i);
         bool is_left = row->observation.type == OBSERVE_INVENTORY && row->observation.value[5] > 0 &&

@@ -31,11 +31,10 @@ struct end {
 
 struct lives {
     struct history *history;
-    GHashTable *all;    /* struct life by session */
-    struct end *ends;   /* by node */
-    int64_t *epochs;    /* by node: the last one in which it served; 0: none */
-    int64_t calm_ns;    /* since when nothing goes wrong */
-    bool are_strangers; /* clients from outside need not send pings */
+    GHashTable *all;  /* struct life by session */
+    struct end *ends; /* by node */
+    int64_t *epochs;  /* by node: the last one in which it served; 0: none */
+    int64_t calm_ns;  /* since when nothing goes wrong */
 };
 
 static struct life *life_of(struct lives *lives, int64_t session)
@@ -95,7 +94,7 @@ static void expire(struct lives *lives, const struct observation_row *row)
     struct life *life = life_of(lives, session);
     bool is_patient = life->timeout_ns >= PATIENT_SESSION_MS * (int64_t)NS_PER_MS;
     bool is_judged = is_patient && life->leader == row->node && row->time_ns >= lives->calm_ns &&
-                     !lives->are_strangers && !is_left_behind(lives, life, row->node);
+                     !history_is_stranger(lives->history, life->client) && !is_left_behind(lives, life, row->node);
     report->checked += is_judged;
     if (is_judged && is_heard(lives, life) && row->time_ns - since(lives, life) > life->timeout_ns &&
         report_violation(report, "early-expiry")) {
@@ -204,7 +203,6 @@ void pass_lifetimes(struct history *history)
         return;
     }
     struct lives lives = {.history = history,
-                          .are_strangers = history_has_strangers(history),
                           .all = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, g_free),
                           .ends = g_new0(struct end, history->record->nodes->len + 1),
                           .epochs = g_new0(int64_t, history->record->nodes->len + 1),

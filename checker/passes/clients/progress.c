@@ -165,7 +165,8 @@ static void report_cut_off(struct history *history, const struct session_row *la
 static bool may_have_left(const struct history *history, const struct operation_row *row)
 {
     return operation_is_abandoned(history->record, row) ||
-           (history_has_strangers(history) && row->outcome == OUTCOME_INDETERMINATE);
+           (!operation_is_users(row) && history_is_stranger(history, row->client) &&
+            row->outcome == OUTCOME_INDETERMINATE);
 }
 
 /* True if it could not be decided: the run ended too early. */
@@ -175,7 +176,7 @@ static bool check_connections(struct history *history, int64_t bound)
     int32_t *last = last_states(history);
     for (guint i = 0; i < history->record->nodes->len; i++) {
         int64_t since_ns;
-        if (!is_cut_off(history, last[i], &since_ns)) {
+        if (history_is_stranger(history, (int32_t)i) || !is_cut_off(history, last[i], &since_ns)) {
             continue;
         }
         if (history->record->run.simulated_ns - since_ns > bound) {
@@ -339,7 +340,7 @@ void pass_progress(struct history *history)
     }
     int64_t bound = progress_bound_ns(history);
     check_sleepers(history);
-    bool undecided = !history_has_strangers(history) && check_connections(history, bound);
+    bool undecided = check_connections(history, bound);
     undecided = check_operations(history, bound) || undecided;
     bool has_applications =
         split_report(history->reports, GUARANTEE_RECIPE_CONFORMANCE, GUARANTEE_AVAILABLE_AFTER_HEAL)->checked > 0;

@@ -250,7 +250,7 @@ static void hear(void *context, const struct session_row *row)
     struct place *place = &causes->places[row->client];
     int64_t noticed_ns = MAX(NOTICED_NS, place->timeout_ms * (int64_t)NS_PER_MS);
     bool is_judged = place->timeout_ms >= PATIENT_SESSION_MS && row->time_ns >= causes->quiet_from_ns + noticed_ns &&
-                     !history_has_strangers(causes->history);
+                     !history_is_stranger(causes->history, row->client);
     if (row->state == SESSION_DISCONNECTED && is_judged) {
         split_report(causes->history->reports, GUARANTEE_STABLE_AFTER_HEAL, GUARANTEE_AVAILABLE_AFTER_HEAL)->checked++;
         if (!has_lost(causes, place) && !has_asked_too_much(causes, row) &&
