@@ -42,14 +42,16 @@ char *program_line_file(const char *line)
     return g_shell_unquote(word, NULL);
 }
 
-void program_line_set_file(char **line, const char *file)
+bool program_line_set_file(char **line, const char *file)
 {
     struct parts parts;
-    if (find_parts(*line, &parts)) {
-        g_autofree char *before = *line;
-        g_autofree char *word = exec_quote(file);
-        *line = g_strdup_printf("%.*s%s%s", parts.file, before, word, before + parts.arguments);
+    if (!find_parts(*line, &parts)) {
+        return false;
     }
+    g_autofree char *before = *line;
+    g_autofree char *word = exec_quote(file);
+    *line = g_strdup_printf("%.*s%s%s", parts.file, before, word, before + parts.arguments);
+    return true;
 }
 
 char *program_line_of(const struct plugin_program *program, uint32_t role, uint32_t count)

@@ -12,8 +12,8 @@ void scenario_parse_program(struct scenario_line *line, struct scenario *scenari
 /* Returns the file that a line names in a new string, or NULL if the line is another statement. */
 char *program_line_file(const char *line);
 
-/* Replaces such a line by one that names this file. */
-void program_line_set_file(char **line, const char *file);
+/* Replaces such a line by one that names this file.  Returns false for another statement. */
+bool program_line_set_file(char **line, const char *file);
 
 /* Returns the line for so many copies of a role in a new string.  It names the file by its absolute path. */
 char *program_line_of(const struct plugin_program *program, uint32_t role, uint32_t count);

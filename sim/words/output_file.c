@@ -27,7 +27,8 @@ static const struct {
 } kinds[] = {
     [OUTPUT_FIGURE] = {"a PNG or SVG figure",
                        "\\A(\\x89PNG\\r\\n|(\\xef\\xbb\\xbf)?\\s*(<[?!][^>]*>[\\s\\]>]*)*<svg[\\s>])"},
-    [OUTPUT_SCENARIO] = {"a scenario that zksim has shrunk", "^# (Shrunk from `zksim run|Found by `zksim drawn) "},
+    [OUTPUT_SCENARIO] = {"a scenario that zksim has shrunk",
+                         "^# (Shrunk from `zksim run|Found by `zksim drawn|Written by `zksim try`) "},
     [OUTPUT_SCHEDULE] = {"a schedule of zksim", "\\Azksim schedule \\d"},
     [OUTPUT_REPORT] = {"a report of zksim", REPORT},
     [OUTPUT_PAGE] = {"a report of zksim", /* the name need not tell a text from a page */

@@ -5,6 +5,7 @@
 
 #include "sim/host/status.h"
 #include "sim/plugin/exec/exec.h"
+#include "sim/scenario/program_line.h"
 #include "sim/scenario/protocol_path.h"
 #include "sim/scenario/role_file.h"
 #include "sim/scenario/scenario.h"
@@ -32,14 +33,14 @@ static char *without_comment(const char *text)
     return g_strstrip(rest);
 }
 
-/* Returns the file that a `protocol` line names as a new string, or NULL for another line. */
+/* Returns the file that a `protocol` or `program` line names as a new string, or NULL for another line. */
 static char *protocol_in(const char *line)
 {
     g_autofree char *plain = g_strdup(line);
     text_plain_blanks(plain);
     char *rest = g_strchug(plain);
     if (!g_str_has_prefix(rest, STATEMENT) || !g_ascii_isspace(rest[strlen(STATEMENT)])) {
-        return NULL;
+        return program_line_file(line);
     }
     return without_comment(rest + strlen(STATEMENT));
 }
@@ -121,8 +122,10 @@ static bool set_protocol(char **line, const char *scenario, const char *name, co
                     shown);
         return false;
     }
-    g_free(*line);
-    *line = g_strconcat(STATEMENT " ", path, NULL);
+    if (!program_line_set_file(line, path)) {
+        g_free(*line);
+        *line = g_strconcat(STATEMENT " ", path, NULL);
+    }
     return true;
 }
 

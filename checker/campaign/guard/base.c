@@ -9,6 +9,7 @@
 #include "sim/host/scratch.h"
 #include "sim/host/terminal.h"
 #include "sim/plugin/exec/exec.h"
+#include "sim/scenario/program_line.h"
 
 #define SHORT_COMMIT 10
 
@@ -175,6 +176,24 @@ static char *protocol_in_copy(const struct guard_base *base, const char *protoco
 
 /* ---- running it ---- */
 
+/* Returns NULL if the revision lacks one of the programs. */
+static char *write_programs_of_revision(const struct guard_base *base, const struct scenario *scenario)
+{
+    g_autofree char *own = scenario_plugins_text(scenario);
+    g_auto(GStrv) lines = g_strsplit_set(own, "\n", -1);
+    for (char **line = lines; *line != NULL; line++) {
+        g_autofree char *file = program_line_file(*line);
+        g_autofree char *copied = protocol_in_copy(base, file);
+        if (copied != NULL) {
+            program_line_set_file(line, copied);
+        } else if (file != NULL) {
+            return NULL;
+        }
+    }
+    g_autofree char *text = g_strjoinv("\n", lines);
+    return scratch_file(".scn", text, NULL);
+}
+
 /* Returns the path of a temporary scenario that names the revision's protocol, or NULL. */
 static char *write_for_revision(const struct guard *guard, const char *path)
 {
@@ -182,7 +201,9 @@ static char *write_for_revision(const struct guard *guard, const char *path)
     const struct plugin_program *program = scenario == NULL ? NULL : scenario->plugins.program;
     g_autofree char *copied = protocol_in_copy(&guard->base, program == NULL ? NULL : program->full_path);
     char *written = NULL;
-    if (copied != NULL) {
+    if (exec_has_programs(program)) {
+        written = write_programs_of_revision(&guard->base, scenario);
+    } else if (copied != NULL) {
         g_autofree char *own = scenario_plugins_text(scenario);
         g_autoptr(GString) text = g_string_new(own);
         g_string_replace(text, program->full_path, copied, 0);

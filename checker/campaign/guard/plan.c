@@ -2,6 +2,7 @@
 
 #include "checker/campaign/guard/guard.h"
 #include "checker/runs/scenario_files.h"
+#include "sim/plugin/exec/exec.h"
 
 #define LIBRARY "scenarios"
 #define FIRST_STATES 3000
@@ -30,12 +31,13 @@ static struct guard_target *target_new(const struct guard *guard, enum guard_par
     const struct plugin_program *program = scenario->plugins.program;
     const struct flaws flaws = simulation_flaws(scenario, &(struct simulation_options){0});
     struct guard_target *target = g_new(struct guard_target, 1);
-    *target = (struct guard_target){.part = part,
-                                    .path = g_strdup(path),
-                                    .protocol = program == NULL ? NULL : g_strdup(program->full_path),
-                                    .removes_flaws = !flaws_are_off(&flaws) || scenario->plugins.mistakes != 0,
-                                    .next_seed = guard->seed,
-                                    .size = part == PART_EXPLORATIONS ? FIRST_STATES : 1};
+    *target = (struct guard_target){
+        .part = part,
+        .path = g_strdup(path),
+        .protocol = program == NULL ? NULL : g_strdup(exec_has_programs(program) ? program->path : program->full_path),
+        .removes_flaws = !flaws_are_off(&flaws) || scenario->plugins.mistakes != 0,
+        .next_seed = guard->seed,
+        .size = part == PART_EXPLORATIONS ? FIRST_STATES : 1};
     return target;
 }
 
@@ -97,7 +99,8 @@ static void add_scenario(struct planning *planning, const char *path, const stru
     }
     if (is_swept && has_plan) {
         keep_if_wanted(guard, target_new(guard, PART_EXPLORATIONS, path, scenario));
-    } else if (is_swept && target->protocol != NULL && !target->removes_flaws) {
+    } else if (is_swept && target->protocol != NULL && !target->removes_flaws &&
+               !exec_has_programs(scenario->plugins.program)) {
         struct guard_target *explored = target_new(guard, PART_EXPLORATIONS, path, scenario);
         explored->may_be_refused = true;
         g_ptr_array_add(planning->unplanned, explored);

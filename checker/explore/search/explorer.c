@@ -11,6 +11,7 @@
 #include "protocol/recipes/barrier.h"
 #include "protocol/recipes/group.h"
 #include "sim/clients/script.h"
+#include "sim/plugin/exec/exec.h"
 #include "sim/plugin/exec/state.h"
 #include "sim/schedules/schedule.h"
 
@@ -451,6 +452,11 @@ static bool can_be_explored(const struct scenario *scenario, const struct settin
 static bool can_be_saved(const struct scenario *scenario, GError **error)
 {
     const struct scenario_plugins *plugins = &scenario->plugins;
+    if (exec_has_programs(plugins->program)) {
+        g_set_error(error, SIMULATION_ERROR, SIMULATION_ERROR_SCENARIO,
+                    "%s: the explorer cannot save the threads of a program; use 'zksim sweep'", scenario->name);
+        return false;
+    }
     for (uint32_t i = 0; i < plugins->roster.count; i++) {
         const struct plugin_program *other = plugins->role_files[plugins->roster.seats[i].role];
         if (!exec_can_save(other != NULL ? other : plugins->program)) {

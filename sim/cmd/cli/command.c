@@ -221,8 +221,10 @@ static char **split_short_option(int *argc, char **argv)
 {
     char **split = g_new0(char *, 2 * (gsize)*argc + 1);
     int count = 0;
+    bool is_option = true;
     for (int i = 0; i < *argc; i++) {
-        if (strncmp(argv[i], "-j", 2) == 0 && argv[i][2] != '\0') {
+        is_option = is_option && strcmp(argv[i], "--") != 0;
+        if (is_option && strncmp(argv[i], "-j", 2) == 0 && argv[i][2] != '\0') {
             static char option[] = "-j";
             split[count++] = option;
             split[count++] = argv[i] + 2;

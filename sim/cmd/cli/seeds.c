@@ -3,6 +3,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "checker/campaign/campaign.h"
+#include "sim/cmd/cli/limit_options.h"
+
 /* "1-3" and "1:3" are how others write it. */
 static void refuse_seeds(const char *text, GError **error)
 {
@@ -47,4 +50,19 @@ bool seeds_parse_shard(const char *text, uint64_t *shard, uint64_t *shards, GErr
               choice_number(first, "--shard K/M: K", 1, *shards, shard, error);
     g_free(first);
     return ok;
+}
+
+bool seeds_parse_campaign(const char *range, const char *time, const char *shard, struct campaign *campaign,
+                          GError **error)
+{
+    struct campaign_seeds *seeds = &campaign->seeds;
+    *seeds = (struct campaign_seeds){.first = 1, .last = SEEDS_MAX, .is_open = range == NULL && time != NULL};
+    if (seeds->is_open && shard != NULL) {
+        g_set_error(error, USAGE_ERROR, 0, "--shard with --time: the shards need the same seeds; add --seeds A..B");
+        return false;
+    }
+    return budget_parse("--time", time, QUANTITY_DURATION, &campaign->budget_ns, error) &&
+           (seeds->is_open ||
+            seeds_parse(range != NULL ? range : SEEDS_OF_CAMPAIGN, &seeds->first, &seeds->last, error)) &&
+           seeds_parse_shard(shard, &seeds->shard, &seeds->shards, error);
 }

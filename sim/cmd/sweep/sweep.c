@@ -18,8 +18,6 @@
 #include "sim/text/plural.h"
 #include "sim/words/output_file.h"
 
-#define SEEDS "1..100"
-
 struct sweep_output {
     struct sweep *sweep;
     char *folder;     /* for what is kept of failures; NULL: nothing */
@@ -247,27 +245,13 @@ struct sweep_texts {
     gboolean stops, wants_coverage, wants_mended, wants_measures;
 };
 
-static bool take_seeds(const struct sweep_texts *texts, struct campaign *campaign, GError **error)
-{
-    struct campaign_seeds *seeds = &campaign->seeds;
-    *seeds =
-        (struct campaign_seeds){.first = 1, .last = SEEDS_MAX, .is_open = texts->seeds == NULL && texts->time != NULL};
-    if (seeds->is_open && texts->shard != NULL) {
-        g_set_error(error, USAGE_ERROR, 0, "--shard with --time: the shards need the same seeds; add --seeds A..B");
-        return false;
-    }
-    return budget_parse("--time", texts->time, QUANTITY_DURATION, &campaign->budget_ns, error) &&
-           (seeds->is_open ||
-            seeds_parse(texts->seeds != NULL ? texts->seeds : SEEDS, &seeds->first, &seeds->last, error)) &&
-           seeds_parse_shard(texts->shard, &seeds->shard, &seeds->shards, error);
-}
-
 static bool check_texts(struct sweep *sweep, struct sweep_output *output, struct run_options *options,
                         const struct sweep_texts *texts, GError **error)
 {
     sweep->job.wants_mended = texts->wants_mended != FALSE;
     if (!ci_take_format(&options->format_text, &output->ci, error) || !run_options_check(options, error) ||
-        !output_check(output->junit_path, OUTPUT_JUNIT, error) || !take_seeds(texts, &sweep->campaign, error) ||
+        !output_check(output->junit_path, OUTPUT_JUNIT, error) ||
+        !seeds_parse_campaign(texts->seeds, texts->time, texts->shard, &sweep->campaign, error) ||
         !jobs_parse(texts->jobs, POOL_JOBS_MAX, &sweep->campaign.jobs, error) ||
         !check_scenarios(sweep, options, error) || !make_folder(output->folder, error) ||
         (output->folder != NULL && !failures_check(output->folder, &sweep->job, error))) {
@@ -298,7 +282,7 @@ int command_sweep(int argc, char **argv)
     struct sweep_output output = {.sweep = &sweep};
     sweep.self = &output;
     GOptionEntry entries[18] = {
-        option_entry(OPTION_SEEDS, &texts.seeds, "default " SEEDS ", or as many as --time allows"),
+        option_entry(OPTION_SEEDS, &texts.seeds, SEEDS_OF_CAMPAIGN_HELP),
         option_entry(OPTION_TIME, &texts.time, NULL),
         option_entry(OPTION_JOBS, &texts.jobs, NULL),
         option_entry(OPTION_SHARD, &texts.shard, NULL),

@@ -1,6 +1,6 @@
-"""zksim in Python.  The module has two parts: one tests programs that use ZooKeeper, and the other is for protocols of your own (see Node).
+"""zksim in Python.  The module tests programs that use ZooKeeper, and serves protocols of your own (see Node).
 
-The first part runs servers that fail on command, and zksim checks everything that clients saw.
+try_program() runs a program inside the simulation.  serve() runs servers in real time that fail on command, and zksim checks everything that clients saw.
 
     import zksim
     from kazoo.client import KazooClient
@@ -24,13 +24,14 @@ import atexit
 import enum
 import os
 import subprocess
+import sys
 import tempfile
 import time
 import warnings
 from types import TracebackType
 from typing import Any, Callable, Dict, Iterable, List, NamedTuple, NoReturn, Optional, Protocol, Tuple, Type, TypeVar, Union
 
-__all__ = ["Belief", "Client", "Ensemble", "PromiseBroken", "ZksimWarning", "record", "serve"]
+__all__ = ["Belief", "Client", "Ensemble", "PromiseBroken", "ZksimWarning", "record", "serve", "try_program"]
 
 
 class PromiseBroken(AssertionError):
@@ -190,6 +191,30 @@ def record(upstream: str, *arguments: str) -> Ensemble:
 
 
 # ---- Programs inside the simulation: a scenario runs the file with `program FILE.py` ----
+
+def try_program(path: Union[str, os.PathLike[str]], *arguments: str, copies: int = 3, seeds: Union[int, range] = 100, faults: str = "",
+                lines: Iterable[str] = (), output: Union[str, os.PathLike[str]] = "zksim-try") -> str:
+    """Runs `zksim try` with this Python and its kazoo, and returns the summary.  `lines` are added to the scenario.
+
+    A failure raises PromiseBroken with the seed and the shrunk story.  What was not checked becomes a warning.
+    """
+    __tracebackhide__ = True  # pytest then shows the caller's line
+    chosen = range(1, seeds + 1) if isinstance(seeds, int) else seeds
+    if not chosen or chosen.step != 1:
+        raise ValueError("seeds is a count from 1, or a range without a step")
+    options = ["--copies=%d" % copies, "--seeds=%d..%d" % (chosen[0], chosen[-1]), "--output=" + os.fspath(output)]
+    options += ["--faults=" + faults] * bool(faults) + ["--with=" + line for line in ([lines] if isinstance(lines, str) else lines)]
+    done = subprocess.run([os.environ.get("ZKSIM", "zksim"), "try", *options, "--", os.fspath(path), *arguments], stdin=subprocess.DEVNULL,
+                          env={"ZKSIM_PYTHON": sys.executable, **os.environ}, capture_output=True, encoding="utf-8", errors="replace", check=False)
+    if done.returncode == 1:
+        raise PromiseBroken(done.stdout)
+    if done.returncode != 0:
+        raise RuntimeError("zksim ended with status %d: %s" % (done.returncode, done.stderr.strip() or done.stdout))
+    for line in done.stdout.splitlines():
+        if line.startswith(("warning", "NOT CHECKED")):
+            warnings.warn(line, ZksimWarning, stacklevel=2)
+    return done.stdout
+
 
 class _SimulatedBelief(Belief):
     def __init__(self, begins: str, ends: str, group: int, token: int, *more: int) -> None:
