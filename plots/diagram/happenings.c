@@ -122,6 +122,17 @@ int32_t happening_node(const struct record *record, const struct happening *happ
     return -1;
 }
 
+bool node_has_streams(const struct record *record, int32_t node)
+{
+    for (guint i = 0; i < record->observations->len; i++) {
+        const struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
+        if (row->node == node && row->observation.type == OBSERVE_STREAM_DIALED) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* ---- in words -------------------------------------------------------------------------------------------------------- */
 
 char *node_name_of(const struct record *record, int32_t node)
@@ -150,7 +161,7 @@ static char *message_text(const struct record *record, const struct message_row 
 static char *event_text(const struct record *record, const struct event_row *event)
 {
     g_autofree char *words = diagram_describe_event(record, event);
-    return g_strconcat("gets the ", words, NULL);
+    return g_strconcat(event->type == EVENT_NONE ? "" : "gets the ", words, NULL);
 }
 
 static char *session_text(const struct session_row *session)
@@ -168,8 +179,7 @@ static char *operation_text(const struct record *record, const struct operation_
     return text;
 }
 
-/* Without its name. */
-static char *action_text(const struct record *record, const struct happening *happening)
+char *happening_action(const struct record *record, const struct happening *happening)
 {
     guint row = happening->row;
     if (happening->kind == HAPPENING_SAID) {
@@ -203,7 +213,7 @@ char *happening_text(const struct record *record, const struct happening *happen
         return text;
     }
     char *who = node_name_of(record, happening_node(record, happening));
-    char *action = action_text(record, happening);
+    char *action = happening_action(record, happening);
     char *text = g_strdup_printf("%s %s", who, action);
     g_free(who);
     g_free(action);

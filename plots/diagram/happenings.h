@@ -48,4 +48,10 @@ bool happening_matches(const struct record *record, const struct happening *happ
 /* The name of a node, in a new string. */
 char *node_name_of(const struct record *record, int32_t node);
 
+/* happening_text() without the node's name; not for messages and faults. */
+char *happening_action(const struct record *record, const struct happening *happening);
+
+/* Whether the node has dialed a server with its own client library. */
+bool node_has_streams(const struct record *record, int32_t node);
+
 #endif

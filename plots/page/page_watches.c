@@ -58,9 +58,28 @@ static void disarm(struct watcher *watcher, char kind, const struct event_row *e
     g_free(key);
 }
 
+static void disarm_all(struct watcher *watcher, int32_t client, int64_t time_ns)
+{
+    GHashTableIter iterator;
+    gpointer span;
+    g_hash_table_iter_init(&iterator, watcher->armed);
+    while (g_hash_table_iter_next(&iterator, NULL, &span)) {
+        struct page_state *armed = &g_array_index(watcher->spans, struct page_state, GPOINTER_TO_UINT(span) - 1);
+        if (armed->node == client) {
+            armed->until_ns = time_ns;
+            g_hash_table_iter_remove(&iterator);
+        }
+    }
+}
+
 static void see_event(struct watcher *watcher, const struct event_row *event)
 {
     switch (event->type) {
+    case EVENT_NONE: /* without a path: the client has forgotten its watches */
+        if (event->path.length <= 0) {
+            disarm_all(watcher, event->client, event->time_ns);
+        }
+        break;
     case EVENT_NODE_CREATED:
     case EVENT_NODE_DATA_CHANGED:
     case EVENT_DATA_WATCH_REMOVED:
@@ -84,18 +103,8 @@ static void see_event(struct watcher *watcher, const struct event_row *event)
 
 static void end_session(struct watcher *watcher, const struct session_row *change)
 {
-    GHashTableIter iterator;
-    gpointer span;
-    if (change->state != SESSION_EXPIRED && change->state != SESSION_CLOSED) {
-        return;
-    }
-    g_hash_table_iter_init(&iterator, watcher->armed);
-    while (g_hash_table_iter_next(&iterator, NULL, &span)) {
-        struct page_state *armed = &g_array_index(watcher->spans, struct page_state, GPOINTER_TO_UINT(span) - 1);
-        if (armed->node == change->client) {
-            armed->until_ns = change->time_ns;
-            g_hash_table_iter_remove(&iterator);
-        }
+    if (change->state == SESSION_EXPIRED || change->state == SESSION_CLOSED) {
+        disarm_all(watcher, change->client, change->time_ns);
     }
 }
 

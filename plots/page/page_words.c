@@ -8,6 +8,7 @@
 #include "checker/timeline/outage.h"
 #include "plots/page/page_data.h"
 #include "plots/page/page_frame.h"
+#include "plots/story/program_text.h"
 #include "plots/story/release_text.h"
 #include "sim/fields/fields_text.h"
 #include "sim/fields/recorded_fields.h"
@@ -111,6 +112,17 @@ static void add_surroundings(GString *out, const struct record *record, const st
     }
     g_string_append(out, around->rows->len > 0 ? "</ul></div>\n" : "");
     diagram_free(around);
+}
+
+static void add_programs(GString *out, const struct record *record, const struct verdict_row *violation)
+{
+    g_autoptr(GString) text = g_string_new(NULL);
+    program_text_add(text, record, violation);
+    fields_cut(text, 0, VARIABLES_MAX);
+    if (text->len > 0) {
+        page_add_escaped(g_string_append(out, "<h2>Inside the program</h2>\n<pre id=\"programs\">"), text->str + 1);
+        g_string_append(out, "</pre>\n");
+    }
 }
 
 /* Lists an own protocol's variables at the violation, or else at the end.  With scripts, the panel shows them. */
@@ -267,6 +279,7 @@ void page_add_words(GString *out, const struct record *record, const struct page
         g_string_append(out, "</div>\n");
         add_surroundings(out, record, focus->violation);
         g_string_append(out, "</div>\n");
+        add_programs(out, record, focus->violation);
     }
     add_run(out, record);
     add_verdicts(out, record, focus->violation);

@@ -127,6 +127,7 @@ static struct diagram *choose_rows(const struct finding *finding)
     story_add_evidence(&story);
     story_add_write(&story);
     story_add_messages(&story);
+    story_add_programs(&story);
     story_add_zab(&story);
     story_add_leaders(&story);
     story_add_faults(&story);

@@ -49,7 +49,7 @@ static void add_zxid(struct story *story, int64_t zxid)
 }
 
 /* The answer gets the rank.  A write's way through the ensemble matters if something else depends on it. */
-static void add_operation(struct story *story, const struct operation_row *operation, enum diagram_rank rank)
+void story_add_operation(struct story *story, const struct operation_row *operation, enum diagram_rank rank)
 {
     struct diagram *rows = diagram_empty(story->record);
     diagram_add_operation(rows, operation);
@@ -91,7 +91,7 @@ static void add_cause_of_belief(struct story *story, const struct diagram_row *n
     if (last != NULL) {
         /* A recipe reads its empty znode only to see that it exists.  That only tells which server it uses. */
         bool is_routine = last->opcode == OP_GET_DATA && last->outcome == OUTCOME_OK && last->result_data.length <= 0;
-        add_operation(story, last, is_routine ? RANK_NEAR : RANK_LINK);
+        story_add_operation(story, last, is_routine ? RANK_NEAR : RANK_LINK);
     }
 }
 
@@ -211,9 +211,9 @@ static void read_operation(struct story *story, const struct evidence *evidence,
     if (evidence->part == PART_REQUEST) {
         story_add_request(story, row, rank);
     } else if (row->parent > 0 && row->parent <= evidence->row) {
-        add_operation(story, &g_array_index(operations, struct operation_row, row->parent - 1), rank);
+        story_add_operation(story, &g_array_index(operations, struct operation_row, row->parent - 1), rank);
     } else {
-        add_operation(story, row, rank);
+        story_add_operation(story, row, rank);
     }
 }
 
@@ -287,7 +287,7 @@ static void add_request_of(struct story *story, int64_t zxid)
         const struct operation_row *row = &g_array_index(story->record->operations, struct operation_row, i);
         if (row->zxid == zxid && row->parent == 0 && row->server >= 0 && !opcode_is_read(row->opcode) &&
             row->opcode != OP_SYNC && row->returned_ns <= story->until_ns) {
-            add_operation(story, row, RANK_LINK);
+            story_add_operation(story, row, RANK_LINK);
             return;
         }
     }

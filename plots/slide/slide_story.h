@@ -3,6 +3,7 @@
  *   slide_story.c      the evidence of the finding
  *   slide_messages.c   the messages that led to what a site or a plug-in did, and those that failed to arrive
  *   slide_writes.c     a write to an own protocol that went missing
+ *   slide_programs.c   the lost answer or forgotten watch that misled a program
  *   slide_zab.c        the way of a transaction, and how a server came by its history
  *   slide_leaders.c    who led
  *   slide_faults.c     the faults that lost those messages or stopped those nodes
@@ -70,6 +71,8 @@ guint story_first_message(const struct story *story, int64_t time_ns);
 void story_add_evidence(struct story *story);
 /* Adds a request to an own protocol and its answer, which gets the rank. */
 void story_add_request(struct story *story, const struct operation_row *request, enum diagram_rank rank);
+void story_add_operation(struct story *story, const struct operation_row *operation, enum diagram_rank rank);
+void story_add_programs(struct story *story);
 void story_add_messages(struct story *story);
 /* Marks the nodes that hold the story's write. */
 void story_find_holders(struct story *story);

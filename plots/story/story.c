@@ -1,4 +1,5 @@
 #include "plots/story/story.h"
+#include "plots/story/program_text.h"
 #include "plots/story/release_text.h"
 
 #include <string.h>
@@ -56,6 +57,7 @@ static void add_violation(GString *out, const struct record *record, const struc
     if (others != NULL) {
         g_string_append_printf(out, "\n%s\n", others);
     }
+    program_text_add(out, record, row);
     add_surroundings(out, record, row);
     if (mishaps_are_possible(record)) {
         g_string_append(out, "\nDatagrams that were lost, late or duplicated before it:\n");

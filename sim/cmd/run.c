@@ -13,6 +13,7 @@
 #include "sim/cmd/render/results.h"
 #include "sim/cmd/sweep/ci.h"
 #include "sim/host/terminal.h"
+#include "sim/plugin/exec/exec.h"
 #include "sim/run/drawn_settings.h"
 #include "sim/store/store.h"
 #include "sim/words/output_file.h"
@@ -193,6 +194,9 @@ static int run_file(const char *path, const char *seed_text, struct run_output *
     }
     if (output->report != NULL && options->level_text == NULL && scenario->settings.value[SETTING_DATAGRAMS] == 1) {
         options->level = RECORD_MESSAGES; /* the story lists those that were lost */
+    }
+    if (options->level_text == NULL && exec_has_programs(scenario->plugins.program)) {
+        options->level = RECORD_MESSAGES; /* source lines and stacks are printed lines */
     }
     saved_tell(scenario->name, simulation_of_scenario(scenario));
     int status = run_scenario(scenario, options, seed, output);

@@ -10,6 +10,7 @@
 #include "plots/diagram/diagram.h"
 #include "plots/diagram/summary.h"
 #include "plots/page/page_focus.h"
+#include "plots/story/program_text.h"
 #include "sim/cmd/cli/command.h"
 #include "sim/host/terminal.h"
 #include "sim/store/store.h"
@@ -118,6 +119,7 @@ static void print(const struct diagram *diagram, const struct show_texts *texts,
         diagram_shiviz(diagram, out);
     } else {
         diagram_text(diagram, width, out);
+        program_text_add(out, diagram->record, texts->violation ? summary_violation(diagram->record) : NULL);
     }
     command_print(out->str);
     g_string_free(out, TRUE);

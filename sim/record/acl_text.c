@@ -53,6 +53,9 @@ GString *acl_text(struct acl_list acl)
     struct jute_reader walk = acl_list_walk(acl);
     struct zk_acl entry;
     while (acl_list_next(&walk, &entry)) {
+        if (bytes_is_null(entry.id.id) && bytes_equal(entry.id.scheme, bytes_of("auth"))) {
+            entry.id.id = bytes_of(""); /* kazoo sends an empty string as none, and servers ignore this one */
+        }
         if (!is_line(entry.id.scheme) || !is_line(entry.id.id)) {
             g_string_free(text, TRUE);
             return NULL;

@@ -1,6 +1,7 @@
 #include "sim/run/fate.h"
 
 #include "sim/clients/script.h"
+#include "sim/plugin/exec/exec.h"
 
 /* A line of the scenario without its comment, with single blanks. */
 static char *line_of(const struct scenario *scenario, uint32_t number)
@@ -190,6 +191,32 @@ static void warn_of_idle(const GString *names, struct record *record)
         char *warning = g_strdup_printf("no client was left for the workload %s; add clients", names->str);
         record_warn(record, warning);
         g_free(warning);
+    }
+}
+
+void fates_record_programs(const struct scenario *scenario, const struct ensemble *ensemble, struct record *record)
+{
+    const struct scenario_plugins *plugins = &scenario->plugins;
+    if (!exec_has_programs(plugins->program)) {
+        return;
+    }
+    struct node_set served = {0};
+    for (guint i = 0; i < record->sessions->len; i++) {
+        uint32_t client = (uint32_t)g_array_index(record->sessions, struct session_row, i).client;
+        if (client < ensemble->world->node_count) { /* not one from outside */
+            node_set_add(&served, client);
+        }
+    }
+    for (uint32_t role = 0; role < plugins->program->roles.count; role++) {
+        bool is_served = false;
+        for (uint32_t seat = 0; seat < plugins->roster.count; seat++) {
+            is_served |= plugins->roster.seats[seat].role == role && node_set_has(&served, ensemble->plugins[seat]);
+        }
+        if (!is_served) {
+            g_autofree char *warning = g_strdup_printf("no copy of the program %s ever had a session with ZooKeeper",
+                                                       plugins->program->roles.items[role]);
+            record_warn(record, warning);
+        }
     }
 }
 

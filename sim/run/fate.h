@@ -22,6 +22,9 @@ struct fate {
 /* Warns of workloads that had too few clients. */
 void fates_record_workloads(const struct workload_plan *plan, struct record *record);
 
+/* Warns of each program of which no copy ever had a session. */
+void fates_record_programs(const struct scenario *scenario, const struct ensemble *ensemble, struct record *record);
+
 /* One fate for each of the scenario's first `count` faults, in the same order; `until` is the end of the run. */
 void fates_record(const struct scenario *scenario, const struct ensemble *ensemble, const struct fate *fates,
                   guint count, instant_ns until, struct record *record);

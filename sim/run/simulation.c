@@ -457,6 +457,7 @@ void simulation_record_fates(const struct simulation *simulation, struct record 
 {
     fates_record(simulation->scenario, simulation->ensemble, simulation->fates, simulation->own_faults,
                  simulation->world->now, record);
+    fates_record_programs(simulation->scenario, simulation->ensemble, record);
     fates_record_workloads(&simulation->ensemble->plan, record);
 }
 

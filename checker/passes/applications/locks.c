@@ -163,19 +163,28 @@ static enum guarantee_id guarantee_of(const struct hold *hold)
     return hold->is_leader ? GUARANTEE_ONE_MASTER : GUARANTEE_MUTUAL_EXCLUSION;
 }
 
+static void tell_belief(const struct scan *scan, struct finding *finding, const struct hold *hold)
+{
+    const char *what = hold->is_leader ? "believes it is the leader" : "believes it holds the lock";
+    if (lacks_token(scan, hold)) {
+        finding_observation(finding, row_at(scan, hold->row), "%s", what);
+    } else {
+        finding_observation(finding, row_at(scan, hold->row), "%s, token 0x%" PRIx64, what, hold->token);
+    }
+}
+
 static void report_conflict(struct scan *scan, const struct hold *old, const struct hold *fresh)
 {
     struct report *report = report_of(scan, guarantee_of(fresh));
     if (!report_violation(report, fresh->is_leader ? "two-leaders" : "too-many-holders")) {
         return;
     }
-    const char *what = fresh->is_leader ? "believes it is the leader" : "believes it holds the lock";
     finding_summary(report->finding, "%s at the same time",
                     fresh->is_leader ? "Two clients believed they were the leader"
                                      : "More clients held a lock than it allows");
     end_summary(report->finding, fresh->group);
-    finding_observation(report->finding, row_at(scan, old->row), "%s, token 0x%" PRIx64, what, old->token);
-    finding_observation(report->finding, row_at(scan, fresh->row), "%s, token 0x%" PRIx64, what, fresh->token);
+    tell_belief(scan, report->finding, old);
+    tell_belief(scan, report->finding, fresh);
     finding_allowed(report->finding, "the first lets go before the second begins");
     finding_seen(report->finding, "the first had not let go");
 }
@@ -186,7 +195,9 @@ static void check_conflicts(struct scan *scan, const struct hold *fresh)
     report_of(scan, guarantee_of(fresh))->checked++;
     for (guint i = 0; i < scan->holds->len; i++) {
         const struct hold *old = &g_array_index(scan->holds, struct hold, i);
-        if (old->group != fresh->group || old->node == fresh->node) {
+        /* A program's locks and groups are numbered apart, and both begin with 1. */
+        bool is_apart = old->is_leader != fresh->is_leader && scan->history->streams[fresh->node] > 0;
+        if (old->group != fresh->group || old->node == fresh->node || is_apart) {
             continue;
         }
         others++;

@@ -9,6 +9,7 @@
 #include "checker/runs/saved.h"
 #include "checker/timeline/outage.h"
 #include "plots/diagram/chosen.h"
+#include "plots/story/program_text.h"
 #include "plots/story/release_text.h"
 #include "sim/cmd/render/answers.h"
 #include "sim/cmd/render/finding_json.h"
@@ -224,6 +225,7 @@ static void add_explanation(GString *out, const struct record *record, const str
     g_string_append_printf(out, "\n%.*s is %s:\n%.*s\n", length_of(row->guarantee), octets_of(record, row->guarantee),
                            record_verdict_name((int32_t)row->verdict), length_of(row->explanation),
                            octets_of(record, row->explanation));
+    program_text_add(out, record, row);
 }
 
 /* What a disk has lost explains the other violations, so it comes first. */

@@ -1,0 +1,98 @@
+#include "plots/story/program_text.h"
+
+#include "checker/finding.h"
+#include "checker/passes/rules/rules.h"
+#include "plots/diagram/diagram.h"
+#include "plots/diagram/happenings.h"
+#include "sim/record/own_words.h"
+#include "sim/words/printable.h"
+
+#define PROGRAMS_MAX 2U
+#define EARLIER_LINES 18U    /* before a program's last step */
+#define LAST_STEP_LINES 200U /* which has the stacks */
+#define LINE_OCTETS 300U
+
+static const struct message_row *message_of(const struct record *record, const struct happening *happening)
+{
+    return &g_array_index(record->messages, struct message_row, happening->row);
+}
+
+static bool is_told(const struct record *record, const struct happening *happening, int32_t node)
+{
+    return happening_node(record, happening) == node && happening->kind != HAPPENING_ARRIVED &&
+           happening->kind != HAPPENING_CHANGED &&
+           (happening->kind != HAPPENING_SENT || own_is_printed_line(record, message_of(record, happening)));
+}
+
+/* What the program did not print itself is indented. */
+static void add_line(GString *out, const struct record *record, const struct happening *happening)
+{
+    bool is_printed = happening->kind == HAPPENING_SENT;
+    g_autofree char *words =
+        is_printed ? own_printed_line(record, message_of(record, happening)) : happening_action(record, happening);
+    g_autoptr(GString) line = g_string_new(words);
+    printable_shorten(line, 0, LINE_OCTETS);
+    g_string_append_printf(out, "  %10.6f s  %s%s\n", diagram_seconds(happening_time(record, happening)),
+                           is_printed ? "" : "    ", line->str);
+}
+
+static void add_program(GString *out, const struct record *record, int32_t node, int64_t until_ns)
+{
+    g_autoptr(GArray) all = happenings_of(record);
+    g_autoptr(GPtrArray) told = g_ptr_array_new();
+    guint earlier = 0;
+    for (guint i = all->len; i-- > 0 && earlier < EARLIER_LINES && told->len < EARLIER_LINES + LAST_STEP_LINES;) {
+        struct happening *happening = &g_array_index(all, struct happening, i);
+        if (happening_time(record, happening) <= until_ns && is_told(record, happening, node)) {
+            earlier += happening_time(record, happening) < until_ns;
+            g_ptr_array_add(told, happening);
+        }
+    }
+    if (told->len > 0) {
+        g_autofree char *name = node_name_of(record, node);
+        g_string_append_printf(out, "\nThe last steps of %s%s:\n", name,
+                               record->messages->len > 0 ? "" : " (--record messages adds what it printed)");
+    }
+    for (guint i = told->len; i-- > 0;) {
+        add_line(out, record, told->pdata[i]);
+    }
+}
+
+/* A program may end before it dials a server. */
+static bool is_of_program(const struct record *record, const struct evidence *evidence)
+{
+    if (evidence->kind == EVIDENCE_FAULT && evidence->node >= 0) {
+        struct bound_rules rules;
+        rules_bind(record, &rules);
+        if (rules.has_programs) {
+            return !g_array_index(record->nodes, struct node_row, evidence->node).is_server;
+        }
+    }
+    return (evidence->kind == EVIDENCE_FAULT || evidence->kind == EVIDENCE_OBSERVATION) &&
+           node_has_streams(record, evidence->node);
+}
+
+void program_text_add(GString *out, const struct record *record, const struct verdict_row *violation)
+{
+    const struct finding *finding = violation == NULL ? NULL : finding_of(record, violation);
+    if (finding == NULL) {
+        return;
+    }
+    int64_t until_ns = 0;
+    for (guint i = 0; i < finding->times->len; i++) {
+        until_ns = MAX(until_ns, g_array_index(finding->times, struct finding_time, i).ns);
+    }
+    for (guint i = 0; i < finding->evidence->len; i++) { /* these are not cut to microseconds */
+        int64_t time_ns = finding_evidence_at(finding, i)->time_ns;
+        until_ns = time_ns == RECORD_NEVER ? until_ns : MAX(until_ns, time_ns);
+    }
+    int32_t before = -1;
+    for (guint i = 0, count = 0; i < finding->evidence->len && count < PROGRAMS_MAX; i++) {
+        const struct evidence *evidence = finding_evidence_at(finding, i);
+        if (evidence->node != before && is_of_program(record, evidence)) {
+            add_program(out, record, evidence->node, until_ns);
+            before = evidence->node;
+            count++;
+        }
+    }
+}
