@@ -178,6 +178,19 @@ static void add_nudged(GPtrArray *batch)
     }
 }
 
+/* A program may rely on the number of its copies, and then fails at the same line if one is missing. */
+static bool fails_for_lack_of(struct shrink *shrink, uint32_t node)
+{
+    if (!program_has_streams(shrink->plan->plugins.program) || shrink->plan->faults->len == 0) {
+        return false;
+    }
+    g_autoptr(GPtrArray) batch = shrink_batch_new();
+    struct plan *plan = shrink_add_candidate(shrink, batch);
+    plan_remove(plan, node);
+    g_array_set_size(plan->faults, 0);
+    return shrink_is_over(shrink) || shrink_test_slice(shrink, batch, 0) >= 0;
+}
+
 /* One site or plug-in less, whoever it is; the first ones stay. */
 static bool reduce_by_one(struct shrink *shrink, enum plan_kind kind, uint32_t first, uint32_t least)
 {
@@ -190,10 +203,15 @@ static bool reduce_by_one(struct shrink *shrink, enum plan_kind kind, uint32_t f
                 plan_plugins_is_needed(&shrink->plan->plugins, &shrink->plan->removed, node)) {
                 continue;
             }
+            if (fails_for_lack_of(shrink, node)) {
+                continue;
+            }
             struct plan *plan = shrink_add_candidate(shrink, batch);
             plan_remove(plan, node);
             shrink_drop_idle_faults(plan);
-            add_nudged(batch);
+            if (!program_has_streams(plan->plugins.program)) { /* their faults wait for a request */
+                add_nudged(batch);
+            }
         }
         again = shrink_improve(shrink, batch, shrink_other_seeds(shrink)) >= 0;
     }
@@ -214,7 +232,8 @@ static bool reduce_nodes(struct shrink *shrink)
 static bool insist(struct shrink *shrink)
 {
     bool any = reduce_kind(shrink, PLAN_SERVER, SHRINK_SERVERS_WANTED, 8 * shrink_other_seeds(shrink));
-    if (shrink->plan->faults->len > SHRINK_FAULTS_WANTED && shrink->plan->faults->len <= SHRINK_FEW_FAULTS) {
+    if (shrink->plan->faults->len > shrink_faults_wanted(shrink->plan) &&
+        shrink->plan->faults->len <= SHRINK_FEW_FAULTS) {
         any |= shrink_drop_chunks(shrink, 1, 8 * shrink_other_seeds(shrink));
     }
     return any;

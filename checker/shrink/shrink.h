@@ -21,6 +21,12 @@
 /* What a bug report should not exceed. */
 #define SHRINK_SERVERS_WANTED 3U /* and observers */
 #define SHRINK_FAULTS_WANTED 6U
+#define SHRINK_PROGRAM_FAULTS_WANTED 3U
+
+static inline guint shrink_faults_wanted(const struct plan *plan)
+{
+    return program_has_streams(plan->plugins.program) ? SHRINK_PROGRAM_FAULTS_WANTED : SHRINK_FAULTS_WANTED;
+}
 
 /* The index of the first candidate (struct plan *) that still fails in the same way, -1 if none does, SHRINK_STOP to end it all.  Fills
  * `events` up to that index: of each candidate's run. */

@@ -111,7 +111,7 @@ static void add_earlier(const struct shrink *shrink, GPtrArray *batch)
     for (guint back = 2; back <= shrink->earlier->len; back += back / 2) {
         const struct plan *plan = shrink->earlier->pdata[shrink->earlier->len - back];
         if (servers_of(plan) <= MAX(SHRINK_SERVERS_WANTED, servers_of(shrink->plan)) &&
-            plan->faults->len <= MAX(SHRINK_FAULTS_WANTED, shrink->plan->faults->len)) {
+            plan->faults->len <= MAX(shrink_faults_wanted(shrink->plan), shrink->plan->faults->len)) {
             g_ptr_array_add(batch, rounded_copy(plan));
         }
     }
@@ -133,11 +133,11 @@ static GPtrArray *larger_plans(const struct shrink *shrink)
     lengthen(both, 2 * SECOND);
     lengthen(shrink_add_candidate(shrink, batch), 10 * SECOND);
     add_earlier(shrink, batch);
-    if (faults > 0 && 2 * faults <= SHRINK_FAULTS_WANTED) {
-        repeat_faults(shrink_add_candidate(shrink, batch), SHRINK_FAULTS_WANTED / faults);
+    if (faults > 0 && 2 * faults <= shrink_faults_wanted(shrink->plan)) {
+        repeat_faults(shrink_add_candidate(shrink, batch), shrink_faults_wanted(shrink->plan) / faults);
         struct plan *busy = shrink_add_candidate(shrink, batch);
         raise_rates(busy, 20);
-        repeat_faults(busy, SHRINK_FAULTS_WANTED / faults);
+        repeat_faults(busy, shrink_faults_wanted(shrink->plan) / faults);
     }
     return batch;
 }

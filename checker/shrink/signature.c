@@ -21,13 +21,29 @@ static char *without_values(const char *text)
     return masked;
 }
 
+/* A failure in Python ends with its place, such as " (lock.py:12)".  The line tells two bare assertions apart, and
+ * the message often has the repr() of values, or a UUID. */
+static char *variant_without_values(const char *variant)
+{
+    g_autofree char *line = g_strndup(variant, strcspn(variant, "\n"));
+    const char *place = g_strrstr(line, " (");
+    if (place == NULL || !g_regex_match_simple("\\.py:[0-9]+\\)$", place, G_REGEX_RAW, 0)) {
+        return without_values(line);
+    }
+    g_autoptr(GRegex) values =
+        g_regex_new("(?<!\\w)b?'[^']*'|\\[.*\\]|\\{.*\\}|[[:xdigit:]][[:xdigit:]-]{7,}", G_REGEX_RAW, 0, NULL);
+    g_autofree char *plain = g_regex_replace_literal(values, line, place - line, 0, "#", 0, NULL);
+    g_autofree char *message = without_values(plain);
+    return g_strconcat(message, place, NULL);
+}
+
 char *signature_of_finding(const struct finding *finding)
 {
     GString *signature = g_string_new(NULL);
     g_string_printf(signature, "%s: %s", guarantee_info(finding->guarantee)->name, finding->check);
     if (finding->variant != NULL) { /* two rules may differ in nothing but a number */
         bool is_rule = g_strcmp0(finding->variant, finding->rule) == 0;
-        char *variant = is_rule ? g_strdup(finding->variant) : without_values(finding->variant);
+        char *variant = is_rule ? g_strdup(finding->variant) : variant_without_values(finding->variant);
         g_string_append_printf(signature, " (%s)", variant);
         g_free(variant);
     }
@@ -47,7 +63,7 @@ char *signature_sentence_of_finding(const struct finding *finding)
 bool signature_is_of_progress(const char *signature)
 {
     static const char *const marks[] = {": service-stopped", ": never-served", ": client-starved",
-                                        "(always requests answered "};
+                                        "(always requests answered ", "(deadlock: "};
     bool is = false;
     for (size_t i = 0; i < ARRAY_LENGTH(marks) && !is; i++) {
         is = strstr(signature, marks[i]) != NULL;

@@ -2,6 +2,7 @@
  *
  *   total-order: skipped-delivery
  *   no-crash: node-crash (echo.c:#: divides by zero)
+ *   no-crash: node-crash (KeyError: # (lock.py:12))
  */
 #ifndef CHECKER_SHRINK_SIGNATURE_H
 #define CHECKER_SHRINK_SIGNATURE_H
@@ -18,7 +19,7 @@ char *signature_sentence_of_finding(const struct finding *finding);
 /* Whether some verdict of the record is a violation with that signature. */
 bool has_signature(const struct record *record, const char *signature);
 
-/* Whether the failure is that requests got no answer or no success. */
+/* Whether the failure is that requests got no answer or no success, or a deadlock. */
 bool signature_is_of_progress(const char *signature);
 
 #endif

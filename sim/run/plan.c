@@ -78,6 +78,7 @@ struct plan *plan_new(const struct scenario *scenario, const struct simulation_t
 {
     struct plan *plan = make_plan();
     plan->title = g_strdup(scenario->title == NULL ? scenario->name : scenario->title);
+    plan->has_title = scenario->title != NULL;
     plan->story = g_strdup("");
     plan->seed = plan->last_seed = seed;
     plan->settings = trail->settings;

@@ -24,7 +24,8 @@ struct plan_fault {
 
 struct plan {
     char *title;
-    char *story; /* comment lines without `# `, separated by newlines */
+    bool has_title; /* otherwise that is the scenario's name */
+    char *story;    /* comment lines without `# `, separated by newlines */
     uint64_t seed;
     uint64_t last_seed; /* it shows with all seeds from `seed` to this one */
     struct settings settings;

@@ -69,7 +69,7 @@ static uint32_t place_of(const struct plan_plugins *plugins, const struct node_s
 
 bool plan_plugins_is_needed(const struct plan_plugins *plugins, const struct node_set *removed, uint32_t seat)
 {
-    return node_set_has(&plugins->serving, seat) ||
+    return program_has_streams(plugins->program) || node_set_has(&plugins->serving, seat) ||
            place_of(plugins, removed, plugins->roster.seats[seat].role, plugins->roster.count) == 1;
 }
 

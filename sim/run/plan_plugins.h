@@ -15,7 +15,7 @@ struct plan_plugins {
 
 void plan_plugins_keep(struct plan_plugins *plugins, const struct scenario *scenario);
 
-/* Whether the node serves, or is the last one of its role. */
+/* Whether the node serves, is a program that others may wait for, or is the last one of its role. */
 bool plan_plugins_is_needed(const struct plan_plugins *plugins, const struct node_set *removed, uint32_t seat);
 
 /* "client-2": by its place among those of its role that are left. */

@@ -89,7 +89,7 @@ static uint32_t excess(uint32_t count, uint32_t wanted)
 /* How far it is from what is wanted. */
 static uint32_t largeness(const struct plan *plan)
 {
-    return 2 * excess(servers_of(plan), SHRINK_SERVERS_WANTED) + excess(plan->faults->len, SHRINK_FAULTS_WANTED);
+    return 2 * excess(servers_of(plan), SHRINK_SERVERS_WANTED) + excess(plan->faults->len, shrink_faults_wanted(plan));
 }
 
 /* And one observer if it did not go without. */
@@ -298,6 +298,17 @@ static bool shrink_plan(const struct shrink_order *order, struct plan *plan, cha
     return ok || attempt.lost > 0;
 }
 
+/* The scenario of a program keeps its title, which tells what the program is for. */
+static void retitle(struct plan *plan, const struct finding *finding)
+{
+    if (!plan->has_title || !program_has_streams(plan->plugins.program)) {
+        g_autofree char *sentence = signature_sentence_of_finding(finding);
+        g_free(plan->title);
+        plan->title = g_strdup_printf("%s breaks: %s", plan->violated, sentence);
+        g_strdelimit(plan->title, "#", 'N'); /* which begins a comment */
+    }
+}
+
 bool shrink_failure(const struct shrink_order *order, struct shrink_outcome *outcome, GError **error)
 {
     struct record *record = record_new();
@@ -308,11 +319,7 @@ bool shrink_failure(const struct shrink_order *order, struct shrink_outcome *out
     if (finding != NULL) {
         char *signature = signature_of_finding(finding);
         plan->violated = g_strdup(finding_subject(finding));
-        char *sentence = signature_sentence_of_finding(finding);
-        g_free(plan->title);
-        plan->title = g_strdup_printf("%s breaks: %s", plan->violated, sentence);
-        g_strdelimit(plan->title, "#", 'N'); /* which begins a comment */
-        g_free(sentence);
+        retitle(plan, finding);
         outcome->operations_before = record->operations->len;
         record_free(record);
         ok = shrink_plan(order, plan, signature, outcome, error);

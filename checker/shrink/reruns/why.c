@@ -119,9 +119,9 @@ static bool run(struct sampling *sampling, struct record *record, GError **error
     if (why->is_copy) {
         const struct verdict_row *row = verdict_named(record, why->guarantee);
         bool is_unknown = row != NULL && row->verdict == VERDICT_UNKNOWN;
-        const char verdict = violation_of(record, why->guarantee) != NULL ? VERDICT_VIOLATED
-                             : is_unknown                                 ? VERDICT_UNKNOWN
-                                                                          : VERDICT_HOLDS;
+        bool is_violated = why->signature != NULL ? has_signature(record, why->signature)
+                                                  : violation_of(record, why->guarantee) != NULL;
+        const char verdict = is_violated ? VERDICT_VIOLATED : is_unknown ? VERDICT_UNKNOWN : VERDICT_HOLDS;
         parent_answer(&verdict, 1);
         parent_leave();
     }
@@ -279,6 +279,9 @@ bool why_find(struct why *why, GError **error)
     }
     g_free(why->guarantee);
     why->guarantee = record_copy(why->record, row->guarantee);
+    if (program_has_streams(program)) { /* all its exceptions and deadlocks violate the same guarantee */
+        why->signature = signature_of(why->record, row);
+    }
     bool ok = sample_all(why, row, error);
     terminal_progress_end();
     ensure(!why->is_copy && why->outcome.checked <= why->outcome.asked);
@@ -288,6 +291,7 @@ bool why_find(struct why *why, GError **error)
 void why_clear(struct why *why)
 {
     g_free(why->guarantee);
+    g_free(why->signature);
     record_free(why->record);
     g_array_free(why->points, TRUE);
     outcome_clear(&why->outcome);

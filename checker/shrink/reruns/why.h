@@ -24,6 +24,7 @@ struct why {
     char *guarantee; /* a new string; NULL becomes the one that is closest to the cause */
 
     struct record *record;          /* of the failing run */
+    char *signature;                /* of its failure, if a copy must repeat that one; otherwise NULL */
     GArray *points;                 /* struct why_point, by time */
     bool has_step;                  /* a rise is beyond chance */
     struct why_point before, after; /* the ends of the step, with the further samples that confirm it */
