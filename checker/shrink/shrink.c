@@ -10,6 +10,7 @@
 #define MS INT64_C(1000000)
 #define SECOND INT64_C(1000000000)
 #define ROUNDS_MAX 6U
+#define SKIPS_TRIED 5
 
 /* ---- how long ---------------------------------------------------------------------------------------------------------- */
 
@@ -453,9 +454,21 @@ static bool round_fault(struct shrink *shrink, guint index)
     return shrink_improve(shrink, batch, shrink_other_seeds(shrink) / 4) >= 0;
 }
 
+static void skip_fewer_requests(struct shrink *shrink, guint index)
+{
+    GPtrArray *batch = shrink_batch_new();
+    const struct fault *present = &shrink_fault_at(shrink->plan, index)->fault;
+    int64_t skip = fault_info(present->kind)->unit == FAULT_UNIT_REQUEST ? present->value / FAULT_REQUEST_SKIP : 0;
+    for (int64_t fewer = 0; fewer < MIN(skip, SKIPS_TRIED); fewer++) {
+        shrink_fault_at(shrink_add_candidate(shrink, batch), index)->fault.value -= (skip - fewer) * FAULT_REQUEST_SKIP;
+    }
+    shrink_improve(shrink, batch, 0);
+}
+
 static void round_all(struct shrink *shrink, int64_t longest_ns)
 {
     for (guint i = 0; i < shrink->plan->faults->len && !shrink_is_over(shrink); i++) {
+        skip_fewer_requests(shrink, i);
         round_fault(shrink, i);
     }
     GPtrArray *batch = shrink_batch_new();

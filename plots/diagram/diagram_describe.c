@@ -186,7 +186,7 @@ static void add_fault_value(GString *text, enum fault_unit unit, int64_t value)
         g_string_append_printf(text, " %" G_GINT64_FORMAT "%s", value, unit == FAULT_UNIT_FACTOR ? "%" : "");
         break;
     case FAULT_UNIT_REQUEST:
-        g_string_append_printf(text, " %s", fault_request_name(value) == NULL ? "?" : fault_request_name(value));
+        fault_request_print(text, value);
         break;
     case FAULT_UNIT_NONE:
     case FAULT_UNIT_CHANGES:

@@ -12,6 +12,6 @@ jobs = zk.Queue(f"/jobs-{uuid.uuid4()}")
 for number in range(30):
     job = b"%d" % number
     zk.retry(jobs.put, job)
-    taken = list(iter(jobs.get, None))  # A repeated put may have added it twice.
+    taken: list[bytes] = list(iter(jobs.get, None))  # A repeated put may have added it twice.
     assert job in taken, "a job was lost"
     time.sleep(1)

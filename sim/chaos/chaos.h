@@ -127,8 +127,8 @@ enum chaos_target {
     TARGET_CLIENTS_FROM_SET,          /* all clients | the servers in `subject` */
     TARGET_SOME_CLIENTS_FROM_SERVERS, /* about half of the clients | all servers */
     /* of programs */
-    TARGET_CLIENT,     /* one client */
-    TARGET_ITS_CLIENT, /* of an ambush: the client whose transaction it was; subject: its node */
+    TARGET_CLIENT, /* one client */
+    TARGET_HOLDER, /* one of chaos->holders, or any client if there is none */
 };
 #define CHAOS_TARGET_COUNT 29
 #define CHAOS_CLIENTS UINT32_MAX
@@ -177,6 +177,7 @@ struct chaos {
     GArray *alert;                /* guint: the ambushes that wait for their moment now, in ascending order */
     instant_ns alert_until;       /* when another one begins to wait; 0: `alert` is out of date */
     struct observation_set heard; /* what they wait for */
+    struct node_set holders;      /* of locks; the caller sets it before a step with TARGET_HOLDER */
 };
 
 struct chaos_given; /* chaos_fit.h */
@@ -210,8 +211,7 @@ struct fault chaos_perform(struct chaos *chaos, struct world *world, const uint3
 const char *chaos_moment_name(uint32_t moment);
 
 /* A server said something, and perhaps an ambush waited for that: then its steps get their times, and the caller has to look again what
- * comes next.  Changes nothing in the world.
- * For TARGET_ITS_CLIENT, call it again with the client that the observation is about. */
+ * comes next.  Changes nothing in the world. */
 bool chaos_notice(struct chaos *chaos, const struct world *world, const uint32_t *servers, uint32_t node,
                   const struct observation *observation);
 

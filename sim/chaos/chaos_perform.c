@@ -169,9 +169,6 @@ static bool choose_named(const struct world *world, const uint32_t *servers, con
     case TARGET_HERE:
         fault->a = only(servers[step->subject]);
         break;
-    case TARGET_ITS_CLIENT:
-        fault->a = only(step->subject);
-        break;
     case TARGET_OTHERS:
         fault->a = running(world, &all_servers);
         node_set_remove(&fault->a, servers[step->subject]);
@@ -286,6 +283,14 @@ static struct node_set one_that_is_down(const struct world *world, const struct 
     return only(role_one_of(&down, &random));
 }
 
+static struct node_set holder_or_any(const struct chaos *chaos, const struct world *world, uint64_t draw)
+{
+    struct node_set among = is_empty(&chaos->holders) ? role_clients(world) : chaos->holders;
+    struct random random;
+    random_seed(&random, draw);
+    return only(role_one_of(&among, &random));
+}
+
 /* All are down, say, or a line has nobody at one end. */
 static bool is_for_nobody(const struct fault *fault)
 {
@@ -338,6 +343,8 @@ struct fault chaos_perform(struct chaos *chaos, struct world *world, const uint3
     struct fault fault = {.kind = step->kind, .value = step->value};
     if (step->begins >= 0 && step->target != TARGET_SET) {
         choose_as_begun(chaos, world, step, &fault);
+    } else if (step->target == TARGET_HOLDER) {
+        fault.a = holder_or_any(chaos, world, step->draw);
     } else {
         choose(world, servers, step, &fault);
     }
@@ -468,7 +475,7 @@ static const char *const target_names[CHAOS_TARGET_COUNT] = {
     [TARGET_CLIENTS_FROM_SET] = "clients | servers of mask",
     [TARGET_SOME_CLIENTS_FROM_SERVERS] = "some clients | servers",
     [TARGET_CLIENT] = "one client",
-    [TARGET_ITS_CLIENT] = "its client",
+    [TARGET_HOLDER] = "the holder of a lock",
 };
 
 void chaos_print_step(const struct chaos *chaos, uint32_t index, GString *text)

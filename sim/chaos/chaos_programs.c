@@ -94,8 +94,11 @@ static enum fault_kind draw_kind(struct planner *planner)
 static int64_t draw_value(struct random *random, enum fault_kind kind)
 {
     switch ((int)fault_info(kind)->unit) {
-    case FAULT_UNIT_REQUEST:
-        return (int64_t)random_below(random, FAULT_REQUEST_COUNT);
+    case FAULT_UNIT_REQUEST: {
+        /* A recipe makes its requests within a millisecond, so a drawn time would only ever meet the first. */
+        int64_t skip = random_chance(random, 1, 2) ? PICK(random, 1, 1, 1, 2, 2, 3, 4, 5) : 0;
+        return (int64_t)random_below(random, FAULT_REQUEST_COUNT) + skip * FAULT_REQUEST_SKIP;
+    }
     case FAULT_UNIT_STEP:
         return ((int64_t)random_below(random, 30000) - 10000) * (int64_t)MS;
     case FAULT_UNIT_DRIFT:
@@ -111,6 +114,9 @@ static void add_timed(struct planner *planner, enum fault_kind kind, instant_ns 
     const struct fault_info *info = fault_info(kind);
     struct chaos_step step = {.at = at, .kind = kind, .begins = -1};
     step.target = info->targets == FAULT_TARGETS_PAIR ? TARGET_CLIENT_FROM_SERVERS : TARGET_CLIENT;
+    if (kind == FAULT_EXPIRE && random_chance(random, 3, 4)) {
+        step.target = TARGET_HOLDER;
+    }
     step.value = draw_value(random, kind);
     step.draw = random_next(random);
     int32_t begun = chaos_add_step(planner, &step);
@@ -125,17 +131,17 @@ static void add_timed(struct planner *planner, enum fault_kind kind, instant_ns 
     }
 }
 
-/* A client that has just created a znode often holds a lock, as soon as it has looked at the other contenders.  One
- * that holds it for long, or had to wait for it, is hit by time. */
+/* A lock that is held only briefly is hit soon after its znode was created. */
 static void add_expiry(struct planner *planner, instant_ns from, instant_ns until)
 {
     struct random *random = &planner->random;
     instant_ns at = random_between(random, from, from + (until - from) / 2);
-    if (random_chance(random, 1, 2)) {
+    if (random_chance(random, 2, 3)) {
         add_timed(planner, FAULT_EXPIRE, at);
         return;
     }
-    struct chaos_step trap = chaos_new_trap(OBSERVE_DELIVERED, FAULT_EXPIRE, TARGET_ITS_CLIENT);
+    struct chaos_step trap = chaos_new_trap(OBSERVE_DELIVERED, FAULT_EXPIRE, TARGET_HOLDER);
+    trap.draw = random_next(random);
     trap.ambush.moment = chaos_moment_of_delivery(OP_CREATE);
     trap.ambush.delay = PICK(random, 5, 20, 100) * MS;
     chaos_set_between(planner, trap, at, until);

@@ -147,11 +147,10 @@ bool chaos_notice(struct chaos *chaos, const struct world *world, const uint32_t
     bool sprang = false;
     uint32_t here = index_of(chaos, servers, node);
     guint first_new = chaos->sprung->len;
-    for (guint k = chaos->alert->len; k-- > 0;) {
+    for (guint k = chaos->alert->len; here != UINT32_MAX && k-- > 0;) {
         guint i = g_array_index(chaos->alert, guint, k);
         struct chaos_step *step = &g_array_index(chaos->steps, struct chaos_step, i);
-        bool is_meant = step->target == TARGET_ITS_CLIENT ? world->nodes[node].kind != NODE_SERVER : here != UINT32_MAX;
-        if (!is_meant || world->now > step->ambush.until || !chaos_is_moment(step->ambush.moment, observation)) {
+        if (world->now > step->ambush.until || !chaos_is_moment(step->ambush.moment, observation)) {
             continue;
         }
         if (step->ambush.skip > 0) {
@@ -159,9 +158,7 @@ bool chaos_notice(struct chaos *chaos, const struct world *world, const uint32_t
             continue;
         }
         server_id_t leader = role_leader_of(world, node); /* ids count from 1, in the ensemble's order */
-        if (step->target == TARGET_ITS_CLIENT) {
-            step->subject = node;
-        } else if (!chaos_target_has_mask(step->target)) {
+        if (!chaos_target_has_mask(step->target)) {
             step->subject = here;
             step->other = leader == 0 ? here : (uint32_t)leader - 1;
         }

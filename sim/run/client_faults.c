@@ -1,7 +1,10 @@
 #include "sim/run/client_faults.h"
 
+#include "protocol/inventory.h"
+#include "protocol/tree/tree.h"
 #include "protocol/wire/jute.h"
 #include "protocol/wire/op.h"
+#include "sim/world/external.h"
 #include "sim/world/role.h"
 
 #define LENGTH_OCTETS 4U
@@ -12,6 +15,7 @@ struct loss_order {
     enum fault_kind kind;
     enum fault_request request;
     enum fault_origin origin;
+    int64_t skip;
     uint32_t client;
     uint8_t head[HEAD_OCTETS]; /* a library may write a request in pieces, or several at once */
     uint32_t head_count, body_left;
@@ -93,7 +97,7 @@ static void read_head(struct loss_order *loss, uint32_t server)
     loss->body_left = MAX(length, HEAD_OCTETS) - HEAD_OCTETS;
     if (xid == XID_CREATE_SESSION) { /* a new connection, so the answer will not come */
         loss->server = NODE_NONE;
-    } else if (loss->server == NODE_NONE && is_request(loss->request, opcode)) {
+    } else if (loss->server == NODE_NONE && is_request(loss->request, opcode) && loss->skip-- <= 0) {
         loss->server = server;
         loss->xid = xid;
     }
@@ -179,12 +183,6 @@ static struct open_session *find_or_add_session(struct client_faults *faults, se
     return session_at(faults, index);
 }
 
-uint32_t client_faults_owner(const struct client_faults *faults, session_id_t session)
-{
-    guint index = find_session(faults, session);
-    return index == faults->sessions->len ? NODE_NONE : session_at(faults, index)->client;
-}
-
 static bool is_expiring(const struct client_faults *faults, uint32_t client)
 {
     for (guint i = 0; i < faults->sessions->len; i++) {
@@ -240,6 +238,52 @@ static bool begin_expiry(struct client_faults *faults, uint32_t client, enum fau
     return true;
 }
 
+/* ---- holders ---- */
+
+struct holder_search {
+    const struct client_faults *faults;
+    struct node_set holders;
+};
+
+static bool is_first_in_line(const struct znode *znode)
+{
+    for (const struct znode *other = TAILQ_FIRST(&znode->parent->children); other != NULL;
+         other = TAILQ_NEXT(other, sibling)) {
+        if (other->owner != NULL && other->stat.czxid < znode->stat.czxid) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static void find_holders(void *self, int64_t server, struct tree *tree, int64_t digest)
+{
+    struct holder_search *search = self;
+    (void)server;
+    (void)digest;
+    for (guint i = 0; i < search->faults->sessions->len; i++) {
+        const struct open_session *open = session_at(search->faults, i);
+        const struct session *session = open->client == NODE_NONE ? NULL : tree_find_session(tree, open->id);
+        const struct znode *znode = session == NULL ? NULL : TAILQ_FIRST(&session->ephemerals);
+        for (; znode != NULL; znode = TAILQ_NEXT(znode, owned)) {
+            if (is_first_in_line(znode)) {
+                node_set_add(&search->holders, open->client);
+            }
+        }
+    }
+}
+
+struct node_set client_faults_holders(const struct client_faults *faults)
+{
+    struct holder_search search = {.faults = faults};
+    uint32_t leader = role_leader(faults->world);
+    if (leader != NODE_NONE && faults->world->nodes[leader].kind == NODE_SERVER &&
+        !world_is_foreign(faults->world, leader)) {
+        server_show_tree(faults->world->nodes[leader].node, &(struct tree_probe){find_holders, &search});
+    }
+    return search.holders;
+}
+
 /* ---- all of them ---- */
 
 uint32_t client_faults_begin(struct client_faults *faults, const struct fault *fault, enum fault_origin origin)
@@ -249,7 +293,14 @@ uint32_t client_faults_begin(struct client_faults *faults, const struct fault *f
         if (fault->kind == FAULT_EXPIRE) {
             count += begin_expiry(faults, i, origin);
         } else if (faults->world->nodes[i].kind != NODE_SERVER) {
-            struct loss_order loss = {fault->kind, (enum fault_request)fault->value, origin, i, .server = NODE_NONE};
+            struct loss_order loss = {
+                .kind = fault->kind,
+                .request = (enum fault_request)(fault->value % FAULT_REQUEST_SKIP),
+                .origin = origin,
+                .skip = fault->value / FAULT_REQUEST_SKIP,
+                .client = i,
+                .server = NODE_NONE,
+            };
             g_array_append_val(faults->losses, loss);
             count++;
         }

@@ -20,8 +20,8 @@ uint32_t client_faults_begin(struct client_faults *faults, const struct fault *f
 void client_faults_see_message(struct client_faults *faults, const struct world_message *message);
 void client_faults_see_observation(struct client_faults *faults, uint32_t node, const struct observation *observation);
 
-/* Returns the client that has this open session, or NODE_NONE. */
-uint32_t client_faults_owner(const struct client_faults *faults, session_id_t session);
+/* Returns the clients that own an ephemeral znode without an older ephemeral sibling, as the holder of a lock does. */
+struct node_set client_faults_holders(const struct client_faults *faults);
 
 /* Takes the next effect that is due; false if there is none. */
 bool client_faults_take(struct client_faults *faults, struct fault *effect, struct fault_note *note);

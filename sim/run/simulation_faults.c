@@ -228,6 +228,9 @@ void simulation_perform_action(struct simulation *simulation, const struct actio
 void simulation_perform_chaos(struct simulation *simulation)
 {
     guint index = chaos_take(simulation->chaos);
+    if (g_array_index(simulation->chaos->steps, struct chaos_step, index).target == TARGET_HOLDER) {
+        simulation->chaos->holders = client_faults_holders(simulation->client_faults);
+    }
     struct fault fault = chaos_perform(simulation->chaos, simulation->world, simulation->ensemble->struck, index);
     if (fault.kind != FAULT_NONE) {
         simulation_remember(simulation, &fault, false);

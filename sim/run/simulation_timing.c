@@ -40,17 +40,6 @@ void simulation_schedule_fault(struct simulation *simulation, uint32_t index, in
     simulation_schedule(simulation, (struct action){.at = at, .source = index});
 }
 
-static void watch_sessions(struct simulation *simulation, uint32_t node, const struct observation *observation)
-{
-    struct world *world = simulation->world;
-    client_faults_see_observation(simulation->client_faults, node, observation);
-    if (simulation->chaos != NULL && observation->type == OBSERVE_DELIVERED) {
-        uint32_t client = client_faults_owner(simulation->client_faults, observation->value[1]);
-        world->interrupted |= client != NODE_NONE &&
-                              chaos_notice(simulation->chaos, world, simulation->ensemble->struck, client, observation);
-    }
-}
-
 /* The node is at rest: roles can be asked for, but nothing may be changed. */
 static void watch(void *self, struct world *world, uint32_t node, const struct observation *observation)
 {
@@ -60,7 +49,7 @@ static void watch(void *self, struct world *world, uint32_t node, const struct o
         world->interrupted = true;
     }
     if (simulation->client_faults != NULL) {
-        watch_sessions(simulation, node, observation);
+        client_faults_see_observation(simulation->client_faults, node, observation);
     }
     if (!observation_set_has(&simulation->watched, (int32_t)observation->type)) {
         return;

@@ -319,7 +319,7 @@ static int64_t take_request(struct scenario_line *line)
             return request;
         }
     }
-    if (line_peek(line) != NULL && strcmp(line_peek(line), "for") != 0) {
+    if (line_peek(line) != NULL && strcmp(line_peek(line), "skip") != 0 && strcmp(line_peek(line), "for") != 0) {
         line_fail_unknown(line, line->next, "kind of request", line_peek(line), request_names, NULL);
     }
     return FAULT_REQUEST_WRITE;
@@ -349,8 +349,11 @@ static int64_t take_value(struct scenario_line *line, enum fault_unit unit)
         return line_take_quantity(line, QUANTITY_COUNT, 0, 1000000);
     case FAULT_UNIT_FILE:
         return take_file_kind(line);
-    case FAULT_UNIT_REQUEST:
-        return take_request(line);
+    case FAULT_UNIT_REQUEST: {
+        int64_t request = take_request(line);
+        int64_t skip = line_accept(line, "skip") ? line_take_quantity(line, QUANTITY_COUNT, 0, 1000000) : 0;
+        return request + skip * FAULT_REQUEST_SKIP;
+    }
     }
     return 0;
 }
@@ -388,7 +391,7 @@ void scenario_fault_print_value(GString *out, const struct fault *fault)
         g_string_append_printf(out, " %s", file_kind_name((int32_t)fault->value));
         break;
     case FAULT_UNIT_REQUEST:
-        g_string_append_printf(out, " %s", fault_request_name(fault->value));
+        fault_request_print(out, fault->value);
         break;
     }
 }

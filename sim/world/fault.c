@@ -107,6 +107,15 @@ const char *fault_request_name(int64_t request)
     return request >= 0 && request < FAULT_REQUEST_COUNT ? names[request] : NULL;
 }
 
+void fault_request_print(GString *out, int64_t value)
+{
+    const char *name = fault_request_name(value % FAULT_REQUEST_SKIP);
+    g_string_append_printf(out, " %s", name == NULL ? "?" : name);
+    if (value >= FAULT_REQUEST_SKIP) {
+        g_string_append_printf(out, " skip %" G_GINT64_FORMAT, value / FAULT_REQUEST_SKIP);
+    }
+}
+
 const struct fault_info *fault_info(enum fault_kind kind)
 {
     ensure((unsigned)kind < FAULT_KIND_COUNT);
@@ -402,8 +411,9 @@ static void describe(const struct world *world, const struct fault *fault, char 
         add_names(world, &fault->b, text, size);
     }
     if (infos[fault->kind].unit == FAULT_UNIT_REQUEST) {
-        size_t used = strlen(text);
-        snprintf(text + used, size - used, " %s", fault_request_name(fault->value));
+        g_autoptr(GString) request = g_string_new(NULL);
+        fault_request_print(request, fault->value);
+        g_strlcat(text, request->str, size);
     } else if (infos[fault->kind].unit != FAULT_UNIT_NONE) {
         size_t used = strlen(text);
         snprintf(text + used, size - used, "%s%lld", used > 0 ? " " : "", (long long)fault->value);

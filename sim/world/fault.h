@@ -85,9 +85,13 @@ enum fault_request {
     FAULT_REQUEST_MULTI,
 };
 #define FAULT_REQUEST_COUNT 6
+#define FAULT_REQUEST_SKIP 256 /* is added to the value for each such request that passes first */
 
 /* Returns NULL for any other number. */
 const char *fault_request_name(int64_t request);
+
+/* Appends a value, such as " create skip 2". */
+void fault_request_print(GString *out, int64_t value);
 
 enum fault_targets {
     FAULT_TARGETS_NONE,

@@ -15,6 +15,7 @@ script='script client 1: at 2s create /a 1'
 
 expect 0 'as expected' run 'at 1s lose-answer client 1' "$script => CONNECTIONLOSS, at 6s get /a => ok"
 expect 0 'as expected' run 'at 1s lose-request client 1' "$script => CONNECTIONLOSS, at 6s get /a => NONODE"
+expect 0 'as expected' run 'at 1s lose-request client 1 skip 1' "$script => ok, get /a => ok, set /a 2 => CONNECTIONLOSS"
 expect 0 'as expected' run 'at 1s lose-request client 2' "$script => ok"
 expect 0 'as expected' run 'at 1s lose-answer client 1 read' "$script => ok, get /a => CONNECTIONLOSS, at 6s get /a => ok"
 expect 0 'as expected' run 'at 1s lose-answer client 1 delete' \
