@@ -104,11 +104,23 @@ static bool skip_beginning(struct shrink *shrink, uint64_t seeds)
     return shrink_improve(shrink, batch, seeds) >= 0;
 }
 
+static bool skip_fewer_requests(struct shrink *shrink, guint index)
+{
+    GPtrArray *batch = shrink_batch_new();
+    const struct fault *present = &shrink_fault_at(shrink->plan, index)->fault;
+    int64_t skip = fault_info(present->kind)->unit == FAULT_UNIT_REQUEST ? present->value / FAULT_REQUEST_SKIP : 0;
+    for (int64_t fewer = 0; fewer < MIN(skip, SKIPS_TRIED); fewer++) {
+        shrink_fault_at(shrink_add_candidate(shrink, batch), index)->fault.value -= (skip - fewer) * FAULT_REQUEST_SKIP;
+    }
+    return shrink_improve(shrink, batch, 0) >= 0;
+}
+
 /* Less time without faults, before the first and between them. */
 static bool close_gaps(struct shrink *shrink)
 {
     bool any = false;
     for (guint i = 0; i < shrink->plan->faults->len && !shrink_is_over(shrink); i++) {
+        any |= skip_fewer_requests(shrink, i);
         GPtrArray *batch = shrink_batch_new();
         int64_t before_ns = i == 0 ? 0 : shrink_fault_at(shrink->plan, i - 1)->at_ns;
         int64_t gap_ns = shrink_fault_at(shrink->plan, i)->at_ns - before_ns;
@@ -454,21 +466,9 @@ static bool round_fault(struct shrink *shrink, guint index)
     return shrink_improve(shrink, batch, shrink_other_seeds(shrink) / 4) >= 0;
 }
 
-static void skip_fewer_requests(struct shrink *shrink, guint index)
-{
-    GPtrArray *batch = shrink_batch_new();
-    const struct fault *present = &shrink_fault_at(shrink->plan, index)->fault;
-    int64_t skip = fault_info(present->kind)->unit == FAULT_UNIT_REQUEST ? present->value / FAULT_REQUEST_SKIP : 0;
-    for (int64_t fewer = 0; fewer < MIN(skip, SKIPS_TRIED); fewer++) {
-        shrink_fault_at(shrink_add_candidate(shrink, batch), index)->fault.value -= (skip - fewer) * FAULT_REQUEST_SKIP;
-    }
-    shrink_improve(shrink, batch, 0);
-}
-
 static void round_all(struct shrink *shrink, int64_t longest_ns)
 {
     for (guint i = 0; i < shrink->plan->faults->len && !shrink_is_over(shrink); i++) {
-        skip_fewer_requests(shrink, i);
         round_fault(shrink, i);
     }
     GPtrArray *batch = shrink_batch_new();

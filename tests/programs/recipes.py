@@ -1,0 +1,133 @@
+#!/usr/bin/python3
+"""tests/programs/recipes.py ZKSIM: chaos, shrink and why on the programs in scenarios/programs.
+
+ZKSIM_SLOW=2 prints the figures of docs/results/programs.md.
+"""
+import contextlib
+import importlib.metadata
+import importlib.util
+import json
+import os
+import re
+import sqlite3
+import subprocess
+import sys
+from pathlib import Path
+
+sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
+from harness import IS_SLOWEST, SCRATCH, TOP, ZKSIM, check, run_tests, zksim
+
+if not all(map(importlib.util.find_spec, ("kazoo", "greenlet"))):
+    print("SKIPPED: programs need python3-kazoo and python3-greenlet")
+    sys.exit()
+
+FOLDER = Path(SCRATCH.name)
+PROGRAMS = Path(TOP, "scenarios/programs")
+BREAK = "reset|lose-|expire|crash server|kill server|partition|one-way"
+# What each failure says, and what its shrunk faults must match.
+FAULTS = {
+    "counter": ("counted twice", r"lose-answer \S+ (write|setData)"),
+    "plain-queue": ("a job was lost", r"lose-answer \S+ (write|delete)"),
+    "locking-queue": ("a job is stuck", r"lose-answer \S+ (write|create)"),
+    "try-lock": ("left its znode behind", r"lose-request \S+ (write|delete)"),
+    "expired-holder": ("too-many-holders", "expire|partition|one-way"),
+    "barrier": ("which kazoo dropped", BREAK),
+    "double-barrier": ("which kazoo dropped", BREAK),
+    "read-write-lock": ("every other copy waits", "^$"),
+}
+CORRECT = ["lock", "semaphore", "watches", "tree-cache", "counter-fixed"]
+if not importlib.metadata.version("kazoo").startswith("2.8."):
+    del FAULTS["read-write-lock"]
+    CORRECT.append("read-write-lock")
+CONNECTS = "import os, socket, time, uuid\nfrom kazoo.client import KazooClient\nzk = KazooClient(os.environ['ZKSIM_HOSTS'])\nzk.start()\n"
+
+
+def sweep(scenario, seeds, *options):
+    done = subprocess.run([ZKSIM, "sweep", scenario, "--seeds", f"1..{seeds}", "--format", "json", *options],
+                          cwd=TOP, capture_output=True, text=True, check=False)
+    check(done.returncode in (0, 1), done.stderr)
+    return sorted((run for run in map(json.loads, done.stdout.splitlines()) if "seed" in run), key=lambda run: run["seed"])
+
+
+def findings(run):
+    return [str(verdict["finding"]) for verdict in run["verdicts"] if verdict["verdict"] == "violated"]
+
+
+def faults_of(text):
+    return re.findall("^at .*", text, re.M)
+
+
+def write(*lines, program=""):
+    (FOLDER / "app.py").write_text(CONNECTS + program)
+    (FOLDER / "app.scn").write_text("\n".join(lines) + "\nexpect all guarantees\n")
+    return str(FOLDER / "app.scn")
+
+
+def test_chaos_finds_each_fault():
+    for name, (failure, cause) in FAULTS.items():
+        scenario = "programs/" + name
+        runs = sweep(scenario, 50, "-j1", *([] if IS_SLOWEST else ["--fail-fast"]))
+        seeds = [run["seed"] for run in runs if any(failure in finding for finding in findings(run))]
+        check(seeds, f"{name}: {list(map(findings, runs))}")
+        if IS_SLOWEST or name == "counter":
+            small = zksim("shrink", scenario, "--seed", str(seeds[0]), "-j1")
+            faults = faults_of(small)
+            check(failure in small and len(faults) <= 3 and re.search(cause, "".join(faults)), small)
+            check(small.split("\n")[0] == (PROGRAMS / f"{name}.scn").read_text().split("\n")[0], "the title stays")
+        if IS_SLOWEST:
+            others = [run["seed"] for run in runs if not run["as_expected"] and run["seed"] not in seeds]
+            print(f"{name}: {len(seeds)} of {len(runs)} seeds, first {seeds[0]}, shrunk to {faults}; other failures: {others}", flush=True)
+
+
+def test_correct_programs_hold_and_repeat():
+    seeds = 200 if IS_SLOWEST else 2
+    for name in CORRECT:
+        runs = sweep("programs/" + name, seeds, "-j1")
+        failed = {run["seed"]: findings(run) for run in runs if not run["as_expected"]}
+        check(len(runs) == seeds and not failed, f"{name}: {failed}")
+        if IS_SLOWEST or name == "watches":
+            again = sweep("programs/" + name, seeds, "-j2")
+            check([run["digest"] for run in runs] == [run["digest"] for run in again], f"{name}: other digests at -j2")
+
+
+def test_programs_are_clients_and_no_servers():
+    for target, count in ("clients", 2), ("any client", 1), ("client 2", 1), ("servers", 3), ("minority", 1):
+        text = zksim("run", write("program 2 app.py", f"at 2s crash {target}", "run for 3s", program="time.sleep(9)"), "--strict")
+        check(f" {count} crash" in text, f"{target}: {text}")
+
+
+def test_chaos_keeps_to_its_kinds():
+    history = str(FOLDER / "kinds.db")
+    zksim("run", write("program 2 app.py", "chaos kinds=lose-request 1s..9s", "run for 9s", program="time.sleep(9)"), "--history", history)
+    with contextlib.closing(sqlite3.connect(history)) as database:
+        kinds = database.execute("SELECT DISTINCT name FROM faults JOIN fault_kinds ON faults.kind = fault_kinds.code").fetchall()
+    check(kinds == [("lose-request",)], kinds)
+
+
+def test_shrink_keeps_the_line_and_the_copies():
+    """Without the fault, the second assertion fails.  Without the second copy, the first one does."""
+    program = """zk.create("/" + socket.gethostname(), ephemeral=True)
+time.sleep(13)
+assert len(zk.get_children("/")) == 3, uuid.uuid4()
+assert False, uuid.uuid4()
+"""
+    small = zksim("shrink", write("program 2 app.py", "at 1500ms crash app-2", "run for 15s", program=program), "-j1", "--effort", "1")
+    check("(AssertionError: # (app.py:7))" in small and len(faults_of(small)) == 1 and re.search("program +2", small), small)
+
+
+def test_why_dates_a_hang_by_its_cause():
+    """The copy decides at 4 s, and the deadlock is reported many seconds later.  Otherwise it raises an exception."""
+    program = """import random, threading
+time.sleep(4)
+assert random.random() < 0.2
+with (lock := threading.Lock()), lock:
+    pass
+"""
+    scenario = write("program 1 app.py", "run for 20s", program=program)
+    seed = next(run["seed"] for run in sweep(scenario, 20, "-j1") if "deadlock" in str(findings(run)))
+    text = zksim("why", scenario, "--seed", str(seed), "--steps", "4", "--samples", "6", "-j1")
+    step = re.search(r"to 100% between ([\d.]+) s and ([\d.]+) s", text)
+    check(step and 2.5 < float(step[1]) < 5 and 4 < float(step[2]) < 6.5, text)
+
+
+run_tests(globals())
