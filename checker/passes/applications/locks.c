@@ -153,6 +153,12 @@ static void check_token(struct scan *scan, const struct hold *fresh)
 
 /* ---- holding ---- */
 
+/* A program numbers its locks and its groups separately. */
+static bool is_apart(const struct scan *scan, const struct hold *hold, bool is_leader)
+{
+    return hold->is_leader != is_leader && scan->history->streams[hold->node] > 0;
+}
+
 static bool conflicts(const struct hold *old, const struct hold *fresh, int64_t others)
 {
     return fresh->limit == 0 ? old->limit == 1 : others + 1 > fresh->limit;
@@ -195,9 +201,7 @@ static void check_conflicts(struct scan *scan, const struct hold *fresh)
     report_of(scan, guarantee_of(fresh))->checked++;
     for (guint i = 0; i < scan->holds->len; i++) {
         const struct hold *old = &g_array_index(scan->holds, struct hold, i);
-        /* A program's locks and groups are numbered apart, and both begin with 1. */
-        bool is_apart = old->is_leader != fresh->is_leader && scan->history->streams[fresh->node] > 0;
-        if (old->group != fresh->group || old->node == fresh->node || is_apart) {
+        if (old->group != fresh->group || old->node == fresh->node || is_apart(scan, old, fresh->is_leader)) {
             continue;
         }
         others++;
@@ -247,11 +251,11 @@ static const struct hold *hold_of(const struct scan *scan, int32_t group, int32_
 }
 
 /* group < 0: of all groups. */
-static void end_holds(struct scan *scan, int32_t group, int32_t node, int64_t now)
+static void end_holds(struct scan *scan, int32_t group, bool is_leader, int32_t node, int64_t now)
 {
     for (guint i = scan->holds->len; i-- > 0;) {
         const struct hold *hold = &g_array_index(scan->holds, struct hold, i);
-        if (hold->node == node && (group < 0 || hold->group == group)) {
+        if (hold->node == node && (group < 0 || (hold->group == group && !is_apart(scan, hold, is_leader)))) {
             int32_t of = hold->group;
             g_array_remove_index(scan->holds, i);
             update_abandoned(scan, of, now);
@@ -293,12 +297,13 @@ void locks_wait(struct scan *scan, const struct observation_row *row)
 
 void locks_release(struct scan *scan, const struct observation_row *row)
 {
-    end_holds(scan, (int32_t)row->observation.value[0], row->node, row->time_ns);
+    end_holds(scan, (int32_t)row->observation.value[0], row->observation.type == OBSERVE_RESIGNED, row->node,
+              row->time_ns);
 }
 
 void locks_process_ended(struct scan *scan, int32_t node, int64_t now)
 {
-    end_holds(scan, -1, node, now);
+    end_holds(scan, -1, false, node, now);
     for (guint i = 0; i < scan->groups->len; i++) {
         struct group *group = recipes_group(scan, i);
         recipes_remove_node(group->waiters, node);

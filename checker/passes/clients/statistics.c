@@ -35,12 +35,13 @@ void statistics_report(struct history *history, const struct observation_row *ro
     finding_seen(report->finding, "%" PRId64, got);
 }
 
-/* Had its server lost it, the client would know by now. */
+/* Had its server lost it, the client would know by now.  But a program may have sent no pings, and be thrown out just
+ * as the run ends. */
 static bool has_stayed(const struct history *history, const struct session_row *row, const struct service *service)
 {
     int64_t calm_ns = history->record->run.simulated_ns - history_calm_from(history);
     return row->time_ns > service->from_ns && calm_ns > row->timeout_ms * (int64_t)NS_PER_MS &&
-           !process_ended_since(history, row->client, row->seq);
+           !process_ended_since(history, row->client, row->seq) && history->streams[row->client] == 0;
 }
 
 static void count_connections(const struct history *history, struct service *services)

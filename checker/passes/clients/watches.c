@@ -63,6 +63,7 @@ struct follower {
     GHashTable *lists;   /* access_lists_new(); NULL until an event is missing */
     zxid_t last_event;
     int32_t last_event_row;
+    bool shows_forgotten_events;
     bool dates_events; /* an event without a zxid counts as one of the first change that could fire its watch */
 };
 
@@ -249,11 +250,29 @@ static void remove_watches(struct follower *follower, const struct operation_row
 }
 
 /* A client that was told of a change has seen it.  Not every event says which transaction it is about. */
+/* Real client libraries do not tell their next server of events.  That is the flaw forget-events, which a program
+ * cannot mend, so it is reported only if the user asks for it. */
+static bool has_forgotten_event(const struct follower *follower, uint64_t seq)
+{
+    const struct history *history = follower->history;
+    if (history->streams[follower->session->client] == 0 || follower->shows_forgotten_events) {
+        return false;
+    }
+    uint64_t event_seq = g_array_index(history->record->events, struct event_row, follower->last_event_row).seq;
+    for (size_t i = follower->session->state_start; i < follower->session->state_end; i++) {
+        uint64_t moved = g_array_index(history->record->sessions, struct session_row, history->session_states[i]).seq;
+        if (moved > event_seq && moved < seq) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void judge_read(const struct follower *follower, const struct reply *reply, const struct operation_row *row)
 {
     struct report *report = &follower->history->reports[GUARANTEE_MONOTONIC_READS];
     if (operation_is_write(row) || reply->zxid <= 0 || reply->zxid >= follower->last_event ||
-        !report_violation(report, "read-older-than-event")) {
+        has_forgotten_event(follower, reply->seq) || !report_violation(report, "read-older-than-event")) {
         return;
     }
     finding_summary(report->finding, "A session saw the state before a change that an event had told it of.");
@@ -410,7 +429,8 @@ static void follow_event(struct follower *follower, int32_t row, size_t replies_
     }
     follower->history->reports[GUARANTEE_WATCH_EXACTLY_ONCE].checked++;
     struct report *order = &follower->history->reports[GUARANTEE_WATCH_BEFORE_STATE];
-    if (event->zxid > 0 && event->zxid < follower->last_event && report_violation(order, "events-reordered")) {
+    if (event->zxid > 0 && event->zxid < follower->last_event && !has_forgotten_event(follower, event->seq) &&
+        report_violation(order, "events-reordered")) {
         finding_summary(order->finding, "A client got two events in the wrong order.");
         finding_event(order->finding,
                       &g_array_index(history->record->events, struct event_row, follower->last_event_row));
@@ -517,10 +537,10 @@ static void follow_session(struct follower *follower)
 }
 
 /* No event of 3.8 has a zxid, so a repaired client of 3.8 may go back behind one.  In a run with Apache's bug, the user asks to see it. */
-static bool dates_events(const struct history *history)
+static bool shows_forgotten_events(const struct history *history)
 {
     g_autofree char *flaws = record_copy(history->record, history->record->run.flaws);
-    return history->release == 8 && strstr(flaws, flaw_info(FLAW_FORGET_EVENTS)->name) != NULL;
+    return strstr(flaws, flaw_info(FLAW_FORGET_EVENTS)->name) != NULL;
 }
 
 void pass_watches(struct history *history)
@@ -532,7 +552,8 @@ void pass_watches(struct history *history)
     struct follower follower = {
         .history = history,
         .standing = standing_new(history),
-        .dates_events = dates_events(history),
+        .shows_forgotten_events = shows_forgotten_events(history),
+        .dates_events = history->release == 8 && shows_forgotten_events(history),
         .by_path = g_hash_table_new(NULL, NULL),
         .paths = g_array_new(FALSE, FALSE, sizeof(struct watched_path)),
     };

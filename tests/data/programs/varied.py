@@ -78,6 +78,10 @@ def hang(zk, path):
     zk.add_listener(lambda state: time.sleep(random.choice([1, 15])) or True)
 
 
+def offend(zk, path):
+    random.choice([lambda: zk.add_auth_async("unknown", "scheme"), lambda: zk.set_async(path, bytes(1 << 20))])()
+
+
 def rest(zk, path):
     time.sleep(random.choice([1, 1, 1, 30]))
 
@@ -85,7 +89,7 @@ def rest(zk, path):
 def work(zk):
     zk.start(timeout=60)
     for _ in range(random.randrange(40)):
-        action = random.choice(3 * [pipeline, watch, transact, join, lock, protect] + [remove, cache] + is_rude * [hang, rest])
+        action = random.choice(3 * [pipeline, watch, transact, join, lock, protect] + [remove, cache] + is_rude * [hang, offend, rest])
         with contextlib.suppress(KazooException):
             action(zk, random.choice(["/a", "/b"]))
         time.sleep(random.random() / 2)
@@ -94,7 +98,8 @@ def work(zk):
 def use_clients():
     while True:
         zk = KazooClient(os.environ["ZKSIM_HOSTS"] + random.choice(["", "", "/a"]), timeout=random.choice([4, 10]),
-                         connection_retry=random.choice(RETRIES), auth_data=random.choice([[], [("digest", "ann:right")]]))
+                         connection_retry=random.choice(RETRIES), read_only=random.random() < 0.3,
+                         auth_data=random.choice([[], [("digest", "ann:right")]]))
         for _ in range(2):
             with contextlib.suppress(KazooException, KazooTimeoutError):
                 work(zk)
@@ -104,6 +109,7 @@ def use_clients():
             time.sleep(0.1)
 
 
+time.sleep(0.9)  # a client without retries would give up before the first election
 for _ in range(random.randint(1, 3)):
     threading.Thread(target=use_clients, daemon=True).start()
 time.sleep(random.choice([20, 1000, 1000]) if is_rude else 1000)

@@ -1,0 +1,41 @@
+#!/usr/bin/env bash
+# tests/programs/stories.sh ZKSIM: what run, show, report and pages tell of a program that fails.
+set -uo pipefail
+zksim=$(realpath "$1")
+cd "$(dirname "$0")/../.." || exit
+# shellcheck source=tests/support/expect.sh
+source tests/support/expect.sh
+cd "$scratch" || exit
+
+# fail FAULT LINE...: runs a program with these lines from its fifth on, and keeps all that tells of it.
+fail() {
+    printf '%s\n' 'import logging, os, time' 'from kazoo.client import KazooClient' 'zk = KazooClient(os.environ["ZKSIM_HOSTS"])' \
+        'zk.start()' "${@:2}" > app.py
+    printf '%s\n' 'program 1 app.py' "$1" 'run for 20s' > s.scn
+    expect 1 'no-crash is violated' "$zksim" run s.scn --history h.db
+    cp out run.txt
+    "$zksim" show h.db --violation > show.txt
+    "$zksim" report h.db > report.txt
+    "$zksim" report h.db -o page.html > /dev/null
+    sed '/The last steps/,$d' show.txt > picture.txt
+}
+# tells FILE PATTERN...: in this order.
+tells() { expect 0 '' grep -Pzq "(?s)$(printf '%s.*?' "${@:2}")" "$1"; }
+
+fail 'at 2s lose-answer app' 'counter = zk.Counter("/n") + 1' 'time.sleep(3)' 'counter += 1' 'logging.warning("<b>done")' \
+    'assert counter.post_value == 2'
+tells picture.txt 'app.py:7: counter' 'setData /n = "2"' 'applies it' 'the answer' 'lost' 'setData /n = "3"' AssertionError
+tells page.html '<svg' 'app.py:7: counter' 'the answer' 'setData /n' '</svg>' 'Inside the program' '&lt;b&gt;done'
+for file in run.txt show.txt report.txt page.html; do
+    tells $file 'The last steps of app-1' 'app.py:7: counter' 'asks for setData' CONNECTIONLOSS 'is disconnected' 'is connected' \
+        'asks for setData' 'done' 'MainThread raised' 'app.py:9 in'
+done
+
+fail 'at 2s lose-request app' 'time.sleep(3)' 'zk.create("/a")'
+expect 1 '' grep -q 'applies it' picture.txt
+
+fail 'at 2s reset app | servers' 'zk.create("/gate")' 'zk.Barrier("/gate").wait()'
+tells picture.txt 'app.py:6: ' 'exists /gate with a watch' reset 'and the watch with it' deadlock
+tells run.txt 'has forgotten its watches' 'MainThread has waited' 'app.py:6 in' 'kazoo/recipe/barrier.py'
+
+conclude stories
