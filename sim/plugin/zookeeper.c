@@ -66,6 +66,9 @@ void zookeeper_open(struct plugin *self, struct outputs *outputs, zksim_zk_funct
     if (self->zookeeper == NULL) {
         contain_fail("calls zksim_zk_open(), but the scenario has no ZooKeeper servers; add 'servers 3'", NULL);
     }
+    if (self->config.is_explored) {
+        contain_fail("calls zksim_zk_open(), which an exploration cannot follow; use only Apache's C client", NULL);
+    }
     enum intent intent = self->zookeeper->intent;
     self->zookeeper->session = session;
     if (intent == INTENT_NOTHING || intent == INTENT_OVER) {

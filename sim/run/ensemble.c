@@ -662,7 +662,7 @@ struct ensemble *ensemble_new_timeless(const struct scenario *scenario, const st
                     scenario->name);
         return NULL;
     }
-    if (scenario_is_mixed(scenario)) {
+    if (scenario_is_mixed(scenario) && scenario->plugins.program->handles == NULL) {
         g_set_error(error, SIMULATION_ERROR, SIMULATION_ERROR_SCENARIO,
                     "%s: an exploration cannot hold your own protocol and ZooKeeper's servers together; use 'run' or "
                     "'sweep'",

@@ -29,11 +29,17 @@ static void make(struct establishing *establishing, const struct move *move)
     establishing->made++;
 }
 
+/* A program with its own client begins its work when it starts, so its start belongs to the search. */
+static bool is_program(const struct world_node *node)
+{
+    return node->kind == NODE_PLUGIN && ((const struct plugin_config *)node->config)->zookeeper != NULL;
+}
+
 static void boot(struct establishing *establishing, bool clients)
 {
     const struct world *world = establishing->world;
     for (uint32_t i = 0; i < world->node_count; i++) {
-        if ((world->nodes[i].kind == NODE_CLIENT) == clients) {
+        if ((world->nodes[i].kind == NODE_CLIENT) == clients && !is_program(&world->nodes[i])) {
             make(establishing, &(struct move){.kind = MOVE_BOOT, .node = i});
         }
     }
@@ -109,7 +115,7 @@ static bool all_take_part(const struct world *world)
     for (uint32_t i = 0; i < world->node_count; i++) {
         const struct world_node *node = &world->nodes[i];
         struct client_status status;
-        if (node->life != LIFE_UP) {
+        if (node->life != LIFE_UP && !is_program(node)) {
             return false;
         }
         if (node->kind == NODE_CLIENT && node->server == 0) {
@@ -174,9 +180,21 @@ static bool boots_wait(const struct world *world)
         if (node->kind == NODE_SERVER && node->life != LIFE_UP) {
             return false;
         }
-        has_late_client = has_late_client || stage_boots_late(node);
+        has_late_client = has_late_client || stage_boots_late(node) || is_program(node);
     }
     return has_late_client && !role_is_available(world);
+}
+
+/* Prompt boots would begin with the programs, which are the first nodes. */
+static bool find_boot_beside_programs(const struct world *world, struct move *found)
+{
+    for (uint32_t i = 0; is_program(&world->nodes[0]) && i < world->node_count; i++) {
+        if (world->nodes[i].kind == NODE_SERVER && world->nodes[i].life != LIFE_UP) {
+            *found = (struct move){.kind = MOVE_BOOT, .node = i};
+            return true;
+        }
+    }
+    return false;
 }
 
 bool stage_next_of_search(const struct world *world, const struct explore_plan *plan, struct move *move)
@@ -186,7 +204,8 @@ bool stage_next_of_search(const struct world *world, const struct explore_plan *
     prompt.prompt = explore_settling() | (uint32_t)!boots_wait(world) << CLASS_BOOT;
     prompt.budget[BUDGET_ELECTIONS] = BUDGET_UNLIMITED;
     return !(all_take_part(world) && role_is_available(world)) &&
-           (explore_prompt_move(world, &prompt, &unused, move) || find_question(world, move));
+           (find_boot_beside_programs(world, move) || explore_prompt_move(world, &prompt, &unused, move) ||
+            find_question(world, move));
 }
 
 struct ensemble *stage_new(const struct scenario *scenario, const struct simulation_options *options,

@@ -65,7 +65,7 @@ struct intern_digest sites_digest(const struct sites *sites, uint32_t node)
 {
     const struct world_node *of = &sites->world->nodes[node];
     struct named named = {node, of->life == LIFE_UP ? node_digest(of->node) : 0, &sites->peers[node]};
-    if (sites->world->timers_move_clocks && of->life == LIFE_UP) {
+    if (sites->world->timers_move_clocks && of->life == LIFE_UP && of->kind == NODE_PLUGIN) {
         named.process = add_due_times(sites, of, named.process);
     }
     return digest_as(sites, of, &named);

@@ -7,10 +7,18 @@
 #include "protocol/inventory.h"
 #include "sim/plugin/exec/state.h"
 
+#define FIRST_STREAM_SLOT 32U /* above the connections among SPACE_NODES_MAX plug-ins */
+
+/* Returns a connection's index in `struct peers`. */
+static uint32_t slot_of(conn_id conn)
+{
+    return stream_of_conn(conn) == STREAM_NONE ? conn & ~CONN_DIALED : FIRST_STREAM_SLOT + stream_of_conn(conn);
+}
+
 static uint8_t *peer_of(struct running *running, conn_id conn)
 {
     struct peers *peers = &running->sites->peers[running->node];
-    uint32_t number = conn & ~CONN_DIALED;
+    uint32_t number = slot_of(conn);
     ensure(number < SITE_CONNECTIONS_MAX);
     return (conn & CONN_DIALED) != 0 ? &peers->dialed[number] : &peers->accepted[number];
 }
@@ -30,7 +38,7 @@ static void open_connection(struct running *running, const struct output *output
 {
     uint32_t peer = running->sites->world->node_of_server[output->open.server];
     conn_id conn = output->open.conn;
-    if ((conn & ~CONN_DIALED) >= SITE_CONNECTIONS_MAX) {
+    if (slot_of(conn) >= SITE_CONNECTIONS_MAX) {
         running->failed = true;
         return;
     }

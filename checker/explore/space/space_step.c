@@ -641,12 +641,19 @@ void space_pardon(struct space *space, uint32_t *vector)
     ensure(!sight.exhausted); /* the first ones of all */
 }
 
+/* Plug-ins beside servers have their own client.  They start when the ensemble is established. */
+static bool has_programs(const struct space *space)
+{
+    return space->has_plugins && space->monitors_config.servers != 0;
+}
+
 static bool is_established(const struct space *space, const uint32_t *vector)
 {
     for (uint32_t i = 0; i < space->node_count; i++) {
         const struct site *site = space_site(space, vector, i);
         bool is_client = site->kind == NODE_CLIENT && (space->monitors_config.clients >> i & 1U) != 0;
-        if (site->life != LIFE_UP || (is_client && site->session_state != SESSION_CONNECTED)) {
+        bool is_program = site->kind == NODE_PLUGIN && has_programs(space);
+        if ((site->life != LIFE_UP && !is_program) || (is_client && site->session_state != SESSION_CONNECTED)) {
             return false;
         }
     }
@@ -684,6 +691,10 @@ static bool find_establishing(struct space *space, const uint32_t *vector, bool 
     bool boots_wait = clients_wait && !space_is_available(space, vector);
     for (uint32_t i = 0; i < space->node_count; i++) {
         const struct site *site = space_site(space, vector, i);
+        if (has_programs(space) && site->kind == NODE_SERVER && site->life != LIFE_UP) {
+            *found = space_local(i, &site->locals[0]); /* its boot */
+            return true;
+        }
         boots_wait = boots_wait && (site->kind != NODE_SERVER || site->life == LIFE_UP);
     }
     space->plan.prompt = explore_settling() | (uint32_t)!boots_wait << CLASS_BOOT;
@@ -696,7 +707,7 @@ void space_establish(struct space *space, uint32_t *vector, struct space_sight *
     uint8_t elections = space->plan.budget[BUDGET_ELECTIONS];
     struct space_event event;
     space->plan.budget[BUDGET_ELECTIONS] = BUDGET_UNLIMITED;
-    bool clients_wait = has_late_client(space, vector);
+    bool clients_wait = has_programs(space) || has_late_client(space, vector);
     space->seed_draws = space->has_plugins;
     uint32_t steps = 0;
     while (!is_established(space, vector) && !sight->overflow && !sight->exhausted &&

@@ -20,7 +20,6 @@ enum { STANDBY, MASTER };
 enum { RESIGN };
 enum { STANDS, LEARNS, LEADS };
 enum { TRUSTS_RETRY };
-enum { LOG_LEVEL };
 
 #define PATH "/master"
 #define SESSION_MS 6000
@@ -94,7 +93,7 @@ static void watch(zhandle_t *from, int type, int state, const char *path, void *
 
 static void start(void)
 {
-    zoo_set_debug_level((ZooLogLevel)zksim_setting(LOG_LEVEL));
+    zoo_set_debug_level(ZOO_LOG_LEVEL_WARN);
     handle = zookeeper_init("zookeeper:2181", watch, SESSION_MS, NULL, NULL, 0);
     assert(handle != NULL);
 }
@@ -105,5 +104,4 @@ static void timer(int timer)
 }
 
 ZKSIM_PROTOCOL(.roles = "candidate", .timers = "resign", .observations = "stands learns(term) leads(term)",
-               .states = "standby master", .mistakes = "trusts-retry", .settings = "logLevel=2", .start = start,
-               .timer = timer);
+               .states = "standby master", .mistakes = "trusts-retry", .start = start, .timer = timer);

@@ -78,8 +78,11 @@ static bool check_subjects(const struct order *order, const struct search_option
     if (order->check == NULL || missing == 0) {
         return true;
     }
-    g_set_error(error, USAGE_ERROR, 0, "%s: no node in %s can break %s", option_typed("--guarantee"),
-                explorer->scenario->name, guarantee_info((enum guarantee_id)__builtin_ctzll(missing))->name);
+    g_set_error(error, USAGE_ERROR, 0,
+                scenario_is_mixed(explorer->scenario) ? "%s: a search of %s cannot watch %s; use 'sweep'"
+                                                      : "%s: no node in %s can break %s",
+                option_typed("--guarantee"), explorer->scenario->name,
+                guarantee_info((enum guarantee_id)__builtin_ctzll(missing))->name);
     return false;
 }
 

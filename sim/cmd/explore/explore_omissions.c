@@ -69,6 +69,10 @@ static void warn_of_scenario(const struct explorer *explorer, struct record *rec
         warn(record, "only %u of the %s %s made on a path", requests,
              COUNTED(explore_listed_requests(scenario), "listed request"), requests == 1 ? "was" : "were");
     }
+    if (scenario_is_mixed(scenario)) {
+        warn(record, "ZooKeeper's guarantees to its clients were not watched, because the search does not read the "
+                     "requests of Apache's C client; a sweep checks them");
+    }
     if (scenario->faults->len > 0 || scenario->has_chaos) {
         warn(record, "the search ignores the scenario's %s; it tried only the faults of its plan",
              !scenario->has_chaos        ? "fault lines"
