@@ -80,6 +80,16 @@ else
     echo 'SKIPPED: the example in Java needs a JDK'
 fi
 
+# ---- programs with kazoo: a correct one repeats its run, and a wrong one is found ----
+if /usr/bin/python3 -c 'import kazoo, greenlet' 2> /dev/null; then
+    expect 0 'as expected' "$zksim" run programs/lock
+    expect 0 "$(grep '^digest ' "$scratch/out" || echo 'no digest')" "$zksim" run programs/lock
+    cp "$library/programs/counter.py" mine.py
+    expect 1 'a job was counted twice' "$zksim" try mine.py
+else
+    expect 2 python3 "$zksim" run programs/lock
+fi
+
 # ---- lists, figures ----
 expect 0 "$library/explore/zab.scn" "$zksim" list scenarios
 expect 0 "$(find "$library" -name '*.scn' -not -path '*/labs/*' | wc -l)" sh -c "'$zksim' list scenarios | wc -l"

@@ -19,7 +19,7 @@ inside apt-get update -qq
 get /try/zksim.deb
 inside /try/install/installed.sh /usr
 inside zksim sweep chaos --seeds 1..100 -j"$(nproc)" 2> /dev/null | tail -1
-get gnuplot-nox sqlite3 gcc libc6-dev make python3
+get gnuplot-nox sqlite3 gcc libc6-dev make python3 python3-kazoo python3-greenlet
 inside /try/install/installed.sh /usr
 inside /try/install/completion.sh /usr
 tests/install/manual.sh "$root/usr"

@@ -58,8 +58,17 @@ def replace_hash(base: type, function: Callable[[Any], int], classes: list[type]
         slot_of(kind).value = calls_method
 
 
+def rehash_dicts() -> None:
+    """The modules that are loaded already would miss their keys.  For example, typing keeps its caches by function in Python 3.13."""
+    for table in gc.get_objects():
+        if type(table) is dict and not {str, int}.issuperset(map(type, table)):
+            items = list(table.items())
+            table.clear()
+            table.update(items)
+
+
 def install() -> None:
-    """Call it before other imports.  Of the keys in existing dicts and sets, only classes and built-in functions keep their hashes."""
+    """Call it before other imports.  Of the members of existing sets, only classes and built-in functions keep their hashes."""
     classes = all_classes()
     numbers.update((address_of(kind), (object.__hash__(kind), kind)) for kind in classes)
     built_in: Any = types.BuiltinMethodType.__hash__
@@ -71,5 +80,6 @@ def install() -> None:
     replace_hash(object, number_of, classes)
     replace_hash(types.MethodType, lambda method: number_of(method.__self__) ^ hash(method.__func__), classes)
     replace_hash(types.BuiltinMethodType, hash_built_in, classes)
+    rehash_dicts()
     # Numbering the others would keep them alive, and copy.deepcopy() asks for the id of every value.
     setattr(builtins, "id", lambda value: number_of(value) if type(value).__weakrefoffset__ else address_of(value))
