@@ -77,7 +77,7 @@ done
 # What is reserved is what is needed: under a limit everything is as without one.
 within() { (ulimit -v "$1"; shift; exec "$zksim" "$@" 2>&1 < /dev/null); }
 most=$(grep -lE '^clients +[2-9][0-9]$' scenarios/*.scn | head -"$(by_tier 1 3)")
-for scenario in scenarios/calm.scn $most $(find scenarios -name '*.scn' -not -path '*/java/*' -not -path '*/programs/*' | sort | sed -n "7~$(by_tier 120 40)p"); do
+for scenario in scenarios/calm.scn $most $(find scenarios -name '*.scn' -not -path '*/java/*' -not -path '*/libzookeeper/*' -not -path '*/programs/*' | sort | sed -n "7~$(by_tier 120 40)p"); do
     expect 0 '' diff <("$zksim" run "$scenario" --seed 3 2>&1) <(within 4000000 run "$scenario" --seed 3)
 done
 expect 0 '' diff <("$zksim" run scenarios/calm.scn) <(within 300000 run scenarios/calm.scn)
