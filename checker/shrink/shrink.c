@@ -126,7 +126,11 @@ static bool close_gaps(struct shrink *shrink)
         int64_t gap_ns = shrink_fault_at(shrink->plan, i)->at_ns - before_ns;
         int64_t least_ns = i == 0 ? 2 * SECOND : 500 * MS; /* to elect a leader and to write something */
         for (int64_t left_ns = least_ns; left_ns < gap_ns * 3 / 4; left_ns *= 2) {
-            pull(shrink_add_candidate(shrink, batch), i, gap_ns - left_ns);
+            struct plan *plan = shrink_add_candidate(shrink, batch);
+            pull(plan, i, gap_ns - left_ns);
+            if (program_has_streams(plan->plugins.program)) { /* the fault may now wait longer for its request */
+                plan->run_for_ns += (gap_ns - left_ns) / 2;
+            }
         }
         any |= shrink_improve(shrink, batch, shrink_other_seeds(shrink)) >= 0;
     }

@@ -69,12 +69,12 @@ def test_chaos_finds_each_fault():
         runs = sweep(scenario, 50, "-j1", *([] if IS_SLOWEST else ["--fail-fast"]))
         seeds = [run["seed"] for run in runs if any(failure in finding for finding in findings(run))]
         check(seeds, f"{name}: {list(map(findings, runs))}")
-        if IS_SLOWEST or name == "counter":
+        if IS_SLOWEST:
             small = zksim("shrink", scenario, "--seed", str(seeds[0]), "-j1")
             faults = faults_of(small)
             check(failure in small and len(faults) <= 3 and re.search(cause, "".join(faults)), small)
+            check(name != "counter" or re.search("^run for +[1-4]s", small, re.M), small)
             check(small.split("\n")[0] == (PROGRAMS / f"{name}.scn").read_text().split("\n")[0], "the title stays")
-        if IS_SLOWEST:
             others = [run["seed"] for run in runs if not run["as_expected"] and run["seed"] not in seeds]
             print(f"{name}: {len(seeds)} of {len(runs)} seeds, first {seeds[0]}, shrunk to {faults}; other failures: {others}", flush=True)
 
