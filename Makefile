@@ -36,7 +36,7 @@ C_CLIENT_PACKAGE := libzookeeper-st-dev
 # what Debian's packages are made with, checked with and tried in
 PACKAGE_PACKAGES := debhelper lintian zsh
 # the real ZooKeeper and a client of it, to compare with
-APACHE_PACKAGES := zookeeper python3-pytest libzookeeper-mt-dev libcurator-recipes-java $(JAVA_PACKAGES)
+APACHE_PACKAGES := zookeeper python3-pytest patroni libzookeeper-mt-dev libcurator-recipes-java $(JAVA_PACKAGES)
 
 # ---- how to build --------------------------------------------------------------------------------------------
 # MODE: release (default), debug, asan (address and undefined-behaviour sanitizers), coverage (counts lines), fuzz (libFuzzer)
@@ -167,6 +167,7 @@ help:
 #: make bench-beside    events, seeds and explorations in turns with libraft, with BEFORE=PROGRAM and with PAN=VERIFIER
 #: make bench-growth    how time and memory grow with the size of a run
 #: make bench-cores     what an exploration gets from a second core
+#: make bench-programs  how fast kazoo programs run, and their memory
 #: make bench-store     how fast the explorer's store is
 #: make bench-judge     how fast others' histories are judged; PORCUPINE=DIR adds the files of Porcupine's test_data
 #: make bench-apache    throughput and latency beside Apache ZooKeeper

@@ -122,7 +122,10 @@ static const struct guarantee catalogue[GUARANTEE_COUNT] = {
         {"counter-exactly-once",
          "a counter counts every successful increment exactly once, and never one that no client requested",
          "Junqueira and Reed, ZooKeeper (2013), versions; recipes.mdx, recoverable errors"},
-    [GUARANTEE_NO_CRASH] = {"no-crash", "no node of your own protocol crashes because of a bug in its code", "zksim.h"},
+    [GUARANTEE_NO_CRASH] =
+        {"no-crash",
+         "no node of your own protocol crashes because of a bug in its code, and no program fails or deadlocks",
+         "zksim.h"},
     [GUARANTEE_RULES] =
         {"rules",
          "the scenario's `always` lines hold, and so do the bounds, events, states and answers that it expects",

@@ -20,6 +20,7 @@
 
 #define FOLDER "zksim-try"
 #define COPIES 3
+#define SHRINK_US G_TIME_SPAN_MINUTE /* events do not measure what a program computes or imports */
 
 struct try_texts {
     char *copies, *kinds, *seeds, *time, *jobs, *folder;
@@ -107,7 +108,7 @@ static bool tell_failure(const struct sweep *sweep, const struct try_files *file
                                        .output = files->shrunk,
                                        .jobs = sweep->campaign.jobs,
                                        .effort_max = SHRINK_EFFORT,
-                                       .budget_us = SHRINK_BUDGET_US};
+                                       .budget_us = SHRINK_US};
     g_autofree char *found = g_strdup_printf("Seed %" G_GUINT64_FORMAT " fails: %s\n  %s\n", failure->seed,
                                              failure->signature, failure->command);
     command_print(found);
@@ -122,6 +123,9 @@ static bool tell_failure(const struct sweep *sweep, const struct try_files *file
     g_autofree char *size =
         g_strdup_printf("It shrinks from %s to %u.\n", COUNTED(shrunk.faults_before, "fault"), (unsigned)shrunk.faults);
     command_print(is_shrunk ? size : "It could not be shrunk.\n");
+    if (shrunk.out_of_time) {
+        command_print("Shrinking stopped after a minute; 'zksim shrink' may go further.\n");
+    }
     bool ok = (!is_shrunk || output_write(files->shrunk, OUTPUT_SCENARIO, shrunk.text, strlen(shrunk.text), error)) &&
               tell_run(is_shrunk ? files->shrunk : files->scenario, is_shrunk ? shrunk.seed : failure->seed,
                        order.options, files->page, error);
@@ -164,6 +168,10 @@ static int sweep_and_tell(struct sweep *sweep, const struct try_files *files)
 static int try_program(char **words, const struct try_texts *texts, struct run_options *options)
 {
     GError *error = NULL;
+    g_autofree char *all = g_strjoinv(" ", words);
+    if (strpbrk(all, "\r\n") != NULL) {
+        return command_usage("try", "an argument cannot hold a line break");
+    }
     g_autofree char *name = g_path_get_basename(words[0]);
     name[strcspn(name, ".")] = '\0';
     g_autofree char *stem = g_build_filename(texts->folder != NULL ? texts->folder : FOLDER, name, NULL);

@@ -181,7 +181,7 @@ static bool is_all_simulated(GError **error)
     const char *problem = exec_take_unsupported();
     if (problem != NULL) {
         g_autofree char *line = printable_line(problem);
-        g_set_error_literal(error, SIMULATION_ERROR, SIMULATION_ERROR_SCENARIO, line);
+        g_set_error_literal(error, SIMULATION_ERROR, SIMULATION_ERROR_UNSUPPORTED, line);
     }
     return problem == NULL;
 }

@@ -21,8 +21,9 @@
 GQuark simulation_error_quark(void);
 
 enum simulation_error {
-    SIMULATION_ERROR_SCENARIO, /* cannot be built as it is */
-    SIMULATION_ERROR_MACHINE,  /* no address space */
+    SIMULATION_ERROR_SCENARIO,    /* cannot be built as it is */
+    SIMULATION_ERROR_MACHINE,     /* no address space */
+    SIMULATION_ERROR_UNSUPPORTED, /* a program has used something that is not simulated */
 };
 
 /* A fault as it happened: to nodes, not to roles. */

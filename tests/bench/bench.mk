@@ -25,6 +25,11 @@ bench-beside: setup-libraft
 	@$(SUBMAKE) $(FASTEST) $(B)/bench-libraft
 	@tests/bench/beside.py $(B)/bench-libraft $(if $(PAN),--spin $(PAN)) $(FASTEST) $(BEFORE)
 
+.PHONY: bench-programs
+bench-programs: setup
+	@$(SUBMAKE) $(FASTEST)
+	@tests/bench/programs.py $(FASTEST)
+
 .PHONY: flaws-seen
 flaws-seen: setup
 	@$(SUBMAKE) $(B)/flaws-seen

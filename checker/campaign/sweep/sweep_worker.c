@@ -159,7 +159,9 @@ void sweep_worker_run(const struct sweep_job *job, const struct campaign_task *t
     repeat_now_running(answer->path, task->seed, job->options);
     struct scenario *scenario = run_load_scenario(answer->path, task->seed, job->options, &error);
     if (scenario == NULL || !run_task(job, scenario, record, answer, &error)) {
-        enum sweep_outcome outcome = error->domain == REPEATABLE_ERROR          ? SWEEP_UNREPEATABLE
+        bool is_unrepeatable =
+            error->domain == REPEATABLE_ERROR || g_error_matches(error, SIMULATION_ERROR, SIMULATION_ERROR_UNSUPPORTED);
+        enum sweep_outcome outcome = is_unrepeatable                            ? SWEEP_UNREPEATABLE
                                      : status_of_error(error) == STATUS_MACHINE ? SWEEP_MACHINE
                                                                                 : SWEEP_REFUSED;
         describe_no_run(job, outcome, error->message, answer);

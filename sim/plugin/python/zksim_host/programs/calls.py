@@ -45,7 +45,7 @@ def find_caller() -> tuple[str, FrameType | None]:
     nearest, in_recipe = "", None
     while frame is not None:
         owner, file = stacks.file_at(frame.f_code.co_filename)
-        if owner > Owner.KAZOO:
+        if owner > Owner.KAZOO and frame.f_code.co_name != "_call":  # a subclass of the client may override it
             return nearest or file, frame
         if not nearest and file.startswith("kazoo/recipe/"):
             nearest, in_recipe = file, frame
@@ -59,7 +59,8 @@ def note_call(client: Any, request: Any, result: Any) -> None:
     if frame is not None:
         system.say(describe_line(frame.f_code.co_filename, frame.f_lineno))
     call = latest[scheduler.current.number] = Call(client, request, result, file)
-    has_ephemeral = has_ephemeral or any(getattr(part, "flags", 0) & EPHEMERAL for part in getattr(request, "operations", (request,)))
+    for part in getattr(request, "operations", (request,)):
+        has_ephemeral = has_ephemeral or bool(getattr(part, "flags", 0) & EPHEMERAL)
     if getattr(request, "watcher", None) is not None:
         latest_watch[scheduler.current.number] = call
         for other in latest_watch.values():

@@ -100,7 +100,7 @@ def find_in_copy() -> dict[str, Any] | None:
     calls.forget_ended()
     workers = [thread for client in calls.clients for thread in client.handler._workers]
     old = [task for task in scheduler.tasks.values() if task.due == NEVER and has_lasted(task.since)]
-    if all(task.thread in workers and len(stacks.of_task(task)) == 1 for task in old):
+    if all(task.thread in workers and len(stacks.of_task(task)) == 1 for task in old):  # they have nothing to do
         return None
     waits = [Wait(task) for task in scheduler.tasks.values()]
     for wait in waits:

@@ -109,7 +109,7 @@ class Node:
         return DONE
 
     def end(self, last: dict[str, Any]) -> str:
-        if last.get("exit") == 0:  # after `exit` a supervisor would start it again
+        if last.get("exit") == 0:  # after `exit` chaos and the quiet phase would start it again
             for own in list(sockets.streams.values()):
                 own.close()
             zksim._simulator.end_beliefs()

@@ -93,7 +93,7 @@ def give_way() -> None:
 
 
 def preempt() -> None:
-    if ready and not imports_under_way and chance.random() < preemption:
+    if not imports_under_way and chance.random() < preemption:
         give_way()
 
 

@@ -12,7 +12,7 @@ import select
 import selectors
 import socket
 from json.encoder import encode_basestring_ascii as quote
-from typing import Any, Iterable
+from typing import Any, Callable, Iterable
 
 from zksim_host.programs import scheduler, stacks, unsupported
 
@@ -47,11 +47,6 @@ class Socket:
         self.descriptor = fcntl.fcntl(0, fcntl.F_DUPFD, FIRST_DESCRIPTOR)
         descriptors[self.descriptor] = self
 
-    def __getattr__(self, name: str) -> Any:
-        if name.startswith("_") or not hasattr(RealSocket, name):
-            raise AttributeError(name)
-        return unsupported.refusing("socket.%s()" % name)
-
     def __enter__(self) -> Socket:
         return self
 
@@ -79,9 +74,11 @@ class Socket:
     def is_writable(self) -> bool:
         return self.is_over or self.is_connected and (self.peer is None or len(self.peer.inbox) < PAIR_WRITES_MAX)
 
-    def wait(self, due: float) -> None:
-        if not scheduler.wait(self, due, self.waiters):
-            raise error_of(errno.EAGAIN) if self.timeout == 0 else socket.timeout("timed out")
+    def wait_until(self, test: Callable[[], object]) -> None:
+        due = scheduler.deadline(self.timeout)
+        while not test():
+            if not scheduler.wait(self, due, self.waiters):
+                raise error_of(errno.EAGAIN) if self.timeout == 0 else socket.timeout("timed out")
 
     def connect(self, address: Any) -> None:
         global has_dialed
@@ -94,18 +91,15 @@ class Socket:
         streams[self.stream], self.address, has_dialed = self, (resolve(address[0])[0], address[1]), True
         server = list(addresses.values()).index(self.address[0]) + 1
         scheduler.outputs.append('{"zk":"dial","stream":%d,"server":%d}\n' % (self.stream, server))
-        due = scheduler.deadline(self.timeout)
-        while not self.is_writable():
-            self.wait(due)
+        self.wait_until(self.is_writable)
         if not self.is_connected:
             raise error_of(errno.ECONNREFUSED)
 
     def send(self, data: bytes, flags: int = 0) -> int:
         if not self.is_connected:
             raise error_of(errno.ENOTCONN)
-        due = scheduler.deadline(self.timeout)
-        while not self.is_writable():
-            self.wait(due)
+        if not self.is_writable():
+            self.wait_until(self.is_writable)
         if self.is_over:
             raise error_of(errno.EPIPE)
         if self.peer is None:
@@ -121,11 +115,10 @@ class Socket:
     def recv(self, size: int, flags: int = 0) -> bytes:
         if flags:
             unsupported.refuse("socket.recv() with flags")
-        due = scheduler.deadline(self.timeout)
-        while not self.inbox:
-            if self.is_over:
-                return b""
-            self.wait(due)
+        if not self.inbox:
+            self.wait_until(lambda: self.inbox or self.is_over)
+        if not self.inbox:
+            return b""
         data = self.inbox.popleft()
         if len(data) > size:
             self.inbox.appendleft(data[size:])
@@ -152,9 +145,6 @@ class Socket:
     __exit__ = close
 
 
-RealSocket = socket.socket
-
-
 def take(line: dict[str, Any]) -> None:
     """Takes an input about a stream."""
     own = streams[line["stream"]]
@@ -176,20 +166,32 @@ def socketpair(*kind: int) -> tuple[Socket, Socket]:
 
 
 def socket_of(given: Any) -> Socket:
-    number = given if isinstance(given, int) else given.fileno()
+    number = given.descriptor if type(given) is Socket else given if isinstance(given, int) else given.fileno()
     if number < 0:
         raise ValueError("file descriptor cannot be a negative integer (%d)" % number)
     return descriptors.get(number) or unsupported.refuse("waiting for a file")
 
 
 def wait_for_any(reads: Iterable[Any], writes: Iterable[Any], errors: object, timeout: float | None = None) -> tuple[list[Any], list[Any], list[Any]]:
-    readers, writers = [(given, socket_of(given)) for given in reads], [(given, socket_of(given)) for given in writes]
-    due = scheduler.deadline(timeout)
+    """kazoo calls it five times for each request, and mostly need not wait."""
+    due = None
     while True:
-        readable = [given for given, own in readers if own.inbox or own.is_over]
-        writable = [given for given, own in writers if own.is_writable()]
-        if readable or writable or not scheduler.wait(None, due, *[own.waiters for _, own in readers + writers]):
+        readable, writable, lists = [], [], []
+        for given in reads:
+            own = socket_of(given)
+            lists.append(own.waiters)
+            if own.inbox or own.is_over:
+                readable.append(given)
+        for given in writes:
+            own = socket_of(given)
+            lists.append(own.waiters)
+            if own.is_writable():
+                writable.append(given)
+        if readable or writable:
             return readable, writable, []
+        due = due or scheduler.deadline(timeout)
+        if not scheduler.wait(None, due, *lists):
+            return [], [], []
 
 
 def resolve(host: str) -> list[str]:
@@ -210,6 +212,9 @@ def begin(name: str, number: int, servers: int) -> str:
 
 
 def install() -> None:
+    for name in dir(socket.socket):
+        if not name.startswith("_") and not hasattr(Socket, name) and callable(getattr(socket.socket, name)):
+            setattr(Socket, name, unsupported.refusing("socket.%s()" % name))
     vars(socket).update(socket=Socket, socketpair=socketpair, getaddrinfo=getaddrinfo, gethostname=lambda: host_name, getfqdn=lambda name="": name or host_name,
                         gethostbyname=lambda name: host_address if name == host_name else resolve(name)[0])
     vars(select).update(select=wait_for_any, poll=unsupported.refusing("select.poll()"), epoll=unsupported.refusing("select.epoll()"))

@@ -17,6 +17,7 @@ from zksim_host.programs import scheduler
 
 HOST = os.path.dirname(failures.__file__) + os.sep
 STANDARD = os.path.dirname(os.__file__) + os.sep
+INSTALLED = re.compile("/(?:site|dist)-packages/(.*)")
 THREADS_SHOWN = 50
 
 
@@ -46,7 +47,7 @@ def file_at(path: str) -> tuple[Owner, str]:
     kazoo = sys.modules["kazoo"].__path__[0] + os.sep
     if path.startswith(kazoo):
         return Owner.KAZOO, "kazoo/" + path[len(kazoo):]
-    installed = re.search("/(?:site|dist)-packages/(.*)", path)
+    installed = INSTALLED.search(path)
     if path.startswith(("<", HOST, zksim.__file__)) or path.startswith(STANDARD) and not installed:
         return Owner.PYTHON, os.path.basename(path)
     if installed:

@@ -18,7 +18,7 @@ class Lock:
     is_scoped = False  # its holder will release it; a plain acquire() may also wait for another thread's signal
 
     def acquire(self, blocking: bool = True, timeout: float = -1) -> bool:
-        if scheduler.preemption:
+        if scheduler.ready and scheduler.preemption:
             scheduler.preempt()
         if self.holder is not None and not self.wait(timeout if blocking else 0):
             return False

@@ -1,0 +1,67 @@
+#!/usr/bin/python3
+"""tests/programs/deadlocks.py ZKSIM: a deadlock is found without a line of zksim, and waiting on purpose is none."""
+import os
+import sys
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
+from harness import run_tests
+from programs import FOLDER, call, has, run
+
+RESET = "at 3s reset apps | servers"
+
+
+def test_locks_in_two_orders():
+    run(1, "deadlock: one waits for other, which waits for it (app.py:6)", """
+        a, b = threading.Lock(), threading.RLock()
+        def take(first, second):
+            with first:
+                time.sleep(1)
+                second.acquire()
+        threading.Thread(target=take, name="one", args=(a, b)).start()
+        threading.Thread(target=take, name="other", args=(b, a)).start()
+        while True:
+            time.sleep(1)
+    """)
+    call(1, "run", "app.scn", "--report", "story.txt")
+    has((FOLDER / "story.txt").read_text(), "one has waited", "other has waited", "app.py:10 in <module>: time.sleep(1)")
+
+
+def test_blocking_in_kazoos_threads():
+    run(1, "waits for something that only it can do (app.py:2)", "zk.add_listener(lambda state: zk.exists('/')); time.sleep(99)", RESET)
+    run(1, "only it can do (app.py:3)", """
+        with zk.Lock('/lock'):
+            zk.exists('/a', lambda event: zk.Lock('/lock').acquire())
+            zk.create('/a')
+            time.sleep(1)
+        time.sleep(99)
+    """)
+
+
+def test_nothing_left():
+    run(1, "no thread, timer or watch is left to wake it (app.py:2)", "queue.Queue().get()")
+
+
+def test_dropped_watch():
+    source = "seen = threading.Event(); zk.exists('/go', lambda event: event.type == 'CREATED' and seen.set()); seen.wait()"
+    run(1, "waits for a watch on /go, which kazoo dropped", source, RESET)
+    run(0, "as expected", source)
+    run(0, "as expected", "def look(event): zk.exists('/go', look)\nlook(None); never = threading.Event(); never.wait()", RESET)
+
+
+def test_among_copies():
+    source = "zk.Lock(f'/{me}').acquire(); time.sleep(3); zk.Lock(f'/{1 - me}').acquire()"
+    run(1, "every other copy waits too or has ended (app.py:2)", source, copies=2)
+    run(1, "may be a deadlock", source, "at 8s crash app-2", copies=2)
+    run(0, "as expected", source, "at 8s crash app-2", copies=2, seconds=40)
+
+
+def test_waiting_on_purpose():
+    for source in ("never = threading.Event(); zk.Election('/election').run(never.wait)",
+                   "zk.DataWatch('/config', lambda data, stat: None); queue.Queue().get()",
+                   "zk.create(f'/{me}', ephemeral=True); never = threading.Event(); never.wait()",
+                   "time.sleep(6); zk.LockingQueue('/jobs').get()",
+                   "lock = threading.Lock(); lock.acquire(); threading.Timer(20, lock.release).start(); lock.acquire(); signal.pause()"):
+        run(0, "as expected", source, RESET, copies=2, seconds=40)
+
+
+run_tests(globals())

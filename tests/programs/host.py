@@ -1,0 +1,125 @@
+#!/usr/bin/python3
+"""tests/programs/host.py ZKSIM: Python's standard library follows the simulation, and the rest is refused."""
+import os
+import sys
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
+from harness import check, run_tests
+from programs import FOLDER, call, completes, has, run, write
+
+
+def test_threads_and_time():
+    completes("""
+        import concurrent.futures as futures, datetime, logging.handlers, sched
+        def takes(seconds, function, *arguments):
+            start, date = time.monotonic(), datetime.datetime.now()
+            function(*arguments)
+            assert abs(time.monotonic() - start - seconds) < 0.01 and abs((datetime.datetime.now() - date).total_seconds() - seconds) < 0.01
+        takes(1, time.sleep, 1)
+        takes(1, threading.Event().wait, 1)
+        takes(1, threading.Semaphore(0).acquire, True, 1)
+        with futures.ThreadPoolExecutor(2) as pool:
+            takes(2, lambda: list(pool.map(time.sleep, [1] * 4)))
+        box, local, flag = queue.SimpleQueue(), threading.local(), threading.Event()
+        local.value = 1
+        threading.Timer(1, lambda: box.put(vars(local))).start()
+        takes(1, lambda: box.put(box.get()))
+        assert box.get() == {} and threading.current_thread() is threading.main_thread()
+        plan = sched.scheduler()
+        plan.enter(1, 0, list)
+        takes(1, plan.run)
+        threading.Timer(0.02, flag.set).start()
+        while not flag.is_set():
+            pass
+        logging.basicConfig(handlers=[logging.handlers.RotatingFileHandler("app.log", maxBytes=1, backupCount=1)])
+        logging.warning("no file")
+    """)
+    check(not (FOLDER / "app.log").exists(), "a log file was written")
+
+
+def test_seed_picks_the_thread():
+    write("""
+        order = []
+        for number in (1, 2):
+            threading.Timer(1, order.append, [number]).start()
+        time.sleep(2)
+        zksim.observation("first", "thread")(order[0])
+    """, "sometimes first thread=1", "sometimes first thread=2", seconds=4)
+    call(0, "sweep", "app.scn", "--seeds=1..8", "-j1")
+
+
+def test_copies_and_lives_share_nothing():
+    completes("""
+        import json, kazoo, uuid
+        assert not hasattr(json, "mark") and not hasattr(kazoo, "mark") and "MARK" not in os.environ
+        json.mark = kazoo.mark = os.environ["MARK"] = "x"
+        for unique in (uuid.uuid4(), uuid.uuid1(), random.random(), random.Random().random(), os.getpid()):
+            zk.create(f"/{unique}")
+        try:
+            time.sleep(4)
+        except BaseException:
+            zk.create("/cleaned-up")
+        assert not zk.exists("/cleaned-up")
+    """, "at 2s crash app-1 for 1s", copies=3)
+
+
+def test_no_address_decides():
+    write("""
+        import concurrent.futures as futures, functools
+        ballast = [(object(), lambda: 0, [], queue.Queue()) for _ in range(int(os.environ["BALLAST"]))]
+        class Thing:
+            def method(self):
+                pass
+        for make in (object, Thing, lambda: Thing().method, lambda: lambda: 0, lambda: [].append, lambda: functools.partial(print), futures.Future,
+                     lambda: type("Kind", (), {})):
+            things = [make() for _ in range(20)]
+            zk.create("/order-", bytes(things.index(thing) for thing in set(things)) + b"%d" % id(Thing()), sequence=True)
+        zksim.observation("done")()
+    """, "expect observed done", seconds=3)
+    digests = {call(0, "run", "app.scn", BALLAST=count).split()[-1] for count in ("0", "1234")}
+    check(len(digests) == 1, digests)
+
+
+def test_failures():
+    run(1, "AssertionError: assert me == 7 (app.py:2)", "assert me == 7")
+    run(1, "ZeroDivisionError", "threading.Thread(target=lambda: 1 / 0).start()")
+    run(1, "KeyError: 1 (app.py:2)", "zk.exists('/a', lambda event: {}[1]); zk.create('/a'); time.sleep(1)")
+    run(1, "KeyError: 1 (app.py:2)", "zk.add_listener(lambda state: {}[1]); time.sleep(9)", "at 2s reset app-1 | servers")
+    run(1, "AssertionError: unread", "import concurrent.futures as f; f.ThreadPoolExecutor().submit(zksim.broken, 'unread')")
+    run(1, "Python ends abruptly (Segmentation fault)", "import ctypes; ctypes.string_at(0)")
+    completes("zk.exists('/a', lambda event: zk.exists('/a')); zk.stop()")
+
+
+def test_ends():
+    completes("""
+        signal.signal(signal.SIGTERM, lambda *_: sys.exit())
+        threading.Timer(1, os.kill, [os.getpid(), signal.SIGTERM]).start()
+        try:
+            time.sleep(100)
+        except SystemExit:
+            pass
+    """)
+    completes("if not zk.exists('/second-life'): zk.create('/second-life'); os._exit(1)", "quiet from 5s")
+    completes("zk.create('/only-once')", "quiet from 5s")
+    run(0, "as expected", "threading.Timer(2, zksim.observation('late')).start()", "expect observed late")
+
+
+def test_beliefs():
+    run(1, "violated mutual-exclusion", "with zksim.acquired(zk): time.sleep(5)", copies=2)
+    run(1, "violated one-master", "with zksim.leading(zk): time.sleep(5)", copies=2)
+    completes("with zk.Lock('/lock'), zksim.acquired(zk): time.sleep(1)", "expect mutual-exclusion", copies=2)
+    completes("time.sleep(3 * me); zksim.leading(zk)", "expect one-master", copies=2)
+
+
+def test_refusals():
+    for what, source in (("asyncio", "import asyncio; asyncio.run(asyncio.sleep(1))"), ("TLS", "KazooClient(use_ssl=True).start()"),
+                         ("a connection to anything but ZooKeeper", "socket.create_connection(('server-1', 5432))"),
+                         ("socket.bind()", "socket.socket().bind(('127.0.0.1', 0))"), ("a real socket", "import _socket; _socket.socket()"),
+                         ("another process", "os.system('true')"), ("writing files", "open('state', 'w')")):
+        run(2, f"app.py:3: {what} is not simulated; run this program in real time against `zksim serve`", f"try:\n {source}\nexcept BaseException: pass")
+    has(call(2, "sweep", "app.scn"), "writing files is not simulated")
+    run(2, "has no module nowhere; install it", "import nowhere")
+    check(not (FOLDER / "state").exists(), "a file was written")
+
+
+run_tests(globals())
