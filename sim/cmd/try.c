@@ -170,7 +170,7 @@ static int try_program(char **words, const struct try_texts *texts, struct run_o
     GError *error = NULL;
     g_autofree char *all = g_strjoinv(" ", words);
     if (strpbrk(all, "\r\n") != NULL) {
-        return command_usage("try", "an argument cannot hold a line break");
+        return command_fail(g_error_new(USAGE_ERROR, 0, "an argument cannot hold a line break; put it in a file"));
     }
     g_autofree char *name = g_path_get_basename(words[0]);
     name[strcspn(name, ".")] = '\0';

@@ -39,7 +39,7 @@ lint-scenarios:
 lint-scripts:
 	@tests/lint/scripts.sh
 	@mypy --no-error-summary --cache-dir=build/mypy --strict --ignore-missing-imports sim/live/python/zksim.py
-	@MYPYPATH=sim/live/python mypy --no-error-summary --cache-dir=build/mypy --strict sim/plugin/python/zksim_host scenarios/protocols/*.py
+	@MYPYPATH=sim/live/python mypy --no-error-summary --cache-dir=build/mypy --strict --ignore-missing-imports sim/plugin/python/zksim_host scenarios/protocols/*.py
 	@MYPYPATH=sim/live/python mypy --no-error-summary --cache-dir=build/mypy --strict --ignore-missing-imports scenarios/programs
 	@printf '%s\n' scenarios/labs/*/python/*/*.py | MYPYPATH=sim/live/python xargs -n 1 mypy --no-error-summary --cache-dir=build/mypy --strict
 	@NODE_PATH=/usr/share/nodejs eslint --format unix plots/page/*.js

@@ -11,7 +11,7 @@ import os
 import select
 import selectors
 import socket
-from json.encoder import encode_basestring_ascii as quote
+from json import dumps
 from typing import Any, Callable, Iterable
 
 from zksim_host.programs import scheduler, stacks, unsupported
@@ -103,7 +103,7 @@ class Socket:
         if self.is_over:
             raise error_of(errno.EPIPE)
         if self.peer is None:
-            scheduler.outputs.append('{"zk":"write","stream":%s,"data":%s}\n' % (self.stream, quote(str(data, "latin-1"))))
+            scheduler.outputs.append('{"zk":"write","stream":%s,"data":%s}\n' % (self.stream, dumps(str(data, "latin-1"))))
         elif data:
             self.peer.inbox.append(bytes(data))
             scheduler.wake_all(self.peer.waiters)

@@ -11,7 +11,7 @@ import signal
 import sys
 import threading
 import time
-from json.encoder import encode_basestring_ascii as quote
+from json import dumps
 from typing import Any, Callable, NoReturn
 
 from zksim_host import determinism, failures
@@ -23,7 +23,7 @@ exit_functions: list[tuple[Callable[..., object], tuple[Any, ...], dict[str, Any
 
 
 def say(text: str) -> None:
-    scheduler.outputs.append('{"print":%s}\n' % quote(text))
+    scheduler.outputs.append('{"print":%s}\n' % dumps(text))
 
 
 class Output(io.RawIOBase):

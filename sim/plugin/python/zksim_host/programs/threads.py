@@ -52,7 +52,10 @@ class Lock:
         """logging holds its lock while a copy is forked."""
         vars(self).clear()
 
-    __exit__, _is_owned = release, locked
+    def _is_owned(self) -> bool:
+        return self.holder is not None
+
+    __exit__ = release
 
 
 class RLock(Lock):
