@@ -59,8 +59,6 @@ def lock(zk, path):
 
 
 def protect(zk, path):
-    if random.random() < 0.2:
-        zk.add_auth_async("digest", random.choice(PASSWORDS))
     zk.create_async(path + "-secret", acl=random.choice(ACLS), ephemeral=True)
     zk.get_acls_async(path + "-secret")
     pipeline(zk, path + "-secret")
@@ -79,6 +77,7 @@ def hang(zk, path):
 
 
 def offend(zk, path):
+    zk.exists(path)
     random.choice([lambda: zk.add_auth_async("unknown", "scheme"), lambda: zk.set_async(path, bytes(1 << 20))])()
 
 
@@ -99,7 +98,7 @@ def use_clients():
     while True:
         zk = KazooClient(os.environ["ZKSIM_HOSTS"] + random.choice(["", "", "/a"]), timeout=random.choice([4, 10]),
                          connection_retry=random.choice(RETRIES), read_only=random.random() < 0.3,
-                         auth_data=random.choice([[], [("digest", "ann:right")]]))
+                         auth_data=random.choice([[], [("digest", random.choice(PASSWORDS))]]))
         for _ in range(2):
             with contextlib.suppress(KazooException, KazooTimeoutError):
                 work(zk)
