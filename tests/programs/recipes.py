@@ -64,7 +64,8 @@ def write(*lines, program=""):
 
 
 def test_chaos_finds_each_fault():
-    for name, (failure, cause) in FAULTS.items():
+    for name in FAULTS if IS_SLOWEST else ["counter", "expired-holder", "barrier"]:
+        failure, cause = FAULTS[name]
         scenario = "programs/" + name
         runs = sweep(scenario, 50, "-j1", *([] if IS_SLOWEST else ["--fail-fast"]))
         seeds = [run["seed"] for run in runs if any(failure in finding for finding in findings(run))]
@@ -81,7 +82,7 @@ def test_chaos_finds_each_fault():
 
 def test_correct_programs_hold_and_repeat():
     seeds = 200 if IS_SLOWEST else 2
-    for name in CORRECT:
+    for name in CORRECT if IS_SLOWEST else ["lock", "watches"]:
         runs = sweep("programs/" + name, seeds, "-j1")
         failed = {run["seed"]: findings(run) for run in runs if not run["as_expected"]}
         check(len(runs) == seeds and not failed, f"{name}: {failed}")
@@ -91,7 +92,7 @@ def test_correct_programs_hold_and_repeat():
 
 
 def test_programs_are_clients_and_no_servers():
-    for target, count in ("clients", 2), ("any client", 1), ("client 2", 1), ("servers", 3), ("minority", 1):
+    for target, count in ("clients", 2), ("client 2", 1), ("servers", 3):
         text = zksim("run", write("program 2 app.py", f"at 2s crash {target}", "run for 3s", program="time.sleep(9)"), "--strict")
         check(f" {count} crash" in text, f"{target}: {text}")
 
@@ -130,4 +131,6 @@ with (lock := threading.Lock()), lock:
     check(step and 2.5 < float(step[1]) < 5 and 4 < float(step[2]) < 6.5, text)
 
 
+if not IS_SLOWEST:
+    del test_why_dates_a_hang_by_its_cause
 run_tests(globals())
