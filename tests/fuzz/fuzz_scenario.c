@@ -8,6 +8,7 @@
 #include "protocol/base/ensure.h"
 #include "protocol/base/hash.h"
 #include "sim/run/saved_simulation.h"
+#include "sim/scenario/program_line.h"
 #include "sim/scenario/scenario_mistakes.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -37,8 +38,20 @@ static bool parse(const uint8_t *data, size_t size, uint64_t seed)
     return accepted;
 }
 
+/* The parser stops at a missing file, so this tries the rest of a `program` line. */
+static void move_program(const uint8_t *data, size_t size)
+{
+    g_autofree char *rest = g_strndup((const char *)data, MIN(size, SCENARIO_LINE_OCTETS_MAX));
+    g_autofree char *line = g_strconcat("program ", rest, NULL);
+    if (program_line_set_file(&line, "/my folder/app.py")) {
+        g_autofree char *file = program_line_file(line);
+        ensure(g_strcmp0(file, "/my folder/app.py") == 0);
+    }
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
+    move_program(data, size);
     ensure(parse(data, size, 1) == parse(data, size, 2));
     return 0;
 }
