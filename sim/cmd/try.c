@@ -19,6 +19,7 @@
 #include "sim/words/output_file.h"
 
 #define FOLDER "zksim-try"
+#define CHAOS "1s..30s"
 #define COPIES 3
 #define SHRINK_US G_TIME_SPAN_MINUTE /* events do not measure what a program computes or imports */
 
@@ -33,10 +34,23 @@ struct try_files {
 
 /* ---- the scenario ---- */
 
+static void add_unless_given(GString *text, const char *statement, const char *rest)
+{
+    g_autofree char *given = g_strdup_printf("\n%s ", statement);
+    if (strstr(text->str, given) == NULL) {
+        g_string_append_printf(text, "%-8s %s\n", statement, rest);
+    }
+}
+
 static char *scenario_text(char **words, uint64_t copies, const struct try_texts *texts)
 {
     GString *text = g_string_new("# Written by `zksim try` for one call.  To keep a change, copy this file.\n");
     g_string_append_printf(text, "program  %" G_GUINT64_FORMAT, copies);
+    g_autofree char *here = g_get_current_dir();
+    g_autofree char *folder = exec_quote(here);
+    if (strchr(*words, '/') != NULL) { /* its arguments may name files from here */
+        g_string_append_printf(text, " PWD=%s", folder);
+    }
     for (; *words != NULL; words++) {
         g_autofree char *quoted = exec_quote(*words);
         g_autoptr(GString) word = g_string_new(quoted);
@@ -46,9 +60,12 @@ static char *scenario_text(char **words, uint64_t copies, const struct try_texts
     for (char **line = texts->lines; line != NULL && *line != NULL; line++) {
         g_string_append_printf(text, "\n%s", *line);
     }
-    g_string_append_printf(text, "\nchaos    %s%s%s1s..30s\nquiet from 30s\nrun for  70s\nexpect   all guarantees\n",
-                           texts->kinds == NULL ? "" : "kinds=", texts->kinds == NULL ? "" : texts->kinds,
-                           texts->kinds == NULL ? "" : " ");
+    g_autofree char *chaos = texts->kinds == NULL ? g_strdup(CHAOS) : g_strdup_printf("kinds=%s " CHAOS, texts->kinds);
+    g_string_append_c(text, '\n');
+    add_unless_given(text, "chaos", chaos);
+    add_unless_given(text, "quiet", "from 30s");
+    add_unless_given(text, "run", "for 70s");
+    g_string_append(text, "expect   all guarantees\n");
     return g_string_free(text, FALSE);
 }
 

@@ -54,6 +54,13 @@ def test_any_argument_arrives():
     has(call(2, "try", "app.py", "a\nb"), "line break")
 
 
+def test_try_keeps_the_folder():
+    write("open(sys.argv[1])")
+    (FOLDER / "src").mkdir()
+    shutil.copy(FOLDER / "app.py", FOLDER / "src")
+    has(call(0, "try", "--seeds=1..1", "--faults=reset", "--with=run for 80s", "src/app.py", "app.scn"), "80 s simulated")
+
+
 def test_from_python():
     os.environ["ZKSIM"] = ZKSIM
     out = FOLDER / "out"

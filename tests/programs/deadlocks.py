@@ -39,6 +39,7 @@ def test_blocking_in_kazoos_threads():
 
 def test_nothing_left():
     run(1, "no thread, timer or watch is left to wake it (app.py:2)", "queue.Queue().get()")
+    run(1, "is left to wake it", "zk.create('/member', ephemeral=True); lock = threading.Lock(); lock.acquire(); lock.acquire()")
 
 
 def test_dropped_watch():

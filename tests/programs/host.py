@@ -99,12 +99,30 @@ def test_ends():
         except SystemExit:
             pass
     """)
-    completes("if not zk.exists('/second-life'): zk.create('/second-life'); os._exit(1)", "quiet from 5s")
+    dies_in_doubt = "if not zk.exists('/second-life'): zk.create('/second-life'); zk.add_listener(lambda state: os._exit(1)); time.sleep(99)"
+    completes(dies_in_doubt, "at 2s reset app-1 | servers", "quiet from 5s")
+    run(1, "app.py exits with status 1: FAILED", "import unittest\nclass Test(unittest.TestCase):\n def test(self): self.fail()\nzk.stop(); unittest.main()")
+    run(1, "AssertionError", "time.sleep(4)\ntry: assert False\nexcept Exception: sys.exit(1)", "at 2s reset app-1 | servers")
     completes("zk.create('/only-once')", "quiet from 5s")
     run(0, "as expected", "threading.Timer(2, zksim.observation('late')).start()", "expect observed late")
 
 
+def test_import_that_waits():
+    (FOLDER / "slow.py").write_text("import time\ntime.sleep(1)\nvalue = 1\n")
+    (FOLDER / "older.py").write_text("print 'Python 2'\n")
+    completes("""
+        if sys.version_info < (3,):
+            import older
+        def use():
+            from slow import value
+        threading.Thread(target=use).start()
+        use()
+    """)
+
+
 def test_beliefs():
+    run(1, "violated mutual-exclusion", "time.sleep(2 * me)\nwith zksim.acquired(zk):\n zksim.acquired(zk).ends(); time.sleep(5)", copies=2)
+    completes("with (zksim.acquired, zksim.leading)[me](zk, 1) as belief: belief.acts(); time.sleep(2); belief.acts()", copies=2)
     run(1, "violated mutual-exclusion", "with zksim.acquired(zk): time.sleep(5)", copies=2)
     run(1, "violated one-master", "with zksim.leading(zk): time.sleep(5)", copies=2)
     completes("with zk.Lock('/lock'), zksim.acquired(zk): time.sleep(1)", "expect mutual-exclusion", copies=2)

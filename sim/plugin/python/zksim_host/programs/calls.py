@@ -27,7 +27,7 @@ class Call:
 clients: dict[Any, int] = {}  # each client that has been started, and when its state last changed
 latest: dict[int, Call] = {}  # by the number of a task
 latest_watch: dict[int, Call] = {}
-has_ephemeral = False
+has_ephemeral = has_connected = has_lost_connection = False
 
 
 def is_watched(client: Any, path: str) -> bool:
@@ -75,7 +75,10 @@ def note_dropped_watches(client: Any) -> None:
 
 
 def note_state(client: Any, state: Any) -> None:
+    global has_connected, has_lost_connection
     if state != client.state:
+        has_connected = has_connected or state == "CONNECTED"
+        has_lost_connection = has_lost_connection or state != "CONNECTED" and not client._stopped.is_set()
         clients[client] = scheduler.now
         system.say("kazoo: %s" % getattr(state, "value", state))
 

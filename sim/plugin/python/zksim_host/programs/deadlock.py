@@ -75,7 +75,8 @@ def is_service(waits: list[Wait]) -> bool:
         return True
     if callable(signal.getsignal(signal.SIGTERM)) or signal.getsignal(signal.SIGINT) is not signal.default_int_handler:
         return True
-    return any(calls.has_ephemeral or client.state_listeners or client._data_watchers or client._child_watchers for client in calls.clients)
+    is_member = calls.has_ephemeral and not any(type(wait.task.reason) in (threads.Lock, threads.RLock) for wait in waits)
+    return any(is_member or client.state_listeners or client._data_watchers or client._child_watchers for client in calls.clients)
 
 
 def report(wait: Wait, why: str) -> dict[str, Any]:

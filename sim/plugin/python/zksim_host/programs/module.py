@@ -70,6 +70,8 @@ class Calls:
             self.beliefs.append((ENDS[word], *values[:2]))
         elif (word, *values) in self.beliefs:
             self.beliefs.remove((word, *values))
+            if any(other[:2] == (word, values[0]) for other in self.beliefs):  # an outer block or another thread still holds it
+                return
         elif word in ENDS.values():  # a listener has ended it already
             return
         scheduler.outputs.append('{"zk":"observe","value":"%s","values":%s}\n' % (word, list(map(int, values))))

@@ -11,7 +11,7 @@ import types
 from typing import Any, BinaryIO
 
 import zksim
-from zksim_host.programs import deadlock, identities, scheduler, sockets, stacks, system, threads, unsupported
+from zksim_host.programs import calls, deadlock, identities, scheduler, sockets, stacks, system, threads, unsupported
 from zksim_host.programs.scheduler import NEVER, outputs
 from zksim_host.programs.sources import Program
 
@@ -29,6 +29,8 @@ def run_main(program: Program) -> None:
         try:
             exec(program.code, vars(module))
         except SystemExit as error:
+            if isinstance(error.__context__, AssertionError):
+                stacks.fail(error.__context__)
             status = error.code
         except KeyboardInterrupt:
             status = 128 + signal.SIGINT
@@ -52,8 +54,7 @@ class Node:
         self.seed, self.armed, self.next_search = -1, NEVER, 0
 
     def start(self, name: str, start: dict[str, Any]) -> None:
-        calls = zksim._simulator
-        calls.name, calls.roles = name, {node["name"]: node["role"] for node in start["nodes"]}
+        zksim._simulator.name, zksim._simulator.roles = name, {node["name"]: node["role"] for node in start["nodes"]}
         hosts = sockets.begin(name, zksim.number(), start["servers"])
         sys.argv[:] = self.program.enter({"ZKSIM_HOSTS": hosts, "ZKSIM_NODE": name, "HOSTNAME": name})
         sys.path.insert(0, self.program.folder)
@@ -118,6 +119,9 @@ class Node:
         if "exit" in last and not sockets.has_dialed:
             words = system.Output.last_line or "check its arguments"
             last = {"fail": "%s exits with status %d before it connects: %s" % (sys.argv[0], last["exit"], words), "unsupported": True}
+        elif "exit" in last and calls.has_connected and not calls.has_lost_connection:  # otherwise it is a usual way to recover
+            words = ": " + system.Output.last_line if system.Output.last_line else ""
+            last = {"fail": "%s exits with status %d%s" % (sys.argv[0], last["exit"], words), "trace": "\n".join(stacks.of_all())}
         return json.dumps(last) + "\n"
 
     def answer(self, last: str) -> None:

@@ -43,11 +43,14 @@ def require_packages() -> None:
 
 def read_program(words: str) -> Program:
     try:
-        return Program(words)
+        program = Program(words)
     except SyntaxError as error:
         refuse("%s:%d: SyntaxError: %s" % (error.filename, error.lineno or 1, error.msg) if error.filename else str(error))
     except (OSError, ValueError, RecursionError, MemoryError) as error:
         refuse("it cannot be read as Python: %s" % error)
+    if not os.path.isdir(program.working_folder):
+        refuse("there is no folder %s; correct PWD" % program.working_folder)
+    return program
 
 
 class Router:

@@ -86,7 +86,7 @@ def wait(reason: object, due: float, *lists: Waiters) -> bool:
 
 
 def give_way() -> None:
-    """Python's locks for imports know only real threads, so another thread could find a module half loaded."""
+    """An import is not interrupted, so that it does not matter which modules were loaded beforehand."""
     if ready and not imports_under_way:
         ready.append(current)
         hub.switch()

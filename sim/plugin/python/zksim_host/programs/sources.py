@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import ast
+import contextlib
 import os
 import shlex
 import string
@@ -14,8 +15,10 @@ class Program:
         """Takes "ROLE [NAME=VALUE...] /FILE [ARGUMENT...]"."""
         self.role, *rest = shlex.split(words)
         first = next(index for index, word in enumerate(rest) if word.startswith("/"))
-        self.variables, self.path, self.arguments = rest[:first], rest[first], rest[first + 1:]
+        self.variables = dict(word.split("=", 1) for word in rest[:first])
+        self.path, self.arguments = rest[first], rest[first + 1:]
         self.folder = os.path.dirname(self.path)
+        self.working_folder = os.path.normpath(os.path.join(self.folder, self.variables.get("PWD", "")))
         self.observations: list[tuple[str, ...]] = []
         self.libraries: dict[str, None] = {}
         self.files = {self.path}
@@ -40,17 +43,17 @@ class Program:
             self.libraries[name] = None
         elif own[0] not in self.files:
             self.files.add(own[0])
-            self.read(own[0])
+            with contextlib.suppress(SyntaxError, OSError, ValueError):  # the program may never import it
+                self.read(own[0])
 
     def enter(self, given: dict[str, str]) -> list[str]:
         """Sets the folder and the environment of a copy, and returns its command line."""
         def expand(word: str) -> str:
             return string.Template(word.replace("$$", "$$$$")).safe_substitute(given)
 
-        os.chdir(self.folder)
         os.environ.update(given)
-        for name, _, value in (word.partition("=") for word in self.variables):
-            os.environ[name] = expand(value)
+        os.environ.update({name: expand(value) for name, value in self.variables.items()}, PWD=self.working_folder)
+        os.chdir(self.working_folder)
         return [os.path.basename(self.path), *map(expand, self.arguments)]
 
 

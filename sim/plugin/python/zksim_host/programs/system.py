@@ -144,6 +144,7 @@ def install() -> None:
     setattr(queue, "time", clock.monotonic)
     follow_chance()
     vars(os).update(_exit=exit_at_once, kill=kill, getpid=lambda: process_id, getppid=lambda: 1, cpu_count=lambda: 2, sched_getaffinity=lambda _: {0, 1},
+                    times=lambda: os.times_result((0.0, 0.0, 0.0, 0.0, clock.monotonic())),
                     uname=lambda: os.uname_result((machine[0], sockets.host_name, *machine[2:])))
     vars(signal).update(pause=pause, raise_signal=raise_signal)
     setattr(_thread, "interrupt_main", raise_signal)

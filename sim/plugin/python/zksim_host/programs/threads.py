@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import _threading_local
 import queue
+import sys
 import threading
 from typing import Any
 
@@ -168,4 +169,7 @@ def install() -> None:
         setattr(threading.Thread, name, member)
     setattr(threading.Event, "is_set", is_set)
     setattr(queue, "SimpleQueue", getattr(queue, "_PySimpleQueue"))
+    module_lock = getattr(sys.modules["_frozen_importlib"], "_ModuleLock")
+    module_lock.acquire = lambda self: vars(self).setdefault("simulated", RLock()).acquire()
+    module_lock.release = lambda self: self.simulated.release()
     setattr(_threading_local, "RLock", RLock)
