@@ -134,7 +134,8 @@ void finding_remark(struct finding *finding, const char *remark);
 /* The same for the violating event. */
 void finding_blame(struct finding *finding, const char *remark);
 
-#define VARIANT_LOST_DISK "lost-disk" /* see history/lost_disks.h */
+#define CHECK_PROGRAM_FAILURE "program-failure" /* its signature keeps a line (shrink/signature.h) */
+#define VARIANT_LOST_DISK "lost-disk"           /* see history/lost_disks.h */
 void finding_variant(struct finding *finding, const char *variant);
 
 /* Adds the lines and evidence of another finding about the same record. */

@@ -21,7 +21,7 @@ static char *without_values(const char *text)
     return masked;
 }
 
-/* A failure in Python ends with its place, such as " (lock.py:12)".  The line tells two bare assertions apart, and
+/* A program's failure ends with its place, such as " (lock.py:12)".  The line tells two bare assertions apart, and
  * the message often has the repr() of values, or a UUID. */
 static char *variant_without_values(const char *variant)
 {
@@ -43,7 +43,9 @@ char *signature_of_finding(const struct finding *finding)
     g_string_printf(signature, "%s: %s", guarantee_info(finding->guarantee)->name, finding->check);
     if (finding->variant != NULL) { /* two rules may differ in nothing but a number */
         bool is_rule = g_strcmp0(finding->variant, finding->rule) == 0;
-        char *variant = is_rule ? g_strdup(finding->variant) : variant_without_values(finding->variant);
+        char *variant = is_rule                                              ? g_strdup(finding->variant)
+                        : g_str_equal(finding->check, CHECK_PROGRAM_FAILURE) ? variant_without_values(finding->variant)
+                                                                             : without_values(finding->variant);
         g_string_append_printf(signature, " (%s)", variant);
         g_free(variant);
     }

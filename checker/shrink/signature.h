@@ -2,7 +2,7 @@
  *
  *   total-order: skipped-delivery
  *   no-crash: node-crash (echo.c:#: divides by zero)
- *   no-crash: node-crash (KeyError: # (lock.py:12))
+ *   no-crash: program-failure (KeyError: # (lock.py:12))
  */
 #ifndef CHECKER_SHRINK_SIGNATURE_H
 #define CHECKER_SHRINK_SIGNATURE_H

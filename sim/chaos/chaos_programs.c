@@ -11,6 +11,7 @@
 #define SECOND NS_PER_SECOND
 #define EXPIRY_PERIOD_NS (20 * SECOND) /* an expiry takes a whole session timeout */
 #define PAUSE_NS (500 * MS)            /* no lock is exclusive if its holder pauses until its session expires */
+#define FIRST_LOSSES 4
 
 static const struct client_kind {
     enum fault_kind kind;
@@ -147,8 +148,22 @@ static void add_expiry(struct planner *planner, instant_ns from, instant_ns unti
     chaos_set_between(planner, trap, at, until);
 }
 
+/* A program may do all its work within milliseconds of its start, where no drawn time would meet it. */
+static void add_first_losses(struct planner *planner)
+{
+    for (int i = 0; i < FIRST_LOSSES; i++) {
+        enum fault_kind kind = draw_kind(planner);
+        if (kind == FAULT_LOSE_ANSWER || kind == FAULT_LOSE_REQUEST) {
+            add_timed(planner, kind, 0);
+        }
+    }
+}
+
 void chaos_plan_clients(struct planner *planner, instant_ns from)
 {
+    if (from == 0 && planner->chaos->knobs.client_kinds != 0 && random_chance(&planner->random, 1, 2)) {
+        add_first_losses(planner);
+    }
     for (instant_ns at = from; is_on(planner, FAULT_EXPIRE) && at < planner->last; at += EXPIRY_PERIOD_NS) {
         add_expiry(planner, at, MIN(at + EXPIRY_PERIOD_NS, planner->last));
     }

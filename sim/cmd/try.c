@@ -19,7 +19,7 @@
 #include "sim/words/output_file.h"
 
 #define FOLDER "zksim-try"
-#define CHAOS "1s..30s"
+#define CHAOS "0s..30s"
 #define COPIES 3
 #define SHRINK_US G_TIME_SPAN_MINUTE /* events do not measure what a program computes or imports */
 

@@ -41,6 +41,7 @@ struct effect {
 struct client_faults {
     struct world *world;
     GArray *losses, *sessions, *effects;
+    uint32_t ordered, struck; /* the kinds of losses that the scenario names; see bit_of() */
 };
 
 struct client_faults *client_faults_new(struct world *world)
@@ -66,6 +67,16 @@ void client_faults_free(struct client_faults *faults)
 }
 
 /* ---- lost requests and answers ---- */
+
+static uint32_t bit_of(const struct loss_order *loss)
+{
+    return loss->origin == ORIGIN_SCENARIO ? (loss->kind == FAULT_LOSE_ANSWER ? 1U : 2U) << 2 * loss->request : 0;
+}
+
+bool client_faults_have_missed(const struct client_faults *faults)
+{
+    return faults != NULL && faults->ordered != faults->struck;
+}
 
 static bool is_request(enum fault_request request, int32_t opcode)
 {
@@ -150,6 +161,7 @@ void client_faults_see_message(struct client_faults *faults, const struct world_
                 loss->kind == FAULT_LOSE_REQUEST ? "reset, which loses the request" : "reset, which loses the answer";
             struct effect reset = {FAULT_RESET, loss->client, loss->server, loss->origin, text};
             g_array_append_val(faults->effects, reset);
+            faults->struck |= bit_of(loss);
             g_array_remove_index(faults->losses, i);
             faults->world->interrupted = is_lost = true;
         }
@@ -302,6 +314,7 @@ uint32_t client_faults_begin(struct client_faults *faults, const struct fault *f
                 .server = NODE_NONE,
             };
             g_array_append_val(faults->losses, loss);
+            faults->ordered |= bit_of(&loss);
             count++;
         }
     }

@@ -194,11 +194,25 @@ static void warn_of_idle(const GString *names, struct record *record)
     }
 }
 
+static bool have_ended_before(const struct record *record, int64_t time_ns)
+{
+    int64_t open = 0, last_ns = RECORD_NEVER;
+    for (guint i = 0; i < record->sessions->len; i++) {
+        const struct session_row *row = &g_array_index(record->sessions, struct session_row, i);
+        open += row->state == SESSION_CONNECTED ? 1 : -1;
+        last_ns = row->time_ns;
+    }
+    return open <= 0 && last_ns < time_ns;
+}
+
 void fates_record_programs(const struct scenario *scenario, const struct ensemble *ensemble, struct record *record)
 {
     const struct scenario_plugins *plugins = &scenario->plugins;
     if (!exec_has_programs(plugins->program)) {
         return;
+    }
+    if (scenario->has_chaos && have_ended_before(record, scenario->chaos_from_ns)) {
+        record_warn(record, "all programs had ended before chaos began; let it begin at 0s");
     }
     struct node_set served = {0};
     for (guint i = 0; i < record->sessions->len; i++) {

@@ -458,6 +458,9 @@ void simulation_record_fates(const struct simulation *simulation, struct record 
     fates_record(simulation->scenario, simulation->ensemble, simulation->fates, simulation->own_faults,
                  simulation->world->now, record);
     fates_record_programs(simulation->scenario, simulation->ensemble, record);
+    if (client_faults_have_missed(simulation->client_faults)) {
+        record_warn(record, "a 'lose-request' or 'lose-answer' had no effect, because no such request followed it");
+    }
     fates_record_workloads(&simulation->ensemble->plan, record);
 }
 

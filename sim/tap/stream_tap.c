@@ -2,7 +2,6 @@
 
 #include "sim/plugin/streams.h"
 #include "sim/record/record.h"
-#include "sim/tap/wire_sessions.h"
 #include "sim/tap/wire_tap.h"
 
 struct stream {
@@ -13,7 +12,6 @@ struct stream {
 struct process {
     struct stream streams[STREAMS_MAX];
     uint32_t open;
-    GArray *sessions; /* session_id_t, oldest first */
 };
 
 struct stream_tap {
@@ -39,7 +37,6 @@ static void dial(struct world *world, uint32_t node, uint32_t number, server_id_
     struct stream_tap *tap = tap_of(world);
     if (tap->processes[node] == NULL) {
         tap->processes[node] = g_new0(struct process, 1);
-        tap->processes[node]->sessions = g_array_new(FALSE, FALSE, sizeof(session_id_t));
     }
     struct process *process = tap->processes[node];
     process->streams[number].tapped = wire_tap_open_for_node(tap->wire, world->node_of_server[server], node);
@@ -67,16 +64,6 @@ static void pass_written(const struct stream *stream)
     g_byte_array_remove_range(stream->early, 0, (guint)wire_tap_inbound(stream->tapped, octets, UINT32_MAX));
 }
 
-static void note_session(const struct process *process, session_id_t session)
-{
-    for (guint i = process->sessions->len; i > 0; i--) {
-        if (g_array_index(process->sessions, session_id_t, i - 1) == session) {
-            return;
-        }
-    }
-    g_array_append_val(process->sessions, session);
-}
-
 static void hear_input(struct world *world, uint32_t node, const struct input *input)
 {
     struct process *process = tap_of(world)->processes[node];
@@ -85,7 +72,6 @@ static void hear_input(struct world *world, uint32_t node, const struct input *i
         session_id_t before = wire_tap_session(stream->tapped);
         wire_tap_outbound(stream->tapped, input->received.octets);
         if (wire_tap_session(stream->tapped) != before) {
-            note_session(process, wire_tap_session(stream->tapped));
             pass_written(stream);
         }
     } else if (input->type == INPUT_DISCONNECTED) {
@@ -116,7 +102,6 @@ static void hear_end(struct world *world, uint32_t node)
         for (uint32_t i = 0; i < STREAMS_MAX; i++) {
             end_stream(process, i, wire_tap_abandon);
         }
-        g_array_unref(process->sessions);
         g_free(process);
     }
 }
@@ -143,19 +128,4 @@ void stream_tap_remove(struct world *world)
     g_free(tap->processes);
     g_free(tap);
     world->tap = NULL;
-}
-
-size_t stream_tap_sessions(const struct world *world, uint32_t node, session_id_t *sessions, size_t capacity)
-{
-    const struct stream_tap *tap = tap_of(world);
-    const struct process *process = tap == NULL ? NULL : tap->processes[node];
-    size_t count = 0;
-    for (guint i = process == NULL ? 0 : process->sessions->len; i > 0 && count < capacity; i--) {
-        const struct wire_session *session = wire_sessions_find_open(
-            wire_tap_sessions(tap->wire), g_array_index(process->sessions, session_id_t, i - 1));
-        if (session != NULL && !session->expired && session->client == node) {
-            sessions[count++] = session->id;
-        }
-    }
-    return count;
 }

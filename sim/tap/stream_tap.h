@@ -15,8 +15,4 @@
 void stream_tap_install(struct world *world);
 void stream_tap_remove(struct world *world); /* if it has one */
 
-/* Writes the sessions that the node's process has neither closed nor heard to be expired, the newest first.  Returns
- * how many it wrote. */
-size_t stream_tap_sessions(const struct world *world, uint32_t node, session_id_t *sessions, size_t capacity);
-
 #endif

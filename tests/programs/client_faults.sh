@@ -16,13 +16,13 @@ script='script client 1: at 2s create /a 1'
 expect 0 'as expected' run 'at 1s lose-answer client 1' "$script => CONNECTIONLOSS, at 6s get /a => ok"
 expect 0 'as expected' run 'at 1s lose-request client 1' "$script => CONNECTIONLOSS, at 6s get /a => NONODE"
 expect 0 'as expected' run 'at 1s lose-request client 1 skip 1' "$script => ok, get /a => ok, set /a 2 => CONNECTIONLOSS"
-expect 0 'as expected' run 'at 1s lose-request client 2' "$script => ok"
+expect 1 'no such request followed' run 'at 1s lose-request client 2' "$script => ok"
 expect 0 'as expected' run 'at 1s lose-answer client 1 read' "$script => ok, get /a => CONNECTIONLOSS, at 6s get /a => ok"
 expect 0 'as expected' run 'at 1s lose-answer client 1 delete' \
     "$script => ok, delete /b => NONODE, delete /a => CONNECTIONLOSS, at 6s get /a => NONODE"
 expect 0 'as expected' run 'at 1s lose-answer client 1' 'at 1s lose-answer client 1' \
     "$script => CONNECTIONLOSS, at 6s set /a 2 => CONNECTIONLOSS, at 10s set /a 3 => ok"
-expect 0 'as expected' run 'at 1s lose-answer client 1' 'quiet from 1500ms' "$script => ok"
+expect 1 'no such request followed' run 'at 1s lose-answer client 1' 'quiet from 1500ms' "$script => ok"
 
 # The session lasts for its whole timeout, and the client learns of its end.
 expect 0 'as expected' run 'at 3s expire client 1' "$script ephemeral => ok, at 25s get /a => SESSIONEXPIRED" \

@@ -61,6 +61,12 @@ def test_try_keeps_the_folder():
     has(call(0, "try", "--seeds=1..1", "--faults=reset", "--with=run for 80s", "src/app.py", "app.scn"), "80 s simulated")
 
 
+def test_short_program():
+    write("counter = zk.Counter(f'/{me}'); counter += 1; assert counter.post_value == 1", "chaos kinds=lose-answer 1s..9s", "quiet from 9s")
+    has(call(0, "run", "app.scn"), "NOT CHECKED", "ended before chaos began")
+    has(call(1, "try", "app.py", "--faults=lose-answer", "--seeds=1..20"), "assert counter.post_value == 1")
+
+
 def test_from_python():
     os.environ["ZKSIM"] = ZKSIM
     out = FOLDER / "out"

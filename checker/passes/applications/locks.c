@@ -273,7 +273,8 @@ void locks_use(struct scan *scan, const struct observation_row *row, int64_t ind
         return;
     }
     report->checked++;
-    if (token == group->token_used && group->used_by != row->node && report_violation(report, "token-reused")) {
+    if (token == group->token_used && group->used_by != row->node && !is_apart(scan, hold, group->was_used_by_leader) &&
+        report_violation(report, "token-reused")) {
         finding_summary(report->finding, "Two holders had the same fencing token.");
         recipes_tell(scan, report->finding, group->used_row, "used the protected resource");
         recipes_tell(scan, report->finding, index, "used it with the same token");
@@ -283,6 +284,7 @@ void locks_use(struct scan *scan, const struct observation_row *row, int64_t ind
         group->token_used = token;
         group->used_by = row->node;
         group->used_row = index;
+        group->was_used_by_leader = hold->is_leader;
     }
 }
 

@@ -28,6 +28,7 @@ struct group {
     int64_t token_held, token_row; /* greatest so far, of exclusive locks, and where */
     int64_t token_used, used_by;   /* greatest that the fence let pass */
     int64_t used_row;
+    bool was_used_by_leader;
     int64_t abandoned_from; /* RECORD_NEVER: somebody holds or nobody waits */
     int64_t empty_ns;       /* a consumer found nothing, last */
     int64_t begun;          /* increments, those before the run included */

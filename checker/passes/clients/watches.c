@@ -249,7 +249,6 @@ static void remove_watches(struct follower *follower, const struct operation_row
     follower->reply_count = all;
 }
 
-/* A client that was told of a change has seen it.  Not every event says which transaction it is about. */
 /* Real client libraries do not tell their next server of events.  That is the flaw forget-events, which a program
  * cannot mend, so it is reported only if the user asks for it. */
 static bool has_forgotten_event(const struct follower *follower, uint64_t seq)
@@ -268,6 +267,7 @@ static bool has_forgotten_event(const struct follower *follower, uint64_t seq)
     return false;
 }
 
+/* A client that was told of a change has seen it.  Not every event says which transaction it is about. */
 static void judge_read(const struct follower *follower, const struct reply *reply, const struct operation_row *row)
 {
     struct report *report = &follower->history->reports[GUARANTEE_MONOTONIC_READS];

@@ -8,13 +8,12 @@
 #include "sim/world/fault.h"
 
 /* Each node that ended for that reason is a violation. */
-static void judge_ends(const struct record *record, enum exit_reason reason, struct report *report)
+static void judge_ends(const struct record *record, enum exit_reason reason, const char *check, struct report *report)
 {
     bool is_invariant = reason == EXIT_INVARIANT;
     for (guint i = 0; i < record->faults->len; i++) {
         const struct fault_row *fault = &g_array_index(record->faults, struct fault_row, i);
-        if (fault_is_exit(fault, reason) &&
-            report_violation(report, is_invariant ? "broken-invariant" : "node-crash")) {
+        if (fault_is_exit(fault, reason) && report_violation(report, check)) {
             struct finding *finding = report->finding;
             g_autofree char *cause = record_copy(record, fault->argument);
             finding_variant(finding, cause);
@@ -46,7 +45,7 @@ static void judge_invariant(struct history *history)
     if (has_invariant) {
         struct report *report = rule_report(history->reports, RECORD_INVARIANT);
         report->checked = record->run.invariant_checks;
-        judge_ends(record, EXIT_INVARIANT, report);
+        judge_ends(record, EXIT_INVARIANT, "broken-invariant", report);
     }
 }
 
@@ -93,7 +92,8 @@ void pass_rules(struct history *history)
     rules_bind(history->record, &rules);
     if (rules.has_protocol || rules.has_programs) {
         history->reports[GUARANTEE_NO_CRASH].checked += rules_count_nodes(history->record);
-        judge_ends(history->record, EXIT_BROKEN, &history->reports[GUARANTEE_NO_CRASH]);
+        judge_ends(history->record, EXIT_BROKEN, rules.has_programs ? CHECK_PROGRAM_FAILURE : "node-crash",
+                   &history->reports[GUARANTEE_NO_CRASH]);
         judge_invariant(history);
     }
     for (uint32_t i = 0; i < rules.count; i++) {
