@@ -124,7 +124,7 @@ static const struct guarantee catalogue[GUARANTEE_COUNT] = {
          "Junqueira and Reed, ZooKeeper (2013), versions; recipes.mdx, recoverable errors"},
     [GUARANTEE_NO_CRASH] =
         {"no-crash",
-         "no node of your own protocol crashes because of a bug in its code, and no program fails or deadlocks",
+         "no program fails or deadlocks, and no node of your own protocol crashes because of a bug in its code",
          "zksim.h"},
     [GUARANTEE_RULES] =
         {"rules",

@@ -8,7 +8,7 @@
 #include "sim/words/printable.h"
 
 #define PROGRAMS_MAX 2U
-#define EARLIER_LINES 18U    /* before a program's last step */
+#define EARLIER_LINES 14U    /* before a program's last step, without what it printed */
 #define LAST_STEP_LINES 200U /* which has the stacks */
 #define LINE_OCTETS 300U
 
@@ -24,6 +24,17 @@ static bool is_told(const struct record *record, const struct happening *happeni
            (happening->kind != HAPPENING_SENT || own_is_printed_line(record, message_of(record, happening)));
 }
 
+/* Threads ask at the same time, and only the answer tells the name of a sequential znode. */
+static void add_znodes(GString *line, const struct record *record, const struct operation_row *operation)
+{
+    g_autofree char *path =
+        record_copy(record, operation->result_path.length > 0 ? operation->result_path : operation->path);
+    g_autofree char *children = g_strdelimit(record_copy(record, operation->children), "\n", ' ');
+    g_autofree char *text = g_strdup_printf(" (%s%s%s)", path, *children == '\0' ? "" : ": ", children);
+    g_autofree char *shown = printable_line(text);
+    g_string_append(line, *path == '\0' ? "" : shown);
+}
+
 /* What the program did not print itself is indented. */
 static void add_line(GString *out, const struct record *record, const struct happening *happening)
 {
@@ -31,6 +42,9 @@ static void add_line(GString *out, const struct record *record, const struct hap
     g_autofree char *words =
         is_printed ? own_printed_line(record, message_of(record, happening)) : happening_action(record, happening);
     g_autoptr(GString) line = g_string_new(words);
+    if (happening->kind == HAPPENING_TOLD) {
+        add_znodes(line, record, &g_array_index(record->operations, struct operation_row, happening->row));
+    }
     printable_shorten(line, 0, LINE_OCTETS);
     g_string_append_printf(out, "  %10.6f s  %s%s\n", diagram_seconds(happening_time(record, happening)),
                            is_printed ? "" : "    ", line->str);
@@ -44,7 +58,7 @@ static void add_program(GString *out, const struct record *record, int32_t node,
     for (guint i = all->len; i-- > 0 && earlier < EARLIER_LINES && told->len < EARLIER_LINES + LAST_STEP_LINES;) {
         struct happening *happening = &g_array_index(all, struct happening, i);
         if (happening_time(record, happening) <= until_ns && is_told(record, happening, node)) {
-            earlier += happening_time(record, happening) < until_ns;
+            earlier += happening->kind != HAPPENING_SENT && happening_time(record, happening) < until_ns;
             g_ptr_array_add(told, happening);
         }
     }

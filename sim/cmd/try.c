@@ -124,10 +124,12 @@ static bool tell_failure(const struct sweep *sweep, const struct try_files *file
                                        .options = sweep->job.options,
                                        .output = files->shrunk,
                                        .jobs = sweep->campaign.jobs,
+                                       .keeps_smallest = true,
                                        .effort_max = SHRINK_EFFORT,
                                        .budget_us = SHRINK_US};
-    g_autofree char *found = g_strdup_printf("Seed %" G_GUINT64_FORMAT " fails: %s\n  %s\n", failure->seed,
-                                             failure->signature, failure->command);
+    g_autofree char *what = failure->events == 0 ? g_strdup(failure->signature) : failure_guarantee(failure);
+    g_autofree char *found =
+        g_strdup_printf("Seed %" G_GUINT64_FORMAT " fails: %s\n  %s\n", failure->seed, what, failure->command);
     command_print(found);
     fflush(stdout);
     if (failure->events == 0) { /* zksim itself has ended in that run */

@@ -5,7 +5,7 @@ import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
 from harness import run_tests
-from programs import FOLDER, call, has, run
+from programs import FOLDER, call, has, run, write
 
 RESET = "at 3s reset apps | servers"
 
@@ -24,6 +24,32 @@ def test_locks_in_two_orders():
     """)
     call(1, "run", "app.scn", "--report", "story.txt")
     has((FOLDER / "story.txt").read_text(), "one has waited", "other has waited", "app.py:10 in <module>: time.sleep(1)")
+
+
+def test_thread_is_delayed_until_an_event_arrives():
+    write("""
+        a, b = threading.Lock(), threading.Condition()
+        def changed(data, stat):
+            with a, b:
+                pass
+        zk.create("/config")
+        zk.DataWatch("/config", changed)
+        while True:
+            zk.set("/config", b"")
+            with b, a:
+                pass
+            time.sleep(0.5)
+    """)
+    has(call(1, "sweep", "app.scn", "--seeds=1..20", "--fail-fast", "-j1"), "which waits for it")
+
+
+def test_own_znode():
+    has(run(1, "waits for /lock-0000000000, a znode of its own session", """
+        first = zk.create("/lock-", ephemeral=True, sequence=True)
+        gone = threading.Event()
+        zk.exists(first, lambda event: gone.set())
+        gone.wait()
+    """), "is told ok (/lock-0000000000)")
 
 
 def test_blocking_in_kazoos_threads():

@@ -14,7 +14,7 @@ def test_threads_and_time():
         def takes(seconds, function, *arguments):
             start, date = time.monotonic(), datetime.datetime.now()
             function(*arguments)
-            assert abs(time.monotonic() - start - seconds) < 0.01 and abs((datetime.datetime.now() - date).total_seconds() - seconds) < 0.01
+            assert abs(time.monotonic() - start - seconds) < 0.2 and abs((datetime.datetime.now() - date).total_seconds() - seconds) < 0.2
         takes(1, time.sleep, 1)
         takes(1, threading.Event().wait, 1)
         takes(1, threading.Semaphore(0).acquire, True, 1)
@@ -35,6 +35,18 @@ def test_threads_and_time():
         logging.warning("no file")
     """)
     check(not (FOLDER / "app.log").exists(), "a log file was written")
+
+
+def test_what_stays_in_the_process():
+    completes("""
+        import multiprocessing.pool, platform
+        assert platform.platform().startswith("Linux") and platform.node() == "app-1"
+        with multiprocessing.pool.ThreadPool(3) as pool:
+            assert pool.map(zk.create, ["/a", "/b"]) == ["/a", "/b"]
+        reader, writer = os.pipe()
+        threading.Timer(1, os.write, [writer, b"x"]).start()
+        assert os.read(reader, 9) == b"x"
+    """)
 
 
 def test_seed_picks_the_thread():
@@ -133,6 +145,7 @@ def test_refusals():
     for what, source in (("asyncio", "import asyncio; asyncio.run(asyncio.sleep(1))"), ("TLS", "KazooClient(use_ssl=True).start()"),
                          ("a connection to anything but ZooKeeper", "socket.create_connection(('server-1', 5432))"),
                          ("socket.bind()", "socket.socket().bind(('127.0.0.1', 0))"), ("a real socket", "import _socket; _socket.socket()"),
+                         ("multiprocessing", "import multiprocessing as m; m.get_context('spawn').Process().start()"),
                          ("another process", "os.system('true')"), ("writing files", "open('state', 'w')")):
         run(2, f"app.py:3: {what} is not simulated; run this program in real time against `zksim serve`", f"try:\n {source}\nexcept BaseException: pass")
     has(call(2, "sweep", "app.scn"), "writing files is not simulated")

@@ -286,7 +286,9 @@ static bool shrink_plan(const struct shrink_order *order, struct plan *plan, cha
         if (!shrinking.shrink.was_stopped && !shrinking.shrink.only_faults && largeness(shrinking.shrink.plan) > 0) {
             go_on(order, &shrinking);
         }
-        shrink_make_reliable(&shrinking.shrink, order->effort_max / 2);
+        if (!order->keeps_smallest) {
+            shrink_make_reliable(&shrinking.shrink, order->effort_max / 2);
+        }
         conclude(order, &shrinking, outcome);
     } else if (attempt.lost == 0) {
         g_set_error(error, USAGE_ERROR, 0, "%s: the run does not fail the same way when its scenario has fixed times",

@@ -17,6 +17,7 @@ struct shrink_order {
     const char *guarantee; /* NULL: of those that broke the one nearest to the cause */
     const char *output;    /* the file that the result is meant for; NULL: it is not known */
     unsigned jobs;
+    bool keeps_smallest; /* even if few seeds show it */
     uint64_t
         effort_max;    /* in simulated events (checker/shrink/shrink.h); ends the search in the same place everywhere */
     int64_t budget_us; /* of wall-clock time, for emergencies; 0: none */

@@ -23,6 +23,11 @@ class Call:
         self.file = file  # of the program or the recipe that made it
         self.dropped_at: int | None = None  # when kazoo forgot its watch, unless one was set on that path since
 
+    def owner(self) -> int:
+        """Returns the session that owns the znode which it has read, or 0."""
+        value = self.result.value
+        return int(getattr(value[1] if type(value) is tuple else value, "ephemeralOwner", 0))
+
 
 clients: dict[Any, int] = {}  # each client that has been started, and when its state last changed
 latest: dict[int, Call] = {}  # by the number of a task

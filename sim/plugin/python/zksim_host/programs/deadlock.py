@@ -49,13 +49,6 @@ class Wait:
             thread = next(reversed(self.watch.client.handler._workers), None)  # it runs the watches
         return getattr(thread, "_task", None)
 
-    def is_for_another_session(self) -> bool:
-        if self.watch is None:
-            return False
-        value = self.watch.result.value
-        stat = value[1] if type(value) is tuple else value
-        return self.file in (RECIPES + "lock.py", RECIPES + "barrier.py") or bool(getattr(stat, "ephemeralOwner", 0))
-
 
 def has_lasted(since: int) -> bool:
     return scheduler.now - since >= PATIENCE_MS
@@ -121,6 +114,8 @@ def find_among_copies() -> dict[str, Any] | None:
     calls.forget_ended()
     waits = [Wait(task) for task in scheduler.tasks.values()]
     for wait in waits if is_still(waits) else ():
-        if wait.watch is not None and wait.is_for_another_session():
-            return report(wait, " for %s, and every other copy waits too or has ended" % wait.watch.request.path)
+        watch = wait.watch
+        if watch is not None and (watch.owner() != 0 or wait.file in (RECIPES + "lock.py", RECIPES + "barrier.py")):
+            whose = ", a znode of its own session" if watch.owner() == watch.client._session_id else ""
+            return report(wait, " for %s%s, and every other copy waits too or has ended" % (watch.request.path, whose))
     return None

@@ -78,7 +78,7 @@ class Node:
         if name == "wake":
             self.armed = NEVER
         elif name == "deadlock":
-            scheduler.ending = deadlock.find_among_copies()
+            scheduler.ending = {**(deadlock.find_among_copies() or {}), "trace": ""}  # `end` has printed the stacks
         else:
             scheduler.ending = deadlock.find_in_copy()
             if scheduler.ending is None:

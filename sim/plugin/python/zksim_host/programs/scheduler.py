@@ -12,6 +12,7 @@ from greenlet import getcurrent, greenlet
 
 NEVER = math.inf
 PREEMPTION_CHANCES = (0.0, 0.0, 0.02, 0.2)  # each copy draws one
+DELAYS_MS = (1, 2, 5, 20)
 POLLS_PER_MILLISECOND = 1000
 
 
@@ -36,6 +37,7 @@ task_numbers = itertools.count(1)
 current = main = Task(None, lambda: None)  # stands for the thread that loads libraries, until a copy starts
 tasks: dict[int, Task] = {}
 ready: list[Task] = []
+pipe_tests: dict[int, Callable[[], bool]] = {}  # by the task that waits; nothing announces a write to a real pipe
 timers: list[tuple[float, int]] = []  # a heap of times and tasks; an entry may be out of date
 chance = random.Random(0)
 preemption = 0.0
@@ -97,6 +99,12 @@ def preempt() -> None:
         give_way()
 
 
+def delay() -> None:
+    """A real thread may lose its processor for so long that an answer or an event arrives."""
+    if not imports_under_way and chance.random() < preemption:
+        wait(None, now + chance.choice(DELAYS_MS))
+
+
 def note_poll() -> None:
     """A loop that polls a clock or a flag would never end if it took no time."""
     global polls
@@ -132,3 +140,6 @@ def run() -> None:
     while ready and ending is None:
         current = ready.pop(int(chance.random() * len(ready)) if len(ready) > 1 else 0)
         current.green.switch()
+        for number in pipe_tests:
+            if pipe_tests[number]():
+                wake(tasks[number])

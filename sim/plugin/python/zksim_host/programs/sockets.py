@@ -27,6 +27,7 @@ streams: dict[int, Socket] = {}
 descriptors: dict[int, Socket] = {}
 host_name = host_address = ""
 has_dialed = False
+real_select, real_read = select.select, os.read
 
 
 def error_of(number: int) -> OSError:
@@ -165,33 +166,56 @@ def socketpair(*kind: int) -> tuple[Socket, Socket]:
     return one, other
 
 
-def socket_of(given: Any) -> Socket:
-    number = given.descriptor if type(given) is Socket else given if isinstance(given, int) else given.fileno()
-    if number < 0:
-        raise ValueError("file descriptor cannot be a negative integer (%d)" % number)
-    return descriptors.get(number) or unsupported.refuse("waiting for a file")
+def socket_of(given: Any) -> Socket | None:
+    return descriptors.get(given.descriptor if type(given) is Socket else given if isinstance(given, int) else given.fileno())
 
 
 def wait_for_any(reads: Iterable[Any], writes: Iterable[Any], errors: object, timeout: float | None = None) -> tuple[list[Any], list[Any], list[Any]]:
-    """kazoo calls it five times for each request, and mostly need not wait."""
+    """What is no socket is a file, or a pipe within the copy.  The system knows whether that is ready."""
     due = None
     while True:
         readable, writable, lists = [], [], []
+        real: tuple[list[Any], list[Any]] = [], []
         for given in reads:
-            own = socket_of(given)
-            lists.append(own.waiters)
-            if own.inbox or own.is_over:
+            if (own := socket_of(given)) is None:
+                real[0].append(given)
+            elif own.inbox or own.is_over:
                 readable.append(given)
+            else:
+                lists.append(own.waiters)
         for given in writes:
-            own = socket_of(given)
-            lists.append(own.waiters)
-            if own.is_writable():
+            if (own := socket_of(given)) is None:
+                real[1].append(given)
+            elif own.is_writable():
                 writable.append(given)
+            else:
+                lists.append(own.waiters)
+        if any(real):
+            found = real_select(*real, [], 0)
+            readable, writable = readable + found[0], writable + found[1]
         if readable or writable:
             return readable, writable, []
         due = due or scheduler.deadline(timeout)
-        if not scheduler.wait(None, due, *lists):
-            return [], [], []
+        if any(real):
+            scheduler.pipe_tests[scheduler.current.number] = lambda: is_ready(*real)
+        try:
+            if not scheduler.wait(None, due, *lists):
+                return [], [], []
+        finally:
+            scheduler.pipe_tests.pop(scheduler.current.number, None)
+
+
+def is_ready(reads: list[Any], writes: list[Any]) -> bool:
+    try:
+        return any(real_select(reads, writes, [], 0))
+    except (OSError, ValueError):  # another thread has closed one, and the waiting thread will get this error
+        return True
+
+
+def read(descriptor: int, size: int) -> bytes:
+    if os.get_blocking(descriptor):
+        wait_for_any([descriptor], [], [])
+    return real_read(descriptor, size)
 
 
 def resolve(host: str) -> list[str]:
@@ -217,6 +241,7 @@ def install() -> None:
             setattr(Socket, name, unsupported.refusing("socket.%s()" % name))
     vars(socket).update(socket=Socket, socketpair=socketpair, getaddrinfo=getaddrinfo, gethostname=lambda: host_name, getfqdn=lambda name="": name or host_name,
                         gethostbyname=lambda name: host_address if name == host_name else resolve(name)[0])
+    setattr(os, "read", read)
     vars(select).update(select=wait_for_any, poll=unsupported.refusing("select.poll()"), epoll=unsupported.refusing("select.epoll()"))
     vars(selectors).update(dict.fromkeys(("DefaultSelector", "PollSelector", "EpollSelector"), selectors.SelectSelector))
     setattr(selectors.SelectSelector, "_select", staticmethod(wait_for_any))

@@ -17,8 +17,18 @@ class Lock:
     holder: Task | None = None
     waiters: scheduler.Waiters | None = None
     is_scoped = False  # its holder will release it; a plain acquire() may also wait for another thread's signal
+    is_programs = False
+
+    def __init__(self) -> None:
+        if scheduler.preemption:
+            maker = sys._getframe(1)
+            while maker.f_back is not None and maker.f_globals.get("__name__") in ("threading", "queue"):
+                maker = maker.f_back
+            self.is_programs = stacks.file_at(maker.f_code.co_filename)[0] > stacks.Owner.KAZOO
 
     def acquire(self, blocking: bool = True, timeout: float = -1) -> bool:
+        if self.is_programs:
+            scheduler.delay()
         if scheduler.ready and scheduler.preemption:
             scheduler.preempt()
         if self.holder is not None and not self.wait(timeout if blocking else 0):
@@ -94,6 +104,8 @@ class RLock(Lock):
 
 class Notification(Lock):
     """What a thread waits for in a Condition."""
+
+    __init__ = object.__init__
 
 
 def run(thread: Any) -> None:

@@ -1,6 +1,7 @@
 """Ends the run at what is not simulated, with one line.  This guards against mistakes.  It is not a sandbox."""
 from __future__ import annotations
 
+import _posixsubprocess
 import errno
 import os
 import signal
@@ -23,14 +24,15 @@ EVENTS = {event: what for what, events in (
     (FILES, "open os.mkdir os.remove os.rename os.rmdir os.truncate os.link os.symlink os.chmod os.chown os.utime sqlite3.connect"),
 ) for event in events.split()}
 LIBRARIES = ("asyncio", "gevent", "eventlet", "multiprocessing", "twisted", "tornado")
+PROBES = ("platform", "ctypes.util", "uuid")
 
 
 def refuse(what: str) -> NoReturn:
     stack = stacks.of_task(scheduler.current)
-    if failures.is_in_import():  # a library that probes the machine goes on without
+    modules = [frame.f_globals.get("__name__", "") for frame, _ in traceback.walk_stack(sys._getframe())]
+    if failures.is_in_import() or any(name in PROBES for name in modules):  # a library that probes the machine goes on without
         raise OSError(errno.ENOSYS, "%s is not simulated" % what)
-    for frame, _ in traceback.walk_stack(sys._getframe()):
-        package = frame.f_globals.get("__name__", "").partition(".")[0]
+    for package in (name.partition(".")[0] for name in modules):
         what = package if package in LIBRARIES else what
     scheduler.end({"fail": "%s: %s is not simulated; run this program in real time against `zksim serve`" % (stacks.where(stack), what), "unsupported": True})
 
@@ -59,7 +61,7 @@ def refuse_event_loop() -> None:
 def install() -> None:
     """Only a copy calls it, because an audit hook stays."""
     setattr(ssl.SSLContext, "wrap_socket", refusing("TLS"))
-    setattr(os, "pipe", refusing("a pipe"))
+    setattr(_posixsubprocess, "fork_exec", refusing(PROCESSES))  # multiprocessing calls it without an event
     for name in ("alarm", "setitimer", "sigwait", "sigwaitinfo", "sigtimedwait", "pthread_kill"):
         setattr(signal, name, refusing("signal.%s()" % name))
     sys.addaudithook(audit)
