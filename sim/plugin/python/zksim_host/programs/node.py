@@ -4,6 +4,7 @@ from __future__ import annotations
 import gc
 import json
 import os
+import platform
 import signal
 import sys
 import threading
@@ -57,6 +58,7 @@ class Node:
         zksim._simulator.name, zksim._simulator.roles = name, {node["name"]: node["role"] for node in start["nodes"]}
         hosts = sockets.begin(name, zksim.number(), start["servers"])
         sys.argv[:] = self.program.enter({"ZKSIM_HOSTS": hosts, "ZKSIM_NODE": name, "HOSTNAME": name})
+        setattr(platform, "_uname_cache", None)  # uuid has filled it before the copy had a name
         sys.path.insert(0, self.program.folder)
         stacks.file_at(self.program.path)
         system.process_id = 1000 + 64 * system.entropy.randrange(60000) + zksim.number()

@@ -182,6 +182,6 @@ def install() -> None:
     setattr(threading.Event, "is_set", is_set)
     setattr(queue, "SimpleQueue", getattr(queue, "_PySimpleQueue"))
     module_lock = getattr(sys.modules["_frozen_importlib"], "_ModuleLock")
-    module_lock.acquire = lambda self: vars(self).setdefault("simulated", RLock()).acquire()
+    module_lock.acquire = lambda self: self.__dict__.setdefault("simulated", RLock()).acquire()
     module_lock.release = lambda self: self.simulated.release()
     setattr(_threading_local, "RLock", RLock)
