@@ -34,11 +34,12 @@ static bool is_for_labs(const char *path)
 }
 
 /* What is written for the explorer would break other expectations when simulated, and not everybody has the library libraft.
- * Nor does everybody have Java or Apache's C client, but a user's own folder may well be named after those. */
+ * Nor does everybody have Java, kazoo or Apache's C client, but a user's folder may be called java or programs. */
 static bool stands_apart(const char *path)
 {
+    g_autofree char *example_of_kazoo = g_build_filename(path, "double-barrier-hangs.scn", NULL);
     return g_str_has_suffix(path, "/explore") || g_str_has_suffix(path, "/libraft") ||
-           g_str_has_suffix(path, "protocols/java") || g_str_has_suffix(path, "scenarios/programs") ||
+           g_str_has_suffix(path, "protocols/java") || g_file_test(example_of_kazoo, G_FILE_TEST_EXISTS) ||
            g_str_has_suffix(path, "protocols/libzookeeper");
 }
 
@@ -214,7 +215,6 @@ enum nearness {
     MEANT_IN_PART,
     FOR_OTHERS_EXACTLY, /* for the explorer when it does not ask, or for simulations when it does */
     FOR_OTHERS_IN_PART,
-    PROGRAM_IN_PART, /* `lock` is the recipe, and not programs/lock */
     NOT_MEANT,
 };
 
@@ -239,9 +239,6 @@ static enum nearness nearness_of(const struct known *known, const struct wanted 
                    strcmp(known->name + length - end, wanted->name) == 0;
     if (!is_exact && !is_part) {
         return NOT_MEANT;
-    }
-    if (is_part && g_str_has_prefix(known->name, "programs/")) {
-        return PROGRAM_IN_PART;
     }
     if (is_explored(known->name) == wanted->explores) {
         return is_exact ? MEANT_EXACTLY : MEANT_IN_PART;

@@ -47,11 +47,11 @@ def main():
     if len(sys.argv) < 2:
         sys.exit(__doc__)
     zksim, seeds = os.path.abspath(sys.argv[1]), int(sys.argv[2]) if len(sys.argv) > 2 else 40
-    for name in ("counter-fixed", "lock", "semaphore", "watches", "tree-cache"):
+    for name in ("counter-fixed", "lock-holder", "semaphore-holders", "watches", "tree-cache"):
         speeds, rates = zip(*(speed(zksim, name, seeds) for _ in range(REPETITIONS)))
-        print(f"{name:14} {statistics.median(speeds):4.0f} simulated s per CPU s ({min(speeds):.0f} to {max(speeds):.0f}), "
+        print(f"{name:18} {statistics.median(speeds):4.0f} simulated s per CPU s ({min(speeds):.0f} to {max(speeds):.0f}), "
               f"{statistics.median(rates):.0f} operations per CPU s", flush=True)
-    with sweep(zksim, "lock", 5 * seeds) as process:
+    with sweep(zksim, "lock-holder", 5 * seeds) as process:
         sizes = [mebibytes(process.pid) for _ in process.stdout]
     print("median MiB in each fifth of", 5 * seeds, "seeds:", *(f"{statistics.median(sizes[k * seeds:][:seeds]):.0f}" for k in range(5)))
 

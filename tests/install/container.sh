@@ -49,6 +49,6 @@ run 'make -s setup-c-client && tests/programs/c_client.sh /usr/local/bin/zksim'
 
 # Debian 13 has a later Python, and a kazoo whose read/write lock does not deadlock.
 folder=/tmp
-sweep='zksim sweep programs/read-write-lock programs/lock --seeds 1..4'
+sweep='zksim sweep programs/read-write-lock programs/lock-holder --seeds 1..4'
 run "$sweep > first && $sweep -j2 > second && cmp first second"
 echo "container: the image's steps, the demo, a lab, libraft, both clients and the golden digests work in a bare Debian 13"

@@ -82,12 +82,12 @@ fi
 
 # ---- programs with kazoo: a correct one repeats its run, and a wrong one is found ----
 if /usr/bin/python3 -c 'import kazoo, greenlet' 2> /dev/null; then
-    expect 0 'as expected' "$zksim" run programs/lock
-    expect 0 "$(grep '^digest ' "$scratch/out" || echo 'no digest')" "$zksim" run programs/lock
+    expect 0 'as expected' "$zksim" run programs/lock-holder
+    expect 0 "$(grep '^digest ' "$scratch/out" || echo 'no digest')" "$zksim" run programs/lock-holder
     cp "$library/programs/counter.py" mine.py
     expect 1 'a job was counted twice' "$zksim" try mine.py
 else
-    expect 2 python3 "$zksim" run programs/lock
+    expect 2 python3 "$zksim" run programs/lock-holder
 fi
 
 # ---- lists, figures ----

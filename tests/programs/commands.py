@@ -28,6 +28,12 @@ def test_statement():
     has(call(2, "explore", "own.scn"), "cannot save the threads")
 
 
+def test_own_folder_of_programs_is_swept():
+    (FOLDER / "scenarios/programs").mkdir(parents=True)
+    (FOLDER / "scenarios/programs/own.scn").write_text("run for 1s\n")
+    has(call(0, "sweep", "scenarios", "--seeds=1..1"), "1 run,")
+
+
 def test_wrong_statements():
     write("pass")
     (FOLDER / "broken.py").write_text("\nif True\n")

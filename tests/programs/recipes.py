@@ -26,16 +26,16 @@ PROGRAMS = Path(TOP, "scenarios/programs")
 BREAK = "reset|lose-|expire|crash server|kill server|partition|one-way"
 # What each failure says, and what its shrunk faults must match.
 FAULTS = {
-    "counter": ("counted twice", r"lose-answer \S+ (write|setData)"),
+    "counter-twice": ("counted twice", r"lose-answer \S+ (write|setData)"),
     "plain-queue": ("a job was lost", r"lose-answer \S+ (write|delete)"),
     "locking-queue": ("a job is stuck", r"lose-answer \S+ (write|create)"),
     "try-lock": ("left its znode behind", r"lose-request \S+ (write|delete)"),
     "expired-holder": ("too-many-holders", "expire|partition|one-way"),
-    "barrier": ("which kazoo dropped", BREAK),
-    "double-barrier": ("which kazoo dropped", BREAK),
+    "barrier-hangs": ("which kazoo dropped", BREAK),
+    "double-barrier-hangs": ("which kazoo dropped", BREAK),
     "read-write-lock": ("every other copy waits", "^$"),
 }
-CORRECT = ["lock", "semaphore", "watches", "tree-cache", "counter-fixed"]
+CORRECT = ["lock-holder", "semaphore-holders", "watches", "tree-cache", "counter-fixed"]
 if not importlib.metadata.version("kazoo").startswith("2.8."):
     del FAULTS["read-write-lock"]
     CORRECT.append("read-write-lock")
@@ -64,7 +64,7 @@ def write(*lines, program=""):
 
 
 def test_chaos_finds_each_fault():
-    for name in FAULTS if IS_SLOWEST else ["counter", "expired-holder", "barrier"]:
+    for name in FAULTS if IS_SLOWEST else ["counter-twice", "expired-holder", "barrier-hangs"]:
         failure, cause = FAULTS[name]
         scenario = "programs/" + name
         runs = sweep(scenario, 50, "-j1", *([] if IS_SLOWEST else ["--fail-fast"]))
@@ -74,7 +74,7 @@ def test_chaos_finds_each_fault():
             small = zksim("shrink", scenario, "--seed", str(seeds[0]), "-j1")
             faults = faults_of(small)
             check(failure in small and len(faults) <= 3 and re.search(cause, "".join(faults)), small)
-            check(name != "counter" or re.search("^run for +[1-4]s", small, re.M), small)
+            check(name != "counter-twice" or re.search("^run for +[1-4]s", small, re.M), small)
             check(small.split("\n")[0] == (PROGRAMS / f"{name}.scn").read_text().split("\n")[0], "the title stays")
             others = [run["seed"] for run in runs if not run["as_expected"] and run["seed"] not in seeds]
             print(f"{name}: {len(seeds)} of {len(runs)} seeds, first {seeds[0]}, shrunk to {faults}; other failures: {others}", flush=True)
@@ -82,7 +82,7 @@ def test_chaos_finds_each_fault():
 
 def test_correct_programs_hold_and_repeat():
     seeds = 200 if IS_SLOWEST else 2
-    for name in CORRECT if IS_SLOWEST else ["lock", "watches"]:
+    for name in CORRECT if IS_SLOWEST else ["lock-holder", "watches"]:
         runs = sweep("programs/" + name, seeds, "-j1")
         failed = {run["seed"]: findings(run) for run in runs if not run["as_expected"]}
         check(len(runs) == seeds and not failed, f"{name}: {failed}")
