@@ -54,7 +54,7 @@ def test_help():
         examples = text.split("\nExamples:\n")[1].splitlines()
         check(examples and all(line.startswith(f"  zksim {command} ") for line in examples), text)
         for line in examples:
-            piped(line.removeprefix("  zksim ") + " --help")
+            piped(line.removeprefix("  zksim ").partition(" -- ")[0] + " --help")
 
 
 def test_spellings():
