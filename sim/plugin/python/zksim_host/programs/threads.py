@@ -85,7 +85,10 @@ class RLock(Lock):
         if self.depth == 0:
             Lock.release(self)
 
-    # threading.Condition needs these three.
+    # The standard library needs these.
+
+    def _recursion_count(self) -> int:
+        return self.depth if self._is_owned() else 0
 
     def _is_owned(self) -> bool:
         return self.holder is scheduler.current
