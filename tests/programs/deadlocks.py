@@ -61,6 +61,13 @@ def test_blocking_in_kazoos_threads():
             time.sleep(1)
         time.sleep(99)
     """)
+    run(1, "only it can do (app.py:5)", """
+        def first(event):
+            second = threading.Event()
+            zk.exists('/b', lambda event: second.set())
+            second.wait()
+        zk.exists('/a', first); zk.create('/a'); time.sleep(1); zk.create('/b'); time.sleep(99)
+    """)
 
 
 def test_nothing_left():

@@ -23,6 +23,10 @@ class Call:
         self.file = file  # of the program or the recipe that made it
         self.dropped_at: int | None = None  # when kazoo forgot its watch, unless one was set on that path since
 
+    def is_queued(self) -> bool:
+        """Whether its watch has fired, and the callback may not have run yet."""
+        return not is_watched(self.client, self.request.path) and bool(self.client.handler.callback_queue.queue)
+
     def owner(self) -> int:
         """Returns the session that owns the znode which it has read, or 0."""
         value = self.result.value

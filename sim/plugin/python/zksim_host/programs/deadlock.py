@@ -45,7 +45,7 @@ class Wait:
         thread = None
         if task.number in calls.latest and (self.file == ANSWER or self.file == "kazoo/client.py" and isinstance(reason, sockets.Socket)):
             thread = calls.latest[task.number].client._connection._connection_routine
-        elif self.watch is not None and self.file.startswith(RECIPES):
+        elif self.watch is not None and (self.file.startswith(RECIPES) or self.watch.is_queued()):
             thread = next(reversed(self.watch.client.handler._workers), None)  # it runs the watches
         return getattr(thread, "_task", None)
 
