@@ -5,6 +5,7 @@ import random
 import shutil
 import subprocess
 import sys
+import warnings
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
 from harness import TOP, ZKSIM, check, run_tests
@@ -89,6 +90,14 @@ def test_from_python():
     (out / "counter.scn").write_text("mine\n")
     call(2, "try", "counter.py", "-o", "out")
     check((out / "counter.scn").read_text() == "mine\n", "a foreign file was overwritten")
+
+
+def test_idle_program_warns_the_test():
+    os.environ["ZKSIM"] = ZKSIM
+    (FOLDER / "idle.py").write_text("")
+    with warnings.catch_warnings(record=True) as caught:
+        zksim.try_program(FOLDER / "idle.py", seeds=1, output=FOLDER / "out")
+    has(" ".join(str(warning.message) for warning in caught), "ever had a session")
 
 
 def test_guard():

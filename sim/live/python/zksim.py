@@ -211,7 +211,7 @@ def try_program(path: Union[str, os.PathLike[str]], *arguments: str, copies: int
     if done.returncode != 0:
         raise RuntimeError("zksim ended with status %d: %s" % (done.returncode, done.stderr.strip() or done.stdout))
     for line in done.stdout.splitlines():
-        if line.startswith(("warning", "NOT CHECKED")):
+        if line.startswith("warning") or "NOT CHECKED" in line:
             warnings.warn(line, ZksimWarning, stacklevel=2)
     return done.stdout
 
