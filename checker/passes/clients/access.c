@@ -123,7 +123,7 @@ static enum access judge_entry(const struct history *history, const struct opera
     if (g_str_has_prefix(entry, "world:anyone:")) {
         return ACCESS_GRANTED;
     }
-    if (history_is_stranger(history, row->client)) {
+    if (history->streams[row->client] > 0) {
         return is_surely_anonymous(history, row) && !g_str_has_prefix(entry, "ip:") ? ACCESS_DENIED : ACCESS_UNCLEAR;
     }
     if (g_str_has_prefix(entry, "digest:")) {
@@ -180,7 +180,7 @@ static bool shows_list(const struct history *history, const struct operation_row
     bool is_open = strstr(text, "auth:") != NULL || bytes_is_null(seen);
     /* Two passwords of one user look alike in the record. */
     is_open |= wanted->len < strlen(text) && strstr(text, "digest:") != NULL &&
-               history_is_stranger(history, operation_at(history, node->acl - 1)->client);
+               history->streams[operation_at(history, node->acl - 1)->client] > 0;
     bool is_shown = is_open || is_text(seen, wanted->str, wanted->len);
     g_string_free(wanted, TRUE);
     g_strfreev(entries);

@@ -36,7 +36,7 @@ static int32_t server_since(const struct history *history, const struct session_
     /* Only its first ping shows that a client library has forgotten its watches. */
     bool has_reconnected = session->state_end - session->state_start > 1;
     int64_t ping_ns =
-        has_reconnected && history_is_stranger(history, row->client) ? 2 * (row->timeout_ms * (int64_t)NS_PER_MS) : 0;
+        has_reconnected && history->streams[row->client] > 0 ? 2 * (row->timeout_ms * (int64_t)NS_PER_MS) : 0;
     bool has_held = row->state == SESSION_CONNECTED && row->time_ns + ping_ns < time_ns &&
                     time_ns - history_calm_from(history) > row->timeout_ms * (int64_t)NS_PER_MS &&
                     !process_ended_since(history, row->client, row->seq);

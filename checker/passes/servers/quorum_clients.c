@@ -271,7 +271,7 @@ static bool judge_wait(struct quorum_pass *pass, int32_t node, const struct wait
 static void judge_client(struct quorum_pass *pass, int32_t node)
 {
     struct quorum_client *client = &pass->clients->all[node];
-    if (history_is_stranger(pass->history, node) || !is_judged(pass, client)) {
+    if (pass->history->streams[node] > 0 || !is_judged(pass, client)) {
         client->from_ns = MAX(client->from_ns, pass->now_ns);
         return;
     }
