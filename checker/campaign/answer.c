@@ -183,6 +183,8 @@ command_answer *answer_decode(const char *text)
     read_checks(json_member(json, "rules"), ANSWERED_RULE, "rule", answer->checks);
     read_checks(json_member(json, "verdicts"), ANSWERED_GUARANTEE, "guarantee", answer->checks);
     read_checks(json_member(json, "sometimes"), ANSWERED_SOMETIMES, "line", answer->checks);
+    answer->policies = policies_new();
+    policies_read(json, answer->policies);
     if (!outcome_from_json(json, &answer->outcome)) {
         g_auto(GStrv) warnings = json_get_texts(json, "warnings");
         for (char **warning = warnings; *warning != NULL; warning++) {
@@ -209,6 +211,7 @@ command_answer *answer_decode_last(const char *text, unsigned index)
 void answer_free(command_answer *answer)
 {
     g_ptr_array_unref(answer->checks);
+    g_ptr_array_unref(answer->policies);
     outcome_clear(&answer->outcome);
     g_free(answer->run.error);
     g_free(answer->sweep.signature);

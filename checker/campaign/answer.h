@@ -6,6 +6,7 @@
 #define CHECKER_CAMPAIGN_ANSWER_H
 
 #include "checker/outcome.h"
+#include "checker/policy.h"
 #include "checker/timeline/measures.h"
 #include "sim/host/child.h"
 
@@ -42,6 +43,7 @@ enum answered_end {
 typedef struct command_answer {
     uint64_t seed;
     GPtrArray *checks;            /* struct answered_check, in the order of their kinds */
+    GPtrArray *policies;          /* struct answered_policy, of a run or a sweep */
     struct check_outcome outcome; /* If the release prints none, its warnings are the gaps. */
     struct {
         bool is_there, as_expected;

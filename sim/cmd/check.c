@@ -4,6 +4,7 @@
 #include "checker/expect/expect.h"
 #include "checker/guarantee.h"
 #include "checker/passes/check_all.h"
+#include "checker/policy.h"
 #include "checker/runs/recorded.h"
 #include "checker/runs/saved.h"
 #include "plots/page/story_file.h"
@@ -53,6 +54,8 @@ static int check_record(struct record *record, const char *path, const struct ch
     check_all(record);
     judge_warn_of_idle(scenario, record);
     judge(scenario, record, &outcome);
+    g_autoptr(GPtrArray) policies = policies_of_run(record);
+    policies_judge(policies, &outcome);
     if (options->strict) {
         judge_warnings(record, &outcome);
     }

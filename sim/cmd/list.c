@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include "checker/guarantee.h"
+#include "checker/policy.h"
 #include "checker/runs/choice.h"
 #include "checker/runs/scenario_files.h"
 #include "plots/gnuplot/figures.h"
@@ -10,6 +11,7 @@
 #include "sim/cmd/cli/command.h"
 #include "sim/host/terminal.h"
 #include "sim/record/observation_info.h"
+#include "sim/record/policies.h"
 #include "sim/text/json.h"
 #include "sim/time/setting_spelling.h"
 #include "sim/words/measure.h"
@@ -97,6 +99,17 @@ static int list_guarantees(void)
     for (size_t i = 0; i < GUARANTEE_COUNT; i++) {
         const struct guarantee *info = guarantee_info((enum guarantee_id)i);
         print_item(info->name, info->statement);
+    }
+    return STATUS_AS_EXPECTED;
+}
+
+static int list_policies(void)
+{
+    for (enum policy i = 0; i < POLICY_COUNT; i++) {
+        const struct policy_info *info = policy_info(i);
+        g_autofree char *text =
+            g_strconcat(info->sentence, policy_is_accepted(info->name) ? " A change is accepted." : "", NULL);
+        print_item(info->name, text);
     }
     return STATUS_AS_EXPECTED;
 }
@@ -296,6 +309,7 @@ static const struct {
     {"scenarios", list_scenarios}, {"guarantees", list_guarantees}, {"flaws", list_flaws},
     {"workloads", list_workloads}, {"faults", list_faults},         {"settings", list_settings},
     {"plots", list_plots},         {"words", list_words},           {"measures", list_measures},
+    {"policies", list_policies},
 };
 
 static const char *list_names(const void *self, size_t index)
@@ -314,11 +328,11 @@ int command_list(int argc, char **argv)
         {0},
     };
     int status;
-    if (!command_parse(
-            &argc, &argv, "WHAT [SCENARIO]",
-            "Lists scenarios, guarantees, flaws, workloads, faults, settings, measures, plots or the words of the "
-            "scenario language. With a SCENARIO: the flaws or settings of its own protocol.",
-            entries, &status)) {
+    if (!command_parse(&argc, &argv, "WHAT [SCENARIO]",
+                       "Lists scenarios, guarantees, policies, flaws, workloads, faults, settings, measures, plots or "
+                       "the words of the "
+                       "scenario language. With a SCENARIO: the flaws or settings of its own protocol.",
+                       entries, &status)) {
         return status;
     }
     if (format != NULL && strcmp(format, "text") != 0 && strcmp(format, "json") != 0) {
@@ -333,9 +347,8 @@ int command_list(int argc, char **argv)
         return list_own(argv[1], argv[2]);
     }
     if (argc != 2) {
-        return command_usage(
-            "list",
-            "expected one of scenarios, guarantees, flaws, workloads, faults, settings, measures, plots, words");
+        return command_usage("list", "expected one of scenarios, guarantees, policies, flaws, workloads, faults, "
+                                     "settings, measures, plots, words");
     }
     size_t index;
     GError *error = NULL;

@@ -6,6 +6,7 @@
 #include "checker/expect/expect.h"
 #include "checker/expect/regression.h"
 #include "checker/expect/repeatable.h"
+#include "checker/policy.h"
 #include "checker/runs/saved.h"
 #include "plots/page/page.h"
 #include "plots/page/story_file.h"
@@ -78,6 +79,8 @@ static bool judge_run(const struct regression_order *order, bool wants_mended, s
         judge_unmet(unmet, outcome);
         judge_gaps(order->record, outcome);
     }
+    g_autoptr(GPtrArray) policies = policies_of_run(order->record);
+    policies_judge(policies, outcome);
     if (order->options->strict) {
         judge_warnings(order->record, outcome);
     }

@@ -13,6 +13,7 @@ enum remark_part {
     REMARK_WHERE,
     REMARK_ALLOWED,
     REMARK_SEEN,
+    REMARK_POLICY, /* has no text; the remarks about this row describe a changed policy (policies.h) */
 };
 
 /* `about` is the index of an observation.  A long text is cut. */

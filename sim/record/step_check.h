@@ -3,39 +3,31 @@
 #ifndef SIM_RECORD_STEP_CHECK_H
 #define SIM_RECORD_STEP_CHECK_H
 
-/* X(check, what is allowed).  Histories store these numbers, so add new ones last and never change one. */
+/* X(check, what is allowed).  Histories store these numbers, so add new ones last and never change one.
+ * ROUND_ROBIN, ELECTION and SYNC_METHOD occur only in older histories; they are policies now (policies.h). */
 #define STEP_CHECKS(X)                                                                                                 \
     X(STEP_CHECK_TIMER,                                                                                                \
-      "a client pings after 1/3 of its timeout, hangs up after 2/3, expires after 4/3, and gives each "                \
-      "server its share")                                                                                              \
-    X(STEP_CHECK_PAUSE,                                                                                                \
-      "a client pauses for 100 ms between two servers, a second more after all, and up to a second of jitter")         \
+      "a client pings and changes servers in time to keep its session, and does not give it up early")                 \
+    X(STEP_CHECK_PAUSE, "a client without a connection dials again in time")                                           \
     X(STEP_CHECK_ROUND_ROBIN, "a client tries one server after the other")                                             \
     X(STEP_CHECK_HANDSHAKE, "a client sends a handshake with the id and the password of its session, or with none")    \
     X(STEP_CHECK_SESSION_EVENT,                                                                                        \
       "a client tells its application of each connection that comes or goes, with the session and its timeout")        \
-    X(STEP_CHECK_XID, "a client numbers the requests of a session from 1")                                             \
+    X(STEP_CHECK_XID, "a client numbers the requests of a session in ascending order")                                 \
     X(STEP_CHECK_UNANSWERED, "a client that loses its connection answers all requests")                                \
     X(STEP_CHECK_MEMORY, "a client whose session is over has no more memory than at its start")                        \
-    X(STEP_CHECK_PROBE,                                                                                                \
-      "a read-only client asks for a better server after pauses that double, gives it a second, and "                  \
-      "moves to one that says rw")                                                                                     \
+    X(STEP_CHECK_PROBE, "a read-only client keeps asking for a better server, and moves to one that says rw")          \
     X(STEP_CHECK_REPLY, "a site answers each question, order and request for its vote, and takes each decision")       \
     X(STEP_CHECK_STATE_REPORT, "a site says in which state it is, whether it has failed, and on whom it is blocked")   \
-    X(STEP_CHECK_SITE_TIMEOUT,                                                                                         \
-      "a site waits one timeout for answers, two for an order, and `retry` while it is blocked")                       \
+    X(STEP_CHECK_SITE_TIMEOUT, "a site in doubt does not wait for ever")                                               \
     X(STEP_CHECK_CONCLUSION,                                                                                           \
       "a site goes on as soon as votes, states, acknowledgements or silence allow, in the way of its protocol")        \
-    X(STEP_CHECK_BROADCAST, "a site that leads, and no other, tells the others its orders and its decision")           \
+    X(STEP_CHECK_BROADCAST, "a site that leads tells the others its orders and its decision")                          \
     X(STEP_CHECK_ELECTION, "of the sites that ask for states, the lowest one that has not failed goes on")             \
-    X(STEP_CHECK_VOTING,                                                                                               \
-      "a server votes again after pauses that double, ends an election after finalizeWait, and dials for 5 s")         \
-    X(STEP_CHECK_GATHERING,                                                                                            \
-      "a new leader waits for each quorum for initLimit, and has no doubts for maxTimeToWaitForEpoch")                 \
-    X(STEP_CHECK_LEADING,                                                                                              \
-      "a leader pings each learner twice a tick, and gives it syncLimit to answer and to acknowledge")                 \
-    X(STEP_CHECK_JOINING,                                                                                              \
-      "a learner dials five times, 100 ms apart, and waits for initLimit, and for syncLimit once it is synchronised")  \
+    X(STEP_CHECK_VOTING, "a server repeats its vote, and does not dial a peer for ever")                               \
+    X(STEP_CHECK_GATHERING, "a new leader does not wait for a quorum for ever")                                        \
+    X(STEP_CHECK_LEADING, "a leader pings each learner in time, and does not wait for its answers for ever")           \
+    X(STEP_CHECK_JOINING, "a learner does not wait for its leader for ever, nor beyond syncLimit while it serves")     \
     X(STEP_CHECK_SYNC_METHOD,                                                                                          \
       "a leader sends a learner what it lacks of the last commitLogCount transactions, and no snapshot")               \
     X(STEP_CHECK_BAD_INPUT,                                                                                            \

@@ -13,12 +13,21 @@
 #define STEPS_PER_CHECK 16U /* between timer checks while a client only sends requests and gets answers */
 #define DEADLINES_MAX 16
 
+static const struct timer_rule read_rule = {"hanging up on a silent server", POLICY_CLIENT_READ, STEP_CHECK_TIMER};
+static const struct timer_rule ping_rule = {"its next ping", POLICY_CLIENT_PING, STEP_CHECK_TIMER};
+static const struct timer_rule connect_rule = {"giving up on this server", POLICY_CLIENT_CONNECT, STEP_CHECK_TIMER};
+static const struct timer_rule pause_rule = {"its next attempt", POLICY_CLIENT_BACKOFF, STEP_CHECK_PAUSE};
+static const struct timer_rule ask_rule = {"asking for a better server", POLICY_CLIENT_SEARCH, STEP_CHECK_PROBE};
+static const struct timer_rule answer_rule = {"giving up on the server that it asked", POLICY_CLIENT_SEARCH,
+                                              STEP_CHECK_PROBE};
+
 /* What one step has done so far. */
 struct turn {
     struct client_shadow *shadow;
     const struct seen_step *step;
     instant_ns now;
     bool has_lost;         /* its connection, or a connection attempt */
+    bool was_accepted;     /* before that loss */
     bool must_report_loss; /* it must report the loss */
     bool has_changed;      /* the step did more than pass on requests and answers */
     bool has_ended;        /* the session */
@@ -35,7 +44,7 @@ static server_id_t id_of(const struct turn *turn, server_id_t number)
 static void lose_connection(struct turn *turn)
 {
     struct client_shadow *shadow = turn->shadow;
-    turn->must_report_loss = shadow->line == LINE_ACCEPTED;
+    turn->was_accepted = turn->must_report_loss = shadow->line == LINE_ACCEPTED;
     turn->has_lost = turn->has_changed = true;
     shadow->line = LINE_PAUSED;
     shadow->place = (struct frame_place){0};
@@ -125,7 +134,7 @@ static void check_round_robin(struct turn *turn, server_id_t server)
     struct session_shadow *session = &turn->shadow->session;
     uint32_t count = (uint32_t)turn->shadow->config->server_count;
     for (uint32_t i = 0; i < count && i < session->turns; i++) {
-        step_require(turn->step, (session->round[i] == server) == (i == session->turns % count), STEP_CHECK_ROUND_ROBIN,
+        step_compare(turn->step, (session->round[i] == server) == (i == session->turns % count), POLICY_CLIENT_ORDER,
                      "it tries each server once in a round, and in the same order in every round",
                      "its attempt %u went to server %" G_GINT64_FORMAT
                      ", and its attempt %u to server %" G_GINT64_FORMAT,
@@ -152,7 +161,7 @@ static void on_open(struct turn *turn, const struct output *output)
     if (search->found == 0) {
         check_round_robin(turn, output->open.server);
     }
-    step_require(turn->step, search->found == 0 || search->found == output->open.server, STEP_CHECK_PROBE,
+    step_compare(turn->step, search->found == 0 || search->found == output->open.server, POLICY_CLIENT_SEARCH,
                  "it connects to the server that said rw",
                  "server %" G_GINT64_FORMAT " said so, and it dialled server %" G_GINT64_FORMAT,
                  id_of(turn, search->found), id_of(turn, output->open.server));
@@ -191,8 +200,10 @@ static void on_send(struct turn *turn, struct bytes octets)
     }
     int32_t xid = bytes_size(octets) >= 2 * LENGTH_OCTETS ? (int32_t)jute_load32(octets.data + LENGTH_OCTETS) : 0;
     if (xid >= 0) {
-        step_require_number(turn->step, STEP_CHECK_XID, "the xid of its request",
-                            shadow->session.xid % (INT32_MAX - 1) + 1, xid);
+        int32_t last = shadow->session.xid % (INT32_MAX - 1);
+        step_require(turn->step, xid > last, STEP_CHECK_XID, "a higher xid than the last", "xid %d after %d", xid,
+                     last);
+        step_compare(turn->step, xid <= last + 1, POLICY_CLIENT_XIDS, "the next xid", "xid %d after %d", xid, last);
         shadow->session.xid = xid;
     }
 }
@@ -286,20 +297,25 @@ static instant_ns deadline_of(const struct deadline *deadlines, size_t count, en
     return INSTANT_NEVER;
 }
 
+/* The pause after a working connection does harm if it alone outlasts the session. */
 static void check_pause(struct turn *turn, instant_ns until)
 {
     struct client_shadow *shadow = turn->shadow;
     const struct session_shadow *session = &shadow->session;
     bool is_round_over =
         session->search.found == 0 && session->turns % shadow->config->server_count == session->good_turn;
-    instant_ns least = turn->now + (PAUSE_MS + (is_round_over ? SECOND_MS : 0)) * NS_PER_MS;
+    bool has_rounds = !policy_is_noted(turn->step->failure->policies, POLICY_CLIENT_ORDER);
+    instant_ns least = turn->now + (PAUSE_MS + (is_round_over && has_rounds ? SECOND_MS : 0)) * NS_PER_MS;
+    instant_ns most = least + (has_rounds ? 0 : NS_PER_SECOND) + (session->has_met ? NS_PER_SECOND - 1 : 0);
+    instant_ns too_late = turn->was_accepted ? most + session->timeout_ms * NS_PER_MS : INSTANT_NEVER;
     shadow->plain_pauses = session->has_met && until == least ? shadow->plain_pauses + 1 : 0;
-    if (!(until >= least && until - least < (session->has_met ? SECOND_MS * NS_PER_MS : 1))) {
-        bool is_early = until < least;
-        step_fail_timer(turn->step, STEP_CHECK_PAUSE, "its next attempt", is_early ? "at least " : "at most ",
-                        least + (!is_early && session->has_met ? SECOND_MS * NS_PER_MS : 0), until);
+    if (until >= too_late) {
+        step_check_timer(turn->step, &pause_rule, most, too_late, until);
+    } else if (until < least || until > most) {
+        step_differ_timer(turn->step, pause_rule.policy, pause_rule.timer, until < least ? "at least " : "at most ",
+                          CLAMP(until, least, most), until);
     }
-    step_require(turn->step, shadow->plain_pauses <= PLAIN_PAUSES_MAX, STEP_CHECK_PAUSE,
+    step_compare(turn->step, shadow->plain_pauses <= PLAIN_PAUSES_MAX, POLICY_CLIENT_BACKOFF,
                  "its pauses have a random part", "%u pauses in a row had none", shadow->plain_pauses);
 }
 
@@ -308,17 +324,48 @@ static void check_search(struct turn *turn, instant_ns next)
     const struct session_shadow *session = &turn->shadow->session;
     instant_ns due = session->search.asked + session->search.pause_ms * NS_PER_MS;
     if (turn->shadow->line != LINE_ACCEPTED || !session->is_read_only) {
-        step_require(turn->step, next == INSTANT_NEVER && !session->search.is_asking, STEP_CHECK_PROBE,
+        step_compare(turn->step, next == INSTANT_NEVER && !session->search.is_asking, POLICY_CLIENT_SEARCH,
                      "only a connected read-only client looks for a better server", "it %s",
                      session->search.is_asking ? "is asking one" : "has set the timer for that");
     } else if (session->search.is_asking) {
-        step_require_timer(turn->step, STEP_CHECK_PROBE, "giving up on the server that it asked",
-                           session->search.patient_until, next);
+        step_check_timer(turn->step, &answer_rule, session->search.patient_until, INSTANT_NEVER, next);
     } else {
         step_require(turn->step, session->search.found == 0, STEP_CHECK_PROBE, "it leaves for the server that said rw",
                      "it stayed, although server %" G_GINT64_FORMAT " said so", id_of(turn, session->search.found));
-        step_require_timer(turn->step, STEP_CHECK_PROBE, "asking for a better server",
-                           next > due && next <= turn->now ? next : due, next);
+        step_check_timer(turn->step, &ask_rule, next > due && next <= turn->now ? next : due, INSTANT_NEVER, next);
+    }
+}
+
+/* A client must notice a silent server while its session lives, and must ping before it takes a server for silent. */
+static void check_connected(struct turn *turn, instant_ns read_until, instant_ns ping_at)
+{
+    const struct client_shadow *shadow = turn->shadow;
+    duration_ns timeout = shadow->session.timeout_ms * NS_PER_MS;
+    duration_ns silence = shadow->session.timeout_ms * 2 / 3 * NS_PER_MS;
+    step_check_timer(turn->step, &read_rule, shadow->heard + silence, shadow->heard + timeout, read_until);
+    step_check_timer(turn->step, &ping_rule, shadow->sent + silence / 2,
+                     shadow->sent + MIN(timeout, read_until - shadow->heard), ping_at);
+}
+
+/* One dead server must not use up the session, and the client must not give up a session that still lives. */
+static void check_connecting(struct turn *turn, instant_ns dial_until, instant_ns expires_at)
+{
+    static const char expiry[] = "the expiry of its session";
+    const struct client_shadow *shadow = turn->shadow;
+    uint64_t timeout_ms = shadow->session.timeout_ms, servers = shadow->config->server_count;
+    bool has_session = shadow->session.id != 0;
+    step_check_timer(turn->step, &connect_rule, shadow->sent + timeout_ms / servers * NS_PER_MS,
+                     has_session && servers > 1 ? shadow->sent + timeout_ms * NS_PER_MS : INSTANT_NEVER, dial_until);
+    if (flaw_is_on(&shadow->config->flaws, FLAW_ZK_4921)) {
+        return;
+    }
+    instant_ns earliest = has_session ? shadow->heard + timeout_ms * NS_PER_MS : INSTANT_NEVER;
+    bool may_expire = has_session && version_has(shadow->config->version, SINCE_CLIENT_ENDS_SESSION);
+    if (expires_at < earliest) {
+        step_fail_timer(turn->step, STEP_CHECK_TIMER, expiry, "at least ", earliest, expires_at);
+    } else {
+        step_compare_timer(turn->step, POLICY_CLIENT_EXPIRY, expiry,
+                           may_expire ? shadow->heard + timeout_ms * 4 / 3 * NS_PER_MS : INSTANT_NEVER, expires_at);
     }
 }
 
@@ -327,23 +374,17 @@ static void check_timers(struct turn *turn)
     const struct client_shadow *shadow = turn->shadow;
     struct deadline armed[DEADLINES_MAX];
     size_t count = node_deadlines(turn->step->node, armed, DEADLINES_MAX);
-    uint64_t timeout_ms = shadow->session.timeout_ms;
-    duration_ns silence = timeout_ms * 2 / 3 * NS_PER_MS;
     if (shadow->line == LINE_ACCEPTED) {
-        step_require_timer(turn->step, STEP_CHECK_TIMER, "hanging up on a silent server", shadow->heard + silence,
-                           deadline_of(armed, count, TIMER_CLIENT_READ));
-        step_require_timer(turn->step, STEP_CHECK_TIMER, "its next ping", shadow->sent + silence / 2,
-                           deadline_of(armed, count, TIMER_CLIENT_PING));
+        check_connected(turn, deadline_of(armed, count, TIMER_CLIENT_READ),
+                        deadline_of(armed, count, TIMER_CLIENT_PING));
     } else if (shadow->line == LINE_DIALED || shadow->line == LINE_GREETED) {
-        bool may_expire = version_has(shadow->config->version, SINCE_CLIENT_ENDS_SESSION) && shadow->session.id != 0;
-        instant_ns expiry = may_expire ? shadow->heard + timeout_ms * 4 / 3 * NS_PER_MS : INSTANT_NEVER;
-        duration_ns share = timeout_ms / shadow->config->server_count * NS_PER_MS;
-        step_require_timer(turn->step, STEP_CHECK_TIMER, "giving up on this server", shadow->sent + share,
-                           deadline_of(armed, count, TIMER_CLIENT_CONNECT));
-        if (!flaw_is_on(&shadow->config->flaws, FLAW_ZK_4921)) {
-            step_require_timer(turn->step, STEP_CHECK_TIMER, "the expiry of its session", expiry,
-                               deadline_of(armed, count, TIMER_CLIENT_EXPIRE));
-        }
+        check_connecting(turn, deadline_of(armed, count, TIMER_CLIENT_CONNECT),
+                         deadline_of(armed, count, TIMER_CLIENT_EXPIRE));
+        step_compare(turn->step, !turn->has_lost || shadow->session.turns == 1, POLICY_CLIENT_BACKOFF,
+                     "it pauses before its next attempt", "it dialled at once");
+    } else if (turn->step->input->type == INPUT_BOOT && shadow->config->connect_at_boot) {
+        step_check_timer(turn->step, &pause_rule, turn->now, INSTANT_NEVER,
+                         deadline_of(armed, count, TIMER_CLIENT_RECONNECT));
     } else if (shadow->line == LINE_PAUSED && turn->has_lost) {
         check_pause(turn, deadline_of(armed, count, TIMER_CLIENT_RECONNECT));
     }
@@ -358,9 +399,6 @@ void client_rules_check(struct client_shadow *shadow, const struct seen_step *st
         on_output(&turn, &step->outputs[i]);
     }
     if (turn.has_changed || ++shadow->steps % STEPS_PER_CHECK == 0) {
-        bool is_wanted = step->input->type == INPUT_BOOT && shadow->config->connect_at_boot;
-        step_require(step, !is_wanted || shadow->line == LINE_DIALED, STEP_CHECK_ROUND_ROBIN,
-                     "it dials a server as it starts", "it dialled none");
         step_require(step, !turn.must_report_loss, STEP_CHECK_SESSION_EVENT,
                      "it tells its application that the connection has ended", "it told nothing");
         step_require(step, !turn.has_lost || shadow->unanswered <= turn.submitted, STEP_CHECK_UNANSWERED,

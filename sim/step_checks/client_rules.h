@@ -1,5 +1,5 @@
-/* client_rules.h -- Checks that a client acts like Apache's, and at the same times (ClientCnxn.java,
- * StaticHostProvider.java). */
+/* client_rules.h -- Checks what a client owes its application and its session, and compares its timers and its
+ * choice of servers with Apache's (ClientCnxn.java, StaticHostProvider.java). */
 #ifndef SIM_STEP_CHECKS_CLIENT_RULES_H
 #define SIM_STEP_CHECKS_CLIENT_RULES_H
 

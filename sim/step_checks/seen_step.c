@@ -59,3 +59,35 @@ void step_fail_timer(const struct seen_step *step, enum step_check check, const 
     g_free(allowed);
     g_free(seen);
 }
+
+void step_differ(const struct seen_step *step, enum policy policy, const char *expected, const char *seen, ...)
+{
+    char text[STEP_WORDS_MAX];
+    va_list arguments;
+    va_start(arguments, seen);
+    g_vsnprintf(text, sizeof text, seen, arguments);
+    va_end(arguments);
+    policy_note(step->world->record, &step->failure->policies, policy, (int64_t)step->world->now, expected, text);
+}
+
+void step_differ_timer(const struct seen_step *step, enum policy policy, const char *timer, const char *bound,
+                       instant_ns due, instant_ns armed)
+{
+    if (!policy_is_noted(step->failure->policies, policy)) {
+        g_autofree char *expected = describe_timer(timer, bound, due, step->input->now);
+        g_autofree char *seen = describe_timer(timer, "", armed, step->input->now);
+        step_differ(step, policy, expected, "%s", seen);
+    }
+}
+
+void step_check_timer(const struct seen_step *step, const struct timer_rule *rule, instant_ns due, instant_ns too_late,
+                      instant_ns armed)
+{
+    if (armed <= due || armed < too_late) { /* with odd settings, even Apache's time is too late */
+        step_compare_timer(step, rule->policy, rule->timer, due, armed);
+    } else if (armed == INSTANT_NEVER) {
+        step_fail(step->failure, rule->check, "it sets that timer", "no timer is set for %s", rule->timer);
+    } else {
+        step_fail_timer(step, rule->check, rule->timer, "less than ", too_late, armed);
+    }
+}

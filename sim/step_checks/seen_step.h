@@ -6,6 +6,7 @@
 
 #include "protocol/base/arena.h"
 #include "protocol/node.h"
+#include "sim/record/policies.h"
 #include "sim/record/step_check.h"
 #include "sim/world/world.h"
 
@@ -15,6 +16,7 @@
 struct step_failure {
     enum step_check check;
     char allowed[STEP_WORDS_MAX], seen[STEP_WORDS_MAX];
+    uint64_t policies; /* mask of those that have differed in the run */
 };
 
 struct seen_step {
@@ -52,13 +54,33 @@ static inline void step_require_number(const struct seen_step *step, enum step_c
     }
 }
 
-/* Either time may be INSTANT_NEVER. */
-static inline void step_require_timer(const struct seen_step *step, enum step_check check, const char *timer,
+/* A difference from a policy goes straight into the record.  It is no failure, so the node's checks go on. */
+void step_differ(const struct seen_step *step, enum policy policy, const char *expected, const char *seen, ...)
+    G_GNUC_PRINTF(4, 5);
+void step_differ_timer(const struct seen_step *step, enum policy policy, const char *timer, const char *bound,
+                       instant_ns due, instant_ns armed);
+
+#define step_compare(step, is_same, policy, expected, ...)                                                             \
+    ((is_same) ? (void)0 : step_differ(step, policy, expected, __VA_ARGS__))
+
+/* Any time is harmless, and either may be INSTANT_NEVER. */
+static inline void step_compare_timer(const struct seen_step *step, enum policy policy, const char *timer,
                                       instant_ns due, instant_ns armed)
 {
     if (armed != due) {
-        step_fail_timer(step, check, timer, "", due, armed);
+        step_differ_timer(step, policy, timer, "", due, armed);
     }
 }
+
+/* A timer that the node needs.  Its time is a policy, but the check fails if it is not set or fires too late. */
+struct timer_rule {
+    const char *timer;
+    enum policy policy;
+    enum step_check check;
+};
+
+/* `too_late` is the first time that does harm, or INSTANT_NEVER. */
+void step_check_timer(const struct seen_step *step, const struct timer_rule *rule, instant_ns due, instant_ns too_late,
+                      instant_ns armed);
 
 #endif

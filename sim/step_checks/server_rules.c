@@ -13,6 +13,14 @@
 #define PACKET_HEAD_OCTETS 12U
 #define DEADLINES_MAX 256U
 
+static const struct timer_rule dial_rule = {"giving up on dialling a peer", POLICY_ELECTION_DIAL, STEP_CHECK_VOTING};
+static const struct timer_rule quorum_rule = {"giving up on a quorum", POLICY_QUORUM_WAIT, STEP_CHECK_GATHERING};
+static const struct timer_rule ping_rule = {"its next pings", POLICY_LEADER_PING, STEP_CHECK_LEADING};
+static const struct timer_rule silence_rule = {"dropping a silent learner", POLICY_LEADER_READ, STEP_CHECK_LEADING};
+static const struct timer_rule ack_rule = {"a learner's missing ACK", POLICY_LEADER_READ, STEP_CHECK_LEADING};
+static const struct timer_rule redial_rule = {"dialling its leader again", POLICY_LEARNER_BACKOFF, STEP_CHECK_JOINING};
+static const struct timer_rule read_rule = {"leaving a silent leader", POLICY_LEARNER_READ, STEP_CHECK_JOINING};
+
 /* The actions of a step that set a timer, as a mask. */
 enum cue {
     CUE_VOTED = 1 << 0,       /* it broadcast its vote */
@@ -100,35 +108,42 @@ static void begin_stage(struct turn *turn, enum server_stage stage)
 static void check_sync_method(struct turn *turn, int64_t method, zxid_t last)
 {
     const struct server_shadow *shadow = turn->shadow;
-    step_require(turn->step, method == PACKET_DIFF || method == PACKET_TRUNC || method == PACKET_SNAP,
-                 STEP_CHECK_SYNC_METHOD, "DIFF, TRUNC or SNAP", "a packet of type %d", (int)method);
     if (shadow->stage != SERVER_STAGE_LEADS || zxid_epoch(last) != shadow->epoch || zxid_counter(last) == 0) {
         return;
     }
+    const char *expected = "SNAP, or DIFF from its log on disk";
+    bool is_same = method == PACKET_SNAP || (method == PACKET_DIFF && shadow->config->snapshot_size_factor >= 0);
     if (last > shadow->delivered) {
-        step_require(turn->step, method != PACKET_SNAP, STEP_CHECK_SYNC_METHOD,
-                     "DIFF or TRUNC for a learner that is ahead",
-                     "it sent %s to a learner at 0x%" PRIx64 ", having delivered 0x%" PRIx64,
-                     packet_type_name((int32_t)method), (uint64_t)last, (uint64_t)shadow->delivered);
+        expected = "DIFF or TRUNC for a learner that is ahead";
+        is_same = method != PACKET_SNAP;
     } else if (shadow->delivered - last < shadow->config->commit_log_count) {
-        step_require(turn->step, method == PACKET_DIFF, STEP_CHECK_SYNC_METHOD,
-                     "DIFF, since it has those transactions in memory",
-                     "it sent %s to a learner at 0x%" PRIx64 ", having delivered 0x%" PRIx64,
-                     packet_type_name((int32_t)method), (uint64_t)last, (uint64_t)shadow->delivered);
-    } else {
-        step_require(turn->step,
-                     method == PACKET_SNAP || (method == PACKET_DIFF && shadow->config->snapshot_size_factor >= 0),
-                     STEP_CHECK_SYNC_METHOD, "SNAP, or DIFF from its log on disk",
-                     "it sent %s to a learner at 0x%" PRIx64 ", having delivered 0x%" PRIx64,
-                     packet_type_name((int32_t)method), (uint64_t)last, (uint64_t)shadow->delivered);
+        expected = "DIFF, since it has those transactions in memory";
+        is_same = method == PACKET_DIFF;
     }
+    step_compare(turn->step, is_same, POLICY_SYNC_METHOD, expected,
+                 "it sent %s to a learner at 0x%" PRIx64 ", having delivered 0x%" PRIx64,
+                 packet_type_name((int32_t)method), (uint64_t)last, (uint64_t)shadow->delivered);
+}
+
+/* Within a round, a server changes its vote only for a better one.  A new configuration may restart the round. */
+static void check_tie_break(struct turn *turn, const int64_t *vote)
+{
+    struct server_shadow *shadow = turn->shadow;
+    const int64_t *last = shadow->vote;
+    if (vote[0] == last[0] && vote[2] == last[2] && vote[3] == last[3] && vote[1] > 0 && last[1] > 0 &&
+        !shadow->config->reconfig_enabled) {
+        server_id_t from = server_config_id(shadow->config, last[1]), to = server_config_id(shadow->config, vote[1]);
+        step_compare(turn->step, to >= from, POLICY_TIE_BREAK, "of two equal candidates it prefers the higher id",
+                     "it preferred server %" PRId64 " to server %" PRId64, to, from);
+    }
+    memcpy(shadow->vote, vote, sizeof shadow->vote);
 }
 
 static void steps_down(struct turn *turn)
 {
     if ((turn->cues & CUE_REFUSED) != 0) {
-        step_require_number(turn->step, STEP_CHECK_JOINING, "attempts to reach its leader before it gives up",
-                            DIALS_MAX, turn->shadow->dials);
+        step_compare(turn->step, turn->shadow->dials == DIALS_MAX, POLICY_LEARNER_BACKOFF,
+                     "it gives up after five attempts", "it gave up after %u", turn->shadow->dials);
     }
     begin_stage(turn, SERVER_STAGE_NONE);
 }
@@ -143,6 +158,7 @@ static void on_observation(struct turn *turn, enum observation_type type, const 
             begin_stage(turn, SERVER_STAGE_LOOKS);
         }
         turn->cues |= CUE_VOTED;
+        check_tie_break(turn, value);
     } else if (type == OBSERVE_ELECTED) {
         begin_stage(turn, value[1] == turn->step->world->nodes[turn->step->index].server ? SERVER_STAGE_GATHERS
                                                                                          : SERVER_STAGE_JOINS);
@@ -157,6 +173,8 @@ static void on_observation(struct turn *turn, enum observation_type type, const 
     } else if (type == OBSERVE_NEWLEADER_ACKED) {
         shadow->stage = SERVER_STAGE_FOLLOWS;
         turn->cues |= CUE_LISTENS;
+    } else if (type == OBSERVE_FOLLOWING) {
+        shadow->is_serving = true;
     } else if (type == OBSERVE_SYNC_SENT) {
         check_sync_method(turn, value[1], value[3]);
     } else if (type == OBSERVE_STEPPED_DOWN) {
@@ -177,7 +195,8 @@ static void leader_sends(struct turn *turn, conn_id conn, struct bytes octets)
     struct tracked_learner *tracked = learner_at(turn->shadow, conn);
     if (tracked == NULL && type == PACKET_UPTODATE && zxid == -1 &&
         (tracked = learner_at(turn->shadow, CONN_NONE)) != NULL) {
-        *tracked = (struct tracked_learner){conn, seen_step_receiver(turn->step, conn), 0, turn->step->input->now, 0};
+        *tracked = (struct tracked_learner){
+            .conn = conn, .learner = seen_step_receiver(turn->step, conn), .heard = turn->step->input->now};
         turn->pinged |= 1U << (tracked - turn->shadow->learners);
     } else if (tracked != NULL && type == PACKET_PROPOSAL) {
         tracked->proposed = zxid;
@@ -258,10 +277,10 @@ static void check_election(struct turn *turn)
         shadow->notify_ms = config->notify_ms_min;
     }
     bool is_as_it_was = notify_at == INSTANT_NEVER || (notify_at == shadow->notify_at && !has_voted);
-    step_require_timer(turn->step, STEP_CHECK_VOTING, "repeating its vote",
+    step_compare_timer(turn->step, POLICY_VOTE_INTERVAL, "repeating its vote",
                        is_as_it_was ? notify_at : after_ms(turn, shadow->notify_ms), notify_at);
     is_as_it_was = finalize_at == INSTANT_NEVER || finalize_at == shadow->finalize_at;
-    step_require_timer(turn->step, STEP_CHECK_VOTING, "ending the election",
+    step_compare_timer(turn->step, POLICY_FINALIZE_WAIT, "ending the election",
                        is_as_it_was ? finalize_at : after_ms(turn, config->finalize_wait_ms), finalize_at);
     shadow->notify_at = notify_at;
     shadow->finalize_at = finalize_at;
@@ -272,50 +291,70 @@ static void check_gathering(struct turn *turn)
     const struct server_config *config = turn->shadow->config;
     instant_ns doubt_at = deadline_of(turn, TIMER_LEADER_DOUBT, CONN_NONE);
     if ((turn->cues & CUE_WAITS) != 0) {
-        step_require_timer(turn->step, STEP_CHECK_GATHERING, "giving up on a quorum",
-                           after_ticks(turn, config->init_limit_ticks),
-                           deadline_of(turn, TIMER_LEADER_WAIT, CONN_NONE));
+        step_check_timer(turn->step, &quorum_rule, after_ticks(turn, config->init_limit_ticks), INSTANT_NEVER,
+                         deadline_of(turn, TIMER_LEADER_WAIT, CONN_NONE));
     }
     if ((turn->cues & CUE_CHOSE_EPOCH) != 0 || config->epoch_wait_ms == 0) {
-        step_require_timer(turn->step, STEP_CHECK_GATHERING, "maxTimeToWaitForEpoch", INSTANT_NEVER, doubt_at);
+        step_compare_timer(turn->step, POLICY_QUORUM_WAIT, "maxTimeToWaitForEpoch", INSTANT_NEVER, doubt_at);
     } else if ((turn->cues & CUE_ELECTED) != 0 && !config->reconfig_enabled) {
-        step_require_timer(turn->step, STEP_CHECK_GATHERING, "maxTimeToWaitForEpoch",
+        step_compare_timer(turn->step, POLICY_QUORUM_WAIT, "maxTimeToWaitForEpoch",
                            after_ms(turn, config->epoch_wait_ms), doubt_at);
     }
+}
+
+/* A learner reports its sessions only when it is pinged, and leaves a leader that is silent for syncLimit. */
+static duration_ns harmful_ping_interval(const struct server_config *config)
+{
+    uint64_t tick_ms = config->tick_ms;
+    uint64_t session_ms = config->session_timeout_ms_min != 0 ? config->session_timeout_ms_min : 2 * tick_ms;
+    return MIN(session_ms, config->sync_limit_ticks * tick_ms) * NS_PER_MS;
+}
+
+static void check_pinged(struct turn *turn, struct tracked_learner *tracked, duration_ns interval)
+{
+    const struct server_shadow *shadow = turn->shadow;
+    if ((turn->pinged >> (tracked - shadow->learners) & 1U) != 0) {
+        tracked->unpinged = interval;
+        return;
+    }
+    server_id_t id = server_config_id(shadow->config, tracked->learner);
+    tracked->unpinged += interval;
+    step_differ(turn->step, POLICY_LEADER_PING, "it pings every learner", "it did not ping server %" PRId64, id);
+    step_require(turn->step, tracked->unpinged < harmful_ping_interval(shadow->config), STEP_CHECK_LEADING,
+                 "it pings every learner within minSessionTimeout and syncLimit",
+                 "it leaves server %" PRId64 " without a ping for %" PRIu64 " ms", id,
+                 (uint64_t)(tracked->unpinged / NS_PER_MS));
 }
 
 static void check_learner(struct turn *turn, const struct tracked_learner *tracked)
 {
     const struct server_shadow *shadow = turn->shadow;
     instant_ns limit = after_ticks(turn, shadow->config->sync_limit_ticks);
-    instant_ns read_until = deadline_of(turn, TIMER_HANDLER_READ, tracked->conn);
-    bool is_behind = tracked->proposed > shadow->vouched[(uint8_t)tracked->learner];
-    step_require(turn->step, (turn->pinged >> (tracked - shadow->learners) & 1U) != 0, STEP_CHECK_LEADING,
-                 "it pings every learner", "it did not ping server %" PRId64,
-                 server_config_id(shadow->config, tracked->learner));
-    if (!(tracked->receipts < RECEIPTS_WHOLE || read_until <= limit - (turn->step->input->now - tracked->heard))) {
-        step_fail_timer(turn->step, STEP_CHECK_LEADING, "dropping a silent learner", "at most ",
-                        limit - (turn->step->input->now - tracked->heard), read_until);
+    if (tracked->receipts >= RECEIPTS_WHOLE) {
+        instant_ns until = deadline_of(turn, TIMER_HANDLER_READ, tracked->conn);
+        instant_ns latest = limit - (turn->step->input->now - tracked->heard);
+        step_check_timer(turn->step, &silence_rule, MIN(until, latest), INSTANT_NEVER, until);
     }
-    instant_ns ack_until = is_behind ? deadline_of(turn, TIMER_HANDLER_ACK, tracked->conn) : limit;
-    if (ack_until > limit) {
-        step_fail_timer(turn->step, STEP_CHECK_LEADING, "a learner's missing ACK", "at most ", limit, ack_until);
+    if (tracked->proposed > shadow->vouched[(uint8_t)tracked->learner]) {
+        instant_ns until = deadline_of(turn, TIMER_HANDLER_ACK, tracked->conn);
+        step_check_timer(turn->step, &ack_rule, MIN(until, limit), INSTANT_NEVER, until);
     }
 }
 
 static void check_leading(struct turn *turn)
 {
-    instant_ns now = turn->step->input->now;
-    step_require_timer(turn->step, STEP_CHECK_LEADING, "its next pings", now + (after_ticks(turn, 1) - now) / 2,
-                       deadline_of(turn, TIMER_LEADER_PING, CONN_NONE));
+    instant_ns now = turn->step->input->now, ping_at = deadline_of(turn, TIMER_LEADER_PING, CONN_NONE);
+    step_check_timer(turn->step, &ping_rule, now + (after_ticks(turn, 1) - now) / 2,
+                     now + harmful_ping_interval(turn->shadow->config), ping_at);
     for (size_t i = 0; i < SERVER_LEARNERS_MAX; i++) {
         if (turn->shadow->learners[i].conn != CONN_NONE) {
+            check_pinged(turn, &turn->shadow->learners[i], ping_at - now);
             check_learner(turn, &turn->shadow->learners[i]);
         }
     }
 }
 
-/* A learner has no read timeout while it writes to its disk. */
+/* A learner has no read timeout while it writes to its disk.  Once it serves, syncLimit bounds how stale its reads are. */
 static void check_learning(struct turn *turn)
 {
     const struct server_shadow *shadow = turn->shadow;
@@ -323,16 +362,15 @@ static void check_learning(struct turn *turn)
     uint32_t ticks =
         shadow->stage == SERVER_STAGE_FOLLOWS ? shadow->config->sync_limit_ticks : shadow->config->init_limit_ticks;
     if ((turn->cues & CUE_REFUSED) != 0) {
-        step_require(turn->step, shadow->dials < DIALS_MAX, STEP_CHECK_JOINING, "it gives up after five attempts",
+        step_compare(turn->step, shadow->dials < DIALS_MAX, POLICY_LEARNER_BACKOFF, "it gives up after five attempts",
                      "it goes on after %u", shadow->dials);
-        step_require_timer(turn->step, STEP_CHECK_JOINING, "dialling its leader again", after_ms(turn, REDIAL_MS),
-                           deadline_of(turn, TIMER_LEARNER_CONNECT, CONN_NONE));
-        step_require_timer(turn->step, STEP_CHECK_JOINING, "leaving a silent leader", INSTANT_NEVER, read_until);
+        bool has_dialed = shadow->leader_conn != CONN_NONE;
+        step_check_timer(turn->step, &redial_rule, after_ms(turn, REDIAL_MS), INSTANT_NEVER,
+                         has_dialed ? turn->step->input->now : deadline_of(turn, TIMER_LEARNER_CONNECT, CONN_NONE));
     } else if ((turn->cues & CUE_LISTENS) != 0) {
         bool may_write = shadow->stage == SERVER_STAGE_JOINS && shadow->receipts > 0;
-        step_require_timer(turn->step, STEP_CHECK_JOINING, "leaving a silent leader",
-                           may_write && read_until == INSTANT_NEVER ? read_until : after_ticks(turn, ticks),
-                           read_until);
+        instant_ns due = may_write && read_until == INSTANT_NEVER ? read_until : after_ticks(turn, ticks);
+        step_check_timer(turn->step, &read_rule, due, shadow->is_serving ? due + 1 : INSTANT_NEVER, read_until);
     }
 }
 
@@ -347,8 +385,8 @@ static void check_timers(struct turn *turn)
     }
     turn->armed = armed;
     if ((turn->cues & (CUE_DIALED_PEER | CUE_CLOSED)) == CUE_DIALED_PEER) {
-        step_require_timer(turn->step, STEP_CHECK_VOTING, "giving up on dialling a peer", after_ms(turn, DIAL_MS),
-                           deadline_of(turn, TIMER_ELECTION_DIAL, CONN_NONE));
+        step_check_timer(turn->step, &dial_rule, after_ms(turn, DIAL_MS), INSTANT_NEVER,
+                         deadline_of(turn, TIMER_ELECTION_DIAL, CONN_NONE));
     }
     if (stage == SERVER_STAGE_LOOKS) {
         check_election(turn);

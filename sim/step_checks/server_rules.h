@@ -27,7 +27,8 @@ struct tracked_learner {
     server_id_t learner;
     uint32_t receipts;
     instant_ns heard;
-    zxid_t proposed; /* the last proposal sent to it */
+    zxid_t proposed;      /* the last proposal sent to it */
+    duration_ns unpinged; /* from its last ping to the next that is planned */
 };
 
 struct server_shadow {
@@ -36,6 +37,8 @@ struct server_shadow {
     enum server_stage stage;
     uint64_t notify_ms; /* the pause between two votes; 0: the election has just begun */
     instant_ns notify_at, finalize_at;
+    int64_t vote[4]; /* its last OBSERVE_LOOKING: round, candidate, zxid, epoch */
+    bool is_serving; /* as a learner */
     conn_id leader_conn;
     uint32_t dials, receipts; /* of a learner */
     epoch_t epoch;            /* of a leader */

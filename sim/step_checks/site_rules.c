@@ -11,10 +11,11 @@
 struct turn {
     struct site_shadow *shadow;
     const struct seen_step *step;
-    uint32_t allowed;       /* the phases allowed after the step */
-    enum step_check if_not; /* the check that any other phase fails */
-    uint32_t blocked_on;    /* if it is blocked then; 0: on any site */
-    uint32_t to_tell;       /* sites that must get its order or its decision */
+    uint32_t allowed;    /* the phases allowed after the step */
+    bool is_contest;     /* the step settles which of two sites goes on, which is a policy */
+    bool may_yield;      /* to the site that has answered, under another such policy */
+    uint32_t blocked_on; /* if it is blocked then; 0: on any site */
+    uint32_t to_tell;    /* sites that must get its order or its decision */
     uint32_t told[COMMIT_MESSAGE_TYPE_COUNT];
     uint32_t written; /* a phase; 0: nothing */
 };
@@ -141,7 +142,7 @@ static void on_question(struct turn *turn, const struct commit_message *message)
 {
     const struct site_shadow *shadow = turn->shadow;
     bool is_sound = shadow->config->protocol != COMMIT_TWO_PHASE && (message->flags & COMMIT_FLAG_RECOVERING) == 0;
-    turn->if_not = STEP_CHECK_ELECTION;
+    turn->is_contest = shadow->state != COMMIT_INITIAL;
     if (shadow->state == COMMIT_INITIAL) {
         turn->allowed = writes(COMMIT_ABORTED);
     } else if (goes_first(shadow, message)) {
@@ -156,9 +157,10 @@ static void on_state(struct turn *turn, const struct commit_message *message)
     struct site_shadow *shadow = turn->shadow;
     if (goes_first(shadow, message)) {
         turn->allowed = PHASE_OBEYS;
-        turn->if_not = STEP_CHECK_ELECTION;
+        turn->is_contest = true;
         return;
     }
+    turn->may_yield = true;
     shadow->answered |= site_bit(message->sender);
     shadow->in_state[message->value % COMMIT_STATE_COUNT] |= site_bit(message->sender);
     shadow->failed |= (message->flags & COMMIT_FLAG_RECOVERING) != 0 ? site_bit(message->sender) : 0;
@@ -424,21 +426,38 @@ static void on_output(struct turn *turn, const struct seen_step *step, const str
 
 /* ---- the end of a step ---- */
 
-/* Returns the phase that a newly set timer implies. */
+/* Returns the phase that a newly set timer implies.  After a batch of messages, what it sent may be of an earlier phase. */
 static uint32_t phase_by_timer(struct turn *turn, struct deadline deadline, instant_ns now)
 {
     const struct participant_config *config = turn->shadow->config;
-    uint32_t phase = deadline.timer == TIMER_COMMIT_BEGIN                 ? PHASE_BEGINS
-                     : deadline.timer == TIMER_COMMIT_RETRY               ? PHASE_BLOCKED
-                     : deadline.at - now > config->timeout_ms * NS_PER_MS ? PHASE_OBEYS
-                     : turn->told[COMMIT_INQUIRE] != 0                    ? PHASE_ASKS
-                     : turn->told[COMMIT_CAN_COMMIT] != 0                 ? PHASE_VOTES
-                                                                          : PHASE_ORDERS;
+    bool has_ordered = (turn->told[COMMIT_PRECOMMIT] | turn->told[COMMIT_PREABORT]) != 0;
+    bool has_yielded = turn->shadow->is_unsure && deadline.at - now == 2 * (config->timeout_ms * NS_PER_MS);
+    uint32_t phase = deadline.timer == TIMER_COMMIT_BEGIN   ? PHASE_BEGINS
+                     : deadline.timer == TIMER_COMMIT_RETRY ? PHASE_BLOCKED
+                     : has_yielded                          ? PHASE_OBEYS
+                     : turn->told[COMMIT_INQUIRE] != 0      ? PHASE_ASKS
+                     : turn->told[COMMIT_CAN_COMMIT] != 0   ? PHASE_VOTES
+                     : has_ordered                          ? PHASE_ORDERS
+                                                            : PHASE_OBEYS;
     uint64_t ms = phase == PHASE_BEGINS    ? config->begin_ms
                   : phase == PHASE_BLOCKED ? config->retry_ms
                                            : config->timeout_ms * (phase == PHASE_OBEYS ? UINT64_C(2) : 1);
-    step_require_timer(turn->step, STEP_CHECK_SITE_TIMEOUT, "its next step", now + ms * NS_PER_MS, deadline.at);
+    step_compare_timer(turn->step, POLICY_SITE_TIMEOUTS, "its next step", now + ms * NS_PER_MS, deadline.at);
     return phase;
+}
+
+static void report_phase(struct turn *turn, bool has_moved)
+{
+    struct site_shadow *shadow = turn->shadow;
+    struct phrase allowed =
+        turn->allowed == UNMOVED ? (struct phrase){"it goes on as it was"} : phase_text(turn->allowed);
+    struct phrase seen = has_moved ? phase_text(shadow->phase) : (struct phrase){"it went on as it was"};
+    if (turn->is_contest || (turn->may_yield && shadow->phase == PHASE_OBEYS)) {
+        step_differ(turn->step, POLICY_SITE_ELECTION, allowed.text, "%s", seen.text);
+        shadow->is_unsure = true;
+    } else {
+        step_fail(turn->step->failure, STEP_CHECK_CONCLUSION, allowed.text, "%s", seen.text);
+    }
 }
 
 static void check_phase(struct turn *turn, const struct seen_step *step)
@@ -449,6 +468,7 @@ static void check_phase(struct turn *turn, const struct seen_step *step)
     bool is_new = input == INPUT_DEADLINE || input == INPUT_DISK_DONE || input == INPUT_BOOT;
     bool has_moved = is_new || turn->written != 0 || deadline.at != shadow->until || turn->told[COMMIT_INQUIRE] != 0;
     if (has_moved) {
+        shadow->since = step->input->now;
         shadow->phase = turn->written != 0             ? turn->written
                         : deadline.timer == TIMER_NONE ? PHASE_RESTS
                                                        : phase_by_timer(turn, deadline, step->input->now);
@@ -456,14 +476,11 @@ static void check_phase(struct turn *turn, const struct seen_step *step)
     shadow->until = deadline.at;
     shadow->leads = shadow->leads && shadow->phase != PHASE_OBEYS && shadow->phase != PHASE_BLOCKED;
     /* A second order in the same instant leaves the timer unchanged. */
-    bool is_renewed =
-        shadow->phase == PHASE_OBEYS && deadline.at == step->input->now + 2 * (shadow->config->timeout_ms * NS_PER_MS);
+    bool is_renewed = shadow->phase == PHASE_OBEYS && shadow->since == step->input->now;
     bool is_allowed =
         turn->allowed == UNMOVED ? !has_moved : (has_moved || is_renewed) && (turn->allowed & shadow->phase) != 0;
     if (!(shadow->is_unsure || is_allowed)) {
-        step_fail(step->failure, turn->if_not,
-                  turn->allowed == UNMOVED ? "it goes on as it was" : phase_text(turn->allowed).text, "%s",
-                  has_moved ? phase_text(shadow->phase).text : "it went on as it was");
+        report_phase(turn, has_moved);
     }
     step_require(turn->step,
                  shadow->is_unsure || turn->allowed != PHASE_BLOCKED || shadow->blocked_on == turn->blocked_on,
@@ -480,9 +497,12 @@ static void check_owed_replies(struct turn *turn)
     const uint32_t *told = turn->told;
     uint32_t decisions = told[COMMIT_DO_COMMIT] | told[COMMIT_ABORT];
     uint32_t orders = told[COMMIT_PRECOMMIT] | told[COMMIT_PREABORT] | (decisions & ~shadow->owes_state);
-    step_require(turn->step, shadow->is_unsure || orders == (turn->to_tell & ~shadow->owes_state), STEP_CHECK_BROADCAST,
+    uint32_t needed = shadow->is_unsure ? orders : turn->to_tell & ~shadow->owes_state;
+    step_require(turn->step, (needed & ~orders) == 0, STEP_CHECK_BROADCAST,
                  "its order or decision goes to the sites that need it", "it went to %s instead of %s",
-                 sites_text(orders).text, sites_text(turn->to_tell & ~shadow->owes_state).text);
+                 sites_text(orders).text, sites_text(needed).text);
+    step_compare(turn->step, (orders & ~needed) == 0, POLICY_SITE_BROADCAST, "it tells only the sites that need it",
+                 "it also told %s", sites_text(orders & ~needed).text);
     step_require(turn->step, told[COMMIT_INQUIRE] == 0 || told[COMMIT_INQUIRE] == others(shadow), STEP_CHECK_BROADCAST,
                  "it asks all other sites", "it asked %s", sites_text(told[COMMIT_INQUIRE]).text);
     shadow->owes_state &= ~(told[COMMIT_STATE] | decisions);
@@ -504,7 +524,7 @@ static void check_owed_replies(struct turn *turn)
 
 void site_rules_check(struct site_shadow *shadow, const struct seen_step *step)
 {
-    struct turn turn = {.shadow = shadow, .step = step, .allowed = UNMOVED, .if_not = STEP_CHECK_CONCLUSION};
+    struct turn turn = {.shadow = shadow, .step = step, .allowed = UNMOVED};
     shadow->is_unsure = shadow->is_unsure || (step->input->type == INPUT_DISK_DONE && shadow->backlog > 0);
     on_input(&turn, step->input);
     for (size_t i = 0; i < step->count; i++) {

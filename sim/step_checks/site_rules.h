@@ -29,7 +29,7 @@ struct site_shadow {
     const struct participant_config *config;
     enum commit_state state;
     uint32_t phase;
-    instant_ns until;
+    instant_ns since, until;
     bool has_failed; /* since it voted */
     uint32_t blocked_on;
     uint32_t backlog; /* messages that arrived during a write */

@@ -1,10 +1,11 @@
 /* step_checker.h -- Checks the input and the outputs of each step of clients, servers and the sites of an atomic
  * commit.
  *
- * The record holds no pings, connection attempts or timers.  A client that pings too often, or a site that waits
+ * The record holds no pings, connection attempts or timers.  A client that pings too seldom, or a site that waits
  * when it could decide, violates no guarantee before the run ends.  So these rules (sim/record/step_check.h) are
  * checked during the run, by the node's own clock.  A node's first failed check goes into the record, where the
- * checker finds it.  Step checks do not change the run.
+ * checker finds it.  A difference from a policy (sim/record/policies.h) is recorded too, and ends no check.  Step
+ * checks do not change the run.
  */
 #ifndef SIM_STEP_CHECKS_STEP_CHECKER_H
 #define SIM_STEP_CHECKS_STEP_CHECKER_H

@@ -31,6 +31,7 @@ struct trial {
     struct input input;
     struct step_failure *failure;
     const struct client_shadow *client; /* its rules also apply in the trial; may be NULL */
+    const char *stray;                  /* names the message if ignoring it does no harm; otherwise NULL */
 };
 
 static bool is_due(struct trials *trials, const struct world *world, uint32_t index, size_t number)
@@ -74,6 +75,13 @@ static enum step_check check_outcome(const struct trial *trial)
                                       output->close.conn == trial->input.received.conn);
     }
     node_check(node->node);
+    struct seen_step step = {trial->world,  trial->index,   node->node,     node->region,
+                             &trial->input, outputs->items, outputs->count, trial->failure};
+    if (!has_hung_up && trial->stray != NULL) {
+        step_differ(&step, POLICY_STRAY_MESSAGES, "it closes the connection", "it stayed connected after %s",
+                    trial->stray);
+        return STEP_CHECK_NONE;
+    }
     if (!has_hung_up) {
         return report_accepted(trial);
     }
@@ -81,8 +89,6 @@ static enum step_check check_outcome(const struct trial *trial)
         return STEP_CHECK_NONE;
     }
     struct client_shadow shadow = *trial->client;
-    struct seen_step step = {trial->world,  trial->index,   node->node,     node->region,
-                             &trial->input, outputs->items, outputs->count, trial->failure};
     client_rules_check(&shadow, &step);
     return trial->failure->check;
 }
@@ -250,6 +256,7 @@ static enum step_check try_packet(struct trials *trials, struct trial trial)
             uint8_t message[MESSAGE_MAX];
             struct jute_writer writer = jute_writer_of(message, sizeof message);
             corrupt(&writer, of, packet);
+            trial.stray = of->corruption == CORRUPT_TWICE ? "a repeated proposal" : NULL;
             found = try_message(trial, jute_written(&writer, 0));
         }
     }
@@ -272,6 +279,7 @@ static enum step_check try_election(struct trials *trials, struct trial trial)
         return try_message(trial, (struct bytes){noise, sizeof noise});
     }
     if (is_preface && is_due(trials, trial.world, trial.index, TRIAL_OF_STRANGER)) {
+        trial.stray = "a greeting from an unknown server";
         return try_preface(trial, UNKNOWN_SERVER);
     }
     if (is_preface && is_due(trials, trial.world, trial.index, TRIAL_OF_OWN_ID)) {
@@ -358,10 +366,12 @@ enum step_check trials_of_client(struct trials *trials, const struct world *worl
             uint8_t message[MESSAGE_MAX];
             struct jute_writer writer = jute_writer_of(message, sizeof message);
             write_nonsense(&writer, nonsense);
-            found = try_message(
-                (struct trial){
-                    .world = world, .index = index, .failure = trials->failure, .input = *input, .client = shadow},
-                jute_written(&writer, 0));
+            struct trial trial = {
+                .world = world, .index = index, .failure = trials->failure, .input = *input, .client = shadow};
+            trial.stray = nonsense == NONSENSE_ODD_EVENT ? "an event of an unknown type"
+                          : nonsense == NONSENSE_UNASKED ? "a reply to no request"
+                                                         : NULL;
+            found = try_message(trial, jute_written(&writer, 0));
         }
     }
     return found;

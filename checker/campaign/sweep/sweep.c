@@ -23,7 +23,9 @@ static void count_run(struct sweep *sweep, const struct campaign_task *task, con
     sweep_rules_add_packed(summary->rules, answer->path, answer->texts[SWEEP_TEXT_RULES]);
     const GString *bounds = answer->texts[SWEEP_TEXT_BOUNDS];
     g_autoptr(GString) buffer = g_string_new(NULL);
-    sweep_bounds_add(summary->bounds, answer->path, answer->seed, json_parse(bounds->str, bounds->len, buffer));
+    struct bytes json = json_parse(bounds->str, bounds->len, buffer);
+    sweep_bounds_add(summary->bounds, answer->path, answer->seed, json);
+    policies_read(json, summary->policies);
     if (summary->coverage != NULL) {
         coverage_add(summary->coverage, &answer->result.coverage, task->number + 1);
         coverage_add_own_run(summary->coverage, answer->texts[SWEEP_TEXT_COVERAGE]->str);

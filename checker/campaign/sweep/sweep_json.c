@@ -269,6 +269,7 @@ enum sweep_json_kind sweep_json_read(const char *line, struct sweep_json_run *ru
     if (json_get_bool(json, "postscript") && read_ending(json_member(json, "ending"), summary)) {
         return SWEEP_JSON_POSTSCRIPT;
     }
+    policies_read(json, summary->policies);
     bool is_summary = json_get_bool(json, "summary");
     if (is_summary ? read_summary(json, summary) : read_run(json, run, summary)) {
         return is_summary ? SWEEP_JSON_SUMMARY : SWEEP_JSON_RUN;

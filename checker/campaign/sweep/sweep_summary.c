@@ -28,6 +28,7 @@ void sweep_summary_init(struct sweep_summary *summary)
                                       .rules = sweep_rules_new(),
                                       .bounds = sweep_bounds_new(),
                                       .parts = g_ptr_array_new_with_free_func(free_part),
+                                      .policies = policies_new(),
                                       .differences = failures_new()};
 }
 
@@ -35,6 +36,7 @@ void sweep_summary_clear(struct sweep_summary *summary)
 {
     g_ptr_array_free(summary->parts, TRUE);
     g_ptr_array_free(summary->differences, TRUE);
+    g_ptr_array_unref(summary->policies);
     sweep_rules_free(summary->rules);
     sweep_bounds_free(summary->bounds);
     g_free(summary->incomplete);
@@ -98,6 +100,9 @@ struct check_outcome sweep_summary_outcome(const struct sweep_summary *summary)
 {
     struct check_outcome outcome = {
         .asked = MAX(summary->due, summary->runs), .checked = summary->runs, .failed = summary->failures};
+    if (summary->failures == 0) {
+        policies_judge(summary->policies, &outcome);
+    }
     outcome_add_gaps(&outcome, &summary->gaps, NULL, STATUS_BROKEN);
     outcome_add_gaps(&outcome, &summary->ending, NULL, STATUS_MACHINE);
     g_autoptr(GPtrArray) missed = sweep_summary_unseen(summary, true);
@@ -171,12 +176,17 @@ static void end_headline(const struct sweep_summary *summary, GString *out)
     struct check_outcome outcome = sweep_summary_outcome(summary);
     g_autofree char *gaps = outcome_gaps_text(&outcome);
     g_autofree char *shown = printable_line(gaps);
+    if (outcome.failure != NULL) {
+        g_autofree char *failure = printable_line(outcome.failure);
+        g_string_append_printf(out, "; FAILED: %s", failure);
+    }
     g_string_append_printf(out, "%s%s\n", *gaps == '\0' ? "" : "; NOT CHECKED: ", shown);
     outcome_clear(&outcome);
 }
 
 static void add_missing(const struct sweep_summary *summary, GString *out)
 {
+    policies_text(out, summary->policies);
     sweep_rules_remarks(summary->rules, is_whole(summary), out);
     if (summary->incomplete != NULL) {
         g_string_append_printf(out, "incomplete, %" G_GUINT64_FORMAT " of %s: %s\n", summary->runs,
@@ -285,6 +295,7 @@ void sweep_summary_json(const struct sweep_summary *summary, GString *out)
     json_array_end(out);
     sweep_rules_json(summary->rules, is_whole(summary), out);
     sweep_bounds_json(summary->bounds, out);
+    policies_json(out, summary->policies);
     failures_json(summary->differences, out);
     tally_json(out, &summary->tally);
     if (summary->coverage != NULL) {

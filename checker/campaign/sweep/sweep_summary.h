@@ -11,6 +11,7 @@
 #include "checker/campaign/sweep/sweep_rules.h"
 #include "checker/campaign/sweep/sweep_worker.h"
 #include "checker/guarantee.h"
+#include "checker/policy.h"
 
 struct sweep_part {
     char **scenarios; /* their paths, NULL after the last */
@@ -35,6 +36,7 @@ struct sweep_summary {
     struct coverage *coverage; /* NULL: nobody asked for it */
     GPtrArray *parts;          /* struct sweep_part *; none: an older zksim did not tell */
     GPtrArray *differences;    /* each way of failing once (failures.h) */
+    GPtrArray *policies;       /* those that differ; they fail the sweep, and none of its runs */
     char *incomplete;          /* why runs are missing; NULL: all are there */
 
     /* These two hold only gaps.  A merge makes the first anew from the runs, and reads the second from each summary. */

@@ -7,6 +7,7 @@
 #include "checker/expect/regression.h"
 #include "checker/expect/repeatable.h"
 #include "checker/passes/rules/expectations.h"
+#include "checker/policy.h"
 #include "checker/runs/own_protocol.h"
 #include "checker/runs/repeat.h"
 #include "checker/shrink/signature.h"
@@ -106,6 +107,8 @@ static bool run_task(const struct sweep_job *job, const struct scenario *scenari
     sweep_rules_pack(record, answer->texts[SWEEP_TEXT_RULES]);
     json_object(answer->texts[SWEEP_TEXT_BOUNDS], NULL);
     expectations_json(answer->texts[SWEEP_TEXT_BOUNDS], record);
+    g_autoptr(GPtrArray) policies = policies_of_run(record);
+    policies_json(answer->texts[SWEEP_TEXT_BOUNDS], policies);
     json_object_end(answer->texts[SWEEP_TEXT_BOUNDS]);
     if (job->wants_coverage) {
         coverage_look(record, &answer->result.coverage);

@@ -25,7 +25,7 @@ enum sweep_text {
     SWEEP_TEXT_JSON,     /* an object on a line, if the job's format is JSON */
     SWEEP_TEXT_JUNIT,    /* a test case, if the job wants it */
     SWEEP_TEXT_RULES,    /* see sweep_rules_pack() */
-    SWEEP_TEXT_BOUNDS,   /* see sweep_bounds_add() */
+    SWEEP_TEXT_BOUNDS,   /* see sweep_bounds_add() and policies_read() */
     SWEEP_TEXT_COVERAGE, /* of a user's protocol, if the job wants it (coverage_look_own()) */
     SWEEP_TEXT_OUTCOME,  /* an object with the member "outcome" */
     SWEEP_TEXT_COUNT,

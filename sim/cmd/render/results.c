@@ -5,6 +5,7 @@
 
 #include "checker/passes/rules/bound_rule.h"
 #include "checker/passes/rules/expectations.h"
+#include "checker/policy.h"
 #include "checker/runs/own_protocol.h"
 #include "checker/runs/saved.h"
 #include "checker/timeline/outage.h"
@@ -146,6 +147,8 @@ void report_json_members(GString *out, const struct report_of_run *report)
     expectations_json(out, record);
     cause_json(out, report->cause);
     add_json_skipped(out, record);
+    g_autoptr(GPtrArray) policies = policies_of_run(record);
+    policies_json(out, policies);
     json_array(out, "warnings");
     for (guint i = 0; i < record->warnings->len; i++) {
         add_pooled(out, NULL, record, g_array_index(record->warnings, struct warning_row, i).text);
@@ -378,6 +381,12 @@ static void add_skipped(GString *out, const struct record *record)
     }
 }
 
+static void add_policies(GString *out, const struct record *record)
+{
+    g_autoptr(GPtrArray) policies = policies_of_run(record);
+    policies_text(out, policies);
+}
+
 static void add_warnings(GString *out, const struct record *record)
 {
     for (guint i = 0; i < record->warnings->len; i++) {
@@ -454,6 +463,7 @@ void report_text(GString *out, const struct report_of_run *report)
         add_reasons(out, record);
     }
     add_skipped(out, record);
+    add_policies(out, record);
     add_warnings(out, record);
     cause_text(out, report->cause);
     if (report->saved != NULL && report->saved->note != NULL) {
@@ -479,6 +489,7 @@ void report_junit(GString *out, const struct report_of_run *report)
     g_string_append_c(story, '\n');
     add_explanations(story, record, VERDICT_VIOLATED);
     add_reasons(story, record);
+    add_policies(story, record);
     cause_text(story, report->cause);
     add_warnings(warnings, record);
     junit_case(out, scenario, name, report->outcome, story->str, warnings->len > 0 ? warnings->str + 1 : NULL);

@@ -336,10 +336,14 @@ static void add_page(const struct sweep_summary *summary, GString *out)
 {
     struct check_outcome outcome = sweep_summary_outcome(summary);
     g_autofree char *gaps = outcome_gaps_text(&outcome);
+    g_autofree char *changed = g_strdup(outcome.failure);
     outcome_clear(&outcome);
     g_string_append_printf(out, "### zksim: %s, ", COUNTED(summary->runs, "run"));
     if (summary->failures > 0) {
         g_string_append_printf(out, "%" G_GUINT64_FORMAT " not as expected\n\n", summary->failures);
+    } else if (changed != NULL) {
+        markdown_add_code(out, changed);
+        g_string_append(out, "\n\n");
     } else {
         g_string_append(out, *gaps == '\0' ? "all as expected\n\n" : "none failed, but not all was checked\n\n");
     }

@@ -44,6 +44,8 @@ static void add_json_of_no_run(const struct sweep_answer *answer, GString *out)
     json_string(out, "error", answer->outcome.failure);
     json_array(out, "verdicts");
     json_array_end(out);
+    json_array(out, "policies");
+    json_array_end(out);
     json_array(out, "warnings");
     json_array_end(out);
     outcome_json(out, &answer->outcome);
@@ -104,10 +106,24 @@ static void add_sometimes(const struct sweep_summary *summary, bool fails, struc
     }
 }
 
+static void add_policies(const struct sweep_summary *summary, struct junit_counts *counts, GString *out)
+{
+    struct check_outcome outcome = {.asked = 1, .checked = 1};
+    policies_judge(summary->policies, &outcome);
+    if (outcome.failed > 0) {
+        g_autoptr(GString) text = g_string_new(NULL);
+        policies_text(text, summary->policies);
+        junit_count(counts, &outcome);
+        junit_case(out, "zksim sweep", "policies", &outcome, text->str, NULL);
+    }
+    outcome_clear(&outcome);
+}
+
 void sweep_junit(const struct sweep_summary *summary, const GString *cases, uint64_t skipped, GString *out)
 {
     struct junit_counts counts = {summary->runs, summary->failures - summary->errors, summary->errors, skipped};
     g_autoptr(GString) own = g_string_new(NULL);
+    add_policies(summary, &counts, own);
     add_sometimes(summary, true, &counts, own);
     add_sometimes(summary, false, &counts, own);
     if (sweep_summary_has_ending(summary)) {

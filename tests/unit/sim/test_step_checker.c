@@ -3,6 +3,7 @@
 
 #include "checker/finding.h"
 #include "checker/passes/check_all.h"
+#include "checker/policy.h"
 #include "protocol/node_internal.h"
 #include "protocol/wire/op.h"
 #include "sim/record/step_check.h"
@@ -21,7 +22,9 @@
 
 enum lie {
     LIE_NONE,
-    LIE_CLOCK,  /* the step was a millisecond later */
+    LIE_CLOCK, /* the step was a millisecond later */
+    LIE_LATE,  /* the step was a minute earlier, so its timers are that late */
+    LIE_CLOCK_AND_BLIND,
     LIE_SILENT, /* it sent nothing */
     LIE_MUTE,   /* it told its application nothing of sessions */
     LIE_BLIND,  /* nor of events */
@@ -113,12 +116,13 @@ static void lie_about_write(void *self, const struct world *world, uint32_t inde
 static void lie_after(void *self, const struct world *world, uint32_t index, const struct input *input)
 {
     enum lie lie = world->nodes[index].kind == liar.kind ? liar.lie : LIE_NONE;
-    enum output_type hidden = lie == LIE_SILENT  ? OUTPUT_SEND
-                              : lie == LIE_MUTE  ? OUTPUT_SESSION
-                              : lie == LIE_BLIND ? OUTPUT_EVENT
-                                                 : OUTPUT_LOG;
+    enum output_type hidden = lie == LIE_SILENT                                ? OUTPUT_SEND
+                              : lie == LIE_MUTE                                ? OUTPUT_SESSION
+                              : lie == LIE_BLIND || lie == LIE_CLOCK_AND_BLIND ? OUTPUT_EVENT
+                                                                               : OUTPUT_LOG;
     struct input shown = *input;
-    shown.now += lie == LIE_CLOCK ? NS_PER_MS : 0;
+    shown.now += lie == LIE_CLOCK || lie == LIE_CLOCK_AND_BLIND ? NS_PER_MS : 0;
+    shown.now -= lie == LIE_LATE ? MIN(shown.now, 60 * NS_PER_SECOND) : 0;
     relabel(world->outputs, hidden, OUTPUT_LOG);
     rename_observation(world->outputs, OBSERVE_LOGGED, lie == LIE_HASTY ? OBSERVE_REMARK : OBSERVE_LOGGED);
     lie_about_sessions(world->outputs, lie);
@@ -169,11 +173,36 @@ static void correct_nodes_break_no_rule(void)
     CU_ASSERT_EQUAL(failed_check_with(COMMIT, NODE_PARTICIPANT, LIE_NONE), STEP_CHECK_NONE);
 }
 
-static void a_timer_that_is_a_millisecond_off_is_noticed(void)
+static void check_differs(const char *text, enum node_kind kind, const char *name, const char *pattern)
 {
-    CU_ASSERT_EQUAL(failed_check_with(ENSEMBLE, NODE_CLIENT, LIE_CLOCK), STEP_CHECK_TIMER);
-    CU_ASSERT_EQUAL(failed_check_with(ENSEMBLE, NODE_SERVER, LIE_CLOCK), STEP_CHECK_VOTING);
-    CU_ASSERT_EQUAL(failed_check_with(COMMIT, NODE_PARTICIPANT, LIE_CLOCK), STEP_CHECK_SITE_TIMEOUT);
+    struct record *record = run_with(text, 1, kind, LIE_CLOCK);
+    g_autoptr(GPtrArray) policies = policies_of_run(record);
+    g_autoptr(GString) report = g_string_new(NULL);
+    policies_text(report, policies);
+    CHECK(strstr(report->str, name) != NULL);
+    CHECK(policy_is_accepted(name) || g_pattern_match_simple(pattern, report->str));
+    check_all(record);
+    CHECK(violation_of(record, NULL) == NULL);
+    record_free(record);
+}
+
+static void a_timer_that_is_a_millisecond_off_is_a_changed_policy(void)
+{
+    check_differs(ENSEMBLE, NODE_CLIENT, "client-connect-timeout", "*Apache: * 1333.000000 ms*seen: * 1332.000000 ms*");
+    check_differs(ENSEMBLE, NODE_SERVER, "leader-ping-interval", "*Apache: * 1000.000000 ms*seen: * 999.000000 ms*");
+    check_differs(COMMIT, NODE_PARTICIPANT, "commit-timeouts", "*zksim: *seen: *");
+}
+
+static void a_changed_policy_ends_no_check(void)
+{
+    CU_ASSERT_EQUAL(failed_check_with(ENSEMBLE, NODE_CLIENT, LIE_CLOCK_AND_BLIND), STEP_CHECK_WATCHES);
+}
+
+static void a_timer_that_is_too_late_breaks_a_rule(void)
+{
+    CU_ASSERT_EQUAL(failed_check_with(ENSEMBLE, NODE_CLIENT, LIE_LATE), STEP_CHECK_TIMER);
+    int64_t check = failed_check_with(ENSEMBLE, NODE_SERVER, LIE_LATE);
+    CHECK(check == STEP_CHECK_LEADING || check == STEP_CHECK_JOINING);
 }
 
 static void a_wrong_answer_to_a_returning_client_is_noticed(void)
@@ -219,13 +248,12 @@ static void check_finding(struct record *record, enum guarantee_id id, const cha
 
 static void a_finding_has_the_rule_and_both_values(void)
 {
-    check_finding(run_with(ENSEMBLE, 1, NODE_CLIENT, LIE_CLOCK), GUARANTEE_CLIENT_CONFORMANCE,
-                  "*the rule that a client pings*allowed: the timer for giving up on this server fires in 1333.000000 "
-                  "ms*seen: *fires in 1332.000000 ms*");
+    check_finding(run_with(ENSEMBLE, 1, NODE_CLIENT, LIE_LATE), GUARANTEE_CLIENT_CONFORMANCE,
+                  "*the rule that a client pings*allowed: the timer for * fires in less than *seen: *fires in *");
     check_finding(run_with(ENSEMBLE, 1, NODE_SERVER, LIE_DEAF), GUARANTEE_SERVER_CONFORMANCE,
                   "*allowed: it closes the connection*seen: *it kept its * connection open*");
     check_finding(run_with(COMMIT, 1, NODE_PARTICIPANT, LIE_SILENT), GUARANTEE_AC_CONFORMANCE,
-                  "A site did not*allowed: it waits for votes*seen: *it sends an order*");
+                  "A site did not*allowed: it waits for votes*seen: *it waits for an order*");
 }
 
 static void an_early_acknowledgement_is_told_as_that_with_any_seed(void)
@@ -241,7 +269,9 @@ static void an_early_acknowledgement_is_told_as_that_with_any_seed(void)
 
 static const struct test_case cases[] = {
     {"correct nodes break no rule", correct_nodes_break_no_rule},
-    {"a timer that is a millisecond off is noticed", a_timer_that_is_a_millisecond_off_is_noticed},
+    {"a timer that is a millisecond off is a changed policy", a_timer_that_is_a_millisecond_off_is_a_changed_policy},
+    {"a changed policy ends no check", a_changed_policy_ends_no_check},
+    {"a timer that is too late breaks a rule", a_timer_that_is_too_late_breaks_a_rule},
     {"a wrong answer to a returning client is noticed", a_wrong_answer_to_a_returning_client_is_noticed},
     {"what is left unsaid is noticed", what_is_left_unsaid_is_noticed},
     {"a node that swallows nonsense is noticed", a_node_that_swallows_nonsense_is_noticed},
