@@ -218,7 +218,7 @@ bool drawn_settings_matter(const struct scenario *scenario, enum setting setting
     static const enum setting of_the_world[] = {
         SETTING_NETWORK,    SETTING_DISK,       SETTING_BOOT_TIME,   SETTING_SUPERVISOR, SETTING_CONNECT_TIMEOUT,
         SETTING_FSYNC,      SETTING_WRITE_BACK, SETTING_TCP_BACKOFF, SETTING_TCP_PIECES, SETTING_END_WHEN_SETTLED,
-        SETTING_RARE_PATHS,
+        SETTING_RARE_PATHS, SETTING_DROP_PAGES,
     };
     bool matters = has_zookeeper(scenario) || setting_is_of_datagrams(setting);
     for (size_t i = 0; i < ARRAY_LENGTH(of_the_world); i++) {

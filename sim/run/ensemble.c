@@ -589,6 +589,23 @@ static bool make_world(struct ensemble *ensemble, const struct simulation_option
     return ensemble->world != NULL;
 }
 
+/* A server must survive a failed fsync whether or not its data is still there, so the seed gives it either kind of
+ * disk.  Plug-ins and explorations drop pages only if the scenario asks for it. */
+static void choose_failed_pages(struct ensemble *ensemble)
+{
+    struct world *world = ensemble->world;
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        struct world_node *node = &world->nodes[i];
+        if (ensemble->settings.given[SETTING_DROP_PAGES]) {
+            node->disk.failed_pages = (enum failed_pages)ensemble->settings.value[SETTING_DROP_PAGES];
+        } else if (node->kind == NODE_SERVER && !world->timeless) {
+            struct random random;
+            world_stream(world, "dropPages", (uint64_t)node->server, &random);
+            node->disk.failed_pages = random_chance(&random, 3, 4) ? PAGES_EVICTED : PAGES_STAY_DIRTY;
+        }
+    }
+}
+
 /* The nodes and what they do, before the world starts. */
 static struct ensemble *make_ensemble(const struct scenario *scenario, const struct simulation_options *options,
                                       bool timeless, GError **error)
@@ -609,6 +626,7 @@ static struct ensemble *make_ensemble(const struct scenario *scenario, const str
     add_nodes(ensemble, options, &flaws);
     add_sites(ensemble, &scenario->commit, &flaws);
     list_struck(ensemble);
+    choose_failed_pages(ensemble);
     ensemble->outside = NODE_NONE;
     if (options->outside != NULL) {
         ensemble->outside = world_add_external(ensemble->world, "outside");

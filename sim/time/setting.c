@@ -177,6 +177,9 @@ static const struct setting_info infos[SETTING_COUNT] = {
                                 NUMBER(QUANTITY_DURATION, 0, 3600 * SECOND, 2 * SECOND)},
     [SETTING_RELEASE] = {"release", "the release of Apache ZooKeeper to behave like, with its known bugs",
                          SETTING_IS_RELEASE, QUANTITY_COUNT, 0, 0, 0},
+    [SETTING_DROP_PAGES] = {"dropPages",
+                            "1: a failed fsync drops the unsynced data; 2: and reads still see it until a power loss",
+                            NUMBER(QUANTITY_COUNT, 0, 2, -1)},
 };
 
 static const struct disk_preset disks[] = {

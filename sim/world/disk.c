@@ -196,11 +196,23 @@ bool disk_may_finish(const struct disk *disk, uint32_t position)
     return true;
 }
 
+static void evict_dropped(struct disk *disk)
+{
+    for (uint32_t i = 0; i < disk->file_count && disk->failed_pages == PAGES_EVICTED; i++) {
+        struct file *file = &disk->files[i];
+        file->length = file->dropped ? file->durable : file->length;
+        file->dropped = false;
+    }
+}
+
 static enum disk_result finish_fsync(struct disk *disk, const struct disk_operation *operation)
 {
     struct file *file = disk_find(disk, operation->file);
     if (disk->failing_fsyncs > 0) {
         disk->failing_fsyncs--;
+        if (file != NULL && disk->failed_pages != PAGES_STAY_DIRTY) {
+            file->dropped = file->length > file->durable;
+        }
         return DISK_FAILED;
     }
     if (file == NULL) {
@@ -211,7 +223,7 @@ static enum disk_result finish_fsync(struct disk *disk, const struct disk_operat
         return DISK_FULL;
     }
     uint64_t reached = operation->length < file->length ? operation->length : file->length;
-    file->durable = reached > file->durable ? reached : file->durable;
+    file->durable = reached > file->durable && !file->dropped ? reached : file->durable;
     file->entry_durable = true;
     return DISK_OK;
 }
@@ -225,7 +237,8 @@ static enum disk_result finish_truncate(struct disk *disk, const struct disk_ope
     }
     if (file != NULL) {
         file->length = operation->length < file->length ? operation->length : file->length;
-        file->durable = file->length;
+        file->dropped &= file->length > file->durable;
+        file->durable = file->dropped ? file->durable : file->length;
         file->entry_durable = true;
         file->incomplete = false;
     }
@@ -248,6 +261,7 @@ static enum disk_result finish_save(struct disk *disk, const struct disk_operati
     file->entry_durable = true;
     file->incomplete = false;
     file->damaged = false;
+    file->dropped = false;
     disk->octets_written += file->length;
     return DISK_OK;
 }
@@ -293,6 +307,7 @@ static enum disk_result take_effect(struct disk *disk, const struct disk_operati
         return result;
     }
     ensure(operation->type == OUTPUT_LOAD);
+    evict_dropped(disk);
     return DISK_OK;
 }
 
@@ -354,6 +369,7 @@ void disk_crash(struct disk *disk, struct random *random)
     for (uint32_t i = 0; i < disk->file_count; i++) {
         disk->files[i].incomplete = false;
     }
+    evict_dropped(disk);
 }
 
 static uint64_t draw_kept(const struct file *file, enum loss loss, struct random *random)
@@ -409,7 +425,8 @@ void disk_power_loss(struct disk *disk, enum loss loss, struct random *random)
             take_out_file(disk, file);
             continue;
         }
-        file->length = draw_kept(file, loss, random);
+        file->length = file->dropped ? file->durable : draw_kept(file, loss, random);
+        file->dropped = false;
         file->durable = file->length;
         file->entry_durable = true;
         file->incomplete = false;
@@ -419,8 +436,9 @@ void disk_power_loss(struct disk *disk, enum loss loss, struct random *random)
 void disk_write_back(struct disk *disk)
 {
     for (uint32_t i = 0; i < disk->file_count; i++) {
-        disk->files[i].durable = disk->files[i].length;
-        disk->files[i].entry_durable = true;
+        struct file *file = &disk->files[i];
+        file->durable = file->dropped ? file->durable : file->length;
+        file->entry_durable = true;
     }
     make_deletes_durable(disk);
 }
@@ -525,8 +543,8 @@ static uint64_t hash_file(uint64_t hash, const struct file *file)
     hash = hash_mix(hash, (uint64_t)file->name.kind);
     hash = hash_mix(hash, (uint64_t)file->name.zxid);
     hash = hash_mix(hash, file->durable);
-    hash =
-        hash_mix(hash, (uint64_t)file->damaged << 2 | (uint64_t)file->entry_durable << 1 | (uint64_t)file->incomplete);
+    hash = hash_mix(hash, (uint64_t)file->dropped << 3 | (uint64_t)file->damaged << 2 |
+                              (uint64_t)file->entry_durable << 1 | (uint64_t)file->incomplete);
     return file_hash(hash, file);
 }
 

@@ -13,6 +13,8 @@
  * Write-back: a process that starts finds its page cache written back (world_boot()), since the kernel has had its time.
  *         Without that (world_config.page_cache_stays_dirty) a server that crashed, replayed what it never synced and counts it as logged can
  *         lose it to a later power loss: neither Apache's server nor this one syncs the log it recovers from.
+ * Failed fsync: Linux marks the pages clean although they were not written, and the next fsync succeeds (enum failed_pages).  On the disk
+ *         the file then ends where they begin, as it does for a log's reader, until it is cut back to there or replaced.
  * Memory: the machine's arena; of files see file.h.
  */
 #ifndef SIM_WORLD_DISK_H
@@ -33,6 +35,13 @@ struct disk_operation {
     instant_ns started_ns;
 };
 
+/* What a failed fsync does to the dirty pages of its file; the values of the setting dropPages. */
+enum failed_pages {
+    PAGES_STAY_DIRTY,
+    PAGES_EVICTED, /* dropped, and gone from the page cache when a process starts or loads its files */
+    PAGES_CACHED,  /* dropped, but reads see them until the machine loses power */
+};
+
 struct disk {
     struct arena *arena;
     struct file *files; /* ascending (kind, zxid) */
@@ -42,6 +51,7 @@ struct disk {
     uint32_t deleted_count, deleted_capacity;
     struct disk_operation *operations; /* oldest first */
     uint32_t operation_count, operation_capacity;
+    enum failed_pages failed_pages;
     bool full;
     bool is_short;           /* full for a moment: of what is appended next, half is written */
     uint64_t failing_fsyncs; /* that many next ones fail */
@@ -86,7 +96,7 @@ void disk_crash(struct disk *disk, struct random *random);
 /* The machine loses its power. */
 void disk_power_loss(struct disk *disk, enum loss loss, struct random *random);
 
-/* The kernel has written its page cache back: everything a process sees is durable. */
+/* The kernel has written its page cache back: everything a process sees is durable, except dropped pages. */
 void disk_write_back(struct disk *disk);
 
 /* Flips one durable bit of a file of that kind, drawn; false if there is none.  A damaged snapshot stays as it is: its Adler-32 shows one

@@ -26,6 +26,7 @@ struct file {
     bool entry_durable; /* its directory entry is on the platter */
     bool incomplete;    /* an append found the disk full, and no fsync has said so yet */
     bool damaged;       /* a bit of it has flipped */
+    bool dropped;       /* a failed fsync marked the pages at `durable` clean, so nothing writes them any more */
 };
 
 void file_append(struct arena *arena, struct file *file, struct bytes octets);

@@ -379,6 +379,47 @@ static void appends_follow_a_save_that_is_under_way(void)
     }
 }
 
+/* "hello" is durable, the fsync of " world" has failed, and the next one has succeeded. */
+static struct bench retry_fsync(enum failed_pages pages)
+{
+    struct bench bench = bench_new();
+    bench.disk.failed_pages = pages;
+    disk_append(&bench.disk, log_1, text("hello"));
+    sync_file(&bench, log_1);
+    disk_append(&bench.disk, log_1, text(" world"));
+    bench.disk.failing_fsyncs = 1;
+    start(&bench, OUTPUT_FSYNC, log_1, 0);
+    CHECK_INT(finish(&bench), DISK_FAILED);
+    sync_file(&bench, log_1);
+    return bench;
+}
+
+static void a_second_fsync_does_not_write_dropped_pages(void)
+{
+    for (enum failed_pages pages = PAGES_STAY_DIRTY; pages <= PAGES_CACHED; pages++) {
+        struct bench bench = retry_fsync(pages);
+        disk_crash(&bench.disk, &bench.random);
+        disk_write_back(&bench.disk);
+        CHECK_INT(disk_find(&bench.disk, log_1)->length, pages == PAGES_EVICTED ? 5 : 11);
+        disk_power_loss(&bench.disk, LOSS_NONE, &bench.random);
+        CHECK_INT(disk_find(&bench.disk, log_1)->length, pages == PAGES_STAY_DIRTY ? 11 : 5);
+        free(bench.arena);
+    }
+}
+
+static void dropped_pages_can_be_cut_off_and_written_again(void)
+{
+    for (uint64_t kept = 5; kept <= 6; kept++) {
+        struct bench bench = retry_fsync(PAGES_CACHED);
+        start(&bench, OUTPUT_TRUNCATE, log_1, kept);
+        CHECK_INT(finish(&bench), DISK_OK);
+        disk_append(&bench.disk, log_1, text(" world"));
+        sync_file(&bench, log_1);
+        CHECK_INT(disk_find(&bench.disk, log_1)->durable, kept == 5 ? 11 : 5);
+        free(bench.arena);
+    }
+}
+
 static const struct test_case cases[] = {
     {"appends are seen at once and durable after an fsync", appends_are_seen_at_once_and_durable_after_fsync},
     {"the image is in order of kind and zxid", the_image_is_in_order},
@@ -399,6 +440,8 @@ static const struct test_case cases[] = {
     {"deleting logs bounds the memory", deleting_logs_bounds_the_memory},
     {"a large file stays where it is while it grows", a_large_file_stays_where_it_is_while_it_grows},
     {"a large file is read as one and goes on growing", a_large_file_is_read_as_one_and_goes_on_growing},
+    {"a second fsync does not write dropped pages", a_second_fsync_does_not_write_dropped_pages},
+    {"dropped pages can be cut off and written again", dropped_pages_can_be_cut_off_and_written_again},
     {NULL, NULL},
 };
 
