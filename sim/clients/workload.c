@@ -56,6 +56,10 @@ static const struct workload_parameter_info parameters[WORKLOAD_PARAMETER_COUNT]
     [PARAMETER_MEMBERS] =
         {"members", "share of the clients that have the password (addAuth) for its znodes; 0: no password is needed",
          QUANTITY_PERCENT, 0, 1000000},
+    [PARAMETER_VARIETY] =
+        {"variety",
+         "share of the changes that are multis, and of the new znodes that are ephemeral, containers or have a TTL",
+         QUANTITY_PERCENT, 0, 1000000},
 };
 
 const struct workload_info *workload_info(enum workload_kind kind)
@@ -221,6 +225,10 @@ static bool add_part(struct workload_plan *plan, const struct workload_setting *
     part.value[PARAMETER_CLIENTS] = mixed->value[PARAMETER_CLIENTS];
     if (kind == WORKLOAD_EPHEMERAL || kind == WORKLOAD_FAMILIES) {
         part.value[PARAMETER_CHURN] = mixed->value[PARAMETER_CHURN];
+    }
+    if (kind == WORKLOAD_WATCHERS) {
+        part.value[PARAMETER_MEMBERS] = workload_info(WORKLOAD_ACCESS)->defaults[PARAMETER_MEMBERS];
+        part.value[PARAMETER_VARIETY] = 500000;
     }
     return add_one(plan, &part);
 }

@@ -1,12 +1,21 @@
 /* Watchers: clients set watches of every kind on the same few znodes, and remove or check them by type, while others
- * change the znodes.  A removal affects only watches of that type; the others still fire. */
-#include "sim/clients/workload_turn.h"
+ * change the znodes.  A removal affects only watches of that type; the others still fire.
+ * With `members` and `variety`, the watches also meet ACLs, multis and znodes that the servers remove. */
+#include "sim/clients/workload_members.h"
 
 enum step {
     STEP_WATCH,
     STEP_REMOVE,
     STEP_CHANGE,
+    STEP_AUTH,
 };
+
+static const uint8_t members_acl[] = "\0\0\0\1" ACL_OF_MEMBERS;
+
+static void fresh(struct workload_turn *turn)
+{
+    member_authenticate(turn, STEP_AUTH);
+}
 
 static void set_watch(struct workload_turn *turn, struct operation *operation)
 {
@@ -29,6 +38,29 @@ static void remove_watch(struct workload_turn *turn, struct operation *operation
     turn_submit(turn, operation, STEP_REMOVE, 0);
 }
 
+static bool varies(struct workload_turn *turn)
+{
+    return turn_setting(turn, PARAMETER_VARIETY) > 0 && turn_draw(turn, PARAMETER_VARIETY);
+}
+
+static void draw_znode(struct workload_turn *turn, struct operation *create)
+{
+    if (turn_setting(turn, PARAMETER_MEMBERS) > 0 && random_chance(turn->random, 1, 2)) {
+        create->acl = (struct acl_list){{members_acl, sizeof members_acl - 1}};
+    }
+    if (!varies(turn)) {
+        return;
+    }
+    static const int32_t modes[] = {MODE_EPHEMERAL, MODE_CONTAINER, MODE_PERSISTENT_WITH_TTL};
+    create->flags = modes[random_below(turn->random, ARRAY_LENGTH(modes))];
+    if (create->flags == MODE_CONTAINER) {
+        create->opcode = OP_CREATE_CONTAINER;
+    } else if (create->flags == MODE_PERSISTENT_WITH_TTL) {
+        create->opcode = OP_CREATE_TTL;
+        create->ttl_ms = (int64_t)random_between(turn->random, 100, 3000);
+    }
+}
+
 static void change(struct workload_turn *turn, struct operation *operation)
 {
     static const int32_t opcodes[] = {OP_CREATE, OP_SET_DATA, OP_SET_DATA, OP_DELETE};
@@ -38,7 +70,13 @@ static void change(struct workload_turn *turn, struct operation *operation)
     if (operation->opcode != OP_DELETE) {
         operation->data = turn_value(turn, value);
     }
-    turn_submit(turn, operation, STEP_CHANGE, 0);
+    if (operation->opcode == OP_CREATE) {
+        draw_znode(turn, operation);
+    }
+    const struct operation parts[] = {{.opcode = OP_CHECK, .path = bytes_of(turn->setting->path), .version = -1},
+                                      *operation};
+    const struct operation multi = {.opcode = OP_MULTI, .parts = parts, .part_count = ARRAY_LENGTH(parts)};
+    turn_submit(turn, varies(turn) ? &multi : operation, STEP_CHANGE, 0);
 }
 
 /* A znode, or the child of one. */
@@ -74,7 +112,8 @@ const struct workload_calls workload_watchers = {
                            "change the znodes",
             .path = "/watchers",
             .parameters = 1U << PARAMETER_RATE | 1U << PARAMETER_THINK | 1U << PARAMETER_WINDOW |
-                          1U << PARAMETER_CLIENTS | 1U << PARAMETER_READ | 1U << PARAMETER_KEYS | 1U << PARAMETER_VALUE,
+                          1U << PARAMETER_CLIENTS | 1U << PARAMETER_READ | 1U << PARAMETER_KEYS |
+                          1U << PARAMETER_VALUE | 1U << PARAMETER_MEMBERS | 1U << PARAMETER_VARIETY,
             .defaults =
                 {
                     [PARAMETER_RATE] = 40000,
@@ -85,4 +124,5 @@ const struct workload_calls workload_watchers = {
                 },
         },
     .act = act,
+    .fresh = fresh,
 };

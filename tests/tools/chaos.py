@@ -10,6 +10,7 @@ LISTED = {
     "scenarios/chaos-conduct.scn": 50,
     "scenarios/chaos-restarts.scn": 50,
     "scenarios/chaos-access.scn": 40,
+    "scenarios/chaos-watches.scn": 20,
     "scenarios/chaos-reconfig.scn": 100,
     "scenarios/chaos-commit.scn": 100,
     "scenarios/commit-faults.scn": 100,

@@ -306,9 +306,10 @@ GHashTable *access_lists_new(const struct history *history)
     return lists;
 }
 
-bool access_may_hide(const struct history *history, GHashTable *lists, int32_t operation, zxid_t from, zxid_t until)
+bool access_may_hide(const struct history *history, GHashTable *lists, int32_t operation, path_id path, zxid_t from,
+                     zxid_t until)
 {
-    const GArray *changes = g_hash_table_lookup(lists, GINT_TO_POINTER(history->paths[operation]));
+    const GArray *changes = g_hash_table_lookup(lists, GINT_TO_POINTER(path));
     guint low = 0, high = changes == NULL ? 0 : changes->len;
     while (low < high) {
         guint middle = low + (high - low) / 2;

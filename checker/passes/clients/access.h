@@ -13,7 +13,8 @@ void access_judge(struct history *history, int32_t operation);
 /* Returns the ACLs that each path has had, for access_may_hide().  It is called after the replay. */
 GHashTable *access_lists_new(const struct history *history);
 
-/* Whether the client of `operation` may lack READ on its znode at some time from zxid `from` to `until`.  A server then owes it no event. */
-bool access_may_hide(const struct history *history, GHashTable *lists, int32_t operation, zxid_t from, zxid_t until);
+/* Whether the client of `operation` may lack READ on `path` at some time from zxid `from` to `until`.  A server then owes it no event. */
+bool access_may_hide(const struct history *history, GHashTable *lists, int32_t operation, path_id path, zxid_t from,
+                     zxid_t until);
 
 #endif

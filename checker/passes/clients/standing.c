@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "checker/history/explain.h"
+#include "checker/passes/clients/access.h"
 #include "protocol/node.h"
 #include "protocol/wire/op.h"
 
@@ -48,6 +49,8 @@ struct standing {
     GByteArray *told;    /* by event of the session */
     GHashTable *covered; /* set of path_id */
     GHashTable *once;    /* set of path_id: those with other watches, too */
+    GHashTable *hidden;  /* set of path_id: an ACL may have kept one of their events from the session */
+    GHashTable *lists;   /* access_lists_new(); NULL until it is needed */
     bool halved;         /* by removeWatches of one kind, or checkWatches: what is left of a watch, nobody knows */
     size_t overdue;      /* expected[overdue..] are those of the present connection */
 };
@@ -62,6 +65,7 @@ struct standing *standing_new(struct history *history)
     standing->told = g_byte_array_new();
     standing->covered = g_hash_table_new(NULL, NULL);
     standing->once = g_hash_table_new(NULL, NULL);
+    standing->hidden = g_hash_table_new(NULL, NULL);
     return standing;
 }
 
@@ -73,6 +77,8 @@ void standing_free(struct standing *standing)
     g_byte_array_free(standing->told, TRUE);
     g_hash_table_destroy(standing->covered);
     g_hash_table_destroy(standing->once);
+    g_hash_table_destroy(standing->hidden);
+    g_clear_pointer(&standing->lists, g_hash_table_destroy);
     g_free(standing);
 }
 
@@ -230,6 +236,30 @@ static void remove_doubles(GArray *expected)
     g_array_set_size(expected, kept);
 }
 
+/* A server tells only those who may read the znode.  Events of one path look alike, so if one may be missing, none of
+ * them can be matched with its change. */
+static void remove_hidden(struct standing *standing)
+{
+    if (standing->lists == NULL) {
+        standing->lists = access_lists_new(standing->history);
+    }
+    for (guint i = 0; i < standing->expected->len; i++) {
+        const struct expected *expected = expected_at(standing, i);
+        int32_t added = g_array_index(standing->watches, struct standing_watch, expected->watch).operation;
+        if (access_may_hide(standing->history, standing->lists, added, expected->path, expected->zxid - 1,
+                            expected->zxid)) {
+            g_hash_table_add(standing->hidden, GINT_TO_POINTER(expected->path));
+        }
+    }
+    guint kept = 0;
+    for (guint i = 0; i < standing->expected->len; i++) {
+        if (!g_hash_table_contains(standing->hidden, GINT_TO_POINTER(expected_at(standing, i)->path))) {
+            *expected_at(standing, kept++) = *expected_at(standing, i);
+        }
+    }
+    g_array_set_size(standing->expected, kept);
+}
+
 static void find_expected(struct standing *standing)
 {
     g_array_set_size(standing->expected, 0);
@@ -248,6 +278,10 @@ static void find_expected(struct standing *standing)
     }
     g_array_sort(standing->expected, compare_expected);
     remove_doubles(standing->expected);
+    g_hash_table_remove_all(standing->hidden);
+    if (standing->history->enforces_acls) {
+        remove_hidden(standing);
+    }
 }
 
 /* ---- stories -------------------------------------------------------------------------------------------------------- */
@@ -569,6 +603,7 @@ bool standing_told(const struct standing *standing, size_t event)
         return false;
     }
     return standing->told->data[event] != 0 ||
+           g_hash_table_contains(standing->hidden, GINT_TO_POINTER(event_path(standing, event))) ||
            (standing->halved && standing_covers(standing, event_path(standing, event)));
 }
 

@@ -135,7 +135,8 @@ static bool may_be_hidden(struct follower *follower, const struct watch *watch, 
     }
     const struct reply *shown = reply_at(follower, due->shown);
     bool reconnected = shown->connection != reply_at(follower, due->shown - 1)->connection;
-    return access_may_hide(history, follower->lists, follower->replies[watch->reply].operation, due->touch->zxid,
+    int32_t operation = follower->replies[watch->reply].operation;
+    return access_may_hide(history, follower->lists, operation, history->paths[operation], due->touch->zxid,
                            reconnected ? shown->zxid_max : due->touch->zxid);
 }
 
