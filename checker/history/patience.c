@@ -78,26 +78,36 @@ struct late_votes {
     int64_t pause_ns;     /* the longest between two votes */
     int64_t voted_ns;     /* the last time that anybody did */
     int64_t counted_until_ns, sum_ns;
+    bool has_other_tie_break; /* a server has preferred the lower of two ids */
 };
 
-/* FastLeaderElection.totalOrderPredicate, of the values of OBSERVE_LOOKING */
-static bool is_better(const int64_t *vote, const int64_t *than)
+/* These take the values of OBSERVE_LOOKING. */
+static bool is_tie(const int64_t *a, const int64_t *b)
 {
-    return vote[3] != than[3] ? vote[3] > than[3] : vote[2] != than[2] ? vote[2] > than[2] : vote[1] > than[1];
+    return a[0] == b[0] && a[2] == b[2] && a[3] == b[3];
 }
 
-static bool has_missed(const struct voter *voter, const struct observation_row *vote)
+/* FastLeaderElection.totalOrderPredicate.  With another tie-break, either candidate may be the better one. */
+static bool is_better(const struct late_votes *late, const int64_t *vote, const int64_t *than)
+{
+    if (is_tie(vote, than)) {
+        return late->has_other_tie_break ? vote[1] != than[1] : vote[1] > than[1];
+    }
+    return vote[3] != than[3] ? vote[3] > than[3] : vote[2] > than[2];
+}
+
+static bool has_missed(const struct late_votes *late, const struct voter *voter, const struct observation_row *vote)
 {
     return vote != NULL && voter->vote != NULL && vote->time_ns < voter->looks_ns &&
            vote->observation.value[0] == voter->vote->observation.value[0] &&
-           is_better(vote->observation.value, voter->vote->observation.value);
+           is_better(late, vote->observation.value, voter->vote->observation.value);
 }
 
 static bool is_vote_missed(const struct late_votes *late)
 {
     for (guint i = 0; i < late->record->nodes->len; i++) {
         for (guint k = 0; late->voters[i].vote != NULL && k < late->record->nodes->len; k++) {
-            if (has_missed(&late->voters[i], late->voters[k].vote)) {
+            if (has_missed(late, &late->voters[i], late->voters[k].vote)) {
                 return true;
             }
         }
@@ -120,6 +130,9 @@ static void hear_vote(void *context, const struct observation_row *row)
     struct voter *voter = &late->voters[row->node];
     bool votes = row->observation.type == OBSERVE_LOOKING &&
                  !g_array_index(late->record->nodes, struct node_row, row->node).is_observer;
+    if (votes && voter->vote != NULL && is_tie(row->observation.value, voter->vote->observation.value)) {
+        late->has_other_tie_break |= row->observation.value[1] < voter->vote->observation.value[1];
+    }
     if (votes || row->observation.type == OBSERVE_ELECTED) {
         count_until(late, row->time_ns);
         *voter = (struct voter){votes ? row : NULL, voter->vote == NULL ? row->time_ns : voter->looks_ns};

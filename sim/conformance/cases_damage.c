@@ -27,6 +27,10 @@ static bool set_up(struct conformance_test *test, struct fixture *fixture)
     test_start(test);
     struct caller *caller = caller_open(test);
     files_fill(caller, 15);
+    for (guint writes = 0, first; writes < FILES_WRITES_MAX && test_count_files(test, FILE_SNAPSHOT, &first) < 3;
+         writes++) {
+        files_fill(caller, 1);
+    }
     test->config.snap_count = 1000;
     test_start(test);
     caller_connect(caller);
@@ -273,8 +277,8 @@ void test_case_damaged_snapshot(struct conformance_test *test)
     case 1:
         corrupt_snapshot(test, newest.octets);
         expect_records(&fixture, 21, RECORDS);
-        test_expect_number(test, ASSERTION_HOUSEKEEPING, 11, "snapshots on its disk", count - 1,
-                           test_count_files(test, FILE_SNAPSHOT, &first));
+        test_compare_number(test, POLICY_FILE_RETENTION, ASSERTION_HOUSEKEEPING, 11, "snapshots on its disk", count - 1,
+                            test_count_files(test, FILE_SNAPSHOT, &first));
         break;
     default:
         corrupt_snapshot(test, newest.octets);

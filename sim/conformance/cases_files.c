@@ -98,19 +98,39 @@ static void check_housekeeping(struct conformance_test *test)
 {
     guint first_log, logs = test_count_files(test, FILE_LOG, &first_log);
     guint first, snapshots = test_count_files(test, FILE_SNAPSHOT, &first);
-    test_expect_number(test, ASSERTION_HOUSEKEEPING, 0, "snapshots on its disk", test->config.snap_retain_count,
-                       snapshots);
-    test_expect_whether(test, ASSERTION_HOUSEKEEPING, 1, "it keeps at most two logs more than snapshots", true,
-                        logs <= snapshots + 2);
+    test_expect_whether(test, ASSERTION_HOUSEKEEPING, 3, "it has snapRetainCount snapshots or more", true,
+                        snapshots >= test->config.snap_retain_count);
+    test_compare_number(test, POLICY_FILE_RETENTION, ASSERTION_HOUSEKEEPING, 0, "snapshots on its disk",
+                        test->config.snap_retain_count, snapshots);
+    test_compare_whether(test, POLICY_FILE_RETENTION, ASSERTION_HOUSEKEEPING, 1,
+                         "it keeps at most two logs more than snapshots", true, logs <= snapshots + 2);
     for (guint i = first_log + 1; i < first_log + logs; i++) {
         zxid_t records = test_file_at(test, i)->name.zxid - test_file_at(test, i - 1)->name.zxid;
-        test_expect_whether(test, ASSERTION_HOUSEKEEPING, 2,
-                            "a log holds more than half of snapCount records, and at most all", true,
-                            records > test->config.snap_count / 2 && records <= test->config.snap_count);
+        zxid_t most = test->config.snap_count;
+        test_compare_number(test, POLICY_SNAPSHOT_INTERVAL, ASSERTION_HOUSEKEEPING, 2,
+                            records > most ? "most records in a log" : "fewest records in a log",
+                            CLAMP(records, most / 2 + 1, most), records);
     }
     for (guint i = first; i < first + snapshots; i++) {
         read_snapshot(test, test_file_at(test, i));
     }
+}
+
+/* However seldom a server takes snapshots and however many it keeps, its disk must not grow for ever. */
+static void fill_until_purged(struct caller *caller)
+{
+    struct conformance_test *test = caller->test;
+    bool is_purged = false;
+    for (uint32_t writes = 0; writes < FILES_WRITES_MAX && !is_purged; writes++) {
+        files_fill(caller, 1);
+        guint log, snapshot;
+        is_purged = test_count_files(test, FILE_LOG, &log) > 0 &&
+                    test_count_files(test, FILE_SNAPSHOT, &snapshot) > 0 &&
+                    zxid_counter(test_file_at(test, log)->name.zxid) > 1 &&
+                    zxid_counter(test_file_at(test, snapshot)->name.zxid) > 0;
+    }
+    test_expect_whether(test, ASSERTION_HOUSEKEEPING, 4, "it removes its first log and snapshot in the end", true,
+                        is_purged);
 }
 
 /* The server must be able to recover from any snapshot that it keeps. */
@@ -122,9 +142,13 @@ void test_case_files(struct conformance_test *test)
     config->snap_count = 4 + test_draw(test, 6);
     config->snap_retain_count = 3 + test_draw(test, 2);
     config->snap_step_znodes = 1 + test_draw(test, 4);
+    if (test_coin_flip(test)) {
+        test_make_ensemble(test, 1);
+    }
     test_start(test);
     struct caller *caller = caller_open(test);
     files_fill(caller, 60);
+    fill_until_purged(caller);
     caller_do(caller, request_on(OP_CREATE, bytes_of("/last")));
     caller_do(caller, request_on(OP_SET_DATA, bytes_of("/last")));
     struct tree_view tree_view = files_view_tree(caller);

@@ -4,6 +4,7 @@
 
 #define HANDSHAKE_OCTETS 44 /* without the optional last byte */
 #define REAL_TIMEOUT_MS 6000
+#define PATIENCE_S 600 /* for what a server may do later than Apache does, but must do */
 #define SESSIONLESS_NS (10 * NS_PER_SECOND)
 
 /* Each tick divides ten seconds, the interval at which idle connections are checked. */
@@ -29,6 +30,20 @@ static duration_ns time_to_expiry(struct conformance_test *test, duration_ns tim
     return timeout + tick - (test->now + timeout) % tick - (is_before ? 1 : 0);
 }
 
+/* A configured bound is a promise, and a default is a policy. */
+static void check_granted(struct conformance_test *test, int32_t asked, int32_t expected, int32_t granted)
+{
+    static const char what[] = "the timeout in the answer, in ms";
+    int64_t least = test->config.session_timeout_ms_min, most = test->config.session_timeout_ms_max;
+    bool is_by_default =
+        (least == 0 && MAX(expected, granted) > asked) || (most == 0 && MIN(expected, granted) < asked);
+    if (is_by_default && granted >= MAX(least, 1)) {
+        test_compare_number(test, POLICY_SESSION_BOUNDS, ASSERTION_TIMEOUT, asked, what, expected, granted);
+    } else {
+        test_expect_number(test, ASSERTION_TIMEOUT, asked, what, expected, granted);
+    }
+}
+
 void test_case_timeouts(struct conformance_test *test)
 {
     struct server_config *config = &test->config;
@@ -50,11 +65,10 @@ void test_case_timeouts(struct conformance_test *test)
         caller->hello.timeout_ms = asked[i];
         caller_connect(caller);
         test_observed(test, OBSERVE_SESSION_OPENED, &opened);
-        test_expect_number(test, ASSERTION_TIMEOUT, asked[i], "the timeout in the answer, in ms",
-                           CLAMP(asked[i], low, high), caller->welcome.timeout_ms);
+        check_granted(test, asked[i], CLAMP(asked[i], low, high), caller->welcome.timeout_ms);
         if (test_can(test, NEEDS_OBSERVATIONS, "the timeout that the server tracks")) {
             test_expect_number(test, ASSERTION_TIMEOUT, asked[i], "the timeout that it tracks, in ms",
-                               CLAMP(asked[i], low, high), opened.value[1]);
+                               caller->welcome.timeout_ms, opened.value[1]);
         }
     }
 }
@@ -125,13 +139,21 @@ void test_case_passwords(struct conformance_test *test)
  * -------------------------------------------------------------------------------------------------------- */
 
 /* The server has just heard from the caller, which now returns at the last moment or too late.  Returns true if it
- * was in time. */
+ * was in time.  A session must last for its timeout, and must end within twice that and two ticks. */
 static bool fall_silent(struct conformance_test *test, struct caller *caller, int32_t refusal)
 {
     duration_ns timeout = (duration_ns)caller->welcome.timeout_ms * NS_PER_MS;
     bool is_in_time = test_draw_row(test, 2) == 0;
-    test_wait(test, time_to_expiry(test, timeout, test->config.tick_ms * NS_PER_MS, is_in_time));
-    test_expect_open(test, ASSERTION_EXPIRY, 0, "the silent session's connection is open", is_in_time, caller->conn);
+    duration_ns tick = test->config.tick_ms * NS_PER_MS;
+    duration_ns silence = time_to_expiry(test, timeout, tick, is_in_time), safe = test->real != NULL ? 0 : timeout - 1;
+    test_wait(test, safe);
+    test_expect_open(test, ASSERTION_EXPIRY, 5, "the connection is open within the timeout", true, caller->conn);
+    test_wait(test, silence - safe);
+    if (!test_compare_open(test, POLICY_SESSION_EXPIRY, ASSERTION_EXPIRY, 0, "the silent session's connection is open",
+                           is_in_time, caller->conn)) {
+        test_wait(test, timeout + tick);
+        is_in_time = false;
+    }
     test_expect_whether(test, ASSERTION_EXPIRY, 1, "the session can be resumed exactly until it expires", true,
                         caller_connect(caller) == (is_in_time ? ZOK : refusal));
     return is_in_time;
@@ -141,7 +163,7 @@ static void resume_activity(struct conformance_test *test, struct caller *caller
 {
     size_t longest_ms = (size_t)caller->welcome.timeout_ms / (test->real != NULL ? 2 : 1);
     while (test_coin_flip(test)) {
-        test_wait(test, test_draw(test, longest_ms + 1) * NS_PER_MS);
+        test_wait(test, test_draw(test, longest_ms) * NS_PER_MS);
         if (test_coin_flip(test)) {
             caller_do(caller, request_on(OP_PING, bytes_null()));
         } else {
@@ -170,9 +192,15 @@ void test_case_expiry(struct conformance_test *test)
     duration_ns before = time_to_expiry(test, SESSIONLESS_NS, SESSIONLESS_NS, true);
     duration_ns after = time_to_expiry(test, SESSIONLESS_NS, SESSIONLESS_NS, false);
     test_wait(test, before);
-    test_expect_open(test, ASSERTION_SILENCE, 0, "the connection is open before 10 s have passed", true, idle);
+    test_compare_open(test, POLICY_HANDSHAKE_TIMEOUT, ASSERTION_SILENCE, 0,
+                      "the connection is open before 10 s have passed", true, idle);
     test_wait(test, after - before);
-    test_expect_open(test, ASSERTION_SILENCE, 1, "the connection is open after 20 s", false, idle);
+    if (!test_compare_open(test, POLICY_HANDSHAKE_TIMEOUT, ASSERTION_SILENCE, 1, "the connection is open after 20 s",
+                           false, idle) &&
+        test->real == NULL) {
+        test_wait(test, PATIENCE_S * NS_PER_SECOND);
+        test_expect_open(test, ASSERTION_SILENCE, 2, "the connection is open after ten minutes", false, idle);
+    }
 }
 
 /* ---- refused connections ---- */
@@ -249,7 +277,7 @@ static struct caller *new_reader(struct conformance_test *test, session_id_t ses
     return caller;
 }
 
-static void ask_without_quorum(struct conformance_test *test, struct caller *reader)
+static void ask_without_quorum(struct conformance_test *test, struct caller *reader, bool has_just_begun)
 {
     static const int32_t writes[] = {OP_CREATE, OP_DELETE, OP_SET_DATA, OP_SET_ACL, OP_SYNC};
     session_id_t session = reader->hello.session;
@@ -263,7 +291,7 @@ static void ask_without_quorum(struct conformance_test *test, struct caller *rea
     const char *cons = test_find_line(test_four_letter_word(test, bytes_of("cons")), ",sid=");
     test_expect_number(test, ASSERTION_CONNECTION_STATS, -1, "lcxid in cons", reader->xid,
                        test_parse_number(cons, ",lcxid="));
-    if (test_can(test, NEEDS_CLOCK, "the uptime")) {
+    if (test_can(test, NEEDS_CLOCK, "the uptime") && has_just_begun) {
         test_expect_number(test, ASSERTION_SERVER_STATS, -1, "zk_uptime in mntr", 0,
                            test_parse_number(test_four_letter_word(test, bytes_of("mntr")), "zk_uptime\t"));
     }
@@ -278,6 +306,27 @@ static void close_session(struct conformance_test *test, struct caller *caller, 
     test_expect(test, assertion, OP_CLOSE_SESSION, ZSESSIONEXPIRED, caller_connect(caller));
 }
 
+static bool serves_reads(struct conformance_test *test)
+{
+    return g_str_equal(test_four_letter_word(test, bytes_of("isro")), "ro");
+}
+
+/* Returns whether the mode began exactly when it does in Apache. */
+static bool await_read_only(struct conformance_test *test)
+{
+    test_wait(test, MAX(test->config.tick_ms, 2000) * NS_PER_MS - 1);
+    bool is_on_time = test_compare_whether(test, POLICY_READ_ONLY_DELAY, ASSERTION_READ_ONLY, 0,
+                                           "it serves before the delay is over", false, serves_reads(test));
+    test_wait(test, 1);
+    int waited_s = 0;
+    for (; waited_s < PATIENCE_S && !serves_reads(test); waited_s++) {
+        test_wait(test, NS_PER_SECOND);
+    }
+    return test_compare_number(test, POLICY_READ_ONLY_DELAY, ASSERTION_READ_ONLY, 0, "further seconds until it serves",
+                               0, waited_s) &&
+           is_on_time;
+}
+
 void test_case_read_only(struct conformance_test *test)
 {
     draw_expiry(test);
@@ -286,13 +335,9 @@ void test_case_read_only(struct conformance_test *test)
     test->config.local_sessions = !test_can(test, NEEDS_ZKSIM, "read-only sessions without localSessionsEnabled");
     test_start(test);
     struct caller *reader = new_reader(test, 0);
-    if (test_can(test, NEEDS_CLOCK, "the moment when it begins")) {
-        test_wait(test, MAX(test->config.tick_ms, 2000) * NS_PER_MS - 1);
-        test_expect(test, ASSERTION_READ_ONLY, 0, ZCONNECTIONLOSS, caller_connect(reader));
-        test_wait(test, 1);
-    }
+    bool has_just_begun = test_can(test, NEEDS_CLOCK, "the moment when it begins") && await_read_only(test);
     test_expect(test, ASSERTION_READ_ONLY, 1, ZOK, caller_connect(reader));
-    ask_without_quorum(test, reader);
+    ask_without_quorum(test, reader, has_just_begun);
     try_passwords(test, reader);
     resume_activity(test, reader);
     if (fall_silent(test, reader, ZSESSIONEXPIRED)) {

@@ -120,7 +120,7 @@ static void compare_connection(struct figures *self)
         {"recved=", tally->received},
         {"sent=", tally->sent},
         {"sid=", self->caller->hello.session},
-        {"to=", CALLER_TIMEOUT_MS},
+        {"to=", self->caller->welcome.timeout_ms},
         {"lcxid=", self->xid},
         {"lzxid=", self->zxid},
     };

@@ -55,15 +55,37 @@ static bool is_due(const struct conformance_test *test, const struct expiring *e
     return expiring->exists && !expiring->has_child && is_over;
 }
 
-static void compare_expiring(struct conformance_test *test, struct caller *caller,
-                             const struct expiring znodes[MORTALS])
+/* `removed` is the mask of those that should just have gone.  Any that is due may go, and no other. */
+static void compare_expiring(struct conformance_test *test, struct caller *caller, struct expiring znodes[MORTALS],
+                             uint32_t removed)
 {
     for (uint32_t i = 0; i < MORTALS; i++) {
         int32_t error = caller_ask(caller, request_on(OP_EXISTS, test_text(test, "/%u", i)));
+        if (is_due(test, &znodes[i])) {
+            znodes[i].exists = error != ZNONODE;
+            test_compare_whether(test, POLICY_CONTAINER_REMOVAL, ASSERTION_SWEEP, znodes[i].ttl_ms,
+                                 "a znode that is due exists", (removed >> i & 1U) == 0, znodes[i].exists);
+        }
         test_expect(test, ASSERTION_SWEEP, znodes[i].ttl_ms, znodes[i].exists ? ZOK : ZNONODE, error);
         test_expect_number(test, ASSERTION_REPLY_FORMAT, OP_EXISTS,
                            "the ephemeralOwner of a container or a znode with a TTL", 0,
                            caller->body.stat.ephemeral_owner);
+    }
+}
+
+static void expect_removal(struct conformance_test *test, const struct expiring znodes[MORTALS])
+{
+    bool was_due[MORTALS];
+    for (uint32_t i = 0; i < MORTALS; i++) {
+        was_due[i] = is_due(test, &znodes[i]);
+    }
+    test_wait(test, test->config.container_check_ms * NS_PER_MS * CHECKS * MORTALS);
+    struct caller *caller = caller_open(test);
+    for (uint32_t i = 0; i < MORTALS; i++) {
+        if (was_due[i]) {
+            test_expect(test, ASSERTION_SWEEP, znodes[i].ttl_ms, ZNONODE,
+                        caller_ask(caller, request_on(OP_EXISTS, test_text(test, "/%u", i))));
+        }
     }
 }
 
@@ -91,14 +113,16 @@ void test_case_containers_and_ttl(struct conformance_test *test)
             caller_connect(caller);
         }
         test_wait(test, config->container_check_ms * NS_PER_MS - 1);
-        compare_expiring(test, caller, znodes);
+        compare_expiring(test, caller, znodes, 0);
         test_wait(test, 1);
+        uint32_t removed = 0;
         for (uint32_t i = 0, gone = 0; i < MORTALS && gone < most; i++) {
             gone += is_due(test, &znodes[i]);
-            znodes[i].exists = znodes[i].exists && !is_due(test, &znodes[i]);
+            removed |= (uint32_t)is_due(test, &znodes[i]) << i;
         }
-        compare_expiring(test, caller, znodes);
+        compare_expiring(test, caller, znodes, removed);
     }
+    expect_removal(test, znodes);
 }
 
 /* ---- lists

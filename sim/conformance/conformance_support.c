@@ -5,6 +5,7 @@
 
 #include "protocol/base/hash.h"
 #include "protocol/wire/describe.h"
+#include "protocol/wire/op.h"
 #include "sim/conformance/conformance_test.h"
 #include "sim/record/remark.h"
 #include "sim/words/order.h"
@@ -54,8 +55,26 @@ static bool conclude(struct conformance_test *test, enum assertion assertion, bo
     return holds;
 }
 
+void test_differ(struct conformance_test *test, enum policy policy, const char *expected, const char *seen)
+{
+    struct policy_notes *notes = test->policies;
+    g_autofree char *where = describe_situation(test);
+    g_autofree char *text = g_strdup_printf("%s (%s)", seen, where);
+    policy_note(notes->record, &notes->noted, policy, notes->now_ns, expected, text);
+}
+
+/* All of these tell a client that its request is invalid and had no effect. */
+static bool is_refusal(int64_t error)
+{
+    return error == ZMARSHALLINGERROR || error == ZBADARGUMENTS || error == ZINVALIDACL || error == ZUNIMPLEMENTED;
+}
+
 bool test_expect(struct conformance_test *test, enum assertion assertion, int64_t which, int64_t expected, int64_t seen)
 {
+    if (test->real == NULL && expected != seen && is_refusal(expected) && is_refusal(seen)) {
+        test_differ(test, POLICY_REFUSAL_ERROR, zk_error_name((int32_t)expected), zk_error_name((int32_t)seen));
+        expected = seen;
+    }
     note_case(test, assertion, which, expected, seen);
     return conclude(test, assertion, expected == seen);
 }
@@ -81,15 +100,44 @@ bool test_expect_number(struct conformance_test *test, enum assertion assertion,
     return conclude(test, assertion, expected == seen);
 }
 
+static char *describe_whether(const char *what, bool is_so)
+{
+    return g_strdup_printf("%s: %s", what, is_so ? "yes" : "no");
+}
+
 bool test_expect_whether(struct conformance_test *test, enum assertion assertion, int64_t which, const char *what,
                          bool expected, bool seen)
 {
     struct assertion_result *failure = note_case(test, assertion, which, expected, seen);
     if (failure != NULL) {
-        failure->expected_text = g_strdup_printf("%s: %s", what, expected ? "yes" : "no");
-        failure->seen_text = g_strdup_printf("%s: %s", what, seen ? "yes" : "no");
+        failure->expected_text = describe_whether(what, expected);
+        failure->seen_text = describe_whether(what, seen);
     }
     return conclude(test, assertion, expected == seen);
+}
+
+bool test_compare_number(struct conformance_test *test, enum policy policy, enum assertion assertion, int64_t which,
+                         const char *what, int64_t expected, int64_t seen)
+{
+    if (test->real != NULL || expected == seen) {
+        return test_expect_number(test, assertion, which, what, expected, seen);
+    }
+    g_autofree char *expected_text = describe_number(what, expected);
+    g_autofree char *seen_text = describe_number(what, seen);
+    test_differ(test, policy, expected_text, seen_text);
+    return false;
+}
+
+bool test_compare_whether(struct conformance_test *test, enum policy policy, enum assertion assertion, int64_t which,
+                          const char *what, bool expected, bool seen)
+{
+    if (test->real != NULL || expected == seen) {
+        return test_expect_whether(test, assertion, which, what, expected, seen);
+    }
+    g_autofree char *expected_text = describe_whether(what, expected);
+    g_autofree char *seen_text = describe_whether(what, seen);
+    test_differ(test, policy, expected_text, seen_text);
+    return false;
 }
 
 static int64_t digest_of(struct bytes text)
@@ -129,10 +177,13 @@ static struct bytes sort_lines(struct conformance_test *test, struct bytes text)
 bool test_expect_lines(struct conformance_test *test, enum assertion assertion, int64_t which, struct bytes expected,
                        struct bytes seen)
 {
-    if (test_can(test, NEEDS_ZKSIM, "the order of lists")) {
-        return test_expect_text(test, assertion, which, expected, seen);
+    bool holds = test_expect_text(test, assertion, which, sort_lines(test, expected), sort_lines(test, seen));
+    if (test_can(test, NEEDS_ZKSIM, "the order of lists") && holds && !bytes_equal(expected, seen)) {
+        g_autofree char *expected_text = quoted(expected, seen);
+        g_autofree char *seen_text = quoted(seen, expected);
+        test_differ(test, POLICY_LIST_ORDER, expected_text, seen_text);
     }
-    return test_expect_text(test, assertion, which, sort_lines(test, expected), sort_lines(test, seen));
+    return holds;
 }
 
 uint32_t test_draw(struct conformance_test *test, size_t bound)

@@ -10,6 +10,9 @@
 #define SERVER_OCTETS (UINT64_C(1) << 28)
 #define WALL_AHEAD_NS (INT64_C(1700000000) * (int64_t)NS_PER_SECOND)
 #define ELECTION_NS NS_PER_SECOND
+#define ELECTION_WAITS_MAX 30
+#define DELAY_NS_MAX (100 * NS_PER_MS)
+#define DEADLINES_MAX 64U
 #define AUDIT_ONE_IN 16U   /* the server's bookkeeping is checked after one step in 16 */
 #define STEPS_MAX 1000000U /* without input from the test; more is a livelock */
 
@@ -77,12 +80,49 @@ static bool work(struct conformance_test *test)
     return true;
 }
 
-static void cause(struct conformance_test *test, struct input input)
+static void finish_work(struct conformance_test *test)
 {
-    step(test, input);
     for (uint32_t steps = 0; work(test); steps++) {
         ensure(steps < STEPS_MAX);
     }
+}
+
+/* Test cases wait for these on purpose. */
+static bool is_awaited(enum timer timer)
+{
+    return timer == TIMER_SESSION || timer == TIMER_CONNECTION || timer == TIMER_CONTAINERS ||
+           timer == TIMER_READ_ONLY || timer == TIMER_LEADER_PING || timer == TIMER_ELECTION_NOTIFY ||
+           timer == TIMER_ELECTION_FINALIZE || timer == TIMER_ELECTION_DIAL;
+}
+
+/* A server may hold work back for a moment, to batch it.  Like its tasks, that takes no time in a test. */
+static void end_delay(struct conformance_test *test)
+{
+    if (test->node == NULL || node_next_deadline(test->node).at > test->now + DELAY_NS_MAX) {
+        return;
+    }
+    struct deadline armed[DEADLINES_MAX];
+    size_t count = node_deadlines(test->node, armed, DEADLINES_MAX);
+    for (size_t i = 0; i < MIN(count, DEADLINES_MAX); i++) {
+        if (armed[i].at <= test->now + DELAY_NS_MAX && !is_awaited(armed[i].timer)) {
+            step(test, (struct input){.type = INPUT_DEADLINE, .deadline = armed[i]});
+            if (test->outputs->count > 0 || work(test)) {
+                test_differ(
+                    test, POLICY_ANSWER_DELAY, "it does its work at once",
+                    (const char *)test_text(test, "it waited for the timer %s", timer_name((int32_t)armed[i].timer))
+                        .data);
+            }
+            finish_work(test);
+            return;
+        }
+    }
+}
+
+static void cause(struct conformance_test *test, struct input input)
+{
+    step(test, input);
+    finish_work(test);
+    end_delay(test);
 }
 
 void test_wait(struct conformance_test *test, duration_ns time)
@@ -236,8 +276,16 @@ bool test_expect_start(struct conformance_test *test, enum assertion assertion, 
 void test_start(struct conformance_test *test)
 {
     test_expect_start(test, ASSERTION_KEEPS_RUNNING, 1, EXIT_NONE);
+    test_await_election(test);
+}
+
+void test_await_election(struct conformance_test *test)
+{
     if (test->real == NULL && !test->config.standalone && test->config.member_count == 1) {
         test_wait(test, ELECTION_NS);
+        for (int i = 0; i < ELECTION_WAITS_MAX && test_observed(test, OBSERVE_ESTABLISHED, NULL) == 0; i++) {
+            test_wait(test, ELECTION_NS);
+        }
     }
 }
 
@@ -292,6 +340,13 @@ bool test_expect_open(struct conformance_test *test, enum assertion assertion, i
 {
     receive_all(test, conn, !expected);
     return test_expect_whether(test, assertion, which, what, expected, test_is_open(test, conn));
+}
+
+bool test_compare_open(struct conformance_test *test, enum policy policy, enum assertion assertion, int64_t which,
+                       const char *what, bool expected, conn_id conn)
+{
+    receive_all(test, conn, !expected);
+    return test_compare_whether(test, policy, assertion, which, what, expected, test_is_open(test, conn));
 }
 
 static void send_piece(struct conformance_test *test, conn_id conn, struct bytes piece)

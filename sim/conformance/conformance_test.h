@@ -18,6 +18,7 @@
 #include "protocol/server/server.h"
 #include "protocol/wire/jute.h"
 #include "sim/record/assertion.h"
+#include "sim/record/policies.h"
 
 /* The result of one assertion: its first failing case, or its last case if none failed. */
 struct assertion_result {
@@ -77,6 +78,13 @@ struct real_server {
     void (*leave_out)(enum test_need need, const char *part);
 };
 
+/* Where differences from policies go. */
+struct policy_notes {
+    struct record *record;
+    int64_t now_ns;
+    uint64_t noted;
+};
+
 struct conformance_test {
     const struct real_server *real; /* NULL: the server is simulated */
     uint32_t round;                 /* against a real server */
@@ -85,6 +93,7 @@ struct conformance_test {
     struct bytes deed_octets;
     struct random *random;
     struct assertion_result *results; /* by assertion */
+    struct policy_notes *policies;    /* NULL if the server is real */
     struct outputs *outputs;
     struct server_config config; /* of the next start */
     struct arena *region;
@@ -115,6 +124,7 @@ void test_make_ensemble(struct conformance_test *test, uint32_t voters);
 bool test_expect_start(struct conformance_test *test, enum assertion assertion, int64_t which, enum exit_reason reason);
 /* Asserts that the server starts.  The only voter of an ensemble gets the time to elect itself. */
 void test_start(struct conformance_test *test);
+void test_await_election(struct conformance_test *test);
 void test_wait(struct conformance_test *test, duration_ns time);
 int64_t test_wall_ms(const struct conformance_test *test);
 /* Counts the server's observations of this type since its start; `last` may be NULL. */
@@ -131,7 +141,9 @@ void test_send_frame(struct conformance_test *test, conn_id conn, struct bytes c
 struct bytes test_take_frame(struct conformance_test *test, conn_id conn);
 bool test_has_unread(const struct conformance_test *test, conn_id conn);
 bool test_is_open(const struct conformance_test *test, conn_id conn);
-/* Gives a real server the time to close the connection, if that is expected. */
+/* These give a real server the time to close the connection, if that is expected. */
+bool test_compare_open(struct conformance_test *test, enum policy policy, enum assertion assertion, int64_t which,
+                       const char *what, bool expected, conn_id conn);
 bool test_expect_open(struct conformance_test *test, enum assertion assertion, int64_t which, const char *what,
                       bool expected, conn_id conn);
 void test_hang_up(struct conformance_test *test, conn_id conn);
@@ -175,9 +187,17 @@ bool test_expect_whether(struct conformance_test *test, enum assertion assertion
                          bool expected, bool seen);
 bool test_expect_text(struct conformance_test *test, enum assertion assertion, int64_t which, struct bytes expected,
                       struct bytes seen);
-/* Each line ends with a newline.  A real server may have them in any order. */
+/* Each line ends with a newline.  Their order is a policy. */
 bool test_expect_lines(struct conformance_test *test, enum assertion assertion, int64_t which, struct bytes expected,
                        struct bytes seen);
+
+/* Notes a difference from a policy.  The test case must go on from what the server did. */
+void test_differ(struct conformance_test *test, enum policy policy, const char *expected, const char *seen);
+/* Like test_expect_number() and test_expect_whether(), for a policy.  Only for a real server is that an assertion. */
+bool test_compare_number(struct conformance_test *test, enum policy policy, enum assertion assertion, int64_t which,
+                         const char *what, int64_t expected, int64_t seen);
+bool test_compare_whether(struct conformance_test *test, enum policy policy, enum assertion assertion, int64_t which,
+                          const char *what, bool expected, bool seen);
 
 uint32_t test_draw(struct conformance_test *test, size_t bound);
 /* A real server is slow to start, so each round against it takes the next row instead of a random one. */

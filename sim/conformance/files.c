@@ -1,5 +1,8 @@
 #include "sim/conformance/files.h"
 
+#include "sim/words/order.h"
+
+#include <stdlib.h>
 #include <string.h>
 
 #define END_OF_RECORD 'B'
@@ -148,21 +151,25 @@ struct tree_view files_view_tree(struct caller *caller)
 {
     struct conformance_test *test = caller->test;
     GString *text = g_string_new(NULL);
-    GArray *paths = g_array_new(FALSE, FALSE, sizeof(struct bytes));
-    struct bytes root = bytes_of("/");
+    GArray *paths = g_array_new(FALSE, FALSE, sizeof(const char *));
+    const char *root = "/";
     uint64_t digest = 0;
     g_array_append_val(paths, root);
     for (guint i = 0; i < paths->len; i++) {
-        const char *path = (const char *)g_array_index(paths, struct bytes, i).data;
+        const char *path = g_array_index(paths, const char *, i);
         add_answer(caller, OP_GET_ACL, path, text);
         add_answer(caller, OP_GET_DATA, path, text);
         digest += digest_of_znode(test, path, caller->body.data, &caller->body.stat);
-        add_answer(caller, OP_GET_CHILDREN, path, text);
+        g_string_append(text, path);
+        caller_do(caller, request_on(OP_GET_CHILDREN, bytes_of(path)));
+        guint first = paths->len;
         struct jute_reader walk = string_list_walk(caller->body.strings);
         for (struct bytes name; string_list_next(&walk, &name);) {
-            struct bytes child = test_text(test, "%s/%.*s", i == 0 ? "" : path, name.length, (const char *)name.data);
+            const uint8_t *child =
+                test_text(test, "%s/%.*s", i == 0 ? "" : path, name.length, (const char *)name.data).data;
             g_array_append_val(paths, child);
         }
+        qsort(&g_array_index(paths, const char *, first), paths->len - first, sizeof path, order_strings);
     }
     g_array_free(paths, TRUE);
     return (struct tree_view){test_keep_text(test, text), digest};
@@ -171,6 +178,7 @@ struct tree_view files_view_tree(struct caller *caller)
 void files_expect_start(struct conformance_test *test, int64_t which, struct tree_view tree_view)
 {
     if (test_expect_start(test, ASSERTION_DAMAGE, which, EXIT_NONE)) {
+        test_await_election(test);
         test_expect_text(test, ASSERTION_RECOVERY, which, tree_view.text, files_view_tree(caller_open(test)).text);
         test_expect_number(test, ASSERTION_MISMATCH, which, "digest mismatches reported", 0,
                            test_observed(test, OBSERVE_DIGEST_MISMATCH, NULL));

@@ -5,6 +5,7 @@
 
 #include "sim/conformance/caller.h"
 
+#define FILES_WRITES_MAX 2000U /* with a small snapCount, any server has taken many snapshots by then */
 #define FILES_HEADER_OCTETS 16U
 #define FILES_BEFORE_TRANSACTION 12U /* of a record: its checksum and length */
 

@@ -58,10 +58,12 @@ static void keep_remark(struct record *record, guint about, enum remark_part par
 void conformance_suite_run(const struct world *world, uint32_t rounds, uint32_t node, struct record *record)
 {
     struct assertion_result results[ASSERTION_COUNT] = {0};
+    struct policy_notes policies = {record, (int64_t)world->now, 0};
     for (uint64_t i = 0; i < (uint64_t)rounds * ARRAY_LENGTH(test_cases); i++) {
         struct random random;
         world_stream(world, "visits", i, &random);
         struct conformance_test *test = test_new(&random, world->outputs, results);
+        test->policies = &policies;
         test->subject = test_cases[i % ARRAY_LENGTH(test_cases)].subject;
         test_cases[i % ARRAY_LENGTH(test_cases)].run(test);
         test_free(test);

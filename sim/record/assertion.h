@@ -25,8 +25,8 @@ enum assertion_value {
     X(ASSERTION_HANDSHAKE, BOOLEAN,                                                                                    \
       "answers a handshake in the right format, with its own number in the session's id")                              \
     X(ASSERTION_PASSWORD, BOOLEAN, "resumes a session with its password and no other, and ends its old connection")    \
-    X(ASSERTION_EXPIRY, BOOLEAN, "keeps a silent session until the first tick after its timeout")                      \
-    X(ASSERTION_SILENCE, BOOLEAN, "hangs up on a connection that has asked for no session after 10 to 20 s")           \
+    X(ASSERTION_EXPIRY, BOOLEAN, "keeps a silent session for its timeout, and then ends it")                           \
+    X(ASSERTION_SILENCE, BOOLEAN, "hangs up on a connection that never asks for a session")                            \
     X(ASSERTION_CONNECTION_LIMIT, NUMBER,                                                                              \
       "takes maxClientCnxns connections from a host, and counts those it turns away")                                  \
     X(ASSERTION_BAD_HANDSHAKE, ERROR, "hangs up on a handshake that is cut short or has seen a later zxid")            \
@@ -44,18 +44,17 @@ enum assertion_value {
     X(ASSERTION_EVENTS, DIGEST, "sends a client the events that its watches ask for, if it may read the znode")        \
     X(ASSERTION_WATCH_TYPE, ERROR, "finds and removes watches by their type")                                          \
     X(ASSERTION_WATCH_COUNT, NUMBER, "reports its watches in wchs, wchc, wchp and mntr")                               \
-    X(ASSERTION_SWEEP, ERROR, "removes empty containers and znodes past their TTL at the next check, and not before")  \
+    X(ASSERTION_SWEEP, ERROR, "removes empty containers and znodes past their TTL in the end, and no others")          \
     X(ASSERTION_QUOTA, ERROR, "refuses what goes beyond a hard limit, however that is spelled")                        \
     X(ASSERTION_QUOTA_TEXT, DIGEST, "keeps the statistics of a quota up to date")                                      \
-    X(ASSERTION_LISTING, DIGEST, "lists children by name, and ephemerals by their prefix in the order of creation")    \
+    X(ASSERTION_LISTING, DIGEST, "lists all children, and all ephemerals with a prefix")                               \
     X(ASSERTION_DESCENDANTS, NUMBER, "counts the descendants of a znode")                                              \
     X(ASSERTION_CONNECTION_STATS, NUMBER, "reports in cons what happened on a connection since crst")                  \
     X(ASSERTION_SERVER_STATS, NUMBER, "reports in mntr what it has done since srst")                                   \
     X(ASSERTION_WORD, DIGEST, "answers stmk, gtmk and telnet's close, in whatever pieces they come")                   \
     X(ASSERTION_FILE_FORMAT, BOOLEAN, "writes logs and snapshots in Apache's format, with Adler-32 checksums")         \
     X(ASSERTION_TREE_DIGEST, NUMBER, "logs with each transaction the sum of the CRC-32 of all znodes")                 \
-    X(ASSERTION_HOUSEKEEPING, BOOLEAN,                                                                                 \
-      "takes snapshots by snapCount, and keeps snapRetainCount with the logs they need")                               \
+    X(ASSERTION_HOUSEKEEPING, BOOLEAN, "takes snapshots, keeps snapRetainCount of them, and removes old files")        \
     X(ASSERTION_RECOVERY, DIGEST, "recovers the tree that its files hold")                                             \
     X(ASSERTION_DAMAGE, EXIT, "starts from files that a crash can leave or Apache writes, and refuses damaged ones")   \
     X(ASSERTION_MISMATCH, NUMBER, "reports and counts digests that are not those of its tree, and no others")          \
