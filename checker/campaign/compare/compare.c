@@ -37,13 +37,6 @@ static bool was_stopped(const struct comparison *comparison)
 
 /* ---- which runs differ ---- */
 
-static bool behave_alike(const struct side_run *base, const struct side_run *changed)
-{
-    return base->figures.digest == changed->figures.digest ||
-           (base->figures.by_bytes != 0 && (base->figures.by_bytes == changed->figures.by_bytes ||
-                                            base->figures.by_fields == changed->figures.by_fields));
-}
-
 /* The text of an error may name a line of the source. */
 static bool have_same_verdict(const struct side_run *base, const struct side_run *changed)
 {

@@ -44,6 +44,7 @@ struct compare_order {
     uint64_t first_seed;
     uint64_t seed_count; /* 0: until the time is over */
     int64_t time_ns;     /* after which no further runs begin; 0: no limit */
+    bool counts_cpu;     /* that time is CPU time for each of the jobs */
     int64_t timeout_ns;  /* for one run; 0: the default */
     unsigned jobs;
     char **thresholds; /* as typed */

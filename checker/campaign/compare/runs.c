@@ -6,19 +6,22 @@
 #include "checker/campaign/campaign.h"
 #include "checker/campaign/compare/side.h"
 #include "checker/runs/run_options.h"
+#include "sim/host/budget.h"
 #include "sim/host/terminal.h"
 #include "sim/text/plural.h"
 
 #define BATCH_MAX 200U
 #define BATCH_GROWTH 8U
 #define BATCH_TRIAL 3U
-#define BATCH_US 1500000 /* a longer batch saves little, and a limit in time is kept less well */
+#define BATCH_US 1500000  /* a longer batch saves little, and a limit in time is kept less well */
+#define DIFFERENT_SHARE 8 /* Only measures that differ need many seeds, so such a scenario gets this much more time. */
 
 struct cost {
     int64_t spent_us;
     guint runs;
     int64_t later_us; /* These two leave out the start of each process and its first run. */
     guint later_runs;
+    bool differs;
 };
 
 /* A task is a batch of seeds of one scenario.  The sides take turns, so two tasks in a row have the same seeds. */
@@ -81,6 +84,13 @@ static guint take_runs(const struct runner *runner, const struct campaign_task *
                                   .has_failed = !answer->run.as_expected,
                                   .has_error = answer->run.error != NULL,
                                   .figures = answer->run.figures};
+            const struct side_run *pair[SIDE_COUNT];
+            for (guint side = 0; side < SIDE_COUNT; side++) {
+                pair[side] = run_at(&comparison->scenarios[task->subject], side,
+                                    (guint)(answer->seed - comparison->order->first_seed));
+            }
+            runner->costs[task->subject].differs |= pair[BASE]->verdict != NULL && pair[CHANGED]->verdict != NULL &&
+                                                    !behave_alike(pair[BASE], pair[CHANGED]);
             taken++;
         }
     }
@@ -88,6 +98,11 @@ static guint take_runs(const struct runner *runner, const struct campaign_task *
 }
 
 /* ---- which seeds come next ---- */
+
+static int64_t now_us(const struct compare_order *order)
+{
+    return order->counts_cpu ? (int64_t)(budget_cpu_seconds_so_far() * 1e6 / order->jobs) : g_get_monotonic_time();
+}
 
 static guint given_of(const struct runner *runner, guint scenario)
 {
@@ -120,18 +135,19 @@ static guint batch_size(const struct runner *runner, guint scenario, int64_t lef
     return (guint)fmax(1, fmin(size, BATCH_MAX));
 }
 
-/* The scenario that has had the least time comes next.  Each gets one seed, however short the time is. */
+/* The scenario that is furthest behind its share comes next.  Each gets one seed, however short the time is. */
 static bool choose_batch(struct runner *runner, struct campaign_task *batch)
 {
     const struct comparison *comparison = runner->comparison;
     uint64_t most = comparison->order->seed_count > 0 ? comparison->order->seed_count
                                                       : MAX(1, COMPARE_RUNS_MAX / comparison->scenario_count);
-    int64_t left_us = runner->deadline_us - g_get_monotonic_time();
+    int64_t left_us = runner->deadline_us - now_us(comparison->order);
     double least_us = INFINITY;
     for (guint i = 0; i < comparison->scenario_count; i++) {
         guint given = given_of(runner, i);
-        if (given < most && (given == 0 || left_us > 0) && given * run_us(runner, i) < least_us) {
-            least_us = given * run_us(runner, i);
+        double had_us = given * run_us(runner, i) / (runner->costs[i].differs ? DIFFERENT_SHARE : 1);
+        if (given < most && (given == 0 || left_us > 0) && had_us < least_us) {
+            least_us = had_us;
             *batch = (struct campaign_task){.subject = i,
                                             .seed = comparison->order->first_seed + given,
                                             .count = MIN(batch_size(runner, i, left_us), most - given)};
@@ -148,8 +164,10 @@ static bool next_batch(void *self, struct campaign_task *task)
     }
     runner->last.number = task->number;
     *task = runner->last;
-    GArray *runs = runner->comparison->scenarios[task->subject].runs[task->number % SIDE_COUNT];
-    g_array_set_size(runs, runs->len + (guint)task->count);
+    for (guint side = 0; side < SIDE_COUNT; side++) {
+        g_array_set_size(runner->comparison->scenarios[task->subject].runs[side],
+                         (guint)(task->seed + task->count - runner->comparison->order->first_seed));
+    }
     return true;
 }
 
@@ -236,7 +254,7 @@ bool runs_perform(struct comparison *comparison, GError **error)
                      .take = finish_batch,
                      .progress = show_progress},
         .costs = g_new0(struct cost, comparison->scenario_count + 1),
-        .deadline_us = order->time_ns == 0 ? INT64_MAX : g_get_monotonic_time() + order->time_ns / 1000,
+        .deadline_us = order->time_ns == 0 ? INT64_MAX : now_us(order) + order->time_ns / 1000,
     };
     campaign_run(&runner.campaign);
     for (guint i = 0; i < comparison->scenario_count; i++) {

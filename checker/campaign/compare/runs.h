@@ -21,6 +21,13 @@ static inline const struct side_run *run_at(const struct compared_scenario *scen
     return &g_array_index(scenario->runs[side], struct side_run, index);
 }
 
+static inline bool behave_alike(const struct side_run *base, const struct side_run *changed)
+{
+    return base->figures.digest == changed->figures.digest ||
+           (base->figures.by_bytes != 0 && (base->figures.by_bytes == changed->figures.by_bytes ||
+                                            base->figures.by_fields == changed->figures.by_fields));
+}
+
 /* Fills the runs of each scenario, and sets `seeds` to the number that both sides have.  Returns false with an error. */
 bool runs_perform(struct comparison *comparison, GError **error);
 
