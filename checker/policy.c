@@ -43,6 +43,14 @@ static void keep(GPtrArray *policies, struct answered_policy found)
     }
 }
 
+void policies_move(GPtrArray *from, GPtrArray *policies)
+{
+    while (from->len > 0) {
+        g_autofree struct answered_policy *policy = g_ptr_array_steal_index_fast(from, 0);
+        keep(policies, *policy);
+    }
+}
+
 static char *remark_text(const struct record *record, guint row, enum remark_part part)
 {
     GString *text = remark_find(record, row, part);

@@ -32,6 +32,9 @@ struct answered_policy {
 GPtrArray *policies_new(void);
 GPtrArray *policies_of_run(const struct record *record);
 
+/* Empties `from`. */
+void policies_move(GPtrArray *from, GPtrArray *policies);
+
 /* These write and add the member "policies" of an object. */
 void policies_json(GString *out, const GPtrArray *policies);
 void policies_read(struct bytes object, GPtrArray *policies);

@@ -39,7 +39,7 @@ IS_LONG := $(filter long,$(TIER))
 # A broken protocol fails most tests, so guard first says what broke.
 test: $(if $(IS_LONG),setup-languages,setup-libraft) setup-c-client
 	@$(SUBMAKE) all $(B)/run-tests purity $(PROGRAM)
-	@build/zksim guard --budget 6s --out build/failures > $(B)/guard.log || { cat $(B)/guard.log; exit 1; }
+	@build/zksim guard --cpu 12s --out build/failures > $(B)/guard.log || { cat $(B)/guard.log; exit 1; }
 	@rm -rf build/installed && $(MAKE) -s --no-print-directory install LTO= DESTDIR=build/installed PREFIX=/usr
 	@$(if $(IS_LONG),ZKSIM_SLOW=1) $(call try,run-tests $(if $(IS_LONG),$(ONLY_LONG)) $(SCRIPTS) $(INSTALL_SCRIPTS))
 ifdef IS_LONG

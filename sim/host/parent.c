@@ -88,8 +88,14 @@ void parent_at_leave(void (*handler)(void))
     leave_handler = handler;
 }
 
+/* It exists in a build that counts lines.  _exit() would lose the counts. */
+extern void write_line_counts(void) __asm__("__gcov_dump") __attribute__((weak));
+
 void parent_leave(void)
 {
+    if (write_line_counts != NULL) {
+        write_line_counts();
+    }
     if (leave_handler != NULL) {
         leave_handler();
     }

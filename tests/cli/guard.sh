@@ -10,6 +10,7 @@ patient=(-j 2 --timeout 10min)
 guard() { "$zksim" guard --out "$scratch/failures" "${patient[@]}" --budget 1ms "$@"; }
 said() { expect 0 '' grep -qE -- "$1" "$scratch/said"; }
 keep() { cp "$scratch/out" "$scratch/said"; }
+top=$PWD
 cp tests/data/plugins/abd.py "$scratch"
 cd "$scratch" || exit 2
 
@@ -40,6 +41,17 @@ expect 1 'Nothing was searched' guard small.scn --only chaos
 expect 1 ': incomplete' guard small.scn --threshold 5%
 ln -s "$zksim" older
 expect 0 ': same' guard small.scn --base older --only compare
+
+expect 2 "--changed 'small.scn:3..2': expected lines" guard small.scn --changed small.scn:3..2
+expect 2 'cannot read the file' guard small.scn --changed nowhere.c:1
+expect 0 ': not exercised' guard small.scn --base "$zksim" --changed small.scn:1 && keep
+said 'no job counted its lines'
+
+# A script that has worked before it executes guard takes nothing from the budget.
+expect 0 'guard passed' python3 -c 'import os, sys, time
+while time.process_time() < 1.5: pass
+os.execv(sys.argv[1], sys.argv[1:])' "$zksim" guard small.scn -j 1 --no-shrink --cpu 1.5s && keep
+said 'scenarios .* [0-9]+ runs'
 
 # Somebody else's file under the name of a result hides no failure, and stays as it is.
 mkdir taken && echo mine | tee taken/small-1.scn taken/pipeline-close-1.schedule > /dev/null
@@ -78,6 +90,15 @@ if is_slow; then
     expect 1 'BROKE: ' guard -j 1 --only drawn --flaw notify-after-reply --budget 10min
 fi
 
+# ---- the changed lines ----
+mkdir -p edited/protocol && cd edited && git init -q . || exit 2
+printf '%s\n' '#define MOST 1' '/* old */' 'a();' 'b();' 'c();' 'd(MOST);' 'e();' 'f();' '/* gone */' > protocol/a.c
+git add . && git -c user.name=test -c user.email=test@example.org commit -q -m 'Start'
+sed -i 's/MOST 1/MOST 2/; /b()/d; s/^e/    e/; /gone/d' protocol/a.c && echo 'g();' > protocol/b.c
+expect 0 '' test "$("$top/sim/cmd/guard/changed_lines.sh" HEAD | xargs)" = \
+    'protocol/a.c:1..1 protocol/a.c:3..4 protocol/a.c:1..1 protocol/a.c:5..5 protocol/b.c:1..2'
+cd ..
+
 # ---- an own protocol, whose retry interval is in a header ----
 mkdir bin && ln -s "$zksim" bin/zksim
 "$zksim" new mine > /dev/null && cd mine && mkdir include || exit 2
@@ -99,8 +120,9 @@ revisions=$XDG_CACHE_HOME/zksim/revisions
 mkdir -p "$revisions"/old{1..9}/folder && ln -s "$PWD/include" "$revisions/old1/link" && touch -d 2001-01-01 "$revisions"/*
 touch -d 2000-01-01 "$revisions/old1"
 before=$(cksum .git/index include/retry.h)
-own '--only compare' > "$scratch/said" 2>&1 # Its status depends on how many seeds had time to run.
-said ': changed$'
+own '--only compare' > "$scratch/said" 2>&1 # One seed is too few for the threshold.
+said '^Different: '
+said ': incomplete$'
 said '^  base: commit [0-9a-f]+$'
 expect 0 '' test "$(find "$revisions" -mindepth 1 -maxdepth 1 | wc -l)" = 4
 expect 0 '' test "$before" = "$(cksum .git/index include/retry.h)"

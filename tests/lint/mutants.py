@@ -16,5 +16,6 @@ def stale_rows():
             for file, before, after in rows if (file, before, after) not in possible]
 
 
-problems = [problem for patch in patches_at(PATCHES) if (problem := patch.problem())] + stale_rows()
+patches = patches_at(PATCHES) + patches_at(PATCHES / "correct")
+problems = [problem for patch in patches if (problem := patch.problem())] + stale_rows()
 sys.exit("\n".join(problems) or None)

@@ -6,6 +6,7 @@
 
 #define STARVED_SECONDS 1.0
 #define STARVED_TURNS 6U
+#define LATE_RUNS_LEAST 3U
 
 /* ---- failures ---- */
 
@@ -129,7 +130,7 @@ void guard_judge_unchecked(struct guard *guard)
     g_tree_foreach(guard->unchecked, judge_sighting, guard);
 }
 
-/* ---- the three kinds of job ---- */
+/* ---- the kinds of job ---- */
 
 static const char *name_of(const struct guard_target *target)
 {
@@ -156,6 +157,53 @@ void guard_lose_file(struct guard *guard, const struct child *job)
     guard_gap(guard, GAP_OUTPUT_LOST, is_machine ? STATUS_MACHINE : STATUS_BROKEN, "the failure has no file: %s", why);
 }
 
+static void lose_point(struct guard *guard, struct guard_target *target, uint64_t seed, const char *summary)
+{
+    if (!target->has_lost_point) {
+        struct guard_failure *lost = g_new(struct guard_failure, 1);
+        *lost = (struct guard_failure){
+            .target = target, .seed = seed, .harm = HARM_EXPECTATION, .summary = g_strdup(summary)};
+        g_ptr_array_add(guard->lost_points, lost);
+        target->has_lost_point = true;
+    }
+}
+
+/* The flaw is to blame for whatever else goes wrong, even for a crash. */
+static void read_reproduction(struct guard *guard, struct guard_target *target, const struct child *job)
+{
+    g_autoptr(command_answer) answer = answer_decode(job->output->str);
+    target->runs = 1;
+    target->is_finished = true;
+    target->has_checked = answer_has_checked(answer);
+    if (is_lost(job)) {
+        read_early_end(guard, target, answer->seed, job, NULL);
+    } else if (!answer->run.as_expected) {
+        g_autofree char *why = answer->run.is_there ? outcome_why(&answer->outcome) : answer_complaint(job);
+        lose_point(guard, target, answer->seed, why);
+    }
+}
+
+/* Returns a violation that is not one of a library scenario's own demands, or NULL.  Another timing misses a tight
+ * limit with a few seeds, and the bug that the limit is meant for misses it with most. */
+static const struct answered_check *harm_in_library(struct guard_target *target, const command_answer *run,
+                                                    const struct answered_check *main_violation)
+{
+    const struct answered_check *harm = NULL;
+    for (guint i = 0; i < run->checks->len; i++) {
+        const struct answered_check *check = run->checks->pdata[i];
+        bool is_harm = check->is_violated && check->kind == ANSWERED_GUARANTEE &&
+                       !g_str_equal(check->name, guarantee_info(GUARANTEE_RULES)->name);
+        if (is_harm && target->has_tight_limit &&
+            g_str_equal(check->name, guarantee_info(GUARANTEE_AVAILABLE_AFTER_HEAL)->name)) {
+            target->late_runs++;
+            target->charged = 0; /* Its next seeds decide. */
+            is_harm = target->late_runs >= LATE_RUNS_LEAST && target->late_runs > target->runs / 2;
+        }
+        harm = is_harm && (harm == NULL || check == main_violation) ? check : harm;
+    }
+    return harm;
+}
+
 static void read_failed_run(struct guard *guard, struct guard_target *target, const struct child *job,
                             const command_answer *summary)
 {
@@ -165,11 +213,14 @@ static void read_failed_run(struct guard *guard, struct guard_target *target, co
     g_autofree char *name = g_strndup(signature, strcspn(signature, ": "));
     const struct answered_check *violation =
         answer_violation(run, strcmp(name, guarantee_info(GUARANTEE_RULES)->name) == 0 ? NULL : name);
+    violation = target->is_of_library ? harm_in_library(target, run, violation) : violation;
     if (summary->sweep.died > 0) {
         fail_by_death(guard, target, seed, job, run->run.error != NULL ? run->run.error : signature);
     } else if (violation != NULL) {
         fail_by_violation(guard, target, seed, violation);
         guard->failure->cause = g_strdup(violation->cause);
+    } else if (target->is_of_library && run->outcome.failure != NULL) {
+        lose_point(guard, target, seed, run->outcome.failure);
     } else if (target->removes_flaws) {
         /* Its author chose its length and its faults for the flaw, so a verdict may be unknown without that. */
         guard_gap(guard, GAP_UNKNOWN, STATUS_AS_EXPECTED, "%s without its flaws, seed %" G_GUINT64_FORMAT ": %s",
@@ -186,6 +237,7 @@ static void read_sweep(struct guard *guard, struct guard_target *target, const s
     g_autoptr(command_answer) summary = answer_decode_last(job->output->str, 0);
     target->runs += summary->sweep.runs;
     target->has_checked = target->has_checked || answer_has_checked(summary);
+    policies_move(summary->policies, guard->policies);
     bool has_rules = count_sightings(guard, target, summary);
     if (summary->sweep.failures > 0) {
         read_failed_run(guard, target, job, summary);
@@ -274,6 +326,10 @@ static void read_refusal(struct guard *guard, struct guard_target *target, const
     } else if (!target->is_finished) {
         g_autofree char *complaint = answer_complaint(job);
         target->is_finished = true;
+        if (target->may_be_refused && target->is_of_library) {
+            lose_point(guard, target, guard->seed, complaint);
+            return;
+        }
         guard_gap(guard, GAP_LEFT_OUT, target->may_be_refused ? STATUS_AS_EXPECTED : STATUS_BROKEN,
                   "%s could not run: %s", name_of(target), complaint);
     }
@@ -290,6 +346,8 @@ void guard_read_answer(struct guard *guard, struct guard_target *target, const s
         read_exploration(guard, target, job);
     } else if (target->part == PART_DRAWN) {
         read_drawn(guard, target, task, job);
+    } else if (target->is_reproduction) {
+        read_reproduction(guard, target, job);
     } else {
         read_sweep(guard, target, task, job);
     }

@@ -299,6 +299,8 @@ void guard_compare(struct guard *guard, int64_t time_us)
     order->base.program = guard->base.program;
     order->base.environment = guard->base.environment;
     order->changed.flaw_names = guard->flaws;
+    order->changed.environment = guard->changed == NULL ? NULL : changed_code_environment(guard->changed, UINT64_MAX);
+    order->counts_cpu = guard->counts_cpu;
     order->first_seed = guard->seed;
     order->time_ns = time_us * 1000;
     order->timeout_ns = guard->limits.member_cpu_ns * 4; /* This one counts real time, and the machine may be busy. */
@@ -306,6 +308,9 @@ void guard_compare(struct guard *guard, int64_t time_us)
     order->thresholds = guard->thresholds;
     g_autoptr(GError) error = NULL;
     guard->comparison = compare_run(order, &error);
+    if (guard->changed != NULL) {
+        changed_code_collect(guard->changed, UINT64_MAX, order);
+    }
     if (guard->comparison == NULL) {
         guard->not_compared = g_strdup(error->message);
         guard->needs_comparison = true;

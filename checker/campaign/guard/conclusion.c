@@ -4,6 +4,10 @@
 #include "sim/host/interrupt.h"
 #include "sim/text/plural.h"
 
+/* A search is starved if it got less than this share of its CPU time.  In a short one, a few seconds mean nothing. */
+#define STARVED_SHARE 0.6
+#define STARVED_SECONDS_LEAST 10
+
 struct part_sum guard_sum(const struct guard *guard, enum guard_part part)
 {
     struct part_sum sum = {0};
@@ -68,6 +72,11 @@ static void add_parts(struct guard *guard)
         outcome_gap(&guard->outcome, GAP_BUDGET, STATUS_AS_EXPECTED, "%u of %s did not get a turn", waiting,
                     COUNTED(guard->targets->len, "scenario"));
     }
+    if (guard->cpu_got < STARVED_SHARE * guard->cpu_due && guard->cpu_due - guard->cpu_got > STARVED_SECONDS_LEAST) {
+        guard_gap(guard, GAP_BUDGET, STATUS_BROKEN,
+                  "a busy machine gave the search %.0f of %.0f CPU seconds; with --cpu it waits for them",
+                  guard->cpu_got, guard->cpu_due);
+    }
     struct part_sum explored = guard_sum(guard, PART_EXPLORATIONS);
     if (explored.runs > 0 && explored.complete + guard_sum(guard, PART_DRAWN).complete == 0) {
         guard_gap(guard, GAP_BUDGET, STATUS_BROKEN, "no exploration was complete");
@@ -104,14 +113,43 @@ static void add_comparison(struct check_outcome *outcome, const struct compariso
     }
 }
 
-static enum guard_result result_of(const struct guard *guard)
+/* Returns whether some changed code is not known to have run.  A failure ends the search, so then it says nothing. */
+static bool add_changed_code(struct guard *guard)
 {
-    static const enum guard_result compared[] = {
-        [BEHAVIOUR_SAME] = GUARD_SAME, [BEHAVIOUR_DIFFERENT] = GUARD_CHANGED, [BEHAVIOUR_UNKNOWN] = GUARD_INCOMPLETE};
-    return guard->failure != NULL                                  ? GUARD_BROKE
-           : outcome_status(&guard->outcome) != STATUS_AS_EXPECTED ? GUARD_INCOMPLETE
-           : guard->comparison == NULL                             ? GUARD_NOT_COMPARED
-                                                                   : compared[guard->comparison->behaviour];
+    if (guard->changed == NULL && guard->base.program != NULL && guard->failure == NULL) {
+        g_ptr_array_add(guard->notes,
+                        g_strdup("guard was told of no changed code in protocol/, so it cannot say whether that ran"));
+    }
+    if (guard->changed == NULL || guard->failure != NULL) {
+        return false;
+    }
+    enum exit_status status = guard->is_strict ? STATUS_BROKEN : STATUS_AS_EXPECTED;
+    const char *problem = changed_code_problem(guard->changed);
+    if (problem != NULL) {
+        guard_gap(guard, GAP_UNKNOWN, status, "the changed lines were not measured, because %s", problem);
+        return true;
+    }
+    guard->exercised = changed_code_sum(guard->changed);
+    guint missed = guard->exercised.missed->len;
+    if (missed > 0) {
+        outcome_gap(&guard->outcome, GAP_NOTHING_TO_CHECK, status, "changed code never ran in %s",
+                    COUNTED(missed, "place"));
+    }
+    return missed > 0;
+}
+
+/* Returns whether a scenario has lost its point.  An accepted policy is no news, because the base may have it too. */
+static bool add_changes(struct guard *guard)
+{
+    policies_judge(guard->policies, &guard->outcome);
+    guint lost = guard->lost_points->len;
+    if (lost > 0 && guard->is_strict) {
+        outcome_fail(&guard->outcome, "the point of %s is lost", COUNTED(lost, "scenario"));
+    } else if (lost > 0) {
+        outcome_gap(&guard->outcome, GAP_LEFT_OUT, STATUS_AS_EXPECTED, "the point of %s is lost",
+                    COUNTED(lost, "scenario"));
+    }
+    return lost > 0;
 }
 
 void guard_conclude(struct guard *guard)
@@ -122,9 +160,22 @@ void guard_conclude(struct guard *guard)
         outcome_gap(&guard->outcome, GAP_LEFT_OUT, is_needed ? STATUS_BROKEN : STATUS_AS_EXPECTED,
                     "nothing was compared, because %s", guard->not_compared);
     }
-    guard->result = result_of(guard); /* A comparison that fails still says "changed". */
-    if (guard->comparison != NULL) {
-        add_comparison(&guard->outcome, guard->comparison);
+    const struct comparison *comparison = guard->comparison;
+    bool is_incomplete = outcome_status(&guard->outcome) != STATUS_AS_EXPECTED;
+    bool has_changed = add_changes(guard);
+    bool is_unexercised = add_changed_code(guard);
+    if (comparison != NULL) {
+        add_comparison(&guard->outcome, comparison);
+        is_incomplete |= comparison->outcome.failed == 0 && outcome_status(&comparison->outcome) != STATUS_AS_EXPECTED;
+        has_changed |= comparison->behaviour == BEHAVIOUR_DIFFERENT;
     }
+    /* The result names the reason for the status. */
+    guard->result = guard->failure != NULL      ? GUARD_BROKE
+                    : is_incomplete             ? GUARD_INCOMPLETE
+                    : guard->outcome.failed > 0 ? GUARD_CHANGED
+                    : is_unexercised            ? GUARD_NOT_EXERCISED
+                    : has_changed               ? GUARD_CHANGED
+                    : comparison == NULL        ? GUARD_NOT_COMPARED
+                                                : GUARD_SAME;
     ensure(guard->result > GUARD_INCOMPLETE || outcome_status(&guard->outcome) != STATUS_AS_EXPECTED);
 }

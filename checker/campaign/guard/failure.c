@@ -10,7 +10,6 @@
 
 /* Each step after a failure gets this much even if the budget is spent. */
 #define LEAST_US (3 * (int64_t)G_USEC_PER_SEC)
-#define SHRINK_MOST_US (20 * (int64_t)G_USEC_PER_SEC)
 
 char *guard_file_for(const struct guard *guard, const struct guard_target *target, uint64_t seed, enum output_kind kind)
 {
@@ -27,8 +26,9 @@ char *guard_file_for(const struct guard *guard, const struct guard_target *targe
     return path;
 }
 
-void guard_failure_free(struct guard_failure *failure)
+void guard_failure_free(gpointer at)
 {
+    struct guard_failure *failure = at;
     if (failure != NULL) {
         g_free(failure->guarantee);
         g_free(failure->summary);
@@ -52,6 +52,8 @@ static char **arguments_of(const struct guard_failure *failure)
     if (target->part == PART_DRAWN) {
         g_strv_builder_add_many(arguments, "drawn", "--seeds", NULL);
         guard_add_argument(arguments, "%" G_GUINT64_FORMAT "..%" G_GUINT64_FORMAT, failure->seed, failure->seed);
+    } else if (target->is_reproduction) {
+        g_strv_builder_add(arguments, "run");
     } else if (failure->harm == HARM_NEVER_SEEN) {
         g_strv_builder_add_many(arguments, "sweep", "--seeds", NULL);
         guard_add_argument(arguments, "%" G_GUINT64_FORMAT "..%" G_GUINT64_FORMAT, failure->seed,
@@ -100,10 +102,10 @@ static char *only_statements(char *text)
     return g_string_free(statements, FALSE);
 }
 
-/* Half of the remaining time stays for the base and the comparison. */
+/* It gets the rest of the budget, except a moment for the base and the comparison. */
 static void shrink(struct guard *guard, struct guard_failure *failure)
 {
-    int64_t time_us = CLAMP(guard_left_us(guard) / 2, LEAST_US, SHRINK_MOST_US);
+    int64_t time_us = MAX(guard_left_us(guard) - LEAST_US, LEAST_US);
     g_autofree char *file = guard_file_for(guard, failure->target, failure->seed, OUTPUT_SCENARIO);
     g_autoptr(GStrvBuilder) builder = g_strv_builder_new();
     g_strv_builder_add_many(builder, guard->program, "shrink", "--format=json", "--output", file, "--guarantee",
@@ -116,7 +118,10 @@ static void shrink(struct guard *guard, struct guard_failure *failure)
     g_strv_builder_add_many(builder, "--", failure->target->path, NULL);
 
     terminal_progress(guard_share(guard), "shrinking a violation of %s", failure->guarantee);
+    const struct child_limits of_one_run = guard->limits;
+    guard->limits.member_cpu_ns = MAX(of_one_run.member_cpu_ns, time_us * 1000);
     g_autoptr(child_process) job = guard_run_job(guard, builder, NULL);
+    guard->limits = of_one_run;
     g_autoptr(command_answer) answer = answer_decode(job->output->str);
     failure->scenario = g_strdup(answer->found.scenario);
     if (failure->scenario != NULL && job->status <= STATUS_BROKEN) {
@@ -143,18 +148,19 @@ static char *explain(const struct guard *guard, struct guard_failure *failure, c
 
 /* ---- the base ---- */
 
-static enum guard_base_does try_base(const struct guard *guard, char **arguments, const char *path)
+static enum guard_base_does try_base(const struct guard *guard, const struct guard_failure *failure, char **arguments,
+                                     const char *path)
 {
     g_autoptr(GStrvBuilder) builder = g_strv_builder_new();
     g_strv_builder_addv(builder, (const char **)(void *)arguments);
     g_strv_builder_add(builder, "--format=json");
     if (strcmp(arguments[0], "explore") == 0) {
         /* Without the failure, the search may be much longer than it was with it. */
-        guard_add_exploration_limits(guard, guard->failure->target, MAX(guard_left_us(guard) / 3, LEAST_US), builder);
+        guard_add_exploration_limits(guard, failure->target, MAX(guard_left_us(guard) / 3, LEAST_US), builder);
     }
     g_auto(GStrv) all = g_strv_builder_end(builder);
     g_autoptr(child_process) job = guard_run_base(guard, all, path);
-    return job == NULL ? BASE_CANNOT_TELL : guard_read_base(job, guard->failure);
+    return job == NULL ? BASE_CANNOT_TELL : guard_read_base(job, failure);
 }
 
 void guard_follow_up(struct guard *guard)
@@ -179,13 +185,30 @@ void guard_follow_up(struct guard *guard)
         return;
     }
     terminal_progress(guard_share(guard), "trying the failure with the base");
-    failure->base = target->path == NULL ? BASE_CANNOT_TELL : try_base(guard, arguments, target->path);
+    failure->base = target->path == NULL ? BASE_CANNOT_TELL : try_base(guard, failure, arguments, target->path);
     /* The base may draw differently from the same seed, so a scenario with fixed times says more.  A schedule fits only
      * one version, and the file has the flaws of the command line in it. */
     if (failure->base != BASE_FAILS_TOO && failure->file != NULL && target->part != PART_EXPLORATIONS &&
         guard->flaws == NULL) {
         g_free(failure->cause);
         failure->cause = g_steal_pointer(&cause_in_file);
-        failure->base = try_base(guard, of_file, failure->file);
+        failure->base = try_base(guard, failure, of_file, failure->file);
+    }
+}
+
+void guard_confirm_lost_points(struct guard *guard)
+{
+    for (guint i = guard->lost_points->len; i-- > 0;) {
+        struct guard_failure *lost = guard->lost_points->pdata[i];
+        g_auto(GStrv) arguments = arguments_of(lost);
+        lost->command = command_line(arguments, lost->target->path, guard->flaws);
+        if (guard->failure != NULL && guard->failure->target == lost->target) {
+            g_ptr_array_remove_index(guard->lost_points, i);
+        } else if (guard->base.name != NULL && lost->target->part != PART_EXPLORATIONS &&
+                   try_base(guard, lost, arguments, lost->target->path) == BASE_FAILS_TOO) {
+            guard_gap(guard, GAP_LEFT_OUT, STATUS_AS_EXPECTED, "'%s' misses its point with the base too",
+                      lost->command);
+            g_ptr_array_remove_index(guard->lost_points, i);
+        }
     }
 }

@@ -15,10 +15,13 @@
 void guard_init(struct guard *guard)
 {
     *guard = (struct guard){.started_us = g_get_monotonic_time(),
+                            .cpu_at_start = budget_cpu_seconds_so_far(),
                             .program = installed_program(),
                             .base = {.lock = -1},
                             .targets = g_ptr_array_new_with_free_func(guard_target_free),
                             .compared = g_ptr_array_new_with_free_func(guard_target_free),
+                            .policies = policies_new(),
+                            .lost_points = g_ptr_array_new_with_free_func(guard_failure_free),
                             .unchecked = g_tree_new_full(order_string_keys, NULL, g_free, g_free),
                             .notes = g_ptr_array_new_with_free_func(g_free)};
 }
@@ -30,6 +33,11 @@ void guard_clear(struct guard *guard)
     guard_failure_free(guard->failure);
     g_strfreev(guard->order.scenarios);
     g_free(guard->order.base.protocol);
+    g_strfreev(guard->order.changed.environment);
+    g_clear_pointer(&guard->exercised.missed, g_array_unref);
+    changed_code_free(guard->changed);
+    g_ptr_array_unref(guard->policies);
+    g_ptr_array_unref(guard->lost_points);
     g_free(guard->not_compared);
     if (guard->base.lock >= 0) {
         close(guard->base.lock);
@@ -60,8 +68,11 @@ static bool can_compare(struct guard *guard)
 
 void guard_run(struct guard *guard)
 {
+    /* A changed policy must fail no job.  It is judged once, in the conclusion. */
+    bool was_accepted = g_strcmp0(g_getenv("ZKSIM_ACCEPT"), "all") == 0;
+    g_setenv("ZKSIM_ACCEPT", "all", TRUE);
     int64_t reserve_us = guard->shrinks || can_compare(guard) ? guard->budget_us / 100 * RESERVE_PERCENT : 0;
-    guard_search(guard, guard->started_us + guard->budget_us - reserve_us);
+    guard_search(guard, reserve_us);
     bool search_has_failed = guard->failure != NULL;
     if (search_has_failed) {
         guard_follow_up(guard);
@@ -75,6 +86,10 @@ void guard_run(struct guard *guard)
     if (!search_has_failed && guard->failure != NULL) {
         guard_follow_up(guard);
     }
+    guard_confirm_lost_points(guard);
     terminal_progress_end();
+    if (!was_accepted) {
+        g_unsetenv("ZKSIM_ACCEPT");
+    }
     guard_conclude(guard);
 }

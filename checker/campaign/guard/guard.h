@@ -4,6 +4,7 @@
  *   plan.c      sorts the scenarios into the parts of the search
  *   search.c    shares the time among them, as short jobs
  *   answers.c   reads what a job printed
+ *   changed_code.c  measures which changed lines the jobs ran
  *   failure.c   shrinks what was found, and tries it with the base
  *   base.c      finds the version before the change, and compares with it
  *   copies.c    bounds the number of revisions in the cache
@@ -17,7 +18,9 @@
 #include "checker/campaign/answer.h"
 #include "checker/campaign/campaign.h"
 #include "checker/campaign/compare/compare.h"
+#include "checker/campaign/guard/changed_code.h"
 #include "checker/runs/run_options.h"
+#include "sim/host/budget.h"
 #include "sim/words/output_file.h"
 
 enum guard_part {
@@ -39,10 +42,15 @@ struct guard_target {
     char *path;     /* is NULL for the drawn explorations */
     char *protocol; /* is the full path of its own protocol, or NULL */
     bool removes_flaws;
+    bool is_of_library;   /* It was written for today's policies, so missing its own expectations is no harm. */
+    bool is_reproduction; /* It runs once, with its flaws and its own seed, to see whether it still shows its bug. */
+    bool has_lost_point;
+    bool has_tight_limit;     /* Its time for recovery was fitted to today's timing. */
+    unsigned late_runs;       /* missed that limit */
     bool checks_only_crashes; /* is set when the explorer can follow none of its rules */
     uint64_t next_seed;
     uint64_t size;  /* counts the seeds of its next job, or the states */
-    double charged; /* The target that was charged least gets its part's next job. */
+    double charged; /* The target that was charged least for its reach gets its part's next job. */
     unsigned running;
     bool is_finished;
     bool may_be_refused;           /* is set for an exploration that the user did not name */
@@ -91,26 +99,34 @@ struct guard_base {
     char **environment; /* is NULL if it needs none of its own */
 };
 
-enum guard_result { GUARD_BROKE, GUARD_INCOMPLETE, GUARD_NOT_COMPARED, GUARD_SAME, GUARD_CHANGED };
+enum guard_result { GUARD_BROKE, GUARD_INCOMPLETE, GUARD_NOT_EXERCISED, GUARD_NOT_COMPARED, GUARD_SAME, GUARD_CHANGED };
 
 struct guard {
     /* The command line sets these. */
     int64_t started_us, budget_us;
+    bool counts_cpu; /* The budget is CPU time for each of the jobs, instead of real time. */
+    bool is_strict;
     uint64_t seed;
     unsigned jobs;
     unsigned wanted; /* has a bit for each part */
     bool shrinks;
     struct child_limits limits;
-    char **flaws, **thresholds;
+    char **flaws, **thresholds, **changed_ranges;
     char *folder;
     char *program;
     struct guard_base base;
 
+    struct changed_code *changed; /* is NULL if the changed lines are not known */
     GPtrArray *targets;
     GPtrArray *compared; /* holds the targets of the comparison */
+    double cpu_at_start; /* A program inherits the CPU time of the script that executes it. */
     double cpu_seconds[PART_COUNT];
-    GTree *unchecked; /* maps each rule and `sometimes` line to what the sweeps saw of it (answers.c) */
-    GPtrArray *notes; /* say what was left out */
+    double cpu_got, cpu_due; /* are the seconds of a search that real time ended: on this machine, and on an idle one */
+    GPtrArray *policies;     /* holds those that differ (checker/policy.h) */
+    GPtrArray *lost_points;  /* holds a struct guard_failure for each scenario that no longer shows its point */
+    struct changed_sum exercised; /* Its `missed` is NULL if nothing was measured. */
+    GTree *unchecked;             /* maps each rule and `sometimes` line to what the sweeps saw of it (answers.c) */
+    GPtrArray *notes;             /* say what was left out */
     struct guard_failure *failure;
     struct compare_order order;
     struct comparison *comparison;
@@ -125,9 +141,15 @@ static inline bool guard_wants(const struct guard *guard, enum guard_part part)
     return (guard->wanted >> part & 1U) != 0;
 }
 
+static inline double guard_cpu_seconds(const struct guard *guard)
+{
+    return budget_cpu_seconds_so_far() - guard->cpu_at_start;
+}
+
 static inline int64_t guard_left_us(const struct guard *guard)
 {
-    return guard->started_us + guard->budget_us - g_get_monotonic_time();
+    return guard->budget_us - (guard->counts_cpu ? (int64_t)(guard_cpu_seconds(guard) * 1e6 / guard->jobs)
+                                                 : g_get_monotonic_time() - guard->started_us);
 }
 
 /* How much of the time is used, for terminal_progress(). */
@@ -153,8 +175,8 @@ void guard_target_free(gpointer target);
 
 /* ---- search.c ---- */
 
-/* Searches until `until_us` or the first failure.  Each part gets one job even if the time is over. */
-void guard_search(struct guard *guard, int64_t until_us);
+/* Searches until only `reserve_us` is left, or until the first failure.  Each part gets one job in any case. */
+void guard_search(struct guard *guard, int64_t reserve_us);
 
 /* Runs a zksim within the limits, until it ends or an interrupt comes.  `environment` may be NULL. */
 struct child *guard_run_job(const struct guard *guard, GStrvBuilder *arguments, char **environment);
@@ -197,7 +219,10 @@ char *guard_file_for(const struct guard *guard, const struct guard_target *targe
 
 /* Fills in what the search left open of `failure`. */
 void guard_follow_up(struct guard *guard);
-void guard_failure_free(struct guard_failure *failure);
+void guard_failure_free(gpointer failure);
+
+/* Fills in the commands of `lost_points`, and drops those that the base misses too. */
+void guard_confirm_lost_points(struct guard *guard);
 
 /* ---- base.c ---- */
 

@@ -1,11 +1,16 @@
+#include <stdlib.h>
 #include <string.h>
 
 #include "checker/campaign/guard/guard.h"
 #include "checker/runs/scenario_files.h"
+#include "protocol/base/random.h"
+#include "sim/host/installed.h"
 #include "sim/plugin/exec/exec.h"
+#include "sim/words/folder.h"
 
 #define LIBRARY "scenarios"
 #define FIRST_STATES 3000
+#define USUAL_RECOVERY_NS (10 * (int64_t)NS_PER_SECOND) /* as in chaos.scn */
 
 const char *const guard_part_names[] = {"chaos", "conformance", "scenarios", "explorations", "drawn", "compare", NULL};
 
@@ -25,6 +30,14 @@ void guard_target_free(gpointer at)
     g_free(target);
 }
 
+static bool is_of_library(const char *path)
+{
+    g_autofree char *installed = installed_path(LIBRARY);
+    g_autofree char *folder = realpath(installed != NULL ? installed : LIBRARY, NULL);
+    g_autofree char *file = realpath(path, NULL);
+    return folder != NULL && file != NULL && folder_holds(folder, file);
+}
+
 static struct guard_target *target_new(const struct guard *guard, enum guard_part part, const char *path,
                                        const struct scenario *scenario)
 {
@@ -36,8 +49,11 @@ static struct guard_target *target_new(const struct guard *guard, enum guard_par
         .path = g_strdup(path),
         .protocol = program == NULL ? NULL : g_strdup(exec_has_programs(program) ? program->path : program->full_path),
         .removes_flaws = !flaws_are_off(&flaws) || scenario->plugins.mistakes != 0,
+        .is_of_library = program == NULL && is_of_library(path),
         .next_seed = guard->seed,
         .size = part == PART_EXPLORATIONS ? FIRST_STATES : 1};
+    target->has_tight_limit = target->is_of_library && part == PART_SCENARIOS && scenario->available_within_ns > 0 &&
+                              scenario->available_within_ns < USUAL_RECOVERY_NS;
     return target;
 }
 
@@ -83,9 +99,17 @@ static void add_scenario(struct planning *planning, const char *path, const stru
 {
     struct guard *guard = planning->guard;
     struct guard_target *target = target_new(guard, part_of(path, scenario), path, scenario);
+    bool is_reproduced = target->is_of_library && target->part == PART_SCENARIOS && expects_violation(scenario);
+    if (is_reproduced) {
+        struct guard_target *reproduction = target_new(guard, PART_SCENARIOS, path, scenario);
+        reproduction->is_reproduction = true;
+        reproduction->removes_flaws = false;
+        reproduction->charged = G_MINFLOAT; /* It can find no harm, so the others have their first turn before it. */
+        keep_if_wanted(guard, reproduction);
+    }
     /* Such a violation may vanish with any change of timing, and that would be no harm. */
     if (expects_violation(scenario) && !target->removes_flaws) {
-        if (!planning->is_library) {
+        if (!planning->is_library && !is_reproduced) {
             guard_gap(guard, GAP_LEFT_OUT, STATUS_AS_EXPECTED, "%s was left out, because it expects a violation", path);
         }
         guard_target_free(target);
@@ -152,6 +176,17 @@ static bool add_named(struct planning *planning, const char *name, GError **erro
                                                  add_files(planning, explored, error));
 }
 
+/* A short budget leaves out the last targets.  Another seed or another change should leave out other ones. */
+static void shuffle_targets(struct guard *guard)
+{
+    g_autofree char *change = guard->changed_ranges == NULL ? g_strdup("") : g_strjoinv(" ", guard->changed_ranges);
+    struct random random;
+    random_seed(&random, guard->seed + g_str_hash(change));
+    for (guint i = guard->targets->len; i > 1; i--) {
+        g_ptr_array_add(guard->targets, g_ptr_array_steal_index(guard->targets, (guint)random_below(&random, i)));
+    }
+}
+
 bool guard_plan(struct guard *guard, char **names, GError **error)
 {
     g_autoptr(GPtrArray) unplanned = g_ptr_array_new_with_free_func(guard_target_free);
@@ -173,6 +208,11 @@ bool guard_plan(struct guard *guard, char **names, GError **error)
         struct guard_target *drawn = g_new(struct guard_target, 1);
         *drawn = (struct guard_target){.part = PART_DRAWN, .next_seed = guard->seed, .size = 1};
         keep_if_wanted(guard, drawn);
+        shuffle_targets(guard);
+    }
+    if (ok && guard->changed_ranges != NULL) {
+        guard->changed = changed_code_new(guard->changed_ranges, error);
+        ok = guard->changed != NULL;
     }
     return ok;
 }

@@ -15,24 +15,52 @@
 static const double shares[PART_COMPARE] = {
     [PART_CHAOS] = 46, [PART_CONFORMANCE] = 4, [PART_SCENARIOS] = 15, [PART_EXPLORATIONS] = 13, [PART_DRAWN] = 22};
 
+/* The library's scenarios get this share until each has had a turn. */
+#define FIRST_TURNS_SHARE 40
+
+/* A target that has not reached the changed code keeps this weight, because another seed may reach it. */
+#define WEIGHT_LEAST 0.1
+
+/* The budgets are made for this many cores.  A container may show more than it may use. */
+#define CORES_EXPECTED 2U
+
 struct search {
     struct guard *guard;
-    int64_t until_us;
+    int64_t reserve_us;
     struct campaign campaign; /* The subject of a task is the index of its target. */
     unsigned running[PART_COMPARE];
+    double shares[PART_COMPARE]; /* are those of the moment */
+    double used[PART_COMPARE];   /* adds up the CPU time of each job, divided by the share of its time */
+    double job_seconds;          /* adds up the real time of the jobs */
 };
 
 /* ---- what to run next ---- */
 
-/* An exploration has to end before it can be repeated with more states. */
-static struct guard_target *next_target_of(const struct guard *guard, enum guard_part part)
+static double weight_of(const struct guard *guard, const struct guard_target *target)
+{
+    return guard->changed == NULL || target->runs == 0 || g_getenv("UNAIMED")
+               ? 1
+               : MAX(changed_code_reach(guard->changed, target), WEIGHT_LEAST);
+}
+
+/* Sets `share` to that of the part, which shrinks if none of its targets reaches the changed code. */
+static struct guard_target *next_target_of(const struct guard *guard, enum guard_part part, double *share)
 {
     struct guard_target *next = NULL;
+    double least = 0;
     for (guint i = 0; i < guard->targets->len; i++) {
         struct guard_target *target = guard->targets->pdata[i];
-        if (target->part == part && !target->is_finished && (part != PART_EXPLORATIONS || target->running == 0) &&
-            (next == NULL || target->charged < next->charged)) {
+        /* An exploration has to end before it can be repeated with more states. */
+        bool is_single = part == PART_EXPLORATIONS || target->is_reproduction;
+        if (target->part != part || target->is_finished || (is_single && target->running > 0)) {
+            continue;
+        }
+        double weight = weight_of(guard, target);
+        bool waits = part == PART_SCENARIOS && target->is_of_library && target->runs == 0;
+        *share = MAX(next == NULL ? 0 : *share, waits ? FIRST_TURNS_SHARE : shares[part] * weight);
+        if (next == NULL || target->charged / weight < least) {
             next = target;
+            least = target->charged / weight;
         }
     }
     return next;
@@ -50,16 +78,20 @@ static bool has_run(const struct guard *guard, enum guard_part part)
 }
 
 /* Takes a target of the part that is furthest behind its share.  Returns NULL if nothing is to be started now. */
-static struct guard_target *next_target(const struct search *search)
+static struct guard_target *next_target(struct search *search)
 {
     const struct guard *guard = search->guard;
-    bool is_late = g_get_monotonic_time() >= search->until_us;
+    bool is_late = guard_left_us(guard) <= search->reserve_us;
     struct guard_target *next = NULL;
     double least = 0;
     for (enum guard_part part = 0; part < PART_COMPARE; part++) {
-        struct guard_target *target = is_late && has_run(guard, part) ? NULL : next_target_of(guard, part);
-        double used = (guard->cpu_seconds[part] + search->running[part] * BATCH_SECONDS) / shares[part];
-        if (target != NULL && (next == NULL || used < least)) {
+        struct guard_target *target =
+            is_late && has_run(guard, part) ? NULL : next_target_of(guard, part, &search->shares[part]);
+        if (target == NULL) {
+            continue;
+        }
+        double used = search->used[part] + search->running[part] * BATCH_SECONDS / search->shares[part];
+        if (next == NULL || used < least) {
             next = target;
             least = used;
         }
@@ -109,7 +141,7 @@ void guard_add_exploration_limits(const struct guard *guard, const struct guard_
 static void add_exploration(const struct search *search, const struct guard_target *target, GStrvBuilder *arguments)
 {
     const struct guard *guard = search->guard;
-    int64_t time_us = MAX((search->until_us - g_get_monotonic_time()) / 2, EXPLORATION_LEAST_US << target->starved);
+    int64_t time_us = MAX((guard_left_us(guard) - search->reserve_us) / 2, EXPLORATION_LEAST_US << target->starved);
     g_autofree char *schedule = guard_file_for(guard, target, guard->seed, OUTPUT_SCHEDULE);
     g_strv_builder_add_many(arguments, "explore", "--schedule", schedule, NULL);
     guard_add_argument(arguments, "--seed=%" G_GUINT64_FORMAT, guard->seed);
@@ -123,6 +155,8 @@ static GStrvBuilder *arguments_of(const struct search *search, const struct guar
     g_strv_builder_add(arguments, search->guard->program);
     if (target->part == PART_EXPLORATIONS) {
         add_exploration(search, target, arguments);
+    } else if (target->is_reproduction) {
+        g_strv_builder_add(arguments, "run");
     } else {
         g_strv_builder_add_many(arguments, target->part == PART_DRAWN ? "drawn" : "sweep", "--jobs=1", NULL);
         guard_add_argument(arguments, "--seeds=%" G_GUINT64_FORMAT "..%" G_GUINT64_FORMAT, task->seed,
@@ -136,7 +170,7 @@ static GStrvBuilder *arguments_of(const struct search *search, const struct guar
         if (!search->guard->shrinks) {
             g_strv_builder_add(arguments, "--no-shrink");
         }
-    } else if (target->part != PART_EXPLORATIONS) {
+    } else if (target->part != PART_EXPLORATIONS && !target->is_reproduction) {
         g_strv_builder_add(arguments, "--until-violated");
     }
     if (target->path != NULL) {
@@ -191,7 +225,9 @@ static struct child *start(void *self, const struct campaign_task *task)
 {
     const struct search *search = self;
     g_autoptr(GStrvBuilder) arguments = arguments_of(search, search->guard->targets->pdata[task->subject], task);
-    return start_job(search->guard, arguments, NULL);
+    const struct changed_code *changed = search->guard->changed;
+    g_auto(GStrv) environment = changed == NULL ? NULL : changed_code_environment(changed, task->number);
+    return start_job(search->guard, arguments, environment);
 }
 
 static enum campaign_verdict finish(void *self, const struct campaign_task *task, const struct pool_result *result)
@@ -202,6 +238,11 @@ static enum campaign_verdict finish(void *self, const struct campaign_task *task
     const struct child *job = result->child;
     search->running[target->part]--;
     guard->cpu_seconds[target->part] += job->cpu_seconds;
+    search->used[target->part] += job->cpu_seconds / search->shares[target->part];
+    search->job_seconds += (double)(g_get_monotonic_time() - job->started_us) / 1e6;
+    if (guard->changed != NULL) {
+        changed_code_collect(guard->changed, task->number, target);
+    }
     target->running--;
     target->charged += job->cpu_seconds;
     if (target->part == PART_EXPLORATIONS) {
@@ -224,17 +265,23 @@ static void show_progress(void *self)
                       (double)MAX(guard_left_us(search->guard), 0) / 1e6);
 }
 
-void guard_search(struct guard *guard, int64_t until_us)
+void guard_search(struct guard *guard, int64_t reserve_us)
 {
     struct search search = {.guard = guard,
-                            .until_us = until_us,
+                            .reserve_us = reserve_us,
                             .campaign = {.jobs = guard->jobs,
                                          .self = &search,
                                          .choose = choose,
                                          .execute = start,
                                          .take = finish,
                                          .progress = show_progress}};
+    double cpu_before = budget_cpu_seconds_so_far();
     campaign_run(&search.campaign);
+    if (!guard->counts_cpu && guard_left_us(guard) <= reserve_us) {
+        double cores = MIN(g_get_num_processors(), CORES_EXPECTED);
+        guard->cpu_due = MIN(search.job_seconds, cores * campaign_seconds(&search.campaign));
+        guard->cpu_got = budget_cpu_seconds_so_far() - cpu_before;
+    }
     if (search.campaign.end == CAMPAIGN_COMPLETE) {
         guard_judge_unchecked(guard);
     }

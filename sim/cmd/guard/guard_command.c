@@ -21,8 +21,8 @@
 #define FOLDER "failures"
 
 struct guard_texts {
-    char *base, *revision, *budget, *seed, *jobs, *only, *timeout, *memory, *format;
-    gboolean no_shrink;
+    char *base, *revision, *budget, *cpu, *seed, *jobs, *only, *timeout, *memory, *format;
+    gboolean no_shrink, is_strict;
 };
 
 /* ---- the command line ---- */
@@ -54,9 +54,11 @@ static bool take_options(struct guard *guard, struct guard_texts *texts, struct 
     guard->thresholds = guard->thresholds != NULL ? guard->thresholds : g_strsplit(THRESHOLD, " ", 1);
     guard->folder = guard->folder != NULL ? guard->folder : g_strdup(FOLDER);
     guard->base.is_named = texts->base != NULL || texts->revision != NULL;
+    guard->is_strict = texts->is_strict;
     guard->shrinks = !texts->no_shrink;
     bool ok = ci_take_format_or_markdown(&texts->format, format, error) &&
               budget_parse("--time", given_or(texts->budget, BUDGET), QUANTITY_DURATION, &budget_ns, error) &&
+              (texts->cpu == NULL || budget_parse("--cpu", texts->cpu, QUANTITY_DURATION, &budget_ns, error)) &&
               budget_parse("--timeout", given_or(texts->timeout, TIMEOUT), QUANTITY_DURATION,
                            &guard->limits.member_cpu_ns, error) &&
               budget_parse("--memory", given_or(texts->memory, MEMORY), QUANTITY_OCTETS,
@@ -64,7 +66,8 @@ static bool take_options(struct guard *guard, struct guard_texts *texts, struct 
               choice_number(given_or(texts->seed, "1"), "--seed", 0, UINT64_MAX / 4, &guard->seed, error) &&
               jobs_parse(texts->jobs, POOL_JOBS_MAX, &guard->jobs, error) &&
               take_parts(texts->only, &guard->wanted, error) && compare_check_thresholds(guard->thresholds, error);
-    guard->budget_us = budget_ns / 1000;
+    guard->counts_cpu = ok && texts->cpu != NULL;
+    guard->budget_us = budget_ns / 1000 / (guard->counts_cpu ? guard->jobs : 1);
     return ok;
 }
 
@@ -124,6 +127,12 @@ int command_guard(int argc, char **argv)
         {"revision", 0, 0, G_OPTION_ARG_STRING, &texts.revision,
          "Compare your own protocol with its sources at this git revision, such as HEAD", "REVISION"},
         option_entry(OPTION_TIME, &texts.budget, "for all of it; default " BUDGET),
+        {"cpu", 0, 0, G_OPTION_ARG_STRING, &texts.cpu,
+         "Work for this CPU time in all, however busy the machine is; replaces --time", "TIME"},
+        {"changed", 0, 0, G_OPTION_ARG_STRING_ARRAY, &guard.changed_ranges,
+         "Aim at these lines of protocol/; may be repeated ('make guard' gives them)", "FILE:A..B"},
+        {"strict", 0, 0, G_OPTION_ARG_NONE, &texts.is_strict,
+         "Also fail if changed code never ran, or a scenario no longer shows its point", NULL},
         option_entry(OPTION_SEED, &texts.seed, "the first of many; default 1"),
         option_entry(OPTION_JOBS, &texts.jobs, NULL),
         {"only", 0, 0, G_OPTION_ARG_STRING, &texts.only,

@@ -34,10 +34,11 @@ fi
 export CCACHE_DEPEND=1 CCACHE_DIR=${CCACHE_DIR:-$PWD/build/guard-cache} CCACHE_MAXSIZE=${CCACHE_MAXSIZE:-300M}
 
 # With -O1 and without -g, zksim compiles in two thirds of the time and runs a sixth slower.  Its results are the same.
-build() { # FOLDER
-    rm -f "$1/build/guard/zksim" # make would not link again after a source was deleted.
+build() { # FOLDER [VARIABLE=VALUE]
+    # make would not link again after a source was deleted, and old counts do not fit new objects.
+    rm -rf "$1"/build/guard/{zksim,counted}
     env -u MAKEFLAGS -u MAKELEVEL make -s -C "$1" -j"$(nproc)" MODE=release B=build/guard OPTIMISE_release=-O1 \
-        CCACHE= CC="ccache ${CC:-gcc}" all >&2
+        CCACHE= CC="ccache ${CC:-gcc}" "${@:2}" all >&2
 }
 
 # The version of a program names its commit, and ends in "-dirty" if a file was edited.
@@ -59,10 +60,31 @@ build_base() {
     echo "$commit" > $kept/commit
 }
 
+# The code of a header runs in the sources that call its inline functions.
+sources_with() { # FILE:FIRST..LAST...
+    local file first last
+    printf '%s\n' "${@/../:}" | while IFS=: read -r file first last; do
+        case $file in
+            *.c) echo "$file" ;;
+            *.h) awk -v first="$first" -v last="$last" '
+                /^static inline/ { name = $0; sub(/\(.*/, "", name); sub(/.*[ *]/, "", name) }
+                NR >= first && NR <= last && name != "" { print name }
+                /^}/ { name = "" }' "$file" | grep -rlwF -f - --include='*.c' protocol || true ;;
+        esac
+    done
+}
+
+ranges=()
+if [ -n "$base" ] && [[ $(${CC:-gcc} --version) != *clang* ]]; then # gcov cannot read clang's counts.
+    mapfile -t ranges < <(sim/cmd/guard/changed_lines.sh "$commit")
+    wait $! || refuse "git cannot compare protocol/ with BASE=$base"
+fi
+counted=$(sources_with "${ranges[@]}" | sort -u | xargs)
 echo "make guard: building the working tree" >&2
-build . || refuse "the working tree does not compile"
+build . COUNTED="$counted" || refuse "the working tree does not compile"
 
 options=(--output build/failures)
+[ -z "$counted" ] || options+=("${ranges[@]/#/--changed=}")
 if [ -n "$base" ]; then
     [ "$(cat $kept/commit 2> /dev/null)" = "$commit" ] || build_base
     options+=(--base "$kept/build/zksim")
@@ -71,5 +93,5 @@ fi
 left=$((budget - margin - SECONDS))
 least=$((budget < least ? budget : least))
 left=$((left > least ? left : least))
-echo "make guard: building took $SECONDS s; searching for up to $left s" >&2
+[[ " $*" == *" --cpu"* ]] || echo "make guard: building took $SECONDS s; searching for up to $left s" >&2
 exec build/zksim guard --time "${left}s" "${options[@]}" "$@"

@@ -2,7 +2,7 @@
 
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/compare/compare_report.h"
-#include "sim/host/budget.h"
+#include "sim/cmd/guard/changes.h"
 #include "sim/host/interrupt.h"
 #include "sim/text/json.h"
 #include "sim/text/markdown.h"
@@ -25,6 +25,7 @@ static const char *with_gaps(const struct guard *guard)
 
 static const char *const result_names[] = {[GUARD_BROKE] = "broke",
                                            [GUARD_INCOMPLETE] = "incomplete",
+                                           [GUARD_NOT_EXERCISED] = "not exercised",
                                            [GUARD_NOT_COMPARED] = "not compared",
                                            [GUARD_SAME] = "same",
                                            [GUARD_CHANGED] = "changed"};
@@ -99,6 +100,7 @@ static char *work_of(const struct guard *guard, enum guard_part part)
     } else {
         g_string_append_printf(text, ", %s", COUNTED(sum.runs, "run"));
     }
+    g_string_append_printf(text, ", %.0f CPU s", guard->cpu_seconds[part]);
     g_string_append(text, sum.has_checked ? "" : "; CHECKED NOTHING");
     return g_string_free(text, FALSE);
 }
@@ -167,6 +169,7 @@ static void add_text(const struct guard *guard, GString *out)
         g_autofree char *headline = nothing_broke(guard);
         g_string_append_printf(out, "%s\n", headline);
     }
+    guard_changes_text(guard, false, out);
     if (guard->comparison != NULL) {
         g_string_append_c(out, '\n');
         comparison_text(guard->comparison, out);
@@ -229,6 +232,7 @@ static void add_markdown(const struct guard *guard, GString *out)
         add_paragraph(out, "", headline);
     }
     g_string_append(out, "### What changed\n\n");
+    guard_changes_text(guard, true, out);
     if (guard->comparison != NULL) {
         comparison_markdown(guard->comparison, out);
         g_string_append_c(out, '\n');
@@ -295,6 +299,7 @@ static void add_json(const struct guard *guard, GString *out)
         json_string(out, "comparison", NULL);
     }
     json_string(out, "not_compared", guard->not_compared);
+    guard_changes_json(guard, out);
     json_array(out, "parts");
     for (enum guard_part part = 0; part < PART_COMPARE; part++) {
         add_part_json(guard, part, out);
@@ -306,7 +311,7 @@ static void add_json(const struct guard *guard, GString *out)
     json_uint(out, "seed", guard->seed);
     json_string(out, "version", program_version);
     json_double(out, "seconds", "%.1f", seconds_of(guard));
-    json_double(out, "cpu_seconds", "%.1f", budget_cpu_seconds_so_far());
+    json_double(out, "cpu_seconds", "%.1f", guard_cpu_seconds(guard));
     json_line_end(out);
 }
 

@@ -1,5 +1,7 @@
 /* What guard concludes from synthetic answers of its jobs. */
 #include "checker/campaign/guard/guard.h"
+#include "sim/host/scratch.h"
+#include "sim/text/json_read.h"
 #include "tests/support/test.h"
 
 #define RULE(checked) "'rules': [{'rule': 'r', 'verdict': 'holds', 'checked': " #checked "}]"
@@ -94,7 +96,115 @@ static void check_deaths(void)
     }
 }
 
+static void check_starving(void)
+{
+    struct guard guard;
+    begin(&guard, PART_CHAOS);
+    answer(&guard, exited, SWEPT(0));
+    guard.cpu_got = 60;
+    guard.cpu_due = 180;
+    conclude(&guard, GUARD_INCOMPLETE, STATUS_BROKEN,
+             "a busy machine gave the search 60 of 180 CPU seconds; with --cpu it waits for them");
+}
+
+#define POLICY(accepted)                                                                                               \
+    "{'summary': true, 'runs': 1, " NO_CRASH ", 'policies': [{'name': 'p', 'accepted': " #accepted "}]}"
+
+static void check_policies(void)
+{
+    struct guard guard;
+    const struct guard_target *target = begin(&guard, PART_CHAOS);
+    answer(&guard, exited, POLICY(false));
+    CHECK(guard.failure == NULL && !target->is_finished);
+    conclude(&guard, GUARD_CHANGED, STATUS_BROKEN, "");
+    begin(&guard, PART_CHAOS);
+    answer(&guard, exited, POLICY(true));
+    conclude(&guard, GUARD_NOT_COMPARED, STATUS_AS_EXPECTED, "");
+}
+
+#define MISSED(verdict)                                                                                                \
+    "{'rules': [{'rule': 'r', 'verdict': 'violated'}], 'verdicts': [{'guarantee': 'no-crash', 'verdict': '" verdict    \
+    "'}], "                                                                                                            \
+    "'outcome': {'result': 'failed', 'status': 1, 'asked': 1, 'checked': 1, 'failed': 1, 'failure': 'missed r', "      \
+    "'gaps': []}}\n"                                                                                                   \
+    "{'summary': true, 'runs': 1, 'failures': 1, 'different_failures': [{'signature': 'rules: r'}], " NO_CRASH "}"
+
+static void check_lost_points(void)
+{
+    struct guard guard;
+    begin(&guard, PART_SCENARIOS)->is_of_library = true;
+    answer(&guard, exited, MISSED("holds"));
+    answer(&guard, exited, MISSED("holds"));
+    conclude(&guard, GUARD_CHANGED, STATUS_AS_EXPECTED, "the point of 1 scenario is lost");
+    begin(&guard, PART_SCENARIOS)->is_of_library = true;
+    answer(&guard, exited, MISSED("violated"));
+    conclude(&guard, GUARD_BROKE, STATUS_BROKEN, "");
+    begin(&guard, PART_SCENARIOS);
+    answer(&guard, exited, MISSED("holds"));
+    conclude(&guard, GUARD_BROKE, STATUS_BROKEN, "");
+}
+
+static void check_tight_limit(void)
+{
+    g_autoptr(GString) late = g_string_new(MISSED("violated"));
+    g_string_replace(late, "no-crash", "available-after-heal", 1);
+    for (uint64_t timely = 0; timely <= 20; timely += 20) {
+        struct guard guard;
+        struct guard_target *target = begin(&guard, PART_SCENARIOS);
+        target->is_of_library = target->has_tight_limit = true;
+        target->runs = timely;
+        for (int i = 0; i < 3; i++) {
+            answer(&guard, exited, late->str);
+        }
+        CHECK((guard.failure != NULL) == (timely == 0));
+        guard_clear(&guard);
+    }
+}
+
+/* A report on a condition, its body and an invariant. */
+static void count_lines(struct guard *guard, const char *path, int taken, void *subject)
+{
+    g_autofree char *json = g_strdup_printf(
+        "{'files': [{'file': '%s', 'lines': [{'line_number': 1, 'count': 9, 'branches': [{'count': %d}, {'count': "
+        "8}]}, "
+        "{'line_number': 2, 'count': %d}, {'line_number': 3, 'count': 9, 'branches': [{'count': 0}, {'count': 9}]}, "
+        "{'line_number': 4, 'count': 0}, {'line_number': 99, 'count': 0}]}]}",
+        path, taken, taken);
+    g_autoptr(GString) buffer = g_string_new(NULL);
+    changed_code_add(guard->changed, json_parse(g_strdelimit(json, "'", '"'), strlen(json), buffer), subject);
+}
+
+static void check_changed_code(void)
+{
+    g_autoptr(scratch_path) path = scratch_file(".c", "if (many)\n    cut();\nensure(few);\nunchanged();\n", NULL);
+    g_autofree char *range = g_strconcat(path, ":1..3", NULL);
+    for (int taken = 0; taken <= 1; taken++) {
+        struct guard guard;
+        int usual = 0, rare = 0, idle = 0;
+        begin(&guard, PART_CHAOS);
+        answer(&guard, exited, SWEPT(0));
+        guard.changed = changed_code_new((char *[]){range, NULL}, NULL);
+        guard.is_strict = true;
+        for (int i = 0; i < 20; i++) {
+            count_lines(&guard, path, 0, &usual);
+        }
+        count_lines(&guard, path, taken, &rare);
+        CHECK(changed_code_reach(guard.changed, &rare) > 0.99 && changed_code_reach(guard.changed, &idle) < 0.01);
+        CHECK((changed_code_reach(guard.changed, &usual) < 0.1) == (taken > 0));
+        if (taken > 0) {
+            conclude(&guard, GUARD_NOT_COMPARED, STATUS_AS_EXPECTED, "");
+        } else {
+            conclude(&guard, GUARD_NOT_EXERCISED, STATUS_BROKEN, "changed code never ran in 2 places");
+        }
+    }
+}
+
 static const struct test_case cases[] = {
+    {"a starved search is incomplete", check_starving},
+    {"a policy ends no search, and fails until it is accepted", check_policies},
+    {"only the library may miss an expectation, and that hides no violation", check_lost_points},
+    {"a tight limit of the library is broken only if most seeds miss it", check_tight_limit},
+    {"changed code that never ran is a gap, and rare code attracts the search", check_changed_code},
     {"the gaps of an exploration are kept, and one must be complete", check_explorations},
     {"an exploration that got no time has another turn", check_busy_machine},
     {"a rule counts if any batch checks it", check_batches},
