@@ -353,15 +353,26 @@ void tracker_on_observation(struct tracker *tracker, const struct observation *o
     }
 }
 
+/* A wait may consist of two timers in a row.  If the first is late, the second still takes all of its time. */
+static void set_paused(struct tracker *tracker, bool is_paused)
+{
+    struct process_state *current = &tracker->state;
+    if (current->is_paused && current->latest_ns != RECORD_NEVER) {
+        current->latest_ns += tracker->now_ns - current->paused_ns;
+    }
+    current->is_paused = is_paused;
+    current->paused_ns = tracker->now_ns;
+    current->latest_ns = MAX(current->latest_ns, tracker->now_ns);
+    current->deadline_ns = MAX(current->deadline_ns, tracker->now_ns);
+}
+
 void tracker_on_fault(struct tracker *tracker, int32_t kind)
 {
     if (fault_ends_process(kind)) {
         tracker_end_instant(tracker);
         tracker_start(tracker);
     } else if (kind == FAULT_PAUSE || kind == FAULT_RESUME) {
-        tracker->state.is_paused = kind == FAULT_PAUSE;
-        tracker->state.latest_ns = MAX(tracker->state.latest_ns, tracker->now_ns);
-        tracker->state.deadline_ns = MAX(tracker->state.deadline_ns, tracker->now_ns);
+        set_paused(tracker, kind == FAULT_PAUSE);
     } else if (kind == FAULT_CLOCK_DRIFT || kind == FAULT_SLOW_CPU) {
         tracker->is_untimed = true;
     } else if (kind == FAULT_TELL && tracker->model->on_tell != NULL) {

@@ -156,6 +156,8 @@ static void who_waits_for_a_reason_is_not_stuck(void)
         "clients 4\nworkload master-worker size=3\nevery 9s crash client 4 for 1s\n",
         "clients 3\nworkload cache think=9s hold=9s\n",
         "clients 4\nworkload queue size=3\n",
+        ("clients 2\nworkload letterbox variant=sync think=3s\nwhen read-begun by client 2 reset client 2 | servers\n"
+         "when read-begun by client 2 after 10ms pause client 2 for 1s\n"),
     };
     for (size_t i = 0; i < ARRAY_LENGTH(texts); i++) {
         char *text = g_strconcat(texts[i], "servers 1\nrun for 100s\n", NULL);
