@@ -172,8 +172,10 @@ bool scenario_read_selector(struct scenario_line *line, struct selector *selecto
     uint32_t words;
     const struct target_word *target = longest_target(line, &words);
     if (target == NULL) {
+        bool is_server = scenario_members_have_host(line->members, line_peek(line)) ||
+                         scenario_members_candidate(line->members, line_peek(line)) != 0;
         return read_site(line, selector) || read_node_name(line, selector) ||
-               (scenario_members_have_host(line->members, line_peek(line)) && read_server(line, selector));
+               (is_server && read_server(line, selector));
     }
     line->next += words;
     selector->kind = target->kind;

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "protocol/election/vote.h"
 #include "protocol/server/reconfig/membership.h"
 #include "sim/scenario/scenario.h"
 
@@ -112,10 +113,10 @@ static void fail_no_server(struct scenario_line *line, uint32_t word, const char
 uint32_t scenario_read_server(struct scenario_line *line, uint32_t word, const char *text)
 {
     guint64 id;
-    uint32_t number = 0;
+    uint32_t number = scenario_members_candidate(line->members, text);
     if (g_ascii_string_to_unsigned(text, 10, 0, INT64_MAX, &id, NULL)) {
         number = scenario_members_number(line->members, (server_id_t)id);
-    } else if (count_on_host(line->members, text, &number) > 1) {
+    } else if (number == 0 && count_on_host(line->members, text, &number) > 1) {
         line_fail(line, word, "several servers run on '%s'; name them by their ids", text);
     }
     if (number == 0) {
@@ -126,7 +127,7 @@ uint32_t scenario_read_server(struct scenario_line *line, uint32_t word, const c
 
 uint32_t scenario_take_server(struct scenario_line *line, uint32_t most)
 {
-    if (line->members->count == 0) {
+    if (line->members->count == 0 && scenario_members_candidate(line->members, line_peek(line)) == 0) {
         return (uint32_t)line_take_quantity(line, QUANTITY_COUNT, 1, most);
     }
     uint32_t word = line->next;
@@ -247,6 +248,8 @@ void scenario_parse_member(struct scenario_line *line, struct scenario *scenario
         line_fail(line, 1, "server %" PRId64 " is already a member", member.id);
     } else if (members->count == SERVER_MEMBERS_MAX) {
         line_fail(line, 0, "more than %d members", SERVER_MEMBERS_MAX);
+    } else if (*members->letters != '\0') {
+        line_fail(line, 0, "the servers must come before 'candidates'; move this line up");
     } else if (may_have_named_servers(scenario)) {
         line_fail(line, 0,
                   "the servers must come before groups, weights, data centres, scripts and faults; move this line up");
@@ -259,6 +262,65 @@ void scenario_parse_member(struct scenario_line *line, struct scenario *scenario
     if (!fits_configuration(members)) {
         line_fail(line, 0, "the configuration of these servers is longer than %u bytes; use shorter host names",
                   MEMBERSHIP_TEXT_MAX);
+    }
+}
+
+/* ---- candidates ---- */
+
+uint32_t scenario_members_candidate(const struct scenario_members *members, const char *text)
+{
+    const char *at = text != NULL && strlen(text) == 1 ? strchr(members->letters, *text) : NULL;
+    return at == NULL ? 0 : (uint32_t)(at - members->letters) + 1;
+}
+
+char *scenario_members_with_ids(const struct scenario_members *members, char *list)
+{
+    GString *out = g_string_new(NULL);
+    for (const char *at = list; *at != '\0'; at++) {
+        bool is_alone = (at == list || at[-1] == ',' || at[-1] == '/') && !g_ascii_isalnum(at[1]);
+        uint32_t number = is_alone ? scenario_members_candidate(members, (char[]){*at, '\0'}) : 0;
+        if (number != 0) {
+            g_string_append_printf(out, "%" PRId64, scenario_members_id(members, number));
+        } else {
+            g_string_append_c(out, *at);
+        }
+    }
+    g_free(list);
+    return g_string_free(out, FALSE);
+}
+
+/* Asks the protocol, so that the letters follow a change of its tie-break. */
+static uint32_t best_unnamed(const struct scenario_members *members, uint32_t voters)
+{
+    static const struct flaws none;
+    uint32_t best = 0;
+    for (uint32_t number = 1; number <= voters; number++) {
+        struct vote vote = {.leader = scenario_members_id(members, number)};
+        if (members->letters[number - 1] == '\0' &&
+            (best == 0 || vote_beats(&none, vote, (struct vote){.leader = scenario_members_id(members, best)}))) {
+            best = number;
+        }
+    }
+    return best;
+}
+
+void scenario_parse_candidates(struct scenario_line *line, struct scenario *scenario)
+{
+    struct scenario_members *members = &scenario->members;
+    uint32_t voters = (uint32_t)scenario->settings.value[SETTING_SERVERS];
+    if (!scenario->settings.given[SETTING_SERVERS]) {
+        line_fail(line, 0, "'candidates' needs 'servers N' or the 'member' lines before it");
+    } else if (line->count - 1 != voters) {
+        line_fail(line, 0, "expected a capital letter for each voting server, %u in all", voters);
+    }
+    memset(members->letters, 0, sizeof members->letters);
+    for (; !line->failed && line->next < line->count; line->next++) {
+        const char *name = line_peek(line);
+        if (strlen(name) != 1 || !g_ascii_isupper(*name) || memchr(members->letters, *name, voters) != NULL) {
+            line_fail(line, line->next, "expected a capital letter that no other candidate has");
+            return;
+        }
+        members->letters[best_unnamed(members, voters) - 1] = *name;
     }
 }
 

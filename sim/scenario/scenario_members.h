@@ -26,9 +26,19 @@ struct scenario_members {
     uint32_t count;                          /* 0: there is no `member` line */
     struct member items[SERVER_MEMBERS_MAX]; /* by number - 1 */
     const char *hosts[SERVER_MEMBERS_MAX];   /* by number - 1; NULL: it has no name */
+    char letters[SERVER_MEMBERS_MAX + 1];    /* by number - 1, from the `candidates` line; only for parsing */
 };
 
 void scenario_parse_member(struct scenario_line *line, struct scenario *scenario);
+
+/* `candidates A B C` names the voters in the order in which they win an election among equals. */
+void scenario_parse_candidates(struct scenario_line *line, struct scenario *scenario);
+
+/* Returns the number of the candidate that `text` names, or 0. */
+uint32_t scenario_members_candidate(const struct scenario_members *members, const char *text);
+
+/* Frees a list such as "A,4", and returns it with ids for its candidates. */
+char *scenario_members_with_ids(const struct scenario_members *members, char *list);
 
 server_id_t scenario_members_id(const struct scenario_members *members, uint32_t number);
 
@@ -40,7 +50,7 @@ uint32_t scenario_members_count(const struct scenario_members *members, enum mem
 /* Whether a server runs on this host. */
 bool scenario_members_have_host(const struct scenario_members *members, const char *host);
 
-/* Returns the number of the server that `text` names by its id or its host.  Otherwise it fails at that word and returns 0. */
+/* Returns the number of the server that `text` names by its id, its letter or its host.  Otherwise it fails at that word and returns 0. */
 uint32_t scenario_read_server(struct scenario_line *line, uint32_t word, const char *text);
 
 /* The same for the next word.  Without `member` lines, it takes any number up to `most`. */

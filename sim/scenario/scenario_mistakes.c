@@ -23,6 +23,7 @@ static const struct {
     {"nodes", "^\\s*(" NAMES_NODES ")\\b"},
     {"ensemble", "^\\s*(" NAMES_NODES ")\\b"},
     {"member", "^\\s*(" NAMES_NODES ")\\b"},
+    {"candidates", "\\b[A-Z]\\b"},
     {"atomic-commit", "^\\s*(" NAMES_NODES ")\\b"},
     {"datacenter", "^\\s*latency\\b|\\S\\s+datacenter\\b"},
     {"always", "^\\s*expect\\b.*\\balways\\b"},

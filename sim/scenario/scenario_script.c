@@ -255,6 +255,7 @@ static void take_members(struct scenario_line *line, bool *ended, struct script_
         size_t i = 0;
         char *what = take_marked(line, "'add', 'remove' or 'to'", ',', ended);
         char *text = *ended ? g_strdup("") : take_marked(line, "the numbers of the servers", ',', ended);
+        text = scenario_members_with_ids(line->members, text);
         while (i < ARRAY_LENGTH(parts) && strcmp(parts[i].word, what) != 0) {
             i++;
         }
@@ -404,6 +405,7 @@ static void take_servers(struct scenario_line *line, bool *ended, struct script 
 {
     uint32_t word = line->next;
     g_autofree char *text = *ended ? g_strdup("") : take_marked(line, "the numbers of servers", ':', ended);
+    text = scenario_members_with_ids(line->members, text);
     g_auto(GStrv) servers = g_strsplit_set(text, ",", SCRIPT_SERVERS_MAX + 1);
     if (script->server_count > 0 || g_strv_length(servers) > SCRIPT_SERVERS_MAX ||
         (line->members->count == 0 && !are_servers(line->members, text, false)) || *text == '\0') {

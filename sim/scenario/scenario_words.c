@@ -583,6 +583,9 @@ const struct statement statements[] = {
     {"member", "member ID [HOST] [observer] | member ID [HOST] spare",
      "one server with its id and host name, instead of `servers` and `observers`; a spare is in no configuration yet",
      true, scenario_parse_member},
+    {"candidates", "candidates LETTER...",
+     "names the voting servers in the order in which they win an election among equals", false,
+     scenario_parse_candidates},
     {"groups", "groups N N|N N ...",
      "divides all voting servers into groups; a quorum then needs more than half the weight in more than half of the "
      "groups",
