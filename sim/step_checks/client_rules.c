@@ -9,6 +9,7 @@
 #define PAUSE_MS 100U
 #define SECOND_MS 1000U
 #define SEARCH_PAUSE_MS_MAX 60000U
+#define USUAL_TIMEOUT_MS_MIN 4000U /* a shorter session may not outlast Apache's pause either */
 #define PLAIN_PAUSES_MAX 5  /* one pause in a thousand has no jitter by chance */
 #define STEPS_PER_CHECK 16U /* between timer checks while a client only sends requests and gets answers */
 #define DEADLINES_MAX 16
@@ -307,7 +308,8 @@ static void check_pause(struct turn *turn, instant_ns until)
     bool has_rounds = !policy_is_noted(turn->step->failure->policies, POLICY_CLIENT_ORDER);
     instant_ns least = turn->now + (PAUSE_MS + (is_round_over && has_rounds ? SECOND_MS : 0)) * NS_PER_MS;
     instant_ns most = least + (has_rounds ? 0 : NS_PER_SECOND) + (session->has_met ? NS_PER_SECOND - 1 : 0);
-    instant_ns too_late = turn->was_accepted ? most + session->timeout_ms * NS_PER_MS : INSTANT_NEVER;
+    bool must_hurry = turn->was_accepted && session->timeout_ms >= USUAL_TIMEOUT_MS_MIN;
+instant_ns too_late = must_hurry ? turn->now + session->timeout_ms * NS_PER_MS : INSTANT_NEVER;
     shadow->plain_pauses = session->has_met && until == least ? shadow->plain_pauses + 1 : 0;
     if (until >= too_late) {
         step_check_timer(turn->step, &pause_rule, most, too_late, until);
