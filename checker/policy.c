@@ -60,14 +60,11 @@ static char *remark_text(const struct record *record, guint row, enum remark_par
 GPtrArray *policies_of_run(const struct record *record)
 {
     GPtrArray *policies = policies_new();
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation *said = &g_array_index(record->observations, struct observation_row, i).observation;
-        if (said->type == OBSERVE_REMARK && said->value[0] == 0 && said->value[1] == REMARK_POLICY) {
-            char *name = remark_text(record, i, REMARK_WHERE);
-            keep(policies, (struct answered_policy){
-                               name, remark_text(record, i, REMARK_ALLOWED), remark_text(record, i, REMARK_SEEN),
-                               record->run.seed, record_copy(record, record->run.scenario), policy_is_accepted(name)});
-        }
+    for (guint i = 0; (i = policy_next_note(record, i)) < record->observations->len; i++) {
+        char *name = remark_text(record, i, REMARK_WHERE);
+        keep(policies, (struct answered_policy){name, remark_text(record, i, REMARK_ALLOWED),
+                                                remark_text(record, i, REMARK_SEEN), record->run.seed,
+                                                record_copy(record, record->run.scenario), policy_is_accepted(name)});
     }
     return policies;
 }

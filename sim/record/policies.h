@@ -84,6 +84,12 @@ const struct policy_info *policy_named(const char *name);
 void policy_note(struct record *record, uint64_t *noted, enum policy policy, int64_t now_ns, const char *expected,
                  const char *seen);
 
+/* Returns the index of the first such note from this observation on, or the number of observations. */
+guint policy_next_note(const struct record *record, guint from);
+
+/* Returns the mask of those that the record has. */
+uint64_t policies_noted(const struct record *record);
+
 static inline bool policy_is_noted(uint64_t noted, enum policy policy)
 {
     return (noted >> policy & 1U) != 0;

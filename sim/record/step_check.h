@@ -4,12 +4,12 @@
 #define SIM_RECORD_STEP_CHECK_H
 
 /* X(check, what is allowed).  Histories store these numbers, so add new ones last and never change one.
- * ROUND_ROBIN, ELECTION and SYNC_METHOD occur only in older histories; they are policies now (policies.h). */
+ * ELECTION and SYNC_METHOD occur only in older histories; they are policies now (policies.h). */
 #define STEP_CHECKS(X)                                                                                                 \
     X(STEP_CHECK_TIMER,                                                                                                \
       "a client pings and changes servers in time to keep its session, and does not give it up early")                 \
     X(STEP_CHECK_PAUSE, "a client without a connection dials again in time")                                           \
-    X(STEP_CHECK_ROUND_ROBIN, "a client tries one server after the other")                                             \
+    X(STEP_CHECK_ROUND_ROBIN, "a client does not stay with a server that it cannot reach")                             \
     X(STEP_CHECK_HANDSHAKE, "a client sends a handshake with the id and the password of its session, or with none")    \
     X(STEP_CHECK_SESSION_EVENT,                                                                                        \
       "a client tells its application of each connection that comes or goes, with the session and its timeout")        \

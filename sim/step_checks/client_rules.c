@@ -10,8 +10,9 @@
 #define SECOND_MS 1000U
 #define SEARCH_PAUSE_MS_MAX 60000U
 #define USUAL_TIMEOUT_MS_MIN 4000U /* a shorter session may not outlast Apache's pause either */
-#define PLAIN_PAUSES_MAX 5  /* one pause in a thousand has no jitter by chance */
-#define STEPS_PER_CHECK 16U /* between timer checks while a client only sends requests and gets answers */
+#define PLAIN_PAUSES_MAX 5         /* one pause in a thousand has no jitter by chance */
+#define STEPS_PER_CHECK 16U        /* between timer checks while a client only sends requests and gets answers */
+#define ODDS_MAX UINT64_C(1000000000)
 #define DEADLINES_MAX 16
 
 static const struct timer_rule read_rule = {"hanging up on a silent server", POLICY_CLIENT_READ, STEP_CHECK_TIMER};
@@ -166,6 +167,9 @@ static void on_open(struct turn *turn, const struct output *output)
                  "it connects to the server that said rw",
                  "server %" G_GINT64_FORMAT " said so, and it dialled server %" G_GINT64_FORMAT,
                  id_of(turn, search->found), id_of(turn, output->open.server));
+    shadow->odds = output->open.server == shadow->server ? MAX(shadow->odds, 1) * shadow->config->server_count : 1;
+    step_require(turn->step, shadow->odds < ODDS_MAX, STEP_CHECK_ROUND_ROBIN, "it tries another server",
+                 "it keeps dialling server %" G_GINT64_FORMAT " in vain", id_of(turn, shadow->server));
     search->found = 0;
     shadow->line = LINE_DIALED;
     shadow->conn = output->open.conn;
@@ -232,6 +236,7 @@ static void on_accepted(struct turn *turn, const struct output *output)
         memcpy(session->password, response.password.data, PASSWORD_LENGTH);
     }
     shadow->line = LINE_ACCEPTED;
+    shadow->odds = 1;
 }
 
 static void on_event(struct turn *turn, const struct output *output)
@@ -309,7 +314,7 @@ static void check_pause(struct turn *turn, instant_ns until)
     instant_ns least = turn->now + (PAUSE_MS + (is_round_over && has_rounds ? SECOND_MS : 0)) * NS_PER_MS;
     instant_ns most = least + (has_rounds ? 0 : NS_PER_SECOND) + (session->has_met ? NS_PER_SECOND - 1 : 0);
     bool must_hurry = turn->was_accepted && session->timeout_ms >= USUAL_TIMEOUT_MS_MIN;
-instant_ns too_late = must_hurry ? turn->now + session->timeout_ms * NS_PER_MS : INSTANT_NEVER;
+    instant_ns too_late = must_hurry ? turn->now + session->timeout_ms * NS_PER_MS : INSTANT_NEVER;
     shadow->plain_pauses = session->has_met && until == least ? shadow->plain_pauses + 1 : 0;
     if (until >= too_late) {
         step_check_timer(turn->step, &pause_rule, most, too_late, until);

@@ -57,6 +57,7 @@ struct client_shadow {
     server_id_t server;
     instant_ns sent, heard;
     uint32_t steps;
+    uint64_t odds; /* against a random choice of the same server for all of its latest failed attempts */
     uint32_t unanswered;
     uint32_t plain_pauses; /* consecutive pauses without jitter */
     struct frame_place place;

@@ -42,7 +42,6 @@ struct step_checker {
     struct step_failure failure; /* of the step that is being checked */
     zxid_t vouched[UINT8_MAX + 1];
     int64_t steps[SUBJECT_COUNT];
-    bool has_sites;
     uint32_t skipped; /* enum step_skip */
 };
 
@@ -55,10 +54,6 @@ static void begin_client(struct step_checker *checker, uint32_t index, const str
 {
     const struct world *world = checker->world;
     struct shadow *shadow = &checker->shadows[index];
-    if (world->seed % 2 == 0 && !checker->has_sites) {
-        checker->skipped |= SKIP_CLIENTS | SKIP_WATCHES;
-        return;
-    }
     watch_shadow_free(shadow->watches);
     *shadow = (struct shadow){SUBJECT_CLIENT,
                               .client = {.config = config, .octets_at_start = world->nodes[index].region->live}};
@@ -205,24 +200,13 @@ static void before_step(void *self, const struct world *world, uint32_t index, c
     }
 }
 
-static bool has_sites(const struct world *world)
-{
-    for (uint32_t i = 0; i < world->node_count; i++) {
-        if (world->nodes[i].kind == NODE_PARTICIPANT) {
-            return true;
-        }
-    }
-    return false;
-}
-
 struct step_checker *step_checker_new(struct world *world, bool are_messages_whole)
 {
     struct step_checker *checker = g_new(struct step_checker, 1);
     *checker = (struct step_checker){.world = world,
                                      .shadows = g_new0(struct shadow, world->node_count),
                                      .acks = g_new0(struct ack_shadow *, world->node_count),
-                                     .sessions = session_shadows_new(world),
-                                     .has_sites = has_sites(world)};
+                                     .sessions = session_shadows_new(world)};
     checker->trials.failure = &checker->failure;
     bool makes_trials = are_messages_whole && checks_everything(world);
     checker->trials.patience = (uint8_t)(world->seed / RUNS_PER_FULL_CHECK % PATIENCE_MAX);

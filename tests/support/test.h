@@ -23,6 +23,10 @@ struct test_suite {
 /* The condition of the first ensure() that fails in `run`; NULL: none does. */
 const char *broken_invariant(void (*run)(const void *self), const void *self);
 
+/* For a test that depends on a policy: whether protocol/accepted-policies.txt names it, which is then printed.  NULL
+ * stands for any policy, because each one changes what a fixed seed does. */
+bool test_skips_for(const char *policy);
+
 void check_int_equal(int64_t got, int64_t want, const char *expression, const char *file, int line);
 void check_text_equal(const char *got, const char *want, const char *expression, const char *file, int line);
 void check_octets_equal(const void *got, size_t got_length, const void *want, size_t want_length, const char *file,

@@ -5,8 +5,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "checker/policy.h"
 #include "protocol/base/ensure.h"
 #include "sim/host/pool.h"
+#include "sim/record/policies.h"
 #include "tests/support/test.h"
 
 /* tests/tests.mk lists one for each file test_NAME.c, and then NULL. */
@@ -37,6 +39,19 @@ const char *broken_invariant(void (*run)(const void *self), const void *self)
     }
     invariant.expects = false;
     return invariant.condition;
+}
+
+bool test_skips_for(const char *policy)
+{
+    ensure(policy == NULL || policy_named(policy) != NULL);
+    for (enum policy i = 0; i < POLICY_COUNT; i++) {
+        const char *name = policy_info(i)->name;
+        if ((policy == NULL || strcmp(policy, name) == 0) && policy_is_accepted(name)) {
+            printf("(skipped, because %s is accepted) ", name);
+            return true;
+        }
+    }
+    return false;
 }
 
 static void fail(const char *text, const char *file, int line)

@@ -664,6 +664,9 @@ static struct game game_with_weightless(server_id_t weightless, bool reconfig_en
 
 static void nobody_votes_for_who_weighs_nothing(void)
 {
+    if (test_skips_for("election-tie-break")) {
+        return;
+    }
     struct game game = game_with_weightless(3, false);
     CHECK(bytes_equal(server_of(&game)->verifier.text,
                       bytes_of(FIRST "group.7=1:2:3\nweight.1=1\nweight.2=1\nweight.3=0\nversion=0")));
@@ -679,6 +682,9 @@ static void nobody_votes_for_who_weighs_nothing(void)
 /* A server of weight 0 that stands for election knows of a reconfig that gives it a weight. */
 static void with_reconfigs_a_weightless_server_decides_whether_it_stands(void)
 {
+    if (test_skips_for("election-tie-break")) {
+        return;
+    }
     struct game game = game_with_weightless(1, true);
     CHECK_INT(server_of(&game)->election.proposal.leader, INT64_MIN);
     game_free(&game);

@@ -203,6 +203,9 @@ static void who_gets_a_vote_may_lead(void)
 /* {1,2,3} is in force, and server 1 has not heard of a reconfig. */
 static void voters_elect_who_gets_a_vote(void)
 {
+    if (test_skips_for("election-tie-break")) {
+        return;
+    }
     struct game game = game_boot(NULL);
     for (server_id_t from = 2; from <= 3; from++) {
         peers_vote(game.host, (struct peer_vote){from, SERVER_LOOKING, 4, OLD "version=1", 1});

@@ -22,7 +22,7 @@ static void a_broken_leader_is_noticed(void)
         {&server->serving, "server->serving == (leads || learns)"},
         {&server->accepted_epoch, "server->current_epoch <= server->accepted_epoch"},
         {&TAILQ_FIRST(&server->connections.list)->reread, "!connection->reread"},
-        {&server->links.link[0].waits, "!link->waits"},
+        {&server->links.link[1].waits, "!link->waits"},
         {&server->election.own_vote_waits, "!election->own_vote_waits"},
         {&handler->forwarding, "handler->forwarding == (handler->state >= HANDLER_STREAMING)"},
         {&handler->unacked, "(handler->unacked == 0) == (handler->ack_until == INSTANT_NEVER)"},
@@ -42,7 +42,7 @@ static void a_broken_learner_is_noticed(void)
 {
     struct cluster *cluster;
     busy_leader_new(&cluster);
-    struct server *server = server_of(busy_leader_server(cluster, 0));
+    struct server *server = server_of(busy_leader_server(cluster, 1));
     ensure(server_is_learning(server));
     struct learner *learner = &server->learner;
     const struct plant plants[] = {

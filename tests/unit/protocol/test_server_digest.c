@@ -287,7 +287,7 @@ static void connections_and_links_are_covered(void)
 {
     struct subject subject = subject_new();
     struct connection *client = subject.client;
-    struct link *link = &subject.server->links.link[0];
+    struct link *link = &subject.server->links.link[1];
     client->from.length = sizeof client->from.octets;
     const struct field fields[] = {
         FIELD(client, id),

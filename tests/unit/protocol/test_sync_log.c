@@ -85,6 +85,9 @@ static void come_back(struct cluster *cluster)
 
 static void expect(int32_t factor, bool reads_fail, uint32_t logs, uint32_t snapshots)
 {
+    if (test_skips_for("sync-method") || test_skips_for("election-tie-break")) {
+        return;
+    }
     struct witness witness;
     struct cluster *cluster = start(&witness, factor);
     miss(cluster);

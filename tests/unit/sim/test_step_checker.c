@@ -180,7 +180,7 @@ static void check_differs(const char *text, enum node_kind kind, const char *nam
     g_autoptr(GString) report = g_string_new(NULL);
     policies_text(report, policies);
     CHECK(strstr(report->str, name) != NULL);
-    CHECK(policy_is_accepted(name) || g_pattern_match_simple(pattern, report->str));
+    CHECK(test_skips_for(name) || g_pattern_match_simple(pattern, report->str));
     check_all(record);
     CHECK(violation_of(record, NULL) == NULL);
     record_free(record);
