@@ -131,8 +131,7 @@ static const struct guarantee catalogue[GUARANTEE_COUNT] = {
          "the scenario's `always` lines hold, and so do the bounds, events, states and answers that it expects",
          "the scenario"},
     [GUARANTEE_SESSION_LIFETIME] =
-        {"session-lifetime",
-         "while everything is up and connected, a session lives as long as its client is heard, and not much longer",
+        {"session-lifetime", "a session lives as long as its client has a path to the leader, and not much longer",
          "zookeeperProgrammers.mdx, sessions"},
     [GUARANTEE_DURABLE_SERVER_STATE] =
         {"durable-server-state",

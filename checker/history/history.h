@@ -131,6 +131,7 @@ struct history {
 
     uint64_t *last_ends; /* by node: the seq of the last fault that ended its process, or 0 */
     int64_t *streams;    /* by node: the most connections that its own client library had at once, or 0 */
+    struct calm *calm;   /* see calm.h */
     bool has_faults;     /* record_has_faults() */
     bool has_foreign;    /* a server is not simulated: nobody knows what it proposes, logs and delivers */
 

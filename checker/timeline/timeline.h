@@ -5,7 +5,7 @@
 #ifndef CHECKER_TIMELINE_TIMELINE_H
 #define CHECKER_TIMELINE_TIMELINE_H
 
-#include "checker/passes/servers/electorate.h"
+#include "checker/history/electorate.h"
 #include "checker/timeline/links.h"
 #include "protocol/belief.h"
 #include "sim/record/own_words.h"

@@ -353,6 +353,8 @@ static const char *default_in_words(enum setting setting)
     case SETTING_TRANSACTION_TIME:
     case SETTING_CARD_OCTETS:
         return "as the processor";
+    case SETTING_DROP_PAGES:
+        return "0 or 1, by the seed";
     default:
         return NULL;
     }

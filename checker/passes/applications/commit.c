@@ -5,6 +5,7 @@
  */
 #include <inttypes.h>
 
+#include "checker/history/calm.h"
 #include "checker/history/explain.h"
 #include "protocol/commit/commit.h"
 #include "sim/world/fault.h"
@@ -306,9 +307,9 @@ static bool was_away(const struct history *history, const struct transaction *tr
 /* A client that commits by way of ZooKeeper cannot vote while it looks for a server, and the others take it for failed.  That needs no
  * fault: it also happens at the start and after a reconfiguration, and Apache's client sleeps up to a second before each further try
  * (ClientCnxn.SendThread.startConnect). */
-static bool has_anything_failed(const struct history *history, const struct transaction *transaction)
+static bool has_anything_failed(const struct history *history, const struct transaction *transaction, int32_t abort)
 {
-    bool has_failed = history->record->faults->len > 0;
+    bool has_failed = calm_is_broken(history, observation_at(history, abort)->time_ns);
     for (uint32_t number = 1; number <= COMMIT_SITES_MAX && !has_failed; number++) {
         const struct site *site = &transaction->site[number];
         has_failed = site->node >= 0 && was_away(history, transaction, site);
@@ -327,7 +328,7 @@ static void check_validity(struct commit_check *check, const struct transaction 
         report_invalid(check, transaction, commit, without_yes(transaction, commit));
     }
     if (abort != NO_INDEX && transaction->sites != 0 && without_yes(transaction, NO_INDEX) == 0 &&
-        !has_anything_failed(history, transaction)) {
+        !has_anything_failed(history, transaction, abort)) {
         report_invalid(check, transaction, abort, 0);
     }
 }

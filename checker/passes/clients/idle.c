@@ -1,8 +1,9 @@
 /* A client that asks for nothing gets no answer that would show a change, and still its watches are due.  So the end of the run counts as an answer:
- * it shows all that the client's server had applied a while before.  Judged while nothing goes wrong, and if the connection held all the while.
+ * it shows all that the client's server had applied a while before.  Judged if the connection held all the while, and no fault touched it.
  */
 #include "checker/passes/clients/idle.h"
 
+#include "checker/history/calm.h"
 #include "protocol/client/client.h"
 
 /* An event is on its way no longer than this. */
@@ -37,8 +38,10 @@ static int32_t server_since(const struct history *history, const struct session_
     bool has_reconnected = session->state_end - session->state_start > 1;
     int64_t ping_ns =
         has_reconnected && history->streams[row->client] > 0 ? 2 * (row->timeout_ms * (int64_t)NS_PER_MS) : 0;
-    bool has_held = row->state == SESSION_CONNECTED && row->time_ns + ping_ns < time_ns &&
-                    time_ns - history_calm_from(history) > row->timeout_ms * (int64_t)NS_PER_MS &&
+    int64_t link_ns = calm_link_from(history, row->client, row->server, history->record->run.simulated_ns);
+    int64_t calm_ns = time_ns - MIN(link_ns, history_calm_from(history));
+    bool has_held = row->state == SESSION_CONNECTED && row->time_ns + ping_ns < time_ns && calm_ns >= UNDER_WAY_NS &&
+                    calm_ns > row->timeout_ms * (int64_t)NS_PER_MS &&
                     !process_ended_since(history, row->client, row->seq);
     return has_held ? row->server : -1;
 }
@@ -47,7 +50,7 @@ void history_note_idle_clients(struct history *history)
 {
     const struct run_info *run = &history->record->run;
     int64_t time_ns = run->simulated_ns - UNDER_WAY_NS;
-    if (history_has_strangers(history) || history->is_silent || time_ns - UNDER_WAY_NS < history_calm_from(history)) {
+    if (history_has_strangers(history) || history->is_silent || time_ns < UNDER_WAY_NS) {
         return;
     }
     zxid_t *applied = applied_until(history, time_ns);

@@ -1,15 +1,19 @@
 /* session-lifetime: a session lives as long as its client is heard, and not much longer.
  *
- * Judged while nothing goes wrong: in the quiet phase, or in a run without a fault.  There a client that is connected is heard, for it sends pings
+ * While no fault touches its path to the leader (routes.h), a client that is connected is heard, for it sends pings
  * (ClientCnxn.SendThread), and its server passes them on to the leader, which alone decides (SessionTrackerImpl, LearnerHandler).  So
  *   1. no leader lets a session expire whose client has been connected for all of its timeout, unless that is too short for a busy moment
  *      or the client's server still follows an earlier leader;
  *   2. no leader keeps a session whose client fell silent more than twice the timeout ago: it counts anew when it begins to lead, hears of clients
- *      with pings and rounds up to its next tick.  Where a setting allows timeouts of less than two ticks, these come on top.
+ *      with pings and rounds up to its next tick.  Where a setting allows timeouts of less than two ticks, these come on top;
+ *   3. whatever happens to the network, a leader waits for the whole timeout after it begins to track a session, and after a reconnection.
  * What a leader tracks is what it said it had opened; another leader begins with all sessions that its log has.
  */
+#include "checker/history/calm.h"
 #include "checker/history/explain.h"
+#include "checker/history/held_up.h"
 #include "checker/history/patience.h"
+#include "checker/history/routes.h"
 #include "checker/history/walk.h"
 #include "protocol/client/client.h"
 #include "protocol/wire/op.h"
@@ -21,6 +25,7 @@ struct life {
     bool is_connected;
     uint64_t told_seq, tracked_seq; /* when its client, and its leader, said that last */
     int64_t told_ns, tracked_ns;
+    int64_t renewed_ns; /* its leader has started the timeout anew at this time or later */
 };
 
 /* When a node's process ended last, or it gave up its role. */
@@ -34,7 +39,9 @@ struct lives {
     GHashTable *all;  /* struct life by session */
     struct end *ends; /* by node */
     int64_t *epochs;  /* by node: the last one in which it served; 0: none */
-    int64_t calm_ns;  /* since when nothing goes wrong */
+    int64_t calm_ns;  /* since when nothing goes wrong anywhere */
+    int64_t tick_ns;
+    struct routes *routes;
 };
 
 static struct life *life_of(struct lives *lives, int64_t session)
@@ -59,24 +66,24 @@ static bool is_heard(const struct lives *lives, const struct life *life)
 }
 
 /* Since when its client has been heard, or silent, and it has been tracked by this leader. */
-static int64_t since(const struct lives *lives, const struct life *life)
+static int64_t since(const struct lives *lives, const struct life *life, int64_t calm_ns)
 {
     bool has_died = life->is_connected && !is_heard(lives, life);
     int64_t told_ns = has_died ? lives->ends[life->client].time_ns : life->told_ns;
-    return MAX(MAX(told_ns, life->tracked_ns), lives->calm_ns);
+    return MAX(MAX(told_ns, life->tracked_ns), MIN(calm_ns, lives->calm_ns));
 }
 
-static void tell(const struct lives *lives, int64_t session, const struct life *life, const char *what, int64_t now_ns)
+static void tell(const struct lives *lives, int64_t session, const struct life *life, int64_t now_ns, const char *state,
+                 int64_t since_ns)
 {
     struct finding *finding = lives->history->reports[GUARANTEE_SESSION_LIFETIME].finding;
     finding_detail(finding, "session 0x%" G_GINT64_MODIFIER "x", (guint64)session);
     if (life->client >= 0) {
         finding_append(finding, " of %s", finding_name(finding, life->client));
     }
-    finding_append(
-        finding, " %s %s%s%s, and the timeout is %" G_GINT64_FORMAT " ms", what, finding_instant(finding, now_ns),
-        is_heard(lives, life) ? "; its client had been connected since " : "; its client had been silent since ",
-        finding_bound(finding, since(lives, life)), life->timeout_ns / 1000000);
+    finding_append(finding, " %s at %s; %s %s, and the timeout is %" G_GINT64_FORMAT " ms",
+                   life->leader < 0 ? "expired" : "still lived", finding_instant(finding, now_ns), state,
+                   finding_bound(finding, since_ns), life->timeout_ns / 1000000);
 }
 
 /* ---- what happens ------------------------------------------------------------------------------------------------- */
@@ -87,20 +94,46 @@ static bool is_left_behind(const struct lives *lives, const struct life *life, i
     return life->server >= 0 && lives->epochs[life->server] != 0 && lives->epochs[life->server] < lives->epochs[leader];
 }
 
+/* Since when nothing has kept the client's pings from its leader.  A program may not send any, and servers need a
+ * timeout of two ticks to pass them on. */
+static int64_t path_calm_from(const struct lives *lives, const struct life *life, int64_t now_ns)
+{
+    if (history_is_stranger(lives->history, life->client) || life->timeout_ns < 2 * lives->tick_ns ||
+        routes_leader(lives->routes, life->server) != life->leader) {
+        return RECORD_NEVER;
+    }
+    return routes_calm_from(lives->routes, life->client, life->server, now_ns);
+}
+
+/* The clock of a sound machine may still run a little fast. */
+static bool is_cut_short(const struct lives *lives, const struct life *life, int64_t now_ns)
+{
+    return is_tracked(lives, life) && now_ns - life->renewed_ns < life->timeout_ns - life->timeout_ns / 16 &&
+           calm_machine_from(lives->history, life->leader, now_ns) <= life->renewed_ns;
+}
+
 static void expire(struct lives *lives, const struct observation_row *row)
 {
     struct report *report = &lives->history->reports[GUARANTEE_SESSION_LIFETIME];
-    int64_t session = row->observation.value[0];
+    int64_t session = row->observation.value[0], now_ns = row->time_ns;
     struct life *life = life_of(lives, session);
-    bool is_patient = life->timeout_ns >= PATIENT_SESSION_MS * (int64_t)NS_PER_MS;
-    bool is_judged = is_patient && life->leader == row->node && row->time_ns >= lives->calm_ns &&
-                     !history_is_stranger(lives->history, life->client) && !is_left_behind(lives, life, row->node);
-    report->checked += is_judged;
-    if (is_judged && is_heard(lives, life) && row->time_ns - since(lives, life) > life->timeout_ns &&
-        report_violation(report, "early-expiry")) {
-        tell(lives, session, life, "expired at", row->time_ns);
+    if (life->leader != row->node) {
+        return;
     }
-    life->leader = life->leader == row->node ? -1 : life->leader;
+    int64_t since_ns = since(lives, life, path_calm_from(lives, life, now_ns));
+    bool is_judged = life->timeout_ns >= PATIENT_SESSION_MS * (int64_t)NS_PER_MS && now_ns >= since_ns &&
+                     !history_is_stranger(lives->history, life->client) && !is_left_behind(lives, life, row->node);
+    bool was_alive = is_judged && is_heard(lives, life) && now_ns - since_ns > life->timeout_ns &&
+                     (now_ns - lives->calm_ns > life->timeout_ns ||
+                      !was_held_up(lives->history, life->server, -1, now_ns, life->timeout_ns / 2));
+    bool is_early = was_alive || is_cut_short(lives, life, now_ns);
+    report->checked += is_judged || is_early;
+    life->leader = -1;
+    if (is_early && report_violation(report, "early-expiry")) {
+        tell(lives, session, life, now_ns,
+             was_alive ? "its client had been connected since" : "its leader had renewed it no earlier than",
+             was_alive ? since_ns : life->renewed_ns);
+    }
 }
 
 static void track(struct lives *lives, const struct observation_row *row)
@@ -109,13 +142,14 @@ static void track(struct lives *lives, const struct observation_row *row)
     life->timeout_ns = row->observation.value[1] * 1000000;
     life->leader = row->node;
     life->tracked_seq = row->seq;
-    life->tracked_ns = row->time_ns;
+    life->tracked_ns = life->renewed_ns = row->time_ns;
 }
 
 static void observe(void *context, const struct observation_row *row)
 {
     struct lives *lives = context;
     const int64_t *value = row->observation.value;
+    routes_observe(lives->routes, row);
     switch ((int)row->observation.type) {
     case OBSERVE_SESSION_OPENED:
         track(lives, row);
@@ -148,6 +182,10 @@ static void hear(void *context, const struct session_row *row)
         life->is_connected = row->state == SESSION_CONNECTED;
         life->client = row->client;
         life->server = row->server;
+        if (life->is_connected && life->told_ns > life->renewed_ns &&
+            path_calm_from(lives, life, row->time_ns) <= life->told_ns) {
+            life->renewed_ns = life->told_ns; /* the handshake began after the last connection had ended */
+        }
         life->told_seq = row->seq;
         life->told_ns = row->time_ns;
     }
@@ -167,22 +205,27 @@ static void check_left(struct lives *lives)
 {
     struct report *report = &lives->history->reports[GUARANTEE_SESSION_LIFETIME];
     int64_t end_ns = lives->history->record->run.simulated_ns;
-    int64_t tick_ns = pace_of(lives->history).tick_ns;
     guint count;
     gpointer *sessions = g_hash_table_get_keys_as_array(lives->all, &count);
     qsort(sessions, count, sizeof *sessions, compare_sessions);
     for (guint i = 0; i < count; i++) {
         int64_t session = *(const int64_t *)sessions[i];
         const struct life *life = life_of(lives, session);
+        if (!is_tracked(lives, life)) {
+            continue;
+        }
         bool is_well = is_heard(lives, life);
-        int64_t late_ns = is_well ? 0 : MAX(life->timeout_ns, 2 * tick_ns);
-        bool is_due = end_ns - since(lives, life) > life->timeout_ns + late_ns;
-        if (!is_tracked(lives, life) || !is_due) {
+        int64_t late_ns = is_well ? 0 : MAX(life->timeout_ns, 2 * lives->tick_ns);
+        /* What a silent client once sent may have been held back on the way through any server. */
+        int64_t since_ns = since(lives, life,
+                                 is_well ? path_calm_from(lives, life, end_ns)
+                                         : calm_ensemble_from(lives->history, life->client, end_ns));
+        if (end_ns - since_ns <= life->timeout_ns + late_ns) {
             continue;
         }
         report->checked++;
         if (!is_well && report_violation(report, "missed-expiry")) {
-            tell(lives, session, life, "still lived at", end_ns);
+            tell(lives, session, life, end_ns, "its client had been silent since", since_ns);
         }
     }
     g_free(sessions);
@@ -191,6 +234,7 @@ static void check_left(struct lives *lives)
 static void suffer(void *context, const struct fault_row *row)
 {
     struct lives *lives = context;
+    routes_suffer(lives->routes, row);
     if (fault_ends_process(row->kind) && row->node >= 0) {
         lives->ends[row->node] = (struct end){row->seq, row->time_ns};
     }
@@ -199,17 +243,20 @@ static void suffer(void *context, const struct fault_row *row)
 void pass_lifetimes(struct history *history)
 {
     static const struct walk walk = {.observation = observe, .session = hear, .fault = suffer};
-    if (history_calm_from(history) == RECORD_NEVER || history->is_silent) {
+    if (history->is_silent) {
         return;
     }
     struct lives lives = {.history = history,
                           .all = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, g_free),
                           .ends = g_new0(struct end, history->record->nodes->len + 1),
                           .epochs = g_new0(int64_t, history->record->nodes->len + 1),
-                          .calm_ns = MAX(history_calm_from(history), pace_of(history).behind_until_ns)};
+                          .tick_ns = pace_of(history).tick_ns,
+                          .routes = routes_new(history),
+                          .calm_ns = calm_settled_ns(history, history_calm_from(history))};
     history_walk(history, &walk, &lives);
     check_left(&lives);
     g_hash_table_destroy(lives.all);
+    routes_free(lives.routes);
     g_free(lives.ends);
     g_free(lives.epochs);
 }

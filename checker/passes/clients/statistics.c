@@ -5,6 +5,7 @@
 
 #include <inttypes.h>
 
+#include "checker/history/calm.h"
 #include "checker/history/explain.h"
 #include "checker/history/patience.h"
 #include "protocol/client/client.h"
@@ -39,7 +40,8 @@ void statistics_report(struct history *history, const struct observation_row *ro
  * as the run ends. */
 static bool has_stayed(const struct history *history, const struct session_row *row, const struct service *service)
 {
-    int64_t calm_ns = history->record->run.simulated_ns - history_calm_from(history);
+    int64_t end_ns = history->record->run.simulated_ns;
+    int64_t calm_ns = end_ns - MIN(history_calm_from(history), calm_ensemble_from(history, row->client, end_ns));
     return row->time_ns > service->from_ns && calm_ns > row->timeout_ms * (int64_t)NS_PER_MS &&
            !process_ended_since(history, row->client, row->seq) && history->streams[row->client] == 0;
 }
@@ -144,7 +146,8 @@ static void check_latency(struct history *history, const struct observation_row 
     int64_t uptime = row->observation.value[3];
     int64_t served_ms = (row->time_ns - service->from_ns) / (int64_t)NS_PER_MS;
     int64_t step_ms = MAX(STEP_MS, pace_of(history).tick_ns / (int64_t)NS_PER_MS);
-    bool is_stepped = row->time_ns - history_calm_from(history) > step_ms * (int64_t)NS_PER_MS;
+    int64_t calm_from_ns = MIN(history_calm_from(history), calm_ensemble_from(history, row->node, row->time_ns));
+    bool is_stepped = row->time_ns - calm_from_ns > step_ms * (int64_t)NS_PER_MS;
     int64_t stepped_ms = service->is_alone ? (service->asked_ns - service->from_ns) / (int64_t)NS_PER_MS : served_ms;
     if (uptime > at_most(served_ms) || (is_stepped && at_most(uptime) + step_ms < stepped_ms)) {
         statistics_report(history, row, "wrong-uptime", "an uptime in ms", served_ms, uptime);

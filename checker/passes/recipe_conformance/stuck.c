@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "checker/history/calm.h"
 #include "checker/history/patience.h"
 #include "protocol/wire/jute.h"
 #include "sim/text/plural.h"
@@ -207,12 +208,16 @@ static bool always_has_work(const struct recipe_settings *settings)
            settings->kind == RECIPE_KIND_CACHE;
 }
 
-/* Since when all clients of the group wait; RECORD_NEVER if they do not. */
-static int64_t all_wait_from(const struct stuck *stuck, const struct tracker *tracker)
+/* Since when all clients of the group wait, untouched by faults; RECORD_NEVER if they do not. */
+static int64_t all_wait_from(const struct stuck *stuck, const struct tracker *tracker, int64_t now_ns)
 {
-    int64_t from_ns = history_calm_from(stuck->history), count = 0;
+    int64_t from_ns = 0, count = 0;
     for (int32_t node = stuck->members[tracker->node].first; node != NO_INDEX; node = stuck->members[node].next) {
-        from_ns = MAX(from_ns, stuck->members[node].waits_from_ns);
+        if (stuck->members[node].waits_from_ns == RECORD_NEVER) {
+            return RECORD_NEVER;
+        }
+        int64_t calm_ns = MIN(history_calm_from(stuck->history), calm_ensemble_from(stuck->history, node, now_ns));
+        from_ns = MAX(from_ns, MAX(calm_ns, stuck->members[node].waits_from_ns));
         count++;
     }
     return count == tracker->settings.clients ? from_ns : RECORD_NEVER;
@@ -228,7 +233,7 @@ static void judge_deadlock(struct stuck *stuck, const struct tracker *tracker, i
         return;
     }
     struct pace pace = pace_of(stuck->history);
-    int64_t from_ns = MAX(all_wait_from(stuck, tracker), pace.behind_until_ns);
+    int64_t from_ns = MAX(all_wait_from(stuck, tracker, now_ns), pace.behind_until_ns);
     int64_t limit_ns = 2 * member->timeout_ns + 2 * pace.tick_ns + WAKE_NS_MIN;
     if (now_ns - from_ns <= limit_ns) {
         return;

@@ -1,4 +1,5 @@
-/* stable-after-heal, of those who have their place: in the quiet phase nobody is thrown out without a cause.
+/* stable-after-heal, of those who have their place: nobody is thrown out without a cause.  That is judged in the quiet phase, and
+ * before it while no fault touches the path to the leader (routes.h).
  *
  *   1. A server that leads, follows or observes goes on.  A cause is what it was asked for (a reconfiguration, a used-up zxid counter), a disk that
  *      failed, a server with a later epoch, and the end of those it depends on: of its leader or observer master, or of a learner where it leads.  A leader also gives
@@ -10,11 +11,12 @@
  * while a server is behind with its work (patience.h).
  */
 #include "checker/history/absent.h"
+#include "checker/history/calm.h"
+#include "checker/history/electorate.h"
 #include "checker/history/explain.h"
 #include "checker/history/held_up.h"
-#include "checker/history/patience.h"
+#include "checker/history/routes.h"
 #include "checker/history/walk.h"
-#include "checker/passes/servers/electorate.h"
 #include "protocol/client/client.h"
 #include "sim/world/fault.h"
 
@@ -41,6 +43,7 @@ struct causes {
     struct history *history;
     struct place *places; /* by node */
     struct electorate electorate;
+    struct routes *routes;
     int64_t quiet_from_ns; /* and nobody is behind */
     uint64_t last_end;     /* of any server in the quiet phase */
     int64_t epoch;         /* the last one that a leader was established in */
@@ -62,6 +65,12 @@ static bool has_lost(const struct causes *causes, const struct place *place)
     return place->upon < 0 || causes->places[place->upon].ended > place->begun;
 }
 
+static int64_t calm_for_ns(const struct causes *causes, int32_t node, int32_t server, int64_t now_ns)
+{
+    int64_t from_ns = routes_calm_from(causes->routes, node, server, now_ns);
+    return now_ns - MIN(from_ns, causes->quiet_from_ns);
+}
+
 /* True for the first. */
 static bool report_out(struct causes *causes, int32_t node, int64_t now_ns, const char *check, const char *what,
                        const char *allowed)
@@ -71,7 +80,8 @@ static bool report_out(struct causes *causes, int32_t node, int64_t now_ns, cons
     if (!report_violation(report, check)) {
         return false;
     }
-    finding_summary(report->finding, "Everything was up and connected, but %s.", what);
+    finding_summary(report->finding, "%s was up and connected, but %s.",
+                    now_ns < causes->quiet_from_ns ? "The path to the leader" : "Everything", what);
     bool is_server = g_array_index(causes->history->record->nodes, struct node_row, node).is_server;
     if (is_server || !explain_last_connection(report->finding, causes->history, node, now_ns)) {
         finding_node(report->finding, node, "%s at %s", is_server ? "left" : "lost it",
@@ -171,7 +181,7 @@ static void step_down(struct causes *causes, const struct observation_row *row)
 {
     const struct place *place = &causes->places[row->node];
     enum step_down_reason reason = (enum step_down_reason)row->observation.value[1];
-    if (place->serves && row->time_ns >= causes->quiet_from_ns + NOTICED_NS) {
+    if (place->serves && calm_for_ns(causes, row->node, row->node, row->time_ns) >= NOTICED_NS) {
         split_report(causes->history->reports, GUARANTEE_STABLE_AFTER_HEAL, GUARANTEE_AVAILABLE_AFTER_HEAL)->checked++;
         if (!has_cause(causes, row->node, reason, row->time_ns)) {
             char *what =
@@ -228,6 +238,7 @@ static void observe(void *context, const struct observation_row *row)
     default:
         break;
     }
+    routes_observe(causes->routes, row);
 }
 
 /* ---- clients ------------------------------------------------------------------------------------------------------ */
@@ -249,7 +260,8 @@ static void hear(void *context, const struct session_row *row)
     struct causes *causes = context;
     struct place *place = &causes->places[row->client];
     int64_t noticed_ns = MAX(NOTICED_NS, place->timeout_ms * (int64_t)NS_PER_MS);
-    bool is_judged = place->timeout_ms >= PATIENT_SESSION_MS && row->time_ns >= causes->quiet_from_ns + noticed_ns &&
+    bool is_judged = place->timeout_ms >= PATIENT_SESSION_MS &&
+                     calm_for_ns(causes, row->client, place->upon, row->time_ns) >= noticed_ns &&
                      !history_is_stranger(causes->history, row->client);
     if (row->state == SESSION_DISCONNECTED && is_judged) {
         split_report(causes->history->reports, GUARANTEE_STABLE_AFTER_HEAL, GUARANTEE_AVAILABLE_AFTER_HEAL)->checked++;
@@ -270,8 +282,10 @@ static void hear(void *context, const struct session_row *row)
 
 static void suffer(void *context, const struct fault_row *row)
 {
+    struct causes *causes = context;
+    routes_suffer(causes->routes, row);
     if (fault_ends_process(row->kind) && row->node >= 0) {
-        end(context, row->node, row->seq, row->time_ns);
+        end(causes, row->node, row->seq, row->time_ns);
     }
 }
 
@@ -279,14 +293,16 @@ void pass_causes(struct history *history)
 {
     static const struct walk walk = {.observation = observe, .session = hear, .fault = suffer};
     int64_t quiet_from_ns = history->record->run.quiet_from_ns;
-    struct causes causes = {.history = history, .quiet_from_ns = MAX(quiet_from_ns, pace_of(history).behind_until_ns)};
+    struct causes causes = {.history = history, .quiet_from_ns = calm_settled_ns(history, quiet_from_ns)};
     if (quiet_from_ns == RECORD_NEVER || history->is_silent) {
         return;
     }
     causes.places = g_new0(struct place, history->record->nodes->len + 1);
     causes.proposed_ns = g_array_new(FALSE, FALSE, sizeof(int64_t));
     electorate_init(&causes.electorate, history->record);
+    causes.routes = routes_new(history);
     history_walk(history, &walk, &causes);
+    routes_free(causes.routes);
     g_array_free(causes.proposed_ns, TRUE);
     g_free(causes.places);
 }

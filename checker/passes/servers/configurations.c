@@ -8,8 +8,8 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "checker/history/electorate.h"
 #include "checker/history/walk.h"
-#include "checker/passes/servers/electorate.h"
 #include "sim/world/fault.h"
 
 #define SERVERS ELECTORATE_LISTS /* there are no more where lists differ */

@@ -17,9 +17,9 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "checker/history/electorate.h"
 #include "checker/history/explain.h"
 #include "checker/history/walk.h"
-#include "checker/passes/servers/electorate.h"
 
 #define SERVERS 64 /* that a set has room for */
 #define NEVER_TOLD INT64_MAX

@@ -5,9 +5,9 @@
  */
 #include <inttypes.h>
 
+#include "checker/history/electorate.h"
 #include "checker/history/explain.h"
 #include "checker/history/walk.h"
-#include "checker/passes/servers/electorate.h"
 #include "sim/world/fault.h"
 
 /* Of the configurations in force at one server. */

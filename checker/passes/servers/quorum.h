@@ -12,8 +12,8 @@
 #define CHECKER_PASSES_SERVERS_QUORUM_H
 
 #include "checker/history/condition.h"
+#include "checker/history/electorate.h"
 #include "checker/history/history.h"
-#include "checker/passes/servers/electorate.h"
 
 /* All times are in nanoseconds. */
 struct quorum_settings {

@@ -10,9 +10,9 @@
  */
 #include <inttypes.h>
 
+#include "checker/history/electorate.h"
 #include "checker/history/explain.h"
 #include "checker/history/walk.h"
-#include "checker/passes/servers/electorate.h"
 
 struct member {
     uint64_t bit;

@@ -16,11 +16,11 @@
  */
 #include <inttypes.h>
 
+#include "checker/history/electorate.h"
 #include "checker/history/explain.h"
 #include "checker/history/lost_disks.h"
 #include "checker/history/patience.h"
 #include "checker/history/walk.h"
-#include "checker/passes/servers/electorate.h"
 #include "sim/text/plural.h"
 #include "sim/world/fault.h"
 

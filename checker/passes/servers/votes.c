@@ -6,8 +6,8 @@
  */
 #include <inttypes.h>
 
+#include "checker/history/electorate.h"
 #include "checker/history/explain.h"
-#include "checker/passes/servers/electorate.h"
 
 static bool is_reconfigured(const struct history *history)
 {

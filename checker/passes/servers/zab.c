@@ -9,10 +9,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "checker/history/electorate.h"
 #include "checker/history/explain.h"
 #include "checker/history/lost_disks.h"
 #include "checker/history/tree_listing.h"
-#include "checker/passes/servers/electorate.h"
 #include "protocol/wire/op.h"
 #include "sim/world/fault.h"
 

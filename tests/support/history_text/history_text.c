@@ -425,6 +425,7 @@ static enum server_line_kind read_server_kind(struct draft *draft, struct server
                   : strcmp(word, "exited") == 0  ? FAULT_EXIT
                   : strcmp(word, "damaged") == 0 ? FAULT_FLIP_BIT
                   : strcmp(word, "filled") == 0  ? FAULT_DISK_FULL
+                  : strcmp(word, "jumped") == 0  ? FAULT_CLOCK_JUMP
                                                  : FAULT_NONE;
     if (line->fault != FAULT_NONE) {
         return LINE_FAULT;
@@ -511,6 +512,8 @@ static void read_run(struct draft *draft)
     const char *word = words_next(&draft->words);
     if (strcmp(word, "killed") == 0) {
         run->finished = false;
+    } else if (strcmp(word, "simulation") == 0) {
+        run->simulation = (uint32_t)words_number(&draft->words, words_next(&draft->words));
     } else if (strcmp(word, "livelock") == 0) {
         run->livelock_node = draft_find_node(draft, true, words_number(&draft->words, words_next(&draft->words)));
         words_next(&draft->words);

@@ -124,7 +124,8 @@ static void a_znode_of_nobody_stops_a_whole_group(void)
                      "script client 4: wait 2s, create /meeting/round-0/p-9\nrun for 40s\n"),
                  "recipe-deadlock");
     expect_check(run("clients 4\nworkload cache clients=3\n"
-                     "script client 4: wait 2s, create /cache/readers/r-9 0\nrun for 40s\n"),
+                     "script client 4: wait 2s, create /cache/readers/r-9 0\nrun for 40s\n"
+                     "at 10s clock-jump leader 1h\nat 10s isolate client 4\n"),
                  "recipe-deadlock");
 }
 

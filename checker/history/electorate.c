@@ -1,4 +1,4 @@
-#include "checker/passes/servers/electorate.h"
+#include "checker/history/electorate.h"
 
 #include "sim/world/fault.h"
 

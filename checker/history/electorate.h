@@ -4,8 +4,8 @@
  * that of the settings: all servers that are no observers.  Bit k of a set is server k.
  * Where servers have lists of their own (OBSERVE_SERVER_LIST), each counts by its list.
  */
-#ifndef CHECKER_PASSES_SERVERS_ELECTORATE_H
-#define CHECKER_PASSES_SERVERS_ELECTORATE_H
+#ifndef CHECKER_HISTORY_ELECTORATE_H
+#define CHECKER_HISTORY_ELECTORATE_H
 
 #include "protocol/server/reconfig/hierarchy.h"
 #include "sim/record/record.h"
