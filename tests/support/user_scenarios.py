@@ -177,6 +177,8 @@ class Writer:
         self.recipes = self.some([name for name in RECIPES if name != "letterbox" or self.servers == 1], self.pick(1, 1, 1, 2))
         if "localSessionsEnabled" in self.settings:
             self.settings["localSessionsUpgradingEnabled"] = 1  # or no ephemeral znode can be created
+            if {"queue", "priority-queue"} & set(self.recipes):  # they may lose an item: docs/reference/guarantees.md
+                self.settings["localSessionsEnabled"] = 0
         total = 0
         for index, name in enumerate(self.recipes):
             fewest, parameters = RECIPES[name]
