@@ -148,10 +148,9 @@ static const struct guarantee catalogue[GUARANTEE_COUNT] = {
         {"server-conformance",
          "a server follows ZooKeeper's protocols and its own settings in what it answers, votes, reports and waits for",
          "Apache ZooKeeper's server; ZAB 1.0"},
-    [GUARANTEE_CLIENT_CONFORMANCE] =
-        {"client-conformance",
-         "a client library connects, pings, keeps watches and informs its application as Apache's does",
-         "ClientCnxn.java, ZKWatchManager.java"},
+    [GUARANTEE_CLIENT_CONFORMANCE] = {"client-conformance",
+                                      "a client library keeps its session and its watches, and informs its application",
+                                      "ClientCnxn.java, ZKWatchManager.java"},
     [GUARANTEE_RECIPE_CONFORMANCE] =
         {"recipe-conformance",
          "an application takes the steps of its recipe, reports what its replies show, and does not stop half way",

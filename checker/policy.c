@@ -60,7 +60,10 @@ static char *remark_text(const struct record *record, guint row, enum remark_par
 GPtrArray *policies_of_run(const struct record *record)
 {
     GPtrArray *policies = policies_new();
-    for (guint i = 0; (i = policy_next_note(record, i)) < record->observations->len; i++) {
+    for (guint i = 0; i < record->observations->len; i++) {
+        if (!policy_note_begins(record, i)) {
+            continue;
+        }
         char *name = remark_text(record, i, REMARK_WHERE);
         keep(policies, (struct answered_policy){name, remark_text(record, i, REMARK_ALLOWED),
                                                 remark_text(record, i, REMARK_SEEN), record->run.seed,

@@ -2,9 +2,11 @@
 
 #include "checker/history/walk.h"
 #include "protocol/inventory.h"
+#include "sim/record/policies.h"
 #include "sim/world/fault.h"
 
 #define MS ((int64_t)NS_PER_MS)
+#define OTHER_BACKOFF_FACTOR 8
 #define HEALED_NS (5000 * MS)
 #define NOTICED_NS (2000 * MS)
 
@@ -19,6 +21,20 @@ struct pace pace_of(const struct history *history)
         }
     }
     return (struct pace){0};
+}
+
+struct backoff_factors backoff_factors_of(const struct history *history)
+{
+    uint64_t noted = 0;
+    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
+        noted |= policy_note_begins(history->record, i) ? policy_note_mask(history->record, i) : 0;
+    }
+    bool of_client = policy_is_noted(noted, POLICY_CLIENT_BACKOFF) || policy_is_noted(noted, POLICY_CLIENT_ORDER) ||
+                     policy_is_noted(noted, POLICY_CLIENT_CONNECT) || policy_is_noted(noted, POLICY_CLIENT_READ);
+    bool of_server = policy_is_noted(noted, POLICY_LEARNER_BACKOFF) || policy_is_noted(noted, POLICY_FINALIZE_WAIT) ||
+                     policy_is_noted(noted, POLICY_VOTE_INTERVAL) || policy_is_noted(noted, POLICY_ELECTION_DIAL) ||
+                     policy_is_noted(noted, POLICY_QUORUM_WAIT);
+    return (struct backoff_factors){of_client ? OTHER_BACKOFF_FACTOR : 1, of_server ? OTHER_BACKOFF_FACTOR : 1};
 }
 
 static uint32_t count_servers(const struct record *record)
@@ -39,7 +55,7 @@ static int64_t patience_with(const struct history *history, int64_t waits_in_vai
             int64_t slow_message = said->value[5], init_limit = said->value[3];
             return (2 * finalize_wait + count_servers(history->record) * notify_min + 500 + 3 * notify_max +
                     20 * slow_message + 1000 + waits_in_vain * (init_limit + init_limit / 16)) *
-                   MS;
+                   MS * backoff_factors_of(history).server;
         }
     }
     return RECORD_NEVER;

@@ -26,6 +26,13 @@ struct pace {
 
 struct pace pace_of(const struct history *history);
 
+/* The bounds of progress follow Apache's back-offs.  These multiply them if the run shows other ones. */
+struct backoff_factors {
+    int64_t client, server;
+};
+
+struct backoff_factors backoff_factors_of(const struct history *history);
+
 /* Returns the time that an election may take, or RECORD_NEVER if the servers did not report their settings. */
 int64_t patience_of(const struct history *history);
 

@@ -1,7 +1,5 @@
 #include "sim/record/policies.h"
 
-#include "sim/record/remark.h"
-
 _Static_assert(POLICY_COUNT <= 64, "a mask holds them");
 
 #define ROW(policy, ...) {__VA_ARGS__},
@@ -36,24 +34,9 @@ void policy_note(struct record *record, uint64_t *noted, enum policy policy, int
     remark_add(record, row, REMARK_SEEN, seen);
 }
 
-guint policy_next_note(const struct record *record, guint from)
+uint64_t policy_note_mask(const struct record *record, guint row)
 {
-    for (; from < record->observations->len; from++) {
-        const struct observation *said = &g_array_index(record->observations, struct observation_row, from).observation;
-        if (said->type == OBSERVE_REMARK && said->value[0] == 0 && said->value[1] == REMARK_POLICY) {
-            break;
-        }
-    }
-    return from;
-}
-
-uint64_t policies_noted(const struct record *record)
-{
-    uint64_t noted = 0;
-    for (guint i = 0; (i = policy_next_note(record, i)) < record->observations->len; i++) {
-        g_autoptr(GString) name = remark_find(record, i, REMARK_WHERE);
-        const struct policy_info *info = name == NULL ? NULL : policy_named(name->str);
-        noted |= info == NULL ? 0 : UINT64_C(1) << (info - policies);
-    }
-    return noted;
+    g_autoptr(GString) name = remark_find(record, row, REMARK_WHERE);
+    const struct policy_info *info = name == NULL ? NULL : policy_named(name->str);
+    return info == NULL ? 0 : UINT64_C(1) << (info - policies);
 }

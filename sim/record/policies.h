@@ -6,7 +6,7 @@
 #ifndef SIM_RECORD_POLICIES_H
 #define SIM_RECORD_POLICIES_H
 
-#include "sim/record/record.h"
+#include "sim/record/remark.h"
 
 /* X(policy, name, who made the choice, the choice).  Histories and users' files hold the names, so never change one. */
 #define POLICIES(X)                                                                                                    \
@@ -84,11 +84,14 @@ const struct policy_info *policy_named(const char *name);
 void policy_note(struct record *record, uint64_t *noted, enum policy policy, int64_t now_ns, const char *expected,
                  const char *seen);
 
-/* Returns the index of the first such note from this observation on, or the number of observations. */
-guint policy_next_note(const struct record *record, guint from);
+static inline bool policy_note_begins(const struct record *record, guint row)
+{
+    const struct observation *said = &g_array_index(record->observations, struct observation_row, row).observation;
+    return said->type == OBSERVE_REMARK && said->value[0] == 0 && said->value[1] == REMARK_POLICY;
+}
 
-/* Returns the mask of those that the record has. */
-uint64_t policies_noted(const struct record *record);
+/* Returns the policy of such a row as a mask, or 0 if only a later release knows it. */
+uint64_t policy_note_mask(const struct record *record, guint row);
 
 static inline bool policy_is_noted(uint64_t noted, enum policy policy)
 {

@@ -413,3 +413,18 @@ void server_rules_check(struct server_shadow *shadow, const struct seen_step *st
         check_timers(&turn);
     }
 }
+
+void server_rules_check_elections(struct server_shadow *shadow, const struct seen_step *step)
+{
+    bool is_due = shadow->stage == SERVER_STAGE_LOOKS || shadow->stage == SERVER_STAGE_GATHERS ||
+                  shadow->stage == SERVER_STAGE_JOINS;
+    for (size_t i = 0; i < step->count && !is_due; i++) {
+        if (step->outputs[i].type == OUTPUT_OBSERVE && step->outputs[i].observation.type == OBSERVE_LOOKING) {
+            *shadow = (struct server_shadow){.config = shadow->config, .vouched = shadow->vouched};
+            is_due = true;
+        }
+    }
+    if (is_due) {
+        server_rules_check(shadow, step);
+    }
+}

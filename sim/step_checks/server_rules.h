@@ -47,5 +47,7 @@ struct server_shadow {
 };
 
 void server_rules_check(struct server_shadow *shadow, const struct seen_step *step);
+/* Leaves out the steps of a server that leads or follows. */
+void server_rules_check_elections(struct server_shadow *shadow, const struct seen_step *step);
 
 #endif

@@ -18,6 +18,7 @@ enum subject {
     SUBJECT_NONE,
     SUBJECT_CLIENT,
     SUBJECT_SERVER,
+    SUBJECT_CANDIDATE, /* a server that is checked only until it leads or follows */
     SUBJECT_SITE,
     SUBJECT_COUNT,
 };
@@ -72,11 +73,11 @@ static void begin_server(struct step_checker *checker, uint32_t index, const str
     if (!flaws_are_off(&config->flaws)) {
         checker->skipped |= SKIP_FLAWED_SERVERS;
         g_clear_pointer(&checker->sessions, session_shadows_free);
-    } else if (checks_everything(checker->world)) {
-        checker->shadows[index] =
-            (struct shadow){SUBJECT_SERVER, .server = {.config = config, .vouched = checker->vouched}};
     } else {
-        checker->skipped |= SKIP_SERVERS;
+        bool is_whole = checks_everything(checker->world);
+        checker->shadows[index] = (struct shadow){is_whole ? SUBJECT_SERVER : SUBJECT_CANDIDATE,
+                                                  .server = {.config = config, .vouched = checker->vouched}};
+        checker->skipped |= is_whole ? 0U : SKIP_SERVERS;
     }
 }
 
@@ -103,6 +104,8 @@ static void check_step(struct shadow *shadow, const struct seen_step *step)
 {
     if (shadow->subject == SUBJECT_SERVER) {
         server_rules_check(&shadow->server, step);
+    } else if (shadow->subject == SUBJECT_CANDIDATE) {
+        server_rules_check_elections(&shadow->server, step);
     } else if (shadow->subject == SUBJECT_SITE) {
         site_rules_check(&shadow->site, step);
     } else {

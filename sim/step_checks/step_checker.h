@@ -17,8 +17,8 @@ struct step_checker;
 /* The world must have a record, and must never be restored to an earlier state.  A node is checked from its next
  * start on.
  *
- * To save time, only clients, sites and acknowledgements are checked with every seed, and servers and watches
- * with one seed in four.  That seed also runs the trials (trials.h), unless messages arrive in pieces.
+ * To save time, only clients, sites, elections and acknowledgements are checked with every seed, and serving servers
+ * and watches with one seed in four.  That seed also runs the trials (trials.h), unless messages arrive in pieces.
  */
 struct step_checker *step_checker_new(struct world *world, bool are_messages_whole);
 /* For a replay: checks only the rules that need no clock and that the explorer watches too (session_rules.h). */

@@ -42,7 +42,7 @@ for what in '' --help 'help sweep' 'explore --help' 'list guarantees' 'list faul
     expect 1 '' grep -vE '^.{0,80}$' <(tr -d '\r' < "$scratch/terminal" | sed '1d;$d')
 done
 expect 0 'finds the smallest scenario that still breaks the same guarantee' "$zksim" --help
-for what in scenarios guarantees flaws workloads faults settings plots words; do
+for what in scenarios guarantees policies flaws workloads faults settings plots words; do
     expect 0 '' "$zksim" list $what
 done
 expect 0 'partition' "$zksim" list faults

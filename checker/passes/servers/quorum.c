@@ -27,7 +27,7 @@ int64_t quorum_notice_ns(const struct quorum_settings *settings)
 
 int64_t quorum_election_ns(const struct quorum_settings *settings)
 {
-    return 2 * settings->finalize_wait + REFUSED_NS + MESSAGES * settings->message;
+    return (2 * settings->finalize_wait + REFUSED_NS) * settings->backoff.server + MESSAGES * settings->message;
 }
 
 int64_t quorum_bound_ns(const struct quorum_settings *settings)
@@ -305,8 +305,19 @@ static bool read_settings(const struct history *history, struct quorum_settings 
     for (guint i = 0; i < G_N_ELEMENTS(ns); i++) {
         ns[i] = CLAMP(observation_at(history, i / 6)->observation.value[i % 6], 0, INT32_MAX) * MS;
     }
-    *settings =
-        (struct quorum_settings){ns[0], ns[1], ns[2], ns[3], ns[4], ns[5], ns[6], ns[7], ns[8], ns[9], ns[10], ns[11]};
+    *settings = (struct quorum_settings){ns[0],
+                                         ns[1],
+                                         ns[2],
+                                         ns[3],
+                                         ns[4],
+                                         ns[5],
+                                         ns[6],
+                                         ns[7],
+                                         ns[8],
+                                         ns[9],
+                                         ns[10],
+                                         ns[11],
+                                         backoff_factors_of(history)};
     return true;
 }
 

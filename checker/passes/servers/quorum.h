@@ -14,11 +14,13 @@
 #include "checker/history/condition.h"
 #include "checker/history/electorate.h"
 #include "checker/history/history.h"
+#include "checker/history/patience.h"
 
 /* All times are in nanoseconds. */
 struct quorum_settings {
     int64_t tick, init_limit, sync_limit, notify_min, notify_max, finalize_wait;
     int64_t message, slow_message, slow_write, connect_timeout, shortest_session, longest_session;
+    struct backoff_factors backoff;
 };
 
 enum quorum_role {

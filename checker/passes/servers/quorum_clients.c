@@ -8,15 +8,11 @@
 #include "checker/passes/servers/quorum.h"
 #include "protocol/client/client.h"
 #include "protocol/wire/op.h"
-#include "sim/record/policies.h"
 
 #define MS ((int64_t)NS_PER_MS)
 #define PAUSE_NS (1100 * MS)  /* at most, before a client dials */
 #define ROUND_NS (1000 * MS)  /* once it has tried all servers */
 #define MARGIN_NS (1000 * MS) /* for a session, and for an application that asks again after an error */
-
-#define OTHER_POLICY_FACTOR                                                                                            \
-    8 /* the bounds follow Apache's way of reconnecting; any other gets this many times as long */
 
 /* Requests in a row of which none was answered in between. */
 struct wait {
@@ -35,7 +31,6 @@ struct quorum_client {
 };
 
 struct quorum_clients {
-    bool has_other_policy;
     struct quorum_client *all; /* by node */
     guint count;
     int64_t hosts;
@@ -113,10 +108,6 @@ struct quorum_clients *quorum_clients_new(const struct quorum_pass *pass)
     struct quorum_clients *clients = g_new0(struct quorum_clients, 1);
     clients->count = pass->history->record->nodes->len;
     clients->all = g_new0(struct quorum_client, clients->count);
-    uint64_t noted = policies_noted(pass->history->record);
-    clients->has_other_policy =
-        policy_is_noted(noted, POLICY_CLIENT_BACKOFF) || policy_is_noted(noted, POLICY_CLIENT_ORDER) ||
-        policy_is_noted(noted, POLICY_CLIENT_CONNECT) || policy_is_noted(noted, POLICY_CLIENT_READ);
     clients->hosts = MIN(__builtin_popcountll(pass->all), CLIENT_SERVERS_MAX);
     clients->are_judged = !history_has_strangers(pass->history) && settings->shortest_session / clients->hosts >=
                                                                        6 * settings->message + settings->slow_write / 2;
@@ -252,7 +243,7 @@ static int64_t allowed_ns(const struct quorum_pass *pass, const struct quorum_cl
                           struct search search)
 {
     int64_t bound_ns = search_ns(pass, pass->clients->hosts, search.reachable);
-    bound_ns *= pass->clients->has_other_policy ? OTHER_POLICY_FACTOR : 1;
+    bound_ns *= pass->settings.backoff.client;
     if (wait != NULL) {
         return bound_ns + leave_ns(pass);
     }

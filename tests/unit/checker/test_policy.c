@@ -83,13 +83,15 @@ static void this_protocol_differs_only_where_that_is_accepted(void)
     struct record *record = record_new();
     CU_ASSERT_FATAL(scenario != NULL &&
                     simulation_run(scenario, &(struct simulation_options){.seed = 1}, record, NULL));
-    uint64_t noted = policies_noted(record);
-    for (enum policy i = 0; i < POLICY_COUNT; i++) {
-        const char *name = policy_info(i)->name;
-        CHECK_TEXT(policy_is_noted(noted, i) && !policy_is_accepted(name) ? name : "", "");
+    g_autoptr(GPtrArray) policies = policies_of_run(record);
+    for (guint i = 0; i < policies->len; i++) {
+        const struct answered_policy *policy = policies->pdata[i];
+        CHECK_TEXT(policy->is_accepted ? "" : policy->name, "");
     }
+    guint row = record->observations->len;
+    uint64_t noted = 0;
     policy_note(record, &noted, POLICY_SYNC_METHOD, record->run.simulated_ns, "DIFF", "SNAP");
-    CHECK(policy_is_noted(policies_noted(record), POLICY_SYNC_METHOD));
+    CHECK(policy_note_begins(record, row) && policy_note_mask(record, row) == noted);
     record_free(record);
     scenario_free(scenario);
 }

@@ -193,6 +193,17 @@ static void a_timer_that_is_a_millisecond_off_is_a_changed_policy(void)
     check_differs(COMMIT, NODE_PARTICIPANT, "commit-timeouts", "*zksim: *seen: *");
 }
 
+/* The bounds of progress depend on them. */
+static void changed_elections_show_with_any_seed(void)
+{
+    struct record *record = run_with(ENSEMBLE, 2, NODE_SERVER, LIE_CLOCK);
+    g_autoptr(GPtrArray) policies = policies_of_run(record);
+    g_autoptr(GString) report = g_string_new(NULL);
+    policies_text(report, policies);
+    CHECK(strstr(report->str, "election-finalize-wait") != NULL);
+    record_free(record);
+}
+
 static void a_changed_policy_ends_no_check(void)
 {
     CU_ASSERT_EQUAL(failed_check_with(ENSEMBLE, NODE_CLIENT, LIE_CLOCK_AND_BLIND), STEP_CHECK_WATCHES);
@@ -270,6 +281,7 @@ static void an_early_acknowledgement_is_told_as_that_with_any_seed(void)
 static const struct test_case cases[] = {
     {"correct nodes break no rule", correct_nodes_break_no_rule},
     {"a timer that is a millisecond off is a changed policy", a_timer_that_is_a_millisecond_off_is_a_changed_policy},
+    {"changed elections show with any seed", changed_elections_show_with_any_seed},
     {"a changed policy ends no check", a_changed_policy_ends_no_check},
     {"a timer that is too late breaks a rule", a_timer_that_is_too_late_breaks_a_rule},
     {"a wrong answer to a returning client is noticed", a_wrong_answer_to_a_returning_client_is_noticed},
