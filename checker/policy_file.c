@@ -3,8 +3,8 @@
 
 #include "checker/guarantee.h"
 #include "checker/policy.h"
-#include "sim/plugin/embed.h"
 #include "sim/record/policies.h"
+#include "sim/text/embed.h"
 #include "sim/words/printable.h"
 #include "sim/words/text_file.h"
 

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "sim/plugin/embed.h"
+#include "sim/text/embed.h"
 #include "sim/words/printable.h"
 
 #define PAGE_MAX 1000000U /* bytes */

@@ -5,7 +5,7 @@
 
 #include "sim/cmd/cli/command.h"
 #include "sim/host/installed.h"
-#include "sim/plugin/embed.h"
+#include "sim/text/embed.h"
 
 EMBED(new_protocol, "scenarios/protocols/echo.c");
 EMBED(new_python_protocol, "scenarios/protocols/echo.py");

@@ -83,9 +83,9 @@ static struct record *run(const struct scenario *scenario, uint64_t seed)
 
 static enum verdict verdict_of(const struct record *record, const char *guarantee)
 {
-    enum guarantee_id id = GUARANTEE_COUNT;
-    CU_ASSERT_FATAL(guarantee_find(guarantee, &id));
-    return g_array_index(record->verdicts, struct verdict_row, (guint)id).verdict;
+    const struct verdict_row *row = verdict_named(record, guarantee);
+    CU_ASSERT_FATAL(row != NULL);
+    return row->verdict;
 }
 
 static bool was_observed(const struct record *record, const struct observation_match *match)

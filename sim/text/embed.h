@@ -1,6 +1,6 @@
 /* embed.h -- Embeds a source file in the program as text, so that it matches the program wherever that is installed. */
-#ifndef SIM_PLUGIN_EMBED_H
-#define SIM_PLUGIN_EMBED_H
+#ifndef SIM_TEXT_EMBED_H
+#define SIM_TEXT_EMBED_H
 
 /* Defines `const char name[]`, terminated by a zero byte at `name_end`.  `path` is relative to the top folder. */
 /* NOLINTBEGIN(bugprone-macro-parentheses): a name that is declared takes none */
