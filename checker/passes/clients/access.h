@@ -10,6 +10,12 @@ struct bytes access_asked(const struct history *history, int64_t operation);
 /* An operation that was answered, when the specification is in the state in which the server looked at the ACL. */
 void access_judge(struct history *history, int32_t operation);
 
+/* Servers tell whether they enforce ACLs only if they serve when the run ends. */
+static inline bool access_may_be_enforced(const struct history *history)
+{
+    return history->enforces_acls || (!history->knows_quotas && !history_has_strangers(history));
+}
+
 /* Returns the ACLs that each path has had, for access_may_hide().  It is called after the replay. */
 GHashTable *access_lists_new(const struct history *history);
 

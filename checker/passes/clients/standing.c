@@ -279,7 +279,7 @@ static void find_expected(struct standing *standing)
     g_array_sort(standing->expected, compare_expected);
     remove_doubles(standing->expected);
     g_hash_table_remove_all(standing->hidden);
-    if (standing->history->enforces_acls) {
+    if (access_may_be_enforced(standing->history)) {
         remove_hidden(standing);
     }
 }

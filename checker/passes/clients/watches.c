@@ -127,7 +127,7 @@ static bool find_due(const struct follower *follower, struct watch watch, struct
 static bool may_be_hidden(struct follower *follower, const struct watch *watch, const struct due *due)
 {
     const struct history *history = follower->history;
-    if (!history->enforces_acls) {
+    if (!access_may_be_enforced(history)) {
         return false;
     }
     if (follower->lists == NULL) {

@@ -44,6 +44,7 @@ struct causes {
     struct place *places; /* by node */
     struct electorate electorate;
     struct routes *routes;
+    GHashTable *moved;     /* ids of the sessions of which a leader has said that they live elsewhere */
     int64_t quiet_from_ns; /* and nobody is behind */
     uint64_t last_end;     /* of any server in the quiet phase */
     int64_t epoch;         /* the last one that a leader was established in */
@@ -229,6 +230,9 @@ static void observe(void *context, const struct observation_row *row)
         place->proposed = row->observation.value[0];
         g_array_append_val(causes->proposed_ns, row->time_ns);
         break;
+    case OBSERVE_SESSION_MOVED:
+        g_hash_table_add(causes->moved, g_memdup2(row->observation.value, sizeof(int64_t)));
+        break;
     case OBSERVE_LOGGED:
         note_logged(causes, place, row);
         break;
@@ -260,8 +264,10 @@ static void hear(void *context, const struct session_row *row)
     struct causes *causes = context;
     struct place *place = &causes->places[row->client];
     int64_t noticed_ns = MAX(NOTICED_NS, place->timeout_ms * (int64_t)NS_PER_MS);
+    /* A handshake that a fault held back on another path takes the session away from this one. */
+    int32_t server = g_hash_table_contains(causes->moved, &row->session) ? -1 : place->upon;
     bool is_judged = place->timeout_ms >= PATIENT_SESSION_MS &&
-                     calm_for_ns(causes, row->client, place->upon, row->time_ns) >= noticed_ns &&
+                     calm_for_ns(causes, row->client, server, row->time_ns) >= noticed_ns &&
                      !history_is_stranger(causes->history, row->client);
     if (row->state == SESSION_DISCONNECTED && is_judged) {
         split_report(causes->history->reports, GUARANTEE_STABLE_AFTER_HEAL, GUARANTEE_AVAILABLE_AFTER_HEAL)->checked++;
@@ -301,7 +307,9 @@ void pass_causes(struct history *history)
     causes.proposed_ns = g_array_new(FALSE, FALSE, sizeof(int64_t));
     electorate_init(&causes.electorate, history->record);
     causes.routes = routes_new(history);
+    causes.moved = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, NULL);
     history_walk(history, &walk, &causes);
+    g_hash_table_destroy(causes.moved);
     routes_free(causes.routes);
     g_array_free(causes.proposed_ns, TRUE);
     g_free(causes.places);
