@@ -524,6 +524,7 @@ static void plan_family(struct planner *planner, enum family family, duration_ns
 static void stop_early(struct planner *planner, instant_ns from)
 {
     duration_ns early = random_chance(&planner->random, 1, 2) ? random_below(&planner->random, 8 * NS_PER_SECOND) : 0;
+    early /= planner->chaos->knobs.run == CHAOS_RUN_FULL ? 1 : 8; /* the others are short */
     planner->last = planner->until - from > early ? planner->until - early : from;
 }
 

@@ -17,6 +17,7 @@
  * Pressure: two climates of three press on one part (sessions, tasks, shifts, moves) with several rare settings at once.
  * Races:    in some climates the requests of clients overlap, connections break between two messages, and servers lag
  *           while clients move (chaos_races.c).
+ * Runs:     a scenario may ask for a mix of full, lean, dense and large runs (chaos_run.h).
  * Programs: a scenario with real programs has an ordinary ensemble, and faults of its clients (chaos_programs.c).
  * Finale:   in some climates the chaos ends earlier, and then all servers crash once more and come back in two parties.
  * Calm:     chaos_calm() ends all that lasts and restarts everything; from there on the ensemble must become available.
@@ -35,6 +36,7 @@
 #include <glib.h>
 
 #include "protocol/observation.h"
+#include "sim/chaos/chaos_run.h"
 #include "sim/time/clockwork.h"
 #include "sim/world/fault.h"
 
@@ -48,11 +50,22 @@ enum chaos_trap {
     TRAP_LONE_WRITE, /* a proposal reaches nobody, its leader is elected again, and goes down */
     TRAP_LAGGARD,    /* a server hears nothing of its leader for a moment, and all clients move */
     TRAP_SESSION,    /* all disks hang while a session is opened, for longer than it lasts */
+    TRAP_REJOIN,     /* one follower after the other restarts, while the leader serves */
+    TRAP_HANDOVER,   /* leaders and followers restart in turn, and observers are mostly down */
 };
 #define TRAP_BIT(trap) (1U << (trap))
 #define CHAOS_TRAP_DELAY_NS 1
 
+/* The workload `bulk` of a large run. */
+struct chaos_bulk {
+    uint32_t keys, value_octets, turns_per_s;
+};
+
 struct chaos_knobs {
+    enum chaos_run_kind run;
+    struct chaos_bulk bulk;
+    uint32_t packet_octets_max; /* 0: not drawn */
+    uint32_t settled_ms;        /* endWhenSettled; 0: not drawn */
     uint32_t participants, observers, clients;
     uint32_t tick_ms, init_limit_ticks, sync_limit_ticks;
     uint32_t session_timeout_ms; /* asked for by clients */

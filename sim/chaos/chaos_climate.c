@@ -245,7 +245,12 @@ static void draw_finale(struct random *random, const struct chaos_given *given, 
     duration_ns finale_ns = random_between(random, 1000, 3000) * MS;
     uint32_t init_limit_ms = PICK(random, 15000, 20000);
     bool may_be_late = knobs->participants > 3 || chaos_is_far(knobs);
-    if (random_chance(random, 1, 3) && !may_be_late) {
+    bool is_full = knobs->run == CHAOS_RUN_FULL;
+    bool needs_snapshots = knobs->run == CHAOS_RUN_LEAN ? (knobs->traps & TRAP_BIT(TRAP_HANDOVER)) != 0 : !is_full;
+    if (!is_full && !given->run.has_finale) {
+        return;
+    }
+    if (random_chance(random, 1, 3) && !may_be_late && !needs_snapshots) {
         knobs->finale_ns = finale_ns;
         if (!chaos_may_wait_for_init_limit(given)) {
             knobs->init_limit_ticks = MAX(init_limit_ms / knobs->tick_ms, 2);
@@ -255,10 +260,25 @@ static void draw_finale(struct random *random, const struct chaos_given *given, 
         knobs->kinds &= ~FAULT_BIT(FAULT_FSYNC_FAIL); /* which may strike long after it came */
         knobs->surprises &= ~FAULT_BIT(FAULT_FSYNC_FAIL);
         tame_clocks(knobs); /* setting them right when it is over would be one more fault */
-    } else if (random_chance(random, knobs->parts_voters ? 2 : 1, 3)) {
+    } else if (random_chance(random, knobs->parts_voters ? 2 : 1, 3) || !is_full) {
         knobs->finale_is_return = true;
-        knobs->finale_ns = 2 * finale_ns;
+        knobs->finale_ns = is_full ? 2 * finale_ns : finale_ns / (needs_snapshots ? 2 : 1);
     }
+}
+
+enum pressure { ON_SESSIONS, ON_TASKS, ON_SHIFTS, ON_MOVES, ON_VOTERS, ON_NOTHING };
+
+/* Lean runs take the parts that need no load, and dense runs the others. */
+static uint32_t draw_part(struct random *random, enum chaos_run_kind run)
+{
+    if (run == CHAOS_RUN_LEAN) {
+        return PICK(random, ON_SESSIONS, ON_SHIFTS, ON_SHIFTS, ON_MOVES, ON_MOVES, ON_VOTERS, ON_NOTHING, ON_NOTHING);
+    }
+    if (run == CHAOS_RUN_DENSE) {
+        return PICK(random, ON_SESSIONS, ON_TASKS, ON_TASKS, ON_TASKS, ON_MOVES, ON_MOVES, ON_NOTHING, ON_NOTHING,
+                    ON_NOTHING);
+    }
+    return run == CHAOS_RUN_FULL ? (uint32_t)random_below(random, 7) : ON_NOTHING;
 }
 
 /* Some mistakes need several rare things at once: five climates of seven press on one part.
@@ -266,27 +286,27 @@ static void draw_finale(struct random *random, const struct chaos_given *given, 
 static bool draw_pressure(struct random *random, struct chaos_knobs *knobs)
 {
     bool is_far = chaos_is_far(knobs);
-    switch (random_below(random, 7)) {
-    case 0:
+    switch (draw_part(random, knobs->run)) {
+    case ON_SESSIONS:
         if (!is_far) {
             press_sessions(random, knobs);
         }
         return !is_far;
-    case 1:
+    case ON_TASKS:
         press_tasks(random, knobs);
         break;
-    case 2:
+    case ON_SHIFTS:
         press_shifts(random, knobs);
         if (random_chance(random, 1, 2)) {
             disturb_discovery(random, knobs);
         }
         break;
-    case 3:
+    case ON_MOVES:
         if (!is_far) {
             press_moves(random, knobs);
         }
         return !is_far;
-    case 4:
+    case ON_VOTERS:
         press_shifts(random, knobs);
         part_voters(random, knobs);
         break;
@@ -303,6 +323,7 @@ static void draw_focus(uint64_t seed, const struct chaos_given *given, struct ch
     chaos_stream(seed, "chaos races", &races);
     chaos_stream(seed, "chaos pressure", &pressure);
     bool has_races = random_chance(&races, given->has_races_share ? given->races_ppm : RACES_PPM, 1000000);
+    has_races &= given->has_races_share || knobs->run == CHAOS_RUN_FULL || knobs->run == CHAOS_RUN_DENSE;
     bool is_pressed = !(has_races && given->has_races_share) && draw_pressure(&pressure, knobs);
     if (has_races && !is_pressed) {
         chaos_draw_races(&races, knobs);
@@ -311,8 +332,12 @@ static void draw_focus(uint64_t seed, const struct chaos_given *given, struct ch
 
 static void draw_traps(struct random *random, struct chaos_knobs *knobs)
 {
-    for (uint32_t trap = 0; trap < TRAP_SESSION && !knobs->has_races; trap++) {
+    for (uint32_t trap = 0; trap < TRAP_SESSION && !knobs->has_races && knobs->run != CHAOS_RUN_LARGE; trap++) {
         knobs->traps |= random_chance(random, 3, 4) ? TRAP_BIT(trap) : 0;
+    }
+    if (knobs->run == CHAOS_RUN_DENSE || (knobs->traps & TRAP_BIT(TRAP_HANDOVER)) != 0) {
+        knobs->traps &=
+            ~(TRAP_BIT(TRAP_LONE_VOTE) | TRAP_BIT(TRAP_LONE_WRITE)); /* nobody would serve for most of the run */
     }
     if (knobs->finale_ns > 0 && !knobs->finale_is_return) {
         knobs->traps &= ~TRAP_BIT(TRAP_TRUNCATION); /* an fsync may fail long after its fault */
@@ -324,6 +349,7 @@ void chaos_draw_knobs(uint64_t seed, const struct chaos_given *given, struct cha
     struct random random;
     chaos_stream(seed, "chaos knobs", &random);
     memset(knobs, 0, sizeof *knobs);
+    knobs->run = given->run.kind;
     draw_ensemble(&random, knobs);
     draw_timeouts(&random, given, knobs);
     draw_limits(&random, knobs);
@@ -344,6 +370,8 @@ void chaos_draw_knobs(uint64_t seed, const struct chaos_given *given, struct cha
     chaos_stream(seed, "chaos shifts", &random);
     draw_shifts(&random, knobs);
     draw_focus(seed, given, knobs);
+    chaos_stream(seed, "chaos shape of run", &random);
+    chaos_shape_run(&random, given, knobs);
     chaos_fit_ensemble(given, knobs);
     chaos_stream(seed, "chaos finale", &random);
     draw_finale(&random, given, knobs);
@@ -353,6 +381,9 @@ void chaos_draw_knobs(uint64_t seed, const struct chaos_given *given, struct cha
     chaos_stream(seed, "chaos log", &random);
     static const int32_t factors[] = {-1000, 330, 0};
     knobs->snapshot_size_factor = factors[random_below(&random, ARRAY_LENGTH(factors))];
+    if (knobs->run == CHAOS_RUN_LEAN && random_chance(&random, 1, 2)) {
+        knobs->snapshot_size_factor = 330; /* only with a limit does one short run have both ways to catch up */
+    }
     chaos_stream(seed, "chaos kinds of traps", &random);
     draw_traps(&random, knobs);
     chaos_fit(given, knobs);

@@ -20,6 +20,7 @@ struct chaos_given {
     uint32_t
         recovery_ms; /* the length of the quiet phase, or the limit of available-after-heal if that is less; 0: none */
     bool ends_in_faults; /* nothing heals the ensemble before the run ends */
+    struct chaos_run run;
     bool has_races_share;
     uint32_t races_ppm; /* the share of seeds that have client races, if it is given */
 };

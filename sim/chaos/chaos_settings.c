@@ -70,6 +70,12 @@ void chaos_complete_settings(const struct chaos_knobs *knobs, struct settings *s
         complete(settings, twin->setting, *drawn * twin->unit);
     }
     complete(settings, SETTING_SNAPSHOT_SIZE_FACTOR, knobs->snapshot_size_factor);
+    if (knobs->packet_octets_max != 0) {
+        complete(settings, SETTING_PACKET_MAX, knobs->packet_octets_max);
+    }
+    if (knobs->settled_ms != 0) {
+        complete(settings, SETTING_END_WHEN_SETTLED, (int64_t)(knobs->settled_ms * MS));
+    }
     if (!settings->given[SETTING_NETWORK]) {
         enum setting_result result = settings_set(settings, SETTING_NETWORK, knobs->network);
         ensure(result == SETTING_OK);

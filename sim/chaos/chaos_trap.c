@@ -120,11 +120,62 @@ static void trap_sessions(struct planner *planner, instant_ns from)
     }
 }
 
+/* These need no trigger.  Each follower is usually back before the next one goes. */
+static void restart_followers(struct planner *planner, instant_ns from)
+{
+    struct random *random = &planner->random;
+    duration_ns mean = PICK(random, 20, 60, 150) * MS;
+    for (instant_ns at = from + 500 * MS; (at += chaos_draw_about(random, 300 * MS)) < planner->last;) {
+        struct chaos_step stop = {.at = at, .target = TARGET_FOLLOWER, .begins = -1};
+        stop.kind = PICK(random, FAULT_CRASH, FAULT_KILL);
+        stop.draw = random_next(random);
+        duration_ns outage = chaos_draw_about(random, mean);
+        chaos_add_end(planner, chaos_add_step(planner, &stop), FAULT_RESTART, outage);
+        at += outage;
+    }
+}
+
+/* Observers can stay away for any time, so they meet each leader with any lag. */
+static void keep_observers_away(struct planner *planner, instant_ns from)
+{
+    struct random *random = &planner->random;
+    const struct chaos_knobs *knobs = &planner->chaos->knobs;
+    for (uint32_t server = knobs->participants; server < knobs->participants + knobs->observers; server++) {
+        for (instant_ns at = from; (at += chaos_draw_about(random, 300 * MS)) < planner->last;) {
+            struct chaos_step stop = {
+                .at = at, .kind = FAULT_CRASH, .target = TARGET_SERVER, .subject = server, .begins = -1};
+            duration_ns outage = chaos_draw_about(random, 1200 * MS);
+            chaos_add_end(planner, chaos_add_step(planner, &stop), FAULT_RESTART, outage);
+            at += outage;
+        }
+    }
+}
+
+/* The leader often goes soon after a server has returned.  So whoever has just caught up may lead next, and has to
+ * bring others up to date from what it was sent. */
+static void restart_leaders(struct planner *planner, instant_ns from)
+{
+    struct random *random = &planner->random;
+    const struct chaos_knobs *knobs = &planner->chaos->knobs;
+    duration_ns election = (knobs->boot_ms + knobs->notify_ms_min + knobs->finalize_wait_ms) * MS;
+    for (instant_ns at = from + election + chaos_draw_about(random, 500 * MS); at < planner->last;) {
+        struct chaos_step stop = {.at = at, .begins = -1};
+        stop.target = PICK(random, TARGET_LEADER, TARGET_FOLLOWER);
+        stop.kind = PICK(random, FAULT_CRASH, FAULT_KILL);
+        stop.draw = random_next(random);
+        duration_ns outage = election + chaos_draw_about(random, (stop.target == TARGET_LEADER ? 300 : 800) * MS);
+        chaos_add_end(planner, chaos_add_step(planner, &stop), FAULT_RESTART, outage);
+        at += outage + chaos_draw_about(random, 200 * MS);
+    }
+    keep_observers_away(planner, from);
+}
+
 void chaos_plan_traps(struct planner *planner, instant_ns from)
 {
     static void (*const setters[])(struct planner * planner, instant_ns from) = {
-        [TRAP_TRUNCATION] = trap_truncations, [TRAP_NEW_TREE] = trap_new_trees, [TRAP_LONE_VOTE] = trap_lone_votes,
-        [TRAP_LONE_WRITE] = trap_lone_writes, [TRAP_LAGGARD] = trap_laggards,   [TRAP_SESSION] = trap_sessions,
+        [TRAP_TRUNCATION] = trap_truncations, [TRAP_NEW_TREE] = trap_new_trees,  [TRAP_LONE_VOTE] = trap_lone_votes,
+        [TRAP_LONE_WRITE] = trap_lone_writes, [TRAP_LAGGARD] = trap_laggards,    [TRAP_SESSION] = trap_sessions,
+        [TRAP_REJOIN] = restart_followers,    [TRAP_HANDOVER] = restart_leaders,
     };
     for (uint32_t trap = 0; trap < ARRAY_LENGTH(setters); trap++) {
         if ((planner->chaos->knobs.traps & TRAP_BIT(trap)) != 0) {

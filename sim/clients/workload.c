@@ -27,6 +27,7 @@ static const struct workload_calls *const table[WORKLOAD_FIRST_RECIPE] = {
     [WORKLOAD_RECONFIG] = &workload_reconfig,
     [WORKLOAD_EVERYTHING] = &workload_everything,
     [WORKLOAD_OVERLAP] = &workload_overlap,
+    [WORKLOAD_BULK] = &workload_bulk,
 };
 
 static const struct workload_parameter_info parameters[WORKLOAD_PARAMETER_COUNT] = {

@@ -40,6 +40,7 @@ enum workload_kind {
     WORKLOAD_RECONFIG,
     WORKLOAD_EVERYTHING, /* mixed, and one of each of the seven above, in the same way */
     WORKLOAD_OVERLAP,
+    WORKLOAD_BULK,
     /* from here on recipes (protocol/recipes), inside the node: sim/clients/workload_recipe.c */
     WORKLOAD_FIRST_RECIPE,
     WORKLOAD_LOCK = WORKLOAD_FIRST_RECIPE,
@@ -58,7 +59,7 @@ enum workload_kind {
     WORKLOAD_CACHE,
     WORKLOAD_STRAWMAN,
 };
-#define WORKLOAD_COUNT 33
+#define WORKLOAD_COUNT 34
 
 /* What a workload line may set; each workload knows some of these. */
 enum workload_parameter {

@@ -123,6 +123,7 @@ extern const struct workload_calls workload_limits;
 extern const struct workload_calls workload_families;
 extern const struct workload_calls workload_reconfig;
 extern const struct workload_calls workload_overlap;
+extern const struct workload_calls workload_bulk;
 
 /* Only their info: workload_plan_add() takes them apart. */
 extern const struct workload_calls workload_mixed;

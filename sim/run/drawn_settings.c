@@ -2,6 +2,7 @@
 
 #include "sim/chaos/chaos_fit.h"
 #include "sim/clients/script.h"
+#include "sim/scenario/scenario_chaos.h"
 #include "sim/scenario/scenario_datagrams.h"
 
 #define MS ((int64_t)NS_PER_MS)
@@ -9,6 +10,7 @@
 #define QUORUM_SERVES_NS (60000 * MS) /* even after a whole initLimit of long ticks */
 #define SATURATING_PER_S 100000       /* of clients that never pause */
 #define OVERLAP_PERCENT 75            /* of the drawn rate, where chaos adds that workload */
+#define BULK_WRITES_PER_S 30U         /* at most, so that many clients mostly read */
 #define FAR_NS (2 * NS_PER_MS)        /* between data centres: timeouts are drawn as for a wide-area network */
 #define USUAL_CLIENTS 8               /* where their number is drawn */
 
@@ -238,6 +240,7 @@ static void draw_knobs(const struct scenario *scenario, const struct settings *s
     bool is_narrow = scenario->plugins.program != NULL || scenario->chaos_kinds != 0;
     given.has_races_share = scenario->has_chaos_races || is_narrow;
     given.races_ppm = scenario->chaos_races_ppm;
+    given.run = scenario->chaos_run;
     chaos_draw_knobs(seed, &given, knobs);
 }
 
@@ -273,38 +276,55 @@ void drawn_settings_settle(const struct scenario *scenario, const struct setting
 
 /* ---- workloads ------------------------------------------------------------------------------------------------------ */
 
-/* With client races, `overlap` joins the scenario's only workload if that leaves its rate and churn to chaos. */
+static bool adds_bulk(const struct scenario *scenario)
+{
+    return scenario->chaos_run.kind == CHAOS_RUN_LARGE;
+}
+
 static bool adds_overlap(const struct scenario *scenario, const struct chaos_knobs *knobs)
 {
-    if (!scenario->has_chaos || !knobs->has_races || scenario->workloads->len != 1) {
-        return false;
-    }
+    return scenario->has_chaos && knobs->has_races && scenario_chaos_draws_load(scenario) && !adds_bulk(scenario);
+}
+
+/* Returns a workload for the same clients as the scenario's only one, and below its path. */
+static struct workload_setting added_workload(const struct scenario *scenario, enum workload_kind kind)
+{
     const struct workload_setting *only = &g_array_index(scenario->workloads, struct workload_setting, 0);
-    return is_drawn(only, PARAMETER_RATE) && is_drawn(only, PARAMETER_CHURN);
+    struct workload_setting added;
+    workload_setting_default(&added, kind);
+    g_strlcpy(added.path, only->path, sizeof added.path);
+    g_strlcat(added.path, workload_info(kind)->path, sizeof added.path);
+    added.value[PARAMETER_CLIENTS] = only->value[PARAMETER_CLIENTS];
+    return added;
+}
+
+static struct workload_setting drawn_bulk(const struct scenario *scenario, const struct chaos_bulk *drawn)
+{
+    struct workload_setting bulk = added_workload(scenario, WORKLOAD_BULK);
+    bulk.value[PARAMETER_RATE] = drawn->turns_per_s * INT64_C(1000);
+    bulk.value[PARAMETER_KEYS] = drawn->keys;
+    bulk.value[PARAMETER_VALUE] = drawn->value_octets;
+    bulk.value[PARAMETER_READ] = 10000 * (int64_t)(100 - MIN(50, 100 * BULK_WRITES_PER_S / drawn->turns_per_s));
+    return bulk;
 }
 
 static struct workload_setting drawn_overlap(const struct scenario *scenario, const struct chaos_knobs *knobs)
 {
-    const struct workload_setting *only = &g_array_index(scenario->workloads, struct workload_setting, 0);
-    struct workload_setting overlap;
-    workload_setting_default(&overlap, WORKLOAD_OVERLAP);
-    g_strlcpy(overlap.path, only->path, sizeof overlap.path);
-    g_strlcat(overlap.path, "/overlap", sizeof overlap.path);
+    struct workload_setting overlap = added_workload(scenario, WORKLOAD_OVERLAP);
     overlap.value[PARAMETER_RATE] = knobs->operations_per_s * INT64_C(1000) * OVERLAP_PERCENT / 100;
-    overlap.value[PARAMETER_CLIENTS] = only->value[PARAMETER_CLIENTS];
     return overlap;
 }
 
 guint drawn_settings_workload_count(const struct scenario *scenario, const struct chaos_knobs *knobs)
 {
-    return scenario->workloads->len + adds_overlap(scenario, knobs);
+    return scenario->workloads->len + (adds_bulk(scenario) || adds_overlap(scenario, knobs));
 }
 
 struct workload_setting drawn_settings_workload(const struct scenario *scenario, const struct chaos_knobs *knobs,
                                                 guint index)
 {
     if (index == scenario->workloads->len) {
-        return drawn_overlap(scenario, knobs);
+        return adds_bulk(scenario) ? drawn_bulk(scenario, &knobs->bulk) : drawn_overlap(scenario, knobs);
     }
     struct workload_setting setting = g_array_index(scenario->workloads, struct workload_setting, index);
     if (!scenario->has_chaos || !workload_is_compound(setting.kind)) {
@@ -314,6 +334,9 @@ struct workload_setting drawn_settings_workload(const struct scenario *scenario,
         int64_t percent = adds_overlap(scenario, knobs) ? 100 - OVERLAP_PERCENT : 100;
         int64_t rate = knobs->operations_per_s * INT64_C(1000) * percent / 100;
         setting.value[PARAMETER_RATE] = setting.kind == WORKLOAD_MIXED ? rate : rate / 2; /* it writes more */
+    }
+    if (adds_bulk(scenario) && is_drawn(&setting, PARAMETER_CLIENTS)) {
+        setting.value[PARAMETER_CLIENTS] = 2; /* for each part, because every client first creates all of its znodes */
     }
     if ((setting.given >> PARAMETER_CHURN & 1) == 0 && knobs->churn_ms != 0) {
         setting.value[PARAMETER_CHURN] = knobs->churn_ms * (int64_t)NS_PER_MS;
@@ -363,6 +386,9 @@ char *drawn_settings_text(const struct scenario *scenario, const struct settings
         struct workload_setting workload = drawn_settings_workload(scenario, &knobs, i);
         add_parameter(text, &workload, PARAMETER_RATE);
         add_parameter(text, &workload, PARAMETER_CHURN);
+    }
+    if (__builtin_popcount(scenario->chaos_runs) > 1) {
+        add_pair(text, "runs", chaos_run_names[knobs.run]);
     }
     if (knobs.has_races && !(scenario->has_chaos_races && scenario->chaos_races_ppm == MILLION)) {
         add_pair(text, "races", "100%");

@@ -1,5 +1,6 @@
 #include "sim/run/settling.h"
 
+#include "protocol/wire/op.h"
 #include "sim/world/fault.h"
 #include "sim/world/role.h"
 
@@ -16,7 +17,7 @@ struct settling {
     const struct world *world;
     const struct record *record;
     duration_ns span;
-    instant_ns next_look, last_trouble;
+    instant_ns quiet_from, next_look, last_trouble;
     guint faults, sessions, observations, operations; /* rows that have been read */
     struct process *processes;                        /* by node */
 };
@@ -51,6 +52,7 @@ struct settling *settling_new(const struct ensemble *ensemble, struct record *re
         .record = record,
         .span = span,
         .next_look = span == 0 ? INSTANT_NEVER : first_look(ensemble, record, quiet_from),
+        .quiet_from = quiet_from,
         .last_trouble = quiet_from,
         .processes = g_new0(struct process, ensemble->world->node_count),
     };
@@ -138,6 +140,19 @@ static bool is_anybody_missing(const struct settling *settling)
     return false;
 }
 
+/* With little traffic that may take a while, and until then available-after-heal has nothing to check. */
+static bool has_served(const struct settling *settling)
+{
+    const GArray *rows = settling->record->operations;
+    for (guint i = rows->len; i > 0; i--) {
+        const struct operation_row *row = &g_array_index(rows, struct operation_row, i - 1);
+        if (row->outcome == OUTCOME_OK && row->opcode != OP_CLOSE_SESSION) {
+            return row->invoked_ns >= (int64_t)settling->quiet_from;
+        }
+    }
+    return rows->len == 0;
+}
+
 static bool finds_trouble(struct settling *settling)
 {
     bool has_happened = read_faults(settling);
@@ -161,5 +176,5 @@ bool settling_is_done(struct settling *settling)
     if (finds_trouble(settling)) {
         settling->last_trouble = now;
     }
-    return now - settling->last_trouble >= settling->span;
+    return now - settling->last_trouble >= settling->span && has_served(settling);
 }

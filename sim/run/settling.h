@@ -2,7 +2,8 @@
  *
  * Trouble is any of these: a fault; a server that is down, does not serve or gives up its role; a client that loses
  * its connection or its session; an operation, or a client without a server, that has waited for more than a second.
- * A run with lasting trouble continues to its end, where the checker judges it.
+ * A run with lasting trouble continues to its end, where the checker judges it.  Clients that ask at all must also
+ * have had an answer in the quiet phase.
  *
  * Runs with scripts, recipes, an atomic commit or a plug-in never end early.  What they still wait for is not
  * visible here, and a guarantee whose time limit has not passed would seem to hold.

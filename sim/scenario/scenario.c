@@ -5,6 +5,7 @@
 #include "protocol/base/hash.h"
 #include "protocol/server/server.h"
 #include "sim/clients/script.h"
+#include "sim/scenario/scenario_chaos.h"
 #include "sim/scenario/scenario_ensemble.h"
 #include "sim/scenario/scenario_mistakes.h"
 #include "sim/scenario/scenario_words.h"
@@ -347,6 +348,11 @@ static void check_scenario(struct parser *parser)
         fail_on(parser, "chaos", "the run ends before that");
     } else if (scenario->quiet_from_ns != 0 && scenario->chaos_until_ns > scenario->quiet_from_ns) {
         fail_on(parser, "chaos", "chaos outlasts 'quiet from'");
+    } else if (scenario->chaos_runs != 0 && scenario->plugins.program != NULL) {
+        fail_on(parser, "chaos", "'runs' is only for ZooKeeper with workloads; leave it out");
+    } else if (scenario->chaos_runs == 1U << CHAOS_RUN_LARGE && !scenario_chaos_draws_load(scenario)) {
+        fail_on(parser, "chaos",
+                "large runs need 'mixed' or 'everything' as the only workload, without 'rate' and 'churn'");
     } else if (scenario->members.count > 0 && settings[SETTING_SERVERS] == 0) {
         fail_on(parser, "member", "no member votes; add one that is neither an observer nor a spare");
     } else if (servers > SERVER_MEMBERS_MAX) {
@@ -519,6 +525,7 @@ struct scenario *scenario_parse_source(const struct scenario_source *source, uin
     }
     parser_clear(&parser);
     if (problem == NULL) {
+        scenario_chaos_draw_run(parser.scenario, source->seed);
         return parser.scenario;
     }
     scenario_free(parser.scenario);

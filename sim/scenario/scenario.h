@@ -17,6 +17,7 @@
 
 #include "protocol/flaw.h"
 #include "protocol/observation.h"
+#include "sim/chaos/chaos_run.h"
 #include "sim/clients/workload.h"
 #include "sim/scenario/explore_plan.h"
 #include "sim/scenario/scenario_commit.h"
@@ -158,7 +159,9 @@ struct scenario {
     int64_t chaos_from_ns, chaos_until_ns;
     uint64_t chaos_kinds; /* mask of enum fault_kind; 0: as drawn */
     int64_t chaos_crash_gap_ns, chaos_network_gap_ns, chaos_other_gap_ns, chaos_outage_ns,
-        chaos_ambush_gap_ns; /* 0: as drawn */
+        chaos_ambush_gap_ns;    /* 0: as drawn */
+    uint32_t chaos_runs;        /* mask of enum chaos_run_kind; 0: not given, so all runs are full */
+    struct chaos_run chaos_run; /* of this seed; the times here are already shortened for it */
     bool has_chaos_races;
     uint32_t chaos_races_ppm; /* the share of seeds with client races, if it is given */
     int64_t quorum_from_ns;   /* 0: never */

@@ -212,7 +212,9 @@ static void add_chaos(GString *out)
              "|\n| `ambush-gap=TIME` | mean time between triggered faults, which wait for an event at a server; "
              "with `kinds=` there are none by default |\n| `races=PERCENT` | share of the seeds that have "
              "[client races](chaos.md#client-races); default: about a fifth, and none with `kinds=` or a protocol of "
-             "your own |\n\nChaos can draw these faults:");
+             "your own |\n| `runs=KIND,KIND,...` | share the seeds among these [kinds of run](chaos.md#kinds-of-run): "
+             "`full`, `lean`, `dense`, `large`; all but `full` may be shorter than the scenario says; default: `full` "
+             "|\n\nChaos can draw these faults:");
     for (size_t i = 0; i < FAULT_KIND_COUNT; i++) {
         if (((chaos_kinds() | FAULTS_OF_CLIENTS) >> i & 1U) != 0) {
             g_string_append_printf(out, " `%s`", fault_info((enum fault_kind)i)->name);

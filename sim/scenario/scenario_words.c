@@ -452,8 +452,28 @@ static void read_chaos_kinds(struct scenario_line *line, uint32_t word, const ch
     g_strfreev(names);
 }
 
-static const char *const chaos_parameters[] = {"kinds",  "crash-gap",  "network-gap", "other-gap",
-                                               "outage", "ambush-gap", "races",       NULL};
+static const char *const chaos_parameters[] = {"kinds",      "crash-gap", "network-gap", "other-gap", "outage",
+                                               "ambush-gap", "races",     "runs",        NULL};
+
+/* runs=lean,dense,... */
+static void read_chaos_runs(struct scenario_line *line, uint32_t word, const char *list, struct scenario *scenario)
+{
+    g_auto(GStrv) names = g_strsplit(list, ",", 64);
+    if (names[0] == NULL) {
+        line_fail(line, word, "expected kinds of run, such as runs=lean,dense");
+    }
+    for (char **name = names; *name != NULL && !line->failed; name++) {
+        uint32_t kind = 0;
+        while (chaos_run_names[kind] != NULL && strcmp(chaos_run_names[kind], *name) != 0) {
+            kind++;
+        }
+        if (chaos_run_names[kind] == NULL) {
+            line_fail_unknown(line, word, "kind of run", *name, name_in_strings, chaos_run_names);
+            return;
+        }
+        scenario->chaos_runs |= 1U << kind;
+    }
+}
 
 static void read_chaos_races(struct scenario_line *line, uint32_t word, const char *text, struct scenario *scenario)
 {
@@ -473,6 +493,10 @@ static void set_chaos(struct scenario_line *line, uint32_t word, const char *nam
                         &scenario->chaos_outage_ns, &scenario->chaos_ambush_gap_ns};
     if (strcmp(name, chaos_parameters[0]) == 0) {
         read_chaos_kinds(line, word, text, scenario);
+        return;
+    }
+    if (strcmp(name, "runs") == 0) {
+        read_chaos_runs(line, word, text, scenario);
         return;
     }
     if (strcmp(name, "races") == 0) {

@@ -4,7 +4,7 @@ from mutations import ROOT
 USUAL_SEEDS = 50  # of a scenario that is found by its name alone
 LISTED = {
     "scenarios/visitors.scn": 50,
-    "scenarios/chaos.scn": 120,
+    "scenarios/chaos.scn": 600,
     "scenarios/chaos-everything.scn": 120,
     "scenarios/chaos-recipes.scn": 100,
     "scenarios/chaos-conduct.scn": 50,

@@ -106,6 +106,9 @@ static void a_plan_of_chaos_repeats_the_run(void)
     }
     for (uint64_t seed = 1; seed <= 8; seed++) {
         repeats("workload mixed\nchaos races=100% 0s..10s\nquiet from 10s\nrun for 12s\n", seed, true);
+        repeats("workload mixed\nchaos runs=lean 0s..20s\nquiet from 20s\nrun for 22s\n", seed, true);
+        repeats("workload mixed\nchaos runs=dense 0s..20s\nquiet from 20s\nrun for 22s\n", seed, true);
+        repeats("workload mixed\nchaos runs=large 0s..4s\nquiet from 4s\nrun for 5s\n", seed, true);
     }
 }
 

@@ -109,8 +109,20 @@ static void no_answer(const struct scene *scene)
     g_array_append_val(scene->seen->operations, row);
 }
 
+static void add_success(const struct scene *scene, int64_t ms)
+{
+    struct operation_row row = {.client = CLIENT, .invoked_ns = ns_of(ms), .outcome = OUTCOME_OK};
+    g_array_append_val(scene->seen->operations, row);
+}
+
+static void served_only_before(const struct scene *scene)
+{
+    add_success(scene, QUIET_MS - 1);
+}
+
 static void nobody_waits_any_more(const struct scene *scene)
 {
+    add_success(scene, QUIET_MS);
     no_answer(scene);
     client_ends(scene);
 }
@@ -156,6 +168,7 @@ static void trouble_that_lasts_keeps_the_run_going(void)
 {
     CHECK_INT(end_after(no_server_answers), END_MS);
     CHECK_INT(end_after(no_answer), END_MS);
+    CHECK_INT(end_after(served_only_before), END_MS);
     CHECK_INT(end_after(its_next_process_waits), END_MS);
     CHECK_INT(end_after(follower_stays_down), END_MS);
     CHECK_INT(end_after(follower_cannot_return), END_MS);
