@@ -45,7 +45,7 @@ test: $(if $(IS_LONG),setup-languages,setup-libraft) setup-c-client
 ifdef IS_LONG
 # The library's faults happen with every seed, so a warning is a failure.
 	@$(call sweep,scenarios/ --seeds 1..4 --strict)
-	@$(call sweep,scenarios/chaos.scn --seeds 1..1000)
+	@$(call sweep,scenarios/chaos.scn --seeds 1..3000)
 endif
 	@cat $(B)/run-tests.log
 

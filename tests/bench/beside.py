@@ -73,7 +73,7 @@ def events(builds, libraft, busy):
 
 def seeds(builds):
     def measure(number):
-        sweep = ["sweep", "scenarios/chaos.scn", f"--seeds={1 + number * SEEDS}..{(number + 1) * SEEDS}"]
+        sweep = ["sweep", "tests/data/full-chaos.scn", f"--seeds={1 + number * SEEDS}..{(number + 1) * SEEDS}"]
         early = SEEDS / run(builds[0], *sweep, SETTLED).cpu
         whole = [SEEDS / run(zksim, *sweep).cpu for zksim in builds]
         return [("seeds of chaos a CPU second", whole, None), (f"the same, the first build with {SETTLED}", [early, *whole[1:]], None)]

@@ -17,7 +17,7 @@ def output_of(*command):
 
 def failures(zksim, flaws, seeds, span):
     """Pairs of flaw and seed."""
-    sweep = [zksim, "sweep", "scenarios/chaos.scn", f"--seeds=1..{seeds}", f"-j{os.cpu_count()}", "--format=json", f"--set=endWhenSettled={span}"]
+    sweep = [zksim, "sweep", "tests/data/full-chaos.scn", f"--seeds=1..{seeds}", f"-j{os.cpu_count()}", "--format=json", f"--set=endWhenSettled={span}"]
     runs = ((flaw, json.loads(line)) for flaw in flaws for line in output_of(*sweep, "--flaw", flaw)[:-1])
     return {(flaw, run["seed"]) for flaw, run in runs if not run["as_expected"]}
 

@@ -24,7 +24,7 @@ def stale_read():
 
 
 def under_chaos(flaw, seed):
-    return write(flaw, "scenarios/chaos.scn", "--seed", str(seed), "--flaw", flaw)
+    return write(flaw, "tests/data/full-chaos.scn", "--seed", str(seed), "--flaw", flaw)
 
 
 @functools.cache

@@ -95,7 +95,7 @@ def test_ring_classics(browser):
 
 def test_ring_busy(browser):
     """Thousands of messages lie between the cause and the violation, and playing still gets there soon."""
-    browser.open(write("elect-older-zxid", "scenarios/chaos.scn", "--seed", "2", "--flaw", "elect-older-zxid"))
+    browser.open(write("elect-older-zxid", "tests/data/full-chaos.scn", "--seed", "2", "--flaw", "elect-older-zxid"))
     opens = browser.text(".clock")
     look(browser, "ring-busy")
     seen = browser.run(PLAY, 250)

@@ -140,8 +140,8 @@ expect 0 'expect   violated watch-before-state' cat "$scratch/small.scn"
 expect 0 '"signature": "watch-before-state: ' "$zksim" shrink \
     scenarios/calm.scn --seed 2 $flawed --guarantee watch-before-state "$effort" -j1 --format json -o "$scratch/small-1.scn"
 expect 0 '' cmp "$scratch/small.scn" "$scratch/small-1.scn"
-expect 0 'used up its effort' "$zksim" shrink scenarios/chaos.scn --seed 1 $flawed --effort 1 -o "$scratch/large.scn"
-expect 0 'WARNING: the time limit --time' "$zksim" shrink scenarios/chaos.scn --seed 1 $flawed --budget 1ms -o "$scratch/large.scn"
+expect 0 'used up its effort' "$zksim" shrink tests/data/full-chaos.scn --seed 1 $flawed --effort 1 -o "$scratch/large.scn"
+expect 0 'WARNING: the time limit --time' "$zksim" shrink tests/data/full-chaos.scn --seed 1 $flawed --budget 1ms -o "$scratch/large.scn"
 expect 0 '2 sites' "$zksim" shrink scenarios/3pc-partition.scn --seed 1 -o "$scratch/3pc.scn"
 expect 0 'as expected' "$zksim" run "$scratch/3pc.scn"
 expect 0 'as expected' "$zksim" run "$scratch/small.scn" --history "$scratch/small.db" --record messages --report "$scratch/report.txt"
@@ -190,7 +190,7 @@ printf '%s\n' 'workload mixed rate=100/s' 'every 3s kill leader for 1s' 'run for
     > "$scratch/seven.scn"
 expect 0 'committed-never-truncated breaks' "$zksim" shrink "$scratch/seven.scn" --flaw elect-older-zxid --effort "$(by_tier 1 5)"
 expect 0 'committed-never-truncated' "$zksim" why "$scratch/seven.scn" --flaw elect-older-zxid --steps 2 --samples 2
-expect 1 'committed-never-truncated: ' "$zksim" sweep scenarios/chaos.scn --seeds 2..2 --flaw elect-older-zxid
+expect 1 'committed-never-truncated: ' "$zksim" sweep tests/data/full-chaos.scn --seeds 2..2 --flaw elect-older-zxid
 expect 2 "unknown guarantee 'x'" "$zksim" shrink scenarios/calm.scn --seed 1 --guarantee x
 expect 2 "unknown node 'nobody'; known: server-1" "$zksim" show "$scratch/small.db" --node nobody
 expect 2 'expected one FILE' "$zksim" show
@@ -285,7 +285,7 @@ done
 # Whatever chaos left on the disks, the next run goes on from there.
 for seed in $(seq 5 "$(by_tier 6 11)"); do
     rm -rf "$scratch/left"
-    "$zksim" run scenarios/chaos.scn --seed "$seed" --dump-disks "$scratch/left" > /dev/null
+    "$zksim" run tests/data/full-chaos.scn --seed "$seed" --dump-disks "$scratch/left" > /dev/null
     sed "s/^servers.*/servers $(ls "$scratch/left" | wc -l)/; s/^run for.*/run for 5s/" scenarios/calm.scn > "$scratch/next.scn"
     expect 0 'as expected' "$zksim" run "$scratch/next.scn" --load-disks "$scratch/left"
 done
@@ -301,7 +301,7 @@ if [ "$(id -u)" = 0 ] && mount -t tmpfs -o size=1m tmpfs "$scratch/small" 2> /de
     expect 3 'disk is full' "$zksim" run scenarios/deposed-leader.scn --record messages --history "$scratch/small/h.db"
     rm -f "$scratch/small/"*
     mkdir -p "$scratch/small/out"
-    expect 3 'disk is full' "$zksim" sweep scenarios/chaos.scn --seeds 1..9 --flaw notify-after-reply --out "$scratch/small/out"
+    expect 3 'disk is full' "$zksim" sweep tests/data/full-chaos.scn --seeds 1..9 --flaw notify-after-reply --out "$scratch/small/out"
 else
     echo "tests/cli/cli.sh: no small file system here (not root?): the full disk is not tested" >&2
 fi

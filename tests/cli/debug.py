@@ -8,7 +8,7 @@ import sys
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
 from harness import TOP, ZKSIM, check, run_tests, zksim
 
-FLAWED = ["chaos", "--seed", "2", "--flaw", "elect-older-zxid"]
+FLAWED = ["tests/data/full-chaos.scn", "--seed", "2", "--flaw", "elect-older-zxid"]
 
 
 def debug(arguments, *typed):

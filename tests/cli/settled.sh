@@ -30,7 +30,7 @@ expect 0 "digest $want" "$zksim" run "$scratch/healed.scn" $early
 expect 0 "digest $want" "$zksim" run "$scratch/healed.scn" $early --record messages --history "$scratch/early.db"
 expect 0 'as expected' "$zksim" check "$scratch/early.db"
 expect 0 "\"digest\": \"$want\"" "$zksim" sweep "$scratch/healed.scn" $early --seeds 1..2 -j2 --format json
-expect 1 'endWhenSettled=2s' "$zksim" sweep scenarios/chaos.scn $early --seeds 1..2 --flaw partial-multi
+expect 1 'endWhenSettled=2s' "$zksim" sweep tests/data/full-chaos.scn $early --seeds 1..2 --flaw partial-multi
 
 # ---- trouble that lasts is judged at the end ----
 for known in scenarios/bugs/*.scn scenarios/flaws/*.scn; do

@@ -173,7 +173,7 @@ expect 0 '' python3 -c "import sys, xml.dom.minidom as dom; dom.parse(sys.argv[1
 start killed
 ended 137 KILL
 # The results are there before failures are shrunk, which takes long.
-"$zksim" sweep scenarios/chaos.scn --seeds 1..4 $flawed --out "$scratch/late" > "$scratch/late.out" 2> "$scratch/late.err" &
+"$zksim" sweep tests/data/full-chaos.scn --seeds 1..4 $flawed --out "$scratch/late" > "$scratch/late.out" 2> "$scratch/late.err" &
 sweep=$!
 await compgen -G "$scratch/late/*/report.txt"
 ended 1 TERM

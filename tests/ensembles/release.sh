@@ -83,7 +83,7 @@ fi
 
 # With zk-4712 a snapshot may begin during an election, and the next leader's SNAP replaces its tree.
 if is_slowest; then
-    expect 1 'NOT as expected' "$zksim" run chaos --seed 20 --set release=3.8.6
+    expect 1 'NOT as expected' "$zksim" run tests/data/full-chaos.scn --seed 20 --set release=3.8.6
 fi
 
 # From 3.9.4 on, a server refuses to start if the gap lies within one epoch.

@@ -122,7 +122,7 @@ def test_plugin_text(folder):
 
 def test_long(folder):
     """Too many rows: those at the violation stay."""
-    path = history(folder, "long", "scenarios/chaos.scn", "--seed", "2", "--flaw", "elect-older-zxid")
+    path = history(folder, "long", "tests/data/full-chaos.scn", "--seed", "2", "--flaw", "elect-older-zxid")
     slide = zksim("show", path, "--violation")
     named = re.search(r"^ *([0-9.]+) .*truncated its log", slide, re.MULTILINE)[1]
     lines = zksim("show", path).splitlines()

@@ -144,12 +144,12 @@ def slow_test_harmless_truncation(folder):
 def slow_test_correct_servers_come_to_no_harm(folder):
     """Seeds 13 and 18 have so many faults that the page cannot follow them all."""
     for seed in range(1, 41) if IS_SLOWEST else (13, 18):
-        logs = check_disks(folder, "chaos", "scenarios/chaos.scn", "--seed", str(seed), level="messages" if seed % 3 else "ops")
+        logs = check_disks(folder, "chaos", "tests/data/full-chaos.scn", "--seed", str(seed), level="messages" if seed % 3 else "ops")
         check(not any(marks & HARM for layer in (HELD, LOST) for log in logs.at(layer).values() for _, marks in log.values()), f"seed {seed}")
 
 
 def test_truncated_commit_is_what_the_checker_names(folder):
-    history, out = run(folder, "older", "scenarios/chaos.scn", "--seed", "2", "--flaw", "elect-older-zxid")
+    history, out = run(folder, "older", "tests/data/full-chaos.scn", "--seed", "2", "--flaw", "elect-older-zxid")
     zxid, server, time = re.search(r"A server removed a committed.*?delivered (0x\w+).*?(server-\d) at ([\d.]+) s: truncated", out, re.S).groups()
     logs, node, time_us = Logs(history), query(history, "SELECT id FROM nodes WHERE name = ?", server)[0][0], round(float(time) * 1e6)
     check(logs.at(HELD, time_us - 1)[node][int(zxid, 16)][1] == DURABLE | COMMITTED, "it was durable and committed")

@@ -93,7 +93,7 @@ def test_herd(folder):
 
 
 def test_truncation(folder):
-    path = record(folder, "older", "run", "scenarios/chaos.scn", "--seed", "2", "--flaw", "elect-older-zxid")
+    path = record(folder, "older", "run", "tests/data/full-chaos.scn", "--seed", "2", "--flaw", "elect-older-zxid")
     check_story(path, ["cause: TRUNC from 0x", "cause: is elected without it", "harm: truncated its log"], ["commits 0x", "leads epoch"], ["crash"])
     report = zksim("report", path)
     check(len(re.findall("(?m) is violated$", report)) == 1 and re.search(r"(?m)^Also violated: [a-z-]+, [a-z, -]+\.$", report), report)
@@ -102,22 +102,22 @@ def test_truncation(folder):
 
 
 def test_no_quorum(folder):
-    path = record(folder, "alone", "run", "scenarios/chaos.scn", "--seed", "1", "--flaw", "commit-without-quorum")
+    path = record(folder, "alone", "run", "tests/data/full-chaos.scn", "--seed", "1", "--flaw", "commit-without-quorum")
     check_story(path, ["cause: commits 0x.* with 1 ACK", "cause: TRUNC", "harm: truncated"], ["reset server-3"], ["reset server-3"])
 
 
 def test_unrelated_faults(folder):
     """These flaws show without any fault, although chaos made some shortly before."""
-    path = record(folder, "watch", "run", "scenarios/chaos.scn", "--seed", "1", "--flaw", "notify-after-reply")
+    path = record(folder, "watch", "run", "tests/data/full-chaos.scn", "--seed", "1", "--flaw", "notify-after-reply")
     check_story(path, ["harm: event Node.*comes too late", "cause: setData /mixed/watch"], ["with a watch", "but no event came"])
     if not IS_SLOW:
         return
-    path = record(folder, "ephemeral", "run", "scenarios/chaos.scn", "--seed", "1", "--flaw", "keep-ephemerals")
+    path = record(folder, "ephemeral", "run", "tests/data/full-chaos.scn", "--seed", "1", "--flaw", "keep-ephemerals")
     check_story(path, ["harm: reported a digest mismatch"], ["commits 0x"])
 
 
 def test_lost_watch(folder):
-    path = record(folder, "forgotten", "run", "scenarios/chaos.scn", "--seed", "2", "--flaw", "forget-watches")
+    path = record(folder, "forgotten", "run", "tests/data/full-chaos.scn", "--seed", "2", "--flaw", "forget-watches")
     story = ["exists /mixed/watch/w3 with a watch", "reconnects to server-3", "delete /mixed/watch/w3", "this should fire the watch"]
     check_story(path, ["harm: .*shows a later state, but no event came"], story, ["crash"])
 
@@ -155,7 +155,7 @@ def test_suspect(folder):
 
 def test_early_violation(folder):
     """The tree is wrong from 4 s on.  That a snapshot of it fails 25 s later, after a TRUNC, is a consequence."""
-    path = record(folder, "early", "run", "scenarios/chaos.scn", "--seed", "9", "--flaw", "keep-ephemerals")
+    path = record(folder, "early", "run", "tests/data/full-chaos.scn", "--seed", "9", "--flaw", "keep-ephemerals")
     check_story(path, ["harm: reported a digest mismatch"], ["commits 0x100000214 .*closeSession of client-6"])
     check(re.search("Also violated: .*durable-server-state", zksim("report", path)), "the later violation is not named")
 
@@ -195,7 +195,7 @@ def test_waiting_request(folder):
 def test_late_acknowledgement(folder):
     """Servers that acknowledge a transaction only after their restart have not lost it, and its delivery is no harm."""
     if IS_SLOW:
-        path = record(folder, "entry", "run", "scenarios/chaos.scn", "--seed", "1", "--flaw", "zk-4685")
+        path = record(folder, "entry", "run", "tests/data/full-chaos.scn", "--seed", "1", "--flaw", "zk-4685")
         check_story(path, ["harm: began to serve", "cause: DIFF"], faults=["crash", "partition server-3"])
         check("starts without it" not in zksim("show", path, "--violation"), "a server is blamed")
 

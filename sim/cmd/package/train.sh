@@ -7,7 +7,7 @@ printf 'servers 5\nclients 10\nworkload register rate=4000/s read=70%% keys=16\n
 $zksim run "$busy" --seed 9001
 $zksim run "$busy" --seed 9002 --record messages
 rm "$busy"
-for seed in $(seq 9001 9016); do
+for seed in $(seq 9001 9080); do
     $zksim run scenarios/chaos.scn --seed "$seed"
 done
 $zksim explore scenarios/explore/zab.scn --states 80000

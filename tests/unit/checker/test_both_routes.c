@@ -26,7 +26,7 @@ static struct record *simulate(uint64_t seed)
         guarantees[i] = guarantee_info((enum guarantee_id)i)->name;
     }
     GError *error = NULL;
-    struct scenario *scenario = scenario_load("scenarios/chaos.scn", seed, &words, &error);
+    struct scenario *scenario = scenario_load("tests/data/full-chaos.scn", seed, &words, &error);
     CU_ASSERT_FATAL(scenario != NULL);
     struct record *record = record_new();
     struct simulation_options options = {.seed = seed, .level = RECORD_OPS};
