@@ -277,8 +277,8 @@ void test_case_damaged_snapshot(struct conformance_test *test)
     case 1:
         corrupt_snapshot(test, newest.octets);
         expect_records(&fixture, 21, RECORDS);
-        test_compare_number(test, POLICY_FILE_RETENTION, ASSERTION_HOUSEKEEPING, 11, "snapshots on its disk", count - 1,
-                            test_count_files(test, FILE_SNAPSHOT, &first));
+        test_compare_number(test, (struct policy_case){POLICY_FILE_RETENTION, ASSERTION_HOUSEKEEPING, 11},
+                            "snapshots on its disk", count - 1, test_count_files(test, FILE_SNAPSHOT, &first));
         break;
     default:
         corrupt_snapshot(test, newest.octets);

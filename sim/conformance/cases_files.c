@@ -100,14 +100,14 @@ static void check_housekeeping(struct conformance_test *test)
     guint first, snapshots = test_count_files(test, FILE_SNAPSHOT, &first);
     test_expect_whether(test, ASSERTION_HOUSEKEEPING, 3, "it has snapRetainCount snapshots or more", true,
                         snapshots >= test->config.snap_retain_count);
-    test_compare_number(test, POLICY_FILE_RETENTION, ASSERTION_HOUSEKEEPING, 0, "snapshots on its disk",
-                        test->config.snap_retain_count, snapshots);
-    test_compare_whether(test, POLICY_FILE_RETENTION, ASSERTION_HOUSEKEEPING, 1,
+    test_compare_number(test, (struct policy_case){POLICY_FILE_RETENTION, ASSERTION_HOUSEKEEPING, 0},
+                        "snapshots on its disk", test->config.snap_retain_count, snapshots);
+    test_compare_whether(test, (struct policy_case){POLICY_FILE_RETENTION, ASSERTION_HOUSEKEEPING, 1},
                          "it keeps at most two logs more than snapshots", true, logs <= snapshots + 2);
     for (guint i = first_log + 1; i < first_log + logs; i++) {
         zxid_t records = test_file_at(test, i)->name.zxid - test_file_at(test, i - 1)->name.zxid;
         zxid_t most = test->config.snap_count;
-        test_compare_number(test, POLICY_SNAPSHOT_INTERVAL, ASSERTION_HOUSEKEEPING, 2,
+        test_compare_number(test, (struct policy_case){POLICY_SNAPSHOT_INTERVAL, ASSERTION_HOUSEKEEPING, 2},
                             records > most ? "most records in a log" : "fewest records in a log",
                             CLAMP(records, most / 2 + 1, most), records);
     }

@@ -204,8 +204,8 @@ static void expect_stored(struct conformance_test *test, const char *text, zxid_
     guint first;
     const GByteArray *file = test_file(test, (struct file_name){FILE_CONFIG, version});
     test_expect_text(test, ASSERTION_CONFIG_TEXT, 10, bytes_of(text), (struct bytes){file->data, (int32_t)file->len});
-    test_compare_number(test, POLICY_FILE_RETENTION, ASSERTION_HOUSEKEEPING, 20, "files of a proposed configuration", 0,
-                        test_count_files(test, FILE_NEXT_CONFIG, &first));
+    test_compare_number(test, (struct policy_case){POLICY_FILE_RETENTION, ASSERTION_HOUSEKEEPING, 20},
+                        "files of a proposed configuration", 0, test_count_files(test, FILE_NEXT_CONFIG, &first));
 }
 
 /* The server skips files that hold no configuration, and a proposal that has been superseded. */
@@ -221,8 +221,8 @@ static void restart_with_stray_files(struct conformance_test *test, zxid_t versi
     struct request_body again = reconfig(bytes_null(), bytes_null(), bytes_of(accepted[0][0]));
     again.reconfig.config_id = version;
     test_expect(test, ASSERTION_RECONFIG, 403, ZOK, caller_ask(caller, again));
-    test_compare_number(test, POLICY_FILE_RETENTION, ASSERTION_HOUSEKEEPING, 21, "files of a proposed configuration", 0,
-                        test_count_files(test, FILE_NEXT_CONFIG, &first));
+    test_compare_number(test, (struct policy_case){POLICY_FILE_RETENTION, ASSERTION_HOUSEKEEPING, 21},
+                        "files of a proposed configuration", 0, test_count_files(test, FILE_NEXT_CONFIG, &first));
 }
 
 void test_case_good_reconfig(struct conformance_test *test)

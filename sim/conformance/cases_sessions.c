@@ -38,7 +38,8 @@ static void check_granted(struct conformance_test *test, int32_t asked, int32_t 
     bool is_by_default =
         (least == 0 && MAX(expected, granted) > asked) || (most == 0 && MIN(expected, granted) < asked);
     if (is_by_default && granted >= MAX(least, 1)) {
-        test_compare_number(test, POLICY_SESSION_BOUNDS, ASSERTION_TIMEOUT, asked, what, expected, granted);
+        test_compare_number(test, (struct policy_case){POLICY_SESSION_BOUNDS, ASSERTION_TIMEOUT, asked}, what, expected,
+                            granted);
     } else {
         test_expect_number(test, ASSERTION_TIMEOUT, asked, what, expected, granted);
     }
@@ -149,8 +150,8 @@ static bool fall_silent(struct conformance_test *test, struct caller *caller, in
     test_wait(test, safe);
     test_expect_open(test, ASSERTION_EXPIRY, 5, "the connection is open within the timeout", true, caller->conn);
     test_wait(test, silence - safe);
-    if (!test_compare_open(test, POLICY_SESSION_EXPIRY, ASSERTION_EXPIRY, 0, "the silent session's connection is open",
-                           is_in_time, caller->conn)) {
+    if (!test_compare_open(test, (struct policy_case){POLICY_SESSION_EXPIRY, ASSERTION_EXPIRY, 0},
+                           "the silent session's connection is open", is_in_time, caller->conn)) {
         test_wait(test, timeout + tick);
         is_in_time = false;
     }
@@ -192,11 +193,11 @@ void test_case_expiry(struct conformance_test *test)
     duration_ns before = time_to_expiry(test, SESSIONLESS_NS, SESSIONLESS_NS, true);
     duration_ns after = time_to_expiry(test, SESSIONLESS_NS, SESSIONLESS_NS, false);
     test_wait(test, before);
-    test_compare_open(test, POLICY_HANDSHAKE_TIMEOUT, ASSERTION_SILENCE, 0,
+    test_compare_open(test, (struct policy_case){POLICY_HANDSHAKE_TIMEOUT, ASSERTION_SILENCE, 0},
                       "the connection is open before 10 s have passed", true, idle);
     test_wait(test, after - before);
-    if (!test_compare_open(test, POLICY_HANDSHAKE_TIMEOUT, ASSERTION_SILENCE, 1, "the connection is open after 20 s",
-                           false, idle) &&
+    if (!test_compare_open(test, (struct policy_case){POLICY_HANDSHAKE_TIMEOUT, ASSERTION_SILENCE, 1},
+                           "the connection is open after 20 s", false, idle) &&
         test->real == NULL) {
         test_wait(test, PATIENCE_S * NS_PER_SECOND);
         test_expect_open(test, ASSERTION_SILENCE, 2, "the connection is open after ten minutes", false, idle);
@@ -315,15 +316,15 @@ static bool serves_reads(struct conformance_test *test)
 static bool await_read_only(struct conformance_test *test)
 {
     test_wait(test, MAX(test->config.tick_ms, 2000) * NS_PER_MS - 1);
-    bool is_on_time = test_compare_whether(test, POLICY_READ_ONLY_DELAY, ASSERTION_READ_ONLY, 0,
+    bool is_on_time = test_compare_whether(test, (struct policy_case){POLICY_READ_ONLY_DELAY, ASSERTION_READ_ONLY, 0},
                                            "it serves before the delay is over", false, serves_reads(test));
     test_wait(test, 1);
     int waited_s = 0;
     for (; waited_s < PATIENCE_S && !serves_reads(test); waited_s++) {
         test_wait(test, NS_PER_SECOND);
     }
-    return test_compare_number(test, POLICY_READ_ONLY_DELAY, ASSERTION_READ_ONLY, 0, "further seconds until it serves",
-                               0, waited_s) &&
+    return test_compare_number(test, (struct policy_case){POLICY_READ_ONLY_DELAY, ASSERTION_READ_ONLY, 0},
+                               "further seconds until it serves", 0, waited_s) &&
            is_on_time;
 }
 

@@ -63,7 +63,8 @@ static void compare_expiring(struct conformance_test *test, struct caller *calle
         int32_t error = caller_ask(caller, request_on(OP_EXISTS, test_text(test, "/%u", i)));
         if (is_due(test, &znodes[i])) {
             znodes[i].exists = error != ZNONODE;
-            test_compare_whether(test, POLICY_CONTAINER_REMOVAL, ASSERTION_SWEEP, znodes[i].ttl_ms,
+            test_compare_whether(test,
+                                 (struct policy_case){POLICY_CONTAINER_REMOVAL, ASSERTION_SWEEP, znodes[i].ttl_ms},
                                  "a znode that is due exists", (removed >> i & 1U) == 0, znodes[i].exists);
         }
         test_expect(test, ASSERTION_SWEEP, znodes[i].ttl_ms, znodes[i].exists ? ZOK : ZNONODE, error);

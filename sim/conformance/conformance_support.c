@@ -116,27 +116,27 @@ bool test_expect_whether(struct conformance_test *test, enum assertion assertion
     return conclude(test, assertion, expected == seen);
 }
 
-bool test_compare_number(struct conformance_test *test, enum policy policy, enum assertion assertion, int64_t which,
-                         const char *what, int64_t expected, int64_t seen)
+bool test_compare_number(struct conformance_test *test, struct policy_case of, const char *what, int64_t expected,
+                         int64_t seen)
 {
     if (test->real != NULL || expected == seen) {
-        return test_expect_number(test, assertion, which, what, expected, seen);
+        return test_expect_number(test, of.assertion, of.which, what, expected, seen);
     }
     g_autofree char *expected_text = describe_number(what, expected);
     g_autofree char *seen_text = describe_number(what, seen);
-    test_differ(test, policy, expected_text, seen_text);
+    test_differ(test, of.policy, expected_text, seen_text);
     return false;
 }
 
-bool test_compare_whether(struct conformance_test *test, enum policy policy, enum assertion assertion, int64_t which,
-                          const char *what, bool expected, bool seen)
+bool test_compare_whether(struct conformance_test *test, struct policy_case of, const char *what, bool expected,
+                          bool seen)
 {
     if (test->real != NULL || expected == seen) {
-        return test_expect_whether(test, assertion, which, what, expected, seen);
+        return test_expect_whether(test, of.assertion, of.which, what, expected, seen);
     }
     g_autofree char *expected_text = describe_whether(what, expected);
     g_autofree char *seen_text = describe_whether(what, seen);
-    test_differ(test, policy, expected_text, seen_text);
+    test_differ(test, of.policy, expected_text, seen_text);
     return false;
 }
 

@@ -342,11 +342,11 @@ bool test_expect_open(struct conformance_test *test, enum assertion assertion, i
     return test_expect_whether(test, assertion, which, what, expected, test_is_open(test, conn));
 }
 
-bool test_compare_open(struct conformance_test *test, enum policy policy, enum assertion assertion, int64_t which,
-                       const char *what, bool expected, conn_id conn)
+bool test_compare_open(struct conformance_test *test, struct policy_case of, const char *what, bool expected,
+                       conn_id conn)
 {
     receive_all(test, conn, !expected);
-    return test_compare_whether(test, policy, assertion, which, what, expected, test_is_open(test, conn));
+    return test_compare_whether(test, of, what, expected, test_is_open(test, conn));
 }
 
 static void send_piece(struct conformance_test *test, conn_id conn, struct bytes piece)

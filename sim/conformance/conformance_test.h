@@ -78,6 +78,13 @@ struct real_server {
     void (*leave_out)(enum test_need need, const char *part);
 };
 
+/* A comparison with a policy, and the assertion under which it is counted. */
+struct policy_case {
+    enum policy policy;
+    enum assertion assertion;
+    int64_t which;
+};
+
 /* Where differences from policies go. */
 struct policy_notes {
     struct record *record;
@@ -142,8 +149,8 @@ struct bytes test_take_frame(struct conformance_test *test, conn_id conn);
 bool test_has_unread(const struct conformance_test *test, conn_id conn);
 bool test_is_open(const struct conformance_test *test, conn_id conn);
 /* These give a real server the time to close the connection, if that is expected. */
-bool test_compare_open(struct conformance_test *test, enum policy policy, enum assertion assertion, int64_t which,
-                       const char *what, bool expected, conn_id conn);
+bool test_compare_open(struct conformance_test *test, struct policy_case of, const char *what, bool expected,
+                       conn_id conn);
 bool test_expect_open(struct conformance_test *test, enum assertion assertion, int64_t which, const char *what,
                       bool expected, conn_id conn);
 void test_hang_up(struct conformance_test *test, conn_id conn);
@@ -194,10 +201,10 @@ bool test_expect_lines(struct conformance_test *test, enum assertion assertion, 
 /* Notes a difference from a policy.  The test case must go on from what the server did. */
 void test_differ(struct conformance_test *test, enum policy policy, const char *expected, const char *seen);
 /* Like test_expect_number() and test_expect_whether(), for a policy.  Only for a real server is that an assertion. */
-bool test_compare_number(struct conformance_test *test, enum policy policy, enum assertion assertion, int64_t which,
-                         const char *what, int64_t expected, int64_t seen);
-bool test_compare_whether(struct conformance_test *test, enum policy policy, enum assertion assertion, int64_t which,
-                          const char *what, bool expected, bool seen);
+bool test_compare_number(struct conformance_test *test, struct policy_case of, const char *what, int64_t expected,
+                         int64_t seen);
+bool test_compare_whether(struct conformance_test *test, struct policy_case of, const char *what, bool expected,
+                          bool seen);
 
 uint32_t test_draw(struct conformance_test *test, size_t bound);
 /* A real server is slow to start, so each round against it takes the next row instead of a random one. */

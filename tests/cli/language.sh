@@ -145,7 +145,7 @@ five 'candidates A B C D E' 'at 2s crash leader' 'run for 3s'
 first=$(hit 1)
 five 'candidates A B C D E' 'at 2s crash A' 'run for 3s'
 expect 0 "$first" hit 1
-five 'candidates A B C D E' 'at 0 crash A B' 'when established by server C crash D E' 'run for 3s'
+five 'candidates A B C D E' 'at 0 crash A B' 'when established by server C after 1s crash D E' 'run for 5s'
 expect 0 '4 nodes' count_hit 1
 five 'candidates A B C' 'run for 3s'
 expect 2 'for each voting server, 5 in all' "$zksim" run "$scratch/five.scn"
