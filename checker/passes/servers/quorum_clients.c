@@ -165,7 +165,7 @@ static void report_starved(struct quorum_pass *pass, int32_t node, const struct 
 {
     int64_t share_ns = pass->settings.shortest_session / pass->clients->hosts;
     pass->clients->all[node].from_ns = pass->now_ns;
-    if (quorum_was_overloaded(pass, from_ns, from_ns + bound_ns, share_ns / 2) ||
+    if (quorum_was_overloaded(pass, from_ns, from_ns + bound_ns, share_ns / 2) || quorum_is_in_doubt(pass) ||
         has_asked_too_much(pass->history, node, from_ns, from_ns + bound_ns)) {
         return;
     }
