@@ -45,7 +45,8 @@ expect 0 ': same' guard small.scn --base older --only compare
 expect 2 "--changed 'small.scn:3..2': expected lines" guard small.scn --changed small.scn:3..2
 expect 2 'cannot read the file' guard small.scn --changed nowhere.c:1
 expect 0 ': not exercised' guard small.scn --base "$zksim" --changed small.scn:1 && keep
-said 'no job counted its lines'
+said 'no code that this build counts'
+expect 1 'BROKE: ' guard questions/change-while-disconnected --flaw forget-watches --only scenarios --no-shrink
 
 # A script that has worked before it executes guard takes nothing from the budget.
 expect 0 'guard passed' python3 -c 'import os, sys, time

@@ -163,6 +163,7 @@ static void lose_point(struct guard *guard, struct guard_target *target, uint64_
         struct guard_failure *lost = g_new(struct guard_failure, 1);
         *lost = (struct guard_failure){
             .target = target, .seed = seed, .harm = HARM_EXPECTATION, .summary = g_strdup(summary)};
+        lost->command = guard_command_of(guard, lost);
         g_ptr_array_add(guard->lost_points, lost);
         target->has_lost_point = true;
     }
@@ -183,7 +184,19 @@ static void read_reproduction(struct guard *guard, struct guard_target *target, 
     }
 }
 
-/* Returns a violation that is not one of a library scenario's own demands, or NULL.  Another timing misses a tight
+/* The name of an expectation is its line, such as "write-outage < 2s". */
+static bool bounds_performance(const struct answered_check *check)
+{
+    g_autofree char *word = g_strndup(check->name, strcspn(check->name, " "));
+    for (enum measure measure = 0; check->kind == ANSWERED_RULE && measure < MEASURE_COUNT; measure++) {
+        if (g_str_equal(word, measure_info(measure)->name)) {
+            return measure != MEASURE_SESSIONS_LOST;
+        }
+    }
+    return false;
+}
+
+/* Returns a violation that is more than a missed bound of a library scenario, or NULL.  Another timing misses a tight
  * limit with a few seeds, and the bug that the limit is meant for misses it with most. */
 static const struct answered_check *harm_in_library(struct guard_target *target, const command_answer *run,
                                                     const struct answered_check *main_violation)
@@ -191,7 +204,7 @@ static const struct answered_check *harm_in_library(struct guard_target *target,
     const struct answered_check *harm = NULL;
     for (guint i = 0; i < run->checks->len; i++) {
         const struct answered_check *check = run->checks->pdata[i];
-        bool is_harm = check->is_violated && check->kind == ANSWERED_GUARANTEE &&
+        bool is_harm = check->is_violated && !bounds_performance(check) &&
                        !g_str_equal(check->name, guarantee_info(GUARANTEE_RULES)->name);
         if (is_harm && target->has_tight_limit &&
             g_str_equal(check->name, guarantee_info(GUARANTEE_AVAILABLE_AFTER_HEAL)->name)) {

@@ -8,9 +8,8 @@
 #include "sim/text/json_read.h"
 #include "sim/words/folder.h"
 
-/* An invariant never fails, and a switch may name every value.  The branches inside a macro are not the author's, and
- * the search runs without flaws. */
-#define FOREIGN_BRANCHES "\\b(ensure\\w*|switch |\\w*flaw\\w*|(?!MIN|MAX)[A-Z][A-Z_]+)\\("
+/* An invariant never fails, a switch may name every value, and a container's branches are not the author's. */
+#define FOREIGN_BRANCHES "\\b(ensure\\w*|switch |HASH_\\w+|TABLE_TRIM|\\w+_(INSERT|REMOVE|CONCAT)\\w*)\\("
 #define UNREACHABLE "^ensure(\\(false|\\(!\"|_failed)"
 
 struct site {
@@ -34,7 +33,7 @@ struct changed_code {
     GPtrArray *sources;
     GPtrArray *sites; /* holds the `sites` of all lines */
     scratch_path *folder;
-    bool has_report, has_failed;
+    bool has_failed;
 };
 
 /* ---- the changed lines ---- */
@@ -172,7 +171,6 @@ static void count_line(struct changed_code *code, struct source *source, struct 
 void changed_code_add(struct changed_code *code, struct bytes report, void *subject)
 {
     struct bytes files = json_member(report, "files");
-    code->has_report = true;
     code->has_failed = code->has_failed || !json_is_array(files);
     for (struct json_item file = {0}; json_next(files, &file);) {
         g_autofree char *path = json_text_or_empty(file.value, "file");
@@ -218,7 +216,7 @@ void changed_code_collect(struct changed_code *code, uint64_t job, void *subject
         for (const char *name; folder != NULL && (name = g_dir_read_name(folder)) != NULL;) {
             g_ptr_array_add(paths, g_build_filename(paths->pdata[i], name, NULL));
         }
-        if (folder == NULL && g_str_has_suffix(paths->pdata[i], ".gcda")) {
+        if (subject != NULL && folder == NULL && g_str_has_suffix(paths->pdata[i], ".gcda")) {
             read_counts(code, paths->pdata[i], strlen(paths->pdata[0]), subject);
         }
     }
@@ -229,9 +227,9 @@ void changed_code_collect(struct changed_code *code, uint64_t job, void *subject
 
 const char *changed_code_problem(const struct changed_code *code)
 {
-    return !code->has_report  ? "no job counted its lines; 'make guard' builds a zksim that does"
-           : code->has_failed ? "gcov could not read the counts; it has to belong to the gcc that built zksim"
-                              : NULL;
+    return code->has_failed        ? "gcov could not read the counts; it has to belong to the gcc that built zksim"
+           : code->sites->len == 0 ? "they have no code that this build counts"
+                                   : NULL;
 }
 
 double changed_code_reach(const struct changed_code *code, const void *subject)
@@ -263,13 +261,16 @@ static void add_source(const struct source *source, struct changed_sum *sum)
         for (guint k = 1; k < sites->len; k++) {
             taken += g_array_index(sites, struct site, k).jobs > 0;
         }
+        /* The search runs without flaws, so the test for one has only one outcome. */
+        unsigned due = sites->len - 1;
+        due -= due > taken && strstr(source->texts[i], "FLAW_") != NULL;
         sum->lines++;
         sum->lines_run += has_run;
-        sum->branches += sites->len - 1;
+        sum->branches += due;
         sum->branches_run += taken;
         if (!has_run && continues) {
             g_array_index(sum->missed, struct missed_code, sum->missed->len - 1).last = i + 1;
-        } else if (!has_run || taken < sites->len - 1) {
+        } else if (!has_run || taken < due) {
             const struct missed_code missed = {source->path, source->texts[i], i + 1, i + 1, has_run};
             g_array_append_val(sum->missed, missed);
         }

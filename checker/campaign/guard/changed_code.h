@@ -32,7 +32,7 @@ void changed_code_free(struct changed_code *code);
 /* Returns the environment in which a job counts, for g_strfreev(). */
 char **changed_code_environment(const struct changed_code *code, uint64_t job);
 
-/* Reads and removes the counts of a job that has ended.  `subject` stands for what the job ran. */
+/* Reads and removes the counts of a job that has ended.  `subject` stands for what the job ran; NULL discards them. */
 void changed_code_collect(struct changed_code *code, uint64_t job, void *subject);
 
 /* Takes one report of `gcov --json-format --branch-probabilities`. */

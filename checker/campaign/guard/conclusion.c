@@ -14,8 +14,8 @@ struct part_sum guard_sum(const struct guard *guard, enum guard_part part)
     for (guint i = 0; i < guard->targets->len; i++) {
         const struct guard_target *target = guard->targets->pdata[i];
         if (target->part == part) {
-            sum.scenarios++;
-            sum.tried += target->runs > 0;
+            sum.scenarios += !target->repeats_another;
+            sum.tried += !target->repeats_another && target->runs > 0;
             sum.runs += target->runs;
             sum.complete += target->complete;
             sum.states += target->states;
@@ -143,7 +143,13 @@ static bool add_changes(struct guard *guard)
 {
     policies_judge(guard->policies, &guard->outcome);
     guint lost = guard->lost_points->len;
-    if (lost > 0 && guard->is_strict) {
+    bool fails = false;
+    for (guint i = 0; i < lost; i++) {
+        /* Any change of timing may hide a flaw.  What a scenario expects of the correct protocol needs a look. */
+        const struct guard_target *target = ((const struct guard_failure *)guard->lost_points->pdata[i])->target;
+        fails = fails || guard->is_strict || !(target->is_reproduction || target->part == PART_EXPLORATIONS);
+    }
+    if (fails) {
         outcome_fail(&guard->outcome, "the point of %s is lost", COUNTED(lost, "scenario"));
     } else if (lost > 0) {
         outcome_gap(&guard->outcome, GAP_LEFT_OUT, STATUS_AS_EXPECTED, "the point of %s is lost",

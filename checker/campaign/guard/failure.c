@@ -148,19 +148,18 @@ static char *explain(const struct guard *guard, struct guard_failure *failure, c
 
 /* ---- the base ---- */
 
-static enum guard_base_does try_base(const struct guard *guard, const struct guard_failure *failure, char **arguments,
-                                     const char *path)
+static enum guard_base_does try_base(const struct guard *guard, char **arguments, const char *path)
 {
     g_autoptr(GStrvBuilder) builder = g_strv_builder_new();
     g_strv_builder_addv(builder, (const char **)(void *)arguments);
     g_strv_builder_add(builder, "--format=json");
     if (strcmp(arguments[0], "explore") == 0) {
         /* Without the failure, the search may be much longer than it was with it. */
-        guard_add_exploration_limits(guard, failure->target, MAX(guard_left_us(guard) / 3, LEAST_US), builder);
+        guard_add_exploration_limits(guard, guard->failure->target, MAX(guard_left_us(guard) / 3, LEAST_US), builder);
     }
     g_auto(GStrv) all = g_strv_builder_end(builder);
     g_autoptr(child_process) job = guard_run_base(guard, all, path);
-    return job == NULL ? BASE_CANNOT_TELL : guard_read_base(job, failure);
+    return job == NULL ? BASE_CANNOT_TELL : guard_read_base(job, guard->failure);
 }
 
 void guard_follow_up(struct guard *guard)
@@ -168,7 +167,7 @@ void guard_follow_up(struct guard *guard)
     struct guard_failure *failure = guard->failure;
     const struct guard_target *target = failure->target;
     g_auto(GStrv) arguments = arguments_of(failure);
-    failure->command = command_line(arguments, target->path, guard->flaws);
+    failure->command = guard_command_of(guard, failure);
     if (target->part == PART_EXPLORATIONS) {
         g_file_get_contents(target->path, &failure->scenario, NULL, NULL);
     } else if (target->part != PART_DRAWN && failure->harm == HARM_VIOLATION && guard->shrinks) {
@@ -185,30 +184,19 @@ void guard_follow_up(struct guard *guard)
         return;
     }
     terminal_progress(guard_share(guard), "trying the failure with the base");
-    failure->base = target->path == NULL ? BASE_CANNOT_TELL : try_base(guard, failure, arguments, target->path);
+    failure->base = target->path == NULL ? BASE_CANNOT_TELL : try_base(guard, arguments, target->path);
     /* The base may draw differently from the same seed, so a scenario with fixed times says more.  A schedule fits only
      * one version, and the file has the flaws of the command line in it. */
     if (failure->base != BASE_FAILS_TOO && failure->file != NULL && target->part != PART_EXPLORATIONS &&
         guard->flaws == NULL) {
         g_free(failure->cause);
         failure->cause = g_steal_pointer(&cause_in_file);
-        failure->base = try_base(guard, failure, of_file, failure->file);
+        failure->base = try_base(guard, of_file, failure->file);
     }
 }
 
-void guard_confirm_lost_points(struct guard *guard)
+char *guard_command_of(const struct guard *guard, const struct guard_failure *failure)
 {
-    for (guint i = guard->lost_points->len; i-- > 0;) {
-        struct guard_failure *lost = guard->lost_points->pdata[i];
-        g_auto(GStrv) arguments = arguments_of(lost);
-        lost->command = command_line(arguments, lost->target->path, guard->flaws);
-        if (guard->failure != NULL && guard->failure->target == lost->target) {
-            g_ptr_array_remove_index(guard->lost_points, i);
-        } else if (guard->base.name != NULL && lost->target->part != PART_EXPLORATIONS &&
-                   try_base(guard, lost, arguments, lost->target->path) == BASE_FAILS_TOO) {
-            guard_gap(guard, GAP_LEFT_OUT, STATUS_AS_EXPECTED, "'%s' misses its point with the base too",
-                      lost->command);
-            g_ptr_array_remove_index(guard->lost_points, i);
-        }
-    }
+    g_auto(GStrv) arguments = arguments_of(failure);
+    return command_line(arguments, failure->target->path, guard->flaws);
 }

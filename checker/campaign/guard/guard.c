@@ -86,7 +86,6 @@ void guard_run(struct guard *guard)
     if (!search_has_failed && guard->failure != NULL) {
         guard_follow_up(guard);
     }
-    guard_confirm_lost_points(guard);
     terminal_progress_end();
     if (!was_accepted) {
         g_unsetenv("ZKSIM_ACCEPT");

@@ -42,8 +42,9 @@ struct guard_target {
     char *path;     /* is NULL for the drawn explorations */
     char *protocol; /* is the full path of its own protocol, or NULL */
     bool removes_flaws;
-    bool is_of_library;   /* It was written for today's policies, so missing its own expectations is no harm. */
+    bool is_of_library;   /* It was written for today's policies, so it may miss its bounds without harm. */
     bool is_reproduction; /* It runs once, with its flaws and its own seed, to see whether it still shows its bug. */
+    bool repeats_another; /* Another target runs the same scenario without its flaws. */
     bool has_lost_point;
     bool has_tight_limit;     /* Its time for recovery was fitted to today's timing. */
     unsigned late_runs;       /* missed that limit */
@@ -221,8 +222,8 @@ char *guard_file_for(const struct guard *guard, const struct guard_target *targe
 void guard_follow_up(struct guard *guard);
 void guard_failure_free(gpointer failure);
 
-/* Fills in the commands of `lost_points`, and drops those that the base misses too. */
-void guard_confirm_lost_points(struct guard *guard);
+/* Returns the command that repeats it, in a new string. */
+char *guard_command_of(const struct guard *guard, const struct guard_failure *failure);
 
 /* ---- base.c ---- */
 

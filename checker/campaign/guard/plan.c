@@ -103,6 +103,7 @@ static void add_scenario(struct planning *planning, const char *path, const stru
     if (is_reproduced) {
         struct guard_target *reproduction = target_new(guard, PART_SCENARIOS, path, scenario);
         reproduction->is_reproduction = true;
+        reproduction->repeats_another = target->removes_flaws;
         reproduction->removes_flaws = false;
         reproduction->charged = G_MINFLOAT; /* It can find no harm, so the others have their first turn before it. */
         keep_if_wanted(guard, reproduction);

@@ -241,7 +241,8 @@ static enum campaign_verdict finish(void *self, const struct campaign_task *task
     search->used[target->part] += job->cpu_seconds / search->shares[target->part];
     search->job_seconds += (double)(g_get_monotonic_time() - job->started_us) / 1e6;
     if (guard->changed != NULL) {
-        changed_code_collect(guard->changed, task->number, target);
+        /* A reproduction cannot show that the code does harm. */
+        changed_code_collect(guard->changed, task->number, target->is_reproduction ? NULL : target);
     }
     target->running--;
     target->charged += job->cpu_seconds;

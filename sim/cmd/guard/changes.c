@@ -45,11 +45,9 @@ static void add_changed_code(const struct changed_sum *sum, bool is_markdown, GS
         }
         g_string_append_printf(lines, "\n      %s\n", missed->text);
     }
-    g_autofree char *heading =
-        sum->lines == 0 ? g_strdup("The changed lines have no code of their own, so their use was not measured.")
-                        : g_strdup_printf("Of the changed code, %u of %s and %u of %u branches ran.%s", sum->lines_run,
-                                          COUNTED(sum->lines, "line"), sum->branches_run, sum->branches,
-                                          lines->len > 0 ? " Not exercised:" : "");
+    g_autofree char *heading = g_strdup_printf("Of the changed code, %u of %s and %u of %u branches ran.%s",
+                                               sum->lines_run, COUNTED(sum->lines, "line"), sum->branches_run,
+                                               sum->branches, lines->len > 0 ? " Not exercised:" : "");
     add_list(heading, lines, is_markdown, out);
 }
 

@@ -132,7 +132,7 @@ int command_guard(int argc, char **argv)
         {"changed", 0, 0, G_OPTION_ARG_STRING_ARRAY, &guard.changed_ranges,
          "Aim at these lines of protocol/; may be repeated ('make guard' gives them)", "FILE:A..B"},
         {"strict", 0, 0, G_OPTION_ARG_NONE, &texts.is_strict,
-         "Also fail if changed code never ran, or a scenario no longer shows its point", NULL},
+         "Also fail if changed code never ran, or a reproduction no longer shows its bug", NULL},
         option_entry(OPTION_SEED, &texts.seed, "the first of many; default 1"),
         option_entry(OPTION_JOBS, &texts.jobs, NULL),
         {"only", 0, 0, G_OPTION_ARG_STRING, &texts.only,

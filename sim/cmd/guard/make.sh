@@ -75,16 +75,16 @@ sources_with() { # FILE:FIRST..LAST...
 }
 
 ranges=()
-if [ -n "$base" ] && [[ $(${CC:-gcc} --version) != *clang* ]]; then # gcov cannot read clang's counts.
+if [ -n "$base" ]; then
     mapfile -t ranges < <(sim/cmd/guard/changed_lines.sh "$commit")
     wait $! || refuse "git cannot compare protocol/ with BASE=$base"
 fi
 counted=$(sources_with "${ranges[@]}" | sort -u | xargs)
+[[ $(${CC:-gcc} --version) != *clang* ]] || counted= # gcov cannot read clang's counts.
 echo "make guard: building the working tree" >&2
 build . COUNTED="$counted" || refuse "the working tree does not compile"
 
-options=(--output build/failures)
-[ -z "$counted" ] || options+=("${ranges[@]/#/--changed=}")
+options=(--output build/failures "${ranges[@]/#/--changed=}")
 if [ -n "$base" ]; then
     [ "$(cat $kept/commit 2> /dev/null)" = "$commit" ] || build_base
     options+=(--base "$kept/build/zksim")

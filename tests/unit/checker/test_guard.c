@@ -123,8 +123,8 @@ static void check_policies(void)
 }
 
 #define MISSED(verdict)                                                                                                \
-    "{'rules': [{'rule': 'r', 'verdict': 'violated'}], 'verdicts': [{'guarantee': 'no-crash', 'verdict': '" verdict    \
-    "'}], "                                                                                                            \
+    "{'rules': [{'rule': 'leaders = 1', 'verdict': 'violated'}], 'verdicts': [{'guarantee': 'no-crash', 'verdict': "   \
+    "'" verdict "'}], "                                                                                                \
     "'outcome': {'result': 'failed', 'status': 1, 'asked': 1, 'checked': 1, 'failed': 1, 'failure': 'missed r', "      \
     "'gaps': []}}\n"                                                                                                   \
     "{'summary': true, 'runs': 1, 'failures': 1, 'different_failures': [{'signature': 'rules: r'}], " NO_CRASH "}"
@@ -135,6 +135,9 @@ static void check_lost_points(void)
     begin(&guard, PART_SCENARIOS)->is_of_library = true;
     answer(&guard, exited, MISSED("holds"));
     answer(&guard, exited, MISSED("holds"));
+    conclude(&guard, GUARD_CHANGED, STATUS_BROKEN, "");
+    begin(&guard, PART_SCENARIOS)->is_reproduction = true;
+    answer(&guard, exited, "{'as_expected': false, " NO_CRASH "}");
     conclude(&guard, GUARD_CHANGED, STATUS_AS_EXPECTED, "the point of 1 scenario is lost");
     begin(&guard, PART_SCENARIOS)->is_of_library = true;
     answer(&guard, exited, MISSED("violated"));
@@ -202,7 +205,7 @@ static void check_changed_code(void)
 static const struct test_case cases[] = {
     {"a starved search is incomplete", check_starving},
     {"a policy ends no search, and fails until it is accepted", check_policies},
-    {"only the library may miss an expectation, and that hides no violation", check_lost_points},
+    {"only the library may miss a bound, and that hides no violation", check_lost_points},
     {"a tight limit of the library is broken only if most seeds miss it", check_tight_limit},
     {"changed code that never ran is a gap, and rare code attracts the search", check_changed_code},
     {"the gaps of an exploration are kept, and one must be complete", check_explorations},
