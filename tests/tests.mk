@@ -122,12 +122,9 @@ unflawed-seeds: setup
 	@$(SUBMAKE) $(FASTEST)
 	@$(call sweep,--seeds $(UNFLAWED_SEEDS) --strict,$(UNFLAWED))
 
-golden: setup
+golden: setup-libraft setup-c-client
 	@$(SUBMAKE) all $(B)/run-tests
-	@tests/cli/digests.sh build/zksim rewrite
-	@ZKSIM_REWRITE=1 $(B)/run-tests > build/golden.log || true
-	@tests/cli/readme.sh --rewrite
-	@git diff --stat
+	@tests/tools/golden.sh $(B)/run-tests
 
 # The build with sanitizers is held to the digests by `make sanitized`.
 # Compilers evaluate arguments in different orders, so two draws in one call show only in the seeds that reach it.

@@ -13,6 +13,7 @@ simulation=$("$zksim" --version 2>&1 | sed -n 's/^simulation //p')
 changed=0
 while read -r scenario seed level before; do
     digest=$("$zksim" run "$scenario" --seed "$seed" --record "$level" | sed -n 's/^digest //p') || true
+    [ -n "$digest" ] || { echo "$scenario with seed $seed gives no digest" >&2; exit 1; }
     echo "$scenario $seed $level $digest"
     [ -z "$before" ] || [ "$before" = "$digest" ] || changed=$((changed + 1))
 done < <(grep '^[^#]' "$golden") > "$got"
@@ -21,7 +22,7 @@ differences() { diff <(grep '^[^#]' "$golden") "$got"; }
 if [ "$changed" != 0 ] && ! [ "$simulation" -gt "$recorded" ]; then
     differences || true
     echo "$changed digests differ within simulation $recorded: < golden, > this program." \
-        "If that is meant, raise SIMULATION_VERSION in sim/run/simulation_version.h, then 'make golden'" >&2
+        "If that is meant, 'make golden' will raise SIMULATION_VERSION and renew them" >&2
     exit 1
 fi
 if [ "${2:-}" = rewrite ]; then

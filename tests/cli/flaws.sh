@@ -15,7 +15,7 @@ for flaw in $("$zksim" list flaws | awk '/^[^ ]/ {print $1}'); do
     if [ ! -f "$scenario" ]; then
         scenario=$scratch/$flaw-chaos.scn
         guarantee=$("$zksim" list flaws | awk -v flaw="$flaw" '/^[^ ]/ && $1 == flaw {print $3}')
-        { grep -v '^expect' tests/data/full-chaos.scn; echo "flaw $flaw"; echo "expect violated $guarantee"; } > "$scenario"
+        { grep -v '^expect' scenarios/chaos.scn; echo "flaw $flaw"; echo "expect violated $guarantee"; } > "$scenario"
     fi
     want=$(awk '$1 == "expect" && $2 == "violated" {print $3}' "$scenario")
     # zksim decides what meets the expectation, because an older name of a guarantee also covers the checks that were moved from it.

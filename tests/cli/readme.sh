@@ -14,7 +14,7 @@ rewrite=no
 [ "${1:-}" = --rewrite ] && rewrite=yes && shift
 long=(--exclude=throughput.md --exclude=failures.md)
 if is_slow || [ $rewrite = yes ]; then long=(); fi
-[ $# -gt 0 ] || mapfile -t pages < <(grep -rlE '^(\$ |```sql)' --include='*.md' "${long[@]}" --exclude-dir=build . | sort)
+[ $# -gt 0 ] || mapfile -t pages < <(grep -rlE '^(\$ |```sql)' --include='*.md' "${long[@]}" --exclude-dir=build --exclude-dir=samples . | sort)
 [ $# -gt 0 ] || set -- "${pages[@]#./}"
 mkdir "$scratch/here"
 ln -s "$root"/* "$scratch/here"
@@ -60,9 +60,16 @@ play() {
     done < "$1"
 }
 
+# The text around a session explains its verdict, and no rewriting renews that.
+verdicts() { grep -oE '^(NOT as expected|as expected|NOT CHECKED|FAILED|zksim( [a-z]+)?: )|[a-z-]+ is violated' "$1" | sort -u; }
+
 for file; do
     play "$file" > "$scratch/now"
     if [ $rewrite = yes ]; then
+        if ! diff <(verdicts "$file") <(verdicts "$scratch/now"); then
+            echo "$file now shows other verdicts or errors; check its commands and its text"
+            failures=$((failures + 1))
+        fi
         cp "$scratch/now" "$file"
     elif ! diff -u --label "$file" --label "$file, played" "$file" "$scratch/now"; then
         failures=$((failures + 1))

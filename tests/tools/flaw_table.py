@@ -1,13 +1,16 @@
 #!/usr/bin/env python3
 """How fast undirected chaos finds each flaw, and how small that becomes: a Markdown table.
 
-    tests/tools/flaw_table.py ZKSIM [-d FOLDER] [-j JOBS] [-r RANGES] [-c CAP] [--shrink] [FLAW...]
+    tests/tools/flaw_table.py ZKSIM [-d FOLDER] [-j JOBS] [-r RANGES] [-c CAP] [-s SEED] [--shrink | --base TREE] [FLAW...]
 
-Range k (from 0) begins at seed k*CAP+1 and goes upward until some guarantee breaks, CAP seeds at most (250 if not given).  A row says the median over the
+Each flaw has ranges of its own from SEED on.  A range goes upward until some guarantee breaks, CAP seeds at most (2000 if not given).  A row says the median over the
 ranges of the seeds needed (least and most behind it) and of the processor seconds (checks included), in how many ranges
 the first seed that broke anything also broke the guarantee that the flaw's entry in the catalogue names, and with --shrink how large the first of
 these failures is when `zksim shrink` is done with it: servers (with observers), faults, processor seconds of the shrinking.  Where no
 range's first failure broke the named guarantee, the first failure of all is shrunk, and the row names what broke.
+
+With --base, TREE is another checkout, which has been built.  Both programs sweep their own chaos.scn in turns, and the output is
+tab-separated: for each flaw and program, the ranges that found it, and the mean seeds and CPU seconds.  The last line has the sums.
 
 What has been measured is kept in FOLDER, in a folder for each build of the program: an interrupted run ends what is under way, prints
 what there is, and goes on there the next time; rows of two builds never mix.  The flaw that has cost the least is measured next, so the rare ones come last.
@@ -23,9 +26,10 @@ import statistics
 import subprocess
 import sys
 import threading
+import zlib
 
 CHAOS = "scenarios/chaos.scn"
-AT_ONCE = 50  # seeds of one sweep
+AT_ONCE = 200  # seeds of one sweep
 RUN_SECONDS_MAX = 40  # of processor time, for all of them: of messages without end some make gigabytes
 STOPPED = threading.Event()
 
@@ -46,11 +50,11 @@ class Flaw:
     def __init__(self, name, guarantee, options, folder):
         self.name, self.guarantee, self.options = name, guarantee, options
         self.path = os.path.join(folder, name + ".json")
-        self.done = {"cap": options.cap, "ranges": [], "shrunk": None}
+        self.done = {"cap": options.cap, "first": options.seed, "ranges": [], "shrunk": None}
         if os.path.exists(self.path):
             with open(self.path, encoding="utf-8") as file:
                 kept = json.load(file)
-            if kept["cap"] == options.cap:
+            if (kept["cap"], kept.get("first")) == (options.cap, options.seed):
                 self.done = kept
 
     def save(self):
@@ -93,11 +97,12 @@ class Flaw:
             self.measure_range(len(self.ranges()))
 
     def measure_range(self, index):
-        first = index * self.options.cap + 1
+        # With shared seeds, one expensive run would count against all flaws at once.
+        first = self.options.seed + (index * 1000 + zlib.crc32(self.name.encode()) % 1000) * self.options.cap
         seed, end, seconds, given_up, failing = first, first + self.options.cap, 0, 0, None
         while seed < end and failing is None:
             runs, spent, died = self.sweep(seed, min(seed + AT_ONCE, end) - 1)
-            failing = next((one for one in runs if not one["as_expected"]), None)
+            failing = next((one for one in runs if any(v["verdict"] == "violated" for v in one["verdicts"])), None)
             seed += len(runs) + died
             given_up += died
             seconds += spent
@@ -112,7 +117,7 @@ class Flaw:
 
     def sweep(self, first, last):
         """The runs up to the first that breaks something, their processor seconds, and whether the run behind them was given up."""
-        out, status, seconds = run([self.options.zksim, "sweep", CHAOS, "--seeds", f"{first}..{last}", "--flaw", self.name,
+        out, status, seconds = run([self.options.zksim, "sweep", self.options.chaos, "-j1", "--seeds", f"{first}..{last}", "--flaw", self.name,
                                     "--until-violated", "--format", "json"], RUN_SECONDS_MAX)
         lines = [json.loads(line) for line in out.splitlines()]
         if status not in (0, 1) or not lines or "summary" not in lines[-1]:
@@ -168,6 +173,29 @@ def size(small):
     return f"{small['servers']} / {small['faults']}"
 
 
+def print_beside(flaws: list[Flaw], bases: list[Flaw]) -> None:
+    print("flaw\tranges\tfound\tseeds\tcpu_seconds\tbase_found\tbase_seeds\tbase_cpu_seconds")
+    sums = [0.0, 0.0]
+    for pair in zip(flaws, bases):
+        if not all(flaw.is_measured() for flaw in pair):
+            continue
+        cells = [pair[0].name, len(pair[0].ranges())]
+        for side, flaw in enumerate(pair):
+            seeds, seconds = (statistics.mean(one[key] for one in flaw.ranges()) for key in ("runs", "seconds"))
+            cells += [len(flaw.found()), f"{seeds:.1f}", f"{seconds:.3f}"]
+            sums[side] += seconds
+        print(*cells, sep="\t")
+    print(f"sum\t\t\t\t{sums[0]:.3f}\t\t\t{sums[1]:.3f}")
+
+
+def print_table(flaws: list[Flaw], shrunk: bool) -> None:
+    print("| flaw | guarantee | found in | seeds: median (least to most) | CPU seconds: median | that guarantee first |"
+          + " shrunk: servers / faults / CPU seconds |" * shrunk)
+    print("|---" * (6 + shrunk) + "|")
+    for flaw in flaws:
+        print(flaw.row())
+
+
 def up_to(number, cap):
     return f"> {cap}" if number > cap else f"{number:g}"
 
@@ -213,6 +241,13 @@ def catalogue(zksim):
     return {words[0]: words[2] for words in lines if len(words) > 2 and words[1] == "breaks"}
 
 
+def flaws_of(zksim: str, chaos: str, options: argparse.Namespace, guarantees: dict[str, str]) -> list[Flaw]:
+    folder = os.path.join(options.folder, build_of(zksim))
+    os.makedirs(folder, exist_ok=True)
+    own = argparse.Namespace(**{**vars(options), "zksim": zksim, "chaos": chaos})
+    return [Flaw(name, guarantees[name], own, folder) for name in options.flaws or guarantees]
+
+
 def stop(number, frame):
     STOPPED.set()
     signal.signal(number, signal.SIG_DFL)
@@ -226,7 +261,9 @@ def main():
     parser.add_argument("-d", dest="folder", default="build/flaw-table", help="where the results are kept (default: %(default)s)")
     parser.add_argument("-j", dest="jobs", type=int, default=1)
     parser.add_argument("-r", dest="ranges", type=int, default=20)
-    parser.add_argument("-c", dest="cap", type=int, default=250)
+    parser.add_argument("-c", dest="cap", type=int, default=2000)
+    parser.add_argument("-s", dest="seed", type=int, default=1)
+    parser.add_argument("--base", metavar="TREE", type=os.path.abspath, help="measure side by side with the program built there")
     parser.add_argument("--shrink", action="store_true", help="also shrink the first failure of each flaw, which takes longer than all the rest")
     options = parser.parse_intermixed_args()
     options.zksim = os.path.abspath(options.zksim)
@@ -239,16 +276,15 @@ def main():
     unknown = [name for name in options.flaws if name not in guarantees]
     if unknown or options.cap < 1 or options.ranges < 1 or options.jobs < 1:
         parser.error(f"unknown flaw {unknown[0]}" if unknown else "RANGES, CAP and JOBS are at least 1")
-    folder = os.path.join(options.folder, build_of(options.zksim))
-    os.makedirs(folder, exist_ok=True)
-    flaws = [Flaw(name, guarantees[name], options, folder) for name in options.flaws or guarantees]
-    measure(flaws, options.jobs)
-
-    print("| flaw | guarantee | found in | seeds: median (least to most) | CPU seconds: median | that guarantee first |"
-          + " shrunk: servers / faults / CPU seconds |" * options.shrink)
-    print("|---" * (6 + options.shrink) + "|")
-    for flaw in flaws:
-        print(flaw.row())
+    if options.base and (options.shrink or not os.path.exists(f"{options.base}/build/zksim")):
+        parser.error("--base needs a tree with build/zksim, and excludes --shrink")
+    flaws = flaws_of(options.zksim, CHAOS, options, guarantees)
+    bases = flaws_of(f"{options.base}/build/zksim", f"{options.base}/{CHAOS}", options, guarantees) if options.base else []
+    measure(flaws + bases, options.jobs)
+    if bases:
+        print_beside(flaws, bases)
+    else:
+        print_table(flaws, options.shrink)
     if STOPPED.is_set():
         sys.exit(130)
     sys.exit(not all(flaw.is_finished() and flaw.found() and (not options.shrink or flaw.done["shrunk"]["repeats"]) for flaw in flaws))

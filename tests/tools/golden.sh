@@ -1,0 +1,51 @@
+#!/usr/bin/env bash
+# tests/tools/golden.sh RUN-TESTS: what `make golden` does after an intended change of the protocol or of chaos.
+# It renews everything that records what the program does, and lists what still fails.  It leaves tests/compat alone.
+set -uo pipefail
+cd "$(dirname "$0")/../.." || exit 2
+unset MAKELEVEL
+run_tests=$1
+logs=build/golden
+version_file=sim/run/simulation_version.h
+left=()
+rm -rf $logs && mkdir -p $logs
+
+# step NAME COMMAND...: a failure does not keep the later steps from running.
+step() {
+    local log=$logs/${1//[ \/]/-}.log
+    echo "== $1"
+    "${@:2}" > "$log" 2>&1 || left+=("$1: see $log")
+}
+
+version() { sed -n 's/^#define SIMULATION_VERSION //p' $version_file; }
+
+digests() {
+    local said
+    said=$(tests/cli/digests.sh build/zksim rewrite 2>&1) && return
+    echo "$said"
+    [[ $said == *'raise SIMULATION_VERSION'* ]] || return 1
+    sed -i "s/^\(#define SIMULATION_VERSION\) .*/\1 $(($(version) + 1))/" $version_file
+    make -s -j"$(nproc)" all "$run_tests" && tests/cli/digests.sh build/zksim rewrite
+}
+
+manual() {
+    find docs -name '*.md' -exec sed -i -E "s/^( *simulation) [0-9]+$/\1 $(version)/" {} +
+    tests/cli/readme.sh --rewrite
+}
+
+before=$(version)
+step 'digests' digests
+step 'seeds of scenarios' tests/tools/renew_seeds.py build/zksim scenarios/{bugs,flaws,regressions} tests/data/{races,runs}
+step 'data files and generated pages' env ZKSIM_REWRITE=1 "$run_tests"
+step 'sample output in the manual' manual
+
+# These have nothing to rewrite.  They name seeds or events of particular runs, so somebody has to choose others.
+step 'library' build/zksim sweep scenarios/ --seeds 1..1 --strict
+for script in tests/pages/gallery.py tests/compat/check.sh $(grep -lI full-chaos.scn tests/{cli,ensembles,pages}/*.*); do
+    step "$script" env -u MAKEFLAGS "$script" build/zksim
+done
+
+git --no-pager diff --stat
+[ "$before" = "$(version)" ] || echo "The simulation's version is now $(version).  Say in docs/guides/upgrading.md which runs differ."
+[ ${#left[@]} = 0 ] || { printf 'NOT RENEWED: %s\n' "${left[@]}"; exit 1; }
+echo "Renewed.  Read the diff, then run 'make test'."

@@ -1,0 +1,78 @@
+#!/usr/bin/env python3
+"""tests/tools/renew_seeds.py ZKSIM FOLDER...: renews the lines `seeds` and `simulation` of the scenarios in these folders.
+
+A scenario whose seeds no longer show its expected violation gets as many consecutive seeds that do.  No other scenario gets
+other seeds, because that would hide a bug.  Exit status: 1 if a scenario still fails.
+"""
+import json
+import re
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+from typing import Any
+
+SEEDS = re.compile(r"^(seeds +)(\d+)(?:\.\.(\d+))?", re.MULTILINE)
+SEARCHED = 400
+
+
+def run(zksim: str, text: str, seed: int) -> dict[str, Any]:
+    """Without the line `seeds`, the expectations count for every seed.  The result is empty if the run died."""
+    with tempfile.NamedTemporaryFile("w", suffix=".scn") as file:
+        file.write(SEEDS.sub("", text))
+        file.flush()
+        done = subprocess.run([zksim, "run", file.name, f"--seed={seed}", "--format=json"], capture_output=True, text=True, check=False)
+    return json.loads(done.stdout or "{}")
+
+
+def only_misses(result: dict[str, Any], text: str) -> bool:
+    """A built-in flaw may break another guarantee instead of the expected one."""
+    if "verdicts" not in result or not re.search(r"^expect +violated", text, re.MULTILINE):
+        return False
+    return bool(result["flaws"]) or all(verdict["verdict"] != "violated" for verdict in result["verdicts"])
+
+
+def find_seeds(zksim: str, text: str, count: int) -> str | None:
+    first = 1
+    for seed in range(1, SEARCHED + 1):
+        if not run(zksim, text, seed).get("as_expected"):
+            first = seed + 1
+        elif seed - first + 1 == count:
+            return f"{first}..{seed}" if count > 1 else str(seed)
+    return None
+
+
+def renew(zksim: str, path: Path) -> str | None:
+    """Returns why it cannot be renewed."""
+    text = path.read_text(encoding="utf-8")
+    named = SEEDS.search(text)
+    if named is None:
+        return None
+    results = [run(zksim, text, seed) for seed in range(int(named[2]), int(named[3] or named[2]) + 1)]
+    failed = [result for result in results if not result.get("as_expected")]
+    if not all(only_misses(result, text) for result in failed):
+        return "it fails, and other seeds would only hide that"
+    if failed:
+        seeds = find_seeds(zksim, text, len(results))
+        if seeds is None:
+            return f"too few of the seeds 1..{SEARCHED} show its violation"
+        print(f"{path}: seeds {seeds}")
+        text = SEEDS.sub(named[1] + seeds, text)
+    path.write_text(re.sub(r"(?m)^(simulation +)\d+", rf"\g<1>{results[0]['simulation']}", text), encoding="utf-8")
+    return None
+
+
+def main() -> int:
+    if len(sys.argv) < 3 or not all(Path(folder).is_dir() for folder in sys.argv[2:]):
+        print("usage: tests/tools/renew_seeds.py ZKSIM FOLDER...", file=sys.stderr)
+        return 2
+    status = 0
+    for path in sorted(path for folder in sys.argv[2:] for path in Path(folder).glob("*.scn")):
+        if problem := renew(sys.argv[1], path):
+            print(f"NOT RENEWED: {path}: {problem}")
+            status = 1
+    return status
+
+
+if __name__ == "__main__":
+    sys.exit(main())
