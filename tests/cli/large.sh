@@ -11,10 +11,10 @@ is_true() { expect 0 yes sqlite3 "$scratch/h.db" "SELECT 'yes' WHERE ($1)"; }
 
 scenario 'clients 2' 'workload bulk keys=600' 'at 4s reset clients | servers' 'run for 7s'
 record
-is_true "SELECT count(*) > 2 FROM v_messages WHERE type LIKE 'setWatches%' AND octets > 10000"
+is_true "SELECT count(*) > 2 FROM v_messages WHERE message LIKE 'setWatches%' AND length > 100000"
 scenario 'set packetMax 16KiB' 'workload bulk keys=4 value=64KiB' 'run for 2s'
 record
-is_true "SELECT max(octets) BETWEEN 15500 AND 16384 FROM v_messages WHERE type = 'PROPOSAL'"
+is_true "SELECT max(length) BETWEEN 15500 AND 16384 FROM v_messages WHERE message = 'PROPOSAL'"
 
 for kind in lean dense large; do
     scenario 'flaw reuse-sequence' 'workload mixed' "chaos runs=$kind 0s..4s" 'quiet from 4s' 'run for 6s'

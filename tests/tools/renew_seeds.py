@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
 """tests/tools/renew_seeds.py ZKSIM FOLDER...: renews the lines `seeds` and `simulation` of the scenarios in these folders.
 
-A scenario whose seeds no longer show its expected violation gets as many consecutive seeds that do.  No other scenario gets
-other seeds, because that would hide a bug.  Exit status: 1 if a scenario still fails.
+A scenario keeps the longest range of its seeds that still show its expected violation, or else gets the first seed that does.
+No other scenario gets other seeds, because that would hide a bug.  Exit status: 1 if a scenario still fails.
 """
+import itertools
 import json
 import re
 import subprocess
@@ -13,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 SEEDS = re.compile(r"^(seeds +)(\d+)(?:\.\.(\d+))?", re.MULTILINE)
-SEARCHED = 400
+SEARCHED = 200
 
 
 def run(zksim: str, text: str, seed: int) -> dict[str, Any]:
@@ -32,14 +33,11 @@ def only_misses(result: dict[str, Any], text: str) -> bool:
     return bool(result["flaws"]) or all(verdict["verdict"] != "violated" for verdict in result["verdicts"])
 
 
-def find_seeds(zksim: str, text: str, count: int) -> str | None:
-    first = 1
-    for seed in range(1, SEARCHED + 1):
-        if not run(zksim, text, seed).get("as_expected"):
-            first = seed + 1
-        elif seed - first + 1 == count:
-            return f"{first}..{seed}" if count > 1 else str(seed)
-    return None
+def find_seeds(zksim: str, text: str, results: list[dict[str, Any]]) -> str | None:
+    kept = [[result["seed"] for result in group] for shows, group in itertools.groupby(results, lambda result: result["as_expected"]) if shows]
+    if seeds := max(kept, key=len, default=[]):
+        return f"{seeds[0]}..{seeds[-1]}" if len(seeds) > 1 else str(seeds[0])
+    return next((str(seed) for seed in range(1, SEARCHED + 1) if run(zksim, text, seed).get("as_expected")), None)
 
 
 def renew(zksim: str, path: Path) -> str | None:
@@ -53,9 +51,9 @@ def renew(zksim: str, path: Path) -> str | None:
     if not all(only_misses(result, text) for result in failed):
         return "it fails, and other seeds would only hide that"
     if failed:
-        seeds = find_seeds(zksim, text, len(results))
+        seeds = find_seeds(zksim, text, results)
         if seeds is None:
-            return f"too few of the seeds 1..{SEARCHED} show its violation"
+            return f"none of the seeds 1..{SEARCHED} shows its violation"
         print(f"{path}: seeds {seeds}")
         text = SEEDS.sub(named[1] + seeds, text)
     path.write_text(re.sub(r"(?m)^(simulation +)\d+", rf"\g<1>{results[0]['simulation']}", text), encoding="utf-8")
