@@ -139,7 +139,9 @@ static void check_table(void)
             const struct workload_parameter_info *range = workload_parameter_info((enum workload_parameter)parameter);
             bool known = (info->parameters >> parameter & 1) != 0;
             int64_t value = info->defaults[parameter];
-            CHECK(!known || (value >= range->least && value <= range->most));
+            CHECK(!known ||
+                  (value >= range->least &&
+                   value <= workload_parameter_most((enum workload_kind)kind, (enum workload_parameter)parameter)));
         }
     }
 }
