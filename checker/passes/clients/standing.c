@@ -49,7 +49,7 @@ struct standing {
     GByteArray *told;    /* by event of the session */
     GHashTable *covered; /* set of path_id */
     GHashTable *once;    /* set of path_id: those with other watches, too */
-    GHashTable *hidden;  /* set of path_id: an ACL may have kept one of their events from the session */
+    GHashTable *hidden;  /* path_id -> its number of changes, if an ACL may have kept one of them from the session */
     GHashTable *lists;   /* access_lists_new(); NULL until it is needed */
     bool halved;         /* by removeWatches of one kind, or checkWatches: what is left of a watch, nobody knows */
     size_t overdue;      /* expected[overdue..] are those of the present connection */
@@ -236,6 +236,13 @@ static void remove_doubles(GArray *expected)
     g_array_set_size(expected, kept);
 }
 
+static guint count_path(GHashTable *counts, path_id path)
+{
+    guint count = GPOINTER_TO_UINT(g_hash_table_lookup(counts, GINT_TO_POINTER(path))) + 1;
+    g_hash_table_insert(counts, GINT_TO_POINTER(path), GUINT_TO_POINTER(count));
+    return count;
+}
+
 /* A server tells only those who may read the znode.  Events of one path look alike, so if one may be missing, none of
  * them can be matched with its change. */
 static void remove_hidden(struct standing *standing)
@@ -248,13 +255,15 @@ static void remove_hidden(struct standing *standing)
         int32_t added = g_array_index(standing->watches, struct standing_watch, expected->watch).operation;
         if (access_may_hide(standing->history, standing->lists, added, expected->path, expected->zxid - 1,
                             expected->zxid)) {
-            g_hash_table_add(standing->hidden, GINT_TO_POINTER(expected->path));
+            g_hash_table_insert(standing->hidden, GINT_TO_POINTER(expected->path), NULL);
         }
     }
     guint kept = 0;
     for (guint i = 0; i < standing->expected->len; i++) {
         if (!g_hash_table_contains(standing->hidden, GINT_TO_POINTER(expected_at(standing, i)->path))) {
             *expected_at(standing, kept++) = *expected_at(standing, i);
+        } else {
+            count_path(standing->hidden, expected_at(standing, i)->path);
         }
     }
     g_array_set_size(standing->expected, kept);
@@ -575,6 +584,19 @@ static void follow_connection(struct standing *standing, struct place *place, ui
     expect_again(standing, place->shown);
 }
 
+/* One connection tells no more events of a hidden path than it has changes, unless other watches add theirs. */
+static void tell_hidden(struct standing *standing, size_t first, size_t end)
+{
+    g_autoptr(GHashTable) counts = g_hash_table_new(NULL, NULL);
+    for (size_t event = first; event < end; event++) {
+        path_id path = event_path(standing, event);
+        guint changes = GPOINTER_TO_UINT(g_hash_table_lookup(standing->hidden, GINT_TO_POINTER(path)));
+        if (changes > 0 && event_at(standing, event)->type != EVENT_NONE) {
+            standing->told->data[event] = count_path(counts, path) <= changes || is_watched_once(standing, event);
+        }
+    }
+}
+
 void standing_follow(struct standing *standing, const struct session_index *session)
 {
     standing->session = session;
@@ -593,7 +615,9 @@ void standing_follow(struct standing *standing, const struct session_index *sess
     next_connection(standing, &state); /* what is before the first one is of the first one */
     for (uint64_t end = 0; end != UINT64_MAX;) {
         end = next_connection(standing, &state);
+        size_t first = place.event;
         follow_connection(standing, &place, end);
+        tell_hidden(standing, first, place.event);
     }
 }
 
@@ -603,7 +627,6 @@ bool standing_told(const struct standing *standing, size_t event)
         return false;
     }
     return standing->told->data[event] != 0 ||
-           g_hash_table_contains(standing->hidden, GINT_TO_POINTER(event_path(standing, event))) ||
            (standing->halved && standing_covers(standing, event_path(standing, event)));
 }
 
