@@ -1,6 +1,7 @@
 #include "checker/history/calm.h"
 
 #include "checker/history/condition.h"
+#include "checker/history/electorate.h"
 #include "checker/history/patience.h"
 #include "checker/history/walk.h"
 #include "sim/record/node_ranges.h"
@@ -30,10 +31,17 @@ struct calm {
     bool is_configured;
 };
 
-static uint64_t bit_of(const struct calm *calm, int32_t node)
+uint64_t calm_list_servers(const struct record *record, int32_t *node_of)
 {
-    const struct node_row *row = &g_array_index(calm->record->nodes, struct node_row, node);
-    return row->is_server ? quorum_bit(row->server) : 0;
+    uint64_t servers = 0;
+    for (guint node = 0; node < record->nodes->len; node++) {
+        EACH_SERVER(id, electorate_bit(&g_array_index(record->nodes, struct node_row, node)))
+        {
+            servers |= UINT64_C(1) << id;
+            node_of[id] = (int32_t)node;
+        }
+    }
+    return servers;
 }
 
 /* ---- reading the record ---- */
@@ -102,15 +110,9 @@ struct calm *calm_new(const struct history *history)
         return NULL;
     }
     struct calm *calm = g_new(struct calm, 1);
-    *calm = (struct calm){.record = record, .width = 1, .behind_until_ns = pace_of(history).behind_until_ns};
-    for (int32_t node = 0; (guint)node < record->nodes->len; node++) {
-        EACH_SERVER(id, bit_of(calm, node))
-        {
-            calm->servers |= UINT64_C(1) << id;
-            calm->node_of[id] = node;
-            calm->width = MAX(calm->width, id + 1);
-        }
-    }
+    *calm = (struct calm){.record = record, .behind_until_ns = pace_of(history).behind_until_ns};
+    calm->servers = calm_list_servers(record, calm->node_of);
+    calm->width = g_bit_storage(calm->servers);
     calm->list_count = record->nodes->len * calm->width;
     calm->entries = g_new0(GArray *, calm->list_count);
     calm->unsound = g_new0(uint64_t, record->nodes->len);
@@ -171,10 +173,12 @@ int64_t calm_machine_from(const struct history *history, int32_t node, int64_t n
 int64_t calm_link_from(const struct history *history, int32_t node, int32_t server, int64_t now_ns)
 {
     const struct calm *calm = history->calm;
-    if (calm == NULL || node < 0 || server < 0 || bit_of(calm, server) == 0) {
+    uint64_t bit =
+        calm == NULL || server < 0 ? 0 : electorate_bit(&g_array_index(calm->record->nodes, struct node_row, server));
+    if (node < 0 || bit == 0) {
         return RECORD_NEVER;
     }
-    return MAX(calm_from(calm, node, bit_of(calm, server), now_ns), calm_from(calm, server, 0, now_ns));
+    return MAX(calm_from(calm, node, bit, now_ns), calm_from(calm, server, 0, now_ns));
 }
 
 int64_t calm_ensemble_from(const struct history *history, int32_t client, int64_t now_ns)

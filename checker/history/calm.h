@@ -15,6 +15,9 @@
 
 #include "checker/history/history.h"
 
+/* Returns the mask of the servers, and fills in the node of each.  `node_of` has room for QUORUM_IDS. */
+uint64_t calm_list_servers(const struct record *record, int32_t *node_of);
+
 /* Returns NULL if the record cannot tell. */
 struct calm *calm_new(const struct history *history);
 void calm_free(struct calm *calm);

@@ -32,13 +32,7 @@ struct routes *routes_new(const struct history *history)
     routes->history = history;
     routes->hops = g_new0(struct hop, nodes->len + 1);
     electorate_init(&routes->electorate, history->record);
-    for (guint i = 0; i < nodes->len; i++) {
-        EACH_SERVER(id, electorate_bit(&g_array_index(nodes, struct node_row, i)))
-        {
-            routes->servers |= UINT64_C(1) << id;
-            routes->node_of[id] = (int32_t)i;
-        }
-    }
+    routes->servers = calm_list_servers(history->record, routes->node_of);
     return routes;
 }
 
