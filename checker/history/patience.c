@@ -6,35 +6,33 @@
 #include "sim/world/fault.h"
 
 #define MS ((int64_t)NS_PER_MS)
-#define OTHER_BACKOFF_FACTOR 8
 #define HEALED_NS (5000 * MS)
 #define NOTICED_NS (2000 * MS)
 
-struct pace pace_of(const struct history *history)
+struct server_pace pace_of(const struct history *history)
 {
     guint count = history->record->observations->len;
     while (count > 0 && observation_is_inventory(&observation_at(history, count - 1)->observation)) {
         const struct observation *said = &observation_at(history, --count)->observation;
         if (said->type == OBSERVE_PACE) { /* all say the same */
             int64_t behind_until_ns = said->value[1] == 0 ? 0 : said->value[1] + NOTICED_NS;
-            return (struct pace){said->value[0] * MS, behind_until_ns};
+            return (struct server_pace){said->value[0] * MS, behind_until_ns};
         }
     }
-    return (struct pace){0};
+    return (struct server_pace){0};
 }
 
 struct backoff_factors backoff_factors_of(const struct history *history)
 {
-    uint64_t noted = 0;
+    struct backoff_factors factors = {100, 100};
     for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
-        noted |= policy_note_begins(history->record, i) ? policy_note_mask(history->record, i) : 0;
+        const struct observation *said = &observation_at(history, i)->observation;
+        if (said->type == OBSERVE_REMARK && said->value[1] == REMARK_LONGER_WAIT) {
+            int64_t *percent = said->value[2] != 0 ? &factors.server : &factors.client;
+            *percent = CLAMP(said->value[3], *percent, POLICY_WAIT_PERCENT_MAX);
+        }
     }
-    bool of_client = policy_is_noted(noted, POLICY_CLIENT_BACKOFF) || policy_is_noted(noted, POLICY_CLIENT_ORDER) ||
-                     policy_is_noted(noted, POLICY_CLIENT_CONNECT) || policy_is_noted(noted, POLICY_CLIENT_READ);
-    bool of_server = policy_is_noted(noted, POLICY_LEARNER_BACKOFF) || policy_is_noted(noted, POLICY_FINALIZE_WAIT) ||
-                     policy_is_noted(noted, POLICY_VOTE_INTERVAL) || policy_is_noted(noted, POLICY_ELECTION_DIAL) ||
-                     policy_is_noted(noted, POLICY_QUORUM_WAIT);
-    return (struct backoff_factors){of_client ? OTHER_BACKOFF_FACTOR : 1, of_server ? OTHER_BACKOFF_FACTOR : 1};
+    return factors;
 }
 
 static uint32_t count_servers(const struct record *record)
@@ -55,7 +53,7 @@ static int64_t patience_with(const struct history *history, int64_t waits_in_vai
             int64_t slow_message = said->value[5], init_limit = said->value[3];
             return (2 * finalize_wait + count_servers(history->record) * notify_min + 500 + 3 * notify_max +
                     20 * slow_message + 1000 + waits_in_vain * (init_limit + init_limit / 16)) *
-                   MS * backoff_factors_of(history).server;
+                   (MS / 100) * backoff_factors_of(history).server;
         }
     }
     return RECORD_NEVER;

@@ -16,7 +16,7 @@
 #include "checker/history/history.h"
 
 /* OBSERVE_PACE; zeros: they did not say. */
-struct pace {
+struct server_pace {
     int64_t tick_ns;
     /* Until then a server had more to do than its processor could (requestTime and the like) or more to send than its network card
      * (cardOctets), and some time later others may still suffer from that: pings, acknowledgements and the news that somebody has gone wait behind
@@ -24,9 +24,9 @@ struct pace {
     int64_t behind_until_ns;
 };
 
-struct pace pace_of(const struct history *history);
+struct server_pace pace_of(const struct history *history);
 
-/* The bounds of progress follow Apache's back-offs.  These multiply them if the run shows other ones. */
+/* The bounds of progress follow Apache's back-offs.  If the run shows longer ones, they grow to these percentages. */
 struct backoff_factors {
     int64_t client, server;
 };

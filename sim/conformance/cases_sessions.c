@@ -37,7 +37,7 @@ static void check_granted(struct conformance_test *test, int32_t asked, int32_t 
     int64_t least = test->config.session_timeout_ms_min, most = test->config.session_timeout_ms_max;
     bool is_by_default =
         (least == 0 && MAX(expected, granted) > asked) || (most == 0 && MIN(expected, granted) < asked);
-    if (is_by_default && granted >= MAX(least, 1)) {
+    if (is_by_default && granted >= MAX(least, 1) && (most == 0 || granted <= most)) {
         test_compare_number(test, (struct policy_case){POLICY_SESSION_BOUNDS, ASSERTION_TIMEOUT, asked}, what, expected,
                             granted);
     } else {
@@ -192,7 +192,12 @@ void test_case_expiry(struct conformance_test *test)
     conn_id idle = test_dial(test, CHANNEL_CLIENT, NULL, bytes_null());
     duration_ns before = time_to_expiry(test, SESSIONLESS_NS, SESSIONLESS_NS, true);
     duration_ns after = time_to_expiry(test, SESSIONLESS_NS, SESSIONLESS_NS, false);
-    test_wait(test, before);
+    duration_ns safe = test->real != NULL ? 0 : NS_PER_SECOND - 1;
+    test_wait(test, safe);
+    if (!test_is_open(test, idle)) {
+        test_expect_open(test, ASSERTION_SILENCE, 3, "a client has a second for its handshake", true, idle);
+    }
+    test_wait(test, before - safe);
     test_compare_open(test, (struct policy_case){POLICY_HANDSHAKE_TIMEOUT, ASSERTION_SILENCE, 0},
                       "the connection is open before 10 s have passed", true, idle);
     test_wait(test, after - before);

@@ -33,10 +33,3 @@ void policy_note(struct record *record, uint64_t *noted, enum policy policy, int
     remark_add(record, row, REMARK_ALLOWED, expected);
     remark_add(record, row, REMARK_SEEN, seen);
 }
-
-uint64_t policy_note_mask(const struct record *record, guint row)
-{
-    g_autoptr(GString) name = remark_find(record, row, REMARK_WHERE);
-    const struct policy_info *info = name == NULL ? NULL : policy_named(name->str);
-    return info == NULL ? 0 : UINT64_C(1) << (info - policies);
-}

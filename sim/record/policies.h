@@ -68,6 +68,9 @@
     X(POLICY_SITE_BROADCAST, "commit-broadcast", "zksim",                                                              \
       "Only the leading site sends decisions unasked, and orders only where they are needed.")
 
+/* Longer waits extend the bounds of progress up to this. */
+#define POLICY_WAIT_PERCENT_MAX 800
+
 #define MEMBER(policy, ...) policy,
 enum policy { POLICIES(MEMBER) POLICY_COUNT };
 #undef MEMBER
@@ -89,9 +92,6 @@ static inline bool policy_note_begins(const struct record *record, guint row)
     const struct observation *said = &g_array_index(record->observations, struct observation_row, row).observation;
     return said->type == OBSERVE_REMARK && said->value[0] == 0 && said->value[1] == REMARK_POLICY;
 }
-
-/* Returns the policy of such a row as a mask, or 0 if only a later release knows it. */
-uint64_t policy_note_mask(const struct record *record, guint row);
 
 static inline bool policy_is_noted(uint64_t noted, enum policy policy)
 {

@@ -13,7 +13,8 @@ enum remark_part {
     REMARK_WHERE,
     REMARK_ALLOWED,
     REMARK_SEEN,
-    REMARK_POLICY, /* has no text; the remarks about this row describe a changed policy (policies.h) */
+    REMARK_POLICY,      /* has no text; the remarks about this row describe a changed policy (policies.h) */
+    REMARK_LONGER_WAIT, /* has two numbers for its text: whether a server waited, and the percentage of Apache's wait */
 };
 
 /* `about` is the index of an observation.  A long text is cut. */

@@ -19,15 +19,16 @@
     X(STEP_CHECK_PROBE, "a read-only client keeps asking for a better server, and moves to one that says rw")          \
     X(STEP_CHECK_REPLY, "a site answers each question, order and request for its vote, and takes each decision")       \
     X(STEP_CHECK_STATE_REPORT, "a site says in which state it is, whether it has failed, and on whom it is blocked")   \
-    X(STEP_CHECK_SITE_TIMEOUT, "a site in doubt does not wait for ever")                                               \
+    X(STEP_CHECK_SITE_TIMEOUT, "a site in doubt waits about as long as configured")                                    \
     X(STEP_CHECK_CONCLUSION,                                                                                           \
       "a site goes on as soon as votes, states, acknowledgements or silence allow, in the way of its protocol")        \
     X(STEP_CHECK_BROADCAST, "a site that leads tells the others its orders and its decision")                          \
     X(STEP_CHECK_ELECTION, "of the sites that ask for states, the lowest one that has not failed goes on")             \
-    X(STEP_CHECK_VOTING, "a server repeats its vote, and does not dial a peer for ever")                               \
-    X(STEP_CHECK_GATHERING, "a new leader does not wait for a quorum for ever")                                        \
-    X(STEP_CHECK_LEADING, "a leader pings each learner in time, and does not wait for its answers for ever")           \
-    X(STEP_CHECK_JOINING, "a learner does not wait for its leader for ever, nor beyond syncLimit while it serves")     \
+    X(STEP_CHECK_VOTING, "a server repeats its vote in time, and does not dial a peer for minutes")                    \
+    X(STEP_CHECK_GATHERING, "a new leader waits for a quorum about as long as configured")                             \
+    X(STEP_CHECK_LEADING, "a leader pings each learner in time, and waits about syncLimit for its answers")            \
+    X(STEP_CHECK_JOINING,                                                                                              \
+      "a learner waits for its leader about as long as configured, and at most syncLimit while it serves")             \
     X(STEP_CHECK_SYNC_METHOD,                                                                                          \
       "a leader sends a learner what it lacks of the last commitLogCount transactions, and no snapshot")               \
     X(STEP_CHECK_BAD_INPUT,                                                                                            \

@@ -145,6 +145,21 @@ static void check_round_robin(struct turn *turn, server_id_t server)
     session->round[session->turns++ % count] = server;
 }
 
+/* In another order, a server may be first in one round and last in the next, and others may be tried repeatedly. */
+static void note_repeats(struct turn *turn, server_id_t server)
+{
+    struct client_shadow *shadow = turn->shadow;
+    uint64_t bit = UINT64_C(1) << server % 64;
+    shadow->repeats += (shadow->tried & bit) != 0;
+    shadow->tried |= bit;
+    if (policy_is_noted(turn->step->failure->policies, POLICY_CLIENT_ORDER)) {
+        step_note_wait(turn->step, 1, 1 + MAX(shadow->repeats, 1));
+    }
+    if ((size_t)__builtin_popcountll(shadow->tried) >= shadow->config->server_count) {
+        shadow->tried = shadow->repeats = 0;
+    }
+}
+
 static void on_open(struct turn *turn, const struct output *output)
 {
     struct client_shadow *shadow = turn->shadow;
@@ -158,10 +173,12 @@ static void on_open(struct turn *turn, const struct output *output)
                                   .asked = turn->now,
                                   .patient_until = turn->now + SECOND_MS * NS_PER_MS};
         check_round_robin(turn, output->open.server);
+        note_repeats(turn, output->open.server);
         return;
     }
     if (search->found == 0) {
         check_round_robin(turn, output->open.server);
+        note_repeats(turn, output->open.server);
     }
     step_compare(turn->step, search->found == 0 || search->found == output->open.server, POLICY_CLIENT_SEARCH,
                  "it connects to the server that said rw",
@@ -237,6 +254,8 @@ static void on_accepted(struct turn *turn, const struct output *output)
     }
     shadow->line = LINE_ACCEPTED;
     shadow->odds = 1;
+    shadow->tried = UINT64_C(1) << shadow->server % 64;
+    shadow->repeats = 0;
 }
 
 static void on_event(struct turn *turn, const struct output *output)
@@ -314,7 +333,7 @@ static void check_pause(struct turn *turn, instant_ns until)
     instant_ns least = turn->now + (PAUSE_MS + (is_round_over && has_rounds ? SECOND_MS : 0)) * NS_PER_MS;
     instant_ns most = least + (has_rounds ? 0 : NS_PER_SECOND) + (session->has_met ? NS_PER_SECOND - 1 : 0);
     bool must_hurry = turn->was_accepted && session->timeout_ms >= USUAL_TIMEOUT_MS_MIN;
-    instant_ns too_late = must_hurry ? turn->now + session->timeout_ms * NS_PER_MS : INSTANT_NEVER;
+    instant_ns too_late = must_hurry ? turn->now + session->timeout_ms * NS_PER_MS : most + STEP_DELAY_NS_MAX;
     shadow->plain_pauses = session->has_met && until == least ? shadow->plain_pauses + 1 : 0;
     if (until >= too_late) {
         step_check_timer(turn->step, &pause_rule, most, too_late, until);
@@ -350,6 +369,7 @@ static void check_connected(struct turn *turn, instant_ns read_until, instant_ns
     duration_ns timeout = shadow->session.timeout_ms * NS_PER_MS;
     duration_ns silence = shadow->session.timeout_ms * 2 / 3 * NS_PER_MS;
     step_check_timer(turn->step, &read_rule, shadow->heard + silence, shadow->heard + timeout, read_until);
+    step_note_wait(turn->step, silence, MAX(read_until, shadow->heard) - shadow->heard);
     step_check_timer(turn->step, &ping_rule, shadow->sent + silence / 2,
                      shadow->sent + MIN(timeout, read_until - shadow->heard), ping_at);
 }
@@ -362,7 +382,10 @@ static void check_connecting(struct turn *turn, instant_ns dial_until, instant_n
     uint64_t timeout_ms = shadow->session.timeout_ms, servers = shadow->config->server_count;
     bool has_session = shadow->session.id != 0;
     step_check_timer(turn->step, &connect_rule, shadow->sent + timeout_ms / servers * NS_PER_MS,
-                     has_session && servers > 1 ? shadow->sent + timeout_ms * NS_PER_MS : INSTANT_NEVER, dial_until);
+                     has_session && servers > 1 ? shadow->sent + timeout_ms * NS_PER_MS
+                                                : step_beyond_limit(shadow->sent, timeout_ms * NS_PER_MS),
+                     dial_until);
+    step_note_wait(turn->step, timeout_ms / servers * NS_PER_MS, MAX(dial_until, shadow->sent) - shadow->sent);
     if (flaw_is_on(&shadow->config->flaws, FLAW_ZK_4921)) {
         return;
     }

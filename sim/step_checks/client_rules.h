@@ -57,7 +57,9 @@ struct client_shadow {
     server_id_t server;
     instant_ns sent, heard;
     uint32_t steps;
-    uint64_t odds; /* against a random choice of the same server for all of its latest failed attempts */
+    uint64_t odds;    /* against a random choice of the same server for all of its latest failed attempts */
+    uint64_t tried;   /* mask of the servers since its last connection, or since it had tried all */
+    uint32_t repeats; /* attempts that went to one of those */
     uint32_t unanswered;
     uint32_t plain_pauses; /* consecutive pauses without jitter */
     struct frame_place place;

@@ -70,9 +70,34 @@ void step_differ(const struct seen_step *step, enum policy policy, const char *e
     policy_note(step->world->record, &step->failure->policies, policy, (int64_t)step->world->now, expected, text);
 }
 
+void step_note_wait(const struct seen_step *step, uint64_t usual, uint64_t seen)
+{
+    if (seen <= usual) {
+        return;
+    }
+    bool is_server = step->world->nodes[step->index].kind == NODE_SERVER;
+    uint64_t percent =
+        seen >= usual * (POLICY_WAIT_PERCENT_MAX / 100) ? POLICY_WAIT_PERCENT_MAX : (100 * seen + usual - 1) / usual;
+    if (percent > step->failure->wait_percent[is_server]) {
+        step->failure->wait_percent[is_server] = percent;
+        record_observe(step->world->record, step->index, (int64_t)step->world->now,
+                       &(struct observation){OBSERVE_REMARK, {0, REMARK_LONGER_WAIT, is_server, (int64_t)percent}});
+    }
+}
+
+/* The rules of other timers that delay progress call step_note_wait() themselves. */
+static bool delays_progress(enum policy policy)
+{
+    return policy == POLICY_CLIENT_BACKOFF || policy == POLICY_FINALIZE_WAIT || policy == POLICY_VOTE_INTERVAL ||
+           policy == POLICY_ELECTION_DIAL || policy == POLICY_QUORUM_WAIT;
+}
+
 void step_differ_timer(const struct seen_step *step, enum policy policy, const char *timer, const char *bound,
                        instant_ns due, instant_ns armed)
 {
+    if (delays_progress(policy)) {
+        step_note_wait(step, due - step->input->now, MAX(armed, due) - step->input->now);
+    }
     if (!policy_is_noted(step->failure->policies, policy)) {
         g_autofree char *expected = describe_timer(timer, bound, due, step->input->now);
         g_autofree char *seen = describe_timer(timer, "", armed, step->input->now);
@@ -80,9 +105,18 @@ void step_differ_timer(const struct seen_step *step, enum policy policy, const c
     }
 }
 
+void step_check_not_early(const struct seen_step *step, const struct timer_rule *rule, instant_ns due, instant_ns armed)
+{
+    instant_ns earliest = step->input->now + (due - step->input->now) / 2;
+    if (armed < earliest) {
+        step_fail_timer(step, rule->check, rule->timer, "at least ", earliest, armed);
+    }
+}
+
 void step_check_timer(const struct seen_step *step, const struct timer_rule *rule, instant_ns due, instant_ns too_late,
                       instant_ns armed)
 {
+    too_late = due == INSTANT_NEVER ? too_late : MIN(too_late, due + STEP_DELAY_NS_MAX);
     if (armed <= due || armed < too_late) { /* with odd settings, even Apache's time is too late */
         step_compare_timer(step, rule->policy, rule->timer, due, armed);
     } else if (armed == INSTANT_NEVER) {

@@ -11,12 +11,14 @@
 #include "sim/world/world.h"
 
 #define STEP_WORDS_MAX 200
+#define STEP_DELAY_NS_MAX (600 * NS_PER_SECOND)
 
 /* The first check that failed in a step. */
 struct step_failure {
     enum step_check check;
     char allowed[STEP_WORDS_MAX], seen[STEP_WORDS_MAX];
-    uint64_t policies; /* mask of those that have differed in the run */
+    uint64_t policies;        /* mask of those that have differed in the run */
+    uint64_t wait_percent[2]; /* the run's longest wait of a client and of a server (step_note_wait) */
 };
 
 struct seen_step {
@@ -60,6 +62,9 @@ void step_differ(const struct seen_step *step, enum policy policy, const char *e
 void step_differ_timer(const struct seen_step *step, enum policy policy, const char *timer, const char *bound,
                        instant_ns due, instant_ns armed);
 
+/* Records a wait that is longer than Apache's, so that the bounds of progress can grow in proportion. */
+void step_note_wait(const struct seen_step *step, uint64_t usual, uint64_t seen);
+
 #define step_compare(step, is_same, policy, expected, ...)                                                             \
     ((is_same) ? (void)0 : step_differ(step, policy, expected, __VA_ARGS__))
 
@@ -79,8 +84,18 @@ struct timer_rule {
     enum step_check check;
 };
 
-/* `too_late` is the first time that does harm, or INSTANT_NEVER. */
+/* `too_late` is the first time that does harm, or INSTANT_NEVER.  Ten minutes after `due` is always too late. */
 void step_check_timer(const struct seen_step *step, const struct timer_rule *rule, instant_ns due, instant_ns too_late,
                       instant_ns armed);
+
+/* What the operator has configured is a promise, which a node keeps with half of it up to twice as much. */
+static inline instant_ns step_beyond_limit(instant_ns from, duration_ns limit)
+{
+    return from + 2 * limit + 1;
+}
+
+/* `due` is when a configured limit ends that begins with this step. */
+void step_check_not_early(const struct seen_step *step, const struct timer_rule *rule, instant_ns due,
+                          instant_ns armed);
 
 #endif

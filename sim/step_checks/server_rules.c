@@ -6,6 +6,7 @@
 #include "protocol/wire/packet.h"
 
 #define DIAL_MS 5000U
+#define DIAL_MS_MAX 60000U
 #define DIALS_MAX 5U
 #define REDIAL_MS 100U
 #define RECEIPTS_PER_CHECK 64U
@@ -14,6 +15,8 @@
 #define DEADLINES_MAX 256U
 
 static const struct timer_rule dial_rule = {"giving up on dialling a peer", POLICY_ELECTION_DIAL, STEP_CHECK_VOTING};
+static const struct timer_rule vote_rule = {"repeating its vote", POLICY_VOTE_INTERVAL, STEP_CHECK_VOTING};
+static const struct timer_rule doubt_rule = {"maxTimeToWaitForEpoch", POLICY_QUORUM_WAIT, STEP_CHECK_GATHERING};
 static const struct timer_rule quorum_rule = {"giving up on a quorum", POLICY_QUORUM_WAIT, STEP_CHECK_GATHERING};
 static const struct timer_rule ping_rule = {"its next pings", POLICY_LEADER_PING, STEP_CHECK_LEADING};
 static const struct timer_rule silence_rule = {"dropping a silent learner", POLICY_LEADER_READ, STEP_CHECK_LEADING};
@@ -258,6 +261,11 @@ static instant_ns after_ticks(const struct turn *turn, uint64_t ticks)
     return after_ms(turn, ticks * turn->shadow->config->tick_ms);
 }
 
+static instant_ns beyond_ticks(const struct turn *turn, instant_ns from, uint64_t ticks)
+{
+    return step_beyond_limit(from, ticks * turn->shadow->config->tick_ms * NS_PER_MS);
+}
+
 static void check_election(struct turn *turn)
 {
     struct server_shadow *shadow = turn->shadow;
@@ -277,8 +285,8 @@ static void check_election(struct turn *turn)
         shadow->notify_ms = config->notify_ms_min;
     }
     bool is_as_it_was = notify_at == INSTANT_NEVER || (notify_at == shadow->notify_at && !has_voted);
-    step_compare_timer(turn->step, POLICY_VOTE_INTERVAL, "repeating its vote",
-                       is_as_it_was ? notify_at : after_ms(turn, shadow->notify_ms), notify_at);
+    step_check_timer(turn->step, &vote_rule, is_as_it_was ? notify_at : after_ms(turn, shadow->notify_ms),
+                     step_beyond_limit(turn->step->input->now, config->notify_ms_max * NS_PER_MS), notify_at);
     is_as_it_was = finalize_at == INSTANT_NEVER || finalize_at == shadow->finalize_at;
     step_compare_timer(turn->step, POLICY_FINALIZE_WAIT, "ending the election",
                        is_as_it_was ? finalize_at : after_ms(turn, config->finalize_wait_ms), finalize_at);
@@ -290,15 +298,20 @@ static void check_gathering(struct turn *turn)
 {
     const struct server_config *config = turn->shadow->config;
     instant_ns doubt_at = deadline_of(turn, TIMER_LEADER_DOUBT, CONN_NONE);
+    instant_ns now = turn->step->input->now, until = deadline_of(turn, TIMER_LEADER_WAIT, CONN_NONE);
+    instant_ns due = after_ticks(turn, config->init_limit_ticks);
+    if ((turn->cues & CUE_ELECTED) != 0) { /* later quorums may get only the rest of this time */
+        step_check_not_early(turn->step, &quorum_rule, due, until);
+    }
     if ((turn->cues & CUE_WAITS) != 0) {
-        step_check_timer(turn->step, &quorum_rule, after_ticks(turn, config->init_limit_ticks), INSTANT_NEVER,
-                         deadline_of(turn, TIMER_LEADER_WAIT, CONN_NONE));
+        step_check_timer(turn->step, &quorum_rule, due, step_beyond_limit(now, due - now), until);
     }
     if ((turn->cues & CUE_CHOSE_EPOCH) != 0 || config->epoch_wait_ms == 0) {
-        step_compare_timer(turn->step, POLICY_QUORUM_WAIT, "maxTimeToWaitForEpoch", INSTANT_NEVER, doubt_at);
+        step_compare_timer(turn->step, doubt_rule.policy, doubt_rule.timer, INSTANT_NEVER, doubt_at);
     } else if ((turn->cues & CUE_ELECTED) != 0 && !config->reconfig_enabled) {
-        step_compare_timer(turn->step, POLICY_QUORUM_WAIT, "maxTimeToWaitForEpoch",
-                           after_ms(turn, config->epoch_wait_ms), doubt_at);
+        due = after_ms(turn, config->epoch_wait_ms);
+        step_check_not_early(turn->step, &doubt_rule, due, doubt_at);
+        step_check_timer(turn->step, &doubt_rule, due, step_beyond_limit(now, due - now), doubt_at);
     }
 }
 
@@ -329,15 +342,18 @@ static void check_pinged(struct turn *turn, struct tracked_learner *tracked, dur
 static void check_learner(struct turn *turn, const struct tracked_learner *tracked)
 {
     const struct server_shadow *shadow = turn->shadow;
-    instant_ns limit = after_ticks(turn, shadow->config->sync_limit_ticks);
+    uint32_t ticks = shadow->config->sync_limit_ticks;
+    instant_ns limit = after_ticks(turn, ticks);
     if (tracked->receipts >= RECEIPTS_WHOLE) {
         instant_ns until = deadline_of(turn, TIMER_HANDLER_READ, tracked->conn);
         instant_ns latest = limit - (turn->step->input->now - tracked->heard);
-        step_check_timer(turn->step, &silence_rule, MIN(until, latest), INSTANT_NEVER, until);
+        step_check_timer(turn->step, &silence_rule, MIN(until, latest), beyond_ticks(turn, tracked->heard, ticks),
+                         until);
     }
     if (tracked->proposed > shadow->vouched[(uint8_t)tracked->learner]) {
         instant_ns until = deadline_of(turn, TIMER_HANDLER_ACK, tracked->conn);
-        step_check_timer(turn->step, &ack_rule, MIN(until, limit), INSTANT_NEVER, until);
+        step_check_timer(turn->step, &ack_rule, MIN(until, limit), beyond_ticks(turn, turn->step->input->now, ticks),
+                         until);
     }
 }
 
@@ -358,19 +374,25 @@ static void check_leading(struct turn *turn)
 static void check_learning(struct turn *turn)
 {
     const struct server_shadow *shadow = turn->shadow;
-    instant_ns read_until = deadline_of(turn, TIMER_LEARNER_READ, CONN_NONE);
+    instant_ns now = turn->step->input->now, read_until = deadline_of(turn, TIMER_LEARNER_READ, CONN_NONE);
     uint32_t ticks =
         shadow->stage == SERVER_STAGE_FOLLOWS ? shadow->config->sync_limit_ticks : shadow->config->init_limit_ticks;
     if ((turn->cues & CUE_REFUSED) != 0) {
         step_compare(turn->step, shadow->dials < DIALS_MAX, POLICY_LEARNER_BACKOFF, "it gives up after five attempts",
                      "it goes on after %u", shadow->dials);
-        bool has_dialed = shadow->leader_conn != CONN_NONE;
-        step_check_timer(turn->step, &redial_rule, after_ms(turn, REDIAL_MS), INSTANT_NEVER,
-                         has_dialed ? turn->step->input->now : deadline_of(turn, TIMER_LEARNER_CONNECT, CONN_NONE));
+        instant_ns dial_at =
+            shadow->leader_conn != CONN_NONE ? now : deadline_of(turn, TIMER_LEARNER_CONNECT, CONN_NONE);
+        step_check_timer(turn->step, &redial_rule, after_ms(turn, REDIAL_MS), beyond_ticks(turn, now, ticks), dial_at);
+        step_note_wait(turn->step, NS_PER_MS * REDIAL_MS * DIALS_MAX,
+                       (dial_at - now) * MAX(shadow->dials + 1, DIALS_MAX));
     } else if ((turn->cues & CUE_LISTENS) != 0) {
         bool may_write = shadow->stage == SERVER_STAGE_JOINS && shadow->receipts > 0;
         instant_ns due = may_write && read_until == INSTANT_NEVER ? read_until : after_ticks(turn, ticks);
-        step_check_timer(turn->step, &read_rule, due, shadow->is_serving ? due + 1 : INSTANT_NEVER, read_until);
+        instant_ns too_late = beyond_ticks(turn, now, MAX(ticks, shadow->config->init_limit_ticks));
+        if (shadow->receipts > 0) { /* a leader that has never answered may be given up sooner */
+            step_check_not_early(turn->step, &read_rule, due, read_until);
+        }
+        step_check_timer(turn->step, &read_rule, due, shadow->is_serving ? due + 1 : too_late, read_until);
     }
 }
 
@@ -385,7 +407,7 @@ static void check_timers(struct turn *turn)
     }
     turn->armed = armed;
     if ((turn->cues & (CUE_DIALED_PEER | CUE_CLOSED)) == CUE_DIALED_PEER) {
-        step_check_timer(turn->step, &dial_rule, after_ms(turn, DIAL_MS), INSTANT_NEVER,
+        step_check_timer(turn->step, &dial_rule, after_ms(turn, DIAL_MS), after_ms(turn, DIAL_MS_MAX) + 1,
                          deadline_of(turn, TIMER_ELECTION_DIAL, CONN_NONE));
     }
     if (stage == SERVER_STAGE_LOOKS) {

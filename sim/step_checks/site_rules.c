@@ -8,12 +8,21 @@
 #define BACKLOG_MAX 60U /* a site may drop messages beyond this many */
 #define UNMOVED 0U      /* the same phase with the same deadline */
 
+static const struct timer_rule wait_rule = {"its next step", POLICY_SITE_TIMEOUTS, STEP_CHECK_SITE_TIMEOUT};
+
+/* What another tie-break between two sites would allow in a step. */
+enum contest {
+    CONTEST_NONE,
+    CONTEST_ASKED, /* to go on as it was, to yield, or to ask in turn */
+    CONTEST_WON,   /* to yield to the site that has answered */
+    CONTEST_LOST,  /* to count that answer like any other */
+};
+
 struct turn {
     struct site_shadow *shadow;
     const struct seen_step *step;
-    uint32_t allowed;    /* the phases allowed after the step */
-    bool is_contest;     /* the step settles which of two sites goes on, which is a policy */
-    bool may_yield;      /* to the site that has answered, under another such policy */
+    uint32_t allowed; /* the phases allowed after the step */
+    enum contest contest;
     uint32_t blocked_on; /* if it is blocked then; 0: on any site */
     uint32_t to_tell;    /* sites that must get its order or its decision */
     uint32_t told[COMMIT_MESSAGE_TYPE_COUNT];
@@ -142,7 +151,7 @@ static void on_question(struct turn *turn, const struct commit_message *message)
 {
     const struct site_shadow *shadow = turn->shadow;
     bool is_sound = shadow->config->protocol != COMMIT_TWO_PHASE && (message->flags & COMMIT_FLAG_RECOVERING) == 0;
-    turn->is_contest = shadow->state != COMMIT_INITIAL;
+    turn->contest = shadow->state != COMMIT_INITIAL ? CONTEST_ASKED : CONTEST_NONE;
     if (shadow->state == COMMIT_INITIAL) {
         turn->allowed = writes(COMMIT_ABORTED);
     } else if (goes_first(shadow, message)) {
@@ -155,16 +164,13 @@ static void on_question(struct turn *turn, const struct commit_message *message)
 static void on_state(struct turn *turn, const struct commit_message *message)
 {
     struct site_shadow *shadow = turn->shadow;
-    if (goes_first(shadow, message)) {
-        turn->allowed = PHASE_OBEYS;
-        turn->is_contest = true;
-        return;
-    }
-    turn->may_yield = true;
+    turn->contest = goes_first(shadow, message) ? CONTEST_LOST : CONTEST_WON;
     shadow->answered |= site_bit(message->sender);
     shadow->in_state[message->value % COMMIT_STATE_COUNT] |= site_bit(message->sender);
     shadow->failed |= (message->flags & COMMIT_FLAG_RECOVERING) != 0 ? site_bit(message->sender) : 0;
-    if (shadow->answered == others(shadow)) {
+    if (turn->contest == CONTEST_LOST) {
+        turn->allowed = PHASE_OBEYS;
+    } else if (shadow->answered == others(shadow)) {
         concludes(turn);
     }
 }
@@ -442,8 +448,30 @@ static uint32_t phase_by_timer(struct turn *turn, struct deadline deadline, inst
     uint64_t ms = phase == PHASE_BEGINS    ? config->begin_ms
                   : phase == PHASE_BLOCKED ? config->retry_ms
                                            : config->timeout_ms * (phase == PHASE_OBEYS ? UINT64_C(2) : 1);
-    step_compare_timer(turn->step, POLICY_SITE_TIMEOUTS, "its next step", now + ms * NS_PER_MS, deadline.at);
+    instant_ns due = now + ms * NS_PER_MS;
+    bool awaits_answers = (phase & (PHASE_VOTES | PHASE_ORDERS | PHASE_ASKS)) != 0 && !turn->shadow->is_unsure;
+    if (awaits_answers || phase == PHASE_OBEYS) {
+        step_check_not_early(turn->step, &wait_rule, due, deadline.at);
+    }
+    step_check_timer(turn->step, &wait_rule, due, awaits_answers ? step_beyond_limit(now, due - now) : INSTANT_NEVER,
+                     deadline.at);
     return phase;
+}
+
+/* Changes what the turn expects to what another tie-break allows, and returns whether the site did that. */
+static bool follows_other_tie_break(struct turn *turn, bool has_moved)
+{
+    const struct site_shadow *shadow = turn->shadow;
+    turn->to_tell = 0;
+    turn->allowed = UNMOVED;
+    if (turn->contest == CONTEST_WON) {
+        turn->allowed = PHASE_OBEYS;
+    } else if (turn->contest == CONTEST_ASKED && has_moved) {
+        turn->allowed = PHASE_OBEYS | PHASE_ASKS;
+    } else if (turn->contest == CONTEST_LOST && shadow->answered == others(shadow)) {
+        concludes(turn);
+    }
+    return has_moved ? (turn->allowed & shadow->phase) != 0 : turn->allowed == UNMOVED;
 }
 
 static void report_phase(struct turn *turn, bool has_moved)
@@ -452,9 +480,8 @@ static void report_phase(struct turn *turn, bool has_moved)
     struct phrase allowed =
         turn->allowed == UNMOVED ? (struct phrase){"it goes on as it was"} : phase_text(turn->allowed);
     struct phrase seen = has_moved ? phase_text(shadow->phase) : (struct phrase){"it went on as it was"};
-    if (turn->is_contest || (turn->may_yield && shadow->phase == PHASE_OBEYS)) {
+    if (turn->contest != CONTEST_NONE && follows_other_tie_break(turn, has_moved)) {
         step_differ(turn->step, POLICY_SITE_ELECTION, allowed.text, "%s", seen.text);
-        shadow->is_unsure = true;
     } else {
         step_fail(turn->step->failure, STEP_CHECK_CONCLUSION, allowed.text, "%s", seen.text);
     }
@@ -491,6 +518,29 @@ static void check_phase(struct turn *turn, const struct seen_step *step)
         STEP_CHECK_SITE_TIMEOUT, "a site in doubt has a timer", "it has none in state %s", state_name(shadow->state));
 }
 
+/* Telling more sites than need it is harmless only if the site is entitled to say that at all. */
+static bool may_tell(const struct site_shadow *shadow, enum commit_state ordered)
+{
+    if (!commit_is_decided(ordered)) {
+        return shadow->leads && shadow->goal == ordered && shadow->state != COMMIT_WAIT;
+    }
+    return shadow->state == ordered ||
+           (shadow->phase == writes(ordered) && (shadow->owes_decision || ordered == COMMIT_ABORTED));
+}
+
+static void check_needless_orders(struct turn *turn, uint32_t sites)
+{
+    for (enum commit_message_type type = 0; type < COMMIT_MESSAGE_TYPE_COUNT; type++) {
+        if (state_ordered(type) != COMMIT_INITIAL && (turn->told[type] & sites) != 0) {
+            step_require(turn->step, may_tell(turn->shadow, state_ordered(type)), STEP_CHECK_BROADCAST,
+                         "it sends only its own order or a settled decision", "it sent %s in state %s",
+                         commit_message_name(type), state_name(turn->shadow->state));
+            step_differ(turn->step, POLICY_SITE_BROADCAST, "it tells only the sites that need it", "it also told %s",
+                        sites_text(sites).text);
+        }
+    }
+}
+
 static void check_owed_replies(struct turn *turn)
 {
     struct site_shadow *shadow = turn->shadow;
@@ -501,8 +551,7 @@ static void check_owed_replies(struct turn *turn)
     step_require(turn->step, (needed & ~orders) == 0, STEP_CHECK_BROADCAST,
                  "its order or decision goes to the sites that need it", "it went to %s instead of %s",
                  sites_text(orders).text, sites_text(needed).text);
-    step_compare(turn->step, (orders & ~needed) == 0, POLICY_SITE_BROADCAST, "it tells only the sites that need it",
-                 "it also told %s", sites_text(orders & ~needed).text);
+    check_needless_orders(turn, orders & ~needed);
     step_require(turn->step, told[COMMIT_INQUIRE] == 0 || told[COMMIT_INQUIRE] == others(shadow), STEP_CHECK_BROADCAST,
                  "it asks all other sites", "it asked %s", sites_text(told[COMMIT_INQUIRE]).text);
     shadow->owes_state &= ~(told[COMMIT_STATE] | decisions);

@@ -32,6 +32,9 @@ struct trial {
     struct step_failure *failure;
     const struct client_shadow *client; /* its rules also apply in the trial; may be NULL */
     const char *stray;                  /* names the message if ignoring it does no harm; otherwise NULL */
+    const struct input *without_stray;  /* the rest of the input; NULL: there is none */
+    const void *saved;                  /* the node before the trial */
+    uint64_t saved_octets;
 };
 
 static bool is_due(struct trials *trials, const struct world *world, uint32_t index, size_t number)
@@ -62,6 +65,32 @@ static enum step_check report_accepted(const struct trial *trial)
     return STEP_CHECK_BAD_INPUT;
 }
 
+/* A node that ignores a message may still answer it, or dial its sender. */
+static size_t count_effects(const struct outputs *outputs)
+{
+    size_t count = 0;
+    for (const struct output *output = outputs->items; output < outputs->items + outputs->count; output++) {
+        count += output->type != OUTPUT_SEND && output->type != OUTPUT_OPEN && output->type != OUTPUT_LOG;
+    }
+    return count;
+}
+
+/* A server may only queue a proposal in this step, so its state is compared too. */
+static bool has_ignored(const struct trial *trial)
+{
+    const struct world_node *node = &trial->world->nodes[trial->index];
+    struct outputs *outputs = trial->world->outputs;
+    size_t effects = count_effects(outputs);
+    if (trial->without_stray == NULL) {
+        return effects == 0;
+    }
+    uint64_t digest = node_digest(node->node);
+    region_copy(node->region, trial->saved, trial->saved_octets);
+    outputs_clear(outputs);
+    node_step(node->node, trial->without_stray, outputs);
+    return effects == count_effects(outputs) && digest == node_digest(node->node);
+}
+
 static enum step_check check_outcome(const struct trial *trial)
 {
     const struct world_node *node = &trial->world->nodes[trial->index];
@@ -78,6 +107,11 @@ static enum step_check check_outcome(const struct trial *trial)
     struct seen_step step = {trial->world,  trial->index,   node->node,     node->region,
                              &trial->input, outputs->items, outputs->count, trial->failure};
     if (!has_hung_up && trial->stray != NULL) {
+        if (!has_ignored(trial)) {
+            step_fail(trial->failure, STEP_CHECK_BAD_INPUT, "it closes the connection or ignores the message",
+                      "it acted on %s", trial->stray);
+            return STEP_CHECK_BAD_INPUT;
+        }
         step_differ(&step, POLICY_STRAY_MESSAGES, "it closes the connection", "it stayed connected after %s",
                     trial->stray);
         return STEP_CHECK_NONE;
@@ -99,6 +133,8 @@ static enum step_check make_trial(struct trial trial)
     uint64_t octets = node->region->used;
     void *saved = g_malloc(octets);
     region_save(node->region, saved);
+    trial.saved = saved;
+    trial.saved_octets = octets;
     outputs_clear(trial.world->outputs);
     node_step(node->node, &trial.input, trial.world->outputs);
     enum step_check step_check = check_outcome(&trial);
@@ -257,6 +293,7 @@ static enum step_check try_packet(struct trials *trials, struct trial trial)
             struct jute_writer writer = jute_writer_of(message, sizeof message);
             corrupt(&writer, of, packet);
             trial.stray = of->corruption == CORRUPT_TWICE ? "a repeated proposal" : NULL;
+            trial.without_stray = &trial.input; /* try_message() changes a copy */
             found = try_message(trial, jute_written(&writer, 0));
         }
     }

@@ -232,7 +232,7 @@ static void judge_deadlock(struct stuck *stuck, const struct tracker *tracker, i
         now_ns - member->waits_from_ns <= 2 * member->timeout_ns + WAKE_NS_MIN) {
         return;
     }
-    struct pace pace = pace_of(stuck->history);
+    struct server_pace pace = pace_of(stuck->history);
     int64_t from_ns = MAX(all_wait_from(stuck, tracker, now_ns), pace.behind_until_ns);
     int64_t limit_ns = 2 * member->timeout_ns + 2 * pace.tick_ns + WAKE_NS_MIN;
     if (now_ns - from_ns <= limit_ns) {

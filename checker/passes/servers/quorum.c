@@ -27,7 +27,7 @@ int64_t quorum_notice_ns(const struct quorum_settings *settings)
 
 int64_t quorum_election_ns(const struct quorum_settings *settings)
 {
-    return (2 * settings->finalize_wait + REFUSED_NS) * settings->backoff.server + MESSAGES * settings->message;
+    return (2 * settings->finalize_wait + REFUSED_NS) / 100 * settings->backoff.server + MESSAGES * settings->message;
 }
 
 int64_t quorum_bound_ns(const struct quorum_settings *settings)

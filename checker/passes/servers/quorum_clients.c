@@ -243,12 +243,13 @@ static int64_t allowed_ns(const struct quorum_pass *pass, const struct quorum_cl
                           struct search search)
 {
     int64_t bound_ns = search_ns(pass, pass->clients->hosts, search.reachable);
-    bound_ns *= pass->settings.backoff.client;
     if (wait != NULL) {
-        return bound_ns + leave_ns(pass);
+        bound_ns += leave_ns(pass);
+    } else if (client->state_ns < search.from_ns) {
+        /* It may still wait, for its share of the timeout, at a server that was not there when it dialed (ClientCnxn's connectTimeout). */
+        bound_ns += pass->settings.longest_session / pass->clients->hosts;
     }
-    /* It may still wait, for its share of the timeout, at a server that was not there when it dialed (ClientCnxn's connectTimeout). */
-    return bound_ns + (client->state_ns < search.from_ns ? pass->settings.longest_session / pass->clients->hosts : 0);
+    return bound_ns + bound_ns / 100 * (pass->settings.backoff.client - 100);
 }
 
 /* Whether it took too long.  `wait` is NULL for a client without a server. */

@@ -108,6 +108,7 @@ static int64_t vote_is_due_ns(const struct quorum_pass *pass, int64_t since_ns)
         if (server->role == QUORUM_LOOKING && server->voted_ns < since_ns) {
             int64_t pause_ns =
                 MIN(settings->notify_max, 2 * (server->voted_ns - server->role_ns + settings->notify_min));
+            pause_ns = MIN(2 * settings->notify_max, pause_ns + pause_ns / 100 * (settings->backoff.server - 100));
             return pass->voted_ns + pause_ns + pause_ns / 16 + settings->slow_message;
         }
     }

@@ -91,7 +91,7 @@ static void this_protocol_differs_only_where_that_is_accepted(void)
     guint row = record->observations->len;
     uint64_t noted = 0;
     policy_note(record, &noted, POLICY_SYNC_METHOD, record->run.simulated_ns, "DIFF", "SNAP");
-    CHECK(policy_note_begins(record, row) && policy_note_mask(record, row) == noted);
+    CHECK(policy_note_begins(record, row) && policy_is_noted(noted, POLICY_SYNC_METHOD));
     record_free(record);
     scenario_free(scenario);
 }

@@ -2,9 +2,12 @@
 #include <string.h>
 
 #include "checker/finding.h"
+#include "checker/history/patience.h"
 #include "checker/passes/check_all.h"
 #include "checker/policy.h"
+#include "protocol/commit/commit_message.h"
 #include "protocol/node_internal.h"
+#include "protocol/outputs.h"
 #include "protocol/wire/op.h"
 #include "sim/record/step_check.h"
 #include "sim/run/simulation.h"
@@ -25,20 +28,29 @@ enum lie {
     LIE_CLOCK, /* the step was a millisecond later */
     LIE_LATE,  /* the step was a minute earlier, so its timers are that late */
     LIE_CLOCK_AND_BLIND,
-    LIE_SILENT, /* it sent nothing */
-    LIE_MUTE,   /* it told its application nothing of sessions */
-    LIE_BLIND,  /* nor of events */
-    LIE_DEAF,   /* in a trial it does nothing at all */
-    LIE_HASTY,  /* it never said that it had logged what it acknowledges */
-    LIE_ENDED,  /* the transaction that opened a session closed it */
-    LIE_ALIVE,  /* it never said that it ended a session */
-    LIE_MOVED,  /* from the fourth second on, a write failed and it hung up instead of answering */
+    LIE_TIMER,     /* liar.timer runs for liar.percent of its time */
+    LIE_IGNORES,   /* it ignores an event of an unknown type */
+    LIE_GULLIBLE,  /* it passes that event on */
+    LIE_DECIDES,   /* it logs a commit whenever it tells its state */
+    LIE_ANNOUNCES, /* it sends a commit whenever it acknowledges */
+    LIE_SILENT,    /* it sent nothing */
+    LIE_MUTE,      /* it told its application nothing of sessions */
+    LIE_BLIND,     /* nor of events */
+    LIE_DEAF,      /* in a trial it does nothing at all */
+    LIE_HASTY,     /* it never said that it had logged what it acknowledges */
+    LIE_ENDED,     /* the transaction that opened a session closed it */
+    LIE_ALIVE,     /* it never said that it ended a session */
+    LIE_MOVED,     /* from the fourth second on, a write failed and it hung up instead of answering */
 };
 
 static struct {
     enum lie lie;
     enum node_kind kind;
     world_step_watcher *before, *after;
+    const struct node_behaviour *real;
+    enum timer timer;
+    uint64_t percent;
+    instant_ns now;
 } liar;
 
 static void do_nothing(struct node *node, const struct input *input, struct outputs *outputs)
@@ -48,14 +60,27 @@ static void do_nothing(struct node *node, const struct input *input, struct outp
     (void)outputs;
 }
 
+static void take_odd_event(struct node *node, const struct input *input, struct outputs *outputs)
+{
+    struct bytes frame = input->received.octets;
+    if (frame.length < 24 || (int32_t)jute_load32(frame.data + 4) != XID_NOTIFICATION ||
+        jute_load32(frame.data + 20) <= EVENT_NODE_CHILDREN_CHANGED) {
+        liar.real->step(node, input, outputs);
+    } else if (liar.lie == LIE_GULLIBLE) {
+        outputs_add(outputs, OUTPUT_EVENT);
+    }
+}
+
 static void lie_before(void *self, const struct world *world, uint32_t index, const struct input *input)
 {
     struct node *node = world->nodes[index].node;
     const struct node_behaviour *real = node->behaviour;
     struct node_behaviour deaf = *real;
-    deaf.step = do_nothing;
+    liar.real = real;
+    deaf.step = liar.lie == LIE_DEAF ? do_nothing : take_odd_event;
     deaf.check = NULL;
-    node->behaviour = liar.lie == LIE_DEAF && world->nodes[index].kind == liar.kind ? &deaf : real;
+    bool lies = liar.lie == LIE_DEAF || liar.lie == LIE_IGNORES || liar.lie == LIE_GULLIBLE;
+    node->behaviour = lies && world->nodes[index].kind == liar.kind ? &deaf : real;
     liar.before(self, world, index, input);
     node->behaviour = real;
 }
@@ -113,6 +138,50 @@ static void lie_about_write(void *self, const struct world *world, uint32_t inde
     liar.after(self, world, index, input);
 }
 
+static size_t scale_deadlines(const struct node *node, struct deadline *armed, size_t capacity)
+{
+    size_t count = liar.real->deadlines(node, armed, capacity);
+    for (size_t i = 0; i < MIN(count, capacity); i++) {
+        if (armed[i].timer == liar.timer && armed[i].at > liar.now) {
+            armed[i].at = liar.now + (armed[i].at - liar.now) * liar.percent / 100;
+        }
+    }
+    return count;
+}
+
+static void lie_about_timer(void *self, const struct world *world, uint32_t index, const struct input *input)
+{
+    struct node *node = world->nodes[index].node;
+    struct node_behaviour scaled = *node->behaviour;
+    scaled.deadlines = scale_deadlines;
+    liar.real = node->behaviour;
+    liar.now = input->now;
+    node->behaviour = &scaled;
+    liar.after(self, world, index, input);
+    node->behaviour = liar.real;
+}
+
+static void lie_about_commit(void *self, const struct world *world, uint32_t index, const struct input *input)
+{
+    static const uint8_t committed[4] = {[3] = COMMIT_COMMITTED};
+    struct outputs *outputs = world->outputs;
+    size_t count = outputs->count;
+    for (const struct output *output = outputs->items; output < outputs->items + count; output++) {
+        struct commit_message message;
+        bool is_sent = output->type == OUTPUT_SEND && commit_message_read(output->send.octets, &message);
+        if (is_sent && liar.lie == LIE_DECIDES && message.type == COMMIT_STATE) {
+            outputs_add(outputs, OUTPUT_APPEND)->disk.octets = (struct bytes){committed, sizeof committed};
+        } else if (is_sent && liar.lie == LIE_ANNOUNCES && message.type == COMMIT_ACK) {
+            struct jute_writer writer = outputs_write(outputs);
+            message.type = COMMIT_DO_COMMIT;
+            commit_message_write(&writer, &message);
+            outputs_send(outputs, output->send.conn, &writer);
+        }
+    }
+    liar.after(self, world, index, input);
+    outputs->count = count;
+}
+
 static void lie_after(void *self, const struct world *world, uint32_t index, const struct input *input)
 {
     enum lie lie = world->nodes[index].kind == liar.kind ? liar.lie : LIE_NONE;
@@ -126,7 +195,11 @@ static void lie_after(void *self, const struct world *world, uint32_t index, con
     relabel(world->outputs, hidden, OUTPUT_LOG);
     rename_observation(world->outputs, OBSERVE_LOGGED, lie == LIE_HASTY ? OBSERVE_REMARK : OBSERVE_LOGGED);
     lie_about_sessions(world->outputs, lie);
-    (lie == LIE_MOVED ? lie_about_write : liar.after)(self, world, index, &shown);
+    world_step_watcher *tell = lie == LIE_MOVED                             ? lie_about_write
+                               : lie == LIE_TIMER                           ? lie_about_timer
+                               : lie == LIE_DECIDES || lie == LIE_ANNOUNCES ? lie_about_commit
+                                                                            : liar.after;
+    tell(self, world, index, &shown);
     rename_observation(world->outputs, OBSERVE_REMARK, OBSERVE_LOGGED);
     relabel(world->outputs, OUTPUT_LOG, hidden);
 }
@@ -212,8 +285,50 @@ static void a_changed_policy_ends_no_check(void)
 static void a_timer_that_is_too_late_breaks_a_rule(void)
 {
     CU_ASSERT_EQUAL(failed_check_with(ENSEMBLE, NODE_CLIENT, LIE_LATE), STEP_CHECK_TIMER);
-    int64_t check = failed_check_with(ENSEMBLE, NODE_SERVER, LIE_LATE);
-    CHECK(check == STEP_CHECK_LEADING || check == STEP_CHECK_JOINING);
+}
+
+static void a_configured_limit_is_a_promise(void)
+{
+    static const struct {
+        enum timer timer;
+        uint32_t percent;
+        enum step_check check;
+    } rows[] = {
+        {TIMER_LEADER_WAIT, 150, STEP_CHECK_NONE},     {TIMER_LEADER_WAIT, 300, STEP_CHECK_GATHERING},
+        {TIMER_LEADER_WAIT, 10, STEP_CHECK_GATHERING}, {TIMER_HANDLER_READ, 150, STEP_CHECK_NONE},
+        {TIMER_HANDLER_READ, 300, STEP_CHECK_LEADING}, {TIMER_LEADER_PING, 1000, STEP_CHECK_LEADING},
+        {TIMER_LEARNER_READ, 75, STEP_CHECK_NONE},     {TIMER_LEARNER_READ, 10, STEP_CHECK_JOINING},
+        {TIMER_LEARNER_READ, 150, STEP_CHECK_JOINING}, {TIMER_ELECTION_DIAL, 2000, STEP_CHECK_VOTING},
+    };
+    for (size_t i = 0; i < G_N_ELEMENTS(rows); i++) {
+        liar.timer = rows[i].timer;
+        liar.percent = rows[i].percent;
+        CHECK_INT(failed_check_with(ENSEMBLE, NODE_SERVER, LIE_TIMER), rows[i].check);
+    }
+}
+
+static struct backoff_factors factors_with(enum timer timer, uint64_t percent)
+{
+    liar.timer = timer;
+    liar.percent = percent;
+    struct record *record = run_with(ENSEMBLE, 1, NODE_SERVER, LIE_TIMER);
+    struct history *history = history_new(record);
+    struct backoff_factors factors = backoff_factors_of(history);
+    history_free(history);
+    record_free(record);
+    return factors;
+}
+
+static void only_a_longer_wait_extends_the_bounds(void)
+{
+    struct backoff_factors usual = factors_with(TIMER_NONE, 100);
+    if (usual.server != 100 && test_skips_for(NULL)) {
+        return;
+    }
+    CHECK_INT(factors_with(TIMER_ELECTION_DIAL, 50).server, 100);
+    CHECK(factors_with(TIMER_ELECTION_DIAL, 150).server == 150 || test_skips_for("election-connect-timeout"));
+    CHECK_INT(factors_with(TIMER_ELECTION_FINALIZE, 10000).server, 800);
+    CHECK_INT(factors_with(TIMER_ELECTION_DIAL, 150).client, usual.client);
 }
 
 static void a_wrong_answer_to_a_returning_client_is_noticed(void)
@@ -267,6 +382,16 @@ static void a_finding_has_the_rule_and_both_values(void)
                   "A site did not*allowed: it waits for votes*seen: *it waits for an order*");
 }
 
+static void a_policy_covers_no_harmful_step(void)
+{
+    CHECK_INT(failed_check_with(ENSEMBLE, NODE_CLIENT, LIE_IGNORES), STEP_CHECK_NONE);
+    check_finding(run_with(ENSEMBLE, 1, NODE_CLIENT, LIE_GULLIBLE), GUARANTEE_CLIENT_CONFORMANCE,
+                  "*it acted on an event*");
+    check_finding(run_with(COMMIT, 1, NODE_PARTICIPANT, LIE_DECIDES), GUARANTEE_AC_CONFORMANCE,
+                  "*seen: *it logs the state*");
+    CHECK_INT(failed_check_with(COMMIT, NODE_PARTICIPANT, LIE_ANNOUNCES), STEP_CHECK_BROADCAST);
+}
+
 static void an_early_acknowledgement_is_told_as_that_with_any_seed(void)
 {
     for (uint64_t seed = 1; seed <= 2; seed++) {
@@ -284,6 +409,9 @@ static const struct test_case cases[] = {
     {"changed elections show with any seed", changed_elections_show_with_any_seed},
     {"a changed policy ends no check", a_changed_policy_ends_no_check},
     {"a timer that is too late breaks a rule", a_timer_that_is_too_late_breaks_a_rule},
+    {"a configured limit is a promise", a_configured_limit_is_a_promise},
+    {"only a longer wait extends the bounds", only_a_longer_wait_extends_the_bounds},
+    {"a policy covers no harmful step", a_policy_covers_no_harmful_step},
     {"a wrong answer to a returning client is noticed", a_wrong_answer_to_a_returning_client_is_noticed},
     {"what is left unsaid is noticed", what_is_left_unsaid_is_noticed},
     {"a node that swallows nonsense is noticed", a_node_that_swallows_nonsense_is_noticed},
