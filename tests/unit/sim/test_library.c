@@ -13,7 +13,7 @@
 #include "tests/support/tier.h"
 
 #define FLAW_SEEDS 10 /* within so many a flaw has to be caught */
-#define OTHER_POLICY_SEEDS 200
+#define OTHER_POLICY_SEEDS 1000
 
 static const char *guarantees[GUARANTEE_COUNT + 1];
 
@@ -251,7 +251,10 @@ static bool shows_under_accepted_policy(const char *path, const char *guarantee)
     for (enum policy i = 0; i < POLICY_COUNT; i++) {
         is_any_accepted |= policy_is_accepted(policy_info(i)->name);
     }
-    for (uint64_t seed = 1; is_any_accepted && seed <= OTHER_POLICY_SEEDS && !shows; seed++) {
+    struct scenario *named = load(path, 1);
+    uint64_t first = named->has_seeds ? named->first_seed : 1;
+    scenario_free(named);
+    for (uint64_t seed = first; is_any_accepted && seed < first + OTHER_POLICY_SEEDS && !shows; seed++) {
         struct scenario *scenario = load(path, seed);
         struct record *record = run(scenario, seed);
         shows = violation_of(record, guarantee) != NULL;
