@@ -12,9 +12,18 @@ enum step {
 
 static const uint8_t members_acl[] = "\0\0\0\1" ACL_OF_MEMBERS;
 
+/* Identities add up.  So with `variety`, a second one comes before or after the one that the ACLs name. */
 static void fresh(struct workload_turn *turn)
 {
+    const struct operation other = {.opcode = OP_AUTH, .path = bytes_of("digest"), .data = bytes_of("guest:guest")};
+    bool has_other = turn_setting(turn, PARAMETER_VARIETY) > 0 && turn_setting(turn, PARAMETER_MEMBERS) > 0;
+    if (has_other && turn->ordinal % 3 == 1) {
+        turn_submit(turn, &other, STEP_AUTH, 0);
+    }
     member_authenticate(turn, STEP_AUTH);
+    if (has_other && turn->ordinal % 3 == 0) {
+        turn_submit(turn, &other, STEP_AUTH, 0);
+    }
 }
 
 static void set_watch(struct workload_turn *turn, struct operation *operation)
