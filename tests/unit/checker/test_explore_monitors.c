@@ -201,7 +201,8 @@ static bool is_explorable(const char *name, const char *text)
                                         "misstep ",
                                         " tells ",
                                         "understated "};
-    bool is_known = true;
+    /* An exploration also has the path that ends before a later fault, so a monitor need not look back. */
+    bool is_known = strstr(name, "-later-fault") == NULL;
     for (size_t i = 0; i < ARRAY_LENGTH(words); i++) {
         is_known = is_known && strstr(text, words[i]) == NULL;
     }
