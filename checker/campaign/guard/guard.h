@@ -49,6 +49,7 @@ struct guard_target {
     bool has_tight_limit;     /* Its time for recovery was fitted to today's timing. */
     unsigned late_runs;       /* missed that limit */
     bool checks_only_crashes; /* is set when the explorer can follow none of its rules */
+    bool checks_only_fencing; /* is set for an exploration in which two clients hold a lock on purpose */
     uint64_t next_seed;
     uint64_t size;  /* counts the seeds of its next job, or the states */
     double charged; /* The target that was charged least for its reach gets its part's next job. */

@@ -38,6 +38,13 @@ static bool is_of_library(const char *path)
     return folder != NULL && file != NULL && folder_holds(folder, file);
 }
 
+static bool expects_only_fencing(const struct scenario *scenario)
+{
+    const struct expectation *only =
+        scenario->expectations->len == 1 ? &g_array_index(scenario->expectations, struct expectation, 0) : NULL;
+    return only != NULL && only->kind == EXPECT_HOLDS && g_str_equal(only->name, "fenced-exclusion");
+}
+
 static struct guard_target *target_new(const struct guard *guard, enum guard_part part, const char *path,
                                        const struct scenario *scenario)
 {
@@ -52,6 +59,7 @@ static struct guard_target *target_new(const struct guard *guard, enum guard_par
         .is_of_library = program == NULL && is_of_library(path),
         .next_seed = guard->seed,
         .size = part == PART_EXPLORATIONS ? FIRST_STATES : 1};
+    target->checks_only_fencing = target->is_of_library && part == PART_EXPLORATIONS && expects_only_fencing(scenario);
     target->has_tight_limit = target->is_of_library && part == PART_SCENARIOS && scenario->available_within_ns > 0 &&
                               scenario->available_within_ns < USUAL_RECOVERY_NS;
     return target;

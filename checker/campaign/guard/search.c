@@ -117,6 +117,8 @@ void guard_add_target_options(const struct guard_target *target, GStrvBuilder *a
     }
     if (target->checks_only_crashes) {
         g_strv_builder_add_many(arguments, "--guarantee", "no-crash", NULL);
+    } else if (target->checks_only_fencing) {
+        g_strv_builder_add_many(arguments, "--guarantee", "fenced-exclusion", NULL);
     }
 }
 
