@@ -38,9 +38,8 @@ struct search {
 
 static double weight_of(const struct guard *guard, const struct guard_target *target)
 {
-    return guard->changed == NULL || target->runs == 0 || g_getenv("UNAIMED")
-               ? 1
-               : MAX(changed_code_reach(guard->changed, target), WEIGHT_LEAST);
+    return guard->changed == NULL || target->runs == 0 ? 1
+                                                       : MAX(changed_code_reach(guard->changed, target), WEIGHT_LEAST);
 }
 
 /* Sets `share` to that of the part, which shrinks if none of its targets reaches the changed code. */
