@@ -27,6 +27,10 @@ static bool add_flaw(struct scenario *scenario, const struct run_options *option
     const struct plugin_program *program = scenario->plugins.program;
     enum flaw flaw;
     if (flaw_find(name, &flaw)) {
+        if (program != NULL && !scenario_is_mixed(scenario)) {
+            g_ptr_array_add(scenario->warnings,
+                            g_strdup_printf("the flaw '%s' has no effect, because no ZooKeeper runs here", name));
+        }
         return true;
     }
     if (options->without_flaws && program != NULL) {

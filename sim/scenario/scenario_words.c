@@ -608,8 +608,9 @@ const struct statement statements[] = {
      "one server with its id and host name, instead of `servers` and `observers`; a spare is in no configuration yet",
      true, scenario_parse_member},
     {"candidates", "candidates LETTER...",
-     "names the voting servers in the order in which they win an election among equals", false,
-     scenario_parse_candidates},
+     "names the voting servers in the order in which they win an election if their zxids are equal; faults and "
+     "triggers take the letters",
+     false, scenario_parse_candidates},
     {"groups", "groups N N|N N ...",
      "divides all voting servers into groups; a quorum then needs more than half the weight in more than half of the "
      "groups",

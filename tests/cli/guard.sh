@@ -116,6 +116,8 @@ git init -q . && git add . || exit 2
 expect 0 'has no commit yet' own '--only compare,scenarios'
 git -c user.name=test -c user.email=test@example.org commit -q -m 'Start'
 expect 2 '--revision nowhere: git knows no such commit' own '' BASE=nowhere
+expect 0 ': same' env -C .. CFLAGS="-I$PWD/include" "$zksim" guard mine --revision HEAD --only compare --budget 1ms
+expect 0 "'keep-ephemerals' has no effect" own '--only scenarios --flaw keep-ephemerals'
 
 echo '#define RETRY_MS 900' > include/retry.h
 revisions=$XDG_CACHE_HOME/zksim/revisions

@@ -122,10 +122,31 @@ static bool go_without(struct guard *guard, const char *revision, const char *wh
     return true;
 }
 
+/* Returns the folder of a protocol's file, or that of its command, in a new string. */
+static char *folder_of(const char *protocol)
+{
+    char *folder = NULL;
+    return exec_is_command(protocol) && exec_name_split(protocol, &folder) != NULL ? folder
+                                                                                   : g_path_get_dirname(protocol);
+}
+
+/* Returns the repository of the first protocol, or else that of the current folder. */
+static char *find_repository(const struct guard *guard)
+{
+    const GPtrArray *targets = guard->compared->len > 0 ? guard->compared : guard->targets;
+    char *top = NULL;
+    for (guint i = 0; top == NULL && i < targets->len; i++) {
+        const struct guard_target *target = targets->pdata[i];
+        g_autofree char *folder = target->protocol == NULL ? NULL : folder_of(target->protocol);
+        top = folder == NULL ? NULL : git(NULL, "-C", folder, "rev-parse", "--show-toplevel", NULL);
+    }
+    return top != NULL ? top : git(NULL, "rev-parse", "--show-toplevel", NULL);
+}
+
 bool guard_take_revision(struct guard *guard, const char *revision, GError **error)
 {
     struct guard_base *base = &guard->base;
-    base->top = git(NULL, "rev-parse", "--show-toplevel", NULL);
+    base->top = find_repository(guard);
     if (base->top == NULL) {
         g_autofree char *program = g_find_program_in_path("git");
         return go_without(guard, revision,
@@ -133,7 +154,8 @@ bool guard_take_revision(struct guard *guard, const char *revision, GError **err
                           error);
     }
     g_autofree char *wanted = g_strconcat(revision, "^{commit}", NULL);
-    g_autofree char *commit = git(NULL, "rev-parse", "--verify", "--quiet", "--end-of-options", wanted, NULL);
+    g_autofree char *commit =
+        git(NULL, "-C", base->top, "rev-parse", "--verify", "--quiet", "--end-of-options", wanted, NULL);
     if (commit == NULL) {
         return go_without(guard, revision,
                           strcmp(revision, "HEAD") == 0 ? "this repository has no commit yet"
@@ -151,14 +173,6 @@ bool guard_take_revision(struct guard *guard, const char *revision, GError **err
     move_include_folders(base, "CFLAGS");
     move_include_folders(base, "CXXFLAGS");
     return true;
-}
-
-/* Returns the folder of a protocol's file, or that of its command, in a new string. */
-static char *folder_of(const char *protocol)
-{
-    char *folder = NULL;
-    return exec_is_command(protocol) && exec_name_split(protocol, &folder) != NULL ? folder
-                                                                                   : g_path_get_dirname(protocol);
 }
 
 /* Returns NULL if the revision lacks the file, or the folder of the command. */
