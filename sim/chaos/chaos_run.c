@@ -1,4 +1,5 @@
 #include "sim/chaos/chaos_run.h"
+#include "protocol/base/ensure.h"
 
 #include "sim/chaos/chaos_fit.h"
 #include "sim/chaos/chaos_plan.h"
@@ -30,6 +31,7 @@ static enum chaos_run_kind draw_kind(struct random *random, uint32_t kinds)
     for (uint32_t i = 0; i < ARRAY_LENGTH(shares); i++) {
         total += weight_of(i, kinds);
     }
+    ensure(total > 0);
     for (uint64_t place = random_next(random) % total; place >= weight_of(kind, kinds); kind++) {
         place -= weight_of(kind, kinds);
     }

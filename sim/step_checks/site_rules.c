@@ -477,9 +477,9 @@ static bool follows_other_tie_break(struct turn *turn, bool has_moved)
 static void report_phase(struct turn *turn, bool has_moved)
 {
     struct site_shadow *shadow = turn->shadow;
-    struct phrase allowed =
-        turn->allowed == UNMOVED ? (struct phrase){"it goes on as it was"} : phase_text(turn->allowed);
-    struct phrase seen = has_moved ? phase_text(shadow->phase) : (struct phrase){"it went on as it was"};
+    static const struct phrase goes_on = {"it goes on as it was"}, went_on = {"it went on as it was"};
+    struct phrase allowed = turn->allowed == UNMOVED ? goes_on : phase_text(turn->allowed);
+    struct phrase seen = has_moved ? phase_text(shadow->phase) : went_on;
     if (turn->contest != CONTEST_NONE && follows_other_tie_break(turn, has_moved)) {
         step_differ(turn->step, POLICY_SITE_ELECTION, allowed.text, "%s", seen.text);
     } else {

@@ -58,7 +58,7 @@ struct process_state {
     bool has_session;     /* it has connected, and has not learned that the session is over */
     bool is_session_over; /* it has learned that, and has not asked for a new session */
     bool is_paused;
-    int64_t paused_ns; /* is when that began */
+    int64_t paused_ns;              /* is when that began */
     bool is_finished;               /* its work is done */
     int32_t last;                   /* its last operation, or NO_INDEX */
     bool is_pending;                /* that operation has no answer yet */
