@@ -204,7 +204,8 @@ static const struct answered_check *harm_in_library(struct guard_target *target,
     const struct answered_check *harm = NULL;
     for (guint i = 0; i < run->checks->len; i++) {
         const struct answered_check *check = run->checks->pdata[i];
-        bool is_harm = check->is_violated && !bounds_performance(check) &&
+        bool assumes_flaws = check->kind == ANSWERED_RULE && target->removes_flaws;
+        bool is_harm = check->is_violated && !assumes_flaws && !bounds_performance(check) &&
                        !g_str_equal(check->name, guarantee_info(GUARANTEE_RULES)->name);
         if (is_harm && target->has_tight_limit &&
             g_str_equal(check->name, guarantee_info(GUARANTEE_AVAILABLE_AFTER_HEAL)->name)) {

@@ -136,6 +136,15 @@ static void check_lost_points(void)
     answer(&guard, exited, MISSED("holds"));
     answer(&guard, exited, MISSED("holds"));
     conclude(&guard, GUARD_CHANGED, STATUS_BROKEN, "");
+    g_autoptr(GString) of_client = g_string_new(MISSED("holds"));
+    g_string_replace(of_client, "leaders = 1", "client 1 is disconnected", 1);
+    for (int has_flaws = 0; has_flaws <= 1; has_flaws++) {
+        struct guard_target *target = begin(&guard, PART_SCENARIOS);
+        target->is_of_library = true;
+        target->removes_flaws = has_flaws;
+        answer(&guard, exited, of_client->str);
+        conclude(&guard, has_flaws ? GUARD_CHANGED : GUARD_BROKE, STATUS_BROKEN, "");
+    }
     begin(&guard, PART_SCENARIOS)->is_reproduction = true;
     answer(&guard, exited, "{'as_expected': false, " NO_CRASH "}");
     conclude(&guard, GUARD_CHANGED, STATUS_AS_EXPECTED, "the point of 1 scenario is lost");
