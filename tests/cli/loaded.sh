@@ -42,6 +42,7 @@ rows='
 3 families
 3 reconfig
 3 load
+3 bulk
 4 overlap
 8 mixed
 8 everything

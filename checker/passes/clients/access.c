@@ -319,6 +319,9 @@ bool access_may_hide(const struct history *history, GHashTable *lists, int32_t o
             high = middle;
         }
     }
+    if (low == 0 && access_has_unknown_lists(history)) {
+        return true;
+    }
     for (guint i = low == 0 ? 0 : low - 1; changes != NULL && i < changes->len; i++) {
         const struct list_change *change = &g_array_index(changes, struct list_change, i);
         const struct spec_node node = {.acl = change->operation + 1};

@@ -10,10 +10,18 @@ struct bytes access_asked(const struct history *history, int64_t operation);
 /* An operation that was answered, when the specification is in the state in which the server looked at the ACL. */
 void access_judge(struct history *history, int32_t operation);
 
+/* The record lacks the ACLs of loaded znodes.  They are taken to be open unless a client authenticates. */
+static inline bool access_has_unknown_lists(const struct history *history)
+{
+    return history->record->run.inherited_zxid != 0 && history->record->identities->len > 0 &&
+           !history_has_strangers(history);
+}
+
 /* Servers tell whether they enforce ACLs only if they serve when the run ends. */
 static inline bool access_may_be_enforced(const struct history *history)
 {
-    return history->enforces_acls || (!history->knows_quotas && !history_has_strangers(history));
+    return history->enforces_acls || access_has_unknown_lists(history) ||
+           (!history->knows_quotas && !history_has_strangers(history));
 }
 
 /* Returns the ACLs that each path has had, for access_may_hide().  It is called after the replay. */
