@@ -5,7 +5,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "checker/policy.h"
 #include "protocol/base/ensure.h"
+#include "sim/record/policies.h"
 #include "sim/words/lookalike.h"
 #include "sim/words/printable.h"
 #include "sim/words/shell_word.h"
@@ -64,6 +66,16 @@ static void check_printed(const char *octets, size_t length)
     g_free(text);
 }
 
+static void check_policies(const char *text, size_t size)
+{
+    g_autoptr(GError) error = NULL;
+    g_auto(GStrv) names = policy_parse_accepted(text, size, &error);
+    ensure((names == NULL) == (error != NULL));
+    for (char **name = names; name != NULL && *name != NULL; name++) {
+        ensure(policy_named(*name) != NULL);
+    }
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     GError *error = NULL;
@@ -80,5 +92,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     check_command(word);
     g_free(word);
     check_printed((const char *)data, size);
+    check_policies((const char *)data, size);
     return 0;
 }

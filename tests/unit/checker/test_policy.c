@@ -38,6 +38,23 @@ static void only_a_policy_with_a_reason_is_accepted(void)
     check_refused("sync-method \r\n", "needs a reason");
 }
 
+static void any_layout_gives_the_same_names(void)
+{
+    static const char *const blanks[] = {" ", "\t", "   "}, *const ends[] = {"\n", "\r\n", " \n\n", "\n# no-leak x\n"};
+    static const char *const known[] = {"sync-method", "list-order", "client-backoff", NULL};
+    g_autoptr(GRand) random = g_rand_new_with_seed(1);
+    for (int round = 0; round < 200; round++) {
+        g_autoptr(GString) text = g_string_new(NULL);
+        for (const char *const *name = known; *name != NULL; name++) {
+            g_string_append(text, g_rand_boolean(random) ? "  " : "");
+            g_string_append_printf(text, "%s%swhy", *name, blanks[g_rand_int_range(random, 0, G_N_ELEMENTS(blanks))]);
+            g_string_append(text, ends[g_rand_int_range(random, 0, G_N_ELEMENTS(ends))]);
+        }
+        g_auto(GStrv) names = policy_parse_accepted(text->str, text->len, NULL);
+        CHECK(names != NULL && g_strv_equal((const char *const *)names, known));
+    }
+}
+
 static void add_run(struct sweep_summary *summary, const char *name, int seed, bool is_accepted)
 {
     g_autofree char *line = g_strdup_printf("{\"policies\": [{\"name\": \"%s\", \"seed\": %d, \"accepted\": %s}]}",
@@ -98,6 +115,7 @@ static void this_protocol_differs_only_where_that_is_accepted(void)
 
 static const struct test_case cases[] = {
     {"a file from any editor is read", a_file_from_any_editor_is_read},
+    {"any layout gives the same names", any_layout_gives_the_same_names},
     {"only a policy with a reason is accepted", only_a_policy_with_a_reason_is_accepted},
     {"a sweep fails once for what is not accepted", a_sweep_fails_once_for_what_is_not_accepted},
     {"this protocol differs only where that is accepted", this_protocol_differs_only_where_that_is_accepted},
