@@ -28,7 +28,6 @@ struct calm {
     GArray **entries;  /* struct entry by node and bit; NULL: never touched */
     uint64_t *unsound; /* by node, while the record is read */
     int64_t notice_ns, behind_until_ns;
-    bool is_configured;
 };
 
 uint64_t calm_list_servers(const struct record *record, int32_t *node_of)
@@ -93,7 +92,6 @@ static void touch_links(struct calm *calm, const struct fault_row *row, struct p
 static void suffer(void *context, const struct fault_row *row)
 {
     struct calm *calm = context;
-    calm->is_configured |= row->kind == FAULT_CONFIGURE;
     if (fault_is(row->kind, FAULT_CLASS_TRAFFIC)) {
         touch_links(calm, row, row->a, row->b);
         touch_links(calm, row, row->b, row->a);
@@ -117,7 +115,7 @@ struct calm *calm_new(const struct history *history)
     calm->entries = g_new0(GArray *, calm->list_count);
     calm->unsound = g_new0(uint64_t, record->nodes->len);
     history_walk(history, &walk, calm);
-    if (calm->notice_ns == 0 || calm->is_configured) {
+    if (calm->notice_ns == 0 || electorate_is_configured(record)) {
         g_clear_pointer(&calm, calm_free);
     }
     return calm;
