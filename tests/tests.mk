@@ -110,10 +110,12 @@ long-tests:
 # The seeds for which CI has no time.
 many-seeds: setup-libraft setup-c-client
 	@$(SUBMAKE) $(B)/run-tests $(FASTEST)
+	@$(call in_turn,library-seeds unflawed-seeds slowest-tests)
+slowest-tests: FORCE
 	@ZKSIM_SLOW=2 $(call try,run-tests $(ONLY_LONG) $(shell grep -li is_slowest $(SCRIPTS))) PROGRAM=$(FASTEST) SUITES=explore-lockstep \
 	    ARGUMENT_flaws.sh='$(FASTEST) 200'
+library-seeds: FORCE
 	@$(call sweep,scenarios/ --seeds 5..20 --strict)
-	@$(SUBMAKE) unflawed-seeds
 
 # What `sweep scenarios/` runs, without the scenarios that have a flaw.
 UNFLAWED = $(sort $(shell grep -rL '^flaw ' scenarios --include='*.scn' --exclude-dir=explore --exclude-dir=labs --exclude-dir=libraft --exclude-dir=libzookeeper --exclude-dir=java --exclude-dir=programs))
