@@ -18,10 +18,12 @@ expect 0 '' measure mistakes --count 0 --language python
 expect 0 '' measure solutions --count 0 --language python
 
 if is_slowest; then
-    expect 0 '' measure solutions --ranges 2 "-j$(nproc)"
-    expect 0 '' measure mistakes --ranges 2 "-j$(nproc)"
-    expect 0 '' measure solutions --ranges 2 --language python "-j$(nproc)"
-    expect 0 '' measure mistakes --ranges 2 --language python "-j$(nproc)"
+    # These take over an hour, so every row goes to the log.  `expect` would keep only the first ones.
+    for language in c python; do
+        for kind in solutions mistakes; do
+            measure "$kind" --ranges 2 --language "$language" "-j$(nproc)" || failures=$((failures + 1))
+        done
+    done
 elif is_slow; then
     expect 0 '' measure solutions --only solution,alternative
     expect 0 '' measure mistakes --only does-nothing,refuses,says-maybe
