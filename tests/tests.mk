@@ -170,7 +170,7 @@ run-fuzz_%: $(B)/fuzz_%
 
 # Beside Apache ZooKeeper, on loopback.  Debian's Python is the one that has kazoo.
 APACHE_TESTS := configs disks zkcli sasl x509 reconfig reconfig_disks mt_client curator record ci_job labs quorum forgets interrupted_trunc log_gap \
-	half_record orphans flipped_bit epoch_mismatch late_write old_state outages lasting_outages split_brain differential conformance
+	half_record orphans flipped_bit epoch_mismatch late_write old_state outages lasting_outages split_brain repeated_seed differential conformance
 ARGUMENT_apache-outages = $(PROGRAM) 1
 ARGUMENT_apache-mt_client = $(PROGRAM) $(B)/mt_client
 ARGUMENT_apache-conformance = $(B)/conformance_player

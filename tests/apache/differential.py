@@ -74,6 +74,7 @@ class Bench:
         self.forgotten = 0
         self.left_out = 0
         self.covered = (collections.Counter(), collections.Counter())  # (operation, outcome) -> how often, on each
+        self.attempt = None  # the same for the last attempt alone
 
     def start(self):
         if self.servers is None or not all(server.alive() for server in self.servers):
@@ -84,7 +85,8 @@ class Bench:
         return self.servers
 
     def difference(self, steps):
-        transcripts = play_both(self.start(), steps, self.covered)
+        self.attempt = (collections.Counter(), collections.Counter())
+        transcripts = play_both(self.start(), steps, self.attempt)
         for server, transcript in zip(self.servers, transcripts):
             if any(is_silent(said) for said in transcript):
                 server.stop(self.arguments.keep)
@@ -151,6 +153,9 @@ def run_seed(bench, seed, operations):
         if index is not None and is_apaches_silence(index, transcripts):
             print("seed %d: Apache said nothing at step %d (%s); once more" % (seed, index, transcripts[0][index][-1]), file=sys.stderr)
             index, transcripts = bench.difference(steps)
+    # An abandoned attempt was not compared, so it proves nothing.
+    for covered, attempt in zip(bench.covered, bench.attempt):
+        covered.update(attempt)
     if index is None:
         if arguments.show:
             print(shown(steps, transcripts, 0, len(steps) + 1))
