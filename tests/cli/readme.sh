@@ -17,6 +17,7 @@ if is_slow || [ $rewrite = yes ]; then long=(); fi
 [ $# -gt 0 ] || mapfile -t pages < <(grep -rlE '^(\$ |```sql)' --include='*.md' "${long[@]}" --exclude-dir=build --exclude-dir=samples . | sort)
 [ $# -gt 0 ] || set -- "${pages[@]#./}"
 mkdir "$scratch/here" "$scratch/bin"
+touch "$scratch/commands"
 ln -s "$root/build/zksim" "$scratch/bin"
 PATH=$scratch/bin:$PATH
 ln -s "$root"/* "$scratch/here"
