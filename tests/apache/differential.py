@@ -153,7 +153,7 @@ def run_seed(bench, seed, operations):
         if index is not None and is_apaches_silence(index, transcripts):
             print("seed %d: Apache said nothing at step %d (%s); once more" % (seed, index, transcripts[0][index][-1]), file=sys.stderr)
             index, transcripts = bench.difference(steps)
-    # An abandoned attempt was not compared, so it proves nothing.
+    # Only the last attempt counts, because the others were not compared to their end.
     for covered, attempt in zip(bench.covered, bench.attempt):
         covered.update(attempt)
     if index is None:

@@ -17,7 +17,7 @@ expect 0 '' measure solutions --count 0
 expect 0 '' measure mistakes --count 0 --language python
 expect 0 '' measure solutions --count 0 --language python
 
-# A correct variant is not caught on a fresh range, whatever tests its patch names.
+# On a fresh range, a mistake counts as caught only if it fails a named test.
 cp -r "$labs/1-exactly-once" "$scratch/1-mislabelled"
 variants=("$labs"/1-exactly-once/variants/*.patch)
 sed '1a Fails: answers calm' "${variants[0]}" > "$scratch/1-mislabelled/mistakes/harmless.patch"
@@ -28,7 +28,8 @@ if is_slowest; then
     # These take over an hour, so every row goes to the log.  `expect` would keep only the first ones.
     for language in c python; do
         for kind in solutions mistakes; do
-            measure "$kind" --ranges 2 --language "$language" "-j$(nproc)" || failures=$((failures + 1))
+            measure "$kind" --ranges 2 --language "$language" "-j$(nproc)"
+            expect 0 '' test "$kind in $language: $?" = "$kind in $language: 0"
         done
     done
 elif is_slow; then

@@ -101,12 +101,12 @@ def check(options, lab, folder, *more):
 
 
 def check_until_failure(options, lab, folder, tests, seed):
-    """A test that was not asked for has no points either, and must not count as failed."""
+    """`--fail-fast` could stop at another test.  The tests that `--test` skips get no points, but have not failed."""
     for test in tests:
         result = check(options, lab, folder, "--test", test, *seed)
         if test in result["failed"]:
             return result | {"failed": [test]}
-    return result | {"failed": []}
+    return check(options, lab, folder, *seed)
 
 
 def check_ranges(options, lab, folder, sure=()):
