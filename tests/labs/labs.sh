@@ -17,13 +17,6 @@ expect 0 '' measure solutions --count 0
 expect 0 '' measure mistakes --count 0 --language python
 expect 0 '' measure solutions --count 0 --language python
 
-# On a fresh range, a mistake counts as caught only if it fails a named test.
-cp -r "$labs/1-exactly-once" "$scratch/1-mislabelled"
-variants=("$labs"/1-exactly-once/variants/*.patch)
-sed '1a Fails: answers calm' "${variants[0]}" > "$scratch/1-mislabelled/mistakes/harmless.patch"
-expect 1 'harmless: caught in 0 of 1' measure mistakes "$scratch/1-mislabelled" --only harmless --first-range 1
-expect 0 'gives-up: caught in 1 of 1' measure mistakes 1 --only gives-up --first-range 1
-
 if is_slowest; then
     # These take over an hour, so every row goes to the log.  `expect` would keep only the first ones.
     for language in c python; do

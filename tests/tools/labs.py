@@ -100,36 +100,16 @@ def check(options, lab, folder, *more):
     return result | {"seconds": usage.ru_utime + usage.ru_stime, "failed": [test["name"] for test in result["tests"] if test["points"] < test["most"]]}
 
 
-def check_until_failure(options, lab, folder, tests, seed):
-    """`--fail-fast` could stop at another test.  The tests that `--test` skips get no points, but have not failed."""
-    for test in tests:
-        result = check(options, lab, folder, "--test", test, *seed)
-        if test in result["failed"]:
-            return result | {"failed": [test]}
-    return check(options, lab, folder, *seed)
-
-
-def check_ranges(options, lab, folder, sure=()):
-    """The first range is the one that students try.  On the others, a mistake is checked only until it fails one of the `sure` tests."""
-    results = []
-    for number in range(options.first_range, options.first_range + options.ranges):
-        seed = ["--seed", str(RANGE_DISTANCE * number + 1)] if number > 0 else []
-        is_partial = bool(seed and sure)
-        result = check_until_failure(options, lab, folder, sorted(sure), seed) if is_partial else check(options, lab, folder, *seed)
-        results.append(result | {"range": number, "is_partial": is_partial})
-    return results
+def check_ranges(options, lab, folder):
+    """The first range is the one that students try."""
+    numbers = range(options.first_range, options.first_range + options.ranges)
+    return [check(options, lab, folder, *(["--seed", str(RANGE_DISTANCE * number + 1)] if number > 0 else [])) | {"range": number} for number in numbers]
 
 
 def report(folder, results, is_right):
-    whole = [result for result in results if not result["is_partial"]]
-    caught = [is_right(result) for result in results if result["is_partial"]]
-    parts = []
-    if whole:
-        points = " ".join(str(result["points"]) for result in whole)
-        parts.append(f"{points} points, {sum(result['seconds'] for result in whole) / len(whole):.1f} CPU s each")
-    if caught:
-        parts.append(f"caught in {sum(caught)} of {len(caught)} fresh ranges")
-    print(f"{folder.relative_to(BUILT)}: {'; '.join(parts)}", flush=True)
+    points = " ".join(str(result["points"]) for result in results)
+    seconds = sum(result["seconds"] for result in results) / len(results)
+    print(f"{folder.relative_to(BUILT)}: {points} points, {seconds:.1f} CPU s each", flush=True)
     wrong = [result for result in results if not is_right(result)]
     for result in wrong:
         print(f"    NOT AS EXPECTED in range {result['range']}: " + (f"Fails: {' '.join(result['failed'])}" if result["compiles"] else "does not compile"))
@@ -144,11 +124,8 @@ def failures_of(patch):
 
 
 def measure_mistakes(options, lab, pool):
-    def named_for(folder):
-        return failures_of(part_of(lab, options) / f"mistakes/{folder.name}.patch")
-
     def is_right(folder):
-        sure, possible = named_for(folder)
+        sure, possible = failures_of(part_of(lab, options) / f"mistakes/{folder.name}.patch")
         return lambda result: result["compiles"] and (sure <= set(result["failed"]) <= possible if result["range"] == 0 else bool(sure & set(result["failed"])))
 
     for patch in part_of(lab, options).glob("mistakes/*.patch"):
@@ -156,7 +133,7 @@ def measure_mistakes(options, lab, pool):
         if original.exists() and not sure <= failures_of(original)[0] <= possible:
             sys.exit(f"{patch} names other tests than {original}")
     folders = chosen([patched(options, lab, patch) for patch in part_of(lab, options).glob("mistakes/*.patch")], options)
-    rows = zip(folders, pool.map(lambda folder: check_ranges(options, lab, folder, named_for(folder)[0]), folders))
+    rows = zip(folders, pool.map(lambda folder: check_ranges(options, lab, folder), folders))
     return all([report(folder, results, is_right(folder)) for folder, results in rows])
 
 
