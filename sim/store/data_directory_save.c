@@ -1,109 +1,15 @@
 /* Disks go into a folder of their own first, and take the place of older ones when they are whole. */
 #include <errno.h>
 #include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
 #include <glib/gstdio.h>
 
 #include "sim/store/data_file.h"
+#include "sim/store/data_mark.h"
 #include "sim/words/folder.h"
 #include "sim/world/external.h"
-
-#define LOG_TIME_OFFSET 48                            /* header 16, checksum 8, length 4, session 8, cxid 4, zxid 8 */
-#define CALENDAR_MS (UINT64_C(30) * 24 * 3600 * 1000) /* how far from its beginning a simulated clock can be */
-
-/* Lies beside myid, where ZooKeeper does not look. */
-#define MARK "zksim.txt"
-#define MARK_TEXT                                                                                                      \
-    "The disk of a simulated server.  'zksim run --dump-disks' replaces this folder while this file is in it and no "  \
-    "other server\nhas written here.\n"
-
-/* ---- whose folder it is ------------------------------------------------------------------------------------------ */
-
-struct contents {
-    bool has_mark, has_snapshot, has_foreign;
-    uint32_t logs, simulated_logs;
-};
-
-/* A real server allocates ahead, so that its logs end with zeros; ours end with the last transaction. */
-static bool ends_with_zero(FILE *file)
-{
-    return fseek(file, -1, SEEK_END) == 0 && fgetc(file) == 0;
-}
-
-/* Whether its first transaction is of the simulated calendar. */
-static bool is_simulated(FILE *file)
-{
-    uint64_t time_ms = 0;
-    if (fseek(file, LOG_TIME_OFFSET, SEEK_SET) != 0 || fread(&time_ms, sizeof time_ms, 1, file) != 1) {
-        return false;
-    }
-    uint64_t begin_ms = CLOCK_EPOCH_NS / NS_PER_MS;
-    time_ms = GUINT64_FROM_BE(time_ms);
-    return time_ms + CALENDAR_MS > begin_ms && time_ms < begin_ms + CALENDAR_MS;
-}
-
-static void note_log(const char *path, struct contents *contents)
-{
-    FILE *file = fopen(path, "rb");
-    if (file == NULL || ends_with_zero(file)) {
-        contents->has_foreign = true;
-    } else {
-        contents->logs++;
-        contents->simulated_logs += is_simulated(file) ? 1 : 0;
-    }
-    if (file != NULL) {
-        fclose(file);
-    }
-}
-
-static void note_file(const char *path, const char *text, bool is_top, struct contents *contents)
-{
-    struct file_name name;
-    if (is_top && strcmp(text, MARK) == 0) {
-        contents->has_mark = true;
-    } else if (is_top && (strcmp(text, "myid") == 0 || strcmp(text, VERSION_FOLDER) == 0)) {
-        return;
-    } else if (!data_file_name(text, &name) || data_file_is_config(name) != is_top) {
-        contents->has_foreign = true;
-    } else if (name.kind == FILE_LOG) {
-        note_log(path, contents);
-    } else if (name.kind == FILE_SNAPSHOT) {
-        contents->has_snapshot = true;
-    }
-}
-
-static void note_folder(const char *path, bool is_top, struct contents *contents)
-{
-    GDir *folder = g_dir_open(path, 0, NULL);
-    if (folder == NULL || g_file_test(path, G_FILE_TEST_IS_SYMLINK)) {
-        contents->has_foreign = true;
-    }
-    for (const char *name; folder != NULL && (name = g_dir_read_name(folder)) != NULL;) {
-        char *file = g_build_filename(path, name, NULL);
-        note_file(file, name, is_top, contents);
-        g_free(file);
-    }
-    if (folder != NULL) {
-        g_dir_close(folder);
-    }
-}
-
-/* Disks from before the mark are known by the time in their logs; a snapshot alone does not tell who wrote it. */
-static bool is_ours(const char *path)
-{
-    struct contents contents = {0};
-    char *version = g_build_filename(path, VERSION_FOLDER, NULL);
-    note_folder(path, true, &contents);
-    if (g_file_test(version, G_FILE_TEST_EXISTS)) {
-        note_folder(version, false, &contents);
-    }
-    g_free(version);
-    bool is_known = contents.logs > 0 ? contents.simulated_logs == contents.logs : !contents.has_snapshot;
-    return !contents.has_foreign && (contents.has_mark || is_known);
-}
 
 static bool is_server_name(const char *name)
 {
@@ -120,7 +26,7 @@ static GPtrArray *older_disks(const char *path, GError **error)
         if (is_server_name(name)) {
             char *server = g_build_filename(path, name, NULL);
             g_ptr_array_add(found, server);
-            foreign = is_ours(server) ? NULL : server;
+            foreign = data_mark_allows_replacing(server) ? NULL : server;
         }
     }
     if (folder != NULL) {
@@ -172,14 +78,15 @@ static bool save_file(const char *folder, const char *name, const void *octets, 
     return ok;
 }
 
-static bool save_server(const char *path, const struct world_node *node, server_id_t id, GError **error)
+static bool save_server(const char *path, const struct world *world, const struct world_node *node, GError **error)
 {
     char *version = g_build_filename(path, VERSION_FOLDER, NULL);
     bool ok = g_mkdir_with_parents(version, FOLDER_MODE) == 0 ||
               data_directory_refuse(error, DATA_DIRECTORY_ERROR_MACHINE, version, g_strerror(errno));
-    char *myid = g_strdup_printf("%" PRId64 "\n", id);
+    char *myid = g_strdup_printf("%" PRId64 "\n", world_server_id(world, node->server));
+    char *mark = data_mark_text(world, &node->disk);
     ok = ok && save_file(path, "myid", myid, strlen(myid), error) &&
-         save_file(path, MARK, MARK_TEXT, strlen(MARK_TEXT), error);
+         save_file(path, DATA_MARK, mark, strlen(mark), error);
     for (uint32_t i = 0; ok && i < node->disk.file_count; i++) {
         const struct file *file = &node->disk.files[i];
         char *name = data_file_text(file->name);
@@ -190,6 +97,7 @@ static bool save_server(const char *path, const struct world_node *node, server_
         }
         g_free(name);
     }
+    g_free(mark);
     g_free(myid);
     g_free(version);
     return ok;
@@ -202,7 +110,7 @@ static bool save_servers(const char *path, const struct world *world, GError **e
         const struct world_node *node = &world->nodes[i];
         if (world_keeps_disk(world, i)) {
             char *folder = g_build_filename(path, node->name, NULL);
-            ok = save_server(folder, node, world_server_id(world, node->server), error);
+            ok = save_server(folder, world, node, error);
             g_free(folder);
         }
     }

@@ -1,6 +1,6 @@
 /* data_file.h -- What the files of a ZooKeeper data directory are called, and how its reader and writer complain.
  *
- * For data_directory.c, which reads them, and data_directory_save.c.
+ * For data_directory.c, which reads them, data_directory_save.c and data_mark.c.
  */
 #ifndef SIM_STORE_DATA_FILE_H
 #define SIM_STORE_DATA_FILE_H
