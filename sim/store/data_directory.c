@@ -6,6 +6,7 @@
 
 #include <glib/gstdio.h>
 
+#include "protocol/wire/log_record.h"
 #include "sim/store/data_file.h"
 #include "sim/words/input_file.h"
 #include "sim/world/external.h"
@@ -20,12 +21,14 @@ bool data_directory_refuse(GError **error, enum data_directory_error code, const
 
 /* ---- loading ------------------------------------------------------------------------------------------------------------ */
 
+/* Some zeros stay, because they may be the end of the file's header or of a record's length. */
 static gsize length_without_padding(const char *octets, gsize length)
 {
-    while (length > 0 && octets[length - 1] == 0) {
-        length--;
+    gsize used = length;
+    while (used > 0 && octets[used - 1] == 0) {
+        used--;
     }
-    return length;
+    return MIN(length, used + LOG_HEADER_LENGTH);
 }
 
 static bool load_file(const char *path, struct file_name name, struct disk *disk, GError **error)
