@@ -189,12 +189,28 @@ static void fill_hole(struct server *server)
     }
 }
 
+/* A loaded disk may have empty logs that are named after lost records.  Recovery finds a record by the names of the
+ * logs, so these would hide what is appended to an earlier one. */
+static void delete_logs_ahead(struct server *server, zxid_t zxid)
+{
+    struct known_files *logs = &server->log.logs;
+    struct known_file *last = TAILQ_LAST(logs, known_files);
+    if (last == NULL || last->name.zxid <= zxid || log_stage_may_repeat(server)) {
+        return;
+    }
+    while ((last = TAILQ_LAST(logs, known_files)) != NULL && last->name.zxid >= zxid) {
+        outputs_delete(server->out, last->name);
+        unknow(server, logs, last);
+    }
+}
+
 static void open_file(struct server *server, zxid_t zxid, struct jute_writer *writer)
 {
     struct log_stage *log = &server->log;
     log->file = (struct file_name){FILE_LOG, zxid};
     log->open = true;
     log->hole = 0;
+    delete_logs_ahead(server, zxid);
     const struct known_file *last = TAILQ_LAST(&log->logs, known_files);
     if (last == NULL || last->name.zxid != zxid) { /* else a file that was cut back to nothing */
         know(server, &log->logs, log->file);
