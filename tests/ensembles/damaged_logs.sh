@@ -1,0 +1,98 @@
+#!/usr/bin/env bash
+# tests/ensembles/damaged_logs.sh ZKSIM: logs that a crash left are replaced and loaded; a real server's files stay.
+set -uo pipefail
+cd "$(dirname "$0")/../.." || exit
+zksim=$(realpath "$1")
+source tests/support/expect.sh
+samples=$PWD/tests/compat/samples
+real=$PWD/tests/data/captures/disk-ensemble/s2/version-2
+cd "$scratch" || exit
+
+printf 'title Two writes\nservers 3\nclients 1\nscript client 1: create /a 1, set /a 2\nrun for 1s\n' > short.scn
+files=disks/server-1/version-2
+dump() { "$zksim" run short.scn --dump-disks disks "$@"; }
+dump_afresh() { rm -rf disks && dump "$@" > /dev/null; }
+zeros() { head -c "$1" /dev/zero; }
+header() { printf 'ZKLG\0\0\0\2' && zeros 8; }
+
+# ---- replacing ----
+# A torn record may end with a zero, as a real server's log does.
+cat > torn.scn << 'END'
+title    A power loss during a write
+servers  3
+clients  2
+workload register
+at 2s    disk-stall server 1 1s
+at 2500ms torn-tail server 1
+run for  3s
+END
+for seed in $(seq 12); do
+    expect 0 'as expected' "$zksim" run torn.scn --seed "$seed" --dump-disks disks
+    tail -q -c 1 $files/log.* | od -An -tx1 >> last-bytes
+done
+expect 0 ' 00' head -n -1 last-bytes
+
+is_kept() {
+    find disks -printf '%p %s %i\n' | sort > before
+    expect 2 'disks/server-1: already exists and has changed' timeout 60 "$zksim" run short.scn --dump-disks disks
+    expect 0 '' diff before <(find disks -printf '%p %s %i\n' | sort)
+}
+dump_afresh && cp "$real/snapshot.100000004" $files
+is_kept
+dump_afresh && (header && zeros 5000) > $files/log.200000001
+is_kept
+dump_afresh && zeros 5000 >> $files/log.100000001
+is_kept
+dump_afresh && mkdir $files/log.7 && echo mine > $files/log.7/notes
+is_kept
+dump_afresh && mkfifo $files/log.7
+is_kept
+dump_afresh && rm disks/server-1/zksim.txt && mkfifo disks/server-1/zksim.txt
+is_kept
+
+# People damage a dump on purpose, or restore one server from another.
+dump_afresh && truncate -s 16 $files/log.100000001 && truncate -s 100 $files/snapshot.0 && rm $files/currentEpoch
+expect 0 'as expected' dump
+"$zksim" run torn.scn --set snapCount=10 --dump-disks disks > /dev/null
+cp disks/server-2/version-2/* $files
+expect 0 'as expected' dump
+
+# The marks of 1.0.0 list no files.
+rm -rf disks && cp -r "$samples/disks-1.0" disks && chmod -R u+w disks
+(header && zeros 5000) > $files/log.200000001
+is_kept
+rm $files/log.200000001
+expect 0 'as expected' dump
+
+# ---- loading ----
+# Apache 3.8.0 starts, or refuses to, with the same files.
+alone=(--set servers=1 --set standalone=1)
+load_with_log() {
+    dump_afresh "${alone[@]}" && cat > $files/log.4
+    "$zksim" run short.scn "${alone[@]}" --set release=3.8.0 --load-disks disks
+}
+expect 0 'as expected' load_with_log < <(header)
+expect 0 'as expected' load_with_log < <(header && zeros 5000)
+expect 1 'corrupt-log' load_with_log < <(header | head -c 12)
+expect 1 'corrupt-log' load_with_log < <(zeros 5000)
+expect 1 'corrupt-log' load_with_log < <(header && printf 'checksum\177' && zeros 5000)
+
+# Without forceSync, a power loss can leave empty logs whose names lie ahead of the last record.
+cat > restart.scn << 'END'
+title    A restart
+servers  1
+clients  1
+workload register
+at 1s    crash server 1 for 1s
+run for  4s
+END
+for names in 9 '4 9' '5 6 20'; do
+    for count in 20 100000; do
+        dump_afresh "${alone[@]}"
+        for name in $names; do header > "$files/log.$name"; done
+        expect 0 'as expected' "$zksim" run restart.scn "${alone[@]}" --set snapCount=$count --load-disks disks
+        expect 1 '' grep refused - <<< "$(cat "$scratch/out")"
+    done
+done
+
+conclude damaged_logs
