@@ -4,180 +4,8 @@
 
 #include "protocol/node.h"
 #include "protocol/observed_server.h"
-#include "sim/fields/fields.h"
-#include "sim/record/node_ranges.h"
 #include "sim/record/record_names.h"
 #include "sim/world/fault.h"
-
-/* ---- writing: the columns of one row, left to right -------------------------------------------------------- */
-
-struct row_binder {
-    sqlite3_stmt *statement;
-    const struct record *record;
-    int column;
-};
-
-/* Binding fails only for a wrong column number or without memory; sqlite3_step() then says so. */
-static void put_integer(struct row_binder *binder, int64_t value)
-{
-    sqlite3_bind_int64(binder->statement, ++binder->column, value);
-}
-
-static void put_null_if(struct row_binder *binder, int64_t value, int64_t null)
-{
-    if (value == null) {
-        sqlite3_bind_null(binder->statement, ++binder->column);
-    } else {
-        put_integer(binder, value);
-    }
-}
-
-static void put_node(struct row_binder *binder, int32_t node)
-{
-    put_null_if(binder, node, -1);
-}
-
-static void put_time(struct row_binder *binder, int64_t time_ns)
-{
-    put_null_if(binder, time_ns, RECORD_NEVER);
-}
-
-static bool is_readable(struct bytes octets)
-{
-    size_t size = bytes_size(octets);
-    for (size_t i = 0; i < size; i++) {
-        if (octets.data[i] >= 0x80 || octets.data[i] == 0) {
-            return g_utf8_validate((const char *)octets.data, (gssize)size, NULL);
-        }
-    }
-    return true;
-}
-
-/* Text where it can be read, so that people can; a blob otherwise. */
-static void put_text(struct row_binder *binder, struct pool_text text)
-{
-    struct bytes octets = record_octets(binder->record, text);
-    int column = ++binder->column;
-    if (bytes_is_null(octets)) {
-        sqlite3_bind_null(binder->statement, column);
-    } else if (is_readable(octets)) {
-        sqlite3_bind_text(binder->statement, column, (const char *)octets.data, octets.length, SQLITE_STATIC);
-    } else {
-        sqlite3_bind_blob(binder->statement, column, octets.data, octets.length, SQLITE_STATIC);
-    }
-}
-
-static void put_blob(struct row_binder *binder, struct pool_text text)
-{
-    struct bytes octets = record_octets(binder->record, text);
-    int column = ++binder->column;
-    if (octets.length == 0) {
-        sqlite3_bind_zeroblob(binder->statement, column, 0);
-    } else {
-        sqlite3_bind_blob(binder->statement, column, octets.data, octets.length, SQLITE_STATIC);
-    }
-}
-
-/* ---- reading ------------------------------------------------------------------------------------------------ */
-
-static void fail(struct row_reader *reader, const char *problem)
-{
-    if (reader->problem == NULL) {
-        reader->problem = problem;
-    }
-}
-
-static int64_t take_or(struct row_reader *reader, int64_t null)
-{
-    int column = reader->column++;
-    switch (sqlite3_column_type(reader->statement, column)) {
-    case SQLITE_INTEGER:
-        return sqlite3_column_int64(reader->statement, column);
-    case SQLITE_NULL:
-        return null;
-    default:
-        fail(reader, "a number is expected");
-        return null;
-    }
-}
-
-static int64_t take_integer(struct row_reader *reader)
-{
-    if (sqlite3_column_type(reader->statement, reader->column) == SQLITE_NULL) {
-        fail(reader, "a value is missing");
-    }
-    return take_or(reader, 0);
-}
-
-static int32_t take_int32(struct row_reader *reader)
-{
-    int64_t value = take_integer(reader);
-    if (value < INT32_MIN || value > INT32_MAX) {
-        fail(reader, "a number is too large");
-    }
-    return (int32_t)value;
-}
-
-/* A number that `name` knows. */
-static int32_t take_enum(struct row_reader *reader, const char *(*name)(int32_t))
-{
-    int32_t value = take_int32(reader);
-    if (name(value) == NULL) {
-        fail(reader, "an enumerated number is unknown");
-    }
-    return value;
-}
-
-static int32_t take_optional_node(struct row_reader *reader)
-{
-    int64_t node = take_or(reader, -1);
-    if (node < -1 || node >= reader->record->nodes->len) {
-        fail(reader, "there is no such node");
-    }
-    return (int32_t)node;
-}
-
-static int32_t take_node(struct row_reader *reader)
-{
-    int32_t node = take_optional_node(reader);
-    if (node < 0) {
-        fail(reader, "a node is missing");
-    }
-    return node;
-}
-
-static int64_t take_time(struct row_reader *reader)
-{
-    return take_or(reader, RECORD_NEVER);
-}
-
-static struct pool_text take_text(struct row_reader *reader)
-{
-    int column = reader->column++;
-    if (sqlite3_column_type(reader->statement, column) == SQLITE_NULL) {
-        return record_text(reader->record, bytes_null());
-    }
-    const void *octets = sqlite3_column_blob(reader->statement, column);
-    int length = sqlite3_column_bytes(reader->statement, column);
-    return record_text(reader->record, (struct bytes){octets, length});
-}
-
-static struct pool_text take_json(struct row_reader *reader)
-{
-    struct pool_text text = take_text(reader);
-    if (text.length >= 0 && !json_is_compact(record_octets(reader->record, text))) {
-        fail(reader, "JSON without white space is expected");
-    }
-    return text;
-}
-
-/* Ids run from 1 (nodes: from 0) without a gap, because other rows refer to them. */
-static void take_id(struct row_reader *reader, int64_t want)
-{
-    if (take_integer(reader) != want) {
-        fail(reader, "rows are missing before it");
-    }
-}
 
 /* ---- nodes --------------------------------------------------------------------------------------------------- */
 
@@ -190,15 +18,15 @@ static void bind_node(sqlite3_stmt *statement, int base, const struct record *re
 {
     const struct node_row *row = &g_array_index(record->nodes, struct node_row, index);
     struct row_binder binder = {statement, record, base};
-    put_integer(&binder, row->id);
-    put_integer(&binder, row->is_server);
-    put_integer(&binder, row->is_observer);
+    row_put_integer(&binder, row->id);
+    row_put_integer(&binder, row->is_server);
+    row_put_integer(&binder, row->is_observer);
     if (row->id_offset != 0) {
-        put_integer(&binder, row->server + row->id_offset);
+        row_put_integer(&binder, row->server + row->id_offset);
     } else {
-        put_null_if(&binder, row->server, 0);
+        row_put_null_if(&binder, row->server, 0);
     }
-    put_text(&binder, row->name);
+    row_put_text(&binder, row->name);
 }
 
 static bool node_is_pending(const struct record *record, guint index)
@@ -239,12 +67,12 @@ static int64_t number_of_server(const struct record *record, int64_t id)
 static void read_node(struct row_reader *reader)
 {
     struct node_row row = {0};
-    take_id(reader, reader->record->nodes->len);
+    row_take_id(reader, reader->record->nodes->len);
     row.id = (int32_t)reader->record->nodes->len;
-    row.is_server = take_integer(reader) != 0;
-    row.is_observer = take_integer(reader) != 0;
-    row.server = take_or(reader, 0);
-    row.name = take_text(reader);
+    row.is_server = row_take_integer(reader) != 0;
+    row.is_observer = row_take_integer(reader) != 0;
+    row.server = row_take_or(reader, 0);
+    row.name = row_take_text(reader);
     if (row.is_server) {
         number_server(reader->record, &row);
     }
@@ -262,35 +90,35 @@ static void bind_stat(sqlite3_stmt *statement, int base, const struct record *re
 {
     const struct stat_row *row = &g_array_index(record->stats, struct stat_row, index);
     struct row_binder binder = {statement, record, base};
-    put_integer(&binder, (int64_t)index + 1);
-    put_integer(&binder, row->czxid);
-    put_integer(&binder, row->mzxid);
-    put_integer(&binder, row->ctime_ms);
-    put_integer(&binder, row->mtime_ms);
-    put_integer(&binder, row->version);
-    put_integer(&binder, row->cversion);
-    put_integer(&binder, row->aversion);
-    put_integer(&binder, row->ephemeral_owner);
-    put_integer(&binder, row->data_length);
-    put_integer(&binder, row->num_children);
-    put_integer(&binder, row->pzxid);
+    row_put_integer(&binder, (int64_t)index + 1);
+    row_put_integer(&binder, row->czxid);
+    row_put_integer(&binder, row->mzxid);
+    row_put_integer(&binder, row->ctime_ms);
+    row_put_integer(&binder, row->mtime_ms);
+    row_put_integer(&binder, row->version);
+    row_put_integer(&binder, row->cversion);
+    row_put_integer(&binder, row->aversion);
+    row_put_integer(&binder, row->ephemeral_owner);
+    row_put_integer(&binder, row->data_length);
+    row_put_integer(&binder, row->num_children);
+    row_put_integer(&binder, row->pzxid);
 }
 
 static void read_stat(struct row_reader *reader)
 {
     struct stat_row row;
-    take_id(reader, (int64_t)reader->record->stats->len + 1);
-    row.czxid = take_integer(reader);
-    row.mzxid = take_integer(reader);
-    row.ctime_ms = take_integer(reader);
-    row.mtime_ms = take_integer(reader);
-    row.version = take_int32(reader);
-    row.cversion = take_int32(reader);
-    row.aversion = take_int32(reader);
-    row.ephemeral_owner = take_integer(reader);
-    row.data_length = take_int32(reader);
-    row.num_children = take_int32(reader);
-    row.pzxid = take_integer(reader);
+    row_take_id(reader, (int64_t)reader->record->stats->len + 1);
+    row.czxid = row_take_integer(reader);
+    row.mzxid = row_take_integer(reader);
+    row.ctime_ms = row_take_integer(reader);
+    row.mtime_ms = row_take_integer(reader);
+    row.version = row_take_int32(reader);
+    row.cversion = row_take_int32(reader);
+    row.aversion = row_take_int32(reader);
+    row.ephemeral_owner = row_take_integer(reader);
+    row.data_length = row_take_int32(reader);
+    row.num_children = row_take_int32(reader);
+    row.pzxid = row_take_integer(reader);
     g_array_append_val(reader->record->stats, row);
 }
 
@@ -310,63 +138,63 @@ static void bind_operation(sqlite3_stmt *statement, int base, const struct recor
 {
     const struct operation_row *row = &g_array_index(record->operations, struct operation_row, index);
     struct row_binder binder = {statement, record, base};
-    put_integer(&binder, (int64_t)index + 1);
-    put_integer(&binder, row->client);
-    put_null_if(&binder, row->parent, 0);
-    put_integer(&binder, row->opcode);
-    put_integer(&binder, row->xid);
-    put_null_if(&binder, row->session, 0);
-    put_node(&binder, row->server);
-    put_integer(&binder, (int64_t)row->outcome);
-    put_integer(&binder, row->error);
-    put_integer(&binder, row->flags);
-    put_integer(&binder, row->version);
-    put_integer(&binder, row->watch);
-    put_integer(&binder, row->invoked_ns);
-    put_time(&binder, row->returned_ns);
-    put_integer(&binder, (int64_t)row->invoked_seq);
-    put_integer(&binder, (int64_t)row->returned_seq);
-    put_integer(&binder, row->zxid);
-    put_text(&binder, row->path);
-    put_text(&binder, row->data);
-    put_text(&binder, row->result_path);
-    put_text(&binder, row->result_data);
-    put_text(&binder, row->children);
-    put_null_if(&binder, row->stat < 0 ? 0 : row->stat + 1, 0);
+    row_put_integer(&binder, (int64_t)index + 1);
+    row_put_integer(&binder, row->client);
+    row_put_null_if(&binder, row->parent, 0);
+    row_put_integer(&binder, row->opcode);
+    row_put_integer(&binder, row->xid);
+    row_put_null_if(&binder, row->session, 0);
+    row_put_node(&binder, row->server);
+    row_put_integer(&binder, (int64_t)row->outcome);
+    row_put_integer(&binder, row->error);
+    row_put_integer(&binder, row->flags);
+    row_put_integer(&binder, row->version);
+    row_put_integer(&binder, row->watch);
+    row_put_integer(&binder, row->invoked_ns);
+    row_put_time(&binder, row->returned_ns);
+    row_put_integer(&binder, (int64_t)row->invoked_seq);
+    row_put_integer(&binder, (int64_t)row->returned_seq);
+    row_put_integer(&binder, row->zxid);
+    row_put_text(&binder, row->path);
+    row_put_text(&binder, row->data);
+    row_put_text(&binder, row->result_path);
+    row_put_text(&binder, row->result_data);
+    row_put_text(&binder, row->children);
+    row_put_null_if(&binder, row->stat < 0 ? 0 : row->stat + 1, 0);
 }
 
 static void read_operation(struct row_reader *reader)
 {
     struct operation_row row;
     int64_t id = (int64_t)reader->record->operations->len + 1;
-    take_id(reader, id);
-    row.client = take_node(reader);
-    row.parent = take_or(reader, 0);
+    row_take_id(reader, id);
+    row.client = row_take_node(reader);
+    row.parent = row_take_or(reader, 0);
     if (row.parent < 0 || row.parent >= id) {
-        fail(reader, "a part of a multi stands before it");
+        row_fail(reader, "a part of a multi stands before it");
     }
-    row.opcode = take_int32(reader);
-    row.xid = take_int32(reader);
-    row.session = take_or(reader, 0);
-    row.server = take_optional_node(reader);
-    row.outcome = (enum outcome)take_enum(reader, outcome_name);
-    row.error = take_int32(reader);
-    row.flags = take_int32(reader);
-    row.version = take_int32(reader);
-    row.watch = take_integer(reader) != 0;
-    row.invoked_ns = take_integer(reader);
-    row.returned_ns = take_time(reader);
-    row.invoked_seq = (uint64_t)take_integer(reader);
-    row.returned_seq = (uint64_t)take_integer(reader);
-    row.zxid = take_integer(reader);
-    row.path = take_text(reader);
-    row.data = take_text(reader);
-    row.result_path = take_text(reader);
-    row.result_data = take_text(reader);
-    row.children = take_text(reader);
-    row.stat = take_or(reader, 0) - 1;
+    row.opcode = row_take_int32(reader);
+    row.xid = row_take_int32(reader);
+    row.session = row_take_or(reader, 0);
+    row.server = row_take_optional_node(reader);
+    row.outcome = (enum outcome)row_take_enum(reader, outcome_name);
+    row.error = row_take_int32(reader);
+    row.flags = row_take_int32(reader);
+    row.version = row_take_int32(reader);
+    row.watch = row_take_integer(reader) != 0;
+    row.invoked_ns = row_take_integer(reader);
+    row.returned_ns = row_take_time(reader);
+    row.invoked_seq = (uint64_t)row_take_integer(reader);
+    row.returned_seq = (uint64_t)row_take_integer(reader);
+    row.zxid = row_take_integer(reader);
+    row.path = row_take_text(reader);
+    row.data = row_take_text(reader);
+    row.result_path = row_take_text(reader);
+    row.result_data = row_take_text(reader);
+    row.children = row_take_text(reader);
+    row.stat = row_take_or(reader, 0) - 1;
     if (row.stat < -1 || row.stat >= reader->record->stats->len) {
-        fail(reader, "there is no such stat");
+        row_fail(reader, "there is no such stat");
     }
     g_array_append_val(reader->record->operations, row);
 }
@@ -382,9 +210,9 @@ static void bind_acl(sqlite3_stmt *statement, int base, const struct record *rec
 {
     const struct acl_row *row = &g_array_index(record->acls, struct acl_row, index);
     struct row_binder binder = {statement, record, base};
-    put_integer(&binder, (int64_t)index + 1);
-    put_integer(&binder, row->operation);
-    put_text(&binder, row->acl);
+    row_put_integer(&binder, (int64_t)index + 1);
+    row_put_integer(&binder, row->operation);
+    row_put_text(&binder, row->acl);
 }
 
 static void read_acl(struct row_reader *reader)
@@ -392,11 +220,11 @@ static void read_acl(struct row_reader *reader)
     const GArray *acls = reader->record->acls;
     int64_t before = acls->len == 0 ? 0 : g_array_index(acls, struct acl_row, acls->len - 1).operation;
     struct acl_row row;
-    take_id(reader, (int64_t)acls->len + 1);
-    row.operation = take_integer(reader);
-    row.acl = take_text(reader);
+    row_take_id(reader, (int64_t)acls->len + 1);
+    row.operation = row_take_integer(reader);
+    row.acl = row_take_text(reader);
     if (row.operation <= before || row.operation > reader->record->operations->len) {
-        fail(reader, "there is no such operation, or another order");
+        row_fail(reader, "there is no such operation, or another order");
     }
     g_array_append_val(reader->record->acls, row);
 }
@@ -412,27 +240,27 @@ static void bind_session(sqlite3_stmt *statement, int base, const struct record 
 {
     const struct session_row *row = &g_array_index(record->sessions, struct session_row, index);
     struct row_binder binder = {statement, record, base};
-    put_integer(&binder, (int64_t)index + 1);
-    put_integer(&binder, row->client);
-    put_integer(&binder, row->state);
-    put_null_if(&binder, row->session, 0);
-    put_integer(&binder, row->timeout_ms);
-    put_node(&binder, row->server);
-    put_integer(&binder, row->time_ns);
-    put_integer(&binder, (int64_t)row->seq);
+    row_put_integer(&binder, (int64_t)index + 1);
+    row_put_integer(&binder, row->client);
+    row_put_integer(&binder, row->state);
+    row_put_null_if(&binder, row->session, 0);
+    row_put_integer(&binder, row->timeout_ms);
+    row_put_node(&binder, row->server);
+    row_put_integer(&binder, row->time_ns);
+    row_put_integer(&binder, (int64_t)row->seq);
 }
 
 static void read_session(struct row_reader *reader)
 {
     struct session_row row;
-    take_id(reader, (int64_t)reader->record->sessions->len + 1);
-    row.client = take_node(reader);
-    row.state = take_enum(reader, session_state_name);
-    row.session = take_or(reader, 0);
-    row.timeout_ms = take_int32(reader);
-    row.server = take_optional_node(reader);
-    row.time_ns = take_integer(reader);
-    row.seq = (uint64_t)take_integer(reader);
+    row_take_id(reader, (int64_t)reader->record->sessions->len + 1);
+    row.client = row_take_node(reader);
+    row.state = row_take_enum(reader, session_state_name);
+    row.session = row_take_or(reader, 0);
+    row.timeout_ms = row_take_int32(reader);
+    row.server = row_take_optional_node(reader);
+    row.time_ns = row_take_integer(reader);
+    row.seq = (uint64_t)row_take_integer(reader);
     g_array_append_val(reader->record->sessions, row);
 }
 
@@ -447,25 +275,25 @@ static void bind_identity(sqlite3_stmt *statement, int base, const struct record
 {
     const struct identity_row *row = &g_array_index(record->identities, struct identity_row, index);
     struct row_binder binder = {statement, record, base};
-    put_integer(&binder, (int64_t)index + 1);
-    put_integer(&binder, row->client);
-    put_null_if(&binder, row->session, 0);
-    put_text(&binder, row->scheme);
-    put_text(&binder, row->name);
-    put_integer(&binder, row->time_ns);
-    put_integer(&binder, (int64_t)row->seq);
+    row_put_integer(&binder, (int64_t)index + 1);
+    row_put_integer(&binder, row->client);
+    row_put_null_if(&binder, row->session, 0);
+    row_put_text(&binder, row->scheme);
+    row_put_text(&binder, row->name);
+    row_put_integer(&binder, row->time_ns);
+    row_put_integer(&binder, (int64_t)row->seq);
 }
 
 static void read_identity(struct row_reader *reader)
 {
     struct identity_row row;
-    take_id(reader, (int64_t)reader->record->identities->len + 1);
-    row.client = take_node(reader);
-    row.session = take_or(reader, 0);
-    row.scheme = take_text(reader);
-    row.name = take_text(reader);
-    row.time_ns = take_integer(reader);
-    row.seq = (uint64_t)take_integer(reader);
+    row_take_id(reader, (int64_t)reader->record->identities->len + 1);
+    row.client = row_take_node(reader);
+    row.session = row_take_or(reader, 0);
+    row.scheme = row_take_text(reader);
+    row.name = row_take_text(reader);
+    row.time_ns = row_take_integer(reader);
+    row.seq = (uint64_t)row_take_integer(reader);
     g_array_append_val(reader->record->identities, row);
 }
 
@@ -480,27 +308,27 @@ static void bind_event(sqlite3_stmt *statement, int base, const struct record *r
 {
     const struct event_row *row = &g_array_index(record->events, struct event_row, index);
     struct row_binder binder = {statement, record, base};
-    put_integer(&binder, (int64_t)index + 1);
-    put_integer(&binder, row->client);
-    put_integer(&binder, row->type);
-    put_null_if(&binder, row->session, 0);
-    put_null_if(&binder, row->zxid, -1);
-    put_text(&binder, row->path);
-    put_integer(&binder, row->time_ns);
-    put_integer(&binder, (int64_t)row->seq);
+    row_put_integer(&binder, (int64_t)index + 1);
+    row_put_integer(&binder, row->client);
+    row_put_integer(&binder, row->type);
+    row_put_null_if(&binder, row->session, 0);
+    row_put_null_if(&binder, row->zxid, -1);
+    row_put_text(&binder, row->path);
+    row_put_integer(&binder, row->time_ns);
+    row_put_integer(&binder, (int64_t)row->seq);
 }
 
 static void read_event(struct row_reader *reader)
 {
     struct event_row row;
-    take_id(reader, (int64_t)reader->record->events->len + 1);
-    row.client = take_node(reader);
-    row.type = take_int32(reader);
-    row.session = take_or(reader, 0);
-    row.zxid = take_or(reader, -1);
-    row.path = take_text(reader);
-    row.time_ns = take_integer(reader);
-    row.seq = (uint64_t)take_integer(reader);
+    row_take_id(reader, (int64_t)reader->record->events->len + 1);
+    row.client = row_take_node(reader);
+    row.type = row_take_int32(reader);
+    row.session = row_take_or(reader, 0);
+    row.zxid = row_take_or(reader, -1);
+    row.path = row_take_text(reader);
+    row.time_ns = row_take_integer(reader);
+    row.seq = (uint64_t)row_take_integer(reader);
     g_array_append_val(reader->record->events, row);
 }
 
@@ -515,25 +343,25 @@ static void bind_observation(sqlite3_stmt *statement, int base, const struct rec
 {
     const struct observation_row *row = &g_array_index(record->observations, struct observation_row, index);
     struct row_binder binder = {statement, record, base};
-    put_integer(&binder, (int64_t)index + 1);
-    put_integer(&binder, row->node);
-    put_integer(&binder, (int64_t)row->observation.type);
+    row_put_integer(&binder, (int64_t)index + 1);
+    row_put_integer(&binder, row->node);
+    row_put_integer(&binder, (int64_t)row->observation.type);
     int of_server = observed_server_index(row->observation.type);
     for (int i = 0; i < (int)ARRAY_LENGTH(row->observation.value); i++) {
         int64_t value = row->observation.value[i];
-        put_integer(&binder, i == of_server ? record_server_id(record, value) : value);
+        row_put_integer(&binder, i == of_server ? record_server_id(record, value) : value);
     }
-    put_integer(&binder, row->time_ns);
-    put_integer(&binder, (int64_t)row->seq);
+    row_put_integer(&binder, row->time_ns);
+    row_put_integer(&binder, (int64_t)row->seq);
 }
 
 /* One of ours, or one that the file has a name for. */
 static int32_t take_observation(struct row_reader *reader)
 {
-    int32_t type = take_int32(reader);
+    int32_t type = row_take_int32(reader);
     char *name = type < OBSERVE_PLUGIN_FIRST ? NULL : record_word(reader->record, WORD_OBSERVATION, type);
     if (name == NULL ? observation_values(type) == NULL : strcmp(name, "?") == 0) {
-        fail(reader, "an enumerated number is unknown");
+        row_fail(reader, "an enumerated number is unknown");
     }
     g_free(name);
     return type;
@@ -542,21 +370,21 @@ static int32_t take_observation(struct row_reader *reader)
 static void read_observation(struct row_reader *reader)
 {
     struct observation_row row;
-    take_id(reader, (int64_t)reader->record->observations->len + 1);
-    row.node = take_node(reader);
+    row_take_id(reader, (int64_t)reader->record->observations->len + 1);
+    row.node = row_take_node(reader);
     row.observation.type = (enum observation_type)take_observation(reader);
     for (size_t i = 0; i < ARRAY_LENGTH(row.observation.value); i++) {
-        row.observation.value[i] = take_integer(reader);
+        row.observation.value[i] = row_take_integer(reader);
     }
     int of_server = observed_server_index(row.observation.type);
     if (of_server >= 0) {
         row.observation.value[of_server] = number_of_server(reader->record, row.observation.value[of_server]);
     }
-    row.time_ns = take_integer(reader);
+    row.time_ns = row_take_integer(reader);
     if (row.time_ns == RECORD_NEVER) { /* the checks would never get past it */
-        fail(reader, "its time is too large");
+        row_fail(reader, "its time is too large");
     }
-    row.seq = (uint64_t)take_integer(reader);
+    row.seq = (uint64_t)row_take_integer(reader);
     g_array_append_val(reader->record->observations, row);
 }
 
@@ -576,33 +404,33 @@ static void bind_message(sqlite3_stmt *statement, int base, const struct record 
 {
     const struct message_row *row = &g_array_index(record->messages, struct message_row, index);
     struct row_binder binder = {statement, record, base};
-    put_integer(&binder, (int64_t)index + 1);
-    put_integer(&binder, row->from);
-    put_integer(&binder, row->to);
-    put_integer(&binder, row->channel);
-    put_integer(&binder, row->connection);
-    put_integer(&binder, row->sent_ns);
-    put_time(&binder, row->delivered_ns);
-    put_integer(&binder, (int64_t)row->seq);
-    put_null_if(&binder, (int64_t)row->delivered_seq, 0);
-    put_blob(&binder, row->octets);
-    put_text(&binder, row->fields.length > 0 ? row->fields : (struct pool_text){0, -1});
+    row_put_integer(&binder, (int64_t)index + 1);
+    row_put_integer(&binder, row->from);
+    row_put_integer(&binder, row->to);
+    row_put_integer(&binder, row->channel);
+    row_put_integer(&binder, row->connection);
+    row_put_integer(&binder, row->sent_ns);
+    row_put_time(&binder, row->delivered_ns);
+    row_put_integer(&binder, (int64_t)row->seq);
+    row_put_null_if(&binder, (int64_t)row->delivered_seq, 0);
+    row_put_blob(&binder, row->octets);
+    row_put_text(&binder, row->fields.length > 0 ? row->fields : (struct pool_text){0, -1});
 }
 
 static void read_message(struct row_reader *reader)
 {
     struct message_row row;
-    take_id(reader, (int64_t)reader->record->messages->len + 1);
-    row.from = take_node(reader);
-    row.to = take_node(reader);
-    row.channel = take_enum(reader, channel_name);
-    row.connection = take_integer(reader);
-    row.sent_ns = take_integer(reader);
-    row.delivered_ns = take_time(reader);
-    row.seq = (uint64_t)take_integer(reader);
-    row.delivered_seq = (uint64_t)take_or(reader, 0);
-    row.octets = take_text(reader);
-    row.fields = take_json(reader);
+    row_take_id(reader, (int64_t)reader->record->messages->len + 1);
+    row.from = row_take_node(reader);
+    row.to = row_take_node(reader);
+    row.channel = row_take_enum(reader, channel_name);
+    row.connection = row_take_integer(reader);
+    row.sent_ns = row_take_integer(reader);
+    row.delivered_ns = row_take_time(reader);
+    row.seq = (uint64_t)row_take_integer(reader);
+    row.delivered_seq = (uint64_t)row_take_or(reader, 0);
+    row.octets = row_take_text(reader);
+    row.fields = row_take_json(reader);
     g_array_append_val(reader->record->messages, row);
 }
 
@@ -617,25 +445,25 @@ static void bind_variable(sqlite3_stmt *statement, int base, const struct record
 {
     const struct variable_row *row = &g_array_index(record->variables, struct variable_row, index);
     struct row_binder binder = {statement, record, base};
-    put_integer(&binder, (int64_t)index + 1);
-    put_integer(&binder, row->node);
-    put_integer(&binder, row->time_ns);
-    put_integer(&binder, (int64_t)row->seq);
-    put_text(&binder, row->name);
-    put_text(&binder, row->value);
+    row_put_integer(&binder, (int64_t)index + 1);
+    row_put_integer(&binder, row->node);
+    row_put_integer(&binder, row->time_ns);
+    row_put_integer(&binder, (int64_t)row->seq);
+    row_put_text(&binder, row->name);
+    row_put_text(&binder, row->value);
 }
 
 static void read_variable(struct row_reader *reader)
 {
     struct variable_row row;
-    take_id(reader, (int64_t)reader->record->variables->len + 1);
-    row.node = take_node(reader);
-    row.time_ns = take_integer(reader);
-    row.seq = (uint64_t)take_integer(reader);
-    row.name = take_text(reader);
-    row.value = take_json(reader);
-    if (row.name.length <= 0 || !is_readable(record_octets(reader->record, row.name))) {
-        fail(reader, "a name is missing, or is not text");
+    row_take_id(reader, (int64_t)reader->record->variables->len + 1);
+    row.node = row_take_node(reader);
+    row.time_ns = row_take_integer(reader);
+    row.seq = (uint64_t)row_take_integer(reader);
+    row.name = row_take_text(reader);
+    row.value = row_take_json(reader);
+    if (row.name.length <= 0 || !row_is_readable(record_octets(reader->record, row.name))) {
+        row_fail(reader, "a name is missing, or is not text");
     }
     g_array_append_val(reader->record->variables, row);
 }
@@ -651,31 +479,31 @@ static void bind_disk(sqlite3_stmt *statement, int base, const struct record *re
 {
     const struct disk_row *row = &g_array_index(record->disks, struct disk_row, index);
     struct row_binder binder = {statement, record, base};
-    put_integer(&binder, (int64_t)index + 1);
-    put_integer(&binder, row->node);
-    put_integer(&binder, row->operation);
-    put_integer(&binder, row->file_kind);
-    put_integer(&binder, row->file_zxid);
-    put_integer(&binder, row->octets);
-    put_integer(&binder, row->result);
-    put_integer(&binder, row->started_ns);
-    put_time(&binder, row->finished_ns);
-    put_integer(&binder, (int64_t)row->seq);
+    row_put_integer(&binder, (int64_t)index + 1);
+    row_put_integer(&binder, row->node);
+    row_put_integer(&binder, row->operation);
+    row_put_integer(&binder, row->file_kind);
+    row_put_integer(&binder, row->file_zxid);
+    row_put_integer(&binder, row->octets);
+    row_put_integer(&binder, row->result);
+    row_put_integer(&binder, row->started_ns);
+    row_put_time(&binder, row->finished_ns);
+    row_put_integer(&binder, (int64_t)row->seq);
 }
 
 static void read_disk(struct row_reader *reader)
 {
     struct disk_row row;
-    take_id(reader, (int64_t)reader->record->disks->len + 1);
-    row.node = take_node(reader);
-    row.operation = take_enum(reader, disk_operation_name);
-    row.file_kind = take_enum(reader, file_kind_name);
-    row.file_zxid = take_integer(reader);
-    row.octets = take_integer(reader);
-    row.result = take_enum(reader, disk_result_name);
-    row.started_ns = take_integer(reader);
-    row.finished_ns = take_time(reader);
-    row.seq = (uint64_t)take_integer(reader);
+    row_take_id(reader, (int64_t)reader->record->disks->len + 1);
+    row.node = row_take_node(reader);
+    row.operation = row_take_enum(reader, disk_operation_name);
+    row.file_kind = row_take_enum(reader, file_kind_name);
+    row.file_zxid = row_take_integer(reader);
+    row.octets = row_take_integer(reader);
+    row.result = row_take_enum(reader, disk_result_name);
+    row.started_ns = row_take_integer(reader);
+    row.finished_ns = row_take_time(reader);
+    row.seq = (uint64_t)row_take_integer(reader);
     g_array_append_val(reader->record->disks, row);
 }
 
@@ -690,37 +518,37 @@ static void bind_inherited(sqlite3_stmt *statement, int base, const struct recor
 {
     const struct inherited_row *row = &g_array_index(record->inherited, struct inherited_row, index);
     struct row_binder binder = {statement, record, base};
-    put_integer(&binder, (int64_t)index + 1);
-    put_text(&binder, row->path);
-    put_text(&binder, row->data);
-    put_integer(&binder, row->czxid);
-    put_integer(&binder, row->mzxid);
-    put_integer(&binder, row->ctime_ms);
-    put_integer(&binder, row->mtime_ms);
-    put_integer(&binder, row->pzxid);
-    put_integer(&binder, row->version);
-    put_integer(&binder, row->aversion);
-    put_integer(&binder, row->creates);
-    put_integer(&binder, row->ephemeral_owner);
+    row_put_integer(&binder, (int64_t)index + 1);
+    row_put_text(&binder, row->path);
+    row_put_text(&binder, row->data);
+    row_put_integer(&binder, row->czxid);
+    row_put_integer(&binder, row->mzxid);
+    row_put_integer(&binder, row->ctime_ms);
+    row_put_integer(&binder, row->mtime_ms);
+    row_put_integer(&binder, row->pzxid);
+    row_put_integer(&binder, row->version);
+    row_put_integer(&binder, row->aversion);
+    row_put_integer(&binder, row->creates);
+    row_put_integer(&binder, row->ephemeral_owner);
 }
 
 static void read_inherited(struct row_reader *reader)
 {
     struct inherited_row row;
-    take_id(reader, (int64_t)reader->record->inherited->len + 1);
-    row.path = take_text(reader);
-    row.data = take_text(reader);
-    row.czxid = take_integer(reader);
-    row.mzxid = take_integer(reader);
-    row.ctime_ms = take_integer(reader);
-    row.mtime_ms = take_integer(reader);
-    row.pzxid = take_integer(reader);
-    row.version = take_int32(reader);
-    row.aversion = take_int32(reader);
-    row.creates = take_int32(reader);
-    row.ephemeral_owner = take_integer(reader);
+    row_take_id(reader, (int64_t)reader->record->inherited->len + 1);
+    row.path = row_take_text(reader);
+    row.data = row_take_text(reader);
+    row.czxid = row_take_integer(reader);
+    row.mzxid = row_take_integer(reader);
+    row.ctime_ms = row_take_integer(reader);
+    row.mtime_ms = row_take_integer(reader);
+    row.pzxid = row_take_integer(reader);
+    row.version = row_take_int32(reader);
+    row.aversion = row_take_int32(reader);
+    row.creates = row_take_int32(reader);
+    row.ephemeral_owner = row_take_integer(reader);
     if (row.path.length <= 0) {
-        fail(reader, "a path is missing");
+        row_fail(reader, "a path is missing");
     }
     g_array_append_val(reader->record->inherited, row);
 }
@@ -732,68 +560,48 @@ static GArray *fault_rows(const struct record *record)
     return record->faults;
 }
 
-static void put_nodes(struct row_binder *binder, struct pool_text set)
-{
-    sqlite3_bind_text(binder->statement, ++binder->column, node_ranges_print(binder->record, set), -1, g_free);
-}
-
-static void put_unless_empty(struct row_binder *binder, struct pool_text text)
-{
-    put_text(binder, text.length > 0 ? text : (struct pool_text){.length = -1});
-}
-
-static struct pool_text take_nodes(struct row_reader *reader)
-{
-    const char *text = (const char *)sqlite3_column_text(reader->statement, reader->column++);
-    struct pool_text set = {0};
-    if (text == NULL || !node_ranges_parse(reader->record, text, &set)) {
-        fail(reader, "ascending ranges of nodes are expected");
-    }
-    return set;
-}
-
 static void bind_fault(sqlite3_stmt *statement, int base, const struct record *record, guint index)
 {
     const struct fault_row *row = &g_array_index(record->faults, struct fault_row, index);
     struct row_binder binder = {statement, record, base};
-    put_integer(&binder, (int64_t)index + 1);
-    put_integer(&binder, row->time_ns);
-    put_integer(&binder, (int64_t)row->seq);
-    put_integer(&binder, row->kind);
-    put_node(&binder, row->node);
-    put_node(&binder, row->peer);
-    put_text(&binder, row->detail);
-    put_integer(&binder, row->origin);
-    put_nodes(&binder, row->a);
-    put_nodes(&binder, row->b);
-    put_integer(&binder, row->value);
-    put_integer(&binder, row->is_end);
-    put_null_if(&binder, row->lasts_ns, 0);
-    put_unless_empty(&binder, row->setting);
-    put_unless_empty(&binder, row->argument);
+    row_put_integer(&binder, (int64_t)index + 1);
+    row_put_integer(&binder, row->time_ns);
+    row_put_integer(&binder, (int64_t)row->seq);
+    row_put_integer(&binder, row->kind);
+    row_put_node(&binder, row->node);
+    row_put_node(&binder, row->peer);
+    row_put_text(&binder, row->detail);
+    row_put_integer(&binder, row->origin);
+    row_put_nodes(&binder, row->a);
+    row_put_nodes(&binder, row->b);
+    row_put_integer(&binder, row->value);
+    row_put_integer(&binder, row->is_end);
+    row_put_null_if(&binder, row->lasts_ns, 0);
+    row_put_unless_empty(&binder, row->setting);
+    row_put_unless_empty(&binder, row->argument);
 }
 
 static void read_fault(struct row_reader *reader)
 {
     struct fault_row row;
-    take_id(reader, (int64_t)reader->record->faults->len + 1);
-    row.time_ns = take_integer(reader);
-    row.seq = (uint64_t)take_integer(reader);
-    row.kind = take_int32(reader);
+    row_take_id(reader, (int64_t)reader->record->faults->len + 1);
+    row.time_ns = row_take_integer(reader);
+    row.seq = (uint64_t)row_take_integer(reader);
+    row.kind = row_take_int32(reader);
     if (row.kind < 0 || row.kind >= FAULT_KIND_COUNT) {
-        fail(reader, "there is no such fault");
+        row_fail(reader, "there is no such fault");
     }
-    row.node = take_optional_node(reader);
-    row.peer = take_optional_node(reader);
-    row.detail = take_text(reader);
-    row.origin = (enum fault_origin)take_enum(reader, fault_origin_name);
-    row.a = take_nodes(reader);
-    row.b = take_nodes(reader);
-    row.value = take_integer(reader);
-    row.is_end = take_integer(reader) != 0;
-    row.lasts_ns = take_or(reader, 0);
-    row.setting = take_text(reader);
-    row.argument = take_text(reader);
+    row.node = row_take_optional_node(reader);
+    row.peer = row_take_optional_node(reader);
+    row.detail = row_take_text(reader);
+    row.origin = (enum fault_origin)row_take_enum(reader, fault_origin_name);
+    row.a = row_take_nodes(reader);
+    row.b = row_take_nodes(reader);
+    row.value = row_take_integer(reader);
+    row.is_end = row_take_integer(reader) != 0;
+    row.lasts_ns = row_take_or(reader, 0);
+    row.setting = row_take_text(reader);
+    row.argument = row_take_text(reader);
     g_array_append_val(reader->record->faults, row);
 }
 
@@ -807,21 +615,21 @@ static GArray *verdict_rows(const struct record *record)
 static void bind_verdict_of(const GArray *rows, struct row_binder binder, guint index)
 {
     const struct verdict_row *row = &g_array_index(rows, struct verdict_row, index);
-    put_integer(&binder, (int64_t)index + 1);
-    put_text(&binder, row->guarantee);
-    put_integer(&binder, (int64_t)row->verdict);
-    put_integer(&binder, row->checked);
-    put_text(&binder, row->explanation);
+    row_put_integer(&binder, (int64_t)index + 1);
+    row_put_text(&binder, row->guarantee);
+    row_put_integer(&binder, (int64_t)row->verdict);
+    row_put_integer(&binder, row->checked);
+    row_put_text(&binder, row->explanation);
 }
 
 static struct verdict_row read_verdict_into(GArray *rows, struct row_reader *reader)
 {
     struct verdict_row row = {0};
-    take_id(reader, (int64_t)rows->len + 1);
-    row.guarantee = take_text(reader);
-    row.verdict = (enum verdict)take_enum(reader, record_verdict_name);
-    row.checked = take_integer(reader);
-    row.explanation = take_text(reader);
+    row_take_id(reader, (int64_t)rows->len + 1);
+    row.guarantee = row_take_text(reader);
+    row.verdict = (enum verdict)row_take_enum(reader, record_verdict_name);
+    row.checked = row_take_integer(reader);
+    row.explanation = row_take_text(reader);
     g_array_append_val(rows, row);
     return row;
 }
@@ -865,17 +673,17 @@ static void bind_sometimes(sqlite3_stmt *statement, int base, const struct recor
 {
     const struct sometimes_row *row = &g_array_index(record->sometimes, struct sometimes_row, index);
     struct row_binder binder = {statement, record, base};
-    put_integer(&binder, (int64_t)index + 1);
-    put_text(&binder, row->line);
-    put_integer(&binder, row->seen);
+    row_put_integer(&binder, (int64_t)index + 1);
+    row_put_text(&binder, row->line);
+    row_put_integer(&binder, row->seen);
 }
 
 static void read_sometimes(struct row_reader *reader)
 {
     struct sometimes_row row;
-    take_id(reader, (int64_t)reader->record->sometimes->len + 1);
-    row.line = take_text(reader);
-    row.seen = take_integer(reader);
+    row_take_id(reader, (int64_t)reader->record->sometimes->len + 1);
+    row.line = row_take_text(reader);
+    row.seen = row_take_integer(reader);
     g_array_append_val(reader->record->sometimes, row);
 }
 
@@ -889,15 +697,15 @@ static GArray *warning_rows(const struct record *record)
 static void bind_warning(sqlite3_stmt *statement, int base, const struct record *record, guint index)
 {
     struct row_binder binder = {statement, record, base};
-    put_integer(&binder, (int64_t)index + 1);
-    put_text(&binder, g_array_index(record->warnings, struct warning_row, index).text);
+    row_put_integer(&binder, (int64_t)index + 1);
+    row_put_text(&binder, g_array_index(record->warnings, struct warning_row, index).text);
 }
 
 static void read_warning(struct row_reader *reader)
 {
     struct warning_row row;
-    take_id(reader, (int64_t)reader->record->warnings->len + 1);
-    row.text = take_text(reader);
+    row_take_id(reader, (int64_t)reader->record->warnings->len + 1);
+    row.text = row_take_text(reader);
     g_array_append_val(reader->record->warnings, row);
 }
 
@@ -964,50 +772,50 @@ void store_bind_run(sqlite3_stmt *statement, const struct record *record)
 {
     const struct run_info *run = &record->run;
     struct row_binder binder = {statement, record, 0};
-    put_integer(&binder, 1);
-    put_text(&binder, run->scenario);
-    put_text(&binder, run->scenario_text);
-    put_text(&binder, run->version);
-    put_text(&binder, run->flaws);
-    put_integer(&binder, (int64_t)run->seed);
+    row_put_integer(&binder, 1);
+    row_put_text(&binder, run->scenario);
+    row_put_text(&binder, run->scenario_text);
+    row_put_text(&binder, run->version);
+    row_put_text(&binder, run->flaws);
+    row_put_integer(&binder, (int64_t)run->seed);
     char digest[17];
     g_snprintf(digest, sizeof digest, "%016" G_GINT64_MODIFIER "x", run->digest);
     sqlite3_bind_text(statement, ++binder.column, digest, -1, SQLITE_TRANSIENT);
-    put_integer(&binder, (int64_t)run->events);
-    put_integer(&binder, run->simulated_ns);
-    put_time(&binder, run->quiet_from_ns);
-    put_integer(&binder, run->available_within_ns);
-    put_integer(&binder, run->inherited_zxid);
-    put_node(&binder, run->livelock_node);
-    put_integer(&binder, run->livelock_from_ns);
-    put_integer(&binder, (int64_t)run->level);
-    put_integer(&binder, run->finished);
-    put_integer(&binder, run->simulation);
-    put_text(&binder, run->command);
-    put_integer(&binder, run->has_real_data);
+    row_put_integer(&binder, (int64_t)run->events);
+    row_put_integer(&binder, run->simulated_ns);
+    row_put_time(&binder, run->quiet_from_ns);
+    row_put_integer(&binder, run->available_within_ns);
+    row_put_integer(&binder, run->inherited_zxid);
+    row_put_node(&binder, run->livelock_node);
+    row_put_integer(&binder, run->livelock_from_ns);
+    row_put_integer(&binder, (int64_t)run->level);
+    row_put_integer(&binder, run->finished);
+    row_put_integer(&binder, run->simulation);
+    row_put_text(&binder, run->command);
+    row_put_integer(&binder, run->has_real_data);
 }
 
 void store_read_run(struct row_reader *reader)
 {
     struct run_info *run = &reader->record->run;
-    take_id(reader, 1);
-    run->scenario = take_text(reader);
-    run->scenario_text = take_text(reader);
-    run->version = take_text(reader);
-    run->flaws = take_text(reader);
-    run->seed = (uint64_t)take_integer(reader);
+    row_take_id(reader, 1);
+    run->scenario = row_take_text(reader);
+    run->scenario_text = row_take_text(reader);
+    run->version = row_take_text(reader);
+    run->flaws = row_take_text(reader);
+    run->seed = (uint64_t)row_take_integer(reader);
     const char *digest = (const char *)sqlite3_column_text(reader->statement, reader->column++);
     run->digest = digest == NULL ? 0 : g_ascii_strtoull(digest, NULL, 16);
-    run->events = (uint64_t)take_integer(reader);
-    run->simulated_ns = take_integer(reader);
-    run->quiet_from_ns = take_time(reader);
-    run->available_within_ns = take_integer(reader);
-    run->inherited_zxid = take_integer(reader);
-    run->livelock_node = take_optional_node(reader);
-    run->livelock_from_ns = take_integer(reader);
-    run->level = (enum record_level)take_enum(reader, record_level_name);
-    run->finished = take_integer(reader) != 0;
-    run->simulation = (uint32_t)take_int32(reader);
-    run->command = take_text(reader);
-    run->has_real_data = take_integer(reader) != 0;
+    run->events = (uint64_t)row_take_integer(reader);
+    run->simulated_ns = row_take_integer(reader);
+    run->quiet_from_ns = row_take_time(reader);
+    run->available_within_ns = row_take_integer(reader);
+    run->inherited_zxid = row_take_integer(reader);
+    run->livelock_node = row_take_optional_node(reader);
+    run->livelock_from_ns = row_take_integer(reader);
+    run->level = (enum record_level)row_take_enum(reader, record_level_name);
+    run->finished = row_take_integer(reader) != 0;
+    run->simulation = (uint32_t)row_take_int32(reader);
+    run->command = row_take_text(reader);
+    run->has_real_data = row_take_integer(reader) != 0;
 }

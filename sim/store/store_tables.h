@@ -6,17 +6,7 @@
 #ifndef SIM_STORE_STORE_TABLES_H
 #define SIM_STORE_STORE_TABLES_H
 
-#include <sqlite3.h>
-
-#include "sim/record/record.h"
-
-/* Reads the columns of one row, left to right. */
-struct row_reader {
-    sqlite3_stmt *statement;
-    int column;
-    struct record *record;
-    const char *problem; /* the first one; NULL while all is well */
-};
+#include "sim/store/store_row.h"
 
 struct store_table {
     const char *name;
