@@ -82,8 +82,7 @@ static bool is_request(enum fault_request request, int32_t opcode)
 {
     switch (request) {
     case FAULT_REQUEST_WRITE:
-        return opcode_is_create(opcode) || opcode == OP_DELETE || opcode == OP_SET_DATA || opcode == OP_MULTI ||
-               opcode == OP_SET_ACL || opcode == OP_RECONFIG;
+        return opcode_is_update(opcode);
     case FAULT_REQUEST_READ:
         return opcode_is_read(opcode);
     case FAULT_REQUEST_CREATE:

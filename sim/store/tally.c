@@ -7,19 +7,13 @@
 #include "sim/text/json.h"
 #include "sim/world/fault.h"
 
-static bool is_write(int32_t opcode)
-{
-    return opcode_is_create(opcode) || opcode == OP_DELETE || opcode == OP_SET_DATA || opcode == OP_MULTI ||
-           opcode == OP_SET_ACL || opcode == OP_RECONFIG;
-}
-
 static void count_operations(const struct record *record, struct tally *tally)
 {
     for (guint i = 0; i < record->operations->len; i++) {
         const struct operation_row *row = &g_array_index(record->operations, struct operation_row, i);
         if (row->parent == 0) {
             tally->operations++;
-            tally->acknowledged_writes += row->outcome == OUTCOME_OK && is_write(row->opcode);
+            tally->acknowledged_writes += row->outcome == OUTCOME_OK && opcode_is_update(row->opcode);
             tally->indeterminate += row->outcome == OUTCOME_INDETERMINATE;
         }
     }
