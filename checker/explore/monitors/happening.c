@@ -63,8 +63,7 @@ struct happening happening_of_world(enum happening_kind kind, uint32_t node)
 
 bool opcode_becomes_transaction(int32_t opcode)
 {
-    return opcode_is_create(opcode) || opcode == OP_DELETE || opcode == OP_SET_DATA || opcode == OP_SET_ACL ||
-           opcode == OP_CHECK || opcode == OP_MULTI || opcode == OP_CLOSE_SESSION || opcode == OP_RECONFIG;
+    return opcode_is_update(opcode) || opcode == OP_CHECK || opcode == OP_CLOSE_SESSION;
 }
 
 static bool multi_was_rolled_back(struct bytes reply)
