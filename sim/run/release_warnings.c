@@ -3,11 +3,13 @@
 #include "sim/record/record_release.h"
 
 /* While the others have a quorum, no guarantee misses such a server. */
-static void warn_of_refusals(struct record *record)
+static void warn_of_refusals(struct record *record, bool is_loaded)
 {
     for (guint i = 0; i < record->faults->len; i++) {
         const struct fault_row *fault = record_fault_at(record, i);
-        if (fault->kind == FAULT_EXIT && (fault->value == EXIT_EPOCH_MISMATCH || fault->value == EXIT_CORRUPT_LOG)) {
+        bool is_of_disk = fault->value == EXIT_EPOCH_MISMATCH || fault->value == EXIT_CORRUPT_LOG ||
+                          (is_loaded && (fault->value == EXIT_NO_SNAPSHOT || fault->value == EXIT_CORRUPT_SNAPSHOT));
+        if (fault->kind == FAULT_EXIT && is_of_disk) {
             g_autofree char *name =
                 record_copy(record, g_array_index(record->nodes, struct node_row, fault->node).name);
             g_autofree char *text = g_strdup_printf("%s refused to start from its disk (%s)", name,
@@ -28,11 +30,12 @@ static bool expects_lasting_outage(const struct scenario *scenario)
     return false;
 }
 
-void release_warnings_record(const struct scenario *scenario, const struct ensemble *ensemble, struct record *record)
+void release_warnings_record(const struct scenario *scenario, const struct ensemble *ensemble, bool is_loaded,
+                             struct record *record)
 {
-    bool may_refuse = record_has_flaw(record, FLAW_ZK_2354) || record_has_flaw(record, FLAW_ZK_2332);
+    bool may_refuse = is_loaded || record_has_flaw(record, FLAW_ZK_2354) || record_has_flaw(record, FLAW_ZK_2332);
     if (may_refuse && !expects_lasting_outage(scenario)) {
-        warn_of_refusals(record);
+        warn_of_refusals(record, is_loaded);
     }
     const int64_t *most = ensemble->most.value;
     if (most[SETTING_RELEASE] != 0 && most[SETTING_READ_ONLY_MODE] == 1 && most[SETTING_CAN_BE_READ_ONLY] == 1 &&

@@ -466,7 +466,8 @@ void simulation_record_fates(const struct simulation *simulation, struct record 
         record_warn(record, "the fault of a datagram had no effect, because no such datagram followed it");
     }
     fates_record_workloads(&simulation->ensemble->plan, record);
-    release_warnings_record(simulation->scenario, simulation->ensemble, record);
+    release_warnings_record(simulation->scenario, simulation->ensemble, simulation->options->load_disks != NULL,
+                            record);
 }
 
 /* One message in ten thousand takes longer. */
