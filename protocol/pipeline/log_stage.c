@@ -5,6 +5,7 @@
 #include "protocol/base/ensure.h"
 #include "protocol/base/hash.h"
 #include "protocol/server/server_state.h"
+#include "protocol/storage/log_walk.h"
 #include "protocol/wire/log_record.h"
 
 /* ---- queues ---- */
@@ -52,11 +53,12 @@ void log_stage_init(struct server *server)
 
 /* ---- files ---- */
 
-static void know(struct server *server, struct known_files *files, struct file_name name)
+static struct known_file *know(struct server *server, struct known_files *files, struct file_name name)
 {
-    struct known_file *file = arena_alloc_raw(server->arena, sizeof *file);
+    struct known_file *file = arena_alloc(server->arena, sizeof *file);
     file->name = name;
     TAILQ_INSERT_TAIL(files, file, next);
+    return file;
 }
 
 static void unknow(struct server *server, struct known_files *files, struct known_file *file)
@@ -78,7 +80,7 @@ void log_stage_know_files(struct server *server, struct disk_image image)
     unknow_all(server, &server->log.snapshots);
     for (size_t i = 0; i < image.count; i++) {
         if (image.files[i].name.kind == FILE_LOG) {
-            know(server, &server->log.logs, image.files[i].name);
+            know(server, &server->log.logs, image.files[i].name)->is_empty = log_first_zxid(&image.files[i]) == 0;
         } else if (image.files[i].name.kind == FILE_SNAPSHOT) {
             know(server, &server->log.snapshots, image.files[i].name);
         }
@@ -189,19 +191,21 @@ static void fill_hole(struct server *server)
     }
 }
 
-/* A loaded disk may have empty logs that are named after lost records.  Recovery finds a record by the names of the
- * logs, so these would hide what is appended to an earlier one. */
-static void delete_logs_ahead(struct server *server, zxid_t zxid)
+/* A loaded disk may have empty logs that are named after lost records.  They are deleted, because recovery finds a
+ * record by the names of the logs and would skip the new one. */
+static void know_new_log(struct server *server, struct file_name name)
 {
     struct known_files *logs = &server->log.logs;
-    struct known_file *last = TAILQ_LAST(logs, known_files);
-    if (last == NULL || last->name.zxid <= zxid || log_stage_may_repeat(server)) {
+    struct known_file *file = TAILQ_LAST(logs, known_files);
+    if (file != NULL && file->name.zxid == name.zxid) { /* it was cut back to nothing */
+        file->is_empty = false;
         return;
     }
-    while ((last = TAILQ_LAST(logs, known_files)) != NULL && last->name.zxid >= zxid) {
-        outputs_delete(server->out, last->name);
-        unknow(server, logs, last);
+    while ((file = TAILQ_LAST(logs, known_files)) != NULL && file->is_empty && file->name.zxid >= name.zxid) {
+        outputs_delete(server->out, file->name);
+        unknow(server, logs, file);
     }
+    know(server, logs, name);
 }
 
 static void open_file(struct server *server, zxid_t zxid, struct jute_writer *writer)
@@ -210,11 +214,7 @@ static void open_file(struct server *server, zxid_t zxid, struct jute_writer *wr
     log->file = (struct file_name){FILE_LOG, zxid};
     log->open = true;
     log->hole = 0;
-    delete_logs_ahead(server, zxid);
-    const struct known_file *last = TAILQ_LAST(&log->logs, known_files);
-    if (last == NULL || last->name.zxid != zxid) { /* else a file that was cut back to nothing */
-        know(server, &log->logs, log->file);
-    }
+    know_new_log(server, log->file);
     log_header_write(writer);
 }
 
@@ -437,7 +437,7 @@ static uint64_t files_digest(uint64_t hash, const struct known_files *files)
     const struct known_file *file;
     TAILQ_FOREACH(file, files, next)
     {
-        hash = hash_mix(hash, (uint64_t)file->name.zxid);
+        hash = hash_mix(hash, (uint64_t)file->name.zxid ^ (uint64_t)file->is_empty << 63);
     }
     return hash_mix(hash, 0);
 }

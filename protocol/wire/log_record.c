@@ -120,3 +120,13 @@ enum log_status log_record_read(const uint8_t *file, size_t length, int32_t txn_
     *offset += size;
     return LOG_RECORD;
 }
+
+size_t log_length_without_padding(const uint8_t *file, size_t length)
+{
+    size_t used = length;
+    while (used > 0 && file[used - 1] == 0) {
+        used--;
+    }
+    size_t kept = used > 0 && file[used - 1] == END_OF_RECORD ? used : used + LOG_HEADER_LENGTH;
+    return kept < length ? kept : length;
+}

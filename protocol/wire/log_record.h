@@ -50,4 +50,7 @@ enum log_status log_record_read(const uint8_t *file, size_t length, int32_t txn_
 /* Whether what is no whole record cannot come from a crash while it was written. */
 bool log_record_is_damaged(const uint8_t *at, size_t left, int32_t txn_max);
 
+/* Unless the zeros follow a record, some of them count: they may end the header or the length of a record. */
+size_t log_length_without_padding(const uint8_t *file, size_t length);
+
 #endif

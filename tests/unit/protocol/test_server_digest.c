@@ -495,6 +495,7 @@ static void the_pipeline_is_covered(void)
         FIELD(log, appends),
         FIELD(log, snapshot_after),
         FIELD(subject.log, name.zxid),
+        FIELD(subject.log, is_empty),
         FIELD(subject.snapshot, name.zxid),
         FIELD(record, zxid),
         FIELD(record, view.exists),
