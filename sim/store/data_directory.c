@@ -6,6 +6,7 @@
 
 #include <glib/gstdio.h>
 
+#include "protocol/storage/log_walk.h"
 #include "protocol/wire/log_record.h"
 #include "sim/store/data_file.h"
 #include "sim/words/input_file.h"
@@ -21,16 +22,6 @@ bool data_directory_refuse(GError **error, enum data_directory_error code, const
 
 /* ---- loading ------------------------------------------------------------------------------------------------------------ */
 
-/* Some zeros stay, because they may be the end of the file's header or of a record's length. */
-static gsize length_without_padding(const char *octets, gsize length)
-{
-    gsize used = length;
-    while (used > 0 && octets[used - 1] == 0) {
-        used--;
-    }
-    return MIN(length, used + LOG_HEADER_LENGTH);
-}
-
 static bool load_file(const char *path, struct file_name name, struct disk *disk, GError **error)
 {
     char *octets = NULL;
@@ -45,7 +36,14 @@ static bool load_file(const char *path, struct file_name name, struct disk *disk
         return false;
     }
     if (name.kind == FILE_LOG) {
-        length = length_without_padding(octets, length);
+        length = log_length_without_padding((const uint8_t *)octets, length);
+        zxid_t first = log_first_zxid(&(struct disk_file){.name = name, .octets = (uint8_t *)octets, .length = length});
+        if (first > 0 && first < name.zxid) {
+            g_set_error(error, DATA_DIRECTORY_ERROR, DATA_DIRECTORY_ERROR_INPUT,
+                        "%s: begins before the zxid in its name; rename it to log.%" PRIx64, path, (uint64_t)first);
+            g_free(octets);
+            return false;
+        }
     }
     bool fits = length <= INT32_MAX;
     if (fits) {
@@ -122,7 +120,7 @@ static bool load_server_folder(const char *path, struct world *world, GError **e
     return ok;
 }
 
-static bool has_version_folder(const char *path)
+bool data_directory_has_version(const char *path)
 {
     char *version = g_build_filename(path, VERSION_FOLDER, NULL);
     bool has = g_file_test(version, G_FILE_TEST_IS_DIR);
@@ -140,7 +138,7 @@ static bool load_server_folders(const char *path, struct world *world, GError **
     bool any = false;
     for (const char *name; ok && (name = g_dir_read_name(folder)) != NULL;) {
         char *server = g_build_filename(path, name, NULL);
-        if (has_version_folder(server)) {
+        if (data_directory_has_version(server)) {
             any = true;
             ok = load_server_folder(server, world, error);
         }
@@ -157,7 +155,7 @@ static bool load_server_folders(const char *path, struct world *world, GError **
 
 bool data_directory_load(const char *path, struct world *world, GError **error)
 {
-    if (!has_version_folder(path)) {
+    if (!data_directory_has_version(path)) {
         return load_server_folders(path, world, error);
     }
     bool ok = true;

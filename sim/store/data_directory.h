@@ -8,7 +8,7 @@
  * Saved:   what the process sees, synced or not, as after a kill -9.  Each folder is a dataDir that Apache's server opens.
  * Loaded:  of each folder in DIR that has a version-2, the disk of the server named in its myid; servers without a folder start empty.
  *          A DIR that has a version-2 itself is one data directory, and the disk of every server.  What is loaded is durable.
- *          Most zeros that Apache allocates at the end of a log are left out.  Other files are not looked at.
+ *          The zeros that Apache allocates at the end of a log are left out.  Other files are not looked at.
  * Errors:  DATA_DIRECTORY_ERROR with the file and the remedy.  A folder of a server that somebody else wrote, or a real server wrote on, is not replaced.
  * Source:  zookeeper-protocol.md 8.1 to 8.4; FileTxnSnapLog.java, Util.java.
  */

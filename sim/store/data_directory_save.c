@@ -21,20 +21,22 @@ static GPtrArray *older_disks(const char *path, GError **error)
 {
     GPtrArray *found = g_ptr_array_new_with_free_func(g_free);
     GDir *folder = g_dir_open(path, 0, NULL);
-    const char *foreign = NULL;
+    g_autofree char *foreign = NULL;
     for (const char *name; folder != NULL && foreign == NULL && (name = g_dir_read_name(folder)) != NULL;) {
         if (is_server_name(name)) {
             char *server = g_build_filename(path, name, NULL);
             g_ptr_array_add(found, server);
-            foreign = data_mark_allows_replacing(server) ? NULL : server;
+            foreign = data_mark_find_foreign(server);
         }
     }
     if (folder != NULL) {
         g_dir_close(folder);
     }
     if (foreign != NULL) {
-        data_directory_refuse(error, DATA_DIRECTORY_ERROR_INPUT, foreign,
-                              "already exists and has changed since zksim wrote it; name another folder");
+        g_set_error(error, DATA_DIRECTORY_ERROR, DATA_DIRECTORY_ERROR_INPUT,
+                    "%s: already exists and has changed since zksim wrote it, or is not a dump (see %s); "
+                    "name another folder",
+                    (const char *)found->pdata[found->len - 1], foreign);
         g_ptr_array_free(found, TRUE);
         return NULL;
     }
@@ -43,6 +45,10 @@ static GPtrArray *older_disks(const char *path, GError **error)
 
 bool data_directory_check(const char *path, GError **error)
 {
+    if (data_directory_has_version(path)) {
+        return data_directory_refuse(error, DATA_DIRECTORY_ERROR_INPUT, path,
+                                     "is the data directory of one server; name another folder for the dump");
+    }
     if (g_mkdir_with_parents(path, FOLDER_MODE) != 0 || g_access(path, W_OK | X_OK) != 0) {
         return data_directory_refuse(error, DATA_DIRECTORY_ERROR_INPUT, path, g_strerror(errno));
     }

@@ -20,6 +20,9 @@ bool data_file_name(const char *text, struct file_name *name);
 /* Configurations lie beside the version folder, where an operator would keep zoo.cfg. */
 bool data_file_is_config(struct file_name name);
 
+/* Whether `path` is the data directory of one server. */
+bool data_directory_has_version(const char *path);
+
 /* "PATH: WHAT"; returns false for the caller to return. */
 bool data_directory_refuse(GError **error, enum data_directory_error code, const char *path, const char *what);
 

@@ -34,33 +34,43 @@ expect 0 ' 00' head -n -1 last-bytes
 
 is_kept() {
     find disks -printf '%p %s %i\n' | sort > before
-    expect 2 'disks/server-1: already exists and has changed' timeout 60 "$zksim" run short.scn --dump-disks disks
+    expect 2 "(see $1)" timeout 60 "$zksim" run short.scn --dump-disks disks
     expect 0 '' diff before <(find disks -printf '%p %s %i\n' | sort)
 }
 dump_afresh && cp "$real/snapshot.100000004" $files
-is_kept
+is_kept $files/snapshot.100000004
 dump_afresh && (header && zeros 5000) > $files/log.200000001
-is_kept
+is_kept $files/log.200000001
 dump_afresh && zeros 5000 >> $files/log.100000001
-is_kept
+is_kept $files/log.100000001
 dump_afresh && mkdir $files/log.7 && echo mine > $files/log.7/notes
-is_kept
+is_kept $files/log.7
 dump_afresh && mkfifo $files/log.7
-is_kept
+is_kept $files/log.7
 dump_afresh && rm disks/server-1/zksim.txt && mkfifo disks/server-1/zksim.txt
-is_kept
+is_kept disks/server-1/zksim.txt
 
-# People damage a dump on purpose, or restore one server from another.
+# A dump inside a data directory would never be loaded.
+dump_afresh
+expect 2 'is the data directory of one server' "$zksim" run short.scn --dump-disks disks/server-1
+expect 0 '' test ! -e disks/server-1/server-1
+
+# People damage a dump on purpose, or restore a server from a backup or from another server.
 dump_afresh && truncate -s 16 $files/log.100000001 && truncate -s 100 $files/snapshot.0 && rm $files/currentEpoch
 expect 0 'as expected' dump
-"$zksim" run torn.scn --set snapCount=10 --dump-disks disks > /dev/null
-cp disks/server-2/version-2/* $files
+"$zksim" run torn.scn --set snapCount=10 --dump-disks backup > /dev/null
+cp backup/server-2/version-2/* $files && touch $files/snapshot.ff && echo damaged > $files/snapshot.fe
 expect 0 'as expected' dump
+mkdir padded && cp -r "$real" padded && chmod -R u+w padded && zeros 5000 >> padded/version-2/log.100000001
+expect 0 'as expected' "$zksim" run torn.scn --set snapCount=10 --load-disks padded --dump-disks disks
+cp disks/server-2/version-2/* $files
+expect 0 'as expected' dump --load-disks padded
+expect 0 '' cmp "$real/log.100000001" $files/log.100000001
 
 # The marks of 1.0.0 list no files.
 rm -rf disks && cp -r "$samples/disks-1.0" disks && chmod -R u+w disks
 (header && zeros 5000) > $files/log.200000001
-is_kept
+is_kept $files/log.200000001
 rm $files/log.200000001
 expect 0 'as expected' dump
 
@@ -77,6 +87,12 @@ expect 1 'corrupt-log' load_with_log < <(header | head -c 12)
 expect 1 'corrupt-log' load_with_log < <(zeros 5000)
 expect 1 'corrupt-log' load_with_log < <(header && printf 'checksum\177' && zeros 5000)
 
+# The other two have a quorum, so only a warning tells of a damaged disk.
+for file in log.100000001 snapshot.0 currentEpoch; do
+    dump_afresh && rm -f $files/snapshot.1* && echo 'damaged on purpose' > $files/$file
+    expect 0 'server-1 refused to start from its disk' "$zksim" run short.scn --load-disks disks
+done
+
 # Without forceSync, a power loss can leave empty logs whose names lie ahead of the last record.
 cat > restart.scn << 'END'
 title    A restart
@@ -87,12 +103,17 @@ at 1s    crash server 1 for 1s
 run for  4s
 END
 for names in 9 '4 9' '5 6 20'; do
-    for count in 20 100000; do
+    for setting in snapCount=20 snapCount=100000 release=3.8.0; do
         dump_afresh "${alone[@]}"
         for name in $names; do header > "$files/log.$name"; done
-        expect 0 'as expected' "$zksim" run restart.scn "${alone[@]}" --set snapCount=$count --load-disks disks
+        expect 0 'as expected' "$zksim" run restart.scn "${alone[@]}" --set $setting --load-disks disks
         expect 1 '' grep refused - <<< "$(cat "$scratch/out")"
     done
 done
+
+# A log with records stays, whatever its name.
+dump_afresh "${alone[@]}" && mv $files/log.1 misnamed && cp misnamed $files/log.9
+expect 2 'rename it to log.1' dump "${alone[@]}" --load-disks disks
+expect 0 '' cmp misnamed $files/log.9
 
 conclude damaged_logs
