@@ -80,7 +80,7 @@ void log_stage_know_files(struct server *server, struct disk_image image)
     unknow_all(server, &server->log.snapshots);
     for (size_t i = 0; i < image.count; i++) {
         if (image.files[i].name.kind == FILE_LOG) {
-            know(server, &server->log.logs, image.files[i].name)->is_empty = log_first_zxid(&image.files[i]) == 0;
+            know(server, &server->log.logs, image.files[i].name)->is_empty = log_first_zxid(&image.files[i], 0) == 0;
         } else if (image.files[i].name.kind == FILE_SNAPSHOT) {
             know(server, &server->log.snapshots, image.files[i].name);
         }

@@ -26,7 +26,7 @@ STAILQ_HEAD(log_queue, log_entry);
 struct known_file {
     TAILQ_ENTRY(known_file) next;
     struct file_name name;
-    bool is_empty; /* a log without a whole record */
+    bool is_empty; /* a log that does not begin with a whole record */
 };
 TAILQ_HEAD(known_files, known_file);
 

@@ -82,10 +82,15 @@ bool log_find_rest(struct log_rest *rest, struct disk_image image, zxid_t zxid, 
     return rest->after != 0 && last == until;
 }
 
-zxid_t log_first_zxid(const struct disk_file *log)
+zxid_t log_first_zxid(const struct disk_file *log, zxid_t from)
 {
     struct log_walk walk = {.image = {log, 1}};
     struct txn_header header;
     struct bytes txn;
-    return log_walk_next(&walk, &header, &txn) ? header.zxid : 0;
+    while (log_walk_next(&walk, &header, &txn)) {
+        if (header.zxid >= from) {
+            return header.zxid;
+        }
+    }
+    return 0;
 }

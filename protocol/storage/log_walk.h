@@ -34,7 +34,7 @@ struct log_rest {
 /* False if the log lacks one of them up to `until`, or has none before: of what is older than `since` it may lack any. */
 bool log_find_rest(struct log_rest *rest, struct disk_image image, zxid_t zxid, zxid_t since, zxid_t until);
 
-/* 0 if the log does not begin with a whole record. */
-zxid_t log_first_zxid(const struct disk_file *log);
+/* The first zxid in one log that is at least `from`; 0 if the log ends or is damaged before it. */
+zxid_t log_first_zxid(const struct disk_file *log, zxid_t from);
 
 #endif

@@ -33,8 +33,8 @@ static bool expects_lasting_outage(const struct scenario *scenario)
 void release_warnings_record(const struct scenario *scenario, const struct ensemble *ensemble, bool is_loaded,
                              struct record *record)
 {
-    bool may_refuse = is_loaded || record_has_flaw(record, FLAW_ZK_2354) || record_has_flaw(record, FLAW_ZK_2332);
-    if (may_refuse && !expects_lasting_outage(scenario)) {
+    bool may_refuse = record_has_flaw(record, FLAW_ZK_2354) || record_has_flaw(record, FLAW_ZK_2332);
+    if (is_loaded || (may_refuse && !expects_lasting_outage(scenario))) {
         warn_of_refusals(record, is_loaded);
     }
     const int64_t *most = ensemble->most.value;

@@ -37,10 +37,11 @@ static bool load_file(const char *path, struct file_name name, struct disk *disk
     }
     if (name.kind == FILE_LOG) {
         length = log_length_without_padding((const uint8_t *)octets, length);
-        zxid_t first = log_first_zxid(&(struct disk_file){.name = name, .octets = (uint8_t *)octets, .length = length});
-        if (first > 0 && first < name.zxid) {
+        struct disk_file log = {.name = name, .octets = (uint8_t *)octets, .length = length};
+        zxid_t first = log_first_zxid(&log, 0);
+        if (first != 0 && log_first_zxid(&log, name.zxid) == 0) {
             g_set_error(error, DATA_DIRECTORY_ERROR, DATA_DIRECTORY_ERROR_INPUT,
-                        "%s: begins before the zxid in its name; rename it to log.%" PRIx64, path, (uint64_t)first);
+                        "%s: ends before the zxid in its name; rename it to log.%" PRIx64, path, (uint64_t)first);
             g_free(octets);
             return false;
         }

@@ -12,8 +12,8 @@
 
 #define SIZES "sizes"
 #define EXPLANATION                                                                                                    \
-    "# The disk of a simulated server.  'zksim run --dump-disks' replaces this folder unless another server has\n"     \
-    "# added to it.  These are the logs of this server and the snapshots of all servers.\n"
+    "# The disk of a simulated server.  'zksim run --dump-disks' replaces this folder unless it finds new data of a\n" \
+    "# real server.  These are the logs of this server and the snapshots of all servers.\n"
 
 static void list_files(GString *mark, GHashTable *listed, const struct disk *disk, enum file_kind kind)
 {
@@ -32,6 +32,7 @@ char *data_mark_text(const struct world *world, const struct disk *disk)
     g_autoptr(GHashTable) listed = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     GString *mark = g_string_new(EXPLANATION "[" SIZES "]\n");
     list_files(mark, listed, disk, FILE_LOG);
+    list_files(mark, listed, disk, FILE_SNAPSHOT);
     /* An operator restores one server from the snapshots of another. */
     for (uint32_t i = 0; i < world->node_count; i++) {
         if (world_keeps_disk(world, i)) {
@@ -53,13 +54,13 @@ static bool is_simulated_time(uint64_t time_ms)
 }
 
 /* Dumps without a mark are known by the time of each log's first transaction. */
-static bool is_foreign_log(const uint8_t *log, size_t length, const char *name, const struct contents *contents)
+static bool is_foreign_log(const uint8_t *log, size_t length, uint64_t listed, bool has_mark)
 {
-    if (length > g_key_file_get_uint64(contents->mark, SIZES, name, NULL) && log[length - 1] == 0) {
+    if (length > listed && log[length - 1] == 0) {
         return true;
     }
     bool has_time = length >= LOG_TIME_OFFSET + sizeof(uint64_t);
-    return !contents->has_mark && !(has_time && is_simulated_time(jute_load64(log + LOG_TIME_OFFSET)));
+    return !has_mark && !(has_time && is_simulated_time(jute_load64(log + LOG_TIME_OFFSET)));
 }
 
 /* The znodes that every tree begins with have the time 0 or -1. */
@@ -90,8 +91,7 @@ static bool is_foreign_file(const char *path, const char *text, bool is_top, str
     bool is_log = name.kind == FILE_LOG, is_snapshot = name.kind == FILE_SNAPSHOT;
     contents->has_log |= is_log;
     contents->has_snapshot |= is_snapshot;
-    bool is_added = contents->has_list && !g_key_file_has_key(contents->mark, SIZES, text, NULL);
-    if (!is_log && !(is_snapshot && is_added)) {
+    if (!is_log && !(is_snapshot && contents->has_list)) {
         return false;
     }
     g_autoptr(GMappedFile) file = g_mapped_file_new(path, FALSE, NULL);
@@ -100,7 +100,11 @@ static bool is_foreign_file(const char *path, const char *text, bool is_top, str
     }
     const uint8_t *bytes = (const uint8_t *)g_mapped_file_get_contents(file);
     size_t length = g_mapped_file_get_length(file);
-    return is_log ? is_foreign_log(bytes, length, text, contents) : has_real_time(bytes, length);
+    uint64_t listed = g_key_file_get_uint64(contents->mark, SIZES, text, NULL);
+    if (is_log) {
+        return is_foreign_log(bytes, length, listed, contents->has_mark);
+    }
+    return length != listed && snapshot_looks_valid(bytes, length) && has_real_time(bytes, length);
 }
 
 static char *find_in_folder(const char *path, bool is_top, struct contents *contents)

@@ -39,6 +39,8 @@ is_kept() {
 }
 dump_afresh && cp "$real/snapshot.100000004" $files
 is_kept $files/snapshot.100000004
+dump_afresh && cp "$real/snapshot.100000004" $files/snapshot.0
+is_kept $files/snapshot.0
 dump_afresh && (header && zeros 5000) > $files/log.200000001
 is_kept $files/log.200000001
 dump_afresh && zeros 5000 >> $files/log.100000001
@@ -115,5 +117,7 @@ done
 dump_afresh "${alone[@]}" && mv $files/log.1 misnamed && cp misnamed $files/log.9
 expect 2 'rename it to log.1' dump "${alone[@]}" --load-disks disks
 expect 0 '' cmp misnamed $files/log.9
+mv $files/log.9 $files/log.2
+expect 0 'as expected' dump "${alone[@]}" --load-disks disks
 
 conclude damaged_logs
