@@ -2,14 +2,29 @@
 
 #include "sim/record/record_release.h"
 
+static bool had_started(const struct record *record, const struct fault_row *fault)
+{
+    for (guint i = 0; i < record->observations->len; i++) {
+        const struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
+        if (row->seq > fault->seq) {
+            break;
+        }
+        if (row->node == fault->node && row->observation.type == OBSERVE_RECOVERED) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* While the others have a quorum, no guarantee misses such a server. */
-static void warn_of_refusals(struct record *record, bool is_loaded)
+static void warn_of_refusals(struct record *record, bool may_refuse, bool is_loaded)
 {
     for (guint i = 0; i < record->faults->len; i++) {
         const struct fault_row *fault = record_fault_at(record, i);
-        bool is_of_disk = fault->value == EXIT_EPOCH_MISMATCH || fault->value == EXIT_CORRUPT_LOG ||
-                          (is_loaded && (fault->value == EXIT_NO_SNAPSHOT || fault->value == EXIT_CORRUPT_SNAPSHOT));
-        if (fault->kind == FAULT_EXIT && is_of_disk) {
+        bool is_of_log = fault->value == EXIT_EPOCH_MISMATCH || fault->value == EXIT_CORRUPT_LOG;
+        bool is_of_disk = is_of_log || fault->value == EXIT_NO_SNAPSHOT || fault->value == EXIT_CORRUPT_SNAPSHOT;
+        if (fault->kind == FAULT_EXIT &&
+            ((may_refuse && is_of_log) || (is_loaded && is_of_disk && !had_started(record, fault)))) {
             g_autofree char *name =
                 record_copy(record, g_array_index(record->nodes, struct node_row, fault->node).name);
             g_autofree char *text = g_strdup_printf("%s refused to start from its disk (%s)", name,
@@ -34,9 +49,7 @@ void release_warnings_record(const struct scenario *scenario, const struct ensem
                              struct record *record)
 {
     bool may_refuse = record_has_flaw(record, FLAW_ZK_2354) || record_has_flaw(record, FLAW_ZK_2332);
-    if (is_loaded || (may_refuse && !expects_lasting_outage(scenario))) {
-        warn_of_refusals(record, is_loaded);
-    }
+    warn_of_refusals(record, may_refuse && !expects_lasting_outage(scenario), is_loaded);
     const int64_t *most = ensemble->most.value;
     if (most[SETTING_RELEASE] != 0 && most[SETTING_READ_ONLY_MODE] == 1 && most[SETTING_CAN_BE_READ_ONLY] == 1 &&
         most[SETTING_LOCAL_SESSIONS] != 1) {

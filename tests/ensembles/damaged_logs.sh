@@ -6,6 +6,7 @@ zksim=$(realpath "$1")
 source tests/support/expect.sh
 samples=$PWD/tests/compat/samples
 real=$PWD/tests/data/captures/disk-ensemble/s2/version-2
+flipped=$PWD/scenarios/flipped-bit.scn
 cd "$scratch" || exit
 
 printf 'title Two writes\nservers 3\nclients 1\nscript client 1: create /a 1, set /a 2\nrun for 1s\n' > short.scn
@@ -94,6 +95,11 @@ for file in log.100000001 snapshot.0 currentEpoch; do
     dump_afresh && rm -f $files/snapshot.1* && echo 'damaged on purpose' > $files/$file
     expect 0 'server-1 refused to start from its disk' "$zksim" run short.scn --load-disks disks
 done
+
+# Damage that the scenario asks for is no reason to warn.
+dump_afresh
+expect 0 'as expected' "$zksim" run "$flipped" --strict --load-disks disks --history flipped.db
+expect 0 'corrupt-log' sqlite3 flipped.db 'SELECT * FROM faults'
 
 # Without forceSync, a power loss can leave empty logs whose names lie ahead of the last record.
 cat > restart.scn << 'END'
