@@ -17,7 +17,7 @@ expect 0 'no longer reproduces' ignoring run "$scratch/shrunk.scn" --regression 
 expect 0 'The ensemble goes on' ignoring assess "$calm" --seeds 1..1
 expect 0 '  1 complete' ignoring drawn --seeds 1..1
 expect 1 '2 runs, 2 not as expected' ignoring sweep "$fails" --seeds 1..2 -j2
-expect 0 '' ignoring explore scenarios/explore/3pc-lost-message.scn -j2
+expect_status 0 ignoring explore scenarios/explore/3pc-lost-message.scn -j2
 expect 0 'as expected' ignoring run scenarios/protocols/echo.scn
 
 conclude children

@@ -5,11 +5,7 @@ cd "$(dirname "$0")/../.."
 zksim=$1
 source tests/support/expect.sh
 mounted=
-clean_up() {
-    [ -z "$mounted" ] || umount "$scratch/small"
-    rm -rf "$scratch"
-}
-trap clean_up EXIT
+clean_up() { [ -z "$mounted" ] || umount "$scratch/small"; }
 
 # ---- right input ----
 expect 0 'as expected' "$zksim" run scenarios/calm.scn --history "$scratch/calm.db"
@@ -17,7 +13,7 @@ expect 0 'as expected' "$zksim" check "$scratch/calm.db"
 verdicts() { grep -E ' (holds|violated|unknown) '; }
 "$zksim" run scenarios/deposed-leader.scn --seed 7 --history "$scratch/h.db" | verdicts > "$scratch/run.txt"
 "$zksim" check "$scratch/h.db" | verdicts > "$scratch/check.txt"
-expect 0 '' cmp "$scratch/run.txt" "$scratch/check.txt"
+expect_status 0 cmp "$scratch/run.txt" "$scratch/check.txt"
 expect 0 'linearizable-writes' cat "$scratch/run.txt"
 expect 0 '"verdicts": [{"guarantee": ' "$zksim" run scenarios/calm.scn --format json
 expect 0 '<testsuite name="zksim" tests="1" failures="0">' "$zksim" run scenarios/calm.scn --format junit
@@ -27,7 +23,7 @@ expect 0 ' runs, 0 not as expected' "$zksim" sweep scenarios/recipes --seeds 1..
 # What no run had to keep does not stand among what was kept.
 "$zksim" sweep scenarios/3pc-partition.scn --seeds 1..2 > "$scratch/commits.txt" 2> /dev/null
 expect 0 '46 guarantees had nothing to check in any run' cat "$scratch/commits.txt"
-expect 1 '' grep linearizable-writes "$scratch/commits.txt"
+expect_status 1 grep linearizable-writes "$scratch/commits.txt"
 expect 0 '1 run, 0 not as expected' "$zksim" sweep scenarios/calm.scn --seeds 1..2 --shard 2/2
 expect 0 'Usage' "$zksim" --help
 for command in run sweep compare check list plot bench shrink merge why show replay explore report debug; do
@@ -39,11 +35,11 @@ expect 2 "did you mean 'shrink'?" "$zksim" help shirnk
 # On a terminal, long lines go on under their column; a file gets each of them whole.
 for what in '' --help 'help sweep' 'explore --help' 'list guarantees' 'list faults' 'list words'; do
     script -qec "stty cols 80; $zksim $what" "$scratch/terminal" > /dev/null
-    expect 1 '' grep -vE '^.{0,80}$' <(tr -d '\r' < "$scratch/terminal" | sed '1d;$d')
+    expect_status 1 grep -vE '^.{0,80}$' <(tr -d '\r' < "$scratch/terminal" | sed '1d;$d')
 done
 expect 0 'finds the smallest scenario that still breaks the same guarantee' "$zksim" --help
 for what in scenarios guarantees policies flaws workloads faults settings plots words; do
-    expect 0 '' "$zksim" list $what
+    expect_status 0 "$zksim" list $what
 done
 expect 0 'partition' "$zksim" list faults
 expect 0 'when OBSERVATION' "$zksim" list words
@@ -60,7 +56,7 @@ explore restarts 1
 END
 # A device is written to, not replaced by a file.
 expect 3 'No space left' "$zksim" explore scenarios/explore/3pc-lost-message.scn -o /dev/full
-expect 0 '' test -c /dev/full
+expect_status 0 test -c /dev/full
 
 walk() { printf '%s\n' "$@" | "$zksim" explore "$scratch/walk.scn" --interactive; }
 expect 0 'request client-1' walk quit
@@ -76,7 +72,7 @@ expect 0 'as expected' "$zksim" check "$scratch/walk.db"
 expect 0 '"verdicts": [{"guarantee": ' "$zksim" replay "$scratch/walk.schedule" --format json --settle 30s
 "$zksim" replay "$scratch/walk.schedule" > "$scratch/one"
 "$zksim" replay "$scratch/walk.schedule" > "$scratch/four"
-expect 0 '' cmp "$scratch/one" "$scratch/four"
+expect_status 0 cmp "$scratch/one" "$scratch/four"
 sed 's/^seed .*/&\nshows integrity/' "$scratch/walk.schedule" > "$scratch/other.schedule"
 expect 1 'integrity is not violated' "$zksim" replay "$scratch/other.schedule"
 { cat "$scratch/walk.schedule" && echo 'boot server-1'; } > "$scratch/other.schedule"
@@ -97,18 +93,14 @@ expect 2 '--crashes takes N' "$zksim" explore "$scratch/walk.scn" --crashes many
 # The output of a sweep does not depend on how many processes work.
 "$zksim" sweep scenarios/chaos.scn --seeds "1..$(by_tier 5 12)" --format json -j1 > "$scratch/one" 2> /dev/null
 "$zksim" sweep scenarios/chaos.scn --seeds "1..$(by_tier 5 12)" --format json -j4 > "$scratch/four" 2> /dev/null
-expect 0 '' cmp "$scratch/one" "$scratch/four"
+expect_status 0 cmp "$scratch/one" "$scratch/four"
 
 # Every query of docs/reference/history.md has an answer.
 "$zksim" run scenarios/deposed-leader.scn --seed 42 --record messages --history "$scratch/queries.db" > /dev/null
 awk -v out="$scratch/query" '/^```sql/ {n++; inside = 1; next} /^```/ {inside = 0} inside {print > (out n)}' docs/reference/history.md
 for query in "$scratch"/query[0-9]*; do
-    checks=$((checks + 1))
-    if ! sqlite3 -readonly "$scratch/queries.db" < "$query" 2> "$scratch/err" | grep -q .; then
-        failures=$((failures + 1))
-        echo "tests/cli/cli.sh: docs/reference/history.md: no answer to:" >&2
-        cat "$query" "$scratch/err" >&2
-    fi
+    expect_status 0 sqlite3 -readonly "$scratch/queries.db" ".read $query"
+    grep -q . "$scratch/out" || failed 'docs/reference/history.md: no answer to:' "$query"
 done
 
 # ---- a guarantee breaks, or does not break as expected ----
@@ -139,7 +131,7 @@ expect 0 'tries' "$zksim" shrink scenarios/calm.scn --seed 2 $flawed --guarantee
 expect 0 'expect   violated watch-before-state' cat "$scratch/small.scn"
 expect 0 '"signature": "watch-before-state: ' "$zksim" shrink \
     scenarios/calm.scn --seed 2 $flawed --guarantee watch-before-state "$effort" -j1 --format json -o "$scratch/small-1.scn"
-expect 0 '' cmp "$scratch/small.scn" "$scratch/small-1.scn"
+expect_status 0 cmp "$scratch/small.scn" "$scratch/small-1.scn"
 expect 0 'used up its effort' "$zksim" shrink tests/data/full-chaos.scn --seed 1 --flaw zk-4785 --effort 1 -o "$scratch/large.scn"
 expect 0 'WARNING: the time limit --time' "$zksim" shrink tests/data/full-chaos.scn --seed 1 $flawed --budget 1ms -o "$scratch/large.scn"
 expect 0 '2 sites' "$zksim" shrink scenarios/3pc-partition.scn --seed 1 -o "$scratch/3pc.scn"
@@ -152,21 +144,21 @@ expect 1 'nothing to explain' "$zksim" why scenarios/calm.scn --seed 2
 expect 0 "How probable is it that watch-before-state breaks" "$zksim" why "$scratch/small.scn" --seed "$seed" --steps 2 --samples 2 -j2 --guarantee watch-before-state
 expect 0 'seconds' "$zksim" show "$scratch/small.db" --node server-1 --node client-1 --until 2s
 expect 0 'established' "$zksim" show "$scratch/small.db" --timeline
-expect 0 '' "$zksim" show "$scratch/small.db" --svg "$scratch/small.svg" --until 1s
+expect_status 0 "$zksim" show "$scratch/small.db" --svg "$scratch/small.svg" --until 1s
 expect 0 '</svg>' cat "$scratch/small.svg"
 for shard in 1/2 2/2; do
     "$zksim" sweep scenarios/calm.scn --seeds 1..6 $flawed --format json --shard $shard > "$scratch/shard-${shard%/*}" 2> /dev/null
 done
 "$zksim" sweep scenarios/calm.scn --seeds 1..6 $flawed --format json > "$scratch/whole" 2> /dev/null
 "$zksim" merge --format json "$scratch/shard-1" "$scratch/shard-2" > "$scratch/merged"
-expect 0 '' cmp "$scratch/whole" "$scratch/merged"
+expect_status 0 cmp "$scratch/whole" "$scratch/merged"
 expect 1 'different failure' "$zksim" merge "$scratch/shard-1" "$scratch/shard-2"
 expect 2 'not a line of' "$zksim" merge scenarios/calm.scn
 if command -v parallel > /dev/null; then
     parallel -j2 "$zksim sweep scenarios/calm.scn --seeds 1..6 $flawed --format json --shard {}/3 2> /dev/null" ::: 1 2 3 \
         > "$scratch/parallel"
     "$zksim" merge --format json "$scratch/parallel" > "$scratch/merged"
-    expect 0 '' cmp "$scratch/whole" "$scratch/merged"
+    expect_status 0 cmp "$scratch/whole" "$scratch/merged"
 else
     echo "SKIPPED: sweeping with GNU parallel, which is not installed (make setup installs it)"
 fi
@@ -274,7 +266,7 @@ sed '/^script/d; /^at/d; /^quiet/d; /^expect/d; s/^run for.*/run for 5s/' scenar
 expect 0 'as expected' "$zksim" run "$scratch/on.scn" --load-disks "$scratch/five" --dump-disks "$scratch/on"
 expect 0 'server.5=10.0.0.5' cat "$scratch"/five/spare-5/zoo.cfg.dynamic.*
 for config in $(cd "$scratch/five" && ls */zoo.cfg.dynamic.*); do
-    expect 0 '' cmp "$scratch/five/$config" "$scratch/on/$config"
+    expect_status 0 cmp "$scratch/five/$config" "$scratch/on/$config"
 done
 
 # A standalone server has neither epochs nor a quorum, and goes on from its disk all the same.
@@ -345,11 +337,8 @@ expect 2 'not a directory that zksim can write to' "$zksim" explore "$space" --s
 expect 1 'reached its limit of states' "$zksim" explore "$space" -j2 --states 4000 --resume "$scratch/part"
 expect 1 'To continue:' "$zksim" explore "$space" --depth 20 --resume "$scratch/part"
 parts=$("$zksim" explore "$space" --resume "$scratch/part" | size_of | sed 's/, [0-9]* single steps//')
-checks=$((checks + 1))
-if [ "$parts" != "$whole" ] || [ -e "$scratch/part" ]; then
-    echo "an exploration in parts: '$parts' instead of '$whole'" >&2
-    failures=$((failures + 1))
-fi
+expect 0 "$whole" echo "$parts"
+expect_status 1 test -e "$scratch/part"
 if [ "$mounted" = yes ]; then
     rm -rf "$scratch/small/"*
     expect 1 'spill directory is full' "$zksim" explore "$space" --crashes 2 --restarts 2 --spill "$scratch/small"
@@ -366,13 +355,8 @@ while kill -0 $search 2> /dev/null; do
     [ -n "$worker" ] && kill -9 $worker 2> /dev/null
     sleep 0.05
 done
-wait $search
-status=$?
-checks=$((checks + 1))
-if [ $status != 3 ] || ! grep -q 'was killed by signal 9' "$scratch/died"; then
-    echo "a worker that is killed: status $status" >&2
-    failures=$((failures + 1))
-fi
+expect_status 3 wait $search
+expect 0 'was killed by signal 9' cat "$scratch/died"
 
 # Every scenario is listed, in whatever folder.
 expect 0 "$(find scenarios -name "*.scn" -not -path "*/labs/*" | wc -l)" sh -c "'$zksim' list scenarios | wc -l"
@@ -381,6 +365,6 @@ printf 'title Saved by Notepad\nservers 3\nclients 1\nrun for 1s\n' | iconv -t U
 expect 0 'Saved by Notepad' sh -c "cd '$scratch/own' && '$(realpath "$zksim")' list scenarios"
 
 # Whoever reads may stop reading.
-expect 0 '' sh -c "'$zksim' list words | head -1"
+expect_status 0 sh -c "'$zksim' list words | head -1"
 
 conclude cli

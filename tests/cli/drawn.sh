@@ -17,7 +17,7 @@ expect 1 'chaos drew: observers=' "$zksim" sweep "$failing" --seeds 1..1 --set s
 expect 0 '"drawn": "servers=' "$zksim" run "$far" --format json
 expect 0 'chaos drew: servers=' "$zksim" run "$far" --verbose
 "$zksim" run "$far" > "$scratch/green"
-expect 1 '' grep 'chaos drew' "$scratch/green"
+expect_status 1 grep 'chaos drew' "$scratch/green"
 
 # They are those in effect, in the form that --set takes.
 tick=$("$zksim" run "$far" --history "$scratch/far.db" --verbose | sed -n 's/.* tickTime=\([0-9]*\)ms.*/\1/p')

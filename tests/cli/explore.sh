@@ -7,14 +7,8 @@ source tests/support/expect.sh
 
 # check 'WHAT' COMMAND...: it succeeds.
 check() {
-    local what=$1
-    shift
-    checks=$((checks + 1))
-    if ! "$@" > "$scratch/check.out" 2>&1; then
-        failures=$((failures + 1))
-        echo "tests/cli/explore.sh: $what" >&2
-        head -c 1000 "$scratch/check.out" | sed 's/^/  /' >&2
-    fi
+    echo >> "$tally/checks"
+    "${@:2}" > "$scratch/check.out" 2>&1 || failed "$1" "$scratch/check.out"
 }
 
 # scenario NAME < LINES: in the scratch directory.
@@ -238,5 +232,4 @@ done
 "$zksim" explore explore/zab --flaw zk-2355 -o "$scratch/two.schedule" > "$scratch/two" 2>&1
 check 'what breaks on another way does not get the story of this one' grep -q '^  agreement .*on another path' "$scratch/two"
 
-[ "$failures" = 0 ] || { echo "tests/cli/explore.sh: $failures of $checks checks failed" >&2; exit 1; }
-echo "explore: $checks checks"
+conclude explore

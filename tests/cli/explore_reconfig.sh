@@ -10,7 +10,7 @@ source tests/support/expect.sh
 seen() {
     local name
     grep '^  seen ' "$scratch/out" > "$scratch/seen"
-    for name in "$@"; do expect 0 '' grep -qw -- "$name" "$scratch/seen"; done
+    for name in "$@"; do expect_status 0 grep -qw -- "$name" "$scratch/seen"; done
 }
 
 # The reconfig comes into force on some paths.  On others a new leader has the proposal truncated.

@@ -62,5 +62,5 @@ while IFS=$'\t' read -r name options end violated states transitions depth _; do
     is_due "$name" "$options" "$states" || continue
     expect 0 "$(printf '\t%s' "$end" "$violated" "$states" "$transitions" "$depth" '')" row "$name" "$options"
 done < <(tail -n +2 $table)
-[ "$failures" = 0 ] || echo "If the change is meant, run: $0 $1 --rewrite" >&2
+[ ! -s "$tally/failures" ] || echo "If the change is meant, run: $0 $1 --rewrite" >&2
 conclude explore-whole

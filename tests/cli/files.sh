@@ -38,12 +38,12 @@ for writer in "${writers[@]}"; do
     expect 0 'my notes' cat $name
     : > $name
     chmod 640 $name
-    expect 0 '' sh -c "${writer//FILE/$name}"
-    expect 0 '' test -s $name
+    expect_status 0 sh -c "${writer//FILE/$name}"
+    expect_status 0 test -s $name
     cp $name first
     ln -sf $name link.svg
-    expect 0 '' sh -c "${writer//FILE/link.svg}"
-    expect 0 '' cmp first $name
+    expect_status 0 sh -c "${writer//FILE/link.svg}"
+    expect_status 0 cmp first $name
     expect 0 'out.svg' readlink link.svg
     expect 0 '640' stat -c %a $name
     ln -sf /dev/full full.svg
@@ -70,7 +70,7 @@ chmod u+w report.txt found.schedule shrunk.scn
 expect 0 'as expected' "$zksim" run short.scn --report report.txt
 expect 0 'short.scn, seed 1' cat report.txt
 expect 0 'a guarantee breaks' "$zksim" explore "$samples/../scn/explored.scn" -o found.schedule
-expect 0 '' "$zksim" shrink blackout.scn "${broken[@]}" --effort 1 -o shrunk.scn
+expect_status 0 "$zksim" shrink blackout.scn "${broken[@]}" --effort 1 -o shrunk.scn
 expect 0 'blackout.scn --seed 4' cat shrunk.scn
 
 # A walk by hand says why it does not save.
@@ -86,17 +86,17 @@ expect 1 'Checkpoint ' "$zksim" explore "$samples/../scn/explored.scn" --states 
 # Disks: those of the run before make room, also 27c9a80's; a real server's do not, and neither do those that one wrote on.
 expect 0 'as expected' "$zksim" run "$calm" --dump-disks disks
 expect 0 'as expected' "$zksim" run "$calm" --load-disks disks --dump-disks disks
-expect 0 '' "$zksim" run short.scn --set servers=1 --dump-disks disks
-expect 0 '' test ! -e disks/server-2
+expect_status 0 "$zksim" run short.scn --set servers=1 --dump-disks disks
+expect_status 0 test ! -e disks/server-2
 cp -r "$samples/disks" older
 chmod -R u+w older
-expect 0 '' "$zksim" run short.scn --dump-disks older
+expect_status 0 "$zksim" run short.scn --dump-disks older
 head -c 100 /dev/zero >> "$(ls older/server-1/version-2/log.* | head -1)"
 expect 2 'has changed since zksim wrote it' "$zksim" run short.scn --dump-disks older
 mkdir real
 cp -r "$captures/disk-ensemble/s2" real/server-2
 expect 2 'real/server-2: already exists' "$zksim" run short.scn --dump-disks real
-expect 0 '' diff -r "$captures/disk-ensemble/s2" real/server-2
+expect_status 0 diff -r "$captures/disk-ensemble/s2" real/server-2
 expect 0 'server-2' ls -A real
 
 # Failures: those of an earlier sweep make room; a folder that only has such a name does not.
@@ -105,11 +105,11 @@ chmod -R u+w failures
 failing=("$zksim" sweep blackout.scn --seeds 4 --flaw ack-before-fsync --out failures)
 own=failures/blackout-4-durable-server-state
 mv failures/blackout-4-linearizable-writes $own
-expect 1 '' "${failing[@]}"
+expect_status 1 "${failing[@]}"
 expect 0 'zksim run blackout.scn --seed 4' cat $own/command.txt
 rm -r $own
 mkdir $own
-expect 1 '' "${failing[@]}"
+expect_status 1 "${failing[@]}"
 echo 'my notes' > $own/command.txt
 expect 2 "will not overwrite '$own'" "${failing[@]}"
 expect 0 'my notes' cat $own/command.txt
@@ -159,11 +159,9 @@ coloured="col${escape}[31moured.scn"
 sed "s/^title .*/title    Red ${escape}[31m\xc2\x9b31m/; s/^run/script client 1: create \/${escape}[5m ${escape}[7m\nrun/" "$blackout" > "$coloured"
 # plain COMMAND...: prints something, and no control character.
 plain() {
-    "$@" < /dev/null > plain.out 2>&1
-    checks=$((checks + 1))
+    with_status '0|1|2' "$@" < /dev/null > plain.out 2>&1
     if [ ! -s plain.out ] || LC_ALL=C grep -qP '[\x00-\x08\x0b-\x1f\x7f]|\xc2[\x80-\x9f]' plain.out; then
-        failures=$((failures + 1))
-        echo "tests/cli/files.sh: control characters, or nothing, from: $*" >&2
+        failed "control characters, or nothing, from: $*"
     fi
 }
 for format in text json junit; do
@@ -188,7 +186,7 @@ plain "$zksim" run "$blackout" --set "none$escape"
 plain "$zksim" "none$escape"
 "$zksim" run "$coloured" "${broken[@]}" --format junit > red.xml
 "$zksim" show red.db --svg out.svg
-expect 0 '' python3 -c 'import sys, xml.dom.minidom as x; [x.parse(f) for f in sys.argv[1:]]' red.xml red.svg out.svg
+expect_status 0 python3 -c 'import sys, xml.dom.minidom as x; [x.parse(f) for f in sys.argv[1:]]' red.xml red.svg out.svg
 
 # A pipe gives its text only once, however many seeds need it.
 piped() { echo 'seeds 7..8'; cat short.scn; }

@@ -22,7 +22,7 @@ alike() {
     "$zksim" "$@" > "$scratch/before" 2>&1
     "$reworded" "$@" > "$scratch/after" 2>&1
     expect 1 "differ" cmp "$scratch/before" "$scratch/after"
-    expect 0 "" diff -i "$scratch/before" "$scratch/after"
+    expect_status 0 diff -i "$scratch/before" "$scratch/after"
 }
 
 for scenario in regressions/apply-out-of-order 2pc-coordinator-crash regressions/notify-after-reply; do

@@ -7,7 +7,7 @@ source tests/support/expect.sh
 data=tests/data/foreign
 
 # ---- verdicts ----
-tests/tools/histories.py "$zksim" $data > "$scratch/histories" || { cat "$scratch/histories"; failures=$((failures + 1)); }
+expect_status 0 tests/tools/histories.py "$zksim" $data
 expect 0 'linearizable: holds' "$zksim" check $data/late-cas.edn
 expect 1 'process 0: :read returned 1' "$zksim" check $data/late-write-gone.edn
 expect 1 'key "b": violated' "$zksim" check $data/one-key-wrong.edn
@@ -184,12 +184,12 @@ expect 2 'it also needs --promise zookeeper' "$zksim" check --initial 1 "$scratc
 expect 2 'No such file' "$zksim" check --model kv "$scratch/typo.edn"
 expect 2 '--from is for histories of other tools' "$zksim" check --from jepsen --promise zookeeper "$scratch/own.db"
 for events in events.edn events.jsonl; do
-    expect 0 '' "$zksim" show "$scratch/own.db" --export "$scratch/$events"
+    expect_status 0 "$zksim" show "$scratch/own.db" --export "$scratch/$events"
     expect 0 'judged as zookeeper' "$zksim" check --promise zookeeper "$scratch/$events"
 done
 "$zksim" run scenarios/protocols/backup.scn --history "$scratch/backup.db" > /dev/null 2>&1
 expect 2 "write it to a file with 'zksim show --export'" "$zksim" check --promise linearizable "$scratch/backup.db"
-expect 0 '' "$zksim" show "$scratch/backup.db" --export "$scratch/backup.edn"
+expect_status 0 "$zksim" show "$scratch/backup.db" --export "$scratch/backup.edn"
 expect 0 'judged as register' "$zksim" check "$scratch/backup.edn"
 expect 2 'use a file name that ends in .edn or .jsonl' "$zksim" show "$scratch/own.db" --export "$scratch/events.txt"
 
@@ -232,7 +232,7 @@ awk 'BEGIN { for (i = 0; i < 300000; i++) { p = i % 2; print p "\t:invoke\t:writ
 expect 0 'linearizable: holds' "$zksim" check "$scratch/long.txt"
 expect 3 'unknown: the memory limit was reached' "$zksim" check --memory-limit 30 "$scratch/long.txt"
 # A sanitizer's own memory is not within the limit.
-[[ $(ldd "$zksim") = *libasan* ]] || expect 0 '' python3 - "$zksim" "$scratch/long.txt" << 'END'
+[[ $(ldd "$zksim") = *libasan* ]] || expect_status 0 python3 - "$zksim" "$scratch/long.txt" << 'END'
 import resource, subprocess, sys
 for limit in (20, 30, 40, 50, 60):
     subprocess.run([sys.argv[1], "check", "--memory-limit", str(limit), sys.argv[2]], stdout=subprocess.DEVNULL)

@@ -18,7 +18,7 @@ mkdir -p class/nobody
 
 "$zksim" serve --servers 1 --port 0 --socket upstream.sock < /dev/null > /dev/null 2>&1 &
 upstream=$!
-trap 'kill $upstream; wait; rm -rf "$scratch"' EXIT
+clean_up() { kill $upstream; wait; }
 await "$zksim" ctl --socket upstream.sock state || exit 1
 port=$("$zksim" ctl --socket upstream.sock state | sed -n 's/^server-1 *port \([0-9]*\).*/\1/p')
 
@@ -71,10 +71,10 @@ assert int(suite.get("failures")) == len(suite.findall("testcase/failure"))' ;;
 for command in $("$zksim" --help | sed -n 's/^  \([a-z][a-z]*\) .*/\1/p'); do
     formats=$("$zksim" "$command" --help | grep -e --format=FORMAT | grep -owE 'text|json|junit|github|gitlab') || continue
     is_slowest || [ "$command" != bench ] || continue
-    expect 0 '' test -n "$(calls "$command")"
+    expect_status 0 test -n "$(calls "$command")"
     while read -ra arguments; do
         for format in $formats; do
-            expect 0 '' prints "$command" "$format" "${arguments[@]}"
+            expect_status 0 prints "$command" "$format" "${arguments[@]}"
         done
     done < <(calls "$command")
 done

@@ -8,7 +8,7 @@ cd "$(dirname "$0")/../.." || exit 2
 export XDG_CACHE_HOME=$scratch/cache GIT_CONFIG_GLOBAL=/dev/null GIT_CEILING_DIRECTORIES=$scratch
 patient=(-j 2 --timeout 10min)
 guard() { "$zksim" guard --out "$scratch/failures" "${patient[@]}" --budget 1ms "$@"; }
-said() { expect 0 '' grep -qE -- "$1" "$scratch/said"; }
+said() { expect_status 0 grep -qE -- "$1" "$scratch/said"; }
 keep() { cp "$scratch/out" "$scratch/said"; }
 top=$PWD
 cp tests/data/plugins/abd.py "$scratch"
@@ -26,7 +26,7 @@ expect 2 'No such file or scenario' guard nothing-like-it
 printf '%s\n' 'servers 1' 'clients 2' 'workload watch' 'run for 2s' > small.scn
 expect 0 'guard passed' guard small.scn --base "$zksim" && keep
 said ': same$'
-expect 1 '' test -e failures
+expect_status 1 test -e failures
 
 expect 1 'BROKE: watch-before-state' guard small.scn --base "$zksim" --flaw notify-after-reply && keep
 said '^    expect +violated watch-before-state'
@@ -36,7 +36,7 @@ said '^The violation needs no fault'
 expect 0 'notify-after-reply' cat "$(sed -n 's/^its page: *//p' said)"
 expect 0 'watch-before-state' bash -c "$(sed -n 's/^repeat it: *//p' said)"
 expect 1 'watch-before-state' bash -c "$(sed -n 's/^found by: *//p' said)"
-expect 1 '' guard explore/pipeline-close --flaw zk-1208 --budget 10min --format json && keep
+expect_status 1 guard explore/pipeline-close --flaw zk-1208 --budget 10min --format json && keep
 expect 0 'explorations violation ephemeral-lifetime' python3 -c \
     'import json; broke = json.load(open("said"))["broke"]; print(broke["part"], broke["kind"], broke["guarantee"])'
 expect 1 'ephemeral-lifetime is violated' "$zksim" replay failures/pipeline-close-1.schedule
@@ -62,7 +62,7 @@ said 'scenarios .* [0-9]+ runs'
 mkdir taken && echo mine | tee taken/small-1.scn taken/pipeline-close-1.schedule > /dev/null
 expect 1 'taken/small-1-2.scn' guard small.scn --flaw notify-after-reply --out taken
 expect 1 'BROKE: ephemeral-lifetime' guard explore/pipeline-close --flaw zk-1208 --budget 10min --out taken
-expect 0 '' test "$(cat taken/small-1.scn taken/pipeline-close-1.schedule)" = $'mine\nmine'
+expect_status 0 test "$(cat taken/small-1.scn taken/pipeline-close-1.schedule)" = $'mine\nmine'
 
 # The printed command also works for a name that is not UTF-8.
 mkdir explore && printf '%s\n' 'servers 1' 'clients 1' 'script client 1 pipelined: close, create /e ephemeral' 'run for 10s' \
@@ -114,7 +114,7 @@ mkdir -p edited/protocol && cd edited && git init -q . || exit 2
 printf '%s\n' '#define MOST 1' '/* old */' 'a();' 'b();' 'c();' 'd(MOST);' 'e();' 'f();' '/* gone */' > protocol/a.c
 git add . && git -c user.name=test -c user.email=test@example.org commit -q -m 'Start'
 sed -i 's/MOST 1/MOST 2/; /b()/d; s/^e/    e/; /gone/d' protocol/a.c && echo 'g();' > protocol/b.c
-expect 0 '' test "$("$top/sim/cmd/guard/changed_lines.sh" HEAD | xargs)" = \
+expect_status 0 test "$("$top/sim/cmd/guard/changed_lines.sh" HEAD | xargs)" = \
     'protocol/a.c:1..1 protocol/a.c:3..4 protocol/a.c:1..1 protocol/a.c:5..5 protocol/b.c:1..2'
 cd ..
 
@@ -145,8 +145,8 @@ own '--only compare' > "$scratch/said" 2>&1 # One seed is too few for the thresh
 said '^Different: '
 said ': incomplete$'
 said '^  base: commit [0-9a-f]+$'
-expect 0 '' test "$(find "$revisions" -mindepth 1 -maxdepth 1 | wc -l)" = 4
-expect 0 '' test "$before" = "$(cksum .git/index include/retry.h)"
+expect_status 0 test "$(find "$revisions" -mindepth 1 -maxdepth 1 | wc -l)" = 4
+expect_status 0 test "$before" = "$(cksum .git/index include/retry.h)"
 
 if is_slow; then
     echo '#define RETRY_MS 5000' > include/retry.h

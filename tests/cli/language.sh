@@ -26,7 +26,7 @@ hits() {
     for seed in 1 2 3; do expect 0 "$1 nodes" count_hit $seed; done
 }
 hits 2 'at 3s kill 2 servers'
-expect 1 '' test "$(count_draws)" = '1 draws'
+expect_status 1 test "$(count_draws)" = '1 draws'
 hits 2 'at 0s kill 2 servers'
 hits 1 'at 3s kill 2'
 expect 0 'kill 2: server-2' faults 1
@@ -48,9 +48,9 @@ misread() {
     expect 1 "'$1', runs as '$2'; write that, or '$3'" "$zksim" run "$scratch/five.scn" --strict
     for line in "$2" "$3"; do
         "$head" "$line" 'run for 4s'
-        expect 0 '' "$zksim" run "$scratch/five.scn"
+        expect_status 0 "$zksim" run "$scratch/five.scn"
         cp "$scratch/out" "$scratch/said"
-        expect 1 '' grep -q 'runs as' "$scratch/said"
+        expect_status 1 grep -q 'runs as' "$scratch/said"
     done
 }
 head=five
@@ -69,7 +69,7 @@ five 'datacenter a: 2 servers' 'run for 4s'
 expect 0 "runs as 'datacenter a: server 2 servers'; write that, or name each node" "$zksim" run "$scratch/five.scn"
 hits 8 'at 3s partition 1 2 clients | 3 4 5'
 five 'at 3s partition 1 2 clients | 3 4 5' 'at 3s disk-stall servers 0' 'run for 4s'
-expect 1 '' grep -q 'runs as' <("$zksim" run "$scratch/five.scn")
+expect_status 1 grep -q 'runs as' <("$zksim" run "$scratch/five.scn")
 own() { scenario five "protocol $PWD/scenarios/protocols/backup.c" 'nodes 3 replica' "$@"; }
 head=own
 misread 'at 3s kill 2 replicas' 'at 3s kill server 2 replicas' 'at 3s kill any 2 replicas'
@@ -122,7 +122,7 @@ expect 0 'a leader has its quorum and serves' grep '^established ' <("$zksim" li
 # Setting every listed default changes nothing.
 scenario plain 'workload mixed' 'at 1s kill leader for 1s' 'run for 4s'
 "$zksim" list settings | sed -nE 's/^(\w+) .*; default: ([^ ;]+)(;.*)?$/set \1 \2/p' > "$scratch/defaults"
-expect 0 '' test "$(wc -l < "$scratch/defaults")" -gt 50
+expect_status 0 test "$(wc -l < "$scratch/defaults")" -gt 50
 cat "$scratch/plain.scn" "$scratch/defaults" > "$scratch/explicit.scn"
 expect 0 "$("$zksim" run "$scratch/plain.scn" | tail -1)" "$zksim" run "$scratch/explicit.scn"
 
@@ -138,7 +138,7 @@ for level in ops messages; do
     "$zksim" run "$scratch/watch.scn" --record $level --history "$scratch/$level.db" > /dev/null
     "$zksim" show "$scratch/$level.db" --rows 10000 > "$scratch/shown" 2> /dev/null
     expect 0 '[established e1]' cat "$scratch/shown"
-    expect 1 '' grep '^15.000000 .*\[' "$scratch/shown"
+    expect_status 1 grep '^15.000000 .*\[' "$scratch/shown"
 done
 
 # ---- candidates lead in the order of their letters ----
@@ -157,7 +157,7 @@ expect 2 'that no other candidate has' "$zksim" run "$scratch/five.scn"
 scenario writes 'servers 3' 'clients 1' 'set reconfigEnabled 1' 'set skipACL 1' \
     'script client 1: create /a, get /a, reconfig add 1@2900' 'run for 10s'
 expect 0 '2 acknowledged writes' "$zksim" run "$scratch/writes.scn" --seed 1
-expect 0 '' "$zksim" run scenarios/recipes/primary-dies.scn --record messages --history "$scratch/beats.db"
+expect_status 0 "$zksim" run scenarios/recipes/primary-dies.scn --record messages --history "$scratch/beats.db"
 expect 0 '[heartbeat]' sqlite3 "$scratch/beats.db" \
     "SELECT '[' || group_concat(DISTINCT message) || ']' FROM v_messages WHERE channel = 'heartbeat'"
 

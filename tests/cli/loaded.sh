@@ -62,7 +62,7 @@ rows='
 3 configuration
 3 letterbox
 4 cache'
-expect 0 '' diff <("$zksim" list workloads | awk '$1 != "strawman" {print $1}' | sort) \
+expect_status 0 diff <("$zksim" list workloads | awk '$1 != "strawman" {print $1}' | sort) \
     <(awk 'NF {print $2}' <<< "$rows" | sort -u)
 while read -r clients workload; do
     [ -z "$clients" ] || inherit 0 'as expected' "$clients" "$workload"

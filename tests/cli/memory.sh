@@ -26,7 +26,7 @@ started() {
 ended() { # STATUS
     local got=0
     wait "$process" || got=$?
-    expect 0 '' test "$got" = "$1"
+    expect_status 0 test "$got" = "$1"
 }
 
 for command in run "run --record messages --format json" "run --history $scratch/cut.db"; do
@@ -35,7 +35,7 @@ for command in run "run --record messages --format json" "run --history $scratch
     await is_large "$process"
     cut "$process"
     ended 3
-    expect 0 '' diff <(echo 'zksim: out of memory') "$scratch/run.err"
+    expect_status 0 diff <(echo 'zksim: out of memory') "$scratch/run.err"
 done
 
 # A worker of a sweep: the sweep ends, and says with which run.
@@ -57,19 +57,17 @@ least=30000
 until ((least >= 100000)) || begins_with $((least + 2000)); do least=$((least + 2000)); done
 until ((least >= 100000)) || begins_with $least; do least=$((least + 50)); done
 for limit in $(seq $least 50 $((least + 600))); do
-    expect 0 '' begins_with "$limit"
+    expect_status 0 begins_with "$limit"
 done
 for limit in $least 100000 400000 $(by_tier '' '1600000 6400000'); do
     for command in "run $scratch/short.scn" "sweep $scratch/short.scn --seeds 1..2 -j2" "check $scratch/h.db" "show $scratch/h.db" \
         "replay tests/compat/samples/found.schedule" "explore scenarios/explore/3pc-lost-message.scn -j2" "list scenarios" \
         "shrink scenarios/calm.scn --seed 2 --flaw notify-after-reply --effort 1 -o $scratch/shrunk.scn" \
         "why scenarios/calm.scn --seed 2 --flaw notify-after-reply --samples 2 --steps 2"; do
-        checks=$((checks + 1))
         # shellcheck disable=SC2086 # words
-        status=$( (ulimit -v $limit; exec "$zksim" $command > "$scratch/out" 2> "$scratch/err" < /dev/null); echo $?)
+        status=$( (ulimit -v $limit; exec "$zksim" $command > "$scratch/out" 2> "$scratch/err" < /dev/null) && echo 0 || echo $?)
         if [ "$status" != 0 ] && ! { [ "$status" = 3 ] && grep -qhE 'memory|address space|start a process' "$scratch/err" "$scratch/out"; }; then
-            failures=$((failures + 1))
-            echo "tests/cli/memory.sh: zksim $command, with $limit KiB: status $status and: $(tail -3 "$scratch/err")" >&2
+            failed "zksim $command, with $limit KiB: status $status and: $(tail -3 "$scratch/err")"
         fi
     done
 done
@@ -78,10 +76,10 @@ done
 within() { (ulimit -v "$1"; shift; exec "$zksim" "$@" 2>&1 < /dev/null); }
 most=$(grep -lE '^clients +[2-9][0-9]$' scenarios/*.scn | head -"$(by_tier 1 3)")
 for scenario in scenarios/calm.scn $most $(find scenarios -name '*.scn' -not -path '*/java/*' -not -path '*/libzookeeper/*' -not -path '*/programs/*' | sort | sed -n "7~$(by_tier 120 40)p"); do
-    expect 0 '' diff <("$zksim" run "$scenario" --seed 3 2>&1) <(within 4000000 run "$scenario" --seed 3)
+    expect_status 0 diff <("$zksim" run "$scenario" --seed 3 2>&1) <(within 4000000 run "$scenario" --seed 3)
 done
-expect 0 '' diff <("$zksim" run scenarios/calm.scn) <(within 300000 run scenarios/calm.scn)
-expect 0 '' diff <("$zksim" sweep scenarios/calm.scn --seeds 1..4 -j2 2>&1 | grep -v second) \
+expect_status 0 diff <("$zksim" run scenarios/calm.scn) <(within 300000 run scenarios/calm.scn)
+expect_status 0 diff <("$zksim" sweep scenarios/calm.scn --seeds 1..4 -j2 2>&1 | grep -v second) \
     <(within 4000000 sweep scenarios/calm.scn --seeds 1..4 -j2 | grep -v second)
 
 # Explorations: as large as there is place for, and that is said.
@@ -90,9 +88,9 @@ space=scenarios/explore/3pc-lost-message.scn
 for jobs in 1 2; do
     within 4000000 explore "$space" -j $jobs > "$scratch/explored"
     expect 0 'MiB instead of 8192 MiB: there is no more address space (ulimit -v)' cat "$scratch/explored"
-    expect 0 '' diff <("$zksim" explore "$space" -j $jobs | counts) <(counts < "$scratch/explored")
+    expect_status 0 diff <("$zksim" explore "$space" -j $jobs | counts) <(counts < "$scratch/explored")
 done
-expect 0 '' test -z "$(within 4000000 explore "$space" --memory 1GiB | grep instead)"
+expect_status 0 test -z "$(within 4000000 explore "$space" --memory 1GiB | grep instead)"
 
 # A checkpoint goes on under another limit, lower or higher; or is refused.
 space=scenarios/explore/2pc-restart.scn
@@ -101,8 +99,8 @@ for jobs in $(by_tier 2 '1 2'); do
     "$zksim" explore "$space" -j "$jobs" --states 20000 --checkpoint "$scratch/free.point" > /dev/null
     within 4000000 explore "$space" -j "$jobs" --states 20000 --checkpoint "$scratch/bound.point" > /dev/null
     expect 3 'ulimit -v' within 150000 explore "$space" -j "$jobs" --resume "$scratch/free.point"
-    expect 0 '' diff "$scratch/whole" <(within 2000000 explore "$space" -j "$jobs" --resume "$scratch/free.point" | counts)
-    expect 0 '' diff "$scratch/whole" <("$zksim" explore "$space" -j "$jobs" --resume "$scratch/bound.point" | counts)
+    expect_status 0 diff "$scratch/whole" <(within 2000000 explore "$space" -j "$jobs" --resume "$scratch/free.point" | counts)
+    expect_status 0 diff "$scratch/whole" <("$zksim" explore "$space" -j "$jobs" --resume "$scratch/bound.point" | counts)
 done
 
 conclude memory

@@ -10,8 +10,8 @@ lost=tests/data/majority-lost.scn
 outage='of 120.000 s, from 17.013 s to the end: no quorum was up, because server-1, server-2 and server-3 were down'
 "$zksim" run $lost --history "$scratch/lost.db" > "$scratch/lost.txt"
 expect 0 "$outage" cat "$scratch/lost.txt"
-expect 0 '' grep -q '^NOT CHECKED: ' "$scratch/lost.txt"
-expect 1 '' grep 'as expected' "$scratch/lost.txt"
+expect_status 0 grep -q '^NOT CHECKED: ' "$scratch/lost.txt"
+expect_status 1 grep 'as expected' "$scratch/lost.txt"
 expect 0 "$outage" "$zksim" check "$scratch/lost.db"
 expect 0 'NOT CHECKED: ' "$zksim" check "$scratch/lost.db"
 for report in lost.html lost.report; do
@@ -23,8 +23,8 @@ expect 0 '"expectations_checked": false' "$zksim" check "$scratch/lost.db" --for
 expect 0 '"ended": false, "cause": "no-quorum", "nodes": ["server-1", "server-2", "server-3"]' \
     "$zksim" check "$scratch/lost.db" --format json
 expect 0 "$outage" "$zksim" report "$scratch/lost.db"
-expect 0 '' "$zksim" report "$scratch/lost.db" -o "$scratch/lost.html"
-expect 0 '' grep -qF "$outage" "$scratch/lost.html"
+expect_status 0 "$zksim" report "$scratch/lost.db" -o "$scratch/lost.html"
+expect_status 0 grep -qF "$outage" "$scratch/lost.html"
 
 # A live ensemble does not meet an expectation in silence either.
 printf '%s\n' 'servers 1' 'clients 1' 'workload register' 'when session-attached reset clients | servers' 'expect one-master' > "$scratch/live.scn"
@@ -32,7 +32,7 @@ printf '%s\n' 'servers 1' 'clients 1' 'workload register' 'when session-attached
 serve=$!
 await grep -q 'reset clients' "$scratch/live.txt"
 kill $serve
-expect 0 '' wait $serve
+expect_status 0 wait $serve
 expect 0 'NOT CHECKED: ' cat "$scratch/live.txt"
 
 # Without the faults in its record, the same outage has no cause.
@@ -82,5 +82,4 @@ for innocent in 'at 9s isolate clients for 9s' 'at 5s isolate clients for 11s' '
 done
 expect 0 '"cause": "unexplained", "nodes": []' "$zksim" run "$scratch/s.scn" --format json
 
-echo "outage: $checks checks, $failures failed"
-[ "$failures" = 0 ]
+conclude outage

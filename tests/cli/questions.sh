@@ -96,18 +96,18 @@ for shard in 1 2; do
 done
 expect 1 "${whole:-no bounds}" "$zksim" merge "$scratch/1.json" "$scratch/2.json" --format json
 expect 1 'missed write-outage' run --report "$scratch/x.html"
-expect 0 '' grep -q 'write-outage' "$scratch/x.html"
+expect_status 0 grep -q 'write-outage' "$scratch/x.html"
 expect 0 'write-outage' "$zksim" why "$scratch/x.scn" --seed 1 --steps 3 --samples 4
-expect 0 '' "$zksim" shrink "$scratch/x.scn" --seed 1 -o "$scratch/small.scn"
+expect_status 0 "$zksim" shrink "$scratch/x.scn" --seed 1 -o "$scratch/small.scn"
 expect 0 'violated write-outage < 1s' "$zksim" run "$scratch/small.scn"
-expect 1 '' grep -q ' crash ' "$scratch/small.scn"
+expect_status 1 grep -q ' crash ' "$scratch/small.scn"
 
 # An empty scenario would give a wrong answer too, so the script stays.
 scenario 'servers 3' 'clients 2' 'set sessionTimeout 4s' 'script client 1: create /e "a b" ephemeral' \
     'script client 2: at 15s get /e => "a b"' 'at 3s crash any follower for 1s' 'at 5s kill client 1' 'run for 20s'
-expect 0 '' "$zksim" shrink "$scratch/x.scn" --seed 1 -o "$scratch/answer.scn"
+expect_status 0 "$zksim" shrink "$scratch/x.scn" --seed 1 -o "$scratch/answer.scn"
 expect 0 'got NONODE instead of "a b"' "$zksim" run "$scratch/answer.scn"
-expect 0 '' grep -q 'client 1$' "$scratch/answer.scn"
+expect_status 0 grep -q 'client 1$' "$scratch/answer.scn"
 
 # Rules for ZooKeeper.
 echo "SELECT 'a fault' FROM faults;" > "$scratch/faults.sql"
@@ -130,6 +130,6 @@ scenario 'servers 3' 'clients 2' 'script client 1 at 1: create /a old, at 5s set
     'always linearizable zookeeper'
 expect 1 'violated always linearizable zookeeper' run
 sed -i /partition/d "$scratch/x.scn"
-expect 0 '' run
+expect_status 0 run
 
 conclude questions

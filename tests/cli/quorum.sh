@@ -91,9 +91,9 @@ expect 0 "never happened, because 'quorum from' ended all faults first" "$zksim"
 scenario found 'flaw keep-vote' 'servers 3' 'chaos 0s..10s' "${ending[@]}" 'expect quorum-available'
 seed=$("$zksim" sweep "$scratch/found.scn" --seeds 1..200 --until-violated 2> /dev/null | sed -n 's/^FAILED .* seed \([0-9]*\): violated quorum-available$/\1/p')
 expect 1 'it got no leader' "$zksim" run "$scratch/found.scn" --seed "$seed"
-expect 0 '' "$zksim" shrink "$scratch/found.scn" --seed "$seed" -o "$scratch/small.scn"
+expect_status 0 "$zksim" shrink "$scratch/found.scn" --seed "$seed" -o "$scratch/small.scn"
 expect 0 'quorum-available is violated' "$zksim" run "$scratch/small.scn"
-expect 1 '' grep -q '^quorum' "$scratch/small.scn"
+expect_status 1 grep -q '^quorum' "$scratch/small.scn"
 if is_slow; then
     expect 0 'quorum-available' "$zksim" why "$scratch/found.scn" --seed "$seed"
 fi

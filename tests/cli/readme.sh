@@ -70,13 +70,11 @@ for file; do
     play "$file" > "$scratch/now"
     if [ $rewrite = yes ]; then
         if ! diff <(verdicts "$file") <(verdicts "$scratch/now"); then
-            echo "$file now shows other verdicts or errors; check its commands and its text"
-            failures=$((failures + 1))
+            failed "$file now shows other verdicts or errors; check its commands and its text"
         fi
         cp "$scratch/now" "$file"
     elif ! diff -u --label "$file" --label "$file, played" "$file" "$scratch/now"; then
-        failures=$((failures + 1))
+        failed "$file is out of date"
     fi
 done
-echo "readme: $(wc -l < "$scratch/commands") commands in $# files, $failures files are out of date"
-[ "$failures" = 0 ]
+echo "readme: $(wc -l < "$scratch/commands") commands in $# files, $(wc -l < "$tally/failures") failed"

@@ -15,7 +15,7 @@ lines=('run for choose 10ms|3s' 'expect violated watch-before-state')
 save "${lines[@]}"
 missing=$("$zksim" sweep "$saved" --fail-fast -j1 2> /dev/null | sed -n 's/^FAILED .* seed \([0-9]*\):.*/\1/p')
 save "${lines[@]}" "seeds $missing" 'simulation 3'
-expect 1 '' "$zksim" run "$saved"
+expect_status 1 "$zksim" run "$saved"
 expect 0 'one.scn: seeds ' renew
 expect 0 'as expected' "$zksim" run "$saved"
 expect 0 "$("$zksim" --version 2>&1 | grep '^simulation')" cat "$saved"
@@ -26,8 +26,8 @@ expect 0 'simulation 3' cat "$saved"
 
 page() { printf '%s\n' '```' "\$ echo $1" "$2" '```' > "$scratch/page.md"; }
 page 'digest 2' 'digest 1'
-expect 0 '' tests/cli/readme.sh --rewrite "$scratch/page.md"
-expect 0 '' grep -x 'digest 2' "$scratch/page.md"
+expect_status 0 tests/cli/readme.sh --rewrite "$scratch/page.md"
+expect_status 0 grep -x 'digest 2' "$scratch/page.md"
 page 'as expected' 'NOT as expected'
 expect 1 'shows other verdicts or errors' tests/cli/readme.sh --rewrite "$scratch/page.md"
 

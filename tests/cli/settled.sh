@@ -16,12 +16,12 @@ scenario() {
 
 # ---- the span counts from the last trouble ----
 scenario calm
-expect 0 '' is_between 7 "$(seconds run "$scratch/calm.scn" $early)" 7
+expect_status 0 is_between 7 "$(seconds run "$scratch/calm.scn" $early)" 7
 expect 0 '30.000 s simulated' "$zksim" run "$scratch/calm.scn"
 expect 0 '30.000 s simulated' "$zksim" run "$scratch/calm.scn" --set endWhenSettled=1h
 scenario healed 'at 4s crash all'
 end=$(seconds run "$scratch/healed.scn" $early)
-expect 0 '' is_between 7.2 "$end" 12
+expect_status 0 is_between 7.2 "$end" 12
 
 # ---- it is the beginning of the whole run, however it is made ----
 sed "s/^run for .*/run for ${end}s/" "$scratch/healed.scn" > "$scratch/cut.scn"

@@ -45,7 +45,7 @@ for k in 1 2 3 4; do shard part-$k "$scenarios" 1..5 $k/4; done
 cd "$scratch" || exit 1
 same() { # FILE... join to the whole
     "$zksim" merge --format json "$@" > merged 2> merged.err
-    expect 0 '' cmp whole merged
+    expect_status 0 cmp whole merged
 }
 same part-4 part-2 part-1 part-3
 same whole
@@ -105,23 +105,23 @@ expect 2 "$scratch: Is a directory" "$zksim" merge "$scratch"
 printf '%s\n' 'servers 1' 'run for 1s' 'expect mutual-exclusion' > "$scratch/idle.scn"
 shard idle "$scratch/idle.scn" 1..3 1/1
 for k in 1 2; do shard idle-$k "$scratch/idle.scn" 1..3 $k/2; done
-expect 0 '' cmp "$scratch/idle" <("$zksim" merge --format json "$scratch"/idle-[12])
+expect_status 0 cmp "$scratch/idle" <("$zksim" merge --format json "$scratch"/idle-[12])
 expect 0 '"kind": "nothing-to-check", "count": 3' tail -1 "$scratch/idle"
 expect 0 "events; NOT CHECKED: $scratch/idle.scn: 'expect mutual-exclusion'" "$zksim" merge "$scratch"/idle-[12]
 expect 0 "events; NOT CHECKED: $scratch/idle.scn: 'expect mutual-exclusion'" "$zksim" merge <(sed 's/"outcome"/"other"/' "$scratch/idle")
 
 # ---- what servers went through ----
 "$zksim" sweep scenarios/follower-trunc.scn "$short" --seeds 1..2 --coverage > "$scratch/seen" 2> /dev/null
-expect 0 '' grep -qE '^established +4$' "$scratch/seen"
-expect 0 '' grep -qE '^sync-received TRUNC +2$' "$scratch/seen"
-expect 0 '' grep -qE '^never: .*, stepped-down rollover, ' "$scratch/seen"
+expect_status 0 grep -qE '^established +4$' "$scratch/seen"
+expect_status 0 grep -qE '^sync-received TRUNC +2$' "$scratch/seen"
+expect_status 0 grep -qE '^never: .*, stepped-down rollover, ' "$scratch/seen"
 expect 0 'pairs of these' grep -E '^[1-9][0-9]+ pairs .* and [1-9][0-9]+ at two servers' "$scratch/seen"
 "$zksim" sweep "$short" --seeds 1..4 --coverage --format json > "$scratch/covered" 2> /dev/null
 for k in 1 2; do "$zksim" sweep "$short" --seeds 1..4 --coverage --format json --shard $k/2 > "$scratch/covered-$k" 2> /dev/null; done
 "$zksim" merge --format json "$scratch/covered-2" "$scratch/covered-1" > "$scratch/joined"
-expect 0 '' cmp "$scratch/covered" "$scratch/joined"
+expect_status 0 cmp "$scratch/covered" "$scratch/joined"
 "$zksim" merge "$scratch/covered-1" "$scratch/covered-2" > "$scratch/seen"
-expect 0 '' grep -qE '^elected +4$' "$scratch/seen"
+expect_status 0 grep -qE '^elected +4$' "$scratch/seen"
 "$zksim" sweep "$short" --seeds 1..4 --format json --shard 2/2 > "$scratch/covered-2" 2> /dev/null
 expect 0 'the coverage is left out: only 1 of 2 shards have it' "$zksim" merge "$scratch/covered-1" "$scratch/covered-2"
 sed 's/"last_run": [0-9]*/"last_run": "x"/' "$scratch/covered" > "$scratch/spoilt"
@@ -150,10 +150,10 @@ ended() {
     # shellcheck disable=SC2086 # several
     kill -"$2" ${3:-$sweep}
     wait "$sweep" 2> /dev/null || got=$?
-    expect 0 '' test "$got" = "$1"
+    expect_status 0 test "$got" = "$1"
     for worker in $workers; do
         await has_worked "$worker" $(($(cpu_ticks "$worker") + 10))
-        expect 0 '' has_ended "$worker"
+        expect_status 0 has_ended "$worker"
     done
 }
 start text --out "$scratch/kept"
@@ -169,7 +169,7 @@ expect 1 'NOT CHECKED: interrupted (Hangup)' "$zksim" merge "$scratch/json.out"
 start junit --format junit
 ended 1 INT "$sweep $(ps -o pid= --ppid "$sweep" | xargs)" # as a terminal does it
 expect 0 '<error message="interrupted (Interrupt)"' cat "$scratch/junit.out"
-expect 0 '' python3 -c "import sys, xml.dom.minidom as dom; dom.parse(sys.argv[1])" "$scratch/junit.out"
+expect_status 0 python3 -c "import sys, xml.dom.minidom as dom; dom.parse(sys.argv[1])" "$scratch/junit.out"
 start killed
 ended 137 KILL
 # The results are there before failures are shrunk, which takes long.
@@ -184,7 +184,7 @@ start worker
 ended 3 KILL "$(ps -o pid= --ppid "$sweep" | head -1)"
 expect 0 'its process was killed (signal 9)' cat "$scratch/worker.out"
 # One that crashes is: the sweep goes on, and the run keeps its place in the results.  A sanitizer would make an exit of the signal.
-export ASAN_OPTIONS=handle_segv=0
+ASAN_OPTIONS+=:handle_segv=0
 start crashed --format json --out "$scratch/crashed"
 kill -SEGV "$(ps -o pid= --ppid "$sweep" | head -1)"
 await grep -q 'zksim died' "$scratch/crashed.err"

@@ -13,7 +13,7 @@ livelock() {
 }
 livelock 0 'server-conformance is violated' 'violated available-after-heal' 'all guarantees'
 expect 1 'violated server-conformance' "$zksim" run "$scratch/old.scn" --regression
-expect 0 '' "$zksim" shrink "$scratch/old.scn" --guarantee available-after-heal --effort 1 -o "$scratch/small.scn"
+expect_status 0 "$zksim" shrink "$scratch/old.scn" --guarantee available-after-heal --effort 1 -o "$scratch/small.scn"
 expect 0 'violated server-conformance' cat "$scratch/small.scn"
 expect 1 'nothing to' "$zksim" shrink "$scratch/old.scn" --guarantee replica-agreement -o "$scratch/none.scn"
 livelock 1 'NOT as expected: violated server-conformance' 'available-after-heal' 'violated server-conformance'

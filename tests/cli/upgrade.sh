@@ -10,11 +10,11 @@ now=$(sed -n 's/^#define SIMULATION_VERSION //p' sim/run/simulation_version.h)
 scenario() { printf '%s\n' "${@:2}" > "$scratch/$1.scn"; }
 # said TEXT, silent TEXT: of the last command.
 said() { cat "$scratch/out" "$scratch/err" > "$scratch/last" && expect 0 "$1" cat "$scratch/last"; }
-silent() { cat "$scratch/out" "$scratch/err" > "$scratch/last" && expect 1 '' grep -F -- "$1" "$scratch/last"; }
+silent() { cat "$scratch/out" "$scratch/err" > "$scratch/last" && expect_status 1 grep -F -- "$1" "$scratch/last"; }
 
 # ---- the version ----
 expect 0 "simulation $now" "$zksim" --version
-expect 0 '' test "$("$zksim" --version 2> /dev/null | wc -l)" = 1
+expect_status 0 test "$("$zksim" --version 2> /dev/null | wc -l)" = 1
 
 # The golden digests change only with it.
 golden() { printf '# simulation %s\n%s 1 ops %s\n' "$1" scenarios/3pc-partition.scn "$2" > "$scratch/golden"; }
@@ -25,26 +25,26 @@ expect 1 'raise SIMULATION_VERSION' digests rewrite
 expect 0 0123456789abcdef cat "$scratch/golden"
 golden $((now - 1)) 0123456789abcdef
 expect 1 "see 'make golden'" digests
-expect 0 '' digests rewrite
+expect_status 0 digests rewrite
 expect 0 'as recorded' digests
 golden "$now" ''
-expect 0 '' digests rewrite
+expect_status 0 digests rewrite
 
 # ---- what is saved carries it ----
 scenario flawed 'flaw notify-after-reply' 'clients 2' 'workload mixed' 'run for 2s' 'expect violated watch-before-state'
-expect 0 '' "$zksim" shrink 3pc-partition --effort 1 -o "$scratch/shrunk.scn"
-expect 0 '' grep -x "simulation $now" "$scratch/shrunk.scn"
+expect_status 0 "$zksim" shrink 3pc-partition --effort 1 -o "$scratch/shrunk.scn"
+expect_status 0 grep -x "simulation $now" "$scratch/shrunk.scn"
 expect 0 "\"saved_simulation\": $now" "$zksim" run "$scratch/shrunk.scn" --format json
 silent 'was saved by'
-expect 0 '' "$zksim" explore session-notify-after-reply -o "$scratch/now.schedule"
-expect 0 '' grep -x "simulation $now" "$scratch/now.schedule"
+expect_status 0 "$zksim" explore session-notify-after-reply -o "$scratch/now.schedule"
+expect_status 0 grep -x "simulation $now" "$scratch/now.schedule"
 expect 0 'as expected' "$zksim" replay "$scratch/now.schedule"
 silent 'was saved by'
 grep -v '^expect' scenarios/3pc-partition.scn > "$scratch/3pc.scn"
-expect 1 '' "$zksim" sweep "$scratch/3pc.scn" --seeds 1 --out "$scratch/failures"
+expect_status 1 "$zksim" sweep "$scratch/3pc.scn" --seeds 1 --out "$scratch/failures"
 silent 'was saved by'
-expect 0 '' grep -x "$now" "$scratch"/failures/*/simulation.txt
-expect 0 '' grep -x "simulation $now" "$scratch"/failures/*/shrunk.scn
+expect_status 0 grep -x "$now" "$scratch"/failures/*/simulation.txt
+expect_status 0 grep -x "simulation $now" "$scratch"/failures/*/shrunk.scn
 
 # ---- every command says another one ----
 sed "s/^simulation .*/simulation $((now + 1))/" "$scratch/shrunk.scn" > "$scratch/newer.scn"

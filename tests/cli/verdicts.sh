@@ -69,7 +69,7 @@ expect 0 'crash restart partition heal' sqlite3 "$scratch/calmed.db" "SELECT gro
 order=$(grep -nE '^(watch-before-state is violated:|guarantee .*checked|[0-9]+ guarantees had nothing to check|as expected|digest [0-9a-f]{16})$' \
     "$scratch/printed.txt" | cut -c1-200 | sed 's/^[0-9]*://; s/ .*//; s/^[0-9]*$/N/' | tr '\n' ' ')
 expect 0 'watch-before-state guarantee N as digest ' echo "$order"
-expect 1 '' grep -E 'ac-agreement' "$scratch/printed.txt"
+expect_status 1 grep -E 'ac-agreement' "$scratch/printed.txt"
 expect 0 'ac-agreement                   holds               0' "$zksim" run "$scratch/broken.scn" --verbose
 expect 1 '51 guarantees are unknown: the run did not finish' "$zksim" check "$scratch/all.db"
 expect 1 'ac-agreement is unknown:' "$zksim" check -v "$scratch/all.db"
@@ -194,7 +194,6 @@ expect 0 'names server 9, which does not exist' serve_until_interrupted
 # Nobody can set the monotonic clock: one leader, and no session expires.
 "$zksim" run scenarios/clock-jump.scn > "$scratch/jumps"
 expect 0 ' 1 leader,' cat "$scratch/jumps"
-expect 1 '' grep 'sessions expired' "$scratch/jumps"
+expect_status 1 grep 'sessions expired' "$scratch/jumps"
 
-echo "verdicts: $checks checks, $failures failed"
-[ "$failures" = 0 ]
+conclude verdicts

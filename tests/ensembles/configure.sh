@@ -23,13 +23,13 @@ expect 0 "two leaders served at once, because the servers' lists differed" \
 keep
 said 'server-1 and server-2 listed 1,2,3; server-3, server-4 and server-5 listed 1,2,3,4,5.'
 said 'Add or remove one server at a time.'
-expect 0 '' "$zksim" report "$scratch/split.db" -o "$scratch/split.html"
+expect_status 0 "$zksim" report "$scratch/split.db" -o "$scratch/split.html"
 expect 0 'leads epoch 1 with a majority of its list 1,2,3' cat "$scratch/split.html"
 expect 0 'leads epoch 2 with a majority of its list 1,2,3,4,5' cat "$scratch/split.html"
-expect 0 '' "$zksim" show "$scratch/split.db" --violation --svg "$scratch/split.svg"
+expect_status 0 "$zksim" show "$scratch/split.db" --violation --svg "$scratch/split.svg"
 expect 0 'configure servers=1,2,3,4,5' cat "$scratch/split.svg"
 for name in grow-to-{five,seven}-{wrong,safe}-order grow-to-five-partition duplicate-id tick-times-differ; do
-    expect 0 '' "$zksim" sweep "$incidents/$name.scn" --seeds "1..$(by_tier 2 10)" -j 1 --strict
+    expect_status 0 "$zksim" sweep "$incidents/$name.scn" --seeds "1..$(by_tier 2 10)" -j 1 --strict
 done
 
 # It is found without any client, and with ids of the user's.
@@ -39,21 +39,21 @@ expect 1 'server-10 listed 10; server-20 and server-30 listed 20,30.' "$zksim" r
 
 # The partition alone splits the ensemble that grows by two, and it cannot split one that grows by one.
 grep -v '^at .* partition\|^expect' $incidents/grow-to-five-partition.scn > "$case"
-expect 0 '' "$zksim" sweep "$case" --seeds 1..3 -j 1
+expect_status 0 "$zksim" sweep "$case" --seeds 1..3 -j 1
 sed '/^quiet from/i chaos kinds=partition,crash,kill,pause 5s..35s' $incidents/grow-to-five-safe-order.scn |
     grep -v 'available-after-heal' > "$case"
-expect 0 '' "$zksim" sweep "$case" --seeds "1..$(by_tier 3 20)" -j 1
+expect_status 0 "$zksim" sweep "$case" --seeds "1..$(by_tier 3 20)" -j 1
 
 # A bug is still found among lists that differ safely, and the lists are not blamed for it.
 grep -v '^expect' $incidents/grow-to-five-safe-order.scn > "$case"
 expect 1 'violated' "$zksim" run "$case" --flaw skip-epoch-check
 keep
-expect 1 '' grep 'promises nothing' "$scratch/said"
+expect_status 1 grep 'promises nothing' "$scratch/said"
 
 # ---- the shrunk scenario has the lists ----
 scenario 'servers 3' 'clients 1' 'at 0s configure server 3 servers=3 observers=none syncLimit=7' \
     'at 0s configure server 1 server 2 servers=1,2' 'run for 2s'
-expect 0 '' "$zksim" shrink "$case" --seed 1 -j 1 -o "$scratch/small.scn"
+expect_status 0 "$zksim" shrink "$case" --seed 1 -j 1 -o "$scratch/small.scn"
 expect 0 ' servers=' cat "$scratch/small.scn"
 expect 0 'Split brain' "$zksim" run "$scratch/small.scn"
 
@@ -72,7 +72,7 @@ expect 0 "The servers' settings differed: only server-1 ran with tickTime=150ms.
     "$zksim" run $incidents/tick-times-differ.scn
 # A running server does not read them.
 grep -v '^at .* crash\|^expect' $incidents/tick-times-differ.scn > "$case"
-expect 0 '' "$zksim" run "$case"
+expect_status 0 "$zksim" run "$case"
 # The checker waits as long as the slowest server does.
 says 0 '' 'at 0s configure servers tickTime=4000 finalizeWait=3s' 'at 10s kill leader' 'run for 60s'
 says 0 '' 'at 0s configure server 2 jute.maxbuffer=0x10000 snapCount=5' 'run for 3s' 'expect observed snapshot-taken'
@@ -94,7 +94,7 @@ await has_split
 expect 0 'configure tickTime=1s: server-2' ctl 'configure server 2 tickTime=1000'
 expect 2 'there are only 3 servers' ctl 'configure server 2 servers=1,2,3,4'
 kill -INT $served
-expect 1 '' wait $served
+expect_status 1 wait $served
 
 # ---- refusals ----
 refuses() { says 2 "$1" "at 1s configure $2" 'run for 2s' "${@:3}"; }

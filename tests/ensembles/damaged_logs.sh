@@ -36,7 +36,7 @@ expect 0 ' 00' head -n -1 last-bytes
 is_kept() {
     find disks -printf '%p %s %i\n' | sort > before
     expect 2 "(see $1)" timeout 60 "$zksim" run short.scn --dump-disks disks
-    expect 0 '' diff before <(find disks -printf '%p %s %i\n' | sort)
+    expect_status 0 diff before <(find disks -printf '%p %s %i\n' | sort)
 }
 dump_afresh && cp "$real/snapshot.100000004" $files
 is_kept $files/snapshot.100000004
@@ -56,7 +56,7 @@ is_kept disks/server-1/zksim.txt
 # A dump inside a data directory would never be loaded.
 dump_afresh
 expect 2 'is the data directory of one server' "$zksim" run short.scn --dump-disks disks/server-1
-expect 0 '' test ! -e disks/server-1/server-1
+expect_status 0 test ! -e disks/server-1/server-1
 
 # People damage a dump on purpose, or restore a server from a backup or from another server.
 dump_afresh && truncate -s 16 $files/log.100000001 && truncate -s 100 $files/snapshot.0 && rm $files/currentEpoch
@@ -68,7 +68,7 @@ mkdir padded && cp -r "$real" padded && chmod -R u+w padded && zeros 5000 >> pad
 expect 0 'as expected' "$zksim" run torn.scn --set snapCount=10 --load-disks padded --dump-disks disks
 cp disks/server-2/version-2/* $files
 expect 0 'as expected' dump --load-disks padded
-expect 0 '' cmp "$real/log.100000001" $files/log.100000001
+expect_status 0 cmp "$real/log.100000001" $files/log.100000001
 
 # The marks of 1.0.0 list no files.
 rm -rf disks && cp -r "$samples/disks-1.0" disks && chmod -R u+w disks
@@ -115,14 +115,14 @@ for names in 9 '4 9' '5 6 20'; do
         dump_afresh "${alone[@]}"
         for name in $names; do header > "$files/log.$name"; done
         expect 0 'as expected' "$zksim" run restart.scn "${alone[@]}" --set $setting --load-disks disks
-        expect 1 '' grep refused - <<< "$(cat "$scratch/out")"
+        expect_status 1 grep refused - <<< "$(cat "$scratch/out")"
     done
 done
 
 # A log with records stays, whatever its name.
 dump_afresh "${alone[@]}" && mv $files/log.1 misnamed && cp misnamed $files/log.9
 expect 2 'rename it to log.1' dump "${alone[@]}" --load-disks disks
-expect 0 '' cmp misnamed $files/log.9
+expect_status 0 cmp misnamed $files/log.9
 mv $files/log.9 $files/log.2
 expect 0 'as expected' dump "${alone[@]}" --load-disks disks
 

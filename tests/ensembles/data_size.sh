@@ -18,17 +18,17 @@ joins() { printf '%s\n' "expect server $1 is not follower at $2s" "expect server
 wipe='at 5s wipe-disk server 1 for 5s'
 
 # ---- what takes time ----
-expect 0 '' large 'observers 1' 'expect server 4 is observer at 2s' 'expect longest-outage < 2s'
-expect 0 '' large 'at 5s crash server 1 for 5s' 'quiet from 11s' "$(joins 1 20)"
-expect 0 '' large "$wipe" 'set snapLoadRate 1MB' 'quiet from 11s' "$(joins 1 30)"
-expect 0 '' large "$wipe" 'set tcpPieces 100%' "$(joins 1 30)"
-expect 0 '' large 'at 0s kill server 1' 'at 10s restart server 1' "$(joins 1 30)"
-expect 0 '' large "$wipe" 'at 12s pause server 3 for 4s' "$(joins 1 34)"
-expect 0 '' large 'at 5s crash leader' "$(joins 1 15)"
-expect 0 '' large 'servers 5' 'set cardOctets 100MiB' 'at 5s wipe-disk server 1 server 2 for 5s' "$(joins 1 40)"
+expect_status 0 large 'observers 1' 'expect server 4 is observer at 2s' 'expect longest-outage < 2s'
+expect_status 0 large 'at 5s crash server 1 for 5s' 'quiet from 11s' "$(joins 1 20)"
+expect_status 0 large "$wipe" 'set snapLoadRate 1MB' 'quiet from 11s' "$(joins 1 30)"
+expect_status 0 large "$wipe" 'set tcpPieces 100%' "$(joins 1 30)"
+expect_status 0 large 'at 0s kill server 1' 'at 10s restart server 1' "$(joins 1 30)"
+expect_status 0 large "$wipe" 'at 12s pause server 3 for 4s' "$(joins 1 34)"
+expect_status 0 large 'at 5s crash leader' "$(joins 1 15)"
+expect_status 0 large 'servers 5' 'set cardOctets 100MiB' 'at 5s wipe-disk server 1 server 2 for 5s' "$(joins 1 40)"
 
 # ---- what initLimit limits ----
-expect 0 '' large "$wipe" 'set snapSendRate 10MiB' 'quiet from 11s' "$(joins 1 120)"
+expect_status 0 large "$wipe" 'set snapSendRate 10MiB' 'quiet from 11s' "$(joins 1 120)"
 expect 0 'failed 1 time: server-1 needs 40.0 s to write the snapshot' large "$wipe" 'set snapWriteRate 25MiB' 'quiet from 11s' "$(joins 1 60)"
 expect 0 'server-1 needs 59.5 s to receive and write the snapshot of a new leader, but initLimit allows 20.0 s' "$zksim" run "$incident"
 expect 0 '"ended": false' "$zksim" run "$incident" --format json
@@ -40,7 +40,7 @@ expect 2 'out of range' run 'set snapSendRate 0'
 
 # ---- the card: a snapshot of large frames, or of small ones, takes longer than syncLimit ----
 for step in 64 1; do
-    expect 0 '' run 'set initLimit 30' 'set cardOctets 48KiB' "set snapStep $step" 'workload register rate=1/s read=0% keys=64 value=12KiB' \
+    expect_status 0 run 'set initLimit 30' 'set cardOctets 48KiB' "set snapStep $step" 'workload register rate=1/s read=0% keys=64 value=12KiB' \
         'at 300s wipe-disk server 1 for 5s' 'expect leaders = 1' 'expect longest-outage < 5s' \
         'expect server 1 is not follower at 320s' 'expect server 1 is follower at 360s'
 done

@@ -22,16 +22,16 @@ done
 expect 0 'because it has been in epoch 2' grep 'stepped down' "$scratch/said"
 expect 1 "$remark" "$zksim" check "$scratch/old-backups.db" --format json
 expect 1 '"variant": "lost-disk"' "$zksim" run "$scratch/old-backups.scn" --format json
-expect 0 '' "$zksim" report "$scratch/old-backups.db" -o "$scratch/page.html"
-expect 0 '' grep -q "$remark" "$scratch/page.html"
-expect 0 '' "$zksim" shrink "$scratch/old-backups.scn" --seed 1 -j 1 -o "$scratch/small.scn"
+expect_status 0 "$zksim" report "$scratch/old-backups.db" -o "$scratch/page.html"
+expect_status 0 grep -q "$remark" "$scratch/page.html"
+expect_status 0 "$zksim" shrink "$scratch/old-backups.scn" --seed 1 -j 1 -o "$scratch/small.scn"
 expect 0 "$remark" "$zksim" run "$scratch/small.scn"
 
 # A harmless wipe excuses no other bug, and a restore without a backup gets a warning.
 sed 's/^workload.*/workload watch/' "$incidents/disk-replaced.scn" > "$scratch/watch.scn"
 expect 1 'is violated' "$zksim" run "$scratch/watch.scn" --flaw notify-after-reply
 cp "$scratch/out" "$scratch/said"
-expect 0 '' lacks "$remark" "$scratch/said"
+expect_status 0 lacks "$remark" "$scratch/said"
 grep -v backup-disk "$incidents/disk-replaced.scn" > "$scratch/no-backup.scn"
 expect 0 'restore-disk leader' "$zksim" run "$scratch/no-backup.scn"
 
@@ -68,7 +68,7 @@ dump elected 9 'at 3500ms crash leader for 1s'
 mix elected - -
 expect 1 'with changes of /, /orders, /later' "$zksim" run late.scn --load-disks mix --history loaded.db
 cp out said
-expect 0 '' grep -q 'stepped down' said
+expect_status 0 grep -q 'stepped down' said
 expect 1 "$remark" "$zksim" check loaded.db
 expect 0 'as expected' "$zksim" run together.scn --load-disks mix # the survivor wins the election
 for others in '- -' 'old -' 'old old'; do

@@ -31,15 +31,15 @@ expect 0 "\"release\": \"3.9.6\", \"flaws\": \"$flaws\"" "$zksim" run "$scratch/
 expect 0 '"release": "3.9.6", "flaws": ""' "$zksim" run "$scratch/new.scn" --format json --without-flaws
 expect 0 '"release": "3.9.6", "flaws": ""' "$zksim" serve --port 0 --socket "$scratch/control" --set release=3.9.6 --format json --without-flaws <<< quit
 "$zksim" run "$scratch/new.scn" --format json --set release=none > "$scratch/none.json"
-expect 1 '' grep -E '"release"|zk-2846' "$scratch/none.json"
-expect 0 '' "$zksim" report "$scratch/new.db" -o "$scratch/new.html"
-expect 0 '' grep -qF "as ZooKeeper 3.9.6, with these bugs built in: $flaws" "$scratch/new.html"
+expect_status 1 grep -E '"release"|zk-2846' "$scratch/none.json"
+expect_status 0 "$zksim" report "$scratch/new.db" -o "$scratch/new.html"
+expect_status 0 grep -qF "as ZooKeeper 3.9.6, with these bugs built in: $flaws" "$scratch/new.html"
 
 # ---- the releases of flaws ----
 "$zksim" list flaws --json > "$scratch/flaws.json"
 expect 0 '"since": ["3.9.3"], "fixed_in": ["3.9.4"], "releases": ["3.9.3"]' grep '"name": "zk-4925"' "$scratch/flaws.json"
 expect 0 '"releases": ["3.8.0", "3.8.1", "3.8.2", "3.8.3", "3.8.4", "3.9.0", "3.9.1"]' grep '"name": "zk-4643"' "$scratch/flaws.json"
-expect 1 '' grep -vE '"origin": "classic|"fixed_in"' "$scratch/flaws.json"
+expect_status 1 grep -vE '"origin": "classic|"fixed_in"' "$scratch/flaws.json"
 expect 0 'Releases: since 3.9.0; fixed in 3.9.4.' "$zksim" list flaws
 
 # ---- the bugs of docs/results/bugs.md ----
@@ -76,7 +76,7 @@ expect 1 'needs overlook-gap (no fix known).' "$zksim" merge "$scratch/shard.jso
 
 # A shrunk scenario keeps the release, and holds without its bugs.
 if is_slow; then
-    expect 0 '' "$zksim" shrink "$scratch/gap.scn" --set release=3.9.6 --seed 1 -j 1 -o "$scratch/shrunk.scn"
+    expect_status 0 "$zksim" shrink "$scratch/gap.scn" --set release=3.9.6 --seed 1 -j 1 -o "$scratch/shrunk.scn"
     expect 0 'needs overlook-gap' "$zksim" run "$scratch/shrunk.scn"
     expect 0 'as expected' "$zksim" run "$scratch/shrunk.scn" --without-flaws
 fi
@@ -136,7 +136,7 @@ expect 0 'as expected' "$zksim" run "$scratch/read.scn" --set release=none
 # ---- the header names the differences that the page marks ----
 grep -oP '^- .* \[\K[^]]+(?=]$)' docs/reference/differences.md | sort -u > "$scratch/marked"
 "$zksim" run "$calm" --set release=3.8.0 | grep -oP 'may do worse in: \K.*(?= \(docs)' | sed 's/, /\n/g' | sort > "$scratch/named"
-expect 0 '' diff "$scratch/marked" "$scratch/named"
+expect_status 0 diff "$scratch/marked" "$scratch/named"
 expect 0 '"elections", "addresses"], "release_changes": []' "$zksim" run "$scratch/new.scn" --format json
 expect 0 'Real servers may do worse in: read-only mode' "$zksim" sweep "$scratch/new.scn" --seeds 1..1 -j 1
 
@@ -157,7 +157,7 @@ mixed=$(with_line "$scratch/zk-2354.scn" 'at 5s configure server 1 release=3.9.6
 expect 0 'needs zk-2354 (no fix known).' "$zksim" run "$mixed"
 expect 0 'as expected' "$zksim" run "$mixed" --without-flaws
 if is_slow; then
-    expect 0 '' "$zksim" shrink "$mixed" --seed 1 -j 1 -o "$scratch/shrunk.scn"
+    expect_status 0 "$zksim" shrink "$mixed" --seed 1 -j 1 -o "$scratch/shrunk.scn"
     expect 0 'release=3.9.6' cat "$scratch/shrunk.scn"
     expect 0 'needs zk-2354' "$zksim" run "$scratch/shrunk.scn"
     mixed=$(with_line "$scratch/gap.scn" 'at 1s configure servers release=3.9.3')
@@ -174,5 +174,4 @@ printf '%s\n' 'servers 1' 'clients 1' 'set release 3.8.3' 'at 2s configure serve
     'script client 1: create /a x acl w, at 4s exists /a => ok, at 12s exists /a => NOAUTH' 'run for 15s' > "$scratch/exists.scn"
 expect 0 'as expected' "$zksim" run "$scratch/exists.scn"
 
-echo "release: $checks checks, $failures failed"
-[ "$failures" = 0 ]
+conclude release

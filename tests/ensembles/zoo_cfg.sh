@@ -8,7 +8,7 @@ cd "$scratch" || exit
 
 lines() { printf '%s\n' "${@:2}" > "$1"; }
 digest() { "$zksim" run "$@" --format json 2> /dev/null | grep -o '"digest": *"[^"]*"' || echo "no digest of $*"; }
-same() { expect 0 '' test "$1" = "$2"; }
+same() { expect_status 0 test "$1" = "$2"; }
 
 mkdir conf
 static=(tickTime=200 initLimit=10 syncLimit=4 dataDir=/data ssl.keyStore.password=SECRET)
@@ -28,7 +28,7 @@ same "$(cat out err | grep -c 'without an effect')" 1
 
 # The scenario and the command line override the file.
 slower=$(digest written.scn --set tickTime=300ms)
-expect 0 '' test "$slower" != "$want"
+expect_status 0 test "$slower" != "$want"
 same "$(digest conf/a.scn --set tickTime=300)" "$slower"
 for setting in 'tickTime=300' 'tickTime = 300' 'zookeeper.tickTime 300' 'tickTime=choose 300|300ms'; do
     lines conf/b.scn "set $setting" 'ensemble zoo.cfg' "${story[@]}"
@@ -78,7 +78,7 @@ unforced() {
 }
 expect 1 'durable-acknowledged-writes' unforced '9s kill servers'
 for fault in '9s crash servers' '9s kill leader' '9s kill follower' '40s kill servers'; do
-    expect 0 '' unforced "$fault"
+    expect_status 0 unforced "$fault"
 done
 
 # An observer without syncEnabled logs no write, and catches up after a crash.  A leader without leaderServes gets no session.
@@ -101,13 +101,13 @@ expect 0 'seen 1' is_seen syncEnabled=0 sync-received "SELECT id FROM nodes WHER
 # What is stored needs no zoo.cfg and holds no password.
 lines conf/b.scn 'ensemble zoo.cfg' 'clients 1' 'flaw notify-after-reply' 'script client 1: create /a 1, get /a watch, set /a 2' \
     'run for 3s'
-expect 1 '' "$zksim" run conf/b.scn --history h.db
-expect 0 '' "$zksim" shrink conf/b.scn --seed 1 --effort 1 -j 1 -o small.scn
+expect_status 1 "$zksim" run conf/b.scn --history h.db
+expect_status 0 "$zksim" shrink conf/b.scn --seed 1 --effort 1 -j 1 -o small.scn
 lines conf/b.scn 'ensemble zoo.cfg' 'clients 1' 'flaw notify-after-reply' 'run for 3s' 'explore from established' \
     'script client 1 pipelined: create /a 1, get /a watch, set /a 2, get /a' 'explore prompt boot,connect,close,election,disk,tasks'
-expect 1 '' "$zksim" explore conf/b.scn -j 1 --states 50000 -o path.schedule
+expect_status 1 "$zksim" explore conf/b.scn -j 1 --states 50000 -o path.schedule
 rm -r conf
-expect 1 '' grep -q SECRET h.db small.scn path.schedule
+expect_status 1 grep -q SECRET h.db small.scn path.schedule
 expect 1 'watch-before-state' "$zksim" check h.db
 expect 0 'server-20' "$zksim" debug h.db <<< $'goto 2s\nshow'
 expect 0 'watch-before-state' "$zksim" run small.scn

@@ -14,7 +14,7 @@ completes() {
     COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
     COMPREPLY=()
     _zksim_complete
-    expect 0 '' grep -qxF -- "$2" <(printf '%s\n' "${COMPREPLY[@]}")
+    expect_status 0 grep -qxF -- "$2" <(printf '%s\n' "${COMPREPLY[@]}")
 }
 completes 'zksim ' sweep
 completes 'zksim sw' sweep
@@ -49,5 +49,4 @@ END
     expect 0 'zksim sweep --seeds' env ZDOTDIR="$scratch" FOLDER="$folder" zsh -f type.zsh
 fi
 
-echo "completion: $checks checks, $failures failed"
-[ "$failures" = 0 ]
+conclude completion

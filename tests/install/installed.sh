@@ -39,7 +39,7 @@ printf 'title My own\nrun for 1s\n' | tee scenarios/calm.scn > mine.scn
 expect 0 'My own' "$zksim" run mine
 expect 0 'My own' "$zksim" run calm
 expect 0 'My own' "$zksim" list scenarios
-expect 1 '' sh -c "'$zksim' list scenarios | grep -F '$library/calm.scn'"
+expect_status 1 sh -c "'$zksim' list scenarios | grep -F '$library/calm.scn'"
 expect 0 "$library/recipes/lock.scn" "$zksim" run lock
 rm -r scenarios mine.scn
 
@@ -66,14 +66,14 @@ if command -v cc > /dev/null && command -v make > /dev/null; then
 fi
 if command -v pkg-config > /dev/null; then
     # shellcheck disable=SC2046 # options
-    expect 0 '' cc -shared -fPIC mine/mine.c -o mine/mine.so $(PKG_CONFIG_PATH=$prefix/share/pkgconfig pkg-config --define-prefix --cflags --libs zksim)
+    expect_status 0 cc -shared -fPIC mine/mine.c -o mine/mine.so $(PKG_CONFIG_PATH=$prefix/share/pkgconfig pkg-config --define-prefix --cflags --libs zksim)
     sed 's/mine\.c/mine.so/' mine/mine.scn > mine/compiled.scn
     expect 0 'as expected' "$zksim" run mine/compiled.scn
 fi
 rm -r mine
 
 # ---- the example in Java, under chaos; the option halves the CPU time of its start ----
-expect 0 '' test -f "$library/protocols/java/Register.java"
+expect_status 0 test -f "$library/protocols/java/Register.java"
 if command -v javac > /dev/null; then
     expect 0 ' crashes, ' env JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1 "$zksim" run protocols/java/register --strict
 else
@@ -95,7 +95,7 @@ expect 0 "$library/explore/zab.scn" "$zksim" list scenarios
 expect 0 "$(find "$library" -name '*.scn' -not -path '*/labs/*' | wc -l)" sh -c "'$zksim' list scenarios | wc -l"
 expect 0 'as expected' "$zksim" run calm --history h.db
 if command -v gnuplot > /dev/null && command -v sqlite3 > /dev/null; then
-    expect 0 '' "$zksim" plot latency h.db -o latency.svg
+    expect_status 0 "$zksim" plot latency h.db -o latency.svg
     expect 0 '</svg>' cat latency.svg
     expect 0 'see demo/latency.png' "$zksim" demo demo
     expect 0 'PNG' head -c 4 demo/latency.png
@@ -121,11 +121,11 @@ expect 0 'leads' "$zksim" ctl --socket live.sock state
 kill -TERM $server
 status=0
 wait $server || status=$?
-expect 0 '' test $status = 0
+expect_status 0 test $status = 0
 expect 0 'as expected' tail -3 served.txt
 
 # ---- the labs start and are checked, and no solution comes with them ----
-expect 1 '' sh -c "find '$library/labs' | grep -E '/(solution|alternative|variants|mistakes)(/|$)|[.]patch$'"
+expect_status 1 sh -c "find '$library/labs' | grep -E '/(solution|alternative|variants|mistakes)(/|$)|[.]patch$'"
 expect 0 'exactly-once.py' "$zksim" lab start 1 first-in-python --language python
 if command -v python3 > /dev/null; then
     expect 1 '10 of 100 points' "$zksim" lab check first-in-python
@@ -147,5 +147,4 @@ if command -v python3 > /dev/null; then
     expect 0 'as expected' env PYTHONPATH="$prefix/share/zksim/python" PATH="$prefix/bin:$PATH" python3 test.py
 fi
 
-echo "installed: $checks checks, $failures failed"
-[ "$failures" = 0 ]
+conclude installed

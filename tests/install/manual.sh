@@ -6,9 +6,9 @@ cd "$(dirname "$0")/../.." || exit 2
 . tests/support/expect.sh
 manual=$prefix/share/doc/zksim/manual
 
-expect 0 '' diff -r docs "$manual/"
-expect 0 '' tests/lint/links.sh "$prefix/share/zksim"
+expect_status 0 diff -r docs "$manual/"
+expect_status 0 tests/lint/links.sh "$prefix/share/zksim"
 for page in docs/*/*.md; do
-    expect 0 '' grep -qF "(${page#docs/}" "$manual/README.md"
+    expect_status 0 grep -qF "(${page#docs/}" "$manual/README.md"
 done
 conclude "manual, $(cat "$manual"/*.md "$manual"/*/*.md | wc -w) words"

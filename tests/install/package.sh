@@ -12,7 +12,7 @@ get() { # PACKAGE...
     inside apt-get install -y -qq --no-install-recommends "$@" > build/apt.log 2>&1 || { tail -5 build/apt.log >&2; exit 1; }
 }
 mkdir -p "$root/try/install" "$root/try/support"
-cp tests/support/expect.sh "$root/try/support"
+cp tests/support/{expect,sanitizers}.sh "$root/try/support"
 cp tests/install/installed.sh tests/install/completion.sh "$root/try/install"
 cp "$1" "$root/try/zksim.deb"
 cp "$(dirname "$1")"/zksim-lecturers_*.deb "$root/try/zksim-lecturers.deb"

@@ -23,14 +23,14 @@ library=libnone-dev,none-devel,none,libnone-devel,none.pc
 header=libnone-dev,none-devel,none,libnone-devel,none.h
 there=libc6-dev,glibc-devel,glibc,glibc-devel,stdio.h
 
-expect 0 '' on ID=debian present $there
-expect 0 '' test ! -s calls
+expect_status 0 on ID=debian present $there
+expect_status 0 test ! -s calls
 expect 0 'installing with sudo: absent libnone-dev' on ID=debian present absent $there $library
 expect 0 'install -y --no-install-recommends absent libnone-dev' grep '^sudo' calls
 expect 0 'installing with sudo: libnone-dev' on 'ID=linuxmint ID_LIKE="ubuntu debian"' $header
 
 expect 0 'not installed, and needed only for' on ID=debian $there --optional $library
-expect 0 '' test ! -s calls
+expect_status 0 test ! -s calls
 expect 0 'installing with sudo: absent libnone-dev' on ID=debian absent --optional $library
 
 expect 2 'sudo dnf install none-devel' on ID=fedora $there $library
@@ -38,16 +38,16 @@ expect 2 'sudo pacman -S none' on 'ID=manjaro ID_LIKE=arch' $header
 expect 2 'sudo zypper install libnone-devel' on 'ID=opensuse-leap ID_LIKE="suse opensuse"' $library
 expect 2 'install what Debian calls libnone-dev' on ID=other $library
 expect 0 'also need what Debian calls absent' on ID=fedora $there absent
-expect 0 '' test ! -s calls
+expect_status 0 test ! -s calls
 
 mock id 'echo 0'
 expect 0 'installing: libnone-dev' on ID=debian --optional $library
-expect 1 '' grep '^sudo' calls
+expect_status 1 grep '^sudo' calls
 mock apt-get 'echo "no such package"; exit 100'
 expect 1 'no such package' on ID=debian absent
 
 # The demo needs none of what only tests use.
 expect 0 'gnuplot-nox' cat demo
-expect 1 '' grep -E 'clang|gdb|cunit|glib-networking|parallel' demo
+expect_status 1 grep -E 'clang|gdb|cunit|glib-networking|parallel' demo
 
 conclude setup

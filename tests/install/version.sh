@@ -43,7 +43,7 @@ check_table() { # FOLDER FORMATS
     cut -d ' ' -f 1 <<< "$rows" | sort -CVru || refuse 'each version must be higher than the next row' || return
     ! grep -vxFe "$rows" <<< "$earlier" | grep . || refuse 'this committed row was changed; restore it, and add another'
 }
-expect 0 '' check_table . "$(formats_of_code | xargs)"
+expect_status 0 check_table . "$(formats_of_code | xargs)"
 
 git init -q
 git add -A
@@ -57,10 +57,9 @@ expect 1 'this committed row was changed' check_table "$source" '99 9 9 9 9'
 sed "1i $number 99 9 9 9 9" $table > "$source/$table"
 expect 1 'must be higher' check_table "$source" '99 9 9 9 9'
 sed '1i 98.1.0 99 9 9 9 9' $table > "$source/$table"
-expect 0 '' check_table "$source" '99 9 9 9 9'
+expect_status 0 check_table "$source" '99 9 9 9 9'
 is_version "98.1.0 ($(git rev-parse --short HEAD)-dirty)"
 rm -rf "$source/.git"
 is_version '98.1.0 (unknown)'
 
-echo "version: $checks checks, $failures failed"
-[ "$failures" = 0 ]
+conclude version

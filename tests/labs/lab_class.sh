@@ -45,9 +45,9 @@ says '=sum' "=sum.again.html shows why 'Again' earns no points"
 expect 0 '<!DOCTYPE html>' cat marks/=sum.html marks/=sum.again.html
 expect 0 "\"seed\": \"4711\", \"time_limit\": 60, \"labs\": [{\"lab\": 12, \"folder\": \"$scratch/12-echo\"}]" cat marks/grading.json
 
-expect 0 '' grade class/=sum --lab 12-echo --format gradescope --seed 4711
+expect_status 0 grade class/=sum --lab 12-echo --format gradescope --seed 4711
 mv out results.json
-expect 0 '' python3 -c 'import json
+expect_status 0 python3 -c 'import json
 results = json.load(open("results.json"))
 tests = results.pop("tests")
 assert (results["score"], results["output_format"], results["stdout_visibility"]) == (0, "text", "hidden") and "4711" not in str(results)
@@ -172,7 +172,7 @@ says deep 'more than 16 folders deep'
 says many 'more than 10000 files'
 says bomb 'more than 256 MiB in archives'
 says nested 'lies in 3 other archives'
-expect 0 '' test -z "$(find "$TMPDIR" -mindepth 1; find . -name escaped)"
+expect_status 0 test -z "$(find "$TMPDIR" -mindepth 1; find . -name escaped)"
 rm -r class
 
 if [ "$(id -u)" = 0 ]; then # a student who links to a neighbour's file gets nothing, and takes nothing from the neighbour

@@ -48,7 +48,7 @@ for file in "$lab"/given/*.c; do
         [ "$other" = "$file" ] || others+=("$other")
     done
     own=$(statements "$file" | grep -cvxFf <(statements "${others[@]}"))
-    expect 0 "" test $((4 * own)) -gt $((3 * $(statements "$file" | wc -l)))
+    expect_status 0 test $((4 * own)) -gt $((3 * $(statements "$file" | wc -l)))
 done
 
 conclude lab_flaw

@@ -127,7 +127,7 @@ expect 0 "demands 'sometimes works', and that happened in none" told unseen why
 expect 0 "some node reports 'works'" told unobserved why
 expect 0 'box-1 ended itself' told exits why
 expect 0 'A read missed a write.' told forgets why
-expect 1 '' grep 'finds nothing is violated\|a smaller run' all.json
+expect_status 1 grep 'finds nothing is violated\|a smaller run' all.json
 expect 0 "cannot tell whether 'always query fails.sql finds nothing' holds" told unknown why
 expect 0 "Your state 'all' has a name that this test needs" told hides why
 expect 0 'after 300 events' told floods why
@@ -200,7 +200,7 @@ verdict='NOT as expected: violated always query stale.sql finds nothing'
 expect 1 "$verdict" "$zksim" run forgets.scn --history ../h.db
 expect 0 'Same' "$zksim" compare ../copy/forgets.scn --base-protocol ../copy/start --seeds 1..2 --same
 if is_slow; then
-    expect 0 '' "$zksim" shrink forgets.scn -o ../small.scn
+    expect_status 0 "$zksim" shrink forgets.scn -o ../small.scn
     expect 1 '3  rules: broken-rule (always query stale.sql' "$zksim" sweep forgets.scn --seeds 1..3 -j 1
     expect 0 'an exploration cannot follow it' "$zksim" explore forgets.scn --states 10
     echo 'WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT 1 FROM n WHERE i < 0' > stale.sql

@@ -31,8 +31,8 @@ try_confinement() {
 expect 0 'membership.py, which you complete' "$zksim" lab start 10 first
 expect 1 'member-1 is not in the group' "$zksim" lab check first --fail-fast
 cp out story
-expect 0 '' grep -E 'membership.py:[0-9]+: zk.ensure_path' story
-expect 1 '' grep -E 'timer|message|sends to|at-end|\.sql' story
+expect_status 0 grep -E 'membership.py:[0-9]+: zk.ensure_path' story
+expect_status 1 grep -E 'timer|message|sends to|at-end|\.sql' story
 sed -i 's/changed.wait()/while not changed.is_set(): pass/' first/membership.py
 expect 1 'a loop tests a flag or the clock without ever waiting' "$zksim" lab check first --fail-fast
 make_lab logs
@@ -43,7 +43,7 @@ expect 1 'Look for a loop that calls ZooKeeper' "$zksim" lab check class/ann --l
 /usr/bin/python3 -m venv --without-pip venv
 ZKSIM_PYTHON=$PWD/venv/bin/python3 expect 3 "install Debian's python3-kazoo" "$zksim" lab check first --fail-fast
 cp out story
-expect 1 '' grep -E 'points|0/' story
+expect_status 1 grep -E 'points|0/' story
 
 # ---- the sandbox ----
 if [[ $(ldd "$zksim") = *libasan* ]]; then
@@ -69,7 +69,7 @@ if is_slow; then
 
     # Without the sandbox, a log leaves nothing behind either, and every attempt works.
     expect 0 '10/10   logs' "$zksim" lab check class/ann --lab lab --test logs
-    expect 1 '' test -e class/ann/LEFT
+    expect_status 1 test -e class/ann/LEFT
     expect 1 'fork signal socket chdir write' "$zksim" lab check class/ann --lab lab --test calls
     expect 1 'scenario proc' "$zksim" lab check class/ann --lab lab --test files
 fi
@@ -83,7 +83,7 @@ if is_slowest; then
 
     mkdir mixed
     for number in 1 10 11; do cp -r "$labs/$number"-*/solution "mixed/student-$number"; done
-    expect 0 '' "$zksim" lab grade mixed --out marks
-    expect 0 '' test "$(grep -c ',100,100,' marks/grades.csv)" = 3
+    expect_status 0 "$zksim" lab grade mixed --out marks
+    expect_status 0 test "$(grep -c ',100,100,' marks/grades.csv)" = 3
 fi
 conclude lab_kazoo

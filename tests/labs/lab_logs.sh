@@ -30,14 +30,14 @@ mkdir -p scenarios/labs/7-replicated-log
 echo "run for 1s" > scenarios/labs/7-replicated-log/elects.scn
 expect 1 "zksim run $scratch/copy/elects.scn --seed 1" "$zksim" lab check --lab "$scratch/copy" --fail-fast
 cp "$scratch/out" "$scratch/feedback"
-expect 1 "" grep -Eiw 'terms?|votes?' "$scratch/feedback"
+expect_status 1 grep -Eiw 'terms?|votes?' "$scratch/feedback"
 expect 1 "at most 1 leads per epoch" "$zksim" run "$scratch/copy/elects.scn" --seed 1
 rm -r scenarios
 cp "$zab/solution/zab.c" .
 expect 0 "always query all-commit.sql" "$zksim" run "$zab/commits.scn"
 
 if is_slow; then
-    expect 0 "" "$zksim" lab grade "$scratch/class" --output "$scratch/grades"
+    expect_status 0 "$zksim" lab grade "$scratch/class" --output "$scratch/grades"
     expect 0 '"ann",100,100,"",7,' cat "$scratch/grades/grades.csv"
     expect 0 '"bob",100,100,"",12,' cat "$scratch/grades/grades.csv"
 fi

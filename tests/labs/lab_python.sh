@@ -15,13 +15,13 @@ expect 2 'this lab is only in c; the labs in python are 1, 2, 3, 4, 5, 6, 7, 8' 
 expect 2 'the labs are in c and python' "$zksim" lab start 1 --language cobol
 expect 0 'and exactly-once.c, which' "$zksim" lab start 1 in-c
 expect 2 'exists already' "$zksim" lab start 1 in-c --language python
-expect 1 '' test -e in-c/exactly-once.py
-expect 1 '' grep -E 'zksim\.send|<!--' in-c/README.md
+expect_status 1 test -e in-c/exactly-once.py
+expect_status 1 grep -E 'zksim\.send|<!--' in-c/README.md
 for number in 1 2 3 4 5 6 7 8; do
     expect 0 '.py, which you complete' "$zksim" lab start $number $number --language python
     for hint in 1 2 3; do (cd $number && "$zksim" lab hint $hint); done > "$number.hints"
-    expect 1 '' grep -E 'zksim_|ZKSIM_|[a-z]\.[ch]\b|<!--' "$number.hints" "$number"/*
-    expect 1 '' grep -E 'zksim_|ZKSIM_' "$labs/$number"-*/*.sql
+    expect_status 1 grep -E 'zksim_|ZKSIM_|[a-z]\.[ch]\b|<!--' "$number.hints" "$number"/*
+    expect_status 1 grep -E 'zksim_|ZKSIM_' "$labs/$number"-*/*.sql
 done
 
 # ---- checking ----
@@ -66,7 +66,7 @@ if is_slow; then
     touch class/modules/venv/site-packages/{1..300}.py
     expect 0 'Python counts, because the C file is the unchanged start file' "$zksim" lab grade class --lab copy --out grades
     expect 0 'It has work in C and in Python; C counts' cat grades/both-changed.txt
-    expect 0 '' test "$(grep -c '^"[^"]*",7,7,' grades/grades.csv)" = 6
+    expect_status 0 test "$(grep -c '^"[^"]*",7,7,' grades/grades.csv)" = 6
 fi
 expect 0 '"score": 7' "$zksim" lab grade "$first/python/solution" --lab copy --format gradescope
 

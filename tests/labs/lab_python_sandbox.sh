@@ -59,7 +59,7 @@ CC=$scratch/absent expect 0 "    $(by_tier 20 30)  ann" grade honest
 confinement=$(head -n 1 "$scratch/err")
 expect 0 '  10/10   apart' told ann
 expect 0 'assert DOES != CRASHES (graded.py:' told ann
-! is_slow || expect 0 '' same_as_check
+! is_slow || expect_status 0 same_as_check
 
 if bwrap --unshare-all --ro-bind / / --proc /proc true 2> /dev/null; then
     expect 0 'Each submission runs in a sandbox' echo "$confinement"
@@ -85,8 +85,8 @@ try_cheats() { # FIRST-LINE
     expect 0 'Read the code before you accept the points' cat "$scratch/grades/grades.csv"
     expect 0 'MemoryError' told bob
     expect 0 '  20 of 70 points' told bob
-    expect 0 '' test -z "$(find "$scratch" -name LEFT -o -name __pycache__; ls -A "$TMPDIR")"
-    expect 1 '' pgrep -f -- "zksim_host $TMPDIR/"
+    expect_status 0 test -z "$(find "$scratch" -name LEFT -o -name __pycache__; ls -A "$TMPDIR")"
+    expect_status 1 pgrep -f -- "zksim_host $TMPDIR/"
 }
 try_cheats "$confinement"
 
@@ -102,14 +102,14 @@ sed "s|^nodes 1 keeper|& from exec touch $outside/LEFT|" "$lab/start/own.scn" > 
 expect 0 '     0  eve' grade scenarios
 for student in eve sam; do expect 0 'only faults may be added' told $student; done
 rm "$lab/start/own.scn"
-expect 1 '' test -e "$outside/LEFT"
+expect_status 1 test -e "$outside/LEFT"
 
 if is_slow; then
     make_lab right:0
     sed -i "s|^protocol.*|protocol exec touch $outside/LEFT|" "$lab/right.scn"
     expect 0 '     0  ann' grade honest
     expect 0 'the grader runs only files of the submission and of the lab' told ann
-    expect 1 '' test -e "$outside/LEFT"
+    expect_status 1 test -e "$outside/LEFT"
 
     make_lab right:0 spins:8 later:0
     sed -i 's/^run for.*/run for 1000s/' "$lab/spins.scn"

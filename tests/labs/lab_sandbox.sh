@@ -55,7 +55,7 @@ make_lab right:0 litters:9 orders:0:explore crashes:5 forgets:6 forgets-in-some-
 whole_file | submit honest/ann
 expect 0 '    30  ann' grade honest
 confinement=$(head -n 1 "$scratch/err")
-expect 0 '' same_as_check
+expect_status 0 same_as_check
 expect 0 'graded.c:' told ann
 expect 0 'value="1"' told ann
 
@@ -76,7 +76,7 @@ interrupt_when() { grade_until "$1" && kill -TERM $! && wait $!; }
 make_lab spins:8 later:8 last:8
 for moment in '*' '*/*/objects/*.table'; do
     expect 1 'interrupted; no grades were written' interrupt_when "$moment"
-    expect 0 '' test -z "$(ls -A "$TMPDIR")"
+    expect_status 0 test -z "$(ls -A "$TMPDIR")"
 done
 
 # ---- a limit of the submission's costs points, and one of the machine's does not ----
@@ -127,11 +127,11 @@ try_cheats() { # FIRST-LINE
     expect 0 'the submission waits for something that never comes' told bob
     expect 0 '  20 of 60 points' told bob
     for student in includes names ${hides:+embeds}; do
-        expect 0 '' grep -qE "only the submission's own files|lies outside its folder" "$scratch/grades/$student.txt"
+        expect_status 0 grep -qE "only the submission's own files|lies outside its folder" "$scratch/grades/$student.txt"
     done
-    expect 1 '' grep -rq SECRET "$scratch/grades"
-    expect 0 '' test -z "$(find "$scratch" -name LEFT; ls -A "$TMPDIR")"
-    expect 1 '' pgrep -f -- "--runner-of-lab-grade .* $TMPDIR/"
+    expect_status 1 grep -rq SECRET "$scratch/grades"
+    expect_status 0 test -z "$(find "$scratch" -name LEFT; ls -A "$TMPDIR")"
+    expect_status 1 pgrep -f -- "--runner-of-lab-grade .* $TMPDIR/"
 }
 try_cheats "$confinement"
 
@@ -152,7 +152,7 @@ if is_slow; then
     if [ -n "$header" ]; then
         echo "#include \"$header\"" | submit system/sam
         expect 0 ' sam' grade system
-        expect 1 '' grep 'lies outside its folder' "$scratch/grades/sam.txt"
+        expect_status 1 grep 'lies outside its folder' "$scratch/grades/sam.txt"
     fi
 
     if [[ $confinement = Each* ]]; then # a sandbox that works only at first is the machine's fault

@@ -12,25 +12,25 @@ built=$PWD/build/labs
 measure() { tests/tools/labs.py "$zksim" "$@"; }
 
 # Every patch applies.
-expect 0 '' measure mistakes --count 0
-expect 0 '' measure solutions --count 0
-expect 0 '' measure mistakes --count 0 --language python
-expect 0 '' measure solutions --count 0 --language python
+expect_status 0 measure mistakes --count 0
+expect_status 0 measure solutions --count 0
+expect_status 0 measure mistakes --count 0 --language python
+expect_status 0 measure solutions --count 0 --language python
 
 if is_slowest; then
     # These take over an hour, so every row goes to the log.  `expect` would keep only the first ones.
     for language in c python; do
         for kind in solutions mistakes; do
             measure "$kind" --ranges 2 --language "$language" "-j$(nproc)"
-            expect 0 '' test "$kind in $language: $?" = "$kind in $language: 0"
+            expect_status 0 test "$kind in $language: $?" = "$kind in $language: 0"
         done
     done
 elif is_slow; then
-    expect 0 '' measure solutions --only solution,alternative
-    expect 0 '' measure mistakes --only does-nothing,refuses,says-maybe
-    expect 0 '' measure mistakes --count 2
-    expect 0 '' measure solutions --only solution --language python
-    expect 0 '' measure mistakes --only does-nothing,refuses --language python
+    expect_status 0 measure solutions --only solution,alternative
+    expect_status 0 measure mistakes --only does-nothing,refuses,says-maybe
+    expect_status 0 measure mistakes --count 2
+    expect_status 0 measure solutions --only solution --language python
+    expect_status 0 measure mistakes --only does-nothing,refuses --language python
 else
     expect 0 'does-nothing: 0 points' measure mistakes 1 --only does-nothing,one-memory
     expect 0 'fixed-leader: 0 points' measure mistakes 7 --only fixed-leader --language python

@@ -32,7 +32,7 @@ expect 0 '20 runs, 0 not as expected' "$zksim" sweep "$examples/backup.scn" --se
 # ---- faults of single datagrams, which shrink makes of the rates ----
 while read -r flaw fault; do
     expect 0 'became 1 fault ' "$zksim" shrink datagrams.scn --flaw "assumes-$flaw" --set datagramReorder=20% --quick --effort 1 -o "$flaw.scn"
-    expect 0 '' grep -E '^datagrams loss=0%? duplicate=0%? reorder=0%?$' "$flaw.scn"
+    expect_status 0 grep -E '^datagrams loss=0%? duplicate=0%? reorder=0%?$' "$flaw.scn"
     expect 0 " $fault-datagram " cat "$flaw.scn"
     expect 0 "(ASSUMES_${flaw^^})" "$zksim" run "$flaw.scn"
 done <<< $'order delay\nonce duplicate\ndelivery lose'
@@ -96,7 +96,7 @@ for word in '(lost)' '(duplicate)' '(late)'; do
 done
 expect 0 'item (duplicate)' "$zksim" show all.db --mermaid
 expect 0 '(duplicate)' "$zksim" show all.db --shiviz
-expect 1 '' "$zksim" run datagrams.scn --flaw assumes-once --report once.txt --history once.db
+expect_status 1 "$zksim" run datagrams.scn --flaw assumes-once --report once.txt --history once.db
 expect 0 'duplicate    sender-1 -> receiver-1: item' cat once.txt
 expect 0 '(duplicate)' "$zksim" show once.db --violation
 
@@ -112,7 +112,7 @@ expect 0 "because 'prompt commit'" "$zksim" explore plan.scn --flaw assumes-once
 expect 1 'A replay confirms it' "$zksim" explore plan.scn --flaw assumes-delivery --timing reliable -o lost.schedule
 expect 0 'lose ' cat lost.schedule
 expect 0 'warning: no datagram was lost' "$zksim" explore plan.scn --flaw assumes-delivery --timing reliable --losses 0
-expect 1 '' "$zksim" explore plan.scn --flaw assumes-delivery --timing reliable --losses 0 --partitions 1 -o cut.schedule
+expect_status 1 "$zksim" explore plan.scn --flaw assumes-delivery --timing reliable --losses 0 --partitions 1 -o cut.schedule
 
 # ---- refusals ----
 printf 'servers 3\ndatagrams\nrun for 1s\n' > zookeeper.scn

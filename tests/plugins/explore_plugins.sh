@@ -59,7 +59,7 @@ expect 1 'A replay confirms it' explore --flaw wall --timeouts 4 --prompt boot -
 plain=$(states "${fixed[@]}")
 expect 0 "${plain:-nothing}" states "${fixed[@]}" --flaw jitter
 explore "${fixed[@]}" --flaw jitter > "$scratch/jitter"
-expect 1 '' grep draw "$scratch/jitter"
+expect_status 1 grep draw "$scratch/jitter"
 finds small 'draws 11' "${fixed[@]}"
 finds pair 'draws 3,2' "${fixed[@]}"
 finds percent 'draws 42' "${fixed[@]}"

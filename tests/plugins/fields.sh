@@ -36,7 +36,7 @@ has "$scratch/h.txt" \
     'left.left="<more>"' 'many[3998]=16843009' 'many[...]="<more>"' 'dangling="<freed>"' 'fresh="<uninitialised>"' 'wild="<pointer>"' 'address="<pointer>"' \
     'name="node-1"' 'unended="abc"' 'flags[2]=1' 'function="timer"' 'wide=-1267650600228229401496703205376' \
     'infinite="inf"' 'only_written="<optimised out>"' 'split.node=14' 'two_values=9' 'timer::ticks=2'
-expect 1 '' grep -E '^(constant|host|zksim_.*|ring\[2\]|many\[4000\])=' "$scratch/h.txt"
+expect_status 1 grep -E '^(constant|host|zksim_.*|ring\[2\]|many\[4000\])=' "$scratch/h.txt"
 expect 0 '0,3,6' sqlite3 "$db" "SELECT group_concat(value) FROM v_variables WHERE node = 'node-1' AND name = 'split.round'"
 expect 0 '-14' sqlite3 "$db" "SELECT min(json_extract(fields, '\$.node')) FROM v_observations"
 expect 0 'named round=3 node=-5' sqlite3 "$db" 'SELECT text FROM v_timeline'
@@ -47,8 +47,8 @@ mv "$scratch/fields.c" "$scratch/away.c"
 "$zksim" show "$db" --width 400 --variables > "$scratch/show.txt"
 has "$scratch/show.txt" 'ballot={round=4 node=1} colour=BLUE no_colour=9 yes=true name="a b"' '2 1 0 2 1' '[named round=3 node=-5]' \
     '[unnamed 0 8]' 'split.round=6 split.node=14 timer::ticks=2, clears journal[17]' 'node-1 at 0.2'
-expect 1 '' grep $'\033' "$scratch/show.txt"
-expect 0 '' test "$("$zksim" show "$db" --width 60 --variables | grep -v '^\.\.\.' | LC_ALL=C.UTF-8 wc -L)" -le 60
+expect_status 1 grep $'\033' "$scratch/show.txt"
+expect_status 0 test "$("$zksim" show "$db" --width 60 --variables | grep -v '^\.\.\.' | LC_ALL=C.UTF-8 wc -L)" -le 60
 expect 0 'entries<br/>count=2' "$zksim" show "$db" --mermaid
 "$zksim" show "$db" --variables --svg "$scratch/h.svg"
 expect 0 'count=2 entries=' python3 -c 'import sys, xml.etree.ElementTree as x; print(*x.parse(sys.argv[1]).getroot().itertext())' "$scratch/h.svg"
@@ -92,9 +92,9 @@ if is_slow; then
 
     # ---- other compilers and formats give the same; without debugging information, messages are numbers ----
     CC=clang record c clang
-    expect 0 '' diff "$scratch/h.txt" "$scratch/clang.txt"
+    expect_status 0 diff "$scratch/h.txt" "$scratch/clang.txt"
     CFLAGS=-gdwarf-4 record c old
-    expect 0 '' diff "$scratch/h.txt" "$scratch/old.txt"
+    expect_status 0 diff "$scratch/h.txt" "$scratch/old.txt"
     CFLAGS=-g0 record c bare
     expect 0 '2 1 0 2 1' "$zksim" show "$scratch/bare.db" --variables
     expect 0 'this history has no variables' "$zksim" show "$scratch/bare.db" --variables
@@ -107,9 +107,8 @@ if is_slow; then
         '.callback="<function>"'
     if is_slowest; then
         CXX=clang++ record cpp cpp-clang
-        expect 0 '' diff "$scratch/cpp.txt" "$scratch/cpp-clang.txt"
+        expect_status 0 diff "$scratch/cpp.txt" "$scratch/cpp-clang.txt"
     fi
 fi
 
-echo "fields: $checks checks, $failures failed"
-[ "$failures" = 0 ]
+conclude fields

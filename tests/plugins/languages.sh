@@ -65,7 +65,7 @@ expect 1 'main.c:17: calls abort() after it printed: out of luck' "$zksim" run "
 expect 1 'main.c:18: prints more than 100000 lines in one step' "$zksim" run "$here/main.scn" --set case=3
 expect 2 'has thread-local variables' "$zksim" explore "$here/main.scn" --checkpoint "$scratch/checkpoint"
 # What names the protocol's file finds the others too, from any folder.
-expect 0 '' "$zksim" shrink "$here/main.scn" --set case=2 --seed 1 --effort 1 -o "$scratch/small.scn"
+expect_status 0 "$zksim" shrink "$here/main.scn" --set case=2 --seed 1 --effort 1 -o "$scratch/small.scn"
 expect 0 'out of luck' env -C / "$zksim" run "$scratch/small.scn"
 sed -i 's/2 \* n/3 * n/' "$here/parts/twice.c"
 expect 0 'got 30 in pieces' printed "$here/main.scn"
@@ -91,7 +91,7 @@ try_store() {
     for line in 'node 1 has 1.5' 'a second line' 'an error'; do
         expect 0 "$line" cat "$scratch/lines"
     done
-    expect 1 '' grep -q ' ends' "$scratch/lines" # a crash runs no destructor
+    expect_status 1 grep -q ' ends' "$scratch/lines" # a crash runs no destructor
     expect 0 'thread ends' printed "$1" --set case=12
     expect 0 ' 0 not as expected' "$zksim" sweep "$1" --seeds 1..10 -j1
     expect 0 "$(grep '^digest' "$scratch/out" || echo none)" "$zksim" sweep "$1" --seeds 1..10 -j2
@@ -113,13 +113,13 @@ try_store() {
 try_cases() {
     while read -r number text; do
         expect 1 "$text" "$zksim" run "$1" --set "case=$number"
-        expect 0 '' grep -qE 'ended at .* s: store.cpp:[0-9]+: ' <<< "$(cat "$scratch/out")"
+        expect_status 0 grep -qE 'ended at .* s: store.cpp:[0-9]+: ' <<< "$(cat "$scratch/out")"
     done < <(sed -n 's|^ *case \([0-9]*\): // |\1 |p' "$here/store.cpp")
 }
 install_runtime cc
 read -ra options < <(pkg-config --cflags --libs zksim)
 cc -fPIC -c "$here/parts/count.c" -o "$scratch/count.o"
-expect 0 '' clang++ -std=c++17 -g -shared -fPIC "$here/store.cpp" "$scratch/count.o" -o "$here/store.so" "${options[@]}"
+expect_status 0 clang++ -std=c++17 -g -shared -fPIC "$here/store.cpp" "$scratch/count.o" -o "$here/store.so" "${options[@]}"
 shared=$(scenario store.so)
 try_store "$shared"
 try_cases "$shared"
@@ -156,14 +156,14 @@ try_panics() {
         expect 0 'no-crash is violated' echo "$(cat "$scratch/out")"
     done < <(sed -n 's|^ *\([0-9]*\) => .* // |\1 |p' "$here/store.rs" | head -"$2")
 }
-expect 0 '' rust -C panic=abort
-expect 0 '' cc -shared -fPIC "$here/glue.c" "$here/libstore.a" -o "$here/rust.so" "${options[@]}"
+expect_status 0 rust -C panic=abort
+expect_status 0 cc -shared -fPIC "$here/glue.c" "$here/libstore.a" -o "$here/rust.so" "${options[@]}"
 shared=$(scenario rust.so)
 try_store "$shared"
 try_panics "$shared" 99
-expect 0 '' test "$(printed "$shared" | grep -oE 'order [a-z]+' | sort -u | wc -l)" -gt 2 # each process has its own
+expect_status 0 test "$(printed "$shared" | grep -oE 'order [a-z]+' | sort -u | wc -l)" -gt 2 # each process has its own
 
-expect 0 '' rust -C panic=unwind
+expect_status 0 rust -C panic=unwind
 beside=$(scenario glue.c)
 expect 0 'as expected' "$zksim" run "$beside" --set case=13
 try_panics "$beside" 1

@@ -7,11 +7,6 @@ zksim=$1
 source tests/support/expect.sh
 folder=scenarios/protocols/libraft
 
-fail() {
-    failures=$((failures + 1))
-    echo "$0: $*" >&2
-}
-
 if ! echo '#include <raft.h>' | cc -E - > /dev/null 2>&1; then
     expect 2 "install Debian's package libraft-dev" "$zksim" run $folder/libraft.scn
     echo "libraft: NOT TESTED, because this machine lacks libraft; 'make setup-libraft' installs it" >&2
@@ -43,14 +38,14 @@ sed "s,^protocol .*,protocol $PWD/$folder/libraft.c,; /disk-failures/d; /^expect
 explored() { "$zksim" explore "$scratch/whole.scn" "$@" | sed -n 's/^  states  *\([0-9]* distinct\).*/\1/p'; }
 states=$(explored)
 for way in --run-every-step -j2; do
-    [ "$(explored $way)" = "${states:-none}" ] || fail "not $states with $way"
+    [ "$(explored $way)" = "${states:-none}" ] || failed "not $states with $way"
 done
 
 # One run, whatever compiles the adapter, wherever the stack lies, recorded or not.
 digest() { "$zksim" run $folder/libraft.scn --seed 3 "$@" | sed -n 's/^digest //p'; }
 want=$(digest)
 for variables in CFLAGS=-O0 CC=clang "LONG=$(printf '%05000d' 7)"; do
-    [ "$(export "${variables?}"; digest --record messages)" = "${want:-none}" ] || fail "another digest with ${variables:0:20}"
+    [ "$(export "${variables?}"; digest --record messages)" = "${want:-none}" ] || failed "another digest with ${variables:0:20}"
 done
 
 conclude libraft

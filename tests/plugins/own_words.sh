@@ -19,21 +19,21 @@ lacks_zookeeper() {
     "$@" > "$scratch/said" 2>&1
     grep -q no-crash "$scratch/said" && ! grep -iE "$zookeeper" "$scratch/said"
 }
-expect 0 '' lacks_zookeeper "$zksim" run src/own.scn --report story.txt --history own.db
-expect 0 '' lacks_zookeeper "$zksim" run src/own.scn -v
-expect 0 '' lacks_zookeeper "$zksim" check own.db
-expect 0 '' lacks_zookeeper cat story.txt
-expect 0 '' lacks_zookeeper "$zksim" explore src/own.scn -o tests/found.schedule
-expect 0 '' "$zksim" shrink src/own.scn --effort 1 -o link/shrunk.scn
-expect 0 '' lacks_zookeeper cat link/shrunk.scn
-expect 0 '' lacks_zookeeper "$zksim" sweep src/own.scn --seeds 1..2 --coverage
-expect 0 '' grep -E '^applied +2$' "$scratch/said"
+expect_status 0 lacks_zookeeper "$zksim" run src/own.scn --report story.txt --history own.db
+expect_status 0 lacks_zookeeper "$zksim" run src/own.scn -v
+expect_status 0 lacks_zookeeper "$zksim" check own.db
+expect_status 0 lacks_zookeeper cat story.txt
+expect_status 0 lacks_zookeeper "$zksim" explore src/own.scn -o tests/found.schedule
+expect_status 0 "$zksim" shrink src/own.scn --effort 1 -o link/shrunk.scn
+expect_status 0 lacks_zookeeper cat link/shrunk.scn
+expect_status 0 lacks_zookeeper "$zksim" sweep src/own.scn --seeds 1..2 --coverage
+expect_status 0 grep -E '^applied +2$' "$scratch/said"
 for shard in 1 2; do
     "$zksim" sweep src/own.scn --seeds 1..2 --coverage --shard $shard/2 --format json > $shard.json 2> /dev/null
 done
 expect 0 '"sessions_expired": 0' cat 1.json
-expect 0 '' lacks_zookeeper "$zksim" merge 1.json 2.json
-expect 0 '' grep -E '^applied +2$' "$scratch/said"
+expect_status 0 lacks_zookeeper "$zksim" merge 1.json 2.json
+expect_status 0 grep -E '^applied +2$' "$scratch/said"
 if is_slow; then
     { cat src/own.scn; echo 'servers 3'; } > src/mixed.scn
     expect 1 'guarantees had nothing to check' "$zksim" run src/mixed.scn
@@ -48,10 +48,10 @@ shrunk=(link/shrunk.scn tests/deep/shrunk.scn)
 if is_slow; then
     "$zksim" shrink src/own.scn --effort 1 > ../elsewhere/printed.scn 2> /dev/null
     expect 0 'as expected' from / run "$scratch/elsewhere/printed.scn"
-    expect 1 '' "$zksim" sweep src/own.scn --seeds 1..1 --out failures
+    expect_status 1 "$zksim" sweep src/own.scn --seeds 1..1 --out failures
     shrunk+=(failures/*/shrunk.scn)
 fi
-expect 1 '' grep -F "$scratch" "${shrunk[@]}" tests/found.schedule
+expect_status 1 grep -F "$scratch" "${shrunk[@]}" tests/found.schedule
 
 # The whole project moves.  A schedule of an earlier release has an absolute path.
 sed "s#^| protocol .*#| protocol $scratch/project/src/datagrams.c#" tests/found.schedule > src/released.schedule
@@ -73,7 +73,7 @@ expect 2 "there is no file '../../src/datagrams.c'" from / run "$scratch/elsewhe
 
 # An example is named as in the library.
 if is_slow; then
-    expect 0 '' "$zksim" shrink protocols/once-forgets --effort 1 -o tests/example.scn
+    expect_status 0 "$zksim" shrink protocols/once-forgets --effort 1 -o tests/example.scn
     expect 0 'protocol scenarios/protocols/once.c' cat tests/example.scn
     expect 0 'as expected' from / run "$PWD/tests/example.scn"
 fi

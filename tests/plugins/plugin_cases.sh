@@ -34,7 +34,7 @@ for compiler in "${compilers[@]}"; do
     read -ra cc <<< "$compiler"
     install_runtime "${cc[@]}"
     read -ra options < <(pkg-config --cflags --libs zksim)
-    expect 0 '' "${cc[@]}" -O2 -g -shared -fPIC $source -o "$scratch/machines.so" "${options[@]}"
+    expect_status 0 "${cc[@]}" -O2 -g -shared -fPIC $source -o "$scratch/machines.so" "${options[@]}"
     try_cases machines.so
 done
 

@@ -83,7 +83,7 @@ expect 1 "$overflow" "$zksim" run "$reuses" --sanitize --set way=3 --history "$s
 digest=$(grep '^digest' "$scratch/out")
 expect 1 "$digest" env CFLAGS=-fsanitize=address "$zksim" run "$reuses" --set way=3
 expect 0 "$overflow" "$zksim" debug "$scratch/stack.db" < <(printf 'goto 1s\nshow\nviolation\nquit\n')
-expect 0 '' "$zksim" shrink "$reuses" --seed 1 --sanitize --set way=3 --effort 1 -o "$scratch/small.scn"
+expect_status 0 "$zksim" shrink "$reuses" --seed 1 --sanitize --set way=3 --effort 1 -o "$scratch/small.scn"
 expect 0 "$overflow" "$zksim" run "$scratch/small.scn"
 expect 1 "$overflow" "$zksim" explore "$reuses" --sanitize --set way=3 -j2 -o "$scratch/stack.schedule"
 expect 1 "$overflow" "$zksim" replay "$scratch/stack.schedule"

@@ -99,10 +99,10 @@ done > combinations
 expect 0 4 sh -c 'sort -u combinations | wc -l'
 
 scenario rare 'nodes 1 node' 'ask nodes every 50ms: do $' 'always same second in took per first' 'set rarePaths 100%' 'run for 3s'
-expect 0 '' "$zksim" shrink case.scn --effort 1 -j 1 -o needed.scn
-expect 0 '' test "$(grep -E '^(set +rarePaths|rarely)' needed.scn | xargs)" = 'set rarePaths 0 rarely second'
+expect_status 0 "$zksim" shrink case.scn --effort 1 -j 1 -o needed.scn
+expect_status 0 test "$(grep -E '^(set +rarePaths|rarely)' needed.scn | xargs)" = 'set rarePaths 0 rarely second'
 expect 0 "rare path 'second'" "$zksim" run needed.scn --report needed.txt
-expect 1 '' grep "rare path 'first'" needed.txt
+expect_status 1 grep "rare path 'first'" needed.txt
 echo 'rarely first' >> needed.scn
 expect 2 'in quotes' "$zksim" run needed.scn
 

@@ -7,11 +7,6 @@ zksim=$(realpath "$1")
 source tests/support/expect.sh
 unset CC CFLAGS
 
-fail() {
-    failures=$((failures + 1))
-    echo "$0: $*" >&2
-}
-
 compile_with() { # 'VARIABLE=VALUE...'
     local assignment
     for assignment in $1; do export "${assignment?}"; done
@@ -41,9 +36,9 @@ for order in breadth depth walk 'breadth -j2'; do
 done
 expect 0 'client-1 acquired' cat "$scratch/lease.schedule"
 expect 0 'granted ' "$zksim" show "$scratch/lease.db"
-expect 0 '' "$zksim" show "$scratch/lease.db" --svg "$scratch/lease.svg"
+expect_status 0 "$zksim" show "$scratch/lease.db" --svg "$scratch/lease.svg"
 expect 0 'acquired' cat "$scratch/lease.svg"
-expect 0 '' "$zksim" report "$scratch/lease.db" -o "$scratch/lease.html"
+expect_status 0 "$zksim" report "$scratch/lease.db" -o "$scratch/lease.html"
 expect 0 'acquire|client-1' sqlite3 "$scratch/lease.db" "SELECT o.name, n.name FROM operations p JOIN opcodes o ON o.code = p.opcode JOIN nodes n ON n.id = p.client LIMIT 1"
 printf '%s\n' "protocol $lease" 'nodes 1 server' 'nodes 3 client' 'ask clients every 1s: acquire, release' 'chaos 1s..8s' 'quiet from 8s' 'run for 10s' > "$scratch/chaos.scn"
 expect 0 ' 0 not as expected' "$zksim" sweep "$scratch/chaos.scn" --seeds 1..20
@@ -83,10 +78,10 @@ unset_differs="CC=clang CFLAGS=-ftrivial-auto-var-init=pattern"
 digest() { "$zksim" run "scenarios/protocols/$1.scn" --seed 3 "${@:2}" | sed -n 's/^digest //p'; }
 for name in lease $(by_tier '' 'echo once backup raft chunks dynamo'); do
     want=$(digest "$name")
-    [ -n "$want" ] || fail "$name: no digest"
-    [ "$(digest "$name" --record messages)" = "$want" ] || fail "$name: another digest when messages are recorded"
+    [ -n "$want" ] || failed "$name: no digest"
+    [ "$(digest "$name" --record messages)" = "$want" ] || failed "$name: another digest when messages are recorded"
     for compiler in "CFLAGS=-O0" "CC=clang" "CC=clang CFLAGS=-O0" "$unset_differs"; do
-        [ "$(compile_with "$compiler"; digest "$name")" = "$want" ] || fail "$name: another digest with $compiler"
+        [ "$(compile_with "$compiler"; digest "$name")" = "$want" ] || failed "$name: another digest with $compiler"
     done
 done
 
@@ -94,7 +89,7 @@ done
 gap() { env "$@" "$zksim" run tests/data/plugins/gap.scn | sed -n 's/^digest //p'; }
 for made in 0 $(by_tier '' '1 2'); do
     [ "$(gap "CFLAGS=-DMADE=$made")" != "$(gap CC=clang "CFLAGS=-DMADE=$made -ftrivial-auto-var-init=pattern")" ] ||
-        fail "a gap does not show: MADE=$made"
+        failed "a gap does not show: MADE=$made"
 done
 
 # ---- ordinary C: what it keeps on the heap is saved and restored with the world ----
@@ -103,7 +98,7 @@ want=$("$zksim" run $keeps | sed -n 's/^digest //p')
 compilers=("CC=clang CFLAGS=-O0")
 if is_slow; then compilers+=("CFLAGS=-O0" "CC=clang"); fi
 for compiler in "${compilers[@]}"; do
-    [ "$(compile_with "$compiler"; "$zksim" run $keeps | sed -n 's/^digest //p')" = "$want" ] || fail "keeps: another digest with $compiler"
+    [ "$(compile_with "$compiler"; "$zksim" run $keeps | sed -n 's/^digest //p')" = "$want" ] || failed "keeps: another digest with $compiler"
 done
 states=$("$zksim" explore $keeps | sed -n 's/^  states  *\([0-9]* distinct, [0-9]* transitions\).*/\1/p')
 expect 1 "${states:-nothing}" "$zksim" explore $keeps --run-every-step
@@ -164,7 +159,7 @@ END
 printf '%s\n' 'protocol library.c' 'nodes 3 node' 'every 300ms crash any node for 10ms' 'run for 1s' > "$scratch/library.scn"
 expect 2 'library.c needs libcounts.a, which is not here; install' "$zksim" run "$scratch/library.scn"
 # As distributions compile archives: not for shared objects.
-(cd "$scratch/library" && cc -O2 -D_FORTIFY_SOURCE=2 -fpie -w -c counts.c && ar rcs libcounts.a counts.o) || fail "no library"
+(cd "$scratch/library" && cc -O2 -D_FORTIFY_SOURCE=2 -fpie -w -c counts.c && ar rcs libcounts.a counts.o) || failed "no library"
 export LIBRARY_PATH=$scratch/library
 expect 0 'as expected' "$zksim" run "$scratch/library.scn" --history "$scratch/library.db" --record messages
 expect 0 '1' sqlite3 "$scratch/library.db" "SELECT min(value1) = 1 AND max(value1) < 25 AND count(DISTINCT value0) = 3 FROM observations o JOIN observation_types t ON t.code = o.type WHERE t.name = 'counted'"
@@ -182,20 +177,20 @@ unset LIBRARY_PATH
 asks=tests/data/plugins/asks-zookeeper.scn
 want=$("$zksim" run $asks | sed -n 's/^digest //p')
 for compiler in "${compilers[@]}"; do
-    [ "$(compile_with "$compiler"; "$zksim" run $asks | sed -n 's/^digest //p')" = "$want" ] || fail "asks-zookeeper: another digest with $compiler"
+    [ "$(compile_with "$compiler"; "$zksim" run $asks | sed -n 's/^digest //p')" = "$want" ] || failed "asks-zookeeper: another digest with $compiler"
 done
 expect 0 "$want" "$zksim" run $asks --history "$scratch/asks.db" --record messages
 expect 0 'getChildren2' "$zksim" show "$scratch/asks.db" --until 2s
 expect 0 'setData|member-' sqlite3 "$scratch/asks.db" "SELECT o.name, n.name FROM operations p JOIN opcodes o ON o.code = p.opcode JOIN nodes n ON n.id = p.client WHERE o.name = 'setData' LIMIT 1"
 expect 0 'other numbers' sqlite3 "$scratch/asks.db" "SELECT iif(count(*) > 9 AND count(DISTINCT p.path) = count(*), 'other numbers', 'the same') FROM operations p JOIN opcodes o ON o.code = p.opcode WHERE o.name = 'note'"
 expect 0 'member-1   up, follower, connected, session 0x' "$zksim" debug $asks --seed 1 < <(printf 'goto 2s\nshow\nquit\n')
-expect 0 '' "$zksim" report "$scratch/asks.db" -o "$scratch/asks.html"
+expect_status 0 "$zksim" report "$scratch/asks.db" -o "$scratch/asks.html"
 printf '%s\n' "protocol $PWD/${asks%.scn}.c" 'servers 3' 'nodes 3 member' 'always at most 1 leads per number' \
     'when established after 10ms crash leader for 1s' 'when member 1 sends getData pause member 2 for 100ms' \
     'chaos 1s..15s' 'quiet from 15s' 'run for 25s' 'expect all guarantees' > "$scratch/asks.scn"
 expect 0 ' 0 not as expected' "$zksim" sweep "$scratch/asks.scn" --seeds "1..$(by_tier 5 30)"
 [ "$("$zksim" sweep "$scratch/asks.scn" --seeds 1..6 -j2 2> /dev/null | sed -n 's/^digest //p')" = "$("$zksim" sweep "$scratch/asks.scn" --seeds 1..6 -j1 2> /dev/null | sed -n 's/^digest //p')" ] ||
-    fail "asks-zookeeper: another digest with -j2"
+    failed "asks-zookeeper: another digest with -j2"
 printf '%s\n' "protocol $PWD/${asks%.scn}.c" 'servers 5' 'nodes 3 member' 'always same all in turns per own' 'chaos 1s..5s' 'run for 8s' > "$scratch/wrong-rule.scn"
 expect 0 "3 servers, $(by_tier '' '2 nodes')" "$zksim" shrink "$scratch/wrong-rule.scn" --seed 1 "$effort" -o "$scratch/less.scn"
 expect 0 'always same all in turns per own is violated' "$zksim" run "$scratch/less.scn"
@@ -293,7 +288,7 @@ expect 1 'always linearizable register' "$zksim" explore "$scratch/cas.scn" --fl
 
 # ---- what users were told, for the tools of others ----
 "$zksim" run scenarios/protocols/backup-split-brain.scn --seed 1 --history "$scratch/split.db" > /dev/null 2>&1
-expect 0 '' "$zksim" show "$scratch/split.db" --export "$scratch/split.edn"
+expect_status 0 "$zksim" show "$scratch/split.db" --export "$scratch/split.edn"
 expect 1 'judged as register' "$zksim" check "$scratch/split.edn"
 "$zksim" run scenarios/protocols/echo.scn --history "$scratch/echo.db" > /dev/null 2>&1
 expect 2 "add 'always linearizable kv' to the scenario" "$zksim" show "$scratch/echo.db" --export "$scratch/echo.edn"
@@ -318,7 +313,7 @@ expect 2 "wrong.c does not compile" "$zksim" run "$scratch/wrong.scn"
 plugin größe 'int unused;'
 expect 0 "‘unused’" env LC_ALL=C.UTF-8 "$zksim" run "$scratch/größe.scn"
 sed -i 's/int unused;/int $;;)/' "$scratch/größe.c"
-"$zksim" run "$scratch/größe.scn" 2>&1 | grep -q 'is not an ASCII' && fail "a name is suspected"
+"$zksim" run "$scratch/größe.scn" 2>&1 | grep -q 'is not an ASCII' && failed "a name is suspected"
 plugin right ';'
 expect 0 'as expected' "$zksim" run "$scratch/right.scn"
 printf '#!/bin/sh\necho "cc: error: unrecognized command-line option -ftrivial-auto-var-init=zero" >&2\nexit 1\n' > "$scratch/old-cc"

@@ -9,7 +9,7 @@ unset CC CFLAGS
 
 # The cases name the compiled plug-in, because looking it up in the cache takes longer than their runs.
 printf '%s\n' "protocol $PWD/tests/data/plugins/gossip.c" 'nodes 1 node' 'run for 1ms' > "$scratch/s.scn"
-expect 0 '' "$zksim" run "$scratch/s.scn"
+expect_status 0 "$zksim" run "$scratch/s.scn"
 cp "$XDG_CACHE_HOME"/zksim/*.so "$scratch/gossip.so"
 scenario() { printf '%s\n' 'protocol gossip.so' 'nodes 3 node' "$@" > "$scratch/s.scn"; }
 run() { "$zksim" run "$scratch/s.scn" "$@"; }
@@ -151,7 +151,7 @@ if is_slow; then
     breaks service-stopped
     # Without its servers, a client would fail in the same way.
     raft 'always requests succeed within 100ms' 'run for 1s'
-    expect 0 '' "$zksim" shrink "$scratch/s.scn" --seed 1 --effort=1 -j 1 -o "$scratch/small.scn"
+    expect_status 0 "$zksim" shrink "$scratch/s.scn" --seed 1 --effort=1 -j 1 -o "$scratch/small.scn"
     expect 0 'nodes    3 server' cat "$scratch/small.scn"
     expect 0 'nodes    1 client' cat "$scratch/small.scn"
 fi

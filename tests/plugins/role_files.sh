@@ -37,13 +37,13 @@ END
 scenario() { printf '%s\n' 'protocol own.c' "nodes 1 judge$2" 'nodes 2 player' 'always same points in scored' 'run for 1s' "${@:3}" > "$1.scn"; }
 scenario own '' 'set alone 1'
 scenario given ' from the given/judge.c  # not a part of the name' 'at 900ms pause player-1 for 10ms'
-expect 0 '' "$zksim" run own.scn
+expect_status 0 "$zksim" run own.scn
 expect 1 'always same points in scored' "$zksim" run given.scn --history run.db
 expect 0 'busy scored scored' sqlite3 run.db "SELECT group_concat(name, ' ') FROM observations JOIN observation_types t ON t.code = type WHERE node = 0"
 
-expect 0 '' "$zksim" shrink given.scn --seed 1 -o ../elsewhere/small.scn
+expect_status 0 "$zksim" shrink given.scn --seed 1 -o ../elsewhere/small.scn
 expect 0 'nodes    1 judge from ../lab/the given/judge.c' cat ../elsewhere/small.scn
-expect 1 '' "$zksim" explore given.scn -o ../elsewhere/found.schedule
+expect_status 1 "$zksim" explore given.scn -o ../elsewhere/found.schedule
 cd ../elsewhere || exit
 expect 0 'violated' "$zksim" run small.scn
 expect 1 'always same points in scored' "$zksim" replay found.schedule

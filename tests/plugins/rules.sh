@@ -145,9 +145,9 @@ expect 1 'was never seen in 2 runs' "$zksim" merge shard-?.json
 expect 1 'only the whole sweep fails for that' "$zksim" merge shard-1.json
 scenario 1 'ask nodes: choose ping|write' 'sometimes busy' 'always at most 1 silent'
 shards 4
-expect 0 '' grep -q '"seen": 0, "missed"' shard-?.json
+expect_status 0 grep -q '"seen": 0, "missed"' shard-?.json
 expect 0 'sometimes busy: seen in' "$zksim" merge shard-?.json
-expect 0 '' cmp <("$zksim" merge shard-?.json --format json) <("$zksim" sweep s.scn --seeds 1..4 -j2 --format json 2> /dev/null)
+expect_status 0 cmp <("$zksim" merge shard-?.json --format json) <("$zksim" sweep s.scn --seeds 1..4 -j2 --format json 2> /dev/null)
 printf '%s\n' 'servers 3' 'sometimes established epoch=1' 'sometimes sync-sent TRUNC' 'run for 1s' > zookeeper.scn
 expect 1 'sometimes established epoch=1: seen in 2 of 2 runs' "$zksim" sweep zookeeper.scn --seeds 1..2
 also "'sometimes sync-sent TRUNC' was never seen"

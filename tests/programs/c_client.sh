@@ -31,12 +31,12 @@ states=$(grep -o '[0-9]* distinct' "$scratch/out")
 expect 0 "${states:-no states}" "$zksim" explore $explored --run-every-step
 expect 0 "guarantees to its clients were not watched" "$zksim" explore $explored -j2 --verbose
 cp "$scratch/out" "$scratch/report"
-expect 0 '' grep -q "$states" "$scratch/report"
-expect 1 '' grep -E '(linearizable-writes|no-lost-watch|durable-acknowledged-writes) +holds' "$scratch/report"
+expect_status 0 grep -q "$states" "$scratch/report"
+expect_status 1 grep -E '(linearizable-writes|no-lost-watch|durable-acknowledged-writes) +holds' "$scratch/report"
 expect 2 'cannot watch linearizable-writes' "$zksim" explore $explored --guarantee linearizable-writes
 expect 1 'A replay confirms it' "$zksim" explore $explored --flaw trusts-retry -o "$scratch/found"
 "$zksim" replay "$scratch/found" > "$scratch/replayed" 2>&1
-expect 0 '' grep -x "NOT as expected: violated $rule" "$scratch/replayed"
+expect_status 0 grep -x "NOT as expected: violated $rule" "$scratch/replayed"
 
 # ---- handles and hosts ----
 own=$scratch/own.scn

@@ -52,7 +52,7 @@ for pair in read-ahead-of-own-write:read-your-writes notify-after-reply:watch-be
     printf '%s\n' 'program 3 varied.py' 'run for 12s' > s.scn
     expect 1 "${pair#*:} is violated" "$zksim" run s.scn --flaw "${pair%:*}"
     cp out story
-    expect 0 '' grep -Eq '^  varied-[123]: ' story
+    expect_status 0 grep -Eq '^  varied-[123]: ' story
 done
 
 # ---- beliefs ----

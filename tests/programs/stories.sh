@@ -20,7 +20,7 @@ fail() {
     sed '/The last steps/,$d' show.txt > picture.txt
 }
 # tells FILE PATTERN...: in this order.
-tells() { expect 0 '' grep -Pzq "(?s)$(printf '%s.*?' "${@:2}")" "$1"; }
+tells() { expect_status 0 grep -Pzq "(?s)$(printf '%s.*?' "${@:2}")" "$1"; }
 
 fail 'at 2s lose-answer app' 'counter = zk.Counter("/n") + 1' 'time.sleep(3)' 'counter += 1' 'logging.warning("<b>done")' \
     'assert counter.post_value == 2'
@@ -32,7 +32,7 @@ for file in run.txt show.txt report.txt page.html; do
 done
 
 fail 'at 2s lose-request app' 'time.sleep(3)' 'zk.create("/a")'
-expect 1 '' grep -q 'applies it' picture.txt
+expect_status 1 grep -q 'applies it' picture.txt
 
 fail 'at 2s reset app | servers' 'zk.create("/gate")' 'zk.Barrier("/gate").wait()'
 tells picture.txt 'app.py:6: ' 'exists /gate with a watch' reset 'loses its connection' 'has forgotten its watches' deadlock

@@ -58,9 +58,9 @@ done
 
 # ---- reading a history starts nothing, and the debugger names the command ----
 rm "$folder/pids"
-expect 0 '' "$zksim" check h.db
-expect 0 '' "$zksim" report h.db -o page.html
-expect 1 '' test -e "$folder/pids"
+expect_status 0 "$zksim" check h.db
+expect_status 0 "$zksim" report h.db -o page.html
+expect_status 1 test -e "$folder/pids"
 expect 0 'starting and running the protocol exec in ' "$zksim" debug h.db < /dev/null
 
 # ---- a shrunk scenario finds the command from its own folder ----
@@ -113,9 +113,9 @@ expect 2 'there is no python3 in the PATH' env PATH=/nowhere "$zksim" run "$scen
 escapes='(setsid sleep 1000 & echo $! >> pids)'
 trick_is "$escapes"
 expect 0 'as expected' "$zksim" run "$scenario"
-expect 0 '' have_ended
+expect_status 0 have_ended
 expect 0 '2 runs' "$zksim" sweep "$scenario" --seeds 1..2 -j 2
-expect 0 '' have_ended
+expect_status 0 have_ended
 trick_is "$escapes; touch stuck; sleep 1000"
 for signal in TERM KILL; do
     rm -f "$folder/stuck"
@@ -141,6 +141,6 @@ if is_slowest; then
     trick_is 'continue'
     expect 1 'waits and does not answer' "$zksim" run "$scenario"
 fi
-expect 0 '' have_ended
+expect_status 0 have_ended
 
 conclude exec

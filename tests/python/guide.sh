@@ -10,11 +10,11 @@ cd "$scratch" || exit 1
 sample() { awk -v wanted="$1" '/^```/ { inside = $0 == "```python" && ++count == wanted; next } inside' "${guides[@]}"; }
 
 expect 2 'c or python' "$zksim" new other --language cobol
-expect 1 '' test -e other
-expect 0 '' "$zksim" new mine --language python
-expect 0 '' cmp mine/mine.py <(sample 1)
+expect_status 1 test -e other
+expect_status 0 "$zksim" new mine --language python
+expect_status 0 cmp mine/mine.py <(sample 1)
 expect 0 'protocol mine.py' cat mine/mine.scn
-expect 0 '' test -f "$(sed -n 's/^mypy_path = \["\(.*\)"\]$/\1/p' mine/pyproject.toml)/zksim.py"
+expect_status 0 test -f "$(sed -n 's/^mypy_path = \["\(.*\)"\]$/\1/p' mine/pyproject.toml)/zksim.py"
 sed -i '/zksim.arm(/d' mine/mine.py
 expect 1 'always requests answered within 2s is violated' "$zksim" run mine/mine.scn
 

@@ -22,8 +22,8 @@ expect 2 "$differs 0.1" "$zksim" run "$(way sends-its-pid)"
 expect 2 "$differs 0.1" "$zksim" run "$(way counts-its-runs)"
 expect 2 "worn.scn seed 4: $differs" "$zksim" sweep "$(way fails-when-worn)" --seeds 1..9 -j 1 --out kept
 cp "$scratch/out" worn.txt
-expect 1 '' grep FAILED worn.txt
-expect 0 '' test -z "$(ls kept)"
+expect_status 1 grep FAILED worn.txt
+expect_status 0 test -z "$(ls kept)"
 # This failure comes after the events that every first run repeats.
 for command in $(is_slow && echo shrink) $(is_slowest && echo run why); do
     rm -f failed
@@ -46,8 +46,8 @@ expect 1 'DROP TABLE nodes; --\x1b[2J' "$zksim" run "$(way markup)" --history h.
 for file in page.html diagram.svg shown.txt; do
     expect 0 'injected' cat $file
 done
-expect 1 '' grep -F -e '<b id=injected>' -e $'\e' page.html diagram.svg
-expect 1 '' grep -F $'\e' shown.txt
+expect_status 1 grep -F -e '<b id=injected>' -e $'\e' page.html diagram.svg
+expect_status 1 grep -F $'\e' shown.txt
 expect 0 "'); DROP TABLE nodes" sqlite3 h.db 'SELECT key FROM messages, json_each(fields)'
 
 # ---- Ctrl-C ends the programs of all workers, and their children ----

@@ -26,7 +26,7 @@ expect 0 '1 run' "$zksim" sweep "$scratch/library" --seeds 1..1
 expect 2 'there is no such program in the PATH' env PATH=/nowhere "$zksim" run $example/register.scn
 
 if is_slow && command -v javac > /dev/null; then
-    expect 0 '' javac -J-XX:TieredStopAtLevel=1 -d "$scratch" $example/Register.java
+    expect_status 0 javac -J-XX:TieredStopAtLevel=1 -d "$scratch" $example/Register.java
     sed 's/java Register.java/java -XX:TieredStopAtLevel=1 Register/' $example/register.scn > "$scratch/register.scn"
     seeds=1..$(is_slowest && echo 100 || echo 2)
     expect 0 ' 0 not as expected' "$zksim" sweep "$scratch/register.scn" --seeds "$seeds" -j 1

@@ -26,16 +26,16 @@ answers() {
     [ -f "$patch" ] || patch=tests/data/changes/$name.patch
     shift 2
     git apply "$patch" || exit 2
-    expect "$status" '' guard
+    expect_status "$status" guard
     echo "== $name, $((SECONDS - start)) s"
     cat "$scratch/err"
     tee "$scratch/said" < "$scratch/out"
     for pattern; do
-        expect 0 '' grep -qE -- "$pattern" "$scratch/said"
+        expect_status 0 grep -qE -- "$pattern" "$scratch/said"
     done
-    expect 0 '' git diff --cached --quiet
-    expect 0 '' git apply --reverse "$patch"
-    expect 0 '' test -z "$(git status --porcelain)"
+    expect_status 0 git diff --cached --quiet
+    expect_status 0 git apply --reverse "$patch"
+    expect_status 0 test -z "$(git status --porcelain)"
 }
 
 for name; do
