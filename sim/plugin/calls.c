@@ -7,10 +7,10 @@
 #include "protocol/outputs.h"
 #include "protocol/wire/op.h"
 #include "sim/draws/draws.h"
-#include "sim/plugin/access.h"
+#include "sim/plugin/c/libc/libc.h"
+#include "sim/plugin/c/libc/patterns.h"
+#include "sim/plugin/c/memory/access.h"
 #include "sim/plugin/contain.h"
-#include "sim/plugin/libc.h"
-#include "sim/plugin/patterns.h"
 #include "sim/plugin/printed.h"
 #include "sim/plugin/zookeeper.h"
 

@@ -13,11 +13,11 @@
 #include <ucontext.h>
 
 #include "protocol/base/ensure.h"
-#include "sim/plugin/imports.h"
-#include "sim/plugin/libc.h"
-#include "sim/plugin/place.h"
+#include "sim/plugin/c/libc/imports.h"
+#include "sim/plugin/c/libc/libc.h"
+#include "sim/plugin/c/memory/sanitizer.h"
+#include "sim/plugin/c/place.h"
 #include "sim/plugin/plugin_internal.h"
-#include "sim/plugin/sanitizer.h"
 
 #define STACK_OCTETS ((size_t)64 << 10)
 #define STACK_CLEARED ((size_t)16 << 10)

@@ -2,9 +2,9 @@
 
 #include <string.h>
 
+#include "sim/plugin/c/libc/libc.h"
 #include "sim/plugin/calls.h"
 #include "sim/plugin/contain.h"
-#include "sim/plugin/libc.h"
 
 static struct {
     const struct plugin_program *program;

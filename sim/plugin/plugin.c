@@ -6,7 +6,7 @@
 #include "protocol/base/hash.h"
 #include "protocol/base/text.h"
 #include "protocol/outputs.h"
-#include "sim/plugin/c_client.h"
+#include "sim/plugin/c/c_client.h"
 #include "sim/plugin/calls.h"
 #include "sim/plugin/contain.h"
 #include "sim/plugin/plugin_internal.h"

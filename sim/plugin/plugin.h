@@ -1,4 +1,4 @@
-/* plugin.h -- Nodes that run a user's code: a protocol in one C file that includes zksim.h (inside/zksim.h).
+/* plugin.h -- Nodes that run a user's code: a protocol in one C file that includes zksim.h (c/inside/zksim.h).
  *
  * To the world, a plug-in is a node like any other, with inputs, outputs, deadlines and a digest.
  *

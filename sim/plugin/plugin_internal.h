@@ -4,10 +4,10 @@
 
 #include "protocol/base/random.h"
 #include "protocol/node_internal.h"
-#include "sim/plugin/heap.h"
+#include "sim/plugin/c/memory/heap.h"
+#include "sim/plugin/c/memory/sanitizer.h"
 #include "sim/plugin/loopback.h"
 #include "sim/plugin/plugin.h"
-#include "sim/plugin/sanitizer.h"
 
 struct plugin {
     struct node node;

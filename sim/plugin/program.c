@@ -8,13 +8,13 @@
 #include <unistd.h>
 
 #include "sim/addresses/addresses.h"
-#include "sim/plugin/c_client.h"
+#include "sim/plugin/c/c_client.h"
+#include "sim/plugin/c/check_options.h"
+#include "sim/plugin/c/compile.h"
+#include "sim/plugin/c/libc/imports.h"
+#include "sim/plugin/c/memory/sanitizer.h"
+#include "sim/plugin/c/object_file.h"
 #include "sim/plugin/calls.h"
-#include "sim/plugin/check_options.h"
-#include "sim/plugin/compile.h"
-#include "sim/plugin/imports.h"
-#include "sim/plugin/object_file.h"
-#include "sim/plugin/sanitizer.h"
 #include "sim/words/printable.h"
 
 G_DEFINE_QUARK(zksim - program - error, program_error)

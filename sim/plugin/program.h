@@ -12,7 +12,7 @@
 #include <string.h>
 
 #include "protocol/observation.h"
-#include "sim/plugin/inside/host.h"
+#include "sim/plugin/c/inside/host.h"
 #include "sim/plugin/streams.h"
 
 #define PROGRAM_NAMES_MAX 64

@@ -4,9 +4,9 @@
 #include <link.h>
 #include <string.h>
 
-#include "sim/plugin/heap_internal.h"
+#include "sim/plugin/c/memory/heap_internal.h"
+#include "sim/plugin/c/values/declared_log.h"
 #include "sim/plugin/plugin_internal.h"
-#include "sim/plugin/values/declared_log.h"
 
 #define SEGMENTS_MAX 8U
 

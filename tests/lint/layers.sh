@@ -20,19 +20,21 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
     }
     END { for (row in may) visit(row, row) }
     BEGIN {
+        node_and_c = "^sim/plugin(/c|/c/libc|/c/memory)?$"
         sim = "sim/words sim/record sim/fields sim/draws sim/world"
         may["sim/addresses"] = may["sim/draws"] = may["sim/words"] = may["sim/record"] = ""
         may["sim/host"] = may["sim/text"] = "sim/words"
         may["sim/fields"] = "sim/words sim/record"
         may["sim/world"] = "sim/addresses sim/draws sim/words sim/record"
-        may["sim/plugin"] = "sim/addresses sim/draws sim/plugin/inside sim/plugin/values sim/words"
-        may["sim/plugin/remote"] = "sim/fields sim/plugin"
+        may["sim/plugin"] = "sim/addresses sim/draws sim/plugin/c/inside sim/plugin/c/values sim/words"
+        may["sim/plugin/c"] = may["sim/plugin/c/libc"] = may["sim/plugin/c/memory"] = may["sim/plugin"]
+        may["sim/plugin/remote"] = "sim/fields sim/plugin sim/plugin/c/memory"
         may["sim/plugin/exec"] = "sim/fields sim/plugin sim/words"
-        may["sim/plugin/values"] = "sim/fields"
-        may["sim/plugin/inside"] = ""
+        may["sim/plugin/c/values"] = "sim/fields"
+        may["sim/plugin/c/inside"] = ""
         may["sim/step_checks"] = may["sim/time"] = may["sim/conformance"] = may["sim/store"] = may["sim/clients"] = sim
         may["sim/chaos"] = sim " sim/time"
-        may["sim/scenario"] = sim " sim/plugin sim/plugin/exec sim/plugin/inside sim/time sim/clients sim/chaos sim/store"
+        may["sim/scenario"] = sim " sim/plugin sim/plugin/exec sim/plugin/c/inside sim/time sim/clients sim/chaos sim/store"
         may["sim/tap"] = sim " sim/clients sim/plugin"
         may["sim/run"] = may["sim/scenario"] " sim/scenario sim/conformance sim/step_checks sim/tap"
         may["sim/schedules"] = may["sim/run"] " sim/run"
@@ -99,6 +101,8 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
     }
     { from = $1; to = $3; sub(/\/[^\/]*$/, "", from); sub(/\/[^\/]*$/, "", to) }
     from == to || $3 !~ /\// || to ~ /^protocol/ { next }
+    # Every host gives a node a table of C functions, so the node and the host of C call each other.
+    from ~ node_and_c && to ~ node_and_c { next }
     from ~ /^protocol/ { print $1 " includes " $3 ": protocol/ may include nothing else"; next }
     !(from in may) { print $1 ": " from " has no row in tests/lint/layers.sh"; next }
     to ~ /^sim\/(host|text)$/ && from !~ /^sim\/(words|host|text)$/ { next }

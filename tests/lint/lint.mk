@@ -32,8 +32,8 @@ lint-tidy:
 	@$(call tidy,$(filter-out tests/apache/%,$(filter %.c,$(C_FILES))),-std=c11 -I. -D_DEFAULT_SOURCE "-DZKSIM_VERSION=\"\"" $(HOST_CFLAGS))
 # cppcheck takes `.number = ++number` in an initialiser for two changes of one variable.
 lint-scenarios:
-	@$(CPPCHECK) --suppress=unknownEvaluationOrder -I sim/plugin/inside scenarios
-	@$(call tidy,$(filter %.c,$(SCENARIO_C)),-std=gnu11 -I sim/plugin/inside -isystem build/c-client/include)
+	@$(CPPCHECK) --suppress=unknownEvaluationOrder -I sim/plugin/c/inside scenarios
+	@$(call tidy,$(filter %.c,$(SCENARIO_C)),-std=gnu11 -I sim/plugin/c/inside -isystem build/c-client/include)
 	@if command -v javac > /dev/null; then javac --release 17 -Xlint:all -Werror -d build/java scenarios/protocols/java/*.java; \
 	else echo 'SKIPPED: the lint of the example in Java needs a JDK'; fi
 # NODE_PATH: a Node.js that is not Debian's does not look where Debian keeps eslint's modules.

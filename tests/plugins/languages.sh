@@ -136,7 +136,7 @@ printf '%s\n' '#include <cassert>' '#include <zksim.h>' 'inline int starts;' 'st
     'ZKSIM_PROTOCOL(.roles = "node", .start = start);' > "$here/inline.cc"
 # twice LINK-OPTION...: sweeps two copies of one object.
 twice() {
-    g++ -shared -fPIC -I sim/plugin/inside "$here/inline.cc" -o "$here/one.so" "$@" && cp "$here/one.so" "$here/two.so"
+    g++ -shared -fPIC -I sim/plugin/c/inside "$here/inline.cc" -o "$here/one.so" "$@" && cp "$here/one.so" "$here/two.so"
     for name in one two; do printf '%s\n' "protocol $name.so" 'nodes 2 node' 'run for 1s' > "$here/$name.scn"; done
     "$zksim" sweep "$here/one.scn" "$here/two.scn" --seeds 1..2 -j1
 }

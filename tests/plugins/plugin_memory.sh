@@ -68,7 +68,7 @@ expect 0 'holds' "$zksim" explore "$reuses" --set way=4 --run-every-step
 expect 2 'your protocol did two different things in the same state' "$zksim" explore "$reuses" --set way=5 --run-every-step
 
 # ---- objects that zksim has not compiled, also with the runtime of version 2 ----
-precompile "$data/misuses.c" sim/plugin/inside
+precompile "$data/misuses.c" sim/plugin/c/inside
 check_nodes "$data/misuses.c" made.so 'all|precompiled'
 expect 1 'runs without sanitizers' "$zksim" run "$scratch/cases.scn" --sanitize
 precompile "$data/real-chance.c" tests/compat/samples/plugin/release

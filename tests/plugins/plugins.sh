@@ -169,7 +169,7 @@ echo 'flaw breaks' >> "$scratch/library.scn"
 expect 1 'break_down(): reads or writes outside its memory' "$zksim" run "$scratch/library.scn"
 cc -shared -fPIC -w "$scratch/library/counts.c" -o "$scratch/library/libcounts.so"
 printf '%s\n' 'protocol shared.so' 'nodes 1 node' 'run for 1s' > "$scratch/shared.scn"
-cc -shared -fPIC -I sim/plugin/inside "$scratch/library.c" -fno-builtin -w sim/plugin/inside/inside.c -L"$scratch/library" -lcounts -o "$scratch/shared.so"
+cc -shared -fPIC -I sim/plugin/c/inside "$scratch/library.c" -fno-builtin -w sim/plugin/c/inside/inside.c -L"$scratch/library" -lcounts -o "$scratch/shared.so"
 expect 2 'is linked with libcounts.so, whose variables all nodes would share' env LD_LIBRARY_PATH="$scratch/library" "$zksim" run "$scratch/shared.scn"
 unset LIBRARY_PATH
 

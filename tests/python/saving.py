@@ -16,7 +16,7 @@ sys.dont_write_bytecode = True
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
 from harness import TOP, check, run_tests
 
-sys.path.append(os.path.join(TOP, "sim/plugin/python/zksim_host"))
+sys.path.append(os.path.join(TOP, "sim/plugin/python/zksim_host/protocols"))
 from saved import Codec, Unsavable
 
 NOTHING = object()

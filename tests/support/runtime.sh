@@ -5,11 +5,11 @@
 install_runtime() {
     local prefix=$scratch/prefix
     mkdir -p "$prefix/include" "$prefix/lib/zksim"
-    cp sim/plugin/inside/zksim.h "$prefix/include"
-    cp sim/plugin/inside/exports.map "$prefix/lib/zksim"
+    cp sim/plugin/c/inside/zksim.h "$prefix/include"
+    cp sim/plugin/c/inside/exports.map "$prefix/lib/zksim"
     ar rcs "$prefix/lib/zksim/libstdc++.a"
-    "$@" -std=gnu11 -O2 -g -fPIC -fno-builtin -w -U_FORTIFY_SOURCE -c sim/plugin/inside/inside.c -o "$prefix/inside.o"
+    "$@" -std=gnu11 -O2 -g -fPIC -fno-builtin -w -U_FORTIFY_SOURCE -c sim/plugin/c/inside/inside.c -o "$prefix/inside.o"
     ar rcs "$prefix/lib/libzksim.a" "$prefix/inside.o"
-    sed "s|@PREFIX@|$prefix|; s|@VERSION@|0|" sim/plugin/zksim.pc.in > "$prefix/zksim.pc"
+    sed "s|@PREFIX@|$prefix|; s|@VERSION@|0|" sim/plugin/c/zksim.pc.in > "$prefix/zksim.pc"
     export PKG_CONFIG_PATH=$prefix
 }

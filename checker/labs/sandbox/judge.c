@@ -14,7 +14,7 @@
 #include "checker/labs/sandbox/runner.h"
 #include "checker/runs/run_options.h"
 #include "protocol/base/hash.h"
-#include "sim/plugin/compile.h"
+#include "sim/plugin/c/compile.h"
 #include "sim/plugin/contain.h"
 #include "sim/plugin/exec/exec.h"
 #include "sim/plugin/remote/play_back.h"

@@ -23,18 +23,21 @@ install:
 	    ZSH_COMPLETIONS='$(ZSH_COMPLETIONS)' B='$(B)' FASTEST='$(FASTEST)'
 	@echo "installed: $(DESTDIR)$(PREFIX)/bin/zksim"
 
-# The manual lies beside the scenarios, as in the sources, so that the links between them hold.  It replaces an earlier one, whose pages may have moved.
+# The manual lies beside the scenarios, as in the sources, so that the links between them hold.
+# It and the Python host replace earlier ones, whose files may have moved.
 install-files:
 	@install -D $(FASTEST) $(DESTDIR)$(PREFIX)/bin/zksim
 	@install -D -m 644 -t $(SHARED)/zksim/plots plots/*.gp
 	@install -D -m 644 -t $(SHARED)/zksim/python sim/live/python/zksim.py
-	@install -D -m 644 -t $(SHARED)/zksim/python/zksim_host sim/plugin/python/zksim_host/*.py
-	@install -D -m 644 -t $(SHARED)/zksim/python/zksim_host/programs sim/plugin/python/zksim_host/programs/*.py
-	@install -D -m 644 sim/plugin/inside/zksim.h $(DESTDIR)$(PREFIX)/include/zksim.h
+	@rm -rf $(SHARED)/zksim/python/zksim_host
+	@for folder in zksim_host zksim_host/protocols zksim_host/programs; do \
+	    install -D -m 644 -t $(SHARED)/zksim/python/$$folder sim/plugin/python/$$folder/*.py || exit; done
+	@umask 022 && sim/cmd/package/bytecode.sh $(SHARED)/zksim/python
+	@install -D -m 644 sim/plugin/c/inside/zksim.h $(DESTDIR)$(PREFIX)/include/zksim.h
 	@install -D -m 644 $(B)/libzksim.a $(DESTDIR)$(PREFIX)/lib/libzksim.a
-	@install -D -m 644 -t $(DESTDIR)$(PREFIX)/lib/zksim sim/plugin/inside/exports.map $(B)/empty/libstdc++.a
+	@install -D -m 644 -t $(DESTDIR)$(PREFIX)/lib/zksim sim/plugin/c/inside/exports.map $(B)/empty/libstdc++.a
 	@mkdir -p $(SHARED)/pkgconfig
-	@sed 's|@PREFIX@|$(PREFIX)|; s|@VERSION@|$(VERSION)|' sim/plugin/zksim.pc.in > $(SHARED)/pkgconfig/zksim.pc
+	@sed 's|@PREFIX@|$(PREFIX)|; s|@VERSION@|$(VERSION)|' sim/plugin/c/zksim.pc.in > $(SHARED)/pkgconfig/zksim.pc
 	@rm -rf $(SHARED)/zksim/docs
 	@find docs -type f -exec install -D -m 644 {} $(SHARED)/zksim/{} ';'
 	@find scenarios -name '*.scn' -o -name '*.md' -o -name '*.[ch]' -o -name '*.py' -o -name '*.java' -o -name '*.sql' -o -name '*.ini' | \

@@ -3,9 +3,9 @@
 #include <string.h>
 
 #include "protocol/base/hash.h"
+#include "sim/plugin/c/memory/heap_internal.h"
 #include "sim/plugin/calls.h"
 #include "sim/plugin/contain.h"
-#include "sim/plugin/heap_internal.h"
 #include "sim/plugin/remote/transcript.h"
 
 static struct {

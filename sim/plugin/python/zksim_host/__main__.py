@@ -26,6 +26,6 @@ if sys.argv[1] == "--programs":
 
     router.main(sys.argv[2:])
 
-from zksim_host import conversation  # noqa: E402
+from zksim_host.protocols import conversation  # noqa: E402
 
 conversation.main(sys.argv[1])
