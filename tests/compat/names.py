@@ -33,8 +33,9 @@ def commands():
 
 
 def lists():
-    for kind in "guarantee", "flaw", "workload", "fault", "setting", "plot", "word":
+    for kind in "guarantee", "flaw", "workload", "fault", "setting", "plot", "word", "measure":
         yield from (f"{kind} {name}" for name in listed(kind + "s") if name[0].islower())
+    yield from (f"policy {name}" for name in listed("policies") if name[0].islower())
     for number, file in re.findall(r"^ *(\d+) .* (\S+)$", zksim("lab", "list"), re.MULTILINE):
         yield f"lab {number} {file}"
 

@@ -5,10 +5,13 @@
 cp -r "$compat/scn" "$scratch/work"
 cd "$scratch/work" || exit 2
 mkdir spill folder
-cp "$scratch/samples/history-messages.db" m.db
-cp -r "$scratch/samples"/{found.schedule,shard-*.json,disks,history-1.0.db,history-own.db,exports} .
+cp "$samples/history-messages.db" m.db
+cp -r "$samples"/{found.schedule,shard-*.json,disks,history-1.0.db,history-own.db,exports,expect} .
 ln -s "$results" results
 
-while IFS='|' read -r statuses command; do
-    [[ -z $statuses || $statuses = \#* ]] || want "${statuses//,/|}" '' bash -c "$command"
-done < "$compat/words/commands.txt"
+read_lines "$compat/words/commands.txt"
+for line in "${lines[@]}"; do
+    IFS='|' read -r statuses command <<< "$line"
+    want_status "${statuses//,/|}" bash -euo pipefail -c "${command:?a line has no command}"
+done
+end_part

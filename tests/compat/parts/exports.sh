@@ -2,14 +2,14 @@
 # Exports of earlier releases are judged as before, and every format, model and promise of 'check' is still known.
 # shellcheck source-path=SCRIPTDIR source=../common.sh
 . "$(dirname "$0")/../common.sh"
-cd "$scratch/samples" || exit 2
+cd "$samples" || exit 2
 
 for ending in edn jsonl; do
     want 0 'linearizable: holds' zksim check exports/zookeeper.$ending
     want 0 'linearizable: holds' zksim check exports/own.$ending --model register
     # names.py reads the keys of the new ones.
-    want 0 '' zksim show history-1.0.db --export "$results/export-zookeeper.$ending"
-    want 0 '' zksim show history-register.db --export "$results/export-own.$ending"
+    want_status 0 zksim show history-1.0.db --export "$results/export-zookeeper.$ending"
+    want_status 0 zksim show history-register.db --export "$results/export-own.$ending"
     want 0 'linearizable: holds' zksim check "$results/export-zookeeper.$ending"
     want 0 'linearizable: holds' zksim check "$results/export-own.$ending"
 done
@@ -43,8 +43,9 @@ printf '{"ClientId": 1, "Input": {"Type": "range", "Range": {%s}}, "Call": 1, "O
     '"Start": "a", "End": "", "Limit": 0, "Revision": 0' '"Range": {"KVs": [], "Count": 0}, "Revision": 1, "Error": ""' > etcd/client-1/operations.json
 want 0 'linearizable: holds' zksim check etcd --from etcd --model etcd
 
-want 0 '' zksim check exports/own.jsonl --report checked.html
-want 0 '' zksim report exports/own.jsonl --from json --model register --promise linearizable --initial nil --time-limit 600 --memory-limit 500 -o own.html
+want_status 0 zksim check exports/own.jsonl --report checked.html
+want_status 0 zksim report exports/own.jsonl --from json --model register --promise linearizable --initial nil --time-limit 600 --memory-limit 500 -o own.html
 want 0 '</html>' cat own.html
 # A gallery takes seconds, so this only asks for one in a place where none can be.
 want 2 'own.html' zksim report --gallery own.html/gallery
+end_part

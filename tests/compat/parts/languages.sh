@@ -2,7 +2,7 @@
 # Protocols in Python, and programs that speak version 1 of the line protocol, still run.
 # shellcheck source-path=SCRIPTDIR source=../common.sh
 . "$(dirname "$0")/../common.sh"
-cd "$scratch/samples/languages" || exit 2
+cd "$samples/languages" || exit 2
 
 want 0 'as expected' zksim run every.scn --strict
 want 1 'it gives up' zksim run every.scn --flaw gives-up
@@ -16,3 +16,4 @@ sed 's/echo a/quit/' lines.scn > quits.scn
 want 0 'exits on purpose' zksim run quits.scn
 sed 's/echo a/break/' lines.scn > breaks.scn
 want 1 'as it was asked to' zksim run breaks.scn
+end_part

@@ -2,7 +2,7 @@
 # Protocols may use the functions of the C library that keep state, as they could with f61d3086.
 # shellcheck source-path=SCRIPTDIR source=../common.sh
 . "$(dirname "$0")/../common.sh"
-cd "$scratch/samples/libc" || exit 2
+cd "$samples/libc" || exit 2
 cc=${CC:-cc}
 
 for name in hsearch fmemopen ucontext fenv tsearch mbrtowc kept; do
@@ -11,10 +11,10 @@ done
 want 0 'complete' zksim explore tsearch.scn
 want 0 'complete' zksim explore kept.scn -j2
 want 0 'as expected' zksim run kept.scn --sanitize
-want 0 '' "$cc" -DNATIVE kept.c -lm -o native
-want 0 '' ./native
+want_status 0 "$cc" -DNATIVE kept.c -lm -o native
+want_status 0 ./native
 
-want 0 '' "$cc" -shared -fPIC -fno-builtin -w -I../plugin/release fmemopen.c ../plugin/release/inside.c -Wl,-Bsymbolic -o old.so
+want_status 0 "$cc" -shared -fPIC -fno-builtin -w -I../plugin/release fmemopen.c ../plugin/release/inside.c -Wl,-Bsymbolic -o old.so
 sed 's/fmemopen.c/old.so/' fmemopen.scn > old.scn
 want 0 'as expected' zksim run old.scn --strict
 
@@ -24,3 +24,4 @@ for command in run explore; do
     want 0 'for qecvt (the text that it returns)' zksim $command tsearch.scn
     also 'NOT CHECKED'
 done
+end_part

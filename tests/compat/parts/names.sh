@@ -4,10 +4,19 @@
 . "$(dirname "$0")/../common.sh"
 cd "$scratch" || exit 2
 
-want 0 '' python3 -B "$compat/names.py" "$results"
-lost=$(grep -vxFf "$scratch/out" "$compat/words/names.txt")
-[ -z "$lost" ] || fail 'these names are gone' "$lost"
-[ -z "${COMPAT_NAMES:-}" ] || cp "$scratch/out" "$COMPAT_NAMES"
+want_status 0 python3 -B "$compat/names.py" "$results"
+mv out offered
+read_lines "$compat/words/names.txt"
+for line in "${lines[@]}"; do
+    # A first word with a dot is the name of a result.  If only some parts ran, it may not have been made.
+    [[ -n $COMPAT_PARTS && ${line%% *} = *.* && ! -e $results/${line%% *} ]] || echo "$line"
+done > released
+[ -z "$COMPAT_PARTS" ] || echo "names: $((${#lines[@]} - $(wc -l < released))) are left out, because no part made their results"
+if grep -vxFf offered released > lost; then
+    failed "$(wc -l < lost) names are gone" lost
+elif [[ -n ${COMPAT_NAMES:-} && ! -s $tally/failures ]]; then
+    cp offered "$COMPAT_NAMES"
+fi
 
 # A line of help does not prove that an option works, so something has to use it.  Only --watch never ends.
 uses=$(cat "$compat/words/commands.txt" "$compat"/parts/*.sh)
@@ -16,5 +25,6 @@ uses=${uses//$'\n'serve /$'\n'zksim serve }
 uses=${uses//tls=(/zksim serve }
 while read -r _ command option; do
     pattern="zksim ${command}[^"$'\n'"]* $option([ =0-9"$'\n'"]|\$)"
-    [[ $option =~ ^(-h|--help|--watch)$ || $uses =~ $pattern ]] || fail "nothing tries '$command $option'"
+    [[ $option =~ ^(-h|--help|--watch)$ || $uses =~ $pattern ]] || failed "nothing tries '$command $option'"
 done < <(grep '^option ' "$compat/words/names.txt")
+end_part

@@ -2,13 +2,13 @@
 # A protocol that was written for API 3 still compiles, one that was compiled for it still loads, and their files open.
 # shellcheck source-path=SCRIPTDIR source=../common.sh
 . "$(dirname "$0")/../common.sh"
-cd "$scratch/samples/plugin-3" || exit 2
+cd "$samples/plugin-3" || exit 2
 
 # The options are those of the release's Makefile and zksim.pc, without optimisation, which only costs time here.
 cc=${CC:-cc}
-want 0 '' "$cc" -std=gnu11 -fPIC -fno-builtin -fno-lto -w -U_FORTIFY_SOURCE -c release/inside.c -o inside.o
-want 0 '' ar rcs release/libzksim.a inside.o
-want 0 '' "$cc" -shared -fPIC gossip.c elements.c -o gossip.so -Irelease -g -fsigned-char -fwrapv -ffp-contract=off \
+want_status 0 "$cc" -std=gnu11 -fPIC -fno-builtin -fno-lto -w -U_FORTIFY_SOURCE -c release/inside.c -o inside.o
+want_status 0 ar rcs release/libzksim.a inside.o
+want_status 0 "$cc" -shared -fPIC gossip.c elements.c -o gossip.so -Irelease -g -fsigned-char -fwrapv -ffp-contract=off \
     -fsanitize=integer-divide-by-zero,signed-integer-overflow,float-cast-overflow -Lrelease -lzksim -Wl,-Bsymbolic,-z,now \
     -Wl,--version-script=release/exports.map -nodefaultlibs -lm -lc -lgcc_eh -lgcc
 sed 's/^protocol gossip.c/protocol gossip.so/' gossip.scn > compiled.scn
@@ -38,3 +38,4 @@ want 1 'Not compared' zksim guard gossip.scn --revision HEAD --only compare # th
 # What e057d471 added.
 sed -e 's/^nodes .*/& from logged.c/' -e 's/^always   same.*/always   linearizable set if any/' -e '/^ask/d' -e '/^expect/d' gossip.scn > logged.scn
 want '0|1' 'digest' zksim run logged.scn
+end_part

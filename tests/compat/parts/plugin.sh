@@ -2,13 +2,13 @@
 # A protocol that was written for API 2 still compiles, and one that was compiled for it still loads.
 # shellcheck source-path=SCRIPTDIR source=../common.sh
 . "$(dirname "$0")/../common.sh"
-cd "$scratch/samples/plugin" || exit 2
+cd "$samples/plugin" || exit 2
 
 # libzksim.a as the release's Makefile builds it; then the release's command, with what its zksim.pc gives.
 cc=${CC:-cc}
-want 0 '' "$cc" -std=gnu11 -O2 -g -fPIC -fno-builtin -fno-lto -w -U_FORTIFY_SOURCE -c release/inside.c -o inside.o
-want 0 '' ar rcs release/libzksim.a inside.o
-want 0 '' "$cc" -shared -fPIC every.c -o every.so -Irelease -Lrelease -lzksim -Wl,-Bsymbolic,-z,now
+want_status 0 "$cc" -std=gnu11 -O2 -g -fPIC -fno-builtin -fno-lto -w -U_FORTIFY_SOURCE -c release/inside.c -o inside.o
+want_status 0 ar rcs release/libzksim.a inside.o
+want_status 0 "$cc" -shared -fPIC every.c -o every.so -Irelease -Lrelease -lzksim -Wl,-Bsymbolic,-z,now
 sed 's/^protocol every.c/protocol every.so/' every.scn > compiled.scn
 
 for scenario in every.scn compiled.scn; do
@@ -25,3 +25,4 @@ want 0 'copies' zksim list settings compiled.scn
 
 # What 'zksim new' wrote.
 want 0 'as expected' zksim run ../mine/mine.scn
+end_part

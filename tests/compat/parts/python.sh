@@ -6,6 +6,7 @@ cd "$scratch" || exit 2
 
 current=$compat/../../sim/live/python # the folder of zksim.py
 for folder in "$current" "$compat/samples/python"; do
-    want 0 '' test -f "$folder/zksim.py"
-    want 0 '' env PYTHONPATH="$folder" python3 -B "$compat/use_helper.py"
+    want_status 0 test -f "$folder/zksim.py"
+    want_status 0 env PYTHONPATH="$folder" python3 -B "$compat/use_helper.py"
 done
+end_part
