@@ -54,7 +54,7 @@ void node_check(const struct node *node)
 void node_step(struct node *node, const struct input *input, struct outputs *outputs)
 {
     if (__builtin_expect(!has_room(node, input), 0)) {
-        outputs_observe(outputs, (struct observation){OBSERVE_CAPACITY, {(int64_t)node->arena->used}});
+        outputs_observe(outputs, (struct observation){OBSERVE_CAPACITY, .value = {(int64_t)node->arena->used}});
         outputs_exit(outputs, EXIT_CAPACITY);
         return;
     }

@@ -1,7 +1,66 @@
 #include "protocol/observation.h"
 
-#define NAME(type, name, values) [type] = name,
-#define VALUES(type, name, values) [type] = values,
+_Static_assert(sizeof(struct observation) == 7 * sizeof(int64_t) && offsetof(struct observation, value) == 8,
+               "the names take no room");
+
+/* The types that each view is true for. */
+#define SAME(view, member, field) (OBSERVATION_INDEX(view.field) == OBSERVATION_INDEX(member.field))
+
+#define ANY_ZXID(member) (SAME(any_zxid, member, zxid))
+_Static_assert(ANY_ZXID(recovered) && ANY_ZXID(proposed) && ANY_ZXID(logged) && ANY_ZXID(committed) &&
+                   ANY_ZXID(delivered) && ANY_ZXID(truncated) && ANY_ZXID(snapshot_loaded) &&
+                   ANY_ZXID(snapshot_taken) && ANY_ZXID(serves_alone) && ANY_ZXID(inventory) && ANY_ZXID(quotas) &&
+                   ANY_ZXID(tree_size),
+               "any_zxid");
+
+#define ANY_EPOCH(member) (SAME(any_epoch, member, epoch))
+_Static_assert(ANY_EPOCH(epoch_accepted) && ANY_EPOCH(epoch_current) && ANY_EPOCH(newleader_acked) &&
+                   ANY_EPOCH(established) && ANY_EPOCH(following) && ANY_EPOCH(stepped_down),
+               "any_epoch");
+
+#define ANY_TRANSACTION(member)                                                                                        \
+    (SAME(any_transaction, member, zxid) && SAME(any_transaction, member, session) &&                                  \
+     SAME(any_transaction, member, cxid) && SAME(any_transaction, member, type) &&                                     \
+     SAME(any_transaction, member, digest))
+_Static_assert(ANY_TRANSACTION(proposed) && ANY_TRANSACTION(delivered), "any_transaction");
+
+#define ANY_SESSION(member) (SAME(any_session, member, session))
+_Static_assert(ANY_SESSION(session_opened) && ANY_SESSION(session_expired) && ANY_SESSION(session_attached) &&
+                   ANY_SESSION(session_moved) && ANY_SESSION(session_local),
+               "any_session");
+
+#define ANY_RECIPE(member) (SAME(any_recipe, member, group))
+_Static_assert(ANY_RECIPE(acquired) && ANY_RECIPE(released) && ANY_RECIPE(waiting) && ANY_RECIPE(accessed) &&
+                   ANY_RECIPE(leading) && ANY_RECIPE(resigned) && ANY_RECIPE(notified) && ANY_RECIPE(task_executed) &&
+                   ANY_RECIPE(barrier_arrived) && ANY_RECIPE(barrier_entered) && ANY_RECIPE(barrier_leaving) &&
+                   ANY_RECIPE(barrier_left) && ANY_RECIPE(item_put) && ANY_RECIPE(item_taken) &&
+                   ANY_RECIPE(queue_empty) && ANY_RECIPE(wrote) && ANY_RECIPE(read_begun) && ANY_RECIPE(read_done) &&
+                   ANY_RECIPE(configuration_used) && ANY_RECIPE(task_submitted) && ANY_RECIPE(group_joined) &&
+                   ANY_RECIPE(group_left) && ANY_RECIPE(group_viewed) && ANY_RECIPE(increment_begun) &&
+                   ANY_RECIPE(incremented) && ANY_RECIPE(counter_read),
+               "any_recipe");
+
+#define ANY_HOLD(member) (SAME(any_hold, member, group) && SAME(any_hold, member, token))
+_Static_assert(ANY_HOLD(acquired) && ANY_HOLD(released) && ANY_HOLD(accessed) && ANY_HOLD(leading) &&
+                   ANY_HOLD(resigned),
+               "any_hold");
+
+#define ANY_BARRIER(member)                                                                                            \
+    (SAME(any_barrier, member, group) && SAME(any_barrier, member, round) && SAME(any_barrier, member, processes))
+_Static_assert(ANY_BARRIER(barrier_arrived) && ANY_BARRIER(barrier_entered) && ANY_BARRIER(barrier_leaving) &&
+                   ANY_BARRIER(barrier_left),
+               "any_barrier");
+
+#define ANY_REGISTER(member) (SAME(any_register, member, group) && SAME(any_register, member, number))
+_Static_assert(ANY_REGISTER(wrote) && ANY_REGISTER(read_begun) && ANY_REGISTER(read_done), "any_register");
+
+#define ANY_WORK(member) (SAME(any_work, member, work))
+_Static_assert(ANY_WORK(data_work) && ANY_WORK(init_limit_missed), "any_work");
+
+_Static_assert(SAME(longer_wait, remark, about) && SAME(longer_wait, remark, part), "longer_wait");
+
+#define NAME(type, name, values, ...) [type] = name,
+#define VALUES(type, name, values, ...) [type] = values,
 
 static const char *const names[] = {OBSERVATIONS(NAME)};
 static const char *const values_of[] = {OBSERVATIONS(VALUES)};

@@ -5,175 +5,262 @@
 
 #include "protocol/base/types.h"
 
-/* X(observation, name, what its values are, separated by ", "; the rest are 0).
- * Histories store the numbers of this file: a new member comes last, and none ever changes. */
+/* X(observation, name, values, member, fields).  `values` tells users what its values are, separated by ", "; the rest
+ * are 0.  Code reads them as `member.field`.
+ * Histories store the numbers of this file: a new row comes last, and no row or field ever moves. */
 #define OBSERVATIONS(X)                                                                                                \
     /* the life of a server */                                                                                         \
     /* the tree digest is that at the last zxid */                                                                     \
-    X(OBSERVE_RECOVERED, "recovered", "last zxid, accepted epoch, current epoch, tree digest")                         \
-    X(OBSERVE_REFUSED, "refused", "exit reason") /* the disk cannot be served from */                                  \
+    X(OBSERVE_RECOVERED, "recovered", "last zxid, accepted epoch, current epoch, tree digest", recovered,              \
+      (zxid, accepted_epoch, current_epoch, tree_digest))                                                              \
+    X(OBSERVE_REFUSED, "refused", "exit reason", refused, (reason)) /* the disk cannot be served from */               \
     /* a limit of ours was reached; verdicts become unknown */                                                         \
-    X(OBSERVE_CAPACITY, "capacity", "bytes of memory used")                                                            \
+    X(OBSERVE_CAPACITY, "capacity", "bytes of memory used", capacity, (bytes))                                         \
     /* election */                                                                                                     \
-    X(OBSERVE_LOOKING, "looking", "round, proposed leader, its zxid, its epoch, own last zxid")                        \
-    X(OBSERVE_ELECTED, "elected", "round, leader, its zxid, its epoch") /* for whom it voted */                        \
+    X(OBSERVE_LOOKING, "looking", "round, proposed leader, its zxid, its epoch, own last zxid", looking,               \
+      (round, leader, zxid, epoch, own_zxid))                                                                          \
+    /* for whom it voted */                                                                                            \
+    X(OBSERVE_ELECTED, "elected", "round, leader, its zxid, its epoch", elected, (round, leader, zxid, epoch))         \
     /* discovery and synchronisation */                                                                                \
-    X(OBSERVE_EPOCH_ACCEPTED, "epoch-accepted", "epoch") /* acceptedEpoch is durable */                                \
-    X(OBSERVE_EPOCH_CURRENT, "epoch-current", "epoch")   /* currentEpoch is durable */                                 \
+    X(OBSERVE_EPOCH_ACCEPTED, "epoch-accepted", "epoch", epoch_accepted, (epoch)) /* acceptedEpoch is durable */       \
+    X(OBSERVE_EPOCH_CURRENT, "epoch-current", "epoch", epoch_current, (epoch))    /* currentEpoch is durable */        \
     /* quorum packet type: DIFF, TRUNC, SNAP */                                                                        \
-    X(OBSERVE_SYNC_SENT, "sync-sent", "learner, packet type, its zxid, last zxid of the learner")                      \
-    X(OBSERVE_SYNC_RECEIVED, "sync-received", "leader, packet type, its zxid, own last zxid before")                   \
-    X(OBSERVE_NEWLEADER_ACKED, "newleader-acked", "epoch") /* this learner sent its ACK of NEWLEADER */                \
-    X(OBSERVE_ESTABLISHED, "established", "epoch, zxid")   /* a leader has its quorum of NEWLEADER acks and serves */  \
+    X(OBSERVE_SYNC_SENT, "sync-sent", "learner, packet type, its zxid, last zxid of the learner", sync_sent,           \
+      (learner, method, zxid, learner_zxid))                                                                           \
+    X(OBSERVE_SYNC_RECEIVED, "sync-received", "leader, packet type, its zxid, own last zxid before", sync_received,    \
+      (leader, method, zxid, own_zxid))                                                                                \
+    /* this learner sent its ACK of NEWLEADER */                                                                       \
+    X(OBSERVE_NEWLEADER_ACKED, "newleader-acked", "epoch", newleader_acked, (epoch))                                   \
+    /* a leader has its quorum of NEWLEADER acks and serves */                                                         \
+    X(OBSERVE_ESTABLISHED, "established", "epoch, zxid", established, (epoch, zxid))                                   \
     /* a learner got UPTODATE and serves */                                                                            \
-    X(OBSERVE_FOLLOWING, "following", "epoch, leader, last zxid, 1 for an observer, tree digest")                      \
+    X(OBSERVE_FOLLOWING, "following", "epoch, leader, last zxid, 1 for an observer, tree digest", following,           \
+      (epoch, leader, zxid, is_observer, tree_digest))                                                                 \
     /* a leader or learner stops and looks again */                                                                    \
-    X(OBSERVE_STEPPED_DOWN, "stepped-down", "epoch, step-down reason")                                                 \
+    X(OBSERVE_STEPPED_DOWN, "stepped-down", "epoch, step-down reason", stepped_down, (epoch, reason))                  \
     /* broadcast */                                                                                                    \
     X(OBSERVE_PROPOSED, "proposed",                                                                                    \
-      "zxid, session, cxid, transaction type, digest of the bytes, 1 for a multi that failed")                         \
-    X(OBSERVE_LOGGED, "logged", "zxid")             /* durable up to here; a second value 1: only written */           \
-    X(OBSERVE_COMMITTED, "committed", "zxid, acks") /* the leader decided */                                           \
+      "zxid, session, cxid, transaction type, digest of the bytes, 1 for a multi that failed", proposed,               \
+      (zxid, session, cxid, type, digest, has_failed))                                                                 \
+    /* durable up to here; if is_unforced is 1, only written */                                                        \
+    X(OBSERVE_LOGGED, "logged", "zxid", logged, (zxid, is_unforced))                                                   \
+    X(OBSERVE_COMMITTED, "committed", "zxid, acks", committed, (zxid, acks)) /* the leader decided */                  \
     /* the tree digest is that after it */                                                                             \
-    X(OBSERVE_DELIVERED, "delivered", "zxid, session, cxid, transaction type, digest of the bytes, tree digest")       \
-    X(OBSERVE_TRUNCATED, "truncated", "last zxid kept, last zxid before the truncation")                               \
+    X(OBSERVE_DELIVERED, "delivered", "zxid, session, cxid, transaction type, digest of the bytes, tree digest",       \
+      delivered, (zxid, session, cxid, type, digest, tree_digest))                                                     \
+    X(OBSERVE_TRUNCATED, "truncated", "last zxid kept, last zxid before the truncation", truncated,                    \
+      (zxid, zxid_before))                                                                                             \
     /* the state was replaced by the leader's; digest 0: not told, for the leader may have gone on while it sent it */ \
-    X(OBSERVE_SNAPSHOT_LOADED, "snapshot-loaded", "zxid, tree digest")                                                 \
-    X(OBSERVE_SNAPSHOT_TAKEN, "snapshot-taken", "zxid") /* a snapshot file is complete */                              \
+    X(OBSERVE_SNAPSHOT_LOADED, "snapshot-loaded", "zxid, tree digest", snapshot_loaded, (zxid, tree_digest))           \
+    X(OBSERVE_SNAPSHOT_TAKEN, "snapshot-taken", "zxid", snapshot_taken, (zxid)) /* a snapshot file is complete */      \
     /* sessions, at the server that decides */                                                                         \
-    X(OBSERVE_SESSION_OPENED, "session-opened", "session, timeout in ms") /* tracked by this leader from now on */     \
-    X(OBSERVE_SESSION_EXPIRED, "session-expired", "session")              /* the leader's clock decided */             \
+    /* tracked by this leader from now on */                                                                           \
+    X(OBSERVE_SESSION_OPENED, "session-opened", "session, timeout in ms", session_opened, (session, timeout_ms))       \
+    /* the leader's clock decided */                                                                                   \
+    X(OBSERVE_SESSION_EXPIRED, "session-expired", "session", session_expired, (session))                               \
     /* a server answered a handshake */                                                                                \
-    X(OBSERVE_SESSION_ATTACHED, "session-attached", "session, connection, 1 if resumed")                               \
+    X(OBSERVE_SESSION_ATTACHED, "session-attached", "session, connection, 1 if resumed", session_attached,             \
+      (session, connection, is_resumed))                                                                               \
     /* a request was refused because the session lives elsewhere */                                                    \
-    X(OBSERVE_SESSION_MOVED, "session-moved", "session")                                                               \
-    X(OBSERVE_WATCH_LOST, "watch-lost", "") /* no correct server says so; reserved for flaws that do */                \
+    X(OBSERVE_SESSION_MOVED, "session-moved", "session", session_moved, (session))                                     \
+    /* no correct server says so; reserved for flaws that do */                                                        \
+    X(OBSERVE_WATCH_LOST, "watch-lost", "", watch_lost, (none))                                                        \
     /* atomic commit; sites are numbered from 1, sets of sites are masks: bit k is site k */                           \
     /* the coordinator begins */                                                                                       \
-    X(OBSERVE_COMMIT_PROPOSED, "transaction-proposed", "transaction, site, mask of all sites")                         \
-    X(OBSERVE_COMMIT_VOTED, "voted", "transaction, site, 1 yes or 0 no")                                               \
-    X(OBSERVE_COMMIT_PRECOMMITTED, "precommitted", "transaction, site") /* prepared to commit, durably */              \
+    X(OBSERVE_COMMIT_PROPOSED, "transaction-proposed", "transaction, site, mask of all sites", commit_proposed,        \
+      (transaction, site, sites))                                                                                      \
+    X(OBSERVE_COMMIT_VOTED, "voted", "transaction, site, 1 yes or 0 no", commit_voted, (transaction, site, is_yes))    \
+    /* prepared to commit, durably */                                                                                  \
+    X(OBSERVE_COMMIT_PRECOMMITTED, "precommitted", "transaction, site", commit_precommitted, (transaction, site))      \
     /* prepared to abort, durably (quorum-based termination) */                                                        \
-    X(OBSERVE_COMMIT_PREABORTED, "preaborted", "transaction, site")                                                    \
-    X(OBSERVE_COMMIT_DECIDED, "decided", "transaction, site, 1 commit or 0 abort") /* durable and final */             \
+    X(OBSERVE_COMMIT_PREABORTED, "preaborted", "transaction, site", commit_preaborted, (transaction, site))            \
+    /* durable and final */                                                                                            \
+    X(OBSERVE_COMMIT_DECIDED, "decided", "transaction, site, 1 commit or 0 abort", commit_decided,                     \
+      (transaction, site, is_commit))                                                                                  \
     /* it cannot decide without them */                                                                                \
-    X(OBSERVE_COMMIT_BLOCKED, "blocked", "transaction, site, mask of the sites it waits for, its state")               \
-    X(OBSERVE_COMMIT_UNBLOCKED, "unblocked", "transaction, site, mask of the sites it had waited for")                 \
+    X(OBSERVE_COMMIT_BLOCKED, "blocked", "transaction, site, mask of the sites it waits for, its state",               \
+      commit_blocked, (transaction, site, awaited, state))                                                             \
+    X(OBSERVE_COMMIT_UNBLOCKED, "unblocked", "transaction, site, mask of the sites it had waited for",                 \
+      commit_unblocked, (transaction, site, awaited))                                                                  \
     /* what its log says after a crash */                                                                              \
-    X(OBSERVE_COMMIT_RECOVERED, "transaction-recovered", "transaction, site, state")                                   \
+    X(OBSERVE_COMMIT_RECOVERED, "transaction-recovered", "transaction, site, state", commit_recovered,                 \
+      (transaction, site, state))                                                                                      \
     /* recipes and applications on clients; the group is that of the clients that run it together */                   \
     /* a client believes to hold a lock, which so many may hold at once (0: any number of readers) */                  \
-    X(OBSERVE_ACQUIRED, "acquired", "group, fencing token, limit")                                                     \
-    X(OBSERVE_RELEASED, "released", "group, fencing token") /* and does not any more */                                \
-    X(OBSERVE_WAITING, "waiting", "group") /* a client wants to hold or to lead, and goes on wanting until it does */  \
-    X(OBSERVE_ACCESSED, "accessed", "group, fencing token") /* a holder uses what the lock protects */                 \
-    X(OBSERVE_LEADING, "leading", "group, token")   /* a client believes to be the leader (the master, the primary) */ \
-    X(OBSERVE_RESIGNED, "resigned", "group, token") /* and does not any more */                                        \
-    X(OBSERVE_NOTIFIED, "notified", "group")        /* a watch of a waiter fired because somebody released */          \
-    X(OBSERVE_TASK_EXECUTED, "task-executed", "group, task")                 /* a worker has done it */                \
-    X(OBSERVE_BARRIER_ARRIVED, "barrier-arrived", "group, round, processes") /* ready to enter */                      \
-    X(OBSERVE_BARRIER_ENTERED, "barrier-entered", "group, round, processes") /* let in */                              \
-    X(OBSERVE_BARRIER_LEAVING, "barrier-leaving", "group, round, processes") /* ready to leave */                      \
-    X(OBSERVE_BARRIER_LEFT, "barrier-left", "group, round, processes")       /* let out */                             \
-    X(OBSERVE_ITEM_PUT, "item-put", "group, item")                /* a producer knows that it is in the queue */       \
-    X(OBSERVE_ITEM_TAKEN, "item-taken", "group, item")            /* a consumer has it */                              \
-    X(OBSERVE_QUEUE_EMPTY, "queue-empty", "group")                /* a consumer found nothing */                       \
-    X(OBSERVE_WROTE, "wrote", "group, register, version")         /* a writer knows that it took effect */             \
-    X(OBSERVE_READ_BEGUN, "read-begun", "group, register")        /* a reader asks */                                  \
-    X(OBSERVE_READ_DONE, "read-done", "group, register, version") /* and takes this for the present state */           \
+    X(OBSERVE_ACQUIRED, "acquired", "group, fencing token, limit", acquired, (group, token, limit))                    \
+    X(OBSERVE_RELEASED, "released", "group, fencing token", released, (group, token)) /* and does not any more */      \
+    /* a client wants to hold or to lead, and goes on wanting until it does */                                         \
+    X(OBSERVE_WAITING, "waiting", "group", waiting, (group))                                                           \
+    /* a holder uses what the lock protects */                                                                         \
+    X(OBSERVE_ACCESSED, "accessed", "group, fencing token", accessed, (group, token))                                  \
+    /* a client believes to be the leader (the master, the primary) */                                                 \
+    X(OBSERVE_LEADING, "leading", "group, token", leading, (group, token))                                             \
+    X(OBSERVE_RESIGNED, "resigned", "group, token", resigned, (group, token)) /* and does not any more */              \
+    /* a watch of a waiter fired because somebody released */                                                          \
+    X(OBSERVE_NOTIFIED, "notified", "group", notified, (group))                                                        \
+    X(OBSERVE_TASK_EXECUTED, "task-executed", "group, task", task_executed, (group, task)) /* a worker has done it */  \
+    /* ready to enter */                                                                                               \
+    X(OBSERVE_BARRIER_ARRIVED, "barrier-arrived", "group, round, processes", barrier_arrived,                          \
+      (group, round, processes))                                                                                       \
+    /* let in */                                                                                                       \
+    X(OBSERVE_BARRIER_ENTERED, "barrier-entered", "group, round, processes", barrier_entered,                          \
+      (group, round, processes))                                                                                       \
+    /* ready to leave */                                                                                               \
+    X(OBSERVE_BARRIER_LEAVING, "barrier-leaving", "group, round, processes", barrier_leaving,                          \
+      (group, round, processes))                                                                                       \
+    /* let out */                                                                                                      \
+    X(OBSERVE_BARRIER_LEFT, "barrier-left", "group, round, processes", barrier_left, (group, round, processes))        \
+    /* a producer knows that it is in the queue */                                                                     \
+    X(OBSERVE_ITEM_PUT, "item-put", "group, item", item_put, (group, item))                                            \
+    X(OBSERVE_ITEM_TAKEN, "item-taken", "group, item", item_taken, (group, item)) /* a consumer has it */              \
+    X(OBSERVE_QUEUE_EMPTY, "queue-empty", "group", queue_empty, (group))          /* a consumer found nothing */       \
+    /* a writer knows that it took effect */                                                                           \
+    X(OBSERVE_WROTE, "wrote", "group, register, version", wrote, (group, number, version))                             \
+    X(OBSERVE_READ_BEGUN, "read-begun", "group, register", read_begun, (group, number)) /* a reader asks */            \
+    /* and takes this for the present state */                                                                         \
+    X(OBSERVE_READ_DONE, "read-done", "group, register, version", read_done, (group, number, version))                 \
     /* a process acts on it; versions of its parts */                                                                  \
-    X(OBSERVE_CONFIGURATION_USED, "configuration-used", "group, lowest version, highest version")                      \
-    X(OBSERVE_TASK_SUBMITTED, "task-submitted", "group, task") /* it is there, to be executed */                       \
-    X(OBSERVE_GROUP_JOINED, "group-joined", "group, member")   /* a client believes to be a member */                  \
-    X(OBSERVE_GROUP_LEFT, "group-left", "group, member")       /* and does not any more */                             \
+    X(OBSERVE_CONFIGURATION_USED, "configuration-used", "group, lowest version, highest version", configuration_used,  \
+      (group, lowest, highest))                                                                                        \
+    /* it is there, to be executed */                                                                                  \
+    X(OBSERVE_TASK_SUBMITTED, "task-submitted", "group, task", task_submitted, (group, task))                          \
+    /* a client believes to be a member */                                                                             \
+    X(OBSERVE_GROUP_JOINED, "group-joined", "group, member", group_joined, (group, member))                            \
+    X(OBSERVE_GROUP_LEFT, "group-left", "group, member", group_left, (group, member)) /* and does not any more */      \
     /* what a member takes the group for, as of then; bit k is member k */                                             \
-    X(OBSERVE_GROUP_VIEWED, "group-viewed", "group, mask of members, zxid")                                            \
-    X(OBSERVE_INCREMENT_BEGUN, "increment-begun", "group")  /* a client is about to add one to the counter */          \
-    X(OBSERVE_INCREMENTED, "incremented", "group, value")   /* and knows that it did, and made it this */              \
-    X(OBSERVE_COUNTER_READ, "counter-read", "group, value") /* what a client finds there */                            \
+    X(OBSERVE_GROUP_VIEWED, "group-viewed", "group, mask of members, zxid", group_viewed, (group, members, zxid))      \
+    /* a client is about to add one to the counter */                                                                  \
+    X(OBSERVE_INCREMENT_BEGUN, "increment-begun", "group", increment_begun, (group))                                   \
+    /* and knows that it did, and made it this */                                                                      \
+    X(OBSERVE_INCREMENTED, "incremented", "group, value", incremented, (group, count))                                 \
+    /* what a client finds there */                                                                                    \
+    X(OBSERVE_COUNTER_READ, "counter-read", "group, value", counter_read, (group, count))                              \
     /* servers, again */                                                                                               \
     /* the leader's own deleteContainer; the hash is hash_octets(HASH_START, path) */                                  \
-    X(OBSERVE_SWEPT, "swept", "zxid, path hash")                                                                       \
+    X(OBSERVE_SWEPT, "swept", "zxid, path hash", swept, (zxid, path_hash))                                             \
     /* the configuration in force; so many OBSERVE_SEAT follow, 0 where a majority decides */                          \
-    X(OBSERVE_MEMBERSHIP, "membership", "version, voters (mask), voters, observers (mask), seats")                     \
-    X(OBSERVE_SEAT, "seat", "version, server, group, weight") /* of a configuration with groups */                     \
+    X(OBSERVE_MEMBERSHIP, "membership", "version, voters (mask), voters, observers (mask), seats", membership,         \
+      (version, voters, voter_count, observers, seats))                                                                \
+    /* of a configuration with groups */                                                                               \
+    X(OBSERVE_SEAT, "seat", "version, server, group, weight", seat, (version, server, group, weight))                  \
     /* a standalone server leads nobody and serves, from what its log holds */                                         \
-    X(OBSERVE_SERVES_ALONE, "serves-alone", "zxid")                                                                    \
+    X(OBSERVE_SERVES_ALONE, "serves-alone", "zxid", serves_alone, (zxid))                                              \
     /* the first one since this server loaded its tree; the server goes on */                                          \
-    X(OBSERVE_DIGEST_MISMATCH, "digest-mismatch", "zxid, digest that goes with it, digest of the server's tree")       \
+    X(OBSERVE_DIGEST_MISMATCH, "digest-mismatch", "zxid, digest that goes with it, digest of the server's tree",       \
+      digest_mismatch, (zxid, digest, tree_digest))                                                                    \
     /* this server is not simulated: all that is known of it is what passes */                                         \
-    X(OBSERVE_FOREIGN, "foreign", "")                                                                                  \
+    X(OBSERVE_FOREIGN, "foreign", "", foreign, (none))                                                                 \
     /* a leader synchronised a learner with transactions that only its log on disk had */                              \
-    X(OBSERVE_LOG_SENT, "log-sent", "learner, last zxid before them, last of them")                                    \
+    X(OBSERVE_LOG_SENT, "log-sent", "learner, last zxid before them, last of them", log_sent,                          \
+      (learner, zxid_before, zxid))                                                                                    \
     /* a client opened a session that only this server knows */                                                        \
-    X(OBSERVE_SESSION_LOCAL, "session-local", "session")                                                               \
+    X(OBSERVE_SESSION_LOCAL, "session-local", "session", session_local, (session))                                     \
     /* what a server that serves holds when the run ends (inventory.h) */                                              \
-    X(OBSERVE_INVENTORY, "inventory", "zxid, znodes, their sum, sessions, their sum, watches")                         \
-    X(OBSERVE_QUOTAS, "quotas", "zxid, 1 if enforced, sum of their statistics, 1 if ACLs are enforced")                \
+    X(OBSERVE_INVENTORY, "inventory", "zxid, znodes, their sum, sessions, their sum, watches", inventory,              \
+      (zxid, znodes, znode_sum, sessions, session_sum, watches))                                                       \
+    X(OBSERVE_QUOTAS, "quotas", "zxid, 1 if enforced, sum of their statistics, 1 if ACLs are enforced", quotas,        \
+      (zxid, is_enforced, sum, has_acls))                                                                              \
     /* what can wake the recipe on a client when the run ends */                                                       \
-    X(OBSERVE_AWAITS, "awaits", "group, answers, timers, watches, 1 if its work is done")                              \
+    X(OBSERVE_AWAITS, "awaits", "group, answers, timers, watches, 1 if its work is done", awaits,                      \
+      (group, answers, timers, watches, is_done))                                                                      \
     /* what a server that serves has of clients when the run ends; held: it reads only after an answer */              \
-    X(OBSERVE_SERVED, "served", "connections, requests, held without a request")                                       \
+    X(OBSERVE_SERVED, "served", "connections, requests, held without a request", served,                               \
+      (connections, requests, held))                                                                                   \
     /* what such a server says in the four-letter words srvr and mntr; without what is below /zookeeper */             \
-    X(OBSERVE_TREE_SIZE, "tree-size", "zxid, znodes, ephemerals, bytes")                                               \
+    X(OBSERVE_TREE_SIZE, "tree-size", "zxid, znodes, ephemerals, bytes", tree_size, (zxid, znodes, ephemerals, bytes)) \
     /* since it serves; carried: by the network */                                                                     \
-    X(OBSERVE_TRAFFIC, "traffic", "packets received, sent, carried to it, carried from it, times unread")              \
-    X(OBSERVE_LATENCY, "latency", "lowest in ms, mean, highest, ms since it serves")                                   \
+    X(OBSERVE_TRAFFIC, "traffic", "packets received, sent, carried to it, carried from it, times unread", traffic,     \
+      (received, sent, carried_to, carried_from, unread))                                                              \
+    X(OBSERVE_LATENCY, "latency", "lowest in ms, mean, highest, ms since it serves", latency,                          \
+      (lowest_ms, mean_ms, highest_ms, uptime_ms))                                                                     \
     /* what such a server waits for by its settings, and a slow message of the network; all in ms */                   \
-    X(OBSERVE_PATIENCE, "patience", "notifyMin, notifyMax, finalizeWait, initLimit, syncLimit, slow message")          \
+    X(OBSERVE_PATIENCE, "patience", "notifyMin, notifyMax, finalizeWait, initLimit, syncLimit, slow message",          \
+      patience, (notify_min_ms, notify_max_ms, finalize_wait_ms, init_limit_ms, sync_limit_ms, slow_message_ms))       \
     /* the world noticed that it looks for a leader and did not answer one that does so in an earlier round */         \
-    X(OBSERVE_IGNORED, "ignored", "server, own round")                                                                 \
+    X(OBSERVE_IGNORED, "ignored", "server, own round", ignored, (server, round))                                       \
     /* memory that such a server still has when it has dropped everything it knows of */                               \
-    X(OBSERVE_LEFTOVER, "leftover", "bytes")                                                                           \
+    X(OBSERVE_LEFTOVER, "leftover", "bytes", leftover, (bytes))                                                        \
     /* of every server that runs then; behind: one of the ensemble had not rested for two seconds */                   \
-    X(OBSERVE_PACE, "pace", "tick in ms, time in ns until which somebody was behind")                                  \
+    X(OBSERVE_PACE, "pace", "tick in ms, time in ns until which somebody was behind", pace,                            \
+      (tick_ms, behind_until_ns))                                                                                      \
     /* requests since it serves, at once: all that it worked on, those of one client, and when a client had to wait */ \
     X(OBSERVE_THROTTLED, "throttled",                                                                                  \
-      "globalOutstandingLimit, requestThrottleLimit, most at work, most of a client, fewest when one waited")          \
+      "globalOutstandingLimit, requestThrottleLimit, most at work, most of a client, fewest when one waited",          \
+      throttled, (outstanding_limit, throttle_limit, most, most_of_one, when_held))                                    \
     /* which four-letter words it answered (words.h; sets); the mode is that of srvr, the access that of isro */       \
-    X(OBSERVE_WORDS, "words", "allowed, answered, refused, not now, mode, access")                                     \
+    X(OBSERVE_WORDS, "words", "allowed, answered, refused, not now, mode, access", words,                              \
+      (allowed, answered, refused, deferred, mode, access))                                                            \
     /* which ZooKeeper such a server behaves like */                                                                   \
-    X(OBSERVE_RELEASE, "release", "8: 3.8, 9: 3.9, 1 if znodes may have a time to live")                               \
+    X(OBSERVE_RELEASE, "release", "8: 3.8, 9: 3.9, 1 if znodes may have a time to live", release, (minor, has_ttl))    \
     /* the world noticed that a crash would take the configuration in force from a server, which writes none */        \
-    X(OBSERVE_CONFIG_UNSAVED, "config-unsaved", "version, newest on its disk")                                         \
+    X(OBSERVE_CONFIG_UNSAVED, "config-unsaved", "version, newest on its disk", config_unsaved,                         \
+      (version, disk_version))                                                                                         \
     /* in the end, of a client that follows a recipe: what the scenario made of it (sim/record/recipe_kind.h) */       \
-    X(OBSERVE_RECIPE, "recipe", "group, kind, variant, place, clients, depth of its root")                             \
-    X(OBSERVE_RECIPE_PACE, "recipe-pace", "hold in ns, think in ns, delay in ns, size, rounds, read in ppm")           \
+    X(OBSERVE_RECIPE, "recipe", "group, kind, variant, place, clients, depth of its root", recipe,                     \
+      (group, kind, variant, place, clients, depth))                                                                   \
+    X(OBSERVE_RECIPE_PACE, "recipe-pace", "hold in ns, think in ns, delay in ns, size, rounds, read in ppm",           \
+      recipe_pace, (hold_ns, think_ns, delay_ns, size, rounds, read_ppm))                                              \
     /* a node failed a step check (sim/record/step_check.h) */                                                         \
-    X(OBSERVE_MISSTEP, "misstep", "rule")                                                                              \
+    X(OBSERVE_MISSTEP, "misstep", "rule", misstep, (rule))                                                             \
     /* an assertion of the conformance tests (sim/record/assertion.h): its first failing case, or its last */          \
-    X(OBSERVE_VISITED, "visited", "assertion, cases, case, expected, seen")                                            \
+    X(OBSERVE_VISITED, "visited", "assertion, cases, case, expected, seen", visited,                                   \
+      (assertion, cases, which, expected, seen))                                                                       \
     /* the world noticed that it asks again, although it heard a leader and these servers say that they follow it */   \
-    X(OBSERVE_UNCONVINCED, "unconvinced", "leader, servers (mask)")                                                    \
+    X(OBSERVE_UNCONVINCED, "unconvinced", "leader, servers (mask)", unconvinced, (leader, servers))                    \
     /* the world read the disk of a learner that acknowledged something; -1: the server could not start from it */     \
-    X(OBSERVE_DISK_DIFFERS, "disk-differs", "last zxid, that of its disk, tree digest, that of its disk")              \
+    X(OBSERVE_DISK_DIFFERS, "disk-differs", "last zxid, that of its disk, tree digest, that of its disk",              \
+      disk_differs, (zxid, disk_zxid, tree_digest, disk_digest))                                                       \
     /* the world noticed that it began a snapshot with the name of a transaction that it had not delivered */          \
-    X(OBSERVE_SNAPSHOT_EARLY, "snapshot-early", "zxid, last one delivered")                                            \
+    X(OBSERVE_SNAPSHOT_EARLY, "snapshot-early", "zxid, last one delivered", snapshot_early, (zxid, delivered))         \
     /* the world noticed that a client told a server of an older state than its application had seen */                \
-    X(OBSERVE_UNDERSTATED, "understated", "zxid seen, zxid told")                                                      \
+    X(OBSERVE_UNDERSTATED, "understated", "zxid seen, zxid told", understated, (seen, told))                           \
     /* the world noticed that a server went on with the handshake of a client that had seen more */                    \
-    X(OBSERVE_ADMITTED, "admitted", "zxid seen, last one delivered")                                                   \
+    X(OBSERVE_ADMITTED, "admitted", "zxid seen, last one delivered", admitted, (seen, delivered))                      \
     /* the run's settings, and what its network and disks take, all in ms (sim/run/reach.h) */                         \
-    X(OBSERVE_TIMEOUTS, "timeouts", "tickTime, initLimit, syncLimit, notifyMin, notifyMax, finalizeWait")              \
-    X(OBSERVE_DELAYS, "delays", "usual message, slow message, slow write, connectTimeout, shortest session, longest")  \
+    X(OBSERVE_TIMEOUTS, "timeouts", "tickTime, initLimit, syncLimit, notifyMin, notifyMax, finalizeWait", timeouts,    \
+      (tick_ms, init_limit_ms, sync_limit_ms, notify_min_ms, notify_max_ms, finalize_wait_ms))                         \
+    X(OBSERVE_DELAYS, "delays", "usual message, slow message, slow write, connectTimeout, shortest session, longest",  \
+      delays,                                                                                                          \
+      (message_ms, slow_message_ms, slow_write_ms, connect_timeout_ms, shortest_session_ms, longest_session_ms))       \
     /* what faults have left of a node's machine and of its links to servers (masks), from that time on */             \
-    X(OBSERVE_REACH, "reach", "sound links, links that carry something, 1 if the machine is sound, time in ns")        \
+    X(OBSERVE_REACH, "reach", "sound links, links that carry something, 1 if the machine is sound, time in ns", reach, \
+      (sound, open, is_machine_sound, from_ns))                                                                        \
     /* of a replay: this node's clock stands still between its starts, as in an exploration */                         \
-    X(OBSERVE_TIMELESS, "timeless", "")                                                                                \
+    X(OBSERVE_TIMELESS, "timeless", "", timeless, (none))                                                              \
     /* a piece of a text about an earlier observation of a failed check (sim/record/remark.h) */                       \
-    X(OBSERVE_REMARK, "remark", "id of the observation, part, text, text, text, text")                                 \
+    X(OBSERVE_REMARK, "remark", "id of the observation, part, text, text, text, text", remark,                         \
+      (about, part, text, text2, text3, text4))                                                                        \
     /* in the end: how many steps were checked, and which kinds of checks were left out (sim/record/step_check.h) */   \
-    X(OBSERVE_STEPS_CHECKED, "steps-checked", "of clients, of servers, of sites, acknowledgements, skipped (mask)")    \
+    X(OBSERVE_STEPS_CHECKED, "steps-checked", "of clients, of servers, of sites, acknowledgements, skipped (mask)",    \
+      steps_checked, (clients, servers, sites, acks, skipped))                                                         \
     /* the world drew a rare, long delay for a task or disk operation of this server, or for a message at its end */   \
-    X(OBSERVE_HELD_UP, "held-up", "ns, node at the other end or -1")                                                   \
+    X(OBSERVE_HELD_UP, "held-up", "ns, node at the other end or -1", held_up, (delay_ns, peer))                        \
     /* a server starts with a list of servers, or an id, that was configured for it alone */                           \
-    X(OBSERVE_SERVER_LIST, "server-list", "server whose id it uses, voters (mask), observers (mask)")                  \
-    X(OBSERVE_ANSWER_EXPECTED, "answer-expected", "which arrow of the script, id of the operation")                    \
-    X(OBSERVE_FINAL_ZNODE, "final-znode", "path hash, 1 if it exists, data hash, children, zxid")                      \
-    X(OBSERVE_STREAM_DIALED, "stream-dialed", "server, open streams")                                                  \
+    X(OBSERVE_SERVER_LIST, "server-list", "server whose id it uses, voters (mask), observers (mask)", server_list,     \
+      (server, voters, observers))                                                                                     \
+    X(OBSERVE_ANSWER_EXPECTED, "answer-expected", "which arrow of the script, id of the operation", answer_expected,   \
+      (arrow, operation))                                                                                              \
+    X(OBSERVE_FINAL_ZNODE, "final-znode", "path hash, 1 if it exists, data hash, children, zxid", final_znode,         \
+      (path_hash, exists, data_hash, children, zxid))                                                                  \
+    X(OBSERVE_STREAM_DIALED, "stream-dialed", "server, open streams", stream_dialed, (server, streams))                \
     /* the world lets a server spend time on dataSize (server/data_work.h) */                                          \
-    X(OBSERVE_DATA_WORK, "data-work", "work, ns")                                                                      \
-    X(OBSERVE_INIT_LIMIT_MISSED, "init-limit-missed", "work, needed ns, allowed ns")
+    X(OBSERVE_DATA_WORK, "data-work", "work, ns", data_work, (work, needed_ns))                                        \
+    X(OBSERVE_INIT_LIMIT_MISSED, "init-limit-missed", "work, needed ns, allowed ns", init_limit_missed,                \
+      (work, needed_ns, allowed_ns))
+
+/* X(member, fields): for code that handles several types with the same leading fields.  observation.c lists the types
+ * of each view, and asserts that they have those fields. */
+#define OBSERVATION_VIEWS(X)                                                                                           \
+    X(any_zxid, (zxid))                                     /* of a transaction, a log or a tree */                    \
+    X(any_epoch, (epoch))                                   /* of a server's promise or role */                        \
+    X(any_transaction, (zxid, session, cxid, type, digest)) /* proposed or delivered */                                \
+    X(any_session, (session))                               /* of what a server says about a session */                \
+    X(any_recipe, (group))                                  /* from OBSERVE_ACQUIRED to OBSERVE_COUNTER_READ */        \
+    X(any_hold, (group, token))                             /* of a lock or a leadership */                            \
+    X(any_barrier, (group, round, processes))               /* of the four steps through a barrier */                  \
+    X(any_register, (group, number))                        /* of a write or a read */                                 \
+    X(any_work, (work))                                     /* on a server's data */                                   \
+    X(longer_wait, (about, part, is_server, percent))       /* a remark of that part (sim/record/remark.h) */
 
 #define MEMBER(member, ...) member,
 enum observation_type { OBSERVATIONS(MEMBER) };
@@ -209,10 +296,31 @@ static inline bool observation_set_has(const struct observation_set *set, int32_
 /* From here on the number of an observation is a plug-in's own: the record has its name. */
 #define OBSERVE_PLUGIN_FIRST 1000
 
+/* Each member has six fields, because an initialiser need not clear a union beyond the member that it names. */
+#define OBSERVATION_SIX(a, b, c, d, e, f, ...) a, b, c, d, e, f
+#define OBSERVATION_PADDED(...) OBSERVATION_SIX(__VA_ARGS__, unused1, unused2, unused3, unused4, unused5, unused6)
+#define OBSERVATION_VIEW(member, fields)                                                                               \
+    struct {                                                                                                           \
+        int64_t OBSERVATION_PADDED fields;                                                                             \
+    } member;
+#define OBSERVATION_ROW(type, name, values, member, fields) OBSERVATION_VIEW(member, fields)
+
+/* The values by position, and by name as in `delivered.zxid`. */
+#define OBSERVATION_VALUES                                                                                             \
+    union {                                                                                                            \
+        int64_t value[6];                                                                                              \
+        OBSERVATIONS(OBSERVATION_ROW)                                                                                  \
+        OBSERVATION_VIEWS(OBSERVATION_VIEW)                                                                            \
+    }
+
 struct observation {
     enum observation_type type;
-    int64_t value[6];
+    OBSERVATION_VALUES;
 };
+
+/* The position of a field such as `delivered.zxid` in `value`. */
+#define OBSERVATION_INDEX(field)                                                                                       \
+    ((int)((offsetof(struct observation, field) - offsetof(struct observation, value)) / sizeof(int64_t)))
 
 enum exit_reason {
     EXIT_NONE = 0,

@@ -24,13 +24,14 @@ static const struct wording {
     const char *(*name)(int32_t value);
     int32_t least, most;
 } wordings[] = {
-    {OBSERVE_SYNC_SENT, 1, packet_type_name, PACKET_DIFF, PACKET_SNAP},
-    {OBSERVE_SYNC_RECEIVED, 1, packet_type_name, PACKET_DIFF, PACKET_SNAP},
-    {OBSERVE_STEPPED_DOWN, 1, name_of_step_down, STEP_DOWN_NONE + 1, STEP_DOWN_DISK},
-    {OBSERVE_REFUSED, 0, name_of_exit, EXIT_NONE + 1, EXIT_CAPACITY},
-    {OBSERVE_COMMIT_VOTED, 2, commit_vote_name, 0, 1},
-    {OBSERVE_COMMIT_DECIDED, 2, commit_decision_name, 0, 1},
-    {OBSERVE_COMMIT_RECOVERED, 2, name_of_state, 0, COMMIT_STATE_COUNT - 1},
+    {OBSERVE_SYNC_SENT, OBSERVATION_INDEX(sync_sent.method), packet_type_name, PACKET_DIFF, PACKET_SNAP},
+    {OBSERVE_SYNC_RECEIVED, OBSERVATION_INDEX(sync_received.method), packet_type_name, PACKET_DIFF, PACKET_SNAP},
+    {OBSERVE_STEPPED_DOWN, OBSERVATION_INDEX(stepped_down.reason), name_of_step_down, STEP_DOWN_NONE + 1,
+     STEP_DOWN_DISK},
+    {OBSERVE_REFUSED, OBSERVATION_INDEX(refused.reason), name_of_exit, EXIT_NONE + 1, EXIT_CAPACITY},
+    {OBSERVE_COMMIT_VOTED, OBSERVATION_INDEX(commit_voted.is_yes), commit_vote_name, 0, 1},
+    {OBSERVE_COMMIT_DECIDED, OBSERVATION_INDEX(commit_decided.is_commit), commit_decision_name, 0, 1},
+    {OBSERVE_COMMIT_RECOVERED, OBSERVATION_INDEX(commit_recovered.state), name_of_state, 0, COMMIT_STATE_COUNT - 1},
 };
 
 bool observation_word(enum observation_type type, size_t index, struct observation_word *word)

@@ -9,17 +9,25 @@ static inline int observed_server_index(enum observation_type type)
 {
     switch ((int)type) {
     case OBSERVE_SYNC_SENT:
+        return OBSERVATION_INDEX(sync_sent.learner);
     case OBSERVE_SYNC_RECEIVED:
+        return OBSERVATION_INDEX(sync_received.leader);
     case OBSERVE_LOG_SENT:
+        return OBSERVATION_INDEX(log_sent.learner);
     case OBSERVE_IGNORED:
+        return OBSERVATION_INDEX(ignored.server);
     case OBSERVE_SERVER_LIST:
+        return OBSERVATION_INDEX(server_list.server);
     case OBSERVE_UNCONVINCED:
-        return 0;
+        return OBSERVATION_INDEX(unconvinced.leader);
     case OBSERVE_LOOKING:
+        return OBSERVATION_INDEX(looking.leader);
     case OBSERVE_ELECTED:
+        return OBSERVATION_INDEX(elected.leader);
     case OBSERVE_FOLLOWING:
+        return OBSERVATION_INDEX(following.leader);
     case OBSERVE_SEAT:
-        return 1;
+        return OBSERVATION_INDEX(seat.server);
     default:
         return -1;
     }
@@ -28,8 +36,11 @@ static inline int observed_server_index(enum observation_type type)
 /* Whether that value is a set of servers, with a bit for each number. */
 static inline bool observed_is_server_set(enum observation_type type, unsigned index)
 {
-    return (type == OBSERVE_MEMBERSHIP && (index == 1 || index == 3)) || (type == OBSERVE_UNCONVINCED && index == 1) ||
-           (type == OBSERVE_SERVER_LIST && (index == 1 || index == 2));
+    return (type == OBSERVE_MEMBERSHIP &&
+            (index == OBSERVATION_INDEX(membership.voters) || index == OBSERVATION_INDEX(membership.observers))) ||
+           (type == OBSERVE_UNCONVINCED && index == OBSERVATION_INDEX(unconvinced.servers)) ||
+           (type == OBSERVE_SERVER_LIST &&
+            (index == OBSERVATION_INDEX(server_list.voters) || index == OBSERVATION_INDEX(server_list.observers)));
 }
 
 #endif

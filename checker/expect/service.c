@@ -65,7 +65,7 @@ static char *excuse_of(const struct record *record, int32_t node)
     for (guint i = 0; i < record->observations->len; i++) {
         const struct observation_row *row = observed(record, i);
         if (row->node == node && row->observation.type == OBSERVE_STEPPED_DOWN) {
-            const char *reason = step_down_reason_name((enum step_down_reason)row->observation.value[1]);
+            const char *reason = step_down_reason_name((enum step_down_reason)row->stepped_down.reason);
             return g_strdup_printf("found nobody to serve with: %s", reason);
         }
         if (row->node == node && row->observation.type == OBSERVE_LOOKING) {

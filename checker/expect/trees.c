@@ -34,13 +34,13 @@ static int64_t tree_digest_in(const struct observation *observation)
 {
     switch ((int)observation->type) {
     case OBSERVE_DELIVERED:
-        return observation->value[5];
+        return observation->delivered.tree_digest;
     case OBSERVE_FOLLOWING:
-        return observation->value[4];
+        return observation->following.tree_digest;
     case OBSERVE_RECOVERED:
-        return observation->value[3];
+        return observation->recovered.tree_digest;
     default:
-        return observation->value[1]; /* OBSERVE_SNAPSHOT_LOADED */
+        return observation->snapshot_loaded.tree_digest;
     }
 }
 
@@ -79,11 +79,11 @@ static bool pose(struct question *question, const struct finding *finding)
         }
         return true;
     }
-    if (strcmp(finding->check, "disk-differs") == 0 && cited(finding, 0)->observation.value[2] != 0 &&
-        cited(finding, 0)->observation.value[3] != 0 && cited(finding, 0)->observation.value[1] >= 0) {
-        set_side(question, 0, finding, 0, cited(finding, 0)->observation.value[2]);
+    if (strcmp(finding->check, "disk-differs") == 0 && cited(finding, 0)->disk_differs.tree_digest != 0 &&
+        cited(finding, 0)->disk_differs.disk_digest != 0 && cited(finding, 0)->disk_differs.disk_zxid >= 0) {
+        set_side(question, 0, finding, 0, cited(finding, 0)->disk_differs.tree_digest);
         question->search.servers[1] = question->search.servers[0];
-        question->search.digests[1] = cited(finding, 0)->observation.value[3];
+        question->search.digests[1] = cited(finding, 0)->disk_differs.disk_digest;
         question->where[1] = g_strdup("on its disk");
         return true;
     }

@@ -53,7 +53,7 @@ static void explain_search(struct finding *finding, const struct observation_row
 {
     finding_node(finding, row->node, "had been looking for a leader since %s", finding_bound(finding, row->time_ns));
     if (row->observation.type == OBSERVE_STEPPED_DOWN) {
-        finding_append(finding, ": %s", step_down_reason_name((enum step_down_reason)row->observation.value[1]));
+        finding_append(finding, ": %s", step_down_reason_name((enum step_down_reason)row->stepped_down.reason));
     }
 }
 
@@ -65,13 +65,13 @@ static bool is_absent(struct last_words last)
 
 static void explain_role(struct finding *finding, const struct observation_row *row)
 {
-    const int64_t *value = row->observation.value;
     const char *since = finding_bound(finding, row->time_ns);
     if (row->observation.type == OBSERVE_ESTABLISHED) {
-        finding_node(finding, row->node, "had been leading epoch %" G_GINT64_FORMAT " since %s", value[0], since);
+        finding_node(finding, row->node, "had been leading epoch %" G_GINT64_FORMAT " since %s", row->established.epoch,
+                     since);
     } else if (row->observation.type == OBSERVE_FOLLOWING) {
         finding_node(finding, row->node, "had been %s in epoch %" G_GINT64_FORMAT " since %s",
-                     value[3] != 0 ? "observing" : "following", value[0], since);
+                     row->following.is_observer != 0 ? "observing" : "following", row->following.epoch, since);
     } else {
         finding_node(finding, row->node, "had been serving alone since %s", since);
     }
@@ -154,7 +154,7 @@ static int32_t oldest_request(const struct history *history, struct stay at, int
 static bool proposes(const struct history *history, const struct observation_row *row,
                      const struct operation_row *request)
 {
-    if (row->observation.type != OBSERVE_PROPOSED || row->observation.value[1] != request->session) {
+    if (row->observation.type != OBSERVE_PROPOSED || row->proposed.session != request->session) {
         return false;
     }
     int32_t index = history_request_of(history, row);
@@ -170,8 +170,7 @@ static void append_progress(struct finding *finding, const struct history *histo
     for (guint i = 0; i < history->record->observations->len && observation_at(history, i)->time_ns <= at.until_ns;
          i++) {
         const struct observation_row *row = observation_at(history, i);
-        const int64_t *value = row->observation.value;
-        bool is_of_it = proposal != NULL && value[0] == proposal->observation.value[0];
+        bool is_of_it = proposal != NULL && row->any_zxid.zxid == proposal->proposed.zxid;
         if (proposes(history, row, request)) {
             proposal = row;
         } else if (is_of_it && row->observation.type == OBSERVE_COMMITTED) {
@@ -185,7 +184,7 @@ static void append_progress(struct finding *finding, const struct history *histo
         finding_append(finding, ", which no leader had proposed");
     } else {
         finding_append(finding, ", which was proposed as 0x%" G_GINT64_MODIFIER "x %s",
-                       (uint64_t)proposal->observation.value[0], step);
+                       (uint64_t)proposal->proposed.zxid, step);
     }
 }
 

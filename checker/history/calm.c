@@ -63,12 +63,11 @@ static void touch(struct calm *calm, int32_t node, uint64_t mask, int64_t now_ns
 static void observe(void *context, const struct observation_row *row)
 {
     struct calm *calm = context;
-    const int64_t *value = row->observation.value;
     if (row->observation.type == OBSERVE_TIMEOUTS) {
-        int64_t limit_ns = (value[2] + value[0]) * (int64_t)NS_PER_MS;
+        int64_t limit_ns = (row->timeouts.sync_limit_ms + row->timeouts.tick_ms) * (int64_t)NS_PER_MS;
         calm->notice_ns = limit_ns + limit_ns / 16; /* by a slow clock */
     } else if (row->observation.type == OBSERVE_REACH) {
-        struct condition now = condition_of(value);
+        struct condition now = condition_of(&row->observation);
         uint64_t unsound = (calm->servers & ~now.sound) | (now.is_machine_sound ? 0 : MACHINE);
         uint64_t changed = unsound ^ calm->unsound[row->node];
         calm->unsound[row->node] = unsound;

@@ -2,8 +2,7 @@
 #ifndef CHECKER_HISTORY_CONDITION_H
 #define CHECKER_HISTORY_CONDITION_H
 
-#include <stdbool.h>
-#include <stdint.h>
+#include "protocol/observation.h"
 
 #define QUORUM_IDS 64 /* bit k of a mask is server k; those beyond have no vote and are left out */
 
@@ -13,9 +12,10 @@ struct condition {
     int64_t from_ns;
 };
 
-static inline struct condition condition_of(const int64_t *value)
+static inline struct condition condition_of(const struct observation *said)
 {
-    return (struct condition){(uint64_t)value[0], (uint64_t)value[1], value[2] != 0, value[3]};
+    return (struct condition){(uint64_t)said->reach.sound, (uint64_t)said->reach.open,
+                              said->reach.is_machine_sound != 0, said->reach.from_ns};
 }
 
 static inline uint64_t quorum_bit(int64_t id)

@@ -19,7 +19,7 @@ static guint count_until(const struct history *history, int64_t now_ns)
 
 static bool concerns(const struct observation_row *row, int32_t node, int32_t server)
 {
-    int64_t peer = row->observation.value[1];
+    int64_t peer = row->held_up.peer;
     bool is_at_server = server < 0 || row->node == server;
     return (row->node == node && (peer < 0 || server < 0 || peer == server)) ||
            (is_at_server && (peer < 0 || peer == node));
@@ -34,7 +34,7 @@ bool was_held_up(const struct history *history, int32_t node, int32_t server, in
         if (row->time_ns < from_ns - 2 * slack_ns) {
             break;
         }
-        int64_t delay_ns = row->observation.value[0];
+        int64_t delay_ns = row->held_up.delay_ns;
         if (row->observation.type == OBSERVE_HELD_UP && delay_ns >= slack_ns / 2 && concerns(row, node, server) &&
             row->time_ns >= from_ns - MIN(delay_ns, 2 * slack_ns)) {
             return true;
@@ -48,7 +48,7 @@ int64_t slack_of_servers(const struct history *history)
     for (guint i = 0; i < history->record->observations->len; i++) {
         const struct observation *said = &observation_at(history, i)->observation;
         if (said->type == OBSERVE_TIMEOUTS) { /* a leader pings twice in a tick */
-            return (said->value[2] - said->value[0] / 2) * MS;
+            return (said->timeouts.sync_limit_ms - said->timeouts.tick_ms / 2) * MS;
         }
     }
     return 0;

@@ -9,7 +9,7 @@
 
 static bool is_work(const struct observation *said, enum observation_type type)
 {
-    return said->type == type && said->value[0] > DATA_WORK_NONE && said->value[0] < DATA_WORK_COUNT;
+    return said->type == type && said->any_work.work > DATA_WORK_NONE && said->any_work.work < DATA_WORK_COUNT;
 }
 
 int64_t large_data_allowance_ns(const struct history *history)
@@ -18,7 +18,8 @@ int64_t large_data_allowance_ns(const struct history *history)
     for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
         const struct observation *said = &observation_at(history, i)->observation;
         if (is_work(said, OBSERVE_DATA_WORK)) {
-            longest_ns[said->value[0]] = CLAMP(said->value[1], longest_ns[said->value[0]], WORK_NS_MAX);
+            longest_ns[said->data_work.work] =
+                CLAMP(said->data_work.needed_ns, longest_ns[said->data_work.work], WORK_NS_MAX);
         }
     }
     for (size_t i = 0; i < DATA_WORK_COUNT; i++) {
@@ -47,11 +48,10 @@ char *large_data_text(const struct record *record)
     if (last == NULL) {
         return NULL;
     }
-    const int64_t *value = last->observation.value;
     g_autofree char *name = record_copy(record, g_array_index(record->nodes, struct node_row, last->node).name);
     return g_strdup_printf("synchronisation failed %s: %s needs %.1f s %s, but initLimit allows %.1f s",
-                           COUNTED(count, "time"), name, (double)value[1] / 1e9, works[value[0]],
-                           (double)value[2] / 1e9);
+                           COUNTED(count, "time"), name, (double)last->init_limit_missed.needed_ns / 1e9,
+                           works[last->init_limit_missed.work], (double)last->init_limit_missed.allowed_ns / 1e9);
 }
 
 void large_data_remark(struct history *history)

@@ -249,18 +249,17 @@ void history_match_changes(struct history *history, const GArray *preferred)
 
 int32_t history_request_of(const struct history *history, const struct observation_row *proposal)
 {
-    const int64_t *value = proposal->observation.value;
-    size_t at = history_position(history, value[0], 0);
+    size_t at = history_position(history, proposal->proposed.zxid, 0);
     const struct change *change = at == 0 ? NULL : change_at(history, at - 1);
-    if (change != NULL && change->zxid == value[0] && change->session == value[1] && change->cxid == value[2] &&
-        change->operation != NO_INDEX) {
+    if (change != NULL && change->zxid == proposal->proposed.zxid && change->session == proposal->proposed.session &&
+        change->cxid == proposal->proposed.cxid && change->operation != NO_INDEX) {
         return change->operation;
     }
     for (guint k = history->writes->len; k > 0; k--) {
         guint i = g_array_index(history->writes, guint, k - 1);
         const struct operation_row *operation = operation_at(history, i);
-        if (operation->session == value[1] && operation->xid == value[2] &&
-            could_cause(operation, (int32_t)value[3], proposal->seq)) {
+        if (operation->session == proposal->proposed.session && operation->xid == proposal->proposed.cxid &&
+            could_cause(operation, (int32_t)proposal->proposed.type, proposal->seq)) {
             return (int32_t)i;
         }
     }

@@ -16,8 +16,8 @@ struct server_pace pace_of(const struct history *history)
     while (count > 0 && observation_is_inventory(&observation_at(history, count - 1)->observation)) {
         const struct observation *said = &observation_at(history, --count)->observation;
         if (said->type == OBSERVE_PACE) { /* all say the same */
-            int64_t behind_until_ns = said->value[1] == 0 ? 0 : said->value[1] + NOTICED_NS;
-            return (struct server_pace){said->value[0] * MS, behind_until_ns};
+            int64_t behind_until_ns = said->pace.behind_until_ns == 0 ? 0 : said->pace.behind_until_ns + NOTICED_NS;
+            return (struct server_pace){said->pace.tick_ms * MS, behind_until_ns};
         }
     }
     return (struct server_pace){0};
@@ -28,9 +28,9 @@ struct backoff_factors backoff_factors_of(const struct history *history)
     struct backoff_factors factors = {100, 100};
     for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
         const struct observation *said = &observation_at(history, i)->observation;
-        if (said->type == OBSERVE_REMARK && said->value[1] == REMARK_LONGER_WAIT) {
-            int64_t *percent = said->value[2] != 0 ? &factors.server : &factors.client;
-            *percent = CLAMP(said->value[3], *percent, POLICY_WAIT_PERCENT_MAX);
+        if (said->type == OBSERVE_REMARK && said->remark.part == REMARK_LONGER_WAIT) {
+            int64_t *percent = said->longer_wait.is_server != 0 ? &factors.server : &factors.client;
+            *percent = CLAMP(said->longer_wait.percent, *percent, POLICY_WAIT_PERCENT_MAX);
         }
     }
     return factors;
@@ -50,8 +50,9 @@ static int64_t patience_with(const struct history *history, int64_t waits_in_vai
     for (guint i = history->record->observations->len; i > 0; i--) {
         const struct observation *said = &observation_at(history, i - 1)->observation;
         if (said->type == OBSERVE_PATIENCE) { /* all tell the longest waits of any server */
-            int64_t notify_min = said->value[0], notify_max = said->value[1], finalize_wait = said->value[2];
-            int64_t slow_message = said->value[5], init_limit = said->value[3];
+            int64_t notify_min = said->patience.notify_min_ms, notify_max = said->patience.notify_max_ms;
+            int64_t finalize_wait = said->patience.finalize_wait_ms;
+            int64_t slow_message = said->patience.slow_message_ms, init_limit = said->patience.init_limit_ms;
             return (2 * finalize_wait + count_servers(history->record) * notify_min + 500 + 3 * notify_max +
                     20 * slow_message + 1000 + waits_in_vain * (init_limit + init_limit / 16)) *
                        (MS / 100) * backoff_factors_of(history).server +
@@ -97,26 +98,29 @@ struct late_votes {
     bool has_other_tie_break; /* a server has preferred the lower of two ids */
 };
 
-/* These take the values of OBSERVE_LOOKING. */
-static bool is_tie(const int64_t *a, const int64_t *b)
+/* These take rows of OBSERVE_LOOKING. */
+static bool is_tie(const struct observation_row *a, const struct observation_row *b)
 {
-    return a[0] == b[0] && a[2] == b[2] && a[3] == b[3];
+    return a->looking.round == b->looking.round && a->looking.zxid == b->looking.zxid &&
+           a->looking.epoch == b->looking.epoch;
 }
 
 /* FastLeaderElection.totalOrderPredicate.  With another tie-break, either candidate may be the better one. */
-static bool is_better(const struct late_votes *late, const int64_t *vote, const int64_t *than)
+static bool is_better(const struct late_votes *late, const struct observation_row *vote,
+                      const struct observation_row *than)
 {
     if (is_tie(vote, than)) {
-        return late->has_other_tie_break ? vote[1] != than[1] : vote[1] > than[1];
+        return late->has_other_tie_break ? vote->looking.leader != than->looking.leader
+                                         : vote->looking.leader > than->looking.leader;
     }
-    return vote[3] != than[3] ? vote[3] > than[3] : vote[2] > than[2];
+    return vote->looking.epoch != than->looking.epoch ? vote->looking.epoch > than->looking.epoch
+                                                      : vote->looking.zxid > than->looking.zxid;
 }
 
 static bool has_missed(const struct late_votes *late, const struct voter *voter, const struct observation_row *vote)
 {
     return vote != NULL && voter->vote != NULL && vote->time_ns < voter->looks_ns &&
-           vote->observation.value[0] == voter->vote->observation.value[0] &&
-           is_better(late, vote->observation.value, voter->vote->observation.value);
+           vote->looking.round == voter->vote->looking.round && is_better(late, vote, voter->vote);
 }
 
 static bool is_vote_missed(const struct late_votes *late)
@@ -146,8 +150,8 @@ static void hear_vote(void *context, const struct observation_row *row)
     struct voter *voter = &late->voters[row->node];
     bool votes = row->observation.type == OBSERVE_LOOKING &&
                  !g_array_index(late->record->nodes, struct node_row, row->node).is_observer;
-    if (votes && voter->vote != NULL && is_tie(row->observation.value, voter->vote->observation.value)) {
-        late->has_other_tie_break |= row->observation.value[1] < voter->vote->observation.value[1];
+    if (votes && voter->vote != NULL && is_tie(row, voter->vote)) {
+        late->has_other_tie_break |= row->looking.leader < voter->vote->looking.leader;
     }
     if (votes || row->observation.type == OBSERVE_ELECTED) {
         count_until(late, row->time_ns);
@@ -173,7 +177,7 @@ int64_t late_votes_ns(const struct history *history)
         observation_at(history, 0)->observation.type != OBSERVE_TIMEOUTS) {
         return 0;
     }
-    int64_t notify_max_ns = CLAMP(observation_at(history, 0)->observation.value[4], 0, INT32_MAX) * MS;
+    int64_t notify_max_ns = CLAMP(observation_at(history, 0)->timeouts.notify_max_ms, 0, INT32_MAX) * MS;
     struct late_votes late = {.record = record,
                               .voters = g_new0(struct voter, record->nodes->len),
                               .pause_ns = notify_max_ns + notify_max_ns / 16, /* clocks may be slow */

@@ -45,18 +45,19 @@ void routes_free(struct routes *routes)
 void routes_observe(struct routes *routes, const struct observation_row *row)
 {
     struct hop *hop = &routes->hops[row->node];
-    const int64_t *value = row->observation.value;
     electorate_hear(&routes->electorate, row);
     switch ((int)row->observation.type) {
     case OBSERVE_SYNC_RECEIVED:
-        hop->next = (routes->servers & quorum_bit(value[0])) != 0 ? routes->node_of[value[0]] : -1;
+        hop->next = (routes->servers & quorum_bit(row->sync_received.leader)) != 0
+                        ? routes->node_of[row->sync_received.leader]
+                        : -1;
         hop->synced_ns = row->time_ns;
         break;
     case OBSERVE_ESTABLISHED:
     case OBSERVE_SERVES_ALONE:
     case OBSERVE_FOLLOWING:
         hop->next = row->observation.type == OBSERVE_FOLLOWING ? hop->next : row->node;
-        hop->epoch = value[0];
+        hop->epoch = row->observation.type == OBSERVE_SERVES_ALONE ? row->serves_alone.zxid : row->any_epoch.epoch;
         hop->serves = true;
         hop->serves_ns = row->time_ns;
         break;
@@ -64,7 +65,7 @@ void routes_observe(struct routes *routes, const struct observation_row *row)
         *hop = (struct hop){.ended_ns = row->time_ns};
         break;
     case OBSERVE_PROPOSED:
-        routes->is_reconfigured |= value[3] == OP_RECONFIG;
+        routes->is_reconfigured |= row->proposed.type == OP_RECONFIG;
         break;
     default:
         break;

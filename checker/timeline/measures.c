@@ -175,9 +175,9 @@ static void measure_sessions(struct measuring *self)
     g_autoptr(GHashTable) losses = g_hash_table_new(g_int64_hash, g_int64_equal);
     for (guint i = 0; i < record->observations->len; i++) {
         struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
-        int64_t *value = row->observation.value;
-        if (row->observation.type == OBSERVE_DELIVERED && value[2] == 0 && value[3] == OP_CLOSE_SESSION) {
-            note_loss(losses, &value[1], &row->time_ns);
+        if (row->observation.type == OBSERVE_DELIVERED && row->delivered.cxid == 0 &&
+            row->delivered.type == OP_CLOSE_SESSION) {
+            note_loss(losses, &row->delivered.session, &row->time_ns);
         }
     }
     set(self, MEASURE_SESSIONS_LOST, 0);

@@ -313,7 +313,7 @@ static bool lacks_leader(const struct scene *scene)
     }
     if (timeline->leader_resignation != NULL) {
         say_one(scene, "the leader ", leader, " had stepped down (");
-        say(scene, step_down_reason_name((enum step_down_reason)timeline->leader_resignation->observation.value[1]));
+        say(scene, step_down_reason_name((enum step_down_reason)timeline->leader_resignation->stepped_down.reason));
         say(scene, "), and the next election had not ended");
         return found(scene, "election");
     }

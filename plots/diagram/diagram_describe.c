@@ -107,14 +107,15 @@ char *diagram_describe_observation(const struct record *record, const struct obs
     case OBSERVE_ESTABLISHED:
     case OBSERVE_FOLLOWING:
     case OBSERVE_STEPPED_DOWN:
-        return g_strdup_printf("%s e%" G_GINT64_FORMAT, observation_name(observation->type), observation->value[0]);
+        return g_strdup_printf("%s e%" G_GINT64_FORMAT, observation_name(observation->type),
+                               observation->any_epoch.epoch);
     case OBSERVE_LOGGED:
     case OBSERVE_COMMITTED:
     case OBSERVE_DELIVERED:
     case OBSERVE_PROPOSED:
     case OBSERVE_TRUNCATED:
         return g_strdup_printf("%s 0x%" G_GINT64_MODIFIER "x", observation_name(observation->type),
-                               (uint64_t)observation->value[0]);
+                               (uint64_t)observation->any_zxid.zxid);
     default:
         return describe_by_words(record, observation);
     }

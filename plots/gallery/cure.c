@@ -38,7 +38,7 @@ static bool cite_observation(struct search *search, const char *event)
             g_autofree char *words = diagram_describe_observation(record, &row->observation);
             if (has_token(row->observation.type)) {
                 finding_observation(search->events, row, "%s with token 0x%" G_GINT64_MODIFIER "x", words,
-                                    row->observation.value[1]);
+                                    row->any_hold.token);
             } else {
                 finding_observation(search->events, row, "%s", words);
             }

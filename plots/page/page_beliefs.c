@@ -124,9 +124,9 @@ static char *sites_of(const struct record *record, int64_t mask)
 static void tell_recovered(struct teller *teller, int32_t node, const struct observation *said)
 {
     struct life *life = &teller->lives[node];
-    life->logged = life->committed = said->value[0];
-    life->promised = said->value[1];
-    life->epoch = said->value[2];
+    life->logged = life->committed = said->recovered.zxid;
+    life->promised = said->recovered.accepted_epoch;
+    life->epoch = said->recovered.current_epoch;
     tell(teller, node, PAGE_FIELD_LOGGED, (uint64_t)life->logged);
     tell(teller, node, PAGE_FIELD_COMMITTED, (uint64_t)life->committed);
     tell_epoch(teller, node);
@@ -136,7 +136,7 @@ static void tell_recovered(struct teller *teller, int32_t node, const struct obs
 static void tell_elected(struct teller *teller, int32_t node, const struct observation *said)
 {
     const struct record *record = teller->data->record;
-    int32_t leader = node_of_server(record, said->value[1]);
+    int32_t leader = node_of_server(record, said->elected.leader);
     if (leader >= 0) {
         char *name = record_copy(record, g_array_index(record->nodes, struct node_row, (guint)leader).name);
         become(teller, node, "usual",
@@ -148,12 +148,12 @@ static void tell_elected(struct teller *teller, int32_t node, const struct obser
 
 static void tell_following(struct teller *teller, int32_t node, const struct observation *said)
 {
-    int32_t leader = node_of_server(teller->data->record, said->value[1]);
+    int32_t leader = node_of_server(teller->data->record, said->following.leader);
     become(teller, node, "follows",
-           page_text_printf(teller->data, "%s epoch %" G_GINT64_FORMAT, said->value[3] != 0 ? "observes" : "follows",
-                            said->value[0]));
+           page_text_printf(teller->data, "%s epoch %" G_GINT64_FORMAT,
+                            said->following.is_observer != 0 ? "observes" : "follows", said->following.epoch));
     tell_peer(teller, node, leader);
-    tell(teller, node, PAGE_FIELD_COMMITTED, (uint64_t)said->value[2]);
+    tell(teller, node, PAGE_FIELD_COMMITTED, (uint64_t)said->following.zxid);
 }
 
 /* True if it was about elections and leaders. */
@@ -164,15 +164,16 @@ static bool tell_of_role(struct teller *teller, int32_t node, const struct obser
         tell_recovered(teller, node, said);
         return true;
     case OBSERVE_REFUSED:
-        become(
-            teller, node, "down",
-            page_text_printf(teller->data, "refuses to serve: %s", exit_reason_name((enum exit_reason)said->value[0])));
+        become(teller, node, "down",
+               page_text_printf(teller->data, "refuses to serve: %s",
+                                exit_reason_name((enum exit_reason)said->refused.reason)));
         return true;
     case OBSERVE_ELECTED:
         tell_elected(teller, node, said);
         return true;
     case OBSERVE_ESTABLISHED:
-        become(teller, node, "leads", page_text_printf(teller->data, "leads epoch %" G_GINT64_FORMAT, said->value[0]));
+        become(teller, node, "leads",
+               page_text_printf(teller->data, "leads epoch %" G_GINT64_FORMAT, said->established.epoch));
         return true;
     case OBSERVE_FOLLOWING:
         tell_following(teller, node, said);
@@ -181,7 +182,7 @@ static bool tell_of_role(struct teller *teller, int32_t node, const struct obser
         tell_peer(teller, node, -1);
         become(teller, node, "usual",
                page_text_printf(teller->data, "stepped down (%s)",
-                                step_down_reason_name((enum step_down_reason)said->value[1])));
+                                step_down_reason_name((enum step_down_reason)said->stepped_down.reason)));
         return true;
     default:
         return false;
@@ -193,27 +194,27 @@ static bool tell_of_log(struct teller *teller, int32_t node, const struct observ
 {
     switch ((int)said->type) {
     case OBSERVE_EPOCH_ACCEPTED:
-        teller->lives[node].promised = said->value[0];
+        teller->lives[node].promised = said->epoch_accepted.epoch;
         tell_epoch(teller, node);
         return true;
     case OBSERVE_EPOCH_CURRENT:
-        teller->lives[node].epoch = said->value[0];
+        teller->lives[node].epoch = said->epoch_current.epoch;
         tell_epoch(teller, node);
         return true;
     case OBSERVE_LOGGED:
     case OBSERVE_TRUNCATED:
-        tell(teller, node, PAGE_FIELD_LOGGED, (uint64_t)said->value[0]);
+        tell(teller, node, PAGE_FIELD_LOGGED, (uint64_t)said->any_zxid.zxid);
         return true;
     case OBSERVE_COMMITTED:
     case OBSERVE_DELIVERED:
-        if (said->value[0] != teller->lives[node].committed) { /* a leader says both */
-            teller->lives[node].committed = said->value[0];
-            tell(teller, node, PAGE_FIELD_COMMITTED, (uint64_t)said->value[0]);
+        if (said->any_zxid.zxid != teller->lives[node].committed) { /* a leader says both */
+            teller->lives[node].committed = said->any_zxid.zxid;
+            tell(teller, node, PAGE_FIELD_COMMITTED, (uint64_t)said->any_zxid.zxid);
         }
         return true;
     case OBSERVE_SNAPSHOT_LOADED:
-        tell(teller, node, PAGE_FIELD_LOGGED, (uint64_t)said->value[0]);
-        tell(teller, node, PAGE_FIELD_COMMITTED, (uint64_t)said->value[0]);
+        tell(teller, node, PAGE_FIELD_LOGGED, (uint64_t)said->snapshot_loaded.zxid);
+        tell(teller, node, PAGE_FIELD_COMMITTED, (uint64_t)said->snapshot_loaded.zxid);
         return true;
     default:
         return false;
@@ -251,7 +252,8 @@ static bool tell_of_holder(struct teller *teller, int32_t node, const struct obs
     }
     become(teller, node, "holds",
            page_text_printf(teller->data, "believes it %s, token 0x%" G_GINT64_MODIFIER "x",
-                            said->type == OBSERVE_ACQUIRED ? "holds the lock" : "leads", (uint64_t)said->value[1]));
+                            said->type == OBSERVE_ACQUIRED ? "holds the lock" : "leads",
+                            (uint64_t)said->any_hold.token));
     return true;
 }
 

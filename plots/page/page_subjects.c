@@ -91,9 +91,9 @@ struct page_subjects *page_subjects_new(struct page_data *data)
     for (guint i = 0; i < record->observations->len; i++) {
         const struct observation *said = &g_array_index(record->observations, struct observation_row, i).observation;
         if (said->type == OBSERVE_PROPOSED || said->type == OBSERVE_DELIVERED) {
-            int64_t request = request_of(subjects, said->value[1], (int32_t)said->value[2]);
-            put(subjects->requests, said->value[0], request);
-            put(subjects->zxids, request, said->value[0]);
+            int64_t request = request_of(subjects, said->any_transaction.session, (int32_t)said->any_transaction.cxid);
+            put(subjects->requests, said->any_transaction.zxid, request);
+            put(subjects->zxids, request, said->any_transaction.zxid);
         }
     }
     return subjects;

@@ -59,12 +59,13 @@ static void apply(struct effects *effects, const struct record *record, struct e
 
 static struct effect *add_effect(struct effects *effects, const struct observation_row *said, GHashTable *calls)
 {
-    const int64_t *value = said->observation.value;
-    bool has_failed = said->observation.type == OBSERVE_PROPOSED && value[5] == 1;
+    bool has_failed = said->observation.type == OBSERVE_PROPOSED && said->proposed.has_failed == 1;
     struct operation_row *call =
-        g_hash_table_lookup(calls, &(struct operation_row){.session = value[1], .xid = (int32_t)value[2]});
+        g_hash_table_lookup(calls, &(struct operation_row){.session = said->any_transaction.session,
+                                                           .xid = (int32_t)said->any_transaction.cxid});
+    int32_t type = has_failed ? OP_ERROR : (int32_t)said->any_transaction.type;
     struct effect *effect = g_new(struct effect, 1);
-    *effect = (struct effect){value[0], value[1], has_failed ? OP_ERROR : (int32_t)value[3], call, said, NULL, NULL};
+    *effect = (struct effect){said->any_transaction.zxid, said->any_transaction.session, type, call, said, NULL, NULL};
     g_hash_table_insert(effects->by_zxid, &effect->zxid, effect);
     if (call != NULL) {
         g_hash_table_insert(effects->by_call, call, effect);
@@ -97,7 +98,7 @@ void effects_init(struct effects *effects, const struct record *record)
     for (guint i = 0, next = 0; i < record->observations->len; i++) {
         const struct observation_row *said = &g_array_index(record->observations, struct observation_row, i);
         enum observation_type type = said->observation.type;
-        struct effect *effect = g_hash_table_lookup(effects->by_zxid, said->observation.value);
+        struct effect *effect = g_hash_table_lookup(effects->by_zxid, &said->any_zxid.zxid);
         if (effect == NULL && (type == OBSERVE_PROPOSED || type == OBSERVE_DELIVERED)) {
             next = add_calls(calls, record, next, said->seq);
             effect = add_effect(effects, said, calls);

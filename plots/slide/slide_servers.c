@@ -82,7 +82,7 @@ static void follow_loss(struct story *story, int64_t zxid, int32_t server, uint6
          i++) {
         const struct observation_row *said = story_observation(story, i);
         if (said->seq > seq && said->node == server && said->observation.type == OBSERVE_RECOVERED &&
-            said->observation.value[0] < zxid) {
+            said->recovered.zxid < zxid) {
             story_reach(story, story_visit_server_observation, said, rank);
             return;
         }
@@ -116,7 +116,7 @@ void story_visit_transaction(struct story *story, const void *row, int rank)
     }
     if (committed != NULL && committed->time_ns <= story->until_ns) {
         story_note(story, story_point_of(committed), rank, "commits 0x%" PRIx64 " with %s: %s",
-                   (uint64_t)transaction->zxid, COUNTED(committed->observation.value[1], "ACK"), name);
+                   (uint64_t)transaction->zxid, COUNTED(committed->committed.acks, "ACK"), name);
         follow_loss(story, transaction->zxid, committed->node, committed->seq, rank);
     } else if (transaction->proposed != transaction->applied) {
         story_note(story, story_point_of(transaction->proposed), rank, "proposes 0x%" PRIx64 ": %s",
@@ -145,7 +145,7 @@ void story_follow_session(struct story *story, int64_t session, int rank)
                       story_observation(story, i)->time_ns <= story->until_ns;
          i++) {
         const struct observation_row *said = story_observation(story, i);
-        if (said->observation.value[0] == session &&
+        if (said->any_session.session == session &&
             said->observation.type == (has_expired ? OBSERVE_SESSION_ATTACHED : OBSERVE_SESSION_EXPIRED)) {
             story_reach(story, story_visit_server_observation, said, rank);
             if (has_expired) {
@@ -170,31 +170,30 @@ static void reach_last(struct story *story, enum observation_type type, struct s
 
 static void visit_sync(struct story *story, const struct observation_row *sync, int rank)
 {
-    const int64_t *value = sync->observation.value;
-    int32_t leader = node_of_server(story, value[0]);
-    g_autofree char *label = g_strdup(packet_type_name((int32_t)value[1]));
-    if (leader < 0 || leader == sync->node || label == NULL || (zxid_counter(value[2]) == 0 && value[3] == 0)) {
+    int32_t leader = node_of_server(story, sync->sync_received.leader);
+    g_autofree char *label = g_strdup(packet_type_name((int32_t)sync->sync_received.method));
+    if (leader < 0 || leader == sync->node || label == NULL ||
+        (zxid_counter(sync->sync_received.zxid) == 0 && sync->sync_received.own_zxid == 0)) {
         return;
     }
-    g_autofree char *detail =
-        g_strdup_printf("from 0x%" PRIx64 " to 0x%" PRIx64, (uint64_t)value[3], (uint64_t)value[2]);
+    g_autofree char *detail = g_strdup_printf(
+        "from 0x%" PRIx64 " to 0x%" PRIx64, (uint64_t)sync->sync_received.own_zxid, (uint64_t)sync->sync_received.zxid);
     story_keep(story,
                &(struct diagram_row){DIAGRAM_ARROW, sync->time_ns, sync->seq, leader, sync->node, .arrives = sync->seq,
                                      .label = label, .detail = detail, .shows_detail = true,
-                                     .is_turn = value[1] == PACKET_TRUNC},
+                                     .is_turn = sync->sync_received.method == PACKET_TRUNC},
                rank);
     reach_last(story, OBSERVE_ELECTED, (struct story_point){leader, sync->time_ns, sync->seq},
-               value[1] == PACKET_TRUNC ? rank : rank - 1);
+               sync->sync_received.method == PACKET_TRUNC ? rank : rank - 1);
     reach_last(story, OBSERVE_SYNC_RECEIVED, (struct story_point){sync->node, sync->time_ns, sync->seq - 1}, rank - 2);
 }
 
 void story_visit_server_observation(struct story *story, const void *row, int rank)
 {
     const struct observation_row *said = row;
-    const int64_t *value = said->observation.value;
     struct story_point at = story_point_of(said);
-    int32_t other =
-        said->observation.type == OBSERVE_ELECTED ? node_of_server(story, value[1]) : client_of(story, value[0]);
+    int32_t other = said->observation.type == OBSERVE_ELECTED ? node_of_server(story, said->elected.leader)
+                                                              : client_of(story, said->any_session.session);
     g_autofree char *name = name_of(story, other);
     switch ((int)said->observation.type) {
     case OBSERVE_SYNC_RECEIVED:
@@ -203,23 +202,24 @@ void story_visit_server_observation(struct story *story, const void *row, int ra
     case OBSERVE_ELECTED: /* unless a wait is about this election, only the winner's log tells something */
         if (other != said->node) {
             story_note(story, at, rank == RANK_EVIDENCE ? rank : RANK_NEAR, "elects %s", name);
-        } else if (value[2] != 0 || rank == RANK_EVIDENCE) {
-            story_note(story, at, rank, "elects itself; its log ends at 0x%" PRIx64, (uint64_t)value[2]);
+        } else if (said->elected.zxid != 0 || rank == RANK_EVIDENCE) {
+            story_note(story, at, rank, "elects itself; its log ends at 0x%" PRIx64, (uint64_t)said->elected.zxid);
         }
         break;
     case OBSERVE_RECOVERED:
         if (story_last_said(story, OBSERVE_RECOVERED, (struct story_point){at.node, at.time_ns, at.seq - 1}) != NULL) {
-            story_note(story, at, rank, "starts; its log ends at 0x%" PRIx64, (uint64_t)value[0]);
+            story_note(story, at, rank, "starts; its log ends at 0x%" PRIx64, (uint64_t)said->recovered.zxid);
         }
         break;
     case OBSERVE_ESTABLISHED:
-        story_note(story, at, rank, "leads epoch %" PRId64, value[0])->is_turn = true;
+        story_note(story, at, rank, "leads epoch %" PRId64, said->established.epoch)->is_turn = true;
         break;
     case OBSERVE_LOOKING:
-        story_note(story, at, rank, "looks for a leader in round %" PRId64, value[0]);
+        story_note(story, at, rank, "looks for a leader in round %" PRId64, said->looking.round);
         break;
     case OBSERVE_STEPPED_DOWN:
-        story_note(story, at, rank, "steps down: %s", step_down_reason_name((enum step_down_reason)value[1]));
+        story_note(story, at, rank, "steps down: %s",
+                   step_down_reason_name((enum step_down_reason)said->stepped_down.reason));
         break;
     case OBSERVE_SESSION_EXPIRED:
         story_note(story, at, rank, "expires the session of %s", name)->to = other;

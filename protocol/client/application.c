@@ -220,7 +220,7 @@ size_t application_deadlines(const struct client *client, struct deadline deadli
 
 void recipe_observe(struct recipe_step *step, enum observation_type type, int64_t value1, int64_t value2)
 {
-    struct observation observation = {type, {step->setting->group, value1, value2}};
+    struct observation observation = {type, .value = {step->setting->group, value1, value2}};
     outputs_observe(step->outputs, observation);
 }
 

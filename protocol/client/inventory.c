@@ -15,9 +15,11 @@ bool client_inventory(const struct node *node, struct observation *inventory)
     struct deadline deadlines[RECIPE_TIMERS_MAX];
     *inventory = (struct observation){
         OBSERVE_AWAITS,
-        {setting->group, (int64_t)(client->outgoing.count + client->pending.count),
-         (int64_t)application_deadlines(client, deadlines), (int64_t)client->registrations.count,
-         routine->next == ROUTINE_RESTS},
+        .awaits = {.group = setting->group,
+                   .answers = (int64_t)(client->outgoing.count + client->pending.count),
+                   .timers = (int64_t)application_deadlines(client, deadlines),
+                   .watches = (int64_t)client->registrations.count,
+                   .is_done = routine->next == ROUTINE_RESTS},
     };
     return true;
 }

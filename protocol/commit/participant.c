@@ -48,7 +48,7 @@ void participant_observe(struct participant_step *step, enum observation_type ty
 {
     const struct participant_config *config = &step->self->config;
     outputs_observe(step->outputs,
-                    (struct observation){type, {config->transaction, (int64_t)config->site, value2, value3}});
+                    (struct observation){type, .value = {config->transaction, (int64_t)config->site, value2, value3}});
 }
 
 static void send(struct participant_step *step, uint32_t site, const struct commit_message *message)
@@ -122,7 +122,7 @@ static void boot(struct participant_step *step, const struct disk_image *disk)
     struct commit_recovery recovery = commit_log_recover(disk, self->config.transaction);
     self->booted = true;
     if (recovery.corrupt) {
-        outputs_observe(step->outputs, (struct observation){OBSERVE_REFUSED, {EXIT_CORRUPT_LOG}});
+        outputs_observe(step->outputs, (struct observation){OBSERVE_REFUSED, .value = {EXIT_CORRUPT_LOG}});
         outputs_exit(step->outputs, EXIT_CORRUPT_LOG);
         return;
     }

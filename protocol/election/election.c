@@ -72,9 +72,10 @@ static void propose_to_all(struct server *server)
             send_vote(server, (int)i, election->proposal);
         }
     }
-    server_observe(server, (struct observation){OBSERVE_LOOKING,
-                                                {election->round, election->proposal.leader, election->proposal.zxid,
-                                                 election->proposal.epoch, server_last_logged(server)}});
+    server_observe(server,
+                   (struct observation){OBSERVE_LOOKING,
+                                        .value = {election->round, election->proposal.leader, election->proposal.zxid,
+                                                  election->proposal.epoch, server_last_logged(server)}});
 }
 
 static void forget(const struct server *server, struct ballot *ballots)
@@ -144,7 +145,8 @@ static void finish(struct server *server, const struct ballot *ballots, struct v
     election->own_vote_waits = false;
     forget(server, election->received);
     forget(server, election->outside);
-    server_observe(server, (struct observation){OBSERVE_ELECTED, {vote.round, vote.leader, vote.zxid, vote.epoch}});
+    server_observe(server,
+                   (struct observation){OBSERVE_ELECTED, .value = {vote.round, vote.leader, vote.zxid, vote.epoch}});
     tell_newcomers(server);
     server_take_role(server, vote.leader);
     leader_set_electors(server, electors);
@@ -436,9 +438,9 @@ void election_follow_designated(struct server *server, server_id_t leader)
                                       .epoch = server->current_epoch,
                                       .state = role_for(server, leader)};
     struct vote vote = election->current;
-    server_observe(server,
-                   (struct observation){OBSERVE_LOOKING, {vote.round, leader, vote.zxid, vote.epoch, vote.zxid}});
-    server_observe(server, (struct observation){OBSERVE_ELECTED, {vote.round, leader, vote.zxid, vote.epoch}});
+    server_observe(
+        server, (struct observation){OBSERVE_LOOKING, .value = {vote.round, leader, vote.zxid, vote.epoch, vote.zxid}});
+    server_observe(server, (struct observation){OBSERVE_ELECTED, .value = {vote.round, leader, vote.zxid, vote.epoch}});
     server_take_role(server, leader);
 }
 

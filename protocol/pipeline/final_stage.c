@@ -164,8 +164,8 @@ struct observation final_stage_delivery(const struct server *server, const struc
 {
     const struct txn_header *header = &proposal->header;
     return (struct observation){OBSERVE_DELIVERED,
-                                {header->zxid, header->session, header->cxid, header->type,
-                                 (int64_t)proposal_digest(proposal), server_tree_digest(server)}};
+                                .value = {header->zxid, header->session, header->cxid, header->type,
+                                          (int64_t)proposal_digest(proposal), server_tree_digest(server)}};
 }
 
 static void deliver(struct server *server, struct proposal *proposal)

@@ -339,7 +339,7 @@ void log_stage_synced(struct server *server)
         zxid_t zxid = entry->proposal->header.zxid;
         pop(server, &log->flushing);
         log->last_synced = zxid;
-        server_observe(server, (struct observation){OBSERVE_LOGGED, {zxid, server->config.log_unforced}});
+        server_observe(server, (struct observation){OBSERVE_LOGGED, .value = {zxid, server->config.log_unforced}});
         if (log->unanswered > 0) {
             log->unanswered--;
         } else if (server_is_leading(server)) {
@@ -351,7 +351,8 @@ void log_stage_synced(struct server *server)
     if (!log->dirty &&
         log->last_synced != log->last_appended) { /* what synchronisation appended, whoever waits for it */
         log->last_synced = log->last_appended;
-        server_observe(server, (struct observation){OBSERVE_LOGGED, {log->last_synced, server->config.log_unforced}});
+        server_observe(server,
+                       (struct observation){OBSERVE_LOGGED, .value = {log->last_synced, server->config.log_unforced}});
     }
 }
 

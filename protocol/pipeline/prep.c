@@ -35,7 +35,7 @@ int32_t prep_check_global_session(struct server *server, const struct request *r
 {
     int32_t error = session_tracker_check(&server->sessions, request->session, request->owner);
     if (error == ZSESSIONMOVED) {
-        server_observe(server, (struct observation){OBSERVE_SESSION_MOVED, {request->session}});
+        server_observe(server, (struct observation){OBSERVE_SESSION_MOVED, .value = {request->session}});
     }
     return error;
 }

@@ -320,7 +320,7 @@ static int32_t prepare_delete_container(const struct operation *operation, struc
         return ZBADVERSION;
     }
     int64_t hash = (int64_t)hash_octets(HASH_START, path.data, bytes_size(path));
-    server_observe(operation->server, (struct observation){OBSERVE_SWEPT, {operation->zxid, hash}});
+    server_observe(operation->server, (struct observation){OBSERVE_SWEPT, .value = {operation->zxid, hash}});
     return add_deletion(operation, path, txn);
 }
 
@@ -410,7 +410,7 @@ static void write_create_session(struct server *server, const struct request *re
 {
     session_tracker_add(&server->sessions, request->session, body->timeout_ms, server->now);
     session_tracker_set_owner(&server->sessions, request->session, request->owner);
-    server_observe(server, (struct observation){OBSERVE_SESSION_OPENED, {request->session, body->timeout_ms}});
+    server_observe(server, (struct observation){OBSERVE_SESSION_OPENED, .value = {request->session, body->timeout_ms}});
     if (server_flaw(server, FLAW_ZK_2926)) {
         tree_open_session(server->tree, request->session, body->timeout_ms);
     }

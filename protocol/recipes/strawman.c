@@ -41,7 +41,7 @@ static void lead(struct strawman *self, struct outputs *outputs)
 {
     self->leads = true;
     int64_t token = (int64_t)self->config.setting.number + 1;
-    outputs_observe(outputs, (struct observation){OBSERVE_LEADING, {self->config.setting.group, token}});
+    outputs_observe(outputs, (struct observation){OBSERVE_LEADING, .value = {self->config.setting.group, token}});
 }
 
 static void send_heartbeat(struct strawman *self, struct outputs *outputs)

@@ -40,7 +40,7 @@ void server_save_current_epoch(struct server *server, epoch_t epoch)
 static void accepted_saved(struct server *server)
 {
     server->accepted_epoch = server->epoch_to_accept;
-    server_observe(server, (struct observation){OBSERVE_EPOCH_ACCEPTED, {server->accepted_epoch}});
+    server_observe(server, (struct observation){OBSERVE_EPOCH_ACCEPTED, .value = {server->accepted_epoch}});
     if (server_is_leading(server)) {
         leader_accepted_saved(server);
     } else if (server_is_learning(server)) {
@@ -51,7 +51,7 @@ static void accepted_saved(struct server *server)
 static void current_saved(struct server *server)
 {
     server->current_epoch = server->epoch_to_enter;
-    server_observe(server, (struct observation){OBSERVE_EPOCH_CURRENT, {server->current_epoch}});
+    server_observe(server, (struct observation){OBSERVE_EPOCH_CURRENT, .value = {server->current_epoch}});
     if (server_is_leading(server)) {
         leader_current_saved(server);
     } else if (server_is_learning(server)) {

@@ -52,7 +52,7 @@ void server_exit(struct server *server, enum exit_reason reason)
 
 static void refuse(struct server *server, enum exit_reason reason)
 {
-    server_observe(server, (struct observation){OBSERVE_REFUSED, {reason}});
+    server_observe(server, (struct observation){OBSERVE_REFUSED, .value = {reason}});
     server_exit(server, reason);
 }
 
@@ -237,8 +237,8 @@ static bool accept_own_list(struct server *server)
         return false;
     }
     uint64_t voters = activation_ids(server, verifier->quorum.voters);
-    server_observe(server, (struct observation){OBSERVE_SERVER_LIST,
-                                                {server->config.id, (int64_t)voters, (int64_t)verifier->observers}});
+    server_observe(server, (struct observation){OBSERVE_SERVER_LIST, .value = {server->config.id, (int64_t)voters,
+                                                                               (int64_t)verifier->observers}});
     return true;
 }
 
@@ -265,9 +265,9 @@ void lifecycle_boot(struct server *server, const struct input *input)
     if (!server->config.standalone && !recover_epochs(server, input->boot.disk)) {
         return;
     }
-    server_observe(server, (struct observation){OBSERVE_RECOVERED,
-                                                {server->tree->last_processed, server->accepted_epoch,
-                                                 server->current_epoch, server_tree_digest(server)}});
+    server_observe(
+        server, (struct observation){OBSERVE_RECOVERED, .value = {server->tree->last_processed, server->accepted_epoch,
+                                                                  server->current_epoch, server_tree_digest(server)}});
     log_stage_drop_broken_snapshots(server, recovery.skipped_snapshots);
     secure_log(server, &recovery, input->boot.disk);
     if (!recovery.has_snapshot) {
@@ -361,7 +361,8 @@ void server_start_serving(struct server *server)
     const struct session *session;
     for (session = tree_first_session(server->tree); session != NULL; session = session_next(session)) {
         session_tracker_add(&server->sessions, session->id, session->timeout_ms, server->now);
-        server_observe(server, (struct observation){OBSERVE_SESSION_OPENED, {session->id, session->timeout_ms}});
+        server_observe(server,
+                       (struct observation){OBSERVE_SESSION_OPENED, .value = {session->id, session->timeout_ms}});
     }
     close_orphans(server);
 }
@@ -395,7 +396,7 @@ void server_stop(struct server *server, enum step_down_reason reason)
         return;
     }
     epoch_t epoch = server_is_leading(server) ? server->leader.epoch : server->learner.epoch;
-    server_observe(server, (struct observation){OBSERVE_STEPPED_DOWN, {epoch, reason}});
+    server_observe(server, (struct observation){OBSERVE_STEPPED_DOWN, .value = {epoch, reason}});
     bool is_unlogged = server->config.observer_skips_log && server->serving && server->tree_ahead_of_disk;
     if (learner_flaw_keeps_tree(server) && !is_unlogged) {
         server->tree_ahead_of_disk = false;
@@ -467,9 +468,9 @@ void lifecycle_reloaded(struct server *server, struct disk_image image)
         return;
     }
     server->tree_ahead_of_disk = false;
-    server_observe(server, (struct observation){OBSERVE_RECOVERED,
-                                                {server->tree->last_processed, server->accepted_epoch,
-                                                 server->current_epoch, server_tree_digest(server)}});
+    server_observe(
+        server, (struct observation){OBSERVE_RECOVERED, .value = {server->tree->last_processed, server->accepted_epoch,
+                                                                  server->current_epoch, server_tree_digest(server)}});
     secure_log(server, &recovery, image);
 }
 

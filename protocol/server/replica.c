@@ -15,6 +15,9 @@ void replica_report_mismatch(struct server *server)
     struct digest_check *check = &server->tree->check;
     if (check->mismatches > 0 && !check->is_reported) {
         check->is_reported = true;
-        server_observe(server, (struct observation){OBSERVE_DIGEST_MISMATCH, {check->zxid, check->wanted, check->had}});
+        server_observe(server,
+                       (struct observation){OBSERVE_DIGEST_MISMATCH, .digest_mismatch = {.zxid = check->zxid,
+                                                                                         .digest = check->wanted,
+                                                                                         .tree_digest = check->had}});
     }
 }

@@ -90,7 +90,7 @@ void snapshot_stage_synced(struct server *server)
 {
     ensure(server->snapshot.state == SNAPSHOT_SYNCING);
     server->snapshot.state = SNAPSHOT_IDLE;
-    server_observe(server, (struct observation){OBSERVE_SNAPSHOT_TAKEN, {server->snapshot.file.zxid}});
+    server_observe(server, (struct observation){OBSERVE_SNAPSHOT_TAKEN, .value = {server->snapshot.file.zxid}});
     log_stage_snapshot_taken(server, server->snapshot.file.zxid);
 }
 

@@ -81,7 +81,7 @@ void leader_start_alone(struct server *server)
     leader->last_proposed = zxid;
     leader->last_committed = zxid;
     prep_start(server, zxid);
-    server_observe(server, (struct observation){OBSERVE_SERVES_ALONE, {zxid}});
+    server_observe(server, (struct observation){OBSERVE_SERVES_ALONE, .value = {zxid}});
     server_start_serving(server);
 }
 
@@ -245,7 +245,7 @@ static void establish(struct server *server)
     }
     prep_start(server, zxid);
     election_update_vote(server, leader->epoch);
-    server_observe(server, (struct observation){OBSERVE_ESTABLISHED, {leader->epoch, zxid}});
+    server_observe(server, (struct observation){OBSERVE_ESTABLISHED, .value = {leader->epoch, zxid}});
     server_start_serving(server);
     struct handler *handler, *next;
     for (handler = TAILQ_FIRST(&leader->handlers); handler != NULL; handler = next) {
@@ -365,10 +365,10 @@ void leader_propose(struct server *server, struct proposal *proposal)
     TAILQ_INSERT_TAIL(&leader->outstanding, outstanding, next);
     leader->last_proposed = zxid;
     statistics_proposed(server, bytes_size(proposal_octets(proposal)));
-    server_observe(server,
-                   (struct observation){OBSERVE_PROPOSED,
-                                        {zxid, proposal->header.session, proposal->header.cxid, proposal->header.type,
-                                         (int64_t)proposal_digest(proposal), is_failed_multi(proposal)}});
+    server_observe(server, (struct observation){OBSERVE_PROPOSED,
+                                                .value = {zxid, proposal->header.session, proposal->header.cxid,
+                                                          proposal->header.type, (int64_t)proposal_digest(proposal),
+                                                          is_failed_multi(proposal)}});
     struct handler *handler;
     TAILQ_FOREACH(handler, &leader->handlers, in_leader)
     {
@@ -469,7 +469,7 @@ static void commit(struct server *server, struct outstanding *outstanding)
     leader->last_committed = zxid;
     uint32_t acks =
         members_count(outstanding->acks & (outstanding->quorums[0].voters | outstanding->quorums[1].voters));
-    server_observe(server, (struct observation){OBSERVE_COMMITTED, {zxid, acks}});
+    server_observe(server, (struct observation){OBSERVE_COMMITTED, .value = {zxid, acks}});
     bool is_reconfig = proposal->header.type == OP_RECONFIG;
     server_id_t designated = is_reconfig ? commit_configuration(server, outstanding) : SERVER_NONE;
     leader_tell_committed(server, proposal, designated);

@@ -21,7 +21,8 @@ static const struct disk_image no_files = {NULL, 0};
 
 static void announce(struct server *server, struct handler *handler, int32_t type, zxid_t zxid)
 {
-    server_observe(server, (struct observation){OBSERVE_SYNC_SENT, {handler->learner, type, zxid, handler->last_zxid}});
+    server_observe(
+        server, (struct observation){OBSERVE_SYNC_SENT, .value = {handler->learner, type, zxid, handler->last_zxid}});
     leader_send_packet(server, handler, type, zxid);
 }
 
@@ -162,7 +163,7 @@ static zxid_t send_logged(struct server *server, struct handler *handler, struct
             last = header.zxid;
         }
     }
-    server_observe(server, (struct observation){OBSERVE_LOG_SENT, {handler->learner, before, last}});
+    server_observe(server, (struct observation){OBSERVE_LOG_SENT, .value = {handler->learner, before, last}});
     return send_committed(server, handler, last);
 }
 

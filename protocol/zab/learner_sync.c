@@ -32,8 +32,8 @@ static void install_tree(struct server *server, struct tree *tree)
     server->tree_ahead_of_disk = true;
     committed_log_clear(&server->committed);
     log_stage_forget(server);
-    server_observe(server,
-                   (struct observation){OBSERVE_SNAPSHOT_LOADED, {tree->last_processed, server_tree_digest(server)}});
+    server_observe(server, (struct observation){OBSERVE_SNAPSHOT_LOADED,
+                                                .value = {tree->last_processed, server_tree_digest(server)}});
     replica_report_mismatch(server);
 }
 
@@ -51,8 +51,8 @@ static void receive_choice(struct server *server, const struct quorum_packet *pa
     learner->sync_type = packet->type;
     learner->sync_zxid = packet->zxid;
     server_observe(server,
-                   (struct observation){OBSERVE_SYNC_RECEIVED,
-                                        {learner->master, packet->type, packet->zxid, server->tree->last_processed}});
+                   (struct observation){OBSERVE_SYNC_RECEIVED, .value = {learner->master, packet->type, packet->zxid,
+                                                                         server->tree->last_processed}});
     switch (packet->type) {
     case PACKET_DIFF:
         learner->state = LEARNER_SYNC;
@@ -206,7 +206,7 @@ void learner_truncate_loaded(struct server *server, struct disk_image image)
     struct disk_image kept = image_after(server, &read, image);
     if (recover_from(server, kept)) {
         log_stage_know_files(server, kept);
-        server_observe(server, (struct observation){OBSERVE_TRUNCATED, {learner->sync_zxid, before}});
+        server_observe(server, (struct observation){OBSERVE_TRUNCATED, .value = {learner->sync_zxid, before}});
         cut_log(server, &truncation, image);
         learner_flaw_leaves_hole(server, &truncation, image);
     } else {
@@ -342,7 +342,7 @@ static void acknowledge_newleader(struct server *server)
     learner->state = LEARNER_WAIT_UPTODATE;
     learner->read_until = server->now + server_ticks_ns(server, server->config.sync_limit_ticks);
     learner_send_ack(server, zxid_make(learner->epoch, 0));
-    server_observe(server, (struct observation){OBSERVE_NEWLEADER_ACKED, {learner->epoch}});
+    server_observe(server, (struct observation){OBSERVE_NEWLEADER_ACKED, .value = {learner->epoch}});
     server_release(server, learner_connection(server));
 }
 
@@ -468,7 +468,7 @@ void learner_snapshot_saved(struct server *server)
     } else {
         log_stage_snapshot_replaced(server, server->tree->last_processed);
     }
-    server_observe(server, (struct observation){OBSERVE_SNAPSHOT_TAKEN, {server->tree->last_processed}});
+    server_observe(server, (struct observation){OBSERVE_SNAPSHOT_TAKEN, .value = {server->tree->last_processed}});
     enter_epoch(server);
 }
 
@@ -512,8 +512,8 @@ void learner_begin_broadcast(struct server *server)
     election_update_vote(server, learner->epoch);
     observe_trials(server);
     server_observe(server, (struct observation){OBSERVE_FOLLOWING,
-                                                {learner->epoch, learner->master, server->tree->last_processed,
-                                                 server_is_observer(server), server_tree_digest(server)}});
+                                                .value = {learner->epoch, learner->master, server->tree->last_processed,
+                                                          server_is_observer(server), server_tree_digest(server)}});
     server_start_serving(server);
     relay_start(server);
     STAILQ_CONCAT(&learner->forgotten, &learner->not_logged);

@@ -75,11 +75,11 @@ void recipe_application_introduce(const struct world *world, uint32_t client, st
     for (const char *letter = setting->path; *letter != '\0'; letter++) {
         depth += *letter == '/';
     }
-    struct observation who = {OBSERVE_RECIPE,
-                              {setting->group, kind, setting->variant, setting->number, setting->count, depth}};
+    struct observation who = {
+        OBSERVE_RECIPE, .value = {setting->group, kind, setting->variant, setting->number, setting->count, depth}};
     struct observation pace = {OBSERVE_RECIPE_PACE,
-                               {value[RECIPE_HOLD], value[RECIPE_THINK], value[RECIPE_DELAY], value[RECIPE_SIZE],
-                                value[RECIPE_ROUNDS], value[RECIPE_READ]}};
+                               .value = {value[RECIPE_HOLD], value[RECIPE_THINK], value[RECIPE_DELAY],
+                                         value[RECIPE_SIZE], value[RECIPE_ROUNDS], value[RECIPE_READ]}};
     record_observe(record, client, (int64_t)world->now, &who);
     record_observe(record, client, (int64_t)world->now, &pace);
 }

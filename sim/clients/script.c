@@ -190,7 +190,7 @@ static void note_answer_expected(struct world *world, uint32_t client, uint32_t 
     const struct script *script = script_at(world, client);
     if (world->record != NULL && *script->operations[next].answer != '\0') {
         const struct observation note = {OBSERVE_ANSWER_EXPECTED,
-                                         {answers_before(script, next), world->record->operations->len + 1}};
+                                         .value = {answers_before(script, next), world->record->operations->len + 1}};
         record_observe(world->record, client, (int64_t)world->now, &note);
     }
 }

@@ -70,7 +70,7 @@ static void expect_refusal(const struct fixture *fixture, int64_t which, enum ex
     struct observation refused = {0};
     test_expect_start(fixture->test, ASSERTION_DAMAGE, which, reason);
     test_observed(fixture->test, OBSERVE_REFUSED, &refused);
-    test_expect(fixture->test, ASSERTION_DAMAGE, which, reason, refused.value[0]);
+    test_expect(fixture->test, ASSERTION_DAMAGE, which, reason, refused.refused.reason);
 }
 
 static void append_zeros(const struct fixture *fixture)
@@ -202,10 +202,11 @@ static void forge_digest(const struct fixture *fixture)
     test_expect_number(test, ASSERTION_MISMATCH, 10, "digest mismatches reported at the start", count,
                        test_observed(test, OBSERVE_DIGEST_MISMATCH, &told));
     test_expect_number(test, ASSERTION_MISMATCH, 11, "the zxid of the mismatch",
-                       count * (fixture->name.zxid + RECORDS - 1), told.value[0]);
+                       count * (fixture->name.zxid + RECORDS - 1), told.digest_mismatch.zxid);
     test_expect_number(test, ASSERTION_MISMATCH, 12, "the logged checksum that it reports", count * (right + 1),
-                       told.value[1]);
-    test_expect_number(test, ASSERTION_MISMATCH, 13, "its own checksum that it reports", count * right, told.value[2]);
+                       told.digest_mismatch.digest);
+    test_expect_number(test, ASSERTION_MISMATCH, 13, "its own checksum that it reports", count * right,
+                       told.digest_mismatch.tree_digest);
     caller_open(test);
     test_expect_number(test, ASSERTION_MISMATCH, 14, "digest mismatches reported in all", count,
                        test_observed(test, OBSERVE_DIGEST_MISMATCH, NULL));

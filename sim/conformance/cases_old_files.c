@@ -282,7 +282,7 @@ void test_case_epoch_files(struct conformance_test *test)
                 test_save(test, name, bytes_of(texts[k]));
             }
         }
-        struct observation recovered = {.value = {0, -1, -1}};
+        struct observation recovered = {.recovered = {.accepted_epoch = -1, .current_epoch = -1}};
         test_expect_start(test, ASSERTION_DAMAGE, 60 + (int64_t)i,
                           rows[i].current_epoch < 0 ? EXIT_EPOCH_MISMATCH : EXIT_NONE);
         if (!test_can(test, NEEDS_OBSERVATIONS, "the epochs that the server has read")) {
@@ -290,8 +290,8 @@ void test_case_epoch_files(struct conformance_test *test)
         }
         test_observed(test, OBSERVE_RECOVERED, &recovered);
         test_expect_number(test, ASSERTION_EPOCH_FILE, (int64_t)i, "the accepted epoch (-1: it refuses to start)",
-                           rows[i].accepted_epoch, recovered.value[1]);
+                           rows[i].accepted_epoch, recovered.recovered.accepted_epoch);
         test_expect_number(test, ASSERTION_EPOCH_FILE, (int64_t)i, "the current epoch (-1: it refuses to start)",
-                           rows[i].current_epoch, recovered.value[2]);
+                           rows[i].current_epoch, recovered.recovered.current_epoch);
     }
 }

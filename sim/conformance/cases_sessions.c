@@ -69,7 +69,7 @@ void test_case_timeouts(struct conformance_test *test)
         check_granted(test, asked[i], CLAMP(asked[i], low, high), caller->welcome.timeout_ms);
         if (test_can(test, NEEDS_OBSERVATIONS, "the timeout that the server tracks")) {
             test_expect_number(test, ASSERTION_TIMEOUT, asked[i], "the timeout that it tracks, in ms",
-                               caller->welcome.timeout_ms, opened.value[1]);
+                               caller->welcome.timeout_ms, opened.session_opened.timeout_ms);
         }
     }
 }
@@ -120,7 +120,8 @@ static void try_passwords(struct conformance_test *test, struct caller *owner)
         test_observed(test, OBSERVE_SESSION_ATTACHED, &attached);
         if (test_can(test, NEEDS_OBSERVATIONS, "the connection that owns a session")) {
             test_expect_whether(test, ASSERTION_PASSWORD, 4, "the session is resumed on the new connection", true,
-                                attached.value[1] == owner->conn && attached.value[2] == 1);
+                                attached.session_attached.connection == owner->conn &&
+                                    attached.session_attached.is_resumed == 1);
         }
         caller_do(owner, request_on(OP_EXISTS, bytes_of("/")));
     }

@@ -211,7 +211,7 @@ static void stop(struct conformance_test *test)
         server_check_books(test->node);
     }
     if (test->node != NULL && server_leftover(test->node, test->outputs, &leftover)) {
-        test_expect_number(test, ASSERTION_NO_LEAK, 0, "bytes that belong to nothing", 0, leftover.value[0]);
+        test_expect_number(test, ASSERTION_NO_LEAK, 0, "bytes that belong to nothing", 0, leftover.leftover.bytes);
     }
     for (conn_id conn = 1; conn < test->ends->len; conn++) {
         end_of(test, conn)->is_open = false;

@@ -70,8 +70,11 @@ void conformance_suite_run(const struct world *world, uint32_t rounds, uint32_t 
     }
     for (int64_t assertion = 0; assertion < ASSERTION_COUNT; assertion++) {
         const struct assertion_result *found = &results[assertion];
-        struct observation visited = {OBSERVE_VISITED,
-                                      {assertion, found->count, found->which, found->expected, found->seen}};
+        struct observation visited = {OBSERVE_VISITED, .visited = {.assertion = assertion,
+                                                                   .cases = found->count,
+                                                                   .which = found->which,
+                                                                   .expected = found->expected,
+                                                                   .seen = found->seen}};
         if (found->count > 0) {
             guint about = record->observations->len;
             record_observe(record, node, (int64_t)world->now, &visited);

@@ -28,7 +28,7 @@ void policy_note(struct record *record, uint64_t *noted, enum policy policy, int
     }
     *noted |= UINT64_C(1) << policy;
     guint row = record->observations->len;
-    record_observe(record, 0, now_ns, &(struct observation){OBSERVE_REMARK, {0, REMARK_POLICY}});
+    record_observe(record, 0, now_ns, &(struct observation){OBSERVE_REMARK, .remark = {.part = REMARK_POLICY}});
     remark_add(record, row, REMARK_WHERE, policies[policy].name);
     remark_add(record, row, REMARK_ALLOWED, expected);
     remark_add(record, row, REMARK_SEEN, seen);

@@ -90,7 +90,7 @@ void policy_note(struct record *record, uint64_t *noted, enum policy policy, int
 static inline bool policy_note_begins(const struct record *record, guint row)
 {
     const struct observation *said = &g_array_index(record->observations, struct observation_row, row).observation;
-    return said->type == OBSERVE_REMARK && said->value[0] == 0 && said->value[1] == REMARK_POLICY;
+    return said->type == OBSERVE_REMARK && said->remark.about == 0 && said->remark.part == REMARK_POLICY;
 }
 
 static inline bool policy_is_noted(uint64_t noted, enum policy policy)

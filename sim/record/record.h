@@ -128,10 +128,19 @@ struct event_row {
 
 struct observation_row {
     int32_t node;
-    struct observation observation;
+    union {
+        struct observation observation;
+        struct { /* the same, so that code reads `row->delivered.zxid` */
+            enum observation_type type;
+            OBSERVATION_VALUES;
+        };
+    };
     int64_t time_ns;
     uint64_t seq;
 };
+_Static_assert(offsetof(struct observation_row, value) == offsetof(struct observation_row, observation.value) &&
+                   sizeof(struct observation_row) == sizeof(struct observation) + 3 * sizeof(int64_t),
+               "the names take no room");
 
 struct message_row {
     int32_t from, to;              /* node ids */

@@ -2,7 +2,6 @@
 
 #include <string.h>
 
-#define TEXT_FIRST 2U /* of the observation's values */
 #define PIECE_OCTETS 32U
 #define REMARK_MAX 1024U
 #define QUOTED_MAX 80U
@@ -13,9 +12,9 @@ void remark_add(struct record *record, guint about, enum remark_part part, const
     int64_t now_ns = g_array_index(record->observations, struct observation_row, record->observations->len - 1).time_ns;
     size_t length = MIN(strlen(text), REMARK_MAX);
     for (size_t start = 0; start < length; start += PIECE_OCTETS) {
-        struct observation piece = {OBSERVE_REMARK, {(int64_t)about + 1, part}};
+        struct observation piece = {OBSERVE_REMARK, .remark = {.about = (int64_t)about + 1, .part = part}};
         for (size_t i = 0; i < PIECE_OCTETS && start + i < length; i++) {
-            piece.value[TEXT_FIRST + i / 8] |= (int64_t)(text[start + i] & 0x7f) << i % 8 * 8;
+            piece.value[OBSERVATION_INDEX(remark.text) + i / 8] |= (int64_t)(text[start + i] & 0x7f) << i % 8 * 8;
         }
         record_observe(record, (uint32_t)node, now_ns, &piece);
     }
@@ -26,12 +25,12 @@ GString *remark_find(const struct record *record, guint about, enum remark_part 
     GString *text = NULL;
     for (guint row = about + 1; row < record->observations->len; row++) {
         const struct observation *piece = &g_array_index(record->observations, struct observation_row, row).observation;
-        if (piece->type != OBSERVE_REMARK || piece->value[0] != (int64_t)about + 1 || piece->value[1] != part) {
+        if (piece->type != OBSERVE_REMARK || piece->remark.about != (int64_t)about + 1 || piece->remark.part != part) {
             continue;
         }
         text = text == NULL ? g_string_new(NULL) : text;
         for (size_t i = 0; i < PIECE_OCTETS && text->len < REMARK_MAX; i++) {
-            char letter = (char)((uint64_t)piece->value[TEXT_FIRST + i / 8] >> i % 8 * 8 & 0x7f);
+            char letter = (char)((uint64_t)piece->value[OBSERVATION_INDEX(remark.text) + i / 8] >> i % 8 * 8 & 0x7f);
             if (letter != '\0') {
                 g_string_append_c(text, g_ascii_isprint(letter) ? letter : '?');
             }

@@ -217,16 +217,16 @@ static void close_session(struct client_faults *faults, session_id_t id)
 
 void client_faults_see_observation(struct client_faults *faults, uint32_t node, const struct observation *observation)
 {
-    const int64_t *value = observation->value;
     if (observation->type == OBSERVE_SESSION_OPENED) {
-        find_or_add_session(faults, value[0])->is_global = true;
-    } else if (observation->type == OBSERVE_PROPOSED && value[3] == OP_CLOSE_SESSION) {
-        close_session(faults, value[1]);
+        find_or_add_session(faults, observation->session_opened.session)->is_global = true;
+    } else if (observation->type == OBSERVE_PROPOSED && observation->proposed.type == OP_CLOSE_SESSION) {
+        close_session(faults, observation->proposed.session);
     } else if (observation->type == OBSERVE_SESSION_ATTACHED) {
         const struct network *network = &faults->world->network;
-        uint32_t connection = network_find(network, node, (conn_id)value[1]);
+        uint32_t connection = network_find(network, node, (conn_id)observation->session_attached.connection);
         if (connection != CONNECTION_NONE) {
-            find_or_add_session(faults, value[0])->client = network->connections[connection].ends[0].node;
+            find_or_add_session(faults, observation->session_attached.session)->client =
+                network->connections[connection].ends[0].node;
         }
     }
 }

@@ -113,12 +113,11 @@ struct server_config configure_extreme(const struct settings *extreme)
 void configure_patience(const struct ensemble *ensemble, struct observation *said)
 {
     struct server_config most = configure_extreme(&ensemble->most);
-    const int64_t waits[] = {most.notify_ms_min, most.notify_ms_max, most.finalize_wait_ms,
-                             (int64_t)most.tick_ms * most.init_limit_ticks,
-                             (int64_t)most.tick_ms * most.sync_limit_ticks};
-    for (size_t i = 0; i < ARRAY_LENGTH(waits); i++) {
-        said->value[i] = MAX(said->value[i], waits[i]);
-    }
+    said->patience.notify_min_ms = MAX(said->patience.notify_min_ms, most.notify_ms_min);
+    said->patience.notify_max_ms = MAX(said->patience.notify_max_ms, most.notify_ms_max);
+    said->patience.finalize_wait_ms = MAX(said->patience.finalize_wait_ms, most.finalize_wait_ms);
+    said->patience.init_limit_ms = MAX(said->patience.init_limit_ms, (int64_t)most.tick_ms * most.init_limit_ticks);
+    said->patience.sync_limit_ms = MAX(said->patience.sync_limit_ms, (int64_t)most.tick_ms * most.sync_limit_ticks);
 }
 
 /* ---- carrying it out ---- */

@@ -16,13 +16,15 @@ struct looking {
 static void record_znode(const struct looking *looking, const struct tree *tree, struct bytes path)
 {
     const struct znode *znode = tree_find(tree, path);
-    struct observation seen = {OBSERVE_FINAL_ZNODE, {expected_hash(path), znode != NULL, [4] = looking->zxid}};
+    struct observation seen = {
+        OBSERVE_FINAL_ZNODE,
+        .final_znode = {.path_hash = expected_hash(path), .exists = znode != NULL, .zxid = looking->zxid}};
     g_autoptr(GString) data = g_string_new(NULL);
     if (znode != NULL) {
         struct zk_stat stat;
         znode_stat(znode, &stat);
-        seen.value[2] = expected_hash(znode->data);
-        seen.value[3] = stat.num_children;
+        seen.final_znode.data_hash = expected_hash(znode->data);
+        seen.final_znode.children = stat.num_children;
         remark_quote(data, znode->data, bytes_null());
     }
     record_observe(looking->record, looking->node, looking->now_ns, &seen);

@@ -51,17 +51,17 @@ static void read_answer(uint32_t word, const char *text, struct observation *sai
     int64_t bit = INT64_C(1) << word;
     const char *mode = strstr(text, "\nMode: ");
     if (strstr(text, " is not executed because it is not in the whitelist.\n") != NULL) {
-        said->value[2] |= g_str_has_prefix(text, word_name(word)) ? bit : 0;
+        said->words.refused |= g_str_has_prefix(text, word_name(word)) ? bit : 0;
     } else if (strcmp(text, "This ZooKeeper instance is not currently serving requests\n") == 0) {
-        said->value[3] |= bit;
+        said->words.deferred |= bit;
     } else if (g_str_has_prefix(text, answers[word]) && (*text != '\0' || word == WORD_HASH)) {
-        said->value[1] |= bit;
+        said->words.answered |= bit;
     }
     if (word == WORD_SRVR && mode != NULL) {
         mode += strlen("\nMode: ");
-        said->value[4] = number_in(modes, G_N_ELEMENTS(modes), mode, strcspn(mode, "\n"));
+        said->words.mode = number_in(modes, G_N_ELEMENTS(modes), mode, strcspn(mode, "\n"));
     } else if (word == WORD_ISRO) {
-        said->value[5] = number_in(accesses, G_N_ELEMENTS(accesses), text, strlen(text));
+        said->words.access = number_in(accesses, G_N_ELEMENTS(accesses), text, strlen(text));
     }
 }
 
@@ -88,11 +88,11 @@ static char *draw_list(uint64_t chance, int64_t *allowed)
 static struct observation ask(const struct ensemble *ensemble, uint32_t index)
 {
     struct world *world = ensemble->world;
-    struct observation said = {OBSERVE_WORDS, {0}};
+    struct observation said = {.type = OBSERVE_WORDS};
     bool has_read_only_mode = ((const struct server_config *)world->nodes[index].config)->read_only_mode;
     uint64_t chance = hash_finish(hash_mix(hash_mix(hash_mix(HASH_START, world->seed), world->now), index));
-    char *list = draw_list(chance, &said.value[0]);
-    said.value[0] |= 1 << WORD_SRVR | (has_read_only_mode ? 1 << WORD_ISRO : 0);
+    char *list = draw_list(chance, &said.words.allowed);
+    said.words.allowed |= 1 << WORD_SRVR | (has_read_only_mode ? 1 << WORD_ISRO : 0);
     for (uint32_t i = 0; i < WORD_COUNT; i++) {
         struct bytes answer = server_ask(world->nodes[index].node, list, i, world->outputs);
         char *text = g_strndup(bytes_is_null(answer) ? "" : (const char *)answer.data, bytes_size(answer));
@@ -141,7 +141,8 @@ void operator_looks(const struct ensemble *ensemble, struct record *record)
         int64_t version = is_here ? server_saved_config(server->node) : 0;
         int64_t newest = version == 0 ? 0 : newest_config(&server->disk);
         if (newest < version) {
-            struct observation unsaved = {OBSERVE_CONFIG_UNSAVED, {version, newest}};
+            struct observation unsaved = {OBSERVE_CONFIG_UNSAVED,
+                                          .config_unsaved = {.version = version, .disk_version = newest}};
             record_observe(record, index, (int64_t)world->now, &unsaved);
         }
     }

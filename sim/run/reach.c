@@ -66,16 +66,22 @@ static void record_settings(struct reach *reach)
     int64_t granted = granted_ms(server, asked);
     int64_t far_ns = (int64_t)times->distances.farthest;
     int64_t write_ns = MAX(slow_ns(&times->fsync), slow_ns(&times->save)) + slow_ns(&times->task_delay);
+    record_observe(
+        reach->record, first, 0,
+        &(struct observation){OBSERVE_TIMEOUTS, .timeouts = {.tick_ms = tick,
+                                                             .init_limit_ms = tick * server->init_limit_ticks,
+                                                             .sync_limit_ms = tick * server->sync_limit_ticks,
+                                                             .notify_min_ms = server->notify_ms_min,
+                                                             .notify_max_ms = server->notify_ms_max,
+                                                             .finalize_wait_ms = server->finalize_wait_ms}});
     record_observe(reach->record, first, 0,
-                   &(struct observation){OBSERVE_TIMEOUTS,
-                                         {tick, tick * server->init_limit_ticks, tick * server->sync_limit_ticks,
-                                          server->notify_ms_min, server->notify_ms_max, server->finalize_wait_ms}});
-    record_observe(reach->record, first, 0,
-                   &(struct observation){OBSERVE_DELAYS,
-                                         {(usual_ns(&times->line.latency) + far_ns) / MS + 1,
-                                          (slow_ns(&times->line.latency) + far_ns) / MS + 1, write_ns / MS + 1,
-                                          (int64_t)times->connect_timeout_ns / MS,
-                                          MIN(asked, granted_ms(&quickest, asked)), MAX(asked, granted)}});
+                   &(struct observation){
+                       OBSERVE_DELAYS, .delays = {.message_ms = (usual_ns(&times->line.latency) + far_ns) / MS + 1,
+                                                  .slow_message_ms = (slow_ns(&times->line.latency) + far_ns) / MS + 1,
+                                                  .slow_write_ms = write_ns / MS + 1,
+                                                  .connect_timeout_ms = (int64_t)times->connect_timeout_ns / MS,
+                                                  .shortest_session_ms = MIN(asked, granted_ms(&quickest, asked)),
+                                                  .longest_session_ms = MAX(asked, granted)}});
 }
 
 static void add_servers(struct reach *reach, const uint32_t *nodes, uint32_t count)
@@ -254,9 +260,10 @@ void reach_record(struct reach *reach)
         const struct condition *found = &reach->found[i];
         if (differs(&reach->told[i], found, world->now) || node_set_has(&reach->reset, i)) {
             record_observe(reach->record, i, (int64_t)world->now,
-                           &(struct observation){OBSERVE_REACH,
-                                                 {(int64_t)found->sound, (int64_t)found->open, found->is_machine_sound,
-                                                  (int64_t)found->from}});
+                           &(struct observation){OBSERVE_REACH, .reach = {.sound = (int64_t)found->sound,
+                                                                          .open = (int64_t)found->open,
+                                                                          .is_machine_sound = found->is_machine_sound,
+                                                                          .from_ns = (int64_t)found->from}});
         }
         reach->told[i] = *found;
         node_set_remove(&reach->reset, i);

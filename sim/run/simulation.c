@@ -498,8 +498,8 @@ static struct observation pace_of(const struct ensemble *ensemble)
     for (uint32_t i = 0; i < ensemble->server_count; i++) {
         behind_until = MAX(behind_until, clockwork_use(ensemble->clockwork, ensemble->servers[i]).behind_until);
     }
-    return (struct observation){OBSERVE_PACE,
-                                {ensemble->most.value[SETTING_TICK_TIME] / (int64_t)NS_PER_MS, (int64_t)behind_until}};
+    return (struct observation){
+        OBSERVE_PACE, .value = {ensemble->most.value[SETTING_TICK_TIME] / (int64_t)NS_PER_MS, (int64_t)behind_until}};
 }
 
 static uint32_t take_inventory(const struct ensemble *ensemble, uint32_t node, struct record *record,

@@ -101,7 +101,7 @@ static void describe_servers(const struct world *world, struct record *record)
 {
     for (uint32_t i = 0; i < world->node_count; i++) {
         if (world->nodes[i].kind == NODE_SERVER) {
-            record_observe(record, i, (int64_t)world->now, &(struct observation){OBSERVE_TIMELESS, {0}});
+            record_observe(record, i, (int64_t)world->now, &(struct observation){.type = OBSERVE_TIMELESS});
         }
     }
     for (uint32_t i = 0; i < world->node_count; i++) {

@@ -72,16 +72,16 @@ static void on_send(struct ack_shadow *shadow, zxid_t *vouched, const struct see
 }
 
 static void on_commit(const struct ack_shadow *shadow, const zxid_t *vouched, const struct seen_step *step,
-                      const int64_t *value)
+                      const struct observation *said)
 {
     int64_t holders = 0;
-    for (size_t id = 1; id <= UINT8_MAX && holders < value[1] && shadow->is_strict; id++) {
-        holders += vouched[id] >= value[0];
+    for (size_t id = 1; id <= UINT8_MAX && holders < said->committed.acks && shadow->is_strict; id++) {
+        holders += vouched[id] >= said->committed.zxid;
     }
-    step_require(step, !shadow->is_strict || holders >= value[1], STEP_CHECK_ACK,
+    step_require(step, !shadow->is_strict || holders >= said->committed.acks, STEP_CHECK_ACK,
                  "a leader counts itself only after the fsync of its own record",
-                 "it committed 0x%" PRIx64 " with %s, but %s had it on disk", (uint64_t)value[0],
-                 COUNTED(value[1], "acknowledgement"), COUNTED(holders, "server"));
+                 "it committed 0x%" PRIx64 " with %s, but %s had it on disk", (uint64_t)said->committed.zxid,
+                 COUNTED(said->committed.acks, "acknowledgement"), COUNTED(holders, "server"));
 }
 
 static const struct file *offered_snapshot(const struct ack_shadow *shadow, const struct seen_step *step)
@@ -119,35 +119,37 @@ static void on_recovery(struct ack_shadow *shadow, const struct seen_step *step,
 static void on_observation(struct ack_shadow *shadow, zxid_t *vouched, const struct seen_step *step,
                            const struct observation *observation)
 {
-    const int64_t *value = observation->value;
     switch ((int)observation->type) {
     case OBSERVE_LOGGED:
-        shadow->is_unforced = value[1] != 0;
-        shadow->logged = MAX(shadow->logged, value[0]);
-        vouch(vouched, step, shadow->is_strict && !shadow->is_unforced && is_unsynced(step, value[0]) ? 0 : value[0]);
+        shadow->is_unforced = observation->logged.is_unforced != 0;
+        shadow->logged = MAX(shadow->logged, observation->logged.zxid);
+        vouch(vouched, step,
+              shadow->is_strict && !shadow->is_unforced && is_unsynced(step, observation->logged.zxid)
+                  ? 0
+                  : observation->logged.zxid);
         break;
     case OBSERVE_COMMITTED:
-        on_commit(shadow, vouched, step, value);
+        on_commit(shadow, vouched, step, observation);
         break;
     case OBSERVE_RECOVERED:
-        on_recovery(shadow, step, value[0]);
+        on_recovery(shadow, step, observation->recovered.zxid);
         break;
     case OBSERVE_SYNC_RECEIVED: /* its leader may have it drop what it has acknowledged */
-        shadow->offered = value[2];
-        shadow->has_snapshot = value[1] == PACKET_SNAP;
+        shadow->offered = observation->sync_received.zxid;
+        shadow->has_snapshot = observation->sync_received.method == PACKET_SNAP;
         shadow->unsynced_snapshot = 0;
-        shadow->acked = value[1] == PACKET_DIFF ? shadow->acked : 0;
+        shadow->acked = observation->sync_received.method == PACKET_DIFF ? shadow->acked : 0;
         break;
     case OBSERVE_TRUNCATED:
     case OBSERVE_SNAPSHOT_LOADED:
-        shadow->logged = value[0];
+        shadow->logged = observation->any_zxid.zxid;
         shadow->acked = 0;
         break;
     case OBSERVE_NEWLEADER_ACKED:
         on_newleader_ack(shadow, step);
         break;
     case OBSERVE_SNAPSHOT_TAKEN: /* older ones may be purged */
-        shadow->unsynced_snapshot = value[0] > shadow->offered ? 0 : shadow->unsynced_snapshot;
+        shadow->unsynced_snapshot = observation->snapshot_taken.zxid > shadow->offered ? 0 : shadow->unsynced_snapshot;
         break;
     default:
         break;

@@ -81,7 +81,9 @@ void step_note_wait(const struct seen_step *step, uint64_t usual, uint64_t seen)
     if (percent > step->failure->wait_percent[is_server]) {
         step->failure->wait_percent[is_server] = percent;
         record_observe(step->world->record, step->index, (int64_t)step->world->now,
-                       &(struct observation){OBSERVE_REMARK, {0, REMARK_LONGER_WAIT, is_server, (int64_t)percent}});
+                       &(struct observation){OBSERVE_REMARK, .longer_wait = {.part = REMARK_LONGER_WAIT,
+                                                                             .is_server = is_server,
+                                                                             .percent = (int64_t)percent}});
     }
 }
 

@@ -1,7 +1,6 @@
 #include "sim/step_checks/server_rules.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 #include "protocol/wire/packet.h"
 
@@ -129,17 +128,19 @@ static void check_sync_method(struct turn *turn, int64_t method, zxid_t last)
 }
 
 /* Within a round, a server changes its vote only for a better one.  A new configuration may restart the round. */
-static void check_tie_break(struct turn *turn, const int64_t *vote)
+static void check_tie_break(struct turn *turn, const struct observation *vote)
 {
     struct server_shadow *shadow = turn->shadow;
-    const int64_t *last = shadow->vote;
-    if (vote[0] == last[0] && vote[2] == last[2] && vote[3] == last[3] && vote[1] > 0 && last[1] > 0 &&
+    const struct observation *last = &shadow->vote;
+    if (vote->looking.round == last->looking.round && vote->looking.zxid == last->looking.zxid &&
+        vote->looking.epoch == last->looking.epoch && vote->looking.leader > 0 && last->looking.leader > 0 &&
         !shadow->config->reconfig_enabled) {
-        server_id_t from = server_config_id(shadow->config, last[1]), to = server_config_id(shadow->config, vote[1]);
+        server_id_t from = server_config_id(shadow->config, last->looking.leader);
+        server_id_t to = server_config_id(shadow->config, vote->looking.leader);
         step_compare(turn->step, to >= from, POLICY_TIE_BREAK, "of two equal candidates it prefers the higher id",
                      "it preferred server %" PRId64 " to server %" PRId64, to, from);
     }
-    memcpy(shadow->vote, vote, sizeof shadow->vote);
+    shadow->vote = *vote;
 }
 
 static void steps_down(struct turn *turn)
@@ -151,27 +152,30 @@ static void steps_down(struct turn *turn)
     begin_stage(turn, SERVER_STAGE_NONE);
 }
 
-static void on_observation(struct turn *turn, enum observation_type type, const int64_t *value)
+static void on_observation(struct turn *turn, const struct observation *said)
 {
     struct server_shadow *shadow = turn->shadow;
+    enum observation_type type = said->type;
     if (type == OBSERVE_DELIVERED) {
-        shadow->delivered = value[0];
+        shadow->delivered = said->delivered.zxid;
     } else if (type == OBSERVE_LOOKING) {
         if (shadow->stage != SERVER_STAGE_LOOKS) {
             begin_stage(turn, SERVER_STAGE_LOOKS);
         }
         turn->cues |= CUE_VOTED;
-        check_tie_break(turn, value);
+        check_tie_break(turn, said);
     } else if (type == OBSERVE_ELECTED) {
-        begin_stage(turn, value[1] == turn->step->world->nodes[turn->step->index].server ? SERVER_STAGE_GATHERS
-                                                                                         : SERVER_STAGE_JOINS);
-        turn->cues |= value[1] == turn->step->world->nodes[turn->step->index].server ? CUE_ELECTED | CUE_WAITS : 0;
+        begin_stage(turn, said->elected.leader == turn->step->world->nodes[turn->step->index].server
+                              ? SERVER_STAGE_GATHERS
+                              : SERVER_STAGE_JOINS);
+        turn->cues |=
+            said->elected.leader == turn->step->world->nodes[turn->step->index].server ? CUE_ELECTED | CUE_WAITS : 0;
     } else if (type == OBSERVE_EPOCH_ACCEPTED) {
         turn->cues |= CUE_WAITS;
     } else if (type == OBSERVE_ESTABLISHED) {
         begin_stage(turn, SERVER_STAGE_LEADS);
-        shadow->epoch = (epoch_t)value[0];
-        shadow->delivered = value[1];
+        shadow->epoch = (epoch_t)said->established.epoch;
+        shadow->delivered = said->established.zxid;
         turn->cues |= CUE_PINGS;
     } else if (type == OBSERVE_NEWLEADER_ACKED) {
         shadow->stage = SERVER_STAGE_FOLLOWS;
@@ -179,7 +183,7 @@ static void on_observation(struct turn *turn, enum observation_type type, const 
     } else if (type == OBSERVE_FOLLOWING) {
         shadow->is_serving = true;
     } else if (type == OBSERVE_SYNC_SENT) {
-        check_sync_method(turn, value[1], value[3]);
+        check_sync_method(turn, said->sync_sent.method, said->sync_sent.learner_zxid);
     } else if (type == OBSERVE_STEPPED_DOWN) {
         steps_down(turn);
     }
@@ -221,7 +225,7 @@ static void on_open(struct turn *turn, const struct output *output)
 static void on_output(struct turn *turn, const struct output *output)
 {
     if (output->type == OUTPUT_OBSERVE) {
-        on_observation(turn, output->observation.type, output->observation.value);
+        on_observation(turn, &output->observation);
     } else if (output->type == OUTPUT_SEND && turn->shadow->stage == SERVER_STAGE_LEADS) {
         leader_sends(turn, output->send.conn, output->send.octets);
     } else if (output->type == OUTPUT_OPEN) {

@@ -37,8 +37,8 @@ struct server_shadow {
     enum server_stage stage;
     uint64_t notify_ms; /* the pause between two votes; 0: the election has just begun */
     instant_ns notify_at, finalize_at;
-    int64_t vote[4]; /* its last OBSERVE_LOOKING: round, candidate, zxid, epoch */
-    bool is_serving; /* as a learner */
+    struct observation vote; /* its last OBSERVE_LOOKING */
+    bool is_serving;         /* as a learner */
     conn_id leader_conn;
     uint32_t dials, receipts; /* of a learner */
     epoch_t epoch;            /* of a leader */

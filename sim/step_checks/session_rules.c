@@ -191,12 +191,12 @@ static void check_hang_up(struct session_shadows *shadows, const struct seen_ste
                           conn_id conn)
 {
     const struct observation *said = &before->observation;
-    if (before->type != OUTPUT_OBSERVE || said->type != OBSERVE_DELIVERED || said->value[3] != OP_ERROR) {
+    if (before->type != OUTPUT_OBSERVE || said->type != OBSERVE_DELIVERED || said->delivered.type != OP_ERROR) {
         return;
     }
     uint32_t client;
     const struct arrival *arrival = arrival_of(shadows, step, conn, &client);
-    if (arrival == NULL || arrival->handshake != HANDSHAKE_ANSWERED || arrival->session != said->value[1]) {
+    if (arrival == NULL || arrival->handshake != HANDSHAKE_ANSWERED || arrival->session != said->delivered.session) {
         return;
     }
     const struct world_node *node = &step->world->nodes[client];
@@ -206,25 +206,26 @@ static void check_hang_up(struct session_shadows *shadows, const struct seen_ste
     step_require(step, may_be_elsewhere || may_be_over, STEP_CHECK_MOVED, "it answers the write",
                  "it hung up on %s at the failed write 0x%" PRIx64 ", although session 0x%" PRIx64
                  " had not moved away",
-                 node->name, (uint64_t)said->value[0], (uint64_t)life->session);
+                 node->name, (uint64_t)said->delivered.zxid, (uint64_t)life->session);
 }
 
 static void observe(struct session_shadows *shadows, const struct seen_step *step, const struct observation *said)
 {
-    const int64_t *value = said->value;
-    if (said->type == OBSERVE_DELIVERED && (value[3] == OP_CREATE_SESSION || value[3] == OP_CLOSE_SESSION)) {
-        note_delivery(life_of(shadows, value[1]), value[3] == OP_CREATE_SESSION, value[0], step->world->now);
-    } else if (said->type == OBSERVE_PROPOSED && value[3] == OP_CLOSE_SESSION) {
-        life_of(shadows, value[1])->may_be_over = true;
+    if (said->type == OBSERVE_DELIVERED &&
+        (said->delivered.type == OP_CREATE_SESSION || said->delivered.type == OP_CLOSE_SESSION)) {
+        note_delivery(life_of(shadows, said->delivered.session), said->delivered.type == OP_CREATE_SESSION,
+                      said->delivered.zxid, step->world->now);
+    } else if (said->type == OBSERVE_PROPOSED && said->proposed.type == OP_CLOSE_SESSION) {
+        life_of(shadows, said->proposed.session)->may_be_over = true;
     } else if (said->type == OBSERVE_SESSION_EXPIRED) {
-        life_of(shadows, value[0])->may_be_over = true;
+        life_of(shadows, said->session_expired.session)->may_be_over = true;
     } else if (said->type == OBSERVE_SESSION_ATTACHED) {
-        if (value[2] == 1) {
-            check_answer(shadows, step, (conn_id)value[1], true);
+        if (said->session_attached.is_resumed == 1) {
+            check_answer(shadows, step, (conn_id)said->session_attached.connection, true);
         }
-        note_attachment(shadows, step, (conn_id)value[1], value[0]);
+        note_attachment(shadows, step, (conn_id)said->session_attached.connection, said->session_attached.session);
     } else if (said->type == OBSERVE_ESTABLISHED || said->type == OBSERVE_FOLLOWING) {
-        shadows->epochs[step->index] = (epoch_t)value[0];
+        shadows->epochs[step->index] = (epoch_t)said->any_epoch.epoch;
     } else if (said->type == OBSERVE_STEPPED_DOWN || said->type == OBSERVE_RECOVERED) {
         shadows->epochs[step->index] = 0;
     }

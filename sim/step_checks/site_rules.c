@@ -355,20 +355,21 @@ static struct phrase phase_text(uint32_t phases)
 static void on_observation(struct turn *turn, const struct observation *observation)
 {
     struct site_shadow *shadow = turn->shadow;
-    uint32_t value = (uint32_t)observation->value[2];
     if (observation->type == OBSERVE_COMMIT_RECOVERED) {
-        has_recovered(turn, (enum commit_state)(value % COMMIT_STATE_COUNT));
+        has_recovered(turn, (enum commit_state)((uint32_t)observation->commit_recovered.state % COMMIT_STATE_COUNT));
     } else if (observation->type == OBSERVE_COMMIT_BLOCKED) {
-        step_require(turn->step, value != shadow->blocked_on && observation->value[3] == shadow->state,
+        uint32_t awaited = (uint32_t)observation->commit_blocked.awaited;
+        step_require(turn->step, awaited != shadow->blocked_on && observation->commit_blocked.state == shadow->state,
                      STEP_CHECK_STATE_REPORT, "it reports a change of the sites that block it, with its state",
-                     "it reported %s in state %s; it was blocked on %s in state %s", sites_text(value).text,
-                     state_name((uint32_t)observation->value[3]), sites_text(shadow->blocked_on).text,
+                     "it reported %s in state %s; it was blocked on %s in state %s", sites_text(awaited).text,
+                     state_name((uint32_t)observation->commit_blocked.state), sites_text(shadow->blocked_on).text,
                      state_name(shadow->state));
-        shadow->blocked_on = value;
+        shadow->blocked_on = awaited;
     } else if (observation->type == OBSERVE_COMMIT_UNBLOCKED) {
-        step_require(turn->step, value != 0 && value == shadow->blocked_on, STEP_CHECK_STATE_REPORT,
+        uint32_t awaited = (uint32_t)observation->commit_unblocked.awaited;
+        step_require(turn->step, awaited != 0 && awaited == shadow->blocked_on, STEP_CHECK_STATE_REPORT,
                      "it names the sites that it was blocked on", "it named %s, but was blocked on %s",
-                     sites_text(value).text, sites_text(shadow->blocked_on).text);
+                     sites_text(awaited).text, sites_text(shadow->blocked_on).text);
         shadow->blocked_on = 0;
     } else if (observation->type == OBSERVE_COMMIT_DECIDED) {
         step_require(turn->step, shadow->blocked_on == 0, STEP_CHECK_STATE_REPORT,

@@ -138,7 +138,7 @@ static bool record_failure(struct step_checker *checker, uint32_t index)
     struct record *record = checker->world->record;
     guint row = record->observations->len;
     record_observe(record, index, (int64_t)checker->world->now,
-                   &(struct observation){OBSERVE_MISSTEP, {failure->check}});
+                   &(struct observation){OBSERVE_MISSTEP, .misstep = {.rule = failure->check}});
     remark_add(record, row, REMARK_ALLOWED, failure->allowed);
     remark_add(record, row, REMARK_SEEN, failure->seen);
     failure->check = STEP_CHECK_NONE;
@@ -244,9 +244,11 @@ static void record_counts(const struct step_checker *checker)
         acks += checker->acks[i] != NULL && checker->acks[i]->is_strict ? (int64_t)checker->acks[i]->count : 0;
     }
     const int64_t *steps = checker->steps;
-    struct observation counts = {
-        OBSERVE_STEPS_CHECKED,
-        {steps[SUBJECT_CLIENT], steps[SUBJECT_SERVER], steps[SUBJECT_SITE], acks, checker->skipped}};
+    struct observation counts = {OBSERVE_STEPS_CHECKED, .steps_checked = {.clients = steps[SUBJECT_CLIENT],
+                                                                          .servers = steps[SUBJECT_SERVER],
+                                                                          .sites = steps[SUBJECT_SITE],
+                                                                          .acks = acks,
+                                                                          .skipped = checker->skipped}};
     if (checker->skipped != 0 || steps[SUBJECT_CLIENT] + steps[SUBJECT_SERVER] + steps[SUBJECT_SITE] > 0) {
         record_observe(world->record, 0, (int64_t)world->now, &counts);
     }

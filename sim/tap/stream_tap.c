@@ -44,7 +44,8 @@ static void dial(struct world *world, uint32_t node, uint32_t number, server_id_
     process->open++;
     if (world->record != NULL) {
         record_observe(world->record, node, (int64_t)world->now,
-                       &(struct observation){OBSERVE_STREAM_DIALED, {server, process->open}});
+                       &(struct observation){OBSERVE_STREAM_DIALED,
+                                             .stream_dialed = {.server = server, .streams = process->open}});
     }
 }
 

@@ -205,7 +205,7 @@ static void fill_up(struct wire_tap *tap)
     struct record *record = tap->world->record;
     struct observation_row row = {
         .node = 0,
-        .observation = {OBSERVE_CAPACITY, {(int64_t)octets_recorded(record)}},
+        .observation = {OBSERVE_CAPACITY, .value = {(int64_t)octets_recorded(record)}},
         .time_ns = (int64_t)tap->world->now,
         .seq = record_next_seq(record),
     };

@@ -55,7 +55,7 @@ static duration_ns begin_work(struct clockwork *clockwork, uint32_t node, enum d
     const struct world *world = clockwork->world;
     be_behind(clockwork, node, world->now + duration);
     if (world->record != NULL) {
-        struct observation said = {OBSERVE_DATA_WORK, {work, (int64_t)duration}};
+        struct observation said = {OBSERVE_DATA_WORK, .data_work = {.work = work, .needed_ns = (int64_t)duration}};
         record_observe(world->record, node, (int64_t)world->now, &said);
     }
     return duration;
@@ -67,7 +67,9 @@ static void miss_limit(struct clockwork *clockwork, uint32_t node, enum data_wor
     const struct world *world = clockwork->world;
     be_behind(clockwork, node, world->now + needed + limit);
     if (world->record != NULL) {
-        struct observation said = {OBSERVE_INIT_LIMIT_MISSED, {work, (int64_t)needed, (int64_t)limit}};
+        struct observation said = {
+            OBSERVE_INIT_LIMIT_MISSED,
+            .init_limit_missed = {.work = work, .needed_ns = (int64_t)needed, .allowed_ns = (int64_t)limit}};
         record_observe(world->record, node, (int64_t)world->now, &said);
     }
 }

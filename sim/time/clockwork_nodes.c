@@ -10,7 +10,8 @@ void clockwork_record_delay(struct clockwork *clockwork, duration_ns delay, uint
     bool is_own = peer == NODE_NONE || world->nodes[node].kind == NODE_SERVER;
     uint32_t server = is_own ? node : peer, other = is_own ? peer : node;
     if (world->record != NULL && world->nodes[server].kind == NODE_SERVER) {
-        struct observation held_up = {OBSERVE_HELD_UP, {(int64_t)delay, other == NODE_NONE ? -1 : (int64_t)other}};
+        struct observation held_up = {
+            OBSERVE_HELD_UP, .held_up = {.delay_ns = (int64_t)delay, .peer = other == NODE_NONE ? -1 : (int64_t)other}};
         record_observe(world->record, server, (int64_t)world->now, &held_up);
     }
 }

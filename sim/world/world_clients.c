@@ -42,7 +42,9 @@ void world_note_greeting(struct world *world, struct connection *connection, str
     connect_request_read(&reader, &request);
     connection->claimed = reader.failed ? 0 : request.last_zxid_seen;
     if (!reader.failed && request.session == notes->session && request.last_zxid_seen < notes->seen) {
-        world_observe(world, index, &(struct observation){OBSERVE_UNDERSTATED, {notes->seen, request.last_zxid_seen}});
+        world_observe(world, index,
+                      &(struct observation){OBSERVE_UNDERSTATED,
+                                            .understated = {.seen = notes->seen, .told = request.last_zxid_seen}});
     }
 }
 
@@ -59,6 +61,7 @@ void world_check_admission(struct world *world, uint32_t index, conn_id conn, zx
     }
     zxid_t applied = world->nodes[index].replica.applied;
     if (goes_on && claimed > applied) {
-        world_observe(world, index, &(struct observation){OBSERVE_ADMITTED, {claimed, applied}});
+        world_observe(world, index,
+                      &(struct observation){OBSERVE_ADMITTED, .admitted = {.seen = claimed, .delivered = applied}});
     }
 }

@@ -24,11 +24,11 @@ static void read_disk(struct world *world, uint32_t index, zxid_t logged)
     struct arena *scratch = region_new_small(node->region->capacity);
     ensure_memory(scratch);
     struct disk_image disk = world_read_disk(world, index);
-    struct observation difference = {OBSERVE_DISK_DIFFERS, {logged}};
+    struct observation difference = {OBSERVE_DISK_DIFFERS, .disk_differs = {.zxid = logged}};
     if (logged != 0) {
-        difference.value[1] = server_would_recover(node->node, &disk, scratch);
+        difference.disk_differs.disk_zxid = server_would_recover(node->node, &disk, scratch);
     }
-    if (logged != 0 ? difference.value[1] < logged
+    if (logged != 0 ? difference.disk_differs.disk_zxid < logged
                     : server_disk_differs(node->node, &disk, scratch, world->outputs->probe, &difference)) {
         world_observe(world, index, &difference);
     }
@@ -46,13 +46,13 @@ void world_note_replica(struct world *world, uint32_t index, const struct observ
     switch ((int)observation->type) {
     case OBSERVE_DELIVERED:
     case OBSERVE_SERVES_ALONE:
-        notes->applied = observation->value[0];
+        notes->applied = observation->any_zxid.zxid;
         break;
     case OBSERVE_ESTABLISHED:
-        notes->applied = observation->value[1];
+        notes->applied = observation->established.zxid;
         break;
     case OBSERVE_FOLLOWING:
-        notes->applied = observation->value[2];
+        notes->applied = observation->following.zxid;
         break;
     case OBSERVE_RECOVERED:
     case OBSERVE_STEPPED_DOWN:
@@ -76,13 +76,14 @@ void world_note_replica(struct world *world, uint32_t index, const struct observ
         break;
     case OBSERVE_LOGGED:
         if (notes->log_is_in_doubt && !notes->has_new_tree) {
-            read_disk(world, index, observation->value[0]);
+            read_disk(world, index, observation->logged.zxid);
         }
         notes->log_is_in_doubt = false;
         break;
     case OBSERVE_SNAPSHOT_TAKEN:
-        if (!notes->has_new_tree && world->record != NULL && !world->live && is_chosen(world, observation->value[0])) {
-            read_disk(world, index, observation->value[0]);
+        if (!notes->has_new_tree && world->record != NULL && !world->live &&
+            is_chosen(world, observation->snapshot_taken.zxid)) {
+            read_disk(world, index, observation->snapshot_taken.zxid);
         }
         break;
     default:
@@ -95,6 +96,8 @@ void world_note_append(struct world *world, uint32_t index, struct file_name fil
     const struct world_node *node = &world->nodes[index];
     if (file.kind == FILE_SNAPSHOT && node->kind == NODE_SERVER && file.zxid > node->replica.applied &&
         disk_find(&node->disk, file) == NULL) {
-        world_observe(world, index, &(struct observation){OBSERVE_SNAPSHOT_EARLY, {file.zxid, node->replica.applied}});
+        world_observe(world, index,
+                      &(struct observation){OBSERVE_SNAPSHOT_EARLY,
+                                            .snapshot_early = {.zxid = file.zxid, .delivered = node->replica.applied}});
     }
 }

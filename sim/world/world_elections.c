@@ -50,9 +50,9 @@ void world_check_vote(struct world *world, uint32_t node, uint32_t asker)
             return;
         }
     }
-    world_observe(
-        world, node,
-        &(struct observation){OBSERVE_IGNORED, {world->nodes[asker].server, world->nodes[node].hearsay.round}});
+    world_observe(world, node,
+                  &(struct observation){OBSERVE_IGNORED, .ignored = {.server = world->nodes[asker].server,
+                                                                     .round = world->nodes[node].hearsay.round}});
 }
 
 void world_note_election(struct world *world, uint32_t node, const struct observation *observation)
@@ -63,9 +63,11 @@ void world_note_election(struct world *world, uint32_t node, const struct observ
     } else if (observation->type == OBSERVE_LOOKING) {
         uint64_t leader = bit_of(hearsay->leader);
         if ((hearsay->tellers & leader) != 0 && hearsay->tellers != leader) {
-            world_observe(world, node,
-                          &(struct observation){OBSERVE_UNCONVINCED, {hearsay->leader, (int64_t)hearsay->tellers}});
+            world_observe(
+                world, node,
+                &(struct observation){OBSERVE_UNCONVINCED, .unconvinced = {.leader = hearsay->leader,
+                                                                           .servers = (int64_t)hearsay->tellers}});
         }
-        *hearsay = (struct hearsay){.round = observation->value[0]};
+        *hearsay = (struct hearsay){.round = observation->looking.round};
     }
 }

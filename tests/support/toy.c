@@ -97,7 +97,7 @@ static void received(struct toy *toy, const struct input *input, struct outputs 
     case TOY_BEAT:
         toy->status.beats_received++;
         outputs_append(outputs, log_file, octets);
-        outputs_observe(outputs, (struct observation){OBSERVE_PROPOSED, {(int64_t)value}});
+        outputs_observe(outputs, (struct observation){OBSERVE_PROPOSED, .value = {(int64_t)value}});
         toy->dirty = true;
         break;
     case TOY_TOLD:
@@ -121,7 +121,7 @@ static void disconnected(struct toy *toy, const struct input *input, struct outp
 {
     conn_id conn = input->disconnected.conn;
     toy->status.disconnects++;
-    outputs_observe(outputs, (struct observation){OBSERVE_STEPPED_DOWN, {conn}});
+    outputs_observe(outputs, (struct observation){OBSERVE_STEPPED_DOWN, .value = {conn}});
     if ((conn & CONN_DIALED) == 0) {
         toy->accepted &= ~(UINT64_C(1) << conn);
         return;
@@ -155,7 +155,7 @@ static void disk_done(struct toy *toy, const struct input *input, struct outputs
         return;
     }
     toy->status.synced++;
-    outputs_observe(outputs, (struct observation){OBSERVE_LOGGED, {(int64_t)toy->op}});
+    outputs_observe(outputs, (struct observation){OBSERVE_LOGGED, .value = {(int64_t)toy->op}});
     send_to_all(toy, outputs, TOY_TOLD, toy->op);
 }
 

@@ -117,12 +117,12 @@ static void add_watched_path(struct record *record, struct bytes path)
 static void add_transaction(struct record *record, const struct client_transaction *transaction)
 {
     if (transaction->type == OP_DELETE_CONTAINER) {
-        record_observe(record, 0, 0, &(struct observation){OBSERVE_SWEPT, {transaction->zxid, transaction->swept}});
+        record_observe(record, 0, 0,
+                       &(struct observation){OBSERVE_SWEPT, .value = {transaction->zxid, transaction->swept}});
     }
     struct observation_row row = {
-        .observation = {OBSERVE_DELIVERED,
-                        {transaction->zxid, transaction->session, transaction->cxid, transaction->type, 0,
-                         transaction->tree}},
+        .observation = {OBSERVE_DELIVERED, .value = {transaction->zxid, transaction->session, transaction->cxid,
+                                                     transaction->type, 0, transaction->tree}},
         .seq = record->observations->len + 1,
     };
     g_array_append_val(record->observations, row);

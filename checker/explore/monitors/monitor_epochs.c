@@ -144,13 +144,13 @@ static void follow_vote(struct epochs *epochs, uint32_t node, const struct obser
     if (observation->type == OBSERVE_ESTABLISHED && ((epochs->voters | epochs->resigned) & self) == 0) {
         verdict_report(epochs->verdict, epochs->config, GUARANTEE_SERVER_CONFORMANCE,
                        "%s has no vote, but is the established leader of epoch %" PRId64,
-                       monitor_name(epochs->config, node), observation->value[0]);
+                       monitor_name(epochs->config, node), observation->established.epoch);
     }
     epochs->resigned &= ~self;
     if (observation->type != OBSERVE_MEMBERSHIP) {
         return;
     }
-    if (((uint64_t)observation->value[1] & monitor_server_bit(epochs->config, node)) != 0) {
+    if (((uint64_t)observation->membership.voters & monitor_server_bit(epochs->config, node)) != 0) {
         epochs->voters |= self;
     } else {
         epochs->resigned |= epochs->voters & self;
@@ -273,14 +273,15 @@ static void look(struct epochs *epochs, uint32_t node, zxid_t last)
     self->logged = MAX(self->logged, last);
 }
 
-static void hear(struct epochs *epochs, const int64_t *value)
+static void hear(struct epochs *epochs, const struct observation *said)
 {
     uint64_t voters = 0;
     for (uint64_t rest = epochs->config->voters; rest != 0; rest &= rest - 1) {
         voters |= monitor_server_bit(epochs->config, first_of(rest));
     }
-    bool has_groups = value[4] > 0 || epochs->config->has_groups;
-    epochs->is_reconfigured = (uint64_t)value[1] != voters || (has_groups && value[0] > 0);
+    bool has_groups = said->membership.seats > 0 || epochs->config->has_groups;
+    epochs->is_reconfigured =
+        (uint64_t)said->membership.voters != voters || (has_groups && said->membership.version > 0);
 }
 
 /* ---- the monitor --------------------------------------------------------------------------------------------------- */
@@ -288,34 +289,33 @@ static void hear(struct epochs *epochs, const int64_t *value)
 static void follow_quorums(struct epochs *epochs, uint32_t node, const struct observation *observation)
 {
     struct standing *self = &epochs->servers[node];
-    const int64_t *value = observation->value;
     switch ((int)observation->type) {
     case OBSERVE_RECOVERED:
-        self->logged = value[0];
+        self->logged = observation->recovered.zxid;
         self->leader = 0;
         break;
     case OBSERVE_LOGGED:
     case OBSERVE_SNAPSHOT_TAKEN:
-        self->logged = MAX(self->logged, value[0]);
+        self->logged = MAX(self->logged, observation->any_zxid.zxid);
         break;
     case OBSERVE_LOOKING:
-        look(epochs, node, value[4]);
+        look(epochs, node, observation->looking.own_zxid);
         break;
     case OBSERVE_ELECTED:
-        elect(epochs, node, value[1]);
+        elect(epochs, node, observation->elected.leader);
         break;
     case OBSERVE_EPOCH_ACCEPTED:
-        promise(epochs, node, value[0]);
+        promise(epochs, node, observation->epoch_accepted.epoch);
         break;
     case OBSERVE_EPOCH_CURRENT:
     case OBSERVE_NEWLEADER_ACKED:
-        go_on(epochs, node, observation->type, value[0]);
+        go_on(epochs, node, observation->type, observation->any_epoch.epoch);
         break;
     case OBSERVE_ESTABLISHED:
-        establish(epochs, node, value[0]);
+        establish(epochs, node, observation->established.epoch);
         break;
     case OBSERVE_MEMBERSHIP:
-        hear(epochs, value);
+        hear(epochs, observation);
         break;
     default:
         break;
@@ -325,11 +325,11 @@ static void follow_quorums(struct epochs *epochs, uint32_t node, const struct ob
 static void look_at(struct epochs *epochs, uint32_t node, const struct observation *observation)
 {
     if (observation->type == OBSERVE_EPOCH_ACCEPTED) {
-        check_promise(epochs, node, observation->value[0]);
-        epochs->servers[node].accepted = observation->value[0];
+        check_promise(epochs, node, observation->epoch_accepted.epoch);
+        epochs->servers[node].accepted = observation->epoch_accepted.epoch;
     } else if (observation->type == OBSERVE_RECOVERED) {
-        check_memory(epochs, node, observation->value[1]);
-        epochs->servers[node].accepted = observation->value[1];
+        check_memory(epochs, node, observation->recovered.accepted_epoch);
+        epochs->servers[node].accepted = observation->recovered.accepted_epoch;
     }
     follow_vote(epochs, node, observation);
     if (!epochs->is_reconfigured) {

@@ -129,28 +129,27 @@ static void resume(struct sessions *self, uint32_t server, session_id_t session)
 
 static void look_at(struct sessions *self, uint32_t server, const struct observation *observation)
 {
-    const int64_t *value = observation->value;
     switch ((int)observation->type) {
     case OBSERVE_PROPOSED:
-        end_session(self, value[1], 0);
+        end_session(self, observation->proposed.session, 0);
         break;
     case OBSERVE_DELIVERED:
-        end_session(self, value[1], zxid_epoch(value[0]));
+        end_session(self, observation->delivered.session, zxid_epoch(observation->delivered.zxid));
         break;
     case OBSERVE_SESSION_EXPIRED:
-        end_session(self, value[0], 0);
+        end_session(self, observation->session_expired.session, 0);
         break;
     case OBSERVE_SESSION_ATTACHED:
-        resume(self, server, value[0]);
+        resume(self, server, observation->session_attached.session);
         break;
     case OBSERVE_SESSION_LOCAL:
         self->is_lost = true;
         break;
     case OBSERVE_ESTABLISHED:
     case OBSERVE_FOLLOWING:
-        self->epochs[server] = (epoch_t)value[0];
-        self->has_later_epoch |= self->first_epoch != 0 && self->first_epoch != value[0];
-        self->first_epoch = self->has_later_epoch ? 0 : (epoch_t)value[0];
+        self->epochs[server] = (epoch_t)observation->any_epoch.epoch;
+        self->has_later_epoch |= self->first_epoch != 0 && self->first_epoch != observation->any_epoch.epoch;
+        self->first_epoch = self->has_later_epoch ? 0 : (epoch_t)observation->any_epoch.epoch;
         break;
     default:
         self->epochs[server] = 0;
@@ -209,9 +208,9 @@ static bool is_news(const struct observation *observation)
     switch ((int)observation->type) {
     case OBSERVE_PROPOSED:
     case OBSERVE_DELIVERED:
-        return observation->value[3] == OP_CLOSE_SESSION;
+        return observation->any_transaction.type == OP_CLOSE_SESSION;
     case OBSERVE_SESSION_ATTACHED:
-        return observation->value[2] == 1;
+        return observation->session_attached.is_resumed == 1;
     case OBSERVE_SESSION_EXPIRED:
     case OBSERVE_SESSION_LOCAL:
     case OBSERVE_ESTABLISHED:

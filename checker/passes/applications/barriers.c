@@ -60,8 +60,8 @@ static int64_t arrival_before(const struct scan *scan, int64_t index)
     do {
         before = row_at(scan, --index);
     } while (before->observation.type != OBSERVE_BARRIER_ARRIVED || before->node != row->node ||
-             before->observation.value[0] != row->observation.value[0] ||
-             before->observation.value[1] != row->observation.value[1]);
+             before->barrier_arrived.group != row->any_barrier.group ||
+             before->barrier_arrived.round != row->any_barrier.round);
     return index;
 }
 
@@ -95,12 +95,12 @@ void barriers_pass(struct scan *scan, const struct observation_row *row, int64_t
         return;
     }
     report->checked++;
-    if (ready->len < row->observation.value[2] && report_violation(report, enters ? "entered-early" : "left-early")) {
+    if (ready->len < row->any_barrier.processes && report_violation(report, enters ? "entered-early" : "left-early")) {
         finding_summary(report->finding, "A barrier let a client %s too early, in round %" PRId64 ".",
                         enters ? "in" : "out", thing->number);
         recipes_tell(scan, report->finding, index, enters ? "entered" : "left");
         finding_allowed(report->finding, "it opens when %s ready",
-                        COUNTED_AS(row->observation.value[2], "client is", "clients are"));
+                        COUNTED_AS(row->any_barrier.processes, "client is", "clients are"));
         finding_seen(report->finding, "only %u were", ready->len);
     }
 }

@@ -43,7 +43,7 @@ static int32_t *find_groups(const struct record *record)
     for (guint i = 0; i < record->observations->len; i++) {
         const struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
         if (is_about_application(row)) {
-            group_of[row->node] = (int32_t)row->observation.value[0];
+            group_of[row->node] = (int32_t)row->any_recipe.group;
         }
     }
     return group_of;

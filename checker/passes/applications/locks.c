@@ -214,13 +214,12 @@ static void check_conflicts(struct scan *scan, const struct hold *fresh)
 
 void locks_acquire(struct scan *scan, const struct observation_row *row, int64_t index)
 {
-    const int64_t *value = row->observation.value;
     struct hold fresh = {
-        .group = (int32_t)value[0],
+        .group = (int32_t)row->any_hold.group,
         .node = row->node,
         .is_leader = row->observation.type == OBSERVE_LEADING,
-        .token = value[1],
-        .limit = row->observation.type == OBSERVE_LEADING ? 1 : value[2],
+        .token = row->any_hold.token,
+        .limit = row->observation.type == OBSERVE_LEADING ? 1 : row->acquired.limit,
         .row = index,
     };
     struct group *group = recipes_group(scan, fresh.group);
@@ -265,10 +264,10 @@ static void end_holds(struct scan *scan, int32_t group, bool is_leader, int32_t 
 
 void locks_use(struct scan *scan, const struct observation_row *row, int64_t index)
 {
-    struct group *group = recipes_group(scan, row->observation.value[0]);
+    struct group *group = recipes_group(scan, row->accessed.group);
     struct report *report = report_of(scan, GUARANTEE_FENCED_EXCLUSION);
-    const struct hold *hold = hold_of(scan, (int32_t)row->observation.value[0], row->node);
-    int64_t token = row->observation.value[1];
+    const struct hold *hold = hold_of(scan, (int32_t)row->accessed.group, row->node);
+    int64_t token = row->accessed.token;
     if (hold == NULL || hold->limit != 1 || lacks_token(scan, hold)) {
         return;
     }
@@ -290,17 +289,16 @@ void locks_use(struct scan *scan, const struct observation_row *row, int64_t ind
 
 void locks_wait(struct scan *scan, const struct observation_row *row)
 {
-    struct group *group = recipes_group(scan, row->observation.value[0]);
+    struct group *group = recipes_group(scan, row->waiting.group);
     group->has_lock = true;
     recipes_add_node(group->waiters, row->node);
     set_floor(group, row->node);
-    update_abandoned(scan, (int32_t)row->observation.value[0], row->time_ns);
+    update_abandoned(scan, (int32_t)row->waiting.group, row->time_ns);
 }
 
 void locks_release(struct scan *scan, const struct observation_row *row)
 {
-    end_holds(scan, (int32_t)row->observation.value[0], row->observation.type == OBSERVE_RESIGNED, row->node,
-              row->time_ns);
+    end_holds(scan, (int32_t)row->any_hold.group, row->observation.type == OBSERVE_RESIGNED, row->node, row->time_ns);
 }
 
 void locks_process_ended(struct scan *scan, int32_t node, int64_t now)

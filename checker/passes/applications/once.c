@@ -144,8 +144,8 @@ static void report_excess(struct scan *scan, int64_t index, int64_t value, int64
 void once_increment(struct scan *scan, const struct observation_row *row, int64_t index)
 {
     struct report *report = report_of(scan, GUARANTEE_COUNTER_EXACTLY_ONCE);
-    int64_t value = row->observation.value[1];
-    int64_t begun = recipes_group(scan, row->observation.value[0])->begun;
+    int64_t value = row->incremented.count;
+    int64_t begun = recipes_group(scan, row->incremented.group)->begun;
     struct thing *thing = recipes_thing(scan, row);
     report->checked++;
     if (thing->first_row != NO_INDEX) {
@@ -164,10 +164,10 @@ void once_increment(struct scan *scan, const struct observation_row *row, int64_
 
 void once_read_counter(struct scan *scan, const struct observation_row *row, int64_t index)
 {
-    int64_t begun = recipes_group(scan, row->observation.value[0])->begun;
+    int64_t begun = recipes_group(scan, row->counter_read.group)->begun;
     report_of(scan, GUARANTEE_COUNTER_EXACTLY_ONCE)->checked++;
-    if (row->observation.value[1] > begun) {
-        report_excess(scan, index, row->observation.value[1], begun);
+    if (row->counter_read.count > begun) {
+        report_excess(scan, index, row->counter_read.count, begun);
     }
 }
 

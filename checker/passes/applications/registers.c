@@ -29,28 +29,28 @@ struct registers {
 
 static struct register_state *register_at(struct registers *registers, const struct observation_row *row)
 {
-    const int64_t *value = row->observation.value;
     for (guint i = 0; i < registers->states->len; i++) {
         struct register_state *state = &g_array_index(registers->states, struct register_state, i);
-        if (state->group == value[0] && state->number == value[1]) {
+        if (state->group == row->any_register.group && state->number == row->any_register.number) {
             return state;
         }
     }
-    struct register_state state = {(int32_t)value[0], value[1], 0, NO_INDEX};
+    struct register_state state = {(int32_t)row->any_register.group, row->any_register.number, 0, NO_INDEX};
     g_array_append_val(registers->states, state);
     return &g_array_index(registers->states, struct register_state, registers->states->len - 1);
 }
 
 static struct reading *reading_at(struct registers *registers, const struct observation_row *row)
 {
-    const int64_t *value = row->observation.value;
     for (guint i = 0; i < registers->readings->len; i++) {
         struct reading *reading = &g_array_index(registers->readings, struct reading, i);
-        if (reading->group == value[0] && reading->number == value[1] && reading->node == row->node) {
+        if (reading->group == row->any_register.group && reading->number == row->any_register.number &&
+            reading->node == row->node) {
             return reading;
         }
     }
-    struct reading reading = {(int32_t)value[0], row->node, value[1], 0, NO_INDEX, 0, 0, 0};
+    struct reading reading = {
+        (int32_t)row->any_register.group, row->node, row->any_register.number, 0, NO_INDEX, 0, 0, 0};
     g_array_append_val(registers->readings, reading);
     return &g_array_index(registers->readings, struct reading, registers->readings->len - 1);
 }
@@ -58,8 +58,8 @@ static struct reading *reading_at(struct registers *registers, const struct obse
 static void write_register(struct registers *registers, const struct observation_row *row, int64_t index)
 {
     struct register_state *state = register_at(registers, row);
-    if (row->observation.value[2] > state->version) {
-        state->version = row->observation.value[2];
+    if (row->wrote.version > state->version) {
+        state->version = row->wrote.version;
         state->row = index;
     }
 }
@@ -80,30 +80,31 @@ static void end_reading(struct registers *registers, const struct observation_ro
     reading->done_ns = row->time_ns;
     reading->count++;
     report->checked++;
-    if (row->observation.value[2] < reading->version && report_violation(report, "outdated-value")) {
+    if (row->read_done.version < reading->version && report_violation(report, "outdated-value")) {
         finding_summary(report->finding, "A client took an outdated value");
-        if (row->observation.value[1] != 0) { /* most runs have only this register */
-            finding_append(report->finding, " of register %" PRId64, row->observation.value[1]);
+        if (row->read_done.number != 0) { /* most runs have only this register */
+            finding_append(report->finding, " of register %" PRId64, row->read_done.number);
         }
         finding_append(report->finding, " for the current one.");
         finding_observation(report->finding, observation_at(registers->history, reading->row),
                             "knows that version %" PRId64 " has been written", reading->version);
         finding_observation(report->finding, row, "has read version %" PRId64 "; it asked at %s",
-                            row->observation.value[2], finding_instant(report->finding, reading->began_ns));
+                            row->read_done.version, finding_instant(report->finding, reading->began_ns));
         finding_allowed(report->finding, "version %" PRId64 " or later", reading->version);
     }
 }
 
 static void use_configuration(struct registers *registers, const struct observation_row *row)
 {
-    const int64_t *value = row->observation.value;
     struct report *report = &registers->history->reports[GUARANTEE_WHOLE_CONFIGURATION];
     report->checked++;
-    if (value[1] != value[2] && report_violation(report, "mixed-configuration")) {
+    if (row->configuration_used.lowest != row->configuration_used.highest &&
+        report_violation(report, "mixed-configuration")) {
         finding_summary(report->finding, "A client used a mixture of configurations.");
         finding_observation(report->finding, row, "used the configuration");
         finding_allowed(report->finding, "all parts have the same version");
-        finding_seen(report->finding, "versions %" PRId64 " to %" PRId64, value[1], value[2]);
+        finding_seen(report->finding, "versions %" PRId64 " to %" PRId64, row->configuration_used.lowest,
+                     row->configuration_used.highest);
     }
 }
 

@@ -159,7 +159,7 @@ static int32_t operation_of_proposal(const struct history *history, zxid_t zxid)
 {
     for (guint i = 0; i < history->record->observations->len; i++) {
         const struct observation_row *row = observation_at(history, i);
-        if (row->observation.type == OBSERVE_PROPOSED && row->observation.value[0] == zxid) {
+        if (row->observation.type == OBSERVE_PROPOSED && row->proposed.zxid == zxid) {
             int32_t index = history_request_of(history, row);
             return index != NO_INDEX && operation_at(history, index)->opcode == OP_RECONFIG ? index : NO_INDEX;
         }
@@ -172,7 +172,7 @@ static void gather_taken_over(const struct history *history, GArray *reconfigura
 {
     for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
         const struct observation *observation = &observation_at(history, i)->observation;
-        zxid_t version = observation->value[0];
+        zxid_t version = observation->membership.version;
         if (observation->type == OBSERVE_MEMBERSHIP && zxid_counter(version) != 0 &&
             !is_among(reconfigurations, version)) {
             struct reconfiguration taken = {version, operation_of_proposal(history, version)};

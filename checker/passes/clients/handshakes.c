@@ -11,16 +11,16 @@ static void explain_understated(struct finding *finding, const struct observatio
 {
     finding_summary(finding, "A client told a server of an older state than it had seen.");
     finding_observation(finding, row, "took its session to a server");
-    finding_allowed(finding, "it asks for one that has 0x%" PRIx64, (uint64_t)row->observation.value[0]);
-    finding_seen(finding, "it was content with 0x%" PRIx64, (uint64_t)row->observation.value[1]);
+    finding_allowed(finding, "it asks for one that has 0x%" PRIx64, (uint64_t)row->understated.seen);
+    finding_seen(finding, "it was content with 0x%" PRIx64, (uint64_t)row->understated.told);
 }
 
 static void explain_admitted(struct finding *finding, const struct observation_row *row)
 {
     finding_summary(finding, "A server let a client in that had seen more than the server had applied.");
     finding_observation(finding, row, "went on with its handshake");
-    finding_allowed(finding, "only with 0x%" PRIx64 " applied", (uint64_t)row->observation.value[0]);
-    finding_seen(finding, "it had applied 0x%" PRIx64, (uint64_t)row->observation.value[1]);
+    finding_allowed(finding, "only with 0x%" PRIx64 " applied", (uint64_t)row->admitted.seen);
+    finding_seen(finding, "it had applied 0x%" PRIx64, (uint64_t)row->admitted.delivered);
 }
 
 void pass_handshakes(struct history *history)

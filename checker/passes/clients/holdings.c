@@ -19,7 +19,7 @@ struct holdings holdings_of(struct history *history)
         const struct observation *said = &observation_at(history, --holdings.first)->observation;
         bool is_compared =
             said->type == OBSERVE_INVENTORY || said->type == OBSERVE_QUOTAS || said->type == OBSERVE_TREE_SIZE;
-        holdings.least = is_compared ? MIN(holdings.least, said->value[0]) : holdings.least;
+        holdings.least = is_compared ? MIN(holdings.least, said->any_zxid.zxid) : holdings.least;
     }
     return holdings;
 }
@@ -42,7 +42,7 @@ static void report(struct history *history, const struct observation_row *row, c
         return;
     }
     finding_summary(report->finding, "When the run ended, a server had other %s than the transactions make.", what);
-    finding_observation(report->finding, row, "had applied all up to 0x%" PRIx64, (uint64_t)row->observation.value[0]);
+    finding_observation(report->finding, row, "had applied all up to 0x%" PRIx64, (uint64_t)row->inventory.zxid);
     finding_allowed(report->finding, "%" PRId64 " %s, each with what the transactions gave it", want, what);
     if (want != got) {
         finding_seen(report->finding, "%" PRId64 " %s", got, what);
@@ -54,12 +54,12 @@ static void compare_quotas(struct history *history, const struct observation_row
 {
     uint64_t sum;
     struct report *report = &history->reports[GUARANTEE_REPLICA_AGREEMENT];
-    if (!spec_statistics(history->spec, &sum) || sum == (uint64_t)row->observation.value[2] ||
+    if (!spec_statistics(history->spec, &sum) || sum == (uint64_t)row->quotas.sum ||
         !report_violation(report, "wrong-quota-statistics")) {
         return;
     }
     finding_summary(report->finding, "When the run ended, the statistics of a quota were not those of its subtree.");
-    finding_observation(report->finding, row, "had applied all up to 0x%" PRIx64, (uint64_t)row->observation.value[0]);
+    finding_observation(report->finding, row, "had applied all up to 0x%" PRIx64, (uint64_t)row->quotas.zxid);
     finding_allowed(report->finding, "they count the znodes and the bytes of the subtree");
     tell_difference(history, report->finding, row);
 }
@@ -67,13 +67,12 @@ static void compare_quotas(struct history *history, const struct observation_row
 /* What the server says of its tree in four-letter words. */
 static void compare_size(struct history *history, const struct observation_row *row, const struct spec_size *size)
 {
-    const int64_t *value = row->observation.value;
     const struct {
         const char *check, *what;
         int64_t want, got;
-    } counts[] = {{"wrong-znode-count", "a znode count", size->znodes, value[1]},
-                  {"wrong-ephemerals-count", "an ephemerals count", size->ephemerals, value[2]},
-                  {"wrong-data-size", "an approximate data size", size->length, value[3]}};
+    } counts[] = {{"wrong-znode-count", "a znode count", size->znodes, row->tree_size.znodes},
+                  {"wrong-ephemerals-count", "an ephemerals count", size->ephemerals, row->tree_size.ephemerals},
+                  {"wrong-data-size", "an approximate data size", size->length, row->tree_size.bytes}};
     for (size_t i = 0; i < ARRAY_LENGTH(counts); i++) {
         if (counts[i].want != counts[i].got) {
             statistics_report(history, row, counts[i].check, counts[i].what, counts[i].want, counts[i].got);
@@ -83,16 +82,16 @@ static void compare_size(struct history *history, const struct observation_row *
 
 static void compare_tree(struct history *history, const struct observation_row *row, const struct spec_size *size)
 {
-    const int64_t *value = row->observation.value;
     int64_t sessions;
     uint64_t session_sum;
-    if (size->znodes != value[1] || (size->sum != (uint64_t)value[2] && value[2] != 0)) { /* 0: a history by hand */
-        report(history, row, "wrong-final-znodes", "znodes", size->znodes, value[1]);
+    if (size->znodes != row->inventory.znodes ||
+        (size->sum != (uint64_t)row->inventory.znode_sum && row->inventory.znode_sum != 0)) { /* 0: a history by hand */
+        report(history, row, "wrong-final-znodes", "znodes", size->znodes, row->inventory.znodes);
     }
     spec_sessions(history->spec, &sessions, &session_sum);
     bool are_known = history->record->run.inherited_zxid == 0; /* sessions from before the run are not told */
-    if (are_known && (sessions != value[3] || session_sum != (uint64_t)value[4])) {
-        report(history, row, "wrong-final-sessions", "sessions", sessions, value[3]);
+    if (are_known && (sessions != row->inventory.sessions || session_sum != (uint64_t)row->inventory.session_sum)) {
+        report(history, row, "wrong-final-sessions", "sessions", sessions, row->inventory.sessions);
     }
 }
 
@@ -117,7 +116,7 @@ void holdings_compare(const struct holdings *holdings, size_t position)
     }
     for (guint i = holdings->first; i < history->record->observations->len && !holdings->is_elsewhere; i++) {
         const struct observation_row *row = observation_at(history, i);
-        zxid_t zxid = row->observation.value[0];
+        zxid_t zxid = row->any_zxid.zxid;
         bool is_there = position == 0 || change_at(history, position - 1)->zxid <= zxid;
         bool is_last = position == history->changes->len || change_at(history, position)->zxid > zxid;
         if (is_there && is_last) {
@@ -242,11 +241,9 @@ void holdings_check_clients(const struct holdings *holdings)
                        row->time_ns > service->left_ns + NOTICED_NS && row->time_ns > behind_until_ns;
         if (row->observation.type == OBSERVE_SERVED && is_calm) {
             report_left(history, row, "leaked-connections", "connections", service->connections + seekers,
-                        row->observation.value[0]);
-            report_left(history, row, "leaked-requests", "requests", service->requests + seekers,
-                        row->observation.value[1]);
-            report_left(history, row, "leaked-throttled-connections", "connections held back", 0,
-                        row->observation.value[2]);
+                        row->served.connections);
+            report_left(history, row, "leaked-requests", "requests", service->requests + seekers, row->served.requests);
+            report_left(history, row, "leaked-throttled-connections", "connections held back", 0, row->served.held);
         }
     }
     g_free(services);
@@ -258,7 +255,7 @@ static bool may_be_paused(const struct history *history, const struct observatio
     for (guint i = history->record->observations->len; i > 0; i--) {
         const struct observation_row *row = observation_at(history, i - 1);
         if (row->observation.type == OBSERVE_REACH && row->node == inventory->node) {
-            return row->observation.value[2] == 0 || row->time_ns > inventory->time_ns - NOTICED_NS;
+            return row->reach.is_machine_sound == 0 || row->time_ns > inventory->time_ns - NOTICED_NS;
         }
     }
     return false;
@@ -271,11 +268,11 @@ void holdings_check_watches(const struct holdings *holdings)
     int64_t *visits = last_visits(history);
     for (guint i = holdings->first; i < history->record->observations->len; i++) {
         const struct observation_row *row = observation_at(history, i);
-        bool is_left = row->observation.type == OBSERVE_INVENTORY && row->observation.value[5] > 0 &&
+        bool is_left = row->observation.type == OBSERVE_INVENTORY && row->inventory.watches > 0 &&
                        row->time_ns > visits[row->node] && !may_be_paused(history, row);
         if (is_left && history->record->run.digest != 0 && report_violation(report, "leaked-watches")) {
             finding_summary(report->finding, "When the run ended, a server kept watches of clients that had gone.");
-            finding_observation(report->finding, row, "%s", COUNTED_AS(row->observation.value[5], "watch", "watches"));
+            finding_observation(report->finding, row, "%s", COUNTED_AS(row->inventory.watches, "watch", "watches"));
             finding_allowed(report->finding, "none, for no client is connected");
         }
     }
@@ -290,10 +287,10 @@ void holdings_check_memory(const struct holdings *holdings)
         const struct observation_row *row = observation_at(history, i);
         history->reports[GUARANTEE_NO_LEAK].checked +=
             row->observation.type == OBSERVE_LEFTOVER || row->observation.type == OBSERVE_INVENTORY;
-        if (row->observation.type == OBSERVE_LEFTOVER && row->observation.value[0] != 0 &&
+        if (row->observation.type == OBSERVE_LEFTOVER && row->leftover.bytes != 0 &&
             report_violation(report, "leaked-memory")) {
             finding_summary(report->finding, "When the run ended, a server had memory that belonged to nothing.");
-            finding_observation(report->finding, row, "%s too many", COUNTED(row->observation.value[0], "byte"));
+            finding_observation(report->finding, row, "%s too many", COUNTED(row->leftover.bytes, "byte"));
             finding_allowed(report->finding, "what its tree, sessions, log, connections and settings take up");
         }
     }
@@ -307,8 +304,8 @@ void holdings_check_configurations(struct history *history)
         if (row->observation.type == OBSERVE_CONFIG_UNSAVED && report_violation(report, "configuration-not-saved")) {
             finding_summary(report->finding, "A server did not write down the configuration that was in force.");
             finding_observation(report->finding, row, "would come back from a crash with an older one");
-            finding_allowed(report->finding, "its disk has version 0x%" PRIx64, (uint64_t)row->observation.value[0]);
-            finding_seen(report->finding, "version 0x%" PRIx64, (uint64_t)row->observation.value[1]);
+            finding_allowed(report->finding, "its disk has version 0x%" PRIx64, (uint64_t)row->config_unsaved.version);
+            finding_seen(report->finding, "version 0x%" PRIx64, (uint64_t)row->config_unsaved.disk_version);
         }
     }
 }

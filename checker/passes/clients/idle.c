@@ -20,7 +20,7 @@ static zxid_t *applied_until(const struct history *history, int64_t time_ns)
         if (delivers && row->time_ns > time_ns) {
             *last = 0; /* what the inventory has is later */
         } else if (row->observation.type == OBSERVE_INVENTORY || (delivers && *last == 0)) {
-            *last = row->observation.value[0];
+            *last = row->any_zxid.zxid;
         }
     }
     return applied;

@@ -115,7 +115,7 @@ static bool is_cut_short(const struct lives *lives, const struct life *life, int
 static void expire(struct lives *lives, const struct observation_row *row)
 {
     struct report *report = &lives->history->reports[GUARANTEE_SESSION_LIFETIME];
-    int64_t session = row->observation.value[0], now_ns = row->time_ns;
+    int64_t session = row->session_expired.session, now_ns = row->time_ns;
     struct life *life = life_of(lives, session);
     if (life->leader != row->node) {
         return;
@@ -138,8 +138,8 @@ static void expire(struct lives *lives, const struct observation_row *row)
 
 static void track(struct lives *lives, const struct observation_row *row)
 {
-    struct life *life = life_of(lives, row->observation.value[0]);
-    life->timeout_ns = row->observation.value[1] * 1000000;
+    struct life *life = life_of(lives, row->session_opened.session);
+    life->timeout_ns = row->session_opened.timeout_ms * 1000000;
     life->leader = row->node;
     life->tracked_seq = row->seq;
     life->tracked_ns = life->renewed_ns = row->time_ns;
@@ -148,7 +148,6 @@ static void track(struct lives *lives, const struct observation_row *row)
 static void observe(void *context, const struct observation_row *row)
 {
     struct lives *lives = context;
-    const int64_t *value = row->observation.value;
     routes_observe(lives->routes, row);
     switch ((int)row->observation.type) {
     case OBSERVE_SESSION_OPENED:
@@ -158,13 +157,13 @@ static void observe(void *context, const struct observation_row *row)
         expire(lives, row);
         break;
     case OBSERVE_PROPOSED:
-        if (value[3] == OP_CLOSE_SESSION) {
-            life_of(lives, value[1])->leader = -1;
+        if (row->proposed.type == OP_CLOSE_SESSION) {
+            life_of(lives, row->proposed.session)->leader = -1;
         }
         break;
     case OBSERVE_ESTABLISHED:
     case OBSERVE_FOLLOWING:
-        lives->epochs[row->node] = value[0];
+        lives->epochs[row->node] = row->any_epoch.epoch;
         break;
     case OBSERVE_STEPPED_DOWN:
         lives->ends[row->node] = (struct end){row->seq, row->time_ns};

@@ -82,7 +82,7 @@ static bool has_lost_leader(const struct history *history, const struct service 
     const struct record *record = history->record;
     for (guint i = 0; service->following != NULL && i < record->nodes->len; i++) {
         const struct node_row *node = &g_array_index(record->nodes, struct node_row, i);
-        if (node->is_server && node->server == service->following->observation.value[1]) {
+        if (node->is_server && node->server == service->following->following.leader) {
             return services[i].ended_ns > service->from_ns ||
                    process_ended_since(history, (int32_t)i, service->following->seq);
         }
@@ -130,20 +130,22 @@ static int64_t at_most(int64_t ms)
 
 static void check_traffic(struct history *history, const struct observation_row *row)
 {
-    const int64_t *value = row->observation.value;
-    bool are_all_read = value[4] == 0;
-    if (value[0] > value[2] || (are_all_read && value[0] != value[2])) {
-        statistics_report(history, row, "wrong-packets-received", "a number of packets received", value[2], value[0]);
+    bool are_all_read = row->traffic.unread == 0;
+    if (row->traffic.received > row->traffic.carried_to ||
+        (are_all_read && row->traffic.received != row->traffic.carried_to)) {
+        statistics_report(history, row, "wrong-packets-received", "a number of packets received",
+                          row->traffic.carried_to, row->traffic.received);
     }
-    if (value[1] != value[3]) {
-        statistics_report(history, row, "wrong-packets-sent", "a number of packets sent", value[3], value[1]);
+    if (row->traffic.sent != row->traffic.carried_from) {
+        statistics_report(history, row, "wrong-packets-sent", "a number of packets sent", row->traffic.carried_from,
+                          row->traffic.sent);
     }
 }
 
 static void check_latency(struct history *history, const struct observation_row *row, const struct service *service)
 {
-    int64_t low = row->observation.value[0], mean = row->observation.value[1], high = row->observation.value[2];
-    int64_t uptime = row->observation.value[3];
+    int64_t low = row->latency.lowest_ms, mean = row->latency.mean_ms, high = row->latency.highest_ms;
+    int64_t uptime = row->latency.uptime_ms;
     int64_t served_ms = (row->time_ns - service->from_ns) / (int64_t)NS_PER_MS;
     int64_t step_ms = MAX(STEP_MS, pace_of(history).tick_ns / (int64_t)NS_PER_MS);
     int64_t calm_from_ns = MIN(history_calm_from(history), calm_ensemble_from(history, row->node, row->time_ns));
@@ -166,9 +168,9 @@ static void check_latency(struct history *history, const struct observation_row 
 /* Those that it has for nobody are holdings.c's. */
 static void check_connections(struct history *history, const struct observation_row *row, const struct service *service)
 {
-    if (row->observation.value[0] < service->connections) {
+    if (row->served.connections < service->connections) {
         statistics_report(history, row, "wrong-connection-count", "a number of connections", service->connections,
-                          row->observation.value[0]);
+                          row->served.connections);
     }
 }
 

@@ -31,7 +31,7 @@ static void hear(struct voters *voters, const struct observation *observation)
 {
     enum observation_type type = observation->type;
     if (type == OBSERVE_MEMBERSHIP) {
-        voters->now = (uint32_t)observation->value[2];
+        voters->now = (uint32_t)observation->membership.voter_count;
         voters->fewest = MIN(voters->fewest, voters->now);
         voters->most = MAX(voters->most, voters->now);
     } else if (type == OBSERVE_ESTABLISHED || type == OBSERVE_FOLLOWING || type == OBSERVE_SERVES_ALONE) {
@@ -62,24 +62,25 @@ static void report(struct history *history, const struct observation_row *row, c
 
 static void judge(struct history *history, const struct observation_row *row, const struct voters *voters)
 {
-    const int64_t *value = row->observation.value;
-    int64_t at_work_most = value[1] == 0 ? INT64_MAX : value[1];
-    int64_t least = share(value[0], voters->most), most = share(value[0], voters->fewest);
-    int64_t of_one_most = most + 1 + (value[1] == 0 ? 0 : MIN(most, value[1]));
-    if (value[2] > at_work_most) {
+    int64_t at_work_most = row->throttled.throttle_limit == 0 ? INT64_MAX : row->throttled.throttle_limit;
+    int64_t least = share(row->throttled.outstanding_limit, voters->most);
+    int64_t most = share(row->throttled.outstanding_limit, voters->fewest);
+    int64_t of_one_most =
+        most + 1 + (row->throttled.throttle_limit == 0 ? 0 : MIN(most, row->throttled.throttle_limit));
+    if (row->throttled.most > at_work_most) {
         static const struct limit throttle = {"throttle-limit-exceeded",
                                               "worked on more requests at once than requestThrottleLimit", "at most"};
-        report(history, row, &throttle, at_work_most, value[2]);
+        report(history, row, &throttle, at_work_most, row->throttled.most);
     }
-    if (value[3] > of_one_most) {
+    if (row->throttled.most_of_one > of_one_most) {
         static const struct limit outstanding = {
             "outstanding-limit-exceeded", "went on reading from a client beyond globalOutstandingLimit", "at most"};
-        report(history, row, &outstanding, of_one_most, value[3]);
+        report(history, row, &outstanding, of_one_most, row->throttled.most_of_one);
     }
-    if (value[4] != 0 && value[4] <= least) {
+    if (row->throttled.when_held != 0 && row->throttled.when_held <= least) {
         static const struct limit needless = {
             "throttled-within-limit", "made a client wait within globalOutstandingLimit", "only with more than"};
-        report(history, row, &needless, least, value[4]);
+        report(history, row, &needless, least, row->throttled.when_held);
     }
 }
 

@@ -21,7 +21,7 @@ static enum mode hear(enum mode mode, const struct observation *observation)
     case OBSERVE_ESTABLISHED:
         return MODE_LEADER;
     case OBSERVE_FOLLOWING:
-        return observation->value[3] != 0 ? MODE_OBSERVER : MODE_FOLLOWER;
+        return observation->following.is_observer != 0 ? MODE_OBSERVER : MODE_FOLLOWER;
     case OBSERVE_SERVES_ALONE:
         return MODE_STANDALONE;
     case OBSERVE_RECOVERED:
@@ -69,7 +69,7 @@ static void report_mode(struct history *history, const struct observation_row *r
         "nobody", "a leader", "a follower", "an observer", "a standalone server", "a read-only server"};
     static const char *const accesses[] = {"nothing", "rw", "ro", "null"};
     struct report *report = split_report(history->reports, GUARANTEE_SERVER_CONFORMANCE, GUARANTEE_REPLICA_AGREEMENT);
-    int64_t mode = row->observation.value[4], said = row->observation.value[5];
+    int64_t mode = row->words.mode, said = row->words.access;
     if (report_violation(report, "wrong-mode-reported")) {
         finding_summary(report->finding, "A server's four-letter words gave a mode that is wrong.");
         finding_observation(report->finding, row, "said so");
@@ -81,16 +81,15 @@ static void report_mode(struct history *history, const struct observation_row *r
 
 static void judge(struct history *history, const struct observation_row *row, enum mode mode)
 {
-    const int64_t *value = row->observation.value;
-    bool is_read_only = mode == MODE_NONE && value[4] == MODE_READ_ONLY;
+    bool is_read_only = mode == MODE_NONE && row->words.mode == MODE_READ_ONLY;
     mode = is_read_only ? MODE_READ_ONLY : mode;
     int64_t now = mode == MODE_NONE ? ALWAYS : WORDS_ALL;
     enum access access = mode == MODE_NONE ? ACCESS_NOTHING : is_read_only ? ACCESS_READ : ACCESS_WRITE;
-    access = (value[0] & BIT(WORD_ISRO)) != 0 ? access : ACCESS_NONE;
-    report(history, row, "wrong-words-answered", "answered", value[0] & now, value[1]);
-    report(history, row, "wrong-words-refused", "refused", WORDS_ALL & ~value[0], value[2]);
-    report(history, row, "wrong-words-deferred", "put off", value[0] & ~now, value[3]);
-    if (value[4] != (int64_t)mode || value[5] != (int64_t)access) {
+    access = (row->words.allowed & BIT(WORD_ISRO)) != 0 ? access : ACCESS_NONE;
+    report(history, row, "wrong-words-answered", "answered", row->words.allowed & now, row->words.answered);
+    report(history, row, "wrong-words-refused", "refused", WORDS_ALL & ~row->words.allowed, row->words.refused);
+    report(history, row, "wrong-words-deferred", "put off", row->words.allowed & ~now, row->words.deferred);
+    if (row->words.mode != (int64_t)mode || row->words.access != (int64_t)access) {
         report_mode(history, row, mode, access);
     }
 }

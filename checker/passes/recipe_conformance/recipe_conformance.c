@@ -46,31 +46,34 @@ struct pass {
 
 /* ---- finding the clients ---- */
 
-static bool is_plausible(const int64_t *values, int64_t most)
+static bool is_plausible(const struct observation_row *row, int64_t most)
 {
-    for (size_t i = 0; i < ARRAY_LENGTH((struct observation){0}.value); i++) {
-        if (values[i] < 0 || values[i] > most) {
+    for (size_t i = 0; i < ARRAY_LENGTH(row->value); i++) {
+        if (row->value[i] < 0 || row->value[i] > most) {
             return false;
         }
     }
     return true;
 }
 
-static void add_tracker(struct pass *pass, int32_t node, const int64_t *who, const int64_t *pace)
+static void add_tracker(struct pass *pass, const struct observation_row *who, const struct observation_row *pace)
 {
-    struct tracker *tracker = &pass->trackers[node];
+    struct tracker *tracker = &pass->trackers[who->node];
     /* The record may come from elsewhere, and no sum or product below may overflow. */
-    bool is_known = is_plausible(who, INT16_MAX) && is_plausible(pace, INT64_MAX >> 16) && who[1] < RECIPE_KIND_COUNT;
-    if (!is_known || who[3] >= TRACKER_PLACES_MAX || tracker->model != NULL) {
+    bool is_known =
+        is_plausible(who, INT16_MAX) && is_plausible(pace, INT64_MAX >> 16) && who->recipe.kind < RECIPE_KIND_COUNT;
+    if (!is_known || who->recipe.place >= TRACKER_PLACES_MAX || tracker->model != NULL) {
         return;
     }
     *tracker = (struct tracker){
         .history = pass->history,
-        .model = models[who[1]],
-        .node = node,
-        .settings = {(enum recipe_kind)who[1], who[0], who[2], who[3], who[4], who[5], pace[0], pace[1], pace[2],
-                     pace[3], pace[4], pace[5]},
-        .memory = g_malloc(models[who[1]]->memory_size),
+        .model = models[who->recipe.kind],
+        .node = who->node,
+        .settings = {(enum recipe_kind)who->recipe.kind, who->recipe.group, who->recipe.variant, who->recipe.place,
+                     who->recipe.clients, who->recipe.depth, pace->recipe_pace.hold_ns, pace->recipe_pace.think_ns,
+                     pace->recipe_pace.delay_ns, pace->recipe_pace.size, pace->recipe_pace.rounds,
+                     pace->recipe_pace.read_ppm},
+        .memory = g_malloc(models[who->recipe.kind]->memory_size),
         .watches = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
     };
     tracker_start(tracker);
@@ -85,7 +88,7 @@ static bool find_clients(struct pass *pass)
         const struct observation_row *who = observation_at(pass->history, count - 2);
         const struct observation_row *pace = who + 1;
         if (who->observation.type == OBSERVE_RECIPE && pace->observation.type == OBSERVE_RECIPE_PACE) {
-            add_tracker(pass, who->node, who->observation.value, pace->observation.value);
+            add_tracker(pass, who, pace);
             any = true;
         }
     }

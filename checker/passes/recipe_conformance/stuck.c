@@ -89,11 +89,11 @@ static zxid_t zxid_applied(const struct observation *observation)
 {
     switch ((int)observation->type) {
     case OBSERVE_DELIVERED:
-        return observation->value[0];
+        return observation->delivered.zxid;
     case OBSERVE_ESTABLISHED:
-        return observation->value[1];
+        return observation->established.zxid;
     case OBSERVE_FOLLOWING:
-        return observation->value[2];
+        return observation->following.zxid;
     default:
         return -1;
     }
@@ -184,10 +184,10 @@ void stuck_on_observation(struct stuck *stuck, const struct tracker *tracker, co
     /* Clients also report what they find done already: a task that exists, a lead that is still theirs. */
     if (!is_turn(type) || actor->answered == NO_INDEX ||
         operation_at(stuck->history, actor->answered)->outcome != OUTCOME_OK ||
-        (type == OBSERVE_LEADING && actor->token == row->observation.value[1])) {
+        (type == OBSERVE_LEADING && actor->token == row->leading.token)) {
         return;
     }
-    actor->token = type == OBSERVE_LEADING ? row->observation.value[1] : actor->token;
+    actor->token = type == OBSERVE_LEADING ? row->leading.token : actor->token;
     uint64_t bit = UINT64_C(1) << tracker->settings.place;
     for (int32_t node = actor->first; node != NO_INDEX; node = stuck->members[node].next) {
         struct member *member = &stuck->members[node];

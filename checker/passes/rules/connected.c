@@ -189,7 +189,7 @@ static void observe(void *context, const struct observation_row *row)
     struct connecting *self = context;
     if (row->observation.type == OBSERVE_REACH) {
         advance(self, row->time_ns);
-        self->machines[row->node].condition = condition_of(row->observation.value);
+        self->machines[row->node].condition = condition_of(&row->observation);
     }
 }
 

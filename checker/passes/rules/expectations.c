@@ -73,8 +73,8 @@ static void judge_znode(const struct expected *expected, struct report *report)
     for (guint i = 0; i < record->observations->len; i++) {
         const struct observation_row *said = &g_array_index(record->observations, struct observation_row, i);
         if (said->observation.type == OBSERVE_FINAL_ZNODE &&
-            said->observation.value[0] == expected_hash(bytes_of(expected->path)) &&
-            (row == NULL || said->observation.value[4] > row->observation.value[4])) { /* the server is further ahead */
+            said->final_znode.path_hash == expected_hash(bytes_of(expected->path)) &&
+            (row == NULL || said->final_znode.zxid > row->final_znode.zxid)) { /* the server is further ahead */
             row = said;
             index = i;
         }
@@ -83,16 +83,16 @@ static void judge_znode(const struct expected *expected, struct report *report)
         report->unknown = "no simulated server serves at the end of the run";
         return;
     }
-    const int64_t *value = row->observation.value;
-    bool exists = value[1] != 0;
-    bool is_met = expected->kind == EXPECTED_ZNODE  ? exists != expected->is_negated
-                  : expected->kind == EXPECTED_DATA ? exists && value[2] == expected_hash(bytes_of(expected->data))
-                                                    : exists && expected_is_kept_by(expected, (double)value[3]);
+    bool exists = row->final_znode.exists != 0;
+    bool is_met = expected->kind == EXPECTED_ZNODE ? exists != expected->is_negated
+                  : expected->kind == EXPECTED_DATA
+                      ? exists && row->final_znode.data_hash == expected_hash(bytes_of(expected->data))
+                      : exists && expected_is_kept_by(expected, (double)row->final_znode.children);
     g_autoptr(GString) data = remark_find(record, index, REMARK_SEEN);
     g_autofree char *seen =
         !exists ? g_strdup("it is absent")
-                : g_strdup_printf("it has %s and %" G_GINT64_FORMAT " %s", data == NULL ? "data" : data->str, value[3],
-                                  value[3] == 1 ? "child" : "children");
+                : g_strdup_printf("it has %s and %" G_GINT64_FORMAT " %s", data == NULL ? "data" : data->str,
+                                  row->final_znode.children, row->final_znode.children == 1 ? "child" : "children");
     struct finding *finding = expectation_conclude(report, is_met, EXPECTATION_MISSED, seen);
     if (finding != NULL) {
         finding_moment(finding, row->node, row->time_ns, "%s %s in the end", exists ? "has" : "lacks", expected->path);

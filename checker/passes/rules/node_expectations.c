@@ -128,7 +128,7 @@ static const char *role_after(const struct observation *said)
     case OBSERVE_ESTABLISHED:
         return "leader";
     case OBSERVE_FOLLOWING:
-        return said->value[3] != 0 ? "observer" : "follower";
+        return said->following.is_observer != 0 ? "observer" : "follower";
     case OBSERVE_SERVES_ALONE:
         return "standalone";
     default:

@@ -162,7 +162,8 @@ GArray *script_answers(const struct record *record)
     }
     for (guint i = 0; answers->len > 0 && i < record->observations->len; i++) {
         const struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
-        uint64_t number = (uint64_t)row->observation.value[0], operation = (uint64_t)row->observation.value[1] - 1;
+        uint64_t number = (uint64_t)row->answer_expected.arrow;
+        uint64_t operation = (uint64_t)row->answer_expected.operation - 1;
         if (row->observation.type == OBSERVE_ANSWER_EXPECTED && number < firsts[row->node + 1] - firsts[row->node] &&
             operation < record->operations->len) {
             struct script_answer *answer = &g_array_index(answers, struct script_answer, firsts[row->node] + number);

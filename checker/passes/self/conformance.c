@@ -44,21 +44,23 @@ static const char *name_value(struct finding *finding, enum assertion_value kind
 }
 
 /* Histories of older releases have only the numbers. */
-static void explain_failure(struct finding *finding, guint row, const int64_t *value)
+static void explain_failure(struct finding *finding, guint row, const struct observation *said)
 {
-    enum assertion_value kind = assertions[value[0]].value;
+    enum assertion_value kind = assertions[said->visited.assertion].value;
     GString *where = remark_find(finding->record, row, REMARK_WHERE);
     GString *allowed = remark_find(finding->record, row, REMARK_ALLOWED);
     GString *seen = remark_find(finding->record, row, REMARK_SEEN);
-    finding_variant(finding, assertions[value[0]].name);
+    finding_variant(finding, assertions[said->visited.assertion].name);
     finding_summary(finding, "In a conformance test, a server broke the rule that it %s.",
-                    assertions[value[0]].sentence);
+                    assertions[said->visited.assertion].sentence);
     if (where != NULL) {
         finding_detail(finding, "%s", finding_take(finding, where));
     }
     finding_allowed(finding, "%s",
-                    allowed != NULL ? finding_take(finding, allowed) : name_value(finding, kind, value[3]));
-    finding_seen(finding, "%s", seen != NULL ? finding_take(finding, seen) : name_value(finding, kind, value[4]));
+                    allowed != NULL ? finding_take(finding, allowed)
+                                    : name_value(finding, kind, said->visited.expected));
+    finding_seen(finding, "%s",
+                 seen != NULL ? finding_take(finding, seen) : name_value(finding, kind, said->visited.seen));
 }
 
 static enum guarantee_id guarantee_of(int64_t assertion)
@@ -73,14 +75,15 @@ void pass_conformance(struct history *history)
 {
     for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
         const struct observation *result = &observation_at(history, i)->observation;
-        if (result->type != OBSERVE_VISITED || result->value[0] < 0 || result->value[0] >= ASSERTION_COUNT) {
+        if (result->type != OBSERVE_VISITED || result->visited.assertion < 0 ||
+            result->visited.assertion >= ASSERTION_COUNT) {
             continue;
         }
         struct report *report =
-            split_report(history->reports, guarantee_of(result->value[0]), GUARANTEE_REPLICA_AGREEMENT);
+            split_report(history->reports, guarantee_of(result->visited.assertion), GUARANTEE_REPLICA_AGREEMENT);
         report->checked++;
-        if (result->value[3] != result->value[4] && report_violation(report, "conformance-assertion")) {
-            explain_failure(report->finding, i, result->value);
+        if (result->visited.expected != result->visited.seen && report_violation(report, "conformance-assertion")) {
+            explain_failure(report->finding, i, result);
         }
     }
 }

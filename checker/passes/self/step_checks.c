@@ -30,7 +30,7 @@ static struct report *report_for(struct history *history, enum step_check step_c
 static void explain(struct finding *finding, const struct history *history, guint index)
 {
     const struct observation_row *row = observation_at(history, index);
-    const char *rule = step_check_rule((enum step_check)row->observation.value[0]);
+    const char *rule = step_check_rule((enum step_check)row->misstep.rule);
     GString *allowed = remark_find(history->record, index, REMARK_ALLOWED);
     GString *seen = remark_find(history->record, index, REMARK_SEEN);
     finding_observation(finding, row, "broke the rule that %s", rule);
@@ -45,7 +45,7 @@ static void explain(struct finding *finding, const struct history *history, guin
 static void report_failure(struct history *history, guint index)
 {
     const struct observation_row *row = observation_at(history, index);
-    enum step_check step_check = (enum step_check)row->observation.value[0];
+    enum step_check step_check = (enum step_check)row->misstep.rule;
     struct report *report = report_for(history, step_check, row->node);
     report->checked++;
     if (report_violation(report, "step-check")) {
@@ -64,7 +64,7 @@ static void report_failure(struct history *history, guint index)
 static void report_early_ack(struct history *history, guint index)
 {
     struct report *report = &history->reports[GUARANTEE_DURABLE_SERVER_STATE];
-    bool was_lost = observation_at(history, index)->observation.value[0] == STEP_CHECK_ACK_KEPT;
+    bool was_lost = observation_at(history, index)->misstep.rule == STEP_CHECK_ACK_KEPT;
     report->checked++;
     if (report_violation(report, was_lost ? "acknowledged-and-lost" : "acknowledged-before-durable")) {
         finding_summary(report->finding, "A server acknowledged what was not yet %s.",
@@ -114,7 +114,7 @@ void pass_step_checks(struct history *history)
 {
     for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
         const struct observation_row *row = observation_at(history, i);
-        int64_t step_check = row->observation.type == OBSERVE_MISSTEP ? row->observation.value[0] : STEP_CHECK_NONE;
+        int64_t step_check = row->observation.type == OBSERVE_MISSTEP ? row->misstep.rule : STEP_CHECK_NONE;
         if (row->observation.type == OBSERVE_STEPS_CHECKED) {
             count_steps(history, row->observation.value);
         } else if (step_check == STEP_CHECK_ACK) {

@@ -103,7 +103,7 @@ static bool is_behind(const struct causes *causes, const struct place *place, in
 
 static void note_logged(const struct causes *causes, struct place *place, const struct observation_row *row)
 {
-    zxid_t zxid = row->observation.value[0];
+    zxid_t zxid = row->logged.zxid;
     uint32_t number = (uint32_t)zxid_counter(zxid) - 1;
     place->logged = zxid;
     if (row->time_ns != place->logged_ns) {
@@ -181,7 +181,7 @@ static void end(struct causes *causes, int32_t node, uint64_t seq, int64_t now_n
 static void step_down(struct causes *causes, const struct observation_row *row)
 {
     const struct place *place = &causes->places[row->node];
-    enum step_down_reason reason = (enum step_down_reason)row->observation.value[1];
+    enum step_down_reason reason = (enum step_down_reason)row->stepped_down.reason;
     if (place->serves && calm_for_ns(causes, row->node, row->node, row->time_ns) >= NOTICED_NS) {
         split_report(causes->history->reports, GUARANTEE_STABLE_AFTER_HEAL, GUARANTEE_AVAILABLE_AFTER_HEAL)->checked++;
         if (!has_cause(causes, row->node, reason, row->time_ns)) {
@@ -213,25 +213,25 @@ static void observe(void *context, const struct observation_row *row)
         break;
     case OBSERVE_ESTABLISHED:
         place->serves = true;
-        place->leads = row->observation.value[0];
+        place->leads = row->established.epoch;
         causes->epoch = MAX(causes->epoch, place->leads);
         place->proposed = 0;
         g_array_set_size(causes->proposed_ns, 0);
         break;
     case OBSERVE_SYNC_RECEIVED:
-        place->source = row->observation.value[0];
+        place->source = row->sync_received.leader;
         place->synced = row->seq;
         break;
     case OBSERVE_FOLLOWING:
         place->serves = true;
-        place->upon = leader_of(causes, row->observation.value[0]);
+        place->upon = leader_of(causes, row->following.epoch);
         break;
     case OBSERVE_PROPOSED:
-        place->proposed = row->observation.value[0];
+        place->proposed = row->proposed.zxid;
         g_array_append_val(causes->proposed_ns, row->time_ns);
         break;
     case OBSERVE_SESSION_MOVED:
-        g_hash_table_add(causes->moved, g_memdup2(row->observation.value, sizeof(int64_t)));
+        g_hash_table_add(causes->moved, g_memdup2(&row->session_moved.session, sizeof(int64_t)));
         break;
     case OBSERVE_LOGGED:
         note_logged(causes, place, row);

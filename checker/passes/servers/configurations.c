@@ -106,8 +106,8 @@ static void follow_observation(void *context, const struct observation_row *row)
     }
     switch ((int)row->observation.type) {
     case OBSERVE_SERVER_LIST:
-        server->id = CLAMP(row->observation.value[0], 1, SERVERS - 1);
-        server->voters = (uint64_t)row->observation.value[1];
+        server->id = CLAMP(row->server_list.server, 1, SERVERS - 1);
+        server->voters = (uint64_t)row->server_list.voters;
         server->read = server->edited;
         break;
     case OBSERVE_RECOVERED:
@@ -188,8 +188,8 @@ static uint64_t quorum_of(const struct server *servers, int64_t number)
     uint64_t machines = UINT64_C(1) << number, ids = UINT64_C(1) << leader->id;
     for (int64_t i = 1; i < SERVERS && leads(leader); i++) {
         const struct observation *role = servers[i].role == NULL ? NULL : &servers[i].role->observation;
-        if (role != NULL && role->type == OBSERVE_FOLLOWING && role->value[1] == number && role->value[3] == 0 &&
-            role->value[0] == leader->role->observation.value[0]) {
+        if (role != NULL && role->type == OBSERVE_FOLLOWING && role->following.leader == number &&
+            role->following.is_observer == 0 && role->following.epoch == leader->role->established.epoch) {
             machines |= UINT64_C(1) << i;
             ids |= UINT64_C(1) << servers[i].id;
         }
@@ -200,7 +200,7 @@ static uint64_t quorum_of(const struct server *servers, int64_t number)
 static void explain_leader(struct finding *finding, const struct server *servers, int64_t number)
 {
     const struct server *leader = &servers[number];
-    int64_t epoch = leader->role->observation.value[0];
+    int64_t epoch = leader->role->established.epoch;
     finding_observation(finding, leader->role, "leads epoch %" PRId64 " with a majority of its list %s", epoch,
                         ids_of(finding, leader->voters));
 }
@@ -235,7 +235,7 @@ static void check_leaders(void *context, const struct observation_row *row)
     if (server == NULL || server->role != row) {
         return;
     }
-    int64_t own = leads(server) ? server - ensemble->servers : row->observation.value[1];
+    int64_t own = leads(server) ? server - ensemble->servers : row->following.leader;
     for (int64_t other = 1; other < SERVERS && own > 0 && own < SERVERS; other++) {
         if (other != own && quorum_of(ensemble->servers, other) != 0 && quorum_of(ensemble->servers, own) != 0) {
             report_split(ensemble, own, other, row->time_ns);

@@ -29,27 +29,28 @@ struct disks {
 
 static void explain_difference(struct finding *finding, const struct observation_row *row)
 {
-    const int64_t *value = row->observation.value;
     finding_summary(finding, "A server relied on a history that its disk does not have.");
     finding_observation(finding, row, "acknowledged it, or ended a snapshot");
-    finding_allowed(finding, "after a crash it has the same history, up to 0x%" PRIx64, (uint64_t)value[0]);
-    if (value[1] < 0) {
+    finding_allowed(finding, "after a crash it has the same history, up to 0x%" PRIx64,
+                    (uint64_t)row->disk_differs.zxid);
+    if (row->disk_differs.disk_zxid < 0) {
         finding_seen(finding, "it could not start from its files, or they contradict their digests");
     } else {
-        finding_seen(finding, "its files make another tree, and end at 0x%" PRIx64, (uint64_t)value[1]);
+        finding_seen(finding, "its files make another tree, and end at 0x%" PRIx64,
+                     (uint64_t)row->disk_differs.disk_zxid);
     }
-    if (value[1] >= 0 && value[2] != 0 && value[3] != 0 && value[2] != value[3]) {
+    if (row->disk_differs.disk_zxid >= 0 && row->disk_differs.tree_digest != 0 && row->disk_differs.disk_digest != 0 &&
+        row->disk_differs.tree_digest != row->disk_differs.disk_digest) {
         finding_trees(finding, row);
     }
 }
 
 static void explain_early(struct finding *finding, const struct observation_row *row)
 {
-    const int64_t *value = row->observation.value;
     finding_summary(finding, "A server named a snapshot after a transaction that it had not wholly applied.");
-    finding_observation(finding, row, "began snapshot 0x%" PRIx64, (uint64_t)value[0]);
+    finding_observation(finding, row, "began snapshot 0x%" PRIx64, (uint64_t)row->snapshot_early.zxid);
     finding_allowed(finding, "0x%" PRIx64 " at most, because recovery replays only what comes after the name",
-                    (uint64_t)value[1]);
+                    (uint64_t)row->snapshot_early.delivered);
 }
 
 static struct report *report_of(const struct disks *disks)
@@ -75,7 +76,7 @@ static void recover(const struct disks *disks, const struct observation_row *row
 {
     struct stored *stored = &disks->stored[row->node];
     struct report *report = report_of(disks);
-    zxid_t found = row->observation.value[0];
+    zxid_t found = row->recovered.zxid;
     if (stored->row == NULL || found >= stored->zxid || disks->is_damaged[row->node]) {
         return;
     }
@@ -83,7 +84,7 @@ static void recover(const struct disks *disks, const struct observation_row *row
     if (report_violation(report, "history-forgotten")) {
         finding_summary(report->finding, "A server came back with less than it had stored.");
         finding_observation(report->finding, stored->row, "had its history up to 0x%" PRIx64 " on its disk",
-                            (uint64_t)stored->row->observation.value[0]);
+                            (uint64_t)stored->row->any_zxid.zxid);
         finding_observation(report->finding, row, "read a history up to 0x%" PRIx64, (uint64_t)found);
         finding_allowed(report->finding, "at least 0x%" PRIx64 ", because it may have acknowledged that",
                         (uint64_t)stored->zxid);
@@ -101,13 +102,12 @@ static void observe(void *context, const struct observation_row *row)
     const struct disks *disks = context;
     struct stored *stored = &disks->stored[row->node];
     bool *logs_early = &disks->logs_early[row->node];
-    const int64_t *value = row->observation.value;
     switch ((int)row->observation.type) {
     case OBSERVE_LOGGED:
-        extend(stored, (struct stored){*logs_early || value[1] != 0 ? 0 : value[0], row}); /* forceSync=no */
+        extend(stored, (struct stored){*logs_early || row->logged.is_unforced != 0 ? 0 : row->logged.zxid, row});
         break;
     case OBSERVE_SNAPSHOT_TAKEN:
-        extend(stored, (struct stored){value[0], row});
+        extend(stored, (struct stored){row->snapshot_taken.zxid, row});
         break;
     case OBSERVE_STEPPED_DOWN:
         *logs_early = disks->history->record->run.simulation < FIRST_EXACT_SIMULATION;
@@ -117,10 +117,11 @@ static void observe(void *context, const struct observation_row *row)
         break;
     case OBSERVE_SYNC_RECEIVED:
         *logs_early = false;
-        stored->zxid = value[1] == PACKET_TRUNC ? MIN(stored->zxid, value[2]) : stored->zxid;
+        stored->zxid =
+            row->sync_received.method == PACKET_TRUNC ? MIN(stored->zxid, row->sync_received.zxid) : stored->zxid;
         break;
     case OBSERVE_SNAPSHOT_LOADED:
-        stored->zxid = MIN(stored->zxid, value[0]);
+        stored->zxid = MIN(stored->zxid, row->snapshot_loaded.zxid);
         break;
     case OBSERVE_RECOVERED:
         *logs_early = false;

@@ -76,7 +76,7 @@ static void need_quorum(struct epochs *epochs, const struct observation_row *row
         return;
     }
     finding_summary(report->finding, "%s", step->headline);
-    finding_observation(report->finding, row, "%s epoch %" PRId64, step->action, row->observation.value[0]);
+    finding_observation(report->finding, row, "%s epoch %" PRId64, step->action, row->any_epoch.epoch);
     finding_allowed(report->finding, "only when a quorum of the voters %s", step->support);
     finding_seen(report->finding, "that was true of server ");
     explain_servers(report->finding, servers);
@@ -103,7 +103,7 @@ static void choose(struct epochs *epochs, int64_t id, const struct observation_r
     struct standing *self = &epochs->servers[id];
     uint64_t earlier = bit_of(id);
     for (int64_t other = 1; other < SERVERS; other++) {
-        earlier |= self->least[other] < row->observation.value[0] ? bit_of(other) : 0;
+        earlier |= self->least[other] < row->epoch_accepted.epoch ? bit_of(other) : 0;
     }
     need_quorum(epochs, row, earlier, &step);
     self->choice = row;
@@ -115,13 +115,13 @@ static void choose(struct epochs *epochs, int64_t id, const struct observation_r
 static struct standing *leader_in(struct epochs *epochs, int64_t id, const struct observation_row *row)
 {
     struct standing *leader = &epochs->servers[epochs->servers[id].leader];
-    return leader->choice != NULL && leader->choice->observation.value[0] == row->observation.value[0] ? leader : NULL;
+    return leader->choice != NULL && leader->choice->epoch_accepted.epoch == row->any_epoch.epoch ? leader : NULL;
 }
 
 static void promise(struct epochs *epochs, int64_t id, const struct observation_row *row)
 {
     struct standing *self = &epochs->servers[id], *leader = leader_in(epochs, id, row);
-    self->accepted = row->observation.value[0];
+    self->accepted = row->epoch_accepted.epoch;
     if (self->leader == id) {
         choose(epochs, id, row);
     } else if (leader != NULL) {
@@ -137,7 +137,7 @@ static void need_history(struct epochs *epochs, const struct observation_row *ro
         return;
     }
     finding_summary(report->finding, "A learner entered an epoch before it had its leader's history on its disk.");
-    finding_observation(report->finding, row, "entered epoch %" PRId64, row->observation.value[0]);
+    finding_observation(report->finding, row, "entered epoch %" PRId64, row->epoch_current.epoch);
     finding_allowed(report->finding,
                     "only with 0x%" PRIx64 " logged, because its epoch tells others that it has that history",
                     (uint64_t)history);
@@ -148,7 +148,7 @@ static void need_history(struct epochs *epochs, const struct observation_row *ro
 static bool was_abandoned(const struct epochs *epochs, const struct standing *self, zxid_t zxid)
 {
     const GArray *establishments = epochs->history->establishments;
-    bool is_own = self->choice != NULL && zxid == zxid_make((epoch_t)self->choice->observation.value[0], 0);
+    bool is_own = self->choice != NULL && zxid == zxid_make((epoch_t)self->choice->epoch_accepted.epoch, 0);
     for (guint i = establishments->len; is_own && i > 0; i--) {
         if (g_array_index(establishments, struct establishment, i - 1).epoch == zxid_epoch(zxid)) {
             return false;
@@ -161,7 +161,7 @@ static void look(struct epochs *epochs, struct standing *self, const struct obse
 {
     struct report *report =
         split_report(epochs->history->reports, GUARANTEE_SERVER_CONFORMANCE, GUARANTEE_ONE_LEADER_PER_EPOCH);
-    zxid_t last = row->observation.value[4];
+    zxid_t last = row->looking.own_zxid;
     bool is_news = last != self->history;
     self->leader = 0;
     self->history = last;
@@ -199,10 +199,10 @@ static void go_on(struct epochs *epochs, int64_t id, const struct observation_ro
 
 static void hear(struct epochs *epochs, const struct observation_row *row)
 {
-    const int64_t *value = row->observation.value;
     if (row->observation.type == OBSERVE_MEMBERSHIP) {
-        bool has_groups = value[4] > 0 || epochs->electorate.is_hierarchical;
-        epochs->is_reconfigured |= (uint64_t)value[1] != epochs->electorate.voters || (has_groups && value[0] > 0);
+        bool has_groups = row->membership.seats > 0 || epochs->electorate.is_hierarchical;
+        epochs->is_reconfigured |= (uint64_t)row->membership.voters != epochs->electorate.voters ||
+                                   (has_groups && row->membership.version > 0);
     }
     electorate_hear(&epochs->electorate, row);
     epochs->is_reconfigured |= epochs->electorate.misnamed != 0;
@@ -217,19 +217,19 @@ static void observe(void *context, const struct observation_row *row)
     }
     switch ((int)row->observation.type) {
     case OBSERVE_RECOVERED:
-        epochs->servers[id].accepted = row->observation.value[1];
-        epochs->servers[id].logged = row->observation.value[0];
+        epochs->servers[id].accepted = row->recovered.accepted_epoch;
+        epochs->servers[id].logged = row->recovered.zxid;
         epochs->servers[id].leader = 0;
         break;
     case OBSERVE_LOGGED:
     case OBSERVE_SNAPSHOT_TAKEN:
-        epochs->servers[id].logged = MAX(epochs->servers[id].logged, row->observation.value[0]);
+        epochs->servers[id].logged = MAX(epochs->servers[id].logged, row->any_zxid.zxid);
         break;
     case OBSERVE_LOOKING:
         look(epochs, &epochs->servers[id], row);
         break;
     case OBSERVE_ELECTED:
-        elect(epochs, id, row->observation.value[1]);
+        elect(epochs, id, row->elected.leader);
         break;
     case OBSERVE_EPOCH_ACCEPTED:
         promise(epochs, id, row);

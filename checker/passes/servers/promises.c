@@ -27,7 +27,10 @@ struct promises {
 
 static int64_t accepted_in(const struct observation_row *row)
 {
-    return row == NULL ? 0 : row->observation.value[row->observation.type == OBSERVE_RECOVERED];
+    if (row == NULL) {
+        return 0;
+    }
+    return row->observation.type == OBSERVE_RECOVERED ? row->recovered.accepted_epoch : row->epoch_accepted.epoch;
 }
 
 static void promise(struct promises *promises, const struct observation_row *row)
@@ -35,10 +38,10 @@ static void promise(struct promises *promises, const struct observation_row *row
     struct report *report =
         split_report(promises->history->reports, GUARANTEE_SERVER_CONFORMANCE, GUARANTEE_ONE_LEADER_PER_EPOCH);
     const struct observation_row *last = promises->last[row->node];
-    if (row->observation.value[0] <= accepted_in(last) && report_violation(report, "epoch-promised-twice")) {
+    if (row->epoch_accepted.epoch <= accepted_in(last) && report_violation(report, "epoch-promised-twice")) {
         finding_summary(report->finding, "A server promised an epoch again.");
         finding_observation(report->finding, last, "had accepted epoch %" PRId64, accepted_in(last));
-        finding_observation(report->finding, row, "accepted epoch %" PRId64, row->observation.value[0]);
+        finding_observation(report->finding, row, "accepted epoch %" PRId64, row->epoch_accepted.epoch);
         finding_allowed(report->finding, "only a later one, so that no two leaders get a quorum for one epoch");
     }
     promises->last[row->node] = row;
@@ -75,10 +78,10 @@ static void hear(struct promises *promises, const struct observation_row *row)
     uint64_t before = in_force->is_told ? in_force->voters : promises->electorate.voters;
     electorate_hear(&promises->electorate, row);
     if (row->observation.type == OBSERVE_MEMBERSHIP) {
-        *in_force = (struct in_force){true, (uint64_t)row->observation.value[1], before, row->time_ns};
+        *in_force = (struct in_force){true, (uint64_t)row->membership.voters, before, row->time_ns};
     } else if (row->observation.type == OBSERVE_SERVER_LIST) {
-        const int64_t *value = row->observation.value; /* it votes under the id that it uses */
-        bool votes = ((uint64_t)value[1] >> (value[0] & 63) & 1U) != 0;
+        /* it votes under the id that it uses */
+        bool votes = ((uint64_t)row->server_list.voters >> (row->server_list.server & 63) & 1U) != 0;
         *in_force = (struct in_force){true, votes ? UINT64_MAX : 0, 0, row->time_ns};
     }
 }
@@ -103,7 +106,7 @@ static void lead(struct promises *promises, const struct observation_row *row)
         return;
     }
     finding_summary(report->finding, "A server leads that has no vote.");
-    finding_observation(report->finding, row, "is the established leader of epoch %" PRId64, row->observation.value[0]);
+    finding_observation(report->finding, row, "is the established leader of epoch %" PRId64, row->established.epoch);
     finding_allowed(report->finding, "observers, and servers that were removed, lead nobody");
 }
 

@@ -198,13 +198,12 @@ static void serve(struct quorum_pass *pass, struct quorum_server *server, int64_
 static void hear_server(struct quorum_pass *pass, int64_t id, const struct observation_row *row)
 {
     struct quorum_server *server = &pass->servers[id];
-    const int64_t *value = row->observation.value;
     quorum_hear_election(pass, id, &row->observation);
     server->settled = electorate_settled_epoch(server->settled, &row->observation);
     switch ((int)row->observation.type) {
     case OBSERVE_REACH:
         quorum_judge_clients(pass);
-        server->condition = condition_of(value);
+        server->condition = condition_of(&row->observation);
         look_at_members(pass, quorum_bit(id));
         break;
     case OBSERVE_RECOVERED:
@@ -232,14 +231,16 @@ static void hear_server(struct quorum_pass *pass, int64_t id, const struct obser
         break;
     case OBSERVE_ELECTED:
         take_role(pass, server, QUORUM_ELECTED);
-        server->leader = value[1];
+        server->leader = row->elected.leader;
         break;
     case OBSERVE_ESTABLISHED:
-    case OBSERVE_SERVES_ALONE:
-        serve(pass, server, value[0], id);
+        serve(pass, server, row->established.epoch, id);
+        break;
+    case OBSERVE_SERVES_ALONE: /* it has no epoch, and nobody follows it */
+        serve(pass, server, row->serves_alone.zxid, id);
         break;
     case OBSERVE_FOLLOWING:
-        serve(pass, server, value[0], value[1]);
+        serve(pass, server, row->following.epoch, row->following.leader);
         break;
     case OBSERVE_STEPPED_DOWN:
         quorum_judge_clients(pass);
@@ -266,7 +267,7 @@ static void observe(void *context, const struct observation_row *row)
     if (id != 0) {
         hear_server(pass, id, row);
     } else if (row->observation.type == OBSERVE_REACH) {
-        struct condition condition = condition_of(row->observation.value);
+        struct condition condition = condition_of(&row->observation);
         quorum_client_condition(pass, row->node, &condition);
     }
 }
@@ -294,6 +295,11 @@ static void suffer(void *context, const struct fault_row *row)
 
 /* ---- all of it ---- */
 
+static int64_t ns_of(int64_t ms)
+{
+    return CLAMP(ms, 0, INT32_MAX) * MS;
+}
+
 /* The settings are in the first two rows. */
 static bool read_settings(const struct history *history, struct quorum_settings *settings)
 {
@@ -301,23 +307,22 @@ static bool read_settings(const struct history *history, struct quorum_settings 
         observation_at(history, 1)->observation.type != OBSERVE_DELAYS) {
         return false;
     }
-    int64_t ns[12];
-    for (guint i = 0; i < G_N_ELEMENTS(ns); i++) {
-        ns[i] = CLAMP(observation_at(history, i / 6)->observation.value[i % 6], 0, INT32_MAX) * MS;
-    }
-    *settings = (struct quorum_settings){ns[0],
-                                         ns[1],
-                                         ns[2],
-                                         ns[3],
-                                         ns[4],
-                                         ns[5],
-                                         ns[6],
-                                         ns[7],
-                                         ns[8],
-                                         ns[9],
-                                         ns[10],
-                                         ns[11],
-                                         backoff_factors_of(history)};
+    const struct observation_row *first = observation_at(history, 0), *second = observation_at(history, 1);
+    *settings = (struct quorum_settings){
+        .tick = ns_of(first->timeouts.tick_ms),
+        .init_limit = ns_of(first->timeouts.init_limit_ms),
+        .sync_limit = ns_of(first->timeouts.sync_limit_ms),
+        .notify_min = ns_of(first->timeouts.notify_min_ms),
+        .notify_max = ns_of(first->timeouts.notify_max_ms),
+        .finalize_wait = ns_of(first->timeouts.finalize_wait_ms),
+        .message = ns_of(second->delays.message_ms),
+        .slow_message = ns_of(second->delays.slow_message_ms),
+        .slow_write = ns_of(second->delays.slow_write_ms),
+        .connect_timeout = ns_of(second->delays.connect_timeout_ms),
+        .shortest_session = ns_of(second->delays.shortest_session_ms),
+        .longest_session = ns_of(second->delays.longest_session_ms),
+        .backoff = backoff_factors_of(history),
+    };
     return true;
 }
 

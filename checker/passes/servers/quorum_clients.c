@@ -210,8 +210,8 @@ static int64_t admits_from_ns(const struct quorum_pass *pass, uint64_t id, int64
     for (guint i = 0; i < pass->history->record->observations->len; i++) {
         const struct observation_row *row = observation_at(pass->history, i);
         const struct observation *said = &row->observation;
-        bool has_it = (said->type == OBSERVE_FOLLOWING && said->value[2] >= seen) ||
-                      (said->type == OBSERVE_DELIVERED && said->value[0] >= seen);
+        bool has_it = (said->type == OBSERVE_FOLLOWING && said->following.zxid >= seen) ||
+                      (said->type == OBSERVE_DELIVERED && said->delivered.zxid >= seen);
         if (has_it && row->node == server->node && row->time_ns >= server->role_ns) {
             return MAX(server->steady_ns, row->time_ns);
         }

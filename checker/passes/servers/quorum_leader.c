@@ -224,13 +224,13 @@ void quorum_hear_election(struct quorum_pass *pass, int64_t id, const struct obs
         break;
     case OBSERVE_SYNC_SENT:
         pass->leaderless.sends_snapshot |=
-            said->value[1] == PACKET_SNAP && (quorum_bit(said->value[0]) & voting_members(pass)) != 0;
+            said->sync_sent.method == PACKET_SNAP && (quorum_bit(said->sync_sent.learner) & voting_members(pass)) != 0;
         break;
     case OBSERVE_NEWLEADER_ACKED:
         pass->leaderless.sends_snapshot = pass->leaderless.sends_snapshot && !is_member;
         break;
     case OBSERVE_STEPPED_DOWN:
-        begins_anew = is_member && has_cause(pass, server, said->value[1]);
+        begins_anew = is_member && has_cause(pass, server, said->stepped_down.reason);
         pass->losses = begins_anew ? -1 : pass->losses; /* the loss that follows does not count */
         break;
     default:

@@ -104,19 +104,18 @@ static void observe(void *context, const struct observation_row *row)
 {
     struct configurations *all = context;
     struct member *member = &all->members[row->node];
-    int64_t value = row->observation.value[0];
     member->settled = electorate_settled_epoch(member->settled, &row->observation);
     switch ((int)row->observation.type) {
     case OBSERVE_RECOVERED:
     case OBSERVE_LOGGED:
     case OBSERVE_SNAPSHOT_TAKEN:
-        member->logged = MAX(member->logged, value);
+        member->logged = MAX(member->logged, row->any_zxid.zxid);
         break;
     case OBSERVE_EPOCH_ACCEPTED:
-        member->accepted = value;
+        member->accepted = row->epoch_accepted.epoch;
         break;
     case OBSERVE_NEWLEADER_ACKED:
-        member->synchronised = value;
+        member->synchronised = row->newleader_acked.epoch;
         break;
     case OBSERVE_MEMBERSHIP:
     case OBSERVE_SEAT:

@@ -11,14 +11,14 @@
 static void judge(struct history *history, const struct observation_row *row, zxid_t committed)
 {
     struct report *report = &history->reports[GUARANTEE_COMMITTED_NEVER_TRUNCATED];
-    zxid_t kept = row->observation.value[2], had = row->observation.value[3];
+    zxid_t kept = row->sync_sent.zxid, had = row->sync_sent.learner_zxid;
     bool loses = zxid_epoch(had) == zxid_epoch(committed) && zxid_counter(had) != 0 && kept < MIN(had, committed);
     if (!loses || !report_violation(report, "trunc-below-commit")) {
         return;
     }
     finding_summary(report->finding, "A leader told a learner to truncate a transaction that it had committed.");
     finding_observation(report->finding, row, "sent TRUNC to server %" PRId64,
-                        record_server_id(report->finding->record, row->observation.value[0]))
+                        record_server_id(report->finding->record, row->sync_sent.learner))
         ->zxid = MIN(had, committed);
     finding_allowed(report->finding, "the learner keeps all up to 0x%" PRIx64, (uint64_t)MIN(had, committed));
     finding_seen(report->finding, "only up to 0x%" PRIx64, (uint64_t)kept);
@@ -31,7 +31,7 @@ static zxid_t last_committed(const struct history *history, guint index)
     while (index-- > 0) {
         const struct observation_row *row = observation_at(history, index);
         if (row->node == leader && row->observation.type == OBSERVE_COMMITTED) {
-            return row->observation.value[0];
+            return row->committed.zxid;
         }
         if (row->node == leader && row->observation.type == OBSERVE_ELECTED) {
             break;
@@ -44,7 +44,7 @@ void pass_truncations(struct history *history)
 {
     for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
         const struct observation_row *row = observation_at(history, i);
-        if (row->observation.type == OBSERVE_SYNC_SENT && row->observation.value[1] == PACKET_TRUNC) {
+        if (row->observation.type == OBSERVE_SYNC_SENT && row->sync_sent.method == PACKET_TRUNC) {
             judge(history, row, last_committed(history, i));
         }
     }

@@ -28,7 +28,7 @@ static void report_ignored(struct history *history, const struct observation_row
     if (report_violation(report, "vote-unanswered")) {
         finding_summary(report->finding, "A server in an election did not answer one that lagged behind.");
         finding_observation(report->finding, row, "in round %" PRId64 ", did not answer server %" PRId64,
-                            row->observation.value[1], record_server_id(history->record, row->observation.value[0]));
+                            row->ignored.round, record_server_id(history->record, row->ignored.server));
         finding_allowed(report->finding, "it answers at once, or the other one waits until it asks again");
     }
 }
@@ -43,7 +43,7 @@ static void report_unconvinced(struct history *history, const struct observation
         finding_observation(report->finding, row,
                             "went on looking, although server %" PRId64
                             " had said that it leads, and a quorum that they follow it",
-                            record_server_id(history->record, row->observation.value[0]));
+                            record_server_id(history->record, row->unconvinced.leader));
         finding_allowed(report->finding, "it follows at once");
     }
 }
@@ -60,7 +60,8 @@ void pass_votes(struct history *history)
         const struct observation *said = &row->observation;
         if (said->type == OBSERVE_IGNORED) {
             report_ignored(history, row);
-        } else if (said->type == OBSERVE_UNCONVINCED && electorate_holds(&electorate, (uint64_t)said->value[1])) {
+        } else if (said->type == OBSERVE_UNCONVINCED &&
+                   electorate_holds(&electorate, (uint64_t)said->unconvinced.servers)) {
             report_unconvinced(history, row);
         }
     }

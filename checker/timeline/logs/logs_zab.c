@@ -40,8 +40,8 @@ static void find_columns(struct logs *logs)
         const struct observation *said = &observation_row_at(logs->record, i)->observation;
         bool is_named = said->type == OBSERVE_PROPOSED || said->type == OBSERVE_DELIVERED ||
                         said->type == OBSERVE_RECOVERED || said->type == OBSERVE_SNAPSHOT_LOADED;
-        if (is_named && said->value[0] > 0 && zxid_counter(said->value[0]) != 0) {
-            g_array_append_val(zxids, said->value[0]);
+        if (is_named && said->any_zxid.zxid > 0 && zxid_counter(said->any_zxid.zxid) != 0) {
+            g_array_append_val(zxids, said->any_zxid.zxid);
         }
     }
     g_array_sort(zxids, order_int64);
@@ -100,19 +100,20 @@ static guint entry_of(struct zab_reader *reader, const struct observation *said)
 {
     struct logs *logs = reader->logs;
     guint column;
-    if (!find_column(logs, said->value[0], &column)) {
+    if (!find_column(logs, said->any_transaction.zxid, &column)) {
         return 0;
     }
     guint entry = column < logs->latest->len ? g_array_index(logs->latest, guint, column) : 0;
     if (entry != 0 && logs_entry(logs, entry)->key == 0) { /* only its zxid was known */
-        logs_entry(logs, entry)->key = (uint64_t)said->value[4];
+        logs_entry(logs, entry)->key = (uint64_t)said->any_transaction.digest;
     }
-    entry = logs_find_entry(logs, column, zxid_epoch(said->value[0]), (uint64_t)said->value[4]);
+    entry =
+        logs_find_entry(logs, column, zxid_epoch(said->any_transaction.zxid), (uint64_t)said->any_transaction.digest);
     if (logs_entry(logs, entry)->text == NULL) {
-        g_autofree char *name = record_word(logs->record, WORD_OPERATION, (int32_t)said->value[3]);
+        g_autofree char *name = record_word(logs->record, WORD_OPERATION, (int32_t)said->any_transaction.type);
         logs_entry(logs, entry)->text = g_string_chunk_insert_const(logs->texts, name);
-        transaction_of(reader, entry)->session = said->value[1];
-        transaction_of(reader, entry)->cxid = said->value[2];
+        transaction_of(reader, entry)->session = said->any_transaction.session;
+        transaction_of(reader, entry)->cxid = said->any_transaction.cxid;
     }
     return entry;
 }
@@ -264,9 +265,9 @@ static void take_tree(struct zab_reader *reader, int32_t node, int64_t zxid)
 static void take_sync(struct zab_reader *reader, int32_t node, const struct observation *said)
 {
     const GArray *nodes = reader->logs->record->nodes;
-    reader->servers[node].sync_type = said->value[1];
+    reader->servers[node].sync_type = said->sync_received.method;
     for (guint i = 0; i < nodes->len; i++) {
-        if (g_array_index(nodes, struct node_row, i).server == said->value[0]) {
+        if (g_array_index(nodes, struct node_row, i).server == said->sync_received.leader) {
             reader->servers[node].leader = (int32_t)i;
         }
     }
@@ -280,39 +281,39 @@ static void take_observation(struct zab_reader *reader, int32_t node, const stru
         take_proposed(reader, node, said);
         break;
     case OBSERVE_COMMITTED:
-        take_commit(logs, node, entry_at(logs, node, said->value[0]));
+        take_commit(logs, node, entry_at(logs, node, said->committed.zxid));
         break;
     case OBSERVE_DELIVERED:
         take_commit(logs, node, entry_of(reader, said));
         break;
     case OBSERVE_SNAPSHOT_TAKEN:
         reader->servers[node].saved = logs->nodes[node].snapshot;
-        take_durable(reader, node, said->value[0]);
+        take_durable(reader, node, said->snapshot_taken.zxid);
         break;
     case OBSERVE_LOGGED:
-        take_durable(reader, node, said->value[0]);
+        take_durable(reader, node, said->logged.zxid);
         break;
     case OBSERVE_RECOVERED:
-        take_recovered(reader, node, said->value[0]);
+        take_recovered(reader, node, said->recovered.zxid);
         break;
     case OBSERVE_LOOKING:
-        take_looking(reader, node, said->value[4]);
+        take_looking(reader, node, said->looking.own_zxid);
         break;
     case OBSERVE_SYNC_RECEIVED:
         take_sync(reader, node, said);
         break;
     case OBSERVE_SNAPSHOT_LOADED:
-        take_tree(reader, node, said->value[0]);
+        take_tree(reader, node, said->snapshot_loaded.zxid);
         break;
     case OBSERVE_ESTABLISHED:
-        take_established(reader, node, zxid_make((uint32_t)said->value[0], 0), "begins to lead");
+        take_established(reader, node, zxid_make((uint32_t)said->established.epoch, 0), "begins to lead");
         break;
     case OBSERVE_SERVES_ALONE:
-        take_established(reader, node, said->value[0], "serves");
+        take_established(reader, node, said->serves_alone.zxid, "serves");
         break;
     case OBSERVE_FOLLOWING:
-        reach(reader, node, said->value[2], false);
-        commit_before(logs, node, end_of(logs, said->value[2]), "begins to follow");
+        reach(reader, node, said->following.zxid, false);
+        commit_before(logs, node, end_of(logs, said->following.zxid), "begins to follow");
         reader->servers[node].sync_type = 0;
         break;
     default:

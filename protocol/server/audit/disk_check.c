@@ -32,7 +32,9 @@ bool server_disk_differs(const struct node *node, const struct disk_image *disk,
         probe->look(probe->self, server->config.id, server->tree, held_digest);
         probe->look(probe->self, server->config.id, recovery.tree, read_digest);
     }
-    *difference = (struct observation){OBSERVE_DISK_DIFFERS, {held, read, held_digest, read_digest}};
+    *difference = (struct observation){
+        OBSERVE_DISK_DIFFERS,
+        .disk_differs = {.zxid = held, .disk_zxid = read, .tree_digest = held_digest, .disk_digest = read_digest}};
     /* The start of an epoch is not a transaction, so no log has it. */
     bool is_behind = read < held && zxid_counter(held) != 0;
     return read < 0 || read > held || is_behind || (held_digest != 0 && read_digest != 0 && held_digest != read_digest);

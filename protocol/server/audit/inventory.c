@@ -38,9 +38,10 @@ static struct observation quotas_of(const struct server *server)
             sum += held_statistics_digest(znode_path(znode), znode->data);
         }
     }
-    return (struct observation){
-        OBSERVE_QUOTAS,
-        {server->tree->last_processed, server->config.enforce_quota, (int64_t)sum, !server->config.skip_acl}};
+    return (struct observation){OBSERVE_QUOTAS, .quotas = {.zxid = server->tree->last_processed,
+                                                           .is_enforced = server->config.enforce_quota,
+                                                           .sum = (int64_t)sum,
+                                                           .has_acls = !server->config.skip_acl}};
 }
 
 static struct observation clients_of(const struct server *server)
@@ -54,7 +55,9 @@ static struct observation clients_of(const struct server *server)
         stuck += is_served && connection->held && connection->outstanding == 0;
     }
     return (struct observation){OBSERVE_SERVED,
-                                {connections, (int64_t)server->in_process + (int64_t)server->waiting_count, stuck}};
+                                .served = {.connections = connections,
+                                           .requests = (int64_t)server->in_process + (int64_t)server->waiting_count,
+                                           .held = stuck}};
 }
 
 static struct observation tree_of(const struct server *server)
@@ -73,8 +76,12 @@ static struct observation tree_of(const struct server *server)
     }
     return (struct observation){
         OBSERVE_INVENTORY,
-        {server->tree->last_processed, (int64_t)znodes, (int64_t)sum, (int64_t)server->tree->session_count,
-         (int64_t)sessions, (int64_t)server->watches->count},
+        .inventory = {.zxid = server->tree->last_processed,
+                      .znodes = (int64_t)znodes,
+                      .znode_sum = (int64_t)sum,
+                      .sessions = (int64_t)server->tree->session_count,
+                      .session_sum = (int64_t)sessions,
+                      .watches = (int64_t)server->watches->count},
     };
 }
 
@@ -116,8 +123,10 @@ static struct observation sizes_of(const struct server *server, const struct tex
     }
     return (struct observation){
         OBSERVE_TREE_SIZE,
-        {number_behind(srvr, "Zxid: "), number_behind(mntr, "zk_znode_count\t") - znodes,
-         number_behind(mntr, "zk_ephemerals_count\t"), number_behind(mntr, "zk_approximate_data_size\t") - octets},
+        .tree_size = {.zxid = number_behind(srvr, "Zxid: "),
+                      .znodes = number_behind(mntr, "zk_znode_count\t") - znodes,
+                      .ephemerals = number_behind(mntr, "zk_ephemerals_count\t"),
+                      .bytes = number_behind(mntr, "zk_approximate_data_size\t") - octets},
     };
 }
 
@@ -131,13 +140,16 @@ static void say(struct server *server, struct observation sayings[3])
     sayings[0] = sizes_of(server, &srvr, &mntr);
     sayings[1] = (struct observation){
         OBSERVE_TRAFFIC,
-        {number_behind(&mntr, "zk_packets_received\t"), number_behind(&mntr, "zk_packets_sent\t"), 0, 0,
-         (int64_t)server->statistics.unread},
+        .traffic = {.received = number_behind(&mntr, "zk_packets_received\t"),
+                    .sent = number_behind(&mntr, "zk_packets_sent\t"),
+                    .unread = (int64_t)server->statistics.unread},
     };
     sayings[2] = (struct observation){
         OBSERVE_LATENCY,
-        {number_behind(&mntr, "zk_min_latency\t"), number_behind(&mntr, "zk_avg_latency\t"),
-         number_behind(&mntr, "zk_max_latency\t"), number_behind(&mntr, "zk_uptime\t")},
+        .latency = {.lowest_ms = number_behind(&mntr, "zk_min_latency\t"),
+                    .mean_ms = number_behind(&mntr, "zk_avg_latency\t"),
+                    .highest_ms = number_behind(&mntr, "zk_max_latency\t"),
+                    .uptime_ms = number_behind(&mntr, "zk_uptime\t")},
     };
 }
 
@@ -147,8 +159,11 @@ static struct observation patience_of(const struct server *server)
     const struct server_config *config = &server->config;
     return (struct observation){
         OBSERVE_PATIENCE,
-        {config->notify_ms_min, config->notify_ms_max, config->finalize_wait_ms,
-         (int64_t)config->init_limit_ticks * config->tick_ms, (int64_t)config->sync_limit_ticks * config->tick_ms, 0},
+        .patience = {.notify_min_ms = config->notify_ms_min,
+                     .notify_max_ms = config->notify_ms_max,
+                     .finalize_wait_ms = config->finalize_wait_ms,
+                     .init_limit_ms = (int64_t)config->init_limit_ticks * config->tick_ms,
+                     .sync_limit_ms = (int64_t)config->sync_limit_ticks * config->tick_ms},
     };
 }
 
@@ -157,15 +172,18 @@ static struct observation throttled_of(const struct server *server)
     const struct throttle_statistics *throttle = &server->statistics.throttle;
     return (struct observation){
         OBSERVE_THROTTLED,
-        {server->config.outstanding_limit, server->config.throttle_limit, throttle->most, throttle->most_of_one,
-         throttle->when_held},
+        .throttled = {.outstanding_limit = server->config.outstanding_limit,
+                      .throttle_limit = server->config.throttle_limit,
+                      .most = throttle->most,
+                      .most_of_one = throttle->most_of_one,
+                      .when_held = throttle->when_held},
     };
 }
 
 static struct observation release_of(const struct server *server)
 {
     int64_t minor = version_branch(server->config.version) == ZOOKEEPER_3_8 ? 8 : 9;
-    return (struct observation){OBSERVE_RELEASE, {minor, server->config.extended_types}};
+    return (struct observation){OBSERVE_RELEASE, .release = {.minor = minor, .has_ttl = server->config.extended_types}};
 }
 
 uint32_t server_inventory(struct node *node, struct observation inventory[INVENTORY_MAX])

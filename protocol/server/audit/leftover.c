@@ -45,6 +45,7 @@ bool server_leftover(struct node *node, struct outputs *outputs, struct observat
     outputs_clear(outputs);
     server->out = outputs;
     drop_all(server);
-    *leftover = (struct observation){OBSERVE_LEFTOVER, {(int64_t)(server->arena->live - fixed_octets(server))}};
+    *leftover = (struct observation){OBSERVE_LEFTOVER,
+                                     .leftover = {.bytes = (int64_t)(server->arena->live - fixed_octets(server))}};
     return true;
 }

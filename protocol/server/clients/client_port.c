@@ -155,7 +155,7 @@ void client_port_done(struct server *server, const struct request *request)
 
 void client_port_expire(struct server *server, session_id_t session)
 {
-    server_observe(server, (struct observation){OBSERVE_SESSION_EXPIRED, {session}});
+    server_observe(server, (struct observation){OBSERVE_SESSION_EXPIRED, .value = {session}});
     if (server_flaw(server, FLAW_ZK_1496)) {
         session_tracker_remove(&server->sessions, session);
     } else {
@@ -201,7 +201,7 @@ void client_port_attach(struct server *server, struct connection *connection, bo
         return;
     }
     server_observe(server, (struct observation){OBSERVE_SESSION_ATTACHED,
-                                                {connection->session, connection->id, connection->resumed}});
+                                                .value = {connection->session, connection->id, connection->resumed}});
     connection->client_state = CLIENT_SERVED;
     touch_connection(server, connection);
     touch_session(server, connection);

@@ -229,14 +229,14 @@ void activation_observe(struct server *server)
     const struct verifier *verifier = &server->verifier;
     const struct hierarchy *hierarchy = verifier->quorum.hierarchy;
     uint32_t seats = hierarchy == NULL ? 0 : hierarchy->count;
-    server_observe(server,
-                   (struct observation){OBSERVE_MEMBERSHIP,
-                                        {verifier->version, (int64_t)activation_ids(server, verifier->quorum.voters),
+    server_observe(server, (struct observation){
+                               OBSERVE_MEMBERSHIP,
+                               .value = {verifier->version, (int64_t)activation_ids(server, verifier->quorum.voters),
                                          verifier->quorum.count, (int64_t)verifier->observers, seats}});
     for (uint32_t i = 0; i < seats; i++) {
         const struct seat *seat = &hierarchy->seats[i];
-        server_observe(
-            server, (struct observation){OBSERVE_SEAT, {verifier->version, seat->server, seat->group, seat->weight}});
+        server_observe(server, (struct observation){OBSERVE_SEAT, .value = {verifier->version, seat->server,
+                                                                            seat->group, seat->weight}});
     }
 }
 

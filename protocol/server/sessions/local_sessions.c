@@ -11,7 +11,8 @@ bool local_sessions_are_on(const struct server *server)
 void local_sessions_open(struct server *server, struct connection *connection)
 {
     session_tracker_add(&server->local, connection->session, connection->timeout_ms, server->now);
-    server_observe(server, (struct observation){OBSERVE_SESSION_LOCAL, {connection->session}});
+    server_observe(server,
+                   (struct observation){OBSERVE_SESSION_LOCAL, .session_local = {.session = connection->session}});
     client_port_attach(server, connection, true);
 }
 

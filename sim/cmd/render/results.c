@@ -101,7 +101,7 @@ static uint64_t skipped_step_checks(const struct record *record)
     for (guint i = record->observations->len; i-- > 0;) {
         const struct observation *said = &g_array_index(record->observations, struct observation_row, i).observation;
         if (said->type == OBSERVE_STEPS_CHECKED) {
-            return (uint64_t)said->value[4];
+            return (uint64_t)said->steps_checked.skipped;
         }
     }
     return 0;

@@ -35,7 +35,7 @@ static bool read_values(char **words, struct observation *observation, guint *us
         }
     }
     *used = i;
-    return i > 0 && observation->value[0] >= 0 && observation->value[0] <= GROUP_MAX;
+    return i > 0 && observation->any_recipe.group >= 0 && observation->any_recipe.group <= GROUP_MAX;
 }
 
 static bool read_session(char **words, session_id_t *session)

@@ -216,7 +216,7 @@ static void observe_belief(const struct exec_line *line)
     struct observation belief = {
         .type = types[choice_of(line, KEY_VALUE, words, "acquired, released, accessed, leading or resigned")]};
     read_values(line, belief.value);
-    if (belief.value[0] < 0 || belief.value[0] > UINT8_MAX) {
+    if (belief.any_hold.group < 0 || belief.any_hold.group > UINT8_MAX) {
         refuse(line, "values", "a list that begins with a group from 0 to 255");
     }
     plugin_calls_observe(belief);

@@ -102,7 +102,7 @@ static bool find_observation(const char *name, enum observation_type *type)
 /* "client 1 acquired 0 7 1": an observation of a recipe and its values. */
 static bool read_belief(struct draft *draft, int32_t client, const char *word)
 {
-    struct observation observation = {OBSERVE_ACQUIRED, {0}};
+    struct observation observation = {OBSERVE_ACQUIRED, .value = {0}};
     if (!find_observation(word, &observation.type) || observation.type < OBSERVE_ACQUIRED) {
         return false;
     }

@@ -716,18 +716,20 @@ static void every_coverage_has_a_name_and_a_run_meets_what_it_shows(void)
 static struct happening happening_of_letter(char letter)
 {
     const zxid_t zxid = zxid_make(1, 5);
-    const struct observation closed = {OBSERVE_DELIVERED, {zxid, RETURNING, 0, OP_CLOSE_SESSION}};
+    const struct observation closed = {OBSERVE_DELIVERED, .value = {zxid, RETURNING, 0, OP_CLOSE_SESSION}};
     switch (letter) {
     case '1':
     case '2':
-        return (struct happening){HAPPENING_OBSERVATION, 1, .observation = {OBSERVE_FOLLOWING, {letter - '0'}}};
+        return (struct happening){HAPPENING_OBSERVATION, 1,
+                                  .observation = {OBSERVE_FOLLOWING, .value = {letter - '0'}}};
     case 'e':
-        return (struct happening){HAPPENING_OBSERVATION, 0, .observation = {OBSERVE_SESSION_EXPIRED, {RETURNING}}};
+        return (struct happening){HAPPENING_OBSERVATION, 0,
+                                  .observation = {OBSERVE_SESSION_EXPIRED, .value = {RETURNING}}};
     case 'c':
         return (struct happening){HAPPENING_OBSERVATION, 0, .observation = closed};
     case 'a':
         return (struct happening){HAPPENING_OBSERVATION, 1,
-                                  .observation = {OBSERVE_SESSION_ATTACHED, {RETURNING, 1, 1}}};
+                                  .observation = {OBSERVE_SESSION_ATTACHED, .value = {RETURNING, 1, 1}}};
     case 'C':
         return (struct happening){HAPPENING_SESSION, 2, .session = {SESSION_CONNECTED, RETURNING, 2}};
     case 'D':

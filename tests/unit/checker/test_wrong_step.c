@@ -127,7 +127,8 @@ static void another_timing_does_not_hide_the_wrong_step(void)
 static void the_values_of_observations_have_names(void)
 {
     struct record *record = record_new();
-    record_observe(record, 0, 0, &(struct observation){OBSERVE_PROPOSED, {0x100000007, 0xabc, 3, OP_ERROR, 99, 0}});
+    record_observe(record, 0, 0,
+                   &(struct observation){OBSERVE_PROPOSED, .value = {0x100000007, 0xabc, 3, OP_ERROR, 99, 0}});
     g_autofree char *text = act_describe(record, &(struct act){.kind = ACT_OBSERVATION});
     CHECK_TEXT(text, "proposed error zxid=0x100000007 session=0xabc cxid=3");
     record_free(record);

@@ -92,8 +92,8 @@ static void no_server_answers(const struct scene *scene)
 
 static void lost_role(const struct scene *scene)
 {
-    record_observe(scene->seen, SERVER, ns_of(TROUBLE_MS), &(struct observation){OBSERVE_STEPPED_DOWN, {1}});
-    record_observe(scene->seen, SERVER, ns_of(TROUBLE_MS), &(struct observation){OBSERVE_FOLLOWING, {1}});
+    record_observe(scene->seen, SERVER, ns_of(TROUBLE_MS), &(struct observation){OBSERVE_STEPPED_DOWN, .value = {1}});
+    record_observe(scene->seen, SERVER, ns_of(TROUBLE_MS), &(struct observation){OBSERVE_FOLLOWING, .value = {1}});
 }
 
 static void client_ends(const struct scene *scene)
