@@ -98,19 +98,19 @@ int command_check(int argc, char **argv)
 {
     struct check_options options = {0};
     struct foreign_options foreign = {0};
-    GOptionEntry entries[FOREIGN_ENTRY_COUNT + 6] = {
+    const GOptionEntry own[] = {
         option_entry(OPTION_STRICT, &options.strict, NULL),
         option_entry(OPTION_VERBOSE, &options.is_verbose, NULL),
         option_entry(OPTION_FORMAT, &options.format_text, ci_formats),
         option_entry(OPTION_REPORT, &foreign.report, NULL),
         option_entry(OPTION_OUTPUT, &foreign.svg, "a figure of what is wrong, as SVG"),
     };
-    foreign_entries(&foreign, entries + 5);
+    g_autoptr(GArray) entries = foreign_entries(&foreign, ENTRIES_NEW(own));
     int status;
     if (command_parse(&argc, &argv, "FILE",
                       "Checks a history that 'zksim run --history' or 'zksim sweep --output' has written, or one that "
                       "another tool has recorded.\n- means standard input.",
-                      entries, &status)) {
+                      ENTRIES(entries), &status)) {
         options.report = foreign.report;
         if (argc != 2) {
             status = command_usage("check", "expected one FILE");

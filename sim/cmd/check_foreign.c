@@ -39,9 +39,9 @@ static const char *help_on_models(void)
     return help;
 }
 
-void foreign_entries(struct foreign_options *options, GOptionEntry *entries)
+GArray *foreign_entries(struct foreign_options *options, GArray *entries)
 {
-    const GOptionEntry all[FOREIGN_ENTRY_COUNT] = {
+    const GOptionEntry all[] = {
         {"input-format", 0, 0, G_OPTION_ARG_STRING, &options->from, "Format of another tool's history (default: auto)",
          "FORMAT"},
         {"model", 0, 0, G_OPTION_ARG_STRING, &options->model, help_on_models(), "MODEL"},
@@ -51,7 +51,7 @@ void foreign_entries(struct foreign_options *options, GOptionEntry *entries)
         option_entry(OPTION_TIME, &options->time_limit, "default 60s"),
         option_entry(OPTION_MEMORY, &options->memory_limit, "default 2GiB"),
     };
-    memcpy(entries, all, sizeof all);
+    return ENTRIES_ADD(entries, all);
 }
 
 void foreign_free_options(struct foreign_options *options)

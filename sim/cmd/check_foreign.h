@@ -7,16 +7,14 @@
 
 #include <glib.h>
 
-#define FOREIGN_ENTRY_COUNT 6
-
 /* The options that only such a history has, as they were typed; NULL: not given. */
 struct foreign_options {
     char *from, *model, *promise, *initial, *time_limit, *memory_limit;
     char *svg, *report; /* files to write; each command has its own entries for them */
 };
 
-/* Fills FOREIGN_ENTRY_COUNT entries, without an empty one behind them. */
-void foreign_entries(struct foreign_options *options, GOptionEntry *entries);
+/* Appends the entries that fill the texts, and returns the table. */
+GArray *foreign_entries(struct foreign_options *options, GArray *entries);
 void foreign_free_options(struct foreign_options *options);
 
 /* Whether a file is for the functions below: "-", a file that does not begin as SQLite's do, or one of ours with a

@@ -71,18 +71,18 @@ int command_report(int argc, char **argv)
 {
     struct foreign_options options = {0};
     g_autofree char *gallery = NULL;
-    GOptionEntry entries[FOREIGN_ENTRY_COUNT + 3] = {
+    const GOptionEntry own[] = {
         option_entry(OPTION_OUTPUT, &options.report,
                      "an HTML page if its name ends in .html, otherwise text (default: text on standard output)"),
         {"gallery", 0, 0, G_OPTION_ARG_FILENAME, &gallery,
          "Instead of reading FILE, run the classic failures and their cures, and write their pages into DIR", "DIR"},
     };
-    foreign_entries(&options, entries + 2);
+    g_autoptr(GArray) entries = foreign_entries(&options, ENTRIES_NEW(own));
     int status;
     if (command_parse(&argc, &argv, "FILE",
                       "Explains what broke in a history, as text or on a page that opens in any browser.\n"
                       "The history may come from another tool, as for 'zksim check'. - means standard input.",
-                      entries, &status)) {
+                      ENTRIES(entries), &status)) {
         if (gallery == NULL) {
             status = argc == 2 ? report_on_file(argv[1], &options) : command_usage("report", "expected one FILE");
         } else if (argc > 1 || options.report != NULL || options.from != NULL || options.model != NULL ||

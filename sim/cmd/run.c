@@ -217,7 +217,7 @@ int command_run(int argc, char **argv)
     struct run_options options = {0};
     char *seed = NULL;
     struct run_output output = {.tries = REGRESSION_TRIES};
-    GOptionEntry entries[15] = {
+    const GOptionEntry own[] = {
         option_entry(OPTION_SEED, &seed, "default 1"),
         option_entry(OPTION_HISTORY, &output.history, NULL),
         option_entry(OPTION_REPORT, &output.report, NULL),
@@ -227,12 +227,12 @@ int command_run(int argc, char **argv)
          "Number of seeds that --regression tries (default " G_STRINGIFY(REGRESSION_TRIES) ")", "N"},
         option_entry(OPTION_VERBOSE, &output.is_verbose, NULL),
     };
-    command_disk_entries(&options.load_disks, &output.dump_disks, entries + 7);
-    command_run_entries(&options, entries + 9);
-    entries[13] = option_entry(OPTION_FORMAT, &options.format_text, ci_formats);
+    g_autoptr(GArray) entries = command_disk_entries(&options.load_disks, &output.dump_disks, ENTRIES_NEW(own));
+    command_run_entries(&options, ci_formats, entries);
     int status;
     if (command_parse(&argc, &argv, "SCENARIO",
-                      "Runs one simulation, checks it, and prints the verdicts and the digest.", entries, &status)) {
+                      "Runs one simulation, checks it, and prints the verdicts and the digest.", ENTRIES(entries),
+                      &status)) {
         status = argc == 2 ? run_file(argv[1], seed, &output, &options) : command_usage("run", "expected one SCENARIO");
     }
     run_options_clear(&options);

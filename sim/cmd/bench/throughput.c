@@ -288,7 +288,7 @@ int command_throughput(int argc, char **argv)
                           .servers = g_array_new(FALSE, FALSE, sizeof(int64_t)),
                           .reads = g_array_new(FALSE, FALSE, sizeof(int64_t))};
     char *voters = NULL;
-    GOptionEntry entries[13] = {
+    const GOptionEntry own[] = {
         {"voters", 0, 0, G_OPTION_ARG_STRING, &voters, "How many of the servers vote; the others are observers", "N"},
         {"mermaid", 0, 0, G_OPTION_ARG_NONE, &table.is_chart, "Print a chart that GitHub and GitLab draw", NULL},
         {"servers", 0, 0, G_OPTION_ARG_STRING, &servers, "Sizes of the ensemble (default 3,5,7,9,13)", "N,N..."},
@@ -296,12 +296,12 @@ int command_throughput(int argc, char **argv)
         option_entry(OPTION_OUTPUT, &output, "a figure of the table (.png or .svg)"),
         option_entry(OPTION_SEED, &seed, "default 1"),
     };
-    command_run_entries(&table.options, entries + 6);
+    g_autoptr(GArray) entries = command_run_entries(&table.options, NULL, ENTRIES_NEW(own));
     int status = STATUS_AS_EXPECTED;
     GError *error = NULL;
     if (command_parse(&argc, &argv, "[SCENARIO]",
                       "Measures how many requests a second saturated ensembles answer, and which resource is full.",
-                      entries, &status)) {
+                      ENTRIES(entries), &status)) {
         table.scenario = argc == 2 ? argv[1] : table.scenario;
         if (argc > 2) {
             status = command_usage("throughput", "one SCENARIO at most is possible");

@@ -247,7 +247,7 @@ bool command_parse(int *argc, char ***argv, const char *arguments, const char *s
     option_add_older(all, name, *argc, *argv);
     GOptionContext *context = g_option_context_new(NULL);
     g_option_context_set_help_enabled(context, FALSE);
-    g_option_context_add_main_entries(context, &g_array_index(all, GOptionEntry, 0), NULL);
+    g_option_context_add_main_entries(context, ENTRIES(all), NULL);
     g_set_prgname(program);
     static char **split; /* The caller uses the remaining arguments until the program ends. */
     for (const GOptionEntry *entry = entries; entry->long_name != NULL; entry++) {
@@ -262,7 +262,7 @@ bool command_parse(int *argc, char ***argv, const char *arguments, const char *s
         program_sanitize_all();
     }
     if (!ok) {
-        char *near = nearest_option(error, &g_array_index(shown, GOptionEntry, 0));
+        char *near = nearest_option(error, ENTRIES(shown));
         *status = command_usage(name, "%s%s", error->message, near);
         g_free(near);
         g_error_free(error);
@@ -281,27 +281,34 @@ bool command_parse(int *argc, char ***argv, const char *arguments, const char *s
     return ok;
 }
 
-void command_run_entries(struct run_options *options, GOptionEntry entries[6])
+GArray *command_flaw_entries(struct run_options *options, GArray *entries)
 {
-    const GOptionEntry all[6] = {
-        option_entry(OPTION_RECORD, &options->level_text, NULL),
+    const GOptionEntry all[] = {
         option_entry(OPTION_FLAW, &options->flaw_names, NULL),
         {"without-flaws", 0, 0, G_OPTION_ARG_NONE, &options->without_flaws,
          "Remove the scenario's own flaws; all guarantees must then hold", NULL},
         option_entry(OPTION_SET, &options->set_pairs, NULL),
-        option_entry(OPTION_FORMAT, &options->format_text, "text (default), json or junit"),
-        {0},
     };
-    memcpy(entries, all, sizeof all);
+    return ENTRIES_ADD(entries, all);
 }
 
-void command_disk_entries(char **load_disks, char **dump_disks, GOptionEntry entries[2])
+GArray *command_run_entries(struct run_options *options, const char *formats, GArray *entries)
 {
-    const GOptionEntry all[2] = {
+    const GOptionEntry record = option_entry(OPTION_RECORD, &options->level_text, NULL);
+    const GOptionEntry format =
+        option_entry(OPTION_FORMAT, &options->format_text, formats != NULL ? formats : "text (default), json or junit");
+    g_array_append_val(entries, record);
+    command_flaw_entries(options, entries);
+    return g_array_append_val(entries, format);
+}
+
+GArray *command_disk_entries(char **load_disks, char **dump_disks, GArray *entries)
+{
+    const GOptionEntry all[] = {
         {"load-disks", 0, 0, G_OPTION_ARG_FILENAME, load_disks,
          "Start from the ZooKeeper data directories in DIR, or from DIR if it is one itself", "DIR"},
         {"dump-disks", 0, 0, G_OPTION_ARG_FILENAME, dump_disks,
          "Save each server's disk in DIR as a data directory that ZooKeeper can open", "DIR"},
     };
-    memcpy(entries, all, sizeof all);
+    return ENTRIES_ADD(entries, all);
 }

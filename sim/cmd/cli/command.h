@@ -74,10 +74,11 @@ void command_set_examples(const char *lines);
 /* Prints a help, folded to 100 columns or to a narrower terminal. */
 void command_print_help(FILE *file, const char *text);
 
-/* The entries that fill the texts of run_options, ended by an empty one; append none. */
-void command_run_entries(struct run_options *options, GOptionEntry entries[6]);
+/* These append to the table and return it: flaws and settings, or all options of a run.  `formats` may be NULL. */
+GArray *command_flaw_entries(struct run_options *options, GArray *entries);
+GArray *command_run_entries(struct run_options *options, const char *formats, GArray *entries);
 
 /* --load-disks and --dump-disks of the commands that run an ensemble. */
-void command_disk_entries(char **load_disks, char **dump_disks, GOptionEntry entries[2]);
+GArray *command_disk_entries(char **load_disks, char **dump_disks, GArray *entries);
 
 #endif

@@ -32,6 +32,11 @@ enum shared_option {
     OPTION_RELEASE,
 };
 
+/* A table that grows, for a command with shared groups of options.  It always ends with an empty entry. */
+#define ENTRIES_NEW(array) ENTRIES_ADD(g_array_new(TRUE, TRUE, sizeof(GOptionEntry)), array)
+#define ENTRIES_ADD(table, array) g_array_append_vals(table, array, G_N_ELEMENTS(array))
+#define ENTRIES(table) (&g_array_index(table, GOptionEntry, 0))
+
 /* `target` is a gboolean, a string or a list of strings, as the option needs.  `detail` may be NULL. */
 GOptionEntry option_entry(enum shared_option option, void *target, const char *detail);
 

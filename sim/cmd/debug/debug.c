@@ -147,21 +147,19 @@ int command_debug(int argc, char **argv)
     struct run_options options = {0};
     char *seed = NULL;
     char *break_text = NULL;
-    GOptionEntry of_runs[6];
-    GOptionEntry entries[6] = {
+    const GOptionEntry own[] = {
         option_entry(OPTION_SEED, &seed, "default 1"),
         {"break", 0, 0, G_OPTION_ARG_STRING, &break_text, "Stop under gdb right before the event that has this number",
          "SEQ"},
     };
-    command_run_entries(&options, of_runs);
-    memcpy(entries + 2, of_runs + 1, 3 * sizeof *entries); /* flaws and settings */
-    char **arguments = g_strdupv(argv);                    /* the parser takes options out */
+    g_autoptr(GArray) entries = command_flaw_entries(&options, ENTRIES_NEW(own));
+    char **arguments = g_strdupv(argv); /* the parser takes options out */
     int status;
     if (command_parse(
             &argc, &argv, "SCENARIO",
             "Goes forwards and backwards through a run, and shows what every node has and knows at any instant.\n"
             "Instead of a SCENARIO: a history or a schedule that zksim wrote.",
-            entries, &status)) {
+            ENTRIES(entries), &status)) {
         status = argc == 2 ? debug(argv[1], seed, break_text, &options, arguments)
                            : command_usage("debug", "one SCENARIO is needed");
     }

@@ -120,8 +120,6 @@ static int perform(struct order *order)
 int command_drawn(int argc, char **argv)
 {
     struct order order = {0};
-    GOptionEntry shared[6];
-    command_run_entries(&order.run, shared);
     const GOptionEntry entries[] = {
         option_entry(OPTION_SEEDS, &order.seeds, "default: from 1 until --time is over"),
         option_entry(OPTION_TIME, &order.time, NULL),
@@ -135,8 +133,8 @@ int command_drawn(int argc, char **argv)
         {"no-shrink", 0, 0, G_OPTION_ARG_NONE, &order.no_shrink, "Report scenarios as they were drawn", NULL},
         option_entry(OPTION_OUTPUT_FOLDER, &order.folder, "the scenario of each finding, for 'zksim explore'"),
         option_entry(OPTION_PRINT, &order.print, "the one to which this seed grows"),
-        shared[1], /* --flaw */
-        shared[3], /* --set */
+        option_entry(OPTION_FLAW, &order.run.flaw_names, NULL),
+        option_entry(OPTION_SET, &order.run.set_pairs, NULL),
         option_entry(OPTION_FORMAT, &order.run.format_text, ci_formats),
         {0},
     };

@@ -353,7 +353,7 @@ static GOptionEntry key_entry(const struct explore_key *key, char **text)
 int command_explore(int argc, char **argv)
 {
     struct order order = {.run = {.explores = true}};
-    GOptionEntry entries[11 + ORDER_ENTRIES + KEEP_ENTRIES + KEYS_MAX + 8] = {
+    const GOptionEntry own[] = {
         option_entry(OPTION_SEED, &order.seed, "in the nodes and in random walks; default 1"),
         option_entry(OPTION_JOBS, &order.jobs, "default 1, because with more the counterexample may differ"),
         option_entry(OPTION_OUTPUT, &order.output.schedule, "the counterexample, for 'zksim replay'"),
@@ -370,24 +370,21 @@ int command_explore(int argc, char **argv)
         option_entry(OPTION_VERBOSE, &order.output.is_verbose, NULL),
         option_entry(OPTION_REPORT, &order.output.report, "of the counterexample"),
     };
-    size_t count = 11;
-    order_entries(&order.order, entries + count);
-    count += ORDER_ENTRIES;
-    keep_entries(&order.keep, entries + count);
-    count += KEEP_ENTRIES;
+    g_autoptr(GArray) entries = order_entries(&order.order, ENTRIES_NEW(own));
+    keep_entries(&order.keep, entries);
     struct explore_key key;
     for (size_t i = 0; explore_key(i, &key); i++) {
         ensure(i < KEYS_MAX);
-        entries[count++] = key_entry(&key, &order.keys[i]);
+        const GOptionEntry entry = key_entry(&key, &order.keys[i]);
+        g_array_append_val(entries, entry);
     }
-    command_run_entries(&order.run, entries + count);
-    entries[count + 4] = option_entry(OPTION_FORMAT, &order.run.format_text, ci_formats);
+    command_run_entries(&order.run, ci_formats, entries);
     int status;
     keep_command(&order.keep, argc, argv);
     if (command_parse(
             &argc, &argv, "SCENARIO",
-            "Tries every order of a scenario's events, without regard to time and within the budgets you set.", entries,
-            &status)) {
+            "Tries every order of a scenario's events, without regard to time and within the budgets you set.",
+            ENTRIES(entries), &status)) {
         status = argc == 2 ? explore_file(argv[1], &order) : command_usage("explore", "expected one SCENARIO");
     }
     run_options_clear(&order.run);

@@ -12,9 +12,9 @@
 
 #define EVERY_DEFAULT_NS (10 * 60 * NS_PER_SECOND)
 
-void keep_entries(struct keep_options *options, GOptionEntry *entries)
+GArray *keep_entries(struct keep_options *options, GArray *entries)
 {
-    const GOptionEntry all[KEEP_ENTRIES] = {
+    const GOptionEntry all[] = {
         {"checkpoint", 0, 0, G_OPTION_ARG_FILENAME, &options->checkpoint,
          "Save the search to FILE regularly, and when Ctrl-C or a limit stops it; --resume continues from there",
          "FILE"},
@@ -25,7 +25,7 @@ void keep_entries(struct keep_options *options, GOptionEntry *entries)
         {"spill", 0, 0, G_OPTION_ARG_FILENAME, &options->spill,
          "Keep the states in files in DIRECTORY; only the table of states then counts against --memory", "DIRECTORY"},
     };
-    memcpy(entries, all, sizeof all);
+    return ENTRIES_ADD(entries, all);
 }
 
 void keep_free(struct keep_options *options)

@@ -15,10 +15,8 @@ struct keep_options {
     uint64_t every_ns;
 };
 
-#define KEEP_ENTRIES 4U
-
-/* Writes KEEP_ENTRIES entries that fill the texts. */
-void keep_entries(struct keep_options *options, GOptionEntry *entries);
+/* Appends the entries that fill the texts, and returns the table. */
+GArray *keep_entries(struct keep_options *options, GArray *entries);
 /* Remembers the command line, before it is parsed. */
 void keep_command(struct keep_options *options, int argc, char **argv);
 bool keep_check(struct keep_options *options, const struct scenario *scenario, struct search_options *search,

@@ -11,9 +11,9 @@
 #define PCT_DEPTH_DEFAULT 3U
 #define PCT_DEPTH_MAX 64U
 
-void order_entries(struct order_options *options, GOptionEntry *entries)
+GArray *order_entries(struct order_options *options, GArray *entries)
 {
-    const GOptionEntry all[ORDER_ENTRIES] = {
+    const GOptionEntry all[] = {
         {"order", 0, 0, G_OPTION_ARG_STRING, &options->order,
          "breadth tries the nearest states first (default); depth tries the same orders, deepest first; "
          "walk, pct and guided take random walks, which prove nothing",
@@ -35,9 +35,7 @@ void order_entries(struct order_options *options, GOptionEntry *entries)
          "that is sound; 'on' fails where it is not)",
          "on|off"},
     };
-    for (size_t i = 0; i < ORDER_ENTRIES; i++) {
-        entries[i] = all[i];
-    }
+    return ENTRIES_ADD(entries, all);
 }
 
 void order_free(struct order_options *options)

@@ -10,10 +10,8 @@ struct order_options {
     gboolean no_reduction;
 };
 
-#define ORDER_ENTRIES 6U
-
-/* Writes ORDER_ENTRIES entries that fill the texts. */
-void order_entries(struct order_options *options, GOptionEntry *entries);
+/* Appends the entries that fill the texts, and returns the table. */
+GArray *order_entries(struct order_options *options, GArray *entries);
 bool order_check(const struct order_options *options, struct search_options *search, GError **error);
 void order_free(struct order_options *options);
 

@@ -392,7 +392,7 @@ static void free_options(struct serve_options *options)
 int command_serve(int argc, char **argv)
 {
     struct serve_options options = {0};
-    GOptionEntry entries[31] = {
+    const GOptionEntry own[] = {
         {"servers", 0, 0, G_OPTION_ARG_STRING, &options.servers, "Number of servers that vote (default 3)", "N"},
         {"port", 0, 0, G_OPTION_ARG_STRING, &options.port,
          "Port of the first server; the others use the next ones (default 2181; 0: any free ports)", "P"},
@@ -432,15 +432,14 @@ int command_serve(int argc, char **argv)
         {"quorum-port", 0, 0, G_OPTION_ARG_STRING, &options.quorum_port,
          "With --quorum: quorum port of server 1; elections are 1000 higher (default 2888; 0: any free ports)", "P"},
     };
-    command_disk_entries(&options.load_disks, &options.dump_disks, entries + 23);
-    command_run_entries(&options.run, entries + 25);
-    entries[29] = option_entry(OPTION_FORMAT, &options.run.format_text, ci_formats);
+    g_autoptr(GArray) entries = command_disk_entries(&options.load_disks, &options.dump_disks, ENTRIES_NEW(own));
+    command_run_entries(&options.run, ci_formats, entries);
     int status;
     if (command_parse(&argc, &argv, "[SCENARIO]",
                       "Runs an ensemble in real time and opens a real client port for each server. Faults come from "
                       "the scenario, standard input and 'zksim ctl'. Ctrl-C stops the ensemble; zksim then checks "
                       "everything and prints the verdicts.",
-                      entries, &status)) {
+                      ENTRIES(entries), &status)) {
         status = argc <= 2 ? serve_file(argc == 2 ? argv[1] : NULL, &options)
                            : command_usage("serve", "expected at most one SCENARIO");
     }

@@ -218,7 +218,7 @@ int command_shrink(int argc, char **argv)
 {
     struct run_options options = {0};
     struct shrink_texts texts = {0};
-    GOptionEntry entries[15] = {
+    const GOptionEntry own[] = {
         option_entry(OPTION_SEED, &texts.seed, "default: the first that the scenario names, or 1"),
         option_entry(OPTION_OUTPUT, &texts.output, "the scenario (default: standard output)"),
         option_entry(OPTION_GUARANTEE, &texts.guarantee, "or rule; default: the one closest to the cause"),
@@ -230,13 +230,13 @@ int command_shrink(int argc, char **argv)
         {"quick", 0, 0, G_OPTION_ARG_NONE, &texts.is_quick,
          "Shrink as a report does: briefly, with all settings, and however few seeds fail", NULL},
     };
-    command_run_entries(&options, entries + 8);
+    g_autoptr(GArray) entries = command_run_entries(&options, NULL, ENTRIES_NEW(own));
     int status;
     if (command_parse(&argc, &argv, "SCENARIO --seed N",
                       "Finds the smallest scenario that still breaks the same guarantee in the same way.\nThe result "
                       "is the same on every machine and with any -j, unless --time ends the search; zksim then warns "
                       "you.\nWith --format json, zksim prints a summary that contains the scenario.",
-                      entries, &status)) {
+                      ENTRIES(entries), &status)) {
         status = argc == 2 ? shrink_texts(argv[1], &texts, &options) : command_usage("shrink", "expected one SCENARIO");
     }
     run_options_clear(&options);

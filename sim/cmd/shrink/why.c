@@ -209,7 +209,7 @@ int command_why(int argc, char **argv)
 {
     struct run_options options = {0};
     struct why_texts texts = {0};
-    GOptionEntry entries[13] = {
+    const GOptionEntry own[] = {
         option_entry(OPTION_SEED, &texts.seed, "default: the first that the scenario names, or 1"),
         option_entry(OPTION_GUARANTEE, &texts.guarantee, "or rule; default: the one closest to the cause"),
         {"steps", 0, 0, G_OPTION_ARG_STRING, &texts.steps,
@@ -218,13 +218,13 @@ int command_why(int argc, char **argv)
         option_entry(OPTION_JOBS, &texts.jobs, NULL),
         option_entry(OPTION_OUTPUT, &texts.output, "a figure of the result (.png or .svg)"),
     };
-    command_run_entries(&options, entries + 6);
+    g_autoptr(GArray) entries = command_run_entries(&options, NULL, ENTRIES_NEW(own));
     int status;
     if (command_parse(&argc, &argv, "SCENARIO --seed N",
                       "Shows when a violation became inevitable. For several times, zksim keeps everything that the "
                       "failing seed decides up to that time, repeats the rest many times with new randomness, and "
                       "prints how probable the violation is.",
-                      entries, &status)) {
+                      ENTRIES(entries), &status)) {
         status = argc == 2 ? why_texts(argv[1], &texts, &options) : command_usage("why", "expected one SCENARIO");
     }
     run_options_clear(&options);

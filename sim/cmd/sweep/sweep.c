@@ -285,7 +285,7 @@ int command_sweep(int argc, char **argv)
                           .tell = print_answer};
     struct sweep_output output = {.sweep = &sweep};
     sweep.self = &output;
-    GOptionEntry entries[18] = {
+    const GOptionEntry own[] = {
         option_entry(OPTION_SEEDS, &texts.seeds, SEEDS_OF_CAMPAIGN_HELP),
         option_entry(OPTION_TIME, &texts.time, NULL),
         option_entry(OPTION_JOBS, &texts.jobs, NULL),
@@ -302,15 +302,14 @@ int command_sweep(int argc, char **argv)
          "Add to the JSON of each run the measures and digests that 'zksim compare' uses", NULL},
         option_entry(OPTION_VERBOSE, &output.is_verbose, NULL),
     };
-    command_run_entries(&options, entries + 12);
-    entries[16] = option_entry(OPTION_FORMAT, &options.format_text, ci_formats);
+    g_autoptr(GArray) entries = command_run_entries(&options, ci_formats, ENTRIES_NEW(own));
     int status;
     char **files = NULL;
     GError *error = NULL;
     if (command_parse(&argc, &argv, "SCENARIO|FOLDER...",
                       "Runs scenarios, or all scenarios in a folder, with many seeds, and prints the command that "
                       "reproduces each failure.",
-                      entries, &status)) {
+                      ENTRIES(entries), &status)) {
         if (argc < 2) {
             status = command_usage("sweep", "expected a SCENARIO");
         } else {
