@@ -27,30 +27,30 @@ for command in --help --version "list words" "run --help" \
     expect 3 "$lost" sh -c "'$zksim' $command >&-"
 done
 # Whoever reads has gone, and the signal that would tell is ignored.
-(trap '' PIPE; while echo 2> /dev/null; do sleep 0.05; done; "$zksim" list words 2> "$scratch/err"; echo $? > "$scratch/status") | :
-expect 0 3 cat "$scratch/status"
+(trap '' PIPE; while echo 2> /dev/null; do sleep 0.05; done; with_status 3 "$zksim" list words 2> "$scratch/unread") | :
+expect 0 "$lost" cat "$scratch/unread"
 # A standard file that is closed is not taken for another that is opened.
 expect 3 "$lost" sh -c "'$zksim' run '$short' --history '$scratch/closed.db' >&-"
 expect 0 'as expected' "$zksim" check "$scratch/closed.db"
 
 # ---- shards ----
 flawed="--flaw notify-after-reply"
-shard() { # FILE SCENARIO... SEEDS K/M
+shard() { # STATUS FILE 'SCENARIO...' SEEDS K/M
     # shellcheck disable=SC2086 # words
-    "$zksim" sweep ${*:2:$#-3} --seeds "${@: -2:1}" $flawed --format json --shard "${@: -1}" > "$scratch/$1" 2> /dev/null
+    with_status "$1" "$zksim" sweep $3 --seeds "$4" $flawed --format json --shard "$5" > "$scratch/$2" 2> /dev/null
 }
 scenarios="scenarios/calm.scn scenarios/observer.scn $short"
-shard whole "$scenarios" 1..5 1/1
-for k in 1 2 3 4; do shard part-$k "$scenarios" 1..5 $k/4; done
+shard 1 whole "$scenarios" 1..5 1/1
+for k in 1 2 3 4; do shard 1 part-$k "$scenarios" 1..5 $k/4; done
 cd "$scratch" || exit 1
 same() { # FILE... join to the whole
-    "$zksim" merge --format json "$@" > merged 2> merged.err
+    with_status 1 "$zksim" merge --format json "$@" > merged 2> merged.err
     expect_status 0 cmp whole merged
 }
 same part-4 part-2 part-1 part-3
 same whole
 # also by way of others
-"$zksim" merge --format json part-1 part-3 > odd 2> /dev/null
+with_status 1 "$zksim" merge --format json part-1 part-3 > odd 2> /dev/null
 expect 1 'shards are missing: 2/4, 4/4' "$zksim" merge odd
 same odd part-2 part-4
 cat part-? > all
@@ -103,8 +103,8 @@ expect 2 "$scratch: Is a directory" "$zksim" merge "$scratch"
 
 # ---- a merge loses no gap, and finds those of a release that wrote no outcome ----
 printf '%s\n' 'servers 1' 'run for 1s' 'expect mutual-exclusion' > "$scratch/idle.scn"
-shard idle "$scratch/idle.scn" 1..3 1/1
-for k in 1 2; do shard idle-$k "$scratch/idle.scn" 1..3 $k/2; done
+shard 0 idle "$scratch/idle.scn" 1..3 1/1
+for k in 1 2; do shard 0 idle-$k "$scratch/idle.scn" 1..3 $k/2; done
 expect_status 0 cmp "$scratch/idle" <("$zksim" merge --format json "$scratch"/idle-[12])
 expect 0 '"kind": "nothing-to-check", "count": 3' tail -1 "$scratch/idle"
 expect 0 "events; NOT CHECKED: $scratch/idle.scn: 'expect mutual-exclusion'" "$zksim" merge "$scratch"/idle-[12]
@@ -145,29 +145,40 @@ start() {
 }
 # ended STATUS SIGNAL [PROCESS...]: what $sweep ends with after that signal to it, or to these; none of its workers may live on.
 ended() {
-    local workers worker got=0
-    workers=$(ps -o pid= --ppid "$sweep")
+    local workers worker
+    workers=$(with_status '0|1' ps -o pid= --ppid "$sweep") # between two reruns it has none
     # shellcheck disable=SC2086 # several
     kill -"$2" ${3:-$sweep}
-    wait "$sweep" 2> /dev/null || got=$?
-    expect_status 0 test "$got" = "$1"
+    await has_ended "$sweep"
+    has_ended "$sweep" || kill -KILL "$sweep"
+    expect_status "$1" wait "$sweep"
     for worker in $workers; do
         await has_worked "$worker" $(($(cpu_ticks "$worker") + 10))
         expect_status 0 has_ended "$worker"
     done
 }
+is_in_state() { [[ $(ps -o stat= -p "$1") = "$2"* ]]; }
+# Stops $worker where its death costs a run.  One that dies after its answer, before the sweep has read that, costs none
+# and is replaced in silence.  The sweep sleeps only when it has read all answers.
+stop_a_worker() {
+    read -r worker < <(ps -o pid= --ppid "$sweep")
+    kill -STOP "$worker"
+    await is_in_state "$worker" T
+    await is_in_state "$sweep" S
+}
 start text --out "$scratch/kept"
 ended 1 TERM
 expect 0 'of 1000000 runs: interrupted (Terminated)' cat "$scratch/text.out"
 expect 0 "--seed" cat "$scratch"/kept/*/command.txt
-expect 1 'watch-before-state is violated' "$zksim" check "$scratch"/kept/*/history.db
+histories=("$scratch"/kept/*-watch-before-state/history.db) # the longer it ran, the more kinds it may have found
+expect 1 'watch-before-state is violated' "$zksim" check "${histories[0]}"
 start json --format json
 ended 1 HUP
 expect 0 '"complete": false, "incomplete_because": "interrupted (Hangup)"' tail -1 "$scratch/json.out"
 expect 1 'a sweep ended early' "$zksim" merge "$scratch/json.out"
 expect 1 'NOT CHECKED: interrupted (Hangup)' "$zksim" merge "$scratch/json.out"
 start junit --format junit
-ended 1 INT "$sweep $(ps -o pid= --ppid "$sweep" | xargs)" # as a terminal does it
+ended 1 INT "$(ps -o pid= --ppid "$sweep") $sweep" # as a terminal does it
 expect 0 '<error message="interrupted (Interrupt)"' cat "$scratch/junit.out"
 expect_status 0 python3 -c "import sys, xml.dom.minidom as dom; dom.parse(sys.argv[1])" "$scratch/junit.out"
 start killed
@@ -181,13 +192,17 @@ expect 0 'digest' cat "$scratch/late.out"
 expect 0 'some failures in --output lack a history or a shrunk scenario' cat "$scratch/late.err"
 # A process that is killed is not taken for a failure of the protocol.
 start worker
-ended 3 KILL "$(ps -o pid= --ppid "$sweep" | head -1)"
+stop_a_worker
+ended 3 KILL "$worker"
 expect 0 'its process was killed (signal 9)' cat "$scratch/worker.out"
 # One that crashes is: the sweep goes on, and the run keeps its place in the results.  A sanitizer would make an exit of the signal.
 ASAN_OPTIONS+=:handle_segv=0
 start crashed --format json --out "$scratch/crashed"
-kill -SEGV "$(ps -o pid= --ppid "$sweep" | head -1)"
+stop_a_worker
+kill -SEGV "$worker"
+kill -CONT "$worker"
 await grep -q 'zksim died' "$scratch/crashed.err"
+await awk 'died { went_on = 1 } /zksim died/ { died = 1 } END { exit !went_on }' "$scratch/crashed.out"
 ended 1 TERM
 expect 0 '"error": "zksim died: ' cat "$scratch/crashed.out"
 expect 1 '(1 of them crashed zksim itself)' "$zksim" merge "$scratch/crashed.out"

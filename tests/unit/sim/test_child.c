@@ -2,6 +2,7 @@
 #include <signal.h>
 #include <string.h>
 #include <sys/resource.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "protocol/base/ensure.h"
@@ -133,6 +134,27 @@ static void check_order(void)
     }
 }
 
+static void answer_and_die(void *self, const void *question, GString *answer)
+{
+    (void)self;
+    (void)answer;
+    parent_answer(question, strlen(question));
+    raise(SIGKILL);
+}
+
+static void check_late_death(void)
+{
+    struct worker_pool *pool =
+        pool_new(&(struct pool_options){.jobs = 1, .work = answer_and_die, .workers_last = true});
+    for (const char *question = "ab"; *question != '\0'; question++) {
+        pool_ask(pool, question, strlen(question));
+        CHECK_INT(waitid(P_ALL, 0, &(siginfo_t){0}, WEXITED | WNOWAIT), 0);
+        const struct pool_result *result = pool_next(pool);
+        CHECK(result != NULL && result->answer != NULL && strcmp(result->answer->str, question) == 0);
+    }
+    pool_free(pool);
+}
+
 static void check_unordered(void)
 {
     struct worker_pool *pool =
@@ -169,6 +191,7 @@ static const struct test_case cases[] = {
     {"each limit has its own ending", check_limits},
     {"a fork says why it gave up", check_endings},
     {"results keep the order of the tasks, and a dead worker loses only its own", check_order},
+    {"a worker that dies before its answer is read loses no task", check_late_death},
     {"an unordered pool does not wait for an earlier task", check_unordered},
     {"temporary files and folders are removed", check_scratch},
     {NULL, NULL},
