@@ -64,8 +64,9 @@ def in_sweeps(script):
 
 
 def is_alive(pid_file):
+    pid = int(pid_file.read_text())
     try:
-        return Path(f"/proc/{pid_file.read_text().strip()}/stat").read_text().rsplit(") ", 1)[1][0] != "Z"
+        return Path(f"/proc/{pid}/stat").read_text().rsplit(") ", 1)[1][0] != "Z"
     except OSError:
         return False
 
@@ -189,8 +190,10 @@ def test_bad_input():
 def test_broken_sides():
     has_gap(f"small.scn --seeds 4..4 --base {side('crashes', in_sweeps('kill -KILL $$'))}", "worker-lost", "died of signal 9", 3)
     has_gap(f"small.scn --seeds 4..4 --base {side('mumbles', in_sweeps('echo {; exit 0'))}", "worker-lost", "no result for seed 4", 3)
-    hangs = side("hangs", "sleep 999 & echo $! > sleeper; wait")
-    refuses(f"small.scn --base {hangs} --timeout 200ms", "raise --timeout")
+    hangs = side("hangs", "sleep 999 & echo $! > sleeper.$$; mv sleeper.$$ sleeper; wait")
+    for timeout in "200ms", "2s", "20s":  # On a busy machine, the side can be ended before it has a child.
+        if not (HERE / "sleeper").exists():
+            refuses(f"small.scn --base {hangs} --timeout {timeout}", "raise --timeout")
     wait_until(lambda: not is_alive(HERE / "sleeper"), "the side's child ends")
 
 
@@ -203,7 +206,7 @@ def test_full_disk():
 
 
 def test_signals():
-    waits = side("waits", in_sweeps("echo $$ > pid.new; mv pid.new pid; exec sleep 999"))
+    waits = side("waits", in_sweeps("echo $$ > pid.$$; mv pid.$$ pid; exec sleep 999"))
     for number in signal.SIGTERM, signal.SIGKILL:
         with subprocess.Popen([ZKSIM, "compare", "small.scn", "--base", waits], cwd=HERE, env=dict(ENVIRONMENT, TMPDIR=str(HERE)),
                               stdout=subprocess.PIPE, text=True) as process:

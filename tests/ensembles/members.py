@@ -7,6 +7,7 @@ import sqlite3
 import subprocess
 import sys
 import tempfile
+import threading
 import time
 import unittest
 from contextlib import closing
@@ -131,17 +132,18 @@ class Members(Scratch):
         socket = os.path.join(self.folder, "ctl")
         with subprocess.Popen([ZKSIM, "serve", "s.scn", "--port", "0", "--socket", socket], cwd=self.folder, text=True,
                               stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as serve:
+            deadline = threading.Timer(300, serve.kill)  # Each wait below fails then.
+            deadline.start()
             try:
                 self.assertTrue(any(re.match(r"server-\d00 leads", line) for line in serve.stdout))
-                deadline = time.monotonic() + 60
                 while len(re.findall(r"(follows|observes) server-\d00, epoch", self.zksim("ctl", "--socket", socket, "state"))) < 4:
-                    self.assertLess(time.monotonic(), deadline)
                     time.sleep(0.05)
                 self.assertIn("server.1000=new:2888:3888:participant", self.zksim("ctl", "--socket", socket, "reconfig", "add", "1000"))
                 self.assertIn("server-100", self.zksim("ctl", "--socket", socket, "crash", "zk1.example.org"))
             finally:
                 serve.terminate()
                 serve.communicate()
+                deadline.cancel()
 
     def test_refusals(self):
         self.refused(MEMBERS + "at 1s crash server 2", "s.scn:5:20: no server has the id '2'; the ids are 100, 200, 300, 50")

@@ -5,8 +5,8 @@ import struct
 import sys
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
-from harness import check, run_tests
-from serve import CREATE, GET, LONG_SESSIONS, OPEN_ACL, SYNC, Client, Ensemble, come_back, no_ensemble_left, text
+from harness import check, run_tests, wait_until
+from serve import CREATE, GET, LONG_SESSIONS, OPEN_ACL, SYNC, Client, Ensemble, come_back, let_in, no_ensemble_left, text
 
 AUTH, SET_WATCHES = 100, 101
 CHANGED = 3
@@ -20,6 +20,12 @@ def set_watch(client: Client, zxid: int, path: str) -> None:
     check(client.do(SET_WATCHES, struct.pack(">qi", zxid, 1) + text(path) + bytes(8))[0] == 0, "setWatches")
 
 
+def let_pass(ensemble: Ensemble, seconds: float) -> None:
+    """Virtual time, from when the ensemble has read what was sent to it."""
+    end = ensemble.seconds() + seconds
+    wait_until(lambda: ensemble.seconds() >= end, "that time has passed")
+
+
 def watching(*paths: str) -> tuple[Ensemble, Client]:
     ensemble = Ensemble(*LONG_SESSIONS)
     client = Client(ensemble.addresses[0])
@@ -30,16 +36,15 @@ def watching(*paths: str) -> tuple[Ensemble, Client]:
 
 def test_xids_start_again_as_in_kazoo() -> None:
     ensemble = Ensemble(*LONG_SESSIONS, "--speed", "10")
-    client = Client(ensemble.addresses[0])
+    client = let_in(ensemble.addresses[0])
     for way, path in ("clients -> servers", "/never"), ("servers -> clients", "/unanswered"):
         client.get("/")
         ensemble.ctl("one-way " + way)
         ask_create(client, path)
-        for _ in range(20):
-            ensemble.ctl("state")
+        let_pass(ensemble, 1)
         ensemble.ctl("reset clients | servers")
         ensemble.ctl("heal")
-        client = come_back(client, ensemble.addresses[0])
+        client = come_back(client, ensemble.addresses[0], let_in)
     client.do(SYNC, text("/"))
     client.get("/never")
     client.get("/unanswered")
@@ -49,15 +54,11 @@ def test_xids_start_again_as_in_kazoo() -> None:
 def test_a_cut_explains_the_outage_of_real_clients() -> None:
     for fault in "one-way clients -> servers", "one-way servers -> clients", "partition clients | servers":
         ensemble = Ensemble(*LONG_SESSIONS, "--speed", "20")
-        client = Client(ensemble.addresses[0])
+        client = let_in(ensemble.addresses[0])
         ensemble.ctl(fault)
         ask_create(client, "/a")
-        client.socket.settimeout(0.2)
-        try:
-            client.answer()
-            check(False, "an answer passed the cut")
-        except TimeoutError:
-            ensemble.ctl("state")
+        let_pass(ensemble, 4)
+        check(not client.has_news(), "an answer passed the cut")
         out, _ = ensemble.end()
         check("was cut off from every server of the quorum" in out, out)
 

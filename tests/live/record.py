@@ -18,7 +18,7 @@ import yaml
 
 import serve
 from serve import (CREATE, EPHEMERAL, GET, NONODE, OPEN_ACL, PATIENCE, PING, SET, SYNC, ZKSIM, Client, Ensemble, Gone, check, come_back,
-                   dial, frame, text, violation_of)
+                   dial, frame, text, violation_of, wait_until)
 
 MULTI, AUTH, SET_WATCHES, SASL = 14, 100, 101, 102
 NODEEXISTS = -110
@@ -29,6 +29,13 @@ class Record(Ensemble):
 
     def __init__(self, upstream, *arguments):
         super().__init__("--upstream", ",".join(upstream), *arguments, command="record", settle=False)
+
+
+def listen():
+    """Without a deadline, a thread that waits for a connection would keep a failed script from ending."""
+    listener = socket.create_server(("127.0.0.1", 0))
+    listener.settimeout(PATIENCE)
+    return listener
 
 
 def in_front(*arguments, serve_with=()):
@@ -70,7 +77,7 @@ def test_what_clients_do():
 
 def test_octets_pass_as_they_are():
     """Whatever is sent, in both directions, cut anywhere."""
-    server = socket.create_server(("127.0.0.1", 0))
+    server = listen()
     record = Record(["127.0.0.1:%d" % server.getsockname()[1]])
     for first in b"\x16\x03\x01\x02\x00\x01", b"ruok", struct.pack(">iiqiq", 44, 0, 0, 1000, 0) + text(bytes(16)), b"\0\0\0\0":
         client = dial(record.addresses[0])
@@ -119,7 +126,7 @@ def test_tls_passes_and_is_counted():
         server.load_cert_chain(certificate, key)
         trusting = ssl.create_default_context(cafile=certificate)
         trusting.verify_flags |= ssl.VERIFY_X509_STRICT  # the default since Python 3.13
-    listener = socket.create_server(("127.0.0.1", 0))
+    listener = listen()
     record = Record(["127.0.0.1:%d" % listener.getsockname()[1], *ensemble.addresses[:1]])
 
     def echo():
@@ -169,8 +176,7 @@ def test_answers_on_a_connection_that_was_left():
     check(client.create("/a") == 0 and client.get("/a", watch=True) == b"", "create")
     record.ctl("one-way server 1 -> clients")  # as in a scenario; '|' is understood, too
     client.ask(CREATE, text("/late") + text("") + OPEN_ACL + struct.pack(">i", 0))
-    while other.get("/late") == NONODE:
-        other.do(SYNC, text("/"))
+    wait_until(lambda: other.get("/late") != NONODE, "it is created")
     again = come_back(client, record.addresses[1])
     check(again.set("/a", b"2") == 0 and again.get("/a", watch=True) == b"2", "it goes on")
     record.ctl("heal")
@@ -239,7 +245,7 @@ class Mock:
     """A server of a few lines: it opens a session, and then answers as it is told."""
 
     def __init__(self, *arguments):
-        self.listener = socket.create_server(("127.0.0.1", 0))
+        self.listener = listen()
         self.record = Record(["127.0.0.1:%d" % self.listener.getsockname()[1]], *arguments)
         accepting = threading.Thread(target=self.accept)
         accepting.start()
@@ -330,7 +336,7 @@ def test_sasl_passes():
 
 def test_a_server_speaks_first():
     """No ZooKeeper does; it is passed on, and nothing else happens."""
-    with socket.create_server(("127.0.0.1", 0)) as listener:
+    with listen() as listener:
         record = Record(["127.0.0.1:%d" % listener.getsockname()[1]])
         client = dial(record.addresses[0])
         server, _ = listener.accept()
@@ -438,8 +444,7 @@ def test_faults_on_demand():
         check(one.answer()[:2] == (number, 0) and one.set("/a", b"1") == 0, "it follows after %s" % heal)
     record.ctl("one-way server 1 | client-1")
     number = one.ask(SET, text("/a") + text("lost") + struct.pack(">i", -1))
-    while two.do(SYNC, text("/"))[0] != 0 or two.get("/a") != b"lost":
-        pass
+    wait_until(lambda: two.get("/a") == b"lost", "it is written")
     check("its answers are cut off" in record.ctl("state"), "it is written, and nobody is told")
     record.ctl("heal")
     check(one.answer()[:2] == (number, 0), "until it heals")

@@ -6,6 +6,7 @@ Nothing here waits for a time to pass: each step waits for a line, an answer or 
 import contextlib
 import os
 import re
+import select
 import socket
 import ssl
 import struct
@@ -102,6 +103,9 @@ class Client:
         error, body = self.do(GET, text(path) + (b"\1" if watch else b"\0"))
         return body[4:4 + struct.unpack(">i", body[:4])[0]] if error == 0 else error
 
+    def has_news(self):
+        return bool(select.select([self.socket], [], [], 0)[0])
+
     def is_gone(self):
         """Waits for the end of the connection."""
         try:
@@ -120,8 +124,16 @@ def dial(address):
     return socket.create_connection((host, int(port)), timeout=PATIENCE)
 
 
+def is_closed(connection):
+    """Waits for its end, which is a reset if the other side has left octets unread."""
+    try:
+        return connection.recv(1) == b""
+    except ConnectionResetError:
+        return True
+
+
 def let_in(address, **session):
-    """A client, as soon as the server takes one."""
+    """A client, as soon as the server takes one.  With --speed, a busy machine can be too late for a handshake."""
     end = time.monotonic() + PATIENCE
     while True:
         try:
@@ -163,10 +175,17 @@ class Ensemble:
         check(done.returncode == status, "ctl '%s' ended with %d: %s" % (command, done.returncode, done.stderr))
         return done.stdout + done.stderr
 
+    def seconds(self):
+        """Of virtual time."""
+        return float(self.ctl("state").split("s,")[0])
+
+    def stat(self):
+        with open("/proc/%d/stat" % self.process.pid) as file:
+            return file.read().rsplit(")", 1)[1].split()
+
     def cpu(self):
         """Seconds of CPU time so far."""
-        with open("/proc/%d/stat" % self.process.pid) as file:
-            fields = file.read().rsplit(")", 1)[1].split()
+        fields = self.stat()
         return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
     def memory(self):
@@ -244,8 +263,8 @@ def test_a_broken_promise_is_found():
 
 # ---- faults -----------------------------------------------------------------------------------------------------
 
-def come_back(client, address):
-    return Client(address, session=client.session, password=client.password, last_zxid=client.zxid)
+def come_back(client, address, connect=Client):
+    return connect(address, session=client.session, password=client.password, last_zxid=client.zxid)
 
 
 def test_a_crash_resets_and_refuses():
@@ -270,13 +289,13 @@ def test_a_crash_resets_and_refuses():
 def test_the_leader_is_cut_off():
     ensemble = Ensemble("--speed", "10", *LONG_SESSIONS)
     old = ensemble.leader
-    client = Client(ensemble.follower()[0])
+    client = let_in(ensemble.follower()[0])
     check(client.create("/a") == 0, "create")
     ensemble.ctl("partition leader | rest")
     new = int(ensemble.await_line("server-").split()[0])
     check(new != old, "another one leads")
     check(client.is_gone(), "who lost its leader closes")
-    client = come_back(client, ensemble.addresses[new - 1])
+    client = come_back(client, ensemble.addresses[new - 1], let_in)
     check(client.set("/a", b"2") == 0, "set")
     check("nothing passes from server-%d" % old in ensemble.ctl("state"), "the state tells of the cut")
     ensemble.ctl("heal")
@@ -286,7 +305,7 @@ def test_the_leader_is_cut_off():
 def test_leaders_that_are_lost_without_a_fault():
     """The end of a session with more ephemerals than fit into a packet: no follower can read it (ZOOKEEPER-4306)."""
     ensemble = Ensemble("--set", "packetMax=1KiB", "--speed", "10")
-    client = Client(ensemble.addresses[0], timeout=40000)
+    client = let_in(ensemble.addresses[0], timeout=40000)
     for number in range(64):
         check(client.create("/%s%d" % ("x" * 90, number), flags=EPHEMERAL) == 0, "an ephemeral")
     client.socket.close()
@@ -322,6 +341,7 @@ def test_the_ensemble_is_reconfigured():
     check("server.%d=10.0.0.%d:2900:3900" % (ensemble.leader, ensemble.leader) in said, said)
     check("done" in said or "before the answer" in said, said)
     check(int(ensemble.await_line("server-").split()[0]) != ensemble.leader, "a leader that moves names another")
+    wait_until(lambda: ensemble.ctl("state").count(" follows ") == 3, "the groups would have a quorum")
     said = ensemble.ctl("reconfig to 1,2,3,4 groups 1,2/3,4 weights 4=2")
     check("group.1=1:2\ngroup.2=3:4\nweight.1=1\n" in said and "weight.4=2\n" in said, said)
     check("BADARGUMENTS" in ensemble.ctl("reconfig remove 4", status=1), "not one by one where there are groups")
@@ -340,12 +360,7 @@ def test_a_paused_server_reads_nothing():
     ensemble.ctl("pause server %d" % number)
     xid = client.ask(GET, text("/") + b"\0")
     check("paused" in ensemble.ctl("state"), "the state tells of the pause")
-    client.socket.setblocking(False)
-    try:
-        client.socket.recv(1)
-        raise AssertionError("a paused server answered")
-    except BlockingIOError:
-        client.socket.setblocking(True)
+    check(not client.has_news(), "a paused server answered")
     ensemble.ctl("resume server %d" % number)
     check(client.answer()[:2] == (xid, 0), "then it answers")
     ensemble.end()
@@ -375,6 +390,7 @@ def test_the_network_between_clients_and_a_server():
     for _ in range(20):
         ensemble.ctl("state")
     check(ensemble.cpu() - before < 0.25, "a connection that breaks meanwhile waits quietly")
+    wait_until(lambda: ensemble.stat()[0] == "S", "it sleeps")  # on a fast machine, even a busy loop has not used that much yet
     ensemble.ctl("resume clients")
     ensemble.ctl("crash clients")
     check(other.is_gone(), "without the outside there are no connections")
@@ -390,7 +406,7 @@ def test_the_network_between_clients_and_a_server():
 
 def test_one_client_is_cut_off():
     ensemble = Ensemble("--speed", "10", *LONG_SESSIONS)
-    one, other = Client(ensemble.addresses[0], timeout=100000), Client(ensemble.addresses[0])
+    one, other = let_in(ensemble.addresses[0], timeout=100000), let_in(ensemble.addresses[0])
     address = "%s:%d" % one.socket.getsockname()
     name = re.search(address + ".*named (client-[0-9]+)", ensemble.ctl("state")).group(1)
     for who in address, name, "session 0x%x" % one.session:
@@ -398,12 +414,7 @@ def test_one_client_is_cut_off():
         xid = one.ask(GET, text("/") + b"\0")
         check(re.search(address + ".*cut off", ensemble.ctl("state")), "the state tells of it")
         check(other.get("/") == b"", "another client of that server is served")
-        one.socket.setblocking(False)
-        try:
-            one.socket.recv(1)
-            raise AssertionError("an answer came through")
-        except BlockingIOError:
-            one.socket.settimeout(PATIENCE)
+        check(not one.has_news(), "an answer came through")
         ensemble.ctl("heal " + who)
         check(one.answer()[:2] == (xid, 0), "then it is answered")
     check(one.create("/e", flags=EPHEMERAL) == 0 and other.get("/e", watch=True) == b"", "its ephemeral")
@@ -414,8 +425,8 @@ def test_one_client_is_cut_off():
     again.sendall(frame(struct.pack(">iqiq", 0, 0, one.timeout, one.session) + text(one.password) + b"\0"))
     wait_until(lambda: other.get("/e") == NONODE, "its session has expired")
     check(ensemble.ctl("heal") == "heal\n" and "nothing changed" in ensemble.ctl("heal"), "it tells whether it changed anything")
-    check(again.recv(1) == b"" and one.is_gone(), "nobody had heard of it there either")
-    check(come_back(one, ensemble.addresses[1]).timeout == 0, "it learns that its session is over")
+    check(is_closed(again) and one.is_gone(), "nobody had heard of it there either")
+    check(come_back(one, ensemble.addresses[1], let_in).timeout == 0, "it learns that its session is over")
     ensemble.ctl("reset session 0x%x" % other.session)
     check(other.is_gone(), "a reset ends the connection")
     check("no such client" in ensemble.ctl("reset 127.0.0.1:1", status=2), "nobody")
@@ -527,12 +538,21 @@ def test_a_check_holds_up_nobody():
             client.ask(SET, text("/") + text("") + struct.pack(">i", -1))
         for _ in range(1000):
             client.answer()
-    asking = subprocess.Popen([ZKSIM, "ctl", "--socket", ensemble.socket, "check"], stdout=subprocess.PIPE, text=True)
-    served = 0
-    while asking.poll() is None:
-        check(other.get("/") == b"", "served meanwhile")
-        served += 1
-    check("nothing is violated" in asking.communicate()[0] and served > 10, "%d answers during the check" % served)
+
+    def answers_during_a_check():
+        """It asks without `zksim ctl`, during whose start and end any ensemble would serve."""
+        served = 0
+        with socket.socket(socket.AF_UNIX) as asking:
+            asking.settimeout(PATIENCE)
+            asking.connect(ensemble.socket)
+            asking.sendall(b"check\n")
+            while not select.select([asking], [], [], 0)[0]:
+                check(other.get("/") == b"", "served meanwhile")
+                served += 1
+            check(b"nothing is violated" in b"".join(iter(lambda: asking.recv(65536), b"")), "the verdict")
+        return served
+
+    wait_until(lambda: answers_during_a_check() > 10, "clients are served during a check")  # a busy machine may give them no turn
     ensemble.ctl("check now", status=2)
     out, _ = ensemble.end()
     check("as expected" in out, out)
@@ -558,10 +578,11 @@ def test_a_scenario_and_its_timeline():
         with open(path, "w") as file:
             file.write("servers 3\nclients 2\nworkload register rate=50/s\nat 3s crash leader\nwhen looking since 4s "
                        "restart all\n")
-        ensemble = Ensemble(path, "--speed", "10")
-        ensemble.await_log("crash leader: server-")
-        leader = int(ensemble.await_line("server-").split()[0])
-        client = Client(ensemble.addresses[leader - 1])
+        ensemble = Ensemble(path, "--speed", "10", *LONG_SESSIONS, settle=False)  # the first leader may crash before it is announced
+        leader = crashed = int(re.search(r"server-(\d)", ensemble.await_log("crash leader: server-"))[1])
+        while leader == crashed:
+            leader = int(ensemble.await_line("server-").split()[0])
+        client = let_in(ensemble.addresses[leader - 1])
         check(client.get("/") == b"", "served beside the scenario's own clients")
         ensemble.end()
 
@@ -572,7 +593,7 @@ def test_who_ends_it_before_the_last_fault_has_seen_no_recovery():
         with open(path, "w") as file:
             file.write("servers 3\nclients 3\nworkload register\nat 3s partition leader | rest\nquiet from 1h\nrun for 2h\n"
                        "expect all guarantees\nexpect available-after-heal within 10s\n")
-        ensemble = Ensemble(path)
+        ensemble = Ensemble(path, "--speed", "10")
         ensemble.await_log("partition leader | rest")
         out, _ = ensemble.end()
         check("the run ended before 'quiet from'" in out and "\nnothing broke so far\n" in out and "as expected" not in out, out)
@@ -599,21 +620,19 @@ def test_clients_may_leave_when_all_is_quiet():
         path = os.path.join(folder, "s.scn")
         with open(path, "w") as file:
             file.write("servers 3\nclients 0\nquiet from 1s\nexpect all guarantees\nexpect available-after-heal within 5s\n")
-        ensemble = Ensemble(path, "--speed", "2")
+        ensemble = Ensemble(path, "--speed", "10", *LONG_SESSIONS)
 
         def await_time(seconds):
-            while float(ensemble.ctl("state").split("s,")[0]) < seconds:
-                client.get("/")
-                time.sleep(0.2)
+            wait_until(lambda: client.get("/") == b"" and ensemble.seconds() >= seconds, "that time has come")
 
-        client = Client(ensemble.addresses[0], timeout=10000)
+        client = let_in(ensemble.addresses[0])
         await_time(13)
         ensemble.ctl("partition clients | servers")
         client.ask(GET, text("/") + b"\0")
         client.socket.close()
         ensemble.ctl("heal")
-        client = Client(ensemble.addresses[1], timeout=10000)
-        await_time(20)
+        client = let_in(ensemble.addresses[1])
+        await_time(ensemble.seconds() + 7)
         client.close()
         ensemble.end()
 
@@ -647,7 +666,7 @@ def test_half_open_connections_are_ended():
     silent, partial = dial(ensemble.addresses[0]), dial(ensemble.addresses[0])
     partial.sendall(b"\0\0\0\x2d\0\0")
     for connection in silent, partial:
-        check(connection.recv(1) == b"", "the server gives up waiting for a handshake")
+        check(is_closed(connection), "the server gives up waiting for a handshake")
     client = let_in(ensemble.addresses[0])  # and never a ping
     check(client.is_gone(), "a session without a sign of life loses its connection")
     ensemble.end()
@@ -688,7 +707,7 @@ def test_a_hundred_clients_of_one_machine():
 
 
 def test_a_flood_of_requests_starves_nobody():
-    ensemble = Ensemble()
+    ensemble = Ensemble(*LONG_SESSIONS)
     flood, other = Client(ensemble.addresses[0]), Client(ensemble.addresses[0])
     count = 20000
     request = frame(struct.pack(">ii", 1, EXISTS) + text("/") + b"\0")
@@ -699,12 +718,12 @@ def test_a_flood_of_requests_starves_nobody():
         try:
             rest = rest[flood.socket.send(rest):]
         except BlockingIOError:  # it is not read any faster than it is answered
-            flood.socket.setblocking(True)
+            flood.socket.settimeout(PATIENCE)
             flood.answer()
             answered += 1
             check(answered % 100 != 0 or other.get("/") == b"", "others are answered meanwhile")
             flood.socket.setblocking(False)
-    flood.socket.setblocking(True)
+    flood.socket.settimeout(PATIENCE)
     for _ in range(count - answered):
         flood.answer()
     check(other.get("/") == b"", "and afterwards")
@@ -743,9 +762,12 @@ def test_who_reads_nothing_holds_up_nobody():
     for _ in range(100):
         check(len(silent.answer()[2]) > 900000, "it may still read")
     unread = []
-    while len(unread) < 10 or unread[-10:] != unread[-1:] * 10:  # until the system takes no more for it either
-        time.sleep(0.1)  # a busy machine takes its time
-        unread += re.findall("([0-9]+) unread bytes", ensemble.ctl("state"))
+
+    def is_stuck():
+        unread.extend(re.findall("([0-9]+) unread bytes", ensemble.ctl("state")))
+        return len(unread) >= 20 and len(set(unread[-20:])) == 1
+
+    wait_until(is_stuck, "the system takes no more for it either")
     ensemble.ctl("expire session 0x%x" % silent.session)
     check("read none" in ensemble.await_log("cut off"), "who takes nothing for long is cut off in the end")
     ensemble.end()

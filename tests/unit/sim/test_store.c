@@ -1,8 +1,10 @@
 #include <fcntl.h>
 #include <glib/gstdio.h>
+#include <poll.h>
 #include <signal.h>
 #include <sqlite3.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -107,7 +109,8 @@ static void add_happenings(struct record *record, struct random *random)
         3, EVENT_NODE_DELETED, draw(random), -1, draw_text(record, random), draw(random), record_next_seq(record)};
     g_array_append_val(record->events, event);
     struct observation_row observation = {
-        1, {OBSERVE_DELIVERED, {1, -2, INT64_MAX, INT64_MIN, 5, draw(random)}}, draw(random), record_next_seq(record)};
+        1, .observation = {OBSERVE_DELIVERED, .value = {1, -2, INT64_MAX, INT64_MIN, 5, draw(random)}}, draw(random),
+        record_next_seq(record)};
     g_array_append_val(record->observations, observation);
     struct fault_row fault = {
         draw(random), record_next_seq(record), 3, -1, 2, .origin = ORIGIN_CHAOS, .value = -5, .is_end = true,
@@ -489,6 +492,17 @@ static void write_until_killed(const char *path, int announce)
     }
 }
 
+/* Until the writer commits, which a slow machine does much later, or until it has ended. */
+static void await_growth(const char *path, int announce)
+{
+    struct stat first, now;
+    CU_ASSERT_FATAL(stat(path, &first) == 0);
+    while (stat(path, &now) == 0 && now.st_size == first.st_size &&
+           poll(&(struct pollfd){.fd = announce, .events = POLLIN}, 1, 0) == 0) {
+        usleep(100);
+    }
+}
+
 static void a_killed_writer_leaves_a_readable_file(void)
 {
     for (useconds_t pause_us = 0; pause_us < 30000; pause_us += 6000) {
@@ -499,11 +513,14 @@ static void a_killed_writer_leaves_a_readable_file(void)
         if (child == 0) {
             write_until_killed(path, announce[1]);
         }
+        close(announce[1]);
         char octet;
         CHECK_INT(read(announce[0], &octet, 1), 1);
+        await_growth(path, announce[0]);
         usleep(pause_us);
         kill(child, SIGKILL);
-        waitpid(child, NULL, 0);
+        int status = 0;
+        CHECK(waitpid(child, &status, 0) == child && WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL);
         GError *error = NULL;
         struct record *loaded = store_load(path, &error);
         CHECK_TEXT(error == NULL ? "" : error->message, "");
@@ -513,7 +530,6 @@ static void a_killed_writer_leaves_a_readable_file(void)
         }
         record_free(loaded);
         close(announce[0]);
-        close(announce[1]);
         remove_file(path);
     }
 }
