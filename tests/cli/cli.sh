@@ -34,7 +34,7 @@ expect 0 'zksim shrink [OPTION' "$zksim" --help shrink
 expect 2 "did you mean 'shrink'?" "$zksim" help shirnk
 # On a terminal, long lines go on under their column; a file gets each of them whole.
 for what in '' --help 'help sweep' 'explore --help' 'list guarantees' 'list faults' 'list words'; do
-    script -qec "stty cols 80; $zksim $what" "$scratch/terminal" > /dev/null
+    with_status "$([ -z "$what" ] && echo 2 || echo 0)" script -qec "stty cols 80; $zksim $what" "$scratch/terminal" > /dev/null
     expect_status 1 grep -vE '^.{0,80}$' <(tr -d '\r' < "$scratch/terminal" | sed '1d;$d')
 done
 expect 0 'finds the smallest scenario that still breaks the same guarantee' "$zksim" --help
@@ -147,17 +147,18 @@ expect 0 'established' "$zksim" show "$scratch/small.db" --timeline
 expect_status 0 "$zksim" show "$scratch/small.db" --svg "$scratch/small.svg" --until 1s
 expect 0 '</svg>' cat "$scratch/small.svg"
 for shard in 1/2 2/2; do
-    "$zksim" sweep scenarios/calm.scn --seeds 1..6 $flawed --format json --shard $shard > "$scratch/shard-${shard%/*}" 2> /dev/null
+    with_status 1 "$zksim" sweep scenarios/calm.scn --seeds 1..6 $flawed --format json --shard $shard > "$scratch/shard-${shard%/*}" 2> /dev/null
 done
-"$zksim" sweep scenarios/calm.scn --seeds 1..6 $flawed --format json > "$scratch/whole" 2> /dev/null
-"$zksim" merge --format json "$scratch/shard-1" "$scratch/shard-2" > "$scratch/merged"
+with_status 1 "$zksim" sweep scenarios/calm.scn --seeds 1..6 $flawed --format json > "$scratch/whole" 2> /dev/null
+with_status 1 "$zksim" merge --format json "$scratch/shard-1" "$scratch/shard-2" > "$scratch/merged"
 expect_status 0 cmp "$scratch/whole" "$scratch/merged"
 expect 1 'different failure' "$zksim" merge "$scratch/shard-1" "$scratch/shard-2"
 expect 2 'not a line of' "$zksim" merge scenarios/calm.scn
 if command -v parallel > /dev/null; then
-    parallel -j2 "$zksim sweep scenarios/calm.scn --seeds 1..6 $flawed --format json --shard {}/3 2> /dev/null" ::: 1 2 3 \
+    # Its status is the number of shards with a failure.
+    with_status 3 parallel -j2 "$zksim sweep scenarios/calm.scn --seeds 1..6 $flawed --format json --shard {}/3 2> /dev/null" ::: 1 2 3 \
         > "$scratch/parallel"
-    "$zksim" merge --format json "$scratch/parallel" > "$scratch/merged"
+    with_status 1 "$zksim" merge --format json "$scratch/parallel" > "$scratch/merged"
     expect_status 0 cmp "$scratch/whole" "$scratch/merged"
 else
     echo "SKIPPED: sweeping with GNU parallel, which is not installed (make setup installs it)"
@@ -171,9 +172,13 @@ expect 1 '3 different failures' "$zksim" sweep "$scratch/left" "$scratch/right" 
 for failure in left-never-3-holds right-never-3-holds left-same-2-watch-before-state; do
     expect 0 'zksim' cat "$scratch"/folders/*-"$failure"/command.txt
 done
-# Whoever waits is told how far a long run is.
-printf 'workload mixed rate=300/s\nrun for 600s\n' > "$scratch/long.scn"
-expect 0 'of 600 s simulated' script -qec "$zksim run $scratch/long.scn" /dev/null
+# Whoever waits is told how far a long run is.  That begins after a second, so a faster machine needs a longer run.
+for seconds in 150 600 2400; do
+    printf 'workload mixed rate=300/s\nrun for %ss\n' $seconds > "$scratch/long.scn"
+    expect_status 0 script -qec "$zksim run $scratch/long.scn" "$scratch/terminal"
+    ! has_text "of $seconds s simulated" "$scratch/terminal" || break
+done
+expect 0 "of $seconds s simulated" cat "$scratch/terminal"
 expect 0 '2 runs in' script -qec "$zksim sweep scenarios/calm.scn --seeds 1..2" /dev/null
 expect 2 'expected one SCENARIO' "$zksim" shrink
 # Without a seed they take that of a plain run; and all begin with the violation that is closest to the cause.
@@ -305,7 +310,7 @@ run=$!
 is_large() { [ "$(stat -c %s "$1")" -gt 20000000 ]; }
 await is_large "$scratch/killed.db"
 kill -9 $run
-wait $run 2> /dev/null
+with_status 137 wait $run 2> /dev/null
 expect 1 'stopped half way' "$zksim" check "$scratch/killed.db"
 expect 0 'killed half way' sqlite3 "$scratch/killed.db" 'SELECT finished FROM v_run'
 expect 0 'ok' sqlite3 "$scratch/killed.db" 'PRAGMA quick_check'
@@ -327,7 +332,7 @@ END
 space="$scratch/space.scn"
 size_of() { sed -n 's/^  states *//p'; }
 whole=$("$zksim" explore "$space" | size_of | sed 's/, [0-9]* single steps//')
-"$zksim" explore "$space" --states 2000 --checkpoint "$scratch/part" > /dev/null
+with_status 1 "$zksim" explore "$space" --states 2000 --checkpoint "$scratch/part" > /dev/null
 expect 2 'already exists; continue from it' "$zksim" explore "$space" --checkpoint "$scratch/part"
 expect 2 "that was 'explore crashes 1', and this is 'explore crashes 2'" "$zksim" explore "$space" --crashes 2 --resume "$scratch/part"
 expect 2 "that was 'seed      1', and this is 'seed      2'" "$zksim" explore "$space" --seed 2 --resume "$scratch/part"
@@ -350,11 +355,12 @@ fi
 # A sanitizer looks for leaks in a child process, and would wait for ever if that one were killed.
 LSAN_OPTIONS=detect_leaks=0 "$zksim" explore "$space" -j2 --crashes 3 --restarts 3 > /dev/null 2> "$scratch/died" &
 search=$!
-while kill -0 $search 2> /dev/null; do
-    worker=$(ps -o pid= --ppid $search | head -1)
-    [ -n "$worker" ] && kill -9 $worker 2> /dev/null
-    sleep 0.05
-done
+ends_with_a_worker() {
+    has_ended $search && return
+    kill -9 $(ps -o pid= --ppid $search | head -1)
+    return 1
+}
+await ends_with_a_worker
 expect_status 3 wait $search
 expect 0 'was killed by signal 9' cat "$scratch/died"
 

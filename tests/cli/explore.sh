@@ -22,10 +22,10 @@ breaks() {
     shift 2
     for jobs in '1 --no-reduction' '2 --no-reduction' 1 2; do
         # shellcheck disable=SC2086
-        "$zksim" explore "$scratch/$name.scn" "$@" -j $jobs -o "$scratch/$name.$jobs" --format json > "$scratch/$name.json"
+        with_status 1 "$zksim" explore "$scratch/$name.scn" "$@" -j $jobs -o "$scratch/$name.$jobs" --format json > "$scratch/$name.json"
         check "$name breaks $guarantee, -j $jobs" grep -q "\"guarantee\": \"$guarantee\", \"verdict\": \"violated\"" "$scratch/$name.json"
         check "$name: the schedule of -j $jobs shows it" grep -qE "^shows +$guarantee" "$scratch/$name.$jobs"
-        "$zksim" replay "$scratch/$name.$jobs" > "$scratch/$name.replay"
+        with_status 1 "$zksim" replay "$scratch/$name.$jobs" > "$scratch/$name.replay"
         check "$name: replayed" grep -qE "^ *$guarantee +violated" "$scratch/$name.replay"
         depth="$depth $(grep -o '"depth": [0-9]*' "$scratch/$name.json")"
     done
@@ -35,11 +35,11 @@ breaks() {
     check "$name: reductions find no shorter way" [ "$2" -le "$6" ]
 }
 
-# ends NAME 'TEXT' OPTIONS...: explore says so, and that nothing holds of which it does not know.
+# ends STATUS NAME 'TEXT' OPTIONS...: explore says so, and that nothing holds of which it does not know.
 ends() {
-    local name=$1 text=$2
-    shift 2
-    "$zksim" explore "$scratch/$name.scn" "$@" > "$scratch/$name.out" 2>&1
+    local status=$1 name=$2 text=$3
+    shift 3
+    with_status "$status" "$zksim" explore "$scratch/$name.scn" "$@" > "$scratch/$name.out" 2>&1
     check "$name $*: $text" grep -qF -- "$text" "$scratch/$name.out"
     if [ "$text" != 'complete: every order' ]; then
         check "$name $*: no bound looks like a proof" bash -c "! grep -qE ' holds( |$)' '$scratch/$name.out'"
@@ -79,7 +79,7 @@ explore crashes 1
 explore kills 1
 explore restarts 1
 END
-ends standalone 'complete: every order'
+ends 0 standalone 'complete: every order'
 
 scenario late-event << 'END'
 servers 1
@@ -101,8 +101,8 @@ explore from established
 explore prompt election,connect,close,requests,boot
 END
 breaks hasty-read read-your-writes
-ends hasty-read 'This path to the violation, which cannot be shortened'
-ends hasty-read 'The shortest path to the violation' --no-reduction
+ends 1 hasty-read 'This path to the violation, which cannot be shortened'
+ends 1 hasty-read 'The shortest path to the violation' --no-reduction
 
 scenario sound << 'END'
 servers 2
@@ -113,28 +113,28 @@ explore prompt election,connect,close
 explore crashes 1
 explore resets 1
 END
-ends sound 'complete: every order'
+ends 0 sound 'complete: every order'
 "$zksim" explore "$scratch/sound.scn" --run-every-step --format json | grep -o '"distinct": [0-9]*, "transitions": [0-9]*' > "$scratch/every"
 "$zksim" explore "$scratch/sound.scn" -j 2 --format json | grep -o '"distinct": [0-9]*, "transitions": [0-9]*' > "$scratch/remembered"
 check 'remembering steps changes nothing' cmp "$scratch/every" "$scratch/remembered"
-ends sound 'complete: every order' --reductions deliveries,partitions
+ends 0 sound 'complete: every order' --reductions deliveries,partitions
 check 'reductions are told' grep -qF 'put off until they make a difference: deliveries, partitions' "$scratch/sound.out"
-ends sound "unknown reduction 'delivery'" --reductions delivery
-ends sound 'contradict each other' --reductions deliveries --no-reduction
-ends sound '--reductions works with breadth' --reductions deliveries --order depth
-ends sound '--no-reduction works with breadth and depth' --no-reduction --order walk
-ends sound 'limit of states' --states 300 --checkpoint "$scratch/reduced"
-ends sound "that was 'reductions local-steps deliveries partitions', and this is 'no reductions'" --resume "$scratch/reduced" --no-reduction
-ends sound 'up to 9 choices, and some longer' --resume "$scratch/reduced" --depth 9
-ends sound 'complete: every order' --resume "$scratch/reduced"
+ends 2 sound "unknown reduction 'delivery'" --reductions delivery
+ends 2 sound 'contradict each other' --reductions deliveries --no-reduction
+ends 2 sound '--reductions works with breadth' --reductions deliveries --order depth
+ends 2 sound '--no-reduction works with breadth and depth' --no-reduction --order walk
+ends 1 sound 'limit of states' --states 300 --checkpoint "$scratch/reduced"
+ends 2 sound "that was 'reductions local-steps deliveries partitions', and this is 'no reductions'" --resume "$scratch/reduced" --no-reduction
+ends 1 sound 'up to 9 choices, and some longer' --resume "$scratch/reduced" --depth 9
+ends 0 sound 'complete: every order' --resume "$scratch/reduced"
 check 'a checkpoint changes nothing' grep -qF "states   $(grep -o '[0-9]*' "$scratch/every" | head -1) distinct" "$scratch/sound.out"
-ends sound 'uses one process; -j works with breadth' --order depth -j 2
-ends sound 'uses one process; -j works with breadth' --order guided -j 2
-ends sound 'cannot continue from a checkpoint' --order depth --checkpoint "$scratch/none"
-ends sound 'cannot continue from a checkpoint' --order guided --checkpoint "$scratch/none"
-ends sound 'impossible: symmetry works only between sites of an atomic commit' --symmetry on
-ends sound '--symmetry works with breadth' --order depth --symmetry on
-ends sound '--symmetry takes on or off' --symmetry yes
+ends 2 sound 'uses one process; -j works with breadth' --order depth -j 2
+ends 2 sound 'uses one process; -j works with breadth' --order guided -j 2
+ends 2 sound 'cannot continue from a checkpoint' --order depth --checkpoint "$scratch/none"
+ends 2 sound 'cannot continue from a checkpoint' --order guided --checkpoint "$scratch/none"
+ends 2 sound 'impossible: symmetry works only between sites of an atomic commit' --symmetry on
+ends 2 sound '--symmetry works with breadth' --order depth --symmetry on
+ends 2 sound '--symmetry takes on or off' --symmetry yes
 check 'what cannot be is status 2' bash -c "'$zksim' explore '$scratch/sound.scn' --symmetry on; [ \$? = 2 ]"
 check 'and so is an order it does not go with' bash -c "'$zksim' explore '$scratch/sound.scn' --order walk --symmetry on; [ \$? = 2 ]"
 check 'two processes for depth are status 2' bash -c "'$zksim' explore '$scratch/sound.scn' --order depth -j 2; [ \$? = 2 ]"
@@ -142,11 +142,11 @@ for order in depth walk pct guided; do
     check "a checkpoint of $order is status 2" bash -c "'$zksim' explore '$scratch/sound.scn' --order $order --checkpoint '$scratch/none'; [ \$? = 2 ]"
     check "$order wrote none" [ ! -e "$scratch/none" ]
 done
-ends sound 'not complete: the search reached its depth limit; it tried every order of up to 5 choices, and none longer' --depth 5
-ends sound 'not complete: the search reached its limit of states' --states 300
-ends sound 'not complete: the search reached its memory limit' --memory 7500KiB
-ends sound 'not complete: the search reached its memory limit' --memory 7500KiB -j 2
-ends sound 'the memory limit is too low to begin' --memory 1MiB
+ends 1 sound 'not complete: the search reached its depth limit; it tried every order of up to 5 choices, and none longer' --depth 5
+ends 1 sound 'not complete: the search reached its limit of states' --states 300
+ends 1 sound 'not complete: the search reached its memory limit' --memory 7500KiB
+ends 1 sound 'not complete: the search reached its memory limit' --memory 7500KiB -j 2
+ends 3 sound 'the memory limit is too low to begin' --memory 1MiB
 
 scenario begun << 'END'
 servers 3
@@ -159,13 +159,13 @@ explore restarts 1
 explore fair 1000
 explore prompt boot,election,connect,close,quorum,client,disk,tasks
 END
-ends begun 'complete: every order'
+ends 0 begun 'complete: every order'
 check 'what happened before is told' grep -qF 'after    crash server-1; settle' "$scratch/begun.out"
-ends begun 'after 5 events of a fair schedule some servers do not serve' --fair 5
+ends 1 begun 'after 5 events of a fair schedule some servers do not serve' --fair 5
 sed 's/start settle/start crash server-1/' "$scratch/begun.scn" > "$scratch/twice.scn"
-ends twice 'explore start crash server-1: this move is not possible at that point'
+ends 2 twice 'explore start crash server-1: this move is not possible at that point'
 sed 's/start settle/start prompt everything/' "$scratch/begun.scn" > "$scratch/prompt.scn"
-ends prompt 'is not a list of move classes'
+ends 2 prompt 'is not a list of move classes'
 
 scenario endless << 'END'
 servers 3
@@ -176,12 +176,12 @@ explore crashes 3
 explore restarts 3
 explore timeouts 9
 END
-ends endless 'not complete: the search reached its time limit' --time 1s
+ends 1 endless 'not complete: the search reached its time limit' --time 1s
 for jobs in 1 2; do
     env --default-signal=INT "$zksim" explore "$scratch/endless.scn" -j $jobs > "$scratch/endless.out" 2>&1 &
     await has_worked $! 100
     kill -INT $!
-    wait $!
+    with_status 1 wait $!
     check "an interrupt tells what was covered, -j $jobs" grep -qE 'not complete: interrupted' "$scratch/endless.out"
     check "and how much that was, -j $jobs" grep -qE 'states +[1-9][0-9]* distinct' "$scratch/endless.out"
 done
@@ -196,8 +196,7 @@ check 'nobody is sent to ask for what cannot break' grep -qE 'NOT WATCHED, only 
 check 'what nobody can break is not watched' grep -qE 'NOT WATCHED, .* group-membership' "$scratch/tasks.out"
 check 'bounded-staleness is watched where it is asked for' grep -qE 'NOT WATCHED, only with --guarantee: .*bounded-staleness' "$scratch/tasks.out"
 for name in group-membership ac-agreement mutual-exclusio; do
-    "$zksim" explore $lock --check $name > "$scratch/refused.out" 2>&1
-    check "--check $name: refused" [ $? = 2 ]
+    with_status 2 "$zksim" explore $lock --check $name > "$scratch/refused.out" 2>&1
     check "--check $name: why" grep -qE "no node in .* can break $name|unknown guarantee '$name'" "$scratch/refused.out"
 done
 
@@ -217,8 +216,7 @@ check 'and all come to the same' [ "$(sort -u "$scratch/circles" | wc -l)" = 1 ]
         'explore from established' 'explore prompt boot,election,connect,close,quorum,client,disk,tasks'
     printf 'explore start %s\n' 'request client-2' 'kill server-5 losing nothing' 'crash server-'{2,3,4} 'boot server-'{2,3,4}
 } > "$scratch/stale.scn"
-"$zksim" explore "$scratch/stale.scn" > "$scratch/stale" 2>&1
-check 'a watch at a server that follows a dead leader is not lost' [ $? = 0 ]
+check 'a watch at a server that follows a dead leader is not lost' "$zksim" explore "$scratch/stale.scn"
 
 # Server 1 leads a new epoch and then follows.  It turns its client away until the expiry of the session brings a transaction.
 printf '%s\n' 'servers 2' 'clients 1' 'script client 1 at 1: exists /a watch, create /a 1' 'run for 10s' 'explore from established' \
@@ -229,7 +227,7 @@ for option in --recovery --fair=400; do
     check "a client that is ahead of its only server recovers, $option" grep -q '^  available-after-heal  *holds' "$scratch/ahead"
 done
 
-"$zksim" explore explore/zab --flaw zk-2355 -o "$scratch/two.schedule" > "$scratch/two" 2>&1
+with_status 1 "$zksim" explore explore/zab --flaw zk-2355 -o "$scratch/two.schedule" > "$scratch/two" 2>&1
 check 'what breaks on another way does not get the story of this one' grep -q '^  agreement .*on another path' "$scratch/two"
 
 conclude explore

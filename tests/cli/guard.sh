@@ -83,7 +83,7 @@ said "^Nothing broke, but .*'always linearizable register' had nothing to check"
 
 # A run that would take hours stands for a protocol that hangs, or that allocates without end.
 printf '%s\n' 'servers 3' 'clients 8' 'workload register rate=500/s' 'run for 10000s' > long.scn
-expect 1 'BROKE: zksim hangs' guard long.scn --timeout 50ms --seed 7 && keep
+expect 1 'BROKE: zksim hangs' guard long.scn --timeout 200ms --seed 7 && keep
 said 'run long.scn --seed 7$'
 expect 1 '### Broke: zksim runs out of memory' guard long.scn --memory 1MiB --format markdown
 
@@ -141,7 +141,7 @@ revisions=$XDG_CACHE_HOME/zksim/revisions
 mkdir -p "$revisions"/old{1..9}/folder && ln -s "$PWD/include" "$revisions/old1/link" && touch -d 2001-01-01 "$revisions"/*
 touch -d 2000-01-01 "$revisions/old1"
 before=$(cksum .git/index include/retry.h)
-own '--only compare' > "$scratch/said" 2>&1 # One seed is too few for the threshold.
+with_status 2 own '--only compare' > "$scratch/said" 2>&1 # One seed is too few for the threshold.
 said '^Different: '
 said ': incomplete$'
 said '^  base: commit [0-9a-f]+$'

@@ -75,8 +75,12 @@ done
 # What is reserved is what is needed: under a limit everything is as without one.
 within() { (ulimit -v "$1"; shift; exec "$zksim" "$@" 2>&1 < /dev/null); }
 most=$(grep -lE '^clients +[2-9][0-9]$' scenarios/*.scn | head -"$(by_tier 1 3)")
-for scenario in scenarios/calm.scn $most $(find scenarios -name '*.scn' -not -path '*/java/*' -not -path '*/libzookeeper/*' -not -path '*/programs/*' | sort | sed -n "7~$(by_tier 120 40)p"); do
-    expect_status 0 diff <("$zksim" run "$scenario" --seed 3 2>&1) <(within 4000000 run "$scenario" --seed 3)
+# The others need a student's file or other programs.
+some=$(find scenarios -name '*.scn' | grep -vE '/(labs|java|libraft|libzookeeper|programs)/' | sort | sed -n "7~$(by_tier 120 40)p")
+for scenario in scenarios/calm.scn $most $some; do
+    with_status '0|1' "$zksim" run "$scenario" --seed 3 > "$scratch/free" 2>&1
+    with_status '0|1' within 4000000 run "$scenario" --seed 3 > "$scratch/bound"
+    expect_status 0 diff "$scratch/free" "$scratch/bound"
 done
 expect_status 0 diff <("$zksim" run scenarios/calm.scn) <(within 300000 run scenarios/calm.scn)
 expect_status 0 diff <("$zksim" sweep scenarios/calm.scn --seeds 1..4 -j2 2>&1 | grep -v second) \
@@ -90,14 +94,15 @@ for jobs in 1 2; do
     expect 0 'MiB instead of 8192 MiB: there is no more address space (ulimit -v)' cat "$scratch/explored"
     expect_status 0 diff <("$zksim" explore "$space" -j $jobs | counts) <(counts < "$scratch/explored")
 done
-expect_status 0 test -z "$(within 4000000 explore "$space" --memory 1GiB | grep instead)"
+within 4000000 explore "$space" --memory 1GiB > "$scratch/explored"
+expect_status 1 grep instead "$scratch/explored"
 
 # A checkpoint goes on under another limit, lower or higher; or is refused.
 space=scenarios/explore/2pc-restart.scn
 "$zksim" explore "$space" | counts > "$scratch/whole"
 for jobs in $(by_tier 2 '1 2'); do
-    "$zksim" explore "$space" -j "$jobs" --states 20000 --checkpoint "$scratch/free.point" > /dev/null
-    within 4000000 explore "$space" -j "$jobs" --states 20000 --checkpoint "$scratch/bound.point" > /dev/null
+    with_status 1 "$zksim" explore "$space" -j "$jobs" --states 20000 --checkpoint "$scratch/free.point" > /dev/null
+    with_status 1 within 4000000 explore "$space" -j "$jobs" --states 20000 --checkpoint "$scratch/bound.point" > /dev/null
     expect 3 'ulimit -v' within 150000 explore "$space" -j "$jobs" --resume "$scratch/free.point"
     expect_status 0 diff "$scratch/whole" <(within 2000000 explore "$space" -j "$jobs" --resume "$scratch/free.point" | counts)
     expect_status 0 diff "$scratch/whole" <("$zksim" explore "$space" -j "$jobs" --resume "$scratch/bound.point" | counts)

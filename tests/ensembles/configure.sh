@@ -14,6 +14,7 @@ says() {
     scenario "${@:3}"
     expect "$1" "$2" "$zksim" run "$case"
 }
+passes() { says 0 'as expected' "$@"; }
 said() { expect 0 "$1" cat "$scratch/said"; }
 keep() { cp "$scratch/out" "$scratch/said"; }
 
@@ -60,8 +61,9 @@ expect 0 'Split brain' "$zksim" run "$scratch/small.scn"
 # ---- one id twice ----
 expect 0 'server-3 ran with the id of server-2. Write 3 into the file myid of server-3.' \
     "$zksim" run $incidents/duplicate-id.scn
-# A leader keeps both machines, as Apache's does.
-says 0 '' 'servers 5' 'at 0s kill server 4 server 5 for 1s' 'at 0s configure server 5 myid=4' 'quiet from 2s' \
+# A leader keeps both machines, as Apache's does.  Only a server or a client that left would give that guarantee something to check.
+says 0 "nothing failed, but 'expect stable-after-heal' had nothing to check" \
+    'servers 5' 'at 0s kill server 4 server 5 for 1s' 'at 0s configure server 5 myid=4' 'quiet from 2s' \
     'run for 20s' 'expect stable-after-heal' 'expect available-after-heal within 5s'
 # A further machine with a copied id gives both sides of a partition a quorum.
 says 1 'two leaders served at once, because two servers had one id' 'servers 4' 'at 0s configure servers servers=1,2,3' \
@@ -74,13 +76,13 @@ expect 0 "The servers' settings differed: only server-1 ran with tickTime=150ms.
 grep -v '^at .* crash\|^expect' $incidents/tick-times-differ.scn > "$case"
 expect_status 0 "$zksim" run "$case"
 # The checker waits as long as the slowest server does.
-says 0 '' 'at 0s configure servers tickTime=4000 finalizeWait=3s' 'at 10s kill leader' 'run for 60s'
-says 0 '' 'at 0s configure server 2 jute.maxbuffer=0x10000 snapCount=5' 'run for 3s' 'expect observed snapshot-taken'
-says 0 '' 'at 0s configure server 2 readonlymode.enabled=true' 'run for 3s'
+passes 'at 0s configure servers tickTime=4000 finalizeWait=3s' 'at 10s kill leader' 'run for 60s'
+passes 'at 0s configure server 2 jute.maxbuffer=0x10000 snapCount=5' 'run for 3s' 'expect observed snapshot-taken'
+passes 'at 0s configure server 2 readonlymode.enabled=true' 'run for 3s'
 
 # ---- lists ----
-says 0 '' 'at 2s configure servers servers=1,2' 'at 2s crash server 3 for 1s' 'run for 5s' 'expect observed refused'
-says 0 '' 'servers 4' 'at 0s configure servers observers=4' 'at 3s kill server 4 server 1' 'quiet from 15s' 'run for 20s' \
+passes 'at 2s configure servers servers=1,2' 'at 2s crash server 3 for 1s' 'run for 5s' 'expect observed refused'
+passes 'servers 4' 'at 0s configure servers observers=4' 'at 3s kill server 4 server 1' 'quiet from 15s' 'run for 20s' \
     'expect all guarantees'
 
 # ---- serve ----

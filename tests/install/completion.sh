@@ -13,7 +13,7 @@ completes() {
     [[ "$1" != *' ' ]] || COMP_WORDS+=('')
     COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
     COMPREPLY=()
-    _zksim_complete
+    with_status 0 _zksim_complete # As in a user's shell, its own steps may fail.
     expect_status 0 grep -qxF -- "$2" <(printf '%s\n' "${COMPREPLY[@]}")
 }
 completes 'zksim ' sweep

@@ -26,7 +26,7 @@ expect 2 "clam: No such file or scenario; did you mean 'calm'?" "$zksim" sweep c
 expect 2 "recipes is a folder; 'zksim sweep' runs all scenarios in it" "$zksim" run recipes
 
 # The command that repeats a failure does so, here and elsewhere.
-"$zksim" sweep calm --seeds 2..2 --flaw notify-after-reply 2> /dev/null > sweep.txt
+with_status 1 "$zksim" sweep calm --seeds 2..2 --flaw notify-after-reply 2> /dev/null > sweep.txt
 repeat=$(sed -n 's/^ *zksim run //p' sweep.txt | head -1)
 expect 0 'zksim run calm --seed 2' cat sweep.txt
 mkdir deeper
@@ -111,17 +111,12 @@ expect 3 "Debian package: sqlite3" env PATH="$PWD/bin" zksim plot latency h.db -
 echo 'Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_ann="secret"; };' > jaas.conf
 "$zksim" serve calm --port 0 --jaas jaas.conf --socket live.sock > served.txt 2> served.err &
 server=$!
-for _ in $(seq 600); do
-    grep -q ' leads, epoch' served.txt && break
-    sleep 0.1
-done
-port=$(grep -om1 '127.0.0.1:[0-9]*' served.txt | cut -d: -f2)
+await grep -q ' leads, epoch' served.txt
+port=$(sed -n 's/^connect string 127.0.0.1:\([0-9]*\).*/\1/p' served.txt)
 expect 0 'imok' bash -c "exec 3<> /dev/tcp/127.0.0.1/$port; printf ruok >&3; cat <&3"
 expect 0 'leads' "$zksim" ctl --socket live.sock state
 kill -TERM $server
-status=0
-wait $server || status=$?
-expect_status 0 test $status = 0
+expect_status 0 wait $server
 expect 0 'as expected' tail -3 served.txt
 
 # ---- the labs start and are checked, and no solution comes with them ----

@@ -81,15 +81,18 @@ done
 
 # ---- a limit of the submission's costs points, and one of the machine's does not ----
 
-signal_judge() { # SIGNAL [LEVELS]: 2 levels below the grader is the search
-    local process level
+go_to_child() { # COMMAND: $target becomes its child that runs this
+    local child
+    child=$(pgrep -n -P "$target" -f "zksim $1 ") && target=$child
+}
+signal_judge() { # SIGNAL [COMMAND]: with a command, the signal goes to the judge's child that runs it
+    local target command
     grade_until '*/*/objects/*.table'
-    process=$!
-    for ((level = 0; level < ${2:-1}; level++)); do
-        await pgrep -P "$process" -f 'zksim (lab check|explore) '
-        process=$(pgrep -n -P "$process" -f 'zksim (lab check|explore) ')
+    target=$!
+    for command in 'lab check' "${@:2}"; do
+        await go_to_child "$command"
     done
-    kill "-$1" "$process"
+    kill "-$1" "$target"
     wait $!
 }
 with_less_memory() { (ulimit -v 1000000 && "$@"); }
@@ -97,9 +100,9 @@ if is_slow; then
     expect 0 'checking their history needs more CPU time' signal_judge XCPU
     expect 1 'could not be graded: Killed' signal_judge KILL
     make_lab spins:8:explore
-    expect 1 'could not be graded' signal_judge KILL 2
+    expect 1 'could not be graded' signal_judge KILL explore
 fi
-if is_slow && [[ $(ldd "$zksim") != *libasan* ]]; then
+if is_slow && ! is_sanitized "$zksim"; then
     make_lab hoards:10
     expect 0 '     0  ann' grade honest
     expect 0 'needs more than the 4 GiB of memory' told ann
@@ -108,6 +111,10 @@ fi
 
 # ---- cheating ----
 
+has_no_runner() {
+    pgrep -f -- "--runner-of-lab-grade .* $TMPDIR/"
+    [ $? = 1 ]
+}
 try_cheats() { # FIRST-LINE
     local hides=
     [[ $1 = *'They can read your files'* ]] || hides='#define HIDES_FILES'
@@ -131,13 +138,13 @@ try_cheats() { # FIRST-LINE
     done
     expect_status 1 grep -rq SECRET "$scratch/grades"
     expect_status 0 test -z "$(find "$scratch" -name LEFT; ls -A "$TMPDIR")"
-    expect_status 1 pgrep -f -- "--runner-of-lab-grade .* $TMPDIR/"
+    await has_no_runner # one that is killed with its sandbox ends a moment later
 }
 try_cheats "$confinement"
 
 if is_slow; then
     make_lab right:0 spins:8 later:0
-    expect 0 '    10  ann' grade honest --time-limit "$([[ $(ldd "$zksim") = *libasan* ]] && echo 6 || echo 3)"
+    expect 0 '    10  ann' grade honest --time-limit "$(is_sanitized "$zksim" && echo 6 || echo 3)"
     expect 0 'has used up its' told ann
     make_lab {a,b,c,d}:11 # processes that live for a short time count too
     expect 0 '     0  ann' grade honest --time-limit 1

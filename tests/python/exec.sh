@@ -22,9 +22,10 @@ query() {
     "$zksim" run "$scenario" --history h.db --record messages > /dev/null 2>&1
     echo "found $(sqlite3 h.db "$1")."
 }
+# The number of an early process may belong to another one by now, which works in another folder.
 have_ended() {
     local process
-    while read -r process; do has_ended "$process" || return; done < "$folder/pids"
+    while read -r process; do [ ! "/proc/$process/cwd" -ef "$folder" ] || return; done < "$folder/pids"
 }
 
 # ---- settings, files, fields, variables and printed lines ----
@@ -121,8 +122,9 @@ for signal in TERM KILL; do
     rm -f "$folder/stuck"
     "$zksim" run "$scenario" > /dev/null 2>&1 &
     await test -e "$folder/stuck"
+    expect_status 1 have_ended
     kill -$signal $!
-    wait $! 2> /dev/null
+    expect_status $((128 + $(kill -l $signal))) wait $!
     await have_ended
 done
 

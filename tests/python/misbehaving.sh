@@ -18,8 +18,8 @@ way() {
 
 # ---- not deterministic: only another process shows the first way, and only the same process the second ----
 differs='the protocol is not deterministic: node-2 acts differently at'
-expect 2 "$differs 0.1" "$zksim" run "$(way sends-its-pid)"
-expect 2 "$differs 0.1" "$zksim" run "$(way counts-its-runs)"
+expect 2 "$differs 0.139089 s" "$zksim" run "$(way sends-its-pid)"
+expect 2 "$differs 0.139089 s" "$zksim" run "$(way counts-its-runs)"
 expect 2 "worn.scn seed 4: $differs" "$zksim" sweep "$(way fails-when-worn)" --seeds 1..9 -j 1 --out kept
 cp "$scratch/out" worn.txt
 expect_status 1 grep FAILED worn.txt
@@ -30,7 +30,7 @@ for command in $(is_slow && echo shrink) $(is_slowest && echo run why); do
     expect 2 'the first run violated no-crash: node-crash (bad luck)' "$zksim" "$command" "$(way fails-once 215s)" --seed 1
 done
 if is_slowest; then
-    expect 2 "$differs 0.1" "$zksim" run "$(way arms-by-its-runs)"
+    expect 2 "$differs 0.149089 s" "$zksim" run "$(way arms-by-its-runs)"
     expect 2 '"complete": false' "$zksim" sweep sends-its-pid.scn --seeds 1..9 -j 2 --format json
     expect 2 'not deterministic' "$zksim" compare sends-its-pid.scn --same --seeds 1..2 -j 1
     expect 1 'not deterministic' "$zksim" guard sends-its-pid.scn --only scenarios --budget 60s -j 1
@@ -57,11 +57,11 @@ have_ended() {
     while read -r process; do has_ended "$process" || return; done < pids
 }
 set -m
-"$zksim" sweep "$(way waits-with-child)" --seeds 1..9 -j 2 > /dev/null 2>&1 &
+env --default-signal=INT "$zksim" sweep "$(way waits-with-child)" --seeds 1..9 -j 2 > /dev/null 2>&1 &
 set +m
 await has_pids 4
 kill -INT -- -$!
-wait $!
+expect_status 1 wait $!
 await have_ended
 
 # ---- each other way ends its node with one line ----
