@@ -6,7 +6,7 @@ import subprocess
 import sys
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
-from harness import TOP, ZKSIM, check, run_tests, zksim
+from harness import TOP, ZKSIM, check, run_tests, with_seed, zksim
 
 FLAWED = ["tests/data/full-chaos.scn", "--seed", "2", "--flaw", "elect-older-zxid"]
 
@@ -24,12 +24,16 @@ def test_same_world():
     check(len(worlds) == 1 and "server-3" in worlds.pop(), f"{len(worlds) + 1} different worlds")
 
 
-def test_violation():
+@with_seed
+def test_violation(_, seed):
     """It begins where the violation is; what led there can be seen."""
-    said, why, log, tree = debug(FLAWED, "why", "log server 1", "tree /mixed/counter on server 2", "quit")[:4]
+    flawed = [FLAWED[0], "--seed", seed, *FLAWED[3:]]
+    said, why = debug(flawed, "why", "quit")[:2]
     truncated = re.search(r"(server-\d) truncated (0x\w+)", said)
     check(truncated, said)
-    check(f"{truncated[1]} gets NEWLEADER zxid=0x600000000 from server-1" in why.splitlines()[-1], why)
+    leader = re.search(rf"{truncated[1]} gets NEWLEADER zxid=0x\w+00000000 from server-(\d)", why.splitlines()[-1])
+    check(leader, why)
+    log, tree = debug(flawed, f"log server {leader[1]}", "tree /mixed/counter on server 2", "quit")[1:3]
     check(f"zxid={truncated[2]}" in log.splitlines()[-1], log)
     check(re.search(r'^/mixed/counter/count = "\d+", version \d+', tree, re.MULTILINE), tree)
 

@@ -8,7 +8,7 @@ import sys
 import xml.etree.ElementTree
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
-from harness import IS_SLOW, TOP, ZKSIM, check, run_tests, zksim
+from harness import IS_SLOW, TOP, ZKSIM, check, run_tests, with_seed, zksim
 
 SVG = "{http://www.w3.org/2000/svg}"
 FORMS = {"wide": (900, 600), "narrow": (366, 500)}
@@ -93,8 +93,9 @@ def test_herd(folder):
     check_story(record(folder, "herd", "run", "scenarios/recipes/herd.scn"), ["harm: was the last one woken"], ["delete /", r"is woken, as number 2 of \d\d"])
 
 
-def test_truncation(folder):
-    path = record(folder, "older", "run", "tests/data/full-chaos.scn", "--seed", "2", "--flaw", "elect-older-zxid")
+@with_seed
+def test_truncation(folder, seed):
+    path = record(folder, "older", "run", "tests/data/full-chaos.scn", "--seed", seed, "--flaw", "elect-older-zxid")
     check_story(path, ["step: elects itself; its log ends", "harm: is the established leader"], ["commits 0x", "starts; its log ends"], ["crash"])
     report = zksim("report", path)
     check(len(re.findall("(?m) is violated$", report)) == 1 and re.search(r"(?m)^Also violated: [a-z-]+, [a-z, -]+\.$", report), report)
@@ -102,24 +103,34 @@ def test_truncation(folder):
     check(0 < len(around) <= 8 and around[-1] - around[0] < 3 and "crash" in report, report)
 
 
-def test_no_quorum(folder):
-    path = record(folder, "alone", "run", "tests/data/full-chaos.scn", "--seed", "1", "--flaw", "commit-without-quorum")
-    check_story(path, ["step: commits 0x.* with 1 ACK", "harm: ok, version 5"], ["step: ok, version 5", "DIFF"], ["crash"])
+@with_seed
+def test_no_quorum(folder, seed):
+    path = record(folder, "alone", "run", "tests/data/full-chaos.scn", "--seed", seed, "--flaw", "commit-without-quorum")
+    version = re.search(r"harm: (ok, version \d+)", "\n".join(rows_of(slide(path))))
+    check(version, "no write is the harm")
+    check_story(path, ["step: commits 0x.* with 1 ACK", version[0]], [rf"step: {version[1]}\b", "DIFF"], ["crash"])
 
 
-def test_unrelated_faults(folder):
+@with_seed
+def test_unrelated_faults(folder, seed):
     """These flaws show without any fault, although chaos made some shortly before."""
-    path = record(folder, "watch", "run", "tests/data/full-chaos.scn", "--seed", "1", "--flaw", "notify-after-reply")
+    path = record(folder, "watch", "run", "tests/data/full-chaos.scn", "--seed", seed, "--flaw", "notify-after-reply")
     check_story(path, ["harm: event Node.*comes too late", "step: setData /mixed/watch"], ["with a watch", "but no event came"])
-    if not IS_SLOW:
-        return
-    path = record(folder, "ephemeral", "run", "tests/data/full-chaos.scn", "--seed", "1", "--flaw", "keep-ephemerals")
-    check_story(path, ["harm: NODEEXISTS"], ["commits 0x.*closeSession"], ["crash"])
 
 
-def test_lost_watch(folder):
-    path = record(folder, "forgotten", "run", "tests/data/full-chaos.scn", "--seed", "2", "--flaw", "forget-watches")
-    story = ["exists /mixed/watch/w3 with a watch", "reconnects to server-3", "delete /mixed/watch/w3", "this should fire the watch"]
+@with_seed
+def test_ephemeral_without_fault(folder, seed):
+    if IS_SLOW:
+        path = record(folder, "ephemeral", "run", "tests/data/full-chaos.scn", "--seed", seed, "--flaw", "keep-ephemerals")
+        check_story(path, ["harm: NODEEXISTS"], ["commits 0x.*closeSession"], ["crash"])
+
+
+@with_seed
+def test_lost_watch(folder, seed):
+    path = record(folder, "forgotten", "run", "tests/data/full-chaos.scn", "--seed", seed, "--flaw", "forget-watches")
+    watched = re.search(r"(exists|getData) (\S+) with a watch", "\n".join(rows_of(slide(path))))
+    check(watched, "no znode is watched")
+    story = [r"reconnects to server-\d", f"(create|delete|setData) {watched[2]}", "this should fire the watch"]
     check_story(path, ["harm: .*shows a later state, but no event came"], story, ["crash"])
 
 
@@ -146,10 +157,11 @@ def test_missed_write(folder):
     check(re.search(r"clock-offset server-1 \+0\.\d{3} s\n", zksim("show", path, "--timeline")), "an offset has a unit")
 
 
-def test_early_violation(folder):
+@with_seed
+def test_early_violation(folder, seed):
     """A client meets a znode whose session has ended.  That a snapshot of the tree fails 25 s later is a consequence."""
-    path = record(folder, "early", "run", "tests/data/full-chaos.scn", "--seed", "9", "--flaw", "keep-ephemerals")
-    check_story(path, ["harm: NODEEXISTS"], ["create /mixed/ephemeral/slot1", "commits 0x.*closeSession of client"], ["clog"])
+    path = record(folder, "early", "run", "tests/data/full-chaos.scn", "--seed", seed, "--flaw", "keep-ephemerals")
+    check_story(path, ["harm: NODEEXISTS"], [r"create /mixed/ephemeral/slot\d", "commits 0x.*closeSession of client"], ["clog"])
     check(re.search("Also violated: .*durable-server-state", zksim("report", path)), "the later violation is not named")
 
 
@@ -184,10 +196,11 @@ def test_waiting_request(folder):
     check_story(path, [r"harm: .*: no answer after 30\.000 s", "step: kill server-2"], faults=["kill", "partition", "isolate"])
 
 
-def test_late_acknowledgement(folder):
+@with_seed
+def test_late_acknowledgement(folder, seed):
     """The delivery that shows a transaction to be committed is no harm."""
     if IS_SLOW:
-        path = record(folder, "entry", "run", "tests/data/full-chaos.scn", "--seed", "1", "--flaw", "zk-4685")
+        path = record(folder, "entry", "run", "tests/data/full-chaos.scn", "--seed", seed, "--flaw", "zk-4685")
         check_story(path, ["harm: began to serve", "step: DIFF"], faults=["crash", "partition server-3"])
 
 

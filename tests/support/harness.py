@@ -1,7 +1,9 @@
 """What the tests in Python share.  Each is called as `SCRIPT ZKSIM [NAME...]`, and runs its functions test_NAME, or all of them."""
 import contextlib
+import functools
 import inspect
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -15,6 +17,7 @@ TOP = str(Path(__file__).resolve().parents[2])
 SCRATCH = tempfile.TemporaryDirectory()
 IS_SLOWEST = os.environ.get("ZKSIM_SLOW") == "2"
 IS_SLOW = os.environ.get("ZKSIM_SLOW") == "1" or IS_SLOWEST
+SEEDS_TRIED = 60
 # These only end a test that hangs, so they are far off even for a busy machine.
 PATIENCE = 120  # seconds, for an answer that has to come
 TEST_SECONDS = 7200 if IS_SLOWEST else 900  # for a test, whatever it waits for
@@ -37,6 +40,29 @@ def zksim(*arguments, typed=(), status=0):
     done = subprocess.run([ZKSIM, *arguments], cwd=TOP, input="".join(line + "\n" for line in typed), capture_output=True, text=True, check=False)
     check(done.returncode == status, f"{arguments}: {done.returncode} {done.stderr}")
     return done.stdout if status == 0 else done.stderr
+
+
+def with_seed(test):
+    """For a test that needs one particular kind of run: it gets its seed from tests/data/seeds.txt as the argument `seed`.
+
+    A change of the protocol draws every run anew.  So `make golden` sets ZKSIM_REWRITE, which records the first seed that passes.
+    """
+    table = Path(TOP, "tests/data/seeds.txt")
+    row = re.compile(rf"(?m)^({Path(sys.argv[0]).stem} +{test.__name__} +)(\d+)$")
+
+    @functools.wraps(test)
+    def run(*arguments):
+        rows = table.read_text(encoding="utf-8")
+        check(row.search(rows), f"{table} has no row for this test")
+        try:
+            return test(*arguments, seed=row.search(rows)[2])
+        except AssertionError:
+            for seed in map(str, range(1, SEEDS_TRIED + 1) if os.environ.get("ZKSIM_REWRITE") else ()):
+                with contextlib.suppress(AssertionError):
+                    test(*arguments, seed=seed)
+                    return table.write_text(row.sub(rf"\g<1>{seed}", rows), encoding="utf-8")
+            raise
+    return run
 
 
 def give_up(*_):

@@ -39,6 +39,15 @@ digests() {
 # Renewing takes minutes and changes every time in the table, so it is done only if a size has changed.
 explorations() { tests/cli/explore_whole.sh build/zksim || make -s results-explorations; }
 
+seeds_of_tests() {
+    local script tests
+    for script in tests/*/*.py; do
+        grep -q '^@with_seed' "$script" || continue
+        mapfile -t tests < <(sed -n "s/^$(basename "$script" .py) *test_\([a-z_0-9]*\).*/\1/p" tests/data/seeds.txt)
+        ZKSIM_REWRITE=1 ZKSIM_SLOW=1 "$script" build/zksim "${tests[@]}" || return
+    done
+}
+
 manual() {
     find docs -name '*.md' -exec sed -i -E "s/^( *simulation) [0-9]+$/\1 $(version)/" {} +
     tests/cli/readme.sh --rewrite
@@ -48,6 +57,7 @@ before=$(version)
 step 'digests' digests
 step 'seeds of scenarios' tests/tools/renew_seeds.py build/zksim scenarios/{bugs,flaws,regressions} tests/data/{races,runs}
 step 'data files and generated pages' env ZKSIM_REWRITE=1 "$run_tests"
+step 'seeds of tests' seeds_of_tests
 step 'sizes of explorations' explorations
 step 'sample output in the manual' manual
 if command -v chromium > /dev/null && command -v pngquant > /dev/null; then
