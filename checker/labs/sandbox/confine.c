@@ -80,7 +80,7 @@ static char **keep_search_path(char **environment, const char *name)
 
 char **confine_environment(void)
 {
-    static const char *const names[] = {"CC", "CXX", "ASAN_OPTIONS", "LSAN_OPTIONS"};
+    static const char *const names[] = {"CC", "CXX", "ASAN_OPTIONS", "LSAN_OPTIONS", "UBSAN_OPTIONS"};
     char **environment = g_environ_setenv(NULL, "PATH", SYSTEM_PATH, TRUE);
     for (size_t i = 0; i < G_N_ELEMENTS(names); i++) {
         const char *value = g_getenv(names[i]);
@@ -92,6 +92,14 @@ char **confine_environment(void)
 static char **environment_for(const struct grading_state *state, const char *scratch)
 {
     char **environment = confine_environment();
+    /* A sanitizer's log folder is out of reach, and some refuse to start then.  runner.c passes their reports on. */
+    static const char *const sanitizers[] = {"ASAN_OPTIONS", "UBSAN_OPTIONS"};
+    for (size_t i = 0; i < G_N_ELEMENTS(sanitizers); i++) {
+        if (g_getenv(sanitizers[i]) != NULL) {
+            g_autofree char *options = g_strconcat(g_getenv(sanitizers[i]), ":log_path=stderr", NULL);
+            environment = g_environ_setenv(environment, sanitizers[i], options, TRUE);
+        }
+    }
     if (state->ignores_cc) {
         environment = g_environ_unsetenv(g_environ_unsetenv(environment, "CC"), "CXX");
     }

@@ -10,12 +10,16 @@
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#ifdef __SANITIZE_ADDRESS__
+#include <sanitizer/common_interface_defs.h>
+#endif
 
 #include "sim/host/status.h"
 
 #define LOOK_MS 500
 #define IDLE_LOOKS 3
 #define STATUS_OF_SIGNAL 128
+#define STATUS_OF_SANITIZER 99 /* tests/support/sanitizers.sh */
 
 /* ---- its processes ---- */
 
@@ -127,6 +131,18 @@ uint64_t runner_ms_of_reaped_children(void)
                       (usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1000);
 }
 
+/* A confined process cannot write a sanitizer's report to its file.  The tests choose this status for a report. */
+static void pass_on_sanitizer_report(int status)
+{
+#ifdef __SANITIZE_ADDRESS__
+    if (WIFEXITED(status) && WEXITSTATUS(status) == STATUS_OF_SANITIZER) {
+        __sanitizer_report_error_summary("SUMMARY: a sanitizer ended a confined process; try 'zksim lab check'");
+    }
+#else
+    (void)status;
+#endif
+}
+
 /* Returns the status of the first process.  Orphans become children of this process (runner_start()).  Their time is
  * known only when they are reaped, and that of processes which die with their sandbox only before. */
 static int end_family(struct runner *runner)
@@ -143,6 +159,7 @@ static int end_family(struct runner *runner)
     charge(runner, runner_ms_of_reaped_children() - before);
     close(runner->channel);
     runner->pid = 0;
+    pass_on_sanitizer_report(status);
     return status;
 }
 
