@@ -58,6 +58,10 @@ expect 0 "try 'zksim run snake/snake.scn'" "$zksim" new snake --language python
 expect 0 "$prefix/share/zksim/python" cat snake/pyproject.toml
 if command -v python3 > /dev/null; then
     expect 0 'as expected' "$zksim" run snake/snake.scn
+    # Python says where it gets each module's code.
+    expect 0 'zksim_host/protocols/__pycache__/conversation' python3 -B -v "$prefix/share/zksim/python/zksim_host" snake/snake.py <<< ''
+    cp "$scratch/err" imports
+    expect_status 1 grep "code object from $prefix/.*[.]py$" imports
 else
     expect 2 python3 "$zksim" run snake/snake.scn
 fi
@@ -69,6 +73,8 @@ if command -v pkg-config > /dev/null; then
     expect_status 0 cc -shared -fPIC mine/mine.c -o mine/mine.so $(PKG_CONFIG_PATH=$prefix/share/pkgconfig pkg-config --define-prefix --cflags --libs zksim)
     sed 's/mine\.c/mine.so/' mine/mine.scn > mine/compiled.scn
     expect 0 'as expected' "$zksim" run mine/compiled.scn
+else
+    echo 'SKIPPED: building a plug-in with pkg-config, which is not installed'
 fi
 rm -r mine
 
@@ -99,6 +105,8 @@ if command -v gnuplot > /dev/null && command -v sqlite3 > /dev/null; then
     expect 0 '</svg>' cat latency.svg
     expect 0 'see demo/latency.png' "$zksim" demo demo
     expect 0 'PNG' head -c 4 demo/latency.png
+else
+    echo 'SKIPPED: figures and the demo need gnuplot and sqlite3'
 fi
 # Without what draws them the package is named.
 mkdir bin

@@ -53,6 +53,16 @@ def test_python_without_kazoo():
     has(call(2, "run", "app.scn", ZKSIM_PYTHON=str(FOLDER / "venv/bin/python3")), "lacks kazoo and greenlet; install")
 
 
+def test_first_python_without_kazoo():
+    """Debian's Python takes over."""
+    write("pass")
+    (FOLDER / "python3").write_text('#!/bin/sh\ntouch asked\nexec /usr/bin/python3 -S "$@"\n')
+    (FOLDER / "python3").chmod(0o755)
+    environment = {name: value for name, value in os.environ.items() if name != "ZKSIM_PYTHON"}
+    subprocess.run([ZKSIM, "run", "app.scn"], cwd=FOLDER, env={**environment, "PATH": f"{FOLDER}:{os.environ['PATH']}"}, capture_output=True, check=True)
+    check((FOLDER / "asked").exists(), "the first Python was not started")
+
+
 def test_any_argument_arrives():
     chance = random.Random(1)
     arguments = ["-j4", "--", "", "choose", "a|b"] + ["".join(chance.choices("a #'\"\\$|=é*-", k=chance.randrange(6))) for _ in range(25)]
