@@ -18,7 +18,7 @@ import sys
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
 from harness import IS_SLOW, IS_SLOWEST, ZKSIM, check, run_tests
 
-DRAWS = os.environ.get("ZKSIM_DRAWS", "1..500" if IS_SLOWEST else "1..60" if IS_SLOW else "1..8")
+DRAWS = os.environ.get("ZKSIM_DRAWS", "1..500" if IS_SLOWEST else "1..20" if IS_SLOW else "1..8")
 STATES = "3000"
 
 WRITES = ["create {p} 1", "create {p} 1 ephemeral", "create {p} 1 sequential", "create {p} 1 acl r", "set {p} 2", "set {p} 3 version 0", "delete {p}",

@@ -4,7 +4,8 @@
 #
 # Each flaw is looked for twice: with the reductions, and without them for the shortest way, whose choices and steps the table shows.
 #
-# Without ZKSIM_SLOW=1 or a FLAW: those of a second, and what is complete without a flaw (for make test).
+# Without ZKSIM_SLOW or a FLAW: those of a second, and what is complete without a flaw.
+# With ZKSIM_SLOW=1 every flaw, but only those of a second twice, and a space with millions of states only as deep as its flaws lie.
 # Steps are counted as the published specifications count them (tests/cli/steps.awk); `published` is the length of their counterexample, `TLC`
 # the CPU seconds it took on the specification.
 set -uo pipefail
@@ -14,8 +15,9 @@ shift
 source tests/support/expect.sh
 short=
 is_slow || [ $# -gt 0 ] || short=1
+whole=
+! is_slowest && [ $# = 0 ] || whole=1
 only=" $* "
-bad=0
 
 # flaw (joined by + where one needs what another leaves behind), scenario, guarantee (-: whichever breaks first), published steps, whether these have threads, TLC's CPU seconds, short or long
 rows() {
@@ -93,22 +95,20 @@ violated_in() { # FILE: the guarantees, a line each
     grep -o '"guarantee": "[a-z-]*", "verdict": "violated"' "$1" | cut -d'"' -f4
 }
 
-fail() {
-    echo "FAILED: $*" >&2
-    bad=1
-}
-
 # Without a flaw, to the end of the same budgets.  Where the depth is one of them, the flaw was found in half as many choices.
 clean() { # SCENARIO CHOICES
-    local so_far
-    timeout 3600 "$zksim" explore "scenarios/explore/$1.scn" --memory 4GiB --format json > "$scratch/clean" 2> "$scratch/errors"
-    grep -q '"verdict": "violated"' "$scratch/clean" && fail "$1 without a flaw: $(grep -o '"guarantee": "[a-z-]*", "verdict": "violated"' "$scratch/clean")"
-    [ -s "$scratch/clean" ] || fail "$1: $(cat "$scratch/errors")"
-    so_far=$(grep -o 'every order of up to [0-9]* choices' "$scratch/clean" | head -1)
+    local so_far needed=$((2 * $2)) depth=()
+    if [ -z "$whole" ] && awk -v name="$1" '$1 == name && $2 == "-" && $5 > 1000000 { found = 1 } END { exit !found }' docs/results/explorations.tsv; then
+        needed=$2 depth=(--depth "$2")
+    fi
+    with_status '0|1' timeout 3600 "$zksim" explore "scenarios/explore/$1.scn" "${depth[@]}" --memory 4GiB --format json > "$scratch/clean" 2> "$scratch/errors"
+    grep -q '"verdict": "violated"' "$scratch/clean" && failed "$1 without a flaw: $(grep -o '"guarantee": "[a-z-]*", "verdict": "violated"' "$scratch/clean")"
+    [ -s "$scratch/clean" ] || failed "$1: $(cat "$scratch/errors")"
+    so_far=$(grep -o 'every order of up to [0-9]* choices' "$scratch/clean" | head -1) || so_far=
     if grep -q '"complete": true' "$scratch/clean"; then
         so_far=complete
-    elif [ -z "$so_far" ] || [ "$(number_of depth "$scratch/clean")" -lt $((2 * $2)) ]; then
-        fail "$1 without a flaw is not explored to the end: $(grep -o '"end": "[^"]*"' "$scratch/clean")"
+    elif [ -z "$so_far" ] || [ "$(number_of depth "$scratch/clean")" -lt $needed ]; then
+        failed "$1 without a flaw is not explored to the end: $(grep -o '"end": "[^"]*"' "$scratch/clean")"
     fi
     printf '| none | `%s` | all hold, %s | | | | | %d | %d | %.1f | %d | |\n' "$1" "$so_far" \
         "$(number_of distinct "$scratch/clean")" "$(number_of transitions "$scratch/clean")" \
@@ -124,18 +124,23 @@ search() { # NAME FLAW SCENARIO GUARANTEE [OPTION]
     timeout 3600 "$zksim" explore "scenarios/explore/$3.scn" "${flaws[@]/#/--flaw=}" "${check[@]}" "${@:5}" --states 4000000 \
         -o "$found.sched" --format json > "$found" 2> "$scratch/errors"
     if [ -z "$(violated_in "$found")" ] || [ ! -s "$found.sched" ]; then
-        fail "$2: $3 finds nothing ${*:5} $(cat "$scratch/errors")"
+        failed "$2: $3 finds nothing ${*:5} $(cat "$scratch/errors")"
         return 1
     fi
     "$zksim" replay "$found.sched" --format json > "$scratch/replay" 2>&1
     # The search names what any path of its last level breaks, and the schedule is one of these paths.
     broken=$(violated_in "$found" | grep -Fx -f <(violated_in "$scratch/replay") | tail -1)
-    [ -n "$broken" ] || fail "$2: the replay does not break $(violated_in "$found" | xargs) ${*:5}"
+    [ -n "$broken" ] || failed "$2: the replay does not break $(violated_in "$found" | xargs) ${*:5}"
 }
 
-find() { # FLAW SCENARIO GUARANTEE PUBLISHED GRAIN TLC
+find() { # FLAW SCENARIO GUARANTEE PUBLISHED GRAIN TLC CLASS
     local broken choices steps= longer=
     search found "$1" "$2" "$3" || return
+    if [ -z "$whole" ] && [ "$7" != short ]; then
+        choices=$(number_of depth "$scratch/found")
+        [ "$choices" -le "${most[$2]:--1}" ] || most[$2]=$choices
+        return
+    fi
     search shortest "$1" "$2" "$3" --no-reduction || return
     choices=$(number_of depth "$scratch/shortest")
     [ "$(number_of depth "$scratch/found")" = "$choices" ] || longer=" ($(number_of depth "$scratch/found"))"
@@ -144,13 +149,13 @@ find() { # FLAW SCENARIO GUARANTEE PUBLISHED GRAIN TLC
         "$choices$longer" "$steps" "${4/-/}" "$(number_of distinct "$scratch/shortest")" \
         "$(number_of distinct "$scratch/found")" "$(number_of transitions "$scratch/found")" \
         "$(number_of cpu_seconds "$scratch/found")" "$(($(number_of memory "$scratch/found") >> 20))" "${6/-/}"
-    [ "$choices" -gt "${most[$2]:--1}" ] && most[$2]=$choices
+    [ "$choices" -le "${most[$2]:--1}" ] || most[$2]=$choices
 }
 
 for flaw in $only; do
-    rows | grep "^$flaw " > /dev/null || fail "no row for the flaw '$flaw'"
+    rows | grep "^$flaw " > /dev/null || failed "no row for the flaw '$flaw'"
 done
-[ "$bad" = 0 ] || exit 2
+[ ! -s "$tally/failures" ] || exit
 declare -A most # choices, by scenario
 echo '| flaw | scenario | breaks | choices | steps | published | states without reductions | states | transitions | CPU s | MiB | TLC CPU s |'
 echo '|---|---|---|---|---|---|---|---|---|---|---|---|'
@@ -160,7 +165,7 @@ while read -r flaw scenario guarantee published grain tlc class; do
     elif [ -n "$short" ] && [ "$class" != short ]; then
         continue
     fi
-    find "$flaw" "$scenario" "$guarantee" "$published" "$grain" "$tlc"
+    find "$flaw" "$scenario" "$guarantee" "$published" "$grain" "$tlc" "$class"
 done < <(rows)
 if [ -n "$short" ]; then
     for scenario in truncate-unapplied session-expires-early snapshot-acl zab-session-joins zab-observer-counts \
@@ -172,4 +177,3 @@ else
         clean "$scenario" "${most[$scenario]}"
     done
 fi
-exit $bad

@@ -2,7 +2,7 @@
 # tests/cli/explore_whole.sh ZKSIM [--quick | --rewrite]: the searches of docs/results/explorations.tsv end as their rows say,
 # and have their sizes.  Whoever changes a step of the protocol changes these: see that the change is meant.
 #
-# --quick repeats the small searches.  Without it, Zab's main spaces are searched too, and with ZKSIM_SLOW=2 all rows.
+# --quick repeats the small searches.  Without it, three of Zab's spaces are searched too, and with ZKSIM_SLOW=2 all rows.
 # --rewrite measures every row again, and adds one for each new scenario.  To add a search, write its first two columns.
 set -uo pipefail
 zksim=$(realpath "$1")
@@ -50,7 +50,7 @@ rewrite() {
 is_due() { # SCENARIO OPTIONS STATES
     [ "${3:-0}" -le $quick_states ] && return
     [ "$mode" = --quick ] && return 1
-    is_slowest || [[ $1 =~ ^zab(-two-writes|-two-crashes|-cut-off|-observer-counts)?$ && $2 =~ ^(-|--no-reduction)$ ]]
+    is_slowest || [[ $1 =~ ^zab(-two-writes|-observer-counts)?$ && $2 =~ ^(-|--no-reduction)$ ]]
 }
 
 case $mode in

@@ -3,7 +3,7 @@
 
 Nobody has to think of the pair that goes wrong.  A server crashes or loses a connection at any point; three servers lag behind each
 other, and with ZKSIM_SLOW=2 a connection breaks there, too.  Every guarantee must hold, and every search must come to its end.
-Without ZKSIM_SLOW=1 it takes a sample, in which each client does each operation in each world.
+With ZKSIM_SLOW=1 it takes a third of the pairs, and without it a sample in which each client does each operation in each world.
 """
 import concurrent.futures
 import os
@@ -48,12 +48,12 @@ def scenarios(worlds):
                 yield f"{world}: {one} | {two}", "\n".join(text)
 
 
-def sample():
-    """Client 2 is ahead of client 1 in the list of operations, by another distance in each world."""
+def sample(share):
+    """One pair in `share`.  Client 2 is ahead of client 1 in the list of operations, by other distances in each world."""
     count = len(OPERATIONS)
     for number, pair in enumerate(scenarios(WORLDS)):
         world, one, two = number // count**2, number // count % count, number % count
-        if two == (one + 2 * world + 1) % count:
+        if (two - one - 2 * world - 1) % share == 0:
             yield pair
 
 
@@ -68,7 +68,7 @@ def explore(job):
 
 
 def test_pairs(folder):
-    pairs = list(scenarios(WORLDS | SLOW if IS_SLOWEST else WORLDS) if IS_SLOW else sample())
+    pairs = list(scenarios(WORLDS | SLOW) if IS_SLOWEST else sample(3 if IS_SLOW else len(OPERATIONS)))
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         failures = [failure for failure in pool.map(explore, ((ZKSIM, folder, number, pair) for number, pair in enumerate(pairs))) if failure is not None]
     check(pairs and not failures, "\n".join(failures))

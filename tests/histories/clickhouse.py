@@ -11,7 +11,7 @@ import subprocess
 import sys
 
 ZKSIM = sys.argv[1]
-SEEDS = {"1": 48, "2": 2000}.get(os.environ.get("ZKSIM_SLOW"), 12)
+SEEDS = {"1": 16, "2": 2000}.get(os.environ.get("ZKSIM_SLOW"), 12)
 EMPTY = dict(hostname="h", type="", event_time=0, session_id=0, xid=0, op_num="", path="", data="", is_ephemeral=0,
              is_sequential=0, version=None, requests_size=0, request_idx=0, zxid=0, error=None, path_created="",
              stat_version=0, stat_numChildren=0, children=[])

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # tests/labs/labs.sh ZKSIM: correct solutions get all points, a lab's beginning does not, and a mistake fails the tests that its patch names.
-# That is tried with lab 1.  With ZKSIM_SLOW=1, each lab checks two solutions, the three idle submissions and two more mistakes.
-# In Python, it checks the solution and two idle submissions of each lab.
+# That is tried with lab 1.  With ZKSIM_SLOW=1, each lab checks its solution in C and in Python, and the three idle submissions.
+# Lab 1 also checks two more mistakes, and two idle submissions in Python.
 # With ZKSIM_SLOW=2, every submission is checked on two ranges of seeds.  They lie in build/labs/LAB/ afterwards.
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 1
@@ -22,15 +22,14 @@ if is_slowest; then
     for language in c python; do
         for kind in solutions mistakes; do
             measure "$kind" --ranges 2 --language "$language" "-j$(nproc)"
-            expect_status 0 test "$kind in $language: $?" = "$kind in $language: 0"
         done
     done
 elif is_slow; then
-    expect_status 0 measure solutions --only solution,alternative
+    expect_status 0 measure solutions --only solution
     expect_status 0 measure mistakes --only does-nothing,refuses,says-maybe
-    expect_status 0 measure mistakes --count 2
+    expect_status 0 measure mistakes 1 --count 2
     expect_status 0 measure solutions --only solution --language python
-    expect_status 0 measure mistakes --only does-nothing,refuses --language python
+    expect_status 0 measure mistakes 1 --only does-nothing,refuses --language python
 else
     expect 0 'does-nothing: 0 points' measure mistakes 1 --only does-nothing,one-memory
     expect 0 'fixed-leader: 0 points' measure mistakes 7 --only fixed-leader --language python

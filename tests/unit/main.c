@@ -47,7 +47,7 @@ bool test_skips_for(const char *policy)
     for (enum policy i = 0; i < POLICY_COUNT; i++) {
         const char *name = policy_info(i)->name;
         if ((policy == NULL || strcmp(policy, name) == 0) && policy_is_accepted(name)) {
-            printf("(skipped, because %s is accepted) ", name);
+            printf("(SKIPPED, because %s is accepted) ", name);
             return true;
         }
     }

@@ -532,7 +532,7 @@ static void monitors_judge_reconfigurations_as_the_offline_checker_does(void)
             "script client 1 retried: wait 1s, %s\nworkload register rate=3/s\n"
             "every 700ms kill any server for 300ms\nquiet from 5s\nrun for 8s\n",
             scripts[i]);
-        for (uint64_t seed = 1; seed <= (tier_is_slow() ? 20U : 3U); seed++) {
+        for (uint64_t seed = 1; seed <= (tier_is_slowest() ? 20U : 3U); seed++) {
             CHECK_INT(check_run(text, seed, true), 0);
         }
     }

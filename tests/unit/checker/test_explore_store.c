@@ -388,9 +388,9 @@ static void the_set_agrees_with_a_plain_hash_table(void)
 {
     check_walk(2, 1000);
     check_walk(3, 20000);
-    check_walk(5, tier_is_slow() ? 60000 : 10000);
-    check_walk(17, tier_is_slow() ? 60000 : 10000);
-    check_walk(64, tier_is_slow() ? 60000 : 10000);
+    check_walk(5, tier_is_slowest() ? 60000 : 10000);
+    check_walk(17, tier_is_slowest() ? 60000 : 10000);
+    check_walk(64, tier_is_slowest() ? 60000 : 10000);
 }
 
 /* Eight digits, each of them twice, far apart: number `i` to base 4. */

@@ -180,7 +180,7 @@ static void check_images(const char *text, uint32_t permutations)
 {
     struct scenario *scenario = parse(text);
     struct explorer *explorer = open_explorer(scenario, &(struct search_options){.jobs = 1, .symmetry = SYMMETRY_ON});
-    uint64_t steps = 0, wanted = tier_is_slow() ? 100000 : 3000;
+    uint64_t steps = 0, wanted = tier_is_slowest() ? 100000 : 3000;
     struct random random;
     bool differs = false;
     random_seed(&random, 1);

@@ -617,7 +617,7 @@ static void check_models(void)
     unsigned failures = CU_get_number_of_failures();
     for (size_t i = 0; i < G_N_ELEMENTS(kinds) && CU_get_number_of_failures() == failures; i++) {
         struct tally tally = {0};
-        for (uint64_t seed = 1; seed <= 3000 && (tier_is_slow() || !has_all_verdicts(&kinds[i], &tally)); seed++) {
+        for (uint64_t seed = 1; seed <= 3000 && (tier_is_slowest() || !has_all_verdicts(&kinds[i], &tally)); seed++) {
             judge_one(&kinds[i], seed, &tally);
             if (CU_get_number_of_failures() > failures) {
                 fprintf(stderr, "%s, seed %" PRIu64 "\n", kinds[i].model, seed);

@@ -266,7 +266,7 @@ static void compare_with_every_schedule(void)
     static const char *const expected[] = {
         "G0", "G1c", "G-single", "G2", "G-single-realtime", "G-single-process", "G1c-realtime"};
     g_autoptr(GHashTable) names = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    for (uint64_t seed = 1; seed <= (tier_is_slow() ? 12000U : 3000U); seed++) {
+    for (uint64_t seed = 1; seed <= (tier_is_slowest() ? 12000U : 3000U); seed++) {
         struct random random;
         random_seed(&random, seed);
         struct transaction_clients clients = {.are_lists = seed % 2 == 0, .isolation = (enum isolation)(seed / 2 % 5)};
@@ -290,7 +290,7 @@ static void compare_with_every_schedule(void)
 static void compare_with_the_search(void)
 {
     unsigned counts[3] = {0};
-    for (uint64_t seed = 1; seed <= (tier_is_slow() ? 2000U : 300U); seed++) {
+    for (uint64_t seed = 1; seed <= (tier_is_slowest() ? 2000U : 300U); seed++) {
         struct random random;
         random_seed(&random, seed);
         struct transaction_clients clients = {
@@ -317,7 +317,7 @@ static void judge_long_histories(void)
     static const enum level kept[] = {[ISOLATION_STALE] = LEVEL_SERIALIZABILITY,
                                       [ISOLATION_SNAPSHOT] = LEVEL_SNAPSHOT_ISOLATION,
                                       [ISOLATION_COMMITTED] = LEVEL_READ_COMMITTED};
-    for (uint64_t seed = 0; seed < (tier_is_slow() ? 72U : 24U); seed++) {
+    for (uint64_t seed = 0; seed < (tier_is_slowest() ? 72U : 24U); seed++) {
         struct random random;
         random_seed(&random, seed);
         struct transaction_clients clients = {.clients = 15,

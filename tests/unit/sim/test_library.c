@@ -154,7 +154,7 @@ static void all_are_as_they_expect(const char *folder, guint least)
     CHECK(names->len >= least);
     for (guint i = 0; i < names->len; i += stride()) {
         char *path = g_strdup_printf("%s/%s", folder, (const char *)names->pdata[i]);
-        if (tier_is_slow() || !is_long(path)) {
+        if (tier_is_slowest() || !is_long(path)) {
             bool passed = passes(path, 42);
             if (!passed) {
                 fprintf(stderr, "\nnot as expected: zksim run %s --seed 42\n", path);

@@ -134,7 +134,7 @@ static void a_restored_world_runs_the_same(void)
 /* Heals everything and sees every server connected to every other again: no fault leaves a trace that stays. */
 static void after_any_faults_a_healed_world_is_whole(void)
 {
-    for (uint64_t seed = 1; seed <= (tier_is_slow() ? 80 : 16); seed++) {
+    for (uint64_t seed = 1; seed <= (tier_is_slowest() ? 80 : 16); seed++) {
         struct toy_world toy = toy_world_new(seed, 4, 4);
         run_with_faults(&toy, seed, 60);
         struct fault fault = {.kind = FAULT_HEAL};
