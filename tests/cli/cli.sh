@@ -300,7 +300,7 @@ if [ "$(id -u)" = 0 ] && mount -t tmpfs -o size=1m tmpfs "$scratch/small" 2> /de
     mkdir -p "$scratch/small/out"
     expect 3 'disk is full' "$zksim" sweep tests/data/full-chaos.scn --seeds 1..9 --flaw notify-after-reply --out "$scratch/small/out"
 else
-    echo "tests/cli/cli.sh: no small file system here (not root?): the full disk is not tested" >&2
+    echo 'SKIPPED: a full disk, because only root can mount a small file system'
 fi
 
 # A run killed half way leaves a file that can be read, and says so.

@@ -126,7 +126,7 @@ as_saved() {
 }
 variants=(crlf cr blanks mark utf16 unended)
 
-digest=$("$zksim" run "$blackout" "${broken[@]}" | tail -1)
+digest=$(with_status 1 "$zksim" run "$blackout" "${broken[@]}" | tail -1)
 as_saved scn "$blackout"
 as_saved schedule "$samples/found.schedule"
 sed 's/^\([a-z]*\)  */\1\xc2\xa0/' "$blackout" > no-break.scn
@@ -135,7 +135,7 @@ for variant in "${variants[@]}"; do
     expect 1 "$digest" "$zksim" run "$variant.scn" "${broken[@]}"
     expect 0 'digest 5b76016474c3537d' "$zksim" replay "$variant.schedule"
 done
-expect 1 "$("$zksim" run plain.scn "${broken[@]}" | tail -1)" "$zksim" run no-break.scn "${broken[@]}"
+expect 1 "$(with_status 1 "$zksim" run plain.scn "${broken[@]}" | tail -1)" "$zksim" run no-break.scn "${broken[@]}"
 
 printf 'title    Caf\xe9\nrun for  1s\n' > latin.scn
 expect 2 'latin.scn:1:13: not UTF-8 text; save it as UTF-8' "$zksim" run latin.scn
@@ -168,7 +168,7 @@ for format in text json junit; do
     plain "$zksim" run "$coloured" "${broken[@]}" --format $format
     plain "$zksim" sweep "$coloured" --seeds 4 --flaw ack-before-fsync --format $format
 done
-"$zksim" run "$coloured" "${broken[@]}" --record messages --history red.db --report red.txt > /dev/null
+with_status 1 "$zksim" run "$coloured" "${broken[@]}" --record messages --history red.db --report red.txt > /dev/null
 plain cat red.txt
 for format in text json junit; do plain "$zksim" check red.db --format $format; done
 plain "$zksim" show red.db
@@ -184,7 +184,7 @@ plain "$zksim" run "nowhere$escape"
 plain "$zksim" run "$blackout" --flaw "none$escape"
 plain "$zksim" run "$blackout" --set "none$escape"
 plain "$zksim" "none$escape"
-"$zksim" run "$coloured" "${broken[@]}" --format junit > red.xml
+with_status 1 "$zksim" run "$coloured" "${broken[@]}" --format junit > red.xml
 "$zksim" show red.db --svg out.svg
 expect_status 0 python3 -c 'import sys, xml.dom.minidom as x; [x.parse(f) for f in sys.argv[1:]]' red.xml red.svg out.svg
 

@@ -19,8 +19,8 @@ chmod +x "$reworded"
 
 # alike COMMAND...: both programs print the same, but for the words that were changed.
 alike() {
-    "$zksim" "$@" > "$scratch/before" 2>&1
-    "$reworded" "$@" > "$scratch/after" 2>&1
+    with_status '0|1' "$zksim" "$@" > "$scratch/before" 2>&1
+    with_status '0|1' "$reworded" "$@" > "$scratch/after" 2>&1
     expect 1 "differ" cmp "$scratch/before" "$scratch/after"
     expect_status 0 diff -i "$scratch/before" "$scratch/after"
 }

@@ -20,7 +20,7 @@ expect 0 'linearizable: holds' "$zksim" check <(cat $data/late-cas.edn)
 # ---- what is told of a violation ----
 expect 1 'allowed: 2' "$zksim" check --svg "$scratch/wrong.svg" $data/late-write-gone.edn
 expect 0 ':read returned 1</text>' cat "$scratch/wrong.svg"
-expect 0 '"allowed": ["2"]' grep -o '"allowed": .*\]' <("$zksim" check --format json $data/late-write-gone.edn)
+expect 0 '"allowed": ["2"]' grep -o '"allowed": .*\]' <(with_status 1 "$zksim" check --format json $data/late-write-gone.edn)
 expect 0 'nothing to draw' "$zksim" check --svg "$scratch/nothing.svg" $data/late-cas.edn
 echo mine > "$scratch/mine.svg"
 expect 2 'mine.svg' "$zksim" check --svg "$scratch/mine.svg" $data/late-write-gone.edn
@@ -171,11 +171,11 @@ expect 3 'if it knows the initial value' "$zksim" check --promise zookeeper --in
 
 # ---- our own histories, by what clients saw ----
 flawed=scenarios/flaws/read-ahead-of-own-write.scn
-sed "s/^run for .*/run for $(by_tier 2s 10s)/" $flawed > "$scratch/flawed.scn"
+sed "s/^run for .*/run for $(is_slowest && echo 10s || echo 2s)/" $flawed > "$scratch/flawed.scn"
 "$zksim" run "$scratch/flawed.scn" --history "$scratch/flawed.db" > /dev/null 2>&1
 "$zksim" run $flawed --without-flaws --history "$scratch/own.db" > /dev/null 2>&1
 # The violation is found at once, but the check of this history goes on until its time limit.
-expect 1 'zookeeper: violated' "$zksim" check --promise zookeeper --time-limit "$(by_tier 5 60)" "$scratch/flawed.db"
+expect 1 'zookeeper: violated' "$zksim" check --promise zookeeper --time-limit "$(is_slowest && echo 60 || echo 5)" "$scratch/flawed.db"
 expect 2 'it also needs --promise zookeeper' "$zksim" check --svg "$scratch/own.svg" "$scratch/flawed.db"
 expect 0 'zookeeper: holds' "$zksim" check --promise zookeeper "$scratch/own.db"
 expect 2 '--model is for judging what clients saw, so it also needs --promise zookeeper' "$zksim" check --model kv "$scratch/own.db"
@@ -232,7 +232,7 @@ awk 'BEGIN { for (i = 0; i < 300000; i++) { p = i % 2; print p "\t:invoke\t:writ
 expect 0 'linearizable: holds' "$zksim" check "$scratch/long.txt"
 expect 3 'unknown: the memory limit was reached' "$zksim" check --memory-limit 30 "$scratch/long.txt"
 # A sanitizer's own memory is not within the limit.
-[[ $(ldd "$zksim") = *libasan* ]] || expect_status 0 python3 - "$zksim" "$scratch/long.txt" << 'END'
+is_sanitized "$zksim" || expect_status 0 python3 - "$zksim" "$scratch/long.txt" << 'END'
 import resource, subprocess, sys
 for limit in (20, 30, 40, 50, 60):
     subprocess.run([sys.argv[1], "check", "--memory-limit", str(limit), sys.argv[2]], stdout=subprocess.DEVNULL)

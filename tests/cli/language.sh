@@ -11,7 +11,7 @@ five() { scenario five 'servers 5' 'clients 3' 'workload register rate=10/s' "$@
 # faults SEED: runs five.scn, which must give no warning, and prints each fault's time in ms and its text.
 faults() {
     "$zksim" run "$scratch/five.scn" --seed "$1" --strict --history "$scratch/five.db" > "$scratch/run" ||
-        cat "$scratch/run"
+        failed "five.scn fails with seed $1" "$scratch/five.scn" <(tail -5 "$scratch/run")
     sqlite3 -separator ' ' "$scratch/five.db" \
         'SELECT time_ns / 1000000, detail FROM faults GROUP BY time_ns, detail ORDER BY min(seq)'
 }
@@ -64,7 +64,8 @@ misread 'at 3s reset leader | client 1 2' 'at 3s reset leader | client 1 server 
     'at 3s reset leader | client 1 client 2'
 misread 'datacenter a: clients 1' 'datacenter a: clients server 1' 'datacenter a: client 1'
 five 'at 3s pause 2 clients' 'run for 4s'
-expect 0 'pause 2 clients: server-2 client-1 client-2 client-3' faults 1
+expect 0 "runs as 'at 3s pause server 2 clients'" "$zksim" run "$scratch/five.scn" --history "$scratch/five.db"
+expect 0 'pause 2 clients: server-2 client-1 client-2 client-3' sqlite3 "$scratch/five.db" 'SELECT detail FROM faults'
 five 'datacenter a: 2 servers' 'run for 4s'
 expect 0 "runs as 'datacenter a: server 2 servers'; write that, or name each node" "$zksim" run "$scratch/five.scn"
 hits 8 'at 3s partition 1 2 clients | 3 4 5'
@@ -146,7 +147,7 @@ five 'candidates A B C D E' 'at 2s crash leader' 'run for 3s'
 first=$(hit 1)
 five 'candidates A B C D E' 'at 2s crash A' 'run for 3s'
 expect 0 "$first" hit 1
-five 'candidates A B C D E' 'at 0 crash A B' 'when established by server C after 1s crash D E' 'run for 5s'
+five 'candidates A B C D E' 'at 0 kill A B' 'when established by server C after 1s crash D E' 'run for 5s'
 expect 0 '4 nodes' count_hit 1
 five 'candidates A B C' 'run for 3s'
 expect 2 'for each voting server, 5 in all' "$zksim" run "$scratch/five.scn"

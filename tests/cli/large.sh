@@ -18,7 +18,7 @@ is_true "SELECT max(length) BETWEEN 15500 AND 16384 FROM v_messages WHERE messag
 
 for kind in $(by_tier lean 'lean dense large'); do
     scenario 'flaw reuse-sequence' 'clients 3' 'workload mixed' "chaos runs=$kind 0s..2s" 'quiet from 2s' 'run for 6s'
-    seed=$("$zksim" sweep "$scratch/one.scn" --fail-fast -j1 2> /dev/null | sed -n 's/^FAILED .* seed \([0-9]*\):.*/\1/p')
+    seed=$(with_status 1 "$zksim" sweep "$scratch/one.scn" --fail-fast -j1 2> /dev/null | sed -n 's/^FAILED .* seed \([0-9]*\):.*/\1/p')
     expect_status 0 "$zksim" shrink "$scratch/one.scn" --seed "$seed" --effort 1 -o "$scratch/$kind.scn"
     expect 0 'is violated' "$zksim" run "$scratch/$kind.scn"
 done

@@ -17,10 +17,10 @@ inherit() {
     local status=$1 text=$2 scn
     shift 2
     scn=$(scenario "$@")
-    for seconds in 2 $(by_tier '' '5 7'); do
+    for seconds in 2 $(by_tier '' 5) $(! is_slowest || echo 7); do
         rm -rf "$scratch/disks"
         sed "s/run for.*/run for ${seconds}s/; /^expect\|^quiet/d" "$scn" > "$scratch/first.scn"
-        "$zksim" run "$scratch/first.scn" --seed "$seconds" --dump-disks "$scratch/disks" > /dev/null
+        with_status "0|$status" "$zksim" run "$scratch/first.scn" --seed "$seconds" --dump-disks "$scratch/disks" > /dev/null
         expect "$status" "$text" "$zksim" run "$scn" --seed "1$seconds" --load-disks "$scratch/disks"
     done
 }

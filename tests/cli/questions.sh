@@ -90,9 +90,9 @@ scenario 'servers 5' 'clients 2' 'workload register rate=20/s' 'at 3s crash any 
     'at 6s pause leader for 3s' 'run for 15s' 'expect write-outage < 1s'
 expect 1 'worst seed' "$zksim" sweep "$scratch/x.scn" --seeds 1..4
 bounds() { grep -o '"bounds":[^]]*'; }
-whole=$("$zksim" sweep "$scratch/x.scn" --seeds 1..4 --format json 2> /dev/null | bounds)
+whole=$(with_status 1 "$zksim" sweep "$scratch/x.scn" --seeds 1..4 --format json 2> /dev/null | bounds)
 for shard in 1 2; do
-    "$zksim" sweep "$scratch/x.scn" --seeds 1..4 --shard $shard/2 --format json > "$scratch/$shard.json" 2> /dev/null
+    with_status '0|1' "$zksim" sweep "$scratch/x.scn" --seeds 1..4 --shard $shard/2 --format json > "$scratch/$shard.json" 2> /dev/null
 done
 expect 1 "${whole:-no bounds}" "$zksim" merge "$scratch/1.json" "$scratch/2.json" --format json
 expect 1 'missed write-outage' run --report "$scratch/x.html"
@@ -114,7 +114,8 @@ echo "SELECT 'a fault' FROM faults;" > "$scratch/faults.sql"
 while IFS='|' read -r status rule; do
     scenario 'servers 3' 'clients 3' 'workload register rate=20/s' 'at 3s crash leader for 1s' 'quiet from 5s' \
         'run for 20s' "always $rule"
-    expect "$status" "$([ "$status" = 1 ] && echo "violated always $rule")" run
+    texts=('as expected' "violated always $rule" "write 'expect replica-agreement'")
+    expect "$status" "${texts[status]}" run
 done << 'END'
 0|at most 1 established per epoch
 1|at most 1 established

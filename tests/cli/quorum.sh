@@ -9,7 +9,7 @@ source tests/support/expect.sh
 scenario() { printf '%s\n' "${@:2}" > "$scratch/$1.scn"; }
 # verdict ARGUMENT...: violated, checked or nothing.
 verdict() {
-    case $("$zksim" run "$@" --format json) in
+    case $(with_status '0|1' "$zksim" run "$@" --format json) in
         *'"quorum-available", "verdict": "violated"'*) echo violated ;;
         *'"quorum-available", "verdict": "holds", "checked": 0'*) echo nothing ;;
         *'"quorum-available", "verdict": "holds"'*) echo checked ;;
@@ -89,7 +89,7 @@ expect 0 "never happened, because 'quorum from' ended all faults first" "$zksim"
 
 # A failure is written down with ordinary faults, and is explained.
 scenario found 'flaw keep-vote' 'servers 3' 'chaos 0s..10s' "${ending[@]}" 'expect quorum-available'
-seed=$("$zksim" sweep "$scratch/found.scn" --seeds 1..200 --until-violated 2> /dev/null | sed -n 's/^FAILED .* seed \([0-9]*\): violated quorum-available$/\1/p')
+seed=$(with_status 1 "$zksim" sweep "$scratch/found.scn" --seeds 1..200 --until-violated 2> /dev/null | sed -n 's/^FAILED .* seed \([0-9]*\): violated quorum-available$/\1/p')
 expect 1 'it got no leader' "$zksim" run "$scratch/found.scn" --seed "$seed"
 expect_status 0 "$zksim" shrink "$scratch/found.scn" --seed "$seed" -o "$scratch/small.scn"
 expect 0 'quorum-available is violated' "$zksim" run "$scratch/small.scn"

@@ -24,7 +24,7 @@ ln -s "$root"/* "$scratch/here"
 
 run() {
     echo . >> "$scratch/commands"
-    (cd "$scratch/here" && env -u MAKEFLAGS -u MAKELEVEL bash -c "$1" 2>&1)
+    (cd "$scratch/here" && env -u MAKEFLAGS -u MAKELEVEL bash -c "$1" 2>&1) || : # a page shows what a command prints, whatever its status
 }
 
 # Prints the file with the output of every session and query as it is now.

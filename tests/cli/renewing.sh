@@ -13,7 +13,7 @@ renew() { tests/tools/renew_seeds.py "$zksim" "$scratch/saved"; }
 # The short runs end before the flaw can show.
 lines=('run for choose 10ms|3s' 'expect violated watch-before-state')
 save "${lines[@]}"
-missing=$("$zksim" sweep "$saved" --fail-fast -j1 2> /dev/null | sed -n 's/^FAILED .* seed \([0-9]*\):.*/\1/p')
+missing=$(with_status 1 "$zksim" sweep "$saved" --fail-fast -j1 2> /dev/null | sed -n 's/^FAILED .* seed \([0-9]*\):.*/\1/p')
 save "${lines[@]}" "seeds $missing" 'simulation 3'
 expect_status 1 "$zksim" run "$saved"
 expect 0 'one.scn: seeds ' renew

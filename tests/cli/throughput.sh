@@ -21,7 +21,8 @@ if is_slow; then
 fi
 
 # With half the processor time a request, twice the requests.
-expect 0 '"requests_per_second": 19' "$zksim" throughput --servers 3 --reads 100 --set requestTime=15us --format json
+expect 0 '"requests_per_second": ' "$zksim" throughput --servers 3 --reads 100 --set requestTime=15us --format json
+grep -qE '"requests_per_second": 19[0-9]{4},' "$scratch/out" || failed 'three servers do not answer nearly 200,000 reads a second' "$scratch/out"
 expect 2 "a line 'workload load' is needed" "$zksim" throughput calm
 expect 2 "--servers" "$zksim" throughput --servers 3,many
 expect 2 ".png or .svg" "$zksim" throughput -o curves.pdf

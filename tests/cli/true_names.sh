@@ -25,7 +25,7 @@ expect 0 'seen:    znode "/' "$zksim" run scenarios/bugs/ZOOKEEPER-1154.scn --hi
 line=$(grep -m1 'seen:    znode' "$scratch/out")
 expect 0 "$line" "$zksim" check "$scratch/trees.db"
 expect 0 "$line" "$zksim" report "$scratch/trees.db"
-expect 0 'seen:    session 0x' "$zksim" run scenarios/bugs/ZOOKEEPER-2926.scn
+expect_status 0 grep 'seen:    session 0x' <("$zksim" run scenarios/bugs/ZOOKEEPER-2926.scn)
 expect 0 'on its disk' "$zksim" run scenarios/bugs/ZOOKEEPER-1549.scn
 
 # ---- an early acknowledgement heads what it leads to ----

@@ -62,7 +62,7 @@ expect 0 'an older zksim, with simulation 2' "$zksim" run "$scratch/older.scn"
 scenario wrong 'simulation 0' 'run for 1s'
 expect 2 'wrong.scn:1:12' "$zksim" run "$scratch/wrong.scn"
 
-"$zksim" sweep tests/compat/scn/broken.scn --seeds 1..2 --shard 2/2 --format json > "$scratch/shard.json" 2> /dev/null
+with_status 1 "$zksim" sweep tests/compat/scn/broken.scn --seeds 1..2 --shard 2/2 --format json > "$scratch/shard.json" 2> /dev/null
 expect 2 "shard.json was made with simulation $now, but $samples/shard-1.json with simulation 1" \
     "$zksim" merge $samples/shard-1.json "$scratch/shard.json"
 expect 1 '"simulation": 1,' "$zksim" merge $samples/shard-[12].json --format json
@@ -85,7 +85,7 @@ expect 1 'nothing to check with any of 3 seeds' "$zksim" run "$scratch/idle.scn"
 # A bug that is no flaw, and that the saved seed misses: only some seeds draw a time at which the crash blocks the sites.
 scenario drawn 'atomic-commit 2pc coordinator=X participants=A,B begin=1s' 'network wan' 'at 1..2s crash X' 'run for 20s' \
     'expect violated ac-non-blocking'
-missed=$("$zksim" sweep "$scratch/drawn.scn" --seeds 1..20 2> /dev/null | sed -n 's/^FAILED.* seed \([0-9]*\): holds.*/\1/p' | head -1)
+missed=$(with_status 1 "$zksim" sweep "$scratch/drawn.scn" --seeds 1..20 2> /dev/null | sed -n 's/^FAILED.* seed \([0-9]*\): holds.*/\1/p' | head -1)
 echo "seeds $missed" >> "$scratch/drawn.scn"
 expect 1 'violated ac-non-blocking with seed' "$zksim" run "$scratch/drawn.scn" --regression
 read -ra words < <(sed -n 's/^NOT as expected.*tried): zksim //p' "$scratch/out")

@@ -12,7 +12,7 @@ cd "$scratch" || exit
 scenario() {
     sed "s/ASK, 10000/ASK, $1/; s/DECIDE, 12000/DECIDE, $2/" "$source" > late.c
     printf '%s\n' 'protocol late.c' 'nodes 1 app' 'always waits leads to acquired within 5s' 'run for 15200ms' > late.scn
-    seeds=$("$zksim" sweep late.scn --seeds 1..30 2> /dev/null | grep -o 'seed [0-9]*:' | tr -dc '0-9\n' | head -n "$(by_tier 1 3)")
+    seeds=$(with_status 1 "$zksim" sweep late.scn --seeds 1..30 2> /dev/null | grep -o 'seed [0-9]*:' | tr -dc '0-9\n' | head -n "$(by_tier 1 3)")
     expect_status 0 test -n "$seeds"
 }
 # step_has SEED MS: a node boots within the first 50 ms.

@@ -70,7 +70,7 @@ expect 0 'is also violated without the bugs of 3.9.6.' "$zksim" run flaws/partia
 grep -v '^expect' "$(unflawed flaws/overlook-gap overlook-gap)" > "$scratch/gap.scn"
 expect 1 '"sufficient": [{"bugs": [{"name": "overlook-gap", "fixed_in": []}], "certain": true}], "complete": true' \
     "$zksim" run "$scratch/gap.scn" --set release=3.9.6 --format json
-"$zksim" sweep "$scratch/gap.scn" --set release=3.9.6 --seeds 1..1 -j 1 --format json > "$scratch/shard.json" 2> "$scratch/log"
+with_status 1 "$zksim" sweep "$scratch/gap.scn" --set release=3.9.6 --seeds 1..1 -j 1 --format json > "$scratch/shard.json" 2> "$scratch/log"
 expect 0 'needs overlook-gap (no fix known).' cat "$scratch/log"
 expect 1 'needs overlook-gap (no fix known).' "$zksim" merge "$scratch/shard.json"
 

@@ -57,7 +57,7 @@ expect 1 "<G2 $(seq -s ' ' 1 2 127) snapshot isolation>" summary "$scratch/long.
 circle 65 > "$scratch/long.edn"
 expect 1 'The anomaly needs 65 transactions, of which only the first 64 are shown.' "$zksim" check "$scratch/long.edn"
 
-"$zksim" check $data/write-skew.edn --svg "$scratch/skew.svg" --report "$scratch/skew.html" > "$scratch/skew.txt"
+with_status 1 "$zksim" check $data/write-skew.edn --svg "$scratch/skew.svg" --report "$scratch/skew.html" > "$scratch/skew.txt"
 for form in txt svg html; do
     for text in 'G2: these transactions' ':append 2 10' ':append 1 20' 'The check asked for strict serializability.' \
         'allowed by snapshot isolation, read committed and read uncommitted.' 'Elle can check that.'; do

@@ -47,6 +47,8 @@ cat typed
 END
     folder=$(dirname "$(find "$prefix/share/zsh" -name _zksim)")
     expect 0 'zksim sweep --seeds' env ZDOTDIR="$scratch" FOLDER="$folder" zsh -f type.zsh
+else
+    echo 'SKIPPED: completion in zsh, which is not installed'
 fi
 
 conclude completion

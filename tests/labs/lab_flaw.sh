@@ -21,7 +21,7 @@ for mistake in "${mistakes[@]}"; do
 done
 
 digest() { # FOLDER: of runs with all kinds of faults
-    (cd "$1" && "$zksim" sweep "$lab/mended.scn" --seeds 1..3 -j1 2> /dev/null | grep '^digest ')
+    (cd "$1" && with_status '0|1' "$zksim" sweep "$lab/mended.scn" --seeds 1..3 -j1 2> /dev/null | grep '^digest ')
 }
 
 for number in "${!mistakes[@]}"; do
@@ -30,7 +30,7 @@ for number in "${!mistakes[@]}"; do
     expect 0 "register.c, which has a mistake" "$zksim" lab start 9 "$scratch/given-$number" --student $student
     expect 0 "Your number: $student" cat "$scratch/given-$number/register.c"
     expect 0 "register.c, which has a mistake" "$zksim" lab start 10 "$scratch/patched-$number" --student $student
-    expect 0 "$(digest "$scratch/patched-$number" || echo 'no digest')" echo "$(digest "$scratch/given-$number")"
+    expect 0 "$(digest "$scratch/patched-$number")" echo "$(digest "$scratch/given-$number")"
     sed '/^$/,$d' "$lab/start/found.scn" | cat - "$lab/mistakes/${mistakes[number]}.faults" > "$scratch/given-$number/found.scn"
     expect 0 "50/50" "$zksim" lab check "$scratch/given-$number" --lab 9 --test found
 done

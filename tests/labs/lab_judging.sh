@@ -145,7 +145,7 @@ expect 0 'sometimes works' grep '^<h1>The test demands' pages/4.html
 expect 0 'Somebody was paused.' grep '^<h1>' pages/14.html
 expect 0 'Test idle' grep '^<h1>.*counts only after' pages/17.html
 expect 0 'a line of the student' cat work/failure.html
-expect 0 'Test unobserved: what happened with seed 70' cat all.json
+expect 0 '\nTest unobserved: what happened with seed 70' cat all.json
 
 expect 1 'Test unseen: not run' "$zksim" lab check work --lab copy --fail-fast
 expect 0 '   1/1    Test if-any' "$zksim" lab check work --lab copy --test if-any

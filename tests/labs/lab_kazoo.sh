@@ -46,7 +46,7 @@ cp out story
 expect_status 1 grep -E 'points|0/' story
 
 # ---- the sandbox ----
-if [[ $(ldd "$zksim") = *libasan* ]]; then
+if is_sanitized "$zksim"; then
     echo 'SKIPPED: grading programs, because their sandbox has no /proc, which the address sanitizer needs'
     conclude lab_kazoo
     exit
@@ -65,6 +65,8 @@ if is_slow; then
         packages=$(/usr/bin/python3 -c 'import kazoo; print(kazoo.__path__[0])')
         PATH=/usr/bin:/bin expect 1 "install the system's packages python3-kazoo" \
             bwrap --dev-bind / / --tmpfs "$packages" "$zksim" lab grade class --lab lab
+    else
+        echo 'SKIPPED: grading without kazoo, because bubblewrap is missing or user namespaces do not work here'
     fi
 
     # Without the sandbox, a log leaves nothing behind either, and every attempt works.

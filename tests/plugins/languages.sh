@@ -60,7 +60,7 @@ archive parts/thirds.a 'int third(int n) { return n / 3; }'
 expect 0 'as expected' "$zksim" run "$here/main.scn"
 expect 0 'got 20 in pieces' printed "$here/main.scn"
 expect 0 'and no end' printed "$here/main.scn"
-expect 0 'farewell' printed "$here/main.scn" --set case=1
+expect 0 'and no endfarewell' printed "$here/main.scn" --set case=1
 expect 1 'main.c:17: calls abort() after it printed: out of luck' "$zksim" run "$here/main.scn" --set case=2
 expect 1 'main.c:18: prints more than 100000 lines in one step' "$zksim" run "$here/main.scn" --set case=3
 expect 2 'has thread-local variables' "$zksim" explore "$here/main.scn" --checkpoint "$scratch/checkpoint"
@@ -92,7 +92,7 @@ try_store() {
         expect 0 "$line" cat "$scratch/lines"
     done
     expect_status 1 grep -q ' ends' "$scratch/lines" # a crash runs no destructor
-    expect 0 'thread ends' printed "$1" --set case=12
+    expect_status 0 grep 'thread ends' <(printed "$1" --set case=12)
     expect 0 ' 0 not as expected' "$zksim" sweep "$1" --seeds 1..10 -j1
     expect 0 "$(grep '^digest' "$scratch/out" || echo none)" "$zksim" sweep "$1" --seeds 1..10 -j2
 
@@ -129,7 +129,7 @@ for case in '1 throw std::runtime_error' '3 calls.at(9)' '13 ->size()'; do # the
 done
 printed "$shared" --set case=12 > "$scratch/lines"
 expect 0 'thread ends static ends' sh -c "grep -oE '(thread|static) ends' '$scratch/lines' | xargs"
-expect 0 'and not flushed' cat "$scratch/lines"
+expect_status 0 grep 'and not flushed' "$scratch/lines"
 
 # Two protocols in one process share no variable of an inline function, or the second one is refused.
 printf '%s\n' '#include <cassert>' '#include <zksim.h>' 'inline int starts;' 'static void start() { assert(++starts == 1); }' \

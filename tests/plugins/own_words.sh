@@ -29,7 +29,7 @@ expect_status 0 lacks_zookeeper cat link/shrunk.scn
 expect_status 0 lacks_zookeeper "$zksim" sweep src/own.scn --seeds 1..2 --coverage
 expect_status 0 grep -E '^applied +2$' "$scratch/said"
 for shard in 1 2; do
-    "$zksim" sweep src/own.scn --seeds 1..2 --coverage --shard $shard/2 --format json > $shard.json 2> /dev/null
+    with_status '0|1' "$zksim" sweep src/own.scn --seeds 1..2 --coverage --shard $shard/2 --format json > $shard.json 2> /dev/null
 done
 expect 0 '"sessions_expired": 0' cat 1.json
 expect_status 0 lacks_zookeeper "$zksim" merge 1.json 2.json

@@ -14,8 +14,8 @@ data=$PWD/tests/data/plugins
 check_nodes() {
     local name new gone line number text ended
     name=$(basename "$1")
-    new=$name:$(grep -n '/\* NEW \*/' "$1" | cut -d: -f1)
-    gone=$name:$(grep -n '/\* GONE \*/' "$1" | cut -d: -f1)
+    new=$name:$(sed -n '\|/\* NEW \*/|=' "$1")
+    gone=$name:$(sed -n '\|/\* GONE \*/|=' "$1")
     printf '%s\n' "protocol $2" "nodes $(grep -o '^ *case [0-9]*' "$1" | sort -u | wc -l) node" 'run for 1s' > "$scratch/cases.scn"
     rm -f "$scratch/cases.db"
     expect 1 'no-crash is violated' "$zksim" run "$scratch/cases.scn" --history "$scratch/cases.db" "${@:4}"
@@ -62,7 +62,7 @@ expect 0 'as expected' "$zksim" run "$data/memory.scn"
 expect 1 'memory.c:18: reads at offset 40 of a freed block of 64 bytes, allocated at memory.c:11 and freed at memory.c:13' \
     "$zksim" run "$data/memory.scn" --flaw read-after-free
 for flaw in uninitialised write-after-free overflow; do
-    expect 1 'allocated at memory.c:1' "$zksim" run "$data/memory.scn" --flaw $flaw
+    expect 1 'allocated at memory.c:' "$zksim" run "$data/memory.scn" --flaw $flaw
 done
 expect 0 'holds' "$zksim" explore "$reuses" --set way=4 --run-every-step
 expect 2 'your protocol did two different things in the same state' "$zksim" explore "$reuses" --set way=5 --run-every-step

@@ -93,7 +93,7 @@ record 0 'as expected' --set rarePaths=0%
 holds "$rare) = 0"
 # Each of the four combinations of two paths occurs.
 for seed in {1..12}; do
-    "$zksim" run case.scn --seed "$seed" | grep -o "rare path '.*'" | sort | tr -d '\n'
+    "$zksim" run case.scn --seed "$seed" | with_status '0|1' grep -o "rare path '.*'" | sort | tr -d '\n'
     echo
 done > combinations
 expect 0 4 sh -c 'sort -u combinations | wc -l'

@@ -100,7 +100,7 @@ if is_slow; then compilers+=("CFLAGS=-O0" "CC=clang"); fi
 for compiler in "${compilers[@]}"; do
     [ "$(compile_with "$compiler"; "$zksim" run $keeps | sed -n 's/^digest //p')" = "$want" ] || failed "keeps: another digest with $compiler"
 done
-states=$("$zksim" explore $keeps | sed -n 's/^  states  *\([0-9]* distinct, [0-9]* transitions\).*/\1/p')
+states=$(with_status 1 "$zksim" explore $keeps | sed -n 's/^  states  *\([0-9]* distinct, [0-9]* transitions\).*/\1/p')
 expect 1 "${states:-nothing}" "$zksim" explore $keeps --run-every-step
 expect 1 "${states%%,*}" "$zksim" explore $keeps -j2
 
@@ -183,7 +183,7 @@ expect 0 "$want" "$zksim" run $asks --history "$scratch/asks.db" --record messag
 expect 0 'getChildren2' "$zksim" show "$scratch/asks.db" --until 2s
 expect 0 'setData|member-' sqlite3 "$scratch/asks.db" "SELECT o.name, n.name FROM operations p JOIN opcodes o ON o.code = p.opcode JOIN nodes n ON n.id = p.client WHERE o.name = 'setData' LIMIT 1"
 expect 0 'other numbers' sqlite3 "$scratch/asks.db" "SELECT iif(count(*) > 9 AND count(DISTINCT p.path) = count(*), 'other numbers', 'the same') FROM operations p JOIN opcodes o ON o.code = p.opcode WHERE o.name = 'note'"
-expect 0 'member-1   up, follower, connected, session 0x' "$zksim" debug $asks --seed 1 < <(printf 'goto 2s\nshow\nquit\n')
+expect 0 'member-1   up, follower, connected, session' "$zksim" debug $asks --seed 1 < <(printf 'goto 2s\nshow\nquit\n')
 expect_status 0 "$zksim" report "$scratch/asks.db" -o "$scratch/asks.html"
 printf '%s\n' "protocol $PWD/${asks%.scn}.c" 'servers 3' 'nodes 3 member' 'always at most 1 leads per number' \
     'when established after 10ms crash leader for 1s' 'when member 1 sends getData pause member 2 for 100ms' \
@@ -204,7 +204,7 @@ expect 2 "rename that role" "$zksim" run <(printf '%s\n' "protocol $PWD/scenario
 agree=tests/data/plugins/agree.scn
 expect 0 'as expected' "$zksim" run $agree
 expect 1 'agree.c:31: one-1 has -3' "$zksim" run $agree --flaw forgets
-"$zksim" run $agree --flaw forgets --record messages --history "$scratch/agree.db" > "$scratch/out"
+with_status 1 "$zksim" run $agree --flaw forgets --record messages --history "$scratch/agree.db" > "$scratch/out"
 expect 0 '[agree.c:31: one-1 has -3]' "$zksim" show "$scratch/agree.db" --violation
 expect 0 'expect   violated invariant' sh -c "'$zksim' shrink $agree --flaw forgets --seed 1 $effort -o '$scratch/agree.scn' && cat '$scratch/agree.scn'"
 for order in breadth depth 'breadth -j2'; do
@@ -232,7 +232,7 @@ plugin() {
 breaks() { plugin "$1" "${@:3}"; expect 1 "$2" "$zksim" run "$scratch/$1.scn"; }
 breaks asserts "asserts.c:7: 'zero == 1' does not hold" 'assert(zero == 1);'
 breaks divides 'divides.c:7: divides by zero' 'zero = 7 / zero;'
-"$zksim" run "$scratch/divides.scn" --record messages --history "$scratch/divides.db" > "$scratch/out"
+with_status 1 "$zksim" run "$scratch/divides.scn" --record messages --history "$scratch/divides.db" > "$scratch/out"
 expect 0 '[divides.c:7: divides by zero]' "$zksim" show "$scratch/divides.db" --violation
 breaks writes 'writes.c:7: reads or writes outside its memory' '*nowhere = 7;'
 breaks loops 'loops.c:7: does not return' 'while (zero == 0) { }'

@@ -23,7 +23,7 @@ also() { # TEXT: the last command printed this, too
     expect 0 "$1" cat before
 }
 json() { # PATH COMMAND...: prints that member of the last line
-    "${@:2}" --format json 2> /dev/null | tail -n 1 > last.json
+    with_status '0|1' "${@:2}" --format json 2> /dev/null | tail -n 1 > last.json
     sqlite3 :memory: "SELECT '<' || json_extract(CAST(readfile('last.json') AS TEXT), '$1') || '>'"
 }
 

@@ -35,7 +35,7 @@ expect_status 0 grep -q "$states" "$scratch/report"
 expect_status 1 grep -E '(linearizable-writes|no-lost-watch|durable-acknowledged-writes) +holds' "$scratch/report"
 expect 2 'cannot watch linearizable-writes' "$zksim" explore $explored --guarantee linearizable-writes
 expect 1 'A replay confirms it' "$zksim" explore $explored --flaw trusts-retry -o "$scratch/found"
-"$zksim" replay "$scratch/found" > "$scratch/replayed" 2>&1
+with_status 1 "$zksim" replay "$scratch/found" > "$scratch/replayed" 2>&1
 expect_status 0 grep -x "NOT as expected: violated $rule" "$scratch/replayed"
 
 # ---- handles and hosts ----

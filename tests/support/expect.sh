@@ -22,6 +22,7 @@ failed() {
 }
 
 # A command that fails outside a condition is a failed set-up step.  Status 141 only says that its reader has read enough.
+# The left of && and the body of a function that a check calls are conditions too; write `|| failed MESSAGE` there.
 step_failed() { [ "$1" = 141 ] || failed "a step failed with status $1 (line $2): $3"; }
 set -o errtrace -o nounset -o pipefail
 trap 'step_failed $? $LINENO "$BASH_COMMAND"' ERR
@@ -50,10 +51,10 @@ has_text() {
     pattern="\\Q${pattern//$'\n'/'\E\n\Q'}\\E"
     [[ $1 != [[:alnum:]]* ]] || pattern="(?<![[:alnum:]])$pattern"
     [[ $1 != *[[:alnum:]] ]] || pattern+='(?![[:alnum:]])'
-    [[ $1 != [0-9]* ]] || pattern="(?<![0-9][.,])$pattern"
-    [[ $1 != *[0-9] ]] || pattern+='(?![.][0-9])'
+    [[ $1 != [0-9]* ]] || pattern="(?<![0-9][.,]|\\s-|^-)$pattern"
+    [[ $1 != *[0-9] ]] || pattern+='(?![.][0-9]|,[0-9]{3}\b)'
     [[ $1 = *[!0-9]* ]] || pattern="(?m)^ *$1 *$"
-    [ -n "$1" ] && LC_ALL=C grep -qazP -- "$pattern" "${@:2}"
+    [[ $1 = *[![:space:]]* ]] && LC_ALL=C grep -qazP -- "$pattern" "${@:2}"
 }
 
 # expect STATUS 'TEXT' COMMAND...: the status, and that stdout or stderr has the text.  They stay in $scratch/out and err.
@@ -92,6 +93,8 @@ is_slow() { [ "${ZKSIM_SLOW:-}" = 1 ] || is_slowest; }
 is_slowest() { [ "${ZKSIM_SLOW:-}" = 2 ]; }
 # by_tier QUICK SLOW: prints the one that applies.
 by_tier() { if is_slow; then echo "$2"; else echo "$1"; fi; }
+
+is_sanitized() { grep -qa __asan_init "$1"; } # PROGRAM
 
 # await COMMAND...: until it succeeds.  The deadline only ends a test that hangs, so it is far off even for a busy machine.
 await() {
