@@ -34,109 +34,146 @@ endif
 check-guard: setup setup-guard
 	@tests/tools/changes.sh '$(BUDGET)'
 
-# TIER=long runs each test once with its long parts, and with the program that users install.
+# ---- tests/manifest.txt says what each run has; ONLY='NAME...' takes those tests instead ---------------------------
+LOGS := build/logs
+MANIFEST := tests/tools/manifest.py
+ONE_MAKE := $(MAKE) -s --no-print-directory
+listed = $(or $(shell $(MANIFEST) list $(1)),$(error tests/manifest.txt gives no tests))
+tests_of = $(or $(filter-out make/%,$(or $(ONLY),$(call listed,$(1)))),$(error ONLY names no script or suite))
+# $(call step,RUN,NAME): put before a command, it keeps the command's output and cost.
+step = tests/support/try.sh $(LOGS)/$(1) make/$(2)
+# make check-slow sets TREE, and then the results of before stay.
+forget = $(if $(TREE),:,rm -rf $(LOGS)/$(1))
+# $(call try,RUN,TESTS,PROGRAM): there is one job more than cores, because some tests mostly wait.
+try = $(ONE_MAKE) -j$$(($$(nproc) + 1)) -k -Otarget RUN=$(1) PROGRAM=$(3) SUITES='$(patsubst unit/%,%,$(filter unit/%,$(2)))' \
+	$(addprefix try-,$(if $(filter unit/%,$(2)),unit) $(filter-out unit/%,$(2))); \
+	status=$$?; $(if $(filter long,$(1)),cat,tail -n 7) $(LOGS)/$(1)/unit.log 2> /dev/null; $(MANIFEST) summary $(LOGS)/$(1); exit $$status
+PROGRAM := build/zksim
+$(foreach test,installed completion manual lecturers,$(eval ARGUMENT_install/$(test).sh := build/installed/usr))
+ARGUMENT_cli/readme.sh :=
+argument = $(if $(filter undefined,$(origin ARGUMENT_$(1))),$(PROGRAM),$(ARGUMENT_$(1)))
+try-unit: FORCE
+	@tests/support/try.sh $(LOGS)/$(RUN) unit $(B)/run-tests $(SUITES)
+# A version manager's python3 is a script, which takes longer to start than most tests' own work.
+try_script = PATH=$(CURDIR)/build/test-path:$$PATH tests/support/try.sh $(LOGS)/$(RUN) $(1) \
+	env $(addprefix -u ,MAKEFLAGS MAKELEVEL MODE ONLY PROGRAM RUN SUITES TIER TREE) \
+	tests/$(1) $(call argument,$(1))
+$(addprefix try-,$(patsubst tests/%,%,$(wildcard tests/*/*.sh tests/*/*.py))): try-%: build/test-path/python3 FORCE
+	@$(call try_script,$*)
+build/test-path/python3:
+	@mkdir -p $(@D) && ln -sf /usr/bin/python3 $@
+
+# TIER=long runs the tests with their long parts, and with the program that users install.
 IS_LONG := $(filter long,$(TIER))
+TEST_RUN := $(if $(IS_LONG),long,short)
+TESTED := $(if $(IS_LONG),$(FASTEST),build/zksim)
 # A broken protocol fails most tests, so guard first says what broke.
 test: $(if $(IS_LONG),setup-languages,setup-libraft) setup-c-client
-	@$(SUBMAKE) all $(B)/run-tests purity $(PROGRAM)
-	@build/zksim guard --cpu 12s --out build/failures > $(B)/guard.log || { cat $(B)/guard.log; exit 1; }
-	@rm -rf build/installed && $(MAKE) -s --no-print-directory install LTO= DESTDIR=build/installed PREFIX=/usr
-	@$(if $(IS_LONG),ZKSIM_SLOW=1) $(call try,run-tests $(if $(IS_LONG),$(ONLY_LONG)) $(SCRIPTS) $(INSTALL_SCRIPTS))
-ifdef IS_LONG
-# The library's faults happen with every seed, so a warning is a failure.
-	@$(call sweep,scenarios/ --seeds 1..4 --strict)
-	@$(call sweep,scenarios/chaos.scn --seeds 1..3000)
-endif
-	@cat $(B)/run-tests.log
+	@$(call forget,$(TEST_RUN))
+	@$(call step,$(TEST_RUN),programs) $(ONE_MAKE) test-programs
+	@$(if $(ONLY),,$(call step,$(TEST_RUN),guard) build/zksim guard --cpu 12s --out build/failures)
+	@$(if $(IS_LONG),ZKSIM_SLOW=1) $(call try,$(TEST_RUN),$(call tests_of,$(TEST_RUN)),$(TESTED))
+test-programs: FORCE
+	@$(SUBMAKE) all $(B)/run-tests purity $(TESTED)
+	@rm -rf build/installed && $(ONE_MAKE) install LTO= DESTDIR=build/installed PREFIX=/usr
 
-# The unit suites that search little, the golden digests, and a short script for most commands.
-.PHONY: quick
-QUICK_SUITES = $(filter-out shrink library explore explore_%,$(SUITE_NAMES:test_suite_%=%))
-QUICK_SCRIPTS := $(addprefix tests/,cli/digests.sh cli/verdicts.sh cli/language.sh cli/drawn.sh cli/explore_agrees.py \
-	cli/findings.sh cli/compare.py ensembles/assess.py labs/lab_judging.sh pages/gallery.py plugins/rules.sh python/commands.sh)
+.PHONY: quick costs test-coverage
 quick: setup
 	@$(SUBMAKE) all $(B)/run-tests
-	@$(call try,run-tests $(QUICK_SCRIPTS)) SUITES='$(QUICK_SUITES)'
-	@tail -n 6 $(B)/run-tests-some.log
+	@$(call forget,quick)
+	@$(call try,quick,$(call tests_of,quick),build/zksim)
 
-ONLY_LONG := tests/cli/flaws.sh tests/cli/explore_whole.sh
-# The tests of the program as users run it.  They run side by side, so the longest stand first.
-LONGEST := tests/plugins/plugins.sh tests/cli/cli.sh tests/labs/labs.sh tests/compat/check.sh tests/cli/foreign.sh tests/live/serve.py
-SCRIPT_FOLDERS := cli ensembles histories labs live pages plugins programs python
-SCRIPTS := $(LONGEST) $(filter-out $(LONGEST) $(ONLY_LONG) tests/cli/browser.py,$(sort $(wildcard $(SCRIPT_FOLDERS:%=tests/%/*.sh) $(SCRIPT_FOLDERS:%=tests/%/*.py))))
-INSTALL_SCRIPTS := tests/install/installed.sh tests/install/completion.sh tests/install/manual.sh tests/install/version.sh tests/install/setup.sh tests/install/lecturers.sh
+# The costs are those of a fresh clone.  Lint fails while a cost is missing, so only the renewal judges the runs.
+costs: export CCACHE :=
+costs:
+ifeq ($(ONLY),)
+	@$(ONE_MAKE) clean && $(ONE_MAKE) demo > /dev/null
+	-@$(ONE_MAKE) test
+	-@$(ONE_MAKE) clean-programs && .ci/run
+else
+	$(if $(filter make/%,$(ONLY)),$(error the cost of a target depends on what is built already; run make costs without ONLY))
+	-@$(ONE_MAKE) test; $(ONE_MAKE) test TIER=long
+	-@$(if $(filter $(ONLY),$(call listed,sanitized)),$(ONE_MAKE) sanitized)
+endif
+	@$(MANIFEST) renew $(LOGS) $(ONLY)
+clean-programs: FORCE
+	@find build -mindepth 1 -maxdepth 1 -not -path $(LOGS) -exec rm -rf {} +
 
-# $(call try,TESTS): what a test prints is shown whole if it fails, and otherwise its last line and what it skipped.
-try = $(SUBMAKE) -k -Otarget $(1:%=try-%)
-PROGRAM := $(if $(IS_LONG),$(FASTEST),build/zksim)
-ARGUMENT_readme.sh :=
-ARGUMENT_flaws.sh = $(PROGRAM) 20
-ARGUMENT_installed.sh := build/installed/usr
-ARGUMENT_completion.sh := build/installed/usr
-ARGUMENT_manual.sh := build/installed/usr
-ARGUMENT_lecturers.sh := build/installed/usr
-argument = $(if $(filter undefined,$(origin ARGUMENT_$(1))),$(PROGRAM),$(ARGUMENT_$(1)))
-try-tests/%: FORCE
-	@tests/support/try.sh $(B)/logs/$*.log tests/$* $(call argument,$(*F))
-UNIT_LOG = $(B)/run-tests$(if $(SUITES),-some).log
-try-run-tests: FORCE
-	@$(B)/run-tests $(SUITES) > $(UNIT_LOG) 2>&1 || { cat $(UNIT_LOG); exit 1; }
+# The few tests that debug the program or limit its memory fail with this build.  Their counts stay.
+COUNTING := B=build/counting LTO= CCACHE= OPTIMISE='$$(LEVEL) $$(DEBUG_INFO) -fno-pie --coverage' \
+	LDFLAGS='tests/data/counted_exit.c -Wl,--wrap=_exit'
+test-coverage: setup
+	@$(SUBMAKE) $(COUNTING) build/counting/zksim build/counting/run-tests
+	@find build/counting -name '*.gcda' -delete
+	-@GCOV_ERROR_FILE=/dev/null $(ONE_MAKE) test TIER=long LOGS=build/counting/logs $(COUNTING)
+	@$(SUBMAKE) all
+	@tests/tools/gcov_sum.sh build/counting
 
 .PHONY: check-long long-tests many-seeds unflawed-seeds
-LONG_CHECKS := long-tests determinism sanitized fuzz
-SLOW_CHECKS := apache kazoo check-guard check-report check-clusters check-install check-arm64
 # $(call in_turn,TARGETS): each of them uses all cores.  One that fails does not keep the others from running.
 in_turn = failed=; for target in $(1); do \
-	start=$$(date +%s); $(MAKE) -s --no-print-directory $$target || failed="$$failed $$target"; \
+	start=$$(date +%s); $(ONE_MAKE) $$target || failed="$$failed $$target"; \
 	echo "== make $$target: $$(($$(date +%s) - start)) s"; done; [ -z "$$failed" ] || { echo "FAILED:$$failed"; exit 1; }
-# $(call beside,TARGETS,TARGETS): two such rows at once, where one of them mostly waits.
-beside = ($(call in_turn,$(1))) & ($(call in_turn,$(2))); status=$$?; wait $$! && exit $$status
+# $(call beside,TARGETS,TARGETS): two such rows at once, where one of them mostly waits.  The shell hides Ctrl-C from the first.
+beside = trap 'kill 0' INT; ($(call in_turn,$(1))) & ($(call in_turn,$(2))); status=$$?; wait $$! && [ $$status = 0 ]
 # The container's set-up waits for downloads.
 check-long: setup-slow
-	@$(call beside,check-container,$(LONG_CHECKS))
-# The tests with Apache's servers wait for timeouts.  They run in real time, so the seeds get a lower priority.
-check-slow: setup-libraft
-	@$(SUBMAKE) all $(B)/run-tests $(FASTEST)
-	@$(call beside,nice-many-seeds,$(SLOW_CHECKS))
-nice-%: FORCE
-	@nice $(MAKE) -s --no-print-directory $*
-
-# $(call sweep,ARGUMENTS[,FILES]): the files are too many to print.
-sweep = $(FASTEST) sweep $(1) $(2) $(JOBS) > $(B)/sweep.log 2>&1 && echo "sweep $(1): $$(grep 'not as expected,' $(B)/sweep.log)" || { cat $(B)/sweep.log; exit 1; }
-
+	@$(call beside,check-container,long-tests determinism sanitized fuzz)
 long-tests:
-	@$(MAKE) -s --no-print-directory test TIER=long
+	@$(ONE_MAKE) test TIER=long
 
-# The seeds for which CI has no time.
-many-seeds: setup-libraft setup-c-client
-	@$(SUBMAKE) $(B)/run-tests $(FASTEST)
-	@$(call in_turn,library-seeds unflawed-seeds slowest-tests)
-slowest-tests: FORCE
-	@ZKSIM_SLOW=2 $(call try,run-tests $(ONLY_LONG) $(shell grep -li is_slowest $(SCRIPTS))) PROGRAM=$(FASTEST) SUITES=explore-lockstep \
-	    ARGUMENT_flaws.sh='$(FASTEST) 200'
-library-seeds: FORCE
-	@$(call sweep,scenarios/ --seeds 5..20 --strict)
+# The tests with Apache's servers wait for timeouts.  They run in real time, so the parts that only compute get a lower priority.
+PARTS = $(patsubst make/%,%,$(filter make/%,$(call listed,slow)))
+COMPUTING := many-seeds unflawed-seeds all-sanitized all-builds long-fuzz
+# A test that has passed is not run again until one of these changes, or until all parts have passed.
+SOURCES_HASH = $(shell { echo '$(VERSION) $(APACHE_RELEASE) $(ONLY) $(UNFLAWED_SEEDS) $(OLD_PACKAGE) $(BUDGET)'; \
+	find Makefile README.md .ci .devcontainer checker docs plots protocol scenarios sim tests -name __pycache__ -prune -o -type f -print0 | \
+	sort -z | xargs -0 sha256sum; } | sha256sum | cut -c1-16)
+check-slow: setup-slow
+	@$(SUBMAKE) all $(B)/run-tests $(FASTEST)
+	@export TREE=$(SOURCES_HASH); \
+	$(call beside,$(addprefix nice-part-,$(filter $(COMPUTING),$(PARTS))),$(addprefix part-,$(filter-out $(COMPUTING),$(PARTS)))); \
+	status=$$?; $(MANIFEST) summary $(LOGS)/slow; exit $$status
+	@$(if $(filter file,$(origin PARTS)),find $(LOGS) -name '*.result' -exec sed -i 's/ [^ ]*$$/ /' {} +)
+nice-part-%: FORCE
+	@nice $(ONE_MAKE) part-$*
+part-%: FORCE
+	@$(call step,slow,$*) $(ONE_MAKE) $*
+
+# The volume for which CI has no time.
+.PHONY: all-sanitized all-builds long-fuzz check-golden
+many-seeds: setup-languages setup-c-client
+	@$(SUBMAKE) all $(B)/run-tests $(FASTEST)
+	@$(call forget,slowest)
+	@ZKSIM_SLOW=2 $(call try,slowest,$(filter-out install/%,$(call tests_of,long)),$(FASTEST))
+all-builds:
+	@$(ONE_MAKE) determinism BUILDS='debug-gcc debug-clang release-gcc release-clang' COMPARED_SEEDS=1..12
+long-fuzz:
+	@$(ONE_MAKE) fuzz FUZZ_LEVEL=-O1 FUZZ_RUNS=1000000
+check-golden: setup-libraft setup-c-client
+	@tests/tools/golden_unchanged.sh
 
 # What `sweep scenarios/` runs, without the scenarios that have a flaw.
 UNFLAWED = $(sort $(shell grep -rL '^flaw ' scenarios --include='*.scn' --exclude-dir=explore --exclude-dir=labs --exclude-dir=libraft --exclude-dir=libzookeeper --exclude-dir=java --exclude-dir=programs))
 UNFLAWED_SEEDS ?= 21..120
 unflawed-seeds: setup
 	@$(SUBMAKE) $(FASTEST)
-	@$(call sweep,--seeds $(UNFLAWED_SEEDS) --strict,$(UNFLAWED))
+	@$(FASTEST) sweep --seeds $(UNFLAWED_SEEDS) --strict $(JOBS) $(UNFLAWED)
 
 golden: setup-libraft setup-c-client
 	@$(SUBMAKE) all $(B)/run-tests
 	@tests/tools/golden.sh $(B)/run-tests
 
-# The build with sanitizers is held to the digests by `make sanitized`.
+# The trained build and the one with sanitizers are held to the digests by the tests.
 # Compilers evaluate arguments in different orders, so two draws in one call show only in the seeds that reach it.
+BUILDS := debug-clang
+COMPARED_SEEDS := 1..4
 determinism: setup-slow
 	@$(SUBMAKE) $(FASTEST)
-	@echo '== trained'; tests/cli/digests.sh $(FASTEST)
-	@for variant in "MODE=debug CC=gcc" "MODE=release CC=clang" "MODE=debug CC=clang" "MODE=release CC=gcc"; do \
-	    echo "== $$variant"; $(SUBMAKE) $$variant all && tests/cli/digests.sh build/zksim || exit 1; \
-	done
-	@$(FASTEST) compare scenarios/chaos*.scn --base build/release-clang/zksim --seeds 1..12 --same $(JOBS)
+	@for build in $(BUILDS); do program=build/$${build%-gcc}/zksim; \
+	    echo "== $$build"; $(SUBMAKE) MODE=$${build%-*} CC=$${build#*-} $$program && tests/cli/digests.sh $$program || exit 1; \
+	done; \
+	$(FASTEST) compare scenarios/chaos*.scn --base $$program --seeds $(COMPARED_SEEDS) --same $(JOBS)
 
 COMPILERS ?= gcc clang
 .PHONY: check-warnings all-objects
@@ -148,15 +185,20 @@ check-warnings: setup-libraft
 	done
 all-objects: $(call objects,$(COMMANDS) $(PLOTS) $(PROTOCOL) $(SIM) $(CHECKER) $(TESTS) $(wildcard tests/bench/*.c tests/fuzz/*.c))
 
-# A sanitizer reserves terabytes of addresses, so no limit on them can be tried.  Its usual quarantine would make every fork slow.
-sanitized: export ASAN_OPTIONS ?= quarantine_size_mb=16:malloc_context_size=8
+# The sanitizer's usual quarantine would make every fork slow.
+sanitized all-sanitized: export ASAN_OPTIONS := quarantine_size_mb=16:malloc_context_size=8:$(ASAN_OPTIONS)
 sanitized: setup-slow
-	@$(SUBMAKE) MODE=asan build/asan/zksim build/asan/run-tests
-	@$(call try,run-tests $(filter-out tests/cli/readme.sh tests/cli/memory.sh,$(SCRIPTS))) MODE=asan PROGRAM=build/asan/zksim
-	@build/asan/zksim sweep scenarios/chaos*.scn --seeds 1..20 $(JOBS)
+	@$(call forget,sanitized)
+	@$(call step,sanitized,programs) $(SUBMAKE) MODE=asan build/bytecode build/asan/zksim build/asan/run-tests
+	@MODE=asan $(call try,sanitized,$(call tests_of,sanitized),build/asan/zksim)
+# A sanitizer reserves terabytes of addresses, so no limit on them can be tried.  The others do not take a program.
+all-sanitized: setup-slow
+	@$(SUBMAKE) MODE=asan build/bytecode build/asan/zksim build/asan/run-tests
+	@$(call forget,$@)
+	@MODE=asan $(call try,$@,$(filter-out cli/memory.sh cli/readme.sh install/%,$(call tests_of,long)),build/asan/zksim)
 
 # A fixed number of runs from a fixed seed and an empty corpus; with FUZZ_SECONDS, for so long from the corpus of the calls before.
-FUZZ_RUNS ?= 100000
+FUZZ_RUNS ?= 10000
 FUZZ_SEED ?= 1
 FUZZERS := $(notdir $(basename $(wildcard tests/fuzz/*.c)))
 fuzz: setup-slow
@@ -168,28 +210,28 @@ run-fuzz_%: $(B)/fuzz_%
 	@echo "fuzz_$*: $$(grep '^Done' $<.log)"
 .PRECIOUS: $(B)/fuzz_%
 
-# Beside Apache ZooKeeper, on loopback.  Debian's Python is the one that has kazoo.
-APACHE_TESTS := configs disks zkcli sasl x509 reconfig reconfig_disks mt_client curator record ci_job labs quorum forgets interrupted_trunc log_gap \
-	half_record orphans flipped_bit epoch_mismatch late_write old_state outages lasting_outages split_brain repeated_seed differential conformance
-ARGUMENT_apache-outages = $(PROGRAM) 1
-ARGUMENT_apache-mt_client = $(PROGRAM) $(B)/mt_client
-ARGUMENT_apache-conformance = $(B)/conformance_player
-ARGUMENT_apache-differential = --zksim $(PROGRAM) --minimise
-$(foreach test,flipped_bit labs late_write old_state,$(eval ARGUMENT_apache-$(test) :=))
+# Beside Apache ZooKeeper, on loopback, one test at a time.
+ARGUMENT_apache/outages.py = $(PROGRAM) 1
+ARGUMENT_apache/mt_client.py = $(PROGRAM) $(B)/mt_client
+ARGUMENT_apache/conformance.py = $(B)/conformance_player
+ARGUMENT_apache/differential.py = --zksim $(PROGRAM) --minimise
+$(foreach test,flipped_bit labs late_write old_state,$(eval ARGUMENT_apache/$(test).py :=))
 # $(call apache_number,RELEASE): gets the release, and prints its number.
 apache_number = APACHE_RELEASE=$(1) tests/apache/releases.py
 apache: setup-apache
 	@$(SUBMAKE) all $(B)/mt_client $(B)/conformance_player
 	@releases='$(APACHE_RELEASE)'; [ -n "$$releases" ] || { \
-	    newest=$$($(call apache_number,newest)) || trap 'echo "== NOT RUN: the tests with the newest ZooKeeper, which cannot be had"' EXIT; \
+	    newest=$$($(call apache_number,newest)) || trap 'echo "SKIPPED: the tests with the newest ZooKeeper, which cannot be had"' EXIT; \
 	    releases=$$(printf '%s\n' 3.8.0 3.9.3 $$newest | uniq); }; \
 	$(call in_turn,$$(printf 'with-apache-%s ' $$releases))
 with-apache-%: FORCE
-	@number=$$($(call apache_number,$*)) && echo "== ZooKeeper $$number" && $(MAKE) -s --no-print-directory all-apache-tests APACHE_RELEASE=$$number
+	@number=$$($(call apache_number,$*)) && echo "== ZooKeeper $$number" && $(ONE_MAKE) all-apache-tests APACHE_RELEASE=$$number
 all-apache-tests: FORCE
-	@$(call in_turn,$(APACHE_TESTS:%=apache-%))
+	@$(call forget,apache-$(APACHE_RELEASE))
+	@$(ONE_MAKE) -k RUN=apache-$(APACHE_RELEASE) $(addprefix try-,$(filter apache/%,$(call tests_of,slow))); \
+	status=$$?; $(MANIFEST) summary $(LOGS)/apache-$(APACHE_RELEASE); exit $$status
 apache-%: FORCE
-	@/usr/bin/python3 tests/apache/$*.py $(call argument,$@)
+	@tests/apache/$*.py $(call argument,apache/$*.py)
 
 # The helper for users' own tests, with kazoo and pytest; then kazoo's own tests, unmodified, against `zksim serve`.
 # Left out: TestReadOnlyMode resumes a session at a server without a quorum, which fails on Apache ZooKeeper 3.8 too.
@@ -210,7 +252,7 @@ check-report: setup-browser
 	@$(SUBMAKE) all
 	@tests/cli/browser.py build/zksim build/pages
 
-.PHONY: check-arm64 check-clusters check-container
+.PHONY: check-arm64 check-clusters check-container check-trained-container
 check-arm64: setup
 	@$(SETUP) $(ARM64_PACKAGES)
 	@$(SUBMAKE) all
@@ -221,8 +263,9 @@ check-clusters: setup
 	@$(SUBMAKE) all
 	@$(SUDO) tests/install/clusters.py build/zksim
 
-check-container: setup-slow
-	@$(SUDO) env WERROR=$(WERROR) tests/install/container.sh
+# Full optimisation would triple the cost, so only make check-slow builds the image as its users do.
+check-container check-trained-container: setup-slow
+	@$(SUDO) env WERROR=$(WERROR) tests/install/container.sh $(if $(filter check-container,$@),'LTO= LEVEL=-O1')
 
 check-install: package
 	@$(SUDO) env OLD_PACKAGE='$(OLD_PACKAGE)' tests/install/package.sh build/package/zksim_*.deb

@@ -24,6 +24,7 @@ lint-structure:
 	@tests/lint/architecture.sh
 	@tests/lint/header_names.sh
 	@tests/lint/mutants.py
+	@$(MANIFEST) check
 lint-format:
 	@clang-format --dry-run -Werror $(C_FILES) $(SCENARIO_C)
 lint-cppcheck:

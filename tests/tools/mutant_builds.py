@@ -114,7 +114,8 @@ def build_counting(jobs):
     built = ROOT / "build/coverage"
     shutil.copytree(built / "protocol", TREE / "notes/protocol", ignore=shutil.ignore_patterns("*.o", "*.d", "*.gcda"))
     counting = ["-Wl,--whole-archive", built / "libprotocol.a", "-Wl,--no-whole-archive"]  # it comes before the code that needs it
-    return link(TREE / "zksim-counting", ROOT / "tests/data/counted_exit.c", *counting, "--coverage", "-Wl,--wrap=_exit,--wrap=kill")
+    wrappers = [ROOT / "tests/data/counted_exit.c", ROOT / "tests/data/counted_kill.c"]
+    return link(TREE / "zksim-counting", *wrappers, *counting, "--coverage", "-Wl,--wrap=_exit,--wrap=kill")
 
 
 def counting_into(folder):

@@ -1,0 +1,165 @@
+#!/usr/bin/python3
+"""tests/tools/manifest.py: reads and renews tests/manifest.txt, which explains its own columns.
+
+    list RUN                the scripts and unit suites of a run, the dearest first
+    check                   fails if a test has no row or no cost, or if a sum is over its budget
+    summary FOLDER          what the results in a folder of try.sh say, and what was skipped
+    renew FOLDER [TEST...]  takes the costs of all tests, or of these, from the results in FOLDER/RUN
+"""
+import re
+import sys
+from pathlib import Path
+from typing import NamedTuple
+
+MANIFEST = Path("tests/manifest.txt")
+TIERS = ["quick", "test", "ci", "slow"]
+COLUMNS = ["short", "long", "sanitized"]
+BUDGETS = {"test": ["short"], "ci": ["long", "sanitized"]}
+ROW = re.compile(rf"(\S+) +({'|'.join(TIERS)})" + r" +([-?]|\d+(?:\.\d)?)" * len(COLUMNS))
+BUDGET = re.compile(rf"budget +({'|'.join(BUDGETS)}) +(\d+)")
+NOT_RUN, NOT_MEASURED = "-", "?"
+# These folders hold no tests, or tests that a row of make/ runs together.
+OTHER_FOLDERS = "bench browser compat/* data fuzz kazoo lint mutants support tools unit".split()
+# A row of make/ runs each of these, but for releases.py, which gets Apache's servers.
+OTHER_SCRIPTS = "apache/releases.py cli/browser.py install/arm64.sh install/clone.sh install/clusters.py install/container.sh install/package.sh".split()
+
+
+class Row(NamedTuple):
+    tier: str
+    costs: dict[str, str]
+
+    def cost(self, column: str) -> float:
+        return 0 if self.costs[column] in (NOT_RUN, NOT_MEASURED) else float(self.costs[column])
+
+    def is_in(self, run: str) -> bool:
+        if run == "sanitized":
+            return self.costs[run] != NOT_RUN
+        return self.tier in {"quick": TIERS[:1], "short": TIERS[:2], "long": TIERS[:3], "slow": TIERS[3:]}[run]
+
+
+def read() -> tuple[dict[str, Row], dict[str, int]]:
+    rows: dict[str, Row] = {}
+    budgets = {}
+    for number, line in enumerate(MANIFEST.read_text(encoding="utf-8").splitlines(), 1):
+        if found := BUDGET.fullmatch(line):
+            budgets[found[1]] = int(found[2])
+        elif (found := ROW.fullmatch(line)) and found[1] not in rows:
+            rows[found[1]] = Row(found[2], dict(zip(COLUMNS, found.groups()[2:])))
+        elif line and not line.startswith("#"):
+            sys.exit(f"{MANIFEST}:{number}: write a test that has no other row, its tier and {len(COLUMNS)} costs")
+    return rows, budgets
+
+
+def existing_tests() -> set[str]:
+    """A file in tests/apache that cannot be executed is a module."""
+    top = MANIFEST.parent
+    others = {path for folder in OTHER_FOLDERS for path in top.glob(folder)}
+    scripts = {str(path.relative_to(top)) for path in top.rglob("*")
+               if path.suffix in (".sh", ".py") and others.isdisjoint([path, *path.parents])
+               and (path.parent.name != "apache" or path.stat().st_mode & 0o100)}
+    suites = {"unit/" + path.stem.removeprefix("test_") for path in top.glob("unit/*/test_*.c")}
+    return (scripts | {"compat/check.sh"}) - set(OTHER_SCRIPTS) | suites
+
+
+def check() -> list[str]:
+    rows, budgets = read()
+    tests = existing_tests()
+    problems = [f"{name} has no row; add one" for name in sorted(tests - set(rows))]
+    for name, row in rows.items():
+        if name not in tests and not name.startswith("make/"):
+            problems.append(f"there is no test {name}; remove its row")
+        if (row.costs["short"] != NOT_RUN) != row.is_in("short") or row.costs["long"] == NOT_RUN:
+            problems.append(f"{name}: its tier decides the columns short and long; write ? where it runs, and - elsewhere")
+        if row.tier == "slow" and not name.startswith(("make/", "apache/")):
+            problems.append(f"{name}: make check-slow runs only targets and apache/; give it the tier ci, and ask for ZKSIM_SLOW=2 in its long parts")
+        if row.tier != "slow" and NOT_MEASURED in row.costs.values():
+            problems.append(f"{name} has no cost; run 'make costs ONLY={name}'")
+    for tier, columns in BUDGETS.items():
+        total = sum(row.cost(column) for row in rows.values() for column in columns if row.tier != "slow")
+        print(f"manifest: the tier {tier} costs {total:.0f} of {budgets[tier]} CPU seconds")
+        if total > budgets[tier]:
+            problems.append(f"the tier {tier} is over its budget; make a test cheaper, or move its volume to a later tier")
+    return problems
+
+
+def results(folder: Path) -> dict[str, tuple[str, float]]:
+    return {str(path.relative_to(folder).with_suffix("")): (path.read_text().split()[0], float(path.read_text().split()[1]))
+            for path in sorted(folder.rglob("*.result"))}
+
+
+def log_of(folder: Path, name: str) -> str:
+    return (folder / f"{name}.log").read_text(encoding="utf-8", errors="replace")
+
+
+def summary(folder: Path) -> list[str]:
+    found = results(folder)
+    skipped = [f"{name}: {line}" for name in found for line in log_of(folder, name).splitlines() if re.search(r"SKIPPED|^OK \(skipped=", line)]
+    failed = [name for name, (result, _) in found.items() if result != "passed"]
+    for line in skipped + [f"FAILED: {name}" for name in failed]:
+        print(line)
+    print(f"{len(found) - len(failed)} passed, {len(failed)} failed, {len(skipped)} parts skipped; "
+          f"{sum(cost for _, cost in found.values()):.0f} CPU seconds; the output is in {folder}/")
+    return []
+
+
+def measured(folder: Path) -> dict[str, float]:
+    """One program runs the unit suites.  If there are several, it prints the cost of each."""
+    costs = {name: cost for name, (result, cost) in results(folder).items() if result == "passed"}
+    if "unit" in costs:
+        log = log_of(folder, "unit")
+        suites = re.findall(r"(?m)^  (\S+) took ([\d.]+) CPU s$", log) or [(name, costs["unit"]) for name in re.findall(r"(?m)^Suite: (\S+)", log)]
+        costs.update({"unit/" + name.replace("-", "_"): float(cost) for name, cost in suites})
+    return costs
+
+
+def renew(folder: Path, wanted: list[str]) -> list[str]:
+    """The rows of the tier slow keep their costs unless make check-slow has left results."""
+    rows, _ = read()
+    costs = {run: measured(folder / run) for run in [*COLUMNS, "slow"]}
+    costs["long"].update(measured(folder / "ci"))
+    for release in sorted(folder.glob("apache-*")):
+        costs["slow"].update(measured(release))
+    problems = [f"{name} has no row; add one" for name in wanted if name not in rows]
+    lines = []
+    for line in MANIFEST.read_text(encoding="utf-8").splitlines():
+        name = line.partition(" ")[0]
+        if name in rows and name in (wanted or rows):
+            row = rows[name]
+            for column in (column for column in COLUMNS if row.costs[column] != NOT_RUN):
+                cost = costs["slow" if row.tier == "slow" else column].get(name)
+                if cost is not None:
+                    row.costs[column] = f"{cost:.1f}"
+                elif row.tier != "slow":
+                    problems.append(f"{name} has not passed in the run '{column}', and keeps that cost")
+            line = f"{name:<36} {row.tier:<5}" + "".join(f" {cost:>9}" for cost in row.costs.values())
+        lines.append(line)
+    MANIFEST.write_text("\n".join(lines) + "\n", encoding="utf-8")
+    return problems
+
+
+def print_list(run: str) -> list[str]:
+    rows, _ = read()
+    names = [name for name, row in rows.items() if row.is_in(run)]
+    print(*sorted(names, key=lambda name: -rows[name].cost(run if run in COLUMNS else "long")))
+    return []
+
+
+def main() -> int:
+    command, *arguments = sys.argv[1:] or [""]
+    if command == "list" and len(arguments) == 1:
+        problems = print_list(arguments[0])
+    elif command == "check":
+        problems = check()
+    elif command == "summary" and len(arguments) == 1:
+        problems = summary(Path(arguments[0]))
+    elif command == "renew" and arguments:
+        problems = renew(Path(arguments[0]), arguments[1:])
+    else:
+        sys.exit(__doc__)
+    for problem in problems:
+        print(f"{MANIFEST}: {problem}", file=sys.stderr)
+    return 1 if problems else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
