@@ -106,9 +106,10 @@ def test_truncation(folder, seed):
 @with_seed
 def test_no_quorum(folder, seed):
     path = record(folder, "alone", "run", "tests/data/full-chaos.scn", "--seed", seed, "--flaw", "commit-without-quorum")
-    version = re.search(r"harm: (ok, version \d+)", "\n".join(rows_of(slide(path))))
-    check(version, "no write is the harm")
-    check_story(path, ["step: commits 0x.* with 1 ACK", version[0]], [rf"step: {version[1]}\b", "DIFF"], ["crash"])
+    # Either a later write gets the version of the lost one, or a leader without it is established first.
+    version = re.search(r"step: (ok, version \d+)", "\n".join(rows_of(slide(path))))
+    check(version, "no write is acknowledged")
+    check_story(path, ["step: commits 0x.* with 1 ACK", rf"harm: ({version[1]}\b|is the established leader)"], ["DIFF"], ["crash"])
 
 
 @with_seed
