@@ -46,7 +46,8 @@ expect 0 "$(head -1 "$scratch/h.txt")" "$zksim" run "$scratch/c.scn" # the diges
 mv "$scratch/fields.c" "$scratch/away.c"
 "$zksim" show "$db" --width 400 --variables > "$scratch/show.txt"
 has "$scratch/show.txt" 'ballot={round=4 node=1} colour=BLUE no_colour=9 yes=true name="a b"' '2 1 0 2 1' '[named round=3 node=-5]' \
-    '[unnamed 0 8]' 'split.round=6 split.node=14 timer::ticks=2, clears journal[17]' 'node-1 at'
+    '[unnamed 0 8]' 'split.round=6 split.node=14 timer::ticks=2, clears journal[17]'
+expect_status 0 grep -F 'node-1 at 0.2' "$scratch/show.txt"
 expect_status 1 grep $'\033' "$scratch/show.txt"
 expect_status 0 test "$("$zksim" show "$db" --width 60 --variables | grep -v '^\.\.\.' | LC_ALL=C.UTF-8 wc -L)" -le 60
 expect 0 'entries<br/>count=2' "$zksim" show "$db" --mermaid

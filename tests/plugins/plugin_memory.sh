@@ -63,6 +63,7 @@ expect 1 'memory.c:18: reads at offset 40 of a freed block of 64 bytes, allocate
     "$zksim" run "$data/memory.scn" --flaw read-after-free
 for flaw in uninitialised write-after-free overflow; do
     expect 1 'allocated at memory.c:' "$zksim" run "$data/memory.scn" --flaw $flaw
+    grep -q 'allocated at memory.c:1[0-9]' "$scratch/out" || failed "$flaw: the block is from another line"
 done
 expect 0 'holds' "$zksim" explore "$reuses" --set way=4 --run-every-step
 expect 2 'your protocol did two different things in the same state' "$zksim" explore "$reuses" --set way=5 --run-every-step

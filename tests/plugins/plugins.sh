@@ -184,6 +184,7 @@ expect 0 'getChildren2' "$zksim" show "$scratch/asks.db" --until 2s
 expect 0 'setData|member-' sqlite3 "$scratch/asks.db" "SELECT o.name, n.name FROM operations p JOIN opcodes o ON o.code = p.opcode JOIN nodes n ON n.id = p.client WHERE o.name = 'setData' LIMIT 1"
 expect 0 'other numbers' sqlite3 "$scratch/asks.db" "SELECT iif(count(*) > 9 AND count(DISTINCT p.path) = count(*), 'other numbers', 'the same') FROM operations p JOIN opcodes o ON o.code = p.opcode WHERE o.name = 'note'"
 expect 0 'member-1   up, follower, connected, session' "$zksim" debug $asks --seed 1 < <(printf 'goto 2s\nshow\nquit\n')
+grep -q 'member-1 .* session 0x' "$scratch/out" || failed 'debug shows no session id'
 expect_status 0 "$zksim" report "$scratch/asks.db" -o "$scratch/asks.html"
 printf '%s\n' "protocol $PWD/${asks%.scn}.c" 'servers 3' 'nodes 3 member' 'always at most 1 leads per number' \
     'when established after 10ms crash leader for 1s' 'when member 1 sends getData pause member 2 for 100ms' \
