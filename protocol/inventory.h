@@ -17,6 +17,7 @@ struct arena;
 struct disk_image;
 struct node;
 struct outputs;
+struct server_config;
 struct tree;
 
 struct held_znode {
@@ -74,6 +75,10 @@ void server_show_tree(const struct node *node, const struct tree_probe *probe);
 
 /* What is observed in the end, and how much that is; 0: the server serves nobody, so what it holds means nothing. */
 uint32_t server_inventory(struct node *node, struct observation inventory[INVENTORY_MAX]);
+
+/* The part of it that follows from a tree and a configuration, for a server that somebody else runs. */
+uint32_t tree_inventory(struct tree *tree, const struct server_config *config, uint64_t watches,
+                        struct observation inventory[INVENTORY_MAX]);
 
 /* The version of the configuration in force, which is on its disk by now; 0: there is none, or it is being written. */
 int64_t server_saved_config(const struct node *node);

@@ -70,18 +70,22 @@ enum input_type {
 
 struct input {
     enum input_type type;
-    bool is_quiet;  /* the quiet phase has begun, so a plug-in takes no rare path */
-    instant_ns now; /* the node's monotonic clock: every deadline is measured by it */
+    bool is_quiet;     /* the quiet phase has begun, so a plug-in takes no rare path */
+    bool is_disk_full; /* for a node whose writes fail at once, and not at their fsync */
+    instant_ns now;    /* the node's monotonic clock: every deadline is measured by it */
     int64_t
         wall_ahead_ns; /* what its wall clock shows more; milliseconds since 1970 are (now + wall_ahead_ns) / NS_PER_MS */
     union {
         struct {
             struct disk_image disk; /* empty for clients */
             uint64_t seed;
+            server_id_t server; /* its number, whichever id it uses */
+            bool keeps_log;     /* the record has room for OUTPUT_LOG */
         } boot;
         struct {
             conn_id conn;
             enum channel channel;
+            uint16_t port; /* as in OUTPUT_LISTEN; 0 for a node that names none */
             struct remote_address from;
             struct bytes id; /* that the host has proof of, as jute_write_id() writes it; empty: none */
         } accepted;
@@ -129,6 +133,12 @@ enum output_type {
     OUTPUT_SENT = 16, /* to the record only: a client has sent this request */
     OUTPUT_LOOPBACK = 17,  /* to the record only: a plug-in sends itself a message, or receives the oldest one */
     OUTPUT_RARE_PATH = 18, /* to the record only: a plug-in takes the rare path that log.text names */
+    /* Only Apache's server has the rest.  It uses ports and files as a process does (sim/world/file_system.h). */
+    OUTPUT_CREATE = 19,  /* make an empty file */
+    OUTPUT_RESIZE = 20,  /* keep `length` bytes of a file, with zeros behind them up to `size` */
+    OUTPUT_RENAME = 21,  /* give a file another name, and remove the one that had it */
+    OUTPUT_NO_ROOM = 22, /* a write has failed because the disk is full */
+    OUTPUT_LISTEN = 23,  /* open or close a port */
 };
 
 static inline bool session_state_is_over(enum session_state state)
@@ -148,7 +158,16 @@ struct output {
             conn_id conn;
             enum channel channel;
             server_id_t server;
+            uint16_t port; /* 0: the one at which that server listens for the channel */
         } open;
+        struct {
+            uint16_t port;
+            enum channel channel;
+            bool is_open;
+        } listen;
+        struct {
+            struct file_name from, to;
+        } rename;
         struct {
             conn_id conn;
         } close;
@@ -160,8 +179,11 @@ struct output {
             struct file_name file;
             struct bytes octets; /* of append and save */
             uint64_t length;     /* of truncate */
-            uint64_t op;         /* what completes: fsync, truncate, save, load */
-            bool is_unforced;    /* of fsync: it only reports errors of the writes, and makes nothing durable */
+            union {
+                uint64_t op;   /* what completes: fsync, truncate, save, load */
+                uint64_t size; /* of resize */
+            };
+            bool is_unforced; /* of fsync: it only reports errors of the writes, and makes nothing durable */
         } disk;
         struct {
             uint64_t tag;

@@ -52,7 +52,8 @@
       (zxid, zxid_before))                                                                                             \
     /* the state was replaced by the leader's; digest 0: not told, for the leader may have gone on while it sent it */ \
     X(OBSERVE_SNAPSHOT_LOADED, "snapshot-loaded", "zxid, tree digest", snapshot_loaded, (zxid, tree_digest))           \
-    X(OBSERVE_SNAPSHOT_TAKEN, "snapshot-taken", "zxid", snapshot_taken, (zxid)) /* a snapshot file is complete */      \
+    /* a snapshot file is complete; if is_unforced is 1, only written */                                               \
+    X(OBSERVE_SNAPSHOT_TAKEN, "snapshot-taken", "zxid", snapshot_taken, (zxid, is_unforced))                           \
     /* sessions, at the server that decides */                                                                         \
     /* tracked by this leader from now on */                                                                           \
     X(OBSERVE_SESSION_OPENED, "session-opened", "session, timeout in ms", session_opened, (session, timeout_ms))       \
@@ -258,7 +259,17 @@
     X(OBSERVE_PROGRAM_FACT, "program-fact", "kind, hash of its text, three values", program_fact,                      \
       (kind, text, a, b, c))                                                                                           \
     X(OBSERVE_PROGRAM_TEXT, "program-text", "hash of the text, offset, 32 bytes of it", program_text,                  \
-      (text, offset, piece))
+      (text, offset, piece))                                                                                           \
+    /* Apache's own server starts */                                                                                   \
+    X(OBSERVE_APACHE, "apache", "release as 30906 for 3.9.6, first bytes of the jar's hash", apache, (release, hash))  \
+    /* the user accepts these of its known bugs (sim/record/known_bugs.h) */                                           \
+    X(OBSERVE_ACCEPTED, "accepted-bugs", "bugs (mask)", accepted, (bugs))                                              \
+    /* its hook does not fit the jar, so this observation may be missing */                                            \
+    X(OBSERVE_UNFIT_HOOK, "unfit-hook", "observation", unfit_hook, (observation))                                      \
+    /* the world noticed that a server empties a snapshot's file, to write it again */                                 \
+    X(OBSERVE_SNAPSHOT_EMPTIED, "snapshot-emptied", "zxid", snapshot_emptied, (zxid))                                  \
+    /* the world noticed that a power loss took back the rename that had made this file */                             \
+    X(OBSERVE_RENAME_LOST, "rename-lost", "kind of file, its zxid", rename_lost, (kind, zxid))
 
 /* X(member, fields): for code that handles several types with the same leading fields.  observation.c lists the types
  * of each view, and asserts that they have those fields. */

@@ -79,7 +79,8 @@ enum silence {
     /* clients */                                                                                                      \
     X(TIMER_CLIENT_EXPIRE, "client-expire", CLASS_TIMEOUT, CLIENT) /* 4/3 of the timeout without receiving */          \
     /* servers */                                                                                                      \
-    X(TIMER_LEADER_DOUBT, "leader-doubt", CLASS_TIMEOUT, NOBODY) /* maxTimeToWaitForEpoch has passed */
+    X(TIMER_LEADER_DOUBT, "leader-doubt", CLASS_TIMEOUT, NOBODY) /* maxTimeToWaitForEpoch has passed */                \
+    X(TIMER_THREAD, "thread", CLASS_TIMEOUT, NOBODY)             /* a thread of Apache's server ends its wait */
 
 /* X(channel, name, silence that a message on it ends, its language in message.h): which listening port of a node a connection belongs to. */
 #define CHANNELS(X)                                                                                                    \
@@ -97,7 +98,8 @@ enum silence {
     X(TASK_FINAL, "final", CLASS_APPLY)   /* FinalRequestProcessor: apply one transaction or answer one read */        \
     X(TASK_SYNC, "sync", CLASS_SYNC)      /* LearnerHandler: choose and queue one learner's synchronisation */         \
     X(TASK_SNAPSHOT, "snapshot", CLASS_SNAPSHOT) /* the snapshot thread: write a few more znodes */                    \
-    X(TASK_LOOPBACK, "loopback", CLASS_COMMIT)   /* a plug-in receives the oldest message that it sent to itself */
+    X(TASK_LOOPBACK, "loopback", CLASS_COMMIT)   /* a plug-in receives the oldest message that it sent to itself */    \
+    X(TASK_THREADS, "threads", CLASS_APPLY) /* the threads of Apache's server that had lost their processor go on */
 
 /* X(kind, name, class, name in a data directory): behind a dot follows the file's zxid in hexadecimal; NULL: it has no place there. */
 #define FILE_KINDS(X)                                                                                                  \
@@ -108,7 +110,10 @@ enum silence {
     X(FILE_COMMIT_LOG, "commit-log", CLASS_FSYNC, NULL)                    /* of a site (commit/commit_log.h) */       \
     X(FILE_CONFIG, "config", CLASS_FILE, "zoo.cfg.dynamic.")               /* came into force with that version */     \
     X(FILE_NEXT_CONFIG, "next-config", CLASS_FILE, "zoo.cfg.dynamic.next") /* was proposed last */                     \
-    X(FILE_PLUGIN, "file", CLASS_FILE, NULL) /* its own number of it in the zxid's place */
+    X(FILE_PLUGIN, "file", CLASS_FILE, NULL) /* its own number of it in the zxid's place */                            \
+    /* of Apache's server, such as currentEpoch.tmp and zoo.cfg; a hash of the name is in the zxid's place */          \
+    X(FILE_OTHER, "other", CLASS_FILE, NULL)                                                                           \
+    X(FILE_OTHER_CONFIG, "other-config", CLASS_FILE, NULL)
 
 /* X(state, name): a client's session as its application sees it (Watcher.Event.KeeperState). */
 #define SESSION_STATES(X)                                                                                              \

@@ -7,6 +7,7 @@
 #include "checker/runs/choice.h"
 #include "checker/runs/scenario_files.h"
 #include "sim/host/status.h"
+#include "sim/record/known_bugs.h"
 #include "sim/record/record_names.h"
 #include "sim/store/data_directory.h"
 #include "sim/time/setting_spelling.h"
@@ -91,6 +92,8 @@ void run_refuse_value(enum setting setting, const char *name, const char *value,
     char *message;
     if (setting_choice(setting, 0) != NULL) {
         message = unknown_name(name, value, values_of, &setting);
+    } else if (setting == SETTING_ACCEPT) {
+        message = unknown_name("known bug", value, known_bug_name, NULL);
     } else {
         g_autofree char *expected = setting_expected_spelled(name);
         message = g_strdup_printf("--set %s=%s: %s", name, value, expected);
@@ -121,7 +124,7 @@ static char *clean_pair(const char *text, GError **error)
 bool run_may_be_own(const char *name, const char *value)
 {
     enum setting setting;
-    return (!setting_find(name, &setting) || setting == SETTING_RELEASE) &&
+    return (!setting_find(name, &setting) || setting == SETTING_RELEASE || setting >= SETTING_APACHE) &&
            g_ascii_string_to_signed(value, 10, INT64_MIN, INT64_MAX, NULL, NULL);
 }
 

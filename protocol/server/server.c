@@ -90,6 +90,32 @@ static void add_groups(struct text_builder *text, const struct server_config *co
     }
 }
 
+void server_config_text(const struct server_config *config, bool lists_itself, struct text_builder *text)
+{
+    for (size_t i = 0; i < config->member_count; i++) {
+        if (config->members[i].role == MEMBER_OUTSIDE && !(lists_itself && config->members[i].id == config->id)) {
+            continue;
+        }
+        text_add(text, "server.");
+        text_add_decimal(text, config->members[i].id);
+        if (config->hosts != NULL && config->hosts[i] != NULL) {
+            text_add_char(text, '=');
+            text_add(text, config->hosts[i]);
+        } else {
+            text_add(text, "=10.0.0.");
+            text_add_decimal(text, server_config_number(config, config->members[i].id));
+        }
+        text_add(text,
+                 config->members[i].role == MEMBER_PARTICIPANT ? ":2888:3888:participant" : ":2888:3888:observer");
+        if (config->client_addresses != NULL) {
+            text_add_char(text, ';');
+            text_add(text, config->client_addresses[i]);
+        }
+        text_add_char(text, '\n');
+    }
+    add_groups(text, config);
+}
+
 /* As QuorumVerifier.toString: a line per server and the version. */
 static struct bytes make_config_text(struct arena *arena, const struct server_config *config)
 {
@@ -98,28 +124,7 @@ static struct bytes make_config_text(struct arena *arena, const struct server_co
     }
     char buffer[MEMBERSHIP_TEXT_MAX];
     struct text_builder text = text_of(buffer, sizeof buffer);
-    for (size_t i = 0; i < config->member_count; i++) {
-        if (config->members[i].role == MEMBER_OUTSIDE) {
-            continue;
-        }
-        text_add(&text, "server.");
-        text_add_decimal(&text, config->members[i].id);
-        if (config->hosts != NULL && config->hosts[i] != NULL) {
-            text_add_char(&text, '=');
-            text_add(&text, config->hosts[i]);
-        } else {
-            text_add(&text, "=10.0.0.");
-            text_add_decimal(&text, server_config_number(config, config->members[i].id));
-        }
-        text_add(&text,
-                 config->members[i].role == MEMBER_PARTICIPANT ? ":2888:3888:participant" : ":2888:3888:observer");
-        if (config->client_addresses != NULL) {
-            text_add_char(&text, ';');
-            text_add(&text, config->client_addresses[i]);
-        }
-        text_add_char(&text, '\n');
-    }
-    add_groups(&text, config);
+    server_config_text(config, false, &text);
     text_add(&text, "version=0");
     ensure(!text.truncated);
     return arena_copy_bytes(arena, (struct bytes){(const uint8_t *)buffer, (int32_t)text.used});
@@ -257,6 +262,7 @@ static void reach_deadline(struct server *server, struct deadline deadline)
     case TIMER_CLIENT_PROBE:
     case TIMER_CLIENT_EXPIRE:
     case TIMER_PLUGIN:
+    case TIMER_THREAD:
     case TIMER_RECIPE:
     case TIMER_COMMIT_BEGIN:
     case TIMER_COMMIT_TIMEOUT:
@@ -437,7 +443,8 @@ static void run_task(struct server *server, enum task task)
     case TASK_SNAPSHOT:
         snapshot_stage_run(server);
         break;
-    case TASK_LOOPBACK: /* only a plug-in has it */
+    case TASK_LOOPBACK: /* only other kinds of nodes have these */
+    case TASK_THREADS:
         break;
     }
 }

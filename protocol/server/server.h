@@ -91,6 +91,7 @@ struct server_config {
     const char *const *hosts; /* by member: its name in the configuration; NULL, or a NULL among them: it is made up */
     uint64_t data_octets;     /* dataSize: every snapshot counts as so much larger, see data_work.h */
     struct flaws flaws;
+    uint32_t apache; /* the host's name for the jar that runs in place of this server; 0: none does */
 };
 
 void server_config_default(struct server_config *config);
@@ -101,6 +102,12 @@ server_id_t server_config_number(const struct server_config *config, server_id_t
 
 /* A number that is no member's stays as it is. */
 server_id_t server_config_id(const struct server_config *config, server_id_t number);
+
+struct text_builder;
+
+/* The configuration that it begins with, as lines of a zoo.cfg.  With `lists_itself`, a server that is outside of it
+ * appears as an observer. */
+void server_config_text(const struct server_config *config, bool lists_itself, struct text_builder *text);
 
 /* Makes a server in a fresh arena; its first input must be INPUT_BOOT. */
 struct node *server_create(struct arena *arena, const struct server_config *config);

@@ -20,6 +20,7 @@ struct disk_file {
     struct file_name name;
     const uint8_t *octets;
     uint64_t length;
+    uint64_t size; /* zeros follow up to here; it may be less than `length` */
 };
 
 struct disk_image {

@@ -55,7 +55,7 @@ struct disk_image test_image(struct conformance_test *test)
     for (guint i = 0; i < test->files->len; i++) {
         const struct test_file *file = test_file_at(test, i);
         struct bytes copy = test_keep(test, (struct bytes){file->octets->data, (int32_t)file->octets->len});
-        files[i] = (struct disk_file){file->name, copy.data, file->octets->len};
+        files[i] = (struct disk_file){file->name, copy.data, file->octets->len, 0};
     }
     return (struct disk_image){files, test->files->len};
 }

@@ -119,6 +119,11 @@ static const struct {
     [OBSERVE_LOCAL_EXPIRED] = {OBSERVATION_EVENT, "a server ends a local session after its timeout"},
     [OBSERVE_PROGRAM_FACT] = {OBSERVATION_BOOKKEEPING, "the host of an inspected program reports what it does"},
     [OBSERVE_PROGRAM_TEXT] = {OBSERVATION_BOOKKEEPING, "a piece of the text of such a report"},
+    [OBSERVE_APACHE] = {OBSERVATION_BOOKKEEPING, "Apache's own server starts"},
+    [OBSERVE_ACCEPTED] = {OBSERVATION_BOOKKEEPING, "the user accepts known bugs of Apache's server"},
+    [OBSERVE_UNFIT_HOOK] = {OBSERVATION_BOOKKEEPING, "a hook does not fit the jar of Apache's server"},
+    [OBSERVE_SNAPSHOT_EMPTIED] = {OBSERVATION_EVENT, "a server empties the file of a snapshot, to write it again"},
+    [OBSERVE_RENAME_LOST] = {OBSERVATION_EVENT, "a power loss takes back the rename of a file"},
 };
 
 enum observation_class observation_class(enum observation_type type)

@@ -23,6 +23,7 @@ static const char *const verdicts[] = {
 static const char *const disk_operations[] = {
     [OUTPUT_APPEND] = "append", [OUTPUT_FSYNC] = "fsync",   [OUTPUT_TRUNCATE] = "truncate",
     [OUTPUT_SAVE] = "save",     [OUTPUT_DELETE] = "delete", [OUTPUT_LOAD] = "load",
+    [OUTPUT_CREATE] = "create", [OUTPUT_RESIZE] = "resize", [OUTPUT_RENAME] = "rename",
 };
 
 static const char *const disk_results[] = {

@@ -1,6 +1,7 @@
 #include "sim/run/checkup.h"
 
 #include "protocol/inventory.h"
+#include "sim/run/apache_servers.h"
 #include "sim/world/external.h"
 
 /* The events between two checks, per node and per znode, session and watch of a server. */
@@ -15,7 +16,7 @@ static const struct node *running(const struct world *world, uint32_t index)
 
 static const struct node *running_server(const struct world *world, uint32_t index)
 {
-    return world->nodes[index].kind == NODE_SERVER ? running(world, index) : NULL;
+    return world_has_own_server(world, index) ? running(world, index) : NULL;
 }
 
 static void check_states(const struct world *world)
@@ -64,7 +65,7 @@ static void show_trees(const struct world *world, const struct tree_probe *probe
     for (uint32_t i = 0; i < world->node_count; i++) {
         const struct world_node *node = &world->nodes[i];
         if (node->kind == NODE_SERVER && node->life == LIFE_UP && !world_is_foreign(world, i)) {
-            server_show_tree(node->node, probe);
+            servers_show_tree(world, i, probe);
         }
     }
 }

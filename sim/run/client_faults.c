@@ -4,6 +4,7 @@
 #include "protocol/tree/tree.h"
 #include "protocol/wire/jute.h"
 #include "protocol/wire/op.h"
+#include "sim/run/apache_servers.h"
 #include "sim/world/external.h"
 #include "sim/world/role.h"
 
@@ -297,7 +298,7 @@ struct node_set client_faults_holders(const struct client_faults *faults)
     uint32_t leader = role_leader(faults->world);
     if (leader != NODE_NONE && faults->world->nodes[leader].kind == NODE_SERVER &&
         !world_is_foreign(faults->world, leader)) {
-        server_show_tree(faults->world->nodes[leader].node, &(struct tree_probe){find_holders, &search});
+        servers_show_tree(faults->world, leader, &(struct tree_probe){find_holders, &search});
     }
     return search.holders;
 }

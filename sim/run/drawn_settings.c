@@ -2,6 +2,7 @@
 
 #include "sim/chaos/chaos_fit.h"
 #include "sim/clients/script.h"
+#include "sim/run/apache_servers.h"
 #include "sim/scenario/scenario_chaos.h"
 #include "sim/scenario/scenario_datagrams.h"
 
@@ -260,6 +261,10 @@ void drawn_settings_settle(const struct scenario *scenario, const struct setting
     if (!scenario->has_chaos) {
         return;
     }
+    bool has_apache = apache_servers_exist(scenario, settings);
+    if (has_apache) {
+        apache_servers_fix_settings(settings);
+    }
     if (program_has_streams(scenario->plugins.program)) {
         chaos_draw_for_programs(seed, settings, knobs);
     } else {
@@ -267,6 +272,10 @@ void drawn_settings_settle(const struct scenario *scenario, const struct setting
     }
     if (scenario->chaos_kinds != 0) {
         chaos_keep_kinds(knobs, scenario->chaos_kinds);
+    }
+    if (has_apache) {
+        knobs->commit_log_count =
+            MAX(knobs->commit_log_count, (uint32_t)setting_info(SETTING_COMMIT_LOG_COUNT)->initial);
     }
     chaos_take_given(settings, knobs);
     if (!knobs->has_programs) {
@@ -362,11 +371,8 @@ static void add_pair(GString *text, const char *name, const char *value)
 
 static void add_setting(GString *text, const struct settings *settings, enum setting setting)
 {
-    const struct setting_info *info = setting_info(setting);
-    char number[QUANTITY_TEXT_MAX];
-    quantity_print(info->quantity, settings->value[setting], number);
-    add_pair(text, info->name,
-             info->type == SETTING_IS_QUANTITY ? number : setting_choice(setting, (size_t)settings->value[setting]));
+    g_autofree char *value = setting_text(setting, settings->value[setting]);
+    add_pair(text, setting_info(setting)->name, value);
 }
 
 static void add_parameter(GString *text, const struct workload_setting *workload, enum workload_parameter parameter)

@@ -6,9 +6,11 @@
 #include "protocol/flaw_history.h"
 #include "protocol/pipeline/scheme.h"
 #include "protocol/server/server.h"
+#include "sim/apache/apache.h"
 #include "sim/clients/plugin_client.h"
 #include "sim/clients/script.h"
 #include "sim/plugin/invariant.h"
+#include "sim/run/apache_servers.h"
 #include "sim/run/configure.h"
 #include "sim/run/drawn_settings.h"
 #include "sim/scenario/scenario_configure.h"
@@ -18,6 +20,7 @@
 #include "sim/time/server_setting.h"
 #include "sim/time/setting_spelling.h"
 #include "sim/world/external.h"
+#include "sim/world/file_system.h"
 
 #define CROWD 1000                           /* more clients than that */
 #define CROWDED_OCTETS (UINT64_C(512) << 20) /* must do with less memory each: there is not address space for all */
@@ -571,8 +574,8 @@ static bool add_workloads(struct ensemble *ensemble, const struct scenario *scen
 {
     for (guint i = 0; i < drawn_settings_workload_count(scenario, &ensemble->knobs); i++) {
         struct workload_setting setting = drawn_settings_workload(scenario, &ensemble->knobs, i);
-        setting.meets_old_servers =
-            (scenario_configured_releases(scenario) & (release_set_of(ZOOKEEPER_3_9_0) - 1)) != 0;
+        setting.meets_old_servers = ensemble->has_old_jar || (scenario_configured_releases(scenario) &
+                                                              (release_set_of(ZOOKEEPER_3_9_0) - 1)) != 0;
         if (!workload_plan_add(&ensemble->plan, &setting)) {
             g_set_error(error, SIMULATION_ERROR, SIMULATION_ERROR_SCENARIO,
                         "%s: more than %d workloads (mixed counts as its parts); leave some out", scenario->name,
@@ -633,6 +636,16 @@ static void choose_failed_pages(struct ensemble *ensemble)
     }
 }
 
+static void prepare_servers(struct ensemble *ensemble)
+{
+    struct world *world = ensemble->world;
+    world->create_apache = ensemble->jars->len > 0 ? apache_create : NULL;
+    world->has_both_servers = ensemble->has_both_servers;
+    for (uint32_t i = 0; ensemble->settings.value[SETTING_FILE_SYSTEM] == 1 && i < ensemble->server_count; i++) {
+        file_system_make(&world->nodes[ensemble->servers[i]].disk);
+    }
+}
+
 /* The nodes and what they do, before the world starts. */
 static struct ensemble *make_ensemble(const struct scenario *scenario, const struct simulation_options *options,
                                       bool timeless, GError **error)
@@ -644,10 +657,12 @@ static struct ensemble *make_ensemble(const struct scenario *scenario, const str
     flaws_remove(&ensemble->named_flaws, &options->repaired);
     ensemble->bugs_off = scenario->flaws_removed ? flaws_of_servers(~(release_set)0) : options->repaired;
     ensemble->names = g_string_chunk_new(256);
+    ensemble->jars = g_ptr_array_new();
     ensemble->scripts = scripts_copy(scenario->scripts);
     struct scenario calm = *scenario; /* only for the settings: nodes keep pointers into the scenario itself */
     calm.has_chaos &= !timeless;
     if (!settle(ensemble, &calm, options, error) || !find_foreign(ensemble, scenario, options, error) ||
+        !apache_servers_prepare(ensemble, scenario, options, timeless, error) ||
         !make_world(ensemble, options, timeless, error)) {
         ensemble_free(ensemble);
         return NULL;
@@ -657,6 +672,7 @@ static struct ensemble *make_ensemble(const struct scenario *scenario, const str
     add_sites(ensemble, &scenario->commit, &flaws);
     list_struck(ensemble);
     choose_failed_pages(ensemble);
+    prepare_servers(ensemble);
     ensemble->outside = NODE_NONE;
     if (options->outside != NULL) {
         ensemble->outside = world_add_external(ensemble->world, "outside");
@@ -753,6 +769,7 @@ void ensemble_free(struct ensemble *ensemble)
         world_free(ensemble->world);
     }
     g_string_chunk_free(ensemble->names);
+    g_ptr_array_unref(ensemble->jars);
     g_array_free(ensemble->scripts, TRUE);
     g_free(ensemble);
 }

@@ -22,8 +22,10 @@ struct ensemble {
     uint32_t
         servers[SERVER_MEMBERS_MAX]; /* node indices in the order of their numbers: participants first, spares last */
     uint32_t server_count, member_count,
-        participant_count; /* all, those in the first configuration, those who vote in it */
-    uint64_t foreign;      /* servers that are not simulated: bit k is server k */
+        participant_count;              /* all, those in the first configuration, those who vote in it */
+    uint64_t foreign;                   /* servers that are not simulated: bit k is server k */
+    GPtrArray *jars;                    /* struct apache_jar: those that any server runs at any time */
+    bool has_both_servers, has_old_jar; /* ours runs too; one of them is from before 3.9 */
     uint32_t clients[WORLD_NODES_MAX];
     uint32_t client_count;
     uint32_t outside;                     /* the node for clients that are not simulated; NODE_NONE */

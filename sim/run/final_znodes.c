@@ -4,6 +4,7 @@
 #include "protocol/tree/tree.h"
 #include "protocol/wire/jute.h"
 #include "sim/record/remark.h"
+#include "sim/run/apache_servers.h"
 #include "sim/words/expected.h"
 
 struct looking {
@@ -48,5 +49,5 @@ void final_znodes_record(const struct world *world, uint32_t node, int64_t zxid,
 {
     g_autoptr(GArray) expected = expected_all(record_octets(record, record->run.scenario_text));
     struct looking looking = {record, expected, node, (int64_t)world->now, zxid};
-    server_show_tree(world->nodes[node].node, &(struct tree_probe){look, &looking});
+    servers_show_tree(world, node, &(struct tree_probe){look, &looking});
 }

@@ -109,7 +109,7 @@ void operator_asks(const struct ensemble *ensemble, struct record *record)
     for (uint32_t i = 0; i < ensemble->server_count; i++) {
         uint32_t index = ensemble->servers[i];
         const struct world_node *server = &world->nodes[index];
-        if (server->life != LIFE_UP || world_is_foreign(world, index)) {
+        if (server->life != LIFE_UP || !world_has_own_server(world, index)) {
             continue;
         }
         uint64_t octets = server->region->used;
@@ -137,7 +137,7 @@ void operator_looks(const struct ensemble *ensemble, struct record *record)
     for (uint32_t i = 0; i < ensemble->server_count; i++) {
         uint32_t index = ensemble->servers[i];
         const struct world_node *server = &world->nodes[index];
-        bool is_here = server->life == LIFE_UP && !world_is_foreign(world, index);
+        bool is_here = server->life == LIFE_UP && world_has_own_server(world, index);
         int64_t version = is_here ? server_saved_config(server->node) : 0;
         int64_t newest = version == 0 ? 0 : newest_config(&server->disk);
         if (newest < version) {

@@ -458,7 +458,6 @@ static void add_fault(GString *out, const struct plan *plan, const struct plan_f
 
 static void add_settings(GString *out, const struct plan *plan)
 {
-    static const char *const statements[] = {"servers", "observers", "clients", "network", "disk"};
     for (size_t i = 0; i < SETTING_COUNT; i++) {
         const struct setting_info *info = setting_info((enum setting)i);
         if ((!plan->settings.given[i] && i > SETTING_CLIENTS) || setting_is_of_datagrams(i)) {
@@ -472,17 +471,12 @@ static void add_settings(GString *out, const struct plan *plan)
         if (is_nobody || is_listed) {
             continue;
         }
-        if (i < ARRAY_LENGTH(statements)) {
-            g_string_append_printf(out, "%-8s ", statements[i]);
+        g_autofree char *value = setting_text((enum setting)i, plan->settings.value[i]);
+        if (i <= SETTING_DISK || i == SETTING_APACHE) { /* these are statements */
+            g_string_append_printf(out, "%-8s %s\n", info->name, value);
         } else {
-            g_string_append_printf(out, "%-8s %s ", "set", info->name);
+            g_string_append_printf(out, "%-8s %s %s\n", "set", info->name, value);
         }
-        if (info->type == SETTING_IS_QUANTITY) {
-            add_quantity(out, info->quantity, plan->settings.value[i]);
-        } else {
-            g_string_append(out, setting_choice((enum setting)i, (size_t)plan->settings.value[i]));
-        }
-        g_string_append_c(out, '\n');
     }
 }
 

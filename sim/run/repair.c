@@ -24,7 +24,7 @@ static void repair_node(const struct repair *repair, const struct world *world, 
     } else if (node_kind(node) == NODE_PLUGIN) {
         ((struct plugin *)node)->config.mistakes &= ~repair->mistakes;
         client = (struct node *)(uintptr_t)plugin_client_of(node);
-    } else if (node_kind(node) == NODE_SERVER && !world_is_foreign(world, index)) {
+    } else if (world_has_own_server(world, index)) {
         server_repair(node, &repair->flaws);
     }
     if (client != NULL) {

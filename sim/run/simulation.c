@@ -5,11 +5,13 @@
 #include <string.h>
 
 #include "protocol/inventory.h"
+#include "sim/apache/jvm.h"
 #include "sim/chaos/chaos_quorum.h"
 #include "sim/clients/asker.h"
 #include "sim/conformance/suite.h"
 #include "sim/plugin/exec/exec.h"
 #include "sim/plugin/plugin_internal.h"
+#include "sim/run/apache_servers.h"
 #include "sim/run/checkup.h"
 #include "sim/run/configure.h"
 #include "sim/run/deadlock.h"
@@ -57,6 +59,7 @@ static instant_ns earliest(instant_ns a, instant_ns b)
 static instant_ns next_turn(const struct simulation *simulation)
 {
     instant_ns ending = earliest(simulation->unseating, earliest(simulation->quorum_from, simulation->quiet_from));
+    ending = earliest(ending, disk_points_next_time(simulation->disk_points));
     return earliest(ending, earliest(simulation->launch.next_look, simulation->point.ends_at));
 }
 
@@ -183,7 +186,8 @@ static void run_until(struct simulation *simulation, instant_ns until)
 
 static bool is_all_simulated(GError **error)
 {
-    const char *problem = exec_take_unsupported();
+    g_autofree char *of_server = apache_take_problem();
+    const char *problem = of_server != NULL ? of_server : exec_take_unsupported();
     if (problem != NULL) {
         g_autofree char *line = printable_line(problem);
         g_set_error_literal(error, SIMULATION_ERROR, SIMULATION_ERROR_UNSUPPORTED, line);
@@ -337,6 +341,7 @@ bool simulation_dump_disks(const struct simulation *simulation, GError **error)
 static void finish(struct simulation *simulation)
 {
     fill_progress(simulation);
+    apache_servers_warn(simulation->record);
     inheritance_free(simulation->inheritance);
     if (simulation->chaos != NULL) {
         chaos_free(simulation->chaos);
@@ -345,6 +350,7 @@ static void finish(struct simulation *simulation)
     g_array_free(simulation->triggered, TRUE);
     g_array_free(simulation->armed, TRUE);
     client_faults_free(simulation->client_faults);
+    disk_points_free(simulation->disk_points);
     g_free(simulation->randoms);
     g_free(simulation->fates);
     reach_free(simulation->reach);
@@ -402,6 +408,7 @@ struct simulation *simulation_new(struct scenario *scenario, const struct simula
         g_free(simulation);
         return NULL;
     }
+    apache_servers_describe(simulation->ensemble, record);
     record->run.available_within_ns = recovery_limit_ns(scenario, &simulation->ensemble->most);
     if (!load_disks(simulation, error)) {
         ensemble_free(simulation->ensemble);
@@ -522,7 +529,7 @@ static uint32_t take_inventory(const struct ensemble *ensemble, uint32_t node, s
     if (of->kind == NODE_CLIENT) {
         return client_inventory(of->node, inventory);
     }
-    uint32_t count = of->kind == NODE_SERVER ? server_inventory(of->node, inventory) : 0;
+    uint32_t count = of->kind == NODE_SERVER ? servers_inventory(world, node, inventory) : 0;
     for (uint32_t i = 0; i < count; i++) {
         add_network(ensemble, of, &inventory[i]);
     }
@@ -532,7 +539,7 @@ static uint32_t take_inventory(const struct ensemble *ensemble, uint32_t node, s
     if (of->kind == NODE_SERVER) {
         inventory[count++] = pace_of(ensemble);
     }
-    count += of->kind == NODE_SERVER && server_leftover(of->node, world->outputs, &inventory[count]);
+    count += world_has_own_server(world, node) && server_leftover(of->node, world->outputs, &inventory[count]);
     return count;
 }
 
@@ -551,7 +558,7 @@ static void record_inventories(const struct ensemble *ensemble, struct record *r
 
 static void run_conformance_tests(const struct ensemble *ensemble, struct record *record)
 {
-    if (ensemble->server_count > 0) {
+    if (ensemble->server_count > 0 && ensemble->jars->len == 0) {
         conformance_suite_run(ensemble->world, (uint32_t)ensemble->settings.value[SETTING_VISITS], ensemble->servers[0],
                               record);
     }
@@ -582,6 +589,7 @@ static bool run_whole(const struct scenario *scenario, const struct simulation_o
         operator_asks(simulation->ensemble, record);
         record_inventories(simulation->ensemble, record);
         simulation_record_fates(simulation, record);
+        ok = !apache_has_problem() || is_all_simulated(error);
     }
     simulation_free(simulation);
     record->run.finished = ok && !was_stopped;

@@ -90,17 +90,10 @@ static struct pool_text text_with_overrides(struct record *record, const struct 
     const struct settings *settings = options->settings;
     GString *text = g_string_new(scenario->text);
     for (size_t i = 0; settings != NULL && i < SETTING_COUNT; i++) {
-        const struct setting_info *info = setting_info((enum setting)i);
-        char number[QUANTITY_TEXT_MAX];
-        const char *value = setting_choice((enum setting)i, (size_t)settings->value[i]);
-        if (!settings->given[i] || i == SETTING_RELEASE) {
-            continue;
+        if (settings->given[i] && i != SETTING_RELEASE) {
+            g_autofree char *value = setting_text((enum setting)i, settings->value[i]);
+            add_comment(text, setting_info((enum setting)i)->name, value);
         }
-        if (info->type == SETTING_IS_QUANTITY) {
-            quantity_print(info->quantity, settings->value[i], number);
-            value = number;
-        }
-        add_comment(text, info->name, value);
     }
     enum zookeeper_version release;
     bool has_release = simulation_release(scenario, options, &release);

@@ -52,7 +52,11 @@ static uint32_t carry_out(struct simulation *simulation, const struct fault *fau
     }
     reach_note(simulation->reach, fault);
     note.detail = detail->str;
-    uint32_t effects = fault_apply(simulation->world, fault, &note);
+    struct fault traced = *fault; /* the number of a path depends on this process, so it stays out of the digest */
+    if (fault->kind == FAULT_CONFIGURE && change_setting(fault->value) == SETTING_APACHE) {
+        traced.value = change_key(fault->value);
+    }
+    uint32_t effects = fault_apply(simulation->world, &traced, &note);
     if ((FAULTS_OF_CLIENTS & FAULT_BIT(fault->kind)) != 0) {
         effects = client_faults_begin(simulation->client_faults, fault, note.origin);
     } else if (fault_is_of_datagram((int32_t)fault->kind)) {
@@ -369,6 +373,7 @@ static void stop_faults(struct simulation *simulation)
     g_array_set_size(simulation->actions, 0);
     simulation->has_chaos_ended = true;
     simulation->point.ends_at = INSTANT_NEVER;
+    g_clear_pointer(&simulation->disk_points, disk_points_free);
     world_set_watcher(simulation->world, NULL, NULL);
     world_set_message_watcher(simulation->world, NULL, NULL);
 }

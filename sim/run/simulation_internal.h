@@ -4,6 +4,7 @@
 #define SIM_RUN_SIMULATION_INTERNAL_H
 
 #include "sim/run/client_faults.h"
+#include "sim/run/disk_points.h"
 #include "sim/run/ensemble.h"
 #include "sim/run/fate.h"
 #include "sim/run/launch.h"
@@ -56,6 +57,7 @@ struct simulation {
     struct reach *reach;
     struct launch launch;
     struct point_turn point;
+    struct disk_points *disk_points; /* NULL: the run has none, or no more */
     instant_ns end, unseating, quorum_from, quiet_from;
     size_t pauses;          /* past */
     uint64_t extra_outputs; /* of steps with very many, such as printed lines; they count as events */

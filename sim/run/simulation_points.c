@@ -11,8 +11,20 @@
 #define DOWN_NS (2 * NS_PER_SECOND)
 #define SKIPPED_MAX 12U
 
+/* Those of servers belong to chaos. */
+static void begin_disk_points(struct simulation *simulation)
+{
+    const struct scenario *scenario = simulation->scenario;
+    if (simulation->chaos != NULL && simulation->ensemble->settings.value[SETTING_FILE_SYSTEM] == 1) {
+        simulation->disk_points =
+            disk_points_new(simulation->world, (instant_ns)scenario->chaos_from_ns, simulation->chaos->until,
+                            scenario->chaos_kinds == 0 ? UINT64_MAX : scenario->chaos_kinds);
+    }
+}
+
 void simulation_choose_point(struct simulation *simulation)
 {
+    begin_disk_points(simulation);
     const GArray *points = simulation->scenario->inspection.points;
     struct point_turn *turn = &simulation->point;
     g_autoptr(GArray) turns = g_array_new(FALSE, FALSE, sizeof *turn);
@@ -105,6 +117,12 @@ static void strike(struct simulation *simulation, struct point_turn *turn)
 void simulation_perform_point(struct simulation *simulation)
 {
     struct point_turn *turn = &simulation->point;
+    while (disk_points_next_time(simulation->disk_points) <= simulation->world->now) {
+        struct fault fault;
+        g_autofree char *text = disk_points_take(simulation->disk_points, &fault);
+        simulation_apply(simulation, &fault, (struct fault_note){ORIGIN_CHAOS, .detail = text},
+                         fault.kind != FAULT_RESTART);
+    }
     if (turn->state == POINT_DUE) {
         turn->state = POINT_IDLE;
         strike(simulation, turn);

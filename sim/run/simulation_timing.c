@@ -48,6 +48,7 @@ static void watch(void *self, struct world *world, uint32_t node, const struct o
         chaos_notice(simulation->chaos, world, simulation->ensemble->struck, node, observation)) {
         world->interrupted = true;
     }
+    disk_points_see(simulation->disk_points, node, observation);
     if (simulation->client_faults != NULL) {
         client_faults_see_observation(simulation->client_faults, node, observation);
         simulation_see_call(simulation, node, observation);

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "sim/scenario/scenario_ensemble.h"
 #include "sim/time/server_setting.h"
 #include "sim/time/setting_spelling.h"
 
@@ -62,7 +63,8 @@ static int64_t read_setting(struct scenario_line *line, uint32_t word, const cha
     }
     struct settings settings;
     settings_default(&settings);
-    if (settings_set_spelled(&settings, name, text) != SETTING_OK) {
+    g_autofree char *path = setting == SETTING_APACHE ? scenario_find_beside(line->file, text) : NULL;
+    if (settings_set_spelled(&settings, name, path != NULL ? path : text) != SETTING_OK) {
         g_autofree char *expected = setting_expected_spelled(name);
         line_fail(line, word, "'%s' cannot be '%.40s'; use %s", name, text, expected);
     }
@@ -140,10 +142,5 @@ char *scenario_change_argument(int64_t value, const char *ids)
     if (change_key(value) < CHANGE_SETTING) {
         return g_strdup(*ids == '\0' ? "none" : ids);
     }
-    if (change_is_of_release(value)) {
-        return g_strdup(setting_choice(SETTING_RELEASE, (size_t)change_number(value)));
-    }
-    char text[QUANTITY_TEXT_MAX];
-    quantity_print(setting_info(change_setting(value))->quantity, change_number(value), text);
-    return g_strdup(text);
+    return setting_text(change_setting(value), change_number(value));
 }

@@ -49,7 +49,7 @@ static const char *name_in(const struct scenario_line *line)
     return line->raw + line->words[1].column - 1;
 }
 
-static char *find(const char *scenario_file, const char *name)
+char *scenario_find_beside(const char *scenario_file, const char *name)
 {
     g_autofree char *folder = g_path_get_dirname(scenario_file);
     g_autofree char *beside = g_build_filename(folder, name, NULL);
@@ -72,7 +72,7 @@ void scenario_parse_ensemble(struct scenario_line *line, struct scenario *scenar
     if (kept != NULL) {
         return;
     }
-    g_autofree char *path = find(line->file, name);
+    g_autofree char *path = scenario_find_beside(line->file, name);
     if (path == NULL) {
         line_fail(line, 1, "there is no file '%.200s' beside the scenario or in the current folder", name);
         return;
@@ -86,6 +86,27 @@ void scenario_parse_ensemble(struct scenario_line *line, struct scenario *scenar
     marked_text_add(text, ENSEMBLE_TEXT_MARK, name, lines);
     g_free(scenario->text);
     scenario->text = g_string_free(text, FALSE);
+}
+
+/* The path need not exist here, because commands also parse the scenario of a history. */
+void scenario_parse_apache(struct scenario_line *line, struct scenario *scenario)
+{
+    uint32_t word = line->next;
+    const char *name = line_take(line, "a release, a built source tree or a jar");
+    if (scenario->settings.given[SETTING_APACHE]) {
+        line_fail(line, word, "'apache' is already set");
+    }
+    if (line->failed) {
+        return;
+    }
+    if (line->next < line->count) { /* it has blanks */
+        name = line->raw + line->words[word].column - 1;
+        line->next = line->count;
+    }
+    g_autofree char *path = scenario_find_beside(line->file, name);
+    if (settings_set(&scenario->settings, SETTING_APACHE, path != NULL ? path : name) != SETTING_OK) {
+        line_fail(line, word, "expected a path, such as ./%.40s", name);
+    }
 }
 
 char **scenario_ensemble_lines(const struct scenario_line *line, const struct scenario *scenario)

@@ -22,4 +22,10 @@ bool scenario_ensemble_is_overridden(const char *text, const struct scenario *sc
 /* If a file that is no scenario looks like ZooKeeper's configuration, replaces the error by what to do with it. */
 void scenario_ensemble_advise(const char *path, const char *octets, gsize length, GError **error);
 
+/* The line `apache PATH`. */
+void scenario_parse_apache(struct scenario_line *line, struct scenario *scenario);
+
+/* Returns the path of a file beside the scenario, or else in the current folder, in a new string; NULL if it is in neither. */
+char *scenario_find_beside(const char *scenario_file, const char *name);
+
 #endif

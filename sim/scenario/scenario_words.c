@@ -5,6 +5,7 @@
 #include "protocol/message.h"
 #include "protocol/recipes/recipe.h"
 #include "sim/chaos/chaos.h"
+#include "sim/record/known_bugs.h"
 #include "sim/scenario/program_line.h"
 #include "sim/scenario/scenario_datagrams.h"
 #include "sim/scenario/scenario_ensemble.h"
@@ -48,9 +49,14 @@ static void take_setting(struct scenario_line *line, struct scenario *scenario, 
         }
         return;
     }
-    const char *text = line_take(line, "a preset");
+    if (info->type == SETTING_IS_PATH) {
+        scenario_parse_apache(line, scenario);
+        return;
+    }
+    const char *text = line_take(line, info->type == SETTING_IS_BUGS ? "names of known bugs" : "a preset");
     if (!line->failed && settings_set(&scenario->settings, setting, text) != SETTING_OK) {
-        line_fail_unknown(line, word, info->name, text, choice_names, &setting);
+        line_fail_unknown(line, word, info->name, text, info->type == SETTING_IS_BUGS ? known_bug_name : choice_names,
+                          &setting);
     }
 }
 
@@ -96,7 +102,7 @@ static void skip_key(struct scenario_line *line)
 static bool take_spelled(struct scenario_line *line, struct scenario *scenario, const char *name, enum setting setting)
 {
     const char *text = line_peek(line);
-    if (text == NULL || strstr(text, "..") != NULL || scenario->settings.given[setting]) {
+    if (text == NULL || strstr(text, "..") != NULL || scenario->settings.given[setting] || setting == SETTING_APACHE) {
         return false;
     }
     if (settings_set_spelled(&scenario->settings, name, text) == SETTING_OK) {
@@ -629,6 +635,9 @@ const struct statement statements[] = {
      "the one-way latency between two data centres, in both directions; it adds to that of `network`", true,
      scenario_parse_latency},
     {"disk", "disk PRESET", "the latency of every server's disk", false, parse_disk},
+    {"apache", "apache PATH",
+     "Apache's own server runs in place of zksim's: an unpacked release, a built source tree or a jar", false,
+     scenario_parse_apache},
     {"set", "set KEY VALUE", "changes a setting of the ensemble or the simulated world; `set KEY=VALUE` is the same",
      true, parse_set},
     {"flaw", "flaw NAME", "builds a known bug into every node", true, parse_flaw},

@@ -138,18 +138,10 @@ static void print_settings(const struct schedule *schedule, GString *text)
         }
     }
     for (size_t i = 0; i < SETTING_COUNT; i++) {
-        const struct setting_info *info = setting_info((enum setting)i);
-        char number[QUANTITY_TEXT_MAX];
-        if (!schedule->settings.given[i]) {
-            continue;
+        if (schedule->settings.given[i]) {
+            g_autofree char *value = setting_text((enum setting)i, schedule->settings.value[i]);
+            g_string_append_printf(text, "set       %s %s\n", setting_info((enum setting)i)->name, value);
         }
-        if (info->type == SETTING_IS_QUANTITY) {
-            quantity_print(info->quantity, schedule->settings.value[i], number);
-        }
-        g_string_append_printf(text, "set       %s %s\n", info->name,
-                               info->type == SETTING_IS_QUANTITY
-                                   ? number
-                                   : setting_choice((enum setting)i, (size_t)schedule->settings.value[i]));
     }
 }
 

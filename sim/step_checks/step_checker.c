@@ -100,7 +100,10 @@ static void begin_shadow(struct step_checker *checker, uint32_t index)
     const struct client_config *client = world_client_config(world, index);
     if (client != NULL) {
         begin_client(checker, index, client);
-    } else if (node->kind == NODE_SERVER && !world_is_foreign(world, index)) {
+    } else if (world->create_apache != NULL && node->kind == NODE_SERVER) { /* the rules are those of our server */
+        g_clear_pointer(&checker->sessions, session_shadows_free);
+        return;
+    } else if (world_keeps_disk(world, index)) {
         begin_server(checker, index, node->config);
     } else if (node->kind == NODE_PARTICIPANT) {
         checker->shadows[index] = (struct shadow){SUBJECT_SITE, .site = {.config = node->config}};

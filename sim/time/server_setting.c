@@ -44,6 +44,8 @@ static uint32_t *field_of(struct server_config *config, enum setting setting)
         return &config->epoch_wait_ms;
     case SETTING_CLIENT_CNXNS_MAX:
         return &config->client_cnxns_max;
+    case SETTING_APACHE:
+        return &config->apache;
     default:
         return NULL;
     }

@@ -4,6 +4,7 @@
 
 #include "protocol/base/ensure.h"
 #include "protocol/server/server.h"
+#include "sim/record/known_bugs.h"
 #include "sim/time/clockwork.h"
 #include "sim/time/processor.h"
 
@@ -198,6 +199,16 @@ static const struct setting_info infos[SETTING_COUNT] = {
                                  SNAP_RATE},
     [SETTING_SNAP_LOAD_RATE] = {"snapLoadRate", "bytes of dataSize that a server loads in a second when it starts",
                                 SNAP_RATE},
+    [SETTING_APACHE] =
+        {"apache", "Apache's own server runs in place of zksim's: an unpacked release, a built source tree or a jar",
+         SETTING_IS_PATH, QUANTITY_COUNT, 0, 0, 0},
+    [SETTING_FILE_SYSTEM] = {"fileSystem",
+                             "1: servers have a file system like Linux's, and chaos aims at each kind of disk "
+                             "operation; always on with `apache`",
+                             SWITCH},
+    [SETTING_ACCEPT] = {"accept",
+                        "the known bugs of Apache's server that do not fail a run, with commas between them, or `all`",
+                        SETTING_IS_BUGS, QUANTITY_COUNT, 0, 0, 0},
 };
 
 static const struct disk_preset disks[] = {
@@ -293,6 +304,8 @@ const char *setting_choice(enum setting setting, size_t index)
     case SETTING_IS_RELEASE:
         return index == 0 ? "none" : index <= RELEASE_COUNT ? version_name(release_at(index)) : NULL;
     case SETTING_IS_QUANTITY:
+    case SETTING_IS_PATH:
+    case SETTING_IS_BUGS:
         break;
     }
     return NULL;
@@ -307,6 +320,31 @@ static int64_t choice_index(enum setting setting, const char *text)
         }
     }
     return -1;
+}
+
+/* A number is left to a user's protocol, which may have a setting of the same name. */
+static int64_t path_number(const char *text)
+{
+    if (g_str_equal(text, "none") || text[strspn(text, "-0123456789")] == '\0' || strchr(text, '\n') != NULL) {
+        return g_str_equal(text, "none") ? 0 : -1;
+    }
+    g_autofree char *path = g_canonicalize_filename(text, NULL);
+    return g_quark_from_string(path);
+}
+
+char *setting_text(enum setting setting, int64_t value)
+{
+    const struct setting_info *info = setting_info(setting);
+    if (info->type == SETTING_IS_PATH) {
+        return g_strdup(value == 0 ? "none" : g_quark_to_string((GQuark)value));
+    }
+    if (info->type != SETTING_IS_QUANTITY) {
+        return info->type == SETTING_IS_BUGS ? known_bugs_text(value)
+                                             : g_strdup(setting_choice(setting, (size_t)value));
+    }
+    char text[QUANTITY_TEXT_MAX];
+    quantity_print(info->quantity, value, text);
+    return g_strdup(text);
 }
 
 void settings_default(struct settings *settings)
@@ -337,7 +375,9 @@ enum setting_result settings_set(struct settings *settings, enum setting setting
         return quantity_parse(info->quantity, text, &value) ? settings_set_number(settings, setting, value)
                                                             : SETTING_BAD_VALUE;
     }
-    value = choice_index(setting, text);
+    value = info->type == SETTING_IS_PATH   ? path_number(text)
+            : info->type == SETTING_IS_BUGS ? known_bugs_parse(text)
+                                            : choice_index(setting, text);
     if (value < 0) {
         return SETTING_BAD_VALUE;
     }
@@ -390,10 +430,5 @@ char *setting_default(enum setting setting)
     settings.value[SETTING_BOOT_TIME] = (int64_t)clockwork.boot_ns;
     settings.value[SETTING_SUPERVISOR] = (int64_t)clockwork.supervisor_ns;
     settings.value[SETTING_CONNECT_TIMEOUT] = (int64_t)clockwork.connect_timeout_ns;
-    if (setting_info(setting)->type != SETTING_IS_QUANTITY) {
-        return g_strdup(setting_choice(setting, (size_t)settings.value[setting]));
-    }
-    char text[QUANTITY_TEXT_MAX];
-    quantity_print(setting_info(setting)->quantity, settings.value[setting], text);
-    return g_strdup(text);
+    return setting_text(setting, settings.value[setting]);
 }

@@ -89,8 +89,11 @@ enum setting {
     SETTING_SNAP_WRITE_RATE,
     SETTING_SNAP_LOAD_RATE,
     SETTING_CLIENT_ADDRESSES,
+    SETTING_APACHE,
+    SETTING_FILE_SYSTEM,
+    SETTING_ACCEPT,
 };
-#define SETTING_COUNT 75
+#define SETTING_COUNT 78
 
 enum setting_type {
     SETTING_IS_QUANTITY,
@@ -101,6 +104,8 @@ enum setting_type {
     SETTING_IS_PROCESSOR, /* the name of a processor */
     SETTING_IS_VERSION,   /* of ZooKeeper */
     SETTING_IS_RELEASE,   /* of Apache ZooKeeper; the first choice is none */
+    SETTING_IS_PATH,      /* the GQuark of an absolute path; 0 is none */
+    SETTING_IS_BUGS,      /* a bit for each of sim/record/known_bugs.h */
 };
 
 struct setting_info {
@@ -144,6 +149,9 @@ const struct disk_preset *disk_preset_at(size_t index);
 
 /* Names that a preset setting takes, by index; NULL after the last. */
 const char *setting_choice(enum setting setting, size_t index);
+
+/* A value as it is written, in a new string. */
+char *setting_text(enum setting setting, int64_t value);
 
 /* The release if one is set, and otherwise the version. */
 enum zookeeper_version settings_version(const struct settings *settings);

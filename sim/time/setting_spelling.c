@@ -229,7 +229,7 @@ char *setting_expected_spelled(const char *name)
         return spelling_expected(spelling);
     }
     if (info->type != SETTING_IS_QUANTITY) {
-        return NULL;
+        return g_strdup(info->type == SETTING_IS_PATH ? "a path, such as ./zookeeper" : NULL);
     }
     g_autofree char *range = setting_range(setting);
     return g_strdup_printf("%s%s: %s", quantity_example(info->quantity),

@@ -4,9 +4,8 @@
 
 #include "protocol/base/ensure.h"
 #include "protocol/base/hash.h"
+#include "sim/world/file_system.h"
 #include "sim/world/grow.h"
-
-#define DIRTY_EXPIRE_NS (30000 * (duration_ns)NS_PER_MS) /* vm.dirty_expire_centisecs */
 
 static int compare_names(struct file_name a, struct file_name b)
 {
@@ -51,7 +50,7 @@ struct file *disk_find(const struct disk *disk, struct file_name name)
     return &disk->files[position];
 }
 
-static void insert_file(struct disk *disk, const struct file *file)
+void disk_insert_file(struct disk *disk, const struct file *file)
 {
     disk->files = grow_for_one(disk->arena, disk->files, disk->file_count, &disk->file_capacity, sizeof(struct file));
     uint32_t position = position_of(disk, file->name);
@@ -60,7 +59,7 @@ static void insert_file(struct disk *disk, const struct file *file)
     disk->file_count++;
 }
 
-static void take_out_file(struct disk *disk, struct file *file)
+void disk_take_out_file(struct disk *disk, struct file *file)
 {
     size_t after = (size_t)(disk->files + disk->file_count - (file + 1));
     memmove(file, file + 1, after * sizeof(struct file));
@@ -90,7 +89,7 @@ static struct file *find_or_create(struct disk *disk, struct file_name name)
     struct file *file = disk_find(disk, name);
     if (file == NULL) {
         forget_deleted(disk, name);
-        insert_file(disk, &(struct file){.name = name});
+        disk_insert_file(disk, &(struct file){.name = name});
         file = disk_find(disk, name);
     }
     return file;
@@ -103,7 +102,7 @@ static void append_now(struct disk *disk, struct file_name name, struct bytes oc
     if (file->incomplete) {
         return;
     }
-    if (disk->full || disk->is_short) {
+    if ((disk->full || disk->is_short) && (disk->file_system == NULL || !disk->file_system->fails_at_once)) {
         disk->is_short = false;
         file->incomplete = true;
         octets.length /= 2;
@@ -142,7 +141,7 @@ void disk_delete(struct disk *disk, struct file_name name)
         return;
     }
     struct file gone = *file;
-    take_out_file(disk, file);
+    disk_take_out_file(disk, file);
     disk->deleted =
         grow_for_one(disk->arena, disk->deleted, disk->deleted_count, &disk->deleted_capacity, sizeof(struct file));
     disk->deleted[disk->deleted_count++] = gone;
@@ -166,6 +165,9 @@ void disk_pass_time(struct disk *disk, instant_ns now)
 {
     if (now >= disk->unforced_until) {
         write_back_unforced(disk);
+    }
+    if (disk->file_system != NULL) {
+        file_system_pass_time(disk, now);
     }
 }
 
@@ -199,7 +201,12 @@ bool disk_carry_out(struct disk *disk, const struct output *output, instant_ns n
     if (disk->unforced_until != 0) {
         struct file_name name = output->disk.file;
         bool is_newer = output->type == OUTPUT_APPEND && (name.kind == FILE_SNAPSHOT || disk_find(disk, name) == NULL);
-        disk_pass_time(disk, is_newer ? disk->unforced_until : now);
+        if (is_newer || now >= disk->unforced_until) {
+            write_back_unforced(disk);
+        }
+    }
+    if (disk->file_system != NULL && file_system_carry_out(disk, output, now)) {
+        return false;
     }
     if (output->type == OUTPUT_APPEND) {
         disk_append(disk, output->disk.file, output->disk.octets);
@@ -253,6 +260,8 @@ static enum disk_result finish_fsync(struct disk *disk, const struct disk_operat
     }
     uint64_t reached = operation->length < file->length ? operation->length : file->length;
     file->durable = reached > file->durable && !file->dropped ? reached : file->durable;
+    file->durable_size = operation->is_unforced ? file->durable_size : file->size;
+    file->dirty_since = operation->is_unforced ? file->dirty_since : operation->started_ns;
     file->entry_durable = true;
     return DISK_OK;
 }
@@ -320,6 +329,9 @@ static void make_deletes_durable(struct disk *disk)
         file_free(disk->arena, &disk->deleted[i]);
     }
     disk->deleted_count = 0;
+    if (disk->file_system != NULL) {
+        file_system_commit(disk);
+    }
 }
 
 static enum disk_result take_effect(struct disk *disk, const struct disk_operation *operation)
@@ -358,7 +370,7 @@ enum disk_result disk_finish(struct disk *disk, uint32_t position, struct disk_o
     ensure(disk_may_finish(disk, position));
     *finished = disk->operations[position];
     enum disk_result result = take_effect(disk, &disk->operations[position]);
-    if (result == DISK_OK && finished->type != OUTPUT_LOAD) {
+    if (result == DISK_OK && finished->type != OUTPUT_LOAD && !(finished->is_unforced && disk->file_system != NULL)) {
         make_deletes_durable(disk);
     }
     take_out_operation(disk, position);
@@ -374,6 +386,9 @@ static void abandon_operations(struct disk *disk, bool oldest_happens)
 {
     if (disk->operation_count > 0 && oldest_happens && !disk->full && disk->failing_fsyncs == 0) {
         take_effect(disk, &disk->operations[0]);
+        if (disk->file_system != NULL && disk->operations[0].type != OUTPUT_LOAD && !disk->operations[0].is_unforced) {
+            file_system_commit(disk);
+        }
     }
     while (disk->operation_count > 0) {
         take_out_operation(disk, disk->operation_count - 1);
@@ -431,7 +446,7 @@ static void bring_back_deleted(struct disk *disk, enum loss loss, struct random 
     for (uint32_t i = 0; i < disk->deleted_count; i++) {
         bool back = loss == LOSS_ALL || (loss != LOSS_NONE && random_chance(random, 1, 2));
         if (back && disk->deleted[i].entry_durable) {
-            insert_file(disk, &disk->deleted[i]);
+            disk_insert_file(disk, &disk->deleted[i]);
         } else {
             file_free(disk->arena, &disk->deleted[i]);
         }
@@ -447,14 +462,18 @@ void disk_power_loss(struct disk *disk, enum loss loss, struct random *random)
     }
     abandon_operations(disk, oldest_happens);
     bring_back_deleted(disk, loss, random);
+    if (disk->file_system != NULL) {
+        file_system_take_back(disk, loss, random);
+    }
     for (uint32_t i = disk->file_count; i-- > 0;) {
         struct file *file = &disk->files[i];
         if (draw_entry_lost(file, loss, random)) {
             file_free(disk->arena, file);
-            take_out_file(disk, file);
+            disk_take_out_file(disk, file);
             continue;
         }
-        file->length = file->dropped ? file->durable : draw_kept(file, loss, random);
+        uint64_t kept = file->dropped ? file->durable : draw_kept(file, loss, random);
+        file->length = disk->file_system != NULL ? file_system_keep(file, kept) : kept;
         file->dropped = false;
         file->durable = file->length;
         file->entry_durable = true;
@@ -467,6 +486,7 @@ void disk_write_back(struct disk *disk)
     for (uint32_t i = 0; i < disk->file_count; i++) {
         struct file *file = &disk->files[i];
         file->durable = file->dropped ? file->durable : file->length;
+        file->durable_size = file->size;
         file->entry_durable = true;
     }
     make_deletes_durable(disk);
@@ -507,7 +527,7 @@ struct disk_image disk_image(struct disk *disk, struct disk_file *files)
     for (uint32_t i = 0; i < disk->file_count; i++) {
         struct file *file = &disk->files[i];
         file_join(disk->arena, file);
-        files[i] = (struct disk_file){file->name, file->octets, file->length};
+        files[i] = (struct disk_file){file->name, file->octets, file->length, file->size};
     }
     return (struct disk_image){files, disk->file_count};
 }
@@ -516,7 +536,8 @@ struct disk_image disk_image(struct disk *disk, struct disk_file *files)
 
 static bool is_data(const struct file *file)
 {
-    return file->name.kind != FILE_CONFIG && file->name.kind != FILE_NEXT_CONFIG;
+    return file->name.kind != FILE_CONFIG && file->name.kind != FILE_NEXT_CONFIG &&
+           file->name.kind != FILE_OTHER_CONFIG;
 }
 
 void disk_wipe(struct disk *disk)
@@ -526,7 +547,7 @@ void disk_wipe(struct disk *disk)
     for (uint32_t i = disk->file_count; i-- > 0;) {
         if (is_data(&disk->files[i])) {
             file_free(disk->arena, &disk->files[i]);
-            take_out_file(disk, &disk->files[i]);
+            disk_take_out_file(disk, &disk->files[i]);
         }
     }
 }
@@ -539,12 +560,16 @@ static void copy_data(struct disk *to, const struct disk *from)
         if (!is_data(file)) {
             continue;
         }
-        struct file copy = {
-            .name = file->name, .durable = file->length, .entry_durable = true, .damaged = file->damaged};
+        struct file copy = {.name = file->name,
+                            .durable = file->length,
+                            .size = file->size,
+                            .durable_size = file->size,
+                            .entry_durable = true,
+                            .damaged = file->damaged};
         while (copy.length < file->length) {
             file_append(to->arena, &copy, file_piece(file, copy.length));
         }
-        insert_file(to, &copy);
+        disk_insert_file(to, &copy);
     }
 }
 

@@ -17,6 +17,7 @@
  *         survives the log before it.
  * Failed fsync: Linux marks the pages clean although they were not written, and the next fsync succeeds (enum failed_pages).  On the disk
  *         the file then ends where they begin, as it does for a log's reader, until it is cut back to there or replaced.
+ * File system: with the setting fileSystem, file_system.h replaces the rules for names and for write-back.
  * Memory: the machine's arena; of files see file.h.
  */
 #ifndef SIM_WORLD_DISK_H
@@ -26,6 +27,8 @@
 #include "protocol/base/random.h"
 #include "protocol/node.h"
 #include "sim/world/file.h"
+
+#define DIRTY_EXPIRE_NS (30 * (duration_ns)NS_PER_SECOND) /* vm.dirty_expire_centisecs */
 
 struct disk_operation {
     enum output_type type; /* OUTPUT_FSYNC, OUTPUT_TRUNCATE, OUTPUT_SAVE, OUTPUT_LOAD */
@@ -57,10 +60,11 @@ struct disk {
     enum failed_pages failed_pages;
     instant_ns unforced_until; /* when the kernel writes unforced logs back; 0: none waits */
     bool full;
-    bool is_short;           /* full for a moment: of what is appended next, half is written */
-    uint64_t failing_fsyncs; /* that many next ones fail */
-    uint64_t octets_written; /* in its life; for statistics */
-    struct disk *backup;     /* NULL: none was made */
+    bool is_short;                   /* full for a moment: of what is appended next, half is written */
+    uint64_t failing_fsyncs;         /* that many next ones fail */
+    uint64_t octets_written;         /* in its life; for statistics */
+    struct file_system *file_system; /* NULL: it has none */
+    struct disk *backup;             /* NULL: none was made */
 };
 
 /* What a power loss does to what was not durable. */
@@ -74,6 +78,10 @@ enum loss {
 void disk_init(struct disk *disk, struct arena *arena);
 
 struct file *disk_find(const struct disk *disk, struct file_name name);
+
+/* These keep the order of the files.  The one that is taken out keeps its memory. */
+void disk_insert_file(struct disk *disk, const struct file *file);
+void disk_take_out_file(struct disk *disk, struct file *file);
 
 void disk_append(struct disk *disk, struct file_name name, struct bytes octets);
 void disk_delete(struct disk *disk, struct file_name name);

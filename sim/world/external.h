@@ -36,6 +36,12 @@ static inline bool world_keeps_disk(const struct world *world, uint32_t node)
     return world->nodes[node].kind == NODE_SERVER && !world_is_foreign(world, node);
 }
 
+/* Whether it is a server whose process is zksim's own, so that protocol/server/ can be asked about it. */
+static inline bool world_has_own_server(const struct world *world, uint32_t node)
+{
+    return world_keeps_disk(world, node) && !world->nodes[node].is_apache;
+}
+
 /* Whether it can be stepped: it runs and is not paused. */
 static inline bool external_is_ready(const struct world *world, uint32_t node)
 {

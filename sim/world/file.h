@@ -21,11 +21,14 @@ struct file {
     uint8_t *octets; /* the head */
     uint8_t **extents;
     uint64_t length, durable;
-    uint64_t capacity; /* of the head; a multiple of 16 */
+    uint64_t size, durable_size; /* with the zeros of padding (file_system.h); they may be less than `length` */
+    instant_ns dirty_since;      /* when what is not durable began */
+    uint64_t capacity;           /* of the head; a multiple of 16 */
     uint32_t extent_count, extent_capacity;
     bool entry_durable; /* its directory entry is on the platter */
     bool incomplete;    /* an append found the disk full, and no fsync has said so yet */
     bool damaged;       /* a bit of it has flipped */
+    bool is_rewritten;  /* it was emptied, and the next commit of the journal writes it back */
     bool dropped;       /* a failed fsync marked the pages at `durable` clean, so nothing writes them any more */
 };
 

@@ -74,6 +74,7 @@ struct connection_end {
 struct connection {
     uint64_t serial; /* from 1, in the order of dialing; 0: a free slot */
     enum channel channel;
+    uint16_t port;   /* as in OUTPUT_OPEN */
     bool is_greeted; /* the dialer has sent a message */
     zxid_t claimed;  /* what a client says in it that it has seen, until that arrives; else 0 */
     struct connection_end ends[2];

@@ -5,11 +5,11 @@
 #include "protocol/base/ensure.h"
 #include "protocol/server/server.h"
 #include "sim/world/external.h"
+#include "sim/world/world_apache.h"
 
 static bool is_simulated(const struct world *world, uint32_t index)
 {
-    const struct world_node *node = &world->nodes[index];
-    return node->kind == NODE_SERVER && node->life == LIFE_UP && !world_is_foreign(world, index);
+    return world->nodes[index].life == LIFE_UP && world_has_own_server(world, index);
 }
 
 /* What a simulated server, by its own status, knows of the foreign one: that it follows it, or leads it. */
@@ -54,6 +54,10 @@ bool role_status(const struct world *world, uint32_t index, struct server_status
     if (is_simulated(world, index)) {
         server_status(world->nodes[index].node, status);
         return true;
+    }
+    if (world->nodes[index].is_apache) {
+        *status = world->nodes[index].apache->status;
+        return world->nodes[index].life == LIFE_UP;
     }
     return world_is_foreign(world, index) && status_of_foreign(world, index, status);
 }
@@ -195,7 +199,8 @@ static bool is_quorum_of(const struct world *world, uint32_t teller, const struc
         const struct world_node *node = &world->nodes[i];
         ids |= node->kind == NODE_SERVER && node_set_has(set, i) && node->server < 64 ? UINT64_C(1) << node->server : 0;
     }
-    return server_takes_for_quorum(world->nodes[teller].node, ids);
+    const struct world_node *node = &world->nodes[teller];
+    return node->is_apache ? hierarchy_holds(&node->apache->hierarchy, ids) : server_takes_for_quorum(node->node, ids);
 }
 
 struct node_set role_participants(const struct world *world)

@@ -12,6 +12,7 @@
 #include "sim/world/datagram.h"
 #include "sim/world/fault.h"
 #include "sim/world/grow.h"
+#include "sim/world/world_apache.h"
 #include "sim/world/world_internal.h"
 
 #define GIB (UINT64_C(1) << 30)
@@ -323,7 +324,8 @@ void world_boot(struct world *world, uint32_t index)
     if (node->next_config != NULL) {
         *(struct server_config *)node->config = *node->next_config;
     }
-    node->node = node->create(region_renew(node->region), node->config);
+    world_choose_server(world, index);
+    node->node = (node->is_apache ? world->create_apache : node->create)(region_renew(node->region), node->config);
     world_announce(world, FRESH_LIFE, index);
     if (node->calls != NULL) {
         memset(node->application, 0, application_octets(node->calls, node->setting));
@@ -331,6 +333,8 @@ void world_boot(struct world *world, uint32_t index)
     }
     struct input input = {.type = INPUT_BOOT};
     input.boot.disk = world_read_disk(world, index);
+    input.boot.server = node->server;
+    input.boot.keeps_log = world->record != NULL && world->level == RECORD_MESSAGES;
     input.boot.seed = draw_boot_seed(world, index);
     world_step_node(world, index, &input);
 }
@@ -459,6 +463,7 @@ void world_kill(struct world *world, uint32_t index, enum loss loss)
     vanish_ends_of(world, index);
     disk_pass_time(&node->disk, world->now);
     disk_power_loss(&node->disk, loss, &world->crash_random);
+    world_note_power_loss(world, index);
     node->starting = false;
     if (node->life == LIFE_UP) {
         end_process(world, index, LIFE_OFF);

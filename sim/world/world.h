@@ -132,6 +132,7 @@ struct world_node {
     bool starting; /* LIFE_DOWN and to be booted: a scheduler with time says when */
     bool exited;   /* LIFE_DOWN because the process ended itself */
     bool is_observer;
+    bool is_apache;        /* the server's process is Apache's, or was when it last ran */
     uint32_t slow_percent; /* of its CPU; 100: as drawn */
     struct clock clock;
     struct arena *machine;                 /* what outlives the process, and its application */
@@ -155,6 +156,7 @@ struct world_node {
     struct node_work before; /* it began to serve clients */
     struct hearsay hearsay;
     struct replica_notes replica;
+    struct apache_notes *apache; /* NULL until that server first starts (world_apache.h) */
     struct arena *region;
     node_creator *create;
     void *config;
@@ -245,6 +247,9 @@ struct world_tap {
     void (*hear_end)(struct world *world, uint32_t node);                                 /* of a process */
 };
 
+/* Called after a node has asked something of its disk. */
+typedef void(world_disk_watcher)(void *self, uint32_t node, const struct output *output);
+
 typedef void(world_message_watcher)(void *self, struct world *world, const struct world_message *message);
 
 /* Called before each step of a node, or after it and before its outputs are carried out. */
@@ -276,8 +281,9 @@ struct world {
     bool reseeds;            /* if timeless: each start of a node has another seed */
     bool network_is_elsewhere;
     bool live;
-    bool is_quiet;    /* the quiet phase has begun */
-    bool interrupted; /* a hook asks the scheduler to stop after this event */
+    bool has_both_servers; /* ours and Apache's, whose digests cannot be compared */
+    bool is_quiet;         /* the quiet phase has begun */
+    bool interrupted;      /* a hook asks the scheduler to stop after this event */
     struct world_node *nodes;
     uint32_t node_count, node_capacity;
     uint32_t node_of_server[256]; /* NODE_NONE */
@@ -296,6 +302,9 @@ struct world {
     void *watcher_self;
     world_message_watcher *message_watcher; /* NULL: nobody watches */
     void *message_watcher_self;
+    world_disk_watcher *disk_watcher; /* NULL: nobody watches */
+    void *disk_watcher_self;
+    node_creator *create_apache;          /* for a server whose configuration names a jar */
     world_strike_watcher *strike_watcher; /* NULL: nobody watches */
     void *strike_watcher_self;
     world_step_watcher *before_step, *after_step; /* NULL: nobody watches */

@@ -12,6 +12,8 @@
 #include "protocol/base/ensure.h"
 #include "protocol/base/hash.h"
 #include "protocol/inventory.h"
+#include "sim/record/record.h"
+#include "sim/world/file_system.h"
 #include "sim/world/region.h"
 #include "sim/world/world_internal.h"
 
@@ -91,13 +93,32 @@ void world_note_replica(struct world *world, uint32_t index, const struct observ
     }
 }
 
-void world_note_append(struct world *world, uint32_t index, struct file_name file)
+void world_note_write(struct world *world, uint32_t index, const struct output *output)
 {
     const struct world_node *node = &world->nodes[index];
-    if (file.kind == FILE_SNAPSHOT && node->kind == NODE_SERVER && file.zxid > node->replica.applied &&
-        disk_find(&node->disk, file) == NULL) {
+    struct file_name file = output->disk.file;
+    if (file.kind != FILE_SNAPSHOT || node->kind != NODE_SERVER) {
+        return;
+    }
+    if (output->type == OUTPUT_APPEND && file.zxid > node->replica.applied && disk_find(&node->disk, file) == NULL) {
         world_observe(world, index,
                       &(struct observation){OBSERVE_SNAPSHOT_EARLY,
                                             .snapshot_early = {.zxid = file.zxid, .delivered = node->replica.applied}});
+    } else if (output->type == OUTPUT_RESIZE && output->disk.length == 0) {
+        world_observe(world, index,
+                      &(struct observation){OBSERVE_SNAPSHOT_EMPTIED, .snapshot_emptied = {.zxid = file.zxid}});
+    }
+}
+
+void world_note_power_loss(struct world *world, uint32_t index)
+{
+    const struct file_system *system = world->nodes[index].disk.file_system;
+    for (uint32_t i = 0; system != NULL && world->record != NULL && i < system->taken_back; i++) {
+        struct file_name name = system->journal[i].name;
+        if (system->journal[i].type == OUTPUT_RENAME) {
+            record_observe(
+                world->record, index, (int64_t)world->now,
+                &(struct observation){OBSERVE_RENAME_LOST, .rename_lost = {.kind = name.kind, .zxid = name.zxid}});
+        }
     }
 }

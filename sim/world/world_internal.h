@@ -22,9 +22,12 @@ void world_check_vote(struct world *world, uint32_t node, uint32_t asker);
 /* Follows what a server says of its election. */
 void world_note_election(struct world *world, uint32_t node, const struct observation *observation);
 
-/* Follows what a server says of its tree; and sees what it appends to a file, before that happens. */
+/* Follows what a server says of its tree; and sees what it does to a file, before that happens. */
 void world_note_replica(struct world *world, uint32_t node, const struct observation *observation);
-void world_note_append(struct world *world, uint32_t node, struct file_name file);
+void world_note_write(struct world *world, uint32_t node, const struct output *output);
+
+/* Records the renames that it has taken back. */
+void world_note_power_loss(struct world *world, uint32_t node);
 
 /* Follows what a client tells its application; and sees its first message to a server. */
 void world_note_told(struct world *world, uint32_t node, const struct output *output);
@@ -67,7 +70,8 @@ void world_record_disk(struct world *world, uint32_t node, const struct output *
 void world_record_disk_done(struct world *world, uint32_t node, const struct disk_operation *operation,
                             enum disk_result result);
 
-/* Simulated servers have no addresses.  One that uses another server's id gets one, so that a leader tells them apart. */
+/* Simulated servers have no addresses.  One that uses another server's id gets one, so that a leader tells them apart.
+ * So does one that dials Apache's server. */
 struct remote_address world_address_of_dialer(const struct world *world, const struct connection *connection);
 
 #endif

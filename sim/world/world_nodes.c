@@ -96,7 +96,9 @@ struct server_config *world_next_server_config(struct world *world, uint32_t ser
 struct remote_address world_address_of_dialer(const struct world *world, const struct connection *connection)
 {
     const struct world_node *dialer = &world->nodes[connection->ends[0].node];
-    if (dialer->create == make_server && ((const struct server_config *)dialer->config)->has_other_id) {
+    bool needs_address = world->nodes[connection->ends[1].node].is_apache;
+    if (dialer->create == make_server &&
+        (needs_address || ((const struct server_config *)dialer->config)->has_other_id)) {
         return (struct remote_address){{10, 0, 0, (uint8_t)dialer->server}, 4, 0};
     }
     return connection->from;

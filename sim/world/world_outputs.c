@@ -6,6 +6,7 @@
 #include "sim/world/datagram.h"
 #include "sim/world/external.h"
 #include "sim/world/fault.h"
+#include "sim/world/world_apache.h"
 #include "sim/world/world_internal.h"
 
 #define LATE_NS (NS_PER_SECOND / 2) /* whatever takes longer was lost on the way, or delayed by a fault */
@@ -114,6 +115,7 @@ static void open_connection(struct world *world, uint32_t index, const struct ou
     uint32_t to = world->node_of_server[server];
     ensure(to != NODE_NONE);
     uint32_t connection = network_dial(&world->network, index, output->open.conn, to, output->open.channel);
+    world->network.connections[connection].port = output->open.port;
     world_announce(world, FRESH_CONNECTION, connection);
     world_announce(world, FRESH_LINK, link_of(connection, 0));
 }
@@ -312,12 +314,16 @@ static void append_disk_row(struct world *world, struct disk_row *row)
 
 void world_record_disk(struct world *world, uint32_t index, const struct output *output)
 {
+    bool is_rename = output->type == OUTPUT_RENAME;
+    struct file_name file = is_rename ? output->rename.to : output->disk.file;
     struct disk_row row = {
         .node = (int32_t)index,
         .operation = (int32_t)output->type,
-        .file_kind = (int32_t)output->disk.file.kind,
-        .file_zxid = output->disk.file.zxid,
-        .octets = (int64_t)bytes_size(output->disk.octets),
+        .file_kind = (int32_t)file.kind,
+        .file_zxid = file.zxid,
+        .octets = (int64_t)(is_rename                       ? 0
+                            : output->type == OUTPUT_RESIZE ? output->disk.size
+                                                            : bytes_size(output->disk.octets)),
         .result = DISK_OK,
         .started_ns = (int64_t)world->now,
     };
@@ -393,13 +399,14 @@ void world_set_record(struct world *world, struct record *record, int level)
 static void write_disk(struct world *world, uint32_t index, const struct output *output)
 {
     world->nodes[index].deeds++;
-    if (output->type == OUTPUT_APPEND) {
-        world_note_append(world, index, output->disk.file);
-    }
+    world_note_write(world, index, output);
     if (disk_carry_out(&world->nodes[index].disk, output, world->now)) {
         world_announce(world, FRESH_DISK, index);
     } else {
         world_record_disk(world, index, output);
+    }
+    if (world->disk_watcher != NULL) {
+        world->disk_watcher(world->disk_watcher_self, index, output);
     }
 }
 
@@ -467,7 +474,14 @@ static uint64_t trace_output(uint64_t trace, const struct output *output)
     case OUTPUT_SAVE:
     case OUTPUT_DELETE:
     case OUTPUT_LOAD:
+    case OUTPUT_CREATE:
+    case OUTPUT_RESIZE:
+    case OUTPUT_NO_ROOM:
         return trace_disk(trace, output);
+    case OUTPUT_RENAME:
+        return trace_mix(trace, (uint64_t)output->rename.to.kind, (uint64_t)output->rename.to.zxid);
+    case OUTPUT_LISTEN:
+        return trace_mix(trace, output->listen.port, output->listen.is_open);
     case OUTPUT_ANSWER:
         trace = trace_mix(trace, output->answer.tag, (uint64_t)output->answer.zxid);
         trace = trace_mix(trace, (uint64_t)(uint32_t)output->answer.error, (uint64_t)(uint32_t)output->answer.xid);
@@ -513,6 +527,25 @@ static void use_network(struct world *world, uint32_t index, const struct output
     }
 }
 
+/* The world checks only our server against what its disk and its elections should be. */
+static void hear(struct world *world, uint32_t index, const struct observation *said)
+{
+    const struct world_node *node = &world->nodes[index];
+    struct observation comparable;
+    if (world->has_both_servers) {
+        comparable = world_without_digests(node, *said);
+        said = &comparable;
+    }
+    if (node->is_apache) {
+        world_note_apache(world, index, said);
+        world_observe(world, index, said);
+        return;
+    }
+    world_note_election(world, index, said);
+    world_observe(world, index, said);
+    world_note_replica(world, index, said);
+}
+
 static void carry_out(struct world *world, uint32_t index, const struct output *output)
 {
     switch (output->type) {
@@ -527,7 +560,16 @@ static void carry_out(struct world *world, uint32_t index, const struct output *
     case OUTPUT_SAVE:
     case OUTPUT_DELETE:
     case OUTPUT_LOAD:
+    case OUTPUT_CREATE:
+    case OUTPUT_RESIZE:
+    case OUTPUT_RENAME:
         write_disk(world, index, output);
+        break;
+    case OUTPUT_NO_ROOM:
+        fault_strikes(world, FAULT_DISK_FULL, index, NODE_NONE, 0);
+        break;
+    case OUTPUT_LISTEN:
+        world_listen(world, index, output);
         break;
     case OUTPUT_ANSWER:
     case OUTPUT_EVENT:
@@ -537,9 +579,7 @@ static void carry_out(struct world *world, uint32_t index, const struct output *
         tell_application(world, index, output);
         break;
     case OUTPUT_OBSERVE:
-        world_note_election(world, index, &output->observation);
-        world_observe(world, index, &output->observation);
-        world_note_replica(world, index, &output->observation);
+        hear(world, index, &output->observation);
         break;
     case OUTPUT_EXIT:
         world_exit(world, index, output);

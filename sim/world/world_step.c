@@ -7,6 +7,7 @@
 #include "sim/record/trace.h"
 #include "sim/world/datagram.h"
 #include "sim/world/fault.h"
+#include "sim/world/world_apache.h"
 #include "sim/world/world_internal.h"
 
 static void inspect(struct world *world, uint32_t index)
@@ -37,6 +38,7 @@ void world_step_node(struct world *world, uint32_t index, struct input *input)
     input->now = clock_read(&node->clock, world->now);
     input->wall_ahead_ns = node->clock.wall_ahead_ns;
     input->is_quiet = world->is_quiet;
+    input->is_disk_full = node->is_apache && node->disk.full;
     if (world->before_step != NULL) {
         world->before_step(world->step_watcher_self, world, index, input);
     }
@@ -82,7 +84,9 @@ static void deliver_open(struct world *world, uint32_t connection, unsigned to, 
         world_step_node(world, end->node, &input);
         return;
     }
-    if (world->nodes[end->node].life != LIFE_UP) {
+    const struct world_node *node = &world->nodes[end->node];
+    uint16_t port = node->is_apache ? world_port_for(world, of) : 0;
+    if (node->life != LIFE_UP || (node->is_apache && port == 0)) {
         end->state = END_CLOSED; /* refused */
         world_send(world, link_of(connection, 1), SEGMENT_CLOSE, bytes_null());
         return;
@@ -90,6 +94,7 @@ static void deliver_open(struct world *world, uint32_t connection, unsigned to, 
     struct input input = {.type = INPUT_ACCEPTED};
     input.accepted.conn = network_accept(&world->network, connection);
     input.accepted.channel = of->channel;
+    input.accepted.port = port;
     input.accepted.from = world_address_of_dialer(world, of);
     input.accepted.id = (struct bytes){segment->octets, (int32_t)segment->length};
     world_send(world, link_of(connection, 1), SEGMENT_OPEN, bytes_null());

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 
 #include "protocol/base/ensure.h"
-#include "sim/live/quorum/live_cutter.h"
 #include "sim/live/quorum/live_greeting.h"
+#include "sim/world/cutter.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

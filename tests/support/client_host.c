@@ -130,6 +130,11 @@ static void tell_output(struct host *host, const struct output *output)
     case OUTPUT_SAVE:
     case OUTPUT_DELETE:
     case OUTPUT_LOAD:
+    case OUTPUT_CREATE:
+    case OUTPUT_RESIZE:
+    case OUTPUT_RENAME:
+    case OUTPUT_NO_ROOM:
+    case OUTPUT_LISTEN:
         g_string_append(host->told, "a client has no disk\n");
         break;
     }

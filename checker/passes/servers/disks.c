@@ -107,7 +107,7 @@ static void observe(void *context, const struct observation_row *row)
         extend(stored, (struct stored){*logs_early || row->logged.is_unforced != 0 ? 0 : row->logged.zxid, row});
         break;
     case OBSERVE_SNAPSHOT_TAKEN:
-        extend(stored, (struct stored){row->snapshot_taken.zxid, row});
+        extend(stored, (struct stored){row->snapshot_taken.is_unforced != 0 ? 0 : row->snapshot_taken.zxid, row});
         break;
     case OBSERVE_STEPPED_DOWN:
         *logs_early = disks->history->record->run.simulation < FIRST_EXACT_SIMULATION;

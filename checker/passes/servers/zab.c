@@ -399,7 +399,9 @@ static void follow(struct zab *zab, struct server *server, int32_t observation)
         }
         break;
     case OBSERVE_SNAPSHOT_TAKEN:
-        follow_snapshot(zab, server, observation, value[0]);
+        if (row->snapshot_taken.is_unforced == 0) {
+            follow_snapshot(zab, server, observation, value[0]);
+        }
         break;
     case OBSERVE_DELIVERED:
         if (history_is_inherited(zab->history, value[0])) {

@@ -29,19 +29,19 @@ static uint64_t digest_of(const struct znode *znode)
     return held_znode_digest(&held);
 }
 
-static struct observation quotas_of(const struct server *server)
+static struct observation quotas_of(const struct tree *tree, const struct server_config *config)
 {
     uint64_t sum = 0;
-    const struct znode *root = server->tree->root;
+    const struct znode *root = tree->root;
     for (const struct znode *znode = root; znode != NULL; znode = znode_next(znode, root)) {
         if (quota_is_stats(znode_path(znode))) {
             sum += held_statistics_digest(znode_path(znode), znode->data);
         }
     }
-    return (struct observation){OBSERVE_QUOTAS, .quotas = {.zxid = server->tree->last_processed,
-                                                           .is_enforced = server->config.enforce_quota,
+    return (struct observation){OBSERVE_QUOTAS, .quotas = {.zxid = tree->last_processed,
+                                                           .is_enforced = config->enforce_quota,
                                                            .sum = (int64_t)sum,
-                                                           .has_acls = !server->config.skip_acl}};
+                                                           .has_acls = !config->skip_acl}};
 }
 
 static struct observation clients_of(const struct server *server)
@@ -60,10 +60,10 @@ static struct observation clients_of(const struct server *server)
                                            .held = stuck}};
 }
 
-static struct observation tree_of(const struct server *server)
+static struct observation tree_of(struct tree *tree, uint64_t watches)
 {
     uint64_t znodes = 0, sum = 0, sessions = 0;
-    const struct znode *root = server->tree->root;
+    const struct znode *root = tree->root;
     for (const struct znode *znode = root; znode != NULL; znode = znode_next(znode, root)) {
         if (inventory_counts(znode_path(znode))) {
             znodes++;
@@ -71,17 +71,17 @@ static struct observation tree_of(const struct server *server)
         }
     }
     const struct session *session;
-    for (session = tree_first_session(server->tree); session != NULL; session = session_next(session)) {
+    for (session = tree_first_session(tree); session != NULL; session = session_next(session)) {
         sessions += held_session_digest(session->id);
     }
     return (struct observation){
         OBSERVE_INVENTORY,
-        .inventory = {.zxid = server->tree->last_processed,
+        .inventory = {.zxid = tree->last_processed,
                       .znodes = (int64_t)znodes,
                       .znode_sum = (int64_t)sum,
-                      .sessions = (int64_t)server->tree->session_count,
+                      .sessions = (int64_t)tree->session_count,
                       .session_sum = (int64_t)sessions,
-                      .watches = (int64_t)server->watches->count},
+                      .watches = (int64_t)watches},
     };
 }
 
@@ -165,9 +165,8 @@ static void say(struct server *server, struct observation sayings[3])
 }
 
 /* The network is the host's. */
-static struct observation patience_of(const struct server *server)
+static struct observation patience_of(const struct server_config *config)
 {
-    const struct server_config *config = &server->config;
     return (struct observation){
         OBSERVE_PATIENCE,
         .patience = {.notify_min_ms = config->notify_ms_min,
@@ -191,10 +190,20 @@ static struct observation throttled_of(const struct server *server)
     };
 }
 
-static struct observation release_of(const struct server *server)
+static struct observation release_of(const struct server_config *config)
 {
-    int64_t minor = version_branch(server->config.version) == ZOOKEEPER_3_8 ? 8 : 9;
-    return (struct observation){OBSERVE_RELEASE, .release = {.minor = minor, .has_ttl = server->config.extended_types}};
+    int64_t minor = version_branch(config->version) == ZOOKEEPER_3_8 ? 8 : 9;
+    return (struct observation){OBSERVE_RELEASE, .release = {.minor = minor, .has_ttl = config->extended_types}};
+}
+
+uint32_t tree_inventory(struct tree *tree, const struct server_config *config, uint64_t watches,
+                        struct observation inventory[INVENTORY_MAX])
+{
+    inventory[0] = tree_of(tree, watches);
+    inventory[1] = quotas_of(tree, config);
+    inventory[2] = patience_of(config);
+    inventory[3] = release_of(config);
+    return 4;
 }
 
 uint32_t server_inventory(struct node *node, struct observation inventory[INVENTORY_MAX])
@@ -203,13 +212,13 @@ uint32_t server_inventory(struct node *node, struct observation inventory[INVENT
     if (!server->serving || server->tree == NULL) {
         return 0;
     }
-    inventory[0] = tree_of(server);
-    inventory[1] = quotas_of(server);
+    inventory[0] = tree_of(server->tree, server->watches->count);
+    inventory[1] = quotas_of(server->tree, &server->config);
     inventory[2] = clients_of(server);
     say(server, inventory + 3);
-    inventory[6] = patience_of(server);
+    inventory[6] = patience_of(&server->config);
     inventory[7] = throttled_of(server);
-    inventory[8] = release_of(server);
+    inventory[8] = release_of(&server->config);
     return 9;
 }
 

@@ -166,13 +166,16 @@ static const GOptionEntry *entry_named(const GOptionEntry *entries, const char *
 /* The options that command_parse() carries out itself. */
 struct common_options {
     gboolean help, sanitizes;
-    char *release;
+    char *release, *apache;
 };
 
 /* Returns the command's entries and the common ones, ended by an empty one. */
 static GArray *all_entries(const char *command, const GOptionEntry *entries, struct common_options *common)
 {
     static const char *const compiling[] = {"run", "sweep", "shrink", "why", "explore", "debug", NULL};
+    static const char *const with_apache[] = {"run", "sweep",  "shrink",  "why", "debug",
+                                              "try", "assess", "explore", NULL};
+    const GOptionEntry apache = option_entry(OPTION_APACHE, &common->apache, NULL);
     const GOptionEntry release = option_entry(OPTION_RELEASE, &common->release, NULL);
     const GOptionEntry sanitize = {
         "sanitize",
@@ -188,6 +191,7 @@ static GArray *all_entries(const char *command, const GOptionEntry *entries, str
         g_array_append_vals(all, entry, 1);
         if (strcmp(entry->long_name, "set") == 0 && entry_named(entries, "release") == NULL) {
             g_array_append_val(all, release);
+            g_array_append_vals(all, &apache, g_strv_contains(with_apache, command) ? 1 : 0);
         }
     }
     if (g_strv_contains(compiling, command)) {
@@ -196,17 +200,23 @@ static GArray *all_entries(const char *command, const GOptionEntry *entries, str
     return g_array_append_val(all, help);
 }
 
-/* --release stands for a --set that comes before the others, and a --time without a unit counts seconds. */
-static void complete_values(const GOptionEntry *entries, const char *release)
+static void prepend_setting(const GOptionEntry *entries, const char *name, const char *value)
 {
-    if (release != NULL) {
+    if (value != NULL) {
         char ***pairs = entry_named(entries, "set")->arg_data;
         guint count = *pairs == NULL ? 0 : g_strv_length(*pairs);
         *pairs = g_renew(char *, *pairs, count + 2);
         memmove(*pairs + 1, *pairs, count * sizeof **pairs);
-        (*pairs)[0] = g_strconcat("release=", release, NULL);
+        (*pairs)[0] = g_strconcat(name, "=", value, NULL);
         (*pairs)[count + 1] = NULL;
     }
+}
+
+/* --release and --apache stand for a --set that comes before the others, and a --time without a unit counts seconds. */
+static void complete_values(const GOptionEntry *entries, const struct common_options *common)
+{
+    prepend_setting(entries, "release", common->release);
+    prepend_setting(entries, "apache", common->apache);
     const GOptionEntry *entry = entry_named(entries, "time");
     char **time = entry == NULL ? NULL : entry->arg_data;
     if (time != NULL && *time != NULL && strcmp(option_typed("--time"), "--time-limit") != 0 &&
@@ -272,9 +282,10 @@ bool command_parse(int *argc, char ***argv, const char *arguments, const char *s
         ok = false;
     } else {
         drop_separator(argc, *argv);
-        complete_values(entries, common.release);
+        complete_values(entries, &common);
     }
     g_free(common.release);
+    g_free(common.apache);
     g_option_context_free(context);
     g_free(program);
     g_free(name);

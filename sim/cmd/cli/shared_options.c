@@ -34,6 +34,8 @@ static const GOptionEntry shared[] = {
     [OPTION_SET] = {"set", 0, 0, G_OPTION_ARG_FILENAME_ARRAY, NULL, "Change a setting; may be repeated", "KEY=VALUE"},
     [OPTION_RELEASE] = {"release", 0, 0, WORD, NULL,
                         "Simulate this release of ZooKeeper with its known bugs, such as 3.8.0", "RELEASE"},
+    [OPTION_APACHE] = {"apache", 0, 0, PATH, NULL,
+                       "Run Apache's own server: an unpacked release, a built source tree or a jar", "PATH"},
 };
 
 /* Released spellings work for ever, but no help shows them. */

@@ -30,6 +30,7 @@ enum shared_option {
     OPTION_FLAW,
     OPTION_SET,
     OPTION_RELEASE,
+    OPTION_APACHE,
 };
 
 /* A table that grows, for a command with shared groups of options.  It always ends with an empty entry. */

@@ -4,9 +4,9 @@
 
 #include "protocol/base/ensure.h"
 #include "sim/live/io/live_socket.h"
-#include "sim/live/quorum/live_cutter.h"
 #include "sim/live/quorum/live_greeting.h"
 #include "sim/live/quorum/live_quorum.h"
+#include "sim/world/cutter.h"
 #include "sim/world/external.h"
 
 #define READ_OCTETS 65536

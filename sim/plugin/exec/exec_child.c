@@ -240,6 +240,20 @@ enum exec_child_event exec_child_receive(struct exec_child *child, char **line, 
     }
 }
 
+enum exec_child_event exec_child_receive_bytes(struct exec_child *child, size_t length, const uint8_t **bytes)
+{
+    while (child->received->len - child->taken < length) {
+        enum exec_child_event event = child->output < 0 ? EXEC_CHILD_ENDED : check_limits(child);
+        if (event != EXEC_CHILD_LINE) {
+            return event;
+        }
+        wait_for_more(child);
+    }
+    *bytes = (const uint8_t *)child->received->str + child->taken;
+    child->searched = child->taken += length;
+    return EXEC_CHILD_LINE;
+}
+
 bool exec_child_finish(struct exec_child *child)
 {
     read_errors(child);

@@ -62,6 +62,9 @@ void exec_child_send(struct exec_child *child, const char *text, size_t length);
 /* The line has no newline.  The caller may change it, and it is valid until the next call. */
 enum exec_child_event exec_child_receive(struct exec_child *child, char **line, size_t *length);
 
+/* The same for so many bytes, whatever they are. */
+enum exec_child_event exec_child_receive_bytes(struct exec_child *child, size_t length, const uint8_t **bytes);
+
 /* Completes `errors` after an answer.  Returns false if more than the answer has arrived. */
 bool exec_child_finish(struct exec_child *child);
 

@@ -6,22 +6,6 @@
 #include "sim/plugin/exec/exec_internal.h"
 #include "sim/plugin/exec/jdk.h"
 
-#define WARNS_OF_UNSAFE 23 /* from this release on */
-
-static const char *const options[] = {
-    "--add-exports=java.base/zksim.runtime=ALL-UNNAMED,java.logging",
-    /* Nothing may depend on addresses or on the machine. */
-    "-XX:+UnlockExperimentalVMOptions", "-XX:hashCode=2", "-XX:ActiveProcessorCount=1",
-    "-XX:-OmitStackTraceInFastThrow", "-Duser.timezone=UTC", "-Duser.language=en", "-Duser.country=US",
-    "-Dfile.encoding=UTF-8",
-    /* Otherwise a thread of the JDK would close idle connections in real time. */
-    "-Dhttp.keepAlive=false",
-    /* The optimising compiler costs more than it saves in all but very long sweeps. */
-    "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:MetaspaceSize=128m", "-Xmn64m", "-Xms96m", "-Xmx1g",
-    /* The JVM writes no file, and nothing into the line protocol. */
-    "-XX:-UsePerfData", "-XX:+DisableAttachMechanism", "-Xlog:disable", "-XX:+DisplayVMOutputToStderr",
-    "-XX:+ErrorFileToStderr", "-XX:-CreateCoredumpOnCrash", NULL};
-
 /* Returns the index of the word after the role and the variables. */
 static guint first_of_program(char **words)
 {
@@ -70,16 +54,7 @@ bool exec_java_command(const struct plugin_program *program, struct exec_command
     if (jdk == NULL) {
         return false;
     }
-    g_autofree char *base = g_strdup_printf("--patch-module=java.base=%s/java.base", jdk->results);
-    g_autofree char *logging = g_strdup_printf("--patch-module=java.logging=%s/java.logging", jdk->results);
-    g_autofree char *class_path = g_strdup_printf("%s/host:%s", jdk->results, jdk->asm_jar);
-    g_autoptr(GStrvBuilder) words = g_strv_builder_new();
-    g_strv_builder_add_many(words, jdk->java, base, logging,
-                            jdk->release >= WARNS_OF_UNSAFE ? "--sun-misc-unsafe-memory-access=allow" : NULL, NULL);
-    for (const char *const *option = options; *option != NULL; option++) {
-        g_strv_builder_add(words, *option);
-    }
-    g_strv_builder_add_many(words, "-cp", class_path, "zksim.host.Host", jdk->results, NULL);
+    g_autoptr(GStrvBuilder) words = jdk_begin_command(jdk, "zksim.host.Host");
     g_auto(GStrv) programs = exec_programs_of(program);
     command->folder = add_program(words, programs[0]);
     for (char **other = programs + 1; *other != NULL; other++) {

@@ -98,8 +98,9 @@ static bool find_asm(struct jdk *jdk, GError **error)
             return true;
         }
     }
-    return refuse(error, PROGRAM_ERROR_COMPILER,
-                  "Java programs need the library ASM; install Debian's libasm-java, or name its jar in ZKSIM_ASM");
+    return refuse(
+        error, PROGRAM_ERROR_COMPILER,
+        "zksim's Java host needs the library ASM; install Debian's libasm-java, or name its jar in ZKSIM_ASM");
 }
 
 /* ---- the cache ---- */
@@ -205,11 +206,45 @@ const struct jdk *jdk_get(GError **error)
         g_clear_pointer(&jdk.name, g_free);
         bool ok = (sources != NULL ||
                    refuse(error, PROGRAM_ERROR_MACHINE, "zksim's Java host is missing; install zksim again")) &&
-                  (home != NULL || refuse(error, PROGRAM_ERROR_COMPILER, "Java programs need a JDK; " INSTALL_JDK)) &&
+                  (home != NULL || refuse(error, PROGRAM_ERROR_COMPILER,
+                                          "Java programs and Apache's server need a JDK; " INSTALL_JDK)) &&
                   read_release(&jdk, home, error) && find_asm(&jdk, error);
         jdk.results = ok ? name_results(&jdk, home) : NULL;
     }
     return jdk.results != NULL && require_results(&jdk, error) ? &jdk : NULL;
+}
+
+/* ---- starting a host ---- */
+
+#define WARNS_OF_UNSAFE 23 /* from this release on */
+
+static const char *const options[] = {
+    "--add-exports=java.base/zksim.runtime=ALL-UNNAMED,java.logging",
+    /* Nothing may depend on addresses or on the machine. */
+    "-XX:+UnlockExperimentalVMOptions", "-XX:hashCode=2", "-XX:ActiveProcessorCount=1",
+    "-XX:-OmitStackTraceInFastThrow", "-Duser.timezone=UTC", "-Duser.language=en", "-Duser.country=US",
+    "-Dfile.encoding=UTF-8",
+    /* Otherwise a thread of the JDK would close idle connections in real time. */
+    "-Dhttp.keepAlive=false",
+    /* The optimising compiler costs more than it saves in all but very long sweeps. */
+    "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:MetaspaceSize=128m", "-Xmn64m", "-Xms96m", "-Xmx1g",
+    /* The JVM writes no file, and nothing into the line protocol. */
+    "-XX:-UsePerfData", "-XX:+DisableAttachMechanism", "-Xlog:disable", "-XX:+DisplayVMOutputToStderr",
+    "-XX:+ErrorFileToStderr", "-XX:-CreateCoredumpOnCrash", NULL};
+
+GStrvBuilder *jdk_begin_command(const struct jdk *jdk, const char *main_class)
+{
+    g_autofree char *base = g_strdup_printf("--patch-module=java.base=%s/java.base", jdk->results);
+    g_autofree char *logging = g_strdup_printf("--patch-module=java.logging=%s/java.logging", jdk->results);
+    g_autofree char *class_path = g_strdup_printf("%s/host:%s", jdk->results, jdk->asm_jar);
+    GStrvBuilder *words = g_strv_builder_new();
+    g_strv_builder_add_many(words, jdk->java, base, logging,
+                            jdk->release >= WARNS_OF_UNSAFE ? "--sun-misc-unsafe-memory-access=allow" : NULL, NULL);
+    for (const char *const *option = options; *option != NULL; option++) {
+        g_strv_builder_add(words, *option);
+    }
+    g_strv_builder_add_many(words, "-cp", class_path, main_class, jdk->results, NULL);
+    return words;
 }
 
 /* ---- the library for programs ---- */

@@ -25,6 +25,9 @@ const struct jdk *jdk_get(GError **error);
 /* Returns zksim's environment in a new array, without what would give a JVM other options or another encoding. */
 char **jdk_environment(void);
 
+/* Returns the words that start a host, whose first argument is `results`.  The caller adds the others. */
+GStrvBuilder *jdk_begin_command(const struct jdk *jdk, const char *main_class);
+
 /* Writes the jar of zksim.Sim and its POM into a Maven repository.  Returns the jar's path in a new string, or NULL. */
 char *jdk_write_library(const char *repository, GError **error);
 

@@ -39,7 +39,7 @@ struct teller {
     uint64_t tags;
 };
 
-static const char *const tasks[TASK_COUNT] = {"log", "commit", "final", "sync", "snapshot", "loopback"};
+static const char *const tasks[TASK_COUNT] = {"log", "commit", "final", "sync", "snapshot", "loopback", "threads"};
 static const char *const timers[TIMER_COUNT] = {
     [TIMER_ELECTION_NOTIFY] = "notify",    [TIMER_ELECTION_FINALIZE] = "finalize",
     [TIMER_ELECTION_DIAL] = "dial",        [TIMER_LEADER_WAIT] = "leader-wait",

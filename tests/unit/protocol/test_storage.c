@@ -40,7 +40,7 @@ static void add_file(struct disk *disk, enum file_kind kind, zxid_t zxid, const 
         }
         disk->files[at] = disk->files[at - 1];
     }
-    disk->files[at] = (struct disk_file){{kind, zxid}, octets, length};
+    disk->files[at] = (struct disk_file){{kind, zxid}, octets, length, 0};
 }
 
 static void read_file(struct disk *disk, const char *folder, const char *name)

@@ -141,8 +141,8 @@ static bool find(struct log_rest *rest, zxid_t second, zxid_t zxid, zxid_t since
     struct written_log files[2];
     write_log(&files[0], (zxid_t[]){zxid_make(1, 1), zxid_make(1, 2), zxid_make(1, 3), 0});
     write_log(&files[1], (zxid_t[]){second, second + 1, 0});
-    struct disk_file image[] = {{{FILE_LOG, zxid_make(1, 1)}, files[0].octets, files[0].writer.used},
-                                {{FILE_LOG, second}, files[1].octets, files[1].writer.used}};
+    struct disk_file image[] = {{{FILE_LOG, zxid_make(1, 1)}, files[0].octets, files[0].writer.used, 0},
+                                {{FILE_LOG, second}, files[1].octets, files[1].writer.used, 0}};
     return log_find_rest(rest, (struct disk_image){image, 2}, zxid, since, until);
 }
 

@@ -32,6 +32,16 @@ public final class Connection extends Endpoint {
 
     // What the other end does
 
+    /** Another machine has dialled a port at which the active copy listens. */
+    public static Connection arrive(InetSocketAddress from, int port) {
+        Connection connection = new Connection();
+        connection.remote = from;
+        connection.local = new InetSocketAddress(Copy.active.setup.address(), port);
+        connection.isConnected = true;
+        Copy.active.ports.openAt(port).arrive(connection);
+        return connection;
+    }
+
     public void attach(Peer other) {
         peer = other;
     }

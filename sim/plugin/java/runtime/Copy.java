@@ -1,5 +1,6 @@
 package zksim.runtime;
 
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.net.InetAddress;
@@ -16,8 +17,8 @@ import java.util.SplittableRandom;
  * <p>The host extends it, and so decides what connections, failures and printed lines mean.
  */
 public abstract class Copy {
-    /** Each copy draws one of these chances to switch at a point. */
     private static final double[] PREEMPTIONS = {0, 0, 0.02, 0.2};
+    private static final int DELAY_EXPONENTS = 5;
 
     static Copy active;
 
@@ -112,7 +113,7 @@ public abstract class Copy {
             hashes = scheduling.split();
             sourceSeed = entropy.nextLong();
             sources.clear();
-            preemption = PREEMPTIONS[scheduling.nextInt(PREEMPTIONS.length)];
+            preemption = preemptions()[scheduling.nextInt(preemptions().length)];
         }
         for (Task task : tasks) {
             if (task.due() <= now) {
@@ -128,6 +129,16 @@ public abstract class Copy {
             due = Math.min(due, task.due());
         }
         return due;
+    }
+
+    /** From now on the storage learns of each change to a file. */
+    public final void useStorage(Storage storage) {
+        disk.storage = storage;
+    }
+
+    /** During the first step: adds a file of the storage, which has zeros behind its bytes up to that size. */
+    public final void mount(String path, byte[] bytes, long size) throws IOException {
+        disk.mount(path, bytes, size);
     }
 
     /** Starts the first thread, during the first step. */
@@ -175,7 +186,8 @@ public abstract class Copy {
         return count == 0 ? null : ready.remove(count == 1 ? 0 : scheduling.nextInt(count));
     }
 
-    private void activate() {
+    /** Between steps, this lets the host read the copy's static fields. */
+    public final void activate() {
         if (active == this) {
             return;
         }
@@ -213,13 +225,28 @@ public abstract class Copy {
     /** Rewrites and defines a class that the program has made or loaded itself. */
     protected abstract Class<?> define(ClassLoader loader, byte[] bytes);
 
-    /** Whether only other copies have defined this class, so that it does not exist for this one. */
-    protected abstract boolean lacks(ClassLoader loader, String name);
-
     protected abstract void probe(int number, Object receiver, Object value);
 
-    protected abstract void afterWait(Task task);
+    /** Each copy draws one of these chances to switch at a point. */
+    protected double[] preemptions() {
+        return PREEMPTIONS;
+    }
+
+    /** This thread loses its processor for a while. */
+    protected void delay(Task task) {
+        task.pauseUntil(after(1L << scheduling.nextInt(DELAY_EXPONENTS)));
+    }
+
+    /** Whether only other copies have defined this class, so that it does not exist for this one. */
+    protected boolean lacks(ClassLoader loader, String name) {
+        return false;
+    }
+
+    /** The copy begins or ceases to listen at this port. */
+    protected void notePort(int port, boolean isOpen) { }
+
+    protected void afterWait(Task task) { }
 
     /** This thread has polled for so long without a wait. */
-    protected abstract void afterPolling(int millis);
+    protected void afterPolling(int millis) { }
 }

@@ -24,6 +24,8 @@ import java.util.concurrent.Callable;
 final class Disk {
     private static final String DEVICES = "/dev/";
 
+    /** Null if nothing outlives the copy. */
+    Storage storage;
     /** By absolute path. Null stands for one that was deleted. */
     private final NavigableMap<String, Inode> changes = new TreeMap<>();
 
@@ -79,6 +81,10 @@ final class Disk {
         requireParent(path);
         Inode inode = new Inode(isFolder);
         changes.put(absolute(path), inode);
+        if (storage != null && !isFolder) {
+            inode.storedAt = absolute(path);
+            storage.create(inode.storedAt);
+        }
         return inode;
     }
 
@@ -89,7 +95,31 @@ final class Disk {
         if (isFolder(path) && !list(path).isEmpty()) {
             throw new DirectoryNotEmptyException(path);
         }
-        changes.put(absolute(path), null);
+        if (unlink(path)) {
+            storage.delete(absolute(path));
+        }
+    }
+
+    /** Returns whether the storage has the file. Streams that have it open no longer reach the storage. */
+    private boolean unlink(String path) {
+        Inode inode = changes.put(absolute(path), null);
+        boolean isStored = inode != null && inode.storedAt != null;
+        if (isStored) {
+            inode.storedAt = null;
+        }
+        return isStored;
+    }
+
+    /** Adds a file that is on the storage already, with the folders above it. */
+    void mount(String path, byte[] bytes, long size) throws IOException {
+        for (File above = new File(path).getParentFile(); above.getParent() != null; above = above.getParentFile()) {
+            changes.putIfAbsent(above.getPath(), new Inode(true));
+        }
+        Inode inode = new Inode(false);
+        inode.write(ByteBuffer.wrap(bytes), 0);
+        inode.resize(Math.max(size, bytes.length));
+        inode.storedAt = path;
+        changes.put(path, inode);
     }
 
     /** Replaces a file or an empty folder, as rename(2) does. */
@@ -102,14 +132,19 @@ final class Disk {
         if (absolute(to).startsWith(absolute(from) + "/") || exists(to) && isFolder(to) != inode.isDirectory()) {
             throw new FileSystemException(from, to, "Invalid argument");
         }
-        if (exists(to)) {
+        if (isFolder(to)) {
             delete(to);
         }
+        unlink(to);
         changes.put(absolute(to), inode);
         for (String name : inode.isDirectory() ? list(from) : Set.<String>of()) {
             rename(from + "/" + name, to + "/" + name);
         }
         changes.put(absolute(from), null);
+        if (inode.storedAt != null) {
+            inode.storedAt = absolute(to);
+            storage.rename(absolute(from), inode.storedAt);
+        }
     }
 
     OpenFile open(String path, Set<? extends OpenOption> options) throws IOException {

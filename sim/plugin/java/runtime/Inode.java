@@ -1,5 +1,6 @@
 package zksim.runtime;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
@@ -10,12 +11,16 @@ final class Inode implements BasicFileAttributes {
     private static final int BYTES_MAX = 256 << 20;
 
     boolean isLocked;
+    /** Where the copy's storage has it, or null. */
+    String storedAt;
 
     private final boolean isFolder;
     private byte[] bytes = {};
     /** From here on, the file has only zeros. */
     private int used;
     private long size;
+    /** What follows is padding, which a storage knows only by its size. */
+    private long length;
     private long modified = Copy.active.wall();
 
     Inode(boolean isFolder) {
@@ -36,9 +41,37 @@ final class Inode implements BasicFileAttributes {
         return count;
     }
 
-    int write(ByteBuffer from, long position) {
-        byte[] more = new byte[from.remaining()];
+    int write(ByteBuffer from, long position) throws IOException {
+        Storage storage = Copy.active.disk.storage;
+        int count = from.remaining();
+        boolean pads = position > length && count == 1 && from.get(from.position()) == 0;
+        byte[] more = new byte[storedAt == null ? count : storage.roomFor(storedAt, pads ? 0 : length, count)];
         from.get(more);
+        if (more.length > 0) {
+            long before = length;
+            put(more, position);
+            length = pads ? length : Math.max(length, position + more.length);
+            store(storage, Math.min(position, before), before);
+        }
+        if (more.length < count) {
+            throw new IOException("No space left on device");
+        }
+        return count;
+    }
+
+    /** A storage only appends. So an overwrite becomes a cut, and an append of all that follows. */
+    private void store(Storage storage, long first, long lengthBefore) {
+        if (storedAt != null && (first < lengthBefore || first == length)) {
+            storage.resize(storedAt, first, size, false);
+        }
+        if (storedAt != null && first < length) {
+            ByteBuffer rest = ByteBuffer.allocate((int) (length - first));
+            read(rest, first);
+            storage.append(storedAt, rest.array());
+        }
+    }
+
+    private void put(byte[] more, long position) {
         long end = position + more.length;
         if (position < used || !Arrays.equals(more, new byte[more.length])) {
             if (end > BYTES_MAX) {
@@ -50,8 +83,8 @@ final class Inode implements BasicFileAttributes {
             System.arraycopy(more, 0, bytes, (int) position, more.length);
             used = (int) Math.max(used, end);
         }
-        resize(Math.max(size, end));
-        return more.length;
+        size = Math.max(size, end);
+        modified = Copy.active.wall();
     }
 
     void resize(long newSize) {
@@ -59,8 +92,19 @@ final class Inode implements BasicFileAttributes {
             Arrays.fill(bytes, (int) newSize, used, (byte) 0);
             used = (int) newSize;
         }
+        boolean changes = newSize != size;
         size = newSize;
+        length = Math.min(length, size);
         modified = Copy.active.wall();
+        if (storedAt != null && changes) {
+            Copy.active.disk.storage.resize(storedAt, length, size, true);
+        }
+    }
+
+    void sync() throws IOException {
+        if (storedAt != null) {
+            Copy.active.disk.storage.sync(storedAt);
+        }
     }
 
     void touch(long millis) {

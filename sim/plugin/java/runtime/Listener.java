@@ -16,6 +16,7 @@ final class Listener extends Endpoint {
         int port = wanted.getPort() == 0 ? Copy.active.ports.nextFree() : wanted.getPort();
         Copy.active.ports.listen(port, this);
         local = new InetSocketAddress(wanted.getAddress(), port);
+        Copy.active.notePort(port, true);
     }
 
     void arrive(Connection connection) {
@@ -35,6 +36,9 @@ final class Listener extends Endpoint {
 
     @Override
     void close() {
+        if (local != null && !isClosed) {
+            Copy.active.notePort(local.getPort(), false);
+        }
         backlog.forEach(Connection::close);
         super.close();
     }

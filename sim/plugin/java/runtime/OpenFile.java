@@ -40,14 +40,17 @@ final class OpenFile extends FileChannel {
         return count;
     }
 
-    int put(ByteBuffer from) {
+    int put(ByteBuffer from) throws IOException {
         if (!writes) {
             throw new NonWritableChannelException();
         }
         offset = appends ? inode.size() : offset;
-        int count = inode.write(from, offset);
-        offset += count;
-        return count;
+        int first = from.position();
+        try {
+            return inode.write(from, offset);
+        } finally { // a full disk takes a part
+            offset += from.position() - first;
+        }
     }
 
     @Override
@@ -113,9 +116,9 @@ final class OpenFile extends FileChannel {
         return this;
     }
 
-    /** Nothing outlives the copy, so there is nothing to make durable. */
     @Override
     public void force(boolean withMetadata) throws IOException {
+        usable().inode.sync();
         usable();
     }
 

@@ -37,7 +37,7 @@ final class Ports {
         return isOwn ? openAt(address.getPort()) : null;
     }
 
-    private Listener openAt(int port) {
+    Listener openAt(int port) {
         Listener listener = listeners.get(port);
         return listener == null || listener.isClosed ? null : listener;
     }

@@ -10,7 +10,6 @@ import zksim.runtime.Hook.Redirects;
  */
 public final class Scheduler {
     private static final int POLLS_PER_MILLISECOND = 20_000;
-    private static final int DELAY_EXPONENTS = 5;
     private static final int SWITCHES_PER_DELAY = 100;
 
     static Task current;
@@ -114,7 +113,7 @@ public final class Scheduler {
         }
         double draw = copy.scheduling.nextDouble();
         if (draw < copy.preemption / SWITCHES_PER_DELAY) {
-            task.pauseUntil(copy.after(1L << copy.scheduling.nextInt(DELAY_EXPONENTS)));
+            copy.delay(task);
         } else if (draw < copy.preemption) {
             task.giveWay();
         }

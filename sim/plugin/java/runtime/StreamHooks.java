@@ -160,6 +160,8 @@ public final class StreamHooks {
     public static void sync(FileDescriptor descriptor) throws IOException {
         if (!Scheduler.isOn()) {
             descriptor.sync();
+        } else if (attached(descriptor) != null) {
+            attached(descriptor).inode.sync();
         }
     }
 

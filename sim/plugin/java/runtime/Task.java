@@ -132,7 +132,8 @@ public final class Task {
         }
     }
 
-    void wake() {
+    /** Ends its wait, if it is in one. */
+    public void wake() {
         if (isWaiting) {
             isWaiting = false;
             copy.ready.add(this);

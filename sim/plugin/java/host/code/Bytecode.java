@@ -21,6 +21,8 @@ import org.objectweb.asm.tree.VarInsnNode;
 
 /** The edits that the JDK and programs share. None needs frames to be computed, which would load classes. */
 public class Bytecode implements Opcodes {
+    /** The version of a class file is this plus the release of Java. */
+    public static final int FIRST_VERSION = 44;
     protected static final String RUNTIME = "zksim/runtime/";
     protected static final String OBJECT = "java/lang/Object";
     protected static final String THROWABLE = "java/lang/Throwable";

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import zksim.host.code.Fields;
 import zksim.host.programs.Owners.Owner;
 import zksim.runtime.Scheduler;
 import zksim.runtime.Task;

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import zksim.host.code.Fields;
 import zksim.runtime.Scheduler;
 import zksim.runtime.Task;
 

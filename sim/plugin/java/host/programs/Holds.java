@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import zksim.host.code.Fields;
 import zksim.host.programs.Clients.Client;
 import zksim.host.programs.Owners.Owner;
 import zksim.runtime.Scheduler;

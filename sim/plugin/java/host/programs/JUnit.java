@@ -7,6 +7,7 @@ import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
 import zksim.host.code.Bytecode;
+import zksim.host.code.Fields;
 import zksim.host.code.ProgramLoader;
 
 /** Runs a program's tests with the JUnit on its class path, which the host knows only by reflection. */

@@ -4,6 +4,7 @@ import static zksim.host.code.Probes.When.AFTER;
 import static zksim.host.code.Probes.When.BEFORE;
 import static zksim.host.code.Probes.When.INSTEAD;
 
+import zksim.host.code.Fields;
 import zksim.host.code.Probes;
 
 /**

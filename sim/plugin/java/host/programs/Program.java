@@ -17,8 +17,6 @@ import zksim.host.programs.Owners.Owner;
 
 /** What the copies of one line `program` share. */
 public final class Program {
-    private static final int FIRST_CLASS_VERSION = 44;
-
     final CommandLine command;
     final Owners owners;
     final ProgramLoader loader;
@@ -73,7 +71,7 @@ public final class Program {
             throw new BadProgram("the class path has no class " + name + "; " + remedyFor(name));
         }
         ClassNode node = Bytecode.read(bytes, 0);
-        int release = (node.version & Character.MAX_VALUE) - FIRST_CLASS_VERSION;
+        int release = (node.version & Character.MAX_VALUE) - Bytecode.FIRST_VERSION;
         if (release > Runtime.version().feature()) {
             throw new BadProgram(name + " is compiled for Java " + release + ", and this is Java "
                 + Runtime.version().feature() + "; set JAVA_HOME to a newer JDK");

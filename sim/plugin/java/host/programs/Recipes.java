@@ -5,6 +5,7 @@ import static zksim.host.code.Probes.When.BEFORE;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import zksim.host.code.Fields;
 import zksim.host.code.Probes;
 import zksim.host.programs.Holds.Actor;
 import zksim.host.programs.Holds.Hold;

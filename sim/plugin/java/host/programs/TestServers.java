@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import zksim.host.code.Fields;
 import zksim.runtime.Connection;
 
 /**

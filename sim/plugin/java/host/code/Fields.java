@@ -1,11 +1,11 @@
-package zksim.host.programs;
+package zksim.host.code;
 
 import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.Map;
 
 /** Reads the fields of the libraries' objects. A getter would be simulated code, with points of its own. */
-final class Fields {
+public final class Fields {
     private static final ClassValue<Map<String, Field>> KNOWN = new ClassValue<>() {
         @Override
         protected Map<String, Field> computeValue(Class<?> type) {
@@ -16,7 +16,7 @@ final class Fields {
     private Fields() { }
 
     /** Follows the names from one object to the next. */
-    static Object get(Object first, String... names) throws ReflectiveOperationException {
+    public static Object get(Object first, String... names) throws ReflectiveOperationException {
         Object object = first;
         for (String name : names) {
             object = find(object.getClass(), name).get(object);
@@ -25,12 +25,12 @@ final class Fields {
     }
 
     /** Returns null if there is no such object or field. */
-    static Object getIfAny(Object object, String name) throws ReflectiveOperationException {
+    public static Object getIfAny(Object object, String name) throws ReflectiveOperationException {
         Field field = object == null ? null : findOrNull(object.getClass(), name);
         return field == null ? null : field.get(object);
     }
 
-    static void set(Object object, String name, Object value) throws ReflectiveOperationException {
+    public static void set(Object object, String name, Object value) throws ReflectiveOperationException {
         find(object.getClass(), name).set(object, value);
     }
 

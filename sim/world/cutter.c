@@ -1,4 +1,4 @@
-#include "sim/live/quorum/live_cutter.h"
+#include "sim/world/cutter.h"
 
 #include <string.h>
 
@@ -38,6 +38,9 @@ size_t cutter_next(enum cutter_state *state, struct bytes octets)
         break;
     case CUTTER_FRAMES:
         status = frame_find(octets.data, bytes_size(octets), ELECTION_FRAME_MAX, &frame, &consumed);
+        break;
+    case CUTTER_REPLIES:
+        status = frame_find(octets.data, bytes_size(octets), PACKET_OCTETS_MAX, &frame, &consumed);
         break;
     case CUTTER_PACKETS:
         status = packet_find(octets.data, bytes_size(octets), PACKET_OCTETS_MAX, &packet, &consumed);

@@ -1,11 +1,11 @@
-/* live_cutter.h -- Splits a foreign server's byte stream into messages, so that they are recorded like those of
- * simulated servers.
+/* cutter.h -- Splits the byte stream of one of Apache's servers into messages, so that they are recorded like those of
+ * zksim's own.
  *
  * The bytes of a connection keep their order and are never changed.  Only an incomplete message is held back.  Once
  * the stream cannot be parsed, the rest passes as it is.
  */
-#ifndef SIM_LIVE_QUORUM_LIVE_CUTTER_H
-#define SIM_LIVE_QUORUM_LIVE_CUTTER_H
+#ifndef SIM_WORLD_CUTTER_H
+#define SIM_WORLD_CUTTER_H
 
 #include "protocol/node.h"
 
@@ -15,6 +15,7 @@ enum cutter_state {
     CUTTER_PACKETS,  /* between leader and learner */
     CUTTER_SNAPSHOT, /* after SNAP, until its signature */
     CUTTER_RAW,
+    CUTTER_REPLIES, /* to a client that sends no four-letter word */
 };
 
 static inline enum cutter_state cutter_begin(enum channel channel, bool has_dialed)

@@ -1,0 +1,29 @@
+/* apache.h -- Apache's own server as a node.  Its state is in the JVM (jvm.h).
+ *
+ * The node keeps the requests since its start.  A JVM that lacks the state, after a fork or a restore of the world, gets
+ * them again.  The node cannot be explored.
+ */
+#ifndef SIM_APACHE_APACHE_H
+#define SIM_APACHE_APACHE_H
+
+#include <glib.h>
+
+#include "protocol/node.h"
+#include "protocol/version.h"
+#include "sim/apache/jvm.h"
+
+struct tree;
+
+/* `config` is a struct server_config, whose jar has been opened. */
+struct node *apache_create(struct arena *arena, const void *config);
+
+/* Returns a copy of its tree in that arena, or NULL if it has none now. */
+struct tree *apache_tree(struct node *node, struct arena *arena, uint64_t *watches);
+
+/* The nearest release that our clients and our checks know. */
+enum zookeeper_version apache_version(const struct apache_jar *jar);
+
+/* Returns a sentence for each hook that has not fitted since the last call. */
+GPtrArray *apache_take_unfit_hooks(void);
+
+#endif

@@ -1,0 +1,100 @@
+package zksim.host.servers;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.jar.JarFile;
+import java.util.stream.Stream;
+import java.util.zip.ZipException;
+
+/** Finds the server and its libraries in an unpacked release, in a built source tree, or beside a jar. */
+final class Layout {
+    private static final String SERVER_JAR = "zookeeper(-\\d.*(?<!-tests|-sources|-javadoc))?\\.jar";
+    private static final String MODULE = "zookeeper-server/target";
+
+    /** A jar, or a folder of classes. */
+    final Path server;
+    final List<Path> classPath = new ArrayList<>();
+
+    Layout(Path given) throws IOException {
+        if (!Files.exists(given)) {
+            throw new IOException("there is no such file or folder; name a release, a built source tree or a jar");
+        }
+        server = (Files.isDirectory(given) ? serverIn(given) : given).toRealPath();
+        Path folder = server.getParent();
+        // Debian's jars all name the installed one of these, so a release's own has to come first.
+        classPath.addAll(filesIn(folder.resolve("../../zookeeper-jute/target"), "classes"));
+        classPath.addAll(filesIn(folder, server.getFileName().toString().matches(SERVER_JAR)
+            ? "\\Q" + server.getFileName().toString().replaceFirst("zookeeper", "zookeeper-jute") + "\\E" : ""));
+        classPath.add(server);
+        if (!namesItsLibraries()) {
+            classPath.addAll(filesIn(folder.resolve("lib"), ".*\\.jar"));
+            classPath.addAll(filesIn(folder, "(?!" + SERVER_JAR + "$).*\\.jar"));
+        }
+    }
+
+    private static Path serverIn(Path folder) throws IOException {
+        if (Files.isDirectory(folder.resolve(MODULE).resolve("classes"))) {
+            return folder.resolve(MODULE).resolve("classes");
+        }
+        for (String place : List.of("lib", "", MODULE)) {
+            List<Path> jars = new ArrayList<>();
+            for (Path jar : filesIn(folder.resolve(place), SERVER_JAR)) {
+                if (!jars.contains(jar.toRealPath())) {
+                    jars.add(jar.toRealPath());
+                }
+            }
+            if (jars.size() > 1) {
+                throw new IOException("it has both " + jars.get(0).getFileName() + " and " + jars.get(1).getFileName()
+                    + "; name one of them");
+            }
+            if (jars.size() == 1) {
+                return jars.get(0);
+            }
+        }
+        throw new IOException(Files.exists(folder.resolve("zookeeper-server/pom.xml"))
+            ? "this source tree is not built; build it, or name a binary release"
+            : "it has no jar of ZooKeeper's server; name a release, a built source tree or a jar");
+    }
+
+    /** Their order is that of their names, so that it is the same on each machine. */
+    private static List<Path> filesIn(Path folder, String pattern) throws IOException {
+        if (!Files.isDirectory(folder)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.filter(file -> file.getFileName().toString().matches(pattern) && Files.exists(file)).sorted()
+                .toList();
+        }
+    }
+
+    private boolean namesItsLibraries() throws IOException {
+        if (Files.isDirectory(server)) {
+            return false;
+        }
+        try (JarFile jar = new JarFile(server.toFile())) {
+            return jar.getManifest() != null && jar.getManifest().getMainAttributes().getValue("Class-Path") != null
+                && !server.getParent().endsWith("lib");
+        } catch (ZipException problem) {
+            throw new IOException("it cannot be read as a jar; unpack a release first", problem);
+        }
+    }
+
+    /** Of the jar, or of the folder's files in the order of their names. */
+    String hash() throws IOException {
+        try (Stream<Path> files = Files.walk(server)) {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
+                digest.update(Files.readAllBytes(file));
+            }
+            return HexFormat.of().formatHex(digest.digest());
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new AssertionError(impossible);
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package zksim.host.servers;
+
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.objectweb.asm.Type;
+import org.objectweb.asm.tree.AbstractInsnNode;
+import org.objectweb.asm.tree.ClassNode;
+import org.objectweb.asm.tree.FieldInsnNode;
+import org.objectweb.asm.tree.InsnList;
+import org.objectweb.asm.tree.LdcInsnNode;
+import org.objectweb.asm.tree.MethodInsnNode;
+import org.objectweb.asm.tree.MethodNode;
+import org.objectweb.asm.tree.TypeInsnNode;
+import zksim.host.code.Bytecode;
+import zksim.host.code.Probes;
+import zksim.host.servers.Wire.Output;
+
+/**
+ * A server's log. No logging library runs, because its locks would make a run depend on whether the log is wanted.
+ */
+final class Log extends Bytecode {
+    static final String NO_LOGGER = "org/slf4j/helpers/NOPLogger";
+    private static final Set<String> LEVELS = Set.of("info", "warn", "error");
+    private static final int CHARACTERS_MAX = 1000;
+    /** These print the machine's surroundings and the configuration, in a hundred lines at each start. */
+    private static final String CHATTY = "Environment|ZookeeperBanner|QuorumPeerConfig|BlueThrottle|ResponseCache"
+        + "|RequestPathMetricsCollector|DatadirCleanupManager|WatchManagerFactory|X509Util|ServerMetrics";
+
+    private final Server server;
+    private final boolean isWanted;
+    /** The latest exception that each thread has logged, by its name. */
+    private final Map<String, Throwable> errors = new HashMap<>();
+
+    Log(Server server, boolean isWanted) {
+        this.server = server;
+        this.isWanted = isWanted;
+    }
+
+    /** Makes each logger do nothing, and puts a probe in the place of each call that writes a line. */
+    static void redirect(ClassNode node) {
+        String source = node.name.substring(node.name.lastIndexOf('/') + 1);
+        for (MethodNode method : node.methods) {
+            for (AbstractInsnNode instruction : method.instructions.toArray()) {
+                InsnList other = instruction instanceof MethodInsnNode call ? replacementOf(call, source) : null;
+                if (other != null) {
+                    method.instructions.insertBefore(instruction, other);
+                    method.instructions.remove(instruction);
+                }
+            }
+        }
+    }
+
+    private static InsnList replacementOf(MethodInsnNode call, String source) {
+        if ("org/slf4j/LoggerFactory".equals(call.owner) && "getLogger".equals(call.name)) {
+            return list(POP, new FieldInsnNode(GETSTATIC, NO_LOGGER, "NOP_LOGGER", "L" + NO_LOGGER + ";"));
+        }
+        if (!"org/slf4j/Logger".equals(call.owner) || !LEVELS.contains(call.name)
+            || "info".equals(call.name) && source.matches(CHATTY)) {
+            return null;
+        }
+        int count = Type.getArgumentTypes(call.desc).length;
+        InsnList code = list(new LdcInsnNode(count), new TypeInsnNode(ANEWARRAY, OBJECT));
+        for (int i = count - 1; i >= 0; i--) {
+            code.add(list(DUP_X1, SWAP, new LdcInsnNode(i), SWAP, AASTORE));
+        }
+        String head = call.name.toUpperCase(Locale.ROOT) + " " + source;
+        boolean isSpread = call.desc.contains("[");
+        return list(code, Probes.call(Observer.PROBES.add((server, logger, arguments) -> {
+            Object[] given = (Object[]) arguments;
+            server.log.write(head, given[0], isSpread ? (Object[]) given[1] : Arrays.copyOfRange(given, 1, count));
+        })));
+    }
+
+    /** Returns the latest exception that this thread has logged since the last call, or null. */
+    Throwable takeError() {
+        return errors.remove(Thread.currentThread().getName());
+    }
+
+    void write(String head, Object format, Object... values) {
+        Throwable error = values.length > 0 && values[values.length - 1] instanceof Throwable last ? last : null;
+        if (error != null) {
+            errors.put(Thread.currentThread().getName(), error);
+            server.noteError(error);
+        }
+        if (!isWanted) {
+            return;
+        }
+        String[] pieces = String.valueOf(format).split("\\{}", values.length + 1);
+        StringBuilder line = new StringBuilder(head).append(": ").append(pieces[0]);
+        for (int i = 1; i < pieces.length; i++) {
+            line.append(describe(values[i - 1])).append(pieces[i]);
+        }
+        if (error != null && pieces.length <= values.length) {
+            line.append(" (").append(describe(error)).append(placeOf(error)).append(')');
+        }
+        line.setLength(Math.min(line.length(), CHARACTERS_MAX));
+        server.say(Output.LOG, 0, 0, line.toString().replaceAll("\\s+", " "), Wire.NOTHING);
+    }
+
+    /** Returns " in Class.method" for the innermost frame of Apache's code. */
+    static String placeOf(Throwable error) {
+        for (StackTraceElement frame : error.getStackTrace()) {
+            if (frame.getClassName().startsWith("org.apache.zookeeper.")) {
+                return " in " + frame.getClassName().replaceFirst(".*\\.", "") + "." + frame.getMethodName();
+            }
+        }
+        return "";
+    }
+
+    /** Object.toString() would give the object a hash, and toString() of a server may need what has not run yet. */
+    private static String describe(Object value) {
+        try {
+            boolean hasText =
+                value == null || value.getClass().getMethod("toString").getDeclaringClass() != Object.class;
+            return value instanceof Thread thread ? thread.getName()
+                : hasText ? String.valueOf(value) : value.getClass().getSimpleName();
+        } catch (NoSuchMethodException | RuntimeException problem) {
+            return value.getClass().getSimpleName();
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package zksim.host.servers;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URL;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.tree.ClassNode;
+import zksim.host.code.Bytecode;
+import zksim.host.code.Hooks;
+import zksim.host.code.ProgramLoader;
+import zksim.host.servers.Wire.Output;
+
+/** The classes of one jar, which all its servers share. */
+final class Release {
+    static final String PACKAGE = "org/apache/zookeeper/";
+    static final String MAIN = PACKAGE + "server/quorum/QuorumPeerMain";
+    private static final int OLDEST = 30_800;
+    private static final Map<String, String> LIBRARIES = Map.of("org/apache/jute/Record", "zookeeper-jute",
+        Log.NO_LOGGER, "slf4j-api", "com/codahale/metrics/Reservoir", "metrics-core");
+
+    final ProgramLoader loader;
+    private final Layout layout;
+
+    Release(Layout layout, Hooks hooks) throws IOException {
+        this.layout = layout;
+        List<URL> urls = new ArrayList<>();
+        for (Path entry : layout.classPath) {
+            urls.add(entry.toUri().toURL());
+        }
+        loader = new ProgramLoader(urls.toArray(new URL[0]), hooks, node -> {
+            Log.redirect(node);
+            Observer.PROBES.insertInto(node);
+        });
+        loader.setDefaultAssertionStatus(false); // as in production
+    }
+
+    /** Answers the request OPEN. */
+    void describe(ServerHost host) throws IOException {
+        ClassNode info = outline(PACKAGE + "version/Info");
+        if (outline(MAIN) == null || info == null) {
+            throw new IOException("it is not ZooKeeper's server; name a release, a built source tree or a jar");
+        }
+        if ((outline(MAIN).version & Character.MAX_VALUE) - Bytecode.FIRST_VERSION > Runtime.version().feature()) {
+            throw new IOException("it is compiled for a newer Java; set JAVA_HOME to a newer JDK");
+        }
+        Map<String, Object> constants = new HashMap<>();
+        info.fields.forEach(field -> constants.put(field.name, field.value));
+        int number = 0;
+        for (String part : List.of("MAJOR", "MINOR", "MICRO")) {
+            number = 100 * number + (constants.get(part) instanceof Integer value ? value : 0);
+        }
+        if (number < OLDEST) {
+            throw new IOException("it is ZooKeeper " + number / 10_000 + "." + number / 100 % 100
+                + "; name a release from 3.8.0 on");
+        }
+        for (String name : LIBRARIES.keySet().stream().sorted().toList()) {
+            if (loader.findResource(name + ".class") == null) {
+                throw new IOException("the library " + LIBRARIES.get(name) + " is missing; put its jar beside "
+                    + layout.server.getFileName() + ", or into a folder lib there");
+            }
+        }
+        for (Observer.Hook hook : Observer.HOOKS) {
+            ClassNode owner = outline(PACKAGE + "server/" + hook.target().replaceFirst("\\..*", ""));
+            if (owner == null || owner.methods.stream().noneMatch(one -> hook.target().endsWith("." + one.name))) {
+                hook.reportUnfit(host, "the jar has no such method");
+            }
+        }
+        host.wire.add(Output.RESULT, number, 0, layout.server.toString(), Wire.bytesOf(layout.hash()));
+    }
+
+    /** Returns null if there is no such class. */
+    private ClassNode outline(String name) throws IOException {
+        try {
+            byte[] bytes = loader.read(name);
+            return bytes == null ? null : Bytecode.read(bytes, ClassReader.SKIP_CODE);
+        } catch (UncheckedIOException | IllegalArgumentException | IndexOutOfBoundsException problem) {
+            throw new IOException("its class " + name.replace('/', '.') + " is damaged; get the jar again", problem);
+        }
+    }
+}

@@ -1,0 +1,276 @@
+package zksim.host.servers;
+
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import zksim.host.servers.Wire.Output;
+import zksim.host.servers.Wire.Request;
+import zksim.runtime.Connection;
+import zksim.runtime.Copy;
+import zksim.runtime.Processes;
+import zksim.runtime.Scheduler;
+import zksim.runtime.Task;
+
+/** One life of one of Apache's servers: its steps, its connections and its end. Server N is at 10.0.0.N. */
+final class Server extends Copy {
+    /** A server has hundreds of points in each request. */
+    private static final double[] PREEMPTIONS = {0, 0, 0.003, 0.03};
+    /** As in protocol/node.h and protocol/vocabulary.h. */
+    private static final int DIALLED = 0x80000000;
+    private static final int CLIENT = 0;
+    private static final int QUORUM = 1;
+    private static final int ELECTION = 2;
+    private static final int FIRST_REMOTE_PORT = 40_000;
+
+    final ServerHost host;
+    final Observer observer = new Observer(this);
+    Log log;
+    private final Release release;
+    private final DataFolder folder = new DataFolder(this);
+    /** The ids and the names of all servers, by their number less one. */
+    private final List<Long> ids = new ArrayList<>();
+    private final List<String> names = new ArrayList<>();
+    private final Map<Integer, Connection> connections = new HashMap<>();
+    private final BitSet dialled = new BitSet();
+    private final List<Task> delayed = new ArrayList<>();
+    private boolean hasEnded;
+
+    private Server(ServerHost host, Release release, Setup setup) {
+        super(setup);
+        this.host = host;
+        this.release = release;
+    }
+
+    /** Begins the first step. */
+    static Server boot(ServerHost host, Release release, Request boot) throws IOException {
+        Map<String, String> properties = new TreeMap<>();
+        boot.takeText().lines().forEach(line -> properties.put(line.split("=", 2)[0], line.split("=", 2)[1]));
+        String name = "server-" + boot.server;
+        Server server = new Server(host, release, new Setup(name, InetAddress.getByAddress(name,
+            addressOf(boot.server)), boot.server, release.loader, Map.of(), properties, Wire.NOTHING));
+        server.log = new Log(server, boot.subject != 0);
+        server.beginStep(boot.monotonic, boot.wall, boot.seed);
+        for (int count = boot.rest.getInt(); count > 0; count--) {
+            server.ids.add(boot.rest.getLong());
+            server.names.add(boot.takeText());
+        }
+        server.folder.isFull = boot.isDiskFull;
+        server.folder.mount(boot);
+        server.startMain(server::runMain);
+        return server;
+    }
+
+    private static byte[] addressOf(int number) {
+        return new byte[] {10, 0, 0, (byte) number};
+    }
+
+    /** What is no server's id stays as it is. */
+    long numberOf(long id) {
+        return ids.contains(id) ? ids.indexOf(id) + 1 : id;
+    }
+
+    private void runMain() {
+        try {
+            release.loader.loadClass(Release.MAIN.replace('/', '.')).getMethod("main", String[].class)
+                .invoke(null, (Object) new String[] {DataFolder.CONFIG});
+        } catch (ReflectiveOperationException | LinkageError problem) {
+            uncaught(problem instanceof InvocationTargetException ? problem.getCause() : problem, null);
+            Processes.exitAfterThreads(1);
+        }
+    }
+
+    void take(Request request) throws IOException {
+        beginStep(request.monotonic, request.wall, request.seed);
+        folder.isFull = request.isDiskFull;
+        int subject = request.subject;
+        switch (request.input) {
+            case ACCEPTED -> attach(subject, Connection.arrive(new InetSocketAddress(
+                InetAddress.getByAddress(request.takeBytes()), FIRST_REMOTE_PORT + subject), request.rest.getInt()));
+            case CONNECTED -> connections.get(subject).accepted();
+            case RECEIVED -> connections.get(subject).receive(request.takeBytes());
+            case DISCONNECTED -> forget(subject).ended();
+            case SYNCED -> folder.endSync(subject, request.rest.getInt() != 0);
+            case TASK -> {
+                delayed.forEach(Task::wake);
+                delayed.clear();
+            }
+            default -> { } // the threads whose time has come are awake
+        }
+    }
+
+    void endStep() {
+        host.wire.add(Output.RESULT, nextDue(), delayed.size(), "", Wire.NOTHING);
+    }
+
+    /** Answers the request TREE. */
+    void describeTree() {
+        activate();
+        observer.describeTree(release.loader);
+    }
+
+    void say(Output output, long first, long second, String text, byte[] bytes) {
+        if (!isKilled() && !hasEnded) {
+            host.wire.add(output, first, second, text, bytes);
+        }
+    }
+
+    // Connections
+
+    /** Ports can be configured, so only the caller tells what a socket is for. */
+    private static int channelOfCaller() {
+        for (StackTraceElement frame : new Throwable().getStackTrace()) {
+            if (frame.getClassName().contains("QuorumCnxManager") || frame.getClassName().contains("CnxnFactory")) {
+                return frame.getClassName().contains("CnxnFactory") ? CLIENT : ELECTION;
+            }
+        }
+        return QUORUM;
+    }
+
+    @Override
+    protected void notePort(int port, boolean isOpen) {
+        say(Output.LISTEN, port, isOpen ? channelOfCaller() : -1, "", Wire.NOTHING);
+    }
+
+    @Override
+    protected void dial(Connection connection, InetSocketAddress address) {
+        int number = Byte.toUnsignedInt(address.getAddress().getAddress()[3]);
+        if (number == 0 || number > ids.size() || !address.getAddress().getHostAddress().startsWith("10.0.0.")) {
+            connection.ended();
+            return;
+        }
+        int slot = dialled.nextClearBit(0);
+        dialled.set(slot);
+        attach(DIALLED | slot, connection);
+        say(Output.DIAL, slot, (long) address.getPort() << 16 | channelOfCaller() << 8 | number, "", Wire.NOTHING);
+    }
+
+    private void attach(int id, Connection connection) {
+        connections.put(id, connection);
+        connection.attach(new Connection.Peer() {
+            @Override
+            public void take(byte[] bytes) {
+                say(Output.SEND, Integer.toUnsignedLong(id), 0, "", bytes);
+            }
+
+            @Override
+            public void hangUp() {
+                forget(id);
+                say(Output.CLOSE, Integer.toUnsignedLong(id), 0, "", Wire.NOTHING);
+            }
+        });
+    }
+
+    /** Of an accepted connection. */
+    static int idOf(Object channel) {
+        return ((SocketChannel) channel).socket().getPort() - FIRST_REMOTE_PORT;
+    }
+
+    private Connection forget(int id) {
+        if ((id & DIALLED) != 0) {
+            dialled.clear(id & ~DIALLED);
+        }
+        return connections.remove(id);
+    }
+
+    @Override
+    protected byte[] resolve(String name) {
+        return addressOf(names.indexOf(name) + 1);
+    }
+
+    // Threads
+
+    @Override
+    protected double[] preemptions() {
+        return PREEMPTIONS;
+    }
+
+    /** zksim draws the time, by the setting taskDelay. */
+    @Override
+    protected void delay(Task task) {
+        delayed.add(task);
+        while (delayed.contains(task)) {
+            task.pauseUntil(Task.NEVER);
+        }
+    }
+
+    /** A probe only reads, and so is no part of the run. */
+    @Override
+    protected void probe(int number, Object receiver, Object value) {
+        Scheduler.stepOut();
+        try {
+            Observer.PROBES.handler(number).handle(this, receiver, value);
+        } catch (ReflectiveOperationException impossible) {
+            throw new AssertionError(impossible);
+        } finally {
+            Scheduler.stepIn();
+        }
+        if (hasEnded) {
+            stop();
+        }
+    }
+
+    // Its end
+
+    @Override
+    protected void print(String line) {
+        if (!line.startsWith("\t")) { // the JDK's frames of a stack trace differ between runs
+            report("OUT", line, null);
+        }
+    }
+
+    @Override
+    protected void uncaught(Throwable error, Thread.UncaughtExceptionHandler handler) {
+        report("ERROR", "a thread ends", error);
+    }
+
+    private void report(String level, String text, Throwable error) {
+        Scheduler.stepOut();
+        log.write(level + " " + Thread.currentThread().getName(), text, error == null ? new Object[0]
+            : new Object[] {error});
+        Scheduler.stepIn();
+        if (hasEnded) {
+            stop();
+        }
+    }
+
+    /** A class that is missing or does not fit is no failure of the server. */
+    void noteError(Throwable error) {
+        if (error instanceof LinkageError || error instanceof VirtualMachineError) {
+            say(Output.PROBLEM, 0, 0, "the server fails with " + error + Log.placeOf(error)
+                + "; check that its libraries are complete", Wire.NOTHING);
+            hasEnded = true;
+        }
+    }
+
+    @Override
+    protected void exit(int status) {
+        Throwable error = log.takeError();
+        while (error != null && error.getCause() != null) {
+            error = error.getCause();
+        }
+        say(Output.EXIT, status, 0, error == null ? "" : error + Log.placeOf(error), Wire.NOTHING);
+        hasEnded = true;
+        stop();
+    }
+
+    @Override
+    protected Error refuse(String what, String remedy) {
+        say(Output.PROBLEM, 0, 0, "zksim does not simulate " + what + Log.placeOf(new Throwable()), Wire.NOTHING);
+        hasEnded = true;
+        stop();
+        return new AssertionError(what);
+    }
+
+    @Override
+    protected Class<?> define(ClassLoader loader, byte[] bytes) {
+        return release.loader.define(loader, bytes);
+    }
+}

@@ -1,0 +1,215 @@
+#include "sim/run/apache_servers.h"
+
+#include "protocol/base/ensure.h"
+#include "sim/apache/apache.h"
+#include "sim/scenario/scenario_configure.h"
+#include "sim/words/printable.h"
+#include "sim/world/world_apache.h"
+
+/* Apache's server has these as constants, or not at all.  Only their defaults are accepted. */
+static const enum setting fixed[] = {SETTING_FINALIZE_WAIT,  SETTING_SNAP_STEP,       SETTING_ZXID_COUNTER_MAX,
+                                     SETTING_SERVER_MEMORY,  SETTING_VISITS,          SETTING_DATA_SIZE,
+                                     SETTING_SNAP_SEND_RATE, SETTING_SNAP_WRITE_RATE, SETTING_SNAP_LOAD_RATE};
+
+/* The values that a setting has at the start and after each `configure`, in a new array of int64_t. */
+static GArray *values_of(const struct scenario *scenario, const struct settings *settings, enum setting setting)
+{
+    GArray *values = g_array_append_vals(g_array_new(FALSE, FALSE, sizeof(int64_t)), &settings->value[setting], 1);
+    for (guint i = 0; i < scenario->faults->len; i++) {
+        const struct scenario_fault *fault = &g_array_index(scenario->faults, struct scenario_fault, i);
+        for (uint32_t k = 0; k < fault->change_count; k++) {
+            int64_t value = change_number(fault->changes[k].value);
+            g_array_append_vals(values, &value, change_setting(fault->changes[k].value) == setting);
+        }
+    }
+    return values;
+}
+
+/* Whether any of them is outside of the range. */
+static bool has_other(const struct scenario *scenario, const struct settings *settings, enum setting setting,
+                      int64_t least, int64_t most)
+{
+    g_autoptr(GArray) values = values_of(scenario, settings, setting);
+    bool has = false;
+    for (guint i = 0; i < values->len; i++) {
+        has |= g_array_index(values, int64_t, i) < least || g_array_index(values, int64_t, i) > most;
+    }
+    return has;
+}
+
+bool apache_servers_exist(const struct scenario *scenario, const struct settings *settings)
+{
+    return has_other(scenario, settings, SETTING_APACHE, 0, 0);
+}
+
+void apache_servers_fix_settings(struct settings *settings)
+{
+    static const enum setting drawn[] = {SETTING_FINALIZE_WAIT, SETTING_SNAP_STEP, SETTING_ZXID_COUNTER_MAX};
+    for (size_t i = 0; i < G_N_ELEMENTS(drawn); i++) {
+        settings->given[drawn[i]] = true;
+    }
+}
+
+/* ---- refusals ---- */
+
+static char *unfit_setting(const struct scenario *scenario, const struct settings *settings)
+{
+    for (size_t i = 0; i < G_N_ELEMENTS(fixed); i++) {
+        const struct setting_info *info = setting_info(fixed[i]);
+        if (has_other(scenario, settings, fixed[i], info->initial, info->initial)) {
+            return g_strdup_printf("Apache's server has no setting '%s'; remove it", info->name);
+        }
+    }
+    int64_t least = setting_info(SETTING_COMMIT_LOG_COUNT)->initial;
+    if (has_other(scenario, settings, SETTING_COMMIT_LOG_COUNT, least, INT64_MAX)) {
+        return g_strdup_printf("Apache's server ignores a 'commitLogCount' below %d; remove it", (int)least);
+    }
+    bool lacks_file_system = settings->given[SETTING_FILE_SYSTEM] && settings->value[SETTING_FILE_SYSTEM] == 0;
+    return g_strdup(lacks_file_system ? "Apache's server needs 'fileSystem 1'; remove that setting" : NULL);
+}
+
+static const char *obstacle(const struct ensemble *ensemble, const struct scenario *scenario,
+                            const struct simulation_options *options, bool timeless)
+{
+    if (timeless) {
+        return "Apache's server cannot be explored; use 'run' or 'sweep', or leave 'apache' out";
+    }
+    if (options->live) {
+        return "Apache's server runs only in simulated time; add a real one with --foreign, or leave 'apache' out";
+    }
+    if (ensemble->server_count == 0) {
+        return "this scenario has no ZooKeeper servers; leave 'apache' out";
+    }
+    struct flaws flaws = simulation_flaws(scenario, options);
+    bool has_flaws = !flaws_are_off(&flaws) || simulation_releases(scenario, options) != 0;
+    return has_flaws && !ensemble->has_both_servers
+               ? "Apache's server has its own bugs; leave out 'flaw' and 'release', or 'apache'"
+               : NULL;
+}
+
+static bool refuse(const struct scenario *scenario, const char *why, GError **error)
+{
+    g_set_error(error, SIMULATION_ERROR, SIMULATION_ERROR_SCENARIO, "%s: %s", scenario->name, why);
+    return false;
+}
+
+/* Clients and checks go by the jar with which the servers begin. */
+static bool take_version(struct settings *settings, const struct scenario *scenario, GError **error)
+{
+    enum zookeeper_version version = apache_version(apache_jar_open((uint32_t)settings->value[SETTING_APACHE], NULL));
+    bool is_said = settings->given[SETTING_VERSION] || settings->value[SETTING_LAST_WATCH_MODE_WINS] == 1;
+    if (is_said && settings->value[SETTING_VERSION] != version_branch(version)) {
+        return refuse(scenario, "the jar is of another branch than the setting 'version' says; remove that", error);
+    }
+    settings->value[SETTING_VERSION] = version;
+    settings->given[SETTING_VERSION] = false;
+    return true;
+}
+
+static bool open_jars(struct ensemble *ensemble, const struct scenario *scenario, GError **error)
+{
+    g_autoptr(GArray) paths = values_of(scenario, &ensemble->settings, SETTING_APACHE);
+    for (guint i = 0; i < paths->len; i++) {
+        uint32_t path = (uint32_t)g_array_index(paths, int64_t, i);
+        const struct apache_jar *jar = path == 0 ? NULL : apache_jar_open(path, error);
+        if (path != 0 && jar == NULL) {
+            return false;
+        }
+        if (jar != NULL && !g_ptr_array_find(ensemble->jars, jar, NULL)) {
+            g_ptr_array_add(ensemble->jars, (gpointer)(uintptr_t)jar);
+            ensemble->has_old_jar |= version_branch(apache_version(jar)) == ZOOKEEPER_3_8;
+        }
+    }
+    return ensemble->settings.value[SETTING_APACHE] == 0 || take_version(&ensemble->settings, scenario, error);
+}
+
+bool apache_servers_prepare(struct ensemble *ensemble, const struct scenario *scenario,
+                            const struct simulation_options *options, bool timeless, GError **error)
+{
+    struct settings *settings = &ensemble->settings;
+    if (!apache_servers_exist(scenario, settings)) {
+        if (timeless && settings->value[SETTING_FILE_SYSTEM] == 1) {
+            return refuse(scenario, "an exploration has no time, which 'fileSystem' needs; remove that setting", error);
+        }
+        return settings->value[SETTING_ACCEPT] == 0 ||
+               refuse(scenario, "'accept' is only for the bugs of Apache's own server; add 'apache', or leave it out",
+                      error);
+    }
+    ensemble->has_both_servers = has_other(scenario, settings, SETTING_APACHE, 1, INT64_MAX);
+    const char *why = obstacle(ensemble, scenario, options, timeless);
+    g_autofree char *setting = unfit_setting(scenario, settings);
+    if (why != NULL || setting != NULL) {
+        return refuse(scenario, why != NULL ? why : setting, error);
+    }
+    settings->value[SETTING_FILE_SYSTEM] = 1;
+    return open_jars(ensemble, scenario, error);
+}
+
+/* ---- the record ---- */
+
+void apache_servers_describe(const struct ensemble *ensemble, struct record *record)
+{
+    for (guint i = 0; i < ensemble->jars->len; i++) {
+        const struct apache_jar *jar = ensemble->jars->pdata[i];
+        g_autofree char *text = g_strdup_printf(RECORD_NOTE "Apache ZooKeeper %d.%d.%d ran from %s (SHA-256 %s) on %s",
+                                                (int)(jar->release / 10000), (int)(jar->release / 100 % 100),
+                                                (int)(jar->release % 100), jar->file, jar->hash, jar->jdk);
+        g_autofree char *line = printable_line(text);
+        record_warn_once(record, line);
+    }
+    if (ensemble->settings.value[SETTING_ACCEPT] != 0) {
+        record_observe(
+            record, ensemble->servers[0], 0,
+            &(struct observation){OBSERVE_ACCEPTED, .accepted = {.bugs = ensemble->settings.value[SETTING_ACCEPT]}});
+    }
+}
+
+void apache_servers_warn(struct record *record)
+{
+    g_autoptr(GPtrArray) hooks = apache_take_unfit_hooks();
+    for (guint i = 0; i < hooks->len; i++) {
+        g_autofree char *line = printable_line(hooks->pdata[i]);
+        record_warn_once(record, line);
+    }
+}
+
+/* ---- trees ---- */
+
+static struct arena *new_scratch(const struct world_node *node)
+{
+    struct arena *scratch = region_new_small(node->region->capacity);
+    ensure_memory(scratch);
+    return scratch;
+}
+
+void servers_show_tree(const struct world *world, uint32_t index, const struct tree_probe *probe)
+{
+    const struct world_node *node = &world->nodes[index];
+    if (!node->is_apache) {
+        server_show_tree(node->node, probe);
+        return;
+    }
+    uint64_t watches = 0;
+    struct arena *scratch = new_scratch(node);
+    struct tree *tree = apache_tree(node->node, scratch, &watches);
+    if (tree != NULL) {
+        probe->look(probe->self, ((const struct server_config *)node->config)->id, tree, PROBE_AT_END);
+    }
+    region_free(scratch);
+}
+
+uint32_t servers_inventory(const struct world *world, uint32_t index, struct observation inventory[INVENTORY_MAX])
+{
+    const struct world_node *node = &world->nodes[index];
+    if (!node->is_apache) {
+        return server_inventory(node->node, inventory);
+    }
+    uint64_t watches = 0;
+    struct server_config config = *(const struct server_config *)node->config;
+    struct arena *scratch = new_scratch(node);
+    struct tree *tree = node->apache->status.serving ? apache_tree(node->node, scratch, &watches) : NULL;
+    config.version = apache_version(apache_jar_open(config.apache, NULL));
+    uint32_t count = tree == NULL ? 0 : tree_inventory(tree, &config, watches, inventory);
+    region_free(scratch);
+    return count;
+}

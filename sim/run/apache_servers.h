@@ -1,0 +1,26 @@
+/* apache_servers.h -- What a run with Apache's servers needs, what it refuses, and what its record says of them. */
+#ifndef SIM_RUN_APACHE_SERVERS_H
+#define SIM_RUN_APACHE_SERVERS_H
+
+#include "protocol/inventory.h"
+#include "sim/run/ensemble.h"
+
+/* Whether any server is Apache's at any time.  `settings` has the scenario's and those of the options. */
+bool apache_servers_exist(const struct scenario *scenario, const struct settings *settings);
+
+/* Keeps chaos from drawing what Apache's server has no setting for. */
+void apache_servers_fix_settings(struct settings *settings);
+
+/* After the settings are settled: opens the jars, and refuses what cannot apply.  Does nothing without such servers. */
+bool apache_servers_prepare(struct ensemble *ensemble, const struct scenario *scenario,
+                            const struct simulation_options *options, bool timeless, GError **error);
+
+/* At the start, names each jar, its hash and the JDK.  At the end, names each hook that did not fit. */
+void apache_servers_describe(const struct ensemble *ensemble, struct record *record);
+void apache_servers_warn(struct record *record);
+
+/* These two are as server_show_tree() and server_inventory(), for a running server of either kind. */
+void servers_show_tree(const struct world *world, uint32_t node, const struct tree_probe *probe);
+uint32_t servers_inventory(const struct world *world, uint32_t node, struct observation inventory[INVENTORY_MAX]);
+
+#endif

@@ -1,0 +1,209 @@
+#include "sim/world/file_system.h"
+
+#include <string.h>
+
+#include "protocol/base/ensure.h"
+#include "sim/world/grow.h"
+
+#define COMMIT_NS (5 * (duration_ns)NS_PER_SECOND) /* ext4's mount option `commit` */
+#define SECTOR_OCTETS 512U
+
+void file_system_make(struct disk *disk)
+{
+    disk->file_system = arena_alloc(disk->arena, sizeof *disk->file_system);
+}
+
+/* ---- becoming durable ---- */
+
+static void write_back(struct file *file)
+{
+    file->durable = file->dropped ? file->durable : file->length;
+    file->durable_size = file->size;
+    file->is_rewritten = false;
+}
+
+void file_system_commit(struct disk *disk)
+{
+    struct file_system *system = disk->file_system;
+    for (uint32_t i = 0; i < system->count; i++) {
+        struct file *file = disk_find(disk, system->journal[i].name);
+        if (file != NULL && file->is_rewritten) {
+            write_back(file);
+        }
+        if (system->journal[i].has_old) {
+            file_free(disk->arena, &system->journal[i].old);
+        }
+    }
+    system->count = 0;
+}
+
+static void commit_if_due(struct disk *disk, instant_ns now)
+{
+    if (now >= disk->file_system->commit_at) {
+        file_system_commit(disk);
+    }
+}
+
+static void write_back_if_due(struct file *file, instant_ns now)
+{
+    if (now >= file->dirty_since + DIRTY_EXPIRE_NS) {
+        write_back(file);
+    }
+}
+
+void file_system_pass_time(struct disk *disk, instant_ns now)
+{
+    commit_if_due(disk, now);
+    for (uint32_t i = 0; i < disk->file_count; i++) {
+        write_back_if_due(&disk->files[i], now);
+    }
+}
+
+/* ---- changes ---- */
+
+/* The file that has the name leaves the disk, and stays in the entry. */
+static struct journal_entry *begin_entry(struct disk *disk, enum output_type type, struct file_name name,
+                                         instant_ns now)
+{
+    struct file_system *system = disk->file_system;
+    system->journal =
+        grow_for_one(disk->arena, system->journal, system->count, &system->capacity, sizeof *system->journal);
+    system->commit_at = system->count == 0 ? now + COMMIT_NS : system->commit_at;
+    system->taken_back = 0;
+    struct journal_entry *entry = &system->journal[system->count++];
+    struct file *old = disk_find(disk, name);
+    *entry = (struct journal_entry){.type = type, .name = name, .old_name = name, .has_old = old != NULL};
+    if (old != NULL) {
+        entry->old = *old;
+        disk_take_out_file(disk, old);
+    }
+    return entry;
+}
+
+static void create(struct disk *disk, struct file_name name, instant_ns now)
+{
+    begin_entry(disk, OUTPUT_CREATE, name, now);
+    disk_insert_file(disk, &(struct file){.name = name, .dirty_since = now, .entry_durable = true});
+}
+
+static void move(struct disk *disk, struct file_name from, struct file_name to, instant_ns now)
+{
+    struct file *file = disk_find(disk, from);
+    ensure(file != NULL);
+    struct file moved = *file;
+    disk_take_out_file(disk, file);
+    begin_entry(disk, OUTPUT_RENAME, to, now)->old_name = from;
+    moved.name = to;
+    disk_insert_file(disk, &moved);
+}
+
+static void cut(struct disk *disk, struct file_name name, uint64_t length, uint64_t size, instant_ns now)
+{
+    struct file *old = &begin_entry(disk, OUTPUT_RESIZE, name, now)->old;
+    struct file kept = {.name = name,
+                        .durable = old->durable < length ? old->durable : length,
+                        .size = size,
+                        .durable_size = old->durable_size < size ? old->durable_size : size,
+                        .dirty_since = old->durable < length ? old->dirty_since : now,
+                        .entry_durable = true,
+                        .damaged = old->damaged && length > 0,
+                        .is_rewritten = length == 0,
+                        .dropped = old->dropped && length > old->durable};
+    file_join(disk->arena, old);
+    file_append(disk->arena, &kept, (struct bytes){old->octets, (int32_t)length});
+    disk_insert_file(disk, &kept);
+}
+
+static void resize(struct disk *disk, const struct output *output, instant_ns now)
+{
+    struct file *file = disk_find(disk, output->disk.file);
+    ensure(file != NULL && output->disk.length <= file->length);
+    if (output->disk.length < file->length || output->disk.size < file->size) {
+        cut(disk, file->name, output->disk.length, output->disk.size, now);
+    } else {
+        file->size = output->disk.size;
+    }
+}
+
+static void append(struct disk *disk, const struct output *output, instant_ns now)
+{
+    if (disk_find(disk, output->disk.file) == NULL) {
+        create(disk, output->disk.file, now);
+    }
+    struct file *file = disk_find(disk, output->disk.file);
+    write_back_if_due(file, now);
+    file->dirty_since = file->durable == file->length ? now : file->dirty_since;
+    disk_append(disk, output->disk.file, output->disk.octets);
+}
+
+bool file_system_carry_out(struct disk *disk, const struct output *output, instant_ns now)
+{
+    commit_if_due(disk, now);
+    switch ((int)output->type) { /* the others wait */
+    case OUTPUT_CREATE:
+        create(disk, output->disk.file, now);
+        return true;
+    case OUTPUT_APPEND:
+        append(disk, output, now);
+        return true;
+    case OUTPUT_RESIZE:
+        resize(disk, output, now);
+        return true;
+    case OUTPUT_RENAME:
+        move(disk, output->rename.from, output->rename.to, now);
+        return true;
+    case OUTPUT_DELETE:
+        begin_entry(disk, OUTPUT_DELETE, output->disk.file, now);
+        return true;
+    default:
+        return false;
+    }
+}
+
+/* ---- a power loss ---- */
+
+static void take_back(struct disk *disk, struct journal_entry *entry)
+{
+    struct file *file = disk_find(disk, entry->name);
+    if (file != NULL) {
+        struct file made = *file;
+        disk_take_out_file(disk, file);
+        made.name = entry->old_name;
+        if (entry->type == OUTPUT_RENAME) {
+            disk_insert_file(disk, &made);
+        } else {
+            file_free(disk->arena, &made);
+        }
+    }
+    if (entry->has_old) {
+        disk_insert_file(disk, &entry->old);
+    }
+}
+
+void file_system_take_back(struct disk *disk, enum loss loss, struct random *random)
+{
+    struct file_system *system = disk->file_system;
+    uint32_t all = system->count;
+    uint32_t kept = loss == LOSS_ALL                 ? 0
+                    : loss != LOSS_DRAWN || all == 0 ? all
+                                                     : (uint32_t)random_between(random, 0, all);
+    while (system->count > kept) {
+        take_back(disk, &system->journal[--system->count]);
+    }
+    for (uint32_t i = 0; i < disk->file_count; i++) {
+        disk->files[i].is_rewritten = false; /* that commit may have come before the new bytes */
+    }
+    file_system_commit(disk);
+    if (all > kept) {
+        memmove(system->journal, system->journal + kept, (all - kept) * sizeof *system->journal);
+    }
+    system->taken_back = all - kept;
+}
+
+uint64_t file_system_keep(struct file *file, uint64_t drawn)
+{
+    uint64_t sectors = drawn - drawn % SECTOR_OCTETS;
+    bool is_whole = drawn == file->length && (drawn > 0 || file->size == 0);
+    file->size = file->durable_size = is_whole ? file->size : file->durable_size;
+    return is_whole ? drawn : sectors > file->durable ? sectors : file->durable;
+}

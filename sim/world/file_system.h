@@ -1,0 +1,45 @@
+/* file_system.h -- A disk as a journalling file system of Linux keeps it, such as ext4 with its defaults.
+ *
+ * Names:      creating, renaming, deleting and cutting a file take effect at once, and enter a journal.  Any fsync
+ *             commits the journal, and so does the kernel after 5 s.  A power loss keeps a drawn beginning of it.
+ * Write-back: the kernel writes a file that has been dirty for 30 s.  It writes one that was emptied and written again
+ *             with the next commit (auto_da_alloc).  A power loss keeps a drawn beginning of the rest, in whole sectors.
+ * Padding:    a log's zeros take no memory.  They survive if they were synced, or if all before them does.
+ * Fairness:   where file systems differ, this one keeps more.  So whatever it loses, some real machine may lose.
+ * Source:     fsync(2), rename(2), ext4(5), and the kernel's Documentation/admin-guide/sysctl/vm.rst.
+ * Memory:     the disk's arena.
+ */
+#ifndef SIM_WORLD_FILE_SYSTEM_H
+#define SIM_WORLD_FILE_SYSTEM_H
+
+#include "sim/world/disk.h"
+
+/* How to take one entry of the journal back. */
+struct journal_entry {
+    enum output_type type;
+    struct file_name name, old_name; /* after and before a rename; otherwise the same */
+    bool has_old;
+    struct file old; /* what had `name` before */
+};
+
+struct file_system {
+    struct journal_entry *journal; /* the oldest first */
+    uint32_t count, capacity;
+    uint32_t taken_back; /* by the last power loss; until the next change, `journal` begins with these entries */
+    instant_ns commit_at;
+    bool fails_at_once; /* the process learns of a full disk at its write, so it appends only what has room */
+};
+
+void file_system_make(struct disk *disk);
+
+/* Returns false for what has to wait in the disk's queue. */
+bool file_system_carry_out(struct disk *disk, const struct output *output, instant_ns now);
+
+void file_system_commit(struct disk *disk);
+void file_system_pass_time(struct disk *disk, instant_ns now);
+
+/* The two halves of a power loss: the journal, and then each file.  The second returns the file's new length. */
+void file_system_take_back(struct disk *disk, enum loss loss, struct random *random);
+uint64_t file_system_keep(struct file *file, uint64_t drawn);
+
+#endif
