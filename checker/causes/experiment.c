@@ -19,12 +19,6 @@
 #define RUN_EVENTS_MOST (2 * MILLION)
 #define EMERGENCY_US (120 * (int64_t)G_USEC_PER_SEC)
 
-static unsigned weight_of(const struct scenario *scenario)
-{
-    const struct plugin_program *program = scenario->plugins.program;
-    return program != NULL && program_is_external(program) ? ATTEMPT_EXTERNAL_WEIGHT : 1;
-}
-
 /* Each rerun would wait for such a node, and that time has no events. */
 static bool has_endless_loop(const struct record *record)
 {
@@ -77,7 +71,8 @@ static void shrink_first(const struct experiment_order *order, unsigned jobs, st
 struct experiment *experiment_run(const struct experiment_order *order)
 {
     const struct record *original = order->finding == NULL ? NULL : order->finding->record;
-    unsigned weight = weight_of(order->scenario), jobs = order->jobs > 0 ? order->jobs : machine_share().processors;
+    unsigned weight = attempt_is_external(order->scenario, order->options) ? ATTEMPT_EXTERNAL_WEIGHT : 1;
+    unsigned jobs = order->jobs > 0 ? order->jobs : machine_share().processors;
     if (original == NULL || !original->run.finished || original->run.events * weight > RUN_EVENTS_MOST ||
         order->options->load_disks != NULL || has_endless_loop(original)) {
         return NULL;

@@ -9,6 +9,7 @@
 #include "protocol/wire/log_record.h"
 #include "sim/fields/fields_text.h"
 #include "sim/record/record_names.h"
+#include "sim/run/apache_servers.h"
 #include "sim/schedules/walk_view.h"
 
 #define ZNODES_MAX 200U
@@ -61,18 +62,6 @@ static void add_value(const struct world *world, const char *path, GString *text
 
 /* ---- a tree ---------------------------------------------------------------------------------------------------------- */
 
-/* NULL, after a word about it, if there is none. */
-static const struct tree *value_element(const struct world *world, uint32_t node, GString *text)
-{
-    const struct world_node *of = &world->nodes[node];
-    const struct tree *tree = of->life == LIFE_UP ? server_tree(of->node) : NULL;
-    if (tree == NULL) {
-        g_string_append_printf(text, "%s %s\n", of->name,
-                               of->life == LIFE_UP ? "still reads its disk" : "is down: only its disk is left");
-    }
-    return tree;
-}
-
 static void add_znode(const struct znode *znode, GString *text)
 {
     char buffer[TEXT_MAX];
@@ -86,12 +75,18 @@ static void add_znode(const struct znode *znode, GString *text)
     g_string_append_c(text, '\n');
 }
 
-static void add_tree(const struct world *world, uint32_t node, const char *path, GString *text)
+struct wanted_tree {
+    const char *node, *path;
+    GString *text;
+};
+
+static void add_znodes(void *self, int64_t server, struct tree *tree, int64_t digest)
 {
-    const struct tree *tree = value_element(world, node, text);
-    if (tree == NULL) {
-        return;
-    }
+    (void)server;
+    (void)digest;
+    const struct wanted_tree *of = self;
+    const char *path = of->path;
+    GString *text = of->text;
     const struct bytes wanted = {(const uint8_t *)path, (int32_t)strlen(path)};
     const struct znode *top = tree_find(tree, wanted);
     uint32_t count = 0;
@@ -101,9 +96,22 @@ static void add_tree(const struct world *world, uint32_t node, const char *path,
         }
     }
     if (top == NULL) {
-        g_string_append_printf(text, "%s has no %s\n", world->nodes[node].name, path);
+        g_string_append_printf(text, "%s has no %s\n", of->node, path);
     } else if (count > ZNODES_MAX) {
         g_string_append_printf(text, "and %u more: name a longer path\n", count - ZNODES_MAX);
+    }
+}
+
+static void add_tree(const struct world *world, uint32_t node, const char *path, GString *text)
+{
+    const struct world_node *of = &world->nodes[node];
+    size_t before = text->len;
+    if (of->life == LIFE_UP) {
+        servers_show_tree(world, node, &(struct tree_probe){add_znodes, &(struct wanted_tree){of->name, path, text}});
+    }
+    if (text->len == before) {
+        g_string_append_printf(text, "%s %s\n", of->name,
+                               of->life == LIFE_UP ? "still reads its disk" : "is down: only its disk is left");
     }
 }
 

@@ -5,6 +5,7 @@
 
 #include "protocol/base/ensure.h"
 #include "sim/host/lost.h"
+#include "sim/plugin/exec/exec.h"
 #include "sim/plugin/exec/exec_child.h"
 #include "sim/plugin/exec/jdk.h"
 #include "sim/plugin/program.h"
@@ -155,8 +156,10 @@ static void make_command(const struct jdk *jdk)
     for (int type = 0; type < OBSERVATION_COUNT; type++) {
         g_strv_builder_add(words, observation_name((enum observation_type)type));
     }
-    child.command = (struct exec_command){
-        .words = g_strv_builder_end(words), .environment = jdk_environment(), .folder = g_strdup("/")};
+    child.command = (struct exec_command){.words = g_strv_builder_end(words),
+                                          .environment = jdk_environment(),
+                                          .folder = g_strdup("/"),
+                                          .shares_cpu = true};
 }
 
 static char *copy_of(struct bytes text)
@@ -197,6 +200,7 @@ const struct apache_jar *apache_jar_open(uint32_t path, GError **error)
         make_command(jdk);
     }
     jar = ask_about(g_quark_to_string(path));
+    exec_release_cpu(); /* a command may open jars before it counts its CPUs */
     if (jar == NULL) {
         g_autofree char *why = apache_take_problem();
         g_set_error(error, PROGRAM_ERROR, PROGRAM_ERROR_FILE, "%s: %s", g_quark_to_string(path), why);

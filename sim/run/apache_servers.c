@@ -42,6 +42,12 @@ bool apache_servers_exist(const struct scenario *scenario, const struct settings
     return has_other(scenario, settings, SETTING_APACHE, 0, 0);
 }
 
+bool apache_servers_asked(const struct scenario *scenario, const struct settings *overruling)
+{
+    bool is_overruled = overruling != NULL && overruling->given[SETTING_APACHE];
+    return apache_servers_exist(scenario, is_overruled ? overruling : &scenario->settings);
+}
+
 void apache_servers_fix_settings(struct settings *settings)
 {
     static const enum setting drawn[] = {SETTING_FINALIZE_WAIT, SETTING_SNAP_STEP, SETTING_ZXID_COUNTER_MAX};

@@ -8,6 +8,9 @@
 /* Whether any server is Apache's at any time.  `settings` has the scenario's and those of the options. */
 bool apache_servers_exist(const struct scenario *scenario, const struct settings *settings);
 
+/* The same before the settings are collected.  `overruling` may be NULL. */
+bool apache_servers_asked(const struct scenario *scenario, const struct settings *overruling);
+
 /* Keeps chaos from drawing what Apache's server has no setting for. */
 void apache_servers_fix_settings(struct settings *settings);
 

@@ -342,6 +342,7 @@ static void finish(struct simulation *simulation)
 {
     fill_progress(simulation);
     apache_servers_warn(simulation->record);
+    exec_release_cpu();
     inheritance_free(simulation->inheritance);
     if (simulation->chaos != NULL) {
         chaos_free(simulation->chaos);

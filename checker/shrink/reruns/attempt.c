@@ -8,6 +8,7 @@
 #include "protocol/base/ensure.h"
 #include "sim/host/lost.h"
 #include "sim/host/pool.h"
+#include "sim/run/apache_servers.h"
 
 bool attempt_run(const char *text, uint64_t seed, const struct run_options *options, struct record *record,
                  GError **error)
@@ -30,6 +31,12 @@ bool attempt_run(const char *text, uint64_t seed, const struct run_options *opti
     }
     scenario_free(scenario);
     return ok;
+}
+
+bool attempt_is_external(const struct scenario *scenario, const struct run_options *options)
+{
+    const struct plugin_program *program = scenario->plugins.program;
+    return (program != NULL && program_is_external(program)) || apache_servers_asked(scenario, &options->settings);
 }
 
 struct question {

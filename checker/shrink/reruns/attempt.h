@@ -15,6 +15,9 @@
 bool attempt_run(const char *text, uint64_t seed, const struct run_options *options, struct record *record,
                  GError **error);
 
+/* Whether some of its nodes run in another process. */
+bool attempt_is_external(const struct scenario *scenario, const struct run_options *options);
+
 struct attempt {
     const char *signature;
     const struct run_options *options; /* besides what the texts say; NULL: none */

@@ -339,7 +339,8 @@ static bool shrink_plan(const struct shrink_order *order, struct plan *plan, cha
                         .effort_max = MAX(order->effort_max / 2, MIN(order->effort_max, EFFORT_UNDIVIDED))};
     outcome->faults_before = shrinking.input.faults = plan->faults->len + plan->datagrams_hit;
     outcome->before_ns = plan->run_for_ns;
-    attempt_begin(&attempt, order->jobs, plan->plugins.program != NULL && program_is_external(plan->plugins.program));
+    bool has_program = plan->plugins.program != NULL && program_is_external(plan->plugins.program);
+    attempt_begin(&attempt, order->jobs, has_program || plan->settings.value[SETTING_APACHE] != 0);
     bool ok = fails_by_itself(&shrinking);
     if (ok) {
         attempt.until_us = order->budget_us == 0 ? 0 : g_get_monotonic_time() + order->budget_us;

@@ -3,6 +3,7 @@
 #include "checker/expect/repeatable.h"
 #include "checker/paired.h"
 #include "checker/passes/check_all.h"
+#include "checker/shrink/reruns/attempt.h"
 #include "checker/shrink/signature.h"
 #include "protocol/base/ensure.h"
 #include "protocol/base/hash.h"
@@ -10,6 +11,7 @@
 #include "sim/host/pool.h"
 #include "sim/host/terminal.h"
 #include "sim/plugin/exec/exec.h"
+#include "sim/run/apache_servers.h"
 
 #define TRIES 20U          /* the default of steps and samples */
 #define TRIES_EXTERNAL 10U /* each copy repeats the run from its start, and its events are slow */
@@ -184,7 +186,8 @@ static bool run(struct sampling *sampling, struct record *record, GError **error
 static bool sample(struct sampling *sampling, GError **error)
 {
     struct why *why = sampling->why;
-    if (exec_has_programs(why->scenario->plugins.program)) {
+    if (exec_has_programs(why->scenario->plugins.program) ||
+        apache_servers_asked(why->scenario, &why->options->settings)) {
         struct worker_pool *pool = pool_new(&(struct pool_options){
             .jobs = why->jobs, .work = repeat_and_part, .self = why, .workers_last = true, .is_unordered = true});
         for (size_t i = 0; i < sampling->count && !has_lost_copy(why); i++) {
@@ -308,7 +311,7 @@ static bool sample_all(struct why *why, const struct verdict_row *row, GError **
 bool why_find(struct why *why, GError **error)
 {
     const struct plugin_program *program = why->scenario->plugins.program;
-    uint64_t tries = program != NULL && program_is_external(program) ? TRIES_EXTERNAL : TRIES;
+    uint64_t tries = attempt_is_external(why->scenario, why->options) ? TRIES_EXTERNAL : TRIES;
     why->steps = why->steps == 0 ? tries : why->steps;
     why->samples = why->samples == 0 ? tries : why->samples;
     why->record = record_new();

@@ -65,10 +65,15 @@ static GArray *descendants_of(pid_t root)
     return found;
 }
 
-static bool is_asleep(pid_t process)
+static GArray *threads_of(pid_t process)
 {
     g_autofree char *folder = g_strdup_printf("/proc/%d/task", (int)process);
-    g_autoptr(GArray) threads = tasks_in(folder);
+    return tasks_in(folder);
+}
+
+static bool is_asleep(pid_t process)
+{
+    g_autoptr(GArray) threads = threads_of(process);
     bool all_sleep = true;
     for (guint i = 0; i < threads->len; i++) {
         all_sleep = all_sleep && strchr("RDt", g_array_index(threads, struct task, i).state) == NULL;
@@ -93,5 +98,16 @@ void descendants_signal(pid_t root, int number)
     g_autoptr(GArray) processes = descendants_of(root);
     for (guint i = 0; i < processes->len; i++) {
         kill(g_array_index(processes, struct task, i).id, number);
+    }
+}
+
+void descendants_each_thread(pid_t root, void (*visit)(pid_t thread))
+{
+    g_autoptr(GArray) processes = descendants_of(root);
+    for (guint i = 0; i < processes->len; i++) {
+        g_autoptr(GArray) threads = threads_of(g_array_index(processes, struct task, i).id);
+        for (guint k = 0; k < threads->len; k++) {
+            visit(g_array_index(threads, struct task, k).id);
+        }
     }
 }

@@ -15,4 +15,6 @@ struct activity descendants_activity(pid_t root);
 
 void descendants_signal(pid_t root, int number);
 
+void descendants_each_thread(pid_t root, void (*visit)(pid_t thread));
+
 #endif

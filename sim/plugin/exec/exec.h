@@ -55,4 +55,7 @@ const char *exec_missing_packages(void);
  * CPU time is not counted as zksim's. */
 void exec_stop_all(void);
 
+/* Between two runs, lets the kernel move zksim to a CPU that is free; see exec_child_begin(). */
+void exec_release_cpu(void);
+
 #endif

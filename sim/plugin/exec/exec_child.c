@@ -1,10 +1,11 @@
-#define _GNU_SOURCE /* pipe2() */ /* NOLINT(bugprone-reserved-identifier,readability-identifier-naming) */
+#define _GNU_SOURCE /* pipe2(), sched_getcpu() */ /* NOLINT(bugprone-reserved-identifier,readability-identifier-naming) */
 #include "sim/plugin/exec/exec_child.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <pthread.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -23,6 +24,40 @@ const struct exec_supervisor *exec_supervisor;
 
 static GPtrArray *children; /* all that were ever started */
 
+static int own_cpu = -1; /* on which zksim stays, or -1 */
+static cpu_set_t allowed_cpus;
+
+/* ---- one CPU ---- */
+
+static void keep_on_own_cpu(pid_t thread)
+{
+    cpu_set_t one;
+    CPU_ZERO(&one);
+    CPU_SET((size_t)own_cpu, &one);
+    sched_setaffinity(thread, sizeof one, &one); /* a failure only costs time */
+}
+
+static void share_cpu(struct exec_child *child)
+{
+    if (own_cpu < 0 && sched_getaffinity(0, sizeof allowed_cpus, &allowed_cpus) == 0 &&
+        (own_cpu = sched_getcpu()) >= 0) {
+        keep_on_own_cpu(0);
+    }
+    if (own_cpu >= 0 && child->cpu != own_cpu) {
+        child->cpu = own_cpu;
+        keep_on_own_cpu(child->keeper);
+        descendants_each_thread(child->keeper, keep_on_own_cpu);
+    }
+}
+
+void exec_release_cpu(void)
+{
+    if (own_cpu >= 0) {
+        sched_setaffinity(0, sizeof allowed_cpus, &allowed_cpus);
+    }
+    own_cpu = -1;
+}
+
 /* ---- starting and stopping ---- */
 
 static void close_file(int *file)
@@ -40,6 +75,7 @@ static void forget(struct exec_child *child)
     close_file(&child->output);
     close_file(&child->error);
     child->keeper = 0;
+    child->cpu = -1;
 }
 
 static void forget_all(void)
@@ -47,6 +83,7 @@ static void forget_all(void)
     for (guint i = 0; i < children->len; i++) {
         forget(children->pdata[i]);
     }
+    exec_release_cpu();
 }
 
 void exec_stop_all(void)
@@ -65,7 +102,7 @@ static void enlist(struct exec_child *child)
         parent_at_leave(exec_stop_all);
     }
     g_ptr_array_add(children, child);
-    child->input = child->input_reader = child->output = child->error = -1;
+    child->input = child->input_reader = child->output = child->error = child->cpu = -1;
     child->unsent = g_string_new(NULL);
     child->received = g_string_new(NULL);
     child->errors = g_string_new(NULL);
@@ -150,6 +187,9 @@ void exec_child_interrupt(struct exec_child *child)
 
 void exec_child_begin(struct exec_child *child, struct exec_child_limits limits)
 {
+    if (child->command.shares_cpu && exec_child_runs(child)) {
+        share_cpu(child);
+    }
     g_string_truncate(child->errors, 0);
     child->limits = limits;
     child->octets = 0;

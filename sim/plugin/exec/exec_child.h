@@ -26,6 +26,7 @@ struct exec_child {
     GString *unsent, *received;
     size_t sent, taken, searched; /* how much of them is dealt with */
     GString *errors;              /* its standard error since exec_child_begin() */
+    int cpu;                      /* on which its threads stay, or -1 */
     int64_t next_check_us;        /* of whether the keeper lives */
 
     /* since exec_child_begin() */
@@ -53,7 +54,8 @@ static inline bool exec_child_runs(const struct exec_child *child)
     return child->keeper != 0;
 }
 
-/* The limits count from here. */
+/* The limits count from here.  Only one thread of zksim and a JVM works at a time, and waking one on another CPU costs
+ * more than its step.  So with `shares_cpu`, both stay on zksim's present CPU until exec_release_cpu(). */
 void exec_child_begin(struct exec_child *child, struct exec_child_limits limits);
 
 /* What the pipe does not take at once is written during exec_child_receive(). */

@@ -62,5 +62,6 @@ bool exec_java_command(const struct plugin_program *program, struct exec_command
     }
     command->words = g_strv_builder_end(words);
     command->environment = jdk_environment();
+    command->shares_cpu = true;
     return true;
 }

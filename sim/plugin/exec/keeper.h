@@ -21,6 +21,7 @@ struct exec_command {
     char *folder;                   /* where it starts */
     void (*prepare)(void *context); /* runs just before exec; may be NULL */
     void *context;
+    bool shares_cpu; /* see exec_child_begin() */
 };
 
 /* `files` become the command's standard input, output and error.  Returns the keeper, or -1 with errno. */
