@@ -44,16 +44,33 @@ static void set_state(struct links *links, guint from, guint to, unsigned states
     links->cut_count += (*state & LINK_CUT) != 0;
 }
 
+/* Service needs the quorum port and the client port, so to block one of them is as good as a partition. */
+static unsigned states_of(const struct fault_row *fault)
+{
+    bool stops_service = fault->kind == FAULT_BLOCK_PORT && fault->value != CHANNEL_ELECTION;
+    return stops_service ? LINK_BLOCKED : fault_info((enum fault_kind)fault->kind)->links;
+}
+
+static bool lacks_port(const struct links *links, const struct fault_row *fault, guint a, guint b)
+{
+    const GArray *nodes = links->record->nodes;
+    return fault->kind == FAULT_BLOCK_PORT &&
+           !fault_port_is_between(fault->value, g_array_index(nodes, struct node_row, a).is_server,
+                                  g_array_index(nodes, struct node_row, b).is_server);
+}
+
 static void set_states(struct links *links, const struct fault_row *fault, bool is_everything)
 {
     const struct fault_info *info = fault_info((enum fault_kind)fault->kind);
     bool is_to_all = is_everything || info->targets == FAULT_TARGETS_NODES;
+    unsigned states = states_of(fault);
     for (guint a = 0; a < links->count; a++) {
         bool is_hit = is_everything || node_ranges_have(links->record, fault->a, (int32_t)a);
         for (guint b = 0; is_hit && b < links->count; b++) {
-            if (is_to_all || node_ranges_have(links->record, fault->b, (int32_t)b)) {
-                set_state(links, a, b, info->links, fault->is_end);
-                set_state(links, b, a, info->is_directed ? 0 : info->links, fault->is_end);
+            if ((is_to_all || node_ranges_have(links->record, fault->b, (int32_t)b)) &&
+                !lacks_port(links, fault, a, b)) {
+                set_state(links, a, b, states, fault->is_end);
+                set_state(links, b, a, info->is_directed ? 0 : states, fault->is_end);
             }
         }
     }
@@ -61,7 +78,7 @@ static void set_states(struct links *links, const struct fault_row *fault, bool 
 
 unsigned links_apply(struct links *links, const struct fault_row *fault)
 {
-    unsigned states = fault_info((enum fault_kind)fault->kind)->links;
+    unsigned states = states_of(fault);
     if (states == 0) {
         return 0;
     }

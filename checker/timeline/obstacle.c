@@ -288,6 +288,19 @@ static bool lacks_followers(const struct scene *scene, guint leader)
     return found(scene, "election");
 }
 
+/* A firewall need not be what holds the election up, so it is only mentioned. */
+static bool found_election(const struct scene *scene)
+{
+    bool is_filtered = false;
+    for (guint i = 0; i < scene->servers->len; i++) {
+        for (guint k = 0; k < i; k++) {
+            is_filtered |= (link_between(scene, server_at(scene, i), server_at(scene, k)) & LINK_FILTERED) != 0;
+        }
+    }
+    say(scene, is_filtered ? ", while a firewall silenced connections between servers" : "");
+    return found(scene, "election");
+}
+
 static bool lacks_leader(const struct scene *scene)
 {
     const struct timeline *timeline = scene->timeline;
@@ -296,7 +309,7 @@ static bool lacks_leader(const struct scene *scene)
     }
     if (timeline->leader < 0) {
         say(scene, "the first election had not ended");
-        return found(scene, "election");
+        return found_election(scene);
     }
     guint leader = (guint)timeline->leader;
     if (timeline->leader_end != NULL) {
@@ -306,7 +319,7 @@ static bool lacks_leader(const struct scene *scene)
                 : kind == FAULT_EXIT ? " had ended itself"
                                      : " had lost power");
         say(scene, ", and the election of another had not ended");
-        return found(scene, "election");
+        return found_election(scene);
     }
     if (leader_is_out_of_reach(scene, leader)) {
         return true;
@@ -315,7 +328,7 @@ static bool lacks_leader(const struct scene *scene)
         say_one(scene, "the leader ", leader, " had stepped down (");
         say(scene, step_down_reason_name((enum step_down_reason)timeline->leader_resignation->stepped_down.reason));
         say(scene, "), and the next election had not ended");
-        return found(scene, "election");
+        return found_election(scene);
     }
     return lacks_followers(scene, leader);
 }
@@ -410,6 +423,48 @@ static bool own_servers_fail(const struct scene *scene)
     return found(scene, flaw[0]);
 }
 
+/* ---- blackholes ---- */
+
+static bool leader_is_blackholed(const struct scene *scene)
+{
+    const struct timeline *timeline = scene->timeline;
+    uint64_t heard = 0;
+    bool has_silent = false;
+    for (guint i = 0; i < scene->servers->len; i++) {
+        const struct node_condition *node = &timeline->nodes[server_at(scene, i)];
+        has_silent |= node->is_blackholed;
+        heard |= node->serves && !node->is_blackholed ? electorate_bit(row_of(scene, server_at(scene, i))) : 0;
+    }
+    if (!has_silent || electorate_holds(&timeline->electorate, heard)) {
+        return false;
+    }
+    say_one(scene, "a firewall had silenced the connections between the leader ", (guint)timeline->leader,
+            " and its quorum");
+    return found(scene, "partition");
+}
+
+static bool clients_are_blackholed(const struct scene *scene)
+{
+    const struct node_condition *nodes = scene->timeline->nodes;
+    for (guint node = 0; node < scene->timeline->record->nodes->len; node++) {
+        if (!is_waiting(scene, node) || nodes[node].server < 0) {
+            continue;
+        }
+        if (!nodes[node].is_blackholed && !nodes[nodes[node].server].is_blackholed) {
+            g_array_set_size(scene->obstacle->nodes, 0);
+            return false;
+        }
+        blame(scene, nodes[node].is_blackholed ? node : (guint)nodes[node].server);
+    }
+    if (scene->obstacle->nodes->len == 0) {
+        return false;
+    }
+    say(scene, "a firewall had silenced the ");
+    say(scene, scene->obstacle->nodes->len == 1 ? "connection of " : "connections of ");
+    say_blamed(scene, 0, "", "");
+    return found(scene, "partition");
+}
+
 /* ---- all of it ---- */
 
 /* Any node without users may serve one's own protocol.  If its first role has users, any node at all may. */
@@ -436,8 +491,8 @@ struct obstacle obstacle_at(const struct timeline *timeline, const struct outage
                           find_outside(timeline->record)};
     choose_servers(&scene);
     if (scene.servers->len > 0 && !lacks_quorum(&scene) && !clients_are_away(&scene) && scene.is_zookeeper &&
-        !lacks_leader(&scene)) {
-        own_servers_fail(&scene);
+        !lacks_leader(&scene) && !own_servers_fail(&scene) && !leader_is_blackholed(&scene)) {
+        clients_are_blackholed(&scene);
     }
     g_array_free(scene.servers, TRUE);
     return obstacle;

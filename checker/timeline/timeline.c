@@ -42,6 +42,7 @@ static void end_role(struct timeline *timeline, int32_t node, const struct fault
         timeline->leader_resignation = resignation;
     }
     timeline->nodes[node].serves = false;
+    timeline->nodes[node].is_blackholed = false;
 }
 
 static void change_node(struct timeline *timeline, struct node_condition *node, const struct fault_row *fault)
@@ -64,11 +65,27 @@ static void change_node(struct timeline *timeline, struct node_condition *node, 
     }
 }
 
+/* For a blackhole or a heal.  Only the heal of everything has no targets. */
+static void change_connections(struct timeline *timeline, const struct fault_row *fault)
+{
+    for (guint i = 0; i < timeline->record->nodes->len; i++) {
+        struct node_condition *node = &timeline->nodes[i];
+        int32_t peer = node->serves ? timeline->leader : node->server;
+        if (peer >= 0 && peer != (int32_t)i &&
+            (fault->a.length <= 0 || fault_is_between(timeline->record, fault, (int32_t)i, peer))) {
+            node->is_blackholed = !fault->is_end;
+        }
+    }
+}
+
 static void suffer(struct timeline *timeline, const struct fault_row *fault)
 {
     timeline->upset = fault_is(fault->kind, FAULT_CLASS_TRAFFIC) ? fault : timeline->upset;
     if (timeline->links.states != NULL) {
         links_apply(&timeline->links, fault);
+        if (fault->kind == FAULT_BLACKHOLE || fault->kind == FAULT_HEAL) {
+            change_connections(timeline, fault);
+        }
     }
     if (fault->node >= 0) {
         struct node_condition *node = &timeline->nodes[fault->node];
@@ -137,6 +154,7 @@ static int64_t follow_sessions(struct timeline *timeline, int64_t now_ns, uint64
             return row->time_ns;
         }
         timeline->nodes[row->client].server = row->state == SESSION_CONNECTED ? row->server : -1;
+        timeline->nodes[row->client].is_blackholed = false;
     }
     return RECORD_NEVER;
 }

@@ -14,6 +14,7 @@ struct node_condition {
     const struct fault_row *end;      /* of its process; NULL: it runs */
     bool is_paused, is_slow, is_full; /* its process, its processor, its disk */
     bool serves;                      /* it leads, follows or observes */
+    bool is_blackholed;               /* its present connection to its server or leader */
     enum look role;                   /* what its process believes, even while it is paused */
     int32_t own_state;                /* of an own protocol, from 0 */
     int64_t stalled_until_ns;         /* its disk */

@@ -189,6 +189,9 @@ static void add_fault_value(GString *text, enum fault_unit unit, int64_t value)
     case FAULT_UNIT_REQUEST:
         fault_request_print(text, value);
         break;
+    case FAULT_UNIT_PORT:
+        g_string_append_printf(text, " %s", fault_port_name(value) == NULL ? "?" : fault_port_name(value));
+        break;
     case FAULT_UNIT_NONE:
     case FAULT_UNIT_CHANGES:
     case FAULT_UNIT_DATAGRAM: /* the datagram's own row shows when it arrives */
@@ -243,7 +246,8 @@ char *diagram_describe_fault_briefly(const struct record *record, const struct f
         return is_failure ? g_strdup_printf("%s exits: %s", name, g_strchomp(detail))
                           : g_strdup_printf("restart %s", name);
     }
-    if (fault->origin == ORIGIN_SCENARIO && info->unit == FAULT_UNIT_NONE && fault_is_injected(fault->kind)) {
+    if (fault->origin == ORIGIN_SCENARIO && (info->unit == FAULT_UNIT_NONE || info->unit == FAULT_UNIT_PORT) &&
+        fault_is_injected(fault->kind)) {
         return describe_effect(record, fault);
     }
     g_autofree char *text = g_strchomp(diagram_describe_fault(record, fault));

@@ -59,6 +59,8 @@ static const struct kind_info kinds[] = {
     {FAULT_CLOCK_DRIFT, FAMILY_OTHER, 2, SINGLE, FAULT_NONE},
     {FAULT_CLOCK_JUMP, FAMILY_OTHER, 2, SINGLE, FAULT_NONE},
     {FAULT_TORN_BATCH, FAMILY_OTHER, 2, LINE | T(TARGET_CLIENTS_FROM_SERVERS), FAULT_TORN_BATCH},
+    {FAULT_BLOCK_PORT, FAMILY_NETWORK, 2, CUT, FAULT_HEAL},
+    {FAULT_BLACKHOLE, FAMILY_NETWORK, 2, CUT, FAULT_HEAL},
 };
 
 void chaos_stream(uint64_t seed, const char *purpose, struct random *random)
@@ -216,9 +218,11 @@ static uint64_t family_mask(enum family family)
 
 uint64_t chaos_draw_kinds(struct random *random)
 {
+    /* Client races have torn batches, and only `kinds=` brings firewalls. */
+    const uint64_t left_out = FAULT_BIT(FAULT_TORN_BATCH) | FAULTS_OF_FIREWALLS;
     uint64_t mask = 0;
     for (size_t i = 0; i < ARRAY_LENGTH(kinds); i++) {
-        if (kinds[i].kind != FAULT_TORN_BATCH && random_chance(random, 1, 2)) { /* client races have that one */
+        if ((left_out & FAULT_BIT(kinds[i].kind)) == 0 && random_chance(random, 1, 2)) {
             mask |= FAULT_BIT(kinds[i].kind);
         }
     }
@@ -309,6 +313,8 @@ static int64_t draw_value(struct random *random, enum fault_kind kind)
         return (int64_t)(random_between(random, 10, 1500) * MS);
     case FAULT_FSYNC_FAIL:
         return 1;
+    case FAULT_BLOCK_PORT:
+        return PICK(random, CHANNEL_ELECTION, CHANNEL_QUORUM);
     case FAULT_CLOCK_OFFSET:
         return signed_draw(random, -2000, 2000) * (int64_t)MS;
     case FAULT_CLOCK_DRIFT:
@@ -429,6 +435,12 @@ static void prolong_stall(const struct planner *planner, struct chaos_step *step
     }
 }
 
+static bool is_between_clients_and_servers(const struct chaos_step *step)
+{
+    return step->target == TARGET_CLIENTS_FROM_LEADER || step->target == TARGET_CLIENTS_FROM_SERVERS ||
+           (step->target == TARGET_PAIR && step->other == CHAOS_CLIENTS);
+}
+
 /* Once, or several times in quick succession. */
 static void add_burst(struct planner *planner, const struct kind_info *info, const struct chaos_step *step)
 {
@@ -441,6 +453,9 @@ static void add_burst(struct planner *planner, const struct kind_info *info, con
     duration_ns gap = (UINT64_C(5) << random_below(random, 7)) * MS;
     struct chaos_step each = *step;
     for (uint32_t i = 0; i < count && each.at < planner->until; i++) {
+        if (each.kind == FAULT_BLOCK_PORT && is_between_clients_and_servers(&each)) {
+            each.value = CHANNEL_CLIENT;
+        }
         int32_t begun = chaos_add_step(planner, &each);
         if (info->end != FAULT_NONE) {
             add_ends(planner, begun, info, count > 1 ? gap / 2 : knobs->outage_ns);

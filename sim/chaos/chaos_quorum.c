@@ -125,12 +125,13 @@ static struct node_set draw_rest(const struct world *world, const struct node_se
 static void heal_paths(const struct world *world, const struct node_set *healed, GArray *faults)
 {
     struct path worst = {.slow_percent = 100};
+    bool is_cut = false;
     for (size_t i = 0; i < world->network.pair_count; i++) {
         const struct path *path = &world->network.paths[i];
         struct node_pair pair;
         if (network_pair_nodes(&world->network, i, &pair) && node_set_has(healed, pair.from) &&
             node_set_has(healed, pair.to)) {
-            worst.blocked |= path->blocked || path->clogged;
+            is_cut |= path_passage(path, NULL) != PASSAGE_OPEN;
             worst.slow_percent = MAX(worst.slow_percent, path->slow_percent);
             worst.loss_ppm |= path->loss_ppm;
             worst.reset_ppm |= path->reset_ppm;
@@ -149,7 +150,7 @@ static void heal_paths(const struct world *world, const struct node_set *healed,
     if (worst.torn_ppm != 0) {
         add(faults, FAULT_TORN_BATCH, healed, healed, 0);
     }
-    if (worst.blocked) {
+    if (is_cut) {
         add(faults, FAULT_HEAL, healed, healed, 0);
     }
 }

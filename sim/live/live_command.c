@@ -121,11 +121,12 @@ static void add_connection(void *self, const struct live_connection *connection)
 static void add_blocked(const struct world *world, GString *answer)
 {
     for (size_t i = 0; i < world->network.pair_count; i++) {
-        const struct path *path = &world->network.paths[i];
+        enum passage passage = path_passage(&world->network.paths[i], NULL);
         struct node_pair pair;
-        if (network_pair_nodes(&world->network, i, &pair) && (path->blocked || path->clogged)) {
-            g_string_append_printf(answer, "nothing passes from %s to %s\n", world->nodes[pair.from].name,
-                                   world->nodes[pair.to].name);
+        if (network_pair_nodes(&world->network, i, &pair) && passage != PASSAGE_OPEN) {
+            g_string_append_printf(answer, "%s from %s to %s\n",
+                                   passage == PASSAGE_PARTIAL ? "only some connections pass" : "nothing passes",
+                                   world->nodes[pair.from].name, world->nodes[pair.to].name);
         }
     }
 }

@@ -22,9 +22,7 @@ static bool is_undisturbed(const struct world *world)
         }
     }
     for (size_t i = 0; i < world->network.pair_count; i++) {
-        const struct path *path = &world->network.paths[i];
-        if (path->blocked || path->clogged || path->slow_percent > 100 || path->loss_ppm > 0 || path->reset_ppm > 0 ||
-            path->torn_ppm > 0) {
+        if (!path_is_sound(&world->network.paths[i])) {
             return false;
         }
     }

@@ -84,6 +84,26 @@ static bool check_ids(const struct scenario *scenario, const struct settings *se
     return true;
 }
 
+/* For a world without ZooKeeper's servers, which may lack what a firewall acts on. */
+static bool check_firewalls(const struct scenario *scenario, const struct settings *settings, GError **error)
+{
+    uint64_t kinds = scenario->chaos_kinds;
+    for (guint i = 0; i < scenario->faults->len; i++) {
+        kinds |= FAULT_BIT(g_array_index(scenario->faults, struct scenario_fault, i).kind);
+    }
+    const char *problem = NULL;
+    if ((kinds & FAULT_BIT(FAULT_BLOCK_PORT)) != 0) {
+        problem = "'block-port' needs ZooKeeper's servers, and there is none";
+    } else if ((kinds & FAULT_BIT(FAULT_BLACKHOLE)) != 0 && settings->value[SETTING_DATAGRAMS] == 1) {
+        problem = "'blackhole' needs connections, and datagrams have none";
+    }
+    if (problem != NULL) {
+        g_set_error(error, SIMULATION_ERROR, SIMULATION_ERROR_SCENARIO, "%s: %s; use 'partition'", scenario->name,
+                    problem);
+    }
+    return problem == NULL;
+}
+
 static bool settle(struct ensemble *ensemble, const struct scenario *scenario, const struct simulation_options *options,
                    GError **error)
 {
@@ -143,7 +163,7 @@ static bool settle(struct ensemble *ensemble, const struct scenario *scenario, c
     } else if (is_mixed || has_sites) {
         ensemble->client_count = 0; /* the plug-ins or the sites are clients enough */
     }
-    return true;
+    return ensemble->server_count > 0 || check_firewalls(scenario, settings, error);
 }
 
 /* ---- servers that are not simulated ------------------------------------------------------------------------------- */

@@ -146,17 +146,6 @@ void reach_note(struct reach *reach, const struct fault *fault)
     }
 }
 
-static bool is_open(const struct path *path)
-{
-    return !path->blocked && !path->clogged;
-}
-
-static bool is_sound(const struct path *path)
-{
-    return is_open(path) && path->slow_percent <= 100 && path->loss_ppm == 0 && path->reset_ppm == 0 &&
-           path->torn_ppm == 0;
-}
-
 /* A client's connect string may be too short for all servers. */
 static uint64_t known_to(const struct world *world, uint32_t node)
 {
@@ -182,8 +171,8 @@ static struct condition condition_of(const struct reach *reach, uint32_t index)
         uint32_t server = reach->servers[i];
         const struct path *there = network_path(&world->network, index, server);
         const struct path *back = network_path(&world->network, server, index);
-        found.sound |= is_sound(there) && is_sound(back) ? bit_of(reach, server) : 0;
-        found.open |= is_open(there) && !node->paused ? bit_of(reach, server) : 0;
+        found.sound |= path_is_sound(there) && path_is_sound(back) ? bit_of(reach, server) : 0;
+        found.open |= path_passage(there, NULL) <= PASSAGE_PARTIAL && !node->paused ? bit_of(reach, server) : 0;
     }
     found.sound &= known_to(world, index);
     return found;

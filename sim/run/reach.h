@@ -5,7 +5,7 @@
  * back.  So after every fault each node whose state has changed gets an OBSERVE_REACH:
  *
  *   sound links      to these servers, both ways, nothing is blocked, held back, slowed down, lost or reset
- *   open links       these servers get what it sends, however badly; none while it is paused
+ *   open links       these servers get what it sends, however badly, or some of it; none while it is paused
  *   sound machine    it is not paused or slowed down, its disk takes writes, and its clock drifts by 5 % at most
  *   time             from then on: its disk stalls no more, and what was held back on its sound links has arrived
  *

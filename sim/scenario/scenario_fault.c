@@ -228,11 +228,27 @@ bool scenario_read_target(struct scenario_line *line, struct selector *selector)
     return true;
 }
 
+/* Whether the word is next, and nothing but a duration follows it. */
+static bool is_at_last(const struct scenario_line *line, const char *word)
+{
+    const char *after = line->next + 1 < line->count ? line->words[line->next + 1].text : "for";
+    return g_strcmp0(line_peek(line), word) == 0 && strcmp(after, "for") == 0;
+}
+
 /* A 0 after the targets is the fault's value, even where a server has that id. */
 static bool is_at_zero_value(const struct scenario_line *line, enum fault_kind kind)
 {
-    const char *after = line->next + 1 < line->count ? line->words[line->next + 1].text : "for";
-    return scenario_fault_value(kind) != NULL && g_strcmp0(line_peek(line), "0") == 0 && strcmp(after, "for") == 0;
+    return scenario_fault_value(kind) != NULL && kind != FAULT_BLOCK_PORT && is_at_last(line, "0");
+}
+
+/* `client` and the name of a role may be targets too. */
+static bool is_at_port(const struct scenario_line *line, enum fault_kind kind)
+{
+    bool is = false;
+    for (int64_t port = 0; kind == FAULT_BLOCK_PORT && fault_port_name(port) != NULL; port++) {
+        is |= is_at_last(line, fault_port_name(port));
+    }
+    return is;
 }
 
 static void read_targets(struct scenario_line *line, enum fault_kind kind, struct targets *targets)
@@ -240,7 +256,8 @@ static void read_targets(struct scenario_line *line, enum fault_kind kind, struc
     struct selector selector;
     uint32_t word = line->next;
     targets->count = 0;
-    while (!line->failed && !is_at_zero_value(line, kind) && scenario_read_target(line, &selector)) {
+    while (!line->failed && !is_at_zero_value(line, kind) && !is_at_port(line, kind) &&
+           scenario_read_target(line, &selector)) {
         if (targets->count == SCENARIO_SELECTORS_MAX) {
             line_fail_limit(line, word, SCENARIO_SELECTORS_MAX, "targets",
                             "name a group, such as 'clients' or 'any 200 clients'");
@@ -252,7 +269,7 @@ static void read_targets(struct scenario_line *line, enum fault_kind kind, struc
     if (targets->count == 0 && !line->failed) {
         const char *next = line_peek(line);
         if (next == NULL || strcmp(next, "for") == 0 || strcmp(next, "every") == 0 || strcmp(next, "|") == 0 ||
-            strcmp(next, "->") == 0 || strchr(next, '=') != NULL) {
+            strcmp(next, "->") == 0 || strchr(next, '=') != NULL || is_at_port(line, kind)) {
             line_fail(line, word, "expected a target, such as 'leader' or 'server 2'");
         } else {
             line_fail_unknown(line, word, "target", next, scenario_target_names, NULL);
@@ -287,6 +304,8 @@ const char *scenario_fault_value(enum fault_kind kind)
         return "write";
     case FAULT_UNIT_DATAGRAM:
         return kind == FAULT_LOSE_DATAGRAM ? NULL : "2s";
+    case FAULT_UNIT_PORT:
+        return "election";
     }
     return NULL;
 }
@@ -308,6 +327,17 @@ static int64_t take_file_kind(struct scenario_line *line)
         }
     }
     line_fail_unknown(line, word, "kind of file", text, file_names, NULL);
+    return 0;
+}
+
+static int64_t take_port(struct scenario_line *line)
+{
+    for (int64_t port = 0; fault_port_name(port) != NULL; port++) {
+        if (line_accept(line, fault_port_name(port))) {
+            return port;
+        }
+    }
+    line_fail(line, line->next, "expected a port: 'election', 'quorum' or 'client'");
     return 0;
 }
 
@@ -359,6 +389,8 @@ static int64_t take_value(struct scenario_line *line, enum fault_kind kind)
         return line_take_quantity(line, QUANTITY_COUNT, 0, 1000000);
     case FAULT_UNIT_FILE:
         return take_file_kind(line);
+    case FAULT_UNIT_PORT:
+        return take_port(line);
     case FAULT_UNIT_REQUEST: {
         int64_t request = take_request(line);
         return request + take_skip(line, 1000000) * FAULT_REQUEST_SKIP;
@@ -403,6 +435,9 @@ void scenario_fault_print_value(GString *out, const struct fault *fault)
         break;
     case FAULT_UNIT_FILE:
         g_string_append_printf(out, " %s", file_kind_name((int32_t)fault->value));
+        break;
+    case FAULT_UNIT_PORT:
+        g_string_append_printf(out, " %s", fault_port_name(fault->value));
         break;
     case FAULT_UNIT_REQUEST:
         fault_request_print(out, fault->value);

@@ -79,6 +79,18 @@ static void add_tcp(GString *out)
              "TCP carries bytes, not messages. With `set tcpPieces 10%`, every tenth message between ZooKeeper's "
              "servers or clients arrives in pieces. It is cut at any byte, and its end can come together with the "
              "next message. A connection can break between two pieces.\n");
+    g_string_append(
+        out,
+        "\n### Firewalls\n\nTwo faults drop the segments of only some connections, in both directions. Nobody gets a "
+        "reset. `heal` ends both, and TCP then retransmits as after a partition.\n\n"
+        "- `block-port leader | followers quorum` silences one of ZooKeeper's ports: `election`, `quorum` or "
+        "`client`. `quorum` includes the port of an observer master.\n"
+        "- `blackhole servers | servers` silences the connections that exist at that moment, like a firewall that "
+        "has forgotten them. New connections work. Datagrams pass.\n\n"
+        "The simulated TCP has no keepalive and never gives up, so only a node's own timeout ends a silent "
+        "connection. Election connections have none; see the scenario `forgotten-connections`. Until the heal, "
+        "[`quorum-available`](availability.md) counts the link as faulty. Chaos draws these faults only if "
+        "`kinds=` names them.\n");
 }
 
 static void add_targets(GString *out)

@@ -205,7 +205,8 @@ static void view_cuts(const struct world *world, GString *text)
 {
     for (size_t i = 0; i < world->network.pair_count; i++) {
         struct node_pair pair;
-        if (network_pair_nodes(&world->network, i, &pair) && world->network.paths[i].blocked) {
+        if (network_pair_nodes(&world->network, i, &pair) &&
+            path_passage(&world->network.paths[i], NULL) == PASSAGE_DROPPED) {
             g_string_append_printf(text, "cut: %s -> %s\n", world->nodes[pair.from].name, world->nodes[pair.to].name);
         }
     }

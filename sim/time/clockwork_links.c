@@ -186,12 +186,11 @@ static uint32_t draw_pieces(struct clockwork *clockwork, uint32_t index, uint32_
 }
 
 /* The path is blocked: a clog delays the head of the link, and any other fault drops it.  Only TCP sends it again. */
-static void stop(struct clockwork *clockwork, uint32_t index, uint32_t to)
+static void stop(struct clockwork *clockwork, uint32_t index)
 {
     struct world *world = clockwork->world;
     struct link *link = network_link(&world->network, index);
-    const struct path *path = network_path(&world->network, sender_of(&world->network, index), to);
-    link->stalled = path->blocked || !path->clogged;
+    link->stalled = network_passage(&world->network, index) != PASSAGE_HELD;
     if (link->stalled && is_datagram(&world->network.connections[index / 2])) {
         datagram_lose(world, index / 2);
         clockwork_refresh(clockwork);
@@ -250,7 +249,7 @@ static bool perform_link(struct clockwork *clockwork, uint32_t index, uint32_t t
         return false;
     }
     if (!world_link_is_open(clockwork->world, index)) {
-        stop(clockwork, index, to);
+        stop(clockwork, index);
         return false;
     }
     if (link->stamped == 0 || link_segment(link, 0)->arrival > clockwork->world->now) {

@@ -31,7 +31,7 @@ bool datagram_reaches(const struct world *world, uint32_t slot)
 {
     const struct connection *of = &world->network.connections[slot];
     uint32_t to = of->ends[1].node;
-    return world->nodes[to].life == LIFE_UP && !network_path(&world->network, of->ends[0].node, to)->blocked;
+    return world->nodes[to].life == LIFE_UP && network_passage(&world->network, link_of(slot, 0)) != PASSAGE_DROPPED;
 }
 
 static struct segment *segment_of(const struct world *world, uint32_t slot)
@@ -53,7 +53,7 @@ void datagram_send(struct world *world, uint32_t from, const struct output *outp
     if (world->message_watcher != NULL) {
         world_show_message(world, link_of(slot, 0), false, output->send.octets);
     }
-    if (network_path(&world->network, from, to)->blocked) {
+    if (network_passage(&world->network, link_of(slot, 0)) == PASSAGE_DROPPED) {
         network_forget(&world->network, slot);
     } else {
         world_announce(world, FRESH_CONNECTION, slot);

@@ -7,6 +7,7 @@
 #include "protocol/wire/op.h"
 #include "sim/record/node_ranges.h"
 #include "sim/record/trace.h"
+#include "sim/world/datagram.h"
 #include "sim/world/external.h"
 #include "sim/world/world_internal.h"
 
@@ -19,8 +20,10 @@ static const struct fault_info infos[FAULT_KIND_COUNT] = {
                        .class = FAULT_CLASS_CUT, .opposite = FAULT_HEAL, .links = LINK_BLOCKED, .is_directed = true},
     [FAULT_ISOLATE] = {"isolate", "these nodes can reach no other node, and no other node can reach them",
                        FAULT_TARGETS_NODES, .class = FAULT_CLASS_CUT, .opposite = FAULT_HEAL, .links = LINK_BLOCKED},
-    [FAULT_HEAL] = {"heal", "ends the partitions and clogs between two groups, or all of them", FAULT_TARGETS_OPTIONAL,
-                    .class = FAULT_CLASS_LINK, .links = LINK_CUT, .is_end = true},
+    [FAULT_HEAL] = {"heal",
+                    "ends the partitions, clogs, blocked ports and blackholes between two groups, or all of them",
+                    FAULT_TARGETS_OPTIONAL, .class = FAULT_CLASS_LINK, .links = LINK_CUT | LINK_FILTERED,
+                    .is_end = true},
     [FAULT_RESET] = {"reset", "all connections between two groups break", FAULT_TARGETS_PAIR,
                      .class = FAULT_CLASS_TRAFFIC},
     [FAULT_SLOW_LINK] = {"slow-link", "the latency between two groups is multiplied", FAULT_TARGETS_PAIR,
@@ -110,7 +113,20 @@ static const struct fault_info infos[FAULT_KIND_COUNT] = {
                               "the next datagram from the first group to the second arrives this much later",
                               FAULT_TARGETS_PAIR, .class = FAULT_CLASS_TRAFFIC, .unit = FAULT_UNIT_DATAGRAM,
                               .is_directed = true},
+    [FAULT_BLOCK_PORT] =
+        {"block-port",
+         "a firewall between two groups drops the traffic of the election, quorum or client port until the heal",
+         FAULT_TARGETS_PAIR, .class = FAULT_CLASS_CUT, .unit = FAULT_UNIT_PORT, .opposite = FAULT_HEAL,
+         .links = LINK_FILTERED},
+    [FAULT_BLACKHOLE] = {"blackhole",
+                         "the connections that two groups have now go silent until the heal; new ones work",
+                         FAULT_TARGETS_PAIR, .class = FAULT_CLASS_CUT, .opposite = FAULT_HEAL, .links = LINK_FILTERED},
 };
+
+const char *fault_port_name(int64_t channel)
+{
+    return channel >= 0 && channel <= CHANNEL_ELECTION ? channel_name((int32_t)channel) : NULL;
+}
 
 const char *fault_request_name(int64_t request)
 {
@@ -138,7 +154,7 @@ bool fault_is_end(enum fault_kind kind, int64_t value)
     const struct fault_info *info = fault_info(kind);
     bool is_amount = info->unit != FAULT_UNIT_NONE && info->unit != FAULT_UNIT_FILE &&
                      info->unit != FAULT_UNIT_CHANGES && info->unit != FAULT_UNIT_REQUEST &&
-                     info->unit != FAULT_UNIT_DATAGRAM;
+                     info->unit != FAULT_UNIT_DATAGRAM && info->unit != FAULT_UNIT_PORT;
     return info->is_end || (is_amount && value == info->neutral);
 }
 
@@ -155,6 +171,13 @@ bool fault_find(const char *name, enum fault_kind *kind)
 
 /* ---- network ---- */
 
+static bool paths_differ(const struct path *a, const struct path *b)
+{
+    return a->blocked != b->blocked || a->clogged != b->clogged || a->blackholed != b->blackholed ||
+           a->blocked_ports != b->blocked_ports || a->slow_percent != b->slow_percent || a->loss_ppm != b->loss_ppm ||
+           a->reset_ppm != b->reset_ppm || a->torn_ppm != b->torn_ppm;
+}
+
 static bool set_path(struct path *path, const struct fault *fault)
 {
     struct path before = *path;
@@ -164,9 +187,15 @@ static bool set_path(struct path *path, const struct fault *fault)
     case FAULT_ISOLATE:
         path->blocked = true;
         break;
+    case FAULT_BLOCK_PORT:
+        ensure(fault_port_name(fault->value) != NULL);
+        path->blocked_ports |= (uint8_t)(1U << fault->value);
+        break;
     case FAULT_HEAL:
         path->blocked = false;
         path->clogged = false;
+        path->blackholed = false;
+        path->blocked_ports = 0;
         break;
     case FAULT_SLOW_LINK:
         path->slow_percent = (uint16_t)fault->value;
@@ -189,7 +218,7 @@ static bool set_path(struct path *path, const struct fault *fault)
     default:
         ensure(false && "a fault of paths");
     }
-    return memcmp(&before, path, sizeof before) != 0;
+    return paths_differ(&before, path);
 }
 
 static bool is_concerned(const struct fault *fault, bool everything, uint32_t from, uint32_t to)
@@ -206,6 +235,14 @@ static bool is_concerned(const struct fault *fault, bool everything, uint32_t fr
     return !infos[fault->kind].is_directed && node_set_has(&fault->b, from) && node_set_has(&fault->a, to);
 }
 
+/* A port that two nodes never use leaves their link sound, so that the checker goes on judging it. */
+static bool lacks_port(const struct world *world, const struct fault *fault, struct node_pair pair)
+{
+    return fault->kind == FAULT_BLOCK_PORT &&
+           !fault_port_is_between(fault->value, world->nodes[pair.from].kind == NODE_SERVER,
+                                  world->nodes[pair.to].kind == NODE_SERVER);
+}
+
 static uint32_t apply_to_paths(struct world *world, const struct fault *fault)
 {
     uint32_t count = 0;
@@ -213,7 +250,8 @@ static uint32_t apply_to_paths(struct world *world, const struct fault *fault)
     for (size_t i = 0; i < world->network.pair_count; i++) {
         struct node_pair pair;
         if (network_pair_nodes(&world->network, i, &pair) && pair.from != pair.to &&
-            is_concerned(fault, everything, pair.from, pair.to) && set_path(&world->network.paths[i], fault)) {
+            is_concerned(fault, everything, pair.from, pair.to) && !lacks_port(world, fault, pair) &&
+            set_path(&world->network.paths[i], fault)) {
             world_path_changed(world, pair.from, pair.to);
             count++;
         }
@@ -228,6 +266,23 @@ static uint32_t apply_reset(struct world *world, const struct fault *fault)
         const struct connection *of = &world->network.connections[i];
         if (of->serial != 0 && is_concerned(fault, false, of->ends[0].node, of->ends[1].node)) {
             world_reset_connection(world, i);
+            count++;
+        }
+    }
+    return count;
+}
+
+/* A heal need not unmark the connections, because the next blackhole on their path would mark them all again. */
+static uint32_t apply_blackhole(struct world *world, const struct fault *fault)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < world->network.count; i++) {
+        struct connection *of = &world->network.connections[i];
+        uint32_t from = of->ends[0].node, to = of->ends[1].node;
+        if (of->serial != 0 && !is_datagram(of) && from != to && is_concerned(fault, false, from, to)) {
+            of->is_blackholed = true;
+            network_path(&world->network, from, to)->blackholed = true;
+            network_path(&world->network, to, from)->blackholed = true;
             count++;
         }
     }
@@ -426,6 +481,9 @@ static void describe(const struct world *world, const struct fault *fault, char 
         g_autoptr(GString) request = g_string_new(NULL);
         fault_request_print(request, fault->value);
         g_strlcat(text, request->str, size);
+    } else if (infos[fault->kind].unit == FAULT_UNIT_PORT) {
+        size_t used = strlen(text);
+        snprintf(text + used, size - used, " %s", fault_port_name(fault->value));
     } else if (infos[fault->kind].unit != FAULT_UNIT_NONE) {
         size_t used = strlen(text);
         snprintf(text + used, size - used, "%s%lld", used > 0 ? " " : "", (long long)fault->value);
@@ -493,6 +551,7 @@ static uint32_t carry_out(struct world *world, const struct fault *fault, const 
         return apply_to_nodes(world, fault, note);
     }
     uint32_t count = fault->kind == FAULT_RESET                   ? apply_reset(world, fault)
+                     : fault->kind == FAULT_BLACKHOLE             ? apply_blackhole(world, fault)
                      : fault->kind == FAULT_DELAY                 ? apply_delay(world, fault)
                      : fault_is_of_datagram((int32_t)fault->kind) ? 1
                                                                   : apply_to_paths(world, fault);

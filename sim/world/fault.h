@@ -17,7 +17,7 @@ enum fault_kind {
     FAULT_PARTITION = 1, /* a | b: no segment passes between a node of a and one of b */
     FAULT_ONE_WAY = 2,   /* a -> b: what nodes of a send does not reach b */
     FAULT_ISOLATE = 3,   /* a: each node of it can reach nobody and nobody it */
-    FAULT_HEAL = 4,      /* a | b, or everything when both are empty: partitions and clogs end */
+    FAULT_HEAL = 4,      /* a | b, or everything when both are empty: every cut ends */
     FAULT_RESET = 5,     /* a, b: connections between them break */
     FAULT_SLOW_LINK = 6, /* a, b, percent: delays both ways; 100 restores */
     FAULT_CLOG = 7,      /* a -> b: segments wait in the network */
@@ -70,14 +70,27 @@ enum fault_kind {
     FAULT_LOSE_DATAGRAM = 40,      /* a -> b */
     FAULT_DUPLICATE_DATAGRAM = 41, /* a -> b, the delay of the copy */
     FAULT_DELAY_DATAGRAM = 42,     /* a -> b, the delay */
+    /* firewalls */
+    FAULT_BLOCK_PORT = 43, /* a | b, enum channel: no segment of a connection to that port passes */
+    FAULT_BLACKHOLE = 44,  /* a | b: no segment of the connections that exist now passes */
 };
-#define FAULT_KIND_COUNT 43
+#define FAULT_KIND_COUNT 45
 
 /* Sets of kinds are masks. */
 #define FAULT_BIT(kind) (UINT64_C(1) << (kind))
 _Static_assert(FAULT_KIND_COUNT <= 64, "a bit for each");
 
 #define FAULTS_OF_CLIENTS (FAULT_BIT(FAULT_LOSE_REQUEST) | FAULT_BIT(FAULT_LOSE_ANSWER) | FAULT_BIT(FAULT_EXPIRE))
+#define FAULTS_OF_FIREWALLS (FAULT_BIT(FAULT_BLOCK_PORT) | FAULT_BIT(FAULT_BLACKHOLE))
+
+/* "election"; NULL for a channel that is no port of a ZooKeeper server. */
+const char *fault_port_name(int64_t channel);
+
+/* Whether two nodes can have a connection to that port.  Each is a ZooKeeper server or is not. */
+static inline bool fault_port_is_between(int64_t channel, bool is_server, bool is_other_server)
+{
+    return channel == CHANNEL_CLIENT ? is_server != is_other_server : is_server && is_other_server;
+}
 
 /* Which request a fault waits for.  Histories store these numbers too. */
 enum fault_request {
@@ -106,7 +119,7 @@ enum fault_targets {
 
 enum fault_class {
     FAULT_CLASS_OTHER,
-    FAULT_CLASS_CUT,     /* nothing passes a link */
+    FAULT_CLASS_CUT,     /* nothing passes a link, or some of its connections */
     FAULT_CLASS_LINK,    /* another lasting change of links */
     FAULT_CLASS_TRAFFIC, /* it hits what is under way, and leaves the links as they are */
     FAULT_CLASS_STOP,    /* the process ends */
@@ -127,6 +140,7 @@ enum fault_unit {
     FAULT_UNIT_CHANGES,  /* sim/scenario/scenario_configure.h */
     FAULT_UNIT_REQUEST,  /* enum fault_request */
     FAULT_UNIT_DATAGRAM, /* nanoseconds * FAULT_DATAGRAM_NS + how many datagrams pass first; a row has only the time */
+    FAULT_UNIT_PORT,     /* enum channel */
 };
 #define FAULT_DATAGRAM_NS 4096
 
@@ -138,9 +152,9 @@ enum link_state {
     LINK_LOSSY = 8,
     LINK_FLAKY = 16,
     LINK_TORN = 32,
+    LINK_FILTERED = 64, /* some connections are silent, and service may go on without them */
     LINK_CUT = LINK_BLOCKED | LINK_CLOGGED,
 };
-#define LINK_STATE_COUNT 6U
 
 struct fault_info {
     const char *name;        /* lower case with dashes */

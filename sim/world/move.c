@@ -185,7 +185,7 @@ static bool can_partition(const struct world *world, uint64_t mask)
     for (uint32_t from = 0; from < world->node_count; from++) {
         for (uint32_t to = 0; to < world->node_count; to++) {
             bool between = ((mask >> from ^ mask >> to) & 1U) != 0;
-            if (between && !network_path(&world->network, from, to)->blocked) {
+            if (between && path_passage(network_path(&world->network, from, to), NULL) != PASSAGE_DROPPED) {
                 return true;
             }
         }
@@ -196,7 +196,7 @@ static bool can_partition(const struct world *world, uint64_t mask)
 static bool can_heal(const struct world *world)
 {
     for (size_t i = 0; i < world->network.pair_count; i++) {
-        if (world->network.paths[i].blocked || world->network.paths[i].clogged) {
+        if (path_passage(&world->network.paths[i], NULL) != PASSAGE_OPEN) {
             return true;
         }
     }

@@ -15,7 +15,8 @@
  *              to an end that lives keeps it.
  *
  * Paths: for each ordered pair of nodes what the network does to segments between them: blocked (a partition: segments are lost
- * until it heals and then sent again), clogged (segments wait and come out all at once), slower, lossy.
+ * until it heals and then sent again), clogged (segments wait and come out all at once), slower, lossy.  A firewall blocks only
+ * some connections: those to one port, or those that it has forgotten.  path_passage() is the one place that knows all of these.
  * Pairs: in a network of more than NETWORK_PAIRED_MAX nodes those that can only dial, as clients do, have no path to each other.
  *
  * Memory: all in the world's arena.  Connections are named by their index, which is used again; `serial` never is.
@@ -74,9 +75,10 @@ struct connection_end {
 struct connection {
     uint64_t serial; /* from 1, in the order of dialing; 0: a free slot */
     enum channel channel;
-    uint16_t port;   /* as in OUTPUT_OPEN */
-    bool is_greeted; /* the dialer has sent a message */
-    zxid_t claimed;  /* what a client says in it that it has seen, until that arrives; else 0 */
+    uint16_t port;      /* as in OUTPUT_OPEN */
+    bool is_greeted;    /* the dialer has sent a message */
+    bool is_blackholed; /* it existed at a blackhole; counts only while its paths say so too */
+    zxid_t claimed;     /* what a client says in it that it has seen, until that arrives; else 0 */
     struct connection_end ends[2];
     struct link links[2];
     struct remote_address from; /* of the dialing end, if it is somewhere */
@@ -84,13 +86,46 @@ struct connection {
 };
 
 struct path {
-    bool blocked;
-    bool clogged;
+    bool blocked : 1;
+    bool clogged : 1;
+    bool blackholed : 1;
+    uint8_t blocked_ports; /* bit per enum channel */
     uint16_t slow_percent; /* 100: as the distribution says */
     uint32_t loss_ppm;     /* segments that need a retransmission */
     uint32_t reset_ppm;    /* segments that break their connection */
     uint32_t torn_ppm; /* messages after which their connection breaks, of those that have another one behind them */
 };
+
+_Static_assert(CHANNEL_COUNT <= 8, "a bit for each in blocked_ports");
+
+/* From the best to the worst. */
+enum passage {
+    PASSAGE_OPEN,
+    PASSAGE_PARTIAL, /* some connections are silent; never said of a single one */
+    PASSAGE_HELD,
+    PASSAGE_DROPPED,
+};
+
+/* What the path does to the segments of a connection or to a datagram; with NULL, to its traffic as a whole. */
+static inline enum passage path_passage(const struct path *path, const struct connection *of)
+{
+    bool is_silenced =
+        of != NULL && ((path->blocked_ports >> of->channel & 1U) != 0 || (path->blackholed && of->is_blackholed));
+    if (path->blocked || is_silenced) {
+        return PASSAGE_DROPPED;
+    }
+    if (path->clogged) {
+        return PASSAGE_HELD;
+    }
+    return of == NULL && (path->blocked_ports != 0 || path->blackholed) ? PASSAGE_PARTIAL : PASSAGE_OPEN;
+}
+
+/* No fault is at work on it. */
+static inline bool path_is_sound(const struct path *path)
+{
+    return path_passage(path, NULL) == PASSAGE_OPEN && path->slow_percent <= 100 && path->loss_ppm == 0 &&
+           path->reset_ppm == 0 && path->torn_ppm == 0;
+}
 
 /* Which connection a node's conn_id names: one table for the dialed, one for the accepted; 0 none, else index + 1. */
 struct port_table {
@@ -149,6 +184,13 @@ bool network_pair_nodes(const struct network *network, size_t pair, struct node_
 static inline struct path *network_path(const struct network *network, uint32_t from, uint32_t to)
 {
     return &network->paths[network_pair(network, from, to)];
+}
+
+/* The passage of what one end of a connection sends. */
+static inline enum passage network_passage(const struct network *network, uint32_t link)
+{
+    const struct connection *of = &network->connections[link / 2];
+    return path_passage(network_path(network, of->ends[link % 2].node, of->ends[1 - link % 2].node), of);
 }
 
 static inline struct link *network_link(const struct network *network, uint32_t link)

@@ -430,9 +430,8 @@ static void vanish_end(struct world *world, uint32_t connection, unsigned end)
 {
     struct network *network = &world->network;
     struct connection *of = &network->connections[connection];
-    uint32_t peer = of->ends[1 - end].node;
     bool told_nothing = false;
-    if (network_path(network, of->ends[end].node, peer)->blocked) {
+    if (network_passage(network, link_of(connection, end)) == PASSAGE_DROPPED) {
         told_nothing = of->links[end].count > 0;
         network_drop(network, link_of(connection, end));
     }

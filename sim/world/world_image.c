@@ -135,7 +135,8 @@ uint64_t world_digest(const struct world *world)
     }
     for (size_t i = 0; i < world->network.pair_count; i++) {
         const struct path *path = &world->network.paths[i];
-        hash = hash_mix(hash, (uint64_t)path->blocked << 1 | (uint64_t)path->clogged);
+        hash = hash_mix(hash, (uint64_t)path->blocked_ports << 3 | (uint64_t)path->blackholed << 2 |
+                                  (uint64_t)path->blocked << 1 | (uint64_t)path->clogged);
     }
     return hash_finish(hash);
 }

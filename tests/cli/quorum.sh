@@ -66,6 +66,27 @@ for name in unreachable-winner one-way-winner; do
         WHERE quiet_from_ns < (SELECT min(time_ns) FROM observations JOIN observation_types ON code = type WHERE name = 'established')"
 done
 
+# ---- firewalls ----
+expect 0 'while a firewall silenced connections between servers' "$zksim" run forgotten-connections
+while IFS=';' read -r fault cause; do
+    scenario firewall 'set tickTime 500ms' 'workload register rate=5/s' "at 3s $fault for 8s" 'run for 30s'
+    expect 0 "$cause" "$zksim" run "$scratch/firewall.scn" --strict
+    expect 0 checked verdict "$scratch/firewall.scn"
+done << 'END'
+block-port servers | servers election;longest outage: none
+block-port all | all quorum;a partition left no quorum
+block-port all | all client;cut off from every server of the quorum
+blackhole servers | clients;a firewall had silenced the connections of client-1
+blackhole leader | followers;a firewall had silenced the connections between the leader
+END
+scenario firewall 'workload register rate=5/s' 'chaos kinds=block-port,blackhole,crash 1s..12s' 'quorum from 12s' 'run for 40s'
+expect 0 '0 not as expected' "$zksim" sweep "$scratch/firewall.scn" --seeds 1..10
+raft=("protocol $PWD/scenarios/protocols/raft.py" 'nodes 3 server' 'run for 2s')
+scenario firewall "${raft[@]}" 'at 1s block-port all | all quorum'
+expect 2 "'block-port' needs ZooKeeper's servers" "$zksim" run "$scratch/firewall.scn"
+scenario firewall "${raft[@]}" datagrams 'chaos kinds=blackhole 0s..1s'
+expect 2 "'blackhole' needs connections" "$zksim" run "$scratch/firewall.scn"
+
 # ---- quorum from ----
 # serving ARGUMENT...: how many servers deliver transactions in the end.
 serving() {

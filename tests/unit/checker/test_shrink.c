@@ -207,6 +207,14 @@ static void every_kind_of_fault_comes_back(void)
             }
         }
     }
+    for (int64_t port = 0; fault_port_name(port) != NULL; port++) {
+        struct fault fault = example_of(FAULT_BLOCK_PORT, 0);
+        fault.value = port;
+        comes_back(base, &fault, 0);
+        comes_back(base, &fault, SECOND / 9);
+    }
+    struct fault blackhole = example_of(FAULT_BLACKHOLE, 0);
+    comes_back(base, &blackhole, SECOND / 9);
     plan_free(base);
 }
 

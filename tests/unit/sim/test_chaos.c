@@ -91,17 +91,17 @@ static void check_other_seed_other_storm(void)
 
 static void check_every_kind_comes(void)
 {
-    uint32_t seen = 0;
+    uint64_t seen = 0;
     for (uint64_t seed = 1; seed <= SEEDS; seed++) {
         struct chaos *chaos = storm(seed);
         for (guint i = 0; i < chaos->steps->len; i++) {
-            seen |= 1U << step_at(chaos, i)->kind;
+            seen |= FAULT_BIT(step_at(chaos, i)->kind);
         }
         chaos_free(chaos);
     }
     uint32_t ends = FAULT_BIT(FAULT_HEAL) | FAULT_BIT(FAULT_UNCLOG) | FAULT_BIT(FAULT_RESTART) |
                     FAULT_BIT(FAULT_RESUME) | FAULT_BIT(FAULT_DISK_FREE);
-    CHECK_INT(seen, chaos_kinds() | ends);
+    CHECK_INT(seen, (chaos_kinds() & ~FAULTS_OF_FIREWALLS) | ends);
 }
 
 static bool is_of_shift(const struct chaos_step *step)

@@ -77,6 +77,44 @@ static void a_partition_stops_both_directions_until_healed(void)
     finish(&toy);
 }
 
+static void a_blocked_port_silences_only_its_connections(void)
+{
+    struct toy_world toy = settled();
+    CHECK_INT(toy_fault(&toy, FAULT_BLOCK_PORT, S1, S2, CHANNEL_CLIENT), 0);
+    CHECK_INT(toy_fault(&toy, FAULT_BLOCK_PORT, S1, C1, CHANNEL_QUORUM), 0);
+    CHECK_INT(toy_fault(&toy, FAULT_BLOCK_PORT, S1, S2, CHANNEL_ELECTION), 2);
+    CHECK(!path_is_sound(network_path(&toy.world->network, S2, S1)));
+    CHECK(is_about(during(&toy, S1, SECOND).beats_received, 200));
+    CHECK_INT(toy_fault(&toy, FAULT_BLOCK_PORT, S1, S2, CHANNEL_QUORUM), 2);
+    struct toy_status s1 = during(&toy, S1, SECOND);
+    CHECK(is_about(s1.beats_received, 100));
+    CHECK_INT(s1.disconnects, 0);
+    CHECK_INT(toy_fault(&toy, FAULT_HEAL, S1, S2, 0), 2);
+    CHECK(path_is_sound(network_path(&toy.world->network, S2, S1)));
+    CHECK(is_about(during(&toy, S1, SECOND).beats_received, 300));
+    finish(&toy);
+}
+
+static void a_blackhole_silences_only_the_connections_that_exist(void)
+{
+    struct toy_world toy = settled();
+    CHECK_INT(toy_fault(&toy, FAULT_BLACKHOLE, S1, C2, 0), 0);
+    CHECK(path_is_sound(network_path(&toy.world->network, S1, C2)));
+    CHECK(toy_fault(&toy, FAULT_BLACKHOLE, S1, S2, 0) > 0);
+    struct toy_status s2 = during(&toy, S2, SECOND);
+    CHECK(is_about(s2.beats_received, 100));
+    CHECK_INT(s2.disconnects, 0);
+    CHECK_INT(toy_fault(&toy, FAULT_HEAL, S1, S2, 0), 2);
+    CHECK(is_about(during(&toy, S2, SECOND).beats_received, 300));
+
+    toy_fault(&toy, FAULT_BLACKHOLE, S1, S2, 0);
+    toy_fault(&toy, FAULT_CRASH, S1, NODE_NONE, 0);
+    toy_fault(&toy, FAULT_RESTART, S1, NODE_NONE, 0);
+    toy_run(&toy, SECOND);
+    CHECK(is_about(during(&toy, S2, SECOND).beats_received, 200)); /* s1 has dialed anew */
+    toy_world_free(&toy);
+}
+
 /* Runs until the node has received something from s1, which beats all the time; returns how long that took. */
 static duration_ns until_heard(struct toy_world *toy, uint32_t node)
 {
@@ -609,6 +647,8 @@ static void faults_are_recorded_with_the_names_of_their_nodes(void)
 
 static const struct test_case cases[] = {
     {"a partition stops both directions until healed", a_partition_stops_both_directions_until_healed},
+    {"a blocked port silences only its connections", a_blocked_port_silences_only_its_connections},
+    {"a blackhole silences only the connections that exist", a_blackhole_silences_only_the_connections_that_exist},
     {"after a partition TCP stays silent until its next try", after_a_partition_tcp_stays_silent_until_its_next_try},
     {"a partition that comes back before the next try goes on",
      a_partition_that_comes_back_before_the_next_try_goes_on},
