@@ -275,6 +275,7 @@ static enum disk_result finish_truncate(struct disk *disk, const struct disk_ope
     }
     if (file != NULL) {
         file->length = operation->length < file->length ? operation->length : file->length;
+        file->size = file->durable_size = 0;
         file->dropped &= file->length > file->durable;
         file->durable = file->dropped ? file->durable : file->length;
         file->entry_durable = true;
@@ -293,7 +294,7 @@ static enum disk_result finish_save(struct disk *disk, const struct disk_operati
         return DISK_FAILED;
     }
     struct file *file = find_or_create(disk, operation->file);
-    file->length = 0;
+    file->length = file->size = file->durable_size = 0;
     file_append(disk->arena, file, operation->octets);
     file->durable = file->length;
     file->entry_durable = true;

@@ -28,7 +28,7 @@ struct file {
     bool entry_durable; /* its directory entry is on the platter */
     bool incomplete;    /* an append found the disk full, and no fsync has said so yet */
     bool damaged;       /* a bit of it has flipped */
-    bool is_rewritten;  /* it was emptied, and the next commit of the journal writes it back */
+    bool is_rewritten;  /* it was emptied or overwritten, so each commit of the journal writes it back */
     bool dropped;       /* a failed fsync marked the pages at `durable` clean, so nothing writes them any more */
 };
 

@@ -11,6 +11,7 @@
 void file_system_make(struct disk *disk)
 {
     disk->file_system = arena_alloc(disk->arena, sizeof *disk->file_system);
+    disk->file_system->commit_at = INSTANT_NEVER;
 }
 
 /* ---- becoming durable ---- */
@@ -19,22 +20,28 @@ static void write_back(struct file *file)
 {
     file->durable = file->dropped ? file->durable : file->length;
     file->durable_size = file->size;
-    file->is_rewritten = false;
 }
 
 void file_system_commit(struct disk *disk)
 {
     struct file_system *system = disk->file_system;
-    for (uint32_t i = 0; i < system->count; i++) {
-        struct file *file = disk_find(disk, system->journal[i].name);
-        if (file != NULL && file->is_rewritten) {
-            write_back(file);
+    for (uint32_t i = 0; i < disk->file_count && system->commit_at != INSTANT_NEVER; i++) {
+        if (disk->files[i].is_rewritten) {
+            write_back(&disk->files[i]);
         }
+    }
+    for (uint32_t i = 0; i < system->count; i++) {
         if (system->journal[i].has_old) {
             file_free(disk->arena, &system->journal[i].old);
         }
     }
     system->count = 0;
+    system->commit_at = INSTANT_NEVER;
+}
+
+static void plan_commit(struct file_system *system, instant_ns now)
+{
+    system->commit_at = system->commit_at == INSTANT_NEVER ? now + COMMIT_NS : system->commit_at;
 }
 
 static void commit_if_due(struct disk *disk, instant_ns now)
@@ -68,12 +75,13 @@ static struct journal_entry *begin_entry(struct disk *disk, enum output_type typ
     struct file_system *system = disk->file_system;
     system->journal =
         grow_for_one(disk->arena, system->journal, system->count, &system->capacity, sizeof *system->journal);
-    system->commit_at = system->count == 0 ? now + COMMIT_NS : system->commit_at;
+    plan_commit(system, now);
     system->taken_back = 0;
     struct journal_entry *entry = &system->journal[system->count++];
     struct file *old = disk_find(disk, name);
     *entry = (struct journal_entry){.type = type, .name = name, .old_name = name, .has_old = old != NULL};
     if (old != NULL) {
+        write_back_if_due(old, now);
         entry->old = *old;
         disk_take_out_file(disk, old);
     }
@@ -92,14 +100,22 @@ static void move(struct disk *disk, struct file_name from, struct file_name to, 
     ensure(file != NULL);
     struct file moved = *file;
     disk_take_out_file(disk, file);
-    begin_entry(disk, OUTPUT_RENAME, to, now)->old_name = from;
+    struct journal_entry *entry = begin_entry(disk, OUTPUT_RENAME, to, now);
+    entry->old_name = from;
+    if (entry->has_old) {
+        write_back(&moved);
+    }
     moved.name = to;
     disk_insert_file(disk, &moved);
 }
 
+/* If the file keeps its size, the process overwrites it: what was cut off is appended again at once. */
 static void cut(struct disk *disk, struct file_name name, uint64_t length, uint64_t size, instant_ns now)
 {
-    struct file *old = &begin_entry(disk, OUTPUT_RESIZE, name, now)->old;
+    struct journal_entry *entry = begin_entry(disk, OUTPUT_RESIZE, name, now);
+    struct file *old = &entry->old;
+    bool overwrites = length < old->length && size >= old->length;
+    entry->empties = length == 0 && !overwrites;
     struct file kept = {.name = name,
                         .durable = old->durable < length ? old->durable : length,
                         .size = size,
@@ -107,7 +123,7 @@ static void cut(struct disk *disk, struct file_name name, uint64_t length, uint6
                         .dirty_since = old->durable < length ? old->dirty_since : now,
                         .entry_durable = true,
                         .damaged = old->damaged && length > 0,
-                        .is_rewritten = length == 0,
+                        .is_rewritten = length == 0 || overwrites || old->is_rewritten,
                         .dropped = old->dropped && length > old->durable};
     file_join(disk->arena, old);
     file_append(disk->arena, &kept, (struct bytes){old->octets, (int32_t)length});
@@ -133,6 +149,9 @@ static void append(struct disk *disk, const struct output *output, instant_ns no
     struct file *file = disk_find(disk, output->disk.file);
     write_back_if_due(file, now);
     file->dirty_since = file->durable == file->length ? now : file->dirty_since;
+    if (file->is_rewritten) {
+        plan_commit(disk->file_system, now);
+    }
     disk_append(disk, output->disk.file, output->disk.octets);
 }
 
@@ -190,8 +209,14 @@ void file_system_take_back(struct disk *disk, enum loss loss, struct random *ran
     while (system->count > kept) {
         take_back(disk, &system->journal[--system->count]);
     }
+    const struct journal_entry *last = kept == 0 ? NULL : &system->journal[kept - 1];
+    const struct file *emptied = last != NULL && last->empties ? disk_find(disk, last->name) : NULL;
     for (uint32_t i = 0; i < disk->file_count; i++) {
-        disk->files[i].is_rewritten = false; /* that commit may have come before the new bytes */
+        struct file *file = &disk->files[i];
+        if (file->is_rewritten && last != NULL && file != emptied) { /* whose commit may have come before its bytes */
+            write_back(file);
+        }
+        file->is_rewritten = false;
     }
     file_system_commit(disk);
     if (all > kept) {

@@ -2,8 +2,9 @@
  *
  * Names:      creating, renaming, deleting and cutting a file take effect at once, and enter a journal.  Any fsync
  *             commits the journal, and so does the kernel after 5 s.  A power loss keeps a drawn beginning of it.
- * Write-back: the kernel writes a file that has been dirty for 30 s.  It writes one that was emptied and written again
- *             with the next commit (auto_da_alloc).  A power loss keeps a drawn beginning of the rest, in whole sectors.
+ * Write-back: the kernel writes a file that has been dirty for 30 s.  It writes one that replaces another by a rename
+ *             before that, and one that was emptied or overwritten with each commit (auto_da_alloc).  A power loss
+ *             keeps a drawn beginning of the rest, in whole sectors.
  * Padding:    a log's zeros take no memory.  They survive if they were synced, or if all before them does.
  * Fairness:   where file systems differ, this one keeps more.  So whatever it loses, some real machine may lose.
  * Source:     fsync(2), rename(2), ext4(5), and the kernel's Documentation/admin-guide/sysctl/vm.rst.
@@ -19,15 +20,16 @@ struct journal_entry {
     enum output_type type;
     struct file_name name, old_name; /* after and before a rename; otherwise the same */
     bool has_old;
+    bool empties;    /* a cut to nothing */
     struct file old; /* what had `name` before */
 };
 
 struct file_system {
     struct journal_entry *journal; /* the oldest first */
     uint32_t count, capacity;
-    uint32_t taken_back; /* by the last power loss; until the next change, `journal` begins with these entries */
-    instant_ns commit_at;
-    bool fails_at_once; /* the process learns of a full disk at its write, so it appends only what has room */
+    uint32_t taken_back;  /* by the last power loss; until the next change, `journal` begins with these entries */
+    instant_ns commit_at; /* INSTANT_NEVER: nothing waits for a commit */
+    bool fails_at_once;   /* the process learns of a full disk at its write, so it appends only what has room */
 };
 
 void file_system_make(struct disk *disk);

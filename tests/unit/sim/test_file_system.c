@@ -1,0 +1,316 @@
+/* What a crash and a power loss may take from a disk with a file system, and what they must leave. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/world/file_system.h"
+#include "tests/support/test.h"
+
+#define CAPACITY (1U << 22)
+#define SEEDS 2000U
+#define STEPS 24U
+#define NAMES 3U
+#define APPEND_MAX 1500U
+#define ABSENT (-1)
+
+enum { A, B, C };
+
+struct bench {
+    struct disk disk;
+    struct random random;
+    instant_ns now;
+};
+
+static void begin(struct bench *bench, uint64_t seed)
+{
+    static _Alignas(16) uint8_t memory[CAPACITY];
+    disk_init(&bench->disk, arena_create(memory, CAPACITY));
+    file_system_make(&bench->disk);
+    random_seed(&bench->random, seed);
+    bench->now = 0;
+}
+
+static struct file_name name_of(uint32_t name)
+{
+    return (struct file_name){FILE_OTHER, name};
+}
+
+static void ask(struct bench *bench, struct output output)
+{
+    struct disk_operation finished;
+    if (disk_carry_out(&bench->disk, &output, bench->now)) {
+        CHECK_INT(disk_finish(&bench->disk, 0, &finished), DISK_OK);
+    }
+}
+
+static void apply(struct bench *bench, enum output_type type, uint32_t name)
+{
+    ask(bench, (struct output){type, .disk = {.file = name_of(name)}});
+}
+
+static void append(struct bench *bench, uint32_t name, uint8_t letter, uint64_t count)
+{
+    uint8_t octets[APPEND_MAX];
+    memset(octets, letter, count);
+    ask(bench, (struct output){OUTPUT_APPEND, .disk = {name_of(name), {octets, (int32_t)count}}});
+}
+
+static void resize(struct bench *bench, uint32_t name, uint64_t length, uint64_t size)
+{
+    ask(bench, (struct output){OUTPUT_RESIZE, .disk = {.file = name_of(name), .length = length, .size = size}});
+}
+
+static void move(struct bench *bench, uint32_t from, uint32_t to)
+{
+    ask(bench, (struct output){OUTPUT_RENAME, .rename = {name_of(from), name_of(to)}});
+}
+
+static void wait_for(struct bench *bench, uint64_t seconds)
+{
+    bench->now += seconds * NS_PER_SECOND;
+}
+
+static void lose_power(struct bench *bench, enum loss loss)
+{
+    disk_pass_time(&bench->disk, bench->now);
+    disk_power_loss(&bench->disk, loss, &bench->random);
+}
+
+static int64_t length_of(const struct bench *bench, uint32_t name)
+{
+    const struct file *file = disk_find(&bench->disk, name_of(name));
+    return file == NULL ? ABSENT : (int64_t)file->length;
+}
+
+/* A has 100 synced bytes. */
+static void begin_with_file(struct bench *bench, uint64_t seed)
+{
+    begin(bench, seed);
+    append(bench, A, 'a', 100);
+    apply(bench, OUTPUT_FSYNC, A);
+}
+
+/* ---- examples ---- */
+
+static void names_take_five_seconds_and_bytes_thirty(void)
+{
+    static const int64_t cases[][2] = {{4, ABSENT}, {5, 0}, {29, 0}, {30, 100}};
+    for (size_t i = 0; i < ARRAY_LENGTH(cases); i++) {
+        struct bench bench;
+        begin(&bench, 1);
+        append(&bench, A, 'a', 100);
+        wait_for(&bench, (uint64_t)cases[i][0]);
+        lose_power(&bench, LOSS_ALL);
+        CHECK_INT(length_of(&bench, A), cases[i][1]);
+    }
+}
+
+static void a_rename_is_lost_until_some_file_is_synced(void)
+{
+    for (int syncs = 0; syncs < 2; syncs++) {
+        struct bench bench;
+        begin_with_file(&bench, 1);
+        move(&bench, A, B);
+        append(&bench, C, 'c', 1);
+        if (syncs) {
+            apply(&bench, OUTPUT_FSYNC, C);
+        }
+        lose_power(&bench, LOSS_ALL);
+        CHECK_INT(length_of(&bench, syncs ? B : A), 100);
+        CHECK_INT(length_of(&bench, syncs ? A : B), ABSENT);
+        CHECK_INT(bench.disk.file_system->taken_back, syncs ? 0 : 2);
+    }
+}
+
+/* Returns a bit for each outcome: 1 if A is as it was, 2 if it has 200 bytes, and 4 for anything else. */
+static unsigned outcomes_of(void (*replace)(struct bench *bench))
+{
+    unsigned outcomes = 0;
+    for (uint64_t seed = 0; seed < 50; seed++) {
+        struct bench bench;
+        begin_with_file(&bench, seed);
+        replace(&bench);
+        lose_power(&bench, LOSS_DRAWN);
+        outcomes |= length_of(&bench, A) == 100 ? 1U : length_of(&bench, A) == 200 ? 2U : 4U;
+        CHECK(length_of(&bench, C) == ABSENT || length_of(&bench, A) == 200); /* C is made last */
+    }
+    return outcomes;
+}
+
+static void by_rename(struct bench *bench)
+{
+    append(bench, B, 'b', 200);
+    move(bench, B, A);
+}
+
+static void by_overwriting(struct bench *bench)
+{
+    resize(bench, A, 50, 200);
+    append(bench, A, 'b', 150);
+}
+
+static void in_place(struct bench *bench)
+{
+    resize(bench, A, 0, 0);
+    append(bench, A, 'b', 200);
+}
+
+static void in_place_before_another_change(struct bench *bench)
+{
+    in_place(bench);
+    apply(bench, OUTPUT_CREATE, C);
+}
+
+static void in_place_across_a_commit(struct bench *bench)
+{
+    resize(bench, A, 0, 0);
+    apply(bench, OUTPUT_FSYNC, B);
+    append(bench, A, 'b', 200);
+    wait_for(bench, 5);
+}
+
+static void only_emptying_a_file_can_lose_both_of_its_contents(void)
+{
+    CHECK_INT(outcomes_of(by_rename), 1 | 2);
+    CHECK_INT(outcomes_of(by_overwriting), 1 | 2);
+    CHECK_INT(outcomes_of(in_place) & 5U, 1 | 4);
+    CHECK_INT(outcomes_of(in_place_before_another_change), 1 | 2 | 4);
+    CHECK_INT(outcomes_of(in_place_across_a_commit), 2);
+}
+
+static void padding_survives_once_it_is_synced(void)
+{
+    for (int syncs = 0; syncs < 2; syncs++) {
+        struct bench bench;
+        begin_with_file(&bench, 1);
+        resize(&bench, A, 100, 4096);
+        if (syncs) {
+            apply(&bench, OUTPUT_FSYNC, A);
+        }
+        append(&bench, A, 'a', 10);
+        lose_power(&bench, LOSS_ALL);
+        CHECK_INT(length_of(&bench, A), 100);
+        CHECK_INT(disk_find(&bench.disk, name_of(A))->size, syncs ? 4096 : 0);
+    }
+}
+
+/* ---- random histories, against a model that remembers every state of the folder ---- */
+
+/* A file from its creation or a cut until the next cut. */
+struct version {
+    uint8_t letter;
+    uint64_t length, safe; /* the second was synced, or has been written back */
+};
+
+struct model {
+    struct version versions[STEPS];
+    struct version *folders[STEPS + 1][NAMES]; /* after each step; NULL: no such file */
+    uint32_t step, committed;
+};
+
+static void pass_seconds(struct bench *bench, struct model *model, uint64_t seconds)
+{
+    wait_for(bench, seconds);
+    model->committed = seconds >= 5 ? model->step : model->committed;
+    for (uint32_t name = 0; name < NAMES && seconds >= 30; name++) {
+        struct version *version = model->folders[model->step][name];
+        if (version != NULL) {
+            version->safe = version->length;
+        }
+    }
+}
+
+static void take_step(struct bench *bench, struct model *model)
+{
+    struct version *fresh = &model->versions[model->step++];
+    struct version **folder =
+        memcpy(model->folders[model->step], model->folders[model->step - 1], sizeof *model->folders);
+    uint32_t name = (uint32_t)random_below(&bench->random, NAMES);
+    struct version *version = folder[name];
+    uint64_t choice = random_below(&bench->random, 10);
+    if (version == NULL) {
+        *(folder[name] = fresh) = (struct version){.letter = (uint8_t)model->step};
+        apply(bench, OUTPUT_CREATE, name);
+    } else if (choice < 4 || version->length == 0) {
+        uint64_t count = random_between(&bench->random, 1, APPEND_MAX);
+        version->length += count;
+        append(bench, name, version->letter, count);
+    } else if (choice == 4) {
+        uint64_t length = random_chance(&bench->random, 1, 2) ? 0 : random_below(&bench->random, version->length);
+        *(folder[name] = fresh) =
+            (struct version){version->letter, length, version->safe < length ? version->safe : length};
+        resize(bench, name, length, length);
+    } else if (choice == 5) {
+        folder[(name + 1) % NAMES] = version;
+        folder[name] = NULL;
+        move(bench, name, (name + 1) % NAMES);
+    } else if (choice == 6) {
+        folder[name] = NULL;
+        apply(bench, OUTPUT_DELETE, name);
+    } else if (choice == 7) {
+        version->safe = version->length;
+        model->committed = model->step;
+        apply(bench, OUTPUT_FSYNC, name);
+    } else {
+        pass_seconds(bench, model, choice == 8 ? 30 : random_between(&bench->random, 1, 6));
+    }
+}
+
+static bool has_folder(struct bench *bench, struct version *const *folder, bool is_whole)
+{
+    uint32_t count = 0;
+    for (uint32_t name = 0; name < NAMES; name++) {
+        struct file *file = disk_find(&bench->disk, name_of(name));
+        const struct version *version = folder[name];
+        if (file == NULL || version == NULL) {
+            count += file == NULL && version == NULL;
+            continue;
+        }
+        file_join(bench->disk.arena, file);
+        bool is_right = file->length <= version->length && file->length >= (is_whole ? version->length : version->safe);
+        for (uint64_t i = 0; i < file->length; i++) {
+            is_right &= file->octets[i] == version->letter;
+        }
+        count += is_right;
+    }
+    return count == NAMES;
+}
+
+static void a_crash_loses_nothing_and_a_power_loss_only_an_unsynced_end(void)
+{
+    uint32_t older_folders = 0;
+    for (uint64_t seed = 0; seed < SEEDS; seed++) {
+        struct bench bench;
+        struct model model = {0};
+        begin(&bench, seed);
+        while (model.step < 1 + seed / 4 % STEPS) {
+            take_step(&bench, &model);
+        }
+        disk_crash(&bench.disk, &bench.random);
+        CHECK(has_folder(&bench, model.folders[model.step], true));
+        enum loss loss = (enum loss)(seed % 4);
+        lose_power(&bench, loss);
+        uint32_t kept = model.step;
+        while (kept > model.committed && !has_folder(&bench, model.folders[kept], false)) {
+            kept--;
+        }
+        CHECK(has_folder(&bench, model.folders[kept], false));
+        CHECK(loss != LOSS_NONE || has_folder(&bench, model.folders[model.step], true));
+        older_folders += kept < model.step;
+        uint64_t digest = disk_digest(&bench.disk);
+        lose_power(&bench, LOSS_ALL);
+        CHECK(disk_digest(&bench.disk) == digest);
+    }
+    CHECK(older_folders > SEEDS / 10);
+}
+
+static const struct test_case cases[] = {
+    {"names take five seconds, and bytes thirty", names_take_five_seconds_and_bytes_thirty},
+    {"a rename is lost until some file is synced", a_rename_is_lost_until_some_file_is_synced},
+    {"only emptying a file can lose both of its contents", only_emptying_a_file_can_lose_both_of_its_contents},
+    {"padding survives once it is synced", padding_survives_once_it_is_synced},
+    {"a crash loses nothing, and a power loss only an unsynced end",
+     a_crash_loses_nothing_and_a_power_loss_only_an_unsynced_end},
+    {NULL, NULL},
+};
+
+const struct test_suite test_suite_file_system = {"file_system", cases};
