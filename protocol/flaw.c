@@ -729,6 +729,15 @@ static const struct flaw_info infos[FLAW_COUNT] = {
             .guarantee = "available-after-heal",
             .configuration = "1 server, 1 client; the power fails when a log begins",
         },
+    [FLAW_REWRITTEN_SNAPSHOT] =
+        {
+            .name = "rewritten-snapshot",
+            .mechanism = "A new leader writes its newest snapshot again in place. If it dies meanwhile, it starts from "
+                         "an older one, without what only the newest held.",
+            .origin = "found by zksim, reproduced on Apache ZooKeeper 3.9.6",
+            .guarantee = "committed-never-truncated",
+            .configuration = "3 servers, 1 client; one gets a snapshot, is elected before the next write, and crashes",
+        },
 };
 
 const struct flaw_info *flaw_info(enum flaw flaw)

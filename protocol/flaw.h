@@ -104,6 +104,7 @@ enum flaw {
     FLAW_OVERLOOK_GAP, /* all servers: start from an older snapshot although the logs do not lead on from it */
     FLAW_ZK_2354,      /* all servers: do not start with a history of an epoch that was accepted but not entered */
     FLAW_ZK_2332,      /* all servers: do not start if the last log has no header */
+    FLAW_REWRITTEN_SNAPSHOT, /* leader: empties its newest snapshot to write it again, and starts without it */
 
     FLAW_COUNT
 };

@@ -85,6 +85,7 @@ static const struct flaw_history histories[] = {
     {.flaw = FLAW_ZK_2332,
      .fixed = {{RELEASE_3(9, 3)}},
      .remark = "A torn header stands for the empty file that a real disk leaves."},
+    {.flaw = FLAW_REWRITTEN_SNAPSHOT},
 };
 
 const struct flaw_history *flaw_history(enum flaw flaw)

@@ -75,6 +75,7 @@ static void finish(struct server *server, enum disk_op op, struct disk_image ima
     case DISK_OP_BOOT_EARLIER:
     case DISK_OP_BOOT_SNAPSHOT:
     case DISK_OP_LOADED:
+    case DISK_OP_EMPTY:
         break;
     case DISK_OP_LOG:
         log_synced(server);
@@ -149,6 +150,7 @@ static bool ends_process(const struct server *server, enum disk_op op)
     case DISK_OP_SNAPSHOT:
     case DISK_OP_BOOT_SNAPSHOT:
     case DISK_OP_LOADED:
+    case DISK_OP_EMPTY:
     case DISK_OP_TRUNCATE_LAST:
         return true;
     }

@@ -91,9 +91,21 @@ static bool is_history_lost(const struct recovery *recovery, struct disk_image i
     return false;
 }
 
+static bool has_emptied_snapshot(const struct recovery *recovery, struct disk_image image)
+{
+    for (size_t i = 0; i < image.count; i++) {
+        const struct disk_file *file = &image.files[i];
+        if (file->name.kind == FILE_SNAPSHOT && file->name.zxid > recovery->snapshot_zxid && file->length == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Whether a flaw lets the server start although it has lost a part of its history.  In a release, FLAW_OVERLOOK_GAP alone stands for an unreadable
  * snapshot, so that a verdict does not blame FLAW_ZK_5094 for one. */
-static bool overlooks_loss(const struct server *server, const struct recovery *recovery, bool skips_within_epoch)
+static bool overlooks_loss(const struct server *server, const struct recovery *recovery, struct disk_image image,
+                           bool skips_within_epoch)
 {
     enum zookeeper_version version = server->config.version;
     bool is_unreadable = recovery->skipped_snapshots > 0;
@@ -104,6 +116,7 @@ static bool overlooks_loss(const struct server *server, const struct recovery *r
         return false;
     }
     return (server_flaw(server, FLAW_OVERLOOK_GAP) && is_unreadable) ||
+           (server_flaw(server, FLAW_REWRITTEN_SNAPSHOT) && has_emptied_snapshot(recovery, image)) ||
            (server_flaw(server, FLAW_ZK_5094) && !(version_is_release(version) && is_unreadable));
 }
 
@@ -133,7 +146,7 @@ static bool recover(struct server *server, struct recovery *recovery, struct dis
         return false;
     }
     bool is_lost = recovery->has_gap || is_history_lost(recovery, image);
-    if (is_lost && !overlooks_loss(server, recovery, skips_within_epoch)) {
+    if (is_lost && !overlooks_loss(server, recovery, image, skips_within_epoch)) {
         refuse(server, recovery->skipped_snapshots > 0 ? EXIT_CORRUPT_SNAPSHOT : EXIT_CORRUPT_LOG);
         return false;
     }

@@ -71,8 +71,9 @@ enum disk_op {
     DISK_OP_CONFIG,         /* the configuration in force */
     DISK_OP_NEXT_CONFIG,    /* the one that is proposed */
     DISK_OP_READ_LOG,       /* a leader reads its log for learners that lack what memory no longer has */
+    DISK_OP_EMPTY,          /* FLAW_REWRITTEN_SNAPSHOT: a leader empties the file for DISK_OP_LOADED */
 };
-#define DISK_OP_COUNT 16
+#define DISK_OP_COUNT 17
 
 struct server {
     struct node node; /* first: node.h hands out pointers to it */

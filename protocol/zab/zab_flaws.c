@@ -14,15 +14,24 @@ void leader_flaw_saves_loaded(struct server *server)
     const struct known_file *newest = TAILQ_LAST(&server->log.snapshots, known_files);
     struct file_name file = {FILE_SNAPSHOT, server->tree->last_processed};
     bool is_on = server_flaw(server, FLAW_ZK_1549) || server_flaw(server, FLAW_ZK_4837);
-    if (!is_on || (newest != NULL && newest->name.zxid >= file.zxid)) {
+    bool adds = is_on && (newest == NULL || newest->name.zxid < file.zxid);
+    bool rewrites = server_flaw(server, FLAW_REWRITTEN_SNAPSHOT) && file.zxid != 0 && newest != NULL &&
+                    newest->name.zxid == file.zxid;
+    if (!adds && !rewrites) {
         return;
+    }
+    if (rewrites) { /* ZooKeeperServer.loadData() opens the file with O_TRUNC */
+        server_disk_begin(server, DISK_OP_EMPTY);
+        outputs_truncate(server->out, file, 0, DISK_OP_EMPTY);
     }
     struct jute_writer writer = outputs_write(server->out);
     tree_write_snapshot(server->tree, SNAPSHOT_FILE, &writer);
     struct bytes octets = outputs_keep(server->out, &writer);
     server_disk_begin(server, DISK_OP_LOADED);
     outputs_save(server->out, file, octets, DISK_OP_LOADED);
-    log_stage_snapshot_added(server, file.zxid);
+    if (adds) {
+        log_stage_snapshot_added(server, file.zxid);
+    }
 }
 
 void leader_flaw_moves_zxid(struct server *server)
@@ -135,7 +144,7 @@ bool learner_flaw_keeps_files(const struct server *server)
     bool keeps_snapshots = version_is_release(server->config.version) &&
                            (server_flaw(server, FLAW_ZK_1549) || server_flaw(server, FLAW_ZK_4837));
     bool keeps_logs = keeps_snapshots || server_flaw(server, FLAW_OVERLOOK_GAP) || server_flaw(server, FLAW_ZK_2846) ||
-                      server_flaw(server, FLAW_ZK_2872);
+                      server_flaw(server, FLAW_ZK_2872) || server_flaw(server, FLAW_REWRITTEN_SNAPSHOT);
     return (server_flaw(server, FLAW_ZK_1489) && type == PACKET_TRUNC) || (keeps_logs && type == PACKET_SNAP);
 }
 

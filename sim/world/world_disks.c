@@ -104,7 +104,7 @@ void world_note_write(struct world *world, uint32_t index, const struct output *
         world_observe(world, index,
                       &(struct observation){OBSERVE_SNAPSHOT_EARLY,
                                             .snapshot_early = {.zxid = file.zxid, .delivered = node->replica.applied}});
-    } else if (output->type == OUTPUT_RESIZE && output->disk.length == 0) {
+    } else if ((output->type == OUTPUT_RESIZE || output->type == OUTPUT_TRUNCATE) && output->disk.length == 0) {
         world_observe(world, index,
                       &(struct observation){OBSERVE_SNAPSHOT_EMPTIED, .snapshot_emptied = {.zxid = file.zxid}});
     }

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# tests/ensembles/disks.sh ZKSIM: disks that come back empty or from a backup, by a fault or through --load-disks.
+# tests/ensembles/disks.sh ZKSIM: fault points, and disks that come back empty or from a backup, by a fault or through --load-disks.
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 1
 zksim=$(realpath "$1")
@@ -7,6 +7,11 @@ source tests/support/expect.sh
 incidents=$PWD/scenarios/incidents
 remark='lies outside what ZooKeeper promises'
 lacks() { ! grep -qF -- "$1" "$2"; }
+
+# ---- the file system and its fault points ----
+expect 0 '0 not as expected' "$zksim" sweep chaos --set fileSystem=1 --seeds "1..$(by_tier 16 64)" -j 1
+expect 1 'durable-server-state' "$zksim" run chaos --set fileSystem=1 --flaw rewritten-snapshot --seed 21 --history "$scratch/points.db"
+expect 0 'truncate of snapshot, while becoming the leader' sqlite3 "$scratch/points.db" 'SELECT detail FROM faults'
 
 # ---- faults ----
 expect 0 '0 not as expected' "$zksim" sweep "$incidents/disk-replaced.scn" --seeds "1..$(by_tier 5 60)" -j 1
