@@ -89,12 +89,24 @@ struct report *rule_report(struct report reports[GUARANTEE_COUNT], const char *r
     return last->next;
 }
 
+static bool wants_another(const struct report *report, const char *check)
+{
+    bool wants = report->earlier != NULL && strcmp(report->finding->check, check) != 0;
+    for (guint i = 0; wants && i < report->earlier->len; i++) {
+        wants = strcmp(((const struct finding *)report->earlier->pdata[i])->check, check) != 0;
+    }
+    return wants;
+}
+
 bool report_violation(struct report *report, const char *check)
 {
-    if (report->violations++ > 0) {
+    if (report->violations++ == 0) {
+        finding_free(report->finding);
+    } else if (wants_another(report, check)) {
+        g_ptr_array_add(report->earlier, report->finding);
+    } else {
         return false;
     }
-    finding_free(report->finding);
     report->finding = finding_new(report->record, report->guarantee, check);
     report->finding->former = report->former;
     report->finding->rule = report->rule == NULL ? NULL : g_string_chunk_insert(report->finding->texts, report->rule);
@@ -321,14 +333,22 @@ void finding_merge(struct finding *finding, const struct finding *other)
 
 const struct finding *finding_of(const struct record *record, const struct verdict_row *verdict)
 {
+    const struct finding *first = NULL;
     for (guint i = 0; i < record->findings->len; i++) {
         const struct finding *finding = g_ptr_array_index(record->findings, i);
-        if (verdict_named(record, guarantee_info(finding->guarantee)->name) == verdict ||
-            (finding->rule != NULL && verdict_is_named(record, verdict, finding->rule))) {
-            return finding;
+        if ((verdict_named(record, guarantee_info(finding->guarantee)->name) == verdict ||
+             (finding->rule != NULL && verdict_is_named(record, verdict, finding->rule))) &&
+            (first == NULL || finding->precedence < first->precedence)) {
+            first = finding;
         }
     }
-    return NULL;
+    return first;
+}
+
+bool verdict_is_accepted(const struct record *record, const struct verdict_row *verdict)
+{
+    const struct finding *finding = finding_of(record, verdict);
+    return finding != NULL && finding->precedence == PRECEDENCE_ACCEPTED;
 }
 
 const struct finding *main_finding(const struct record *record, const char *guarantee)

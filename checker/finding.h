@@ -63,6 +63,15 @@ struct finding_time {
     bool is_instant; /* something happened then; otherwise it is a deadline or an end of an interval */
 };
 
+/* Which of a run's findings is told first.  A known bug must not hide a new one. */
+enum precedence {
+    PRECEDENCE_NEW,
+    PRECEDENCE_DATA,  /* a known bug has changed data */
+    PRECEDENCE_START, /* it keeps a server from starting */
+    PRECEDENCE_RISK,  /* it has done no harm yet */
+    PRECEDENCE_ACCEPTED,
+};
+
 struct finding {
     const struct record *record;
     enum guarantee_id guarantee;
@@ -70,11 +79,13 @@ struct finding {
     const char *check;        /* "skipped-delivery" */
     const char *variant;      /* where one check covers several kinds of violation: which rule, which recipe; or NULL */
     const char *rule;         /* the name of the broken rule, if the guarantee is `rules`; otherwise NULL */
-    int64_t more;             /* further violations of the guarantee */
-    GArray *lines;            /* struct finding_line */
-    GArray *evidence;         /* struct evidence */
-    GArray *times;            /* struct finding_time */
-    GStringChunk *texts;      /* owns every string above, but for `check` */
+    const char *bug;          /* the name of the known bug of Apache's server that explains it, or NULL */
+    enum precedence precedence;
+    int64_t more;        /* further violations of the guarantee */
+    GArray *lines;       /* struct finding_line */
+    GArray *evidence;    /* struct evidence */
+    GArray *times;       /* struct finding_time */
+    GStringChunk *texts; /* owns every string above, but for `check` */
 };
 
 struct finding *finding_new(const struct record *record, enum guarantee_id guarantee, const char *check);
@@ -88,6 +99,7 @@ struct report {
     int64_t checked;
     int64_t violations;
     struct finding *finding; /* of the first violation; without one NULL, or what looks like one and is allowed */
+    GPtrArray *earlier;      /* NULL; or each further check gets a finding too, and those before it wait here */
     const char *unknown;     /* why it could not be judged; NULL if it could */
     char *rule;              /* the name of the one rule that it is about, or NULL */
     char *warning;           /* of a rule: what its verdict does not cover, or NULL */
@@ -152,6 +164,9 @@ const char *finding_take(struct finding *finding, GString *text); /* frees `text
 
 /* That of a violated guarantee or rule, after check_all(); NULL for any other verdict. */
 const struct finding *finding_of(const struct record *record, const struct verdict_row *verdict);
+
+/* Whether the user accepts the bugs behind all its violations. */
+bool verdict_is_accepted(const struct record *record, const struct verdict_row *verdict);
 
 /* Returns the finding of main_violation(), or NULL.  With a name, it is that of a check which the name covers. */
 const struct finding *main_finding(const struct record *record, const char *guarantee);

@@ -344,6 +344,12 @@ static const struct verdict_row *loss_with_disks(const struct record *record)
     return finding != NULL && g_strcmp0(finding->variant, VARIANT_LOST_DISK) == 0 ? row : NULL;
 }
 
+static enum precedence precedence_of(const struct record *record, const struct verdict_row *row)
+{
+    const struct finding *finding = finding_of(record, row);
+    return finding == NULL ? PRECEDENCE_NEW : finding->precedence;
+}
+
 const struct verdict_row *main_violation(const struct record *record, const char *guarantee)
 {
     static const enum guarantee_id first[] = {
@@ -362,5 +368,11 @@ const struct verdict_row *main_violation(const struct record *record, const char
     for (size_t i = 0; guarantee == NULL && row == NULL && i < ARRAY_LENGTH(first); i++) {
         row = violation_of(record, guarantee_info(first[i])->name);
     }
-    return row != NULL ? row : violation_of(record, guarantee);
+    row = row != NULL ? row : violation_of(record, guarantee);
+    const struct verdict_row *other;
+    for (guint i = 0; guarantee == NULL && row != NULL && (other = verdict_shown(record, i)) != NULL; i++) {
+        row = other->verdict == VERDICT_VIOLATED && precedence_of(record, other) < precedence_of(record, row) ? other
+                                                                                                              : row;
+    }
+    return row;
 }

@@ -68,6 +68,14 @@ enum guarantee_id {
 };
 #define GUARANTEE_COUNT 51
 
+#define GUARANTEE_SET(name) (UINT64_C(1) << GUARANTEE_##name)
+
+/* Those that ZooKeeper's servers keep, as a set. */
+#define GUARANTEES_OF_SERVERS                                                                                          \
+    ((GUARANTEE_SET(AC_AGREEMENT) - 1) | GUARANTEE_SET(SESSION_LIFETIME) | GUARANTEE_SET(DURABLE_SERVER_STATE) |       \
+     GUARANTEE_SET(STABLE_AFTER_HEAL) | GUARANTEE_SET(NO_LEAK) | GUARANTEE_SET(SERVER_CONFORMANCE) |                   \
+     GUARANTEE_SET(QUORUM_AVAILABLE))
+
 struct guarantee {
     const char *name;      /* stable */
     const char *statement; /* one line */

@@ -105,6 +105,9 @@ enum verdict judge_unwanted(const struct scenario *scenario, const struct record
     const struct run_info *run = &record->run;
     uint64_t formers = row->violated_under | row->unknown_under;
     bool is_rule = verdict_is_of_rule(record, row);
+    if (row->verdict == VERDICT_VIOLATED && verdict_is_accepted(record, row)) {
+        return VERDICT_HOLDS;
+    }
     if (formers == 0 || is_rule) {
         const char *former = is_rule ? guarantee_info(GUARANTEE_RULES)->name : name;
         return is_granted(wish_for(scenario, run, name, former), row->verdict) ? VERDICT_HOLDS : row->verdict;

@@ -1,10 +1,12 @@
 #include "checker/passes/check_all.h"
 
 #include "checker/history/alternatives.h"
+#include "checker/history/apache_bugs.h"
 #include "checker/history/configurations.h"
 #include "checker/history/history.h"
 #include "checker/history/large_data.h"
 #include "checker/history/lost_disks.h"
+#include "checker/history/unfit_hooks.h"
 #include "checker/passes/rules/bound_sometimes.h"
 
 #define NOTHING_TO_CHECK "there was nothing to check"
@@ -234,11 +236,14 @@ static void judge_beside_foreign(struct history *history)
 
 static void judge_history(struct history *history)
 {
+    apache_bugs_prepare(history);
     if (history->has_foreign) {
         judge_beside_foreign(history);
     } else {
         run_passes(history, OF_CLIENTS | OF_SERVERS);
     }
+    apache_bugs_name(history);
+    unfit_hooks_withdraw(history);
 }
 
 static struct history *checked_history(const struct record *record)

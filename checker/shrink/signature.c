@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#define BUG_MARK " [known: "
 #define QUERY_MARK "(always query "
 
 /* The first line without what differs from run to run: a plug-in's message may hold any values. */
@@ -51,6 +52,9 @@ char *signature_of_finding(const struct finding *finding)
         g_string_append_printf(signature, " (%s)", variant);
         g_free(variant);
     }
+    if (finding->bug != NULL) {
+        g_string_append_printf(signature, BUG_MARK "%s]", finding->bug);
+    }
     return g_string_free(signature, FALSE);
 }
 
@@ -69,6 +73,18 @@ char *signature_of(const struct record *record, const struct verdict_row *verdic
 char *signature_sentence_of_finding(const struct finding *finding)
 {
     return without_values(finding_headline(finding));
+}
+
+enum known_bug signature_known_bug(const char *signature)
+{
+    enum known_bug bug = 0;
+    for (; bug < KNOWN_BUG_COUNT; bug++) {
+        g_autofree char *end = g_strconcat(BUG_MARK, known_bug_name(NULL, bug), "]", NULL);
+        if (g_str_has_suffix(signature, end)) {
+            break;
+        }
+    }
+    return bug;
 }
 
 bool signature_is_of_progress(const char *signature)

@@ -3,11 +3,13 @@
  *   total-order: skipped-delivery
  *   no-crash: node-crash (echo.c:#: divides by zero)
  *   no-crash: program-failure (KeyError: # (lock.py:12))
+ *   replica-agreement: wrong-final-znodes [known: zk-1549]
  */
 #ifndef CHECKER_SHRINK_SIGNATURE_H
 #define CHECKER_SHRINK_SIGNATURE_H
 
 #include "checker/finding.h"
+#include "sim/record/known_bugs.h"
 
 /* Of a violated verdict after check_all(), in a new string. */
 char *signature_of(const struct record *record, const struct verdict_row *verdict);
@@ -24,6 +26,9 @@ bool has_signature(const struct record *record, const char *signature);
 
 /* Its finding, or NULL. */
 const struct finding *finding_with_signature(const struct record *record, const char *signature);
+
+/* Returns KNOWN_BUG_COUNT if it names none. */
+enum known_bug signature_known_bug(const char *signature);
 
 /* Whether the failure is that requests got no answer or no success, or a deadlock. */
 bool signature_is_of_progress(const char *signature);

@@ -606,11 +606,6 @@ void server_status(const struct node *node, struct server_status *status)
     }
 }
 
-const struct tree *server_tree(const struct node *node)
-{
-    return const_server_of(node)->tree;
-}
-
 bool server_takes_for_quorum(const struct node *node, uint64_t ids)
 {
     const struct server *server = const_server_of(node);

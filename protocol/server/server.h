@@ -143,9 +143,6 @@ struct server_status {
 
 void server_status(const struct node *node, struct server_status *status);
 
-/* What it has of the replicated state; NULL while it reads its disk. */
-const struct tree *server_tree(const struct node *node);
-
 /* node_digest() without what its random generator will draw: an observer's pauses, and when the next snapshot is due. */
 uint64_t server_digest_undrawn(const struct node *node);
 

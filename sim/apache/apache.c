@@ -41,14 +41,6 @@ struct apache {
 
 static GPtrArray *unfit_hooks;
 
-enum zookeeper_version apache_version(const struct apache_jar *jar)
-{
-    bool is_old = jar->release < 30900;
-    int64_t patch = jar->release >= 31000 ? INT64_MAX : jar->release % 100;
-    return is_old ? (enum zookeeper_version)(ZOOKEEPER_3_8_0 + MIN(patch, ZOOKEEPER_3_8_6 - ZOOKEEPER_3_8_0))
-                  : (enum zookeeper_version)(ZOOKEEPER_3_9_0 + MIN(patch, ZOOKEEPER_3_9_6 - ZOOKEEPER_3_9_0));
-}
-
 GPtrArray *apache_take_unfit_hooks(void)
 {
     return unfit_hooks != NULL ? g_steal_pointer(&unfit_hooks) : g_ptr_array_new();

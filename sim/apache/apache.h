@@ -20,9 +20,6 @@ struct node *apache_create(struct arena *arena, const void *config);
 /* Returns a copy of its tree in that arena, or NULL if it has none now. */
 struct tree *apache_tree(struct node *node, struct arena *arena, uint64_t *watches);
 
-/* The nearest release that our clients and our checks know. */
-enum zookeeper_version apache_version(const struct apache_jar *jar);
-
 /* Returns a sentence for each hook that has not fitted since the last call. */
 GPtrArray *apache_take_unfit_hooks(void);
 

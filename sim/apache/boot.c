@@ -124,7 +124,9 @@ static char *zoo_cfg_of(const struct server_config *config, struct disk_image di
     add_number(text, "tickTime", config->tick_ms);
     add_number(text, "initLimit", config->init_limit_ticks);
     add_number(text, "syncLimit", config->sync_limit_ticks);
-    add_limit(text, "minSessionTimeout", config->session_timeout_ms_min);
+    /* Chaos may draw a maximum below the default minimum, with which Apache's server would not start. */
+    bool is_low = config->session_timeout_ms_min == 0 && config->session_timeout_ms_max < 2 * config->tick_ms;
+    add_limit(text, "minSessionTimeout", is_low ? config->session_timeout_ms_max : config->session_timeout_ms_min);
     add_limit(text, "maxSessionTimeout", config->session_timeout_ms_max);
     add_number(text, "autopurge.snapRetainCount", config->snap_retain_count);
     add_switch(text, "standaloneEnabled", config->standalone);

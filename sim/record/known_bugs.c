@@ -2,11 +2,14 @@
 
 #include <glib.h>
 
+#include "protocol/flaw_history.h"
+
 #define ALL ((INT64_C(1) << KNOWN_BUG_COUNT) - 1)
 
-#define ROW(bug, name, mechanism) {name, mechanism},
+#define ROW(bug, name, flaw, mechanism) {name, mechanism, flaw},
 static const struct {
     const char *name, *mechanism;
+    enum flaw flaw;
 } bugs[] = {KNOWN_BUGS(ROW)};
 #undef ROW
 
@@ -19,6 +22,20 @@ const char *known_bug_name(const void *self, size_t index)
 const char *known_bug_mechanism(enum known_bug bug)
 {
     return bugs[bug].mechanism;
+}
+
+enum zookeeper_version version_of_apache(int64_t release)
+{
+    bool is_old = release < 30900;
+    int64_t patch = release >= 31000 ? INT64_MAX : release < 30800 ? 0 : MAX(release % 100, 0);
+    return is_old ? (enum zookeeper_version)(ZOOKEEPER_3_8_0 + MIN(patch, ZOOKEEPER_3_8_6 - ZOOKEEPER_3_8_0))
+                  : (enum zookeeper_version)(ZOOKEEPER_3_9_0 + MIN(patch, ZOOKEEPER_3_9_6 - ZOOKEEPER_3_9_0));
+}
+
+bool known_bug_is_in(enum known_bug bug, int64_t release)
+{
+    struct flaws flaws = flaws_of_release(version_of_apache(release));
+    return bugs[bug].flaw == FLAW_COUNT || flaw_is_on(&flaws, bugs[bug].flaw);
 }
 
 int64_t known_bugs_parse(const char *text)

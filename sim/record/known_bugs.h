@@ -1,6 +1,6 @@
-/* known_bugs.h -- The names of the bugs that zksim knows in Apache's own server.
+/* known_bugs.h -- The bugs that zksim knows in Apache's own server.
  *
- * checker/history/known_bugs.c recognises them, and docs/results/bugs.md describes them.  Histories store sets of these
+ * checker/history/apache_bugs.c recognises them, and docs/results/bugs.md describes them.  Histories store sets of these
  * numbers, so a new row comes last.
  */
 #ifndef SIM_RECORD_KNOWN_BUGS_H
@@ -9,9 +9,23 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* X(bug, name, what the server does) */
+#include "protocol/flaw.h"
+#include "protocol/version.h"
+
+/* X(bug, name, the flaw whose releases have it or FLAW_COUNT for all, what the server does) */
 #define KNOWN_BUGS(X)                                                                                                  \
-    X(BUG_REWRITTEN_SNAPSHOT, "rewritten-snapshot", "a new leader empties a snapshot that it needs, to write it again")
+    X(BUG_REWRITTEN_SNAPSHOT, "rewritten-snapshot", FLAW_REWRITTEN_SNAPSHOT,                                           \
+      "a server empties a snapshot that it needs, to write it again")                                                  \
+    X(BUG_UNSYNCED_SNAPSHOT, "unsynced-snapshot", FLAW_COUNT, "a server relies on snapshots that it has never synced") \
+    X(BUG_UNSYNCED_RENAME, "unsynced-rename", FLAW_COUNT,                                                              \
+      "a server renames a file into place, and does not sync the folder")                                              \
+    X(BUG_ZK_4643, "zk-4643", FLAW_ZK_4643, "a learner enters an epoch before it has logged its leader's history")     \
+    X(BUG_ZK_1549, "zk-1549", FLAW_ZK_1549, "a snapshot keeps transactions that a TRUNC has dropped")                  \
+    X(BUG_ZK_2354, "zk-2354", FLAW_ZK_2354,                                                                            \
+      "a server dies between a leader's history and currentEpoch, and never starts again")                             \
+    X(BUG_ZK_2332, "zk-2332", FLAW_ZK_2332, "a server never starts from a log that has no header")                     \
+    X(BUG_EARLY_CONFIG, "early-config", FLAW_COUNT,                                                                    \
+      "a server changes /zookeeper/config before it has applied the earlier transactions")
 
 #define MEMBER(member, ...) member,
 enum known_bug { KNOWN_BUGS(MEMBER) KNOWN_BUG_COUNT };
@@ -20,6 +34,12 @@ enum known_bug { KNOWN_BUGS(MEMBER) KNOWN_BUG_COUNT };
 /* A name_list: NULL after the last. */
 const char *known_bug_name(const void *self, size_t index);
 const char *known_bug_mechanism(enum known_bug bug);
+
+/* Whether that release is known to have it.  `release` is 30906 for 3.9.6. */
+bool known_bug_is_in(enum known_bug bug, int64_t release);
+
+/* The nearest release that zksim has a name for. */
+enum zookeeper_version version_of_apache(int64_t release);
 
 /* Reads names with commas between them, `all` or `none`.  Returns a bit for each, or -1. */
 int64_t known_bugs_parse(const char *text);

@@ -2,6 +2,7 @@
 
 #include "protocol/base/ensure.h"
 #include "sim/apache/apache.h"
+#include "sim/record/known_bugs.h"
 #include "sim/scenario/scenario_configure.h"
 #include "sim/words/printable.h"
 #include "sim/world/world_apache.h"
@@ -102,7 +103,8 @@ static bool refuse(const struct scenario *scenario, const char *why, GError **er
 /* Clients and checks go by the jar with which the servers begin. */
 static bool take_version(struct settings *settings, const struct scenario *scenario, GError **error)
 {
-    enum zookeeper_version version = apache_version(apache_jar_open((uint32_t)settings->value[SETTING_APACHE], NULL));
+    enum zookeeper_version version =
+        version_of_apache(apache_jar_open((uint32_t)settings->value[SETTING_APACHE], NULL)->release);
     bool is_said = settings->given[SETTING_VERSION] || settings->value[SETTING_LAST_WATCH_MODE_WINS] == 1;
     if (is_said && settings->value[SETTING_VERSION] != version_branch(version)) {
         return refuse(scenario, "the jar is of another branch than the setting 'version' says; remove that", error);
@@ -123,7 +125,7 @@ static bool open_jars(struct ensemble *ensemble, const struct scenario *scenario
         }
         if (jar != NULL && !g_ptr_array_find(ensemble->jars, jar, NULL)) {
             g_ptr_array_add(ensemble->jars, (gpointer)(uintptr_t)jar);
-            ensemble->has_old_jar |= version_branch(apache_version(jar)) == ZOOKEEPER_3_8;
+            ensemble->has_old_jar |= version_branch(version_of_apache(jar->release)) == ZOOKEEPER_3_8;
         }
     }
     return ensemble->settings.value[SETTING_APACHE] == 0 || take_version(&ensemble->settings, scenario, error);
@@ -214,7 +216,7 @@ uint32_t servers_inventory(const struct world *world, uint32_t index, struct obs
     struct server_config config = *(const struct server_config *)node->config;
     struct arena *scratch = new_scratch(node);
     struct tree *tree = node->apache->status.serving ? apache_tree(node->node, scratch, &watches) : NULL;
-    config.version = apache_version(apache_jar_open(config.apache, NULL));
+    config.version = version_of_apache(apache_jar_open(config.apache, NULL)->release);
     uint32_t count = tree == NULL ? 0 : tree_inventory(tree, &config, watches, inventory);
     region_free(scratch);
     return count;

@@ -5,6 +5,7 @@
 #include "checker/expect/cause.h"
 #include "checker/expect/trees.h"
 #include "checker/guarantee.h"
+#include "checker/shrink/signature.h"
 #include "sim/host/interrupt.h"
 #include "sim/text/json.h"
 #include "sim/text/plural.h"
@@ -126,22 +127,45 @@ void failures_explain(GPtrArray *failures, const struct run_options *options)
     }
 }
 
-void failures_text(const GPtrArray *failures, GString *out)
+static void add_failure(const struct failure *failure, GString *out)
 {
-    if (failures->len > 0) {
-        g_string_append_printf(out, "\n%s:\n", COUNTED(failures->len, "different failure"));
+    g_autofree char *repeat = failure_repeat(failure);
+    g_autofree char *signature = printable_line(failure->signature);
+    g_string_append_printf(out, "%6" G_GUINT64_FORMAT "  %s\n        %s\n", failure->count, signature, repeat);
+    if (failure->cause != NULL) {
+        g_autofree char *cause = printable_line(failure->cause);
+        g_string_append_printf(out, "        %s\n", cause);
     }
+}
+
+/* Adds those that this bug explains, and returns how many they are.  KNOWN_BUG_COUNT stands for no bug. */
+static guint add_failures(const GPtrArray *failures, enum known_bug bug, GString *out)
+{
+    guint count = 0;
     for (guint i = 0; i < failures->len; i++) {
         const struct failure *failure = failures->pdata[i];
-        char *repeat = failure_repeat(failure);
-        char *signature = printable_line(failure->signature);
-        g_string_append_printf(out, "%6" G_GUINT64_FORMAT "  %s\n        %s\n", failure->count, signature, repeat);
-        if (failure->cause != NULL) {
-            g_autofree char *cause = printable_line(failure->cause);
-            g_string_append_printf(out, "        %s\n", cause);
+        if (signature_known_bug(failure->signature) == bug) {
+            add_failure(failure, out);
+            count++;
         }
-        g_free(signature);
-        g_free(repeat);
+    }
+    return count;
+}
+
+void failures_text(const GPtrArray *failures, GString *out)
+{
+    g_autoptr(GString) lines = g_string_new(NULL);
+    for (enum known_bug bug = 0; bug < KNOWN_BUG_COUNT; bug++) {
+        if (add_failures(failures, bug, g_string_truncate(lines, 0)) > 0) {
+            g_string_append_printf(out, "\nknown bug %s: %s\n%s", known_bug_name(NULL, bug), known_bug_mechanism(bug),
+                                   lines->str);
+        }
+    }
+    guint count = add_failures(failures, KNOWN_BUG_COUNT, g_string_truncate(lines, 0));
+    if (count > 0) {
+        g_string_append_printf(
+            out, "\n%s:\n%s",
+            count < failures->len ? COUNTED(count, "new failure") : COUNTED(count, "different failure"), lines->str);
     }
 }
 
@@ -156,6 +180,9 @@ void failures_json(const GPtrArray *failures, GString *out)
         json_uint(out, "seed", failure->seed);
         json_uint(out, "events", failure->events);
         json_uint(out, "count", failure->count);
+        if (signature_known_bug(failure->signature) < KNOWN_BUG_COUNT) {
+            json_string(out, "known_bug", known_bug_name(NULL, signature_known_bug(failure->signature)));
+        }
         if (failure->command != NULL) {
             json_string(out, "command", failure->command);
         }

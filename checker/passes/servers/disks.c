@@ -80,6 +80,11 @@ static void recover(const struct disks *disks, const struct observation_row *row
     if (stored->row == NULL || found >= stored->zxid || disks->is_damaged[row->node]) {
         return;
     }
+    /* A snapshot may be named after the start of an epoch, which is no transaction. */
+    if (zxid_counter(stored->zxid) == 0 && !history_is_inherited(disks->history, found + 1) &&
+        history_position(disks->history, found, 0) == history_position(disks->history, stored->zxid, 0)) {
+        return;
+    }
     report->checked++;
     if (report_violation(report, "history-forgotten")) {
         finding_summary(report->finding, "A server came back with less than it had stored.");

@@ -4,7 +4,7 @@
  *   it enters the epoch     when a quorum has promised this epoch to it
  *   it is established       when a quorum has acknowledged its NEWLEADER
  *
- * And before that last step the epoch is nobody's history: a learner enters it only with its leader's log on its disk, and no server votes with a
+ * And before that last step the epoch is nobody's history: a voter enters it only with its leader's log on its disk, and no server votes with a
  * zxid of it.
  *
  * A leader that skips one of them seldom does harm at once: that takes two or three more failures in the right order.  The skipped step shows
@@ -192,7 +192,7 @@ static void go_on(struct epochs *epochs, int64_t id, const struct observation_ro
         need_quorum(epochs, row, leader->promised, &entering);
     } else if (leads) {
         need_quorum(epochs, row, leader->synchronised, &serving);
-    } else if (row->observation.type == OBSERVE_EPOCH_CURRENT) {
+    } else if (row->observation.type == OBSERVE_EPOCH_CURRENT && (epochs->electorate.voters & bit_of(id)) != 0) {
         need_history(epochs, row, epochs->servers[id].logged, leader->inherited);
     }
 }

@@ -55,6 +55,9 @@ void json_finding(GString *out, const struct finding *finding)
     json_object(out, "finding");
     json_string(out, "check", finding->check);
     json_string(out, "variant", finding->variant);
+    if (finding->bug != NULL) {
+        json_string(out, "known_bug", finding->bug);
+    }
     json_string(out, "summary", finding_headline(finding));
     add_lines(out, "allowed", finding, LINE_ALLOWED);
     add_lines(out, "seen", finding, LINE_SEEN);

@@ -68,7 +68,7 @@ final class Log extends Bytecode {
         }
         String head = call.name.toUpperCase(Locale.ROOT) + " " + source;
         boolean isSpread = call.desc.contains("[");
-        return list(code, Probes.call(Observer.PROBES.add((server, logger, arguments) -> {
+        return list(code, Probes.call(HookTable.PROBES.add((server, logger, arguments) -> {
             Object[] given = (Object[]) arguments;
             server.log.write(head, given[0], isSpread ? (Object[]) given[1] : Arrays.copyOfRange(given, 1, count));
         })));

@@ -1,12 +1,7 @@
 package zksim.host.servers;
 
-import static zksim.host.code.Probes.When.AFTER;
-import static zksim.host.code.Probes.When.BEFORE;
-import static zksim.host.code.Probes.When.INSTEAD;
-
-import java.io.ByteArrayOutputStream;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -15,55 +10,10 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import zksim.host.code.Fields;
-import zksim.host.code.Probes;
 import zksim.host.servers.Wire.Output;
 
 /** Makes zksim's observations (protocol/observation.h) from calls of the server's methods. It only reads fields. */
 final class Observer {
-    static final Probes<Server> PROBES = new Probes<>();
-    /** Each row names the observations that need it. A hook AFTER does not run if the method throws. */
-    static final List<Hook> HOOKS = List.of(
-        new Hook(AFTER, "ZKDatabase.loadDataBase", "recovered", Observer::loadedDatabase),
-        new Hook(BEFORE, "quorum/QuorumPeer.start", "recovered", (self, peer, none) -> self.peer = peer),
-        new Hook(AFTER, "quorum/QuorumPeer.loadDataBase", "recovered", (self, peer, none) -> self.recover()),
-        new Hook(BEFORE, "quorum/QuorumPeer.setQuorumVerifier", "membership", Observer::configure),
-        new Hook(BEFORE, "quorum/FastLeaderElection.sendNotifications", "looking", Observer::look),
-        new Hook(BEFORE, "quorum/FastLeaderElection.leaveInstance", "elected", Observer::elect),
-        new Hook(AFTER, "quorum/QuorumPeer.setAcceptedEpoch", "epoch-accepted",
-            (self, peer, none) -> self.say("epoch-accepted", number(peer, "acceptedEpoch"))),
-        new Hook(AFTER, "quorum/QuorumPeer.setCurrentEpoch", "epoch-current",
-            (self, peer, none) -> self.say("epoch-current", self.epoch())),
-        new Hook(BEFORE, "quorum/LearnerHandler.syncFollower", "sync-sent",
-            (self, handler, arguments) -> self.remembered.put(Thread.currentThread(), (Long) first(arguments))),
-        new Hook(AFTER, "quorum/LearnerHandler.syncFollower", "sync-sent", Observer::sendSync),
-        new Hook(BEFORE, "quorum/Learner.readPacket", "sync-received", (self, none, all) -> self.packet = first(all)),
-        new Hook(AFTER, "quorum/Learner.readPacket", "sync-received", Observer::receive),
-        new Hook(BEFORE, "quorum/Learner.writePacket", "newleader-acked", Observer::acknowledge),
-        new Hook(AFTER, "ZKDatabase.truncateLog", "truncated", Observer::truncate),
-        new Hook(AFTER, "ZKDatabase.deserializeSnapshot", "snapshot-loaded",
-            (self, database, none) -> self.say("snapshot-loaded", self.logged = self.syncZxid)),
-        new Hook(BEFORE, "quorum/Leader.startZkServer", "established",
-            (self, leader, none) -> self.say("established", self.epoch(), self.epoch() << Integer.SIZE)),
-        new Hook(BEFORE, "ZooKeeperServer.startup", "serves-alone", Observer::serve),
-        new Hook(BEFORE, "quorum/Leader.shutdown", "stepped-down", Observer::stepDown),
-        new Hook(BEFORE, "quorum/Learner.shutdown", "stepped-down", Observer::stepDown),
-        new Hook(BEFORE, "quorum/Leader.propose", "proposed", (self, leader, all) -> self.propose(first(all))),
-        new Hook(BEFORE, "SyncRequestProcessor.processRequest", "proposed", Observer::proposeAlone),
-        new Hook(BEFORE, "quorum/Leader.commit", "committed", Observer::commit),
-        new Hook(BEFORE, "quorum/Leader.commitAndActivate", "committed", Observer::commit),
-        new Hook(AFTER, "persistence/FileTxnLog.append", "logged", Observer::append),
-        new Hook(AFTER, "persistence/FileTxnLog.commit", "logged", Observer::sync),
-        new Hook(BEFORE, "ZKDatabase.processTxn", "delivered", (self, database, all) -> self.applying = first(all)),
-        new Hook(AFTER, "ZKDatabase.processTxn", "delivered", Observer::deliver),
-        new Hook(BEFORE, "persistence/FileTxnSnapLog.save", "snapshot-taken", Observer::beginSnapshot),
-        new Hook(AFTER, "persistence/FileTxnSnapLog.save", "snapshot-taken", Observer::endSnapshot),
-        new Hook(BEFORE, "DataTree.reportDigestMismatch", "digest-mismatch", Observer::mismatch),
-        new Hook(BEFORE, "SessionTrackerImpl.trackSession", "session-opened", Observer::track),
-        new Hook(BEFORE, "ZooKeeperServer.reopenSession", "session-attached",
-            (self, none, arguments) -> self.resuming.add(Server.idOf(Fields.get(first(arguments), "sock")))),
-        new Hook(BEFORE, "ZooKeeperServer.finishSessionInit", "session-attached", Observer::attach),
-        new Hook(BEFORE, "ZooKeeperServer.expire", "session-expired", Observer::expire));
-
     private static final int VALUES = 6;
     /** Types of packets between leader and learner, and of transactions. */
     private static final int ACK = 3;
@@ -86,13 +36,15 @@ final class Observer {
     private final Set<Long> localSessions = new HashSet<>();
     /** The connections on which a client asks for its session again. */
     private final Set<Integer> resuming = new HashSet<>();
-    private final Set<Hook> unfit = new HashSet<>();
+    private final Set<HookTable.Hook> unfit = new HashSet<>();
+    private final List<long[]> applied = new ArrayList<>();
     /** Null in a standalone server. */
     private Object peer;
     private Object database;
     private Object packet;
     private Object applying;
     private Object mismatched;
+    private long round;
     private long leader;
     private long appended;
     private long logged;
@@ -103,37 +55,17 @@ final class Observer {
     private boolean isLooking;
     private boolean hasRole;
     private boolean owesAck;
+    private boolean isSynchronising;
     private boolean isUpToDate;
-
-    private interface Reader {
-        void read(Observer self, Object receiver, Object value) throws ReflectiveOperationException;
-    }
-
-    /** The target is below the package org.apache.zookeeper.server. */
-    record Hook(Probes.When when, String target, String observation, Reader reader) {
-        void reportUnfit(ServerHost host, String why) {
-            host.wire.add(Output.UNFIT_HOOK, host.observations.get(observation), 0,
-                target.replaceFirst(".*/", "") + " (" + why + ")", Wire.NOTHING);
-        }
-    }
-
-    static {
-        for (Hook hook : HOOKS) {
-            PROBES.add(hook.when, "server/" + hook.target, (one, self, value) -> one.observer.run(hook, self, value));
-        }
-        // All servers would share the JVM's one registry.
-        PROBES.add(INSTEAD, "jmx/MBeanRegistry.register", (one, registry, arguments) -> { });
-        PROBES.add(INSTEAD, "jmx/MBeanRegistry.unregister", (one, registry, arguments) -> { });
-    }
 
     Observer(Server server) {
         this.server = server;
     }
 
-    private void run(Hook hook, Object receiver, Object value) {
+    void run(HookTable.Hook hook, Object receiver, Object value) {
         try {
             if (!(value instanceof Throwable) && !server.isKilled()) {
-                hook.reader.read(this, receiver, value);
+                hook.reader().read(this, receiver, value);
             }
         } catch (ReflectiveOperationException | RuntimeException problem) {
             if (unfit.add(hook)) {
@@ -178,20 +110,24 @@ final class Observer {
 
     // Starts and elections
 
-    private void loadedDatabase(Object loaded, Object zxid) throws ReflectiveOperationException {
+    void loadedDatabase(Object loaded, Object zxid) throws ReflectiveOperationException {
         database = loaded;
         if (peer == null) {
-            recover();
+            recover(loaded, zxid);
         }
     }
 
-    private void recover() throws ReflectiveOperationException {
+    void start(Object started, Object none) {
+        peer = started;
+    }
+
+    void recover(Object self, Object none) throws ReflectiveOperationException {
         logged = applied();
         appended = 0;
         say("recovered", logged, peer == null ? 0 : number(peer, "acceptedEpoch"), epoch(), treeDigest());
     }
 
-    private void serve(Object started, Object none) throws ReflectiveOperationException {
+    void serve(Object started, Object none) throws ReflectiveOperationException {
         if (peer == null) {
             say("serves-alone", applied());
         }
@@ -202,7 +138,7 @@ final class Observer {
             .filter(number -> number > 0 && number < Long.SIZE).map(number -> 1L << number).sum();
     }
 
-    private void configure(Object self, Object arguments) throws ReflectiveOperationException {
+    void configure(Object self, Object arguments) throws ReflectiveOperationException {
         Object next = first(arguments);
         Object now = Fields.get(self, "quorumVerifier");
         long version = number(next, "version");
@@ -220,7 +156,7 @@ final class Observer {
         }
     }
 
-    private void look(Object election, Object none) throws ReflectiveOperationException {
+    void look(Object election, Object none) throws ReflectiveOperationException {
         if (!isLooking) {
             say("looking", number(election, "logicalclock"), server.numberOf(number(election, "proposedLeader")),
                 number(election, "proposedZxid"), number(election, "proposedEpoch"), applied());
@@ -228,28 +164,59 @@ final class Observer {
         isLooking = true;
     }
 
-    private void elect(Object election, Object arguments) throws ReflectiveOperationException {
+    void elect(Object election, Object arguments) throws ReflectiveOperationException {
+        round = number(election, "logicalclock");
+        follow(first(arguments), number(first(arguments), ZXID), number(first(arguments), "peerEpoch"));
+    }
+
+    /** After a reconfiguration, the old leader names the new one. zksim's server also tells that as an election. */
+    void takeRole(Object self, Object none) throws ReflectiveOperationException {
+        if (!hasRole) {
+            Object vote = Fields.get(self, "currentVote");
+            say("looking", round, server.numberOf(number(vote, "id")), applied(), epoch(), applied());
+            follow(vote, applied(), epoch());
+        }
+    }
+
+    private void follow(Object vote, long zxid, long epoch) throws ReflectiveOperationException {
         isLooking = false;
         hasRole = true;
-        leader = server.numberOf(number(first(arguments), "id"));
+        leader = server.numberOf(number(vote, "id"));
         server.log.takeError();
-        say("elected", number(election, "logicalclock"), leader, number(first(arguments), ZXID),
-            number(first(arguments), "peerEpoch"));
+        say("elected", round, leader, zxid, epoch);
     }
 
     /** sim/apache/reasons.c makes the reason from these words. */
-    private void stepDown(Object role, Object arguments) throws ReflectiveOperationException {
+    void stepDown(Object role, Object arguments) throws ReflectiveOperationException {
         if (hasRole) {
             sayAbout(server.log.takeError() + " " + List.of((Object[]) arguments), "stepped-down", epoch());
         }
         hasRole = false;
         isUpToDate = false;
         owesAck = false;
+        isSynchronising = false;
+        applied.clear();
     }
 
     // Synchronisation
 
-    private void sendSync(Object handler, Object needsSnap) throws ReflectiveOperationException {
+    void acceptEpoch(Object self, Object none) throws ReflectiveOperationException {
+        say("epoch-accepted", number(self, "acceptedEpoch"));
+    }
+
+    void enterEpoch(Object self, Object none) throws ReflectiveOperationException {
+        say("epoch-current", epoch());
+    }
+
+    void establish(Object self, Object none) throws ReflectiveOperationException {
+        say("established", epoch(), epoch() << Integer.SIZE);
+    }
+
+    void beginSync(Object handler, Object arguments) {
+        remembered.put(Thread.currentThread(), (Long) first(arguments));
+    }
+
+    void sendSync(Object handler, Object needsSnap) throws ReflectiveOperationException {
         long learner = server.numberOf(number(handler, "sid"));
         long learnerZxid = remembered.remove(Thread.currentThread());
         Object opening = ((Queue<?>) Fields.get(handler, "queuedPackets")).peek();
@@ -263,10 +230,15 @@ final class Observer {
         }
     }
 
-    private void receive(Object learner, Object none) throws ReflectiveOperationException {
+    void beginPacket(Object learner, Object arguments) {
+        packet = first(arguments);
+    }
+
+    void receive(Object learner, Object none) throws ReflectiveOperationException {
         long type = number(packet, TYPE);
         if (type >= DIFF && type <= SNAP) {
             committed = 0;
+            isSynchronising = true;
             syncZxid = number(packet, ZXID);
             beforeSync = applied();
             say("sync-received", leader, type, syncZxid, beforeSync);
@@ -275,6 +247,8 @@ final class Observer {
         }
         owesAck |= type == NEWLEADER;
         isUpToDate |= type == UPTODATE;
+        isSynchronising &= type != UPTODATE;
+        deliverApplied();
         followIfApplied();
     }
 
@@ -287,7 +261,7 @@ final class Observer {
         }
     }
 
-    private void acknowledge(Object learner, Object arguments) throws ReflectiveOperationException {
+    void acknowledge(Object learner, Object arguments) throws ReflectiveOperationException {
         Object sent = first(arguments);
         if (owesAck && sent != null && number(sent, TYPE) == ACK && (int) number(sent, ZXID) == 0) {
             owesAck = false;
@@ -295,7 +269,12 @@ final class Observer {
         }
     }
 
-    private void truncate(Object self, Object hasSucceeded) throws ReflectiveOperationException {
+    void loadSnapshot(Object self, Object none) {
+        logged = syncZxid;
+        say("snapshot-loaded", logged);
+    }
+
+    void truncate(Object self, Object hasSucceeded) throws ReflectiveOperationException {
         if ((Boolean) hasSucceeded) {
             logged = applied();
             appended = 0;
@@ -306,34 +285,36 @@ final class Observer {
     // Transactions
 
     /** The leader's time stands for the bytes, which a learner does not keep. */
-    private void sayTransaction(String name, Object header, long last) throws ReflectiveOperationException {
-        say(name, number(header, ZXID), number(header, "clientId"), number(header, "cxid"), number(header, TYPE),
-            number(header, "time"), last);
+    private static long[] transaction(Object header, long last) throws ReflectiveOperationException {
+        return new long[] {number(header, ZXID), number(header, "clientId"), number(header, "cxid"),
+            number(header, TYPE), number(header, "time"), last};
     }
 
-    private void propose(Object request) throws ReflectiveOperationException {
+    void propose(Object self, Object arguments) throws ReflectiveOperationException {
+        Object request = first(arguments);
         Object header = Fields.get(request, "hdr");
         if (number(header, TYPE) == DELETE_CONTAINER) {
             sayAbout((String) Fields.get(request, "txn", "path"), "swept", number(header, ZXID));
         }
-        sayTransaction("proposed", header, number(header, TYPE) == MULTI && Fields.get(request, "e") != null ? 1 : 0);
+        boolean hasFailed = number(header, TYPE) == MULTI && Fields.get(request, "e") != null;
+        say("proposed", transaction(header, hasFailed ? 1 : 0));
     }
 
-    private void proposeAlone(Object processor, Object arguments) throws ReflectiveOperationException {
+    void proposeAlone(Object processor, Object arguments) throws ReflectiveOperationException {
         if (peer == null && Fields.get(first(arguments), "hdr") != null) {
-            propose(first(arguments));
+            propose(processor, arguments);
         }
     }
 
-    private void commit(Object self, Object arguments) {
+    void commit(Object self, Object arguments) {
         say("committed", (Long) first(arguments));
     }
 
-    private void append(Object log, Object hasAppended) throws ReflectiveOperationException {
+    void append(Object log, Object hasAppended) throws ReflectiveOperationException {
         appended = (Boolean) hasAppended ? number(log, "lastZxidSeen") : appended;
     }
 
-    private void sync(Object log, Object none) throws ReflectiveOperationException {
+    void sync(Object log, Object none) throws ReflectiveOperationException {
         if (appended > logged) {
             logged = appended;
             say("logged", logged, (Boolean) Fields.get(log, "forceSync") ? 0 : 1);
@@ -341,13 +322,26 @@ final class Observer {
         appended = 0;
     }
 
-    private void deliver(Object self, Object result) throws ReflectiveOperationException {
-        sayTransaction("delivered", applying, treeDigest());
+    void beginDelivery(Object self, Object arguments) {
+        applying = first(arguments);
+    }
+
+    void deliver(Object self, Object result) throws ReflectiveOperationException {
+        applied.add(transaction(applying, treeDigest()));
+        deliverApplied();
         applying = null;
         followIfApplied();
     }
 
-    private void beginSnapshot(Object files, Object arguments) throws ReflectiveOperationException {
+    /** What a learner applies before UPTODATE may never be committed, and no client sees it. */
+    private void deliverApplied() {
+        if (!isSynchronising) {
+            applied.forEach(transaction -> say("delivered", transaction));
+            applied.clear();
+        }
+    }
+
+    void beginSnapshot(Object files, Object arguments) throws ReflectiveOperationException {
         remembered.put(Thread.currentThread(), number(first(arguments), "lastProcessedZxid"));
         if ((Boolean) ((Object[]) arguments)[2]) {
             forcing.add(Thread.currentThread());
@@ -355,7 +349,7 @@ final class Observer {
     }
 
     /** The snapshot of an empty disk comes before the server has recovered. */
-    private void endSnapshot(Object files, Object result) {
+    void endSnapshot(Object files, Object result) {
         long zxid = remembered.remove(Thread.currentThread());
         boolean isForced = forcing.remove(Thread.currentThread());
         if (database != null) {
@@ -363,7 +357,7 @@ final class Observer {
         }
     }
 
-    private void mismatch(Object tree, Object arguments) throws ReflectiveOperationException {
+    void mismatch(Object tree, Object arguments) throws ReflectiveOperationException {
         if (tree != mismatched) {
             say("digest-mismatch", (Long) first(arguments), 0, number(tree, "nodes", "hash", "hash"));
         }
@@ -372,7 +366,7 @@ final class Observer {
 
     // Sessions
 
-    private void track(Object tracker, Object arguments) throws ReflectiveOperationException {
+    void track(Object tracker, Object arguments) throws ReflectiveOperationException {
         Long session = (Long) first(arguments);
         if (((Map<?, ?>) Fields.get(tracker, "sessionsById")).containsKey(session)) {
             return;
@@ -386,7 +380,11 @@ final class Observer {
         }
     }
 
-    private void attach(Object self, Object arguments) throws ReflectiveOperationException {
+    void resume(Object self, Object arguments) throws ReflectiveOperationException {
+        resuming.add(Server.idOf(Fields.get(first(arguments), "sock")));
+    }
+
+    void attach(Object self, Object arguments) throws ReflectiveOperationException {
         boolean isResumed = resuming.remove(Server.idOf(Fields.get(first(arguments), "sock")));
         if ((Boolean) ((Object[]) arguments)[1]) {
             say("session-attached", number(first(arguments), SESSION),
@@ -394,30 +392,13 @@ final class Observer {
         }
     }
 
-    private void expire(Object self, Object arguments) throws ReflectiveOperationException {
+    void expire(Object self, Object arguments) throws ReflectiveOperationException {
         long session = first(arguments) instanceof Long id ? id : number(first(arguments), SESSION);
         say(localSessions.contains(session) ? "local-expired" : "session-expired", session);
     }
 
-    /** Between steps: gives the tree as a SNAP has it, or nothing. The server's own code writes it. */
-    void describeTree(ClassLoader loader) {
-        if (database == null || applying != null) {
-            return;
-        }
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try {
-            Class<?> face = loader.loadClass("org.apache.jute.OutputArchive");
-            Object archive = loader.loadClass("org.apache.jute.BinaryOutputArchive")
-                .getMethod("getArchive", OutputStream.class).invoke(null, bytes);
-            Object tree = Fields.get(database, "dataTree");
-            database.getClass().getMethod("serializeSnapshot", face).invoke(database, archive);
-            face.getMethod("writeString", String.class, String.class).invoke(archive, "BenWasHere", "signature");
-            int watches = (Integer) tree.getClass().getMethod("getWatchCount").invoke(tree);
-            server.say(Output.RESULT, applied(), watches, "", bytes.toByteArray());
-        } catch (ReflectiveOperationException | RuntimeException problem) {
-            server.host.wire.add(Output.UNFIT_HOOK, server.host.observations.get("inventory"), 0,
-                "ZKDatabase.serializeSnapshot (" + (problem.getCause() == null ? problem : problem.getCause()) + ")",
-                Wire.NOTHING);
-        }
+    /** Null before it is loaded, and while a transaction is applied. */
+    Object restingDatabase() {
+        return applying == null ? database : null;
     }
 }

@@ -34,7 +34,7 @@ final class Release {
         }
         loader = new ProgramLoader(urls.toArray(new URL[0]), hooks, node -> {
             Log.redirect(node);
-            Observer.PROBES.insertInto(node);
+            HookTable.PROBES.insertInto(node);
         });
         loader.setDefaultAssertionStatus(false); // as in production
     }
@@ -64,7 +64,7 @@ final class Release {
                     + layout.server.getFileName() + ", or into a folder lib there");
             }
         }
-        for (Observer.Hook hook : Observer.HOOKS) {
+        for (HookTable.Hook hook : HookTable.ALL) {
             ClassNode owner = outline(PACKAGE + "server/" + hook.target().replaceFirst("\\..*", ""));
             if (owner == null || owner.methods.stream().noneMatch(one -> hook.target().endsWith("." + one.name))) {
                 hook.reportUnfit(host, "the jar has no such method");

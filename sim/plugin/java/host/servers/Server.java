@@ -1,6 +1,8 @@
 package zksim.host.servers;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.reflect.InvocationTargetException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -11,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import zksim.host.code.Fields;
 import zksim.host.servers.Wire.Output;
 import zksim.host.servers.Wire.Request;
 import zksim.runtime.Connection;
@@ -110,10 +113,28 @@ final class Server extends Copy {
         host.wire.add(Output.RESULT, nextDue(), delayed.size(), "", Wire.NOTHING);
     }
 
-    /** Answers the request TREE. */
+    /** Between steps: gives the tree as a SNAP has it, or nothing. The server's own code writes it. */
     void describeTree() {
+        Object database = observer.restingDatabase();
+        if (database == null) {
+            return;
+        }
         activate();
-        observer.describeTree(release.loader);
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try {
+            Class<?> face = release.loader.loadClass("org.apache.jute.OutputArchive");
+            Object archive = release.loader.loadClass("org.apache.jute.BinaryOutputArchive")
+                .getMethod("getArchive", OutputStream.class).invoke(null, bytes);
+            Object tree = Fields.get(database, "dataTree");
+            database.getClass().getMethod("serializeSnapshot", face).invoke(database, archive);
+            face.getMethod("writeString", String.class, String.class).invoke(archive, "BenWasHere", "signature");
+            int watches = (Integer) tree.getClass().getMethod("getWatchCount").invoke(tree);
+            say(Output.RESULT, (Long) Fields.get(tree, "lastProcessedZxid"), watches, "", bytes.toByteArray());
+        } catch (ReflectiveOperationException | RuntimeException problem) {
+            host.wire.add(Output.UNFIT_HOOK, host.observations.get("inventory"), 0,
+                "ZKDatabase.serializeSnapshot (" + (problem.getCause() == null ? problem : problem.getCause()) + ")",
+                Wire.NOTHING);
+        }
     }
 
     void say(Output output, long first, long second, String text, byte[] bytes) {
@@ -206,7 +227,7 @@ final class Server extends Copy {
     protected void probe(int number, Object receiver, Object value) {
         Scheduler.stepOut();
         try {
-            Observer.PROBES.handler(number).handle(this, receiver, value);
+            HookTable.PROBES.handler(number).handle(this, receiver, value);
         } catch (ReflectiveOperationException impossible) {
             throw new AssertionError(impossible);
         } finally {

@@ -1,0 +1,17 @@
+/* apache_bugs.h -- Gives a finding the name of the known bug of Apache's server that explains it.
+ *
+ * A mark is a row at which a bug's mechanism can be seen at work in one server.  It explains only later findings, and
+ * only those that this mechanism can cause.  A release that has the fix gets no mark, so a regression is a new failure.
+ */
+#ifndef CHECKER_HISTORY_APACHE_BUGS_H
+#define CHECKER_HISTORY_APACHE_BUGS_H
+
+#include "checker/history/history.h"
+
+/* Before the passes.  With Apache's servers, a report then keeps the first finding of each of its checks. */
+void apache_bugs_prepare(struct history *history);
+
+/* After them.  Each report is left with the finding that has precedence. */
+void apache_bugs_name(struct history *history);
+
+#endif
