@@ -42,10 +42,12 @@ struct server {
     const struct observation_row *emptied;  /* the last snapshot that it has emptied, until that is safe again */
     bool is_rewriting;                      /* that one is not whole yet */
     const struct observation_row *unsynced; /* its last snapshot, if it has not synced that */
-    bool has_recovered;
-    bool has_mismatch; /* since its start, its tree has contradicted a digest */
+    zxid_t logged;                          /* what it has last synced */
+    const struct observation_row *cached;   /* a start at which it read more than that */
+    bool has_recovered, has_crashed;        /* ever, and the last time that it ended */
+    bool has_mismatch;                      /* since its start, its tree has contradicted a digest */
     /* What the ends of its processes have left, until it starts again: */
-    const struct observation_row *torn, *lost_snapshot, *lost_rename;
+    const struct observation_row *torn, *lost_snapshot, *lost_log, *lost_rename;
 };
 
 struct marking {
@@ -78,6 +80,8 @@ static void refuse(struct marking *marking, const struct server *server, const s
              "got its leader's history, and died before it had entered the epoch");
     } else if (row->refused.reason == EXIT_EPOCH_MISMATCH && server->lost_rename != NULL) {
         mark(marking, BUG_UNSYNCED_RENAME, &stays_down, server->lost_rename, "lost a rename with its power");
+    } else if (row->refused.reason == EXIT_BROKEN && server->lost_log != NULL) {
+        mark(marking, BUG_UNSYNCED_LOG, &stays_down, server->lost_log, "read transactions that it had not synced");
     } else if (row->refused.reason == EXIT_CORRUPT_LOG) {
         mark(marking, BUG_ZK_2332, &stays_down, row, "could not read its log");
     }
@@ -93,12 +97,17 @@ static void recover(struct marking *marking, struct server *server, const struct
         mark(marking, BUG_UNSYNCED_SNAPSHOT, &changes_data, row,
              "started from an old snapshot whose logs it had purged");
     }
+    if (server->lost_log != NULL && (server->has_mismatch || row->recovered.zxid < server->lost_log->recovered.zxid)) {
+        mark(marking, BUG_UNSYNCED_LOG, &changes_data, server->lost_log, "read transactions that it had not synced");
+    }
+    server->cached = row->recovered.zxid > server->logged && server->has_crashed ? row : server->cached;
+    server->logged = row->recovered.zxid;
     server->has_recovered = true;
     if (server->entered != 0 && row->recovered.current_epoch == server->entered &&
         row->recovered.zxid < server->sync->sync_received.zxid && server->sync->sync_received.method == PACKET_DIFF) {
         mark(marking, BUG_ZK_4643, &changes_data, row, "started in its leader's epoch, without that leader's history");
     }
-    server->torn = server->lost_snapshot = server->lost_rename = NULL;
+    server->torn = server->lost_snapshot = server->lost_log = server->lost_rename = NULL;
 }
 
 static void observe(void *context, const struct observation_row *row)
@@ -125,11 +134,19 @@ static void observe(void *context, const struct observation_row *row)
         server->entered = server->sync == NULL ? 0 : row->epoch_current.epoch;
         mark(marking, BUG_ZK_4643, &enters_early, row, NULL);
         break;
+    case OBSERVE_LOGGED:
+        server->logged = row->logged.zxid;
+        break;
+    case OBSERVE_LOG_SENT:
+        if (row->log_sent.zxid_before < server->received) {
+            mark(marking, BUG_ZK_2846, &changes_data, row, "sent its log, which lacks what it had got as a snapshot");
+        }
+        break;
     case OBSERVE_MEMBERSHIP:
         mark(marking, BUG_EARLY_CONFIG, &tells_early, row, NULL);
         break;
     case OBSERVE_SNAPSHOT_LOADED:
-        server->received = row->snapshot_loaded.zxid;
+        server->received = server->logged = row->snapshot_loaded.zxid;
         break;
     case OBSERVE_SNAPSHOT_EMPTIED:
         server->emptied = row;
@@ -162,10 +179,14 @@ static void observe(void *context, const struct observation_row *row)
     }
 }
 
+static bool is_power_loss(const struct fault_row *end)
+{
+    return end->kind == FAULT_KILL || end->kind == FAULT_TORN_TAIL;
+}
+
 static bool is_lost(const struct observation_row *written, const struct fault_row *end)
 {
-    return written != NULL && (end->kind == FAULT_KILL || end->kind == FAULT_TORN_TAIL) &&
-           end->time_ns - written->time_ns <= WRITE_BACK_NS;
+    return written != NULL && is_power_loss(end) && end->time_ns - written->time_ns <= WRITE_BACK_NS;
 }
 
 static void strike(void *context, const struct fault_row *row)
@@ -176,7 +197,12 @@ static void strike(void *context, const struct fault_row *row)
     struct server *server = &((struct marking *)context)->servers[row->node];
     server->torn = server->is_rewriting || is_lost(server->emptied, row) ? server->emptied : server->torn;
     server->lost_snapshot = is_lost(server->unsynced, row) ? server->unsynced : server->lost_snapshot;
+    server->lost_log = is_lost(server->cached, row) ? server->cached : server->lost_log;
     server->is_rewriting = false;
+    server->has_crashed = !is_power_loss(row);
+    if (is_power_loss(row)) { /* what is left is durable */
+        server->emptied = server->unsynced = server->cached = NULL;
+    }
 }
 
 /* ---- findings ---- */
@@ -263,18 +289,13 @@ static void choose(const struct marking *marking, struct report *report)
     }
 }
 
-static bool has_apache(const struct history *history)
-{
-    bool has = false;
-    for (guint i = 0; i < history->record->observations->len && !has; i = history_next_news(history, i)) {
-        has = observation_at(history, i)->observation.type == OBSERVE_APACHE;
-    }
-    return has;
-}
-
 void apache_bugs_prepare(struct history *history)
 {
-    uint64_t guarantees = has_apache(history) ? GUARANTEES_OF_SERVERS : 0;
+    for (guint i = 0; i < history->record->observations->len && !history->has_apache;
+         i = history_next_news(history, i)) {
+        history->has_apache = observation_at(history, i)->observation.type == OBSERVE_APACHE;
+    }
+    uint64_t guarantees = history->has_apache ? GUARANTEES_OF_SERVERS : 0;
     for (size_t id = 0; id < GUARANTEE_COUNT; id++) {
         for (struct report *report = &history->reports[id]; (guarantees >> id & 1U) != 0 && report != NULL;
              report = report->next) {
@@ -285,8 +306,8 @@ void apache_bugs_prepare(struct history *history)
 
 void apache_bugs_name(struct history *history)
 {
-    static const struct walk walk = {.observation = observe, .fault = strike, .wants_news_only = true};
-    if (history->reports[GUARANTEE_LINEARIZABLE_WRITES].earlier == NULL) {
+    static const struct walk walk = {.observation = observe, .fault = strike};
+    if (!history->has_apache) {
         return;
     }
     g_autofree struct server *servers = g_new0(struct server, history->record->nodes->len);

@@ -61,6 +61,6 @@ enum exit_reason apache_exit_reason(int64_t status, const char *exception, bool 
         return status == STATUS_COMMIT_MISMATCH ? EXIT_COMMIT_MISMATCH : EXIT_TRUNCATE_FAILED;
     }
     enum exit_reason reason = (enum exit_reason)find(phrases, exception);
-    bool is_of_log = strstr(exception, " in FileTxn") != NULL || strstr(exception, " in SerializeUtils") != NULL;
+    bool is_of_log = g_regex_match_simple(" in (FileTxn|FileHeader|SerializeUtils)", exception, G_REGEX_RAW, 0);
     return reason == EXIT_BROKEN && is_of_log && !has_recovered ? EXIT_CORRUPT_LOG : reason;
 }

@@ -25,7 +25,10 @@
       "a server dies between a leader's history and currentEpoch, and never starts again")                             \
     X(BUG_ZK_2332, "zk-2332", FLAW_ZK_2332, "a server never starts from a log that has no header")                     \
     X(BUG_EARLY_CONFIG, "early-config", FLAW_COUNT,                                                                    \
-      "a server changes /zookeeper/config before it has applied the earlier transactions")
+      "a server changes /zookeeper/config before it has applied the earlier transactions")                             \
+    X(BUG_UNSYNCED_LOG, "unsynced-log", FLAW_COUNT,                                                                    \
+      "after a crash, a server takes its log from the page cache and never syncs it")                                  \
+    X(BUG_ZK_2846, "zk-2846", FLAW_ZK_2846, "a leader synchronises a learner from a log that has a gap")
 
 #define MEMBER(member, ...) member,
 enum known_bug { KNOWN_BUGS(MEMBER) KNOWN_BUG_COUNT };

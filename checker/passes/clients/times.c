@@ -4,7 +4,7 @@
  *   2. Between two proposals of a leader its clock goes on as the world's does, but for its drift, unless a fault set it.  So a time that was not
  *      brought up to date is off by all that has passed since.
  * Clocks of real machines are set by somebody else: there only the first can be judged, and so it is where servers are silent, and
- * in a replay, whose clocks stand still.
+ * in a replay, whose clocks stand still.  Apache's own server may wait for any time between reading its clock and proposing.
  */
 #include <inttypes.h>
 
@@ -168,7 +168,7 @@ void pass_times(struct history *history)
         see(&times, stat->czxid, stat->ctime_ms, (int32_t)i);
         see(&times, stat->mzxid, stat->mtime_ms, (int32_t)i);
     }
-    if (record->run.digest != 0 && !is_timeless(history)) {
+    if (record->run.digest != 0 && !is_timeless(history) && !history->has_apache) {
         compare_clocks(&times);
     }
     g_free(times.of_change);

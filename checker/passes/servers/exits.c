@@ -40,9 +40,10 @@ static unsigned excuses_of(enum exit_reason reason)
     case EXIT_COMMIT_MISMATCH:
     case EXIT_UNDECODABLE:
         return HARM_LEADER;
+    case EXIT_BROKEN: /* Apache's server has died of an exception that zksim does not know */
+        return HARM_ANY & ~(unsigned)HARM_LEADER;
     case EXIT_NONE:
     case EXIT_CAPACITY:
-    case EXIT_BROKEN:
     case EXIT_INVARIANT:
     case EXIT_ON_PURPOSE:
     case EXIT_NOT_LISTED:
@@ -102,6 +103,11 @@ static void report_exit(struct history *history, const struct fault_row *exit, e
                  exit_reason_name(reason));
     finding_detail(report->finding, "%s ended itself at %s: %s", finding_name(report->finding, exit->node),
                    finding_instant(report->finding, exit->time_ns), exit_reason_name(reason));
+    if (reason == EXIT_BROKEN) {
+        g_autofree char *cause = record_copy(history->record, exit->argument);
+        finding_variant(report->finding, cause);
+        finding_detail(report->finding, "%s", cause);
+    }
     finding_allowed(report->finding,
                     "it starts from what a crash or a power loss leaves, and goes on until a write fails");
 }
