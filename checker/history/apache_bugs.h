@@ -1,7 +1,7 @@
 /* apache_bugs.h -- Gives a finding the name of the known bug of Apache's server that explains it.
  *
- * A mark is a row at which a bug's mechanism can be seen at work in one server.  It explains only later findings, and
- * only those that this mechanism can cause.  A release that has the fix gets no mark, so a regression is a new failure.
+ * A mark (bug_marks.h) explains only later findings, and only those that its mechanism can cause.  Of marks that fit
+ * equally well, the last one counts.
  */
 #ifndef CHECKER_HISTORY_APACHE_BUGS_H
 #define CHECKER_HISTORY_APACHE_BUGS_H

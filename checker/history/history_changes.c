@@ -441,6 +441,9 @@ static bool is_failed_multi(const struct history *history, const struct change *
 
 bool history_changed_nothing(const struct history *history, const struct change *change)
 {
+    if (history->has_apache) {
+        return is_failed_multi(history, change); /* its digest leaves out /zookeeper, and may be switched off */
+    }
     if (change == change_at(history, 0) || change[0].observation == NO_INDEX || change[-1].observation == NO_INDEX) {
         return is_failed_multi(history, change); /* no server told its tree before and after it */
     }

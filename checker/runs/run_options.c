@@ -93,7 +93,7 @@ void run_refuse_value(enum setting setting, const char *name, const char *value,
     if (setting_choice(setting, 0) != NULL) {
         message = unknown_name(name, value, values_of, &setting);
     } else if (setting == SETTING_ACCEPT) {
-        message = unknown_name("known bug", value, known_bug_name, NULL);
+        message = unknown_name("bug", value, known_bug_name, NULL);
     } else {
         g_autofree char *expected = setting_expected_spelled(name);
         message = g_strdup_printf("--set %s=%s: %s", name, value, expected);

@@ -57,10 +57,13 @@ enum exit_reason apache_exit_reason(int64_t status, const char *exception, bool 
         {"readLongFromFile", EXIT_EPOCH_MISMATCH},
         {NULL, EXIT_BROKEN},
     };
+    enum exit_reason reason = (enum exit_reason)find(phrases, exception);
+    if (reason == EXIT_DISK_FULL || reason == EXIT_DISK_FAILED) {
+        return reason;
+    }
     if (status == STATUS_COMMIT_MISMATCH || status == STATUS_PACKET_ERROR) {
         return status == STATUS_COMMIT_MISMATCH ? EXIT_COMMIT_MISMATCH : EXIT_TRUNCATE_FAILED;
     }
-    enum exit_reason reason = (enum exit_reason)find(phrases, exception);
     bool is_of_log = g_regex_match_simple(" in (FileTxn|FileHeader|SerializeUtils)", exception, G_REGEX_RAW, 0);
     return reason == EXIT_BROKEN && is_of_log && !has_recovered ? EXIT_CORRUPT_LOG : reason;
 }

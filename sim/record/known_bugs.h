@@ -1,6 +1,6 @@
 /* known_bugs.h -- The bugs that zksim knows in Apache's own server.
  *
- * checker/history/apache_bugs.c recognises them, and docs/results/bugs.md describes them.  Histories store sets of these
+ * checker/history/bug_marks.c recognises them, and docs/results/bugs.md describes them.  Histories store sets of these
  * numbers, so a new row comes last.
  */
 #ifndef SIM_RECORD_KNOWN_BUGS_H
@@ -28,7 +28,19 @@
       "a server changes /zookeeper/config before it has applied the earlier transactions")                             \
     X(BUG_UNSYNCED_LOG, "unsynced-log", FLAW_COUNT,                                                                    \
       "after a crash, a server takes its log from the page cache and never syncs it")                                  \
-    X(BUG_ZK_2846, "zk-2846", FLAW_ZK_2846, "a leader synchronises a learner from a log that has a gap")
+    X(BUG_ZK_2846, "zk-2846", FLAW_ZK_2846, "a leader synchronises a learner from a log that has a gap")               \
+    X(BUG_ZK_4882, "zk-4882", FLAW_ZK_4882, "a server goes on logging behind a record that it could not write")        \
+    X(BUG_ZK_5094, "zk-5094", FLAW_ZK_5094,                                                                            \
+      "a learner keeps what it has applied behind an interrupted TRUNC, and never logs it")                            \
+    X(BUG_LATE_APPLY, "late-apply", FLAW_COUNT, "a thread of a role that has ended applies a transaction again")       \
+    X(BUG_STALE_CONFIG, "stale-config", FLAW_COUNT,                                                                    \
+      "a new leader activates a proposed configuration that has been dropped")                                         \
+    X(BUG_NOT_LISTED, "not-listed", FLAW_COUNT,                                                                        \
+      "a server saves a configuration without itself, and never starts from it")                                       \
+    X(BUG_PENDING_CONFIG, "pending-config", FLAW_COUNT,                                                                \
+      "a configuration that was only proposed keeps a server from finding a leader")                                   \
+    X(BUG_ZK_4394, "zk-4394", FLAW_ZK_4394, "a learner fails at a COMMIT between NEWLEADER and UPTODATE")              \
+    X(BUG_ZK_4712, "zk-4712", FLAW_ZK_4712, "a learner goes on logging after it has stopped following")
 
 #define MEMBER(member, ...) member,
 enum known_bug { KNOWN_BUGS(MEMBER) KNOWN_BUG_COUNT };

@@ -88,6 +88,17 @@ void scenario_parse_ensemble(struct scenario_line *line, struct scenario *scenar
     scenario->text = g_string_free(text, FALSE);
 }
 
+bool scenario_add_apache(GString *text, const char *path, GError **error)
+{
+    g_autofree char *whole = g_canonicalize_filename(path, NULL);
+    if (*path == '\0' || strpbrk(whole, "#\r\n") != NULL) {
+        g_set_error(error, SCENARIO_ERROR, 0, "--apache: expected a path without '#' or a line break");
+        return false;
+    }
+    g_string_append_printf(text, "apache   %s\n", g_str_equal(path, "none") ? path : whole);
+    return true;
+}
+
 /* The path need not exist here, because commands also parse the scenario of a history. */
 void scenario_parse_apache(struct scenario_line *line, struct scenario *scenario)
 {

@@ -25,6 +25,9 @@ void scenario_ensemble_advise(const char *path, const char *octets, gsize length
 /* The line `apache PATH`. */
 void scenario_parse_apache(struct scenario_line *line, struct scenario *scenario);
 
+/* Writes that statement for a path from the command line.  Returns false with an error if no line can hold it. */
+bool scenario_add_apache(GString *text, const char *path, GError **error);
+
 /* Returns the path of a file beside the scenario, or else in the current folder, in a new string; NULL if it is in neither. */
 char *scenario_find_beside(const char *scenario_file, const char *name);
 

@@ -29,6 +29,7 @@ bench-beside: setup-libraft
 bench-programs: setup-java
 	@$(SUBMAKE) $(FASTEST)
 	@tests/bench/programs.py $(FASTEST)
+	@tests/bench/servers.py $(FASTEST)
 
 .PHONY: flaws-seen
 flaws-seen: setup

@@ -79,4 +79,5 @@ def main():
         measure_java(zksim, seeds, folder)
 
 
-main()
+if __name__ == "__main__":
+    main()

@@ -72,7 +72,10 @@ static void tell_release(struct list *list)
 {
     enum zookeeper_version version = settings_version(&list->scenario->settings);
     struct flaws bugs = flaws_of_release(version);
-    if (version_is_release(version)) {
+    int64_t apache = list->scenario->settings.value[SETTING_APACHE];
+    if (apache != 0) {
+        g_string_printf(list->text, "The servers are Apache's own, from %s. ", g_quark_to_string((GQuark)apache));
+    } else if (version_is_release(version)) {
         const char *before = ", with these known bugs:";
         g_string_printf(list->text, "The servers behave like ZooKeeper %s", version_name(version));
         for (unsigned i = 0; i < FLAW_COUNT; i++) {

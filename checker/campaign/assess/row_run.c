@@ -168,9 +168,11 @@ static void judge_data(const struct record *record, struct row_run *seen)
     if (seen->is_data_unknown && seen->doubt[0] == '\0') {
         g_strlcpy(seen->doubt, "the checker cannot tell whether acknowledged writes were kept", sizeof seen->doubt);
     }
-    if (violation != NULL) {
+    if (violation != NULL && !verdict_is_accepted(record, violation)) {
         g_autofree char *name = record_copy(record, violation->guarantee);
-        g_strlcpy(seen->violated, name, sizeof seen->violated);
+        const char *bug = finding_of(record, violation)->bug;
+        g_snprintf(seen->violated, sizeof seen->violated, "%s%s%s", name, bug == NULL ? "" : " by ",
+                   bug == NULL ? "" : bug);
     }
     for (guint i = 0; i < record->verdicts->len && seen->undecided[0] == '\0'; i++) {
         const struct verdict_row *row = &g_array_index(record->verdicts, struct verdict_row, i);

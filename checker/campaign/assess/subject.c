@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "checker/runs/scenario_files.h"
+#include "sim/scenario/scenario_ensemble.h"
 #include "sim/scenario/zoo_cfg.h"
 #include "sim/time/setting_spelling.h"
 #include "sim/words/text_file.h"
@@ -256,7 +257,10 @@ static bool add_settings(struct subject *subject, const struct subject_options *
         if (setting_find_spelled(name, &setting)) {
             withdraw_setting(subject, setting);
         }
-        ok = add_option(subject, "--set", "set", *pair, error);
+        g_autoptr(GString) line = g_string_new(NULL);
+        ok = g_str_has_prefix(*pair, "apache=") ? scenario_add_apache(line, strchr(*pair, '=') + 1, error) &&
+                                                      add_lines(subject, "--apache", line->str, error)
+                                                : add_option(subject, "--set", "set", *pair, error);
     }
     if (ok && options->release != NULL) {
         withdraw_setting(subject, SETTING_RELEASE);

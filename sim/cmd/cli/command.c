@@ -173,8 +173,7 @@ struct common_options {
 static GArray *all_entries(const char *command, const GOptionEntry *entries, struct common_options *common)
 {
     static const char *const compiling[] = {"run", "sweep", "shrink", "why", "explore", "debug", NULL};
-    static const char *const with_apache[] = {"run", "sweep",  "shrink",  "why", "debug",
-                                              "try", "assess", "explore", NULL};
+    static const char *const with_apache[] = {"run", "sweep", "shrink", "why", "debug", "assess", "explore", NULL};
     const GOptionEntry apache = option_entry(OPTION_APACHE, &common->apache, NULL);
     const GOptionEntry release = option_entry(OPTION_RELEASE, &common->release, NULL);
     const GOptionEntry sanitize = {
@@ -189,8 +188,8 @@ static GArray *all_entries(const char *command, const GOptionEntry *entries, str
     GArray *all = g_array_new(TRUE, TRUE, sizeof(GOptionEntry));
     for (const GOptionEntry *entry = entries; entry->long_name != NULL; entry++) {
         g_array_append_vals(all, entry, 1);
-        if (strcmp(entry->long_name, "set") == 0 && entry_named(entries, "release") == NULL) {
-            g_array_append_val(all, release);
+        if (strcmp(entry->long_name, "set") == 0) {
+            g_array_append_vals(all, &release, entry_named(entries, "release") == NULL ? 1 : 0);
             g_array_append_vals(all, &apache, g_strv_contains(with_apache, command) ? 1 : 0);
         }
     }

@@ -415,6 +415,7 @@ int command_try(int argc, char **argv)
          "Add a line to the scenario, such as a rule or another program; may be repeated", "LINE"},
         {"without", 0, 0, G_OPTION_ARG_STRING, &order.without,
          "Switch these checks off, such as connection-errors,watches", "CHECKS"},
+        option_entry(OPTION_APACHE, &order.apache, NULL),
         option_entry(OPTION_SEEDS, &texts.seeds, SEEDS_OF_CAMPAIGN_HELP),
         option_entry(OPTION_TIME, &texts.time, "without shrinking"),
         option_entry(OPTION_JOBS, &texts.jobs, NULL),
@@ -445,8 +446,8 @@ int command_try(int argc, char **argv)
     g_strfreev(order.lines);
     g_strfreev(order.znodes);
     g_strfreev(order.properties);
-    char *strings[] = {order.module, order.class_path, texts.repository, order.kinds, order.without,
-                       texts.copies, texts.seeds,      texts.time,       texts.jobs,  texts.folder};
+    char *strings[] = {order.module, order.class_path, order.apache, texts.repository, order.kinds, order.without,
+                       texts.copies, texts.seeds,      texts.time,   texts.jobs,       texts.folder};
     for (size_t i = 0; i < ARRAY_LENGTH(strings); i++) {
         g_free(strings[i]);
     }

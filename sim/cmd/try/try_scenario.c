@@ -6,6 +6,7 @@
 #include "sim/cmd/cli/command.h"
 #include "sim/plugin/exec/exec.h"
 #include "sim/scenario/program_line.h"
+#include "sim/scenario/scenario_ensemble.h"
 #include "sim/scenario/scenario_inspect.h"
 #include "sim/words/printable.h"
 
@@ -145,6 +146,9 @@ bool try_plan_begin(struct try_plan *plan, const struct try_order *order, GError
         return false;
     }
     add_znodes(text, order->znodes);
+    if (order->apache != NULL && !scenario_add_apache(text, order->apache, error)) {
+        return false;
+    }
     g_autofree char *without = order->without == NULL ? NULL : g_strdelimit(g_strdup(order->without), ",", ' ');
     g_string_append_printf(text, "inspect%s%s\n", without == NULL ? "" : "  without ", without == NULL ? "" : without);
     plan->head = g_strdup(text->str);

@@ -12,7 +12,7 @@ enum try_stage { TRY_CALM, TRY_POINTS, TRY_CHAOS };
 struct try_order {
     char **words; /* variables, the program and its arguments */
     char *module, *kinds, *without;
-    char *class_path;
+    char *class_path, *apache;
     char **lines, **znodes, **properties;
     gboolean has_long_pauses, runs_junit;
     uint64_t copies;

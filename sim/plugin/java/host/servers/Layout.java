@@ -15,6 +15,7 @@ import java.util.zip.ZipException;
 /** Finds the server and its libraries in an unpacked release, in a built source tree, or beside a jar. */
 final class Layout {
     private static final String SERVER_JAR = "zookeeper(-\\d.*(?<!-tests|-sources|-javadoc))?\\.jar";
+    private static final String SERVER_CLASS = "org/apache/zookeeper/server/quorum/QuorumPeerMain.class";
     private static final String MODULE = "zookeeper-server/target";
 
     /** A jar, or a folder of classes. */
@@ -78,6 +79,9 @@ final class Layout {
             return false;
         }
         try (JarFile jar = new JarFile(server.toFile())) {
+            if (jar.getEntry(SERVER_CLASS) == null) {
+                throw new IOException("it lacks ZooKeeper's server; name a release, a built source tree or its jar");
+            }
             return jar.getManifest() != null && jar.getManifest().getMainAttributes().getValue("Class-Path") != null
                 && !server.getParent().endsWith("lib");
         } catch (ZipException problem) {

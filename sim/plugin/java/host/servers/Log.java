@@ -24,6 +24,7 @@ import zksim.host.servers.Wire.Output;
 final class Log extends Bytecode {
     static final String NO_LOGGER = "org/slf4j/helpers/NOPLogger";
     private static final Set<String> LEVELS = Set.of("info", "warn", "error");
+    private static final String CRITICAL = "ERROR ZooKeeperCriticalThread";
     private static final int CHARACTERS_MAX = 1000;
     /** These print the machine's surroundings and the configuration, in a hundred lines at each start. */
     private static final String CHATTY = "Environment|ZookeeperBanner|QuorumPeerConfig|BlueThrottle|ResponseCache"
@@ -74,15 +75,16 @@ final class Log extends Bytecode {
         })));
     }
 
-    /** Returns the latest exception that this thread has logged since the last call, or null. */
+    /** Returns what has ended a critical thread since the last call, or what this thread has last logged, or null. */
     Throwable takeError() {
-        return errors.remove(Thread.currentThread().getName());
+        Throwable own = errors.remove(Thread.currentThread().getName());
+        return errors.containsKey(CRITICAL) ? errors.remove(CRITICAL) : own;
     }
 
     void write(String head, Object format, Object... values) {
         Throwable error = values.length > 0 && values[values.length - 1] instanceof Throwable last ? last : null;
         if (error != null) {
-            errors.put(Thread.currentThread().getName(), error);
+            errors.put(CRITICAL.equals(head) ? CRITICAL : Thread.currentThread().getName(), error);
             server.noteError(error);
         }
         if (!isWanted) {

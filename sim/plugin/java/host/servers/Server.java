@@ -242,7 +242,8 @@ final class Server extends Copy {
 
     @Override
     protected void print(String line) {
-        if (!line.startsWith("\t")) { // the JDK's frames of a stack trace differ between runs
+        // The JDK's frames of a stack trace differ between runs, and SLF4J complains that it has no library.
+        if (!line.startsWith("\t") && !line.startsWith("SLF4J")) {
             report("OUT", line, null);
         }
     }

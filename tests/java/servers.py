@@ -1,0 +1,124 @@
+#!/usr/bin/python3
+"""tests/java/servers.py ZKSIM: Apache's own server runs in the simulation, from Debian's jars."""
+import hashlib
+import os
+import re
+import sqlite3
+import sys
+import zipfile
+from pathlib import Path
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
+from harness import IS_SLOW, check, run_tests
+from programs import FOLDER, call, has, write
+
+JAR = Path("/usr/share/java/zookeeper.jar")
+APACHE = f"--apache={JAR}"
+CALM = ("servers 3", "clients 1", "set tickTime 500ms", "workload mixed rate=5/s")
+
+
+def scenario(*lines):
+    (FOLDER / "a.scn").write_text("\n".join([*lines, ""]))
+    return "a.scn"
+
+
+def add_libraries(folder):
+    """Copies the jars that Debian's names in its manifest."""
+    folder.mkdir(parents=True)
+    with zipfile.ZipFile(JAR) as jar:
+        manifest = re.sub(r"\r?\n ", "", jar.read("META-INF/MANIFEST.MF").decode())
+    for library in (JAR.parent / name for name in re.search(r"Class-Path:(.*)", manifest)[1].split()):
+        if library.exists():
+            (folder / library.name).write_bytes(library.read_bytes())
+
+
+def source_tree(name):
+    target = FOLDER / name / "zookeeper-server/target"
+    add_libraries(target / "lib")
+    with zipfile.ZipFile(JAR) as jar:
+        jar.extractall(target / "classes")
+    return target / "classes/org/apache/zookeeper/server"
+
+
+def test_run_and_history():
+    text = call(0, "run", scenario(*CALM, "at 2s crash leader for 1s", "quiet from 4s", "run for 7s", "expect all guarantees", "expect observed sync-sent"),
+                APACHE, "--strict", "--history=h.db", "--record=messages")
+    has(text, "2 leaders", f"SHA-256 {hashlib.sha256(JAR.read_bytes()).hexdigest()}", " JDK ")
+    has(call(0, "check", "h.db", JAVA_HOME="/nowhere"), "Apache ZooKeeper 3.")
+    has(call(0, "show", "h.db", "--from=2s", "--width=200", JAVA_HOME="/nowhere"), "INFO QuorumPeer: LOOKING")
+    call(0, "report", "h.db", "-o", "h.html", JAVA_HOME="/nowhere")
+    has((FOLDER / "h.html").read_text(), "INFO Leader: LEADING")
+
+
+def test_refusals():
+    name = scenario(*CALM, "run for 1s")
+    has(call(2, "explore", scenario(*CALM, "run for 1s"), APACHE), "cannot be explored")
+    has(call(2, "run", name, APACHE, "--flaw=zk-4643"), "has its own bugs")
+    has(call(2, "run", name, APACHE, "--set=finalizeWait=1s"), "no setting 'finalizeWait'")
+    has(call(2, "run", name, APACHE, "--set=commitLogCount=5"), "ignores a 'commitLogCount'")
+    has(call(2, "run", name, APACHE, "--set=accept=zk-1"), "unknown bug")
+    has(call(2, "run", name, "--set=accept=all"), "only for the bugs of Apache's own server")
+
+
+def test_wrong_paths():
+    if not IS_SLOW:
+        return
+    (FOLDER / "unbuilt/zookeeper-server").mkdir(parents=True)
+    (FOLDER / "unbuilt/zookeeper-server/pom.xml").touch()
+    for path, words in (("nothing", "no such file"), ("unbuilt", "is not built"), ("a.scn", "cannot be read as a jar"),
+                        ("/usr/share/java/slf4j-api.jar", "lacks ZooKeeper's server")):
+        has(call(2, "run", scenario(*CALM, "run for 1s"), "--apache", path), words)
+
+
+def test_layouts_in_a_rolling_upgrade():
+    """zksim's own servers are replaced one by one, so each reads what the other kind has written."""
+    if not IS_SLOW:
+        return
+    add_libraries(FOLDER / "my release/lib")
+    (FOLDER / "my release/lib/zookeeper-3.9.9.jar").write_bytes(JAR.read_bytes())
+    source_tree("tree")
+    text = call(0, "run", scenario(*CALM, "apache my release", "at 1s configure server 2 apache=tree", "at 1s configure server 3 apache=none",
+                                   "at 2s rolling-restart servers every 3s", f"at 11s configure server 3 apache={JAR}", "at 12s crash server 3 for 1s",
+                                   "quiet from 14s", "run for 17s", "expect all guarantees", "expect sessions-lost = 0"), "--strict", "--history=up.db")
+    has(text, "my release/lib/zookeeper-3.9.9.jar", "tree/zookeeper-server/target/classes", f"ran from {JAR.resolve()}")
+    with sqlite3.connect(FOLDER / "up.db") as history:
+        starts = history.execute("SELECT count(*) FROM observations JOIN observation_types ON code = type WHERE name = 'apache'").fetchone()
+    check(starts == (6,), f"Apache's servers started {starts} times")
+
+
+def test_unfit_hook():
+    if not IS_SLOW:
+        return
+    tree = source_tree("fork") / "DataTree.class"
+    tree.write_bytes(tree.read_bytes().replace(b"reportDigestMismatch", b"notifyDigestMismatch"))
+    text = call(1, "run", scenario(*CALM, "run for 2s", "expect all guarantees"), "--apache=fork", "-v")
+    has(text, "the hook DataTree.reportDigestMismatch", "unknown replica-agreement")
+    check(re.search(r"(?m)^total-order +holds", text), text)
+
+
+def test_known_bugs():
+    if not IS_SLOW:
+        return
+    bugs = ("rewritten-snapshot", "unsynced-snapshot", "unsynced-rename", "unsynced-log", "zk-1549", "zk-2354")
+    sweep = ("sweep", *(f"apache/{bug}" for bug in bugs), "--seeds=1..4", APACHE)
+    text = has(call(1, *sweep, "-j1"), *(f"known bug {bug}: " for bug in bugs))
+    check("new failure" not in text, text)
+    # Other processes run these seeds in another order.  A bug that is not accepted still fails.
+    again = call(1, *sweep, "-j2", f"--set=accept={','.join(bugs[:-1])},zk-2332,zk-4643,zk-4394,zk-4712")
+    check(re.findall(r"known bug ([\w-]+)|new failure", again) == ["zk-2354"], again)
+    has(again, re.search(r"(?m)^digest \w+", text)[0])
+
+
+def test_commands():
+    if not IS_SLOW:
+        return
+    call(0, "shrink", "apache/zk-2354", APACHE, "--quick", "-j1", "-o", "small.scn")
+    has((FOLDER / "small.scn").read_text(), "[known: zk-2354]", f"apache   {JAR}")
+    has(call(0, "why", "apache/zk-2354", APACHE, "--steps=2", "--samples=2", "-j1"), "server-conformance")
+    write("zk.create('/a', ephemeral=True)")
+    call(0, "try", "app.py", APACHE, "--seeds=1..1", "--copies=1", "--faults=reset", "-j1")
+    has((FOLDER / "zksim-try/app.scn").read_text(), f"apache   {JAR}")
+    has(call(0, "assess", scenario(*CALM, "at 2s crash leader for 1s", "run for 6s"), APACHE, "--seeds=1..1", "-j1"), "The servers are Apache's own")
+
+
+run_tests(globals())
