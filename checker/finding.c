@@ -10,6 +10,7 @@
 #define MICROSECOND_NS 1000
 #define BEFORE_NS (2 * (int64_t)NS_PER_SECOND)
 #define CHUNK_BYTES 1024
+#define EARLIER_MAX 200U /* after so many findings of a report, only a new check gets one */
 
 struct finding *finding_new(const struct record *record, enum guarantee_id guarantee, const char *check)
 {
@@ -91,7 +92,10 @@ struct report *rule_report(struct report reports[GUARANTEE_COUNT], const char *r
 
 static bool wants_another(const struct report *report, const char *check)
 {
-    bool wants = report->earlier != NULL && strcmp(report->finding->check, check) != 0;
+    if (report->earlier == NULL || report->earlier->len < EARLIER_MAX) {
+        return report->earlier != NULL;
+    }
+    bool wants = strcmp(report->finding->check, check) != 0;
     for (guint i = 0; wants && i < report->earlier->len; i++) {
         wants = strcmp(((const struct finding *)report->earlier->pdata[i])->check, check) != 0;
     }

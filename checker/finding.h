@@ -99,7 +99,7 @@ struct report {
     int64_t checked;
     int64_t violations;
     struct finding *finding; /* of the first violation; without one NULL, or what looks like one and is allowed */
-    GPtrArray *earlier;      /* NULL; or each further check gets a finding too, and those before it wait here */
+    GPtrArray *earlier;      /* NULL; or further violations get a finding too, and those before it wait here */
     const char *unknown;     /* why it could not be judged; NULL if it could */
     char *rule;              /* the name of the one rule that it is about, or NULL */
     char *warning;           /* of a rule: what its verdict does not cover, or NULL */

@@ -3,13 +3,16 @@
 #include "checker/history/bug_marks.h"
 #include "protocol/wire/jute.h"
 
-static int64_t last_time_of(const struct finding *finding)
+/* A finding has its times in microseconds.  One without a time is about the end of the run. */
+static bool is_during(const struct finding *finding, const struct bug_mark *mark)
 {
-    int64_t last_ns = finding->times->len == 0 ? RECORD_NEVER : 0;
+    int64_t first_ns = RECORD_NEVER, last_ns = finding->times->len == 0 ? RECORD_NEVER : 0;
     for (guint i = 0; i < finding->times->len; i++) {
+        first_ns = MIN(first_ns, g_array_index(finding->times, struct finding_time, i).ns);
         last_ns = MAX(last_ns, g_array_index(finding->times, struct finding_time, i).ns);
     }
-    return last_ns;
+    bool is_over = mark->until_ns != RECORD_NEVER && mark->until_ns / 1000 <= first_ns / 1000;
+    return mark->from_ns / 1000 <= last_ns / 1000 && (!is_over || mark->from_ns / 1000 == first_ns / 1000);
 }
 
 static bool involves(const struct finding *finding, int32_t node)
@@ -24,7 +27,7 @@ static bool involves(const struct finding *finding, int32_t node)
 static bool cites_event(const struct finding *finding, const char *path)
 {
     bool does = false;
-    for (guint i = 0; path != NULL && i < finding->evidence->len; i++) {
+    for (guint i = 0; i < finding->evidence->len; i++) {
         const struct evidence *evidence = finding_evidence_at(finding, i);
         const struct record *record = finding->record;
         does |= evidence->kind == EVIDENCE_EVENT &&
@@ -38,12 +41,11 @@ static bool cites_event(const struct finding *finding, const char *path)
 static int fit_of(const struct bug_mark *mark, const struct finding *finding)
 {
     bool is_same_server = involves(finding, mark->row->node);
-    /* A finding has its times in microseconds. */
-    if (mark->row->time_ns / 1000 > last_time_of(finding) / 1000) {
+    if (!is_during(finding, mark)) {
         return 0;
     }
-    if ((is_same_server && g_strcmp0(mark->effect->check, finding->check) == 0) ||
-        cites_event(finding, mark->effect->path)) {
+    if (g_strcmp0(mark->effect->check, finding->check) == 0 &&
+        (mark->effect->path != NULL ? cites_event(finding, mark->effect->path) : is_same_server)) {
         return 3;
     }
     bool may_follow = (mark->effect->guarantees >> finding->guarantee & 1U) != 0 &&
@@ -54,9 +56,14 @@ static int fit_of(const struct bug_mark *mark, const struct finding *finding)
 static void name(const GArray *marks, int64_t accepted, struct finding *finding)
 {
     const struct bug_mark *best = NULL;
+    int best_score = 0;
     for (guint i = 0; i < marks->len; i++) {
         const struct bug_mark *mark = &g_array_index(marks, struct bug_mark, i);
-        best = fit_of(mark, finding) > (best == NULL ? 0 : fit_of(best, finding) - 1) ? mark : best;
+        int fit = fit_of(mark, finding), score = 2 * fit + ((accepted >> mark->bug & 1) == 0);
+        if (fit > 0 && score >= best_score) {
+            best = mark;
+            best_score = score;
+        }
     }
     if (best == NULL) {
         return;

@@ -1,14 +1,14 @@
 /* apache_bugs.h -- Gives a finding the name of the known bug of Apache's server that explains it.
  *
  * A mark (bug_marks.h) explains only later findings, and only those that its mechanism can cause.  Of marks that fit
- * equally well, the last one counts.
+ * equally well, the last one counts, unless its bug is accepted.
  */
 #ifndef CHECKER_HISTORY_APACHE_BUGS_H
 #define CHECKER_HISTORY_APACHE_BUGS_H
 
 #include "checker/history/history.h"
 
-/* Before the passes.  With Apache's servers, a report then keeps the first finding of each of its checks. */
+/* Before the passes.  With Apache's servers, a report then keeps the findings of later violations too. */
 void apache_bugs_prepare(struct history *history);
 
 /* After them.  Each report is left with the finding that has precedence. */

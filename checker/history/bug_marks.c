@@ -12,7 +12,8 @@
 #define READ_CACHE "read transactions that it had not synced"
 #define FAILED_WRITE "stepped down because a write had failed"
 
-static const struct bug_effect changes_data = {PRECEDENCE_DATA, .guarantees = GUARANTEES_OF_SERVERS};
+static const struct bug_effect changes_data = {PRECEDENCE_DATA, .guarantees = GUARANTEES_OF_SERVERS,
+                                               .is_lasting = true};
 /* The other checks of progress apply only while a quorum is up. */
 static const struct bug_effect stays_down = {PRECEDENCE_START, .guarantees = GUARANTEE_SET(AVAILABLE_AFTER_HEAL),
                                              .except = "server-not-rejoined", .check = "exit-without-cause"};
@@ -22,7 +23,8 @@ static const struct bug_effect revives_config = {PRECEDENCE_DATA, .check = "aban
 static const struct bug_effect forgets_promise = {PRECEDENCE_RISK, .check = "promise-forgotten"};
 static const struct bug_effect enters_early = {PRECEDENCE_RISK, .check = "epoch-before-history"};
 static const struct bug_effect leaves_leader = {PRECEDENCE_RISK, .check = "left-on-protocol-error"};
-static const struct bug_effect tells_early = {PRECEDENCE_RISK, .path = "/zookeeper/config"};
+static const struct bug_effect tells_early = {PRECEDENCE_RISK, .check = "read-older-than-event",
+                                              .path = "/zookeeper/config"};
 
 /* Rows that say what a power loss could take, or has taken.  Each may be NULL. */
 struct unsynced {
@@ -53,9 +55,14 @@ struct server {
 };
 
 struct marking {
+    const GArray *nodes;
     struct server *servers; /* by node */
     GArray *reconfigs;      /* the zxids of all that were proposed */
     GArray *marks;
+    guint *first_open; /* by node: its earlier marks have ended, or last */
+    int64_t now_ns;
+    int64_t established;                      /* the latest epoch */
+    const struct observation_row *lost_epoch; /* the last rename of a currentEpoch that was lost */
 };
 
 static void mark(struct marking *marking, enum known_bug bug, const struct bug_effect *effect,
@@ -63,7 +70,16 @@ static void mark(struct marking *marking, enum known_bug bug, const struct bug_e
 {
     int64_t release = marking->servers[row->node].release;
     if (release != 0 && known_bug_is_in(bug, release)) {
-        g_array_append_vals(marking->marks, &(struct bug_mark){bug, effect, row, words}, 1);
+        g_array_append_vals(marking->marks, &(struct bug_mark){bug, effect, row, marking->now_ns, RECORD_NEVER, words},
+                            1);
+    }
+}
+
+static void end_marks(struct marking *marking, int32_t node)
+{
+    for (guint *i = &marking->first_open[node]; *i < marking->marks->len; ++*i) {
+        struct bug_mark *open = &g_array_index(marking->marks, struct bug_mark, *i);
+        open->until_ns = open->row->node == node && !open->effect->is_lasting ? marking->now_ns : open->until_ns;
     }
 }
 
@@ -94,6 +110,7 @@ static void strike(void *context, const struct fault_row *row)
 static void refuse(struct marking *marking, const struct server *server, const struct observation_row *row)
 {
     int64_t reason = row->refused.reason;
+    bool is_of_log = reason == EXIT_CORRUPT_LOG || reason == EXIT_BROKEN; /* a gap is an exception of its own */
     if (reason == EXIT_NO_SNAPSHOT || reason == EXIT_CORRUPT_SNAPSHOT) {
         if (server->lost.rewritten != NULL) {
             mark(marking, BUG_REWRITTEN_SNAPSHOT, &stays_down, server->lost.rewritten, TORE_SNAPSHOT);
@@ -109,9 +126,9 @@ static void refuse(struct marking *marking, const struct server *server, const s
         }
     } else if (reason == EXIT_NOT_LISTED && server->config != 0) {
         mark(marking, BUG_NOT_LISTED, &stays_down, row, "did not find itself in the configuration that it had saved");
-    } else if ((reason == EXIT_BROKEN || reason == EXIT_CORRUPT_LOG) && server->lost.log != NULL) {
+    } else if (is_of_log && server->lost.log != NULL) {
         mark(marking, BUG_UNSYNCED_LOG, &stays_down, server->lost.log, READ_CACHE);
-    } else if (server->failed_write != NULL) {
+    } else if (is_of_log && server->failed_write != NULL) {
         mark(marking, BUG_ZK_4882, &stays_down, server->failed_write, FAILED_WRITE);
     } else if (reason == EXIT_CORRUPT_LOG) {
         mark(marking, BUG_ZK_2332, &stays_down, row, "could not read its log");
@@ -201,6 +218,16 @@ static void observe_role(struct marking *marking, struct server *server, const s
         server->entered = server->sync == NULL ? 0 : row->epoch_current.epoch;
         mark(marking, BUG_ZK_4643, &enters_early, row, NULL);
         break;
+    case OBSERVE_ELECTED:
+        if (marking->lost_epoch != NULL && row->elected.epoch < marking->established &&
+            row->elected.leader == g_array_index(marking->nodes, struct node_row, row->node).server) {
+            mark(marking, BUG_UNSYNCED_RENAME, &changes_data, marking->lost_epoch,
+                 "lost the rename of currentEpoch, so a server of an earlier epoch was elected");
+        }
+        break;
+    case OBSERVE_ESTABLISHED:
+        marking->established = row->established.epoch;
+        break;
     case OBSERVE_FOLLOWING:
         server->is_joining = false;
         break;
@@ -226,7 +253,13 @@ static void observe(void *context, const struct observation_row *row)
 {
     struct marking *marking = context;
     struct server *server = &marking->servers[row->node];
-    switch ((int)row->observation.type) {
+    enum observation_type type = row->observation.type;
+    marking->now_ns = row->time_ns;
+    if (type == OBSERVE_RECOVERED || type == OBSERVE_REFUSED || type == OBSERVE_FOLLOWING ||
+        type == OBSERVE_ESTABLISHED) {
+        end_marks(marking, row->node);
+    }
+    switch ((int)type) {
     case OBSERVE_APACHE:
         server->release = row->apache.release;
         break;
@@ -258,6 +291,7 @@ static void observe(void *context, const struct observation_row *row)
         break;
     case OBSERVE_RENAME_LOST:
         server->lost_rename = row;
+        marking->lost_epoch = row->rename_lost.kind == FILE_CURRENT_EPOCH ? row : marking->lost_epoch;
         if (row->rename_lost.kind == FILE_ACCEPTED_EPOCH) {
             mark(marking, BUG_UNSYNCED_RENAME, &forgets_promise, row,
                  "lost the rename of acceptedEpoch with its power");
@@ -280,7 +314,9 @@ GArray *bug_marks_of(const struct history *history)
     static const struct walk walk = {.observation = observe, .fault = strike};
     g_autofree struct server *servers = g_new0(struct server, history->record->nodes->len);
     g_autoptr(GArray) reconfigs = g_array_new(FALSE, FALSE, sizeof(zxid_t));
-    struct marking marking = {servers, reconfigs, g_array_new(FALSE, FALSE, sizeof(struct bug_mark))};
+    g_autofree guint *first_open = g_new0(guint, history->record->nodes->len);
+    struct marking marking = {history->record->nodes, servers, reconfigs,
+                              g_array_new(FALSE, FALSE, sizeof(struct bug_mark)), .first_open = first_open};
     history_walk(history, &walk, &marking);
     return marking.marks;
 }

@@ -14,14 +14,16 @@ struct bug_effect {
     uint64_t guarantees; /* of which it may fail any check but `except` */
     const char *except;
     const char *check; /* which it may fail at the same server */
-    const char *path;  /* it explains any finding about an event of this znode */
+    const char *path;  /* or in any finding about an event of this znode */
+    bool is_lasting;   /* otherwise it is over when that server starts again, or gets a role */
 };
 
 struct bug_mark {
     enum known_bug bug;
     const struct bug_effect *effect;
     const struct observation_row *row;
-    const char *words; /* what the server did there; NULL if the finding says it all */
+    int64_t from_ns, until_ns; /* of its effect */
+    const char *words;         /* what the server did there; NULL if the finding says it all */
 };
 
 /* Returns struct bug_mark, in a new array. */

@@ -1,5 +1,7 @@
 #include "checker/history/unfit_hooks.h"
 
+#define OF_ALL_OBSERVATIONS (~(GUARANTEE_SET(NO_CRASH) | GUARANTEE_SET(RULES) | GUARANTEE_SET(CLIENT_CONFORMANCE)))
+
 static uint64_t guarantees_needing(int64_t observation)
 {
     const uint64_t of_epochs = GUARANTEE_SET(DURABLE_SERVER_STATE) | GUARANTEE_SET(SERVER_CONFORMANCE);
@@ -15,13 +17,16 @@ static uint64_t guarantees_needing(int64_t observation)
         return GUARANTEE_SET(REPLICA_AGREEMENT);
     case OBSERVE_SESSION_OPENED:
         return GUARANTEE_SET(SESSION_LIFETIME);
+    case OBSERVE_SESSION_EXPIRED: /* recipes are judged by when a session has ended */
+        return GUARANTEE_SET(SESSION_LIFETIME) | (OF_ALL_OBSERVATIONS & ~GUARANTEES_OF_SERVERS);
+    case OBSERVE_SNAPSHOT_TAKEN:
+        return of_epochs | GUARANTEE_SET(DURABLE_ACKNOWLEDGED_WRITES) | GUARANTEE_SET(COMMITTED_NEVER_TRUNCATED);
     case OBSERVE_INVENTORY:
         return GUARANTEE_SET(REPLICA_AGREEMENT) | GUARANTEE_SET(NO_LEAK) | GUARANTEE_SET(DURABLE_SERVER_STATE);
     case OBSERVE_SESSION_ATTACHED:
         return 0; /* only stories and triggers use it */
     default:
-        /* The order of the transactions comes from the others, and recipes are judged against it too. */
-        return ~(GUARANTEE_SET(NO_CRASH) | GUARANTEE_SET(RULES) | GUARANTEE_SET(CLIENT_CONFORMANCE));
+        return OF_ALL_OBSERVATIONS; /* the order of the transactions comes from these */
     }
 }
 

@@ -13,6 +13,7 @@
 #include "sim/world/cutter.h"
 #include "sim/world/file.h"
 #include "sim/world/grow.h"
+#include "sim/world/world_apache.h"
 
 #define RESERVE_OCTETS (UINT64_C(1) << 28)
 
@@ -35,6 +36,7 @@ struct apache {
     struct file requests;
     uint64_t digest; /* of them */
     instant_ns deadline;
+    int ports; /* on which it listens */
     bool has_delayed_threads, has_recovered, tells_membership;
     struct streams streams[2]; /* accepted and dialled */
 };
@@ -109,6 +111,18 @@ static void dial(struct apache *self, const struct jvm_item *item, struct output
     output->open.channel = (enum channel)(item->second >> 8 & UINT8_MAX);
     output->open.port = (uint16_t)(item->second >> 16);
     begin_stream(self, output->open.conn, output->open.channel);
+}
+
+static void change_port(struct apache *self, const struct jvm_item *item, struct outputs *outputs)
+{
+    self->ports += item->second >= 0 ? 1 : -1;
+    if (self->ports > APACHE_PORTS_MAX) {
+        apache_set_problem("Apache's server listens on more than %d ports", APACHE_PORTS_MAX);
+    }
+    if (!apache_has_problem()) {
+        *outputs_add(outputs, OUTPUT_LISTEN) = (struct output){
+            OUTPUT_LISTEN, .listen = {(uint16_t)item->first, (enum channel)MAX(item->second, 0), item->second >= 0}};
+    }
 }
 
 /* ---- the other outputs ---- */
@@ -214,8 +228,7 @@ static void take(struct apache *self, const struct jvm_item *item, struct output
         outputs_close(outputs, (conn_id)item->first);
         break;
     case JVM_LISTEN:
-        *outputs_add(outputs, OUTPUT_LISTEN) = (struct output){
-            OUTPUT_LISTEN, .listen = {(uint16_t)item->first, (enum channel)MAX(item->second, 0), item->second >= 0}};
+        change_port(self, item, outputs);
         break;
     case JVM_CREATE:
     case JVM_APPEND:
@@ -350,7 +363,7 @@ static void step(struct node *node, const struct input *input, struct outputs *o
     *jvm_held(self->number) = apache_has_problem() ? 0 : self->digest;
 }
 
-struct tree *apache_tree(struct node *node, struct arena *arena, uint64_t *watches)
+struct apache_tree apache_tree(struct node *node, struct arena *arena)
 {
     struct apache *self = (struct apache *)node;
     restore(self);
@@ -358,18 +371,20 @@ struct tree *apache_tree(struct node *node, struct arena *arena, uint64_t *watch
         jvm_ask(jvm_end(jvm_begin(&(struct jvm_head){.input = JVM_TREE, .server = self->number})));
     struct jvm_item item;
     if (!jvm_next(&answer, &item)) {
-        return NULL;
+        return (struct apache_tree){0};
     }
     if (item.type != JVM_RESULT) {
         take_text(self, &item, NULL);
-        return NULL;
+        return (struct apache_tree){.is_unfit = true};
     }
     struct tree_loader loader;
     size_t consumed = 0;
     tree_loader_begin(&loader, arena, SNAPSHOT_STREAM);
-    *watches = (uint64_t)item.second;
-    bool is_whole = tree_loader_feed(&loader, item.bytes.data, bytes_size(item.bytes), &consumed) == DECODE_COMPLETE;
-    return is_whole ? tree_loader_take(&loader, item.first) : NULL;
+    if (tree_loader_feed(&loader, item.bytes.data, bytes_size(item.bytes), &consumed) != DECODE_COMPLETE) {
+        note_unfit(self, OBSERVE_INVENTORY, "ZKDatabase.serializeSnapshot (it writes another format)", NULL);
+        return (struct apache_tree){.is_unfit = true};
+    }
+    return (struct apache_tree){tree_loader_take(&loader, item.first), (uint64_t)item.second, false};
 }
 
 /* ---- the node ---- */

@@ -17,8 +17,14 @@ struct tree;
 /* `config` is a struct server_config, whose jar has been opened. */
 struct node *apache_create(struct arena *arena, const void *config);
 
-/* Returns a copy of its tree in that arena, or NULL if it has none now. */
-struct tree *apache_tree(struct node *node, struct arena *arena, uint64_t *watches);
+struct apache_tree {
+    struct tree *tree; /* NULL if it has none now */
+    uint64_t watches;
+    bool is_unfit; /* it has one that zksim cannot read */
+};
+
+/* Copies its tree into that arena. */
+struct apache_tree apache_tree(struct node *node, struct arena *arena);
 
 /* Returns a sentence for each hook that has not fitted since the last call. */
 GPtrArray *apache_take_unfit_hooks(void);

@@ -88,10 +88,9 @@ static const char *obstacle(const struct ensemble *ensemble, const struct scenar
         return "this scenario has no ZooKeeper servers; leave 'apache' out";
     }
     struct flaws flaws = simulation_flaws(scenario, options);
-    bool has_flaws = !flaws_are_off(&flaws) || simulation_releases(scenario, options) != 0;
-    return has_flaws && !ensemble->has_both_servers
-               ? "Apache's server has its own bugs; leave out 'flaw' and 'release', or 'apache'"
-               : NULL;
+    bool is_idle =
+        simulation_releases(scenario, options) != 0 || (!flaws_are_off(&flaws) && !ensemble->has_both_servers);
+    return is_idle ? "Apache's server has its own bugs; leave out 'flaw' and 'release', or 'apache'" : NULL;
 }
 
 static bool refuse(const struct scenario *scenario, const char *why, GError **error)
@@ -197,9 +196,8 @@ void servers_show_tree(const struct world *world, uint32_t index, const struct t
         server_show_tree(node->node, probe);
         return;
     }
-    uint64_t watches = 0;
     struct arena *scratch = new_scratch(node);
-    struct tree *tree = apache_tree(node->node, scratch, &watches);
+    struct tree *tree = apache_tree(node->node, scratch).tree;
     if (tree != NULL) {
         probe->look(probe->self, ((const struct server_config *)node->config)->id, tree, PROBE_AT_END);
     }
@@ -212,12 +210,14 @@ uint32_t servers_inventory(const struct world *world, uint32_t index, struct obs
     if (!node->is_apache) {
         return server_inventory(node->node, inventory);
     }
-    uint64_t watches = 0;
     struct server_config config = *(const struct server_config *)node->config;
     struct arena *scratch = new_scratch(node);
-    struct tree *tree = node->apache->status.serving ? apache_tree(node->node, scratch, &watches) : NULL;
+    struct apache_tree copy = node->apache->status.serving ? apache_tree(node->node, scratch) : (struct apache_tree){0};
     config.version = version_of_apache(apache_jar_open(config.apache, NULL)->release);
-    uint32_t count = tree == NULL ? 0 : tree_inventory(tree, &config, watches, inventory);
+    uint32_t count = copy.tree == NULL ? 0 : tree_inventory(copy.tree, &config, copy.watches, inventory);
+    if (copy.is_unfit) {
+        inventory[count++] = (struct observation){OBSERVE_UNFIT_HOOK, .unfit_hook = {.observation = OBSERVE_INVENTORY}};
+    }
     region_free(scratch);
     return count;
 }

@@ -325,7 +325,7 @@ static int64_t choice_index(enum setting setting, const char *text)
 /* A number is left to a user's protocol, which may have a setting of the same name. */
 static int64_t path_number(const char *text)
 {
-    if (g_str_equal(text, "none") || text[strspn(text, "-0123456789")] == '\0' || strchr(text, '\n') != NULL) {
+    if (g_str_equal(text, "none") || text[strspn(text, "-0123456789")] == '\0' || strpbrk(text, "#\n") != NULL) {
         return g_str_equal(text, "none") ? 0 : -1;
     }
     g_autofree char *path = g_canonicalize_filename(text, NULL);

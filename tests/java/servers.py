@@ -109,6 +109,19 @@ def test_known_bugs():
     has(again, re.search(r"(?m)^digest \w+", text)[0])
 
 
+def test_an_accepted_bug_hides_no_other():
+    """Two servers never start again, each for another reason.  Then one dies of an exception that its full disk cannot excuse."""
+    if not IS_SLOW:
+        return
+    name = scenario("servers 5", "clients 1", "set snapCount 4", "set writeBack 0", "workload register rate=10/s read=0%", "at 100ms crash server 2",
+                    "at 1500ms restart server 2", "when snapshot-taken by server 2 since 1500ms crash server 2 for 200ms", "at 3s crash server 1 for 100ms",
+                    "when recovered by server 1 since 3s after 2ms kill server 1 for 10ms", "quiet from 5s", "run for 7s", "expect all guarantees")
+    has(call(1, "sweep", name, APACHE, "--seeds=1..6", "-j1", "--set=accept=zk-2354"), "exit-without-cause [known: unsynced-snapshot]")
+    name = scenario(*CALM, "at 1s disk-full server 1 for 1ms", "at 2s configure server 1 minSessionTimeout=50s", "at 2s crash server 1 for 100ms",
+                    "run for 4s")
+    has(call(1, "run", name, APACHE), "IllegalArgumentException", "violated server-conformance")
+
+
 def test_commands():
     if not IS_SLOW:
         return

@@ -14,8 +14,8 @@ static void judge_ends(const struct record *record, enum exit_reason reason, con
     bool is_invariant = reason == EXIT_INVARIANT;
     for (guint i = 0; i < record->faults->len; i++) {
         const struct fault_row *fault = &g_array_index(record->faults, struct fault_row, i);
-        if (fault_is_exit(fault, reason) && !g_array_index(record->nodes, struct node_row, fault->node).is_server &&
-            report_violation(report, check)) {
+        bool is_server = fault->node >= 0 && g_array_index(record->nodes, struct node_row, fault->node).is_server;
+        if (fault_is_exit(fault, reason) && !is_server && report_violation(report, check)) {
             struct finding *finding = report->finding;
             g_autofree char *cause = record_copy(record, fault->argument);
             finding_variant(finding, cause);

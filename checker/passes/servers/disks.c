@@ -81,7 +81,7 @@ static void recover(const struct disks *disks, const struct observation_row *row
         return;
     }
     /* A snapshot may be named after the start of an epoch, which is no transaction. */
-    if (zxid_counter(stored->zxid) == 0 && !history_is_inherited(disks->history, found + 1) &&
+    if (zxid_counter(stored->zxid) == 0 && found >= disks->history->record->run.inherited_zxid &&
         history_position(disks->history, found, 0) == history_position(disks->history, stored->zxid, 0)) {
         return;
     }

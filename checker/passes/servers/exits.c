@@ -41,7 +41,7 @@ static unsigned excuses_of(enum exit_reason reason)
     case EXIT_UNDECODABLE:
         return HARM_LEADER;
     case EXIT_BROKEN: /* Apache's server has died of an exception that zksim does not know */
-        return HARM_ANY & ~(unsigned)HARM_LEADER;
+        return HARM_LOG | HARM_SNAPSHOT | HARM_EPOCHS;
     case EXIT_NONE:
     case EXIT_CAPACITY:
     case EXIT_INVARIANT:
