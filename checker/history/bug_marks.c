@@ -40,6 +40,7 @@ struct server {
     int64_t entered;                    /* the epoch that it has entered since, or 0 */
     bool is_joining;                    /* it does not follow that leader yet */
     zxid_t voted;                       /* its last zxid at an election, until a leader synchronises it */
+    int64_t accepted;                   /* the last epoch that it has saved as that */
     zxid_t config;                      /* the version that is in force */
 
     zxid_t logged;     /* what it has last synced */
@@ -50,6 +51,8 @@ struct server {
     /* These are for its next start. */
     struct unsynced lost;
     const struct observation_row *lost_rename, *failed_write;
+    const struct observation_row *unsaved; /* it has entered an epoch above `accepted` */
+    bool has_flipped_bit;
     bool has_crashed;  /* the page cache has outlived its last process */
     bool has_mismatch; /* its tree contradicts a digest */
 };
@@ -93,10 +96,14 @@ static void lose(const struct observation_row **unsynced, const struct observati
 
 static void strike(void *context, const struct fault_row *row)
 {
-    if (row->node < 0 || !fault_ends_process(row->kind)) {
+    if (row->node < 0) {
         return;
     }
     struct server *server = &((struct marking *)context)->servers[row->node];
+    server->has_flipped_bit |= row->kind == FAULT_FLIP_BIT;
+    if (!fault_ends_process(row->kind)) {
+        return;
+    }
     server->lost.rewritten = server->is_rewriting ? server->unsynced.rewritten : server->lost.rewritten;
     server->is_rewriting = server->has_mismatch = false;
     server->has_crashed = row->kind != FAULT_KILL && row->kind != FAULT_TORN_TAIL;
@@ -118,7 +125,9 @@ static void refuse(struct marking *marking, const struct server *server, const s
             mark(marking, BUG_UNSYNCED_SNAPSHOT, &stays_down, row, "had lost all its snapshots with its power");
         }
     } else if (reason == EXIT_EPOCH_MISMATCH) {
-        if (server->sync != NULL && server->entered == 0) {
+        if (server->unsaved != NULL) {
+            mark(marking, BUG_UNSAVED_EPOCH, &stays_down, server->unsaved, "led an epoch that it had not accepted");
+        } else if (server->sync != NULL && server->entered == 0) {
             mark(marking, BUG_ZK_2354, &stays_down, server->sync,
                  "got its leader's history, and died before it had entered the epoch");
         } else if (server->lost_rename != NULL) {
@@ -139,11 +148,15 @@ static void recover(struct marking *marking, struct server *server, const struct
 {
     const struct unsynced *lost = &server->lost;
     zxid_t zxid = row->recovered.zxid;
+    if (server->has_flipped_bit && server->has_mismatch) {
+        mark(marking, BUG_OVERLOOK_GAP, &changes_data, row, "started from an older snapshot than the damaged one");
+    }
     if (lost->snapshot != NULL && server->has_mismatch) {
         mark(marking, BUG_UNSYNCED_SNAPSHOT, &changes_data, row,
              "started from an old snapshot whose logs it had purged");
     }
-    if (lost->log != NULL && (server->has_mismatch || zxid < lost->log->recovered.zxid)) {
+    if (lost->log != NULL &&
+        (server->has_mismatch || zxid < lost->log->recovered.zxid || lost->log->recovered.zxid == server->received)) {
         mark(marking, BUG_UNSYNCED_LOG, &changes_data, lost->log, READ_CACHE);
     }
     if (server->failed_write != NULL && (server->has_mismatch || zxid < server->logged)) {
@@ -161,6 +174,7 @@ static void recover(struct marking *marking, struct server *server, const struct
     server->unsynced.snapshot = zxid == 0 ? row : server->unsynced.snapshot; /* it may have written an empty one */
     server->lost = (struct unsynced){0};
     server->lost_rename = server->failed_write = NULL;
+    server->accepted = row->recovered.accepted_epoch;
     server->logged = zxid;
     server->voted = 0;
     server->is_joining = false;
@@ -212,9 +226,15 @@ static void observe_role(struct marking *marking, struct server *server, const s
         server->logged = row->truncated.zxid;
         break;
     case OBSERVE_SNAPSHOT_LOADED:
-        server->received = server->logged = row->snapshot_loaded.zxid;
+        server->received = row->snapshot_loaded.zxid;
+        server->logged = MIN(server->logged, server->received);
+        break;
+    case OBSERVE_EPOCH_ACCEPTED:
+        server->accepted = row->epoch_accepted.epoch;
+        server->unsaved = NULL;
         break;
     case OBSERVE_EPOCH_CURRENT:
+        server->unsaved = row->epoch_current.epoch > server->accepted ? row : NULL;
         server->entered = server->sync == NULL ? 0 : row->epoch_current.epoch;
         mark(marking, BUG_ZK_4643, &enters_early, row, NULL);
         break;
@@ -287,6 +307,7 @@ static void observe(void *context, const struct observation_row *row)
         break;
     case OBSERVE_SNAPSHOT_TAKEN:
         server->unsynced.snapshot = row->snapshot_taken.is_unforced != 0 ? row : NULL;
+        server->logged = row->snapshot_taken.is_unforced != 0 ? server->logged : row->snapshot_taken.zxid;
         server->is_rewriting = false;
         break;
     case OBSERVE_RENAME_LOST:

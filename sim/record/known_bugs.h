@@ -27,7 +27,7 @@
     X(BUG_EARLY_CONFIG, "early-config", FLAW_COUNT,                                                                    \
       "a server changes /zookeeper/config before it has applied the earlier transactions")                             \
     X(BUG_UNSYNCED_LOG, "unsynced-log", FLAW_COUNT,                                                                    \
-      "after a crash, a server takes its log from the page cache and never syncs it")                                  \
+      "after a crash, a server reads files from the page cache and never syncs them")                                  \
     X(BUG_ZK_2846, "zk-2846", FLAW_ZK_2846, "a leader synchronises a learner from a log that has a gap")               \
     X(BUG_ZK_4882, "zk-4882", FLAW_ZK_4882, "a server goes on logging behind a record that it could not write")        \
     X(BUG_ZK_5094, "zk-5094", FLAW_ZK_5094,                                                                            \
@@ -40,7 +40,10 @@
     X(BUG_PENDING_CONFIG, "pending-config", FLAW_COUNT,                                                                \
       "a configuration that was only proposed keeps a server from finding a leader")                                   \
     X(BUG_ZK_4394, "zk-4394", FLAW_ZK_4394, "a learner fails at a COMMIT between NEWLEADER and UPTODATE")              \
-    X(BUG_ZK_4712, "zk-4712", FLAW_ZK_4712, "a learner goes on logging after it has stopped following")
+    X(BUG_ZK_4712, "zk-4712", FLAW_ZK_4712, "a learner goes on logging after it has stopped following")                \
+    X(BUG_OVERLOOK_GAP, "overlook-gap", FLAW_OVERLOOK_GAP,                                                             \
+      "a server passes over a damaged snapshot, although its logs have a gap there")                                   \
+    X(BUG_UNSAVED_EPOCH, "unsaved-epoch", FLAW_COUNT, "a leader goes on although it could not write acceptedEpoch")
 
 #define MEMBER(member, ...) member,
 enum known_bug { KNOWN_BUGS(MEMBER) KNOWN_BUG_COUNT };

@@ -46,10 +46,14 @@ final class HookTable {
         new Hook(BEFORE, "persistence/FileTxnSnapLog.save", "snapshot-taken", Observer::beginSnapshot),
         new Hook(AFTER, "persistence/FileTxnSnapLog.save", "snapshot-taken", Observer::endSnapshot),
         new Hook(BEFORE, "DataTree.reportDigestMismatch", "digest-mismatch", Observer::mismatch),
-        new Hook(BEFORE, "SessionTrackerImpl.trackSession", "session-opened", Observer::track),
-        new Hook(BEFORE, "ZooKeeperServer.reopenSession", "session-attached", Observer::resume),
-        new Hook(BEFORE, "ZooKeeperServer.finishSessionInit", "session-attached", Observer::attach),
-        new Hook(BEFORE, "ZooKeeperServer.expire", "session-expired", Observer::expire));
+        new Hook(BEFORE, "SessionTrackerImpl.trackSession", "session-opened",
+            (self, tracker, arguments) -> self.sessions.track(tracker, arguments)),
+        new Hook(BEFORE, "ZooKeeperServer.reopenSession", "session-attached",
+            (self, server, arguments) -> self.sessions.resume(arguments)),
+        new Hook(BEFORE, "ZooKeeperServer.finishSessionInit", "session-attached",
+            (self, server, arguments) -> self.sessions.attach(arguments)),
+        new Hook(BEFORE, "ZooKeeperServer.expire", "session-expired",
+            (self, server, arguments) -> self.sessions.expire(arguments)));
 
     interface Reader {
         void read(Observer self, Object receiver, Object value) throws ReflectiveOperationException;

@@ -25,17 +25,14 @@ final class Observer {
     private static final int SNAP = 15;
     private static final int MULTI = 14;
     private static final int DELETE_CONTAINER = 20;
-    private static final String SESSION = "sessionId";
     private static final String ZXID = "zxid";
     private static final String TYPE = "type";
 
+    final Sessions sessions = new Sessions(this);
     private final Server server;
     /** What a hook BEFORE leaves for the hook AFTER. Several threads may be in those methods. */
     private final Map<Thread, Long> remembered = new HashMap<>();
     private final Set<Thread> forcing = new HashSet<>();
-    private final Set<Long> localSessions = new HashSet<>();
-    /** The connections on which a client asks for its session again. */
-    private final Set<Integer> resuming = new HashSet<>();
     private final Set<HookTable.Hook> unfit = new HashSet<>();
     private final List<long[]> applied = new ArrayList<>();
     /** Null in a standalone server. */
@@ -75,7 +72,7 @@ final class Observer {
         }
     }
 
-    private void say(String name, long... values) {
+    void say(String name, long... values) {
         sayAbout("", name, values);
     }
 
@@ -87,12 +84,12 @@ final class Observer {
         server.say(Output.OBSERVE, server.host.observations.get(name), 0, text, bytes.array());
     }
 
-    private static Object first(Object arguments) {
+    static Object first(Object arguments) {
         return ((Object[]) arguments)[0];
     }
 
     /** It may be an AtomicLong. */
-    private static long number(Object object, String... fields) throws ReflectiveOperationException {
+    static long number(Object object, String... fields) throws ReflectiveOperationException {
         return ((Number) Fields.get(object, fields)).longValue();
     }
 
@@ -362,39 +359,6 @@ final class Observer {
             say("digest-mismatch", (Long) first(arguments), 0, number(tree, "nodes", "hash", "hash"));
         }
         mismatched = tree;
-    }
-
-    // Sessions
-
-    void track(Object tracker, Object arguments) throws ReflectiveOperationException {
-        Long session = (Long) first(arguments);
-        if (((Map<?, ?>) Fields.get(tracker, "sessionsById")).containsKey(session)) {
-            return;
-        }
-        if (tracker.getClass().getName().endsWith(".LocalSessionTracker")) {
-            localSessions.add(session);
-            say("session-local", session);
-        } else {
-            localSessions.remove(session);
-            say("session-opened", session, (Integer) ((Object[]) arguments)[1]);
-        }
-    }
-
-    void resume(Object self, Object arguments) throws ReflectiveOperationException {
-        resuming.add(Server.idOf(Fields.get(first(arguments), "sock")));
-    }
-
-    void attach(Object self, Object arguments) throws ReflectiveOperationException {
-        boolean isResumed = resuming.remove(Server.idOf(Fields.get(first(arguments), "sock")));
-        if ((Boolean) ((Object[]) arguments)[1]) {
-            say("session-attached", number(first(arguments), SESSION),
-                Server.idOf(Fields.get(first(arguments), "sock")), isResumed ? 1 : 0);
-        }
-    }
-
-    void expire(Object self, Object arguments) throws ReflectiveOperationException {
-        long session = first(arguments) instanceof Long id ? id : number(first(arguments), SESSION);
-        say(localSessions.contains(session) ? "local-expired" : "session-expired", session);
     }
 
     /** Null before it is loaded, and while a transaction is applied. */
