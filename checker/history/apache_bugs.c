@@ -11,6 +11,10 @@ static bool is_during(const struct finding *finding, const struct bug_mark *mark
         first_ns = MIN(first_ns, g_array_index(finding->times, struct finding_time, i).ns);
         last_ns = MAX(last_ns, g_array_index(finding->times, struct finding_time, i).ns);
     }
+    for (guint i = 0; i < finding->evidence->len; i++) { /* the part of a multi has no time in its line */
+        int64_t at_ns = finding_evidence_at(finding, i)->time_ns;
+        last_ns = at_ns == RECORD_NEVER ? last_ns : MAX(last_ns, at_ns);
+    }
     bool is_over = mark->until_ns != RECORD_NEVER && mark->until_ns / 1000 <= first_ns / 1000;
     return mark->from_ns / 1000 <= last_ns / 1000 && (!is_over || mark->from_ns / 1000 == first_ns / 1000);
 }

@@ -41,6 +41,7 @@ struct server {
     bool is_joining;                    /* it does not follow that leader yet */
     zxid_t voted;                       /* its last zxid at an election, until a leader synchronises it */
     int64_t accepted;                   /* the last epoch that it has saved as that */
+    zxid_t diff_end;                    /* of the last DIFF with transactions that this process has got */
     zxid_t config;                      /* the version that is in force */
 
     zxid_t logged;     /* what it has last synced */
@@ -176,7 +177,7 @@ static void recover(struct marking *marking, struct server *server, const struct
     server->lost_rename = server->failed_write = NULL;
     server->accepted = row->recovered.accepted_epoch;
     server->logged = zxid;
-    server->voted = 0;
+    server->voted = server->diff_end = 0;
     server->is_joining = false;
 }
 
@@ -200,19 +201,24 @@ static void look(struct marking *marking, struct server *server, const struct ob
     server->voted = own;
 }
 
-static void observe_role(struct marking *marking, struct server *server, const struct observation_row *row)
+static void observe_sync(struct marking *marking, struct server *server, const struct observation_row *row)
 {
     switch ((int)row->observation.type) {
-    case OBSERVE_LOOKING:
-        look(marking, server, row);
-        break;
     case OBSERVE_SYNC_RECEIVED:
         if (row->sync_received.own_zxid < server->logged) {
             mark(marking, BUG_ZK_4712, &changes_data, row, "was synchronised as if its log were shorter");
         }
+        if (row->sync_received.method == PACKET_DIFF && row->sync_received.own_zxid < row->sync_received.zxid) {
+            server->diff_end = row->sync_received.zxid;
+        }
         server->sync = row;
         server->entered = server->voted = 0;
         server->is_joining = true;
+        break;
+    case OBSERVE_SYNC_SENT:
+        if (row->sync_sent.method != PACKET_SNAP && row->sync_sent.learner_zxid < server->diff_end) {
+            mark(marking, BUG_ZK_4925, &changes_data, row, "sent a DIFF without what it had got in one");
+        }
         break;
     case OBSERVE_LOG_SENT:
         if (row->log_sent.zxid_before < server->received) {
@@ -228,6 +234,17 @@ static void observe_role(struct marking *marking, struct server *server, const s
     case OBSERVE_SNAPSHOT_LOADED:
         server->received = row->snapshot_loaded.zxid;
         server->logged = MIN(server->logged, server->received);
+        break;
+    default:
+        break;
+    }
+}
+
+static void observe_role(struct marking *marking, struct server *server, const struct observation_row *row)
+{
+    switch ((int)row->observation.type) {
+    case OBSERVE_LOOKING:
+        look(marking, server, row);
         break;
     case OBSERVE_EPOCH_ACCEPTED:
         server->accepted = row->epoch_accepted.epoch;
@@ -325,6 +342,7 @@ static void observe(void *context, const struct observation_row *row)
         recover(marking, server, row);
         break;
     default:
+        observe_sync(marking, server, row);
         observe_role(marking, server, row);
         break;
     }

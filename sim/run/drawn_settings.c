@@ -392,6 +392,9 @@ char *drawn_settings_text(const struct scenario *scenario, const struct settings
     GString *text = g_string_new(NULL);
     collect_settings(scenario, overruling, &given);
     drawn_settings_settle(scenario, overruling, seed, &all, &knobs);
+    if (apache_servers_exist(scenario, &given)) {
+        apache_servers_fix_settings(&given);
+    }
     for (enum setting setting = 0; setting < SETTING_COUNT; setting++) {
         if (all.given[setting] && !given.given[setting] && drawn_settings_matter(scenario, setting)) {
             add_setting(text, &all, setting);

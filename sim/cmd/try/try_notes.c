@@ -53,7 +53,9 @@ static void note_finding(struct packer *packer, const char *name, const struct f
     g_autofree char *key = printable_line(signature);
     g_autofree char *shown_name = printable_line(name);
     g_autofree char *message = printable_line(has_message ? finding->variant : finding_headline(finding));
-    note(packer, NOTE_FINDING, "%c\t%s\t%s" EXAMPLE "%s", rank_of(name), shown_name, key, message);
+    g_autofree char *bug =
+        finding->bug == NULL ? g_strdup("") : g_strdup_printf("The server has the known bug %s. ", finding->bug);
+    note(packer, NOTE_FINDING, "%c\t%s\t%s" EXAMPLE "%s%s", rank_of(name), shown_name, key, bug, message);
 }
 
 static bool is_about_program(const struct record *record, const struct verdict_row *row, const char *name)
