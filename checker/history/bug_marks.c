@@ -53,7 +53,7 @@ struct server {
     struct unsynced lost;
     const struct observation_row *lost_rename, *failed_write;
     const struct observation_row *unsaved; /* it has entered an epoch above `accepted` */
-    bool has_flipped_bit;
+    bool has_flipped_bit, has_failed_fsync;
     bool has_crashed;  /* the page cache has outlived its last process */
     bool has_mismatch; /* its tree contradicts a digest */
 };
@@ -102,6 +102,7 @@ static void strike(void *context, const struct fault_row *row)
     }
     struct server *server = &((struct marking *)context)->servers[row->node];
     server->has_flipped_bit |= row->kind == FAULT_FLIP_BIT;
+    server->has_failed_fsync |= row->kind == FAULT_FSYNC_FAIL;
     if (!fault_ends_process(row->kind)) {
         return;
     }
@@ -140,6 +141,9 @@ static void refuse(struct marking *marking, const struct server *server, const s
         mark(marking, BUG_UNSYNCED_LOG, &stays_down, server->lost.log, READ_CACHE);
     } else if (is_of_log && server->failed_write != NULL) {
         mark(marking, BUG_ZK_4882, &stays_down, server->failed_write, FAILED_WRITE);
+    } else if (reason == EXIT_CORRUPT_LOG && server->has_failed_fsync &&
+               !known_bug_is_in(BUG_ZK_2332, server->release)) {
+        mark(marking, BUG_ZK_4882, &stays_down, row, "could not read a log whose fsync had failed");
     } else if (reason == EXIT_CORRUPT_LOG) {
         mark(marking, BUG_ZK_2332, &stays_down, row, "could not read its log");
     }
@@ -186,10 +190,6 @@ static void recover(struct marking *marking, struct server *server, const struct
 static void look(struct marking *marking, struct server *server, const struct observation_row *row)
 {
     zxid_t own = row->looking.own_zxid;
-    if (server->is_joining && server->sync->sync_received.method == PACKET_TRUNC && server->entered == 0 &&
-        own > server->logged) {
-        mark(marking, BUG_ZK_5094, &changes_data, row, "votes with transactions that are in none of its files");
-    }
     for (guint i = 0; i < marking->reconfigs->len; i++) {
         zxid_t proposed = g_array_index(marking->reconfigs, zxid_t, i);
         if (proposed > server->config && proposed <= own && zxid_epoch(proposed) == zxid_epoch(own)) {

@@ -30,8 +30,6 @@
       "after a crash, a server reads files from the page cache and never syncs them")                                  \
     X(BUG_ZK_2846, "zk-2846", FLAW_ZK_2846, "a leader synchronises a learner from a log that has a gap")               \
     X(BUG_ZK_4882, "zk-4882", FLAW_ZK_4882, "a server goes on logging behind a record that it could not write")        \
-    X(BUG_ZK_5094, "zk-5094", FLAW_ZK_5094,                                                                            \
-      "a learner keeps what it has applied behind an interrupted TRUNC, and never logs it")                            \
     X(BUG_LATE_APPLY, "late-apply", FLAW_COUNT, "a thread of a role that has ended applies a transaction again")       \
     X(BUG_STALE_CONFIG, "stale-config", FLAW_COUNT,                                                                    \
       "a new leader activates a proposed configuration that has been dropped")                                         \
