@@ -221,7 +221,7 @@ static void observe_sync(struct marking *marking, struct server *server, const s
         }
         break;
     case OBSERVE_LOG_SENT:
-        if (row->log_sent.zxid_before < server->received) {
+        if (row->log_sent.zxid_before <= server->received && server->received != 0) {
             mark(marking, BUG_ZK_2846, &changes_data, row, "sent its log, which lacks what it had got as a snapshot");
         }
         break;
