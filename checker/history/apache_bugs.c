@@ -15,8 +15,9 @@ static bool is_during(const struct finding *finding, const struct bug_mark *mark
         int64_t at_ns = finding_evidence_at(finding, i)->time_ns;
         last_ns = at_ns == RECORD_NEVER ? last_ns : MAX(last_ns, at_ns);
     }
-    if (g_str_equal(finding->check, "leader-lacks-commit")) { /* the transaction may have taken effect only later */
-        last_ns = RECORD_NEVER;
+    if (g_str_equal(finding->check, "leader-lacks-commit") ||
+        g_str_equal(finding->check, "broadcast-before-delivery")) {
+        last_ns = RECORD_NEVER; /* the transaction may have taken effect only later */
     }
     bool is_over = mark->until_ns != RECORD_NEVER && mark->until_ns / 1000 <= first_ns / 1000;
     return mark->from_ns / 1000 <= last_ns / 1000 && (!is_over || mark->from_ns / 1000 == first_ns / 1000);

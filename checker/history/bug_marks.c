@@ -129,7 +129,7 @@ static void refuse(struct marking *marking, const struct server *server, const s
     } else if (reason == EXIT_EPOCH_MISMATCH) {
         if (server->unsaved != NULL) {
             mark(marking, BUG_UNSAVED_EPOCH, &stays_down, server->unsaved, "led an epoch that it had not accepted");
-        } else if (server->sync != NULL && server->entered == 0) {
+        } else if (server->sync != NULL && server->entered < MAX(1, zxid_epoch(server->sync->sync_received.zxid))) {
             mark(marking, BUG_ZK_2354, &stays_down, server->sync,
                  "got its leader's history, and died before it had entered the epoch");
         } else if (server->lost_rename != NULL) {
@@ -141,11 +141,13 @@ static void refuse(struct marking *marking, const struct server *server, const s
         mark(marking, BUG_UNSYNCED_LOG, &stays_down, server->lost.log, READ_CACHE);
     } else if (is_of_log && server->failed_write != NULL) {
         mark(marking, BUG_ZK_4882, &stays_down, server->failed_write, FAILED_WRITE);
-    } else if (reason == EXIT_CORRUPT_LOG && server->has_failed_fsync &&
-               !known_bug_is_in(BUG_ZK_2332, server->release)) {
-        mark(marking, BUG_ZK_4882, &stays_down, row, "could not read a log whose fsync had failed");
-    } else if (reason == EXIT_CORRUPT_LOG) {
+    } else if (reason == EXIT_CORRUPT_LOG && known_bug_is_in(BUG_ZK_2332, server->release)) {
         mark(marking, BUG_ZK_2332, &stays_down, row, "could not read its log");
+    } else if (reason == EXIT_CORRUPT_LOG && server->has_failed_fsync) {
+        mark(marking, BUG_ZK_4882, &stays_down, row, "could not read a log whose fsync had failed");
+    } else if (reason == EXIT_CORRUPT_LOG && server->lost.snapshot != NULL) {
+        mark(marking, BUG_EMPTY_LOGS, &stays_down, server->lost.snapshot,
+             "began a new log for a snapshot, before it had synced the last");
     }
 }
 

@@ -42,7 +42,9 @@
     X(BUG_OVERLOOK_GAP, "overlook-gap", FLAW_OVERLOOK_GAP,                                                             \
       "a server passes over a damaged snapshot, although its logs have a gap there")                                   \
     X(BUG_UNSAVED_EPOCH, "unsaved-epoch", FLAW_COUNT, "a leader goes on although it could not write acceptedEpoch")    \
-    X(BUG_ZK_4925, "zk-4925", FLAW_ZK_4925, "a leader's DIFF lacks the transactions that it has got in a DIFF itself")
+    X(BUG_ZK_4925, "zk-4925", FLAW_ZK_4925, "a leader's DIFF lacks the transactions that it has got in a DIFF itself") \
+    X(BUG_EMPTY_LOGS, "empty-logs", FLAW_COUNT,                                                                        \
+      "a server begins a log before it has synced the last, and never starts if both are empty")
 
 #define MEMBER(member, ...) member,
 enum known_bug { KNOWN_BUGS(MEMBER) KNOWN_BUG_COUNT };
