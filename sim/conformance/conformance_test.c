@@ -252,7 +252,8 @@ static enum exit_reason start_simulated(struct conformance_test *test)
     test->now += NS_PER_MS; /* session ids come from the clock */
     test->region = region_renew(test->region);
     test->node = server_create(test->region, &test->config);
-    cause(test, (struct input){.type = INPUT_BOOT, .boot = {test_image(test), random_next(test->random)}});
+    cause(test,
+          (struct input){.type = INPUT_BOOT, .boot = {.disk = test_image(test), .seed = random_next(test->random)}});
     enum exit_reason refusal = test->exit;
     test->exit = EXIT_NONE;
     if (test->node != NULL) {
