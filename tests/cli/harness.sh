@@ -52,7 +52,7 @@ int main(int argc, char **argv)
     return 1;
 }
 END
-read -ra options < <(make -s MODE=asan --eval 'options: ; @echo $(OPTIMISE) $(LINK)' options)
+read -ra options < <(make -s MODE=asan LDFLAGS= --eval 'options: ; @echo $(OPTIMISE) $(LINK)' options)
 gcc -w "${options[@]}" "$scratch/faulty.c" -o "$scratch/faulty"
 passes "expect_status 1 $scratch/faulty nothing"
 for case in freed:heap-use-after-free overflow:'signed integer overflow' leak:'detected memory leaks'; do
