@@ -20,6 +20,7 @@ struct finding *finding_new(const struct record *record, enum guarantee_id guara
         .guarantee = guarantee,
         .former = guarantee,
         .check = check,
+        .bug_step = -1,
         .lines = g_array_new(FALSE, FALSE, sizeof(struct finding_line)),
         .evidence = g_array_new(FALSE, FALSE, sizeof(struct evidence)),
         .times = g_array_new(FALSE, FALSE, sizeof(struct finding_time)),

@@ -73,6 +73,12 @@ enum precedence {
     PRECEDENCE_ACCEPTED,
 };
 
+/* A time in which a node of ZooKeeper waited too long. */
+struct finding_wait {
+    int32_t node; /* a client or a server; -1: the whole ensemble */
+    int64_t from_ns, until_ns;
+};
+
 struct finding {
     const struct record *record;
     enum guarantee_id guarantee;
@@ -83,6 +89,8 @@ struct finding {
     const char *bug;          /* the name of the known bug of Apache's server that explains it, or NULL */
     const char *path;         /* of the znode that it is about, where the evidence does not tell; or NULL */
     const char *trait;        /* what reruns must show as well, although it is no part of the signature; or NULL */
+    int32_t bug_step;         /* the index of the evidence that shows the known bug, or -1 */
+    struct finding_wait wait; /* has no length if the finding is about something else */
     enum precedence precedence;
     int64_t more;        /* further violations of the guarantee */
     GArray *lines;       /* struct finding_line */

@@ -96,6 +96,7 @@ static void name(const GArray *marks, int64_t accepted, struct finding *finding)
     finding_detail(finding, "%s bug %s: %s", is_accepted ? "accepted" : "known", finding->bug,
                    known_bug_mechanism(best->bug));
     if (best->words != NULL) {
+        finding->bug_step = (int32_t)finding->evidence->len;
         finding_observation(finding, best->row, "%s", best->words);
     }
 }

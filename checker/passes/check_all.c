@@ -8,6 +8,7 @@
 #include "checker/history/lost_disks.h"
 #include "checker/history/unfit_hooks.h"
 #include "checker/passes/rules/bound_sometimes.h"
+#include "checker/passes/rules/expectations.h"
 
 #define NOTHING_TO_CHECK "there was nothing to check"
 
@@ -255,6 +256,7 @@ static struct history *checked_history(const struct record *record)
         for (struct report *report = &history->reports[i]; report != NULL; report = report->next) {
             if (report->violations > 0) {
                 report->finding->more = report->violations - 1;
+                wait_cite_own(report->finding);
                 configurations_explain(history, report->finding);
             }
         }

@@ -104,6 +104,19 @@ int64_t subject_wait_end_ns(const struct finding *finding)
     return end_ns;
 }
 
+int64_t subject_amid_wait_ns(const struct finding *finding)
+{
+    int64_t longest_ns = 0, middle_ns = finding->wait.from_ns / 2 + finding->wait.until_ns / 2;
+    for (guint i = 0; i < finding->evidence->len; i++) {
+        const struct evidence *phase = finding_evidence_at(finding, i);
+        if (phase->part == PART_PHASE && phase->until_ns - phase->time_ns > longest_ns) {
+            longest_ns = phase->until_ns - phase->time_ns;
+            middle_ns = phase->time_ns + longest_ns / 2;
+        }
+    }
+    return middle_ns;
+}
+
 static bool is_of_wait(const struct finding *finding)
 {
     bool waits = false;
@@ -191,12 +204,7 @@ const char *subject_risk(const struct finding *finding)
     return risk_of(finding->guarantee == GUARANTEE_SERVER_CONFORMANCE ? finding->former : finding->guarantee);
 }
 
-/* It is cited last, in the line after that which names the bug (history/apache_bugs.c). */
 const struct evidence *subject_bug_step(const struct finding *finding)
 {
-    if (finding->bug == NULL || finding->evidence->len == 0) {
-        return NULL;
-    }
-    const struct evidence *last = finding_evidence_at(finding, finding->evidence->len - 1);
-    return g_str_has_suffix(finding_line_at(finding, finding->lines->len - 1)->text, last->words) ? last : NULL;
+    return finding->bug_step < 0 ? NULL : finding_evidence_at(finding, (guint)finding->bug_step);
 }

@@ -24,6 +24,9 @@ struct subject subject_find(const struct finding *finding, const struct effects 
 /* When the last phase of its wait ends; -1 if it cites no phases. */
 int64_t subject_wait_end_ns(const struct finding *finding);
 
+/* The middle of its wait's longest phase, or of the whole wait if no phases are known; 0 if it has no wait. */
+int64_t subject_amid_wait_ns(const struct finding *finding);
+
 /* The last time that the finding names.  A query's sentence may speak of a later one than the rows that it cites. */
 int64_t subject_last_ns(const struct finding *finding);
 

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "checker/finding.h"
 #include "checker/timeline/obstacle.h"
 
 #define FLIGHT_NS (500 * (int64_t)NS_PER_MS)
@@ -82,6 +83,9 @@ static void add_phase(GArray *phases, const char *text, int64_t from_ns, int64_t
 {
     while (phases->len > 0) {
         struct outage_phase *last = &g_array_index(phases, struct outage_phase, phases->len - 1);
+        if (last->until_ns < from_ns) {
+            break;
+        }
         if (g_str_equal(last->text, text)) {
             last->until_ns = until_ns;
             return;
@@ -222,6 +226,55 @@ struct outage_causes *outage_causes_new(const struct record *record, const struc
         obstacle_clear(&part_at(&tally, i)->obstacle);
     }
     g_array_free(tally.parts, TRUE);
+    return causes;
+}
+
+/* Returns a new string.  `role` is the beginning or the end of an election. */
+static char *role_words(const struct record *record, const struct observation_row *role)
+{
+    g_autofree char *name = node_name_of(record, role->node);
+    if (role->type == OBSERVE_LOOKING) {
+        return g_strdup_printf("%s looked for a leader", name);
+    }
+    if (role->elected.leader == g_array_index(record->nodes, struct node_row, (guint)role->node).server) {
+        return g_strdup_printf("%s had elected itself, and waited for followers", name);
+    }
+    return g_strdup_printf("%s had elected server %" G_GINT64_FORMAT ", and tried to join it", name,
+                           record_server_id(record, role->elected.leader));
+}
+
+static void add_role(GArray *phases, const struct record *record, const struct observation_row *role, int64_t from_ns,
+                     int64_t until_ns)
+{
+    if (role != NULL && until_ns > MAX(role->time_ns, from_ns)) {
+        g_autofree char *words = role_words(record, role);
+        add_phase(phases, words, MAX(role->time_ns, from_ns), until_ns);
+    }
+}
+
+struct outage_causes *outage_causes_of_server(const struct record *record, int32_t server, struct period period)
+{
+    struct outage_causes *causes = g_new(struct outage_causes, 1);
+    *causes = (struct outage_causes){.nodes = g_array_new(FALSE, FALSE, sizeof(guint)),
+                                     .phases = g_array_new(FALSE, FALSE, sizeof(struct outage_phase))};
+    g_array_set_clear_func(causes->phases, clear_phase);
+    const struct observation_row *role = NULL;
+    for (guint i = 0; i < record->observations->len; i++) {
+        const struct observation_row *said = &g_array_index(record->observations, struct observation_row, i);
+        bool is_role = said->type == OBSERVE_LOOKING || said->type == OBSERVE_ELECTED;
+        if (said->node == server && said->time_ns < period.until_ns &&
+            (is_role || said->type == OBSERVE_STEPPED_DOWN)) {
+            add_role(causes->phases, record, role, period.from_ns, said->time_ns);
+            role = is_role ? said : NULL;
+        }
+    }
+    add_role(causes->phases, record, role, period.from_ns, period.until_ns);
+    g_autoptr(GArray) expiries = expiries_between(record, period.from_ns, period.until_ns);
+    for (guint i = 0; i < expiries->len; i++) {
+        const struct expiry *expiry = &g_array_index(expiries, struct expiry, i);
+        causes->timeout = expiry->said->node == server ? expiry->timeout : causes->timeout;
+    }
+    causes->name = causes->phases->len == 0 ? "unexplained" : "election";
     return causes;
 }
 

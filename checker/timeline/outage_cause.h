@@ -25,6 +25,9 @@ struct outage_causes *outage_causes_new(const struct record *record, const struc
 struct outage_causes *outage_causes_between(const struct record *record, bool is_of_writes, int32_t client,
                                             struct period period);
 
+/* Why a server that is up serves nobody in that time: its searches for a leader, and what came of each. */
+struct outage_causes *outage_causes_of_server(const struct record *record, int32_t server, struct period period);
+
 void outage_causes_free(struct outage_causes *causes);
 
 #endif

@@ -6,6 +6,7 @@
 #include "checker/guarantee.h"
 #include "checker/shrink/signature.h"
 #include "plots/diagram/diagram.h"
+#include "plots/diagram/summary.h"
 #include "plots/page/page.h"
 #include "plots/story/experiment_text.h"
 #include "plots/story/program_text.h"
@@ -112,16 +113,11 @@ static void add_remarks(GString *out, const struct lab_failure *failure, const s
     add_forgetful(out, program, record, failed_ns);
 }
 
-static bool is_of_query(const struct finding *finding)
-{
-    return finding != NULL && g_str_has_prefix(finding_subject(finding), "always query ");
-}
-
 static void add_violation(GString *out, const struct finding *original, const struct experiment *experiment)
 {
     g_string_append(out, "What went wrong:\n");
     finding_explain(experiment != NULL ? experiment->finding : original, out);
-    if (!is_of_query(original)) { /* the name of its file says nothing */
+    if (!summary_is_of_query(original)) { /* the name of its file says nothing */
         g_string_append_printf(out, "\n  This breaks '%s'.", finding_subject(original));
     }
 }
@@ -211,8 +207,9 @@ static struct experiment *find_causes(const struct lab_failure *failure, const s
     }
     /* A query may count on the faults of its scenario, so its sentence could be untrue of a smaller one. */
     const struct finding *finding = main_finding(record, failure->rule);
-    return experiment_run(&(struct experiment_order){failure->scenario, &(struct run_options){0}, .finding = finding,
-                                                     .keeps_scenario = is_of_query(finding)});
+    return experiment_run(
+        &(struct experiment_order){failure->scenario, &(struct run_options){0}, .finding = finding,
+                                   .keeps_scenario = finding != NULL && summary_is_of_query(finding)});
 }
 
 static char *summarise(const struct lab_failure *failure, const struct record *record)

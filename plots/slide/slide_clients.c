@@ -121,12 +121,6 @@ static void follow_znode(struct story *story, const struct operation_row *call, 
                             (struct story_point){call->server, call->returned_ns, call->returned_seq},
                             is_unseen ? rank : RANK_NONE);
     }
-    if (last != NULL && change_is_ephemeral(last)) {
-        story_follow_session(story, last->effect->session, rank - 1);
-        story_reach(story, story_visit_transaction,
-                    g_hash_table_lookup(story->effects.by_closed_session, &last->effect->session),
-                    story_is_about_program(story) ? rank - 2 : rank - 1);
-    }
     if (next != NULL && call->watch && next->effect->applied->time_ns <= story->until_ns) {
         story_reach(story, story_visit_call, next->effect->call, rank - 1);
         story_follow_missed(story, next->effect, (struct story_point){call->server, story->until_ns, UINT64_MAX},
@@ -200,7 +194,9 @@ void story_follow_znode_life(struct story *story, const char *path)
         return;
     }
     story_follow_session_life(story, made->effect->session);
-    if (life.end != NULL && rank == RANK_LINK) {
+    if (rank != RANK_LINK) {
+        story_reach(story, story_visit_transaction, life.end, RANK_LINK);
+    } else if (life.end != NULL) {
         g_autofree char *owner = node_name_of(story->record, made->effect->call->client);
         story_note(story, story_point_of(life.end->applied), RANK_EVIDENCE,
                    "ends %s's session, which deletes ephemeral %.*s", owner, PATH_SHOWN_MAX, path);
@@ -347,7 +343,6 @@ void story_follow_client(struct story *story, struct story_point at, int rank)
     }
     const struct operation_row *last = calls->pdata[calls->len - 1];
     story_follow_session(story, last->session, rank);
-    follow_connection(story, last, rank - 1);
     if (story_is_about_program(story) || (at.node == story->waiting && !story->is_about_servers)) {
         follow_program(story, calls, rank);
     } else if (last->opcode != OP_GET_DATA || last->outcome != OUTCOME_OK || last->result_data.length > 0) {

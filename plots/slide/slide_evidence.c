@@ -58,19 +58,21 @@ static bool is_configure(const struct story *story, const struct evidence *evide
 /* Unless the check blames one, the violating event is the piece of evidence that begins last.
  * One without a time counts only if all are such.
  * So does a delivery at the head of the evidence, which only shows that its transaction was committed.  A node
- * at the head is what the finding is about, and the rest describes its circumstances. */
+ * at the head is what the finding is about, and the rest describes its circumstances.  So does all that
+ * follows the first phase of a wait. */
 static guint find_harm(const struct story *story)
 {
     guint harm = 0;
     int64_t last_ns = -1;
-    for (guint i = 0; i < story->finding->evidence->len; i++) {
+    for (guint i = 0; i < story->finding->evidence->len && finding_evidence_at(story->finding, i)->part != PART_PHASE;
+         i++) {
         const struct evidence *evidence = finding_evidence_at(story->finding, i);
         bool is_premise = i == 0 && evidence->part == PART_DELIVERY;
         int64_t time_ns = evidence->time_ns == RECORD_NEVER || is_premise ? -1 : evidence->time_ns;
         bool is_subject = i == 0 && evidence->kind == EVIDENCE_NODE && evidence->time_ns == RECORD_NEVER;
         time_ns = evidence->part == PART_WAITING || is_subject || evidence->is_blamed ? RECORD_NEVER : time_ns;
         if (has_node(story, evidence) && time_ns >= last_ns && !is_configure(story, evidence) &&
-            evidence->part != PART_PHASE && (i == 0 || evidence != subject_bug_step(story->finding))) {
+            (i == 0 || evidence != subject_bug_step(story->finding))) {
             harm = i;
             last_ns = time_ns;
         }
@@ -153,10 +155,6 @@ static void read_call(struct story *story, const struct operation_row *call, enu
 {
     story_keep_call(story, call, (int)rank);
     story_reach(story, story_visit_call, subject_wait_end_ns(story->finding) < 0 ? call : NULL, RANK_EVIDENCE);
-    if (rank == RANK_HARM && story->finding->guarantee == GUARANTEE_AVAILABLE_AFTER_HEAL) {
-        begin_wait(story, call->client, call->invoked_ns);
-        story->until_ns = MAX(story->until_ns, deadline_of(story, call));
-    }
 }
 
 static void read_observation(struct story *story, GArray *notes, const struct evidence *evidence,
@@ -182,9 +180,8 @@ static void read_node(struct story *story, GArray *notes, const struct evidence 
     int64_t time_ns = evidence->time_ns == RECORD_NEVER ? time_of_state(story) : evidence->time_ns;
     add_note(story, notes, (struct story_point){evidence->node, time_ns, seq_at(story, time_ns)}, evidence->words,
              rank);
-    bool may_wait =
-        !story_is_server(story, evidence->node) || story->finding->guarantee == GUARANTEE_AVAILABLE_AFTER_HEAL;
-    if (rank == RANK_HARM && may_wait && (evidence->time_ns == RECORD_NEVER || evidence->part == PART_WAITING)) {
+    if (rank == RANK_HARM && !story_is_server(story, evidence->node) &&
+        (evidence->time_ns == RECORD_NEVER || evidence->part == PART_WAITING)) {
         for (guint i = 0; i < story->finding->times->len; i++) {
             time_ns = MIN(time_ns, g_array_index(story->finding->times, struct finding_time, i).ns);
         }
@@ -275,9 +272,9 @@ void story_add_evidence(struct story *story)
     /* A query about a znode cites a call to say since when something is due.  That call is no mistake. */
     bool is_overdue = summary_is_of_query(story->finding) && story->subject.kind == SUBJECT_ZNODE && count > 0 &&
                       finding_evidence_at(story->finding, harm)->kind == EVIDENCE_NODE;
-    /* Nor is any step of a wait whose phases are known. */
-    int64_t wait_end_ns = story->subject.kind == SUBJECT_WAIT ? subject_wait_end_ns(story->finding) : -1;
-    is_overdue |= wait_end_ns >= 0;
+    /* Nor is any step of a wait that is longer than a scenario expects. */
+    int64_t wait_end_ns = subject_wait_end_ns(story->finding);
+    is_overdue |= wait_end_ns >= 0 && story->finding->rule != NULL;
     harm = is_overdue ? count : harm;
     for (guint i = 0; i < count; i++) {
         const struct evidence *evidence = finding_evidence_at(story->finding, i);
@@ -294,6 +291,11 @@ void story_add_evidence(struct story *story)
         }
     }
     add_remarks(story);
+    const struct finding_wait *wait = &story->finding->wait;
+    if (wait->until_ns > 0 && !is_overdue) {
+        begin_wait(story, wait->node, wait->from_ns);
+        story->until_ns = MAX(story->until_ns, MIN(wait->until_ns, story->record->run.simulated_ns));
+    }
     if (story->from_ns == RECORD_NEVER || is_overdue) {
         add_verdict(story, is_overdue ? subject_last_ns(story->finding) : story->record->run.simulated_ns);
     } else if (summary_is_of_query(story->finding)) {

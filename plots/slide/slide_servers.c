@@ -14,17 +14,6 @@
 #define PATH_SHOWN_MAX 60
 #define VOTES_MAX 4U
 
-static int32_t node_of_server(const struct story *story, int64_t server)
-{
-    for (guint i = 0; i < story->record->nodes->len; i++) {
-        const struct node_row *node = &g_array_index(story->record->nodes, struct node_row, i);
-        if (node->is_server && node->server == server) {
-            return (int32_t)i;
-        }
-    }
-    return -1;
-}
-
 static int32_t client_of(const struct story *story, int64_t session)
 {
     for (guint i = 0; session != 0 && i < story->record->sessions->len; i++) {
@@ -180,14 +169,9 @@ void story_follow_session(struct story *story, int64_t session, int rank)
 
 /* ---- history and role ---- */
 
-/* What happened long before the evidence is further from it. */
 static void reach_last(struct story *story, enum observation_type type, struct story_point at, int rank)
 {
-    const struct observation_row *said = rank < RANK_NEAR ? NULL : story_last_said(story, (int32_t)type, at);
-    if (said != NULL) {
-        story_reach(story, story_visit_server_observation, said,
-                    said->time_ns < story->from_ns - STORY_BEFORE_NS ? rank - 1 : rank);
-    }
+    story_reach(story, story_visit_server_observation, story_last_said(story, (int32_t)type, at), rank);
 }
 
 /* The arrow belongs where the leader sent the packet, which is before NEWLEADER. */
@@ -205,10 +189,10 @@ static struct story_point sending_of(const struct story *story, const struct obs
 
 static void visit_sync(struct story *story, const struct observation_row *sync, int rank)
 {
-    int32_t leader = node_of_server(story, sync->sync_received.leader);
+    int32_t leader = record_server_node(story->record, sync->sync_received.leader);
     g_autofree char *label = g_strdup(packet_type_name((int32_t)sync->sync_received.method));
     if (leader < 0 || leader == sync->node || label == NULL ||
-        (zxid_counter(sync->sync_received.zxid) == 0 && sync->sync_received.own_zxid == 0)) {
+        (sync->sync_received.own_zxid == 0 && (zxid_counter(sync->sync_received.zxid) == 0 || rank <= RANK_DETAIL))) {
         return;
     }
     g_autofree char *detail = g_strdup_printf(
@@ -229,7 +213,7 @@ void story_visit_server_observation(struct story *story, const void *row, int ra
 {
     const struct observation_row *said = row;
     struct story_point at = story_point_of(said);
-    int32_t other = said->observation.type == OBSERVE_ELECTED ? node_of_server(story, said->elected.leader)
+    int32_t other = said->observation.type == OBSERVE_ELECTED ? record_server_node(story->record, said->elected.leader)
                                                               : client_of(story, said->any_session.session);
     g_autofree char *name = name_of(story, other);
     switch ((int)said->observation.type) {
@@ -247,9 +231,6 @@ void story_visit_server_observation(struct story *story, const void *row, int ra
         if (story_last_said(story, OBSERVE_RECOVERED, (struct story_point){at.node, at.time_ns, at.seq - 1}) != NULL) {
             story_note(story, at, rank, "starts; its log ends at 0x%" PRIx64, (uint64_t)said->recovered.zxid);
         }
-        break;
-    case OBSERVE_ESTABLISHED:
-        story_note(story, at, rank, "leads epoch %" PRId64, said->established.epoch)->is_turn = true;
         break;
     case OBSERVE_LOOKING:
         story_note(story, at, rank, "looks for a leader in round %" PRId64, said->looking.round);
@@ -269,24 +250,21 @@ void story_visit_server_observation(struct story *story, const void *row, int ra
 
 void story_follow_server(struct story *story, struct story_point at, int rank)
 {
-    reach_last(story, OBSERVE_SYNC_RECEIVED, at, at.node == story->waiting ? rank - 2 : rank);
-    reach_last(story, OBSERVE_ELECTED, at, at.node == story->waiting ? rank - 2 : rank);
+    reach_last(story, OBSERVE_SYNC_RECEIVED, at, rank);
+    reach_last(story, OBSERVE_ELECTED, at, rank);
     reach_last(story, OBSERVE_RECOVERED, at, rank - 1);
-    at.node = -1;
-    story_reach(story, story_visit_server_observation, story_last_said(story, OBSERVE_ESTABLISHED, at),
-                MAX(rank - 1, RANK_NEAR));
 }
 
 /* ---- a wait ---- */
 
-/* The first observation of that type from that time until the violation; the node may be -1 for any. */
-static const struct observation_row *first_said(const struct story *story, enum observation_type type, int32_t node,
-                                                int64_t from_ns)
+/* The node's first observation of that type after that one and until the violation. */
+static const struct observation_row *next_said(const struct story *story, enum observation_type type,
+                                               const struct observation_row *after)
 {
-    for (guint i = 0; i < story->record->observations->len && story_observation(story, i)->time_ns <= story->until_ns;
-         i++) {
-        const struct observation_row *said = story_observation(story, i);
-        if (said->observation.type == type && (node < 0 || said->node == node) && said->time_ns >= from_ns) {
+    for (const struct observation_row *said = after;
+         said < story_observation(story, story->record->observations->len) && said->time_ns <= story->until_ns;
+         said++) {
+        if (said->observation.type == type && said->node == after->node) {
             return said;
         }
     }
@@ -306,28 +284,28 @@ static void keep_votes(struct story *story, const struct observation_row *lookin
     }
 }
 
-/* The search of the waiting server, or else of any server, that was under way in the middle of the wait. */
-void story_follow_election(struct story *story)
+/* A client waits for the election of any server, and a server for its own. */
+void story_follow_election(struct story *story, int64_t time_ns)
 {
-    struct story_point middle = {story_is_server(story, story->waiting) ? story->waiting : -1,
-                                 story->waits_from_ns / 2 + story->until_ns / 2, UINT64_MAX};
-    const struct observation_row *looking = story_last_said(story, OBSERVE_LOOKING, middle);
+    int32_t waiting = story->finding->wait.node;
+    int32_t node = waiting >= 0 && story_is_server(story, waiting) ? waiting : -1;
+    const struct observation_row *looking =
+        story_last_said(story, OBSERVE_LOOKING, (struct story_point){node, time_ns, UINT64_MAX});
     if (looking == NULL) {
         return;
     }
-    bool has_succeeded = first_said(story, OBSERVE_ESTABLISHED, looking->node, looking->time_ns) != NULL ||
-                         first_said(story, OBSERVE_FOLLOWING, looking->node, looking->time_ns) != NULL;
-    if (has_succeeded && middle.node < 0) {
+    const struct observation_row *leads = next_said(story, OBSERVE_ESTABLISHED, looking),
+                                 *follows = next_said(story, OBSERVE_FOLLOWING, looking),
+                                 *elected = next_said(story, OBSERVE_ELECTED, looking);
+    if ((leads != NULL && leads->time_ns <= time_ns) || (follows != NULL && follows->time_ns <= time_ns)) {
         return;
     }
-    const struct observation_row *elected = first_said(story, OBSERVE_ELECTED, looking->node, looking->time_ns);
+    const struct observation_row *end = elected == NULL ? NULL : next_said(story, OBSERVE_STEPPED_DOWN, elected);
     story_reach(story, story_visit_server_observation, looking, RANK_LINK);
     story_reach(story, story_visit_server_observation, elected, RANK_EVIDENCE);
+    story_reach(story, story_visit_server_observation, end, RANK_LINK);
+    reach_last(story, OBSERVE_RECOVERED, story_point_of(looking), RANK_CONTEXT);
     keep_votes(story, looking,
                elected != NULL ? story_point_of(elected)
                                : (struct story_point){looking->node, story->until_ns, UINT64_MAX});
-    if (elected != NULL) {
-        story_reach(story, story_visit_server_observation,
-                    first_said(story, OBSERVE_STEPPED_DOWN, elected->node, elected->time_ns), RANK_LINK);
-    }
 }

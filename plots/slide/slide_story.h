@@ -110,9 +110,11 @@ void story_follow_session(struct story *story, int64_t session, int rank);
  * value.  Returns whether there is one. */
 bool story_follow_value(struct story *story, const struct operation_row *update);
 
-/* Each reaches one round of what the others tried during the wait. */
+/* One round of what the peers tried during the wait. */
 void story_follow_peers_round(struct story *story);
-void story_follow_election(struct story *story);
+
+/* The election that was under way at that time of the wait, if there is one. */
+void story_follow_election(struct story *story, int64_t time_ns);
 
 void story_add_evidence(struct story *story);
 void story_add_wrong_step(struct story *story, const struct diagram_row *step);

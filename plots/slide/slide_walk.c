@@ -232,10 +232,11 @@ void story_walk(struct story *story)
         story_follow_session_life(story, story->subject.id);
     } else if (story->subject.kind == SUBJECT_TRANSACTION) {
         story_follow_transaction_life(story, story->subject.id);
+    } else if (subject_amid_wait_ns(story->finding) > 0) {
+        story_follow_election(story, subject_amid_wait_ns(story->finding));
     }
     if (story->waiting >= 0) {
         story_follow_peers_round(story);
-        story_follow_election(story);
     }
     for (guint visits = 0; visits < VISITS_MAX && visit_nearest(story); visits++) {
     }

@@ -152,15 +152,21 @@ struct pool_text record_string(struct record *record, const char *string)
     return record_text(record, (struct bytes){(const uint8_t *)string, (int32_t)length});
 }
 
-int64_t record_server_id(const struct record *record, int64_t number)
+int32_t record_server_node(const struct record *record, int64_t number)
 {
     for (guint i = 0; i < record->nodes->len; i++) {
         const struct node_row *node = &g_array_index(record->nodes, struct node_row, i);
         if (node->is_server && node->server == number) {
-            return number + node->id_offset;
+            return (int32_t)i;
         }
     }
-    return number;
+    return -1;
+}
+
+int64_t record_server_id(const struct record *record, int64_t number)
+{
+    int32_t node = record_server_node(record, number);
+    return node < 0 ? number : number + g_array_index(record->nodes, struct node_row, (guint)node).id_offset;
 }
 
 void record_warn(struct record *record, const char *text)

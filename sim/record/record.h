@@ -323,6 +323,9 @@ static inline const struct fault_row *record_fault_at(const struct record *recor
 /* The text in a new string; "" for null. */
 char *record_copy(const struct record *record, struct pool_text text);
 
+/* The node of the server with this number, or -1. */
+int32_t record_server_node(const struct record *record, int64_t number);
+
 /* The id of the server with this number, which is what a reader is shown.  Any other number stays as it is. */
 int64_t record_server_id(const struct record *record, int64_t number);
 

@@ -254,9 +254,26 @@ def test_named_node(folder: str) -> None:
 
 def test_failed_election(folder: str) -> None:
     path = record(folder, "itself", "run", "scenarios/bugs/ZOOKEEPER-975.scn")
-    check_story(path, ["elects itself", "vote LOOKING", "harm: was up but"], ["steps down"], ["crash"])
+    check_story(path, ["elects itself", "vote LOOKING", "harm: was up but"], ["times out: initLimit"], ["crash", "for 9"])
     path = record(folder, "votes", "run", lab_7(folder, "needs-term-and-length", "longer-log.scn"), "--seed", "1")
     check_story(path, ["ask-vote term", "step: vote term"], ["becomes candidate"], ["kill", "pause"])
+
+
+def test_phases_after_heal(folder):
+    """A wait that breaks a guarantee has phases too: a client's, a server's, and the ensemble's."""
+    for scenario, phase, timeout in (("bugs/ZOOKEEPER-1343", "servers waited for initLimit", "initLimit x tickTime = 10 s"),
+                                     ("bugs/ZOOKEEPER-4685", "the election", "syncLimit x tickTime = 10 s"),
+                                     ("bugs/ZOOKEEPER-975", "server-3 had elected itself", "initLimit x tickTime = 10 s"),
+                                     ("flaws/keep-vote", "servers waited for initLimit", "initLimit x tickTime = 2 s")):
+        text = zksim("show", record(folder, os.path.basename(scenario), "run", scenario), "--violation", "--width", "200")
+        check(re.search(rf"for \d+\.\d+ s, .*{phase}", text) and f"times out: {timeout}" in text, text)
+
+
+def test_far_history(folder):
+    """How a server came by its log is drawn however long ago that was, and the first leader is not drawn for no reason."""
+    check_story(record(folder, "far", "run", "bugs/ZOOKEEPER-4837"), [], ["TRUNC"], ["crash", "kill", "partition"])
+    rows = rows_of(slide(record(folder, "near", "run", "flaws/reuse-sequence")))
+    check(not any("leads epoch" in row for row in rows), rows)
 
 
 def test_expired_session(folder: str) -> None:

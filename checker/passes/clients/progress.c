@@ -93,6 +93,11 @@ static void report_starved(struct history *history, int32_t index, int64_t from,
         finding_seen(report->finding, "its first operation succeeded at %s", finding_instant(report->finding, success));
     }
     explain_absent(report->finding, history, MIN(success, from + bound));
+    const struct operation_row *row = operation_at(history, index);
+    if (!operation_is_users(row)) {
+        report->finding->wait =
+            (struct finding_wait){row->client, from, success == RECORD_NEVER ? from + bound : success};
+    }
 }
 
 /* A client that closes its session may go away without an answer. */
@@ -153,6 +158,7 @@ static void report_cut_off(struct history *history, const struct session_row *la
                  finding_instant(report->finding, history->record->run.simulated_ns));
     explain_last_connection(report->finding, history, client, history->record->run.simulated_ns);
     explain_handshake(report->finding, last);
+    report->finding->wait = (struct finding_wait){client, since_ns, history->record->run.simulated_ns};
     finding_detail(report->finding, "the servers, when the run ended:");
     for (guint i = 0; i < history->record->nodes->len; i++) {
         if (g_array_index(history->record->nodes, struct node_row, i).is_server) {

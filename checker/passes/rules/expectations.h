@@ -61,6 +61,9 @@ struct finding *expectation_conclude(struct report *report, bool is_met, const c
 /* Cites the phases of a wait, the timeouts that expired in it, and its end.  `client` may be -1 for all. */
 void wait_cite(struct finding *finding, bool is_of_writes, int32_t client, struct period period);
 
+/* The same for the wait of a guarantee's finding, if it has one. */
+void wait_cite_own(struct finding *finding);
+
 double bound_value(const struct record *record, const struct expected *expected);
 void bound_judge(const struct expected *expected, struct report *report);
 void node_expectation_judge(const struct expected *expected, struct report *report);

@@ -1,4 +1,4 @@
-/* A wait or an outage as the evidence of a missed expectation. */
+/* A wait or an outage as the evidence of a finding. */
 #include <inttypes.h>
 
 #include "checker/history/explain.h"
@@ -10,7 +10,7 @@
 #define EXPIRIES_MAX 2U
 
 /* The length below which a phase is not among the longest. */
-static int64_t least_length_ns(const GArray *phases)
+static int64_t least_length_ns(const GArray *phases, struct period period)
 {
     g_autoptr(GArray) lengths = g_array_new(FALSE, FALSE, sizeof(int64_t));
     for (guint i = 0; i < phases->len; i++) {
@@ -18,16 +18,18 @@ static int64_t least_length_ns(const GArray *phases)
         g_array_append_vals(lengths, &(int64_t){phase->until_ns - phase->from_ns}, 1);
     }
     g_array_sort(lengths, order_int64);
-    return lengths->len <= PHASES_MAX ? 0 : g_array_index(lengths, int64_t, lengths->len - PHASES_MAX);
+    int64_t brief_ns =
+        MIN((period.until_ns - period.from_ns) / 1000, g_array_index(lengths, int64_t, lengths->len - 1));
+    return MAX(brief_ns, g_array_index(lengths, int64_t, lengths->len - MIN(lengths->len, PHASES_MAX)));
 }
 
 static void cite_phases(struct finding *finding, const GArray *phases, int32_t client, struct period period)
 {
-    int64_t least_ns = least_length_ns(phases);
+    int64_t least_ns = least_length_ns(phases, period);
     for (guint i = 0, cited = 0; i < phases->len && cited < PHASES_MAX; i++) {
         const struct outage_phase *phase = &g_array_index(phases, struct outage_phase, i);
         int64_t length_ns = phase->until_ns - phase->from_ns;
-        if (length_ns >= least_ns && length_ns >= (period.until_ns - period.from_ns) / 1000) {
+        if (length_ns >= least_ns) {
             g_autofree char *words = g_strdup_printf("for %.3f s, %s", (double)length_ns / 1e9, phase->text);
             struct evidence *evidence = finding_cite(finding, EVIDENCE_NODE, MAX(client, 0), words);
             evidence->part = PART_PHASE;
@@ -39,13 +41,23 @@ static void cite_phases(struct finding *finding, const GArray *phases, int32_t c
     }
 }
 
-/* Those of the timeout that decided. */
-static void cite_expiries(struct finding *finding, struct timeout timeout, struct period period)
+/* A quorum could have formed without that server.  But none did until it gave up, and then one did at once. */
+static bool ends_wait(const struct expiry *expiry, struct period period)
+{
+    int64_t length_ns = period.until_ns - period.from_ns;
+    return expiry->said->time_ns - MAX(expiry->from_ns, period.from_ns) > length_ns / 2 &&
+           period.until_ns - expiry->said->time_ns < length_ns / 10;
+}
+
+/* Those of the timeout that decided, at one server or with -1 at any. */
+static void cite_expiries(struct finding *finding, struct timeout timeout, int32_t server, struct period period)
 {
     g_autoptr(GArray) expiries = expiries_between(finding->record, period.from_ns, period.until_ns);
     for (guint i = 0, cited = 0; i < expiries->len && cited < EXPIRIES_MAX; i++) {
         const struct expiry *expiry = &g_array_index(expiries, struct expiry, i);
-        if (g_strcmp0(expiry->timeout.setting, timeout.setting) == 0 && expiry->said->time_ns <= period.until_ns) {
+        bool decides =
+            timeout.setting != NULL ? g_str_equal(expiry->timeout.setting, timeout.setting) : ends_wait(expiry, period);
+        if (decides && expiry->said->time_ns <= period.until_ns && (server < 0 || expiry->said->node == server)) {
             g_autofree char *words = timeout_words(expiry->timeout);
             finding_observation(finding, expiry->said, "times out: %s", words);
             cited++;
@@ -74,16 +86,38 @@ static void cite_end(struct finding *finding, int32_t client, struct period peri
     }
 }
 
-void wait_cite(struct finding *finding, bool is_of_writes, int32_t client, struct period period)
+static bool is_server(const struct record *record, int32_t node)
 {
-    struct outage_causes *causes = outage_causes_between(finding->record, is_of_writes, client, period);
-    finding_detail(finding, "the longest wait lasts from %s to %s", finding_instant(finding, period.from_ns),
-                   finding_instant(finding, period.until_ns));
+    return node >= 0 && g_array_index(record->nodes, struct node_row, (guint)node).is_server;
+}
+
+static void cite_wait(struct finding *finding, bool is_of_writes, int32_t node, struct period period)
+{
+    bool is_of_server = is_server(finding->record, node);
+    struct outage_causes *causes = is_of_server ? outage_causes_of_server(finding->record, node, period)
+                                                : outage_causes_between(finding->record, is_of_writes, node, period);
     if (!g_str_equal(causes->name, "unexplained")) {
-        cite_phases(finding, causes->phases,
-                    finding->evidence->len > 0 ? finding_evidence_at(finding, 0)->node : client, period);
-        cite_expiries(finding, causes->timeout, period);
-        cite_end(finding, client, period);
+        cite_phases(finding, causes->phases, finding->evidence->len > 0 ? finding_evidence_at(finding, 0)->node : node,
+                    period);
+        cite_expiries(finding, causes->timeout, is_of_server ? node : -1, period);
+        cite_end(finding, node, period);
     }
     outage_causes_free(causes);
+}
+
+void wait_cite(struct finding *finding, bool is_of_writes, int32_t client, struct period period)
+{
+    finding->wait = (struct finding_wait){client, period.from_ns, period.until_ns};
+    finding_detail(finding, "the longest wait lasts from %s to %s", finding_instant(finding, period.from_ns),
+                   finding_instant(finding, period.until_ns));
+    cite_wait(finding, is_of_writes, client, period);
+}
+
+void wait_cite_own(struct finding *finding)
+{
+    const struct period period = {finding->wait.from_ns,
+                                  MIN(finding->wait.until_ns, finding->record->run.simulated_ns)};
+    if (finding->rule == NULL && period.until_ns > period.from_ns) {
+        cite_wait(finding, false, finding->wait.node, period);
+    }
 }

@@ -56,6 +56,7 @@ void pass_livelock(struct history *history)
                  "its leader or learners and sent clients nothing",
                  finding_bound(report->finding, run->livelock_from_ns),
                  finding_bound(report->finding, run->simulated_ns));
+    report->finding->wait = (struct finding_wait){run->livelock_node, run->livelock_from_ns, run->simulated_ns};
     count_sayings(history, counts);
     tell_sayings(report->finding, counts);
     finding_detail(report->finding,

@@ -180,9 +180,10 @@ static void report_starved(struct quorum_pass *pass, int32_t node, const struct 
     if (wait != NULL) {
         finding_operation(finding, wait->operation);
     }
+    finding->wait =
+        (struct finding_wait){node, from_ns, wait == NULL ? pass->now_ns : MIN(wait->until_ns, pass->now_ns)};
     finding_node(finding, node, "had no %s from %s to %s", wait == NULL ? "connection" : "answer",
-                 finding_instant(finding, from_ns),
-                 finding_bound(finding, wait == NULL ? pass->now_ns : MIN(wait->until_ns, pass->now_ns)));
+                 finding_instant(finding, from_ns), finding_bound(finding, finding->wait.until_ns));
     finding_allowed(finding, "it gets one before %s", finding_instant(finding, from_ns + bound_ns));
 }
 

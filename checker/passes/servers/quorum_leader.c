@@ -156,6 +156,7 @@ static void report_leaderless(struct quorum_pass *pass, int64_t deadline)
     struct finding *finding = pass->report->finding;
     const struct leaderless *time = &pass->leaderless;
     finding_summary(finding, "A quorum was up and connected, but it got no leader.");
+    finding->wait = (struct finding_wait){-1, time->from_ns, deadline};
     quorum_explain(pass, finding, time->from_ns);
     EACH_SERVER(id, voting_members(pass))
     {

@@ -68,6 +68,7 @@ static void report_outside(struct rejoin *rejoin, int32_t node, int64_t from, in
                     rejoin->electorate.is_hierarchical ? "quorum" : "majority");
     finding_node(report->finding, node, "was up but served no clients from %s to %s",
                  finding_bound(report->finding, from), finding_bound(report->finding, until));
+    report->finding->wait = (struct finding_wait){node, from, until};
     if (rejoin->places[node].refusals > 0) {
         finding_detail(report->finding,
                        "it stepped down %s, because it has been in epoch %" PRId64 " and its leader's epoch is earlier",
