@@ -141,6 +141,25 @@ struct znode_life znode_life_until(const struct effects *effects, const char *pa
     return life;
 }
 
+const struct znode_change *znode_taken_over(const struct effects *effects, int32_t client, int64_t time_ns)
+{
+    g_autoptr(GHashTable) owned = g_hash_table_new(g_str_hash, g_str_equal);
+    const struct znode_change *last = NULL;
+    for (guint i = 0; i < effects->changes->len; i++) {
+        const struct znode_change *change = change_of(effects, i);
+        if (!change_is_ephemeral(change) || change->effect->applied->time_ns > time_ns) {
+            continue;
+        }
+        if (change->effect->call->client == client) {
+            g_hash_table_add(owned, change->path);
+            last = NULL;
+        } else if (g_hash_table_contains(owned, change->path)) {
+            last = change;
+        }
+    }
+    return last;
+}
+
 const char *znode_telling_child(const struct effects *effects, const char *parent, bool has_gone)
 {
     g_autoptr(GPtrArray) standing = has_gone ? NULL : standing_znodes(effects, RECORD_NEVER);

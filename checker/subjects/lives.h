@@ -12,6 +12,9 @@ struct znode_life {
 
 struct znode_life znode_life_until(const struct effects *effects, const char *path, int64_t time_ns);
 
+/* The last creation until then of an ephemeral znode that this client had owned before, by another client; or NULL. */
+const struct znode_change *znode_taken_over(const struct effects *effects, int32_t client, int64_t time_ns);
+
 /* Returns the path of the child that has gone last, or of the oldest one that is still there; NULL if there is none. */
 const char *znode_telling_child(const struct effects *effects, const char *parent, bool has_gone);
 

@@ -175,6 +175,17 @@ static void follow_watcher(struct story *story, const struct znode_change *znode
     }
 }
 
+/* Whoever has taken the place of the last writer could have gone on with its work. */
+static void follow_successor(struct story *story, const struct znode_change *last)
+{
+    const struct znode_change *place = znode_taken_over(&story->effects, last->effect->call->client, story->until_ns);
+    if (place != NULL && last->part->opcode != OP_DELETE && !change_is_ephemeral(last)) {
+        story_keep_call(story, place->effect->call, RANK_EVIDENCE);
+        story_follow_client(story, (struct story_point){place->effect->call->client, story->until_ns, UINT64_MAX},
+                            RANK_LINK);
+    }
+}
+
 /* Its last creation, the last change since then, and the end of its owner. */
 void story_follow_znode_life(struct story *story, const char *path)
 {
@@ -188,6 +199,7 @@ void story_follow_znode_life(struct story *story, const char *path)
     story_keep_call(story, last->effect->call, rank);
     if (story_is_about_program(story)) {
         follow_watcher(story, made);
+        follow_successor(story, last);
         story_reach(story, story_visit_call, life.child == NULL ? NULL : life.child->effect->call, RANK_LINK);
     }
     if (!change_is_ephemeral(made) || last->part->opcode == OP_DELETE) {

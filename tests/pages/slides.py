@@ -243,6 +243,13 @@ def test_standing_znode(folder: str) -> None:
     check_story(path, ["still there: ephemeral", "delete /lock/.*no answer"], faults=["reset", "slow"])
 
 
+def test_successor(folder):
+    """A task stays with a dead worker.  The master that gave it has died too, so the next one should have moved it."""
+    if IS_SLOW:
+        path = record(folder, "next", "run", mistaken(folder, "11-master-workers", "forgets-the-dead", "reassigns.scn"), "--seed", "1")
+        check_story(path, ["harm: .*lost or stuck"], ["create /master", "getChildren /assign"], ["kill", "pause", "task-"])
+
+
 def test_named_node(folder: str) -> None:
     """The query cites only the writer, but its sentence names a reader."""
     path = record(folder, "named", "run", mistaken(folder, "6-configuration", "does-not-sync", "phone.scn"), "--seed", "1")
