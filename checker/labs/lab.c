@@ -66,7 +66,8 @@ static bool yields_number(const GPtrArray *labs, const struct lab *lab)
 const struct lab *lab_numbered(const GPtrArray *labs, const char *text, GError **error)
 {
     uint64_t number;
-    if (!choice_number(text, "the number of the lab", 1, 1000, &number, error)) {
+    if (!choice_number(text, "the number of the lab", 1, 1000, &number, NULL)) {
+        g_set_error(error, USAGE_ERROR, 0, "'%s' is not the number of a lab; 'zksim lab list' shows them", text);
         return NULL;
     }
     const struct lab *found = NULL;

@@ -72,6 +72,7 @@ expect 0 ".timer is missing in ZKSIM_PROTOCOL()" "$zksim" lab grade "$forgetful/
 expect 0 'failures="0"' "$zksim" lab check "$labs/1-exactly-once/solution" --format junit
 expect 0 'Building ZooKeeper' "$zksim" lab list
 expect 2 "there is no lab 99" "$zksim" lab start 99
+expect 2 "'locks' is not the number of a lab; 'zksim lab list' shows them" "$zksim" lab start locks
 expect 2 "one of list, start, check, hint and grade" "$zksim" lab
 
 conclude labs
