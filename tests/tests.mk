@@ -288,9 +288,9 @@ check-clusters: setup
 	@$(SUBMAKE) all
 	@$(SUDO) tests/install/clusters.py build/zksim
 
-# Full optimisation would triple the cost, so only make check-slow builds the image as its users do.
+# Optimisation would triple the cost, so only make check-slow builds the image as its users do.
 check-container check-trained-container: setup-slow
-	@$(SUDO) env WERROR=$(WERROR) tests/install/container.sh $(if $(filter check-container,$@),'LTO= LEVEL=-O1')
+	@$(SUDO) env WERROR=$(WERROR) tests/install/container.sh $(if $(filter check-container,$@),'LTO= LEVEL=-O0')
 
 check-install: setup-slow package
 	@$(SUDO) env OLD_PACKAGE='$(OLD_PACKAGE)' tests/install/package.sh build/package/zksim_*.deb
