@@ -440,7 +440,8 @@ int64_t finding_last_evidence_ns(const struct finding *finding)
 {
     int64_t last_ns = -1;
     for (guint i = 0; finding != NULL && i < finding->evidence->len; i++) {
-        int64_t time_ns = finding_evidence_at(finding, i)->time_ns;
+        const struct evidence *evidence = finding_evidence_at(finding, i);
+        int64_t time_ns = evidence->part == PART_PHASE ? evidence->until_ns : evidence->time_ns;
         last_ns = time_ns == RECORD_NEVER ? last_ns : MAX(last_ns, time_ns);
     }
     return last_ns < 0 ? RECORD_NEVER : last_ns;

@@ -377,8 +377,9 @@ static bool lacks_leader(const struct scene *scene)
                                      : " had lost power");
         bool is_followed = is_still_followed(scene, leader);
         if (!say_waiting(scene)) {
-            say(scene,
-                is_followed ? ", and its followers had not noticed" : ", and the election of another had not ended");
+            say(scene, is_followed                ? ", and its followers had not noticed"
+                       : scene->servers->len == 1 ? ", and did not serve yet"
+                                                  : ", and the election of another had not ended");
         }
         return is_followed ? found(scene, "node-down") : found_election(scene);
     }

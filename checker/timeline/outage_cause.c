@@ -83,9 +83,6 @@ static void add_phase(GArray *phases, const char *text, int64_t from_ns, int64_t
 {
     while (phases->len > 0) {
         struct outage_phase *last = &g_array_index(phases, struct outage_phase, phases->len - 1);
-        if (last->until_ns < from_ns) {
-            break;
-        }
         if (g_str_equal(last->text, text)) {
             last->until_ns = until_ns;
             return;
@@ -236,20 +233,40 @@ static char *role_words(const struct record *record, const struct observation_ro
     if (role->type == OBSERVE_LOOKING) {
         return g_strdup_printf("%s looked for a leader", name);
     }
-    if (role->elected.leader == g_array_index(record->nodes, struct node_row, (guint)role->node).server) {
+    int32_t leader = record_server_node(record, role->elected.leader);
+    if (leader == role->node) {
         return g_strdup_printf("%s had elected itself, and waited for followers", name);
     }
-    return g_strdup_printf("%s had elected server %" G_GINT64_FORMAT ", and tried to join it", name,
-                           record_server_id(record, role->elected.leader));
+    g_autofree char *other = leader < 0 ? g_strdup("an unknown server") : node_name_of(record, leader);
+    return g_strdup_printf("%s had elected %s, and tried to join it", name, other);
 }
 
-static void add_role(GArray *phases, const struct record *record, const struct observation_row *role, int64_t from_ns,
-                     int64_t until_ns)
+/* A search goes on when the server changes its vote.  Each attempt after it is a phase of its own, however brief. */
+static void add_role(GArray *phases, const struct record *record, const struct observation_row *role,
+                     struct period period)
 {
-    if (role != NULL && until_ns > MAX(role->time_ns, from_ns)) {
-        g_autofree char *words = role_words(record, role);
-        add_phase(phases, words, MAX(role->time_ns, from_ns), until_ns);
+    period.from_ns = role == NULL ? period.until_ns : MAX(role->time_ns, period.from_ns);
+    if (period.until_ns > period.from_ns) {
+        g_array_append_vals(phases, &(struct outage_phase){period.from_ns, period.until_ns, role_words(record, role)},
+                            1);
     }
+}
+
+/* That of the server's longest wait which runs out in the period. */
+static struct timeout timeout_of_server(const struct record *record, int32_t server, struct period period)
+{
+    g_autoptr(GArray) expiries = expiries_between(record, period.from_ns, period.until_ns);
+    struct timeout timeout = {0};
+    int64_t longest_ns = 0;
+    for (guint i = 0; i < expiries->len; i++) {
+        const struct expiry *expiry = &g_array_index(expiries, struct expiry, i);
+        int64_t length_ns = expiry->said->time_ns - MAX(expiry->from_ns, period.from_ns);
+        if (expiry->said->node == server && expiry->said->time_ns <= period.until_ns && length_ns > longest_ns) {
+            timeout = expiry->timeout;
+            longest_ns = length_ns;
+        }
+    }
+    return timeout;
 }
 
 struct outage_causes *outage_causes_of_server(const struct record *record, int32_t server, struct period period)
@@ -262,18 +279,16 @@ struct outage_causes *outage_causes_of_server(const struct record *record, int32
     for (guint i = 0; i < record->observations->len; i++) {
         const struct observation_row *said = &g_array_index(record->observations, struct observation_row, i);
         bool is_role = said->type == OBSERVE_LOOKING || said->type == OBSERVE_ELECTED;
-        if (said->node == server && said->time_ns < period.until_ns &&
-            (is_role || said->type == OBSERVE_STEPPED_DOWN)) {
-            add_role(causes->phases, record, role, period.from_ns, said->time_ns);
+        bool ends_role = said->type == OBSERVE_STEPPED_DOWN || said->type == OBSERVE_FOLLOWING ||
+                         said->type == OBSERVE_ESTABLISHED || said->type == OBSERVE_RECOVERED;
+        if (said->node == server && said->time_ns < period.until_ns && (is_role || ends_role) &&
+            (role == NULL || role->type != said->type)) {
+            add_role(causes->phases, record, role, (struct period){period.from_ns, said->time_ns});
             role = is_role ? said : NULL;
         }
     }
-    add_role(causes->phases, record, role, period.from_ns, period.until_ns);
-    g_autoptr(GArray) expiries = expiries_between(record, period.from_ns, period.until_ns);
-    for (guint i = 0; i < expiries->len; i++) {
-        const struct expiry *expiry = &g_array_index(expiries, struct expiry, i);
-        causes->timeout = expiry->said->node == server ? expiry->timeout : causes->timeout;
-    }
+    add_role(causes->phases, record, role, period);
+    causes->timeout = timeout_of_server(record, server, period);
     causes->name = causes->phases->len == 0 ? "unexplained" : "election";
     return causes;
 }

@@ -276,6 +276,14 @@ def test_phases_after_heal(folder):
         check(re.search(rf"for \d+\.\d+ s, .*{phase}", text) and f"times out: {timeout}" in text, text)
 
 
+def test_true_phases(folder):
+    """A server that follows does not try to join, each attempt is told by itself, and one server holds no election."""
+    for arguments, wrong in ((("leader-crash", "--set", "livelockSteps=12"), "tried to join"), (("bugs/ZOOKEEPER-4394",), r"for 0\.3\d+ s"),
+                             (("bugs/ZOOKEEPER-2332",), "election"), (("bugs/ZOOKEEPER-4685",), r"(?s)leads epoch.*had been looking")):
+        text = zksim("show", record(folder, os.path.basename(arguments[0]), "run", *arguments), "--violation", "--width", "200")
+        check("is violated" in text and not re.search(wrong, text), text)
+
+
 def test_far_history(folder):
     """How a server came by its log is drawn however long ago that was, and the first leader is not drawn for no reason."""
     check_story(record(folder, "far", "run", "bugs/ZOOKEEPER-4837"), [], ["TRUNC"], ["crash", "kill", "partition"])

@@ -92,7 +92,13 @@ static void report_starved(struct history *history, int32_t index, int64_t from,
     } else {
         finding_seen(report->finding, "its first operation succeeded at %s", finding_instant(report->finding, success));
     }
+    GArray *evidence = report->finding->evidence;
+    guint first_server = evidence->len;
+    g_array_index(evidence, struct evidence, first_server - 1).is_blamed = true;
     explain_absent(report->finding, history, MIN(success, from + bound));
+    for (guint i = first_server; i < evidence->len; i++) {
+        g_array_index(evidence, struct evidence, i).time_ns = MIN(success, from + bound);
+    }
     const struct operation_row *row = operation_at(history, index);
     if (!operation_is_users(row)) {
         report->finding->wait =

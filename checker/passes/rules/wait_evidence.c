@@ -118,6 +118,8 @@ void wait_cite_own(struct finding *finding)
     const struct period period = {finding->wait.from_ns,
                                   MIN(finding->wait.until_ns, finding->record->run.simulated_ns)};
     if (finding->rule == NULL && period.until_ns > period.from_ns) {
+        guint times = finding->times->len;
         cite_wait(finding, false, finding->wait.node, period);
+        g_array_set_size(finding->times, times); /* they say when the guarantee broke, and reruns look no further */
     }
 }
