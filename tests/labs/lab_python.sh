@@ -31,6 +31,9 @@ cp "$scratch/out" story
 expect 0 "This breaks 'no-crash'" grep -m1 'This breaks' story
 expect 1 'no-crash' env -C 1 "$zksim" run "$first/calm.scn"
 expect 2 'this folder has no file exactly-once.c' "$zksim" lab check 1 --language c
+"$zksim" lab start 1 hiding --language python > /dev/null
+printf 'class Clients(zksim.Node):\n    pass\n' >> hiding/exactly-once.py
+expect 1 "Your role 'clients' has a name that this test needs" "$zksim" lab check hiding
 cp in-c/exactly-once.c 1
 expect 2 'this folder has both exactly-once.c and exactly-once.py; move exactly-once.c' "$zksim" lab check 1
 echo 'no C' > 1/exactly-once.c

@@ -18,7 +18,7 @@ static int count;
 
 static int sum(const struct link *link)
 {
-    return link == NULL ? 0 : atoi(link->text) + sum(link->next);
+    return link == NULL ? 0 : (int)strtoul(link->text, NULL, 10) + sum(link->next);
 }
 
 static void tick(int timer)
