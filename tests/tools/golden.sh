@@ -65,7 +65,7 @@ if command -v chromium > /dev/null && command -v pngquant > /dev/null; then
 fi
 
 # These have nothing to rewrite.  They name seeds or events of particular runs, so somebody has to choose others.
-step 'library' build/zksim sweep scenarios/ --seeds 1..1 --strict
+step 'library' env -u MAKEFLAGS ZKSIM_SLOW=1 tests/cli/library.sh build/zksim
 for script in tests/pages/gallery.py tests/compat/check.sh $(grep -lI full-chaos.scn tests/{cli,ensembles,pages}/*.*); do
     step "$script" env -u MAKEFLAGS "$script" build/zksim
 done
