@@ -251,8 +251,7 @@ class Player:
     def leave(self, connection, step):
         """Where a session was before somebody asked for it: on the same server that ends at once, on another when it writes."""
         if connection.server == step.server:
-            # Apache closes the socket from another thread, so an event that it has just queued may be lost.
-            return [line for line in self.listen_to_end(connection) if not line.startswith("event")]
+            return self.listen_to_end(connection)
         lines = []
         if step.left != "closed":
             self.catch_up(connection.server)
