@@ -37,7 +37,8 @@ GArray *expiries_between(const struct record *record, int64_t from_ns, int64_t u
             roles[said->node] = said;
         } else if (said->type == OBSERVE_STEPPED_DOWN && limits != NULL && roles[said->node] != NULL) {
             const struct observation_row *role = roles[said->node];
-            bool serves = role->type != OBSERVE_ELECTED; /* from NEWLEADER on, a learner waits as if it did */
+            /* A learner that has acknowledged NEWLEADER waits for syncLimit, like one that serves. */
+            bool serves = role->type != OBSERVE_ELECTED;
             int64_t limit_ns =
                 (serves ? limits->timeouts.sync_limit_ms : limits->timeouts.init_limit_ms) * (int64_t)NS_PER_MS;
             const struct expiry expiry = {{setting_of(said->stepped_down.reason, serves), may_differ ? 0 : limit_ns},

@@ -41,7 +41,7 @@ static void cite_phases(struct finding *finding, const GArray *phases, int32_t c
     }
 }
 
-/* A quorum could have formed without that server.  But none did until it gave up, and then one did at once. */
+/* Whether the timeout ran during most of the wait, and expired shortly before its end. */
 static bool ends_wait(const struct expiry *expiry, struct period period)
 {
     int64_t length_ns = period.until_ns - period.from_ns;
@@ -120,6 +120,7 @@ void wait_cite_own(struct finding *finding)
     if (finding->rule == NULL && period.until_ns > period.from_ns) {
         guint times = finding->times->len;
         cite_wait(finding, false, finding->wait.node, period);
-        g_array_set_size(finding->times, times); /* they say when the guarantee broke, and reruns look no further */
+        /* Reruns stop at the finding's last time, so the phases must not add times. */
+        g_array_set_size(finding->times, times);
     }
 }
