@@ -124,12 +124,27 @@ if is_slow && ! is_sanitized "$zksim"; then
     expect 1 'ulimit -v' with_less_memory grade honest
 fi
 
-# ---- cheating ----
+# ---- no runner outlives its judge ----
 
 has_no_runner() {
-    pgrep -f -- "--runner-of-lab-grade .* $TMPDIR/"
+    pgrep -f -- "$outside/.* --runner-of-lab-grade |--runner-of-lab-grade .*$outside/"
     [ $? = 1 ]
 }
+kill_judge_when() { grade_until "$1" && pkill -KILL -P $! -f 'zksim lab check ' && wait $!; }
+# Bubblewrap forks, and the fork waits for its parent's word.  It waits for ever if that parent is killed first.
+if [[ $confinement = Each* ]]; then
+    mkdir "$scratch/stalls"
+    mkfifo "$scratch/stalls/word"
+    printf '#!/bin/sh\ncase "$*" in *" compile "*) ;; *) exec %s "$@" ;; esac\n(touch %s; read -r _ < %s) &\nwait\n' \
+        "$(command -v bwrap)" "$TMPDIR/forked" "$outside/stalls/word" > "$scratch/stalls/bwrap"
+    chmod +x "$scratch/stalls/bwrap"
+    PATH=$scratch/stalls:$PATH expect 1 'could not be graded: Killed' kill_judge_when forked
+    rm "$TMPDIR/forked"
+    await has_no_runner
+fi
+
+# ---- cheating ----
+
 try_cheats() { # FIRST-LINE
     local hides=
     [[ $1 = *'They can read your files'* ]] || hides='#define HIDES_FILES'

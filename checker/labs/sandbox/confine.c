@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "sim/host/installed.h"
+#include "sim/plugin/exec/keeper.h"
 
 #define FILE_OCTETS (UINT64_C(64) << 20)
 #define OPEN_FILES 256
@@ -226,16 +227,20 @@ struct confined_command *confine_prepare(const struct grading_state *state, cons
     return command;
 }
 
-bool confine_start(const struct grading_state *state, const struct confined_process *process, GPid *pid, GError **error)
+pid_t confine_start(const struct grading_state *state, const struct confined_process *process, int channel)
 {
     g_autofree struct confined_command *command = confine_prepare(state, process);
-    bool ok = g_spawn_async_with_fds(state->submission, command->words, command->environment, G_SPAWN_DO_NOT_REAP_CHILD,
-                                     confine_enter, command, pid, process->channel, process->channel, process->channel,
-                                     error);
+    g_autofree char *folder = g_strdup(state->submission);
+    const struct exec_command kept = {.words = command->words,
+                                      .environment = command->environment,
+                                      .folder = folder,
+                                      .prepare = confine_enter,
+                                      .context = command};
+    pid_t keeper = keeper_start(&kept, (const int[]){channel, channel, channel});
     g_strfreev(command->words);
     g_strfreev(command->environment);
     g_strfreev(command->readable);
     g_free(command->program);
     g_free(command->scratch);
-    return ok;
+    return keeper;
 }

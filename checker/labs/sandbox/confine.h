@@ -7,6 +7,7 @@
 
 #include <glib.h>
 #include <stdbool.h>
+#include <sys/types.h>
 
 #include "checker/labs/sandbox/grading_state.h"
 
@@ -16,13 +17,13 @@ struct confined_process {
     const char *const *arguments; /* of zksim */
     const char *const *readable;  /* files and folders besides the submission; NULL after the last */
     bool compiles;                /* it gets a folder to write in */
-    int channel;                  /* becomes its standard input, output and error */
     bool lacks_proc;              /* its processes must not see each other in /proc */
 };
 
-/* It runs in the submission's folder, leads a session, and dies with the caller.  The caller reaps it. */
-bool confine_start(const struct grading_state *state, const struct confined_process *process, GPid *pid,
-                   GError **error);
+/* It runs in the submission's folder, and `channel` becomes its standard input, output and error.  Returns its keeper
+ * (keeper.h), or -1 with errno.  Bubblewrap's --die-with-parent is not enough: a bubblewrap that is killed while it
+ * starts leaves a process that waits for ever. */
+pid_t confine_start(const struct grading_state *state, const struct confined_process *process, int channel);
 
 /* The two halves of confine_start(), for a caller that starts the process itself. */
 struct confined_command {

@@ -5,7 +5,6 @@
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
@@ -16,63 +15,14 @@
 
 #include "sim/host/lost.h"
 #include "sim/host/status.h"
+#include "sim/plugin/exec/descendants.h"
+#include "sim/plugin/exec/keeper.h"
 
 #define LOOK_MS 500
 #define IDLE_LOOKS 3
 #define STATUS_OF_SANITIZER 99 /* tests/support/sanitizers.sh */
 
 /* ---- its processes ---- */
-
-struct process {
-    int pid, parent;
-    char state;
-    uint64_t ticks; /* of CPU time, with that of the children that it has reaped */
-};
-
-/* The name in parentheses may hold anything. */
-static bool read_process(const char *pid, struct process *process)
-{
-    g_autofree char *path = g_build_filename("/proc", pid, "stat", NULL);
-    g_autofree char *text = NULL;
-    if (!g_ascii_isdigit(pid[0]) || !g_file_get_contents(path, &text, NULL, NULL) || strrchr(text, ')') == NULL) {
-        return false;
-    }
-    enum { STATE = 1, PARENT = 2, FIRST_TIME = 12, AFTER_TIMES = 16 };
-    g_auto(GStrv) fields = g_strsplit_set(strrchr(text, ')'), " ", AFTER_TIMES + 1);
-    if (g_strv_length(fields) < AFTER_TIMES) {
-        return false;
-    }
-    *process = (struct process){.pid = (int)g_ascii_strtoll(pid, NULL, 10),
-                                .parent = (int)g_ascii_strtoll(fields[PARENT], NULL, 10),
-                                .state = fields[STATE][0]};
-    for (int i = FIRST_TIME; i < AFTER_TIMES; i++) {
-        process->ticks += g_ascii_strtoull(fields[i], NULL, 10);
-    }
-    return true;
-}
-
-/* Returns that process and its descendants, each after its parent. */
-static GArray *find_family(int first)
-{
-    g_autoptr(GArray) others = g_array_new(FALSE, FALSE, sizeof(struct process));
-    GArray *family = g_array_new(FALSE, FALSE, sizeof(struct process));
-    g_autoptr(GDir) folder = g_dir_open("/proc", 0, NULL);
-    for (const char *name; folder != NULL && (name = g_dir_read_name(folder)) != NULL;) {
-        struct process process;
-        if (read_process(name, &process)) {
-            g_array_append_val(process.pid == first ? family : others, process);
-        }
-    }
-    for (guint i = 0; i < family->len; i++) {
-        for (guint k = others->len; k-- > 0;) {
-            if (g_array_index(others, struct process, k).parent == g_array_index(family, struct process, i).pid) {
-                g_array_append_val(family, g_array_index(others, struct process, k));
-                g_array_remove_index_fast(others, k);
-            }
-        }
-    }
-    return family;
-}
 
 /* `ms` is what the runner has used since its start. */
 static void charge(struct runner *runner, uint64_t ms)
@@ -81,20 +31,12 @@ static void charge(struct runner *runner, uint64_t ms)
     runner->counted_ms = MAX(ms, runner->counted_ms);
 }
 
-/* Charges the submission for the CPU time since the last count.  Returns whether any process works or wants to. */
-static bool count_time(struct runner *runner, const GArray *family)
+/* Charges the submission for the CPU time since the last count.  Returns whether there was any. */
+static bool count_time(struct runner *runner)
 {
-    uint64_t ticks = 0;
-    bool is_working = false;
-    for (guint i = 0; i < family->len; i++) {
-        const struct process *process = &g_array_index(family, struct process, i);
-        ticks += process->ticks;
-        is_working = is_working || (process->state != 'S' && process->state != 'Z');
-    }
-    uint64_t ms = ticks * 1000 / (uint64_t)sysconf(_SC_CLK_TCK);
-    is_working = is_working || ms > runner->counted_ms;
-    charge(runner, ms);
-    return is_working;
+    uint64_t before = runner->counted_ms;
+    charge(runner, (uint64_t)descendants_usage(runner->pid).cpu_ms);
+    return runner->counted_ms > before;
 }
 
 void runner_stop_for_time(struct grading_state *state)
@@ -113,8 +55,8 @@ void runner_stop_for_sleep(struct grading_state *state)
 static void look(struct runner *runner)
 {
     struct grading_state *state = runner->state;
-    g_autoptr(GArray) family = find_family(runner->pid);
-    runner->idle_looks = count_time(runner, family) ? 0 : runner->idle_looks + 1;
+    bool is_working = count_time(runner) || !descendants_activity(runner->pid).is_asleep;
+    runner->idle_looks = is_working ? 0 : runner->idle_looks + 1;
     runner->looked_at_us = g_get_monotonic_time();
     if (state->used_ms > state->limit_ms) {
         runner_stop_for_time(state);
@@ -135,7 +77,7 @@ uint64_t runner_ms_of_reaped_children(void)
 static void pass_on_sanitizer_report(int status)
 {
 #ifdef __SANITIZE_ADDRESS__
-    if (WIFEXITED(status) && WEXITSTATUS(status) == STATUS_OF_SANITIZER) {
+    if (status == STATUS_OF_SANITIZER) {
         __sanitizer_report_error_summary("SUMMARY: a sanitizer ended a confined process; try 'zksim lab check'");
     }
 #else
@@ -143,19 +85,13 @@ static void pass_on_sanitizer_report(int status)
 #endif
 }
 
-/* Returns the status of the first process.  Orphans become children of this process (runner_start()).  Their time is
- * known only when they are reaped, and that of processes which die with their sandbox only before. */
+/* Returns the status of the first process.  The time of a process that has ended is known only when it is reaped, and
+ * that of one which dies with its sandbox only before. */
 static int end_family(struct runner *runner)
 {
-    int status = 0;
-    g_autoptr(GArray) family = find_family(runner->pid);
-    count_time(runner, family);
+    count_time(runner);
     uint64_t before = runner_ms_of_reaped_children();
-    kill(-runner->pid, SIGKILL);
-    while (waitpid(runner->pid, &status, 0) < 0 && errno == EINTR) {
-    }
-    while (waitpid(-runner->pid, NULL, 0) > 0 || errno == EINTR) {
-    }
+    int status = keeper_stop(runner->pid, 0);
     uint64_t reaped_ms = runner_ms_of_reaped_children() - before;
     charge(runner, reaped_ms);
     runner->state->unreaped_ms += runner->counted_ms - reaped_ms;
@@ -273,20 +209,18 @@ void runner_start(struct runner *runner, struct grading_state *state, const char
         return;
     }
     g_auto(GStrv) words = runner_arguments(state, arguments);
-    g_autoptr(GError) error = NULL;
     struct confined_process process = runner_process(words, readable);
     process.compiles = compiles;
-    process.channel = ends[1];
-    prctl(PR_SET_CHILD_SUBREAPER, 1);
-    bool has_started = confine_start(state, &process, &runner->pid, &error);
+    runner->pid = confine_start(state, &process, ends[1]);
+    int problem = errno;
     close(ends[1]);
     runner->channel = ends[0];
-    if (has_started) {
+    if (runner->pid > 0) {
         await_ready(runner);
     } else {
         close(ends[0]);
         runner->pid = 0;
-        runner_blame_machine(runner->state, "the confined process does not start", error->message);
+        runner_blame_machine(runner->state, "the confined process does not start", g_strerror(problem));
     }
 }
 
@@ -307,9 +241,8 @@ static bool await_end(struct runner *runner)
     return false;
 }
 
-static void explain_end(struct runner *runner, int status)
+static void explain_end(struct runner *runner, int code)
 {
-    int code = WIFEXITED(status) ? WEXITSTATUS(status) : STATUS_OF_SIGNAL + WTERMSIG(status);
     if (code == STATUS_OF_SIGNAL + SIGXCPU) {
         runner_stop_for_time(runner->state);
     } else if (code == STATUS_OF_SIGNAL + SIGKILL) {

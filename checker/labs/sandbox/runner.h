@@ -18,7 +18,7 @@
 struct runner {
     struct grading_state *state;
     struct transcript_reader reader; /* of what it sends */
-    GPid pid;                        /* 0: it does not run */
+    GPid pid;                        /* of its keeper (keeper.h); 0: it does not run */
     int channel;
     bool has_closed;
     uint64_t counted_ms;

@@ -85,7 +85,7 @@ static bool is_asleep(pid_t process)
 struct process_activity descendants_activity(pid_t root)
 {
     g_autoptr(GArray) processes = descendants_of(root);
-    struct process_activity activity = {.is_asleep = true};
+    struct process_activity activity = {.is_asleep = is_asleep(root)};
     for (guint i = 0; i < processes->len; i++) {
         const struct task *process = &g_array_index(processes, struct task, i);
         activity.cpu_ms += process->ticks * 1000 / sysconf(_SC_CLK_TCK);

@@ -8,7 +8,7 @@
 
 struct process_activity {
     int64_t cpu_ms; /* so far, with that of the children that they have waited for */
-    bool is_asleep; /* no thread runs, waits for a core or a disk, or stands in a debugger */
+    bool is_asleep; /* no thread runs, waits for a core or a disk, or stands in a debugger; nor does one of the root */
 };
 
 struct process_activity descendants_activity(pid_t root);
