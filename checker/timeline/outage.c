@@ -5,6 +5,7 @@
 #include "checker/timeline/downtime.h"
 #include "checker/timeline/outage_cause.h"
 #include "checker/timeline/queued_calls.h"
+#include "protocol/base/ensure.h"
 #include "protocol/node.h"
 #include "protocol/wire/op.h"
 #include "sim/text/json.h"
@@ -13,6 +14,7 @@
 #define MS ((int64_t)NS_PER_MS)
 #define NOTICED_NS (100 * MS) /* a shorter wait is no outage; without a fault it has to be long */
 #define BETWEEN_LOSSES_NS (10000 * MS)
+#define MOVES_PER_ELEMENT 16
 
 /* A time in which a client asked. */
 struct wait {
@@ -151,6 +153,30 @@ static void add_waits_for_sessions(struct demand *demand)
     g_free(since);
 }
 
+/* Sorts by the int64_t that each element begins with.  Only a few elements are out of order in most runs, and each by a
+ * few places.  So they move one by one, until that has taken more than a general sort would. */
+static void sort_by_time(GArray *array)
+{
+    const size_t size = g_array_get_element_size(array);
+    size_t moves_left = (size_t)array->len * MOVES_PER_ELEMENT;
+    struct wait held;
+    ensure(size <= sizeof held);
+    for (guint i = 1; i < array->len && moves_left > 0; i++) {
+        char *from = array->data + i * size, *to = from;
+        for (; to > array->data && moves_left > 0 && order_int64(to - size, from) > 0; to -= size) {
+            moves_left--;
+        }
+        if (to < from) {
+            memcpy(&held, from, size);
+            memmove(to + size, to, (size_t)(from - to));
+            memcpy(to, &held, size);
+        }
+    }
+    if (moves_left == 0) {
+        g_array_sort(array, order_int64);
+    }
+}
+
 static void gather(struct demand *demand, const struct record *record, bool is_of_writes, struct period period)
 {
     *demand = (struct demand){record,
@@ -167,8 +193,8 @@ static void gather(struct demand *demand, const struct record *record, bool is_o
         add_waits_for_sessions(demand);
         add_queued_calls(demand);
     }
-    g_array_sort(demand->waits, order_int64);
-    g_array_sort(demand->answers, order_int64);
+    sort_by_time(demand->waits);
+    sort_by_time(demand->answers);
 }
 
 static void demand_clear(struct demand *demand)

@@ -200,11 +200,33 @@ bool timeline_next(struct timeline *timeline, struct timeline_step *step)
     return has_more;
 }
 
+/* Most rows of a run are about transactions, and they change nothing here unless they end a disk's stall. */
+static void skip_transactions(struct timeline *timeline, int64_t now_ns)
+{
+    const GArray *rows = timeline->record->observations;
+    guint next = timeline->next_observation;
+    uint64_t fault_seq = timeline->next_fault < timeline->faults->len
+                             ? g_array_index(timeline->faults, struct fault_row, timeline->next_fault).seq
+                             : UINT64_MAX;
+    for (; next < rows->len; next++) {
+        const struct observation_row *row = &g_array_index(rows, struct observation_row, next);
+        bool changes_nothing =
+            row->type == OBSERVE_LOGGED
+                ? timeline->nodes[row->node].stalled_until_ns == 0
+                : row->type == OBSERVE_PROPOSED || row->type == OBSERVE_COMMITTED || row->type == OBSERVE_DELIVERED;
+        if (!changes_nothing || row->time_ns > now_ns || row->seq >= fault_seq) {
+            break;
+        }
+    }
+    timeline->next_observation = next;
+}
+
 int64_t timeline_advance(struct timeline *timeline, int64_t now_ns)
 {
     struct timeline_step step;
     while (peek(timeline, &step) && step.time_ns <= now_ns) {
         take(timeline, &step);
+        skip_transactions(timeline, now_ns);
     }
     int64_t session_ns = follow_sessions(timeline, now_ns, UINT64_MAX);
     int64_t hold_ns = links_expire(&timeline->links, now_ns);
