@@ -161,7 +161,7 @@ UNFLAWED = $(sort $(shell grep -rL '^flaw ' scenarios --include='*.scn' --exclud
 UNFLAWED_SEEDS ?= 21..120
 unflawed-seeds: setup
 	@$(SUBMAKE) $(FASTEST)
-	@$(FASTEST) sweep --seeds $(UNFLAWED_SEEDS) --strict $(JOBS) $(UNFLAWED)
+	@tests/cli/library.sh $(FASTEST) $(UNFLAWED_SEEDS) $(UNFLAWED)
 
 golden: setup-libraft setup-c-client
 	@$(SUBMAKE) all $(B)/run-tests

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# tests/cli/library.sh ZKSIM: chaos raises no false alarm, and the library's scenarios end as they expect.
+# tests/cli/library.sh ZKSIM [SEEDS SCENARIO...]: chaos raises no false alarm, and the library's scenarios end as they expect.
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 2
 zksim=$1
@@ -11,15 +11,21 @@ sweeps() {
     [ ! -s "$tally/failures" ] || cat "$scratch/err" "$scratch/out"
 }
 
-if is_slow; then
-    # The library's faults happen with every seed, so a warning is a failure.  Only a short disk fault may meet no write:
-    # chaos-commit draws its time, and a shrunk regression has chosen it for one seed.  Only Apache's server empties a snapshot.
-    # In chaos-storage, a server may see no TRUNC, or no restart after its settings have changed.
-    expect 1 'runs, ' "$zksim" sweep scenarios/ --seeds "1..$(is_slowest && echo 20 || echo 1)" --strict -j "$(nproc)"
+# The library's faults happen with every seed, so a warning is a failure.  Only a short disk fault may meet no write:
+# chaos-commit draws its time, and a shrunk regression has chosen it for one seed.  Only Apache's server empties a snapshot.
+# In chaos-storage, a server may see no TRUNC, or no restart after its settings have changed.
+sweeps_strictly() { # SEEDS SCENARIO...
+    expect 1 'runs, ' "$zksim" sweep "${@:2}" --seeds "$1" --strict -j "$(nproc)"
     grep '^FAILED' "$scratch/out" > "$scratch/failed"
     expect_status 1 grep -Ev -e '^FAILED scenarios/chaos-storage\.scn seed [0-9]+: [1-6] warnings?$' \
         -e '^FAILED scenarios/(apache/rewritten-snapshot|chaos-commit|regressions/(commit-without-quorum|zk-3911))\.scn seed [0-9]+: [12] warnings?$' \
         "$scratch/failed"
+}
+
+if [ $# -gt 1 ]; then
+    sweeps_strictly "${@:2}"
+elif is_slow; then
+    sweeps_strictly "1..$(is_slowest && echo 20 || echo 1)" scenarios/
     sweeps scenarios/chaos.scn --seeds "1..$(is_slowest && echo 3000 || echo 1000)"
 else
     sweeps scenarios/chaos*.scn --seeds 1..20
