@@ -53,6 +53,11 @@ race() { # LAB MISTAKE SCENARIO TEXT
 }
 race 10-membership leader-vanishes held-members.scn NoNodeError
 race 11-master-workers deletes-the-folder held-workers.scn 'violated always query ledger.sql'
+if is_slow; then
+    race 10-membership watches-late slow-members.scn 'violated always query members.sql'
+    race 11-master-workers worker-watches-late slow-worker.scn 'violated always query ledger.sql'
+    race 11-master-workers master-watches-late slow-master.scn 'violated always query ledger.sql'
+fi
 
 # ---- a missing kazoo is no fault of the student's ----
 /usr/bin/python3 -m venv --without-pip venv

@@ -2,7 +2,7 @@
 WITH calls AS MATERIALIZED (
     SELECT o.*, name FROM operations o JOIN nodes n ON n.id = client WHERE outcome <> 2
 ), tasks AS MATERIALIZED (
-    SELECT substr(result_path, 8) AS task, substr(result_path, 8) || ' ' || upper(data) AS wanted, invoked_ns
+    SELECT substr(result_path, 8) AS task, substr(result_path, 8) || ' ' || upper(data) AS wanted, invoked_ns, parent
     FROM calls WHERE name = 'customer-1' AND path = '/tasks/task-' AND outcome = 1
 ), entries AS MATERIALIZED (
     SELECT path, coalesce(result_data, '') AS text, returned_seq FROM calls WHERE name = 'customer-1' AND opcode = 4 AND outcome = 1
@@ -28,7 +28,8 @@ SELECT printf('%s is lost or stuck: it was submitted at %.3f s, and the ledger s
                 (SELECT max(invoked_seq) FROM calls WHERE instr(path, task) > 0), (SELECT max(invoked_seq) FROM calls WHERE name GLOB 'master-*')), NULL
 FROM tasks, run WHERE wanted NOT IN (SELECT text FROM entries)
 UNION ALL
-SELECT printf('the customer could submit only %d of its 18 tasks to /tasks', count), NULL, NULL FROM (SELECT count(*) AS count FROM tasks) WHERE count < 18;
+SELECT printf('the customer could submit only %d of its 18 tasks to /tasks', count), NULL, NULL FROM (SELECT count(*) AS count FROM tasks)
+WHERE count < 18 AND NOT EXISTS (SELECT 1 FROM tasks WHERE coalesce(parent, 0) = 0);  -- those of a pair come in no transaction
 
 -- The ledger only grows, and only by workers that a master has given the task.
 WITH writes AS MATERIALIZED (
