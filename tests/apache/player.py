@@ -94,6 +94,7 @@ class Player:
         self.normaliser = None
         self.transcript = []
         self.latest = 0      # zxid that anybody was told
+        self.everywhere = 0  # zxid that all servers are known to have applied
 
     # ---- speaking
 
@@ -173,11 +174,13 @@ class Player:
         return lines
 
     def catch_up(self, server):
-        """What was done anywhere is known there. Where only one server is asked, it always is."""
+        """What was done anywhere is known there, and at the leader, which decides on writes. Where only one server is asked, it always is."""
         end = time.monotonic() + PATIENCE
-        while server in self.pilots and self.call(self.pilots[server], "sync", text("/"))[0] < self.latest:
-            if time.monotonic() > end:  # else it is a leader, which may apply a transaction later than a follower
-                raise RuntimeError("server %d stays behind %x" % (server, self.latest))
+        for one in self.pilots if self.everywhere < self.latest else self.pilots.keys() & {server}:
+            while self.call(self.pilots[one], "sync", text("/"))[0] < self.latest:
+                if time.monotonic() > end:  # else it is a leader, which may apply a transaction later than a follower
+                    raise RuntimeError("server %d stays behind %x" % (one, self.latest))
+        self.everywhere = self.latest
 
     @staticmethod
     def in_no_order(lines):
@@ -208,6 +211,10 @@ class Player:
         if before is not None and before is not held:
             self.hang_up(before)
         self.catch_up(step.server)
+        lines = []
+        if held is not None and held.open and held.server == step.server:  # Apache may close it before it has sent an event
+            self.send(held, [PING])
+            lines += ["  before: " + line for line in self.listen(held, 1)]
         connection = self.dial(step.server)
         session = held.session if held else 0x1234 if step.session is not None else 0
         password = {"right": held.password if held else bytes(16), "wrong": b"wrong" + bytes(11), "null": None, "short": b"abc",
@@ -215,13 +222,14 @@ class Player:
         zxid = {"none": 0, "seen": held.zxid if held else 0, "ahead": self.normaliser.base + 10 ** 6}[step.zxid]
         connection.write(frame(int32(0) + int64(zxid) + int32(step.timeout) + int64(session) + octets(password) +
                                (b"" if step.read_only is None else boolean(step.read_only))))
-        lines = []
         try:
             line, got = self.normaliser.connected(connection.message())
             lines.append(line)
             connection.session, connection.password, connection.zxid = got, wire.session_password(got), zxid
             if got:
                 self.sessions.append(connection)
+                if step.server in self.pilots:  # a new session is a transaction, but its reply has no zxid
+                    self.latest = max(self.latest, self.call(self.pilots[step.server], "sync", text("/"))[0])
             else:
                 lines += self.listen_to_end(connection)
             if held is not None and held.open:
