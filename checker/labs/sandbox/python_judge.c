@@ -10,7 +10,6 @@
 #include "checker/labs/sandbox/interpreter.h"
 #include "checker/labs/sandbox/lives.h"
 #include "checker/labs/sandbox/runner.h"
-#include "sim/plugin/exec/descendants.h"
 #include "sim/plugin/exec/exec.h"
 #include "sim/plugin/exec/journal.h"
 #include "sim/plugin/exec/supervisor.h"
@@ -138,18 +137,11 @@ static void note_start(const struct exec_child *child)
 
 /* ---- limits ---- */
 
-static void charge(struct running *running, uint64_t ms)
+static void check_time(void)
 {
-    judge.state->used_ms += ms - MIN(ms, running->counted_ms);
-    running->counted_ms = MAX(ms, running->counted_ms);
     if (judge.state->used_ms > judge.state->limit_ms) {
         runner_stop_for_time(judge.state);
     }
-}
-
-static void count_time(struct running *running)
-{
-    charge(running, (uint64_t)descendants_activity(running->child->keeper).cpu_ms);
 }
 
 /* All processes are counted, because one may go on computing after it has answered. */
@@ -157,8 +149,10 @@ static const char *look(const struct exec_child *child)
 {
     if (g_get_monotonic_time() - judge.looked_at_us >= LOOK_US) {
         for (guint i = 0; i < judge.running->len; i++) {
-            count_time(&g_array_index(judge.running, struct running, i));
+            struct running *running = &g_array_index(judge.running, struct running, i);
+            runner_count_time(judge.state, running->child->keeper, &running->counted_ms);
         }
+        check_time();
         judge.looked_at_us = g_get_monotonic_time();
     }
     if (exec_child_runs(child) && child->asleep_ms >= ASLEEP_MS) {
@@ -178,21 +172,16 @@ static bool ends_by_itself(pid_t keeper, int grace_ms)
     return ended.si_pid != 0;
 }
 
-/* The time of a process that has ended is known only when it is reaped, and that of one which dies with its sandbox only before. */
 static int stop(const struct exec_child *child, int grace_ms)
 {
     guint index = 0;
     while (g_array_index(judge.running, struct running, index).child != child) {
         index++;
     }
-    struct running *running = &g_array_index(judge.running, struct running, index);
+    uint64_t counted_ms = g_array_index(judge.running, struct running, index).counted_ms;
     bool has_ended = ends_by_itself(child->keeper, grace_ms);
-    count_time(running);
-    uint64_t before = runner_ms_of_reaped_children();
-    int status = keeper_stop(child->keeper, 0);
-    uint64_t reaped_ms = runner_ms_of_reaped_children() - before;
-    charge(running, reaped_ms);
-    judge.state->unreaped_ms += running->counted_ms - reaped_ms;
+    int status = runner_stop_keeper(judge.state, child->keeper, counted_ms);
+    check_time();
     g_array_remove_index_fast(judge.running, index);
     if (has_ended && status == KEEPER_SIGNALLED + SIGKILL && judge.state->stopped[0] == '\0') {
         runner_blame_machine(judge.state, "its process was killed", "perhaps the machine is short of memory");

@@ -25,18 +25,17 @@
 /* ---- its processes ---- */
 
 /* `ms` is what the runner has used since its start. */
-static void charge(struct runner *runner, uint64_t ms)
+static void charge(struct grading_state *state, uint64_t *counted_ms, uint64_t ms)
 {
-    runner->state->used_ms += ms - MIN(ms, runner->counted_ms);
-    runner->counted_ms = MAX(ms, runner->counted_ms);
+    state->used_ms += ms - MIN(ms, *counted_ms);
+    *counted_ms = MAX(ms, *counted_ms);
 }
 
-/* Charges the submission for the CPU time since the last count.  Returns whether there was any. */
-static bool count_time(struct runner *runner)
+bool runner_count_time(struct grading_state *state, pid_t keeper, uint64_t *counted_ms)
 {
-    uint64_t before = runner->counted_ms;
-    charge(runner, (uint64_t)descendants_usage(runner->pid).cpu_ms);
-    return runner->counted_ms > before;
+    uint64_t before = *counted_ms;
+    charge(state, counted_ms, (uint64_t)descendants_usage(keeper).cpu_ms);
+    return *counted_ms > before;
 }
 
 void runner_stop_for_time(struct grading_state *state)
@@ -55,7 +54,8 @@ void runner_stop_for_sleep(struct grading_state *state)
 static void look(struct runner *runner)
 {
     struct grading_state *state = runner->state;
-    bool is_working = count_time(runner) || !descendants_activity(runner->pid).is_asleep;
+    bool is_working =
+        runner_count_time(state, runner->pid, &runner->counted_ms) || !descendants_activity(runner->pid).is_asleep;
     runner->idle_looks = is_working ? 0 : runner->idle_looks + 1;
     runner->looked_at_us = g_get_monotonic_time();
     if (state->used_ms > state->limit_ms) {
@@ -65,7 +65,7 @@ static void look(struct runner *runner)
     }
 }
 
-uint64_t runner_ms_of_reaped_children(void)
+static uint64_t ms_of_reaped_children(void)
 {
     struct rusage usage;
     getrusage(RUSAGE_CHILDREN, &usage);
@@ -85,16 +85,23 @@ static void pass_on_sanitizer_report(int status)
 #endif
 }
 
-/* Returns the status of the first process.  The time of a process that has ended is known only when it is reaped, and
- * that of one which dies with its sandbox only before. */
+/* The time of a process that has ended is known only when it is reaped, and that of one which dies with its sandbox
+ * only before. */
+int runner_stop_keeper(struct grading_state *state, pid_t keeper, uint64_t counted_ms)
+{
+    runner_count_time(state, keeper, &counted_ms);
+    uint64_t before = ms_of_reaped_children();
+    int status = keeper_stop(keeper, 0);
+    uint64_t reaped_ms = ms_of_reaped_children() - before;
+    charge(state, &counted_ms, reaped_ms);
+    state->unreaped_ms += counted_ms - reaped_ms;
+    return status;
+}
+
+/* Returns the status of the first process. */
 static int end_family(struct runner *runner)
 {
-    count_time(runner);
-    uint64_t before = runner_ms_of_reaped_children();
-    int status = keeper_stop(runner->pid, 0);
-    uint64_t reaped_ms = runner_ms_of_reaped_children() - before;
-    charge(runner, reaped_ms);
-    runner->state->unreaped_ms += runner->counted_ms - reaped_ms;
+    int status = runner_stop_keeper(runner->state, runner->pid, runner->counted_ms);
     close(runner->channel);
     runner->pid = 0;
     pass_on_sanitizer_report(status);

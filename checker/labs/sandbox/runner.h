@@ -51,7 +51,12 @@ void runner_stop_for_time(struct grading_state *state);
 void runner_stop_for_sleep(struct grading_state *state);
 void runner_blame_machine(struct grading_state *state, const char *what, const char *detail);
 
-uint64_t runner_ms_of_reaped_children(void);
+/* Charges the submission for the CPU time that the keeper's processes have used since `*counted_ms`.  Returns whether
+ * there was any. */
+bool runner_count_time(struct grading_state *state, pid_t keeper, uint64_t *counted_ms);
+
+/* As keeper_stop() without grace, and charges the rest of that time. */
+int runner_stop_keeper(struct grading_state *state, pid_t keeper, uint64_t counted_ms);
 
 /* Returns the name of a program's object in GRADING_OBJECTS, in a new string. */
 char *runner_name_object(const char *source, bool is_sanitized, bool has_libraries);

@@ -28,7 +28,7 @@ SELECT printf('%s is lost or stuck: it was submitted at %.3f s, and the ledger s
                 (SELECT max(invoked_seq) FROM calls WHERE instr(path, task) > 0), (SELECT max(invoked_seq) FROM calls WHERE name GLOB 'master-*')), NULL
 FROM tasks, run WHERE wanted NOT IN (SELECT text FROM entries)
 UNION ALL
-SELECT printf('the customer could submit only %d of its 18 tasks to /tasks', count), NULL, NULL FROM (SELECT count(*) AS count FROM tasks)
+SELECT printf('the customer could submit only %d of its tasks to /tasks', count), NULL, NULL FROM (SELECT count(*) AS count FROM tasks)
 WHERE count < 18 AND NOT EXISTS (SELECT 1 FROM tasks WHERE coalesce(parent, 0) = 0);  -- those of a pair come in no transaction
 
 -- The ledger only grows, and only by workers that a master has given the task.
