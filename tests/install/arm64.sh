@@ -73,7 +73,7 @@ for zksim in "$folder/zksim-48" "$folder/zksim-39"; do
     same '[0-9]+ distinct' explore tests/data/plugins/keeps.scn -j2
     same '[0-9]+ distinct, [0-9]+ transitions' explore scenarios/explore/2pc-no.scn --order depth
     rm -f "$scratch/checkpoint"
-    "$zksim" explore scenarios/explore/2pc-no.scn --states 20 --checkpoint "$scratch/checkpoint" > /dev/null 2>&1
+    with_status 1 "$zksim" explore scenarios/explore/2pc-no.scn --states 20 --checkpoint "$scratch/checkpoint" > /dev/null 2>&1
     expect 0 'complete: every order' "$zksim" explore scenarios/explore/2pc-no.scn --resume "$scratch/checkpoint"
     same '^digest .*' run "$scratch/many.scn"
     # Thread-local variables, constructors and exceptions work differently here.
