@@ -158,6 +158,7 @@ static void add_if_named(struct scenario_line *line, void *self)
         struct expected expected;
         expected_read(line, &expected);
         expectation.name = !line->failed && *expected.node != '\0' ? g_strdup(expected.name) : NULL;
+        expected_clear(&expected);
     }
     g_array_append_vals(expectations, &expectation, expectation.name != NULL);
 }

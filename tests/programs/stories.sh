@@ -55,4 +55,9 @@ expect 1 cited "$zksim" run s.scn
 cp out run.txt
 tells run.txt 'The last steps' 'asks for multi: create /a, delete /a' ' \.\.\.' 'fault: crash app-1' 'fault: restart app-1' ' 7\.\d+ s +asks for exists'
 
+# A stored history is judged without its program.  The sanitized run of this shows a leak in reading its expectations.
+echo 'expect znode /a is absent' >> s.scn
+with_status 1 "$zksim" run s.scn --history stored.db > /dev/null
+expect 1 'znode /a is absent' "$zksim" check stored.db
+
 conclude stories
