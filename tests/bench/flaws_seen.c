@@ -109,6 +109,7 @@ static const struct {
     {GUARANTEE_AVAILABLE_AFTER_HEAL, "nobody was answered, and so nobody was told anything wrong"},
     {GUARANTEE_QUORUM_AVAILABLE, "nobody was answered, and so nobody was told anything wrong"},
     {GUARANTEE_FIFO_CLIENT_ORDER, "a write without an answer may take effect at any time"},
+    {GUARANTEE_NO_LOST_WATCH, "the only event was lost, and watches are not checked in a history without events"},
     {GUARANTEE_COUNT, "servers differ, and no client was told anything wrong"},
 };
 
