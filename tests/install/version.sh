@@ -44,6 +44,9 @@ check_table() { # FOLDER FORMATS
     ! grep -vxFe "$rows" <<< "$earlier" | grep . || refuse 'this committed row was changed; restore it, and add another'
 }
 expect_status 0 check_table . "$(formats_of_code | xargs)"
+# Otherwise apt would not take the package for an upgrade.
+released=$(sed -n '/^## From [0-9]/{s/^## From \([0-9.]*\).*/\1/p;q}' docs/start/upgrading.md)
+expect_status 0 sort -CVu <<< "${released:?}"$'\n'"$number"
 
 git init -q
 git add -A
