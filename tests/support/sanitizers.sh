@@ -10,11 +10,11 @@ watch_sanitizers() {
     export ASAN_OPTIONS=${ASAN_OPTIONS:+$ASAN_OPTIONS:}$options UBSAN_OPTIONS=${UBSAN_OPTIONS:+$UBSAN_OPTIONS:}$options
 }
 
-# Prints the reports, and fails if there is one.
+# Prints the reports, and fails if there is one.  The notice that any use of swapcontext() gets is none.
 sanitizers_are_silent() {
     local report status=0
     for report in "$sanitizer_reports"/report.*; do
-        [ -s "$report" ] || continue
+        grep -qsv "^==[0-9]*==WARNING: ASan doesn't fully support makecontext/swapcontext " "$report" || continue
         echo "a sanitizer reported:"
         head -n 40 "$report" | sed 's/^/  /'
         status=1
