@@ -36,7 +36,7 @@ def submit_batches() -> None:
 
 
 def submit_pairs() -> None:
-    """The second task of a pair comes a little later each time, so it once falls between any two requests of a slow
+    """The second task of a pair comes a little later each time.  So it can fall between any two requests of a slow
     client.  No task follows until both are done, because it would wake a client that has missed one."""
     time.sleep(3)
     gap = 0.0
