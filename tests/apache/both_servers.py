@@ -29,7 +29,7 @@ from pathlib import Path
 TOP = Path(__file__).resolve().parents[2]
 sys.path.append(str(TOP / "tests/support"))
 import user_scenarios
-from both_servers_listed import LISTED
+from both_servers_listed import LISTED, TIMES
 from releases import JARS, RELEASE, since
 
 OURS = (f"--release={RELEASE}", "--set=fileSystem=1")  # the jar always has that file system
@@ -43,9 +43,8 @@ RATE_MAX = 10
 EXACT_SEEDS = 10
 # How many seeds of ours and of the jar each round has.  Only a scenario that still differs goes on, so most need one seed.
 ROUNDS = ((1, 1), (20, 1), (20, 2), (20, 5))
-TIMES = ("longest outage", "time without a quorum")
 
-Difference = collections.namedtuple("Difference", "scenario topic detail is_certain")
+Difference = collections.namedtuple("Difference", "scenario topic detail is_certain higher", defaults=[None])
 
 
 # ---- the scenarios
@@ -235,7 +234,7 @@ def compare_numbers(name, our_runs, their_runs):
         if min(values) < low or max(values) > high:
             bugs = sorted({violations(run).get(topic, {}).get("known_bug") for run in their_runs} - {None})
             detail = f"ours {least:.3g} to {most:.3g}, the jar {' '.join(f'{value:.3g}' for value in values)}" + "".join(f" [{bug}]" for bug in bugs)
-            yield Difference(name, topic, detail, max(values) < low or min(values) > high)
+            yield Difference(name, topic, detail, max(values) < low or min(values) > high, "ours" if min(values) < low else "the jar")
 
 
 def compare_roughly(servers, names, our_side, rounds):
@@ -268,7 +267,7 @@ def judge(found, names):
     """Prints the differences, and returns the problems."""
     problems, shown = [], set()
     for each in found:
-        row = next((row for row in LISTED if row.scenario == each.scenario and each.topic in row.topics), None)
+        row = next((row for row in LISTED if row.scenario == each.scenario and each.topic in row.topics and row.higher in (None, each.higher)), None)
         shown.add(row)
         if row:
             print(f"listed: {each.scenario}: {each.topic}: {each.detail} ({row.reason})")

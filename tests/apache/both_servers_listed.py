@@ -4,7 +4,9 @@ import collections
 from releases import RELEASE, since
 
 # A topic is "answers", "events" or "tree" of the exact comparison, or the name of a number, a guarantee or a rule.
-Listed = collections.namedtuple("Listed", "scenario topics reason")
+# With `higher`, a row excuses a number only if it is higher on that side.  A violation counts as 1.
+Listed = collections.namedtuple("Listed", "scenario topics reason higher", defaults=[None])
+TIMES = ("longest outage", "time without a quorum")
 
 LISTED = [
     Listed("questions/read-only-server", ("client 1 is disconnected",), "an unknown session in read-only mode"),
@@ -22,22 +24,21 @@ if not since("3.8.5"):
 if not since("3.9.3"):
     LISTED += [Listed("flaws/commit-by-old-quorum", ("agreement", "linearizable-writes", "primary-integrity", "total-order", "time without a quorum"),
                       "the bug zk-4712 shows where the flaw does not")]
-OUTAGES = ("longest outage", "time without a quorum")
 if RELEASE == "3.8.0":
-    LISTED += [Listed(scenario, ("agreement", *more), "the flaws of a learner's synchronisation show more often than the bugs")
+    LISTED += [Listed(scenario, ("agreement", *more), "the flaws of a learner's synchronisation show more often than the bugs", "ours")
                for scenario, *more in (["apache/damaged-snapshot"], ["apache/zk-2332", "committed-never-truncated"], ["apache/zk-2846"],
                                        ["bugs/ZOOKEEPER-2845"], ["bugs/ZOOKEEPER-4925"], ["chaos-recovery"], ["disk-stall"],
                                        ["flaws/overlook-gap"], ["users/2"], ["users/54", "durable-server-state"])]
-    LISTED += [Listed(scenario, (*OUTAGES, *more), "the flaw zk-4685 shows more often than the bug")
-               for scenario, *more in (["bugs/ZOOKEEPER-3023"], ["bugs/ZOOKEEPER-3526"], ["bugs/ZOOKEEPER-4882"], ["flaws/late-history"],
-                                       ["users/33", "sessions lost"])]
-    LISTED += [Listed("bugs/ZOOKEEPER-4537", ("longest outage", "available-after-heal"), "the flaw zk-4537 shows more often than the bug"),
-               Listed("bugs/ZOOKEEPER-4689", ("longest outage",), "the flaw zk-4537 shows more often than the bug"),
-               Listed("bugs/ZOOKEEPER-2332", (*OUTAGES, "available-after-heal", "server-conformance"), "the bug zk-2332 shows where the flaw does not")]
+    LISTED += [Listed(scenario, TIMES, "the flaw zk-4685 shows more often than the bug", "ours")
+               for scenario in ("bugs/ZOOKEEPER-3023", "bugs/ZOOKEEPER-3526", "bugs/ZOOKEEPER-4882", "flaws/late-history", "users/33")]
+    LISTED += [Listed("users/33", ("sessions lost",), "the jar loses one more session, for an unknown reason", "the jar"),
+               Listed("bugs/ZOOKEEPER-4537", ("longest outage", "available-after-heal"), "the flaw zk-4537 shows more often than the bug", "ours"),
+               Listed("bugs/ZOOKEEPER-4689", ("longest outage",), "the flaw zk-4537 shows more often than the bug", "ours"),
+               Listed("bugs/ZOOKEEPER-2332", (*TIMES, "available-after-heal", "server-conformance"), "the bug zk-2332 shows where the flaw does not", "the jar")]
 if RELEASE == "3.9.3":
-    LISTED += [Listed(scenario, ("sessions lost", *more), "the flaw zk-4921 is the client's, and the jar's clients do not have it")
+    LISTED += [Listed(scenario, ("sessions lost", *more), "the flaw zk-4921 is the client's, and the jar's clients do not have it", "ours")
                for scenario, *more in (["both/safe-order"], ["bugs/ZOOKEEPER-4921", "longest outage", "available-after-heal"],
                                        ["recipes/barrier-missed-gate"], ["recipes/careful-leader"], ["recipes/ignorant-leader"],
                                        ["recipes/task-once"], ["recipes/task-twice"])]
-    LISTED += [Listed(scenario, ("durable-server-state", "replica-agreement", "total-order"), "the flaw zk-4925 shows more often than the bug")
+    LISTED += [Listed(scenario, ("durable-server-state", "replica-agreement", "total-order"), "the flaw zk-4925 shows more often than the bug", "ours")
                for scenario in ("apache/rewritten-snapshot", "flaws/rewritten-snapshot")]
