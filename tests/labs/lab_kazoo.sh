@@ -47,9 +47,11 @@ expect 0 MemoryError cat story
 expect_status 1 grep 'more like it' story
 
 # ---- races between two requests ----
-race() { # LAB MISTAKE SCENARIO TEXT
+race() { # LAB MISTAKE SCENARIO TEXT: with the seeds that the lab gives the scenario
+    local seeds
+    seeds=$(grep -oP "[= ]$3:\K[0-9.]+" "$labs/$1/lab.ini")
     mkdir "$2" && cp "$labs/$1"/solution/*.py "$2" && patch -s -p1 -d "$2" < "$labs/$1/mistakes/$2.patch"
-    expect 1 "$4" env -C "$2" "$zksim" sweep "$labs/$1/$3" --seeds 1..3 --fail-fast -j1
+    expect 1 "$4" env -C "$2" "$zksim" sweep "$labs/$1/$3" --seeds "$seeds" --fail-fast -j1
 }
 race 10-membership leader-vanishes held-members.scn NoNodeError
 race 11-master-workers deletes-the-folder held-workers.scn 'violated always query ledger.sql'
