@@ -37,6 +37,22 @@ def test_threads_and_time():
     check(not (FOLDER / "app.log").exists(), "a log file was written")
 
 
+def test_long_run_keeps_its_threads():
+    """The host collects garbage after thousands of steps."""
+    completes("""
+        class Cycle:
+            def __del__(self):
+                time.sleep(0.01)
+                collected.set()
+        cycle, collected = Cycle(), threading.Event()
+        cycle.itself = cycle
+        del cycle
+        for _ in range(2500):
+            time.sleep(0.001)
+        assert collected.is_set() and zk.exists("/")
+    """)
+
+
 def test_contexts():
     completes("""
         import contextvars

@@ -75,7 +75,14 @@ def deadline(seconds: float | None) -> float:
     return NEVER if seconds is None else now + math.ceil(seconds * 1000)
 
 
+def may_interrupt() -> bool:
+    """The hub is no thread, though it starts one and may run a __del__().  An import is not interrupted, so that it does
+    not matter which modules were loaded beforehand."""
+    return getcurrent() is not hub and not imports_under_way
+
+
 def switch_to_hub() -> None:
+    assert getcurrent() is not hub, "only a thread can wait"
     current.green = getcurrent()  # the program may have greenlets of its own
     hub.switch()
 
@@ -102,20 +109,19 @@ def wait(reason: object, due: float, *lists: Waiters) -> bool:
 
 
 def give_way() -> None:
-    """An import is not interrupted, so that it does not matter which modules were loaded beforehand."""
-    if ready and not imports_under_way:
+    if ready and may_interrupt():
         ready.append(current)
         switch_to_hub()
 
 
 def preempt() -> None:
-    if not imports_under_way and chance.random() < preemption:
+    if may_interrupt() and chance.random() < preemption:
         give_way()
 
 
 def delay() -> None:
     """A real thread may lose its processor for so long that an answer or an event arrives."""
-    if not imports_under_way and chance.random() < preemption:
+    if may_interrupt() and chance.random() < preemption:
         wait(delay, now + chance.choice(DELAYS_MS))
 
 
@@ -123,7 +129,7 @@ def note_poll() -> None:
     """A loop that polls a clock or a flag would never end if it took no time."""
     global polls, polled_ms
     polls += 1
-    if polls > POLLS_PER_MILLISECOND and getcurrent() is not hub and not imports_under_way:
+    if polls > POLLS_PER_MILLISECOND and may_interrupt():
         polls = 0
         polled_ms += 1
         wait(None, now + 1)
