@@ -17,6 +17,7 @@
 #define MILLION UINT64_C(1000000)
 #define FAULTS_EFFORT (3 * MILLION)
 #define STEP_EFFORT (2 * MILLION)
+#define SECOND_SHRINK_EFFORT (24 * MILLION)
 #define RUN_EVENTS_MOST (2 * MILLION)
 #define EMERGENCY_US (120 * (int64_t)G_USEC_PER_SEC)
 
@@ -33,29 +34,55 @@ static char *command_of(const struct shrink_order *order)
     GString *line = g_string_new(run);
     g_string_replace(line, "zksim run", "zksim shrink", 1);
     shell_add_word(g_string_append(line, " --guarantee"), order->guarantee);
+    if (order->effort_max != SHRINK_QUICK_EFFORT) {
+        g_string_append_printf(line, " --effort %u", (unsigned)(order->effort_max / MILLION));
+    }
     g_string_append_printf(line, " --quick -o %s && zksim run %s", order->output, order->output);
     return g_string_free(line, FALSE);
+}
+
+static bool shrinks_in_time(const struct shrink_order *order, struct shrink_outcome *outcome)
+{
+    return shrink_failure(order, outcome, NULL) && outcome->text != NULL && !outcome->out_of_time;
+}
+
+/* The reruns say nothing about so many faults.  With more effort, another seed may fail and shrink further. */
+static void shrink_further(struct shrink_order *order, struct shrink_outcome *outcome)
+{
+    struct shrink_order longer = *order;
+    longer.effort_max = SECOND_SHRINK_EFFORT;
+    struct shrink_outcome smaller = {0};
+    if (shrinks_in_time(&longer, &smaller) && smaller.faults < outcome->faults) {
+        shrink_outcome_clear(outcome);
+        *outcome = smaller;
+        *order = longer;
+    } else {
+        shrink_outcome_clear(&smaller);
+    }
 }
 
 /* Fills `small` and its seed, unless nothing became smaller.  The author's own lines then say more than fixed times. */
 static void shrink_first(const struct experiment_order *order, unsigned jobs, struct experiment *experiment,
                          uint64_t *seed)
 {
-    const struct shrink_order shrink = {.path = order->scenario->name,
-                                        .seed = *seed,
-                                        .options = order->options,
-                                        .guarantee = finding_subject(order->finding),
-                                        .output = g_str_has_suffix(order->scenario->name, "small.scn") ? "smaller.scn"
-                                                                                                       : "small.scn",
-                                        .jobs = jobs,
-                                        .keeps_settings = true,
-                                        .keeps_smallest = true,
-                                        .effort_max = SHRINK_QUICK_EFFORT,
-                                        .budget_us = EMERGENCY_US};
+    struct shrink_order shrink = {.path = order->scenario->name,
+                                  .seed = *seed,
+                                  .options = order->options,
+                                  .guarantee = finding_subject(order->finding),
+                                  .output = g_str_has_suffix(order->scenario->name, "small.scn") ? "smaller.scn"
+                                                                                                 : "small.scn",
+                                  .jobs = jobs,
+                                  .keeps_settings = true,
+                                  .keeps_smallest = true,
+                                  .effort_max = SHRINK_QUICK_EFFORT,
+                                  .budget_us = EMERGENCY_US};
     struct shrink_outcome shrunk = {0};
-    if (shrink_failure(&shrink, &shrunk, NULL) && shrunk.text != NULL && !shrunk.out_of_time &&
-        (order->scenario->has_chaos || shrunk.faults < shrunk.faults_before ||
-         2 * shrunk.operations < shrunk.operations_before)) {
+    bool is_shrunk = shrinks_in_time(&shrink, &shrunk);
+    if (is_shrunk && shrunk.faults > NEEDED_FAULTS_MOST) {
+        shrink_further(&shrink, &shrunk);
+    }
+    if (is_shrunk && (order->scenario->has_chaos || shrunk.faults < shrunk.faults_before ||
+                      2 * shrunk.operations < shrunk.operations_before)) {
         experiment->small =
             scenario_parse(shrink.output, shrunk.text, strlen(shrunk.text), shrunk.seed, run_vocabulary(), NULL);
     }

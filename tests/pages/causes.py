@@ -64,6 +64,12 @@ def check_step(folder, causes, flaw, seed):
     check(flaw in causes["sentence"], causes["sentence"])
 
 
+def check_command(folder, causes, screen):
+    command = html.unescape(re.search('id="repeat-small">(.*)</pre>', screen)[1]).replace("zksim ", f"'{ZKSIM}' ")
+    subprocess.run(["sh", "-c", command], cwd=folder, capture_output=True, check=True)
+    check(Path(folder, "small.scn").read_text() == causes["scenario"], "the command makes another scenario")
+
+
 def cpu_seconds():
     return os.times().children_user + os.times().children_system
 
@@ -96,11 +102,17 @@ def test_innocent_fault(folder):
     check(causes["faults"] == [] and "needs no fault" in screen and "crash" not in screen, causes)
     check(causes["guarantee"] != "no-leak", "an internal check is the headline")
     check("The original run" in Path(folder, "p.html").read_text() and "innocent-fault.scn --seed 1</pre>" in screen, screen)
-    command = html.unescape(re.search('id="repeat-small">(.*)</pre>', screen)[1]).replace("zksim ", f"'{ZKSIM}' ")
-    subprocess.run(["sh", "-c", command], cwd=folder, capture_output=True, check=True)
-    check(Path(folder, "small.scn").read_text() == causes["scenario"], "the command makes another scenario")
+    check_command(folder, causes, screen)
     run(folder, "report", "h.db", "-o", "stored.html")
     check('<g class="cause"' not in Path(folder, "stored.html").read_text(), "a stored history marks a cause")
+
+
+def test_failure_that_shrinks_slowly(folder):
+    """The usual effort leaves 38 faults, which are too many to try."""
+    causes, screen = report(folder, "chaos", "--flaw", "zk-2846", "--seed", "326")
+    check(any(fault["is_cause"] for fault in causes["faults"]), causes["sentence"])
+    if IS_SLOWEST:
+        check_command(folder, causes, screen)
 
 
 def test_known_steps(folder):
