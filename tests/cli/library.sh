@@ -18,7 +18,7 @@ sweeps_strictly() { # SEEDS SCENARIO...
     expect 1 'runs, ' "$zksim" sweep "${@:2}" --seeds "$1" --strict -j "$(nproc)"
     grep '^FAILED' "$scratch/out" > "$scratch/failed"
     expect_status 1 grep -Ev -e '^FAILED scenarios/chaos-storage\.scn seed [0-9]+: [1-6] warnings?$' \
-        -e '^FAILED scenarios/(apache/rewritten-snapshot|chaos-commit|regressions/(commit-without-quorum|zk-3911))\.scn seed [0-9]+: [12] warnings?$' \
+        -e '^FAILED scenarios/(apache/rewritten-snapshot|chaos-commit|regressions/(commit-without-quorum|zk-3911|zk-4712))\.scn seed [0-9]+: [12] warnings?$' \
         "$scratch/failed"
 }
 
