@@ -102,11 +102,36 @@ static void measure_longest_waits(struct measuring *self)
 
 /* ---- what the requests have missed ---- */
 
+/* Servers may answer reads without a quorum.  So for reads a downtime begins after the last such answer, but it is no
+ * shorter than the time in which all servers were stopped. */
+static void add_downtimes_of_reads(const struct measuring *self, GArray *gaps)
+{
+    const GArray *operations = self->record->operations;
+    g_autoptr(GArray) answers = g_array_new(FALSE, FALSE, sizeof(int64_t));
+    for (guint i = 0; self->downtimes->len > 0 && i < operations->len; i++) {
+        const struct operation_row *row = &g_array_index(operations, struct operation_row, i);
+        g_array_append_vals(answers, &row->returned_ns, operation_is_answered(row) && !operation_is_write(row));
+    }
+    g_array_sort(answers, order_int64);
+    for (guint i = 0, next = 0; i < self->downtimes->len; i++) {
+        struct downtime down = g_array_index(self->downtimes, struct downtime, i);
+        for (; next < answers->len && g_array_index(answers, int64_t, next) < down.until_ns; next++) {
+            int64_t from_ns = MIN(g_array_index(answers, int64_t, next), down.until_ns - down.all_stopped_ns);
+            down.from_ns = MAX(down.from_ns, from_ns);
+        }
+        g_array_append_val(gaps, down);
+    }
+}
+
 /* Returns a new array of the downtimes and the long outages.  A client that waits asks nothing else meanwhile. */
 static GArray *times_without_service(const struct measuring *self, bool is_of_reads)
 {
     g_autoptr(GArray) both = outages_long(self->record, !is_of_reads && !self->has_users);
-    g_array_append_vals(both, self->downtimes->data, self->downtimes->len);
+    if (is_of_reads) {
+        add_downtimes_of_reads(self, both);
+    } else {
+        g_array_append_vals(both, self->downtimes->data, self->downtimes->len);
+    }
     g_array_sort(both, order_int64);
     GArray *joined = g_array_new(FALSE, FALSE, sizeof(struct downtime));
     for (guint i = 0; i < both->len; i++) {
@@ -115,24 +140,13 @@ static GArray *times_without_service(const struct measuring *self, bool is_of_re
     return joined;
 }
 
-/* Returns a new array with the length of each such time within the period.  Servers may answer reads without a quorum,
- * so for reads it begins after the last such answer. */
+/* Returns a new array with the length of each such time within the period. */
 static GArray *downtime_lengths(const struct measuring *self, bool is_of_reads)
 {
     g_autoptr(GArray) downtimes = times_without_service(self, is_of_reads);
-    const GArray *operations = self->record->operations;
-    g_autoptr(GArray) answers = g_array_new(FALSE, FALSE, sizeof(int64_t));
-    for (guint i = 0; is_of_reads && downtimes->len > 0 && i < operations->len; i++) {
-        const struct operation_row *row = &g_array_index(operations, struct operation_row, i);
-        g_array_append_vals(answers, &row->returned_ns, operation_is_answered(row) && !operation_is_write(row));
-    }
-    g_array_sort(answers, order_int64);
     GArray *lengths = g_array_new(FALSE, FALSE, sizeof(int64_t));
-    for (guint i = 0, next = 0; i < downtimes->len; i++) {
+    for (guint i = 0; i < downtimes->len; i++) {
         struct downtime down = g_array_index(downtimes, struct downtime, i);
-        for (; next < answers->len && g_array_index(answers, int64_t, next) < down.until_ns; next++) {
-            down.from_ns = MAX(down.from_ns, g_array_index(answers, int64_t, next));
-        }
         int64_t length_ns = MIN(down.until_ns, self->period.until_ns) - MAX(down.from_ns, self->period.from_ns);
         g_array_append_vals(lengths, &length_ns, length_ns > 0);
     }

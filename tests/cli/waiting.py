@@ -102,6 +102,14 @@ def test_a_client_that_is_cut_off_waits():
         check({found[measure] for measure in found if "outage" in measure} == {"MISSED"}, story)
 
 
+def test_an_answered_read_hides_no_earlier_gap():
+    """First another wait begins with the answer.  Then the answer comes after a pause, while there is still no quorum."""
+    for lines in (["clients 2", "workload register keys=1 read=50% rate=2/s", "at 44s pause servers for 16s"],
+                  ["clients 1", "script client 1: create /a, at 14.8s get /a", "at 10s loss servers | servers 100% for 5s", "at 11s pause servers for 3s"]):
+        found, story = results(lines, ["read-latency-p99", "read-latency-max"])
+        check("met" not in found.values(), story)
+
+
 def test_medians():
     measures = ["write-latency-p50", "read-latency-p50"]
     for clients in (workload, script):
