@@ -53,6 +53,16 @@ def test_long_run_keeps_its_threads():
     """)
 
 
+def test_wait_without_a_thread():
+    run(2, "__del__() waits after its thread has ended", """
+        class Worker(threading.Thread):
+            def __del__(self):
+                time.sleep(1)
+        Worker(target=time.sleep, args=[0.1]).start()
+        time.sleep(5)
+    """)
+
+
 def test_contexts():
     completes("""
         import contextvars

@@ -108,7 +108,7 @@ class Node:
         elif name == "deadlock":
             scheduler.ending = {**(deadlock.find_among_copies() or {}), "trace": ""}  # `end` has printed the stacks
         else:
-            scheduler.ending = deadlock.find_in_copy()
+            scheduler.ending = deadlock.find_in_copy() or scheduler.ending
             if scheduler.ending is None:
                 system.say("\n".join(stacks.of_all()))
                 inspection.end_run()
@@ -136,7 +136,7 @@ class Node:
             scheduler.ending = {"fail": why, "trace": "\n".join(stacks.of_all())}
         if scheduler.ending is None and scheduler.now >= self.next_search:
             self.next_search = scheduler.now + MS_BETWEEN_SEARCHES
-            scheduler.ending = deadlock.find_in_copy()
+            scheduler.ending = deadlock.find_in_copy() or scheduler.ending
         if scheduler.ending is not None:
             return self.end(scheduler.ending)
         due = min(scheduler.next_due(), self.next_search + deadlock.PATIENCE_MS)

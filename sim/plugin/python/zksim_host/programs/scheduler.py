@@ -76,8 +76,8 @@ def deadline(seconds: float | None) -> float:
 
 
 def may_interrupt() -> bool:
-    """The hub is no thread, though it starts one and may run a __del__().  An import is not interrupted, so that it does
-    not matter which modules were loaded beforehand."""
+    """The hub cannot wait, but it starts the collector and may run a __del__().  An import is not interrupted, so that it
+    does not matter which modules were loaded beforehand."""
     return getcurrent() is not hub and not imports_under_way
 
 
@@ -89,9 +89,13 @@ def switch_to_hub() -> None:
 
 def wait(reason: object, due: float, *lists: Waiters) -> bool:
     """Returns False at once if the time is up.  The caller checks again what it waits for, because a signal wakes it too."""
+    global ending
     if due <= now:
         note_poll()
         return False
+    if getcurrent() is hub:  # it has dropped the last reference to something of a thread
+        ending = {"fail": "a __del__() waits after its thread has ended; clean up in the thread instead", "unsupported": True}
+        raise RuntimeError(ending["fail"])
     task = current
     task.is_waiting, task.reason, task.since, task.due = True, reason, now, due
     if due != NEVER:
