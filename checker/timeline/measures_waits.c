@@ -115,9 +115,9 @@ static void add_downtimes_of_reads(const struct measuring *self, GArray *gaps)
     g_array_sort(answers, order_int64);
     for (guint i = 0, next = 0; i < self->downtimes->len; i++) {
         struct downtime down = g_array_index(self->downtimes, struct downtime, i);
+        int64_t latest_ns = MIN(down.until_ns, self->period.until_ns) - down.all_stopped_ns;
         for (; next < answers->len && g_array_index(answers, int64_t, next) < down.until_ns; next++) {
-            int64_t from_ns = MIN(g_array_index(answers, int64_t, next), down.until_ns - down.all_stopped_ns);
-            down.from_ns = MAX(down.from_ns, from_ns);
+            down.from_ns = MAX(down.from_ns, MIN(g_array_index(answers, int64_t, next), latest_ns));
         }
         g_array_append_val(gaps, down);
     }

@@ -110,6 +110,13 @@ def test_an_answered_read_hides_no_earlier_gap():
         check("met" not in found.values(), story)
 
 
+def test_a_read_after_the_period_hides_no_pause():
+    lines = ["clients 1", "script client 1: create /a, at 10.5s get /a, at 17.8s get /a", "at 10s loss servers | servers 100% for 8s",
+             "at 11s pause servers for 3s", "expect read-latency-max < 1s from 10s until 14.5s"]
+    _, story = results(lines, [])
+    check(re.search(r"until 14.5s +unknown", story), story)
+
+
 def test_medians():
     measures = ["write-latency-p50", "read-latency-p50"]
     for clients in (workload, script):
