@@ -34,7 +34,8 @@ if RELEASE == "3.8.0":
     LISTED += [Listed("users/33", ("sessions lost",), "the jar loses one more session, for an unknown reason", "the jar"),
                Listed("bugs/ZOOKEEPER-4537", ("longest outage", "available-after-heal"), "the flaw zk-4537 shows more often than the bug", "ours"),
                Listed("bugs/ZOOKEEPER-4689", ("longest outage",), "the flaw zk-4537 shows more often than the bug", "ours"),
-               Listed("bugs/ZOOKEEPER-2332", (*TIMES, "available-after-heal", "server-conformance"), "the bug zk-2332 shows where the flaw does not", "the jar")]
+               Listed("bugs/ZOOKEEPER-2332", (*TIMES, "available-after-heal", "server-conformance"),
+                      "the bug zk-2332 shows where the flaw does not", "the jar")]
 if RELEASE == "3.9.3":
     LISTED += [Listed(scenario, ("sessions lost", *more), "the flaw zk-4921 is the client's, and the jar's clients do not have it", "ours")
                for scenario, *more in (["both/safe-order"], ["bugs/ZOOKEEPER-4921", "longest outage", "available-after-heal"],
