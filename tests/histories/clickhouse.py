@@ -228,6 +228,8 @@ def test_cases():
         "CreateIfNotExists makes nothing": (1, (1, 7, ask("Get"), gone), (1, 8, ask("CreateIfNotExists"), {}), (1, 8, ask("Get"), gone)),
         "one update of another host": (3, write, (1, 9, ask("Get"), dict(data="c", stat_version=6))),
         "the same under a new leader": (3, write, (1, 2 ** 32 + 1, ask("Get"), dict(data="c", stat_version=6))),
+        "a number that tells of older creates": (0, (1, 8, ask("Create"), dict(path_created="/a")),
+                                                 (1, 9, ask("Create", is_sequential=1), dict(path_created="/a0000000002"))),
         "a root": (0, (1, 8, ask("Create", "/root/a", is_sequential=1), dict(path_created="/a0000000003"))),
     }
     for name, (status, *calls) in cases.items():

@@ -220,7 +220,9 @@ static void note_top(struct tops *tops, const struct call *call, value_t request
     size_t length = 0;
     const char *octets = value_kind(values, path) == VALUE_KIND_TEXT ? value_octets(values, path, &length) : "";
     const char *slash = length > 1 ? memchr(octets + 1, '/', length - 1) : NULL;
-    char *name = g_strndup(octets, slash == NULL ? length : (size_t)(slash - octets));
+    /* A sequential name right below the root tells how many creates the root has seen, so it uses the root. */
+    bool uses_root = slash == NULL && row_number(values, request, "is_sequential") != 0;
+    char *name = uses_root ? g_strdup("/") : g_strndup(octets, slash == NULL ? length : (size_t)(slash - octets));
     gpointer top = GUINT_TO_POINTER(value_of_octets(values, VALUE_KIND_TEXT, name, strlen(name)));
     g_free(name);
     static const char *const removing[] = {"delete", "tryDelete", "deleteRecursive", "closeSession", NULL};
