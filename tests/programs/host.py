@@ -53,13 +53,21 @@ def test_long_run_keeps_its_threads():
     """)
 
 
-def test_wait_without_a_thread():
-    run(2, "__del__() waits after its thread has ended", """
-        class Worker(threading.Thread):
+def test_what_an_ended_thread_leaves_may_wait():
+    completes("""
+        class Slow:
             def __del__(self):
                 time.sleep(1)
-        Worker(target=time.sleep, args=[0.1]).start()
-        time.sleep(5)
+                freed.append(zk.exists("/") and type(self).__name__)
+        class Data(bytes, Slow):
+            pass
+        class Worker(threading.Thread, Slow):
+            def run(self):
+                zk.set("/", Data())
+        freed = []
+        Worker().start()
+        time.sleep(10)
+        assert sorted(freed) == ["Data", "Worker"], freed
     """)
 
 

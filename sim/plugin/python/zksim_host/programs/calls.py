@@ -10,7 +10,7 @@ from typing import Any, Callable
 from kazoo.client import KazooClient
 from kazoo.protocol.connection import ConnectionHandler
 
-from zksim_host.programs import facts, holders, queued, scheduler, sites, sockets, stacks, system, unsupported
+from zksim_host.programs import facts, holders, queued, scheduler, sites, sockets, stacks, system, threads, unsupported
 from zksim_host.programs.stacks import Owner
 from zksim_host.programs.sites import EPHEMERAL
 
@@ -133,10 +133,12 @@ def note_failed_future(future: object, exception: BaseException) -> None:
         stacks.fail(exception)
 
 
-def forget_ended() -> None:
-    for by_task in (latest, latest_watch):
-        for number in by_task.keys() - scheduler.tasks.keys():
-            del by_task[number]
+def forget_thread(number: int) -> None:
+    latest.pop(number, None)
+    latest_watch.pop(number, None)
+
+
+def forget_stopped_clients() -> None:
     for client in [client for client in clients if client._stopped.is_set() and client._connection._connection_routine is None]:
         del clients[client]
 
@@ -158,6 +160,7 @@ def read_session(client: Any, read: Any = KazooClient.client_id.fget) -> Any:
 
 
 def install() -> None:
+    threads.at_end.append(forget_thread)
     setattr(KazooClient, "client_id", property(read_session))
     before(KazooClient, "_call", note_call)
     before(KazooClient, "_reset_watchers", note_dropped_watches)

@@ -91,7 +91,7 @@ def find_cycle(waits: list[Wait]) -> dict[str, Any] | None:
 
 def find_in_copy() -> dict[str, Any] | None:
     """Returns the last line of the step if there is a deadlock, whatever the other copies do."""
-    calls.forget_ended()
+    calls.forget_stopped_clients()
     workers = [thread for client in calls.clients for thread in client.handler._workers]
     old = [task for task in scheduler.tasks.values() if task.due == NEVER and has_lasted(task.since)]
     if all(task.thread in workers and len(stacks.of_task(task)) == 1 for task in old):  # they have nothing to do
@@ -111,7 +111,7 @@ def find_in_copy() -> dict[str, Any] | None:
 
 def find_among_copies() -> dict[str, Any] | None:
     """Returns a last line if only another copy can wake this one.  It counts if all copies have one (sim/run/deadlock.h)."""
-    calls.forget_ended()
+    calls.forget_stopped_clients()
     waits = [Wait(task) for task in scheduler.tasks.values()]
     for wait in waits if is_still(waits) else ():
         watch = wait.watch

@@ -93,8 +93,8 @@ def wait(reason: object, due: float, *lists: Waiters) -> bool:
     if due <= now:
         note_poll()
         return False
-    if getcurrent() is hub:  # it has dropped the last reference to something of a thread
-        ending = {"fail": "a __del__() waits after its thread has ended; clean up in the thread instead", "unsupported": True}
+    if getcurrent() is hub:  # it has dropped a last reference, such as to a call that was never sent
+        ending = {"fail": "a __del__() waits outside the program's threads; clean up in a thread instead", "unsupported": True}
         raise RuntimeError(ending["fail"])
     task = current
     task.is_waiting, task.reason, task.since, task.due = True, reason, now, due

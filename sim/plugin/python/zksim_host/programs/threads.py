@@ -7,12 +7,14 @@ import functools
 import queue
 import sys
 import threading
-from typing import Any
+import types
+from typing import Any, Callable
 
 from zksim_host.programs import scheduler, stacks
 from zksim_host.programs.scheduler import NEVER, Task
 
 internals: Any = threading
+at_end: list[Callable[[int], None]] = []  # called in an ending thread, with its number
 
 
 class Lock:
@@ -121,16 +123,22 @@ def context_of(thread: Any) -> contextvars.Context:
     return contextvars.copy_context() if getattr(sys.flags, "thread_inherit_context", False) else contextvars.Context()
 
 
-def run(thread: Any, context: contextvars.Context) -> None:
-    task = scheduler.current
+def run(task: Task, contexts: list[contextvars.Context]) -> None:
     try:
-        context.run(thread.run)
+        contexts.pop().run(task.thread.run)
     except SystemExit:
         pass
     except BaseException as error:
         stacks.fail_unless_in_kazoo(error)
     finish(task)
-    del scheduler.tasks[task.number], internals._active[task.number]
+    # The thread itself drops its last references, because a __del__() may wait and the hub cannot.
+    del internals._active[task.number]
+    task.thread = types.SimpleNamespace(name=task.thread.name, daemon=task.thread.daemon, ident=task.number, _task=task)
+    for forget in at_end:
+        forget(task.number)
+    finish(task)
+    internals._active.pop(task.number, None)  # current_thread() may have put a dummy there
+    del scheduler.tasks[task.number]
 
 
 def finish(task: Task) -> None:
@@ -149,8 +157,8 @@ def start(thread: Any) -> None:
         raise RuntimeError("thread.__init__() not called")
     if thread.ident is not None:
         raise RuntimeError("threads can only be started once")
-    context = context_of(thread)
-    launch(thread, Task(thread, lambda: run(thread, context)))
+    contexts = [context_of(thread)]
+    launch(thread, Task(thread, lambda: run(scheduler.current, contexts)))
     thread._started._flag = True
     scheduler.give_way()
 
