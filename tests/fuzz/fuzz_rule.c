@@ -1,7 +1,7 @@
 /* Any octets as the rule of an `always` line, which fuzz_scenario.c cannot reach without a compiler.
  *
  * A rule that is accepted has a deadline if its kind needs one, and refers only to words of its line.  As the text
- * of a query, the octets come back from a scenario unchanged. */
+ * of a query, the octets come back from a scenario unchanged, before its blanks are made plain. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -38,8 +38,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     g_string_append_c(g_string_truncate(text, strlen(text->str)), '\n');
     GString *scenario = g_string_new(NULL);
     query_text_add(scenario, "a.sql", text->str);
-    g_autofree char *found = query_text_find(scenario->str, "a.sql");
+    g_autofree char *found = marked_text_find(scenario->str, QUERY_TEXT_MARK, "a.sql");
     ensure(g_strcmp0(found, text->str) == 0);
+    g_free(query_text_find(scenario->str, "a.sql"));
     g_free(query_text_find(text->str, "a.sql"));
     g_string_free(scenario, TRUE);
     g_string_free(text, TRUE);
