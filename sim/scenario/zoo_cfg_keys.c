@@ -20,10 +20,7 @@ static bool may_be_named(const struct property *property)
 static const char *known_names(const void *self, size_t index)
 {
     (void)self;
-    size_t simulated = 0;
-    while (spelling_at(simulated) != NULL) {
-        simulated++;
-    }
+    size_t simulated = spelling_count();
     if (index < simulated) {
         return spelling_at(index)->name;
     }

@@ -52,6 +52,11 @@ static const struct spelling spellings[] = {
     ROW("sessionTimeout", SESSION_TIMEOUT, DECIMAL, CLIENT),
 };
 
+size_t spelling_count(void)
+{
+    return ARRAY_LENGTH(spellings);
+}
+
 const struct spelling *spelling_at(size_t index)
 {
     return index < ARRAY_LENGTH(spellings) ? &spellings[index] : NULL;

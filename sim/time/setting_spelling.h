@@ -35,6 +35,8 @@ struct spelling {
     enum spelling_place place;
 };
 
+size_t spelling_count(void);
+
 /* These return NULL after the last row, or for an unknown name.  The name may begin with "zookeeper.". */
 const struct spelling *spelling_at(size_t index);
 const struct spelling *spelling_find(const char *name);

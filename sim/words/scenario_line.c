@@ -48,16 +48,18 @@ uint32_t edit_distance(const char *a, const char *b)
 const char *nearest_name(const char *text, name_list *names, const void *self)
 {
     const char *nearest = NULL;
-    uint32_t least = UINT32_MAX;
+    size_t length = strlen(text), least = 2 + length / 5;
     const char *name;
     for (size_t i = 0; (name = names(self, i)) != NULL; i++) {
-        uint32_t distance = edit_distance(text, name);
+        /* The difference in length is a lower bound, and much cheaper. */
+        size_t other = strlen(name), difference = MAX(length, other) - MIN(length, other);
+        size_t distance = difference < least ? edit_distance(text, name) : difference;
         if (distance < least) {
             least = distance;
             nearest = name;
         }
     }
-    return least <= 1 + strlen(text) / 5 ? nearest : NULL;
+    return nearest;
 }
 
 const char *name_in_strings(const void *self, size_t index)
