@@ -206,7 +206,7 @@ const struct apache_key *apache_key_at(size_t index)
 const struct apache_key *apache_key_find(const char *name)
 {
     for (size_t i = 0; i < G_N_ELEMENTS(keys); i++) {
-        /* Each match compiles its pattern, so compare the first byte before. */
+        /* Each match compiles its pattern, so rule most keys out by one byte. */
         char first = keys[i].name[0];
         if ((first == name[0] || first == '*') && g_pattern_match_simple(keys[i].name, name)) {
             return &keys[i];

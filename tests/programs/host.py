@@ -68,6 +68,18 @@ def test_what_an_ended_thread_leaves_may_wait():
         Worker().start()
         time.sleep(10)
         assert sorted(freed) == ["Data", "Worker"], freed
+        thread = threading.Thread(target=lambda: zk.set("/", Data()))
+        thread.start()
+        thread.join()
+        assert len(freed) == 3 and not sys.modules["zksim_host.programs.calls"].latest
+    """)
+    run(2, "__del__() waits outside the program's threads", """
+        class Data(bytes):
+            def __del__(self):
+                time.sleep(1)
+        other = type(zk)("%s:%d" % zk.hosts[0])
+        other.start_async(), other.set_async("/", Data()), other.exists_async("/"), other.stop()
+        time.sleep(5)
     """)
 
 

@@ -134,8 +134,9 @@ def note_failed_future(future: object, exception: BaseException) -> None:
 
 
 def forget_thread(number: int) -> None:
-    latest.pop(number, None)
-    latest_watch.pop(number, None)
+    while number in latest or number in latest_watch:  # a __del__() may make another call
+        latest.pop(number, None)
+        latest_watch.pop(number, None)
 
 
 def forget_stopped_clients() -> None:

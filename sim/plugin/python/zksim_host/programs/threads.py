@@ -130,14 +130,17 @@ def run(task: Task, contexts: list[contextvars.Context]) -> None:
         pass
     except BaseException as error:
         stacks.fail_unless_in_kazoo(error)
-    finish(task)
     # The thread itself drops its last references, because a __del__() may wait and the hub cannot.
-    del internals._active[task.number]
-    task.thread = types.SimpleNamespace(name=task.thread.name, daemon=task.thread.daemon, ident=task.number, _task=task)
     for forget in at_end:
         forget(task.number)
     finish(task)
+    del internals._active[task.number]
+    # As in Python, join() returns now, but the process waits for the thread's __del__(): join_all() joins this stand-in.
+    task.thread = types.SimpleNamespace(name=task.thread.name, daemon=task.thread.daemon, ident=task.number, _task=task)
     internals._active.pop(task.number, None)  # current_thread() may have put a dummy there
+    for forget in at_end:
+        forget(task.number)
+    finish(task)
     del scheduler.tasks[task.number]
 
 
@@ -157,7 +160,7 @@ def start(thread: Any) -> None:
         raise RuntimeError("thread.__init__() not called")
     if thread.ident is not None:
         raise RuntimeError("threads can only be started once")
-    contexts = [context_of(thread)]
+    contexts = [context_of(thread)]  # run() empties the list, so that the lambda does not keep the context
     launch(thread, Task(thread, lambda: run(scheduler.current, contexts)))
     thread._started._flag = True
     scheduler.give_way()
