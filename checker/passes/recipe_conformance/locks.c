@@ -227,6 +227,23 @@ static void lock_on_no_answer(struct tracker *tracker, const struct recipe_opera
     }
 }
 
+/* Counts the znodes in the way, and returns the nearest of them, or NULL. */
+static const char *count_ahead(struct tracker *tracker, char **siblings)
+{
+    struct holder *holder = tracker->memory;
+    const char *nearest = NULL;
+    int64_t ahead = 0;
+    for (char **name = siblings; *name != NULL; name++) {
+        if (name_number(*name) < name_number(holder->own) && !(is_reader(holder->own) && is_reader(*name))) {
+            ahead++;
+            nearest = nearest == NULL || name_number(*name) > name_number(nearest) ? *name : nearest;
+        }
+    }
+    holder->ahead = is_lock(tracker, LOCK_NAIVE_SHARED) ? 0 : ahead;
+    return nearest;
+}
+
+/* A client that finds its znode may list again, or go on from this list. */
 static void find_own(struct tracker *tracker, char **siblings)
 {
     struct holder *holder = tracker->memory;
@@ -235,6 +252,11 @@ static void find_own(struct tracker *tracker, char **siblings)
         if (g_str_has_prefix(*name, holder->asked)) {
             holder->is_in_doubt = false;
             g_strlcpy(holder->own, *name, sizeof holder->own);
+            count_ahead(tracker, siblings);
+            if (holder->ahead >= permits(tracker) && permits(tracker) > 1) {
+                tracker_expect_wait(tracker, "");
+                tracker->state.may_request = true;
+            }
         }
     }
 }
@@ -242,16 +264,9 @@ static void find_own(struct tracker *tracker, char **siblings)
 static void find_position(struct tracker *tracker, char **siblings)
 {
     struct holder *holder = tracker->memory;
-    const char *nearest = NULL;
-    int64_t ahead = 0;
+    const char *nearest = count_ahead(tracker, siblings);
+    int64_t ahead = holder->ahead;
     holder->may_ask_again = false;
-    for (char **name = siblings; *name != NULL; name++) {
-        if (name_number(*name) < name_number(holder->own) && !(is_reader(holder->own) && is_reader(*name))) {
-            ahead++;
-            nearest = nearest == NULL || name_number(*name) > name_number(nearest) ? *name : nearest;
-        }
-    }
-    holder->ahead = is_lock(tracker, LOCK_NAIVE_SHARED) ? 0 : ahead;
     if (!g_strv_contains((const char *const *)siblings, holder->own)) {
         holder->own[0] = '\0';
         tracker_expect_request(tracker, OP_CREATE, "*");
