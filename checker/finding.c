@@ -24,6 +24,7 @@ struct finding *finding_new(const struct record *record, enum guarantee_id guara
         .lines = g_array_new(FALSE, FALSE, sizeof(struct finding_line)),
         .evidence = g_array_new(FALSE, FALSE, sizeof(struct evidence)),
         .times = g_array_new(FALSE, FALSE, sizeof(struct finding_time)),
+        .mentions = g_array_new(FALSE, FALSE, sizeof(struct mention)),
         .texts = g_string_chunk_new(CHUNK_BYTES),
     };
     return finding;
@@ -37,6 +38,7 @@ void finding_free(struct finding *finding)
     g_array_free(finding->lines, TRUE);
     g_array_free(finding->evidence, TRUE);
     g_array_free(finding->times, TRUE);
+    g_array_free(finding->mentions, TRUE);
     g_string_chunk_free(finding->texts);
     g_free(finding);
 }
@@ -182,12 +184,65 @@ const char *finding_name(struct finding *finding, int32_t node)
     return finding_take(finding, g_string_new_len((const char *)name.data, (gssize)bytes_size(name)));
 }
 
+/* Those of a line are sorted, because compilers evaluate its arguments in different orders. */
+static void mention(struct finding *finding, enum mention_kind kind, int64_t id, const char *path)
+{
+    guint at = finding->placed;
+    while (at < finding->mentions->len &&
+           (finding_mention_at(finding, at)->kind == kind ? finding_mention_at(finding, at)->id <= id
+                                                          : finding_mention_at(finding, at)->kind < kind)) {
+        at++;
+    }
+    g_array_insert_vals(finding->mentions, at, &(struct mention){kind, LINE_DETAIL, id, path}, 1);
+}
+
+static void place_mentions(struct finding *finding, enum line_role role)
+{
+    while (finding->placed < finding->mentions->len) {
+        g_array_index(finding->mentions, struct mention, finding->placed++).role = role;
+    }
+}
+
+const char *finding_zxid(struct finding *finding, int64_t zxid)
+{
+    mention(finding, MENTION_ZXID, zxid, NULL);
+    return keep(finding, "0x%" PRIx64, (uint64_t)zxid);
+}
+
+const char *finding_session(struct finding *finding, int64_t session)
+{
+    mention(finding, MENTION_SESSION, session, NULL);
+    return keep(finding, "0x%" PRIx64, (uint64_t)session);
+}
+
+const char *finding_path(struct finding *finding, struct bytes path)
+{
+    if (path.length <= 0) {
+        return "";
+    }
+    const char *text = g_string_chunk_insert_len(finding->texts, (const char *)path.data, path.length);
+    mention(finding, MENTION_PATH, 0, text);
+    return text;
+}
+
+const char *finding_quote(struct finding *finding, const char *words)
+{
+    const char *path = strstr(words, " /");
+    if (path != NULL) {
+        int32_t length = (int32_t)strcspn(++path, " ,:;'\")");
+        finding_path(finding,
+                     (struct bytes){.data = (const uint8_t *)path, .length = length - (path[length - 1] == '.')});
+    }
+    return words;
+}
+
 /* ---- lines ------------------------------------------------------------------------------------------------------- */
 
 static void add_line(struct finding *finding, enum line_role role, const char *text)
 {
     const struct finding_line line = {role, text};
     g_array_append_vals(finding->lines, &line, 1);
+    place_mentions(finding, role);
 }
 
 void finding_summary(struct finding *finding, const char *format, ...)
@@ -228,6 +283,7 @@ void finding_append(struct finding *finding, const char *format, ...)
     va_list arguments;
     va_start(arguments, format);
     last->text = keep(finding, "%s%s", last->text, keep_list(finding, format, arguments));
+    place_mentions(finding, last->role);
     va_end(arguments);
 }
 
@@ -268,6 +324,7 @@ struct evidence *finding_cite(struct finding *finding, enum evidence_kind kind, 
                                 .until_ns = RECORD_NEVER,
                                 .words = keep(finding, "%s", words)};
     locate(&evidence, finding->record, index);
+    place_mentions(finding, LINE_DETAIL);
     g_array_append_val(finding->evidence, evidence);
     return &g_array_index(finding->evidence, struct evidence, finding->evidence->len - 1);
 }
@@ -339,6 +396,12 @@ void finding_merge(struct finding *finding, const struct finding *other)
         g_array_append_val(finding->evidence, evidence);
     }
     g_array_append_vals(finding->times, other->times->data, other->times->len);
+    for (guint i = 0; i < other->mentions->len; i++) {
+        const struct mention *named = finding_mention_at(other, i);
+        mention(finding, named->kind, named->id,
+                named->path == NULL ? NULL : g_string_chunk_insert(finding->texts, named->path));
+        place_mentions(finding, named->role);
+    }
 }
 
 /* ---- reading ----------------------------------------------------------------------------------------------------- */

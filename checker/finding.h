@@ -5,8 +5,8 @@
  *
  *   if (report_violation(report, "skipped-delivery")) {
  *       finding_summary(report->finding, "A server skipped a transaction.");
- *       finding_observation(report->finding, row, "delivered 0x%" PRIx64, zxid);
- *       finding_allowed(report->finding, "it delivers 0x%" PRIx64 " first", skipped);
+ *       finding_observation(report->finding, row, "delivered %s", finding_zxid(report->finding, zxid));
+ *       finding_allowed(report->finding, "it delivers %s first", finding_zxid(report->finding, skipped));
  *   }
  *
  * history/explain.h adds operations, watch events and transactions.
@@ -64,6 +64,16 @@ struct finding_time {
     bool is_instant; /* something happened then; otherwise it is a deadline or an end of an interval */
 };
 
+enum mention_kind { MENTION_ZXID, MENTION_SESSION, MENTION_PATH };
+
+/* A transaction, session or znode that the finding is about. */
+struct mention {
+    enum mention_kind kind;
+    enum line_role role; /* of the line that names it; LINE_DETAIL for evidence */
+    int64_t id;          /* the zxid or the session */
+    const char *path;
+};
+
 /* Which of a run's findings is told first.  A known bug must not hide a new one. */
 enum precedence {
     PRECEDENCE_NEW,
@@ -96,6 +106,9 @@ struct finding {
     GArray *lines;       /* struct finding_line */
     GArray *evidence;    /* struct evidence */
     GArray *times;       /* struct finding_time */
+    GArray *mentions;    /* struct mention, line by line */
+    guint placed;        /* how many of those have their line */
+    int64_t quoted_ns;   /* the last time that a user's query names, or 0 */
     GStringChunk *texts; /* owns every string above, but for `check` */
 };
 
@@ -175,6 +188,13 @@ const char *finding_bound(struct finding *finding, int64_t ns);   /* the same of
 const char *finding_name(struct finding *finding, int32_t node);  /* server-2 */
 const char *finding_take(struct finding *finding, GString *text); /* frees `text` */
 
+/* These also add to its mentions. */
+const char *finding_zxid(struct finding *finding, int64_t zxid); /* 0x100000003 */
+const char *finding_session(struct finding *finding, int64_t session);
+const char *finding_path(struct finding *finding, struct bytes path);
+/* Returns the words of a user's query, script or program, and mentions the first path in them. */
+const char *finding_quote(struct finding *finding, const char *words);
+
 /* ---- reading ---- */
 
 /* "server-2", in a new string. */
@@ -203,6 +223,11 @@ static inline const struct finding_line *finding_line_at(const struct finding *f
 static inline const struct evidence *finding_evidence_at(const struct finding *finding, guint index)
 {
     return &g_array_index(finding->evidence, struct evidence, index);
+}
+
+static inline const struct mention *finding_mention_at(const struct finding *finding, guint index)
+{
+    return &g_array_index(finding->mentions, struct mention, index);
 }
 
 /* The name of its rule, or else of its guarantee. */

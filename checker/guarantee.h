@@ -4,82 +4,59 @@
  * `unknown` (with the reason).  A check that had nothing to check holds with checked 0.
  *
  * The guarantees are grouped in passes over one prepared history (history.h): a pass walks the rows once and judges several guarantees.
- * guarantee.c says what each guarantee means, and docs/reference/guarantees.md adds the exceptions.
+ * guarantee_table.h says what each guarantee means, and docs/reference/guarantees.md adds the exceptions.
  */
 #ifndef CHECKER_GUARANTEE_H
 #define CHECKER_GUARANTEE_H
 
 #include <glib.h>
 
+#include "checker/guarantee_table.h"
 #include "sim/record/record.h"
 
-enum guarantee_id {
-    GUARANTEE_LINEARIZABLE_WRITES,
-    GUARANTEE_FIFO_CLIENT_ORDER,
-    GUARANTEE_WATCH_BEFORE_STATE,
-    GUARANTEE_MONOTONIC_READS,
-    GUARANTEE_READ_YOUR_WRITES,
-    GUARANTEE_WATCH_EXACTLY_ONCE,
-    GUARANTEE_NO_LOST_WATCH,
-    GUARANTEE_EPHEMERAL_LIFETIME,
-    GUARANTEE_DURABLE_ACKNOWLEDGED_WRITES,
-    GUARANTEE_REPLICA_AGREEMENT,
-    GUARANTEE_TOTAL_ORDER,
-    GUARANTEE_AGREEMENT,
-    GUARANTEE_INTEGRITY,
-    GUARANTEE_LOCAL_PRIMARY_ORDER,
-    GUARANTEE_GLOBAL_PRIMARY_ORDER,
-    GUARANTEE_PRIMARY_INTEGRITY,
-    GUARANTEE_ONE_LEADER_PER_EPOCH,
-    GUARANTEE_COMMITTED_NEVER_TRUNCATED,
-    GUARANTEE_AVAILABLE_AFTER_HEAL,
-    GUARANTEE_ATOMIC_MULTI,
-    GUARANTEE_SEQUENTIAL_NAMES,
-    GUARANTEE_SESSION_UNIQUENESS,
-    GUARANTEE_BOUNDED_STALENESS,
-    GUARANTEE_AC_AGREEMENT,
-    GUARANTEE_AC_VALIDITY,
-    GUARANTEE_AC_STABILITY,
-    GUARANTEE_AC_NON_BLOCKING,
-    GUARANTEE_MUTUAL_EXCLUSION,
-    GUARANTEE_FENCED_EXCLUSION,
-    GUARANTEE_ONE_MASTER,
-    GUARANTEE_AT_MOST_ONCE_TASK,
-    GUARANTEE_BARRIER_ORDER,
-    GUARANTEE_QUEUE_EXACTLY_ONCE,
-    GUARANTEE_NO_HERD,
-    GUARANTEE_NO_ABANDONED_LOCK,
-    GUARANTEE_FRESH_READS,
-    GUARANTEE_WHOLE_CONFIGURATION,
-    GUARANTEE_NO_FORGOTTEN_TASK,
-    GUARANTEE_GROUP_MEMBERSHIP,
-    GUARANTEE_COUNTER_EXACTLY_ONCE,
-    GUARANTEE_NO_CRASH,
-    GUARANTEE_RULES,
-    GUARANTEE_SESSION_LIFETIME,
-    GUARANTEE_DURABLE_SERVER_STATE,
-    GUARANTEE_STABLE_AFTER_HEAL,
-    GUARANTEE_NO_LEAK,
-    GUARANTEE_SERVER_CONFORMANCE,
-    GUARANTEE_CLIENT_CONFORMANCE,
-    GUARANTEE_RECIPE_CONFORMANCE,
-    GUARANTEE_AC_CONFORMANCE,
-    GUARANTEE_QUORUM_AVAILABLE,
+#define MEMBER(id, ...) GUARANTEE_##id,
+enum guarantee_id { GUARANTEES(MEMBER) GUARANTEE_COUNT };
+#undef MEMBER
+
+enum keeper { KEPT_BY_SERVERS, KEPT_BY_LIBRARY, KEPT_BY_APPLICATIONS, KEPT_BY_USER };
+
+enum about { ABOUT_ZNODES, ABOUT_TRANSACTIONS, ABOUT_SESSIONS, ABOUT_WAITS, ABOUT_SITES };
+
+/* Who notices a violation.  A summary tells the first of these. */
+enum audience { AUDIENCE_WRITERS, AUDIENCE_READERS, AUDIENCE_CLIENTS, AUDIENCE_SERVERS, AUDIENCE_NOBODY };
+
+/* The hooks in Apache's jar.  Each includes HOOK_ORDER, which gives the roles and the order of the transactions. */
+enum hook {
+    HOOK_NONE = 0,
+    HOOK_ORDER = 1,
+    HOOK_EPOCH = 1 << 1 | HOOK_ORDER,
+    HOOK_NEWLEADER = 1 << 2 | HOOK_ORDER,
+    HOOK_SYNC = 1 << 3 | HOOK_ORDER,
+    HOOK_DIGEST = 1 << 4 | HOOK_ORDER,
+    HOOK_SESSION = 1 << 5 | HOOK_ORDER,
+    HOOK_EXPIRY = 1 << 6 | HOOK_ORDER,
+    HOOK_SNAPSHOT = 1 << 7 | HOOK_ORDER,
+    HOOK_INVENTORY = 1 << 8 | HOOK_ORDER,
 };
-#define GUARANTEE_COUNT 51
 
-#define GUARANTEE_SET(name) (UINT64_C(1) << GUARANTEE_##name)
-
-/* Those that ZooKeeper's servers keep, as a set. */
-#define GUARANTEES_OF_SERVERS                                                                                          \
-    ((GUARANTEE_SET(AC_AGREEMENT) - 1) | GUARANTEE_SET(SESSION_LIFETIME) | GUARANTEE_SET(DURABLE_SERVER_STATE) |       \
-     GUARANTEE_SET(STABLE_AFTER_HEAL) | GUARANTEE_SET(NO_LEAK) | GUARANTEE_SET(SERVER_CONFORMANCE) |                   \
-     GUARANTEE_SET(QUORUM_AVAILABLE))
+enum guarantee_scope {
+    SCOPE_BUILT_IN = 0,
+    SCOPE_ANY = 1,   /* a user's own protocol can have it too */
+    SCOPE_QUIET = 2, /* it needs a quiet phase */
+    SCOPE_ANY_QUIET = SCOPE_ANY | SCOPE_QUIET,
+};
 
 struct guarantee {
-    const char *name;      /* stable */
+    const char *name; /* stable */
+    enum keeper kept_by;
+    enum about subject; /* which a picture follows, if the finding has one; see subjects/subject.h */
+    enum audience audience;
+    unsigned hooks; /* without one of these it is unknown */
+    enum guarantee_scope scope;
+    int rank;              /* of several violations, the highest is closest to the cause */
     const char *statement; /* one line */
     const char *source;    /* where the promise is made */
+    const char *risk;      /* what clients could suffer, if its findings speak only of servers; otherwise NULL */
 };
 
 const struct guarantee *guarantee_info(enum guarantee_id id);

@@ -183,8 +183,7 @@ static void append_progress(struct finding *finding, const struct history *histo
     if (proposal == NULL) {
         finding_append(finding, ", which no leader had proposed");
     } else {
-        finding_append(finding, ", which was proposed as 0x%" G_GINT64_MODIFIER "x %s",
-                       (uint64_t)proposal->proposed.zxid, step);
+        finding_append(finding, ", which was proposed as %s %s", finding_zxid(finding, proposal->proposed.zxid), step);
     }
 }
 

@@ -123,10 +123,9 @@ void apache_bugs_prepare(struct history *history)
          i = history_next_news(history, i)) {
         history->has_apache = observation_at(history, i)->observation.type == OBSERVE_APACHE;
     }
-    uint64_t guarantees = history->has_apache ? GUARANTEES_OF_SERVERS : 0;
-    for (size_t id = 0; id < GUARANTEE_COUNT; id++) {
-        for (struct report *report = &history->reports[id]; (guarantees >> id & 1U) != 0 && report != NULL;
-             report = report->next) {
+    for (enum guarantee_id id = 0; history->has_apache && id < GUARANTEE_COUNT; id++) {
+        for (struct report *report = &history->reports[id];
+             guarantee_info(id)->kept_by == KEPT_BY_SERVERS && report != NULL; report = report->next) {
             report->earlier = g_ptr_array_new();
         }
     }

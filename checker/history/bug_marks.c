@@ -8,12 +8,13 @@
 /* So long after its last write, a power loss may still take a file's bytes; see sim/world/file_system.h. */
 #define WRITE_BACK_NS (30 * (int64_t)NS_PER_SECOND)
 
+#define GUARANTEE_SET(name) (UINT64_C(1) << GUARANTEE_##name)
+
 #define TORE_SNAPSHOT "emptied its snapshot, and died before that was safe"
 #define READ_CACHE "read transactions that it had not synced"
 #define FAILED_WRITE "stepped down because a write had failed"
 
-static const struct bug_effect changes_data = {PRECEDENCE_DATA, .guarantees = GUARANTEES_OF_SERVERS,
-                                               .is_lasting = true};
+static const struct bug_effect changes_data = {PRECEDENCE_DATA, .guarantees = UINT64_MAX, .is_lasting = true};
 /* The other checks of progress apply only while a quorum is up. */
 static const struct bug_effect stays_down = {PRECEDENCE_START, .guarantees = GUARANTEE_SET(AVAILABLE_AFTER_HEAL),
                                              .except = "server-not-rejoined", .check = "exit-without-cause"};

@@ -59,9 +59,9 @@ static void explain_opcode(GString *story, int32_t opcode)
 const char *finding_transaction(struct finding *finding, const struct change *change)
 {
     GString *text = g_string_new(NULL);
-    g_string_append_printf(text, "0x%" PRIx64 " (", (uint64_t)change->zxid);
+    g_string_append_printf(text, "%s (", finding_zxid(finding, change->zxid));
     explain_opcode(text, change->type);
-    g_string_append_printf(text, " of session 0x%" PRIx64 ", xid %d)", (uint64_t)change->session, change->cxid);
+    g_string_append_printf(text, " of session %s, xid %d)", finding_session(finding, change->session), change->cxid);
     return finding_take(finding, text);
 }
 
@@ -76,6 +76,9 @@ const char *finding_stat(struct finding *finding, const struct stat_row *stat)
 {
     GString *text = g_string_new(NULL);
     explain_stat(text, stat);
+    finding_zxid(finding, stat->czxid);
+    finding_zxid(finding, stat->mzxid);
+    finding_zxid(finding, stat->pzxid);
     return finding_take(finding, text);
 }
 
@@ -156,7 +159,7 @@ static void explain_outcome(GString *story, struct finding *finding, const struc
         explain_error(story, operation->error);
         explain_returned(story, finding->record, operation);
         if (operation->parent == 0) {
-            g_string_append_printf(story, ", zxid 0x%" PRIx64, (uint64_t)operation->zxid);
+            g_string_append_printf(story, ", zxid %s", finding_zxid(finding, operation->zxid));
         }
         break;
     }
@@ -176,6 +179,8 @@ void finding_operation(struct finding *finding, int64_t index)
         g_string_append(words, " in a multi -> ");
     }
     explain_outcome(words, finding, operation);
+    finding_path(finding, record_octets(finding->record,
+                                        operation->result_path.length > 0 ? operation->result_path : operation->path));
     finding_cite(finding, EVIDENCE_OPERATION, index, words->str);
     finding_detail(finding, "%s: %s", finding_name(finding, operation->client), words->str);
     g_string_free(words, TRUE);
@@ -193,8 +198,7 @@ const char *finding_cite_event(struct finding *finding, const struct event_row *
     const char *name = event_type_name(event->type);
     struct bytes path = record_octets(finding->record, event->path);
     GString *words = g_string_new(NULL);
-    g_string_printf(words, "event %s %.*s", name == NULL ? "of unknown type" : name, (int)bytes_size(path),
-                    (const char *)path.data);
+    g_string_printf(words, "event %s %s", name == NULL ? "of unknown type" : name, finding_path(finding, path));
     int64_t index = event - &g_array_index(finding->record->events, struct event_row, 0);
     return finding_cite(finding, EVIDENCE_EVENT, index, finding_take(finding, words))->words;
 }
@@ -204,6 +208,6 @@ void finding_event(struct finding *finding, const struct event_row *event)
     finding_detail(finding, "%s: %s at %s", finding_name(finding, event->client), finding_cite_event(finding, event),
                    finding_instant(finding, event->time_ns));
     if (event->zxid > 0) {
-        finding_append(finding, ", zxid 0x%" PRIx64, (uint64_t)event->zxid);
+        finding_append(finding, ", zxid %s", finding_zxid(finding, event->zxid));
     }
 }

@@ -90,8 +90,8 @@ static void report_loaded(struct history *history, guint index)
     struct bytes detail = record_octets(history->record, fault->detail);
     finding_summary(report->finding, "The first leader lacks data that had been committed before the run.");
     finding_observation(report->finding, observation_at(history, leader->observation),
-                        "is the established leader of epoch %" PRId64 ", its log ends at 0x%" PRIx64, leader->epoch,
-                        (uint64_t)leader->log);
+                        "is the established leader of epoch %" PRId64 ", its log ends at %s", leader->epoch,
+                        finding_zxid(report->finding, leader->log));
     finding_allowed(report->finding, "every later leader has every acknowledged write");
     finding_seen(report->finding, "%.*s", (int)bytes_size(detail), (const char *)detail.data);
 }

@@ -15,8 +15,7 @@ bool own_protocol_ran_alone(const struct record *record)
 bool own_protocol_has_guarantee(const char *name)
 {
     enum guarantee_id id;
-    return !guarantee_find(name, &id) || id == GUARANTEE_NO_CRASH || id == GUARANTEE_RULES ||
-           id == GUARANTEE_AVAILABLE_AFTER_HEAL;
+    return !guarantee_find(name, &id) || (guarantee_info(id)->scope & SCOPE_ANY) != 0;
 }
 
 bool own_protocol_has_count(const char *name)

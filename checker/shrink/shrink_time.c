@@ -21,7 +21,7 @@ static bool needs_quiet(const struct plan *plan)
 {
     enum guarantee_id id;
     return plan->violated != NULL && guarantee_find(plan->violated, &id) &&
-           (id == GUARANTEE_AVAILABLE_AFTER_HEAL || id == GUARANTEE_STABLE_AFTER_HEAL);
+           (guarantee_info(id)->scope & SCOPE_QUIET) != 0;
 }
 
 static int64_t end_of_faults(const struct plan *plan)

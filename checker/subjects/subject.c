@@ -1,25 +1,8 @@
 #include "checker/subjects/subject.h"
 
-#include <string.h>
-
 #include "checker/subjects/lives.h"
 
-#define ROUNDING_NS 5e7 /* a sentence may round the time of its evidence */
-#define OF_WAITS                                                                                                       \
-    (GUARANTEE_SET(AVAILABLE_AFTER_HEAL) | GUARANTEE_SET(QUORUM_AVAILABLE) | GUARANTEE_SET(STABLE_AFTER_HEAL) |        \
-     GUARANTEE_SET(NO_ABANDONED_LOCK) | GUARANTEE_SET(NO_FORGOTTEN_TASK))
-#define OF_SESSIONS                                                                                                    \
-    (GUARANTEE_SET(SESSION_LIFETIME) | GUARANTEE_SET(SESSION_UNIQUENESS) | GUARANTEE_SET(CLIENT_CONFORMANCE) |         \
-     GUARANTEE_SET(MUTUAL_EXCLUSION) | GUARANTEE_SET(FENCED_EXCLUSION) | GUARANTEE_SET(ONE_MASTER))
-#define OF_TRANSACTIONS                                                                                                \
-    ((GUARANTEE_SET(AVAILABLE_AFTER_HEAL) - GUARANTEE_SET(DURABLE_ACKNOWLEDGED_WRITES)) |                              \
-     GUARANTEE_SET(DURABLE_SERVER_STATE))
-#define OF_SITES ((GUARANTEE_SET(MUTUAL_EXCLUSION) - GUARANTEE_SET(AC_AGREEMENT)) | GUARANTEE_SET(AC_CONFORMANCE))
-
-static bool is_among(const struct finding *finding, uint64_t guarantees)
-{
-    return (guarantees >> finding->guarantee & 1U) != 0;
-}
+#define ROUNDING_NS (50 * (int64_t)NS_PER_MS) /* a query may round the time of its evidence */
 
 static const struct operation_row *call_of(const struct finding *finding, guint index)
 {
@@ -29,34 +12,14 @@ static const struct operation_row *call_of(const struct finding *finding, guint 
                : NULL;
 }
 
-static char *path_in(const char *text)
-{
-    const char *path = strstr(text, " /");
-    if (path == NULL) {
-        return NULL;
-    }
-    size_t length = strcspn(++path, " ,:;'\")");
-    return g_strndup(path, length - (path[length - 1] == '.' ? 1U : 0U));
-}
-
-/* That of the last call or event.  Queries have it only in their words. */
+/* That of the summary, or else the last one. */
 static char *find_path(const struct finding *finding)
 {
-    const struct record *record = finding->record;
-    char *path = finding->rule != NULL ? path_in(finding_headline(finding)) : NULL;
-    for (guint i = finding->evidence->len; path == NULL && i-- > 0;) {
-        const struct evidence *evidence = finding_evidence_at(finding, i);
-        const struct operation_row *call = call_of(finding, i);
-        if (call != NULL && call->path.length > 0) {
-            path = record_copy(record, call->result_path.length > 0 ? call->result_path : call->path);
-        } else if (evidence->kind == EVIDENCE_EVENT) {
-            struct pool_text watched = g_array_index(record->events, struct event_row, evidence->row).path;
-            path = watched.length > 0 ? record_copy(record, watched) : NULL;
-        } else {
-            path = path_in(evidence->words);
-        }
+    const struct mention *found = NULL;
+    for (guint i = 0; i < finding->mentions->len && (found == NULL || found->role != LINE_SUMMARY); i++) {
+        found = finding_mention_at(finding, i)->kind == MENTION_PATH ? finding_mention_at(finding, i) : found;
     }
-    return path;
+    return found == NULL ? NULL : g_strdup(found->path);
 }
 
 /* The first that is cited, or else the latest that the judgement names: the histories differ in that one. */
@@ -69,13 +32,11 @@ static int64_t find_zxid(const struct finding *finding, const struct effects *ef
         }
     }
     int64_t latest = 0;
-    for (guint i = 0; i < finding->lines->len; i++) {
-        const struct finding_line *line = finding_line_at(finding, i);
-        for (const char *at = strstr(line->text, "0x"); at != NULL; at = strstr(at + 1, "0x")) {
-            int64_t zxid = (int64_t)g_ascii_strtoull(at, NULL, 16);
-            if (line->role != LINE_DETAIL && g_hash_table_contains(effects->by_zxid, &zxid)) {
-                latest = MAX(latest, zxid);
-            }
+    for (guint i = 0; i < finding->mentions->len; i++) {
+        const struct mention *named = finding_mention_at(finding, i);
+        if (named->kind == MENTION_ZXID && named->role != LINE_DETAIL &&
+            g_hash_table_contains(effects->by_zxid, &named->id)) {
+            latest = MAX(latest, named->id);
         }
     }
     return latest;
@@ -123,14 +84,15 @@ static bool is_of_wait(const struct finding *finding)
     for (guint i = 0; i < finding->evidence->len; i++) {
         waits |= finding_evidence_at(finding, i)->part == PART_WAITING;
     }
-    return waits || is_among(finding, OF_WAITS) || strstr(finding->check, "deadlock") != NULL ||
-           subject_wait_end_ns(finding) >= 0;
+    return waits || guarantee_info(finding->guarantee)->subject == ABOUT_WAITS ||
+           g_str_equal(finding->check, "recipe-deadlock") || subject_wait_end_ns(finding) >= 0;
 }
 
 struct subject subject_find(const struct finding *finding, const struct effects *effects)
 {
-    bool has_zookeeper = finding->record->sessions->len > 0 || is_among(finding, GUARANTEES_OF_SERVERS);
-    if (!has_zookeeper || is_among(finding, OF_SITES)) {
+    const struct guarantee *guarantee = guarantee_info(finding->guarantee);
+    bool has_zookeeper = finding->record->sessions->len > 0 || guarantee->kept_by == KEPT_BY_SERVERS;
+    if (!has_zookeeper || guarantee->subject == ABOUT_SITES) {
         return (struct subject){SUBJECT_NONE, NULL, 0};
     }
     if (is_of_wait(finding)) {
@@ -140,10 +102,10 @@ struct subject subject_find(const struct finding *finding, const struct effects 
         return (struct subject){SUBJECT_ZNODE, g_strdup(finding->path), 0};
     }
     int64_t zxid = find_zxid(finding, effects), session = find_session(finding);
-    if (zxid != 0 && is_among(finding, OF_TRANSACTIONS)) {
+    if (zxid != 0 && guarantee->subject == ABOUT_TRANSACTIONS) {
         return (struct subject){SUBJECT_TRANSACTION, NULL, zxid};
     }
-    char *path = session != 0 && is_among(finding, OF_SESSIONS) ? NULL : find_path(finding);
+    char *path = session != 0 && guarantee->subject == ABOUT_SESSIONS ? NULL : find_path(finding);
     if (path != NULL) {
         return (struct subject){SUBJECT_ZNODE, path, 0};
     }
@@ -161,47 +123,13 @@ int64_t subject_last_ns(const struct finding *finding)
         int64_t time_ns = finding_evidence_at(finding, i)->time_ns;
         last_ns = time_ns == RECORD_NEVER ? last_ns : MAX(last_ns, time_ns);
     }
-    for (const char *at = strstr(finding_headline(finding), "at "); at != NULL; at = strstr(at + 1, "at ")) {
-        char *end;
-        double time_ns = g_ascii_strtod(at + strlen("at "), &end) * 1e9;
-        if (g_str_has_prefix(end, " s") && time_ns > (double)last_ns + ROUNDING_NS &&
-            time_ns <= (double)finding->record->run.simulated_ns) {
-            last_ns = (int64_t)time_ns;
-        }
-    }
-    return last_ns;
-}
-
-static const char *risk_of(enum guarantee_id guarantee)
-{
-    switch ((int)guarantee) {
-    case GUARANTEE_REPLICA_AGREEMENT:
-    case GUARANTEE_TOTAL_ORDER:
-    case GUARANTEE_AGREEMENT:
-    case GUARANTEE_LOCAL_PRIMARY_ORDER:
-    case GUARANTEE_GLOBAL_PRIMARY_ORDER:
-        return "Clients could read different data from different servers.";
-    case GUARANTEE_INTEGRITY:
-        return "Clients could read data that nobody wrote.";
-    case GUARANTEE_PRIMARY_INTEGRITY:
-    case GUARANTEE_ONE_LEADER_PER_EPOCH:
-        return "Clients could be told that two conflicting writes both succeeded.";
-    case GUARANTEE_COMMITTED_NEVER_TRUNCATED:
-        return "Clients could lose a write that had succeeded.";
-    case GUARANTEE_DURABLE_SERVER_STATE:
-        return "After a crash, clients could lose a write or see one that was discarded.";
-    case GUARANTEE_STABLE_AFTER_HEAL:
-        return "Clients could lose their connections although nothing is broken.";
-    case GUARANTEE_QUORUM_AVAILABLE:
-        return "Clients could wait in vain although enough servers work.";
-    default:
-        return NULL;
-    }
+    return finding->quoted_ns > last_ns + ROUNDING_NS ? finding->quoted_ns : last_ns;
 }
 
 const char *subject_risk(const struct finding *finding)
 {
-    return risk_of(finding->guarantee == GUARANTEE_SERVER_CONFORMANCE ? finding->former : finding->guarantee);
+    return guarantee_info(finding->guarantee == GUARANTEE_SERVER_CONFORMANCE ? finding->former : finding->guarantee)
+        ->risk;
 }
 
 const struct evidence *subject_bug_step(const struct finding *finding)

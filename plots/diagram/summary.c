@@ -22,38 +22,10 @@ static const struct operation_row *request_of(const struct finding *finding, gui
 
 /* ---- which violation ---- */
 
-/* Who notices a violation.  The first comes first. */
-enum audience {
-    LOSES_DATA,
-    READS_OLD_DATA,
-    HARMS_CLIENTS,
-    AMONG_SERVERS,
-    INTERNAL,
-};
-
 static enum audience audience_of(const struct finding *finding)
 {
-    if (g_strcmp0(finding->trait, TRAIT_OLD_DATA) == 0) {
-        return READS_OLD_DATA;
-    }
-    switch ((int)finding->guarantee) {
-    case GUARANTEE_DURABLE_ACKNOWLEDGED_WRITES:
-        return LOSES_DATA;
-    case GUARANTEE_DURABLE_SERVER_STATE:
-    case GUARANTEE_STABLE_AFTER_HEAL:
-        return AMONG_SERVERS;
-    case GUARANTEE_NO_LEAK:
-    case GUARANTEE_SERVER_CONFORMANCE:
-    case GUARANTEE_CLIENT_CONFORMANCE:
-    case GUARANTEE_RECIPE_CONFORMANCE:
-    case GUARANTEE_AC_CONFORMANCE:
-        return INTERNAL;
-    default:
-        return finding->guarantee >= GUARANTEE_REPLICA_AGREEMENT &&
-                       finding->guarantee <= GUARANTEE_COMMITTED_NEVER_TRUNCATED
-                   ? AMONG_SERVERS
-                   : HARMS_CLIENTS;
-    }
+    return g_strcmp0(finding->trait, TRAIT_OLD_DATA) == 0 ? AUDIENCE_READERS
+                                                          : guarantee_info(finding->guarantee)->audience;
 }
 
 static bool comes_before(const struct finding *finding, const struct finding *other)

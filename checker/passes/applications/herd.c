@@ -133,6 +133,7 @@ static void report_herd(struct history *history, const struct woken *woken)
                         "Waiting clients were woken %" PRId64
                         " times by deleting %s, but after each deletion only one could continue.",
                         woken->count, finding_bytes(report->finding, woken->path));
+        finding_path(report->finding, woken->path);
         cite_deletion(history, report->finding, woken->path, observation_at(history, woken->last_row)->time_ns);
         finding_observation(report->finding, observation_at(history, woken->last_row), "was the last one woken");
         finding_allowed(report->finding, "%" PRId64 ", one for each deletion", allowed);

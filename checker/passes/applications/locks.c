@@ -1,6 +1,4 @@
 /* Locks and leaders: who believes to hold one, with which token, and who waits for it. */
-#include <inttypes.h>
-
 #include "checker/passes/applications/recipes_internal.h"
 #include "protocol/client/client.h"
 
@@ -146,8 +144,8 @@ static void check_token(struct scan *scan, const struct hold *fresh)
         finding_summary(fence->finding, "A later holder did not get a higher fencing token.");
         recipes_tell(scan, fence->finding, floor->row, "got the lock");
         recipes_tell(scan, fence->finding, fresh->row, "got it later, and had started waiting after that");
-        finding_allowed(fence->finding, "a token higher than 0x%" PRIx64, floor->token);
-        finding_seen(fence->finding, "0x%" PRIx64, fresh->token);
+        finding_allowed(fence->finding, "a token higher than %s", finding_zxid(fence->finding, floor->token));
+        finding_seen(fence->finding, "%s", finding_zxid(fence->finding, fresh->token));
     }
 }
 
@@ -175,7 +173,7 @@ static void tell_belief(const struct scan *scan, struct finding *finding, const 
     if (lacks_token(scan, hold)) {
         finding_observation(finding, row_at(scan, hold->row), "%s", what);
     } else {
-        finding_observation(finding, row_at(scan, hold->row), "%s, token 0x%" PRIx64, what, hold->token);
+        finding_observation(finding, row_at(scan, hold->row), "%s, token %s", what, finding_zxid(finding, hold->token));
     }
 }
 

@@ -4,8 +4,6 @@
  * in the quiet phase, does what a member sees become what is: how long does it miss somebody, or see somebody who left?
  * Members from before the run (before.h) are there until their sessions end.
  */
-#include <inttypes.h>
-
 #include "checker/history/explain.h"
 #include "checker/passes/applications/before.h"
 #include "protocol/node.h"
@@ -154,8 +152,9 @@ static void check_view(const struct scan *scan, const struct group *group, int64
             continue;
         }
         finding_summary(report->finding, "A client saw a group member whose session had ended.");
-        finding_observation(report->finding, row, "takes %s as a member in the state of zxid 0x%" PRIx64,
-                            finding_name(report->finding, node), (uint64_t)row->observation.value[2]);
+        finding_observation(report->finding, row, "takes %s as a member in the state of zxid %s",
+                            finding_name(report->finding, node),
+                            finding_zxid(report->finding, row->observation.value[2]));
         finding_allowed(report->finding, "every member has an open session at that zxid");
         finding_seen(report->finding, "this one had none");
     }

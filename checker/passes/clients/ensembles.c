@@ -3,7 +3,6 @@
  * A configuration is told by lines such as "server.4=10.0.0.4:2888:3888:participant;2181", "group.1=1:2" and "version=100000002", the zxid that made
  * it.  The first one was made by nobody, and is learned from whoever saw it.  Where clients listen is not compared, nor are weights of 1.
  */
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -244,8 +243,8 @@ static void report(struct history *history, guint operation, const char *text, c
     if (report_violation(report, "wrong-ensemble")) {
         finding_summary(report->finding, "A client saw another ensemble than the reconfigurations made.");
         finding_operation(report->finding, operation);
-        finding_allowed(report->finding, "what transaction 0x%" PRIx64 " made, or later ones",
-                        (uint64_t)wanted->version);
+        finding_allowed(report->finding, "what transaction %s made, or later ones",
+                        finding_zxid(report->finding, wanted->version));
         finding_seen(report->finding, "%s", text);
     }
 }

@@ -3,24 +3,22 @@
  *
  * A server that is behind mostly catches up before the first read, so answers alone show such a mistake only in few runs.
  */
-#include <inttypes.h>
-
 #include "checker/history/explain.h"
 
 static void explain_understated(struct finding *finding, const struct observation_row *row)
 {
     finding_summary(finding, "A client told a server of an older state than it had seen.");
     finding_observation(finding, row, "took its session to a server");
-    finding_allowed(finding, "it asks for one that has 0x%" PRIx64, (uint64_t)row->understated.seen);
-    finding_seen(finding, "it was content with 0x%" PRIx64, (uint64_t)row->understated.told);
+    finding_allowed(finding, "it asks for one that has %s", finding_zxid(finding, row->understated.seen));
+    finding_seen(finding, "it was content with %s", finding_zxid(finding, row->understated.told));
 }
 
 static void explain_admitted(struct finding *finding, const struct observation_row *row)
 {
     finding_summary(finding, "A server let a client in that had seen more than the server had applied.");
     finding_observation(finding, row, "went on with its handshake");
-    finding_allowed(finding, "only with 0x%" PRIx64 " applied", (uint64_t)row->admitted.seen);
-    finding_seen(finding, "it had applied 0x%" PRIx64, (uint64_t)row->admitted.delivered);
+    finding_allowed(finding, "only with %s applied", finding_zxid(finding, row->admitted.seen));
+    finding_seen(finding, "it had applied %s", finding_zxid(finding, row->admitted.delivered));
 }
 
 void pass_handshakes(struct history *history)

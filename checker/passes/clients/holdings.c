@@ -42,7 +42,8 @@ static void report(struct history *history, const struct observation_row *row, c
         return;
     }
     finding_summary(report->finding, "When the run ended, a server had other %s than the transactions make.", what);
-    finding_observation(report->finding, row, "had applied all up to 0x%" PRIx64, (uint64_t)row->inventory.zxid);
+    finding_observation(report->finding, row, "had applied all up to %s",
+                        finding_zxid(report->finding, row->inventory.zxid));
     finding_allowed(report->finding, "%" PRId64 " %s, each with what the transactions gave it", want, what);
     if (want != got) {
         finding_seen(report->finding, "%" PRId64 " %s", got, what);
@@ -59,7 +60,8 @@ static void compare_quotas(struct history *history, const struct observation_row
         return;
     }
     finding_summary(report->finding, "When the run ended, the statistics of a quota were not those of its subtree.");
-    finding_observation(report->finding, row, "had applied all up to 0x%" PRIx64, (uint64_t)row->quotas.zxid);
+    finding_observation(report->finding, row, "had applied all up to %s",
+                        finding_zxid(report->finding, row->quotas.zxid));
     finding_allowed(report->finding, "they count the znodes and the bytes of the subtree");
     tell_difference(history, report->finding, row);
 }
@@ -309,8 +311,10 @@ void holdings_check_configurations(struct history *history)
         if (row->observation.type == OBSERVE_CONFIG_UNSAVED && report_violation(report, "configuration-not-saved")) {
             finding_summary(report->finding, "A server did not write down the configuration that was in force.");
             finding_observation(report->finding, row, "would come back from a crash with an older one");
-            finding_allowed(report->finding, "its disk has version 0x%" PRIx64, (uint64_t)row->config_unsaved.version);
-            finding_seen(report->finding, "version 0x%" PRIx64, (uint64_t)row->config_unsaved.disk_version);
+            finding_allowed(report->finding, "its disk has version %s",
+                            finding_zxid(report->finding, row->config_unsaved.version));
+            finding_seen(report->finding, "version %s",
+                         finding_zxid(report->finding, row->config_unsaved.disk_version));
         }
     }
 }

@@ -77,7 +77,7 @@ static void tell(const struct lives *lives, int64_t session, const struct life *
                  int64_t since_ns)
 {
     struct finding *finding = lives->history->reports[GUARANTEE_SESSION_LIFETIME].finding;
-    finding_detail(finding, "session 0x%" G_GINT64_MODIFIER "x", (guint64)session);
+    finding_detail(finding, "session %s", finding_session(finding, session));
     if (life->client >= 0) {
         finding_append(finding, " of %s", finding_name(finding, life->client));
     }

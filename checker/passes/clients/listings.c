@@ -90,7 +90,7 @@ void listing_judge(struct history *history, int32_t index)
                     is_list ? "A client got a wrong list of its session's ephemeral znodes."
                             : "A client got a wrong number of znodes.");
     finding_operation(report->finding, index);
-    finding_allowed(report->finding, "at zxid 0x%" PRIx64 " there are %" PRId64 "%s", (uint64_t)row->zxid, want.count,
-                    is_there ? "" : ", because the znode itself does not exist");
+    finding_allowed(report->finding, "at zxid %s there are %" PRId64 "%s", finding_zxid(report->finding, row->zxid),
+                    want.count, is_there ? "" : ", because the znode itself does not exist");
     finding_seen(report->finding, "%" PRId64, seen.count);
 }

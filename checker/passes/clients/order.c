@@ -31,12 +31,12 @@ static void explain_order(struct walk *walk, struct finding *finding, int32_t ea
     finding_operation(finding, earlier);
     finding_operation(finding, later);
     finding_blame(finding, "from an older state than the session had reached");
-    finding_allowed(finding, "zxid 0x%" PRIx64 " or higher, because both belong to session 0x%" PRIx64, (uint64_t)zxid,
-                    (uint64_t)operation_at(walk->history, later)->session);
+    finding_allowed(finding, "zxid %s or higher, because both belong to session %s", finding_zxid(finding, zxid),
+                    finding_session(finding, operation_at(walk->history, later)->session));
     int32_t made = walk->history->change_made[later];
     zxid_t seen =
         made == NO_INDEX ? operation_at(walk->history, later)->zxid : change_at(walk->history, (size_t)made)->zxid;
-    finding_seen(finding, "0x%" PRIx64, (uint64_t)seen);
+    finding_seen(finding, "%s", finding_zxid(finding, seen));
 }
 
 static void walk_write(struct walk *walk, int32_t index, zxid_t zxid)
@@ -190,7 +190,8 @@ static void check_opened_once(struct history *history)
         if (before == NULL) {
             g_hash_table_insert(opened, (void *)(uintptr_t)&change->session, (void *)(uintptr_t)change);
         } else if (report_violation(report, "session-id-reused")) {
-            finding_summary(report->finding, "Session 0x%" PRIx64 " was opened twice.", (uint64_t)change->session);
+            finding_summary(report->finding, "Session %s was opened twice.",
+                            finding_session(report->finding, change->session));
             explain_opening(report->finding, before);
             explain_opening(report->finding, change);
             finding_allowed(report->finding, "each createSession gets a new id");

@@ -144,8 +144,8 @@ static void explain_handshake(struct finding *finding, const struct session_row 
     if (last->state == SESSION_EXPIRED) {
         finding_node(finding, last->client, "had given up asking for a session at %s", since);
     } else if (last->state == SESSION_DISCONNECTED && last->session != 0) {
-        finding_node(finding, last->client, "had needed a server to resume session 0x%" G_GINT64_MODIFIER "x since %s",
-                     (uint64_t)last->session, since);
+        finding_node(finding, last->client, "had needed a server to resume session %s since %s",
+                     finding_session(finding, last->session), since);
     } else if (last->state != SESSION_CONNECTED_READ_ONLY) {
         finding_node(finding, last->client, "had been asking for a session since %s", since);
     }

@@ -1,6 +1,4 @@
 /* Reads: where their replies say they belong, and whether the specification says the same there. */
-#include <inttypes.h>
-
 #include "checker/history/explain.h"
 #include "checker/passes/clients/access.h"
 #include "checker/passes/clients/listings.h"
@@ -163,16 +161,15 @@ static int64_t zombie_owner(const struct history *history, int32_t index)
 static void explain_zombie(struct history *history, int32_t index, int64_t owner)
 {
     struct finding *finding = history->reports[GUARANTEE_EPHEMERAL_LIFETIME].finding;
-    finding_summary(finding, "A client saw an ephemeral znode of session 0x%" PRIx64 " after that session was closed.",
-                    (uint64_t)owner);
+    finding_summary(finding, "A client saw an ephemeral znode of session %s after that session was closed.",
+                    finding_session(finding, owner));
     finding_operation(finding, index);
     finding_blame(finding, "shows a znode of a closed session");
-    finding_allowed(
-        finding,
-        "transaction 0x%" PRIx64
-        " closed the session and removed all its ephemeral znodes, so an answer with the later zxid 0x%" PRIx64
-        " shows none of them",
-        (uint64_t)spec_session_closed(history->spec, owner), (uint64_t)operation_at(history, index)->zxid);
+    finding_allowed(finding,
+                    "transaction %s closed the session and removed all its ephemeral znodes, so an answer with the "
+                    "later zxid %s shows none of them",
+                    finding_zxid(finding, spec_session_closed(history->spec, owner)),
+                    finding_zxid(finding, operation_at(history, index)->zxid));
 }
 
 void replay_judge_read(struct replay *replay, int32_t index)

@@ -1,6 +1,4 @@
 /* The answers to writes, against what the specification answers. */
-#include <inttypes.h>
-
 #include "checker/history/explain.h"
 #include "checker/passes/clients/replay_internal.h"
 #include "protocol/wire/op.h"
@@ -99,9 +97,8 @@ static void report_result(struct history *history, const struct change *change, 
         finding_allowed(report->finding, "no part takes effect");
         return;
     }
-    finding_summary(report->finding,
-                    "The write 0x%" PRIx64 " got a result that the transactions before it do not allow.",
-                    (uint64_t)change->zxid);
+    finding_summary(report->finding, "The write %s got a result that the transactions before it do not allow.",
+                    finding_zxid(report->finding, change->zxid));
     finding_operation(report->finding, index);
     finding_blame(report->finding, "the earlier transactions give another result");
     explain_result(report->finding, history, index, result);

@@ -1,6 +1,4 @@
 /* What the suspects saw: reads that the first replay contradicts are looked for in a second one. */
-#include <inttypes.h>
-
 #include "checker/history/explain.h"
 #include "checker/passes/clients/replay_internal.h"
 
@@ -92,7 +90,7 @@ static bool shows_left_over(const struct history *history, int32_t read)
 
 static void explain_older_state(struct finding *finding, const struct history *history, zxid_t until, int32_t write)
 {
-    finding_seen(finding, "the state before transaction 0x%" PRIx64, (uint64_t)until);
+    finding_seen(finding, "the state before transaction %s", finding_zxid(finding, until));
     size_t at = history_position(history, until, 0);
     int32_t changed_by = at == 0 ? NO_INDEX : change_at(history, at - 1)->operation;
     if (changed_by != NO_INDEX && changed_by != write) {
@@ -126,8 +124,9 @@ static void judge_suspect(struct replay *replay, const struct suspect *suspect, 
     finding_operation(report->finding, suspect->operation);
     finding_blame(report->finding, until == 0 ? "the znode never had this state" : "this state is out of date");
     if (is_first) {
-        finding_allowed(report->finding, "at zxid 0x%" PRIx64 ": %s",
-                        (uint64_t)operation_at(history, suspect->operation)->zxid, replay->expected->str);
+        finding_allowed(report->finding, "at zxid %s: %s",
+                        finding_zxid(report->finding, operation_at(history, suspect->operation)->zxid),
+                        replay->expected->str);
     }
     if (until != 0) {
         explain_older_state(report->finding, history, until, write);

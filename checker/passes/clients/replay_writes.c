@@ -1,6 +1,4 @@
 /* Transactions, through the specification one after the other. */
-#include <inttypes.h>
-
 #include "checker/history/explain.h"
 #include "checker/passes/clients/access.h"
 #include "checker/passes/clients/replay_internal.h"
@@ -81,10 +79,10 @@ static void report_homeless_ephemeral(struct history *history, const struct chan
     }
     finding_summary(report->finding, "A session that only one server knows created an ephemeral znode.");
     finding_operation(report->finding, change->operation);
-    finding_allowed(report->finding, "EPHEMERALONLOCALSESSION, because no transaction has opened session 0x%" PRIx64,
-                    (uint64_t)change->session);
-    finding_seen(report->finding, "transaction 0x%" PRIx64 " created the znode, and nothing will ever remove it",
-                 (uint64_t)change->zxid);
+    finding_allowed(report->finding, "EPHEMERALONLOCALSESSION, because no transaction has opened session %s",
+                    finding_session(report->finding, change->session));
+    finding_seen(report->finding, "transaction %s created the znode, and nothing will ever remove it",
+                 finding_zxid(report->finding, change->zxid));
 }
 
 static bool is_homeless(const struct history *history, const struct operation_row *row, int64_t session)
@@ -101,11 +99,11 @@ static void report_late_ephemeral(struct history *history, const struct change *
     }
     finding_summary(report->finding, "A session created an ephemeral znode after it had been closed.");
     finding_operation(report->finding, change->operation);
-    finding_allowed(report->finding,
-                    "SESSIONEXPIRED, because session 0x%" PRIx64 " was closed by transaction 0x%" PRIx64,
-                    (uint64_t)change->session, (uint64_t)spec_session_closed(history->spec, change->session));
-    finding_seen(report->finding, "transaction 0x%" PRIx64 " created the znode, and nothing will ever remove it",
-                 (uint64_t)change->zxid);
+    finding_allowed(report->finding, "SESSIONEXPIRED, because session %s was closed by transaction %s",
+                    finding_session(report->finding, change->session),
+                    finding_zxid(report->finding, spec_session_closed(history->spec, change->session)));
+    finding_seen(report->finding, "transaction %s created the znode, and nothing will ever remove it",
+                 finding_zxid(report->finding, change->zxid));
 }
 
 static void report_effect(struct history *history, const struct change *change, const struct spec_result *result)
@@ -221,7 +219,7 @@ static const char *swept_path(struct finding *finding, uint64_t path_hash)
     for (guint i = 0; i < record->operations->len; i++) {
         struct bytes path = record_octets(record, g_array_index(record->operations, struct operation_row, i).path);
         if (hash_bytes(HASH_START, path) == path_hash) {
-            return finding_take(finding, g_string_new_len((const char *)path.data, (gssize)bytes_size(path)));
+            return finding_path(finding, path);
         }
     }
     return NULL;

@@ -7,7 +7,6 @@
  * Left out, because ZooKeeper does not promise it: the leader's own clients, whom it answers from what it has applied, and what a later leader
  * committed while a deposed one was still believed (sync asks the leader, not a quorum).
  */
-#include <inttypes.h>
 #include <stdlib.h>
 
 #include "checker/history/explain.h"
@@ -191,7 +190,8 @@ static void check_session(struct staleness *staleness, const struct session_inde
         finding_operation(report->finding, sync);
         finding_operation(report->finding, index);
         finding_blame(report->finding, "from a state before the write, despite the sync");
-        finding_allowed(report->finding, "zxid 0x%" PRIx64 " or higher", (uint64_t)zxid_of(staleness, promised));
+        finding_allowed(report->finding, "zxid %s or higher",
+                        finding_zxid(report->finding, zxid_of(staleness, promised)));
     }
 }
 

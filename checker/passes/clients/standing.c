@@ -1,6 +1,5 @@
 #include "checker/passes/clients/standing.h"
 
-#include <inttypes.h>
 #include <string.h>
 
 #include "checker/history/explain.h"
@@ -301,7 +300,7 @@ static void explain_expected(const struct standing *standing, struct finding *fi
     const struct standing_watch *watch = &g_array_index(standing->watches, struct standing_watch, expected->watch);
     struct bytes path = spec_path(history->spec, expected->path);
     finding_operation(finding, watch->operation);
-    finding_detail(finding, "transaction 0x%" PRIx64 " causes the event %s %.*s:", (uint64_t)expected->zxid,
+    finding_detail(finding, "transaction %s causes the event %s %.*s:", finding_zxid(finding, expected->zxid),
                    event_type_name(expected->type), path.length, (const char *)path.data);
     size_t at = history_position(history, expected->zxid, 0);
     if (at > 0 && change_at(history, at - 1)->operation != NO_INDEX) {
@@ -355,7 +354,8 @@ static void report_order(struct standing *standing, const struct expected *expec
     }
     finding_summary(report->finding, "A client got two events from persistent watches in the wrong order.");
     explain_expected(standing, report->finding, expected);
-    finding_allowed(report->finding, "it arrives before the event for transaction 0x%" PRIx64, (uint64_t)told);
+    finding_allowed(report->finding, "it arrives before the event for transaction %s",
+                    finding_zxid(report->finding, told));
     explain_came(standing, report->finding, event);
 }
 

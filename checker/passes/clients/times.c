@@ -48,8 +48,8 @@ static void report_two_times(const struct times *times, size_t change, int64_t t
     finding_summary(report->finding, "Two answers show different times of the same transaction.");
     tell_where(report->finding, times->history, times->seen_in[change]);
     tell_where(report->finding, times->history, stat);
-    finding_allowed(report->finding, "transaction 0x%" PRIx64 " has one time (ctime or mtime)",
-                    (uint64_t)change_at(times->history, change)->zxid);
+    finding_allowed(report->finding, "transaction %s has one time (ctime or mtime)",
+                    finding_zxid(report->finding, change_at(times->history, change)->zxid));
     finding_seen(report->finding, "%" PRId64 " and %" PRId64 " ms", times->of_change[change], time_ms);
 }
 
@@ -97,8 +97,8 @@ static void report_off(const struct times *times, size_t change, int64_t off_ns)
     }
     finding_summary(report->finding, "An answer shows a time at which its transaction was not proposed.");
     tell_where(report->finding, times->history, times->seen_in[change]);
-    finding_allowed(report->finding, "transaction 0x%" PRIx64 " has the time of its leader's clock (ctime or mtime)",
-                    (uint64_t)change_at(times->history, change)->zxid);
+    finding_allowed(report->finding, "transaction %s has the time of its leader's clock (ctime or mtime)",
+                    finding_zxid(report->finding, change_at(times->history, change)->zxid));
     finding_seen(report->finding, "%" PRId64 " ms, which is off by %" PRId64 " ms", times->of_change[change],
                  off_ns / (int64_t)NS_PER_MS);
 }

@@ -22,7 +22,6 @@
  *
  * Standing watches, those of addWatch, are standing.c's; an event may be for one of them, for one of these, or for both.
  */
-#include <inttypes.h>
 #include <string.h>
 
 #include "checker/history/explain.h"
@@ -152,7 +151,7 @@ static void explain_due(const struct follower *follower, struct finding *finding
     finding_operation(finding, follower->replies[watch->reply].operation);
     size_t at = history_position(history, due->touch->zxid, 0);
     struct bytes name = spec_path(history->spec, watch->path);
-    finding_detail(finding, "transaction 0x%" PRIx64 " changes %s of %.*s:", (uint64_t)due->touch->zxid,
+    finding_detail(finding, "transaction %s changes %s of %.*s:", finding_zxid(finding, due->touch->zxid),
                    table_name(watch->table), name.length, (const char *)name.data);
     if (at > 0 && change_at(history, at - 1)->operation != NO_INDEX) {
         finding_operation(finding, change_at(history, at - 1)->operation);
@@ -281,8 +280,8 @@ static void judge_read(const struct follower *follower, const struct reply *repl
                   &g_array_index(follower->history->record->events, struct event_row, follower->last_event_row));
     finding_operation(report->finding, reply->operation);
     finding_blame(report->finding, "shows the state before the event");
-    finding_allowed(report->finding, "zxid 0x%" PRIx64 " or higher", (uint64_t)follower->last_event);
-    finding_seen(report->finding, "0x%" PRIx64, (uint64_t)reply->zxid);
+    finding_allowed(report->finding, "zxid %s or higher", finding_zxid(report->finding, follower->last_event));
+    finding_seen(report->finding, "%s", finding_zxid(report->finding, reply->zxid));
 }
 
 static void follow_reply(struct follower *follower, size_t number)

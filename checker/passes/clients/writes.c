@@ -1,6 +1,4 @@
 /* Writes among each other: their zxids against the order in which clients asked and were answered. */
-#include <inttypes.h>
-
 #include "checker/history/explain.h"
 
 /* An answered write comes before every write asked for after its answer. */
@@ -22,7 +20,7 @@ static void check_real_time(struct history *history)
             finding_operation(report->finding, index);
             finding_blame(report->finding, "is ordered before the earlier write");
             finding_allowed(report->finding, "the second write has the higher zxid");
-            finding_seen(report->finding, "it has 0x%" PRIx64, (uint64_t)change_at(history, i - 1)->zxid);
+            finding_seen(report->finding, "it has %s", finding_zxid(report->finding, change_at(history, i - 1)->zxid));
         }
         if (operation_is_answered(row) &&
             (first == NO_INDEX || row->returned_seq < operation_at(history, first)->returned_seq)) {

@@ -4,6 +4,7 @@
  * told may idle without letting go.  It works only if it prints or writes from a line that is the holders' own.
  */
 #include "checker/passes/programs/inspect.h"
+#include "protocol/wire/jute.h"
 
 #define SAME_STEP_NS ((int64_t)NS_PER_MS) /* a last word before it lets go is no work */
 
@@ -37,14 +38,15 @@ static void blame(const struct holders *self, const struct hold *hold, const str
     if (finding == NULL) {
         return;
     }
-    const char *path = fact_text(self->inspection->texts, hold->began),
+    const char *path = finding_path(finding, bytes_of(fact_text(self->inspection->texts, hold->began))),
                *gets = leads ? "wins the election" : "acquires";
     finding_summary(finding, "%s",
                     leads ? "A copy went on leading after another had won the election."
                           : "A copy went on working under a lock after another had acquired it.");
     finding_observation(finding, hold->began, "%s %s", gets, path);
     finding_observation(finding, hold->successor, "%s %s", gets, path);
-    finding_observation(finding, work, "%s: %s", deeds[work->program_fact.b], fact_text(self->inspection->texts, work));
+    finding_observation(finding, work, "%s: %s", deeds[work->program_fact.b],
+                        finding_quote(finding, fact_text(self->inspection->texts, work)));
     finding_allowed(finding, "the first stops when its connection is lost, because its session may expire");
     finding_seen(finding, "%s",
                  (work->program_fact.c & WORK_WAS_TOLD) != 0 ? "it knew of the trouble, and went on"

@@ -31,7 +31,7 @@ static void blame_failure(const struct inspection *inspection, enum inferred_che
     if (finding != NULL) {
         finding_variant(finding, fact_text(inspection->texts, row));
         finding_summary(finding, "%s", summary);
-        finding_observation(finding, row, "%s", fact_text(inspection->texts, row));
+        finding_observation(finding, row, "%s", finding_quote(finding, fact_text(inspection->texts, row)));
     }
 }
 

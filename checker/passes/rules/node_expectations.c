@@ -167,6 +167,9 @@ static void judge_events(const struct expected *expected, int32_t client, struct
         finding_operation(finding, unseen);
         finding_blame(finding, "no event follows");
     }
+    if (finding != NULL) {
+        finding_path(finding, bytes_of(expected->path));
+    }
 }
 
 /* ---- states ---- */

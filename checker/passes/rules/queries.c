@@ -26,9 +26,9 @@ static bool cite_operation(struct report *report, uint64_t seq)
             finding_request(report->finding, i);
         } else {
             g_autofree char *name = record_word(report->record, WORD_OPERATION, row->opcode);
-            g_autofree char *path = record_copy(report->record, row->path);
             finding_moment(report->finding, row->client, row->invoked_seq == seq ? row->invoked_ns : row->returned_ns,
-                           "%s %s %s", row->invoked_seq == seq ? "asks ZooKeeper:" : "gets the answer to", name, path);
+                           "%s %s %s", row->invoked_seq == seq ? "asks ZooKeeper:" : "gets the answer to", name,
+                           finding_path(report->finding, record_octets(report->record, row->path)));
         }
         return true;
     }
@@ -71,7 +71,7 @@ static bool cite_message(struct report *report, uint64_t seq)
         const struct message_row *row = &g_array_index(rows, struct message_row, i);
         if (row->seq == seq && own_is_printed_line(report->record, row)) {
             g_autofree char *line = own_printed_line(report->record, row);
-            finding_moment(finding, row->from, row->sent_ns, "%s", g_strchug(line));
+            finding_moment(finding, row->from, row->sent_ns, "%s", finding_quote(finding, g_strchug(line)));
             return true;
         }
         if (row->seq == seq) {
@@ -107,8 +107,8 @@ static bool cite_watch_event(struct report *report, uint64_t seq)
     for (guint i = 0; i < rows->len; i++) {
         const struct event_row *row = &g_array_index(rows, struct event_row, i);
         if (row->seq == seq) {
-            g_autofree char *path = record_copy(report->record, row->path);
-            finding_moment(report->finding, row->client, row->time_ns, "its watch on %s fires", path);
+            finding_moment(report->finding, row->client, row->time_ns, "its watch on %s fires",
+                           finding_path(report->finding, record_octets(report->record, row->path)));
             return true;
         }
     }
@@ -138,6 +138,24 @@ static void cite(struct report *report, uint64_t seq)
 
 /* ---- the verdict ---- */
 
+/* The sentence is the user's, so only its words tell what it is about.  A number may be a zxid or a session. */
+static void summarise(struct finding *finding, const char *sentence)
+{
+    for (const char *at = strstr(sentence, "0x"); at != NULL; at = strstr(at + 1, "0x")) {
+        finding_zxid(finding, (int64_t)g_ascii_strtoull(at, NULL, 16));
+        finding_session(finding, (int64_t)g_ascii_strtoull(at, NULL, 16));
+    }
+    for (const char *at = strstr(sentence, "at "); at != NULL; at = strstr(at + 1, "at ")) {
+        char *end;
+        double time_ns = g_ascii_strtod(at + strlen("at "), &end) * 1e9;
+        if (g_str_has_prefix(end, " s") && time_ns > (double)finding->quoted_ns &&
+            time_ns <= (double)finding->record->run.simulated_ns) {
+            finding->quoted_ns = (int64_t)time_ns;
+        }
+    }
+    finding_summary(finding, "%s", finding_quote(finding, sentence));
+}
+
 static bool take_row(sqlite3_stmt *row, void *self)
 {
     struct report *report = self;
@@ -148,7 +166,7 @@ static bool take_row(sqlite3_stmt *row, void *self)
     g_autofree char *cut =
         g_strndup(text == NULL || *text == '\0' ? "The query found a row." : text, SENTENCE_OCTETS_MAX);
     g_autofree char *sentence = g_utf8_make_valid(cut, -1);
-    finding_summary(report->finding, "%s", g_strdelimit(sentence, "\n", ' '));
+    summarise(report->finding, g_strdelimit(sentence, "\n", ' '));
     for (int i = 1; i < sqlite3_column_count(row); i++) {
         if (strstr(sqlite3_column_name(row, i), "seq") != NULL && sqlite3_column_int64(row, i) > 0) {
             cite(report, (uint64_t)sqlite3_column_int64(row, i));

@@ -19,7 +19,7 @@ static void judge_ends(const struct record *record, enum exit_reason reason, con
             struct finding *finding = report->finding;
             g_autofree char *cause = record_copy(record, fault->argument);
             finding_variant(finding, cause);
-            finding_cite(finding, EVIDENCE_FAULT, i, cause);
+            finding_cite(finding, EVIDENCE_FAULT, i, finding_quote(finding, cause));
             finding_detail(finding, "%s%s %s %s: %s", is_invariant ? "after a step of " : "",
                            finding_name(finding, fault->node), is_invariant ? "at" : "ended at",
                            finding_instant(finding, fault->time_ns), cause);

@@ -284,4 +284,5 @@ void script_answers_judge(const GArray *answers, struct report *report)
     } else {
         finding_operation(finding, first->operation);
     }
+    finding_quote(finding, first->words);
 }

@@ -77,8 +77,8 @@ static void cite_stale_snapshot(struct finding *finding, const struct observatio
         }
         if (disk->started_ns < cut->time_ns && (disk->operation == OUTPUT_APPEND || disk->operation == OUTPUT_SAVE)) {
             GString *words = g_string_new(NULL);
-            g_string_printf(words, "wrote snapshot 0x%" PRIx64 ", which TRUNC leaves behind",
-                            (uint64_t)disk->file_zxid);
+            g_string_printf(words, "wrote snapshot %s, which TRUNC leaves behind",
+                            finding_zxid(finding, disk->file_zxid));
             finding_cite(finding, EVIDENCE_NODE, row->node, finding_take(finding, words))->time_ns = disk->started_ns;
             return;
         }
@@ -89,13 +89,13 @@ static void explain_difference(struct finding *finding, const struct observation
 {
     finding_summary(finding, "A server relied on a history that its disk does not have.");
     finding_observation(finding, row, "%s, but its disk has another history", occasion_of(finding->record, row));
-    finding_allowed(finding, "after a crash it has the same history, up to 0x%" PRIx64,
-                    (uint64_t)row->disk_differs.zxid);
+    finding_allowed(finding, "after a crash it has the same history, up to %s",
+                    finding_zxid(finding, row->disk_differs.zxid));
     if (row->disk_differs.disk_zxid < 0) {
         finding_seen(finding, "it could not start from its files, or they contradict their digests");
     } else {
-        finding_seen(finding, "its files make another tree, and end at 0x%" PRIx64,
-                     (uint64_t)row->disk_differs.disk_zxid);
+        finding_seen(finding, "its files make another tree, and end at %s",
+                     finding_zxid(finding, row->disk_differs.disk_zxid));
     }
     if (row->disk_differs.disk_zxid >= 0 && row->disk_differs.tree_digest != 0 && row->disk_differs.disk_digest != 0 &&
         row->disk_differs.tree_digest != row->disk_differs.disk_digest) {
@@ -107,9 +107,9 @@ static void explain_difference(struct finding *finding, const struct observation
 static void explain_early(struct finding *finding, const struct observation_row *row)
 {
     finding_summary(finding, "A server named a snapshot after a transaction that it had not wholly applied.");
-    finding_observation(finding, row, "began snapshot 0x%" PRIx64, (uint64_t)row->snapshot_early.zxid);
-    finding_allowed(finding, "0x%" PRIx64 " at most, because recovery replays only what comes after the name",
-                    (uint64_t)row->snapshot_early.delivered);
+    finding_observation(finding, row, "began snapshot %s", finding_zxid(finding, row->snapshot_early.zxid));
+    finding_allowed(finding, "%s at most, because recovery replays only what comes after the name",
+                    finding_zxid(finding, row->snapshot_early.delivered));
 }
 
 static struct report *report_of(const struct disks *disks)
@@ -147,11 +147,11 @@ static void recover(const struct disks *disks, const struct observation_row *row
     report->checked++;
     if (report_violation(report, "history-forgotten")) {
         finding_summary(report->finding, "A server came back with less than it had stored.");
-        finding_observation(report->finding, stored->row, "had its history up to 0x%" PRIx64 " on its disk",
-                            (uint64_t)stored->row->any_zxid.zxid);
-        finding_observation(report->finding, row, "read a history up to 0x%" PRIx64, (uint64_t)found);
-        finding_allowed(report->finding, "at least 0x%" PRIx64 ", because it may have acknowledged that",
-                        (uint64_t)stored->zxid);
+        finding_observation(report->finding, stored->row, "had its history up to %s on its disk",
+                            finding_zxid(report->finding, stored->row->any_zxid.zxid));
+        finding_observation(report->finding, row, "read a history up to %s", finding_zxid(report->finding, found));
+        finding_allowed(report->finding, "at least %s, because it may have acknowledged that",
+                        finding_zxid(report->finding, stored->zxid));
     }
     stored->zxid = found;
 }

@@ -138,10 +138,9 @@ static void need_history(struct epochs *epochs, const struct observation_row *ro
     }
     finding_summary(report->finding, "A learner entered an epoch before it had its leader's history on its disk.");
     finding_observation(report->finding, row, "entered epoch %" PRId64, row->epoch_current.epoch);
-    finding_allowed(report->finding,
-                    "only with 0x%" PRIx64 " logged, because its epoch tells others that it has that history",
-                    (uint64_t)history);
-    finding_seen(report->finding, "it had 0x%" PRIx64, (uint64_t)logged);
+    finding_allowed(report->finding, "only with %s logged, because its epoch tells others that it has that history",
+                    finding_zxid(report->finding, history));
+    finding_seen(report->finding, "it had %s", finding_zxid(report->finding, logged));
 }
 
 /* Whether that is the beginning of the epoch that it last chose, and was never established in. */
@@ -168,7 +167,7 @@ static void look(struct epochs *epochs, struct standing *self, const struct obse
     self->logged = MAX(self->logged, last);
     if (is_news && was_abandoned(epochs, self, last) && report_violation(report, "vote-from-abandoned-epoch")) {
         finding_summary(report->finding, "A server votes with a zxid of an epoch that never began.");
-        finding_observation(report->finding, row, "looked for a leader with 0x%" PRIx64, (uint64_t)last);
+        finding_observation(report->finding, row, "looked for a leader with %s", finding_zxid(report->finding, last));
         finding_allowed(report->finding, "the last zxid of its history, because no quorum followed it");
     }
 }

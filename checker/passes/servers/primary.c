@@ -67,8 +67,8 @@ static void explain_broadcast(const struct primaries *primaries, struct finding 
 {
     const struct observation_row *row =
         observation_at(primaries->history, broadcast_at(primaries, broadcast)->observation);
-    finding_observation(finding, row, "broadcast 0x%" PRIx64 " as the primary of epoch %" PRId64,
-                        (uint64_t)row->observation.value[0], epoch_of(primaries, broadcast));
+    finding_observation(finding, row, "broadcast %s as the primary of epoch %" PRId64,
+                        finding_zxid(finding, row->observation.value[0]), epoch_of(primaries, broadcast));
 }
 
 static void explain_delivery(const struct primaries *primaries, struct finding *finding, int32_t observation)
@@ -112,12 +112,12 @@ static void check_local_order(struct primaries *primaries, const struct process 
     if (broadcast->previous == NO_INDEX) {
         finding_allowed(report->finding, "the first transaction of this primary comes before its others");
     } else {
-        finding_allowed(report->finding, "0x%" PRIx64 " comes right before it",
-                        (uint64_t)zxid_of(primaries, broadcast->previous));
+        finding_allowed(report->finding, "%s comes right before it",
+                        finding_zxid(report->finding, zxid_of(primaries, broadcast->previous)));
     }
     if (goes_on) {
-        finding_seen(report->finding, "0x%" PRIx64 " came right before it",
-                     (uint64_t)zxid_of(primaries, process->delivered));
+        finding_seen(report->finding, "%s came right before it",
+                     finding_zxid(report->finding, zxid_of(primaries, process->delivered)));
     } else {
         finding_seen(report->finding, "no server ever delivered that one");
     }
@@ -197,7 +197,7 @@ static void check_primary_integrity(struct primaries *primaries, const struct pr
     }
     finding_allowed(report->finding, "a primary broadcasts only after it has delivered %s",
                     finding_transaction(report->finding, missing));
-    finding_seen(report->finding, "its state was at 0x%" PRIx64, (uint64_t)process->applied);
+    finding_seen(report->finding, "its state was at %s", finding_zxid(report->finding, process->applied));
 }
 
 static void become_primary(struct primaries *primaries, struct process *process, int64_t epoch, bool presumed)

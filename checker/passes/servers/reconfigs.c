@@ -60,7 +60,7 @@ static void need_both_quorums(const struct configurations *all, const struct obs
     }
     finding_summary(report->finding, "A leader activated a configuration without a quorum of the %s one.",
                     has_old ? "new" : "old");
-    finding_observation(report->finding, row, "activated configuration 0x%" PRIx64, (uint64_t)version);
+    finding_observation(report->finding, row, "activated configuration %s", finding_zxid(report->finding, version));
     finding_allowed(report->finding, "only when a quorum of the voters ");
     explain_servers(report->finding, has_old ? leader->in_force.voters : leader->before.voters);
     finding_append(report->finding, " has %s", is_own ? "logged it" : "acknowledged its NEWLEADER");
@@ -78,7 +78,7 @@ static void refuse_abandoned(const struct configurations *all, const struct obse
         return;
     }
     finding_summary(report->finding, "A configuration came into force that a later epoch had dropped.");
-    finding_observation(report->finding, row, "activated configuration 0x%" PRIx64, (uint64_t)version);
+    finding_observation(report->finding, row, "activated configuration %s", finding_zxid(report->finding, version));
     finding_allowed(report->finding, "none from before epoch %" PRId64 ", in which it had served without it",
                     leader->settled);
 }

@@ -20,8 +20,9 @@ static void judge(struct history *history, const struct observation_row *row, zx
     finding_observation(report->finding, row, "sent TRUNC to server %" PRId64,
                         record_server_id(report->finding->record, row->sync_sent.learner))
         ->zxid = MIN(had, committed);
-    finding_allowed(report->finding, "the learner keeps all up to 0x%" PRIx64, (uint64_t)MIN(had, committed));
-    finding_seen(report->finding, "only up to 0x%" PRIx64, (uint64_t)kept);
+    finding_allowed(report->finding, "the learner keeps all up to %s",
+                    finding_zxid(report->finding, MIN(had, committed)));
+    finding_seen(report->finding, "only up to %s", finding_zxid(report->finding, kept));
 }
 
 /* The last one that this server committed before that observation, while it led as it does then; 0: none. */

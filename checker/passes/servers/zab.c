@@ -58,7 +58,7 @@ static void report_backwards(struct zab *zab, const struct server *server, int32
                          change_at(zab->history, (size_t)zab->history->change_of[server->delivery]));
     }
     finding_delivery(report->finding, observation_at(zab->history, observation), change);
-    finding_allowed(report->finding, "only zxids higher than 0x%" PRIx64, (uint64_t)server->last);
+    finding_allowed(report->finding, "only zxids higher than %s", finding_zxid(report->finding, server->last));
 }
 
 static void report_skipped(struct zab *zab, const struct server *server, int32_t observation,
@@ -75,8 +75,8 @@ static void report_skipped(struct zab *zab, const struct server *server, int32_t
     }
     finding_delivery(report->finding, observation_at(zab->history, observation), change);
     finding_blame(report->finding, "skips an earlier transaction");
-    finding_allowed(report->finding, "it delivers 0x%" PRIx64 " first", (uint64_t)skipped->zxid);
-    finding_seen(report->finding, "it was still at 0x%" PRIx64, (uint64_t)server->last);
+    finding_allowed(report->finding, "it delivers %s first", finding_zxid(report->finding, skipped->zxid));
+    finding_seen(report->finding, "it was still at %s", finding_zxid(report->finding, server->last));
 }
 
 static void check_order(struct zab *zab, const struct server *server, int32_t observation, size_t index)
@@ -129,8 +129,8 @@ static void check_digest(struct zab *zab, int32_t observation, size_t index, int
     if (zab->digests[index] == digest || !report_violation(report, "trees-differ")) {
         return;
     }
-    finding_summary(report->finding, "After the same transaction 0x%" PRIx64 ", two servers had different trees.",
-                    (uint64_t)change_at(history, index)->zxid);
+    finding_summary(report->finding, "After the same transaction %s, two servers had different trees.",
+                    finding_zxid(report->finding, change_at(history, index)->zxid));
     finding_observation(report->finding, observation_at(history, other), "%s",
                         how_tree_came(observation_at(history, other)));
     finding_observation(report->finding, observation_at(history, observation), "%s",
@@ -160,9 +160,8 @@ static void report_mismatch(struct history *history, int32_t observation, const 
     if (!report_violation(report, "digest-mismatch")) {
         return;
     }
-    finding_summary(report->finding,
-                    "After transaction 0x%" PRIx64 ", a server's tree is not the one that its digest stands for.",
-                    (uint64_t)value[0]);
+    finding_summary(report->finding, "After transaction %s, a server's tree is not the one that its digest stands for.",
+                    finding_zxid(report->finding, value[0]));
     finding_observation(report->finding, observation_at(history, observation), "reported a digest mismatch")->zxid =
         value[0];
     finding_allowed(report->finding, "its znodes add up to the checksum in the log or the snapshot (digest.enabled)");
@@ -250,7 +249,7 @@ static void report_forgotten(struct zab *zab, int32_t observation, const struct 
     finding_observation(report->finding, observation_at(zab->history, observation), "%s", how);
     finding_allowed(report->finding,
                     "a server drops a transaction that was never committed, or that a quorum has on disk");
-    finding_seen(report->finding, "0x%" PRIx64 " was committed, and %s has it", (uint64_t)change->zxid,
+    finding_seen(report->finding, "%s was committed, and %s has it", finding_zxid(report->finding, change->zxid),
                  zab->electorate.is_hierarchical ? "no quorum" : "a minority");
 }
 
@@ -373,7 +372,8 @@ static void check_entry(struct zab *zab, const struct server *server, int32_t ob
                         "A server began to serve in an epoch before it had everything from earlier epochs.");
         explain_first_delivery(report->finding, history, change);
         finding_moment(report->finding, server->node, observation_at(history, observation)->time_ns,
-                       "began to serve in epoch %" PRId64 " while it was at 0x%" PRIx64, value[0], (uint64_t)value[2]);
+                       "began to serve in epoch %" PRId64 " while it was at %s", value[0],
+                       finding_zxid(report->finding, value[2]));
         finding_allowed(report->finding, "a server serves only after it has applied %s",
                         finding_transaction(report->finding, change));
         return;
@@ -606,10 +606,10 @@ static void explain_establishment(struct finding *finding, const struct history 
 {
     const struct observation_row *row = observation_at(history, leader->observation);
     if (leader->is_alone) {
-        finding_observation(finding, row, "serves again, its log ends at 0x%" PRIx64, (uint64_t)leader->log);
+        finding_observation(finding, row, "serves again, its log ends at %s", finding_zxid(finding, leader->log));
     } else {
-        finding_observation(finding, row, "is the established leader of epoch %" PRId64 ", its log ends at 0x%" PRIx64,
-                            leader->epoch, (uint64_t)leader->log);
+        finding_observation(finding, row, "is the established leader of epoch %" PRId64 ", its log ends at %s",
+                            leader->epoch, finding_zxid(finding, leader->log));
     }
 }
 
@@ -651,7 +651,8 @@ static void check_leader_logs(struct zab *zab)
             finding_summary(report->finding, "A leader was established while its log lacked a committed transaction.");
             explain_first_delivery(report->finding, history, change);
             explain_establishment(report->finding, history, leader);
-            finding_allowed(report->finding, "the leader's log contains 0x%" PRIx64, (uint64_t)change->zxid);
+            finding_allowed(report->finding, "the leader's log contains %s",
+                            finding_zxid(report->finding, change->zxid));
         }
     }
 }
@@ -751,8 +752,8 @@ static void check_durability(struct history *history)
         if (!is_delivered && report_violation(report, "acknowledged-write-undelivered")) {
             finding_summary(report->finding, "A write was acknowledged to a client, but no server ever delivered it.");
             finding_operation(report->finding, (int32_t)i);
-            finding_allowed(report->finding, "every later leader has transaction 0x%" PRIx64 " in its history",
-                            (uint64_t)row->zxid);
+            finding_allowed(report->finding, "every later leader has transaction %s in its history",
+                            finding_zxid(report->finding, row->zxid));
             finding_seen(report->finding, "no server has it");
         }
     }
