@@ -247,21 +247,47 @@ void history_match_changes(struct history *history, const GArray *preferred)
     g_free(matcher.table.older);
 }
 
-int32_t history_request_of(const struct history *history, const struct observation_row *proposal)
+/* ---- questions ---- */
+
+bool history_took_effect(const struct history *history, int64_t request)
 {
-    size_t at = history_position(history, proposal->proposed.zxid, 0);
-    const struct change *change = at == 0 ? NULL : change_at(history, at - 1);
-    if (change != NULL && change->zxid == proposal->proposed.zxid && change->session == proposal->proposed.session &&
-        change->cxid == proposal->proposed.cxid && change->operation != NO_INDEX) {
-        return change->operation;
+    const struct operation_row *row = operation_at(history, request);
+    int32_t made = history->change_made[request];
+    return operation_is_answered(row) ? row->outcome == OUTCOME_OK
+                                      : made != NO_INDEX && !is_refusal(history, change_at(history, (size_t)made));
+}
+
+int32_t request_sent_before(const struct record *record, const struct forwarded_request *request, uint64_t seq)
+{
+    const struct operation_row *rows = (const void *)record->operations->data;
+    guint low = 0, high = request->cxid == 0 ? 0 : record->operations->len;
+    while (low < high) {
+        guint middle = low + (high - low) / 2;
+        if (rows[middle].invoked_seq < seq) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
     }
-    for (guint k = history->writes->len; k > 0; k--) {
-        guint i = g_array_index(history->writes, guint, k - 1);
-        const struct operation_row *operation = operation_at(history, i);
-        if (operation->session == proposal->proposed.session && operation->xid == proposal->proposed.cxid &&
-            could_cause(operation, (int32_t)proposal->proposed.type, proposal->seq)) {
-            return (int32_t)i;
+    while (low-- > 0) {
+        const struct operation_row *row = &rows[low];
+        if (row->session == request->session && row->xid == request->cxid && row->parent == 0 &&
+            !opcode_is_read(row->opcode) && could_cause(row, request->opcode, seq)) {
+            return (int32_t)low;
         }
     }
     return NO_INDEX;
+}
+
+int32_t history_request_of(const struct history *history, const struct observation_row *said)
+{
+    const struct forwarded_request request = {.session = said->any_transaction.session,
+                                              .cxid = (int32_t)said->any_transaction.cxid,
+                                              .opcode = (int32_t)said->any_transaction.type};
+    size_t at = history_position(history, said->any_transaction.zxid, 0);
+    const struct change *change = at == 0 ? NULL : change_at(history, at - 1);
+    bool is_matched = change != NULL && change->zxid == said->any_transaction.zxid &&
+                      change->session == request.session && change->cxid == request.cxid &&
+                      change->operation != NO_INDEX;
+    return is_matched ? change->operation : request_sent_before(history->record, &request, said->seq);
 }

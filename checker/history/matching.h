@@ -11,6 +11,7 @@
 #define CHECKER_HISTORY_MATCHING_H
 
 #include "checker/history/history.h"
+#include "protocol/wire/packet.h"
 
 struct match {
     int32_t change, operation;
@@ -20,7 +21,13 @@ struct match {
  * NULL; of two for one change the later counts. */
 void history_match_changes(struct history *history, const GArray *preferred);
 
-/* The request behind an OBSERVE_PROPOSED, even if the proposal took no effect; NO_INDEX if there is none. */
-int32_t history_request_of(const struct history *history, const struct observation_row *proposal);
+/* Whether a write was carried out, even if its client never learned that. */
+bool history_took_effect(const struct history *history, int64_t request);
+
+/* The request behind an OBSERVE_PROPOSED or OBSERVE_DELIVERED, even if it took no effect; NO_INDEX if there is none. */
+int32_t history_request_of(const struct history *history, const struct observation_row *said);
+
+/* The latest operation before row `seq` that fits a request on its way to the leader, or NO_INDEX. */
+int32_t request_sent_before(const struct record *record, const struct forwarded_request *request, uint64_t seq);
 
 #endif

@@ -3,28 +3,16 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "checker/history/matching.h"
 #include "protocol/wire/op.h"
 
 #define SEQUENCE_DIGITS 10U
-
-static guint hash_call(gconstpointer key)
-{
-    const struct operation_row *call = key;
-    return g_int64_hash(&call->session) * 65599U + (guint)call->xid;
-}
-
-static gboolean is_same_call(gconstpointer a, gconstpointer b)
-{
-    const struct operation_row *left = a, *right = b;
-    return left->session == right->session && left->xid == right->xid;
-}
 
 /* Without an answer, a sequential znode's number follows from the last one.  `numbers` has the next for each parent. */
 static char *created_path(const struct record *record, const struct operation_row *create, GHashTable *numbers)
 {
     bool is_told = create->result_path.length > 0;
-    bool is_sequential = create->flags == MODE_PERSISTENT_SEQUENTIAL || create->flags == MODE_EPHEMERAL_SEQUENTIAL ||
-                         create->flags == MODE_PERSISTENT_SEQUENTIAL_WITH_TTL;
+    bool is_sequential = operation_is_sequential(create);
     g_autofree char *path = record_copy(record, is_told ? create->result_path : create->path);
     char *parent = g_path_get_dirname(path);
     uint64_t *next = g_hash_table_lookup(numbers, parent);
@@ -57,12 +45,13 @@ static void apply(struct effects *effects, const struct record *record, struct e
     }
 }
 
-static struct effect *add_effect(struct effects *effects, const struct observation_row *said, GHashTable *calls)
+static struct effect *add_effect(struct effects *effects, const struct observation_row *said,
+                                 const struct history *history)
 {
     bool has_failed = said->observation.type == OBSERVE_PROPOSED && said->proposed.has_failed == 1;
+    int32_t request = history_request_of(history, said);
     struct operation_row *call =
-        g_hash_table_lookup(calls, &(struct operation_row){.session = said->any_transaction.session,
-                                                           .xid = (int32_t)said->any_transaction.cxid});
+        request == NO_INDEX ? NULL : &g_array_index(history->record->operations, struct operation_row, request);
     int32_t type = has_failed ? OP_ERROR : (int32_t)said->any_transaction.type;
     struct effect *effect = g_new(struct effect, 1);
     *effect = (struct effect){said->any_transaction.zxid, said->any_transaction.session, type, call, said, NULL, NULL};
@@ -73,35 +62,19 @@ static struct effect *add_effect(struct effects *effects, const struct observati
     return effect;
 }
 
-/* kazoo uses the same xids on each connection, so a later call replaces an earlier one.  Returns the next index. */
-static guint add_calls(GHashTable *calls, const struct record *record, guint next, uint64_t until_seq)
-{
-    for (; next < record->operations->len; next++) {
-        struct operation_row *call = &g_array_index(record->operations, struct operation_row, next);
-        if (call->invoked_seq > until_seq) {
-            break;
-        }
-        if (call->parent == 0 && call->xid != 0 && !opcode_is_read(call->opcode)) {
-            g_hash_table_add(calls, call);
-        }
-    }
-    return next;
-}
-
 void effects_init(struct effects *effects, const struct record *record)
 {
     *effects = (struct effects){g_hash_table_new_full(g_int64_hash, g_int64_equal, NULL, g_free),
                                 g_hash_table_new(NULL, NULL), g_hash_table_new(g_int64_hash, g_int64_equal),
                                 g_array_new(FALSE, FALSE, sizeof(struct znode_change))};
-    g_autoptr(GHashTable) calls = g_hash_table_new(hash_call, is_same_call);
+    struct history *history = history_new(record);
     g_autoptr(GHashTable) numbers = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
-    for (guint i = 0, next = 0; i < record->observations->len; i++) {
+    for (guint i = 0; i < record->observations->len; i++) {
         const struct observation_row *said = &g_array_index(record->observations, struct observation_row, i);
         enum observation_type type = said->observation.type;
         struct effect *effect = g_hash_table_lookup(effects->by_zxid, &said->any_zxid.zxid);
         if (effect == NULL && (type == OBSERVE_PROPOSED || type == OBSERVE_DELIVERED)) {
-            next = add_calls(calls, record, next, said->seq);
-            effect = add_effect(effects, said, calls);
+            effect = add_effect(effects, said, history);
         }
         if (type == OBSERVE_COMMITTED && effect != NULL && effect->committed == NULL) {
             effect->committed = said;
@@ -110,6 +83,7 @@ void effects_init(struct effects *effects, const struct record *record)
             apply(effects, record, effect, numbers);
         }
     }
+    history_free(history);
 }
 
 void effects_clear(struct effects *effects)

@@ -1,4 +1,4 @@
-/* effects.h -- Which call became which transaction, and which znodes that changed, even if its answer was lost. */
+/* effects.h -- Each transaction with its call, as history/matching.h finds it, and the znodes that it changed. */
 #ifndef CHECKER_SUBJECTS_EFFECTS_H
 #define CHECKER_SUBJECTS_EFFECTS_H
 

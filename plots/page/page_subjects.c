@@ -1,10 +1,10 @@
 #include "plots/page/page_subjects.h"
 
+#include "checker/history/matching.h"
+#include "checker/subjects/effects.h"
 #include "protocol/node.h"
 #include "protocol/wire/jute.h"
 #include "protocol/wire/packet.h"
-
-#define ANONYMOUS 0x40000000 /* in the place of a session's number: the client of a request that was never answered */
 
 _Static_assert(sizeof(gpointer) == sizeof(uint64_t), "keys are kept in the place of pointers");
 
@@ -14,13 +14,9 @@ struct subject {
 
 struct page_subjects {
     struct page_data *data;
-    GHashTable *sessions;     /* their numbers, from 1 */
-    GArray *session_ids;      /* int64_t, by number */
-    GHashTable *operations;   /* by request: index + 1 */
+    struct effects effects;
     GHashTable *calls;        /* by client and xid: index + 1 of the last one so far */
-    GHashTable *zxids;        /* by request: the transaction that it became */
-    GHashTable *requests;     /* by zxid */
-    GHashTable *numbers;      /* by request: of the subject */
+    GHashTable *numbers;      /* of the subjects, by the address of a call, or else of an effect or a message */
     GArray *subjects;         /* struct subject; the first is none */
     guint operations_invoked; /* so many are in `calls` */
 };
@@ -40,7 +36,7 @@ static void put(GHashTable *table, int64_t key, int64_t value)
     g_hash_table_insert(table, key_of(key), key_of(value));
 }
 
-static const struct operation_row *operation_at(const struct page_subjects *subjects, int64_t index)
+static const struct operation_row *call_at(const struct page_subjects *subjects, int64_t index)
 {
     return &g_array_index(subjects->data->record->operations, struct operation_row, (guint)index);
 }
@@ -50,63 +46,23 @@ static int64_t pair(int64_t high, int32_t low)
     return (int64_t)((uint64_t)high << 32 | (uint32_t)low);
 }
 
-/* One number for session and xid. */
-static int64_t request_of(struct page_subjects *subjects, int64_t session, int32_t xid)
-{
-    int64_t number = find(subjects->sessions, session);
-    if (number == 0) {
-        number = subjects->session_ids->len;
-        g_array_append_val(subjects->session_ids, session);
-        put(subjects->sessions, session, number);
-    }
-    return pair(number, xid);
-}
-
-static int64_t request_of_operation(struct page_subjects *subjects, const struct operation_row *operation)
-{
-    return operation->session != 0 ? request_of(subjects, operation->session, operation->xid)
-                                   : pair(ANONYMOUS | operation->client, operation->xid);
-}
-
 struct page_subjects *page_subjects_new(struct page_data *data)
 {
     struct page_subjects *subjects = g_new0(struct page_subjects, 1);
-    GHashTable **const tables[] = {&subjects->sessions, &subjects->operations, &subjects->calls,
-                                   &subjects->zxids,    &subjects->requests,   &subjects->numbers};
-    const struct record *record = data->record;
     subjects->data = data;
-    for (size_t i = 0; i < G_N_ELEMENTS(tables); i++) {
-        *tables[i] = g_hash_table_new(NULL, NULL);
-    }
+    effects_init(&subjects->effects, data->record);
+    subjects->calls = g_hash_table_new(NULL, NULL);
+    subjects->numbers = g_hash_table_new(NULL, NULL);
     subjects->subjects = g_array_new(FALSE, TRUE, sizeof(struct subject));
-    subjects->session_ids = g_array_new(FALSE, TRUE, sizeof(int64_t));
     g_array_set_size(subjects->subjects, 1);
-    g_array_set_size(subjects->session_ids, 1);
-    for (guint i = 0; i < record->operations->len; i++) {
-        const struct operation_row *operation = operation_at(subjects, i);
-        if (operation->parent == 0 && operation->xid != 0) {
-            put(subjects->operations, request_of_operation(subjects, operation), (int64_t)i + 1);
-        }
-    }
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation *said = &g_array_index(record->observations, struct observation_row, i).observation;
-        if (said->type == OBSERVE_PROPOSED || said->type == OBSERVE_DELIVERED) {
-            int64_t request = request_of(subjects, said->any_transaction.session, (int32_t)said->any_transaction.cxid);
-            put(subjects->requests, said->any_transaction.zxid, request);
-            put(subjects->zxids, request, said->any_transaction.zxid);
-        }
-    }
     return subjects;
 }
 
 void page_subjects_free(struct page_subjects *subjects)
 {
-    GHashTable *const tables[] = {subjects->sessions, subjects->operations, subjects->calls,
-                                  subjects->zxids,    subjects->requests,   subjects->numbers};
-    for (size_t i = 0; i < G_N_ELEMENTS(tables); i++) {
-        g_hash_table_destroy(tables[i]);
-    }
-    g_array_free(subjects->session_ids, TRUE);
+    effects_clear(&subjects->effects);
+    g_hash_table_destroy(subjects->calls);
+    g_hash_table_destroy(subjects->numbers);
     g_array_free(subjects->subjects, TRUE);
     g_free(subjects);
 }
@@ -117,7 +73,7 @@ static guint paths_of(struct page_subjects *subjects, int64_t index)
     const struct record *record = subjects->data->record;
     GString *paths = g_string_new(NULL);
     for (int64_t i = index; i < record->operations->len; i++) {
-        const struct operation_row *operation = operation_at(subjects, i);
+        const struct operation_row *operation = call_at(subjects, i);
         if (i != index && operation->parent != index + 1) {
             break;
         }
@@ -136,35 +92,37 @@ static guint hexadecimal(struct page_subjects *subjects, int64_t value)
     return value == 0 ? 0 : page_text_printf(subjects->data, "0x%" G_GINT64_MODIFIER "x", (uint64_t)value);
 }
 
-static guint subject_of_request(struct page_subjects *subjects, int64_t request)
+/* `call` is NULL for what servers do by themselves, such as opening a session. */
+static guint number_of(struct page_subjects *subjects, const void *key, const struct operation_row *call,
+                       int64_t session, int64_t zxid)
 {
-    int64_t number = find(subjects->numbers, request);
+    int64_t number = find(subjects->numbers, (intptr_t)key);
     if (number == 0) {
-        guint session = (guint)((uint64_t)request >> 32);
-        int64_t operation = find(subjects->operations, request);
-        struct subject subject = {
-            .zxid = hexadecimal(subjects, find(subjects->zxids, request)),
-            .session = session >= ANONYMOUS
-                           ? 0
-                           : hexadecimal(subjects, g_array_index(subjects->session_ids, int64_t, session)),
-            .paths = operation == 0 ? 0 : paths_of(subjects, operation - 1),
-        };
+        struct subject subject = {.zxid = hexadecimal(subjects, zxid)};
+        subject.session = hexadecimal(subjects, session);
+        subject.paths = call == NULL ? 0 : paths_of(subjects, call - call_at(subjects, 0));
         number = subjects->subjects->len;
         g_array_append_val(subjects->subjects, subject);
-        put(subjects->numbers, request, number);
+        put(subjects->numbers, (intptr_t)key, number);
     }
     return (guint)number;
 }
 
 guint page_subject_of_operation(struct page_subjects *subjects, const struct operation_row *operation)
 {
-    return operation->xid == 0 ? 0 : subject_of_request(subjects, request_of_operation(subjects, operation));
+    const struct effect *effect = g_hash_table_lookup(subjects->effects.by_call, operation);
+    int64_t zxid = effect == NULL ? 0 : effect->zxid;
+    return operation->xid == 0 ? 0 : number_of(subjects, operation, operation, operation->session, zxid);
 }
 
 guint page_subject_of_zxid(struct page_subjects *subjects, int64_t zxid)
 {
-    int64_t request = find(subjects->requests, zxid);
-    return request == 0 ? 0 : subject_of_request(subjects, request);
+    const struct effect *effect = g_hash_table_lookup(subjects->effects.by_zxid, &zxid);
+    if (effect == NULL) {
+        return 0;
+    }
+    const void *key = effect->call != NULL ? (const void *)effect->call : effect;
+    return number_of(subjects, key, effect->call, effect->session, zxid);
 }
 
 /* Every client frame has its xid behind its length; those below 1 are no requests of the application. */
@@ -175,7 +133,7 @@ static guint of_client_message(struct page_subjects *subjects, const struct mess
     bool from_server = g_array_index(record->nodes, struct node_row, (guint)message->from).is_server;
     int32_t client = from_server ? message->to : message->from;
     for (; subjects->operations_invoked < record->operations->len; subjects->operations_invoked++) {
-        const struct operation_row *next = operation_at(subjects, subjects->operations_invoked);
+        const struct operation_row *next = call_at(subjects, subjects->operations_invoked);
         if (next->invoked_seq > message->seq) {
             break;
         }
@@ -188,11 +146,11 @@ static guint of_client_message(struct page_subjects *subjects, const struct mess
     if (found == 0) {
         return 0;
     }
-    *operation = operation_at(subjects, found - 1);
+    *operation = call_at(subjects, found - 1);
     return page_subject_of_operation(subjects, *operation);
 }
 
-static guint of_quorum_message(struct page_subjects *subjects, struct bytes octets)
+static guint of_quorum_message(struct page_subjects *subjects, const struct message_row *message, struct bytes octets)
 {
     struct quorum_packet packet = {0};
     struct forwarded_request request;
@@ -203,9 +161,12 @@ static guint of_quorum_message(struct page_subjects *subjects, struct bytes octe
     if (packet.type != PACKET_REQUEST) {
         return page_subject_of_zxid(subjects, packet.zxid);
     }
-    return forwarded_request_read(packet.data, &request)
-               ? subject_of_request(subjects, request_of(subjects, request.session, request.cxid))
-               : 0;
+    if (!forwarded_request_read(packet.data, &request)) {
+        return 0;
+    }
+    int32_t call = request_sent_before(subjects->data->record, &request, message->seq);
+    return call == NO_INDEX ? number_of(subjects, message, NULL, request.session, 0)
+                            : page_subject_of_operation(subjects, call_at(subjects, call));
 }
 
 guint page_subject_of_message(struct page_subjects *subjects, const struct message_row *message,
@@ -216,7 +177,7 @@ guint page_subject_of_message(struct page_subjects *subjects, const struct messa
     if (message->channel == CHANNEL_CLIENT) {
         return of_client_message(subjects, message, octets, operation);
     }
-    return message->channel == CHANNEL_QUORUM ? of_quorum_message(subjects, octets) : 0;
+    return message->channel == CHANNEL_QUORUM ? of_quorum_message(subjects, message, octets) : 0;
 }
 
 void page_add_subjects(struct page_subjects *subjects)

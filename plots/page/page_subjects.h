@@ -1,7 +1,7 @@
 /* page_subjects.h -- What a message is about: the request of a client that it carries, answers or replicates.
  *
- * Requests are known by session and xid, which the transaction keeps (cxid); so a request, its PROPOSAL, every ACK and COMMIT, and the reply
- * have the same subject.  Memory: a few words for each operation and transaction of the record.
+ * A request, its PROPOSAL, every ACK and COMMIT, and the reply have the same subject.
+ * Memory: a few words for each operation and transaction of the record.
  */
 #ifndef PLOTS_PAGE_PAGE_SUBJECTS_H
 #define PLOTS_PAGE_PAGE_SUBJECTS_H

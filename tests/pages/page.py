@@ -122,6 +122,19 @@ def test_subjects(folder):
     check({"create", "PROPOSAL", "ACK", "COMMIT", "reply"} <= names, f"of one transaction: {names}")
 
 
+def test_subjects_with_one_xid(folder):
+    """kazoo gives the first request of each connection the same xid."""
+    Path(folder, "twice.py").write_text(
+        "import os, time\nfrom kazoo.client import KazooClient\nzk = KazooClient(os.environ['ZKSIM_HOSTS'])\n"
+        "zk.start()\nzk.create('/first')\ntime.sleep(4)\nzk.create('/second')\n")
+    Path(folder, "twice.scn").write_text("program 1 twice.py\nat 3s reset clients | servers\nrun for 8s\n")
+    os.environ.setdefault("ZKSIM_PYTHON", "/usr/bin/python3")
+    page = write(folder, "twice.html", "run", os.path.join(folder, "twice.scn"), "--report")
+    texts = [page.text(text) for text in page.data["subjects"]]
+    zxids = dict(zip(texts[2::3], texts[::3]))
+    check("" < zxids.get("/first", "") < zxids["/second"], f"each create has its own transaction: {zxids}")
+
+
 def test_violation(folder):
     page = write(folder, "3pc.html", "run", "scenarios/3pc-partition.scn", "--report")
     check("ac-agreement is violated" in page.words and "Promised: no two sites decide differently" in page.words, "the words")

@@ -93,6 +93,20 @@ def test_ephemerals():
     finds("", join + IDLE, "usually app copies=3 ephemerals=3", "at 3s reset app-1 | servers")
 
 
+def test_lost_writes():
+    """kazoo gives the first request of each connection the same xid."""
+    def attempt(request):
+        return f"time.sleep(8)\ntry: {request}\nexcept Exception: pass" + IDLE
+
+    lines = ["usually app copies=1 ephemerals=1", "at 4s reset app-1 | servers"]
+    join = "zk.create('/me', ephemeral=True)\n"
+    finds("", join + attempt("zk.delete('/me')"), *lines, "at 6s lose-request app-1", copies=1)
+    finds("ephemerals", "zk.create('/other')\n" + attempt(join), *lines, "at 6s lose-request app-1", copies=1)
+    multi = "t = zk.transaction(); t.delete('/me'); t.check('/', {}); t.commit()"
+    finds("", join + attempt(multi.format(7)), *lines, "at 6s lose-answer app-1", copies=1)
+    finds("ephemerals", join + attempt(multi.format(0)), *lines, "at 6s lose-answer app-1", copies=1)
+
+
 def test_watches():
     reset = ["znode /c x", "at 3s reset app-1 | servers"]
     deaf = "def read(event=None):\n    if event is None or event.type == 'CHANGED': zk.get('/c', watch=read)\nread()\n"

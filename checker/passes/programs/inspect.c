@@ -103,7 +103,8 @@ void inspect_programs(struct history *history)
         return;
     }
     g_autoptr(GHashTable) texts = fact_texts_of(record);
-    struct inspection inspection = {.record = record, .texts = texts, .first_fault_ns = first_fault_ns(record)};
+    struct inspection inspection = {
+        .history = history, .record = record, .texts = texts, .first_fault_ns = first_fault_ns(record)};
     for (unsigned i = 0; i < INFERRED_COUNT; i++) {
         g_autofree char *rule = g_strconcat(INSPECTION_PREFIX, inferred_infos[i].name, NULL);
         inspection.reports[i] = (checks >> i & 1U) != 0 ? rule_report(history->reports, rule) : NULL;

@@ -7,6 +7,7 @@
 #include "sim/words/inspection.h"
 
 struct inspection {
+    const struct history *history;
     const struct record *record;
     GHashTable *texts;
     struct report *reports[INFERRED_COUNT]; /* NULL: it is switched off */

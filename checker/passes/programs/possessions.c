@@ -1,6 +1,6 @@
 #include "checker/passes/programs/possessions.h"
 
-#include "checker/history/history.h"
+#include "checker/history/matching.h"
 #include "checker/history/requests.h"
 #include "protocol/wire/op.h"
 #include "sim/record/program_facts.h"
@@ -28,10 +28,10 @@ struct holding_change {
 };
 
 struct inventory {
+    const struct history *history;
     const struct record *record;
     bool *is_member; /* by node */
     GArray *changes;
-    GHashTable *applied;                                  /* "SESSION XID" of each transaction that had an effect */
     GHashTable *had[HABIT_WRITERS], *lost[HABIT_WRITERS]; /* key -> struct holding_change, of the getting */
 };
 
@@ -61,8 +61,6 @@ static void read_servers(struct inventory *self)
         const struct observation_row *row = &g_array_index(rows, struct observation_row, i);
         if (row->type == OBSERVE_DELIVERED && row->delivered.zxid > last_zxid && row->delivered.type != OP_ERROR) {
             last_zxid = row->delivered.zxid;
-            g_hash_table_add(self->applied, g_strdup_printf("%" G_GINT64_FORMAT " %" G_GINT64_FORMAT,
-                                                            row->delivered.session, row->delivered.cxid));
             if (row->delivered.type == OP_CLOSE_SESSION) {
                 add(self, (struct holding_change){row->time_ns, row->seq, HABIT_EPHEMERALS, LOSES, -1, -1,
                                                   row->delivered.session, NULL});
@@ -73,31 +71,23 @@ static void read_servers(struct inventory *self)
     }
 }
 
-/* A client need not learn that its write was applied. */
-static bool was_applied(const struct inventory *self, const struct operation_row *row)
-{
-    const struct operation_row *request = row->parent == 0 ? row : operation_of(self->record, row->parent - 1);
-    g_autofree char *key = g_strdup_printf("%" G_GINT64_FORMAT " %d", request->session, request->xid);
-    return request->outcome == OUTCOME_OK ||
-           (request->outcome != OUTCOME_FAILED && g_hash_table_contains(self->applied, key));
-}
-
 static void read_write(struct inventory *self, guint index)
 {
     const struct record *record = self->record;
     const struct operation_row *row = operation_of(record, index);
-    const struct operation_row *request = row->parent == 0 ? row : operation_of(record, row->parent - 1);
+    int64_t whole = row->parent == 0 ? index : row->parent - 1;
+    const struct operation_row *request = operation_of(record, whole);
     struct holding_change change = {
         request->invoked_ns, request->invoked_seq, HABIT_EPHEMERALS, GETS, row->client, index, request->session, NULL};
     if (opcode_is_create(row->opcode) && (row->flags == MODE_EPHEMERAL || row->flags == MODE_EPHEMERAL_SEQUENTIAL) &&
-        self->is_member[row->client] && was_applied(self, row)) {
+        self->is_member[row->client] && history_took_effect(self->history, whole)) {
         g_autofree char *unknown =
             g_strdup_printf("%u", index); /* the name of a sequential znode whose answer was lost */
         bool has_name = row->result_path.length > 0;
         change.key = key_of(record, -1, has_name || row->flags == MODE_EPHEMERAL ? "" : unknown,
                             has_name ? row->result_path : row->path);
         add(self, change);
-    } else if (row->opcode == OP_DELETE && was_applied(self, row)) {
+    } else if (row->opcode == OP_DELETE && history_took_effect(self->history, whole)) {
         change.verb = GIVES_UP;
         change.key = key_of(record, -1, "", row->path);
         add(self, change);
@@ -291,13 +281,13 @@ static void count_ends(const struct inventory *self, struct possessions *possess
     }
 }
 
-void possessions_of(const struct record *record, const char *role, struct period period,
+void possessions_of(const struct history *history, const char *role, struct period period,
                     struct possessions *possessions)
 {
+    const struct record *record = history->record;
     g_autofree bool *is_member = g_new0(bool, record->nodes->len + 1);
     g_autoptr(GArray) changes = g_array_new(FALSE, FALSE, sizeof(struct holding_change));
-    g_autoptr(GHashTable) applied = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    struct inventory self = {.record = record, .is_member = is_member, .changes = changes, .applied = applied};
+    struct inventory self = {.history = history, .record = record, .is_member = is_member, .changes = changes};
     g_array_set_clear_func(changes, clear_change);
     *possessions = (struct possessions){0};
     for (unsigned habit = 0; habit < HABIT_COUNT; habit++) {
@@ -343,7 +333,8 @@ static int64_t whole_seconds(int64_t ns)
 void habits_of(const struct record *record, const char *role, struct habits *habits)
 {
     struct possessions had;
-    possessions_of(record, role, (struct period){record->run.simulated_ns / 2, record->run.simulated_ns}, &had);
+    struct history *history = history_new(record);
+    possessions_of(history, role, (struct period){record->run.simulated_ns / 2, record->run.simulated_ns}, &had);
     *habits =
         (struct habits){.copies = had.copies, .ends_ns = had.ended == had.copies ? whole_seconds(had.last_end_ns) : 0};
     for (unsigned habit = 0; habit < HABIT_COUNT && had.ended < had.copies; habit++) {
@@ -351,6 +342,7 @@ void habits_of(const struct record *record, const char *role, struct habits *hab
         habits->gap_ns = whole_seconds(had.gap_ns);
     }
     possessions_clear(&had);
+    history_free(history);
 }
 
 char **program_roles(const struct record *record)

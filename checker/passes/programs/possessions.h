@@ -2,7 +2,7 @@
 #ifndef CHECKER_PASSES_PROGRAMS_POSSESSIONS_H
 #define CHECKER_PASSES_PROGRAMS_POSSESSIONS_H
 
-#include "sim/record/record.h"
+#include "checker/history/history.h"
 #include "sim/words/expected.h"
 #include "sim/words/inspection.h"
 
@@ -21,7 +21,7 @@ struct possessions {
     GArray *losses[HABIT_COUNT]; /* at the end of the period; of writers, the last write of each that has stopped */
 };
 
-void possessions_of(const struct record *record, const char *role, struct period period,
+void possessions_of(const struct history *history, const char *role, struct period period,
                     struct possessions *possessions);
 void possessions_clear(struct possessions *possessions);
 

@@ -191,7 +191,7 @@ static void judge_ends(const struct recovery_check *self)
 
 static void judge_role(struct recovery_check *self)
 {
-    possessions_of(self->inspection->record, self->role, self->settled, &self->now);
+    possessions_of(self->inspection->history, self->role, self->settled, &self->now);
     for (unsigned habit = 0; habit < HABIT_COUNT && self->now.copies > 0; habit++) {
         judge_habit(self, (enum habit)habit);
     }
@@ -236,8 +236,8 @@ void inspect_recovery(const struct inspection *inspection)
     g_auto(GStrv) roles = program_roles(record);
     for (char **role = roles; *role != NULL && !self.has_lines && inspection->first_fault_ns >= CALM_NS; role++) {
         struct possessions before;
-        possessions_of(record, *role, (struct period){inspection->first_fault_ns / 2, inspection->first_fault_ns - 1},
-                       &before);
+        possessions_of(inspection->history, *role,
+                       (struct period){inspection->first_fault_ns / 2, inspection->first_fault_ns - 1}, &before);
         self.role = *role;
         self.usual = (struct habits){
             .counts = {before.least[HABIT_SESSIONS], before.least[HABIT_EPHEMERALS], before.least[HABIT_WATCHES]}};

@@ -1,4 +1,5 @@
 /* The logs of ZooKeeper's servers, from what the servers observe and from the proposals that reach them. */
+#include "checker/history/matching.h"
 #include "checker/timeline/logs/logs.h"
 #include "protocol/node.h"
 #include "protocol/wire/packet.h"
@@ -8,8 +9,8 @@ enum table { OBSERVATION, FAULT, MESSAGE, OPERATION };
 
 /* What ZooKeeper adds to a struct log_entry. */
 struct transaction {
-    guint parent; /* the entry before it in the log of the leader that proposed it */
-    int64_t session, cxid;
+    guint parent;                        /* the entry before it in the log of the leader that proposed it */
+    const struct operation_row *request; /* or NULL */
 };
 
 struct server_notes {
@@ -22,6 +23,8 @@ struct zab_reader {
     struct logs *logs;
     GArray *transactions; /* by entry */
     struct server_notes *servers;
+    struct history *history;
+    const struct observation_row *row; /* that is being read */
 };
 
 static const struct observation_row *observation_row_at(const struct record *record, guint row)
@@ -112,8 +115,8 @@ static guint entry_of(struct zab_reader *reader, const struct observation *said)
     if (logs_entry(logs, entry)->text == NULL) {
         g_autofree char *name = record_word(logs->record, WORD_OPERATION, (int32_t)said->any_transaction.type);
         logs_entry(logs, entry)->text = g_string_chunk_insert_const(logs->texts, name);
-        transaction_of(reader, entry)->session = said->any_transaction.session;
-        transaction_of(reader, entry)->cxid = said->any_transaction.cxid;
+        int32_t request = history_request_of(reader->history, reader->row);
+        transaction_of(reader, entry)->request = request == NO_INDEX ? NULL : operation_at(reader->history, request);
     }
     return entry;
 }
@@ -356,8 +359,7 @@ static void take_answer(struct zab_reader *reader, const struct operation_row *o
         return;
     }
     for (guint entry = g_array_index(logs->latest, guint, column); entry != 0; entry = logs_entry(logs, entry)->rival) {
-        const struct transaction *transaction = transaction_of(reader, entry);
-        if (transaction->session == operation->session && transaction->cxid == operation->xid) {
+        if (transaction_of(reader, entry)->request == operation) {
             g_autofree char *name = record_word(record, WORD_OPERATION, operation->opcode);
             g_autofree char *path = record_copy(record, operation->path);
             g_autofree char *client =
@@ -403,6 +405,7 @@ static void take_input(struct zab_reader *reader, const struct log_input *input)
         const struct observation_row *row = observation_row_at(record, input->row);
         logs->now_ns = row->time_ns;
         if (logs->nodes[row->node].has_log) {
+            reader->row = row;
             take_observation(reader, row->node, &row->observation);
         }
     } else if (input->table == FAULT) {
@@ -428,7 +431,7 @@ void logs_read_zab(struct logs *logs)
         return;
     }
     struct zab_reader reader = {logs, g_array_new(FALSE, TRUE, sizeof(struct transaction)),
-                                g_new0(struct server_notes, record->nodes->len + 1)};
+                                g_new0(struct server_notes, record->nodes->len + 1), history_new(record), NULL};
     logs->term = "epoch";
     g_array_set_size(logs->changes, 0); /* an own protocol's nodes may have crashed without any entry */
     g_array_set_size(logs->events, 0);
@@ -446,4 +449,5 @@ void logs_read_zab(struct logs *logs)
     g_array_free(inputs, TRUE);
     g_array_free(reader.transactions, TRUE);
     g_free(reader.servers);
+    history_free(reader.history);
 }
