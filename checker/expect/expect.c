@@ -5,7 +5,6 @@
 #include "checker/expect/service.h"
 #include "checker/guarantee.h"
 #include "checker/history/history.h"
-#include "checker/history/requests.h"
 #include "checker/passes/rules/expectations.h"
 #include "sim/record/record_names.h"
 #include "sim/text/plural.h"
@@ -34,6 +33,20 @@ static enum wish general_wish(const struct scenario *scenario)
         }
     }
     return wish;
+}
+
+bool judge_tolerates_others(const struct scenario *scenario)
+{
+    return general_wish(scenario) == WISH_NOTHING;
+}
+
+static bool wants_more_than_violations(const struct scenario *scenario)
+{
+    bool does = !judge_tolerates_others(scenario);
+    for (guint i = 0; i < scenario->expectations->len; i++) {
+        does |= g_array_index(scenario->expectations, struct expectation, i).kind == EXPECT_HOLDS;
+    }
+    return does;
 }
 
 /* False if no line names the guarantee. */
@@ -210,38 +223,28 @@ static void judge_service(const struct scenario *scenario, const struct record *
     g_free(limit);
 }
 
-/* Histories keep warnings as text, so this goes by the words of judge_warn_of_idle(). */
-static enum gap_kind kind_of_warning(const char *text)
+static bool has_unaccepted_violation(const struct record *record)
 {
-    bool is_idle =
-        g_str_has_prefix(text, "'always ") || (*text == '\'' && strstr(text, "' had nothing to check") != NULL);
-    return is_idle ? GAP_NOTHING_TO_CHECK : GAP_LEFT_OUT;
-}
-
-/* These warnings report what was seen.  Every other one says that something was left out. */
-static bool is_report(const char *text)
-{
-    static const char *const marks[] = {
-        " left out transactions when ", " without its history: ", " still used session ", " as if it held ",
-        " refused to start from ",      " no read-only session ",
-    };
-    for (size_t i = 0; i < G_N_ELEMENTS(marks); i++) {
-        if (strstr(text, marks[i]) != NULL) {
+    const struct verdict_row *row;
+    for (guint i = 0; (row = verdict_shown(record, i)) != NULL; i++) {
+        if (row->verdict == VERDICT_VIOLATED && !verdict_is_accepted(record, row)) {
             return true;
         }
     }
     return false;
 }
 
-void judge_gaps(const struct record *record, struct check_outcome *outcome)
+/* A violation stands whatever else the run has left out.  That something holds beside it does not. */
+static void add_gaps(const struct record *record, bool must_hold_too, struct check_outcome *outcome)
 {
     outcome->asked = outcome->checked = 1;
-    /* A violation stands whatever else the run has left out. */
-    bool is_violated = violation_of(record, NULL) != NULL;
-    for (guint i = 0; i < record->warnings->len; i++) {
-        g_autofree char *text = record_copy(record, g_array_index(record->warnings, struct warning_row, i).text);
-        if (is_violated ? g_str_has_prefix(text, "'expect ") : !is_report(text) && !record_warning_is_note(record, i)) {
-            outcome_gap(outcome, kind_of_warning(text), STATUS_AS_EXPECTED, "%s", text);
+    bool is_violated = has_unaccepted_violation(record);
+    for (guint i = 0; i < record->warnings->len && (must_hold_too || !is_violated); i++) {
+        const struct warning_row *warning = record_warning_at(record, i);
+        g_autofree char *text = record_copy(record, warning->text);
+        if (warning->kind > WARNING_REPORT) {
+            outcome_gap(outcome, warning->kind == WARNING_IDLE ? GAP_NOTHING_TO_CHECK : GAP_LEFT_OUT,
+                        STATUS_AS_EXPECTED, "%s", text);
         }
     }
     if (!record->run.finished) {
@@ -256,6 +259,11 @@ void judge_gaps(const struct record *record, struct check_outcome *outcome)
         }
     }
     complain_of_unknown(&record->run, unknown, STATUS_AS_EXPECTED, outcome);
+}
+
+void judge_gaps(const struct record *record, struct check_outcome *outcome)
+{
+    add_gaps(record, false, outcome);
 }
 
 char *judge_caveat(const struct record *record)
@@ -282,7 +290,7 @@ static bool judge_run(const struct scenario *scenario, const struct record *reco
     judge_observations(scenario, record, unobserved);
     judge_unmet(unobserved, outcome);
     judge_service(scenario, record, outcome);
-    judge_gaps(record, outcome);
+    add_gaps(record, outcome->failed == 0 && wants_more_than_violations(scenario), outcome);
     return outcome_status(outcome) == STATUS_AS_EXPECTED;
 }
 
@@ -294,43 +302,6 @@ bool judge(const struct scenario *scenario, const struct record *record, struct 
 bool judge_live(const struct scenario *scenario, const struct record *record, struct check_outcome *outcome)
 {
     return judge_run(scenario, record, true, outcome);
-}
-
-/* A guarantee without a verdict, such as one that a search does not watch, was not checked either. */
-static bool is_idle(const struct record *record, const char *guarantee)
-{
-    const struct verdict_row *row = verdict_named(record, guarantee);
-    return (row == NULL || (row->verdict == VERDICT_HOLDS && row->warning.length <= 0)) &&
-           !was_checked(record, guarantee) && violation_of(record, guarantee) == NULL;
-}
-
-static void warn_once(struct record *record, char *text)
-{
-    record_warn_once(record, text); /* a history may be judged again */
-    g_free(text);
-}
-
-void judge_warn_of_idle(const struct scenario *scenario, struct record *record)
-{
-    for (guint i = 0; i < record->rules->len; i++) {
-        struct pool_text warning = g_array_index(record->rules, struct verdict_row, i).warning;
-        if (warning.length > 0) {
-            warn_once(record, record_copy(record, warning));
-        }
-    }
-    if (requests_only_failed_on_condition(record)) {
-        warn_once(record,
-                  g_strdup("available-after-heal saw no progress, because each request of the quiet phase was a "
-                           "'cas' or an 'acquire' that failed; also ask for something that must succeed"));
-    }
-    /* Beside `expect violated`, where others may be violated too, the name says that this one may not. */
-    bool is_only_a_limit = general_wish(scenario) == WISH_NOTHING;
-    for (guint i = 0; !is_only_a_limit && i < scenario->expectations->len; i++) {
-        const struct expectation *expectation = &g_array_index(scenario->expectations, struct expectation, i);
-        if (expectation->kind == EXPECT_HOLDS && is_idle(record, expectation->name)) {
-            warn_once(record, g_strdup_printf("'expect %s' had nothing to check in this run", expectation->name));
-        }
-    }
 }
 
 bool judge_warnings(const struct record *record, struct check_outcome *outcome)

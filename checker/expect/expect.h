@@ -42,6 +42,9 @@ struct expectation_result {
 };
 struct expectation_result expectation_result(const struct scenario *scenario, const struct record *record, guint index);
 
+/* Whether it expects a violation, and lets the guarantees that it does not name be violated too. */
+bool judge_tolerates_others(const struct scenario *scenario);
+
 bool judge_was_observed(const struct record *record, const struct observation_match *match);
 
 /* Adds each `expect observed` that nobody said to `why`. */

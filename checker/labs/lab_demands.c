@@ -6,7 +6,6 @@
 #include "checker/expect/service.h"
 #include "checker/guarantee.h"
 #include "sim/plugin/exec/exec.h"
-#include "sim/run/fate.h"
 #include "sim/world/fault.h"
 
 /* ---- one run ---- */
@@ -175,7 +174,8 @@ struct entry {
     char *text;                  /* what the first run said of it */
     const struct lab_part *part; /* of that run */
     uint64_t seed;
-    uint64_t runs; /* that checked, saw or had it */
+    uint64_t runs;          /* that checked, saw or had it */
+    enum warning_kind kind; /* of a warning in the first run */
 };
 
 struct lab_tally {
@@ -247,12 +247,18 @@ static void count_sometimes(struct lab_tally *tally, const struct lab_part *part
     }
 }
 
-static void count_warning(struct lab_tally *tally, const struct lab_part *part, const char *text, size_t key_length)
+/* The reason why a line did nothing may differ between seeds. */
+static void count_warning(struct lab_tally *tally, const struct lab_part *part, const struct record *record,
+                          const struct warning_row *warning)
 {
-    g_autofree char *key = g_strdup_printf("%p %.*s", (const void *)part, (int)key_length, text);
+    g_autofree char *text = record_copy(record, warning->text);
+    bool is_of_line = warning->line != 0 && warning->kind != WARNING_NOTE;
+    g_autofree char *key = g_strdup_printf("%p %u %s", (const void *)part, warning->line, is_of_line ? "" : text);
     struct entry *entry = entry_for(tally->warnings, key, part, 0);
-    entry->runs++;
-    entry->text = entry->text == NULL ? g_strdup(text) : entry->text;
+    if (entry->runs++ == 0) {
+        entry->text = g_steal_pointer(&text);
+        entry->kind = warning->kind;
+    }
 }
 
 void lab_tally_add(struct lab_tally *tally, const struct lab_part *part, uint64_t seed, const struct record *record)
@@ -260,15 +266,7 @@ void lab_tally_add(struct lab_tally *tally, const struct lab_part *part, uint64_
     count_rules(tally, part, seed, record);
     count_sometimes(tally, part, seed, record);
     for (guint i = 0; i < record->warnings->len; i++) {
-        g_autofree char *text = record_copy(record, g_array_index(record->warnings, struct warning_row, i).text);
-        /* A fault's warning begins with its line.  The reason that follows may differ between seeds. */
-        count_warning(tally, part, text, strcspn(text, ","));
-    }
-    for (guint i = 0; i < record->rules->len; i++) {
-        g_autofree char *text = record_copy(record, g_array_index(record->rules, struct verdict_row, i).warning);
-        if (*text != '\0') {
-            count_warning(tally, part, text, strlen(text));
-        }
+        count_warning(tally, part, record, record_warning_at(record, i));
     }
 }
 
@@ -294,7 +292,7 @@ bool lab_tally_misses_fault(const struct lab_tally *tally)
 {
     for (guint i = 0; i < tally->warnings->len; i++) {
         const struct entry *entry = &g_array_index(tally->warnings, struct entry, i);
-        if (is_of_every_seed(entry) && fate_is_in_warning(entry->text)) {
+        if (is_of_every_seed(entry) && entry->kind == WARNING_NO_EFFECT) {
             return true;
         }
     }

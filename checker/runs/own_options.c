@@ -28,8 +28,8 @@ static bool add_flaw(struct scenario *scenario, const struct run_options *option
     enum flaw flaw;
     if (flaw_find(name, &flaw)) {
         if (program != NULL && !scenario_is_mixed(scenario)) {
-            g_ptr_array_add(scenario->warnings,
-                            g_strdup_printf("the flaw '%s' has no effect, because no ZooKeeper runs here", name));
+            scenario_warn(scenario, WARNING_LEFT_OUT, 0,
+                          g_strdup_printf("the flaw '%s' has no effect, because no ZooKeeper runs here", name));
         }
         return true;
     }

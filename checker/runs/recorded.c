@@ -149,7 +149,8 @@ static bool expects_of_rule(const char *line)
 static void add_if_named(struct scenario_line *line, void *self)
 {
     GArray *expectations = self;
-    struct expectation expectation = {.kind = line_accept(line, "violated") ? EXPECT_VIOLATED : EXPECT_HOLDS};
+    struct expectation expectation = {.kind = line_accept(line, "violated") ? EXPECT_VIOLATED : EXPECT_HOLDS,
+                                      .line = line->number};
     if (expects_of_rule(line->raw)) {
         char rule[RULE_TEXT_MAX];
         rule_text(line, line->next, rule);
@@ -248,8 +249,7 @@ static bool ran_without_flaws(const struct scenario *scenario, const struct reco
 char *recorded_warning_line(const struct record *record, guint index)
 {
     g_autofree char *text = record_copy(record, g_array_index(record->warnings, struct warning_row, index).text);
-    const char *label = record_warning_is_note(record, index) ? RECORD_NOTE : "warning: ";
-    return g_strconcat(g_str_has_prefix(text, RECORD_NOTE) ? "" : label, text, NULL);
+    return g_strconcat(record_warning_at(record, index)->kind == WARNING_NOTE ? "" : "warning: ", text, NULL);
 }
 
 struct scenario *recorded_expectations(const struct record *record)

@@ -242,7 +242,7 @@ static void add_warnings(GString *out, const struct record *record)
     for (guint i = 0; i < MIN(record->warnings->len, WARNINGS_MAX); i++) {
         g_autofree char *line = recorded_warning_line(record, i);
         g_string_append_printf(out, "<p class=\"warning\"><b>%s:</b>",
-                               record_warning_is_note(record, i) ? "Note" : "Warning");
+                               record_warning_at(record, i)->kind == WARNING_NOTE ? "Note" : "Warning");
         page_add_short(out, strchr(line, ':') + 1);
         g_string_append(out, "</p>\n");
     }

@@ -177,8 +177,7 @@ static void note_unfit(const struct apache *self, enum observation_type type, co
 {
     unfit_hooks = unfit_hooks != NULL ? unfit_hooks : g_ptr_array_new_with_free_func(g_free);
     g_ptr_array_add(unfit_hooks,
-                    g_strdup_printf("the hook %s" UNFIT_HOOK_WORDS
-                                    "%s, so what needs the observation `%s` is not checked",
+                    g_strdup_printf("the hook %s does not fit %s, so what needs the observation `%s` is not checked",
                                     text, apache_jar_open(self->config->apache, NULL)->file, observation_name(type)));
     if (outputs != NULL) {
         outputs_observe(outputs, (struct observation){OBSERVE_UNFIT_HOOK, .unfit_hook = {.observation = type}});

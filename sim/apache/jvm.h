@@ -67,8 +67,6 @@ struct jvm_head {
     uint32_t subject;
 };
 
-#define UNFIT_HOOK_WORDS " does not fit " /* in the warning of a run */
-
 struct unfit_hook {
     enum observation_type type;
     char *text;

@@ -267,7 +267,7 @@ static void warn_of_refusal(struct record *record, int32_t error)
                                 "skipACL yes', or expect '=> RECONFIGDISABLED'"
                               : NULL;
     if (record != NULL && warning != NULL) {
-        record_warn_once(record, warning);
+        record_warn(record, WARNING_LEFT_OUT, "%s", warning);
     }
 }
 
@@ -365,6 +365,7 @@ static void append(struct script *script, struct script_operation *shared)
     }
     g_ptr_array_add(script->operations, shared);
     script->count++;
+    script->requests += shared->opcode != SCRIPT_WAIT;
     script->answers += *shared->answer != '\0';
     script->has_times |= shared->at_ns > 0;
 }
@@ -393,7 +394,7 @@ void script_add(struct script *script, const struct script_operation *operation)
 void script_remove(struct script *script, uint32_t first, uint32_t end)
 {
     g_autoptr(GPtrArray) all = g_steal_pointer(&script->operations);
-    script->count = script->answers = 0;
+    script->count = script->answers = script->requests = 0;
     script->has_times = false;
     for (uint32_t i = 0, whole = 0, next_whole = 0; i < all->len; i++) {
         struct script_operation *operation = all->pdata[i];

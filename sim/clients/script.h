@@ -62,6 +62,7 @@ struct script {
     uint32_t count;
     GPtrArray *operations; /* each part of a multi is one; NULL while there are none */
     uint32_t answers;      /* how many operations have one */
+    uint32_t requests;     /* how many are no pauses */
     bool has_times;
 };
 

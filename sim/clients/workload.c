@@ -199,6 +199,7 @@ static bool add_one(struct workload_plan *plan, const struct workload_setting *s
     if (plan->count == WORKLOADS_MAX) {
         return false;
     }
+    plan->sources[plan->count] = plan->added - 1;
     plan->settings[plan->count++] = *setting;
     return true;
 }
@@ -244,6 +245,7 @@ static bool add_part(struct workload_plan *plan, const struct workload_setting *
 
 bool workload_plan_add(struct workload_plan *plan, const struct workload_setting *setting)
 {
+    plan->added++;
     if (!workload_is_compound(setting->kind)) {
         return add_one(plan, setting);
     }
@@ -261,6 +263,7 @@ static void assign(struct workload_plan *plan, uint32_t workload, uint32_t clien
     if (assignment->count == WORKLOADS_PER_CLIENT_MAX) {
         return;
     }
+    node_set_add(&plan->clients[workload], client);
     assignment->runs[assignment->count].workload = workload;
     assignment->runs[assignment->count].ordinal = ordinal;
     uint32_t begin = assignment->count == 0 ? 0 : assignment->runs[assignment->count - 1].state_end;
@@ -291,6 +294,7 @@ static uint32_t install_recipes(struct workload_plan *plan, struct world *world,
         }
         for (uint32_t n = 0; n < plan->runners[i]; n++) {
             struct recipe_setting setting;
+            node_set_add(&plan->clients[i], clients[taken]);
             workload_recipe_setting(&plan->settings[i], i, n, plan->runners[i], &setting);
             if (plan->settings[i].kind == WORKLOAD_STRAWMAN) {
                 world_set_strawman(world, clients[taken++], &setting);

@@ -125,8 +125,10 @@ struct workload_assignment {
 
 struct workload_plan {
     struct workload_setting settings[WORKLOADS_MAX];
-    uint32_t runners[WORKLOADS_MAX]; /* clients that run it */
-    uint32_t count;
+    uint32_t runners[WORKLOADS_MAX];        /* clients that run it */
+    struct node_set clients[WORKLOADS_MAX]; /* those of them that have room for it */
+    uint32_t sources[WORKLOADS_MAX];        /* how many calls of workload_plan_add() came before its own */
+    uint32_t count, added;
     struct workload_assignment assignments[WORLD_NODES_MAX]; /* by node */
 };
 

@@ -99,6 +99,7 @@ void record_reset(struct record *record)
     g_array_set_size(record->sometimes, 0);
     g_ptr_array_set_size(record->findings, 0);
     g_array_set_size(record->warnings, 0);
+    record->shown_bugs = 0;
     g_array_set_size(record->words, 0);
     g_byte_array_set_size(record->pool, 0);
     memset(record->shared, 0, SHARED_TEXTS * sizeof record->shared[0]);
@@ -169,39 +170,47 @@ int64_t record_server_id(const struct record *record, int64_t number)
     return node < 0 ? number : number + g_array_index(record->nodes, struct node_row, (guint)node).id_offset;
 }
 
-void record_warn(struct record *record, const char *text)
+void record_add_warning(struct record *record, enum warning_kind kind, uint32_t line, const char *text)
 {
-    struct warning_row row = {record_string(record, text)};
+    g_autofree char *whole = g_strconcat(kind == WARNING_NOTE ? RECORD_NOTE : "", text, NULL);
+    for (guint i = 0; (line == 0 || kind == WARNING_NOTE) && i < record->warnings->len; i++) {
+        if (bytes_equal(record_octets(record, record_warning_at(record, i)->text), bytes_of(whole))) {
+            return;
+        }
+    }
+    struct warning_row row = {record_string(record, whole), kind, line};
     g_array_append_val(record->warnings, row);
 }
 
-/* Some notes are known by their words, because stored histories have them without the mark. */
-bool record_warning_is_note(const struct record *record, guint index)
+void record_warn(struct record *record, enum warning_kind kind, const char *format, ...)
 {
-    g_autofree char *text = record_copy(record, g_array_index(record->warnings, struct warning_row, index).text);
-    return g_str_has_prefix(text, RECORD_NOTE) || g_str_has_prefix(text, "endWhenSettled has no effect") ||
-           strstr(text, "ZKSIM_REPLICATED_LOG") != NULL ||
-           (g_str_has_prefix(text, "line ") && strstr(text, "', runs as '") != NULL);
+    va_list arguments;
+    va_start(arguments, format);
+    g_autofree char *text = g_strdup_vprintf(format, arguments);
+    va_end(arguments);
+    record_add_warning(record, kind, 0, text);
+}
+
+void record_warn_of_line(struct record *record, enum warning_kind kind, uint32_t line, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    g_autoptr(GString) text = g_string_new(NULL);
+    g_string_vprintf(text, format, arguments);
+    va_end(arguments);
+    if (line != 0) {
+        g_string_append_printf(text, " (line %u)", line);
+    }
+    record_add_warning(record, kind, line, text->str);
 }
 
 guint record_count_warnings(const struct record *record)
 {
     guint count = 0;
     for (guint i = 0; i < record->warnings->len; i++) {
-        count += !record_warning_is_note(record, i);
+        count += record_warning_at(record, i)->kind != WARNING_NOTE;
     }
     return count;
-}
-
-void record_warn_once(struct record *record, const char *text)
-{
-    for (guint i = 0; i < record->warnings->len; i++) {
-        if (bytes_equal(record_octets(record, g_array_index(record->warnings, struct warning_row, i).text),
-                        bytes_of(text))) {
-            return;
-        }
-    }
-    record_warn(record, text);
 }
 
 void record_add_word(struct record *record, enum word_kind kind, int32_t code, const char *name, const char *meaning)

@@ -229,9 +229,22 @@ struct sometimes_row {
     int64_t seen;          /* how many observations match it */
 };
 
-/* Something that the scenario names and that did not happen. */
+/* Histories store these numbers.  All but a note fail a run with --strict, and all after a report are gaps. */
+enum warning_kind {
+    WARNING_NOTE,       /* leaves nothing unchecked, such as advice on how to write a line */
+    WARNING_REPORT,     /* something suspicious was seen */
+    WARNING_IDLE,       /* a rule or an expectation had nothing to check */
+    WARNING_NO_EFFECT,  /* a fault did nothing at all */
+    WARNING_LEFT_OUT,   /* something else did not happen, or only in part */
+    WARNING_UNFIT_HOOK, /* a hook does not fit Apache's jar */
+};
+
+#define RECORD_NOTE "note: " /* begins the text of a note, by which users' scripts know it */
+
 struct warning_row {
     struct pool_text text; /* one line without a newline */
+    enum warning_kind kind;
+    uint32_t line; /* of the scenario; 0: it is about none */
 };
 
 /* The name of a number that the run's own protocol uses: from OBSERVE_PLUGIN_FIRST on. */
@@ -293,6 +306,7 @@ struct record {
     GArray *rules; /* struct verdict_row: one for each `always` line, and one for the invariant */
     GArray *sometimes;
     GPtrArray *findings; /* of violated verdicts, never stored; the checker fills it and sets its free function */
+    int64_t shown_bugs;  /* never stored: a bit for each known bug that explained a violation */
     GArray *warnings;
     GArray *words;
     const struct tree_probe *probe; /* handed to the servers of the run (protocol/inventory.h); mostly NULL */
@@ -329,12 +343,21 @@ int32_t record_server_node(const struct record *record, int64_t number);
 /* The id of the server with this number, which is what a reader is shown.  Any other number stays as it is. */
 int64_t record_server_id(const struct record *record, int64_t number);
 
-void record_warn(struct record *record, const char *text);
-void record_warn_once(struct record *record, const char *text); /* nothing if it has that warning already */
+/* Does nothing if the record has that warning already. */
+void record_warn(struct record *record, enum warning_kind kind, const char *format, ...) G_GNUC_PRINTF(3, 4);
 
-/* A note is a warning that leaves nothing unchecked, such as advice on how to write a line.  It changes no status. */
-#define RECORD_NOTE "note: "
-bool record_warning_is_note(const struct record *record, guint index);
+/* Ends the text with the number of the line, unless that is 0. */
+void record_warn_of_line(struct record *record, enum warning_kind kind, uint32_t line, const char *format, ...)
+    G_GNUC_PRINTF(4, 5);
+
+/* For a text that names its line itself. */
+void record_add_warning(struct record *record, enum warning_kind kind, uint32_t line, const char *text);
+
+static inline const struct warning_row *record_warning_at(const struct record *record, guint index)
+{
+    return &g_array_index(record->warnings, struct warning_row, index);
+}
+
 guint record_count_warnings(const struct record *record); /* without the notes */
 
 void record_add_word(struct record *record, enum word_kind kind, int32_t code, const char *name, const char *meaning);

@@ -71,3 +71,12 @@ const char *fault_origin_name(int32_t origin)
                                         [ORIGIN_LIVE] = "live"};
     return (size_t)origin < ARRAY_LENGTH(names) ? names[origin] : NULL;
 }
+
+const char *warning_kind_name(int32_t kind)
+{
+    static const char *const names[] = {
+        [WARNING_NOTE] = "note",           [WARNING_REPORT] = "report",     [WARNING_IDLE] = "idle",
+        [WARNING_NO_EFFECT] = "no-effect", [WARNING_LEFT_OUT] = "left-out", [WARNING_UNFIT_HOOK] = "unfit-hook",
+    };
+    return name_at(names, ARRAY_LENGTH(names), kind);
+}

@@ -9,6 +9,7 @@
 
 const char *outcome_name(int32_t outcome); /* "not-sent" */
 const char *fault_origin_name(int32_t origin);
+const char *warning_kind_name(int32_t kind);
 const char *record_level_name(int32_t level);         /* "ops" */
 const char *record_verdict_name(int32_t verdict);     /* "holds" */
 const char *disk_operation_name(int32_t output_type); /* "fsync"; NULL also for outputs that do not concern the disk */

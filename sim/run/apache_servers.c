@@ -158,11 +158,11 @@ void apache_servers_describe(const struct ensemble *ensemble, struct record *rec
 {
     for (guint i = 0; i < ensemble->jars->len; i++) {
         const struct apache_jar *jar = ensemble->jars->pdata[i];
-        g_autofree char *text = g_strdup_printf(RECORD_NOTE "Apache ZooKeeper %d.%d.%d ran from %s (SHA-256 %s) on %s",
-                                                (int)(jar->release / 10000), (int)(jar->release / 100 % 100),
-                                                (int)(jar->release % 100), jar->file, jar->hash, jar->jdk);
+        g_autofree char *text =
+            g_strdup_printf("Apache ZooKeeper %d.%d.%d ran from %s (SHA-256 %s) on %s", (int)(jar->release / 10000),
+                            (int)(jar->release / 100 % 100), (int)(jar->release % 100), jar->file, jar->hash, jar->jdk);
         g_autofree char *line = printable_line(text);
-        record_warn_once(record, line);
+        record_warn(record, WARNING_NOTE, "%s", line);
     }
     if (ensemble->settings.value[SETTING_ACCEPT] != 0) {
         record_observe(
@@ -176,7 +176,7 @@ void apache_servers_warn(struct record *record)
     g_autoptr(GPtrArray) hooks = apache_take_unfit_hooks();
     for (guint i = 0; i < hooks->len; i++) {
         g_autofree char *line = printable_line(hooks->pdata[i]);
-        record_warn_once(record, line);
+        record_warn(record, WARNING_UNFIT_HOOK, "%s", line);
     }
 }
 

@@ -58,8 +58,9 @@ void deadlock_check(const struct scenario *scenario, const struct ensemble *ense
         return;
     }
     if (may_session_expire(record, ensemble->world->now)) {
-        record_warn(record, "all programs wait at the end, which may be a deadlock; to find out, run for two session "
-                            "timeouts after the last fault");
+        record_warn(record, WARNING_LEFT_OUT,
+                    "all programs wait at the end, which may be a deadlock; to find out, run for two session "
+                    "timeouts after the last fault");
     } else {
         fire(ensemble->world, blocked, program, "deadlock");
     }

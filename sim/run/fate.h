@@ -1,8 +1,4 @@
-/* fate.h -- What became of the faults and workloads that a scenario names: a run in which one of them did nothing did not show what the scenario
- * tells.
- *
- * Who carries faults out notes it here; at the end each fault without an effect becomes a warning of the record (record.h).
- */
+/* fate.h -- What became of each fault that a scenario names.  The code that carries faults out notes it here. */
 #ifndef SIM_RUN_FATE_H
 #define SIM_RUN_FATE_H
 
@@ -18,6 +14,7 @@ struct fate {
     bool has_struck;          /* and what it then waited for came; see fate_awaited() */
     uint32_t wanted, found;   /* of an `any N` that had too few nodes to draw from */
     uint32_t turns, restarts; /* of a rolling restart: the nodes of its first round, and how many came back */
+    struct node_set unread;   /* of `configure`: its servers that have not started with it */
 };
 
 /* If such a fault waits for something to hit, returns the words for "that did not come"; otherwise NULL. */
@@ -26,20 +23,8 @@ const char *fate_awaited(enum fault_kind kind, int64_t value);
 /* Whether it only waits for a running node on each of its sides. */
 bool fate_awaits_nodes(enum fault_kind kind);
 
-/* Warns of workloads that had too few clients. */
-void fates_record_workloads(const struct workload_plan *plan, struct record *record);
-
-/* Warns of each program of which no copy ever had a session. */
-void fates_record_programs(const struct scenario *scenario, const struct ensemble *ensemble, struct record *record);
-
-/* One fate for each of the scenario's first `count` faults, in the same order; `until` is the end of the run. */
-void fates_record(const struct scenario *scenario, const struct ensemble *ensemble, const struct fate *fates,
-                  guint count, instant_ns until, struct record *record);
-
-/* Whether a warning of a record says that a fault had no effect at all. */
-bool fate_is_in_warning(const char *warning);
-
-/* Warns of the state that the C library keeps outside the nodes of a protocol. */
-void fates_warn_of_libc(const struct scenario *scenario, struct record *record);
+/* Warns unless the fault on that line did all that it says. */
+void fate_record(const struct scenario *scenario, const struct ensemble *ensemble, const struct parsed_line *line,
+                 const struct scenario_fault *fault, const struct fate *fate);
 
 #endif

@@ -11,18 +11,6 @@ void plugin_reader_skip_variables(void)
     skips_variables = true;
 }
 
-/* All nodes of a protocol report the same mistake. */
-static void warn_once(struct record *record, const char *text)
-{
-    for (guint i = 0; i < record->warnings->len; i++) {
-        g_autofree char *earlier = record_copy(record, g_array_index(record->warnings, struct warning_row, i).text);
-        if (g_str_equal(earlier, text)) {
-            return;
-        }
-    }
-    record_warn(record, text);
-}
-
 /* The row joins those of the node's first step, which begin with `first_row`.  So no other row gets another seq. */
 static void read_log_layout(const struct world *world, uint32_t node, guint first_row)
 {
@@ -39,7 +27,7 @@ static void read_log_layout(const struct world *world, uint32_t node, guint firs
     g_array_append_val(record->variables, row);
     g_autofree char *error = log_layout_text(fields_of(json), "error");
     if (error != NULL) {
-        warn_once(record, error);
+        record_warn(record, WARNING_NOTE, "%s", error);
     }
 }
 

@@ -27,9 +27,8 @@ static void warn_of_refusals(struct record *record, bool may_refuse, bool is_loa
             ((may_refuse && is_of_log) || (is_loaded && is_of_disk && !had_started(record, fault)))) {
             g_autofree char *name =
                 record_copy(record, g_array_index(record->nodes, struct node_row, fault->node).name);
-            g_autofree char *text = g_strdup_printf("%s refused to start from its disk (%s)", name,
-                                                    exit_reason_name((enum exit_reason)fault->value));
-            record_warn_once(record, text);
+            record_warn(record, WARNING_REPORT, "%s refused to start from its disk (%s)", name,
+                        exit_reason_name((enum exit_reason)fault->value));
         }
     }
 }
@@ -53,6 +52,6 @@ void release_warnings_record(const struct scenario *scenario, const struct ensem
     const int64_t *most = ensemble->most.value;
     if (most[SETTING_RELEASE] != 0 && most[SETTING_READ_ONLY_MODE] == 1 && most[SETTING_CAN_BE_READ_ONLY] == 1 &&
         most[SETTING_LOCAL_SESSIONS] != 1) {
-        record_warn_once(record, "a release opens no read-only session without localSessionsEnabled");
+        record_warn(record, WARNING_REPORT, "a release opens no read-only session without localSessionsEnabled");
     }
 }

@@ -35,9 +35,9 @@ static bool has_workloads_only(const struct ensemble *ensemble)
 static instant_ns first_look(const struct ensemble *ensemble, struct record *record, instant_ns quiet_from)
 {
     if (quiet_from == INSTANT_NEVER) {
-        record_warn(record, RECORD_NOTE "endWhenSettled has no effect without `quiet from`");
+        record_warn(record, WARNING_NOTE, "endWhenSettled has no effect without `quiet from`");
     } else if (!has_workloads_only(ensemble)) {
-        record_warn(record, RECORD_NOTE
+        record_warn(record, WARNING_NOTE,
                     "endWhenSettled has no effect with scripts, recipes, commits or a protocol of your own");
         return INSTANT_NEVER;
     }

@@ -136,7 +136,7 @@ bool simulation_flush(struct simulation *simulation, uint64_t rows, GError **err
 /* As options->dump_disks says, if it does. */
 bool simulation_dump_disks(const struct simulation *simulation, GError **error);
 
-/* At the end: a warning for each fault of the scenario without an effect (fate.h). */
+/* At the end: a warning for each line of the scenario that did not act (account.h). */
 void simulation_record_fates(const struct simulation *simulation, struct record *record);
 
 /* Completes the record and frees the simulation. */

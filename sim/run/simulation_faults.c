@@ -187,7 +187,7 @@ static void watch_strike(void *self, int32_t kind, uint32_t node, uint32_t peer,
     const struct fault_info *info = fault_info((enum fault_kind)kind);
     bool hits_once = info->unit == FAULT_UNIT_REQUEST || info->unit == FAULT_UNIT_DATAGRAM;
     for (guint i = 0; i < simulation->armed->len;) {
-        const struct armed_fault *armed = &g_array_index(simulation->armed, struct armed_fault, i);
+        struct armed_fault *armed = &g_array_index(simulation->armed, struct armed_fault, i);
         bool is_hit = (int32_t)armed->fault.kind == kind && (!hits_once || armed->fault.value == value) &&
                       (is_between(&armed->fault, node, peer) ||
                        (peer != NODE_NONE && !info->is_directed && is_between(&armed->fault, peer, node)));
@@ -197,6 +197,12 @@ static void watch_strike(void *self, int32_t kind, uint32_t node, uint32_t peer,
             continue;
         }
         simulation->fates[armed->source].has_struck = true;
+        if (armed->fault.kind == FAULT_CONFIGURE) { /* it waits for each of its servers */
+            node_set_remove(&simulation->fates[armed->source].unread, node);
+            node_set_remove(&armed->fault.a, node);
+            i++;
+            continue;
+        }
         g_array_remove_index(simulation->armed, i);
         if (hits_once) {
             return;
@@ -235,16 +241,38 @@ static bool replaces(const struct fault *later, const struct fault *earlier)
             (!info->is_directed && is_subset(&earlier->a, &later->b) && is_subset(&earlier->b, &later->a)));
 }
 
+/* Whether the later `configure` gives each key of the earlier one another value. */
+static bool overwrites(const struct scenario_fault *later, const struct scenario_fault *earlier)
+{
+    uint32_t count = 0;
+    for (const struct scenario_change *old = earlier->changes; old < earlier->changes + earlier->change_count; old++) {
+        for (uint32_t i = 0; i < later->change_count; i++) {
+            count += change_key(later->changes[i].value) == change_key(old->value) &&
+                     (later->changes[i].value != old->value || later->changes[i].servers != old->servers);
+        }
+    }
+    return count > 0 && count >= earlier->change_count;
+}
+
 /* A line that fires again adds its new targets. */
 static void arm(struct simulation *simulation, uint32_t index, const struct fault *fault)
 {
+    struct fate *fate = &simulation->fates[index];
     for (guint i = simulation->armed->len; i-- > 0;) {
-        if (replaces(fault, &g_array_index(simulation->armed, struct armed_fault, i).fault)) {
+        struct armed_fault *earlier = &g_array_index(simulation->armed, struct armed_fault, i);
+        if (overwrites(simulation_fault_at(simulation, index), simulation_fault_at(simulation, earlier->source))) {
+            for (size_t k = 0; k < ARRAY_LENGTH(fault->a.bits); k++) {
+                earlier->fault.a.bits[k] &= ~fault->a.bits[k];
+            }
+        } else if (replaces(fault, &earlier->fault)) {
             g_array_remove_index(simulation->armed, i);
         }
     }
-    simulation->fates[index].has_struck |= meets_nodes(simulation->world, fault);
-    if (fate_awaited(fault->kind, fault->value) == NULL || simulation->fates[index].has_struck) {
+    if (fault->kind == FAULT_CONFIGURE && !fate->had_targets) {
+        fate->unread = fault->a;
+    }
+    fate->has_struck |= meets_nodes(simulation->world, fault);
+    if (fate_awaited(fault->kind, fault->value) == NULL || fate->has_struck) {
         return;
     }
     guint at = find_armed(simulation, index);
@@ -371,7 +399,7 @@ void simulation_perform_chaos(struct simulation *simulation)
 static void stop_faults(struct simulation *simulation)
 {
     g_array_set_size(simulation->actions, 0);
-    simulation->has_chaos_ended = true;
+    simulation->faults_stopped_at = MIN(simulation->faults_stopped_at, simulation->world->now);
     simulation_end_points(simulation);
     world_set_watcher(simulation->world, NULL, NULL);
     world_set_message_watcher(simulation->world, NULL, NULL);

@@ -29,8 +29,9 @@ struct armed_fault {
 
 /* The fault points of programs. */
 struct call_points {
-    GArray *turns;    /* the faults that wait or last; NULL: the scenario has no points */
-    GHashTable *hits; /* how often a line that names a program has hit a call site */
+    GArray *turns;       /* the faults that wait or last; NULL: the scenario has no points */
+    GHashTable *hits;    /* how often a line that names a program has hit a call site */
+    int64_t chosen_site; /* of this seed, or 0 */
     struct random random;
     instant_ns ends_at; /* of the first fault that ends */
 };
@@ -43,7 +44,7 @@ struct simulation {
     struct record *record;
     struct inheritance *inheritance; /* NULL: the disks are empty at the start */
     struct chaos *chaos;
-    bool has_chaos_ended;
+    instant_ns faults_stopped_at;        /* by `quorum from` or `quiet from`, or INSTANT_NEVER */
     struct client_faults *client_faults; /* NULL: the run has none */
     GArray *actions;                     /* struct action, the next one last */
     uint64_t order;                      /* last one given out */

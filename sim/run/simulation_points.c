@@ -34,18 +34,6 @@ static void begin_disk_points(struct simulation *simulation)
     }
 }
 
-/* Returns the program whose name the line has in place of a call site, or -1. */
-static int program_of(const struct scenario *scenario, const struct fault_point *point)
-{
-    const struct plugin_program *program = scenario->plugins.program;
-    for (uint32_t role = 0; program != NULL && role < program->roles.count; role++) {
-        if (fact_text_hash(program->roles.items[role]) == point->site) {
-            return (int)role;
-        }
-    }
-    return -1;
-}
-
 void simulation_choose_point(struct simulation *simulation)
 {
     begin_disk_points(simulation);
@@ -61,7 +49,7 @@ void simulation_choose_point(struct simulation *simulation)
             const struct fault_point *line = &g_array_index(lines, struct fault_point, i);
             const struct point_turn one = {.site = line->site, .fault.kind = point_faults[k], .ends_at = INSTANT_NEVER};
             bool has_fault = (line->kinds & FAULT_BIT(point_faults[k])) != 0;
-            g_array_append_vals(pairs, &one, has_fault && program_of(simulation->scenario, line) < 0);
+            g_array_append_vals(pairs, &one, has_fault && line->role < 0);
         }
     }
     points->turns = g_array_new(FALSE, FALSE, sizeof(struct point_turn));
@@ -70,6 +58,7 @@ void simulation_choose_point(struct simulation *simulation)
     if (pairs->len > 0) {
         uint64_t number = simulation->options->seed - 1;
         struct point_turn turn = g_array_index(pairs, struct point_turn, number % pairs->len);
+        points->chosen_site = turn.site;
         turn.skipped =
             number < pairs->len ? 0 : random_below(&points->random, 1 + random_below(&points->random, SKIPPED_MAX));
         g_array_append_val(points->turns, turn);
@@ -111,8 +100,7 @@ static void draw_turn(struct simulation *simulation, uint32_t node, int64_t site
         gpointer key = GSIZE_TO_POINTER((gsize)site + i);
         gsize hits = GPOINTER_TO_SIZE(g_hash_table_lookup(points->hits, key));
         uint64_t odds = line->kinds == FAULT_BIT(FAULT_CLOG) ? HOLD_ODDS : (hits + 1) * FIRST_ODDS;
-        if (program_of(scenario, line) != (int)scenario->plugins.roster.seats[node].role ||
-            random_below(&points->random, odds) != 0) {
+        if (line->role != (int)scenario->plugins.roster.seats[node].role || random_below(&points->random, odds) != 0) {
             continue;
         }
         struct point_turn turn = {.site = site, .ends_at = INSTANT_NEVER};

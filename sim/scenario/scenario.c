@@ -40,6 +40,23 @@ static void clear_expectation(void *expectation)
     g_free(((struct expectation *)expectation)->name);
 }
 
+static void clear_line(void *line)
+{
+    g_free(((struct parsed_line *)line)->words);
+}
+
+static void clear_warning(void *warning)
+{
+    g_free(((struct scenario_warning *)warning)->text);
+}
+
+static GArray *array_of(size_t size, GDestroyNotify clear)
+{
+    GArray *array = g_array_new(FALSE, FALSE, (guint)size);
+    g_array_set_clear_func(array, clear);
+    return array;
+}
+
 static void clear_text(void *text)
 {
     g_free(*(char **)text);
@@ -51,16 +68,20 @@ static struct scenario *scenario_new(void)
     settings_default(&scenario->settings);
     explore_plan_default(&scenario->explore);
     scenario_groups_default(&scenario->groups);
-    scenario->workloads = g_array_new(FALSE, FALSE, sizeof(struct workload_setting));
+    scenario->workloads = array_of(sizeof(struct workload_setting), NULL);
     scenario->scripts = scripts_new();
-    scenario->faults = g_array_new(FALSE, FALSE, sizeof(struct scenario_fault));
-    scenario->expectations = g_array_new(FALSE, FALSE, sizeof(struct expectation));
-    scenario->warnings = g_ptr_array_new_with_free_func(g_free);
-    scenario->explore_start = g_array_new(FALSE, FALSE, sizeof(char *));
-    g_array_set_clear_func(scenario->faults, clear_fault);
-    g_array_set_clear_func(scenario->expectations, clear_expectation);
-    g_array_set_clear_func(scenario->explore_start, clear_text);
+    scenario->faults = array_of(sizeof(struct scenario_fault), clear_fault);
+    scenario->expectations = array_of(sizeof(struct expectation), clear_expectation);
+    scenario->lines = array_of(sizeof(struct parsed_line), clear_line);
+    scenario->script_lines = array_of(sizeof(struct script_line), NULL);
+    scenario->warnings = array_of(sizeof(struct scenario_warning), clear_warning);
+    scenario->explore_start = array_of(sizeof(char *), clear_text);
     return scenario;
+}
+
+void scenario_warn(struct scenario *scenario, enum warning_kind kind, uint32_t line, char *text)
+{
+    g_array_append_vals(scenario->warnings, &(struct scenario_warning){text, kind, line}, 1);
 }
 
 void scenario_free(struct scenario *scenario)
@@ -72,7 +93,9 @@ void scenario_free(struct scenario *scenario)
     g_array_free(scenario->scripts, TRUE);
     g_array_free(scenario->faults, TRUE);
     g_array_free(scenario->expectations, TRUE);
-    g_ptr_array_free(scenario->warnings, TRUE);
+    g_array_free(scenario->lines, TRUE);
+    g_array_free(scenario->script_lines, TRUE);
+    g_array_free(scenario->warnings, TRUE);
     g_array_free(scenario->explore_start, TRUE);
     scenario_plugins_clear(&scenario->plugins);
     scenario_inspection_clear(&scenario->inspection);
@@ -199,21 +222,15 @@ static const struct statement *find_statement(const char *name)
     return NULL;
 }
 
-static bool is_timed(const char *name)
-{
-    static const char *const timed[] = {"at", "every", "when", "whenever", NULL};
-    return g_strv_contains(timed, name);
-}
-
 static void parse_statement(struct parser *parser, struct scenario_line *line, struct scenario *scenario)
 {
-    if (parser->only_faults && !is_timed(line_peek(line))) {
+    const struct statement *statement = find_statement(line_peek(line));
+    if (parser->only_faults && (statement == NULL || statement->duty != DUTY_FAULT)) {
         scenario_parse_fault(line, scenario);
         line_end(line);
         return;
     }
     const char *name = line_take(line, "a statement");
-    const struct statement *statement = find_statement(name);
     if (statement == NULL) {
         line_fail_unknown(line, 0, "word", name, scenario_statement_names, NULL);
         return;
@@ -284,6 +301,12 @@ static void parse_line(struct parser *parser, const char *start, size_t length)
         struct scenario_line chosen = choose_line(&line, random_below(&line.random, alternatives));
         if (*parser->error == NULL) {
             parse_statement(parser, &chosen, parser->scenario);
+        }
+        if (*parser->error == NULL && !parser->only_faults) {
+            struct parsed_line parsed = {line.number, find_statement(chosen.words[0].text)->duty, NULL};
+            line.next = line.count;
+            parsed.words = parsed.duty == DUTY_FAULT ? line_text(&line, 0) : NULL;
+            g_array_append_val(parser->scenario->lines, parsed);
         }
         if (*parser->error == NULL && strcmp(chosen.words[0].text, "ensemble") == 0) {
             parser->ensemble = scenario_ensemble_lines(&chosen, parser->scenario);

@@ -19,6 +19,7 @@
 #include "protocol/observation.h"
 #include "sim/chaos/chaos_run.h"
 #include "sim/clients/workload.h"
+#include "sim/record/record.h"
 #include "sim/scenario/explore_plan.h"
 #include "sim/scenario/scenario_commit.h"
 #include "sim/scenario/scenario_datacenters.h"
@@ -139,6 +140,44 @@ struct expectation {
     int64_t node_hash;    /* of the words for the node that it is about, or 0 */
     struct selector node; /* those words */
     server_id_t server;   /* its id, if it is one; a later line may still change its number */
+    uint32_t line;
+};
+
+/* What a line has to do in a run, or else the run has a gap (sim/run/account.h).  Each statement has one. */
+enum duty {
+    DUTY_NONE,  /* it only describes the run */
+    DUTY_CHECK, /* its verdict says whether it had something to check */
+    DUTY_FAULT,
+    DUTY_POINT,
+    DUTY_CHAOS,
+    DUTY_RARE_PATH,
+    DUTY_QUORUM,
+    DUTY_QUIET,
+    DUTY_WORKLOAD,
+    DUTY_SCRIPT,
+    DUTY_ASK,
+    DUTY_PROGRAM,
+    DUTY_COUNT,
+};
+
+struct parsed_line {
+    uint32_t number;
+    enum duty duty;
+    char *words; /* of a fault, with single blanks; otherwise NULL */
+};
+
+/* What one line has added to a script.  A part of a multi counts as a request, and a pause does not. */
+struct script_line {
+    uint32_t script; /* its index */
+    uint32_t requests_before, requests;
+    int64_t last_at_ns;
+};
+
+/* What is known before the run, such as that a line reads one way and runs another. */
+struct scenario_warning {
+    char *text;
+    enum warning_kind kind;
+    uint32_t line;
 };
 
 struct scenario {
@@ -151,7 +190,10 @@ struct scenario {
     GArray *faults;          /* struct scenario_fault */
     GArray *expectations;    /* struct expectation */
     uint32_t expected_count; /* of those that sim/words/expected.h describes */
-    GPtrArray *warnings;     /* char *: about lines that read one way and run another */
+    GArray *lines;           /* struct parsed_line */
+    GArray *script_lines;    /* struct script_line */
+    GArray *warnings;        /* struct scenario_warning */
+    uint32_t accept_line;    /* of `set accept`, or 0 */
     struct flaws flaws;
     bool flaws_removed; /* scenario_remove_flaws() was called */
     struct scenario_commit commit;
@@ -207,6 +249,9 @@ struct scenario *scenario_load(const char *path, uint64_t seed, const struct sce
  * error, whose place is the column. */
 bool scenario_add_fault(struct scenario *scenario, const char *text, uint64_t seed,
                         const struct scenario_vocabulary *vocabulary, GError **error);
+
+/* Takes the text, which names the line unless that is 0. */
+void scenario_warn(struct scenario *scenario, enum warning_kind kind, uint32_t line, char *text);
 
 void scenario_free(struct scenario *scenario);
 

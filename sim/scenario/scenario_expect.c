@@ -18,10 +18,10 @@ static struct expectation *expectation_named(const struct scenario *scenario, co
     return NULL;
 }
 
-void scenario_expect_answers(struct scenario *scenario)
+void scenario_expect_answers(struct scenario *scenario, uint32_t line)
 {
     if (expectation_named(scenario, SCRIPT_ANSWERS) == NULL) {
-        const struct expectation expectation = {.kind = EXPECT_HOLDS, .name = g_strdup(SCRIPT_ANSWERS)};
+        const struct expectation expectation = {.kind = EXPECT_HOLDS, .name = g_strdup(SCRIPT_ANSWERS), .line = line};
         g_array_append_vals(scenario->expectations, &expectation, 1);
     }
 }
@@ -112,7 +112,7 @@ static char *take_guarantee(struct scenario_line *line)
 
 void scenario_parse_expect(struct scenario_line *line, struct scenario *scenario)
 {
-    struct expectation expectation = {.kind = EXPECT_HOLDS};
+    struct expectation expectation = {.kind = EXPECT_HOLDS, .line = line->number};
     if (line_accept(line, "all")) {
         expectation.kind = EXPECT_ALL;
         if (!line_accept(line, "guarantees")) {

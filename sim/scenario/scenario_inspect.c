@@ -7,6 +7,7 @@
 #include "sim/record/program_facts.h"
 #include "sim/scenario/scenario.h"
 #include "sim/words/inspection.h"
+#include "sim/words/printable.h"
 
 #define ZNODE_OCTETS_MAX 1000000U /* a reply has room for so much data */
 
@@ -85,16 +86,22 @@ static const char *point_fault_names(const void *self, size_t index)
     return index < POINT_FAULT_COUNT ? fault_info(point_faults[index])->name : NULL;
 }
 
+static void clear_point(void *point)
+{
+    g_free(((struct fault_point *)point)->text);
+}
+
 void scenario_parse_point(struct scenario_line *line, struct scenario *scenario)
 {
     struct scenario_inspection *inspection = &scenario->inspection;
     const struct plugin_program *program = line->plugins->program;
     bool is_name = line_peek(line) != NULL && *line_peek(line) != '"';
     g_autofree char *site = take_text(line, "a program, or a call site in quotes, such as \"app.py:12 create\"");
-    if (is_name && (program == NULL || program_find(&program->roles, site) < 0)) {
+    struct fault_point point = {fact_text_hash(site),
+                                .role = program == NULL ? -1 : program_find(&program->roles, site)};
+    if (is_name && point.role < 0) {
         line_fail(line, 1, "no earlier line has a program with this name; a call site needs quotes");
     }
-    struct fault_point point = {fact_text_hash(site), 0};
     uint64_t possible = 0;
     for (size_t i = 0; i < POINT_FAULT_COUNT; i++) {
         possible |= FAULT_BIT(point_faults[i]);
@@ -110,6 +117,8 @@ void scenario_parse_point(struct scenario_line *line, struct scenario *scenario)
     point.kinds = point.kinds == 0 ? possible : point.kinds;
     if (follows_inspect(line, scenario)) {
         inspection->points = inspection->points != NULL ? inspection->points : g_array_new(FALSE, FALSE, sizeof point);
+        g_array_set_clear_func(inspection->points, clear_point);
+        point.text = printable_line(site);
         g_array_append_val(inspection->points, point);
     }
 }

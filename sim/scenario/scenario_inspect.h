@@ -21,6 +21,8 @@ struct initial_znode {
 struct fault_point {
     int64_t site;   /* fact_text_hash() */
     uint64_t kinds; /* FAULT_BIT() */
+    char *text;     /* of the site */
+    int role;       /* of the program whose name stands in place of a site, or -1 */
 };
 
 struct scenario_inspection {

@@ -164,11 +164,10 @@ static char *warning_of(const struct scenario_line *line, const struct misreadin
     g_autofree char *runs = line_with(line, found, found->runs);
     g_autofree char *reads = line_with(line, found, found->reads);
     if (found->reads->len == 0) {
-        return g_strdup_printf(RECORD_NOTE "line %u, '%s', runs as '%s'; write that, or name each node", line->number,
-                               whole->str, runs);
+        return g_strdup_printf("line %u, '%s', runs as '%s'; write that, or name each node", line->number, whole->str,
+                               runs);
     }
-    return g_strdup_printf(RECORD_NOTE "line %u, '%s', runs as '%s'; write that, or '%s'", line->number, whole->str,
-                           runs, reads);
+    return g_strdup_printf("line %u, '%s', runs as '%s'; write that, or '%s'", line->number, whole->str, runs, reads);
 }
 
 void scenario_warn_of_misreading(const struct scenario_line *line, uint32_t first, bool may_draw,
@@ -188,7 +187,7 @@ void scenario_warn_of_misreading(const struct scenario_line *line, uint32_t firs
         if (used > 0) {
             i += used - 1;
             found.end = targets[i].end;
-            g_ptr_array_add(scenario->warnings, warning_of(line, &found));
+            scenario_warn(scenario, WARNING_NOTE, line->number, warning_of(line, &found));
         }
     }
 }

@@ -464,13 +464,12 @@ static void note_quotes(const struct scenario_line *line, struct scenario *scena
             return;
         }
         if (note == NULL && data != NULL && strlen(quoted) <= OLD_DATA_MAX && strchr(quoted, '\\') == NULL) {
-            note =
-                g_strdup_printf(RECORD_NOTE "line %u stores %s without its quotes; to keep them, write \"\\\"%s\\\"\"",
-                                line->number, quoted, data);
+            note = g_strdup_printf("line %u stores %s without its quotes; to keep them, write \"\\\"%s\\\"\"",
+                                   line->number, quoted, data);
         }
     }
     if (note != NULL) {
-        g_ptr_array_add(scenario->warnings, g_steal_pointer(&note));
+        scenario_warn(scenario, WARNING_NOTE, line->number, g_steal_pointer(&note));
     }
 }
 
@@ -491,13 +490,20 @@ void scenario_parse_script(struct scenario_line *line, struct scenario *scenario
     while (!ended && !line->failed) {
         take_manner(line, &ended, script);
     }
-    uint32_t answers = script->answers;
+    uint32_t answers = script->answers, first = script->count;
+    struct script_line added = {.script = (uint32_t)(script - &g_array_index(scenario->scripts, struct script, 0)),
+                                .requests_before = script->requests};
     do {
         take_step(line, script);
     } while (line_peek(line) != NULL);
+    for (uint32_t i = first; i < script->count; i++) {
+        added.last_at_ns = MAX(added.last_at_ns, script_operation_at(script, i)->at_ns);
+    }
+    added.requests = script->requests - added.requests_before;
+    g_array_append_val(scenario->script_lines, added);
     if (script->answers > answers) {
         scenario_refuse_choice(line, "a line with '=>'");
-        scenario_expect_answers(scenario);
+        scenario_expect_answers(scenario, line->number);
     }
     if (!line->failed && script->count <= OLD_OPERATIONS_MAX) {
         note_quotes(line, scenario);

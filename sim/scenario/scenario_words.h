@@ -14,6 +14,7 @@ struct statement {
     const char *syntax; /* of the whole line */
     const char *help;   /* one line */
     bool may_repeat;
+    enum duty duty;
     void (*parse)(struct scenario_line *line, struct scenario *scenario); /* after the name was consumed */
 };
 
@@ -50,7 +51,7 @@ void scenario_parse_script(struct scenario_line *line, struct scenario *scenario
 
 /* scenario_expect.c */
 void scenario_parse_expect(struct scenario_line *line, struct scenario *scenario);
-void scenario_expect_answers(struct scenario *scenario); /* a script has `=> ANSWER` */
+void scenario_expect_answers(struct scenario *scenario, uint32_t line); /* a script has `=> ANSWER` */
 
 /* scenario_explore.c */
 void scenario_parse_explore(struct scenario_line *line, struct scenario *scenario);

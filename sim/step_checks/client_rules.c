@@ -57,11 +57,10 @@ static void note_long_reply(const struct turn *turn, uint32_t length)
 {
     const struct world *world = turn->step->world;
     if (world->record != NULL && !turn->shadow->has_met_long_reply) {
-        g_autofree char *note = g_strdup_printf(
-            RECORD_NOTE "%s dropped its connection at %.3f s, because a reply had %u bytes, and packetMax is %u",
-            world->nodes[turn->step->index].name, (double)world->now / 1e9, length,
-            (unsigned)turn->shadow->config->packet_octets_max);
-        record_warn(world->record, note);
+        record_warn(world->record, WARNING_NOTE,
+                    "%s dropped its connection at %.3f s, because a reply had %u bytes, and packetMax is %u",
+                    world->nodes[turn->step->index].name, (double)world->now / 1e9, length,
+                    (unsigned)turn->shadow->config->packet_octets_max);
     }
     turn->shadow->has_met_long_reply = true;
 }

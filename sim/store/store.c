@@ -7,6 +7,7 @@
 
 #include "protocol/base/ensure.h"
 #include "sim/store/old_faults.h"
+#include "sim/store/old_warnings.h"
 #include "sim/store/store_file.h"
 #include "sim/store/store_schema.h"
 #include "sim/store/store_tables.h"
@@ -498,6 +499,8 @@ static bool read_record(sqlite3 *database, const char *path, uint32_t version, s
             rows.columns = store_message_columns_of_schema_3;
         } else if (strcmp(rows.table, "faults") == 0 && has_old_faults) {
             rows.columns = store_fault_columns_of_schema_4;
+        } else if (strcmp(rows.table, "warnings") == 0 && version < 6) {
+            rows.columns = "id, text, 0, NULL";
         }
         if (!is_left_out(database, rows.table) && !read_rows(database, &rows, record, error)) {
             return false;
@@ -516,6 +519,9 @@ static bool read_record(sqlite3 *database, const char *path, uint32_t version, s
     }
     if (has_old_faults) {
         old_faults_convert(record);
+    }
+    if (version < 6) {
+        old_warnings_convert(record);
     }
     record->seq = last_seq(record);
     return true;

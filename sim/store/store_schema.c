@@ -30,6 +30,7 @@ const char *const store_schema_tables[] = {
     "CREATE TABLE observation_types (code INTEGER PRIMARY KEY, name TEXT NOT NULL, meaning TEXT NOT NULL)",
     "CREATE TABLE fault_kinds (code INTEGER PRIMARY KEY, name TEXT NOT NULL, meaning TEXT NOT NULL)",
     "CREATE TABLE fault_origins (code INTEGER PRIMARY KEY, name TEXT NOT NULL)",
+    "CREATE TABLE warning_kinds (code INTEGER PRIMARY KEY, name TEXT NOT NULL)",
     "CREATE TABLE opcodes (code INTEGER PRIMARY KEY, name TEXT NOT NULL)",
     "CREATE TABLE errors (code INTEGER PRIMARY KEY, name TEXT NOT NULL)",
     "CREATE TABLE event_types (code INTEGER PRIMARY KEY, name TEXT NOT NULL)",
@@ -100,7 +101,8 @@ const char *const store_schema_tables[] = {
     " id INTEGER PRIMARY KEY, rule TEXT NOT NULL, verdict INTEGER NOT NULL REFERENCES verdict_names,"
     " checked INTEGER NOT NULL, explanation TEXT)",
     "CREATE TABLE sometimes (id INTEGER PRIMARY KEY, line TEXT NOT NULL, seen INTEGER NOT NULL)",
-    "CREATE TABLE warnings (id INTEGER PRIMARY KEY, text TEXT NOT NULL)",
+    "CREATE TABLE warnings ("
+    " id INTEGER PRIMARY KEY, text TEXT NOT NULL, kind INTEGER NOT NULL REFERENCES warning_kinds, line INTEGER)",
     /* the common questions */
     "CREATE VIEW v_run AS SELECT scenario, printf('%llu', seed) AS seed, version, digest, flaws, events, simulated_ns "
     "/ 1e9 AS"
@@ -300,6 +302,7 @@ int store_schema_fill_names(sqlite3 *database)
         {"file_kinds", file_kind_name, 0, 9},
         {"disk_results", disk_result_name, 0, 9},
         {"fault_origins", fault_origin_name, 0, 9},
+        {"warning_kinds", warning_kind_name, 0, 9},
         {"opcodes", opcode_name, -20, 110},
         {"errors", zk_error_name, -130, 0},
         {"event_types", event_type_name, -1, 9},

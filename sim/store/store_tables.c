@@ -698,7 +698,9 @@ static void bind_warning(sqlite3_stmt *statement, int base, const struct record 
 {
     struct row_binder binder = {statement, record, base};
     row_put_integer(&binder, (int64_t)index + 1);
-    row_put_text(&binder, g_array_index(record->warnings, struct warning_row, index).text);
+    row_put_text(&binder, record_warning_at(record, index)->text);
+    row_put_integer(&binder, record_warning_at(record, index)->kind);
+    row_put_null_if(&binder, record_warning_at(record, index)->line, 0);
 }
 
 static void read_warning(struct row_reader *reader)
@@ -706,6 +708,8 @@ static void read_warning(struct row_reader *reader)
     struct warning_row row;
     row_take_id(reader, (int64_t)reader->record->warnings->len + 1);
     row.text = row_take_text(reader);
+    row.kind = (enum warning_kind)row_take_enum(reader, warning_kind_name);
+    row.line = (uint32_t)row_take_or(reader, 0);
     g_array_append_val(reader->record->warnings, row);
 }
 
@@ -753,7 +757,7 @@ const struct store_table store_tables[STORE_TABLE_COUNT] = {
     {"verdicts", "id, guarantee, verdict, checked, explanation", 5, 1, verdict_rows, bind_verdict, read_verdict, NULL},
     {"rules", "id, rule, verdict, checked, explanation", 5, 1, rule_rows, bind_rule, read_rule, NULL},
     {"sometimes", "id, line, seen", 3, 1, sometimes_rows, bind_sometimes, read_sometimes, NULL},
-    {"warnings", "id, text", 2, 1, warning_rows, bind_warning, read_warning, NULL},
+    {"warnings", "id, text, kind, line", 4, 1, warning_rows, bind_warning, read_warning, NULL},
 };
 
 /* ---- the run ------------------------------------------------------------------------------------------------- */

@@ -85,7 +85,7 @@ static void add_checks(const struct record *record, GString *answer)
     json_array(answer, "unfit_hooks");
     for (guint i = 0; i < record->warnings->len; i++) {
         struct bytes text = record_octets(record, g_array_index(record->warnings, struct warning_row, i).text);
-        if (g_strstr_len((const char *)text.data, text.length, UNFIT_HOOK_WORDS) != NULL) {
+        if (record_warning_at(record, i)->kind == WARNING_UNFIT_HOOK) {
             json_bytes(answer, NULL, text.data, bytes_size(text));
         }
     }

@@ -220,19 +220,34 @@ static void judge_line(struct scenario_line *line, void *check)
     judge_role(self);
 }
 
+/* One of the checks that those lines feed says it for all. */
+static void warn_of_lines(const struct recovery_check *self, const char *reason)
+{
+    for (unsigned habit = 0; self->has_lines && habit < HABIT_COUNT; habit++) {
+        struct report *report = self->inspection->reports[wordings[habit].check];
+        if (report != NULL) {
+            report->warning = g_strconcat("'usually' had nothing to check, because ", reason, NULL);
+            return;
+        }
+    }
+}
+
 void inspect_recovery(const struct inspection *inspection)
 {
     const struct record *record = inspection->record;
     g_autofree bool *runs = g_new0(bool, record->nodes->len + 1);
     struct recovery_check self = {.inspection = inspection, .runs = runs};
-    if (inspection->first_fault_ns == RECORD_NEVER || !find_settled(&self)) {
+    if (inspection->first_fault_ns == RECORD_NEVER) {
         return;
     }
     struct bytes text = record_octets(record, record->run.scenario_text);
     rule_each_line(text, "usually", read_line, &self);
-    if (!self.has_other_copies) {
-        rule_each_line(text, "usually", judge_line, &self);
+    if (self.has_other_copies || !find_settled(&self)) {
+        warn_of_lines(&self, self.has_other_copies ? "the run has another number of copies"
+                                                   : "the copies had not settled after the last fault; run for longer");
+        return;
     }
+    rule_each_line(text, "usually", judge_line, &self);
     g_auto(GStrv) roles = program_roles(record);
     for (char **role = roles; *role != NULL && !self.has_lines && inspection->first_fault_ns >= CALM_NS; role++) {
         struct possessions before;

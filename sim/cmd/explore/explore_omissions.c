@@ -4,40 +4,33 @@
 
 #include "checker/explore/monitors/coverage.h"
 #include "sim/clients/script.h"
-#include "sim/run/fate.h"
+#include "sim/run/account.h"
 #include "sim/scenario/explore_defaults.h"
 #include "sim/text/plural.h"
-
-G_GNUC_PRINTF(2, 3) static void warn(struct record *record, const char *format, ...)
-{
-    va_list arguments;
-    va_start(arguments, format);
-    char *text = g_strdup_vprintf(format, arguments);
-    va_end(arguments);
-    record_warn(record, text);
-    g_free(text);
-}
 
 static void warn_of_steps(const struct explorer *explorer, struct record *record)
 {
     struct sites_facts facts = sites_facts(space_sites(explorer->space));
     for (uint64_t rest = facts.armed & ~facts.fired; rest != 0; rest &= rest - 1) {
         const char *name = explorer->scenario->plugins.program->timers.items[__builtin_ctzll(rest)];
-        warn(record, "timer '%s' was armed but never fired; give it a budget, as in 'explore timers %s=1'", name, name);
+        record_warn(record, WARNING_LEFT_OUT,
+                    "timer '%s' was armed but never fired; give it a budget, as in 'explore timers %s=1'", name, name);
     }
     if (facts.has_request && !facts.has_answer) {
-        warn(record, "no request was answered on any path; perhaps a timer needs a larger budget");
+        record_warn(record, WARNING_LEFT_OUT,
+                    "no request was answered on any path; perhaps a timer needs a larger budget");
     }
     if (facts.largest_draw != 0) {
-        warn(record, "a random draw from %" PRIu64 " values has too many outcomes to try; the seed chose one",
-             facts.largest_draw);
+        record_warn(record, WARNING_LEFT_OUT,
+                    "a random draw from %" PRIu64 " values has too many outcomes to try; the seed chose one",
+                    facts.largest_draw);
     }
     if (facts.has_too_many_draws) {
-        warn(record, "a step makes too many random draws to try all their combinations");
+        record_warn(record, WARNING_LEFT_OUT, "a step makes too many random draws to try all their combinations");
     }
     if (facts.reads_clock) {
-        warn(record, "the protocol reads a clock, which %s; other readings were not tried",
-             explorer->plan.clock_stands ? "stood still" : "moved only when a timer of the same node fired");
+        record_warn(record, WARNING_LEFT_OUT, "the protocol reads a clock, which %s; other readings were not tried",
+                    explorer->plan.clock_stands ? "stood still" : "moved only when a timer of the same node fired");
     }
 }
 
@@ -45,14 +38,15 @@ static void warn_of_saving(const struct explorer *explorer, struct record *recor
 {
     struct sites_facts facts = sites_facts(space_sites(explorer->space));
     if (facts.loses_order) {
-        warn(record,
-             "a node's saved state may lose the order of a set, and the search assumed that it does not matter; "
-             "keep the set in an attribute and read it through sorted(), or use a dict");
+        record_warn(record, WARNING_LEFT_OUT,
+                    "a node's saved state may lose the order of a set, and the search assumed that it does not matter; "
+                    "keep the set in an attribute and read it through sorted(), or use a dict");
     }
     if (facts.loses_identity) {
-        warn(record,
-             "a node's saved state loses which equal numbers, strings or tuples are one object, and the search assumed "
-             "that it does not matter; compare them with ==, not with 'is' or id()");
+        record_warn(
+            record, WARNING_LEFT_OUT,
+            "a node's saved state loses which equal numbers, strings or tuples are one object, and the search assumed "
+            "that it does not matter; compare them with ==, not with 'is' or id()");
     }
 }
 
@@ -61,23 +55,26 @@ static void warn_of_scenario(const struct explorer *explorer, struct record *rec
     const struct scenario *scenario = explorer->scenario;
     uint8_t requests = explorer->plan.budget[BUDGET_REQUESTS];
     if (explore_asks_for_ever(scenario) && requests != BUDGET_UNLIMITED) {
-        warn(record, "the 'ask ... every' lines made at most %s on a path; 'explore requests N' changes that",
-             COUNTED(requests, "request"));
+        record_warn(record, WARNING_LEFT_OUT,
+                    "the 'ask ... every' lines made at most %s on a path; 'explore requests N' changes that",
+                    COUNTED(requests, "request"));
     }
     if (explorer->plan.counted_lists != 0 && requests != BUDGET_UNLIMITED &&
         requests < explore_listed_requests(scenario)) {
-        warn(record, "only %u of the %s %s made on a path", requests,
-             COUNTED(explore_listed_requests(scenario), "listed request"), requests == 1 ? "was" : "were");
+        record_warn(record, WARNING_LEFT_OUT, "only %u of the %s %s made on a path", requests,
+                    COUNTED(explore_listed_requests(scenario), "listed request"), requests == 1 ? "was" : "were");
     }
     if (scenario_is_mixed(scenario)) {
-        warn(record, "ZooKeeper's guarantees to its clients were not watched, because the search does not read the "
-                     "requests of Apache's C client; a sweep checks them");
+        record_warn(record, WARNING_LEFT_OUT,
+                    "ZooKeeper's guarantees to its clients were not watched, because the search does not read the "
+                    "requests of Apache's C client; a sweep checks them");
     }
     if (scenario->faults->len > 0 || scenario->has_chaos) {
-        warn(record, "the search ignores the scenario's %s; it tried only the faults of its plan",
-             !scenario->has_chaos        ? "fault lines"
-             : scenario->faults->len > 0 ? "fault lines and chaos"
-                                         : "chaos");
+        record_warn(record, WARNING_LEFT_OUT,
+                    "the search ignores the scenario's %s; it tried only the faults of its plan",
+                    !scenario->has_chaos        ? "fault lines"
+                    : scenario->faults->len > 0 ? "fault lines and chaos"
+                                                : "chaos");
     }
 }
 
@@ -86,16 +83,16 @@ static void warn_of_datagrams(const struct explorer *explorer, struct record *re
     const struct explore_plan *plan = &explorer->plan;
     const int64_t *settings = explorer->scenario->settings.value;
     if (explore_is_prompt(plan, CLASS_COMMIT)) {
-        warn(record,
-             "no datagram was lost, duplicated or reordered, because 'prompt commit' delivers each one at once");
+        record_warn(record, WARNING_LEFT_OUT,
+                    "no datagram was lost, duplicated or reordered, because 'prompt commit' delivers each one at once");
         return;
     }
     if (plan->budget[BUDGET_DUPLICATES] == 0 && settings[SETTING_DATAGRAM_DUPLICATE] > 0) {
-        warn(record, "no datagram was duplicated; 'explore duplicates 1' changes that");
+        record_warn(record, WARNING_LEFT_OUT, "no datagram was duplicated; 'explore duplicates 1' changes that");
     }
     if (plan->budget[BUDGET_LOSSES] == 0 && settings[SETTING_DATAGRAM_LOSS] > 0 &&
         plan->timing == EXPLORE_TIMING_RELIABLE) {
-        warn(record, "no datagram was lost; 'explore losses 1' changes that");
+        record_warn(record, WARNING_LEFT_OUT, "no datagram was lost; 'explore losses 1' changes that");
     }
 }
 
@@ -112,11 +109,12 @@ static void warn_of_rounds(const struct rounds *rounds, struct record *record)
         has_tried_crashes = has_tried_crashes || has_crashes(&g_array_index(rounds->all, struct round, i).plan);
     }
     if (has_tried_crashes && !has_crashes(&rounds->result->plan)) {
-        warn(record, "no search with a crash was complete; use fewer nodes or requests, or raise --states");
+        record_warn(record, WARNING_LEFT_OUT,
+                    "no search with a crash was complete; use fewer nodes or requests, or raise --states");
     }
     if (last->end == SEARCH_INTERRUPTED || last->end == SEARCH_TIME) {
-        warn(record, "the rounds with larger budgets were %s",
-             last->end == SEARCH_TIME ? "stopped by the time limit" : "interrupted");
+        record_warn(record, WARNING_LEFT_OUT, "the rounds with larger budgets were %s",
+                    last->end == SEARCH_TIME ? "stopped by the time limit" : "interrupted");
     }
 }
 
@@ -143,13 +141,15 @@ static void warn_of_reconfigs(const struct explorer *explorer, struct record *re
     search_counts(explorer->search, &counts);
     bool has_ended = explorer->end == SEARCH_COMPLETE || explorer->end == SEARCH_WALKED;
     if (is_asked && has_ended && (counts.coverage >> COVER_RECONFIG_IN_FORCE & 1U) == 0) {
-        warn(record, "no reconfig came into force on any path; it needs 'set reconfigEnabled 1', 'set skipACL 1', and "
-                     "'set spares N' for new servers");
+        record_warn(record, WARNING_LEFT_OUT,
+                    "no reconfig came into force on any path; it needs 'set reconfigEnabled 1', 'set skipACL 1', and "
+                    "'set spares N' for new servers");
     }
     if (is_retried && (counts.coverage >> COVER_RECONFIG_UNREADY & 1U) != 0 &&
         explorer->plan.budget[BUDGET_PINGS] == 0) {
-        warn(record,
-             "a 'retried' script did not repeat a reconfig that was refused for now; 'explore pings 1' changes that");
+        record_warn(
+            record, WARNING_LEFT_OUT,
+            "a 'retried' script did not repeat a reconfig that was refused for now; 'explore pings 1' changes that");
     }
 }
 
@@ -157,9 +157,10 @@ void omissions_warn(const struct explorer *explorer, const struct rounds *rounds
 {
     const int64_t *settings = explorer->scenario->settings.value;
     bool has_datagrams = settings[SETTING_DATAGRAMS] == 1;
-    fates_warn_of_libc(explorer->scenario, record);
+    account_for_libc(explorer->scenario, record);
     if (has_datagrams && settings[SETTING_DATAGRAM_REORDER] == 0 && explorer->end == SEARCH_VIOLATION) {
-        warn(record, "an exploration reorders datagrams in spite of 'reorder=0%%', and this path may depend on that");
+        record_warn(record, WARNING_LEFT_OUT,
+                    "an exploration reorders datagrams in spite of 'reorder=0%%', and this path may depend on that");
     }
     if (explorer->end == SEARCH_VIOLATION) {
         return;

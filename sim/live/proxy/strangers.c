@@ -52,12 +52,11 @@ void strangers_warn(struct record *record)
     GArray *zxids = told_zxids(record, &writes_lost);
     uint64_t missing = count_missing(zxids), explained = 2 * count_sessions(record) + writes_lost;
     if (missing > explained) {
-        char *text = g_strdup_printf("at least %" G_GUINT64_FORMAT
-                                     " transactions came from clients outside the record: others write too, or clients "
-                                     "found the servers' own addresses (--rewrite-config)",
-                                     missing - explained);
-        record_warn(record, text);
-        g_free(text);
+        record_warn(record, WARNING_LEFT_OUT,
+                    "at least %" G_GUINT64_FORMAT
+                    " transactions came from clients outside the record: others write too, or clients "
+                    "found the servers' own addresses (--rewrite-config)",
+                    missing - explained);
     }
     g_array_free(zxids, TRUE);
 }

@@ -36,14 +36,13 @@ static void warn_of_gap(struct record *record, struct memory *sender, zxid_t las
 {
     struct bytes from = name_of(record, row->from);
     struct bytes to = name_of(record, row->to);
-    char *text = g_strdup_printf(
-        "%.*s left out transactions when it synchronised %.*s: what it sent goes from 0x%" PRIx64 " to 0x%" PRIx64
-        " at %.3f s, but it had 0x%" PRIx64 " in between, from a snapshot; its log does not have that",
-        from.length, (const char *)from.data, to.length, (const char *)to.data, (uint64_t)last, (uint64_t)next,
-        (double)row->sent_ns / 1e9, (uint64_t)sender->snapshot);
-    record_warn(record, text);
+    record_warn(record, WARNING_REPORT,
+                "%.*s left out transactions when it synchronised %.*s: what it sent goes from 0x%" PRIx64
+                " to 0x%" PRIx64 " at %.3f s, but it had 0x%" PRIx64
+                " in between, from a snapshot; its log does not have that",
+                from.length, (const char *)from.data, to.length, (const char *)to.data, (uint64_t)last, (uint64_t)next,
+                (double)row->sent_ns / 1e9, (uint64_t)sender->snapshot);
     sender->has_left_out = true;
-    g_free(text);
 }
 
 static void follow_history(struct record *record, struct memory *sender, struct memory *receiver,
@@ -102,15 +101,13 @@ static void hear_leader(struct memory *memory, const struct quorum_packet *packe
 static void warn(struct record *record, struct memory *memory, const struct message_row *row, zxid_t zxid)
 {
     struct bytes name = name_of(record, row->from);
-    char *text =
-        g_strdup_printf("%.*s entered epoch %" PRId64 " without its history: it voted for itself with 0x%" PRIx64
-                        " at %.3f s, but the leader had sent it everything up to 0x%" PRIx64
-                        "; if it wins, acknowledged writes are lost",
-                        name.length, (const char *)name.data, memory->epoch, (uint64_t)zxid, (double)row->sent_ns / 1e9,
-                        (uint64_t)memory->owed);
-    record_warn(record, text);
+    record_warn(record, WARNING_REPORT,
+                "%.*s entered epoch %" PRId64 " without its history: it voted for itself with 0x%" PRIx64
+                " at %.3f s, but the leader had sent it everything up to 0x%" PRIx64
+                "; if it wins, acknowledged writes are lost",
+                name.length, (const char *)name.data, memory->epoch, (uint64_t)zxid, (double)row->sent_ns / 1e9,
+                (uint64_t)memory->owed);
     memory->has_forgotten = true;
-    g_free(text);
 }
 
 /* Older votes have an earlier epoch, however late they arrive. */

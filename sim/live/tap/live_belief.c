@@ -70,11 +70,10 @@ static void warn_of_expired(const struct world *world, struct wire_session *sess
         return;
     }
     session->is_warned_of = true;
-    char *text = g_strdup_printf(
-        "%s still used session 0x%" PRIx64 " at %.3f s ('%s'), but had known since %.3f s that it had expired",
-        session->name, (uint64_t)session->id, (double)world->now / 1e9, what, (double)session->expired_at / 1e9);
-    record_warn(world->record, text);
-    g_free(text);
+    record_warn(world->record, WARNING_REPORT,
+                "%s still used session 0x%" PRIx64 " at %.3f s ('%s'), but had known since %.3f s that it had expired",
+                session->name, (uint64_t)session->id, (double)world->now / 1e9, what,
+                (double)session->expired_at / 1e9);
 }
 
 static bool note(struct world *world, const struct wire_tap *tap, char **words, GString *answer)

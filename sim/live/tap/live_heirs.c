@@ -120,12 +120,11 @@ static void warn(const struct search *search, const struct operation_row *row, c
     for (size_t i = 0; i < ARRAY_LENGTH(who); i++) {
         names[i] = text_of(search->record, g_array_index(search->record->nodes, struct node_row, who[i]).name);
     }
-    char *text = g_strdup_printf("the session of %s expired; its program, now %s, still wrote %s at %.3f s as if it "
-                                 "held %s, but that belonged to %s by then",
-                                 names[0], names[1], path, (double)row->invoked_ns / 1e9, old->path, names[2]);
-    record_warn(search->record, text);
+    record_warn(search->record, WARNING_REPORT,
+                "the session of %s expired; its program, now %s, still wrote %s at %.3f s as if it "
+                "held %s, but that belonged to %s by then",
+                names[0], names[1], path, (double)row->invoked_ns / 1e9, old->path, names[2]);
     heir->is_warned_of = true;
-    g_free(text);
     for (size_t i = 0; i < ARRAY_LENGTH(names); i++) {
         g_free(names[i]);
     }

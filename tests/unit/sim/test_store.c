@@ -180,7 +180,7 @@ static struct record *random_record(uint64_t seed, int rows)
     struct verdict_row verdict = {record_string(record, "integrity"), VERDICT_UNKNOWN, 12,
                                   .explanation = record_string(record, "why")};
     g_array_append_val(record->verdicts, verdict);
-    record_warn(record, "nobody was hit");
+    record_warn_of_line(record, WARNING_NO_EFFECT, 7, "nobody was hit");
     return record;
 }
 
@@ -325,6 +325,8 @@ static char *dump(const struct record *record)
     }
     for (guint i = 0; i < record->warnings->len; i++) {
         add_text(out, record, g_array_index(record->warnings, struct warning_row, i).text);
+        g_string_append_printf(out, " %d %u", (int)record_warning_at(record, i)->kind,
+                               record_warning_at(record, i)->line);
     }
     return g_string_free(out, FALSE);
 }
@@ -573,7 +575,7 @@ static void another_schema_version_is_refused(void)
     sqlite3_exec(database, "PRAGMA user_version = 77", NULL, NULL, NULL);
     sqlite3_close(database);
     check_load_error(path, STORE_ERROR_SCHEMA,
-                     ": this history has schema version 77, but this zksim reads versions 3 to 5");
+                     ": this history has schema version 77, but this zksim reads versions 3 to 6");
     record_free(record);
     remove_file(path);
 }

@@ -1,0 +1,88 @@
+/* Whether each line of a scenario that should check did so.  sim/run/account.h does that for the lines that act. */
+#include "checker/expect/expect.h"
+#include "checker/history/history.h"
+#include "checker/history/requests.h"
+#include "sim/record/known_bugs.h"
+#include "sim/words/inspection.h"
+
+struct wanted_line {
+    const char *words; /* NULL: any line will do */
+    uint32_t number;
+};
+
+static void match_line(struct scenario_line *line, void *self)
+{
+    struct wanted_line *wanted = self;
+    char words[RULE_TEXT_MAX];
+    rule_text(line, 0, words);
+    if (wanted->number == 0 && (wanted->words == NULL || g_str_equal(words, wanted->words))) {
+        wanted->number = line->number;
+    }
+}
+
+/* A history's scenario is parsed without its rules, so this goes by its text.  An inspection warns only of `usually`. */
+static uint32_t line_of_rule(const struct record *record, const struct verdict_row *rule)
+{
+    g_autofree char *name = record_copy(record, rule->guarantee);
+    struct wanted_line wanted = {inferred_of_rule(name) < 0 ? name : NULL, 0};
+    rule_each_line(record_octets(record, record->run.scenario_text), wanted.words != NULL ? "always" : "usually",
+                   match_line, &wanted);
+    return wanted.number;
+}
+
+/* A guarantee without a verdict, such as one that a search does not watch, was not checked either. */
+static bool is_idle(const struct record *record, const char *guarantee)
+{
+    const struct verdict_row *row = verdict_named(record, guarantee);
+    return (row == NULL || (row->verdict == VERDICT_HOLDS && row->warning.length <= 0)) &&
+           !was_checked(record, guarantee) && violation_of(record, guarantee) == NULL;
+}
+
+static void warn_of_expectations(const struct scenario *scenario, struct record *record)
+{
+    /* Beside `expect violated`, where others may be violated too, the name says that this one may not. */
+    for (guint i = 0; !judge_tolerates_others(scenario) && i < scenario->expectations->len; i++) {
+        const struct expectation *expectation = &g_array_index(scenario->expectations, struct expectation, i);
+        if (expectation->kind == EXPECT_HOLDS && is_idle(record, expectation->name)) {
+            record_warn_of_line(record, WARNING_IDLE, expectation->line, "'expect %s' had nothing to check in this run",
+                                expectation->name);
+        }
+    }
+}
+
+static void note_unused_accept(const struct scenario *scenario, struct record *record)
+{
+    int64_t unused = 0;
+    for (guint i = 0; i < record->observations->len; i++) {
+        const struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
+        if (row->time_ns > 0) { /* a run says at its start what it accepts */
+            break;
+        }
+        unused |= row->type == OBSERVE_ACCEPTED ? row->accepted.bugs & ~record->shown_bugs : 0;
+    }
+    if (unused != 0) {
+        g_autofree char *names = known_bugs_text(unused);
+        record_warn_of_line(record, WARNING_NOTE, scenario->accept_line, "these accepted bugs did not show: %s", names);
+    }
+}
+
+void judge_warn_of_idle(const struct scenario *scenario, struct record *record)
+{
+    for (guint i = record->warnings->len; i-- > 0;) { /* a history is judged anew */
+        g_array_remove_range(record->warnings, i, record_warning_at(record, i)->kind == WARNING_IDLE);
+    }
+    for (guint i = 0; i < record->rules->len; i++) {
+        const struct verdict_row *rule = &g_array_index(record->rules, struct verdict_row, i);
+        g_autofree char *text = record_copy(record, rule->warning);
+        if (*text != '\0') {
+            record_warn_of_line(record, WARNING_IDLE, line_of_rule(record, rule), "%s", text);
+        }
+    }
+    if (requests_only_failed_on_condition(record)) {
+        record_warn(record, WARNING_LEFT_OUT,
+                    "available-after-heal saw no progress, because each request of the quiet phase was a "
+                    "'cas' or an 'acquire' that failed; also ask for something that must succeed");
+    }
+    warn_of_expectations(scenario, record);
+    note_unused_accept(scenario, record);
+}

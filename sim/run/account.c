@@ -1,0 +1,293 @@
+#include "sim/run/account.h"
+
+#include "protocol/base/ensure.h"
+#include "protocol/wire/op.h"
+#include "sim/clients/script.h"
+#include "sim/plugin/exec/exec.h"
+#include "sim/plugin/exec/jdk.h"
+#include "sim/record/program_facts.h"
+#include "sim/run/simulation_internal.h"
+
+struct account {
+    const struct simulation *simulation;
+    const struct scenario *scenario;
+    const struct ensemble *ensemble;
+    struct record *record;
+    const struct parsed_line *line;     /* whose turn it is */
+    uint32_t index;                     /* of that line among those with its duty */
+    guint faults;                       /* so many have had their turn */
+    uint32_t requests[WORLD_NODES_MAX]; /* by node, with the parts of multis */
+};
+
+#define LEFT_OUT(account, ...)                                                                                         \
+    record_warn_of_line((account)->record, WARNING_LEFT_OUT, (account)->line->number, __VA_ARGS__)
+
+/* ---- faults ---- */
+
+/* A rerun may lack the fault of a line. */
+static void account_for_fault(struct account *account)
+{
+    const struct simulation *simulation = account->simulation;
+    if (account->faults < simulation->own_faults &&
+        simulation_fault_at(simulation, account->faults)->line == account->line->number) {
+        fate_record(account->scenario, account->ensemble, account->line,
+                    simulation_fault_at(simulation, account->faults), &simulation->fates[account->faults]);
+        account->faults++;
+    }
+}
+
+/* Returns when a request first came from its site, or RECORD_NEVER. */
+static int64_t point_reached_ns(const struct account *account, const struct fault_point *point)
+{
+    const GArray *rows = account->record->observations;
+    for (guint i = 0; i < rows->len; i++) {
+        const struct observation_row *row = &g_array_index(rows, struct observation_row, i);
+        if (fact_is(row, FACT_CALL) && (row->program_fact.text == point->site ||
+                                        account->scenario->plugins.roster.seats[row->node].role == point->role)) {
+            return row->time_ns;
+        }
+    }
+    return RECORD_NEVER;
+}
+
+static void account_for_point(const struct account *account)
+{
+    const struct fault_point *point =
+        &g_array_index(account->scenario->inspection.points, struct fault_point, account->index);
+    int64_t reached_ns = point_reached_ns(account, point);
+    bool was_due = point->role >= 0 || point->site == account->simulation->points.chosen_site;
+    if (reached_ns == RECORD_NEVER) {
+        LEFT_OUT(account, "no request reached the point \"%s\"; if the program has changed, run 'zksim try' again",
+                 point->text);
+    } else if (was_due && (instant_ns)reached_ns >= account->simulation->faults_stopped_at) {
+        LEFT_OUT(account, "no request reached the point \"%s\" before all faults had ended", point->text);
+    }
+}
+
+static bool have_ended_before(const struct record *record, int64_t time_ns)
+{
+    int64_t open = 0, last_ns = RECORD_NEVER;
+    for (guint i = 0; i < record->sessions->len; i++) {
+        const struct session_row *row = &g_array_index(record->sessions, struct session_row, i);
+        open += row->state == SESSION_CONNECTED ? 1 : -1;
+        last_ns = row->time_ns;
+    }
+    return open <= 0 && last_ns < time_ns;
+}
+
+static void account_for_chaos(const struct account *account)
+{
+    const struct scenario *scenario = account->scenario;
+    bool has_struck = false;
+    for (guint i = 0; i < account->record->faults->len && !has_struck; i++) {
+        const struct fault_row *row = record_fault_at(account->record, i);
+        has_struck = row->origin == ORIGIN_CHAOS && !row->is_end && row->time_ns > 0;
+    }
+    if (exec_has_programs(scenario->plugins.program) && have_ended_before(account->record, scenario->chaos_from_ns)) {
+        LEFT_OUT(account, "all programs had ended before chaos began; let it begin at 0s");
+    } else if (!has_struck) {
+        LEFT_OUT(account, "chaos caused no fault; give it more time or other kinds");
+    }
+}
+
+static void account_for_rare_path(const struct account *account)
+{
+    for (guint i = 0; i < account->record->faults->len; i++) {
+        const struct fault_row *row = record_fault_at(account->record, i);
+        g_autofree char *name = row->kind == FAULT_RARE_PATH ? record_copy(account->record, row->detail) : NULL;
+        if (name != NULL && rare_name_hash(name) == account->scenario->plugins.rare_names.hashes[account->index]) {
+            return;
+        }
+    }
+    LEFT_OUT(account, "no node took the rare path that 'rarely' names");
+}
+
+static void account_for_healing(const struct account *account, const char *statement, int64_t from_ns)
+{
+    if (from_ns > (int64_t)account->ensemble->world->now) {
+        LEFT_OUT(account, "the run ended before '%s from', so nobody knows whether everything recovers", statement);
+    }
+}
+
+/* ---- requests ---- */
+
+static bool has_any_asked(const struct account *account, const struct node_set *nodes)
+{
+    uint32_t node = node_set_next(nodes, 0);
+    while (node != NODE_NONE && account->requests[node] == 0) {
+        node = node_set_next(nodes, node + 1);
+    }
+    return node != NODE_NONE;
+}
+
+/* Recipes and scripts take their clients first. */
+static void account_for_workload(const struct account *account)
+{
+    const struct workload_plan *plan = &account->ensemble->plan;
+    g_autoptr(GString) idle = g_string_new(NULL);
+    for (uint32_t i = 0; i < plan->count; i++) {
+        const char *name = workload_info(plan->settings[i].kind)->name;
+        uint32_t least = workload_clients_least(&plan->settings[i]);
+        if (plan->sources[i] != account->index) {
+            continue;
+        }
+        if (node_set_count(&plan->clients[i]) == 0) {
+            g_string_append_printf(idle, "%s%s", idle->len > 0 ? ", " : "", name);
+        } else if (plan->runners[i] < least) {
+            LEFT_OUT(account, "the workload %s needs %u clients to show anything, and has %u", name, least,
+                     plan->runners[i]);
+        } else if (plan->settings[i].kind != WORKLOAD_STRAWMAN && !has_any_asked(account, &plan->clients[i])) {
+            LEFT_OUT(account, "no client of the workload %s ever made a request", name);
+            return;
+        }
+    }
+    if (idle->len > 0) {
+        LEFT_OUT(account, "no client was left for the workload %s; add clients", idle->str);
+    }
+}
+
+static void account_for_script(const struct account *account)
+{
+    const struct ensemble *ensemble = account->ensemble;
+    const struct script_line *line =
+        &g_array_index(account->scenario->script_lines, struct script_line, account->index);
+    const struct script *script = &g_array_index(ensemble->scripts, struct script, line->script);
+    uint32_t made = 0;
+    for (uint32_t i = 0; i < ensemble->client_count; i++) {
+        made =
+            script_of(ensemble->scripts, i + 1) == script ? MAX(made, account->requests[ensemble->clients[i]]) : made;
+    }
+    if (line->last_at_ns > 0 && line->last_at_ns >= (int64_t)ensemble->world->now) {
+        LEFT_OUT(account, "an operation of a script never happened, because the run ended before its time");
+    } else if (line->requests > 0 && made <= line->requests_before) {
+        LEFT_OUT(account, "no client got as far as the first request of a script's line");
+    }
+}
+
+static void account_for_ask(const struct account *account)
+{
+    const struct scenario_plugins *plugins = &account->scenario->plugins;
+    for (uint32_t seat = 0; seat < plugins->roster.count; seat++) {
+        if (plugins->ask_of[seat] == account->index + 1 && account->requests[account->ensemble->plugins[seat]] > 0) {
+            return;
+        }
+    }
+    LEFT_OUT(account, "'ask' never made a request");
+}
+
+/* Programs are the world's first nodes, so a client in the record is a seat. */
+static void account_for_program(const struct account *account)
+{
+    const struct scenario_plugins *plugins = &account->scenario->plugins;
+    for (guint i = 0; i < account->record->sessions->len; i++) {
+        uint32_t seat = (uint32_t)g_array_index(account->record->sessions, struct session_row, i).client;
+        if (seat < plugins->roster.count && plugins->roster.seats[seat].role == account->index) {
+            return;
+        }
+    }
+    LEFT_OUT(account, "no copy of the program %s ever had a session with ZooKeeper",
+             plugins->program->roles.items[account->index]);
+}
+
+/* ---- what is there ---- */
+
+static void check_datacenters(const struct scenario *scenario, const struct ensemble *ensemble, struct record *record)
+{
+    const struct scenario_datacenters *datacenters = &scenario->datacenters;
+    for (uint32_t i = ensemble->server_count + 1; datacenters->count > 0 && i <= SERVER_MEMBERS_MAX; i++) {
+        if (datacenters->of_server[i] != 0) {
+            record_warn(record, WARNING_LEFT_OUT,
+                        "the data centre %s names server %" G_GINT64_FORMAT ", which does not exist",
+                        datacenters->names[datacenters->of_server[i]], scenario_members_id(&scenario->members, i));
+        }
+    }
+    for (uint32_t i = ensemble->client_count + 1; datacenters->count > 0 && i <= WORLD_NODES_MAX; i++) {
+        if (datacenters->of_client[i] != 0) {
+            record_warn(record, WARNING_LEFT_OUT, "the data centre %s names client %u, which does not exist",
+                        datacenters->names[datacenters->of_client[i]], i);
+        }
+    }
+}
+
+void account_for_libc(const struct scenario *scenario, struct record *record)
+{
+    const struct scenario_plugins *plugins = &scenario->plugins;
+    for (uint32_t i = 0; i < plugins->roster.count; i++) {
+        const struct plugin_program *other = plugins->role_files[plugins->roster.seats[i].role];
+        const char *text = (other != NULL ? other : plugins->program)->outside_state;
+        if (text != NULL) {
+            record_warn(record, WARNING_LEFT_OUT, "%s", text);
+        }
+    }
+}
+
+/* ---- all lines ---- */
+
+static void account_for(struct account *account, enum duty duty)
+{
+    switch (duty) {
+    case DUTY_NONE:
+    case DUTY_CHECK:
+    case DUTY_COUNT:
+        break;
+    case DUTY_FAULT:
+        account_for_fault(account);
+        break;
+    case DUTY_POINT:
+        account_for_point(account);
+        break;
+    case DUTY_CHAOS:
+        account_for_chaos(account);
+        break;
+    case DUTY_RARE_PATH:
+        account_for_rare_path(account);
+        break;
+    case DUTY_QUORUM:
+        account_for_healing(account, "quorum", account->scenario->quorum_from_ns);
+        break;
+    case DUTY_QUIET:
+        account_for_healing(account, "quiet", account->scenario->quiet_from_ns);
+        break;
+    case DUTY_WORKLOAD:
+        account_for_workload(account);
+        break;
+    case DUTY_SCRIPT:
+        account_for_script(account);
+        break;
+    case DUTY_ASK:
+        account_for_ask(account);
+        break;
+    case DUTY_PROGRAM:
+        account_for_program(account);
+        break;
+    }
+}
+
+void account_for_lines(const struct simulation *simulation, struct record *record)
+{
+    const struct scenario *scenario = simulation->scenario;
+    struct account account = {simulation, scenario, simulation->ensemble, .record = record};
+    for (guint i = 0; i < record->operations->len; i++) {
+        const struct operation_row *row = &g_array_index(record->operations, struct operation_row, i);
+        if ((uint32_t)row->client < simulation->world->node_count && row->opcode != OP_CREATE_SESSION) {
+            account.requests[row->client]++;
+        }
+    }
+    for (guint i = 0; i < scenario->warnings->len; i++) {
+        const struct scenario_warning *warning = &g_array_index(scenario->warnings, struct scenario_warning, i);
+        record_add_warning(record, warning->kind, warning->line, warning->text);
+    }
+    check_datacenters(scenario, simulation->ensemble, record);
+    account_for_libc(scenario, record);
+    uint32_t counts[DUTY_COUNT] = {0};
+    for (guint i = 0; i < scenario->lines->len; i++) {
+        account.line = &g_array_index(scenario->lines, struct parsed_line, i);
+        account.index = counts[account.line->duty]++;
+        account_for(&account, account.line->duty);
+    }
+    ensure(account.faults == simulation->own_faults);
+    if (exec_has_programs(scenario->plugins.program) && exec_has_java(scenario->plugins.program)) {
+        record_warn(record, WARNING_NOTE, "the programs ran on %s; another JDK may give another run",
+                    jdk_get(NULL)->name);
+    }
+}
