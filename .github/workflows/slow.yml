@@ -44,7 +44,7 @@ jobs:
           fetch-depth: 0
           persist-credentials: false
       - uses: mamba-org/setup-micromamba@v3
-        if: matrix.part == 'check-pythons'
+        if: matrix.part == 'check-pythons' || matrix.part == 'check-jdks'
         with:
           init-shell: none
       - run: make check-slow PARTS=${{ matrix.part }}

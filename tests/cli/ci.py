@@ -11,12 +11,15 @@ import subprocess
 import sys
 import tempfile
 import xml.etree.ElementTree as xml
+from pathlib import Path
 
 import yaml
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
-from harness import TOP, ZKSIM, check, run_tests
+from harness import TOP, ZKSIM, check, needs, run_tests
 
+MAKEFILES = "Makefile", "tests/tests.mk", "tests/lint/lint.mk"
+ACTIONS = {"micromamba": "mamba-org/setup-micromamba"}  # that give a job a tool
 FLAWED = ["--flaw", "notify-after-reply"]
 COMMANDS = "error|warning|notice|group|endgroup|debug|add-mask|set-output|set-env|stop-commands"  # of GitHub's runner
 SCENARIO = """title    A title: ::error::x, ##[error]y
@@ -245,19 +248,39 @@ def test_workflows(folder):
                 write(folder, workflows[-1], block)
     check(len(workflows) >= 3, workflows)
     actionlint = find_actionlint(folder)
-    if actionlint is None:
-        print("ci: SKIPPED actionlint: it is not on PATH, and micromamba is missing or could not install it", file=sys.stderr)
-        return
+    needs(actionlint, "actionlint on PATH, or micromamba to install it")
     done = subprocess.run([actionlint, *workflows], cwd=folder, capture_output=True, text=True, check=False)
     check(done.returncode == 0, done.stdout + done.stderr)
+
+
+def tools_of(target):
+    """What the scripts in a target's recipe look for, and no setup target installs because Debian lacks it."""
+    recipe = re.search(rf"(?m)^(?:[\w-]+ )*{target}(?: [\w-]+)*:.*\n((?:\t.*\n)+)",
+                       "".join(Path(TOP, name).read_text(encoding="utf-8") for name in MAKEFILES))
+    check(recipe, f"make has no target {target}")
+    scripts = "".join(Path(TOP, name).read_text(encoding="utf-8")
+                      for name in re.findall(r"tests/\w+/\w+\.(?:sh|py)", recipe[1]))
+    return {tool for tool in ACTIONS if tool in scripts}
+
+
+def test_jobs_have_their_tools():
+    slow = subprocess.check_output(["tests/tools/manifest.py", "list", "slow"], cwd=TOP, text=True)
+    needed = set()
+    for name, key in ("ci", "stage"), ("slow", "part"):
+        job = yaml.safe_load(Path(TOP, f".github/workflows/{name}.yml").read_text(encoding="utf-8"))["jobs"][name]
+        for target in job["strategy"]["matrix"][key] if name == "ci" else re.findall(r"make/(\S+)", slow):
+            actions = {step.get("uses", "").split("@")[0] for step in job["steps"]
+                       if "if" not in step or f"matrix.{key} == '{target}'" in step["if"].split(" || ")}
+            for tool in tools_of(target):
+                check(ACTIONS[tool] in actions, f"{name}.yml lacks {tool} for {target}")
+                needed.add(tool)
+    check(needed == set(ACTIONS), needed)
 
 
 def test_other_pythons_are_not_skipped(folder):
     """In a tree that has none of them yet, and without micromamba."""
     path = "/usr/bin:/bin"
-    if shutil.which("micromamba", path=path) is not None:
-        print("ci: SKIPPED: micromamba cannot be hidden", file=sys.stderr)
-        return
+    needs(shutil.which("micromamba", path=path) is None, "a PATH without micromamba")
     os.symlink(os.path.join(TOP, "tests"), os.path.join(folder, "tests"))
     for ci, status in ("", 0), ("true", 1):
         done = run_step(folder, '"$PWD/tests/install/pythons.sh" "$ZKSIM" none', PATH=path, CI=ci, ZKSIM=ZKSIM)

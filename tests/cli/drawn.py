@@ -7,7 +7,7 @@ import sys
 from pathlib import Path
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
-from harness import IS_SLOW, IS_SLOWEST, ZKSIM, check, run_tests, zksim
+from harness import IS_SLOW, IS_SLOWEST, ZKSIM, check, needs, run_tests, zksim
 
 SMALL = ["--states", "500"]
 
@@ -85,9 +85,9 @@ def test_a_finding_is_shrunk_to_a_file_that_repeats_it(folder):
 
 
 def test_a_late_write_between_observers_is_found():
-    if IS_SLOW:
-        [finding], _ = drawn("--seeds", "1..200", "--flaw", "forget-moves", "--no-shrink", status=1)
-        check(finding["guarantee"] == "fifo-client-order", finding)
+    needs(IS_SLOW)
+    [finding], _ = drawn("--seeds", "1..200", "--flaw", "forget-moves", "--no-shrink", status=1)
+    check(finding["guarantee"] == "fifo-client-order", finding)
 
 
 def test_a_budget_of_time_finishes_the_first_seed():

@@ -60,6 +60,16 @@ for case in freed:heap-use-after-free overflow:'signed integer overflow' leak:'d
     expect 1 "${case#*:}" env -u TREE tests/support/try.sh "$scratch/logs" child sh -c "$scratch/faulty ${case%:*} 2> /dev/null || true"
 done
 
+# ---- a test in Python that ends early ----
+python_test() { # BODY
+    printf 'from harness import *\ndef test_one():\n    %b\nrun_tests(globals())\n' "$1" > "$scratch/one.py"
+    PYTHONPATH=tests/support python3 -B "$scratch/one.py"
+}
+expect 0 '0 failed, 0 skipped' python_test 'needs(True)'
+expect 0 '0 failed, 1 skipped' python_test 'needs(False); check(False, "it went on")'
+expect 1 'only needs() may end a test early' python_test 'if True: return\n    pass'
+expect 1 'only needs() may end a test early' python_test 'if False: pass'
+
 # ---- the runner and the manifest ----
 try() { TREE=$1 tests/support/try.sh "$scratch/logs/short" "${@:2}"; }
 expect 0 'first time' try 1 cli/one.sh echo first time

@@ -12,7 +12,7 @@ from unittest import mock
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
 from folder import OWN_SCENARIO, make_old, own_folder, sh, sql
-from harness import IS_SLOW, SCRATCH, check, run_tests
+from harness import IS_SLOW, SCRATCH, check, needs, run_tests
 
 os.environ["XDG_CACHE_HOME"] = os.path.join(SCRATCH.name, "cache")
 CAN_PLOT = shutil.which("gnuplot") and shutil.which("sqlite3")
@@ -86,9 +86,7 @@ def test_no_code_runs_unannounced():
 
 @log_loading()
 def test_plot_runs_nothing_of_a_history():
-    if not CAN_PLOT:
-        print("reading: SKIPPED plot: gnuplot or sqlite3 is missing", file=sys.stderr)
-        return
+    needs(shutil.which("gnuplot") and shutil.which("sqlite3"), "gnuplot and sqlite3")
     sh("zksim run small.scn --flaw notify-after-reply --seed 2 --record messages --history h.db", 1)
     sql("h.db", "UPDATE packet_types SET name = '$(mkdir${IFS}marker)'")
     sh("zksim plot messages h.db -o m.svg")

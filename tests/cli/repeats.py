@@ -10,7 +10,7 @@ from pathlib import Path
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
 from folder import OWN_SCENARIO, SMALL, make_old, own_folder, sh, sql
-from harness import IS_SLOW, check, run_tests
+from harness import IS_SLOW, check, needs, run_tests
 
 FLAW = "--flaw notify-after-reply"
 NAMES = ["a b.scn", "./-dash.scn", "it's {a,b}[1]$x.scn", "line\nbreak'\\.scn", "gr\u00fc\u00dfe.scn", os.fsdecode(b"latin\xe4.scn")]
@@ -133,11 +133,11 @@ def test_sweeps_and_shards():
 
 def test_labs():
     """A lab prints no digest, so the command has to show the same violation."""
-    if IS_SLOW:
-        said = sh("zksim lab start 1 > /dev/null && cd 1-* && zksim lab check", 1)
-        command = re.search(r"in the folder of your file:\n +(zksim run .*)", said)[1]
-        story = re.search(r"What went wrong:\n *(.*)", said)[1]
-        check(story in sh(f"cd 1-* && {command}", 1), command)
+    needs(IS_SLOW)
+    said = sh("zksim lab start 1 > /dev/null && cd 1-* && zksim lab check", 1)
+    command = re.search(r"in the folder of your file:\n +(zksim run .*)", said)[1]
+    story = re.search(r"What went wrong:\n *(.*)", said)[1]
+    check(story in sh(f"cd 1-* && {command}", 1), command)
 
 
 def test_what_keeps_it_from_repeating_is_said():

@@ -7,7 +7,7 @@ import sys
 from pathlib import Path
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
-from harness import IS_SLOW, TOP, ZKSIM, check, run_tests
+from harness import IS_SLOW, TOP, ZKSIM, check, needs, run_tests
 from java import CASES, CURATOR, EXAMPLES, compile_java, jdk, scenario
 from programs import FOLDER, call, has
 
@@ -23,8 +23,7 @@ def test_finding():
 
 
 def test_try_and_fix():
-    if not IS_SLOW:
-        return
+    needs(IS_SLOW)
     arguments = ["try", "--seeds=1..2", "-j1", "--faults=lose-answer", "--copies=1", "-Dcurator-default-session-timeout=6000"]
     jdk("jar", "--create", "--file", "jobs-1.0.jar", "--main-class", "jobs.Submit", "-C", "classes", ".")
     has(call(1, *arguments, "jobs-1.0.jar", "-cp", CURATOR), FINDING, "The worst one needs 1 fault.", "Its page is zksim-try/jobs.html")

@@ -10,7 +10,7 @@ import zipfile
 from pathlib import Path
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
-from harness import IS_SLOW, check, run_tests
+from harness import IS_SLOW, check, needs, run_tests
 from programs import FOLDER, call, has, write
 
 JAR = Path("/usr/share/java/zookeeper.jar")
@@ -69,8 +69,7 @@ def test_refusals():
 
 
 def test_wrong_paths():
-    if not IS_SLOW:
-        return
+    needs(IS_SLOW)
     (FOLDER / "unbuilt/zookeeper-server").mkdir(parents=True)
     (FOLDER / "unbuilt/zookeeper-server/pom.xml").touch()
     for path, words in (("nothing", "no such file"), ("unbuilt", "is not built"), ("a.scn", "cannot be read as a jar"),
@@ -80,8 +79,7 @@ def test_wrong_paths():
 
 def test_layouts_in_a_rolling_upgrade():
     """zksim's own servers are replaced one by one, so each reads what the other kind has written."""
-    if not IS_SLOW:
-        return
+    needs(IS_SLOW)
     add_libraries(FOLDER / "my release/lib")
     (FOLDER / "my release/lib/zookeeper-3.9.9.jar").write_bytes(JAR.read_bytes())
     source_tree("tree")
@@ -95,8 +93,7 @@ def test_layouts_in_a_rolling_upgrade():
 
 
 def test_unfit_hook():
-    if not IS_SLOW:
-        return
+    needs(IS_SLOW)
     tree = source_tree("fork") / "DataTree.class"
     tree.write_bytes(tree.read_bytes().replace(b"reportDigestMismatch", b"notifyDigestMismatch"))
     text = call(1, "run", scenario(*CALM, "run for 2s", "expect all guarantees"), "--apache=fork", "-v")
@@ -106,8 +103,7 @@ def test_unfit_hook():
 
 
 def test_known_bugs():
-    if not IS_SLOW:
-        return
+    needs(IS_SLOW)
     bugs = ("rewritten-snapshot", "unsynced-snapshot", "unsynced-rename", "unsynced-log", "zk-1549", "zk-2354")
     sweep = ("sweep", *(f"apache/{bug}" for bug in bugs), "--seeds=1..4", APACHE)
     text = has(call(1, *sweep, "-j1"), *(f"known bug {bug}: " for bug in bugs))
@@ -120,8 +116,7 @@ def test_known_bugs():
 
 def test_an_accepted_bug_hides_no_other():
     """Two servers never start again, each for another reason.  Then one dies of an exception that its full disk cannot excuse."""
-    if not IS_SLOW:
-        return
+    needs(IS_SLOW)
     name = scenario("servers 5", "clients 1", "set snapCount 4", "set writeBack 0", "workload register rate=10/s read=0%", "at 100ms crash server 2",
                     "at 1500ms restart server 2", "when snapshot-taken by server 2 since 1500ms crash server 2 for 200ms", "at 3s crash server 1 for 100ms",
                     "when recovered by server 1 since 3s after 2ms kill server 1 for 10ms", "quiet from 5s", "run for 7s", "expect all guarantees")
@@ -133,8 +128,7 @@ def test_an_accepted_bug_hides_no_other():
 
 def test_two_jars():
     """The patch makes `forceSync=yes` mean no, and changes a message that is never logged."""
-    if not IS_SLOW:
-        return
+    needs(IS_SLOW)
     log = source_tree("patched") / "persistence/FileTxnLog.class"
     log.write_bytes(log.read_bytes().replace(b"\1\0\2no", b"\1\0\3yes").replace(b"Unable to truncate", b"Failed to truncate"))
     name = scenario("servers 1", "clients 1", "set writeBack 0", "set sessionTimeout 40s", "script client 1: create /a 1, wait 32s, create /b 1, create /c 1",
@@ -152,8 +146,7 @@ def test_two_jars():
 
 
 def test_commands():
-    if not IS_SLOW:
-        return
+    needs(IS_SLOW)
     call(0, "shrink", "apache/zk-2354", APACHE, "--quick", "-j1", "-o", "small.scn")
     has((FOLDER / "small.scn").read_text(), "[known: zk-2354]", f"apache   {JAR}")
     has(call(0, "why", "apache/zk-2354", APACHE, "--steps=2", "--samples=2", "-j1"), "server-conformance")

@@ -9,7 +9,7 @@ import sys
 import xml.etree.ElementTree
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
-from harness import IS_SLOW, IS_SLOWEST, TOP, ZKSIM, check, run_tests, with_seed, zksim
+from harness import IS_SLOW, IS_SLOWEST, TOP, ZKSIM, check, needs, run_tests, with_seed, zksim
 
 SVG = "{http://www.w3.org/2000/svg}"
 FORMS = {"wide": (900, 600), "narrow": (366, 500)}
@@ -122,9 +122,9 @@ def test_unrelated_faults(folder, seed):
 
 @with_seed
 def test_ephemeral_without_fault(folder, seed):
-    if IS_SLOW:
-        path = record(folder, "ephemeral", "run", "tests/data/full-chaos.scn", "--seed", seed, "--flaw", "keep-ephemerals")
-        check_story(path, ["harm: NODEEXISTS"], ["commits 0x.*closeSession"], ["crash"])
+    needs(IS_SLOW)
+    path = record(folder, "ephemeral", "run", "tests/data/full-chaos.scn", "--seed", seed, "--flaw", "keep-ephemerals")
+    check_story(path, ["harm: NODEEXISTS"], ["commits 0x.*closeSession"], ["crash"])
 
 
 @with_seed
@@ -138,18 +138,18 @@ def test_lost_watch(folder, seed):
 
 def test_retry(folder):
     """A long answer keeps the value that the finding is about.  The first of two resets lost the answer."""
-    if IS_SLOW:
-        path = record(folder, "retry", "run", mistaken(folder, "1-exactly-once", "one-memory", "several.scn"), "--seed", "1")
-        check_story(path, [r"harm: get x -> \.\.\. (\d+\.) \.\.\. \1", "step: reset server-1 . client-4"], [r"append x \d+\. \(since"], ["reset"])
-        text = zksim("show", path, "--violation")
-        check("(lost)" in text and re.findall(r"([0-9.]+) +~+ reset", text) == ["2.000000"], text)
+    needs(IS_SLOW)
+    path = record(folder, "retry", "run", mistaken(folder, "1-exactly-once", "one-memory", "several.scn"), "--seed", "1")
+    check_story(path, [r"harm: get x -> \.\.\. (\d+\.) \.\.\. \1", "step: reset server-1 . client-4"], [r"append x \d+\. \(since"], ["reset"])
+    text = zksim("show", path, "--violation")
+    check("(lost)" in text and re.findall(r"([0-9.]+) +~+ reset", text) == ["2.000000"], text)
 
 
 def test_overwritten(folder):
     """A worker that was paused during a write undoes it afterwards."""
-    if IS_SLOW:
-        path = record(folder, "undone", "run", mistaken(folder, "5-locks", "trusts-the-lock", "sleeps.scn"), "--seed", "2")
-        check_story(path, [r"harm: append x 32\.", "step: pause worker-1"], ["resume worker-1", "write token=18"], ["pause worker-1"])
+    needs(IS_SLOW)
+    path = record(folder, "undone", "run", mistaken(folder, "5-locks", "trusts-the-lock", "sleeps.scn"), "--seed", "2")
+    check_story(path, [r"harm: append x 32\.", "step: pause worker-1"], ["resume worker-1", "write token=18"], ["pause worker-1"])
 
 
 def test_missed_write(folder):
@@ -176,21 +176,21 @@ def test_life_lines(folder):
 
 def test_vain_wait(folder):
     """The picture says what the node waits for, which write it misses, and what hit the server that took that write."""
-    if IS_SLOW:
-        path = record(folder, "vain", "run", "scenarios/protocols/dynamo-drops-hints.scn", "--seed", "9")
-        check_story(path, ["harm: waits from"], ["kill server-1", "misses cart=3", r"add \d+ 3 -> ok", "read 3 -> nothing"], ["kill"])
+    needs(IS_SLOW)
+    path = record(folder, "vain", "run", "scenarios/protocols/dynamo-drops-hints.scn", "--seed", "9")
+    check_story(path, ["harm: waits from"], ["kill server-1", "misses cart=3", r"add \d+ 3 -> ok", "read 3 -> nothing"], ["kill"])
 
 
 def test_crash(folder):
     """A crash depends on the message that the node was handling."""
-    if IS_SLOW:
-        for name in ("raft.c", "raft.scn"):
-            with open(os.path.join(TOP, "scenarios/protocols", name), encoding="utf-8") as file:
-                text = file.read()
-            with open(os.path.join(folder, name), "w", encoding="utf-8") as file:
-                file.write(text.replace("term_at(index) != entry->term ||", "(term_at(index) != entry->term && (__builtin_trap(), 1)) ||"))
-        rows = rows_of(slide(record(folder, "crash", "run", os.path.join(folder, "raft.scn"), "--seed", "2")))
-        check(any(row.startswith("step: append ") for row in rows), rows)
+    needs(IS_SLOW)
+    for name in ("raft.c", "raft.scn"):
+        with open(os.path.join(TOP, "scenarios/protocols", name), encoding="utf-8") as file:
+            text = file.read()
+        with open(os.path.join(folder, name), "w", encoding="utf-8") as file:
+            file.write(text.replace("term_at(index) != entry->term ||", "(term_at(index) != entry->term && (__builtin_trap(), 1)) ||"))
+    rows = rows_of(slide(record(folder, "crash", "run", os.path.join(folder, "raft.scn"), "--seed", "2")))
+    check(any(row.startswith("step: append ") for row in rows), rows)
 
 
 def test_waiting_request(folder):
@@ -201,33 +201,33 @@ def test_waiting_request(folder):
 @with_seed
 def test_late_acknowledgement(folder, seed):
     """The delivery that shows a transaction to be committed is no harm."""
-    if IS_SLOW:
-        path = record(folder, "entry", "run", "tests/data/full-chaos.scn", "--seed", seed, "--flaw", "zk-4685")
-        check_story(path, ["harm: began to serve", "step: DIFF"], faults=["crash", "partition server-3"])
+    needs(IS_SLOW)
+    path = record(folder, "entry", "run", "tests/data/full-chaos.scn", "--seed", seed, "--flaw", "zk-4685")
+    check_story(path, ["harm: began to serve", "step: DIFF"], faults=["crash", "partition server-3"])
 
 
 def test_waiting_client(folder):
     """The other clients' requests are cited only as circumstances."""
-    if IS_SLOW:
-        path = record(folder, "unconnected", "run", "scenarios/bugs/ZOOKEEPER-1863.scn")
-        check(any(row.startswith("harm: had no connection") for row in rows_of(slide(path))), rows_of(slide(path)))
-        check("it hangs" in zksim("show", path, "--violation"), "no request is said to hang")
+    needs(IS_SLOW)
+    path = record(folder, "unconnected", "run", "scenarios/bugs/ZOOKEEPER-1863.scn")
+    check(any(row.startswith("harm: had no connection") for row in rows_of(slide(path))), rows_of(slide(path)))
+    check("it hangs" in zksim("show", path, "--violation"), "no request is said to hang")
 
 
 def test_query(folder):
-    if IS_SLOW:
-        path = record(folder, "disks", "run", lab_7(folder, "answers-before-disk", "alone-disks.scn"), "--seed", "2")
-        check_story(path, [r"harm: write \d+ -> ok", "step: disk-stall"], faults=["disk-stall server 1 "])
-        path = record(folder, "count", "run", lab_7(folder, "followers-never-commit", "commits.scn"), "--seed", "1")
-        check_story(path, ["harm: Entry"], faults=["Entry", ".*by the end"])  # its query cites no row
+    needs(IS_SLOW)
+    path = record(folder, "disks", "run", lab_7(folder, "answers-before-disk", "alone-disks.scn"), "--seed", "2")
+    check_story(path, [r"harm: write \d+ -> ok", "step: disk-stall"], faults=["disk-stall server 1 "])
+    path = record(folder, "count", "run", lab_7(folder, "followers-never-commit", "commits.scn"), "--seed", "1")
+    check_story(path, ["harm: Entry"], faults=["Entry", ".*by the end"])  # its query cites no row
 
 
 def test_figure_8(folder):
-    if IS_SLOW:
-        schedule = os.path.join(folder, "8.schedule")
-        zksim("explore", "scenarios/protocols/explore/raft-figure-8.scn", "-j", "1", "-o", schedule)
-        marked = ["step: applied index=1 term=1", "step: leads term=4", "harm: applied index=1 term=2", "leads term=1", "leads term=2", "step: crash"]
-        check_story(record(folder, "8", "replay", schedule), marked, ["leads term=3", "restart server-1"], ["crash", "reset"])
+    needs(IS_SLOW)
+    schedule = os.path.join(folder, "8.schedule")
+    zksim("explore", "scenarios/protocols/explore/raft-figure-8.scn", "-j", "1", "-o", schedule)
+    marked = ["step: applied index=1 term=1", "step: leads term=4", "harm: applied index=1 term=2", "leads term=1", "leads term=2", "step: crash"]
+    check_story(record(folder, "8", "replay", schedule), marked, ["leads term=3", "restart server-1"], ["crash", "reset"])
 
 
 def test_lost_answer(folder: str) -> None:
@@ -245,9 +245,9 @@ def test_standing_znode(folder: str) -> None:
 
 def test_successor(folder):
     """A task stays with a dead worker.  The master that gave it has died too, so the next one should have moved it."""
-    if IS_SLOW:
-        path = record(folder, "next", "run", mistaken(folder, "11-master-workers", "forgets-the-dead", "reassigns.scn"), "--seed", "1")
-        check_story(path, ["harm: .*lost or stuck"], ["create /master", "getChildren /assign"], ["kill", "pause", "task-"])
+    needs(IS_SLOW)
+    path = record(folder, "next", "run", mistaken(folder, "11-master-workers", "forgets-the-dead", "reassigns.scn"), "--seed", "1")
+    check_story(path, ["harm: .*lost or stuck"], ["create /master", "getChildren /assign"], ["kill", "pause", "task-"])
 
 
 def test_named_node(folder: str) -> None:

@@ -75,10 +75,7 @@ expect 2 "'protocol' takes one file; name the others in it" "$zksim" run "$(scen
 expect 2 "store.rs is Rust; build it with 'rustc --crate-type staticlib'" "$zksim" run "$(scenario store.rs)"
 expect 2 "needs a C++ compiler, but there is no 'none++'; install the package g++" env CXX=none++ "$zksim" run "$here/store.scn"
 
-if ! is_slow; then
-    conclude languages
-    exit
-fi
+conclude_unless_slow languages
 
 # ---- what every command does with a store in either language ----
 # try_store SCENARIO

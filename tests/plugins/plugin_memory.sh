@@ -56,7 +56,7 @@ expect 1 'reads at offset 0 of a freed block' "$zksim" explore "$reuses" --set w
 expect 2 'real-chance.c: arc4random() is not in a node of zksim: use zksim_random()' "$zksim" run "$data/real-chance.scn"
 TZ=JST-9 LC_ALL=C.UTF-8 check_nodes "$data/outside.c" "$data/outside.c" all
 
-is_slow || { conclude plugin-memory; exit; }
+conclude_unless_slow plugin-memory
 
 expect 0 'as expected' "$zksim" run "$data/memory.scn"
 expect 1 'memory.c:18: reads at offset 40 of a freed block of 64 bytes, allocated at memory.c:11 and freed at memory.c:13' \

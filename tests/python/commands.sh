@@ -40,7 +40,7 @@ scenario short kept.py 'at 1s crash server for 100ms' 'run for 2s'
 expect 1 '"different_failures": [{"signature": "rules' "$zksim" sweep short.scn --flaw answers-early --seeds 1..2 -j 2 --format json --coverage
 expect 0 'answers-early' "$zksim" list flaws short.scn
 expect 0 'runs without sanitizers' "$zksim" run short.scn --sanitize
-is_slow || { conclude commands; exit; }
+conclude_unless_slow commands
 
 if is_slowest; then
     expect 1 'different failure' "$zksim" sweep short.scn --flaw answers-early --seeds 1..4 -j 2 --out kept --junit kept.xml

@@ -9,7 +9,7 @@ import sys
 from pathlib import Path
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
-from harness import IS_SLOW, IS_SLOWEST, SCRATCH, TOP, ZKSIM, check, run_tests
+from harness import IS_SLOW, IS_SLOWEST, SCRATCH, TOP, ZKSIM, check, needs, run_tests
 
 FOLDER = Path(SCRATCH.name)
 # Each peer greets the others, who note that in a set.
@@ -146,12 +146,12 @@ def test_invariant_in_runs():
 
 
 def test_checkpoint():
-    if IS_SLOWEST:
-        says("To continue", "explore", "peers.scn", "--flaw", "keeps-all-kinds", "--states", "20", "--checkpoint", "saved", status=1)
-        (FOLDER / "peers.py").write_text(PEERS + "# another program\n")
-        says("belongs to another exploration", "explore", "peers.scn", "--flaw", "keeps-all-kinds", "--resume", "saved", status=2)
-        (FOLDER / "peers.py").write_text(PEERS)
-        check(states("--flaw", "keeps-all-kinds", "--resume", "saved") == STATES, "other states after a checkpoint")
+    needs(IS_SLOWEST)
+    says("To continue", "explore", "peers.scn", "--flaw", "keeps-all-kinds", "--states", "20", "--checkpoint", "saved", status=1)
+    (FOLDER / "peers.py").write_text(PEERS + "# another program\n")
+    says("belongs to another exploration", "explore", "peers.scn", "--flaw", "keeps-all-kinds", "--resume", "saved", status=2)
+    (FOLDER / "peers.py").write_text(PEERS)
+    check(states("--flaw", "keeps-all-kinds", "--resume", "saved") == STATES, "other states after a checkpoint")
 
 
 # ---- raft.py, in the scenarios of raft.c ----
@@ -182,10 +182,10 @@ def test_raft_repeats():
 
 
 def test_debug_steps_back():
-    if IS_SLOW:
-        shown = zksim("debug", "short.scn", typed="goto 1900ms\nprint log\ngoto 5s\nprint log\ngoto 1900ms\nprint log\n")
-        early, late, again = (part.split("s> ")[0] for part in shown.split("print log\n")[1:])
-        check("client=client-1" in early and early.split("\n")[:-1] == again.split("\n")[:-1] and len(late) > len(early), shown)
+    needs(IS_SLOW)
+    shown = zksim("debug", "short.scn", typed="goto 1900ms\nprint log\ngoto 5s\nprint log\ngoto 1900ms\nprint log\n")
+    early, late, again = (part.split("s> ")[0] for part in shown.split("print log\n")[1:])
+    check("client=client-1" in early and early.split("\n")[:-1] == again.split("\n")[:-1] and len(late) > len(early), shown)
 
 
 def test_raft_is_explored():
@@ -196,15 +196,14 @@ def test_raft_is_explored():
 
 
 def test_raft_under_chaos():
-    if IS_SLOWEST:
-        for mistake in ("reads-alone", "truncates-always", "forgets-vote", "counts-earlier-terms"):
-            says("rules: broken-rule", "sweep", "raft/raft.scn", "--flaw", mistake, "--seeds", "1..2000", "--until-violated", "-j", "1", status=1)
-        says("1000 runs, 0 not as expected", "sweep", "raft/raft.scn", "--seeds", "1..1000", "--strict")
+    needs(IS_SLOWEST)
+    for mistake in ("reads-alone", "truncates-always", "forgets-vote", "counts-earlier-terms"):
+        says("rules: broken-rule", "sweep", "raft/raft.scn", "--flaw", mistake, "--seeds", "1..2000", "--until-violated", "-j", "1", status=1)
+    says("1000 runs, 0 not as expected", "sweep", "raft/raft.scn", "--seeds", "1..1000", "--strict")
 
 
 def test_shrink_and_why():
-    if not IS_SLOW:
-        return
+    needs(IS_SLOW)
     (FOLDER / "late.py").write_text("import zksim\nclass Peer(zksim.Node):\n    def start(self):\n        assert not disk.read(), 'again'\n"
                                     "        disk.replace(1)\ndisk = zksim.File('disk')\n")
     (FOLDER / "late.scn").write_text("protocol late.py\nnodes 2 peer\nat 1s pause peer-1 for 1s\nat 3s crash peer-2 for 1s\nrun for 9s\n")

@@ -124,3 +124,8 @@ conclude() {
     sanitizers_are_silent > /dev/null || failed 'a sanitizer reported an error'
     echo "$1: $(wc -l < "$tally/checks") checks, $(wc -l < "$tally/failures") failed"
 }
+
+# conclude_unless_slow NAME: ends a short run here, and the rest counts as skipped.
+conclude_unless_slow() {
+    is_slow || { echo 'SKIPPED: the rest needs a slower tier'; conclude "$1"; exit; }
+}

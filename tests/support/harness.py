@@ -1,4 +1,5 @@
 """What the tests in Python share.  Each is called as `SCRIPT ZKSIM [NAME...]`, and runs its functions test_NAME, or all of them."""
+import ast
 import contextlib
 import functools
 import inspect
@@ -8,6 +9,7 @@ import signal
 import subprocess
 import sys
 import tempfile
+import textwrap
 import time
 import traceback
 from pathlib import Path
@@ -26,6 +28,28 @@ TEST_SECONDS = 7200 if IS_SLOWEST else 900  # for a test, whatever it waits for
 def check(condition, what):
     if not condition:
         raise AssertionError(what)
+
+
+class Skipped(Exception):
+    pass
+
+
+def needs(condition, what="a slower tier"):
+    """Ends the test unless the condition holds, and it then counts as skipped."""
+    if not condition:
+        raise Skipped(what)
+
+
+def may_end_unseen(test):
+    """Whether it can return early, or is one `if` as a whole.  Either would count as a pass."""
+    def returns(node):
+        inner = [] if isinstance(node, ast.FunctionDef) else ast.iter_child_nodes(node)
+        return isinstance(node, ast.Return) or any(map(returns, inner))
+    if not inspect.isfunction(test) or test.__name__ == "<lambda>":
+        return False
+    function = ast.parse(textwrap.dedent(inspect.getsource(test))).body[0]
+    body = function.body[ast.get_docstring(function) is not None:]
+    return any(map(returns, body)) or (len(body) == 1 and isinstance(body[0], ast.If) and not body[0].orelse)
 
 
 def wait_until(condition, what):
@@ -82,16 +106,20 @@ def run_tests(names, fixture=shared_folder, wanted=sys.argv[2:]):
         sys.exit(f"{sys.argv[0]}: no test is called {name}")
     check(tests, "there is no test")
     signal.signal(signal.SIGALRM, give_up)
-    failed = 0
+    failed = skipped = 0
     for name in wanted or tests:
         signal.alarm(TEST_SECONDS)
         try:
+            check(not may_end_unseen(tests[name]), "only needs() may end a test early")
             with fixture() as value:
                 arguments = [value] if inspect.signature(tests[name]).parameters else []
                 tests[name](*arguments)
+        except Skipped as lack:
+            skipped += 1
+            print(f"SKIPPED: {name} needs {lack}")
         except Exception:  # whatever it was, the others are run
             failed += 1
             print(f"{sys.argv[0]}: {name} failed:\n{traceback.format_exc()}", file=sys.stderr)
         signal.alarm(0)
-    print(f"{script}: {len(wanted or tests)} tests, {failed} failed")
+    print(f"{script}: {len(wanted or tests)} tests, {failed} failed, {skipped} skipped")
     sys.exit(1 if failed else 0)
