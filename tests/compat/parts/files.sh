@@ -54,6 +54,13 @@ want 0 'digest 1d468c580a6fc5db' zksim check history-program.db
 also 'mutual-exclusion               holds'
 also 'always works leads to done within 3s holds'
 want 0 'works job=1 copy=0' zksim show history-program.db --rows 400
+want 0 'digest 4b8d382a17c02607' zksim check history-apache.db --strict
+also 'accepted bug replaced-container'
+also 'note: Apache ZooKeeper 3.8.0 ran from'
+want 1 'NOT as expected: 2 warnings' zksim check history-warnings.db --strict
+want 0 'NOT CHECKED' zksim check history-warnings.db
+also 'note: line 5'
+also 'digest ee772fe4f77041ed'
 
 # schedules: the same guarantee breaks, or the same moves are made
 want 0 'ac-agreement is violated' zksim replay found.schedule

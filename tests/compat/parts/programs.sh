@@ -18,6 +18,12 @@ want 0 'AssertionError: it counted twice' zksim run twice.scn
 # What 'zksim try' wrote.
 want 1 'AssertionError: it counted twice' zksim run tried/counter.scn --seed 1
 want 0 'AssertionError: it counted twice' zksim run tried/counter-shrunk.scn
+want 0 'as expected' zksim run tried-1.2/counter-calm.scn --strict
+want 1 'AssertionError: it counted twice' zksim sweep tried-1.2/counter-points.scn --seeds 1..6 -j 1
+want '0|1' 'digest' zksim run tried-1.2/counter.scn
+want 0 'AssertionError: it counted twice' zksim run tried-1.2/counter-shrunk.scn
+want 1 'AssertionError: it fails on purpose' zksim try -m fails --copies 1 -o module --long-pauses --without holders -v --verbose --znode /a=b
+want 2 'absent' zksim try --module absent
 
 want 0 '0 not as expected' zksim try counter.py --copies 2 --faults lose-answer,reset --seeds 1..1 -j 1 -o exact -- exact
 want_status 0 test -s exact/counter.scn

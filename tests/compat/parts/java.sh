@@ -1,0 +1,31 @@
+#!/usr/bin/env bash
+# A Java program runs with the released jar of zksim.Sim, and so does Apache's server.
+# shellcheck source-path=SCRIPTDIR source=../common.sh
+. "$(dirname "$0")/../common.sh"
+cd "$samples/java" || exit 2
+zookeeper=/usr/share/java/zookeeper.jar
+if ! command -v javac > /dev/null || [ ! -e $zookeeper ]; then
+    echo "SKIPPED: Java, because a JDK or ZooKeeper's jar is not installed"
+    exit 0
+fi
+
+compile=(javac -J-XX:TieredStopAtLevel=1 -proc:none)
+want_status 0 "${compile[@]}" -d released release/*.java
+want_status 0 jar --create --file zksim-1.jar -C released .
+want_status 0 zksim try --write-jar repository
+want_status 0 "${compile[@]}" -d classes -cp repository/zksim/zksim/1/zksim-1.jar:$zookeeper Every.java
+want 0 'as expected' zksim run every.scn --strict
+want 0 'accepted bug replaced-container' zksim run accepted.scn --apache $zookeeper --strict
+
+# A JVM takes seconds, so these only show that the option is read.
+want 2 'absent.jar' zksim try --class-path absent.jar --junit -D a=b --property c=d Every
+want 2 'absent.jar' zksim try --apache absent.jar --class-path classes:zksim-1.jar:$zookeeper Every
+want 2 'absent.jar' zksim assess calm --apache absent.jar
+want 2 'absent.jar' zksim compare calm --apache absent.jar --base absent.jar
+want 2 'absent.jar' zksim guard calm --apache absent.jar --base absent.jar -v --verbose
+want 2 'absent.jar' zksim shrink calm --apache absent.jar
+want 2 'absent.jar' zksim sweep calm --apache absent.jar
+want 2 'absent.jar' zksim why calm --apache absent.jar
+want 2 'Apache' zksim debug calm --apache absent.jar
+want 2 'Apache' zksim explore calm --apache absent.jar
+end_part
