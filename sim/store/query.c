@@ -59,11 +59,7 @@ static int allow_function(const char *name)
 static int allow_reading(const char *typed_table, const char *column, const char *view)
 {
     g_autofree char *table = g_ascii_strdown(typed_table, -1);
-    static const char *const results[] = {"verdicts", "rules", "sometimes", "warnings", NULL};
     static const char *const internal[] = {"dbstat", "bytecode", "tables_used", NULL};
-    if (g_strv_contains(results, table)) {
-        return refuse("the table %s holds results of the checks, so no rule can read it", table);
-    }
     if (g_strv_contains(internal, table) || g_str_has_prefix(table, "sqlite_") || g_str_has_prefix(table, "pragma_")) {
         return refuse("%s is no table of a history", table);
     }
@@ -150,7 +146,8 @@ static uint32_t bit_of(const char *table)
     return has_words ? 1U << TABLE_WORDS : strcmp(table, "run") == 0 ? 1U << TABLE_RUN : 0;
 }
 
-/* The authorizer misses a table that appears only in USING, so the compiled program is asked what it opens. */
+/* The authorizer misses a table that appears only in USING, and takes a query's own table for ours if it has that name.
+ * So the compiled program is asked what it opens. */
 static uint32_t tables_of(sqlite3_stmt *statement)
 {
     g_autofree char *sql = g_strconcat("EXPLAIN ", sqlite3_sql(statement), NULL);
@@ -230,6 +227,14 @@ static bool add_statement(struct query *query, const char *text, const char **at
         return false;
     }
     query->tables |= tables_of(statement);
+    static const char *const results[] = {"verdicts", "rules", "sometimes", "warnings"};
+    for (size_t i = 0; i < G_N_ELEMENTS(results); i++) {
+        if ((query->tables & bit_of(results[i])) != 0) {
+            refusal = g_strdup_printf("the table %s holds results of the checks, so no rule can read it", results[i]);
+            fail_at(text, start, refusal, error);
+            return false;
+        }
+    }
     return true;
 }
 

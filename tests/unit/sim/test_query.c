@@ -42,6 +42,7 @@ static void refusals(void)
         {"SELECT CURRENT_TIMESTAMP", "1: current_timestamp() is not allowed"},
         {"SELECT sqlite_version()", "1: sqlite_version() is not allowed"},
         {"SELECT * FROM v_verdicts", "1: the table verdicts holds results"},
+        {"SELECT 1 FROM nodes JOIN verdicts USING (id)", "1: the table verdicts holds results"},
         {"SELECT count(*) FROM warnings", "1: the table warnings holds results"},
         {"SELECT 1 WHERE EXISTS (SELECT 1 FROM Warnings)", "1: the table warnings holds results"},
         {"SELECT count(*) FROM SQLITE_MASTER", "1: sqlite_master is no table"},
