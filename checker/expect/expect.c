@@ -223,7 +223,7 @@ static void judge_service(const struct scenario *scenario, const struct record *
     g_free(limit);
 }
 
-static bool has_unaccepted_violation(const struct record *record)
+bool judge_has_violation(const struct record *record)
 {
     const struct verdict_row *row;
     for (guint i = 0; (row = verdict_shown(record, i)) != NULL; i++) {
@@ -238,7 +238,7 @@ static bool has_unaccepted_violation(const struct record *record)
 static void add_gaps(const struct record *record, bool must_hold_too, struct check_outcome *outcome)
 {
     outcome->asked = outcome->checked = 1;
-    bool is_violated = has_unaccepted_violation(record);
+    bool is_violated = judge_has_violation(record);
     for (guint i = 0; i < record->warnings->len && (must_hold_too || !is_violated); i++) {
         const struct warning_row *warning = record_warning_at(record, i);
         g_autofree char *text = record_copy(record, warning->text);

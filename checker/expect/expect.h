@@ -45,6 +45,9 @@ struct expectation_result expectation_result(const struct scenario *scenario, co
 /* Whether it expects a violation, and lets the guarantees that it does not name be violated too. */
 bool judge_tolerates_others(const struct scenario *scenario);
 
+/* Whether there is one that no accepted bug explains. */
+bool judge_has_violation(const struct record *record);
+
 bool judge_was_observed(const struct record *record, const struct observation_match *match);
 
 /* Adds each `expect observed` that nobody said to `why`. */

@@ -20,14 +20,19 @@ static void match_line(struct scenario_line *line, void *self)
     }
 }
 
-/* A history's scenario is parsed without its rules, so this goes by its text.  An inspection warns only of `usually`. */
-static uint32_t line_of_rule(const struct record *record, const struct verdict_row *rule)
+/* An inspection warns only of `usually`.  That line has nothing to say in a run that was cut down to a failure.  A
+ * history's scenario is parsed without its rules, so their lines come from its text. */
+static void warn_of_rule(const struct scenario *scenario, struct record *record, const struct verdict_row *rule)
 {
-    g_autofree char *name = record_copy(record, rule->guarantee);
-    struct wanted_line wanted = {inferred_of_rule(name) < 0 ? name : NULL, 0};
-    rule_each_line(record_octets(record, record->run.scenario_text), wanted.words != NULL ? "always" : "usually",
-                   match_line, &wanted);
-    return wanted.number;
+    g_autofree char *name = record_copy(record, rule->guarantee), *text = record_copy(record, rule->warning);
+    bool is_inferred = inferred_of_rule(name) >= 0;
+    if (*text == '\0' || (is_inferred && (judge_tolerates_others(scenario) || judge_has_violation(record)))) {
+        return;
+    }
+    struct wanted_line wanted = {is_inferred ? NULL : name, 0};
+    rule_each_line(record_octets(record, record->run.scenario_text), is_inferred ? "usually" : "always", match_line,
+                   &wanted);
+    record_warn_of_line(record, WARNING_IDLE, wanted.number, "%s", text);
 }
 
 /* A guarantee without a verdict, such as one that a search does not watch, was not checked either. */
@@ -72,11 +77,7 @@ void judge_warn_of_idle(const struct scenario *scenario, struct record *record)
         g_array_remove_range(record->warnings, i, record_warning_at(record, i)->kind == WARNING_IDLE);
     }
     for (guint i = 0; i < record->rules->len; i++) {
-        const struct verdict_row *rule = &g_array_index(record->rules, struct verdict_row, i);
-        g_autofree char *text = record_copy(record, rule->warning);
-        if (*text != '\0') {
-            record_warn_of_line(record, WARNING_IDLE, line_of_rule(record, rule), "%s", text);
-        }
+        warn_of_rule(scenario, record, &g_array_index(record->rules, struct verdict_row, i));
     }
     if (requests_only_failed_on_condition(record)) {
         record_warn(record, WARNING_LEFT_OUT,

@@ -111,13 +111,48 @@ static void account_for_healing(const struct account *account, const char *state
 
 /* ---- requests ---- */
 
-static bool has_any_asked(const struct account *account, const struct node_set *nodes)
+static void count_requests(struct account *account)
 {
-    uint32_t node = node_set_next(nodes, 0);
-    while (node != NODE_NONE && account->requests[node] == 0) {
-        node = node_set_next(nodes, node + 1);
+    for (guint i = 0; i < account->record->operations->len; i++) {
+        const struct operation_row *row = &g_array_index(account->record->operations, struct operation_row, i);
+        if ((uint32_t)row->client < account->ensemble->world->node_count && row->opcode != OP_CREATE_SESSION) {
+            account->requests[row->client]++;
+        }
     }
-    return node != NODE_NONE;
+}
+
+/* A client that waits for a connection acts too, if the scenario asks for something that such a wait can show. */
+static bool shows_by_waiting(const struct account *account, const struct node_set *clients)
+{
+    const struct scenario *scenario = account->scenario;
+    const struct record *record = account->record;
+    bool asks = scenario->quiet_from_ns != 0;
+    for (guint i = 0; i < scenario->expectations->len; i++) {
+        asks |= g_array_index(scenario->expectations, struct expectation, i).kind != EXPECT_ALL;
+    }
+    struct node_set connected = {{0}};
+    for (guint i = 0; i < record->sessions->len; i++) {
+        const struct session_row *row = &g_array_index(record->sessions, struct session_row, i);
+        if ((uint32_t)row->client < WORLD_NODES_MAX) {
+            (session_state_is_connected(row->state) ? node_set_add : node_set_remove)(&connected,
+                                                                                      (uint32_t)row->client);
+        }
+    }
+    for (uint32_t i = node_set_next(clients, 0); asks && i != NODE_NONE; i = node_set_next(clients, i + 1)) {
+        if (account->ensemble->world->nodes[i].life == LIFE_UP && !node_set_has(&connected, i)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool has_any_asked(const struct account *account, const struct node_set *clients, uint32_t more_than)
+{
+    uint32_t node = node_set_next(clients, 0);
+    while (node != NODE_NONE && account->requests[node] <= more_than) {
+        node = node_set_next(clients, node + 1);
+    }
+    return node != NODE_NONE || shows_by_waiting(account, clients);
 }
 
 /* Recipes and scripts take their clients first. */
@@ -136,7 +171,7 @@ static void account_for_workload(const struct account *account)
         } else if (plan->runners[i] < least) {
             LEFT_OUT(account, "the workload %s needs %u clients to show anything, and has %u", name, least,
                      plan->runners[i]);
-        } else if (plan->settings[i].kind != WORKLOAD_STRAWMAN && !has_any_asked(account, &plan->clients[i])) {
+        } else if (plan->settings[i].kind != WORKLOAD_STRAWMAN && !has_any_asked(account, &plan->clients[i], 0)) {
             LEFT_OUT(account, "no client of the workload %s ever made a request", name);
             return;
         }
@@ -152,14 +187,15 @@ static void account_for_script(const struct account *account)
     const struct script_line *line =
         &g_array_index(account->scenario->script_lines, struct script_line, account->index);
     const struct script *script = &g_array_index(ensemble->scripts, struct script, line->script);
-    uint32_t made = 0;
+    struct node_set clients = {{0}};
     for (uint32_t i = 0; i < ensemble->client_count; i++) {
-        made =
-            script_of(ensemble->scripts, i + 1) == script ? MAX(made, account->requests[ensemble->clients[i]]) : made;
+        if (script_of(ensemble->scripts, i + 1) == script) {
+            node_set_add(&clients, ensemble->clients[i]);
+        }
     }
     if (line->last_at_ns > 0 && line->last_at_ns >= (int64_t)ensemble->world->now) {
         LEFT_OUT(account, "an operation of a script never happened, because the run ended before its time");
-    } else if (line->requests > 0 && made <= line->requests_before) {
+    } else if (line->requests > 0 && !has_any_asked(account, &clients, line->requests_before)) {
         LEFT_OUT(account, "no client got as far as the first request of a script's line");
     }
 }
@@ -267,12 +303,7 @@ void account_for_lines(const struct simulation *simulation, struct record *recor
 {
     const struct scenario *scenario = simulation->scenario;
     struct account account = {simulation, scenario, simulation->ensemble, .record = record};
-    for (guint i = 0; i < record->operations->len; i++) {
-        const struct operation_row *row = &g_array_index(record->operations, struct operation_row, i);
-        if ((uint32_t)row->client < simulation->world->node_count && row->opcode != OP_CREATE_SESSION) {
-            account.requests[row->client]++;
-        }
-    }
+    count_requests(&account);
     for (guint i = 0; i < scenario->warnings->len; i++) {
         const struct scenario_warning *warning = &g_array_index(scenario->warnings, struct scenario_warning, i);
         record_add_warning(record, warning->kind, warning->line, warning->text);

@@ -116,7 +116,7 @@ static char *who_never_read(const struct world *world, const struct node_set *un
     for (uint32_t i = node_set_next(unread, 0); i != NODE_NONE; i = node_set_next(unread, i + 1)) {
         g_string_append_printf(what, " %s,", world->nodes[i].name);
     }
-    return g_string_free(g_string_append(what, " because a server reads it only when it starts"), FALSE);
+    return g_string_free(g_string_append(what, " which did not start with it"), FALSE);
 }
 
 void fate_record(const struct scenario *scenario, const struct ensemble *ensemble, const struct parsed_line *line,

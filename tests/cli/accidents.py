@@ -23,7 +23,7 @@ if __name__ == "__main__" and "ZKSIM_CAN_MOUNT" not in os.environ:
         os.execvp(UNSHARE[0], [*UNSHARE, sys.executable, *sys.argv])
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
-from harness import IS_SLOWEST, SCRATCH, TOP, ZKSIM, check, run_tests  # noqa: E402
+from harness import IS_SLOWEST, SCRATCH, TOP, ZKSIM, check, needs, run_tests  # noqa: E402
 
 CAN_MOUNT = bool(os.environ["ZKSIM_CAN_MOUNT"])
 PAGE = resource.getpagesize()
@@ -175,9 +175,7 @@ def fill_the_disk(line, first, share):
     if CAN_MOUNT:
         pages = sum(-(-size // PAGE) for size in sizes)
         subprocess.run(["mount", "-o", f"remount,nr_blocks={pages + int(share * (pages - 1))}", "disk"], check=True)
-    elif line.startswith("lab grade"):
-        print("accidents: SKIPPED: a full disk in a grading, because no file system can be mounted")
-        return
+    needs(CAN_MOUNT or not line.startswith("lab grade"), "a file system that it can mount")
     said = finish(start(line, file_size=None if CAN_MOUNT else int(share * max(sizes))), 3)
     check(contents() == first, f"the earlier results have changed: {sorted(contents())}\n{said}")
     check("unfinished" not in said, f"the staging folder is named: {said}")
@@ -294,9 +292,7 @@ STOPPED = {
 
 def kill_when_stopped(line, stopped, words):
     if line.startswith("plot"):
-        if not shutil.which("gnuplot"):
-            print("accidents: SKIPPED: gnuplot is missing")
-            return
+        needs(shutil.which("gnuplot"), "gnuplot")
         finish(start("run calm.scn --history calm.db"), 0)
     said = kill_until_it_ends(start(line, STOPPED=stopped), lambda _, __, state: state == "T")
     check(words in said, f"'{words}' is missing: {said}")

@@ -14,7 +14,7 @@ from collections import namedtuple
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
-from harness import SCRATCH, TOP, ZKSIM, check, run_tests
+from harness import SCRATCH, TOP, ZKSIM, check, needs, run_tests
 
 # Each mishap has the name of its kind of gap in JSON.
 MISHAPS = ("nothing-to-check", "budget", "worker-lost", "output-lost")
@@ -220,9 +220,8 @@ def obstacle(cell):
 
 
 def try_cell(name, mishap, cell):
-    if why := obstacle(cell):
-        print(f"outcomes: SKIPPED {name}: {why}")
-        return
+    why = obstacle(cell)
+    needs(why is None, f"another machine: {why}")
     for form in "text", "json":
         Path("empty-files").write_text("")
         done = shell(f"{cell.command} --format {form}")

@@ -86,7 +86,7 @@ def test_no_code_runs_unannounced():
 
 @log_loading()
 def test_plot_runs_nothing_of_a_history():
-    needs(shutil.which("gnuplot") and shutil.which("sqlite3"), "gnuplot and sqlite3")
+    needs(CAN_PLOT, "gnuplot and sqlite3")
     sh("zksim run small.scn --flaw notify-after-reply --seed 2 --record messages --history h.db", 1)
     sql("h.db", "UPDATE packet_types SET name = '$(mkdir${IFS}marker)'")
     sh("zksim plot messages h.db -o m.svg")

@@ -45,9 +45,7 @@ def may_end_unseen(test):
     def returns(node):
         inner = [] if isinstance(node, ast.FunctionDef) else ast.iter_child_nodes(node)
         return isinstance(node, ast.Return) or any(map(returns, inner))
-    if not inspect.isfunction(test) or test.__name__ == "<lambda>":
-        return False
-    function = ast.parse(textwrap.dedent(inspect.getsource(test))).body[0]
+    function = ast.parse(textwrap.dedent(inspect.getsource(getattr(test, "func", test)))).body[0]
     body = function.body[ast.get_docstring(function) is not None:]
     return any(map(returns, body)) or (len(body) == 1 and isinstance(body[0], ast.If) and not body[0].orelse)
 

@@ -69,6 +69,10 @@ static void warn_of_scenario(const struct explorer *explorer, struct record *rec
                     "ZooKeeper's guarantees to its clients were not watched, because the search does not read the "
                     "requests of Apache's C client; a sweep checks them");
     }
+}
+
+static void warn_of_faults(const struct scenario *scenario, struct record *record)
+{
     if (scenario->faults->len > 0 || scenario->has_chaos) {
         record_warn(record, WARNING_LEFT_OUT,
                     "the search ignores the scenario's %s; it tried only the faults of its plan",
@@ -167,6 +171,7 @@ void omissions_warn(const struct explorer *explorer, const struct rounds *rounds
     }
     if (explorer->scenario->plugins.program == NULL) {
         warn_of_reconfigs(explorer, record);
+        warn_of_faults(explorer->scenario, record);
         return;
     }
     if (has_datagrams) {
@@ -175,6 +180,7 @@ void omissions_warn(const struct explorer *explorer, const struct rounds *rounds
     warn_of_saving(explorer, record);
     warn_of_steps(explorer, record);
     warn_of_scenario(explorer, record);
+    warn_of_faults(explorer->scenario, record);
     if (rounds != NULL) {
         warn_of_rounds(rounds, record);
     }
