@@ -15,6 +15,7 @@ static void free_check(gpointer at)
     struct answered_check *check = at;
     g_free(check->name);
     g_free(check->explanation);
+    g_free(check->warning);
     g_free(check->cause);
     g_free(check);
 }
@@ -39,11 +40,12 @@ static void read_checks(struct bytes array, enum answered_kind kind, const char 
         struct answered_check *check = g_new(struct answered_check, 1);
         *check = (struct answered_check){.kind = kind,
                                          .name = json_text_or_empty(json, key),
+                                         .warning = json_get_text(json, "warning"),
                                          .holds = g_strcmp0(verdict, "holds") == 0,
                                          .is_violated = g_strcmp0(verdict, "violated") == 0};
         if (kind == ANSWERED_SOMETIMES) {
             check->checked = json_get_uint(json, "seen");
-            check->runs = json_get_uint(json, "runs");
+            check->runs = MAX(json_get_uint(json, "runs"), 1);
         } else if (verdict != NULL) {
             check->checked = json_get_uint(json, "checked");
         } else {
@@ -80,6 +82,50 @@ bool answer_has_checked(const command_answer *answer)
     return false;
 }
 
+/* ---- workers ---- */
+
+static void clear_finding(gpointer at)
+{
+    struct answered_finding *finding = at;
+    g_free(finding->signature);
+    g_free(finding->subject);
+    g_free(finding->headline);
+    g_free(finding->message);
+    g_free(finding->bug);
+}
+
+static GArray *read_findings(struct bytes array)
+{
+    GArray *findings = g_array_new(FALSE, FALSE, sizeof(struct answered_finding));
+    g_array_set_clear_func(findings, clear_finding);
+    for (struct json_item item = {0}; json_next(array, &item);) {
+        struct bytes json = item.value;
+        const struct answered_finding finding = {json_get_text(json, "signature"), json_get_text(json, "subject"),
+                                                 json_get_text(json, "summary"),   json_get_text(json, "message"),
+                                                 json_get_text(json, "known_bug"), json_get_bool(json, "of_rule"),
+                                                 json_get_bool(json, "main"),      json_get_bool(json, "unwanted")};
+        g_array_append_val(findings, finding);
+    }
+    return findings;
+}
+
+static void clear_note(gpointer note)
+{
+    g_free(((struct answered_note *)note)->text);
+}
+
+static GArray *read_notes(struct bytes array)
+{
+    GArray *notes = g_array_new(FALSE, FALSE, sizeof(struct answered_note));
+    g_array_set_clear_func(notes, clear_note);
+    for (struct json_item item = {0}; json_next(array, &item);) {
+        struct answered_note note = {(unsigned)json_get_uint(item.value, "kind"), json_get_text(item.value, "text"), 0};
+        json_read_int(json_member(item.value, "value"), &note.value);
+        g_array_append_val(notes, note);
+    }
+    return notes;
+}
+
 /* ---- runs ---- */
 
 static uint64_t digest_of(struct bytes json, const char *name)
@@ -111,7 +157,7 @@ static void read_run(struct bytes json, command_answer *answer)
     struct bytes behaviour = json_member(json, "behaviour"), measures = json_member(json, "measures");
     answer->run.is_there = json_member(json, "digest").data != NULL && json_member(json, "seed").data != NULL;
     answer->run.as_expected = json_get_bool(json, "as_expected");
-    answer->run.error = json_get_text(json, "error");
+    answer->run.assertion = json_get_text(json, "assertion");
     g_autofree char *tested = json_get_text(json_member(json, "causes"), "guarantee");
     g_autofree char *causes = json_get_text(json_member(json, "causes"), "sentence");
     answer->run.causes =
@@ -179,9 +225,12 @@ static void read_found(struct bytes json, command_answer *answer)
 
 command_answer *answer_decode(const char *text)
 {
-    g_autoptr(GString) buffer = g_string_new(NULL);
+    GString *buffer = g_string_new(NULL);
     struct bytes json = json_parse(text, strcspn(text, "\n"), buffer);
-    command_answer *answer = g_new0(command_answer, 1);
+    command_answer *answer = g_new(command_answer, 1);
+    *answer = (command_answer){.buffer = buffer, .json = json, .run.error = json_get_text(json, "error")};
+    answer->notes = read_notes(json_member(json, "notes"));
+    answer->findings = read_findings(json_member(json, "findings"));
     answer->seed = json_get_uint(json, "seed");
     answer->checks = g_ptr_array_new_with_free_func(free_check);
     read_checks(json_member(json, "rules"), ANSWERED_RULE, "rule", answer->checks);
@@ -197,6 +246,8 @@ command_answer *answer_decode(const char *text)
     }
     if (json_get_bool(json, "summary")) {
         read_summary(json, answer);
+    } else if (json_get_bool(json, "worker")) {
+        answer->run.is_refused = json_get_bool(json, "refused");
     } else {
         read_run(json, answer);
         read_exploration(json, answer);
@@ -217,7 +268,11 @@ void answer_free(command_answer *answer)
     g_ptr_array_unref(answer->checks);
     g_ptr_array_unref(answer->policies);
     outcome_clear(&answer->outcome);
+    g_string_free(answer->buffer, TRUE);
+    g_array_unref(answer->findings);
+    g_array_unref(answer->notes);
     g_free(answer->run.error);
+    g_free(answer->run.assertion);
     g_free(answer->run.causes);
     g_free(answer->sweep.signature);
     g_free(answer->sweep.incomplete_because);
@@ -250,6 +305,12 @@ static char *last_message(const char *errors)
     }
     printable_shorten(text, 0, COMPLAINT_MAX);
     return g_string_free(text, text->len == 0);
+}
+
+char *answer_assertion(const struct child *child)
+{
+    const char *end = child->end == CHILD_INTERNAL_ERROR ? strstr(child->reason, ": ") : NULL;
+    return end == NULL ? NULL : g_strndup(child->reason, (gsize)(end - child->reason));
 }
 
 char *answer_complaint(const struct child *child)

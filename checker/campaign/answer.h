@@ -1,14 +1,16 @@
-/* answer.h -- Decodes what another zksim has printed with --format json (docs/reference/json.md).
+/* answer.h -- What a worker answers, or what another zksim has printed with --format json (docs/reference/json.md).
  *
- * That program may be of any release, and may have died half way.  So a missing member is 0, false or NULL.
+ * Such a program may be of any release, and may have died half way.  So a missing member is 0, false or NULL.
  */
 #ifndef CHECKER_CAMPAIGN_ANSWER_H
 #define CHECKER_CAMPAIGN_ANSWER_H
 
+#include "checker/finding.h"
 #include "checker/outcome.h"
 #include "checker/policy.h"
 #include "checker/timeline/measures.h"
 #include "sim/host/child.h"
+#include "sim/scenario/scenario.h"
 
 /* Rules come first, because each is more exact than the guarantee `rules`. */
 enum answered_kind { ANSWERED_RULE, ANSWERED_GUARANTEE, ANSWERED_SOMETIMES };
@@ -20,7 +22,23 @@ struct answered_check {
     uint64_t checked;        /* how often it had something to check, or was seen; a sweep counts runs */
     uint64_t runs;           /* of a sweep that looked for a `sometimes` line */
     char *explanation;       /* of a violation */
+    char *warning;           /* says what a rule left unchecked, or is NULL */
     char *cause;             /* tells violations apart; it lacks numbers and folders, which differ between versions */
+};
+
+struct answered_finding {
+    char *signature, *subject, *headline;
+    char *message; /* is a program's own, or else the headline; it is printable */
+    char *bug;     /* is the known bug, or NULL */
+    bool is_of_rule, is_main;
+    bool is_unwanted; /* It is the first of its verdict, and the scenario does not allow it. */
+};
+
+/* What only one search wants to know of a run.  That search numbers the kinds. */
+struct answered_note {
+    unsigned kind;
+    char *text;
+    int64_t value;
 };
 
 struct run_figures {
@@ -41,14 +59,19 @@ enum answered_end {
 
 /* One line.  Only the part for the command that printed it has a meaning. */
 typedef struct command_answer {
+    GString *buffer;
+    struct bytes json; /* is the whole line, in that buffer */
     uint64_t seed;
+    GArray *findings, *notes;     /* Only workers have these. */
     GPtrArray *checks;            /* struct answered_check, in the order of their kinds */
     GPtrArray *policies;          /* struct answered_policy, of a run or a sweep */
     struct check_outcome outcome; /* If the release prints none, its warnings are the gaps. */
     struct {
         bool is_there, as_expected;
+        bool is_refused; /* The error is the scenario's. */
         char *error;
-        char *causes; /* the sentences of --report */
+        char *assertion; /* is FILE:LINE if one of zksim's has failed, or NULL */
+        char *causes;    /* the sentences of --report */
         struct run_figures figures;
     } run;
     struct {
@@ -70,6 +93,15 @@ typedef struct command_answer {
     } found; /* by drawn or shrink */
 } command_answer;
 
+/* A worker writes the members of a judged run, and the elements of "notes" (answer_write.c). */
+void answer_write_run(GString *out, const struct scenario *scenario, const struct record *record);
+void answer_write_note(GString *out, unsigned kind, const char *text, int64_t value);
+
+/* Writes "verdicts", "rules" and "sometimes".  `add_finding` adds to a row.  If it is NULL, the guarantees that had
+ * nothing to check are left out. */
+void answer_write_checks(GString *out, const struct record *record,
+                         void (*add_finding)(GString *out, const struct finding *finding));
+
 /* Reads the first line of the text.  The result is never NULL. */
 command_answer *answer_decode(const char *text);
 
@@ -84,6 +116,9 @@ const struct answered_check *answer_violation(const command_answer *answer, cons
 
 /* If there are rules, only they count.  A protocol that does nothing does not crash either. */
 bool answer_has_checked(const command_answer *answer);
+
+/* Returns FILE:LINE in a new string if an assertion has ended that zksim, or NULL. */
+char *answer_assertion(const struct child *child);
 
 /* Says why a zksim gave no answer, in one line and a new string. */
 char *answer_complaint(const struct child *child);

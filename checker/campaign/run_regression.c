@@ -3,9 +3,8 @@
 #include <string.h>
 
 #include "checker/campaign/campaign.h"
-#include "checker/expect/expect.h"
+#include "checker/expect/judged_run.h"
 #include "checker/expect/regression.h"
-#include "checker/passes/check_all.h"
 #include "checker/runs/repeat.h"
 #include "protocol/base/random.h"
 #include "sim/host/terminal.h"
@@ -98,7 +97,7 @@ static bool try_seed(const struct seed_run *run, uint64_t seed, struct seed_resu
 {
     const struct run_options *options = run->options;
     const struct scenario *saved = run->order->scenario;
-    struct scenario *scenario =
+    g_autoptr(owned_scenario) scenario =
         scenario_parse(saved->name, saved->text, strlen(saved->text), seed, run_vocabulary(), error);
     if (scenario == NULL) {
         return false;
@@ -109,28 +108,18 @@ static bool try_seed(const struct seed_run *run, uint64_t seed, struct seed_resu
     if (run->trial->shifts) {
         result->shift_ns = shift_faults(scenario, draw_shift(seed));
     }
-    const struct simulation_options simulation = {
-        .seed = seed,
-        .level = RECORD_OPS,
-        .flaws = options->flaws,
-        .settings = &options->settings,
-        .version = program_version,
-        .load_disks = options->load_disks,
-    };
+    const struct simulation_options simulation = run_simulation_options(options, seed, RECORD_OPS);
     repeat_now_running(saved->name, seed, options);
-    struct record *record = record_new();
-    bool ok = run_add_own(scenario, options, error) && simulation_run(scenario, &simulation, record, error);
-    if (ok) {
+    g_autoptr(owned_record) record =
+        run_add_own(scenario, options, error) ? judged_rerun(scenario, &simulation, error) : NULL;
+    if (record != NULL) {
         const struct regression regression = {.scenario = scenario};
-        check_all(record);
         regression_add_violations(run->trial->shifts ? &regression : NULL, record, broke);
         result->was_checked = regression_was_checked(&regression, record);
         result->is_judged = regression_is_judged(&regression, record);
     }
     repeat_now_running(NULL, 0, NULL);
-    record_free(record);
-    scenario_free(scenario);
-    return ok;
+    return record != NULL;
 }
 
 static void work(void *self, const struct campaign_task *task, GString *answer)

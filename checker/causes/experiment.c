@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "checker/expect/trees.h"
+#include "checker/expect/judged_run.h"
 #include "checker/passes/rules/expectations.h"
 #include "checker/runs/repeat.h"
 #include "checker/shrink/reruns/attempt.h"
@@ -107,21 +107,17 @@ struct experiment *experiment_run(const struct experiment_order *order)
     }
     struct experiment *experiment = g_new(struct experiment, 1);
     *experiment = (struct experiment){.scenario = order->scenario, .record = record_new()};
-    struct simulation_options options = {.seed = original->run.seed,
-                                         .level = RECORD_MESSAGES,
-                                         .version = program_version,
-                                         .events_most = 4 * RUN_EVENTS_MOST / weight,
-                                         .trail = simulation_trail_new()};
+    uint64_t seed = original->run.seed;
     /* A smaller run may miss the same expectation for another reason than the one that its author has seen. */
     if (!order->keeps_scenario && (order->scenario->has_chaos || !expectation_is_missed(order->finding))) {
-        shrink_first(order, MIN(jobs, POOL_JOBS_MAX), experiment, &options.seed);
+        shrink_first(order, MIN(jobs, POOL_JOBS_MAX), experiment, &seed);
     }
-    if (experiment->small == NULL) {
-        options.flaws = order->options->flaws;
-        options.settings = &order->options->settings;
-    }
-    if (simulation_run(experiment->scenario, &options, experiment->record, NULL)) {
-        check_run(experiment->scenario, &options, experiment->record);
+    struct simulation_options options =
+        run_simulation_options(experiment->small == NULL ? order->options : NULL, seed, RECORD_MESSAGES);
+    options.events_most = 4 * RUN_EVENTS_MOST / weight;
+    options.trail = simulation_trail_new();
+    if (judged_run(experiment->scenario, &options, (struct judging){.repeats = REPEATS_FOR_TREES}, experiment->record,
+                   NULL)) {
         g_autofree char *signature = signature_to_keep(order->finding);
         experiment->finding = finding_with_signature(experiment->record, signature);
     }

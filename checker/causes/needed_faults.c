@@ -1,7 +1,7 @@
 #include "checker/causes/needed_faults.h"
 
+#include "checker/expect/judged_run.h"
 #include "checker/paired.h"
-#include "checker/passes/check_all.h"
 #include "checker/shrink/reruns/attempt.h"
 #include "checker/shrink/signature.h"
 #include "sim/host/lost.h"
@@ -68,8 +68,8 @@ static void work(void *self, const void *question, GString *answer)
                                                .pauses_ns = &rerun.from_ns,
                                                .pause_count = rerun.from_ns > 0};
     struct record *record = record_new();
-    if (simulation_run(&scenario, &options, record, NULL) && record->run.finished) {
-        check_all(record);
+    if (judged_run(&scenario, &options, (struct judging){REPEATS_NEVER, .skips_unfinished = true}, record, NULL) &&
+        record->run.finished) {
         g_string_append_c(answer, fails_alike(reruns, record) ? 1 : 0);
     }
     record_free(record);

@@ -100,16 +100,9 @@ void course_close(struct course *course)
 static bool run_scenario(const struct course *course, world_gate *gate, void *gate_self, struct record *record,
                          GError **error)
 {
-    const struct simulation_options options = {
-        .seed = course->seed,
-        .level = RECORD_MESSAGES,
-        .flaws = course->options->flaws,
-        .settings = &course->options->settings,
-        .version = program_version,
-        .load_disks = course->options->load_disks,
-        .gate = gate,
-        .gate_self = gate_self,
-    };
+    struct simulation_options options = run_simulation_options(course->options, course->seed, RECORD_MESSAGES);
+    options.gate = gate;
+    options.gate_self = gate_self;
     return simulation_run(course->scenario, &options, record, error);
 }
 

@@ -1,6 +1,6 @@
 #include "checker/expect/cause.h"
 
-#include "checker/expect/trees.h"
+#include "checker/expect/judged_run.h"
 #include "checker/guarantee.h"
 #include "checker/shrink/signature.h"
 #include "protocol/flaw_history.h"
@@ -81,10 +81,9 @@ static void rerun_in_child(void *data)
 {
     struct rerun *rerun = data;
     const struct search *search = rerun->search;
-    struct record *record = record_new();
-    rerun->has_run = simulation_run(search->scenario, &search->options, record, NULL);
+    const struct record *record = judged_rerun(search->scenario, &search->options, NULL);
+    rerun->has_run = record != NULL;
     if (rerun->has_run) {
-        check_run(search->scenario, &search->options, record);
         rerun->events = record->run.events;
         rerun->is_violated = shows(record, search->cause->guarantee, search->signature);
     }

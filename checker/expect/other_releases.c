@@ -1,6 +1,7 @@
 #include "checker/expect/other_releases.h"
 
-#include "checker/passes/check_all.h"
+#include "checker/expect/judged_run.h"
+#include "checker/finding.h"
 #include "checker/passes/rules/expectations.h"
 #include "protocol/flaw_history.h"
 #include "sim/host/child.h"
@@ -34,8 +35,9 @@ static void rerun_in_child(void *data)
     flaws_remove(&options.repaired, &rerun->scenario->flaws);
     flaws_remove(&options.repaired, &options.flaws);
     struct record *record = record_new();
-    if (simulation_run(rerun->scenario, &options, record, NULL) && record->run.finished) {
-        check_all(record);
+    if (judged_run(rerun->scenario, &options, (struct judging){REPEATS_NEVER, .skips_unfinished = true}, record,
+                   NULL) &&
+        record->run.finished) {
         const struct verdict_row *row = verdict_named(record, rerun->rule);
         rerun->verdict = row == NULL ? VERDICT_UNKNOWN : row->verdict;
     }

@@ -18,9 +18,11 @@
 #define REPEATABLE_ERROR repeatable_error_quark()
 GQuark repeatable_error_quark(void);
 
-/* This is simulation_run() and check_run(), for options without a gate.  It also fails, with REPEATABLE_ERROR, if the
- * run is repeated and differs. */
-bool repeatable_run(const struct scenario *scenario, const struct simulation_options *options, struct record *record,
-                    GError **error);
+/* Gives the options a gate that fills the returned array.  Returns NULL if no external program runs. */
+GArray *repeatable_mark(const struct scenario *scenario, struct simulation_options *options);
+
+/* Takes the checked record of that run.  Fails with REPEATABLE_ERROR if the run is repeated and differs. */
+bool repeatable_check(const struct scenario *scenario, const struct simulation_options *options,
+                      const struct record *record, GArray *marks, GError **error);
 
 #endif

@@ -4,6 +4,7 @@
 #include "checker/campaign/answer.h"
 #include "checker/explore/monitors/monitor.h"
 #include "checker/labs/lab.h"
+#include "checker/passes/check_all.h"
 #include "sim/host/installed.h"
 #include "sim/host/scratch.h"
 #include "sim/words/shell_word.h"
@@ -45,34 +46,24 @@ static char *output_of(const char *const *arguments, unsigned seconds, GError **
     return g_strdup(child->output->str);
 }
 
-/* The report that `zksim replay` writes beside the schedule, in a new string.  The ending of its name chooses the form. */
-static char *report_of(const char *schedule, const char *ending, GError **error)
+/* The story does not name the temporary schedule, which the student cannot use. */
+static bool tell(const struct lab_part *part, const char *schedule, const struct lab_options *options,
+                 struct lab_result *result, GError **error)
 {
-    g_autofree char *path = g_strconcat(schedule, ending, NULL);
-    g_autofree char *verdicts = output_of((const char *const[]){"replay", schedule, "--report", path, NULL}, 0, error);
-    char *report = NULL;
-    if (verdicts != NULL) {
-        g_file_get_contents(path, &report, NULL, error);
-    }
-    return report;
-}
-
-static bool tell(const struct lab_part *part, const char *schedule, struct lab_result *result, GError **error)
-{
-    g_autofree char *report = report_of(schedule, ".txt", error);
-    if (report == NULL) {
+    g_autofree char *history = g_strconcat(schedule, ".db", NULL);
+    g_autofree char *page = g_strconcat(schedule, ".html", NULL);
+    g_autofree char *verdicts =
+        output_of((const char *const[]){"replay", schedule, "--history", history, "--report", page, NULL}, 0, error);
+    g_autoptr(owned_record) record = verdicts == NULL ? NULL : store_load(history, error);
+    if (record == NULL) {
         return false;
     }
-    /* The first paragraph and the last name the temporary schedule, which the student cannot use. */
-    const char *first = strstr(report, "\n\n");
-    const char *last = g_strrstr(report, "\n\n");
-    GString *why = first == last ? g_string_new(report) : g_string_new_len(first + 2, last - first);
-    g_string_append(why, "To see it again, in the folder of your file:\n  zksim explore");
-    shell_add_path(why, part->scenario);
-    g_string_append(why, " -o found.schedule\n  zksim replay found.schedule\n");
-    result->why = g_string_free(why, FALSE);
-    result->page = report_of(schedule, ".html", error);
-    return result->page != NULL;
+    check_restore_findings(record);
+    g_autoptr(GString) repeat = g_string_new("zksim explore");
+    shell_add_path(repeat, part->scenario);
+    g_string_append(repeat, " -o found.schedule\n  zksim replay found.schedule");
+    return options->tell(&(struct lab_failure){.found = record, .repeat = repeat->str}, result, error) &&
+           g_file_get_contents(page, &result->page, NULL, error);
 }
 
 static const struct bound_rule *find_rule(const struct bound_rules *rules, const char *text)
@@ -117,7 +108,7 @@ static bool is_conclusive(enum answered_end end)
     return end == ANSWERED_COMPLETE || end == ANSWERED_STATES || end == ANSWERED_DEPTH;
 }
 
-bool lab_search(const struct lab_part *part, const struct scenario *scenario, GString *reason, GString *notes,
+bool lab_search(const struct lab_part *part, const struct scenario *scenario, struct lab_search_output output,
                 struct lab_result *result, GError **error)
 {
     g_autoptr(GError) problem = NULL;
@@ -137,11 +128,11 @@ bool lab_search(const struct lab_part *part, const struct scenario *scenario, GS
     }
     g_autoptr(command_answer) answer = answer_decode(json);
     if (answer_violation(answer, NULL) != NULL) {
-        return tell(part, schedule, result, error);
+        return tell(part, schedule, output.options, result, error);
     }
     result->is_over_limit = !is_conclusive(answer->explore.end);
     if (result->is_over_limit) {
-        g_string_append_printf(reason,
+        g_string_append_printf(output.reason,
                                "The search through the orders of events ran out of %s, so it says nothing.\n"
                                "Look for variables, such as counters, that make equal states differ.\n",
                                *json == '\0' ? "CPU time" : "memory");
@@ -151,9 +142,9 @@ bool lab_search(const struct lab_part *part, const struct scenario *scenario, GS
     result->has_searched = true;
     result->has_stopped_search = result->has_stopped_search || answer->explore.end != ANSWERED_COMPLETE;
     if (answer->explore.end == ANSWERED_STATES) {
-        g_string_append_printf(notes, "  %s: the search stopped at its limit of states\n", name);
+        g_string_append_printf(output.notes, "  %s: the search stopped at its limit of states\n", name);
     }
-    judge_idle(name, scenario, answer, reason, notes);
-    result->is_idle = reason->len > 0;
+    judge_idle(name, scenario, answer, output.reason, output.notes);
+    result->is_idle = output.reason->len > 0;
     return true;
 }

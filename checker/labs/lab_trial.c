@@ -1,10 +1,10 @@
 /* Runs one test of a lab: each of its scenarios with each seed, until a run fails. */
 #include <string.h>
 
+#include "checker/expect/judged_run.h"
 #include "checker/guarantee.h"
 #include "checker/labs/lab.h"
 #include "checker/labs/lab_demands.h"
-#include "checker/passes/check_all.h"
 #include "checker/runs/repeat.h"
 #include "sim/host/scratch.h"
 #include "sim/plugin/contain.h"
@@ -62,7 +62,8 @@ static bool simulate(const struct trial *trial, const struct run *run, const str
     struct lab_failure failure = {.scenario = scenario};
     unsigned runaways = exec_runaways();
     contain_hurry(result->hurries);
-    if (!simulation_run(scenario, &options, trial->record, error)) {
+    if (!judged_run(scenario, &options, (struct judging){REPEATS_NEVER, .skips_unfinished = true}, trial->record,
+                    error)) {
         return false;
     }
     result->has_runaway = exec_runaways() != runaways;
@@ -79,7 +80,6 @@ static bool simulate(const struct trial *trial, const struct run *run, const str
         failure.events_most = MIN(options.events_most, FLOOD_SHOWN);
         return tell(trial, run, failure, error);
     }
-    check_all(trial->record);
     g_autoptr(GString) reason = g_string_new(NULL);
     const struct lab_demands demands = {.is_own_scenario = run->part->frame != NULL,
                                         .trusts_invariant = trial->runs_given};
@@ -97,7 +97,8 @@ static bool simulate(const struct trial *trial, const struct run *run, const str
 static bool search(const struct trial *trial, const struct run *run, const struct scenario *scenario, GError **error)
 {
     g_autoptr(GString) reason = g_string_new(NULL);
-    if (!lab_search(run->part, scenario, reason, trial->notes, trial->result, error)) {
+    if (!lab_search(run->part, scenario, (struct lab_search_output){trial->options, reason, trial->notes},
+                    trial->result, error)) {
         return false;
     }
     bool ok =

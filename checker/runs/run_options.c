@@ -178,6 +178,18 @@ void run_options_clear(struct run_options *options)
     g_strfreev(options->set_pairs);
 }
 
+struct simulation_options run_simulation_options(const struct run_options *options, uint64_t seed,
+                                                 enum record_level level)
+{
+    struct simulation_options simulation = {.seed = seed, .level = level, .version = program_version};
+    if (options != NULL) {
+        simulation.flaws = options->flaws;
+        simulation.settings = &options->settings;
+        simulation.load_disks = options->load_disks;
+    }
+    return simulation;
+}
+
 bool run_is_offered(const char *command, const struct scenario *scenario, GError **error)
 {
     if (scenario->plugins.program == NULL) {

@@ -7,6 +7,11 @@
 #include "sim/run/simulation.h"
 #include "sim/scenario/scenario.h"
 
+typedef struct record owned_record;
+typedef struct scenario owned_scenario;
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(owned_record, record_free)
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(owned_scenario, scenario_free)
+
 enum format {
     FORMAT_TEXT,
     FORMAT_JSON,
@@ -42,6 +47,10 @@ struct run_options {
 
 bool run_options_check(struct run_options *options, GError **error);
 void run_options_clear(struct run_options *options);
+
+/* What the options mean for the run of one seed.  They may be NULL, and must outlive the result. */
+struct simulation_options run_simulation_options(const struct run_options *options, uint64_t seed,
+                                                 enum record_level level);
 
 /* The scenario in a file, or of that name (checker/runs/scenario_files.h), as the seed and the options make it. */
 struct scenario *run_load_scenario(const char *path, uint64_t seed, const struct run_options *options, GError **error);

@@ -3,11 +3,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "checker/expect/trees.h"
+#include "checker/expect/judged_run.h"
 #include "checker/guarantee.h"
-#include "checker/shrink/reruns/shrinking.h"
-#include "plots/page/story_file.h"
-#include "plots/story/experiment_text.h"
+#include "plots/failures/follow_up.h"
 #include "sim/host/interrupt.h"
 #include "sim/host/lost.h"
 #include "sim/host/parent.h"
@@ -118,81 +116,24 @@ bool failures_check(const char *folder, const struct sweep_job *job, GError **er
 static bool write_history(const struct failure *failure, const char *folder, const struct run_options *options,
                           GError **error)
 {
-    struct scenario *scenario = run_load_scenario(failure->scenario, failure->seed, options, error);
+    g_autoptr(owned_scenario) scenario = run_load_scenario(failure->scenario, failure->seed, options, error);
     if (scenario == NULL) {
         return false;
     }
-    char *history = g_build_filename(folder, "history.db", NULL);
-    struct record *record = record_new();
-    struct simulation_options simulation = {.seed = failure->seed,
-                                            .level = options->level,
-                                            .flaws = options->flaws,
-                                            .settings = &options->settings,
-                                            .version = program_version,
-                                            .command = failure->command};
+    g_autofree char *history = g_build_filename(folder, "history.db", NULL);
+    g_autoptr(owned_record) record = record_new();
+    struct simulation_options simulation = run_simulation_options(options, failure->seed, options->level);
+    simulation.command = failure->command;
     simulation.store = store_create(history, error);
-    bool ok = simulation.store != NULL;
-    if (ok && !simulation_run(scenario, &simulation, record, error)) {
-        store_abandon(simulation.store);
-        ok = false;
-    } else if (ok) {
-        check_run(scenario, &simulation, record);
-        ok = store_finish(simulation.store, record, error);
-    }
-    record_free(record);
-    g_free(history);
-    scenario_free(scenario);
-    return ok;
+    return simulation.store != NULL &&
+           judged_run(scenario, &simulation, (struct judging){.repeats = REPEATS_FOR_TREES}, record, error);
 }
 
-/* What reruns have found for a failure's folder; NULL where they have not. */
-struct found {
-    struct scenario *scenario;
-    struct record *record;
-    struct experiment *experiment;
-    char *shrunk;
-};
-
-/* The reports show messages.  The history need not have them, so the run is made once more.  With `jobs`, reruns look for
- * the causes. */
-static bool run_for_reports(struct found *found, const struct failure *failure, const struct run_options *options,
-                            unsigned jobs, GError **error)
-{
-    found->scenario = run_load_scenario(failure->scenario, failure->seed, options, error);
-    if (found->scenario == NULL) {
-        return false;
-    }
-    found->record = record_new();
-    struct simulation_options simulation = {.seed = failure->seed,
-                                            .level = RECORD_MESSAGES,
-                                            .flaws = options->flaws,
-                                            .settings = &options->settings,
-                                            .version = program_version};
-    if (!simulation_run(found->scenario, &simulation, found->record, error)) {
-        return false;
-    }
-    check_run(found->scenario, &simulation, found->record);
-    if (jobs > 0) {
-        found->experiment =
-            experiment_of_run(found->record, (struct experiment_order){found->scenario, options, .jobs = jobs});
-    }
-    return true;
-}
-
-static void found_clear(struct found *found)
-{
-    g_clear_pointer(&found->shrunk, g_free);
-    g_clear_pointer(&found->experiment, experiment_free);
-    g_clear_pointer(&found->record, record_free);
-    g_clear_pointer(&found->scenario, scenario_free);
-}
-
-static bool write_reports(const struct failure *failure, const char *folder, const struct found *found, GError **error)
+static bool write_reports(const char *folder, const struct follow_up *found, GError **error)
 {
     g_autofree char *page = g_build_filename(folder, "report.html", NULL);
     g_autofree char *report = g_build_filename(folder, "report.txt", NULL);
-    return story_write_tested(page, found->record, failure->command, found->experiment, error) &&
-           story_write_tested(report, found->record, failure->command, found->experiment, error);
+    return follow_up_write(found, page, error) && follow_up_write(found, report, error);
 }
 
 /* A run that has no end (the program dies) is made once more in a process of its own: the history goes as far as it went, and error.txt is what
@@ -212,34 +153,6 @@ static bool write_last_words(const struct failure *failure, const char *folder, 
     lost_note(child, "a rerun");
     g_autofree char *words = g_strconcat(failure->signature, "\n", child->errors->str, NULL);
     return lost_nothing(error) && write_text(folder, "error.txt", words, error);
-}
-
-/* Returns the text of shrunk.scn in a new string; NULL if the failure cannot be shrunk. */
-static char *shrunk_text(const struct failure *failure, const char *folder, const struct run_options *options,
-                         unsigned jobs)
-{
-    char *guarantee = failure_guarantee(failure);
-    g_autofree char *output = g_build_filename(folder, "shrunk.scn", NULL);
-    struct shrink_order order = {.path = failure->scenario,
-                                 .seed = failure->seed,
-                                 .options = options,
-                                 .guarantee = guarantee,
-                                 .output = output,
-                                 .jobs = jobs,
-                                 .effort_max = SHRINK_EFFORT,
-                                 .budget_us = SHRINK_BUDGET_US};
-    enum guarantee_id id;
-    struct shrink_outcome outcome = {0};
-    GError *problem = NULL;
-    bool is_shrunk = guarantee_find(guarantee, &id) && shrink_failure(&order, &outcome, &problem);
-    char *text = is_shrunk ? g_strdup(outcome.text) : NULL;
-    if (problem != NULL) {
-        fprintf(stderr, "zksim: not shrunk: %s\n", problem->message);
-        g_error_free(problem);
-    }
-    shrink_outcome_clear(&outcome);
-    g_free(guarantee);
-    return text;
 }
 
 /* ---- whole folders ---- */
@@ -290,7 +203,7 @@ enum part {
 
 /* An interrupt waits until the staging folder is gone, but not for the history's run, which may be long. */
 static bool stage_parts(const struct failure *failure, const char *own, const struct run_options *options,
-                        unsigned parts, const struct found *found, GError **error)
+                        unsigned parts, const struct follow_up *found, GError **error)
 {
     struct output_folder *staged = output_folder_begin(own, error);
     if (staged == NULL) {
@@ -304,8 +217,8 @@ static bool stage_parts(const struct failure *failure, const char *own, const st
                                  : write_last_words(failure, folder, options, error);
         interrupt_hold();
     }
-    ok = ok && (found->record == NULL || write_reports(failure, folder, found, error)) &&
-         (found->shrunk == NULL || write_text(folder, "shrunk.scn", found->shrunk, error));
+    ok = ok && (found->record == NULL || write_reports(folder, found, error)) &&
+         (found->shrunk.text == NULL || write_text(folder, "shrunk.scn", found->shrunk.text, error));
     return output_folder_end(staged, ok, error);
 }
 
@@ -317,18 +230,27 @@ static bool write_parts(const struct failure_folders *folders, const struct fail
     g_autofree char *own = folder_of(folders->folder, failure, folders->job);
     const struct run_options *options = folders->job->options;
     bool has_end = failure->events > 0;
-    struct found found = {0};
-    bool ok = !has_end || (parts & PART_REPORTS) == 0 ||
-              run_for_reports(&found, failure, options, (parts & PART_CAUSES) != 0 ? folders->jobs : 0, error);
-    if (ok && has_end && (parts & PART_SHRUNK) != 0) {
-        found.shrunk = shrunk_text(failure, own, options, folders->jobs);
+    g_autofree char *guarantee = failure_guarantee(failure);
+    g_autofree char *output = g_build_filename(own, "shrunk.scn", NULL);
+    struct follow_up found = {.order = {failure->scenario, failure->seed, options, guarantee, output, folders->jobs,
+                                        .effort_max = SHRINK_EFFORT, .budget_us = SHRINK_BUDGET_US}};
+    /* The reports are of the original run, so shrinking comes last. */
+    bool ok = !has_end || (parts & PART_REPORTS) == 0 || follow_up_run(&found, error);
+    if (ok && has_end && (parts & PART_CAUSES) != 0) {
+        follow_up_test_causes(&found, NULL, false);
+    }
+    enum guarantee_id id;
+    g_autoptr(GError) problem = NULL;
+    if (ok && has_end && (parts & PART_SHRUNK) != 0 && guarantee_find(guarantee, &id) &&
+        !follow_up_shrink(&found, &problem)) {
+        fprintf(stderr, "zksim: not shrunk: %s\n", problem->message);
     }
     /* What was found after a process was lost is not what another sweep would find, so it displaces nothing. */
     ok = ok && (parts != PART_ALL || lost_nothing(error));
     interrupt_hold();
     ok = ok && stage_parts(failure, own, options, parts, &found, error);
     interrupt_release();
-    found_clear(&found);
+    follow_up_clear(&found);
     return ok;
 }
 

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "checker/expect/trees.h"
+#include "checker/expect/judged_run.h"
 #include "checker/guarantee.h"
 #include "checker/shrink/signature.h"
 #include "plots/diagram/diagram.h"
@@ -10,9 +10,11 @@
 #include "plots/page/page.h"
 #include "plots/story/experiment_text.h"
 #include "plots/story/program_text.h"
+#include "plots/story/story.h"
 #include "sim/plugin/contain.h"
 #include "sim/plugin/exec/exec.h"
 #include "sim/plugin/exec/supervisor.h"
+#include "sim/words/printable.h"
 #include "sim/world/fault.h"
 
 #define WIDTH 100
@@ -221,18 +223,22 @@ static char *summarise(const struct lab_failure *failure, const struct record *r
 
 bool lab_tell(const struct lab_failure *failure, struct lab_result *result, GError **error)
 {
-    const struct simulation_options options = {.seed = failure->seed,
-                                               .level = RECORD_MESSAGES,
-                                               .version = program_version,
-                                               .events_most = failure->events_most};
+    if (failure->found != NULL) {
+        g_autoptr(GString) story = g_string_new(NULL);
+        story_add_body(story, failure->found, NULL);
+        g_string_append_printf(story, "\nTo see it again, in the folder of your file:\n  %s\n", failure->repeat);
+        result->why = printable_text(story->str + 1, story->len - 1);
+        return true;
+    }
+    struct simulation_options options = run_simulation_options(NULL, failure->seed, RECORD_MESSAGES);
+    options.events_most = failure->events_most;
     struct record *record = record_new();
     plugin_take_armed();
     contain_hurry(result->hurries || result->has_runaway);
-    bool ok = simulation_run(failure->scenario, &options, record, error);
+    bool ok = judged_run(failure->scenario, &options, (struct judging){.repeats = REPEATS_FOR_TREES}, record, error);
     uint64_t armed = plugin_take_armed();
     struct experiment *experiment = NULL;
     if (ok) {
-        check_run(failure->scenario, &options, record);
         experiment = find_causes(failure, result, record);
         GString *out = g_string_new(NULL);
         add_story(out, failure, record, experiment, armed);

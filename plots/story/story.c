@@ -90,15 +90,8 @@ static void add_experiment(GString *out, const struct experiment *experiment)
     g_string_append(out, experiment->small != NULL ? "\nThe original run:\n" : "\nIn detail:\n");
 }
 
-void story_add(GString *out, const struct record *record, const char *repeat, const struct experiment *experiment)
+void story_add_body(GString *out, const struct record *record, const struct experiment *experiment)
 {
-    char *scenario = g_strdelimit(record_copy(record, record->run.scenario), "\n", ' ');
-    char *version = record_copy(record, record->run.version);
-    char *flaws = record_copy(record, record->run.flaws);
-    g_autofree char *release = release_of_run(record);
-    g_string_append_printf(out, "%s, seed %" G_GUINT64_FORMAT ", zksim %s%s%s%s%s\n", scenario, record->run.seed,
-                           version, release == NULL ? "" : ", ZooKeeper ", release == NULL ? "" : release,
-                           *flaws == '\0' ? "" : ", flaws: ", flaws);
     if (experiment != NULL) {
         add_experiment(out, experiment);
     }
@@ -116,6 +109,18 @@ void story_add(GString *out, const struct record *record, const char *repeat, co
     if (!own_protocol_ran_alone(record)) {
         add_leaders(out, record);
     }
+}
+
+void story_add(GString *out, const struct record *record, const char *repeat, const struct experiment *experiment)
+{
+    g_autofree char *scenario = g_strdelimit(record_copy(record, record->run.scenario), "\n", ' ');
+    g_autofree char *version = record_copy(record, record->run.version);
+    g_autofree char *flaws = record_copy(record, record->run.flaws);
+    g_autofree char *release = release_of_run(record);
+    g_string_append_printf(out, "%s, seed %" G_GUINT64_FORMAT ", zksim %s%s%s%s%s\n", scenario, record->run.seed,
+                           version, release == NULL ? "" : ", ZooKeeper ", release == NULL ? "" : release,
+                           *flaws == '\0' ? "" : ", flaws: ", flaws);
+    story_add_body(out, record, experiment);
     if (repeat != NULL) {
         char *caveat = saved_caveat(record);
         if (caveat != NULL) {
@@ -124,7 +129,4 @@ void story_add(GString *out, const struct record *record, const char *repeat, co
         g_free(caveat);
         g_string_append_printf(out, "\nTo reproduce it:\n  %s\n", repeat);
     }
-    g_free(scenario);
-    g_free(version);
-    g_free(flaws);
 }

@@ -1,7 +1,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "checker/expect/expect.h"
+#include "checker/expect/judged_run.h"
 #include "checker/guarantee.h"
 #include "checker/passes/check_all.h"
 #include "checker/policy.h"
@@ -52,8 +52,7 @@ static int check_record(struct record *record, const char *path, const struct ch
     struct scenario *scenario = recorded_expectations(record);
     struct check_outcome outcome = {0};
     check_all(record);
-    judge_warn_of_idle(scenario, record);
-    judge(scenario, record, &outcome);
+    judged_record(scenario, (struct judging){.outcome = &outcome}, record);
     g_autoptr(GPtrArray) policies = policies_of_run(record);
     policies_judge(policies, &outcome);
     if (options->strict) {

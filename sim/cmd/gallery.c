@@ -2,8 +2,7 @@
 
 #include <string.h>
 
-#include "checker/expect/expect.h"
-#include "checker/expect/trees.h"
+#include "checker/expect/judged_run.h"
 #include "checker/guarantee.h"
 #include "checker/runs/repeat.h"
 #include "plots/diagram/summary.h"
@@ -54,22 +53,20 @@ static struct scenario *load(const struct gallery *gallery, const struct exhibit
 }
 
 /* A guarantee that had nothing to check does not count as holding. */
-static bool is_as_listed(const struct exhibit *exhibit, enum verdict wanted, const struct scenario *scenario,
-                         const struct record *record, GError **error)
+static bool is_as_listed(const struct exhibit *exhibit, enum verdict wanted, const struct record *record,
+                         struct check_outcome *outcome, GError **error)
 {
     const struct verdict_row *row = verdict_named(record, exhibit->guarantee);
-    struct check_outcome outcome = {0};
     if (row == NULL || row->verdict != wanted || row->checked == 0) {
-        outcome_fail(&outcome, "%s %s", exhibit->guarantee,
+        outcome_clear(outcome);
+        outcome_fail(outcome, "%s %s", exhibit->guarantee,
                      wanted == VERDICT_HOLDS ? "was not shown to hold" : "is not violated");
-    } else {
-        judge(scenario, record, &outcome);
     }
-    g_autofree char *why = outcome_why(&outcome);
+    g_autofree char *why = outcome_why(outcome);
     if (*why != '\0') {
         g_set_error_literal(error, USAGE_ERROR, 0, why);
     }
-    return command_finish(&outcome) == STATUS_AS_EXPECTED;
+    return command_finish(outcome) == STATUS_AS_EXPECTED;
 }
 
 /* The scenarios also use faults to choose a leader or a client's server.  A lecture leaves those out. */
@@ -100,19 +97,13 @@ static bool run_exhibit(struct gallery *gallery, const struct exhibit *exhibit, 
         return false;
     }
     *run = (struct run){record_new(), repeat_text(&repeat), scenario, NULL};
-    const struct simulation_options options = {
-        .seed = repeat.seed,
-        .level = RECORD_MESSAGES,
-        .flaws = repeat.options.flaws,
-        .settings = &repeat.options.settings,
-        .version = program_version,
-        .command = run->command,
-    };
+    struct simulation_options options = run_simulation_options(&repeat.options, repeat.seed, RECORD_MESSAGES);
+    options.command = run->command;
+    struct check_outcome outcome = {0};
     repeat_now_running(scenario->name, repeat.seed, &repeat.options);
-    bool ok = simulation_run(scenario, &options, run->record, error);
+    bool ok = judged_run(scenario, &options, (struct judging){.outcome = &outcome}, run->record, error);
     if (ok) {
-        check_run(scenario, &options, run->record);
-        ok = is_as_listed(exhibit, wanted, scenario, run->record, error);
+        ok = is_as_listed(exhibit, wanted, run->record, &outcome, error);
         gallery->is_untrue = !ok;
     }
     if (ok && wanted == VERDICT_VIOLATED) {

@@ -3,10 +3,9 @@
 
 #include "checker/campaign/run_regression.h"
 #include "checker/expect/cause.h"
-#include "checker/expect/expect.h"
+#include "checker/expect/judged_run.h"
 #include "checker/expect/other_releases.h"
 #include "checker/expect/regression.h"
-#include "checker/expect/repeatable.h"
 #include "checker/policy.h"
 #include "checker/runs/saved.h"
 #include "plots/page/page.h"
@@ -27,20 +26,6 @@ static void tell_progress(int64_t now_ns, int64_t end_ns)
                       (double)end_ns / 1e9);
 }
 
-/* Runs, checks, finishes the file. */
-static bool run_and_check(const struct scenario *scenario, const struct simulation_options *options,
-                          struct record *record, GError **error)
-{
-    if (!repeatable_run(scenario, options, record, error)) {
-        terminal_progress_end();
-        store_abandon(options->store);
-        return false;
-    }
-    terminal_progress_end();
-    judge_warn_of_idle(scenario, record);
-    return options->store == NULL || store_finish(options->store, record, error);
-}
-
 struct run_output {
     char *history, *report; /* NULL: not wanted */
     char *dump_disks;       /* a folder; NULL: none */
@@ -50,36 +35,22 @@ struct run_output {
     enum ci_service ci;
 };
 
-/* Judges by the scenario's expectations.  `note` says so if the expected violation did not happen. */
-static void judge_as_written(const struct scenario *scenario, const struct record *record,
-                             struct check_outcome *outcome, char **note)
-{
-    const struct regression regression = {.scenario = scenario};
-    GString *still = g_string_new(NULL);
-    bool is_gone = regression_has_subject(&regression) && regression_is_gone(&regression, record, still);
-    *note = is_gone ? regression_note_of_seed(&regression, record->run.seed) : NULL;
-    judge(scenario, record, outcome);
-    g_string_free(still, TRUE);
-}
-
-/* Judges by the scenario's expectations; with --regression, its violation must be gone.  Returns false with an
- * error. */
+/* Adds what the options demand.  With --regression, the violation must be gone.  Returns false with an error. */
 static bool judge_run(const struct regression_order *order, bool wants_mended, struct report_of_saved *saved,
                       struct check_outcome *outcome, GError **error)
 {
     bool ok = true;
     g_autoptr(GString) unmet = g_string_new(NULL);
     saved->is_regression = wants_mended;
+    const struct regression regression = {.scenario = order->scenario};
+    bool is_gone = regression_has_subject(&regression) && regression_is_gone(&regression, order->record, unmet);
     if (!wants_mended) {
-        judge_as_written(order->scenario, order->record, outcome, &saved->note);
-    } else if (regression_is_gone(&(struct regression){.scenario = order->scenario}, order->record, unmet)) {
+        saved->note = is_gone ? regression_note_of_seed(&regression, order->record->run.seed) : NULL;
+    } else if (is_gone) {
         ok = regression_try_seeds(order, saved, outcome, error);
     } else {
         saved->seeds_tried = 1;
-    }
-    if (wants_mended) {
         judge_unmet(unmet, outcome);
-        judge_gaps(order->record, outcome);
     }
     g_autoptr(GPtrArray) policies = policies_of_run(order->record);
     policies_judge(policies, outcome);
@@ -101,23 +72,19 @@ static bool overwrites_its_disks(const char *load_disks, const char *dump_disks)
     return overwrites;
 }
 
-/* The command that repeats the run, in a new string; NULL if none will. */
-static char *repeat_of(const struct scenario *scenario, uint64_t seed, const struct run_options *options,
-                       const struct run_output *output)
-{
-    return overwrites_its_disks(options->load_disks, output->dump_disks) ? NULL
-                                                                         : repeat_of_run(scenario->name, seed, options);
-}
-
-static int report_on(const struct scenario *scenario, const struct simulation_options *simulation,
-                     const struct record *record, const struct run_options *options, const struct run_output *output)
+static int run_and_report(const struct scenario *scenario, const struct simulation_options *simulation,
+                          const struct run_options *options, const struct run_output *output)
 {
     GError *error = NULL;
+    g_autoptr(owned_record) record = record_new();
     struct check_outcome outcome = {0};
+    const struct judging judging = {.has_own_demands = output->wants_mended, .outcome = &outcome};
+    bool ok = judged_run(scenario, simulation, judging, record, &error);
+    terminal_progress_end();
     struct report_of_saved saved = {.simulation = simulation_of_scenario(scenario)};
-    char *repeat = repeat_of(scenario, record->run.seed, options, output);
+    const char *repeat = simulation->command;
     const struct regression_order order = {scenario, record, options, output->tries};
-    bool ok = judge_run(&order, output->wants_mended != FALSE, &saved, &outcome, &error);
+    ok = ok && judge_run(&order, output->wants_mended != FALSE, &saved, &outcome, &error);
     if (ok) {
         struct experiment *experiment =
             output->report == NULL ? NULL
@@ -140,7 +107,6 @@ static int report_on(const struct scenario *scenario, const struct simulation_op
     int status = command_finish(&outcome);
     g_free(saved.note);
     g_free(saved.failing_command);
-    g_free(repeat);
     return ok ? status : command_fail(error);
 }
 
@@ -148,32 +114,21 @@ static int run_scenario(const struct scenario *scenario, const struct run_option
                         const struct run_output *output)
 {
     GError *error = NULL;
-    struct simulation_options simulation = {
-        .seed = seed,
-        .level = options->level,
-        .flaws = options->flaws,
-        .settings = &options->settings,
-        .version = program_version,
-        .load_disks = options->load_disks,
-        .dump_disks = output->dump_disks,
-        .progress = tell_progress,
-    };
+    struct simulation_options simulation = run_simulation_options(options, seed, options->level);
+    simulation.dump_disks = output->dump_disks;
+    simulation.progress = tell_progress;
     if (options->load_disks != NULL) {
         output_keep_private();
     }
     if (output->history != NULL && (simulation.store = store_create(output->history, &error)) == NULL) {
         return command_fail(error);
     }
-    struct record *record = record_new();
-    char *repeat = repeat_of(scenario, seed, options, output);
+    bool is_repeatable = !overwrites_its_disks(options->load_disks, output->dump_disks);
+    g_autofree char *repeat = is_repeatable ? repeat_of_run(scenario->name, seed, options) : NULL;
     simulation.command = repeat;
     repeat_now_running(scenario->name, seed, options);
-    int status = run_and_check(scenario, &simulation, record, &error)
-                     ? report_on(scenario, &simulation, record, options, output)
-                     : command_fail(error);
+    int status = run_and_report(scenario, &simulation, options, output);
     repeat_now_running(NULL, 0, NULL);
-    g_free(repeat);
-    record_free(record);
     return status;
 }
 

@@ -55,6 +55,17 @@ def test_run_and_history():
     has((FOLDER / "h.html").read_text(), "INFO Leader: LEADING")
 
 
+def test_guard_has_the_gaps_that_it_has_without_jars():
+    if not IS_SLOW:
+        return
+    rule = "always looking leads to elected within 10s"
+    name = scenario(*CALM, "at 1s crash leader for 1s", "at 500ms restart server 1", "quiet from 3s", "run for 6s",
+                    rule, "expect all guarantees")
+    for jars in (), (APACHE, "--base", JAR):
+        text = call(1, "guard", name, "-j1", "--only=scenarios", "--cpu=4s" if jars else "--cpu=1s", *jars)
+        has(text, ": incomplete", f"'{rule}' had nothing to check", "restart server 1")
+
+
 def test_refusals():
     name = scenario(*CALM, "run for 1s")
     has(call(2, "explore", scenario(*CALM, "run for 1s"), APACHE), "cannot be explored")

@@ -77,10 +77,11 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
         may["checker/causes"] = "below checker/expect checker/runs checker/timeline checker/shrink/reruns"
         may["checker/campaign/drawn"] = "below checker/campaign checker/runs"
         may["checker/campaign/sweep"] = "below checker/campaign checker/expect checker/runs"
+        may["checker/campaign/try"] = "below checker/campaign checker/campaign/sweep checker/runs"
 
         answers = "below checker/runs checker/timeline checker/campaign"
         may["checker/campaign/compare"] = answers
-        may["checker/campaign/guard"] = answers " checker/campaign/compare checker/expect"
+        may["checker/campaign/guard"] = answers " checker/campaign/compare checker/campaign/sweep checker/expect"
         may["checker/labs"] = answers " checker/expect"
         may["checker/labs/sandbox"] = "below checker/runs"
         may["checker/labs/grading"] = "below checker/runs checker/labs checker/labs/sandbox"
@@ -124,3 +125,18 @@ forbid 'only sim/host/child.c starts children' 'v?fork|popen|system|posix_spawnp
     'sim/cmd/*.c' 'plots/*.c' 'checker/*.c' ':!checker/labs/sandbox' ':!checker/debug/travel.c' ':!checker/explore/search/search_workers.c'
 forbid 'an engine in checker/ runs the seeds' 'campaign_run|pool_new' 'sim/cmd/*.c'
 forbid 'only sim/cmd prints results' 'printf|puts|putchar|g_print' 'checker/*.c' 'plots/*.c'
+product=('sim/cmd/*.c' 'plots/*.c' 'checker/*.c')
+# The exceptions have a gate or a probe, or never look at a verdict.
+forbid 'a result comes from judged_run()' 'simulation_run' "${product[@]}" \
+    ':!checker/expect/'{judged_run,repeatable,trees}.c ':!checker/causes/wrong_step.c' ':!checker/debug/course.c' \
+    ':!checker/labs/sandbox/runner_main.c' ':!checker/shrink/reruns/shrinking.c' ':!checker/campaign/guard/jar_runs.c'
+forbid 'judged_run() and judged_record() take these steps' 'judge_warn_of_idle|judge_live|judge_gaps|check_run' \
+    "${product[@]}" ':!checker/expect'
+forbid 'follow_up.h shrinks a failure' 'shrink_failure' "${product[@]}" \
+    ':!plots/failures/follow_up.c' ':!checker/shrink/reruns/shrinking.c' ':!checker/causes/experiment.c'
+# The exceptions have the failing run at hand, with its messages.
+forbid 'follow_up.h tests the causes of a failure' 'experiment_run|experiment_of_run' "${product[@]}" \
+    ':!plots/failures/follow_up.c' ':!checker/causes' ':!plots/story/experiment_text.c' ':!plots/labs/lab_story.c' \
+    ':!sim/cmd/'{run,gallery}.c
+{ git grep --untracked -nw cxid -- 'plots/*.c' 'checker/passes/programs/*.c' || true; } |
+    sed 's|$| <- checker/history/matching.h joins requests and transactions|' | { ! grep . >&2; }

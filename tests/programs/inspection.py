@@ -220,4 +220,28 @@ def test_try_follows_the_session_timeout():
     has((FOLDER / "zksim-try/app.scn").read_text(), "session=30s pause=47s 0s..90s")
 
 
+def test_try_fits_its_lines_to_the_given_ones():
+    write("zk.retry(zk.exists, '/')" + IDLE)
+    for given, name, wanted in (("run for 20s", "app", "0s..8s\nquiet    from 8s"),
+                                ("quiet from 80s", "app", "run      for 120s"),
+                                ("set tickTime 1s", "app-calm", "supervisor 0")):
+        call(0, "try", "app.py", "--with", given, *SHORT)
+        has((FOLDER / f"zksim-try/{name}.scn").read_text(), given, wanted)
+    call(0, "try", "app.py", "--with=set supervisor 1s", *SHORT)
+    check("supervisor 0" not in (FOLDER / "zksim-try/app-calm.scn").read_text(), "the user's supervisor is overruled")
+
+
+def test_try_begins_its_points_at_the_first_seed():
+    write("zk.retry(zk.exists, '/a')\nzk.exists('/b')" + IDLE)
+    has(call(1, "try", "app.py", "--copies=1", "--faults=lose-answer", "--seeds=2..2"), "Seed 2 fails at a fault point")
+
+
+def test_try_counts_the_points_that_it_missed():
+    write("try: zk.exists('/a')\nexcept Exception: zk.retry(zk.exists, '/b')" + IDLE)
+    options = ["try", "app.py", "--copies=1", "--faults=lose-answer,reset", "--strict"]
+    has(call(0, *options, "--seeds=1..2"), "Fault points: 1 of 2 were hit")
+    has(call(0, *options, "--seeds=101..101"), "Fault points: 0 of 1 were hit", "In 1 run, the request")
+    has(call(1, *options, "--seeds=1..1", '--with=point "app.py:99 exists"'), "1 warning")
+
+
 run_tests(globals())

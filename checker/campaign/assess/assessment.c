@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "checker/campaign/campaign.h"
+#include "checker/expect/judged_run.h"
 #include "checker/guarantee.h"
-#include "checker/passes/check_all.h"
 #include "checker/shrink/signature.h"
 #include "protocol/base/ensure.h"
 #include "sim/host/terminal.h"
@@ -214,20 +214,15 @@ static void sum_up(struct assessment *assessment, struct row_result *result)
 /* The search takes dozens of runs, so it is made for one seed of a row.  A worker has already made that run. */
 static struct cause *find_cause(const struct row *row, uint64_t seed)
 {
-    struct scenario *scenario = parse_row(row, seed, NULL);
-    struct record *record = record_new();
-    const struct simulation_options options = {.seed = seed, .level = RECORD_OPS, .version = program_version};
-    struct cause *cause = NULL;
-    if (simulation_run(scenario, &options, record, NULL)) {
-        check_all(record);
-        const struct verdict_row *loss =
-            violation_of(record, guarantee_info(GUARANTEE_DURABLE_ACKNOWLEDGED_WRITES)->name);
-        g_autofree char *signature = signature_of(record, loss != NULL ? loss : main_violation(record, NULL));
-        cause = cause_find(scenario, &options, record, signature);
+    g_autoptr(owned_scenario) scenario = parse_row(row, seed, NULL);
+    const struct simulation_options options = run_simulation_options(NULL, seed, RECORD_OPS);
+    g_autoptr(owned_record) record = judged_rerun(scenario, &options, NULL);
+    if (record == NULL) {
+        return NULL;
     }
-    record_free(record);
-    scenario_free(scenario);
-    return cause;
+    const struct verdict_row *loss = violation_of(record, guarantee_info(GUARANTEE_DURABLE_ACKNOWLEDGED_WRITES)->name);
+    g_autofree char *signature = signature_of(record, loss != NULL ? loss : main_violation(record, NULL));
+    return cause_find(scenario, &options, record, signature);
 }
 
 bool assessment_run(struct assessment *assessment, unsigned jobs, GError **error)

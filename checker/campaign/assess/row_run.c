@@ -1,14 +1,14 @@
 #include "checker/campaign/assess/row_run.h"
 
 #include "checker/campaign/assess/subject.h"
+#include "checker/expect/judged_run.h"
 #include "checker/expect/service.h"
+#include "checker/finding.h"
 #include "checker/guarantee.h"
 #include "checker/history/large_data.h"
-#include "checker/passes/check_all.h"
 #include "checker/timeline/outage_cause.h"
 #include "checker/timeline/timeline.h"
 #include "protocol/wire/op.h"
-#include "sim/host/version.h"
 #include "sim/store/tally.h"
 
 struct run {
@@ -244,9 +244,8 @@ bool row_run_make(const struct scenario *scenario, uint64_t seed, uint64_t event
     struct run run = {scenario, record, simulation_trail_new()};
     const struct simulation_options options = {
         .seed = seed, .level = RECORD_OPS, .version = program_version, .trail = run.trail, .events_most = events_most};
-    bool ok = simulation_run(scenario, &options, record, error);
+    bool ok = judged_run(scenario, &options, (struct judging){.repeats = REPEATS_NEVER}, record, error);
     if (ok) {
-        check_all(record);
         judge_run(&run, seen);
     }
     simulation_trail_free(run.trail);

@@ -40,6 +40,13 @@ static bool is_lost(const struct child *job)
                                          job->end == CHILD_NOT_EXECUTABLE || job->end == CHILD_STOPPED);
 }
 
+static void blame_assertion(struct guard_failure *failure, const char *place)
+{
+    if (place != NULL && failure->assertion == NULL && failure->harm == HARM_CRASH) {
+        failure->assertion = g_strconcat("the assertion at ", place, NULL);
+    }
+}
+
 /* `said` is what the job's results say about the death, or NULL. */
 static void fail_by_death(struct guard *guard, const struct guard_target *target, uint64_t seed,
                           const struct child *job, const char *said)
@@ -57,9 +64,9 @@ static void fail_by_death(struct guard *guard, const struct guard_target *target
     } else {
         summary = said != NULL ? g_strdup(said) : answer_complaint(job);
     }
-    g_auto(GStrv) parts = g_regex_split_simple("(\\S+:[0-9]+): '.*' does not hold", summary, G_REGEX_RAW, 0);
-    fail(guard, target, seed, harm_of_death(job), summary)->assertion =
-        g_strv_length(parts) > 1 ? g_strconcat("the assertion at ", parts[1], NULL) : NULL;
+    fail(guard, target, seed, harm_of_death(job), summary);
+    g_autofree char *place = answer_assertion(job);
+    blame_assertion(guard->failure, place);
 }
 
 enum guard_base_does guard_read_base(const struct child *job, const struct guard_failure *failure)
@@ -83,13 +90,13 @@ enum guard_base_does guard_read_base(const struct child *job, const struct guard
 /* ---- rules that had nothing to check ---- */
 
 struct sighting {
-    const struct guard_target *target;
+    struct guard_target *target;
     bool is_rule;
     uint64_t runs, seen;
 };
 
 /* Returns whether the scenario has rules or `sometimes` lines. */
-static bool count_sightings(struct guard *guard, const struct guard_target *target, const command_answer *summary)
+static bool count_sightings(struct guard *guard, struct guard_target *target, const command_answer *summary)
 {
     bool has_rules = false;
     for (guint i = 0; i < summary->checks->len; i++) {
@@ -119,12 +126,17 @@ static gboolean judge_sighting(gpointer name, gpointer value, gpointer self)
     if (sighting->seen > 0) {
         return FALSE;
     }
-    if (sighting->runs > 1 && guard->failure == NULL) {
+    const char *lack = sighting->is_rule ? "had nothing to check" : "was never seen";
+    outcome_clear(&sighting->target->idle);                       /* It would say the same again. */
+    if (guard->jars != NULL && sighting->target->is_of_library) { /* A jar runs few of its seeds. */
+        outcome_gap(&guard->usual, GAP_NOTHING_TO_CHECK, STATUS_AS_EXPECTED, "%s %s", (char *)name, lack);
+    } else if (sighting->runs > 1 && guard->jars != NULL) { /* Only a confirmed suspect blames a jar. */
+        guard_gap(guard, GAP_NOTHING_TO_CHECK, STATUS_BROKEN, "%s %s", (char *)name, lack);
+    } else if (sighting->runs > 1 && guard->failure == NULL) {
         fail(guard, sighting->target, guard->seed, HARM_NEVER_SEEN,
              g_strdup_printf("%s was never seen in %" G_GUINT64_FORMAT " runs.", (char *)name, sighting->runs));
     } else {
-        guard_gap(guard, GAP_NOTHING_TO_CHECK, STATUS_AS_EXPECTED, "%s %s", (char *)name,
-                  sighting->is_rule ? "had nothing to check" : "was never seen");
+        guard_gap(guard, GAP_NOTHING_TO_CHECK, STATUS_AS_EXPECTED, "%s %s", (char *)name, lack);
     }
     return FALSE;
 }
@@ -132,6 +144,43 @@ static gboolean judge_sighting(gpointer name, gpointer value, gpointer self)
 void guard_judge_unchecked(struct guard *guard)
 {
     g_tree_foreach(guard->unchecked, judge_sighting, guard);
+    for (guint i = 0; i < guard->targets->len; i++) {
+        struct guard_target *target = guard->targets->pdata[i];
+        guard_keep_gaps(guard, target, &target->idle);
+    }
+}
+
+/* Another batch may check what this one could not.  So beside rules, such a gap stays only if each batch has it. */
+static void keep_gaps(struct guard *guard, struct guard_target *target, struct check_outcome gaps, bool has_rules,
+                      bool is_first)
+{
+    if (has_rules) {
+        struct check_outcome still = {0};
+        const char *const *before = (const char *const *)target->idle.gaps[GAP_NOTHING_TO_CHECK].reasons;
+        for (char **reason = gaps.gaps[GAP_NOTHING_TO_CHECK].reasons; *reason != NULL; reason++) {
+            if (is_first || g_strv_contains(before, *reason)) {
+                outcome_gap(&still, GAP_NOTHING_TO_CHECK, STATUS_AS_EXPECTED, "%s", *reason);
+            }
+        }
+        outcome_clear(&target->idle);
+        target->idle = still;
+        gaps.gaps[GAP_NOTHING_TO_CHECK] = (struct gaps){0};
+        gaps.asked = 0;
+    }
+    guard_keep_gaps(guard, target, &gaps);
+}
+
+void guard_read_jar_run(struct guard *guard, struct guard_target *target, const command_answer *run)
+{
+    bool has_rules = count_sightings(guard, target, run), is_first = target->runs++ == 0;
+    target->has_checked |= answer_has_checked(run);
+    if (run->findings->len == 0 && outcome_status(&run->outcome) != STATUS_AS_EXPECTED && run->outcome.failed == 0 &&
+        !target->is_of_library && !target->removes_flaws) {
+        /* Without jars such a run fails, for example because a verdict is unknown. */
+        outcome_add_gaps(&guard->outcome, &run->outcome, target->path, STATUS_BROKEN);
+    } else {
+        keep_gaps(guard, target, run->outcome, has_rules, is_first);
+    }
 }
 
 /* ---- the kinds of job ---- */
@@ -234,6 +283,7 @@ static void read_failed_run(struct guard *guard, struct guard_target *target, co
     violation = target->is_of_library ? harm_in_library(target, run, violation) : violation;
     if (summary->sweep.died > 0) {
         fail_by_death(guard, target, seed, job, run->run.error != NULL ? run->run.error : signature);
+        blame_assertion(guard->failure, run->run.assertion);
     } else if (violation != NULL) {
         fail_by_violation(guard, target, seed, violation);
         guard->failure->cause = g_strdup(violation->cause);
@@ -262,12 +312,7 @@ static void read_sweep(struct guard *guard, struct guard_target *target, const s
     } else if (summary->sweep.runs < task->count) {
         read_early_end(guard, target, task->seed + summary->sweep.runs, job, summary->sweep.incomplete_because);
     } else {
-        struct check_outcome kept = summary->outcome;
-        if (has_rules) { /* Another batch may check what this one could not, so the sightings decide about that. */
-            kept.gaps[GAP_NOTHING_TO_CHECK] = (struct gaps){0};
-            kept.asked = 0;
-        }
-        guard_keep_gaps(guard, target, &kept);
+        keep_gaps(guard, target, summary->outcome, has_rules, target->runs == summary->sweep.runs);
     }
 }
 
@@ -286,6 +331,11 @@ static void read_exploration(struct guard *guard, struct guard_target *target, c
     if (violation == NULL && lacked_time && job->cpu_seconds < STARVED_SECONDS && target->starved < STARVED_TURNS) {
         target->starved++; /* The machine may be busy, so it gets a longer turn. */
         return;
+    }
+    if (target->checks_only_crashes && target->runs == 0) {
+        guard_gap(guard, GAP_LEFT_OUT, STATUS_AS_EXPECTED,
+                  "%s was explored only for crashes, because an exploration can follow none of its rules",
+                  target->path);
     }
     target->runs = 1;
     target->complete = end == ANSWERED_COMPLETE;
@@ -345,12 +395,8 @@ static void read_drawn(struct guard *guard, struct guard_target *target, const s
 
 static void read_refusal(struct guard *guard, struct guard_target *target, const struct child *job)
 {
-    if (target->part == PART_EXPLORATIONS && !target->checks_only_crashes &&
-        strstr(job->errors->str, "--guarantee no-crash") != NULL) {
+    if (target->has_only_unfollowed_rules && !target->checks_only_crashes) {
         target->checks_only_crashes = true;
-        guard_gap(guard, GAP_LEFT_OUT, STATUS_AS_EXPECTED,
-                  "%s was explored only for crashes, because an exploration can follow none of its rules",
-                  target->path);
     } else if (!target->is_finished) {
         g_autofree char *complaint = answer_complaint(job);
         target->is_finished = true;

@@ -49,10 +49,11 @@ struct guard_target {
     bool is_reproduction; /* It shows a bug, and runs to see whether it still does: once, unless it is a jar's. */
     bool repeats_another; /* Another target runs the same scenario without its flaws. */
     bool has_lost_point;
-    bool has_tight_limit;     /* Its time for recovery was fitted to today's timing, and is no guarantee. */
-    unsigned fair;            /* replaces such a limit of an exploration, or is 0 */
-    bool checks_only_crashes; /* is set when the explorer can follow none of its rules */
-    bool checks_only_fencing; /* is set for an exploration in which two clients hold a lock on purpose */
+    bool has_tight_limit;           /* Its time for recovery was fitted to today's timing, and is no guarantee. */
+    unsigned fair;                  /* replaces such a limit of an exploration, or is 0 */
+    bool has_only_unfollowed_rules; /* The explorer refuses that, unless the protocol has an invariant. */
+    bool checks_only_crashes;       /* is set after that refusal */
+    bool checks_only_fencing;       /* is set for an exploration in which two clients hold a lock on purpose */
     uint64_t next_seed;
     uint64_t size;  /* counts the seeds of its next job, or the states */
     double charged; /* The target that was charged least for its reach gets its part's next job. */
@@ -62,6 +63,7 @@ struct guard_target {
     bool may_be_refused;           /* is set for an exploration that the user did not name */
     unsigned starved;              /* counts the explorations to which a busy machine gave too little time */
     struct check_outcome explored; /* is that of its latest exploration */
+    struct check_outcome idle;     /* has what every sweep of it has left with nothing to check */
     uint64_t runs, complete, states;
     bool has_checked;
 };
@@ -244,6 +246,9 @@ bool guard_is_fitted(const struct guard_target *target, const char *name, bool i
 /* Counts what the job did, and may set `failure`. */
 void guard_read_answer(struct guard *guard, struct guard_target *target, const struct campaign_task *task,
                        const struct child *job);
+
+/* Counts a run of the new jar, and keeps its gaps.  Its failures are for suspects.c. */
+void guard_read_jar_run(struct guard *guard, struct guard_target *target, const command_answer *run);
 
 /* Notes that the job was to write the file of a failure, and did not. */
 void guard_lose_file(struct guard *guard, const struct child *job);

@@ -180,9 +180,11 @@ static void take_runs(struct jar_search *search, const struct campaign_task *tas
     for (guint i = 0; i < runs->reached->len; i++) {
         changed_code_count(guard->changed, g_array_index(runs->reached, guint, i), target);
     }
-    policies_move(runs->policies, guard->policies);
+    if (runs->answers[CHANGED] != NULL) {
+        policies_move(runs->answers[CHANGED]->policies, guard->policies);
+    }
     if (runs->unfit_hooks->len > 0) { /* What is unknown with one jar would count as mended or broken. */
-        target->has_checked |= runs->has_checked;
+        target->has_checked |= answer_has_checked(runs->answers[CHANGED]);
         target->runs++;
         search->has_ended = true;
     } else if (!runs->is_refused && (runs->errors[BASE] == NULL) != (runs->errors[CHANGED] == NULL)) {
@@ -200,8 +202,7 @@ static void take_runs(struct jar_search *search, const struct campaign_task *tas
     } else if (runs->is_refused || runs->failures[CHANGED] == NULL) {
         skip_seed(guard, target, runs);
     } else {
-        target->runs++;
-        target->has_checked |= runs->has_checked;
+        guard_read_jar_run(guard, target, runs->answers[CHANGED]);
         suspects_look(guard->jars, target, runs, task->count == RUNS_BOTH);
     }
 }
@@ -217,7 +218,7 @@ static enum campaign_verdict take(void *self, const struct campaign_task *task, 
         campaign_end(&search->campaign, CAMPAIGN_STOPPED, "a worker died");
         return CAMPAIGN_NO_RESULT;
     }
-    struct jar_runs runs = jar_runs_read(guard->jars, task->seed, result->answer);
+    struct jar_runs runs = jar_runs_read(guard->jars, target, task->seed, result->answer);
     guard->cpu_of_workers += runs.cpu_seconds;
     if (task->count != TRIES_SUSPECT) {
         guard_end_job(guard, &search->shares, target, runs.cpu_seconds);
@@ -307,4 +308,7 @@ void guard_search_jars(struct guard *guard, int64_t reserve_us)
         guard_note_starving(guard, seconds, seconds * guard->jobs, guard_cpu_seconds(guard) - before);
     }
     conclude(guard);
+    if (guard->failure == NULL && !search.has_ended && search.campaign.end == CAMPAIGN_COMPLETE) {
+        guard_judge_unchecked(guard);
+    }
 }

@@ -8,8 +8,8 @@
  *   jar_runs.c    makes them, in workers that keep their JVM
  *   suspects.c    counts their failures, and decides
  */
-#ifndef CHECKER_CAMPAIGN_GUARD_JARS_JARS_H
-#define CHECKER_CAMPAIGN_GUARD_JARS_JARS_H
+#ifndef CHECKER_CAMPAIGN_GUARD_JARS_H
+#define CHECKER_CAMPAIGN_GUARD_JARS_H
 
 #include "checker/campaign/guard/guard.h"
 
@@ -24,12 +24,13 @@ struct jar_failure {
 /* One seed of a scenario. */
 struct jar_runs {
     uint64_t seed;
-    GArray *failures[SIDE_COUNT]; /* struct jar_failure, the main one first; NULL: that jar did not run */
-    GArray *reached;              /* guint: the changed lines that ran, rising */
-    GPtrArray *unfit_hooks, *policies;
-    char *errors[SIDE_COUNT]; /* says why that jar has no result, or is NULL */
-    bool is_refused;          /* The scenario does not suit one of them. */
-    bool is_too_long, has_checked;
+    GArray *failures[SIDE_COUNT];        /* struct jar_failure, the main one first; NULL: that jar did not run */
+    GArray *reached;                     /* guint: the changed lines that ran, rising */
+    command_answer *answers[SIDE_COUNT]; /* own the texts below; NULL: that jar did not run */
+    GPtrArray *unfit_hooks;
+    const char *errors[SIDE_COUNT]; /* says why that jar has no result, or is NULL */
+    bool is_refused;                /* The scenario does not suit one of them. */
+    bool is_too_long;
     double cpu_seconds;
 };
 
@@ -118,7 +119,8 @@ void guard_search_jars(struct guard *guard, int64_t reserve_us);
 /* In a worker.  Unless `wants_both`, the base runs only if the new jar shows what may be a suspect. */
 void jar_runs_make(const struct guard_jars *jars, const struct guard_target *target, uint64_t seed, bool wants_both,
                    GString *answer);
-struct jar_runs jar_runs_read(const struct guard_jars *jars, uint64_t seed, const GString *answer);
+struct jar_runs jar_runs_read(const struct guard_jars *jars, const struct guard_target *target, uint64_t seed,
+                              const GString *answer);
 void jar_runs_clear(struct jar_runs *runs);
 
 /* ---- suspects.c ---- */

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "checker/campaign/guard/guard.h"
+#include "checker/explore/monitors/monitor.h"
 #include "checker/runs/scenario_files.h"
 #include "protocol/base/random.h"
 #include "sim/host/installed.h"
@@ -26,6 +27,7 @@ void guard_target_free(gpointer at)
 {
     struct guard_target *target = at;
     outcome_clear(&target->explored);
+    outcome_clear(&target->idle);
     g_free(target->path);
     g_free(target->protocol);
     g_free(target);
@@ -46,6 +48,19 @@ static bool expects_only_fencing(const struct scenario *scenario)
     return only != NULL && only->kind == EXPECT_HOLDS && g_str_equal(only->name, "fenced-exclusion");
 }
 
+static bool has_only_unfollowed_rules(const struct scenario *scenario)
+{
+    struct bound_rules rules;
+    g_autoptr(owned_record) names = record_new();
+    simulation_describe(scenario, &(struct simulation_options){0}, names);
+    rules_bind(names, &rules);
+    bool has = rules.count > 0;
+    for (uint32_t i = 0; i < rules.count; i++) {
+        has &= !rule_can_be_followed(&rules.all[i]);
+    }
+    return has;
+}
+
 static struct guard_target *target_new(const struct guard *guard, enum guard_part part, const char *path,
                                        const struct scenario *scenario)
 {
@@ -58,6 +73,7 @@ static struct guard_target *target_new(const struct guard *guard, enum guard_par
         .protocol = program == NULL ? NULL : g_strdup(exec_has_programs(program) ? program->path : program->full_path),
         .removes_flaws = !flaws_are_off(&flaws) || scenario->plugins.mistakes != 0,
         .is_of_library = program == NULL && is_of_library(path),
+        .has_only_unfollowed_rules = part == PART_EXPLORATIONS && has_only_unfollowed_rules(scenario),
         .next_seed = guard->seed,
         .size = part == PART_EXPLORATIONS ? FIRST_STATES : 1};
     target->checks_only_fencing = target->is_of_library && part == PART_EXPLORATIONS && expects_only_fencing(scenario);

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "checker/campaign/answer.h"
 #include "protocol/base/ensure.h"
 #include "sim/plugin/program.h"
 #include "sim/text/json.h"
@@ -155,7 +156,7 @@ void coverage_look(const struct record *record, struct coverage_run *run)
     g_free(lives.last);
 }
 
-void coverage_look_own(const struct record *record, GString *lines)
+void coverage_look_own(const struct record *record, GString *notes)
 {
     bool came[2 * PROGRAM_NAMES_MAX] = {false}; /* observations, then states */
     for (guint i = 0; i < record->observations->len && record->words->len > 0; i++) {
@@ -170,7 +171,7 @@ void coverage_look_own(const struct record *record, GString *lines)
         size_t index = (size_t)(word->code - OBSERVE_PLUGIN_FIRST);
         if (word->kind == WORD_OBSERVATION && index < ARRAY_LENGTH(came)) {
             g_autofree char *name = record_word(record, WORD_OBSERVATION, word->code);
-            g_string_append_printf(lines, "%d%s\n", came[index], name);
+            answer_write_note(notes, 0, name, came[index]);
         }
     }
 }
@@ -200,14 +201,6 @@ void coverage_add_own(struct coverage *coverage, const char *name, uint64_t runs
         g_tree_insert(coverage->own, g_strdup(name), sum);
     }
     *sum += runs;
-}
-
-void coverage_add_own_run(struct coverage *coverage, const char *lines)
-{
-    g_auto(GStrv) all = g_strsplit(lines, "\n", -1);
-    for (char **line = all; *line != NULL && **line != '\0'; line++) {
-        coverage_add_own(coverage, *line + 1, **line == '1');
-    }
 }
 
 void coverage_add_pair(struct coverage *coverage, enum coverage_place place, uint32_t first, uint32_t then,

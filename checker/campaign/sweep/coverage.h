@@ -42,9 +42,8 @@ void coverage_free(struct coverage *coverage);
 
 void coverage_look(const struct record *record, struct coverage_run *run);
 
-/* Appends a line for each moment of the run's own protocol: 1 if it came or else 0, and its name. */
-void coverage_look_own(const struct record *record, GString *lines);
-void coverage_add_own_run(struct coverage *coverage, const char *lines);
+/* Writes a note (answer.h) for each moment of a user's protocol.  Its value is 1 if the moment came. */
+void coverage_look_own(const struct record *record, GString *notes);
 void coverage_add_own(struct coverage *coverage, const char *name, uint64_t runs);
 
 /* `number`: of the run in the whole sweep, from 1. */

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "checker/expect/cause.h"
-#include "checker/expect/trees.h"
+#include "checker/expect/judged_run.h"
 #include "checker/guarantee.h"
 #include "checker/shrink/signature.h"
 #include "sim/host/interrupt.h"
@@ -102,19 +102,15 @@ char *failure_repeat(const struct failure *failure)
 
 static void explain(struct failure *failure, const struct run_options *options)
 {
-    struct scenario *scenario = run_load_scenario(failure->scenario, failure->seed, options, NULL);
-    const struct simulation_options simulation = {
-        .seed = failure->seed, .flaws = options->flaws, .settings = &options->settings};
-    struct record *record = record_new();
-    if (scenario != NULL && simulation_releases(scenario, &simulation) != 0 &&
-        simulation_run(scenario, &simulation, record, NULL)) {
-        check_run(scenario, &simulation, record);
+    g_autoptr(owned_scenario) scenario = run_load_scenario(failure->scenario, failure->seed, options, NULL);
+    const struct simulation_options simulation = run_simulation_options(options, failure->seed, RECORD_OPS);
+    bool has_release = scenario != NULL && simulation_releases(scenario, &simulation) != 0;
+    g_autoptr(owned_record) record = has_release ? judged_rerun(scenario, &simulation, NULL) : NULL;
+    if (record != NULL) {
         struct cause *cause = cause_find(scenario, &simulation, record, failure->signature);
         failure->cause = cause == NULL ? NULL : cause_sentence(cause);
         cause_free(cause);
     }
-    record_free(record);
-    scenario_free(scenario);
 }
 
 void failures_explain(GPtrArray *failures, const struct run_options *options)

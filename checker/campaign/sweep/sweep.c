@@ -5,14 +5,15 @@
 #include "checker/runs/repeat.h"
 #include "protocol/base/ensure.h"
 #include "sim/host/terminal.h"
-#include "sim/text/json_read.h"
 #include "sim/text/plural.h"
 
-static void work(void *self, const struct campaign_task *task, GString *answer)
+static void work(void *self, const struct campaign_task *task, GString *packed)
 {
     struct sweep *sweep = self;
     sweep->record = sweep->record != NULL ? sweep->record : record_new();
-    sweep_worker_run(&sweep->job, task, sweep->record, answer);
+    struct sweep_answer *answer = sweep_worker_run(&sweep->job, task, sweep->record);
+    sweep_answer_pack(answer, packed);
+    sweep_answer_free(answer);
 }
 
 static void count_run(struct sweep *sweep, const struct campaign_task *task, const struct sweep_answer *answer)
@@ -20,15 +21,15 @@ static void count_run(struct sweep *sweep, const struct campaign_task *task, con
     struct sweep_summary *summary = &sweep->summary;
     sweep_summary_add(summary, &answer->result);
     outcome_add_gaps(&summary->gaps, &answer->outcome, answer->path, STATUS_BROKEN);
-    sweep_rules_add_packed(summary->rules, answer->path, answer->texts[SWEEP_TEXT_RULES]);
-    const GString *bounds = answer->texts[SWEEP_TEXT_BOUNDS];
-    g_autoptr(GString) buffer = g_string_new(NULL);
-    struct bytes json = json_parse(bounds->str, bounds->len, buffer);
-    sweep_bounds_add(summary->bounds, answer->path, answer->seed, json);
-    policies_read(json, summary->policies);
+    sweep_rules_add_run(summary->rules, answer->path, answer->decoded);
+    sweep_bounds_add(summary->bounds, answer->path, answer->seed, answer->decoded->json);
+    policies_move(answer->decoded->policies, summary->policies);
     if (summary->coverage != NULL) {
         coverage_add(summary->coverage, &answer->result.coverage, task->number + 1);
-        coverage_add_own_run(summary->coverage, answer->texts[SWEEP_TEXT_COVERAGE]->str);
+        for (guint i = 0; i < answer->decoded->notes->len; i++) {
+            const struct answered_note *moment = &g_array_index(answer->decoded->notes, struct answered_note, i);
+            coverage_add_own(summary->coverage, moment->text, (uint64_t)moment->value);
+        }
     }
     if (answer->result.outcome == SWEEP_AS_EXPECTED) {
         return;

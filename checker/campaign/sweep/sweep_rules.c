@@ -27,12 +27,6 @@ struct sweep_rules {
     GStringChunk *texts;
 };
 
-/* Its text follows it in the pipe, with a zero byte. */
-struct packed_count {
-    uint64_t kind;
-    uint64_t runs[SWEEP_COUNTS_MAX];
-};
-
 struct sweep_rules *sweep_rules_new(void)
 {
     struct sweep_rules *rules = g_new(struct sweep_rules, 1);
@@ -83,46 +77,25 @@ void sweep_rules_add(struct sweep_rules *rules, enum sweep_count_kind kind, cons
     }
 }
 
-/* ---- from a worker ---- */
-
-/* A line that a scenario repeats counts once: `known` has the texts of this run. */
-static void pack(GString *packed, GHashTable *known, const struct packed_count *count, char *text)
+/* A line that a scenario repeats counts once. */
+void sweep_rules_add_run(struct sweep_rules *rules, const char *scenario, const command_answer *run)
 {
-    if (!g_hash_table_contains(known, text)) {
-        g_string_append_len(packed, (const char *)count, sizeof *count);
-        g_string_append_len(packed, text, (gssize)strlen(text) + 1);
-    }
-    g_hash_table_add(known, text);
-}
-
-void sweep_rules_pack(const struct record *record, GString *packed)
-{
-    g_autoptr(GHashTable) known = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    for (guint i = 0; i < record->rules->len; i++) {
-        const struct verdict_row *row = &g_array_index(record->rules, struct verdict_row, i);
-        struct packed_count count = {.kind = SWEEP_COUNT_RULE};
-        count.runs[row->verdict] = 1;
-        count.runs[IDLE] = row->verdict == VERDICT_HOLDS && row->checked == 0;
-        pack(packed, known, &count, record_copy(record, row->guarantee));
-        if (row->warning.length > 0) {
-            pack(packed, known, &(struct packed_count){SWEEP_COUNT_WARNING, {1}}, record_copy(record, row->warning));
+    g_autoptr(GHashTable) known = g_hash_table_new(g_str_hash, g_str_equal);
+    for (guint i = 0; i < run->checks->len; i++) {
+        const struct answered_check *check = run->checks->pdata[i];
+        uint64_t counts[SWEEP_COUNTS_MAX] = {0};
+        if (check->kind == ANSWERED_RULE && g_hash_table_add(known, check->name)) {
+            counts[check->holds ? HOLDS : check->is_violated ? VIOLATED : UNKNOWN] = 1;
+            counts[IDLE] = check->holds && check->checked == 0;
+            sweep_rules_add(rules, SWEEP_COUNT_RULE, scenario, check->name, counts);
+        } else if (check->kind == ANSWERED_SOMETIMES && g_hash_table_add(known, check->name)) {
+            counts[RUNS] = 1;
+            counts[SEEN] = check->checked > 0;
+            sweep_rules_add(rules, SWEEP_COUNT_SOMETIMES, scenario, check->name, counts);
         }
-    }
-    for (guint i = 0; i < record->sometimes->len; i++) {
-        const struct sometimes_row *row = &g_array_index(record->sometimes, struct sometimes_row, i);
-        pack(packed, known, &(struct packed_count){SWEEP_COUNT_SOMETIMES, {1, row->seen > 0}},
-             record_copy(record, row->line));
-    }
-}
-
-void sweep_rules_add_packed(struct sweep_rules *rules, const char *scenario, const GString *packed)
-{
-    for (size_t at = 0; at < packed->len;) {
-        struct packed_count count;
-        memcpy(&count, packed->str + at, sizeof count);
-        const char *text = packed->str + at + sizeof count;
-        sweep_rules_add(rules, (enum sweep_count_kind)count.kind, scenario, text, count.runs);
-        at += sizeof count + strlen(text) + 1;
+        if (check->kind == ANSWERED_RULE && check->warning != NULL && g_hash_table_add(known, check->warning)) {
+            sweep_rules_add(rules, SWEEP_COUNT_WARNING, scenario, check->warning, (uint64_t[SWEEP_COUNTS_MAX]){1});
+        }
     }
 }
 

@@ -5,7 +5,7 @@
 #ifndef CHECKER_CAMPAIGN_SWEEP_SWEEP_RULES_H
 #define CHECKER_CAMPAIGN_SWEEP_SWEEP_RULES_H
 
-#include "sim/record/record.h"
+#include "checker/campaign/answer.h"
 
 enum sweep_count_kind {
     SWEEP_COUNT_RULE,      /* runs in which it holds, is violated, is unknown, and holds with nothing to check */
@@ -30,9 +30,7 @@ void sweep_rules_free(struct sweep_rules *rules);
 void sweep_rules_add(struct sweep_rules *rules, enum sweep_count_kind kind, const char *scenario, const char *text,
                      const uint64_t counts[SWEEP_COUNTS_MAX]);
 
-/* A worker packs the counts of one run for the pipe, and the sweep adds them. */
-void sweep_rules_pack(const struct record *record, GString *packed);
-void sweep_rules_add_packed(struct sweep_rules *rules, const char *scenario, const GString *packed);
+void sweep_rules_add_run(struct sweep_rules *rules, const char *scenario, const command_answer *run);
 
 /* `is_whole` says below that no run and no shard is missing. */
 

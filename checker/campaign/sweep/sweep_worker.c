@@ -2,19 +2,15 @@
 
 #include <string.h>
 
-#include "checker/campaign/sweep/sweep_rules.h"
-#include "checker/expect/expect.h"
+#include "checker/expect/judged_run.h"
 #include "checker/expect/regression.h"
 #include "checker/expect/repeatable.h"
-#include "checker/passes/rules/expectations.h"
-#include "checker/policy.h"
 #include "checker/runs/own_protocol.h"
 #include "checker/runs/repeat.h"
 #include "checker/shrink/signature.h"
 #include "protocol/base/ensure.h"
 #include "sim/run/plugin_reader.h"
 #include "sim/text/json.h"
-#include "sim/text/json_read.h"
 
 static struct sweep_answer *new_answer(const struct sweep_job *job, const struct campaign_task *task)
 {
@@ -33,7 +29,34 @@ void sweep_answer_free(struct sweep_answer *answer)
     for (size_t i = 0; i < SWEEP_TEXT_COUNT; i++) {
         g_string_free(answer->texts[i], TRUE);
     }
+    g_clear_pointer(&answer->decoded, answer_free);
+    g_free(answer->assertion);
     g_free(answer);
+}
+
+static void describe(const struct sweep_job *job, const struct scenario *scenario, const struct record *record,
+                     struct sweep_answer *answer)
+{
+    GString *out = answer->texts[SWEEP_TEXT_ANSWER];
+    json_object(out, NULL);
+    json_bool(out, "worker", true);
+    json_bool(out, "refused", answer->result.outcome == SWEEP_REFUSED);
+    json_string(out, "error", record == NULL ? answer->outcome.failure : NULL);
+    outcome_json(out, &answer->outcome);
+    json_array(out, "notes");
+    if (record != NULL && job->wants_coverage) {
+        coverage_look_own(record, out);
+    } else if (record != NULL && job->note != NULL) {
+        job->note(scenario, record, out);
+    }
+    json_array_end(out);
+    if (record != NULL) {
+        answer_write_run(out, scenario, record);
+    }
+    json_line_end(out);
+    if (job->describe != NULL) {
+        job->describe(job, scenario, record, answer);
+    }
 }
 
 static void describe_no_run(const struct sweep_job *job, enum sweep_outcome outcome, const char *why,
@@ -43,7 +66,7 @@ static void describe_no_run(const struct sweep_job *job, enum sweep_outcome outc
     g_strlcpy(answer->result.signature, why, sizeof answer->result.signature);
     answer->outcome.asked = 1;
     outcome_fail(&answer->outcome, "%s", why);
-    job->describe(job, NULL, NULL, answer);
+    describe(job, NULL, NULL, answer);
 }
 
 /* ---- a run ------------------------------------------------------------------------------------------------------------- */
@@ -80,9 +103,6 @@ static bool is_as_expected(const struct sweep_job *job, const struct scenario *s
             regression_lacks_flaws(&regression, record, "this seed misses it", unmet);
         }
         judge_unmet(unmet, outcome);
-        judge_gaps(record, outcome);
-    } else {
-        judge(scenario, record, outcome);
     }
     return outcome_status(outcome) == STATUS_AS_EXPECTED && (!job->options->strict || judge_warnings(record, outcome));
 }
@@ -90,47 +110,39 @@ static bool is_as_expected(const struct sweep_job *job, const struct scenario *s
 static bool run_task(const struct sweep_job *job, const struct scenario *scenario, struct record *record,
                      struct sweep_answer *answer, GError **error)
 {
-    const struct run_options *options = job->options;
-    const struct simulation_options simulation = {
-        .seed = answer->seed,
-        .level = job->wants_measures ? RECORD_MESSAGES : options->level,
-        .flaws = options->flaws,
-        .settings = &options->settings,
-        .version = program_version,
-    };
-    if (!repeatable_run(scenario, &simulation, record, error)) {
+    struct simulation_options simulation =
+        run_simulation_options(job->options, answer->seed, job->wants_measures ? RECORD_MESSAGES : job->options->level);
+    simulation.events_most = job->events_most;
+    const struct judging judging = {.skips_unfinished = job->events_most > 0,
+                                    .has_own_demands = job->wants_mended,
+                                    .summed_points = job->summed_points,
+                                    .outcome = &answer->outcome};
+    if (!judged_run(scenario, &simulation, judging, record, error)) {
         return false;
     }
-    judge_warn_of_idle(scenario, record);
+    if (judging.skips_unfinished && !record->run.finished) {
+        g_autofree char *why = g_strdup_printf("the run has over %" G_GUINT64_FORMAT " events", job->events_most);
+        describe_no_run(job, SWEEP_FAILED, why, answer);
+        return true;
+    }
     fill_result(record, &answer->result);
     answer->result.is_of_own_protocol = own_protocol_ran_alone(record);
-    sweep_rules_pack(record, answer->texts[SWEEP_TEXT_RULES]);
-    json_object(answer->texts[SWEEP_TEXT_BOUNDS], NULL);
-    expectations_json(answer->texts[SWEEP_TEXT_BOUNDS], record);
-    g_autoptr(GPtrArray) policies = policies_of_run(record);
-    policies_json(answer->texts[SWEEP_TEXT_BOUNDS], policies);
-    json_object_end(answer->texts[SWEEP_TEXT_BOUNDS]);
     if (job->wants_coverage) {
         coverage_look(record, &answer->result.coverage);
-        coverage_look_own(record, answer->texts[SWEEP_TEXT_COVERAGE]);
     }
     if (!is_as_expected(job, scenario, record, &answer->outcome)) {
         g_autofree char *unmet = outcome_why(&answer->outcome);
         answer->result.outcome = SWEEP_FAILED;
         sign(record, unmet, &answer->result);
     }
-    job->describe(job, scenario, record, answer);
+    describe(job, scenario, record, answer);
     return true;
 }
 
 /* ---- from the worker to its parent ---- */
 
-static void pack(struct sweep_answer *answer, GString *packed)
+void sweep_answer_pack(struct sweep_answer *answer, GString *packed)
 {
-    GString *outcome = answer->texts[SWEEP_TEXT_OUTCOME];
-    json_object(outcome, NULL);
-    outcome_json(outcome, &answer->outcome);
-    json_object_end(outcome);
     for (size_t i = 0; i < SWEEP_TEXT_COUNT; i++) {
         answer->result.lengths[i] = answer->texts[i]->len;
         g_string_append_len(packed, answer->texts[i]->str, (gssize)answer->texts[i]->len);
@@ -145,14 +157,11 @@ static void unpack(const GString *packed, struct sweep_answer *answer)
     for (size_t i = 0; i < SWEEP_TEXT_COUNT; at += answer->result.lengths[i++]) {
         g_string_append_len(answer->texts[i], packed->str + at, (gssize)answer->result.lengths[i]);
     }
-    const GString *outcome = answer->texts[SWEEP_TEXT_OUTCOME];
-    g_autoptr(GString) buffer = g_string_new(NULL);
-    bool has_outcome = outcome_from_json(json_parse(outcome->str, outcome->len, buffer), &answer->outcome);
-    ensure(has_outcome && at == packed->len);
+    ensure(at == packed->len);
 }
 
-void sweep_worker_run(const struct sweep_job *job, const struct campaign_task *task, struct record *record,
-                      GString *packed)
+struct sweep_answer *sweep_worker_run(const struct sweep_job *job, const struct campaign_task *task,
+                                      struct record *record)
 {
     g_autoptr(GError) error = NULL;
     struct sweep_answer *answer = new_answer(job, task);
@@ -171,8 +180,7 @@ void sweep_worker_run(const struct sweep_job *job, const struct campaign_task *t
     }
     scenario_free(scenario);
     repeat_now_running(NULL, 0, NULL);
-    pack(answer, packed);
-    sweep_answer_free(answer);
+    return answer;
 }
 
 struct sweep_answer *sweep_answer_of(const struct sweep_job *job, const struct campaign_task *task,
@@ -188,9 +196,13 @@ struct sweep_answer *sweep_answer_of(const struct sweep_job *job, const struct c
         g_autofree char *why = g_strdup_printf("zksim died: signal %d (%s)", child->signal, strsignal(child->signal));
         describe_no_run(job, SWEEP_DIED, why, answer);
     } else {
+        answer->assertion = answer_assertion(child);
         g_autofree char *why = g_strconcat("zksim died because of an internal error",
                                            child->end == CHILD_INTERNAL_ERROR ? ": " : NULL, child->reason, NULL);
         describe_no_run(job, SWEEP_DIED, why, answer);
     }
+    answer->decoded = answer_decode(answer->texts[SWEEP_TEXT_ANSWER]->str);
+    bool has_outcome = result->answer == NULL || outcome_from_json(answer->decoded->json, &answer->outcome);
+    ensure(has_outcome);
     return answer;
 }

@@ -1,10 +1,12 @@
 /* sweep_worker.h -- One run of a sweep: which it is, what came of it, and what is told about it.
  *
- * Results cross a pipe between a process and its child: plain structs of the same program, and behind them the texts.
+ * A worker answers with a line of JSON (answer.h).  The counters that a sweep only adds up, and the texts that it only
+ * prints, cross the pipe beside that line.
  */
 #ifndef CHECKER_CAMPAIGN_SWEEP_SWEEP_WORKER_H
 #define CHECKER_CAMPAIGN_SWEEP_SWEEP_WORKER_H
 
+#include "checker/campaign/answer.h"
 #include "checker/campaign/campaign.h"
 #include "checker/campaign/sweep/coverage.h"
 #include "checker/campaign/sweep/failures.h"
@@ -21,13 +23,10 @@ enum sweep_outcome {
 };
 
 enum sweep_text {
-    SWEEP_TEXT_LOG,      /* of a failure: which run, why, and the command that repeats it */
-    SWEEP_TEXT_JSON,     /* an object on a line, if the job's format is JSON */
-    SWEEP_TEXT_JUNIT,    /* a test case, if the job wants it */
-    SWEEP_TEXT_RULES,    /* see sweep_rules_pack() */
-    SWEEP_TEXT_BOUNDS,   /* see sweep_bounds_add() and policies_read() */
-    SWEEP_TEXT_COVERAGE, /* of a user's protocol, if the job wants it (coverage_look_own()) */
-    SWEEP_TEXT_OUTCOME,  /* an object with the member "outcome" */
+    SWEEP_TEXT_LOG,    /* of a failure: which run, why, and the command that repeats it */
+    SWEEP_TEXT_JSON,   /* an object on a line, if the job's format is JSON */
+    SWEEP_TEXT_JUNIT,  /* a test case, if the job wants it */
+    SWEEP_TEXT_ANSWER, /* the line for answer_decode() */
     SWEEP_TEXT_COUNT,
 };
 
@@ -50,6 +49,8 @@ struct sweep_answer {
     const char *path;
     uint64_t seed;
     struct check_outcome outcome;
+    char *assertion;         /* see answer_assertion() */
+    command_answer *decoded; /* in the parent */
 };
 
 struct sweep_job {
@@ -57,16 +58,21 @@ struct sweep_job {
     uint32_t scenario_count;
     const struct run_options *options;
     bool wants_junit, wants_coverage, wants_mended, wants_measures;
+    unsigned summed_points; /* see struct judging */
+    uint64_t events_most;   /* A longer run has no result.  0: there is no limit. */
 
-    /* Fills the texts for the log, JSON and JUnit, where the record is.  Without a run, `scenario` and `record` are
-     * NULL. */
+    /* Optional.  Calls answer_write_note() for a run that has a result.  Coverage has notes of its own instead. */
+    void (*note)(const struct scenario *scenario, const struct record *record, GString *out);
+
+    /* Optional.  Fills the texts for the log, JSON and JUnit.  Without a run, `scenario` and `record` are NULL. */
     void (*describe)(const struct sweep_job *job, const struct scenario *scenario, const struct record *record,
                      struct sweep_answer *answer);
 };
 
-/* Makes a run in a worker, and packs its answer.  The memory of `record` serves all runs. */
-void sweep_worker_run(const struct sweep_job *job, const struct campaign_task *task, struct record *record,
-                      GString *packed);
+/* Makes a run in a worker.  The memory of `record` serves all runs. */
+struct sweep_answer *sweep_worker_run(const struct sweep_job *job, const struct campaign_task *task,
+                                      struct record *record);
+void sweep_answer_pack(struct sweep_answer *answer, GString *packed);
 
 /* Unpacks that in the parent, or describes the worker's death. */
 struct sweep_answer *sweep_answer_of(const struct sweep_job *job, const struct campaign_task *task,

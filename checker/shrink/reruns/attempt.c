@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "checker/passes/check_all.h"
+#include "checker/expect/judged_run.h"
 #include "checker/shrink/shrink.h"
 #include "checker/shrink/signature.h"
 #include "protocol/base/ensure.h"
@@ -13,24 +13,15 @@
 bool attempt_run(const char *text, uint64_t seed, const struct run_options *options, struct record *record,
                  GError **error)
 {
-    struct scenario *scenario = scenario_parse("shrunk", text, strlen(text), seed, run_vocabulary(), error);
+    g_autoptr(owned_scenario) scenario = scenario_parse("shrunk", text, strlen(text), seed, run_vocabulary(), error);
     if (scenario == NULL) {
         return false;
     }
-    struct simulation_options simulation = {.seed = seed, .level = RECORD_OPS, .version = program_version};
-    if (options != NULL) {
-        simulation.flaws = options->flaws;
-        simulation.settings = &options->settings;
-        if (options->without_flaws) {
-            scenario_remove_flaws(scenario);
-        }
+    if (options != NULL && options->without_flaws) {
+        scenario_remove_flaws(scenario);
     }
-    bool ok = simulation_run(scenario, &simulation, record, error);
-    if (ok) {
-        check_all(record);
-    }
-    scenario_free(scenario);
-    return ok;
+    const struct simulation_options simulation = run_simulation_options(options, seed, RECORD_OPS);
+    return judged_run(scenario, &simulation, (struct judging){.repeats = REPEATS_NEVER}, record, error);
 }
 
 bool attempt_is_external(const struct scenario *scenario, const struct run_options *options)
@@ -103,6 +94,7 @@ static void ask(const struct attempt *attempt, const struct attempt_candidate *c
     question->seed = candidate->seed;
     question->has_options = attempt->options != NULL;
     if (question->has_options) {
+        ensure(attempt->options->load_disks == NULL);
         question->options = *attempt->options;
     }
     g_stpcpy(g_stpcpy(question->texts, attempt->signature) + 1, candidate->text);

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "checker/expect/repeatable.h"
+#include "checker/expect/judged_run.h"
 #include "checker/passes/rules/expectations.h"
 #include "checker/runs/repeat.h"
 #include "checker/shrink/reruns/attempt.h"
@@ -50,25 +50,12 @@ static int test(void *self, const GPtrArray *plans, uint64_t *events)
 static struct plan *run_failing(const struct shrink_order *order, uint64_t seed, const struct run_options *run,
                                 struct record *record, GError **error)
 {
-    struct scenario *scenario = run_load_scenario(order->path, seed, run, error);
-    if (scenario == NULL) {
-        return NULL;
-    }
-    struct simulation_trail *trail = simulation_trail_new();
-    const struct simulation_options options = {
-        .seed = seed,
-        .level = RECORD_OPS,
-        .flaws = run->flaws,
-        .settings = &run->settings,
-        .version = program_version,
-        .trail = trail,
-    };
-    struct plan *plan = NULL;
-    if (repeatable_run(scenario, &options, record, error)) {
-        plan = plan_new(scenario, trail, &run->flaws, seed);
-    }
-    simulation_trail_free(trail);
-    scenario_free(scenario);
+    g_autoptr(owned_scenario) scenario = run_load_scenario(order->path, seed, run, error);
+    struct simulation_options options = run_simulation_options(run, seed, RECORD_OPS);
+    options.trail = simulation_trail_new();
+    bool ok = scenario != NULL && judged_run(scenario, &options, (struct judging){0}, record, error);
+    struct plan *plan = ok ? plan_new(scenario, options.trail, &run->flaws, seed) : NULL;
+    simulation_trail_free(options.trail);
     return plan;
 }
 

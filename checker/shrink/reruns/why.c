@@ -1,8 +1,7 @@
 #include "checker/shrink/reruns/why.h"
 
-#include "checker/expect/repeatable.h"
+#include "checker/expect/judged_run.h"
 #include "checker/paired.h"
-#include "checker/passes/check_all.h"
 #include "checker/shrink/reruns/attempt.h"
 #include "checker/shrink/signature.h"
 #include "protocol/base/ensure.h"
@@ -110,15 +109,6 @@ static void sample_here(void *self, struct simulation *simulation, int64_t at_ns
     }
 }
 
-static struct simulation_options options_of(const struct why *why)
-{
-    return (struct simulation_options){.seed = why->seed,
-                                       .level = RECORD_OPS,
-                                       .flaws = why->options->flaws,
-                                       .settings = &why->options->settings,
-                                       .version = program_version};
-}
-
 static char verdict_of(const struct why *why, const struct record *record)
 {
     const struct verdict_row *row = verdict_named(record, why->guarantee);
@@ -139,19 +129,17 @@ static void repeat_and_part(void *self, const void *question, GString *answer)
 {
     const struct why *why = self;
     struct parting parting = *(const struct parting *)question;
-    struct simulation_options options = options_of(why);
+    struct simulation_options options = run_simulation_options(why->options, why->seed, RECORD_OPS);
     options.pause = part;
     options.pause_self = &parting;
     options.pauses_ns = &parting.at_ns;
     options.pause_count = 1;
-    struct record *record = record_new();
     GError *error = NULL;
-    if (!simulation_run(why->scenario, &options, record, &error)) {
+    g_autoptr(owned_record) record = judged_rerun(why->scenario, &options, &error);
+    if (record == NULL) {
         host_machine_failed(error->message);
     }
-    check_all(record);
     g_string_append_c(answer, verdict_of(why, record));
-    record_free(record);
 }
 
 /* Runs the scenario; copies never come back from here. */
@@ -161,17 +149,14 @@ static bool run(struct sampling *sampling, struct record *record, GError **error
     size_t count = sampling->count;
     const struct scenario *scenario = why->scenario;
     bool is_shown = count == 0 && scenario->plugins.program != NULL; /* the command shows its messages */
-    struct simulation_options options = options_of(why);
-    options.level = is_shown ? RECORD_MESSAGES : RECORD_OPS;
+    struct simulation_options options =
+        run_simulation_options(why->options, why->seed, is_shown ? RECORD_MESSAGES : RECORD_OPS);
     options.pause = sample_here;
     options.pause_self = sampling;
     options.pauses_ns = sampling->times_ns;
     options.pause_count = count;
-    bool ok = count == 0 ? repeatable_run(scenario, &options, record, error)
-                         : simulation_run(scenario, &options, record, error);
-    if (ok && count > 0) {
-        check_all(record);
-    }
+    const struct judging judging = {.repeats = count == 0 ? REPEATS_AS_NEEDED : REPEATS_NEVER};
+    bool ok = judged_run(scenario, &options, judging, record, error);
     if (why->is_copy && !ok) {
         host_machine_failed((*error)->message);
     }

@@ -8,7 +8,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "checker/passes/check_all.h"
+#include "checker/expect/judged_run.h"
 #include "protocol/base/ensure.h"
 #include "sim/cmd/bench/bench.h"
 #include "sim/cmd/cli/command.h"
@@ -97,10 +97,8 @@ static bool measure_run(const struct bench *bench, const struct case_of_bench *w
     struct record *record = record_new();
     struct simulation_options options = {.seed = 1, .level = which->level, .version = program_version};
     bool ok = scenario != NULL && (path == NULL || (options.store = store_create(path, error)) != NULL) &&
-              simulation_run(scenario, &options, record, error);
+              judged_run(scenario, &options, (struct judging){.repeats = REPEATS_NEVER}, record, error);
     if (ok) {
-        check_all(record);
-        ok = options.store == NULL || store_finish(options.store, record, error);
         measurement->events = record->run.events;
         measurement->simulated_ns = record->run.simulated_ns;
         measurement->holds = all_hold(record);

@@ -86,21 +86,11 @@ static bool check_subjects(const struct order *order, const struct search_option
     return false;
 }
 
-static struct simulation_options options_of(const struct order *order, uint64_t seed)
-{
-    return (struct simulation_options){
-        .seed = seed,
-        .flaws = order->run.flaws,
-        .settings = &order->run.settings,
-        .version = program_version,
-    };
-}
-
 static int search_once(const struct scenario *scenario, const struct order *order, const struct explore_plan *plan,
                        const struct search_options *search, uint64_t seed)
 {
     GError *error = NULL;
-    struct simulation_options options = options_of(order, seed);
+    struct simulation_options options = run_simulation_options(&order->run, seed, RECORD_OPS);
     struct explorer_files files = keep_files(&order->keep);
     struct explorer *explorer = explorer_open(scenario, &options, plan, search, &files, &error);
     if (explorer == NULL) {
@@ -131,7 +121,7 @@ static int search_in_rounds(const struct scenario *scenario, const struct order 
                             const struct search_options *search, uint64_t seed)
 {
     GError *error = NULL;
-    struct simulation_options options = options_of(order, seed);
+    struct simulation_options options = run_simulation_options(&order->run, seed, RECORD_OPS);
     struct explorer_files files = keep_files(&order->keep);
     struct rounds *rounds = rounds_run(scenario, &options, plan, search, &files, &error);
     terminal_progress_end();
@@ -164,7 +154,7 @@ static int walk_by_hand(const struct scenario *scenario, const struct order *ord
                         uint64_t seed)
 {
     GError *error = NULL;
-    struct simulation_options options = options_of(order, seed);
+    struct simulation_options options = run_simulation_options(&order->run, seed, RECORD_OPS);
     struct explore_plan whole = *plan;
     options.reseeds = scenario->plugins.program != NULL;
     options.timers_move_clocks = options.reseeds && !plan->clock_stands;

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "checker/expect/expect.h"
+#include "checker/expect/judged_run.h"
 #include "checker/expect/trees.h"
 #include "checker/explore/monitors/coverage.h"
 #include "checker/explore/monitors/left_out.h"
@@ -584,8 +584,7 @@ int explore_report(struct explorer *explorer, const struct rounds *rounds, const
     omissions_warn(explorer, rounds, record);
     found.has_omissions = record->warnings->len > 0;
     fill_record(&found, record);
-    judge_warn_of_idle(explorer->scenario, record);
-    judge(explorer->scenario, record, &found.outcome);
+    judged_record(explorer->scenario, (struct judging){.outcome = &found.outcome}, record);
     explore_rules_judge(explorer, record, &found.outcome);
     add_early_end(explorer->end, &found.outcome);
     if (lost != NULL) {

@@ -1,7 +1,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "checker/expect/expect.h"
+#include "checker/expect/judged_run.h"
 #include "checker/expect/regression.h"
 #include "checker/expect/trees.h"
 #include "checker/guarantee.h"
@@ -35,8 +35,7 @@ static void judge_mended(const struct regression *regression, const struct recor
     }
 }
 
-/* Judges by the schedule's expectations.  With --regression its violation must be gone, and the note says so if it
- * is. */
+/* Adds what the schedule demands.  With --regression its violation must be gone, and the note says so if it is. */
 static void judge_replay(const struct regression *regression, const struct record *record, bool wants_mended,
                          struct check_outcome *outcome, struct report_of_saved *saved)
 {
@@ -50,40 +49,34 @@ static void judge_replay(const struct regression *regression, const struct recor
     saved->note = is_gone ? regression_note(regression, evidence) : NULL;
     if (wants_mended) {
         judge_unmet(still, outcome);
-        judge_gaps(record, outcome);
     } else if (regression->stop != NULL) {
-        judge_gaps(record, outcome);
         outcome_fail(outcome, "%s", is_gone ? saved->note : regression->stop);
         g_clear_pointer(&saved->note, g_free);
-    } else {
-        judge(regression->scenario, record, outcome);
-        if (regression->shows != NULL && violation_of(record, regression->shows) == NULL) {
-            outcome_fail(outcome, "%s is not violated, but the schedule should show that it is", regression->shows);
-        }
+    } else if (regression->shows != NULL && violation_of(record, regression->shows) == NULL) {
+        outcome_fail(outcome, "%s is not violated, but the schedule should show that it is", regression->shows);
     }
     g_string_free(still, TRUE);
 }
 
 static int report_on(const struct schedule *schedule, const struct record *record, const char *stop, enum format format,
-                     const struct replay_texts *texts)
+                     const struct replay_texts *texts, struct check_outcome *outcome)
 {
     GError *error = NULL;
-    struct check_outcome outcome = {0};
     char *repeat = repeat_of_replay(schedule->file, texts->settle);
     struct report_of_saved saved = {.simulation = schedule->simulation};
     const struct regression regression = {schedule->scenario, schedule->shows, stop};
     saved.is_regression = texts->wants_mended != FALSE;
-    judge_replay(&regression, record, texts->wants_mended, &outcome, &saved);
+    judge_replay(&regression, record, texts->wants_mended, outcome, &saved);
     if (!story_write(texts->report, record, repeat, &error)) {
-        command_lose_output(&outcome, error);
+        command_lose_output(outcome, error);
     }
     ci_print_report(
         texts->ci,
-        &(struct report_of_run){record, schedule->title, &outcome, repeat, texts->is_verbose, .saved = &saved}, format,
+        &(struct report_of_run){record, schedule->title, outcome, repeat, texts->is_verbose, .saved = &saved}, format,
         schedule->file);
     g_free(saved.note);
     g_free(repeat);
-    return command_finish(&outcome);
+    return command_finish(outcome);
 }
 
 /* A path that was kept because it broke something may have become impossible: that is a result. */
@@ -102,17 +95,20 @@ static int replay(const struct schedule *schedule, struct replay_options *option
         return command_fail(error);
     }
     struct record *record = record_new();
+    struct check_outcome outcome = {0};
     bool ok = replay_run(schedule, options, record, &stop) || is_result(schedule, stop);
     if (ok) {
         check_replay(schedule, options, record);
-        judge_warn_of_idle(schedule->scenario, record);
+        const struct judging judging = {.has_own_demands = texts->wants_mended || stop != NULL, .outcome = &outcome};
+        judged_record(schedule->scenario, judging, record);
         ok = options->store == NULL || store_finish(options->store, record, &error);
     } else {
         store_abandon(options->store);
         g_propagate_error(&error, g_steal_pointer(&stop));
     }
-    int status =
-        ok ? report_on(schedule, record, stop == NULL ? NULL : stop->message, format, texts) : command_fail(error);
+    int status = ok ? report_on(schedule, record, stop == NULL ? NULL : stop->message, format, texts, &outcome)
+                    : command_fail(error);
+    outcome_clear(&outcome);
     g_clear_error(&stop);
     record_free(record);
     return status;

@@ -3,7 +3,9 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include "checker/expect/judged_run.h"
 #include "checker/passes/check_all.h"
+#include "plots/page/story_file.h"
 #include "sim/live/io/live_control.h"
 #include "sim/text/plural.h"
 
@@ -61,4 +63,23 @@ char *hosting_check_so_far(struct record *record)
     g_array_set_size(record->verdicts, 0);
     record->run.finished = was_finished;
     return g_string_free(out, FALSE);
+}
+
+int hosting_conclude(const struct scenario *scenario, struct record *record, const GString *unmet,
+                     const struct hosting_output *output)
+{
+    GError *error = NULL;
+    struct check_outcome outcome = {0};
+    judge_unmet(unmet, &outcome);
+    judged_record(scenario, (struct judging){.is_live = true, .outcome = &outcome}, record);
+    if (output->store != NULL && !store_finish(output->store, record, &error)) {
+        outcome_clear(&outcome);
+        return command_fail(error);
+    }
+    if (!story_write(output->report, record, NULL, &error)) {
+        command_lose_output(&outcome, error);
+    }
+    const struct report_of_run report = {record, scenario->title, &outcome, .is_verbose = output->is_verbose};
+    ci_print_report(output->ci, &report, output->format, NULL);
+    return command_finish(&outcome);
 }

@@ -1,13 +1,10 @@
 #include <string.h>
 
-#include "checker/expect/expect.h"
 #include "checker/passes/check_all.h"
 #include "plots/page/story_file.h"
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/cli/limit_options.h"
 #include "sim/cmd/live/hosting.h"
-#include "sim/cmd/render/results.h"
-#include "sim/cmd/sweep/ci.h"
 #include "sim/live/proxy/proxy.h"
 #include "sim/live/proxy/relay.h"
 #include "sim/live/proxy/strangers.h"
@@ -120,7 +117,7 @@ static bool watch(struct record_options *options, struct record *record, GString
     check_all(record);
     live_heirs_warn(record);
     strangers_warn(record);
-    return options->proxy.store == NULL || store_finish(options->proxy.store, record, error);
+    return true;
 }
 
 static int record_to_end(struct record_options *options)
@@ -132,29 +129,13 @@ static int record_to_end(struct record_options *options)
     if (options->history != NULL && (options->proxy.store = store_create_live(options->history, &error)) == NULL) {
         return command_fail(error);
     }
-    struct record *record = record_new();
-    GString *unmet = g_string_new(NULL);
-    struct scenario *scenario = describe(options, record);
-    int status;
-    if (watch(options, record, unmet, &error)) {
-        struct check_outcome outcome = {0};
-        judge_unmet(unmet, &outcome);
-        judge_live(scenario, record, &outcome);
-        if (!story_write(options->report, record, NULL, &error)) {
-            command_lose_output(&outcome, error);
-        }
-        ci_print_report(
-            options->ci,
-            &(struct report_of_run){record, scenario->title, &outcome, NULL, options->is_verbose, .saved = NULL},
-            options->format, NULL);
-        status = command_finish(&outcome);
-    } else {
-        status = command_fail(error);
-    }
-    scenario_free(scenario);
-    g_string_free(unmet, TRUE);
-    record_free(record);
-    return status;
+    g_autoptr(owned_record) record = record_new();
+    g_autoptr(GString) unmet = g_string_new(NULL);
+    g_autoptr(owned_scenario) scenario = describe(options, record);
+    const struct hosting_output output = {options->proxy.store, options->report, options->format, options->ci,
+                                          options->is_verbose};
+    return watch(options, record, unmet, &error) ? hosting_conclude(scenario, record, unmet, &output)
+                                                 : command_fail(error);
 }
 
 static void free_options(struct record_options *options)

@@ -3,15 +3,12 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "checker/expect/expect.h"
 #include "checker/passes/check_all.h"
 #include "plots/page/story_file.h"
 #include "protocol/pipeline/scheme.h"
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/cli/limit_options.h"
 #include "sim/cmd/live/hosting.h"
-#include "sim/cmd/render/results.h"
-#include "sim/cmd/sweep/ci.h"
 #include "sim/live/live.h"
 #include "sim/live/quorum/live_forgetful.h"
 #include "sim/live/quorum/live_quorum.h"
@@ -272,50 +269,29 @@ static bool serve(struct scenario *scenario, struct serve_options *options, stru
         return false;
     }
     check_all(record);
-    judge_warn_of_idle(scenario, record);
     live_heirs_warn(record);
     live_forgetful_warn(record);
-    return simulation->store == NULL || store_finish(simulation->store, record, error);
+    return true;
 }
 
 static int serve_scenario(struct scenario *scenario, struct serve_options *options)
 {
     GError *error = NULL;
-    struct simulation_options simulation = {
-        .seed = options->seed_number,
-        .level = options->run.level,
-        .flaws = options->run.flaws,
-        .settings = &options->run.settings,
-        .version = program_version,
-        .words = options->words == NULL ? "*" : options->words,
-        .super_digest = options->super_digest,
-        .load_disks = options->load_disks,
-        .dump_disks = options->dump_disks,
-    };
+    struct simulation_options simulation =
+        run_simulation_options(&options->run, options->seed_number, options->run.level);
+    simulation.words = options->words == NULL ? "*" : options->words;
+    simulation.super_digest = options->super_digest;
+    simulation.load_disks = options->load_disks;
+    simulation.dump_disks = options->dump_disks;
     if (options->history != NULL && (simulation.store = store_create_live(options->history, &error)) == NULL) {
         return command_fail(error);
     }
-    struct record *record = record_new();
-    GString *unmet = g_string_new(NULL);
-    int status;
-    if (serve(scenario, options, &simulation, record, unmet, &error)) {
-        struct check_outcome outcome = {0};
-        judge_unmet(unmet, &outcome);
-        judge_live(scenario, record, &outcome);
-        if (!story_write(options->report, record, NULL, &error)) {
-            command_lose_output(&outcome, error);
-        }
-        ci_print_report(
-            options->ci,
-            &(struct report_of_run){record, scenario->title, &outcome, NULL, options->is_verbose, .saved = NULL},
-            options->run.format, NULL);
-        status = command_finish(&outcome);
-    } else {
-        status = command_fail(error);
-    }
-    g_string_free(unmet, TRUE);
-    record_free(record);
-    return status;
+    g_autoptr(owned_record) record = record_new();
+    g_autoptr(GString) unmet = g_string_new(NULL);
+    const struct hosting_output output = {simulation.store, options->report, options->run.format, options->ci,
+                                          options->is_verbose};
+    bool ok = serve(scenario, options, &simulation, record, unmet, &error);
+    return ok ? hosting_conclude(scenario, record, unmet, &output) : command_fail(error);
 }
 
 static bool find_data(struct serve_options *options, GError **error)

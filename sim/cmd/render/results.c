@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "checker/campaign/answer.h"
 #include "checker/history/large_data.h"
 #include "checker/passes/rules/bound_rule.h"
 #include "checker/passes/rules/expectations.h"
@@ -39,34 +40,9 @@ static const struct verdict_row *verdict_at(const struct record *record, guint i
     return &g_array_index(record->verdicts, struct verdict_row, index);
 }
 
-/* `what` is the key of a row's name. */
-static void add_json_verdicts(GString *out, const char *key, const char *what, const struct record *record,
-                              const GArray *rows)
-{
-    json_array(out, key);
-    for (guint i = 0; i < rows->len; i++) {
-        const struct verdict_row *row = &g_array_index(rows, struct verdict_row, i);
-        json_object(out, NULL);
-        add_pooled(out, what, record, row->guarantee);
-        json_string(out, "verdict", record_verdict_name((int32_t)row->verdict));
-        json_int(out, "checked", row->checked);
-        add_pooled(out, "explanation", record, row->explanation);
-        if (row->warning.length > 0) {
-            add_pooled(out, "warning", record, row->warning);
-        }
-        json_finding(out, finding_of(record, row));
-        json_object_end(out);
-    }
-    json_array_end(out);
-}
-
 void report_json_verdicts(GString *out, const struct record *record)
 {
-    add_json_verdicts(out, "verdicts", "guarantee", record, record->verdicts);
-    if (record->rules->len > 0) {
-        add_json_verdicts(out, "rules", "rule", record, record->rules);
-    }
-    rule_results_json_sometimes(out, record);
+    answer_write_checks(out, record, json_finding);
 }
 
 static void add_saved(GString *out, const struct report_of_saved *saved)

@@ -2,7 +2,6 @@
 
 #include "checker/passes/rules/expectations.h"
 #include "sim/record/record_names.h"
-#include "sim/text/json.h"
 
 #define NAME_COLUMNS_LEAST 30 /* as in the table of guarantees */
 
@@ -54,20 +53,4 @@ void rule_results_table(GString *out, const struct record *record)
         g_string_append_printf(out, "%-*s %-11s %9" G_GINT64_FORMAT "\n", width, line,
                                row->seen > 0 ? "seen" : "not seen", row->seen);
     }
-}
-
-void rule_results_json_sometimes(GString *out, const struct record *record)
-{
-    if (record->sometimes->len == 0) {
-        return;
-    }
-    json_array(out, "sometimes");
-    for (guint i = 0; i < record->sometimes->len; i++) {
-        g_autofree char *line = record_copy(record, sometimes_at(record, i)->line);
-        json_object(out, NULL);
-        json_string(out, "line", line);
-        json_int(out, "seen", sometimes_at(record, i)->seen);
-        json_object_end(out);
-    }
-    json_array_end(out);
 }

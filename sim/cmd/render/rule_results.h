@@ -7,7 +7,4 @@
 
 void rule_results_table(GString *out, const struct record *record);
 
-/* The member "sometimes". */
-void rule_results_json_sometimes(GString *out, const struct record *record);
-
 #endif

@@ -2,12 +2,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "checker/expect/repeatable.h"
 #include "checker/runs/saved.h"
 #include "checker/shrink/reruns/attempt.h"
-#include "checker/shrink/reruns/shrinking.h"
+#include "plots/failures/follow_up.h"
 #include "plots/page/story_file.h"
-#include "plots/story/experiment_text.h"
 #include "sim/cmd/cli/limit_options.h"
 #include "sim/cmd/shrink/no_result.h"
 #include "sim/host/pool.h"
@@ -113,58 +111,42 @@ static void write_outcome(struct shrink_outcome *outcome, const struct shrink_or
     warn(outcome);
 }
 
-/* Runs the result as `zksim run` would run its file, which has the flaws and settings in it. */
-static bool write_report(const struct shrink_outcome *outcome, const struct shrink_order *order, const char *path,
-                         GError **error)
+/* The result may have grown again.  Its file, if it was written, leads back to the smallest run. */
+static bool write_report(struct follow_up *found, const char *path, GError **error)
 {
-    const char *name = order->output != NULL ? order->output : "shrunk.scn";
-    struct scenario *scenario =
-        scenario_parse(name, outcome->text, strlen(outcome->text), outcome->seed, run_vocabulary(), error);
-    const struct simulation_options simulation = {
-        .seed = outcome->seed, .level = RECORD_MESSAGES, .version = program_version};
-    g_autofree char *repeat =
-        order->output == NULL ? NULL : repeat_of_run(name, outcome->seed, &(struct run_options){0});
-    struct record *record = record_new();
-    bool ok = scenario != NULL && repeatable_run(scenario, &simulation, record, error);
-    const struct run_options none = {0};
-    /* The result may have grown again.  Its file, if it was written, leads back to the smallest run. */
-    bool has_file = order->output != NULL && outcome_status(&outcome->check) == STATUS_AS_EXPECTED;
-    const struct experiment_order tests = {
-        scenario, &none, ok && order->guarantee != NULL ? main_finding(record, order->guarantee) : NULL,
-        .keeps_scenario = order->keeps_smallest || !has_file, .jobs = order->jobs};
-    struct experiment *experiment = ok ? experiment_of_run(record, tests) : NULL;
-    ok = ok && story_write_tested(path, record, repeat, experiment, error);
-    experiment_free(experiment);
-    record_free(record);
-    scenario_free(scenario);
-    return ok;
+    if (!follow_up_run(found, error)) {
+        return false;
+    }
+    bool has_file = found->order.output != NULL && outcome_status(&found->shrunk.check) == STATUS_AS_EXPECTED;
+    follow_up_test_causes(found, found->order.guarantee, found->order.keeps_smallest || !has_file);
+    return follow_up_write(found, path, error);
 }
 
-static int shrink_file(struct shrink_order *order, const char *report, uint32_t saved_simulation)
+static int shrink_file(const struct shrink_order *order, const char *report, uint32_t saved_simulation)
 {
     GError *error = NULL;
-    struct shrink_outcome outcome;
+    struct follow_up found = {.order = *order};
+    struct shrink_outcome *outcome = &found.shrunk;
     int64_t start_us = g_get_monotonic_time();
-    bool ok = shrink_failure(order, &outcome, &error);
-    terminal_progress_end();
-    outcome.saved_simulation = saved_simulation;
-    if (outcome.text != NULL) {
+    bool ok = follow_up_shrink(&found, &error);
+    outcome->saved_simulation = saved_simulation;
+    if (outcome->text != NULL) {
         if (order->output != NULL &&
-            !output_write(order->output, OUTPUT_SCENARIO, outcome.text, strlen(outcome.text), &error)) {
-            command_lose_output(&outcome.check, g_steal_pointer(&error));
+            !output_write(order->output, OUTPUT_SCENARIO, outcome->text, strlen(outcome->text), &error)) {
+            command_lose_output(&outcome->check, g_steal_pointer(&error));
         }
-        if (report != NULL && !write_report(&outcome, order, report, &error)) {
-            command_lose_output(&outcome.check, g_steal_pointer(&error));
+        if (report != NULL && !write_report(&found, report, &error)) {
+            command_lose_output(&outcome->check, g_steal_pointer(&error));
         }
-        if (outcome.check.gaps[GAP_WORKER_LOST].count == 0) {
-            outcome_add_lost(&outcome.check);
+        if (outcome->check.gaps[GAP_WORKER_LOST].count == 0) {
+            outcome_add_lost(&outcome->check);
         }
-        write_outcome(&outcome, order, (double)(g_get_monotonic_time() - start_us) / 1e6);
+        write_outcome(outcome, order, (double)(g_get_monotonic_time() - start_us) / 1e6);
     } else if (ok) {
-        no_result_print(order->options->format, order->path, "shrink", &outcome.check);
+        no_result_print(order->options->format, order->path, "shrink", &outcome->check);
     }
-    int status = ok ? (int)outcome_status(&outcome.check) : command_fail(error);
-    shrink_outcome_clear(&outcome);
+    int status = ok ? (int)outcome_status(&outcome->check) : command_fail(error);
+    follow_up_clear(&found);
     return status;
 }
 

@@ -42,6 +42,9 @@ static void add_json_of_no_run(const struct sweep_answer *answer, GString *out)
     json_bool(out, "finished", false);
     json_bool(out, "as_expected", false);
     json_string(out, "error", answer->outcome.failure);
+    if (answer->assertion != NULL) {
+        json_string(out, "assertion", answer->assertion);
+    }
     json_array(out, "verdicts");
     json_array_end(out);
     json_array(out, "policies");

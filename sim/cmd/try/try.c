@@ -1,14 +1,9 @@
-/* zksim try: runs an ordinary program without faults, with a fault at each of its call sites, and under chaos.  It lists
- * the findings, and tells the worst one shrunk. */
+/* zksim try: its options, the list of findings, and the story of the worst one. */
 #include <inttypes.h>
 #include <string.h>
 
-#include "checker/campaign/sweep/sweep.h"
-#include "checker/expect/repeatable.h"
-#include "checker/runs/repeat.h"
-#include "checker/shrink/reruns/shrinking.h"
-#include "plots/page/story_file.h"
-#include "plots/story/experiment_text.h"
+#include "checker/campaign/try/try_stages.h"
+#include "plots/failures/follow_up.h"
 #include "plots/story/story.h"
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/cli/limit_options.h"
@@ -17,7 +12,6 @@
 #include "sim/host/interrupt.h"
 #include "sim/host/terminal.h"
 #include "sim/plugin/exec/jdk.h"
-#include "sim/scenario/protocol_path.h"
 #include "sim/text/plural.h"
 #include "sim/words/output_folder.h"
 #include "sim/words/printable.h"
@@ -31,72 +25,22 @@ struct try_texts {
     gboolean is_verbose;
 };
 
-struct trial {
-    struct try_plan plan;
-    const struct run_options *options;
-    struct campaign asked; /* the seeds, the time and the jobs */
-    char *paths[TRY_CHAOS + 1], *shrunk, *page;
-    struct try_notes calm, notes;
-    struct sweep sweep; /* the latest */
-    enum try_stage stage;
-    struct check_outcome outcome;
-    int64_t started_us;
-};
-
-/* ---- the scenarios ---- */
-
-/* Returns the text with paths that work from there, in a new string, or NULL with an error. */
-static char *relocate(const char *text, const char *path, GError **error)
-{
-    struct scenario *scenario = scenario_parse("try", text, strlen(text), 1, run_vocabulary(), error);
-    if (scenario == NULL) { /* the user has no file in which a line and a column would help */
-        g_autofree char *message = (*error)->message;
-        const char *rest = g_str_has_prefix(message, "try:") ? strstr(message, ": ") : NULL;
-        (*error)->message = g_strdup(rest == NULL ? message : rest + strlen(": "));
-        return NULL;
-    }
-    g_autofree char *absolute = scenario_plugins_text(scenario);
-    scenario_free(scenario);
-    return protocol_path_relocate(absolute, path);
-}
-
-static bool write_scenario(const struct trial *trial, enum try_stage stage, const GPtrArray *sites, GError **error)
-{
-    const char *path = trial->paths[stage];
-    g_autofree char *folder = g_path_get_dirname(path);
-    g_autofree char *text = try_scenario_text(&trial->plan, stage, stage == TRY_CALM ? NULL : &trial->calm, sites);
-    g_autofree char *relocated = relocate(text, path, error);
-    return relocated != NULL && output_folder_make(folder, error) &&
-           output_write(path, OUTPUT_SCENARIO, relocated, strlen(relocated), error);
-}
-
 /* ---- a failure ---- */
 
-static bool tell_run(const char *path, uint64_t seed, const struct run_options *options, const char *page,
-                     GError **error)
+/* The whole answer may take a while. */
+static void announce(const struct try_note *finding, enum try_stage stage)
 {
-    struct scenario *scenario = run_load_scenario(path, seed, options, error);
-    const struct simulation_options simulation = {.seed = seed, .level = RECORD_MESSAGES, .version = program_version};
-    g_autofree char *repeat = repeat_of_run(path, seed, options);
-    struct record *record = record_new();
-    bool ok = scenario != NULL && repeatable_run(scenario, &simulation, record, error);
-    if (ok) {
-        g_autoptr(GString) story = g_string_new("\n");
-        struct experiment *experiment =
-            experiment_of_run(record, (struct experiment_order){scenario, options, .keeps_scenario = true});
-        story_add(story, record, repeat, experiment);
-        ok = story_write_tested(page, record, repeat, experiment, error);
-        experiment_free(experiment);
-        g_string_append_printf(story, ok ? "\nIts page is %s\n" : "\n%s is missing\n", page);
-        command_print_as(FORMAT_TEXT, story->str);
-    }
-    record_free(record);
-    scenario_free(scenario);
-    return ok;
+    static const char *const stages[] = {
+        [TRY_CALM] = " without faults", [TRY_POINTS] = " at a fault point", [TRY_CHAOS] = ""};
+    g_autofree char *line = g_strdup_printf("Seed %" PRIu64 " fails%s: %s\n", finding->seed, stages[stage],
+                                            *finding->name != '\0' ? finding->name : finding->message);
+    terminal_progress_end();
+    command_print(line);
+    fflush(stdout);
 }
 
 /* An earlier page would tell of another scenario, so it goes in the same step. */
-static bool write_shrunk(const struct trial *trial, const char *text, GError **error)
+static bool write_shrunk(const struct try_trial *trial, const char *text, GError **error)
 {
     g_autofree char *folder = g_path_get_dirname(trial->shrunk);
     g_autofree char *name = g_path_get_basename(trial->shrunk);
@@ -110,147 +54,41 @@ static bool write_shrunk(const struct trial *trial, const char *text, GError **e
 }
 
 /* A failure that cannot be shrunk is told as it was found. */
-static bool tell_failure(const struct trial *trial, const struct try_note *finding, GError **error)
+static bool tell_failure(const struct try_trial *trial, const struct try_note *finding, GError **error)
 {
-    g_autofree char *name = try_finding_name(finding);
     const struct shrink_order order = {.path = finding->scenario,
                                        .seed = finding->seed,
                                        .options = trial->options,
-                                       .guarantee = *name == '\0' ? NULL : name,
+                                       .guarantee = *finding->name == '\0' ? NULL : finding->name,
                                        .output = trial->shrunk,
                                        .jobs = trial->asked.jobs,
                                        .keeps_smallest = true,
                                        .effort_max = SHRINK_EFFORT,
                                        .budget_us = SHRINK_US};
-    struct shrink_outcome shrunk = {0};
+    struct follow_up found = {.order = order};
     terminal_progress(PROGRESS_UNKNOWN, "shrinking");
-    bool is_shrunk = shrink_failure(&order, &shrunk, NULL) && shrunk.text != NULL;
-    terminal_progress_end();
-    g_autofree char *size = g_strdup_printf("\nThe worst one needs %s.\n", COUNTED(shrunk.faults, "fault"));
+    bool is_shrunk = follow_up_shrink(&found, NULL) && found.shrunk.text != NULL;
+    g_autofree char *size = g_strdup_printf("\nThe worst one needs %s.\n", COUNTED(found.shrunk.faults, "fault"));
     command_print(trial->stage == TRY_CALM ? "" : is_shrunk ? size : "\nThe worst one could not be shrunk.\n");
-    if (shrunk.out_of_time) {
+    if (found.shrunk.out_of_time) {
         command_print("Shrinking stopped after a minute; 'zksim shrink' may go further.\n");
     }
-    bool ok = (!is_shrunk || write_shrunk(trial, shrunk.text, error)) &&
-              tell_run(is_shrunk ? trial->shrunk : finding->scenario, is_shrunk ? shrunk.seed : finding->seed,
-                       order.options, trial->page, error);
-    shrink_outcome_clear(&shrunk);
+    bool ok = (!is_shrunk || write_shrunk(trial, found.shrunk.text, error)) && follow_up_run(&found, error);
+    if (ok) {
+        g_autoptr(GString) story = g_string_new("\n");
+        follow_up_test_causes(&found, NULL, true);
+        story_add(story, found.record, found.repeat, found.experiment);
+        ok = follow_up_write(&found, trial->page, error);
+        g_string_append_printf(story, ok ? "\nIts page is %s\n" : "\n%s is missing\n", trial->page);
+        command_print_as(FORMAT_TEXT, story->str);
+    }
+    follow_up_clear(&found);
     return ok;
-}
-
-/* ---- the stages ---- */
-
-/* Names each rule when it first fails, because the whole answer may take a while. */
-static void take_notes(void *self, const struct sweep_answer *answer)
-{
-    struct trial *trial = self;
-    const GPtrArray *findings = trial->notes.all[NOTE_FINDING];
-    guint known = findings->len;
-    if (answer->result.outcome == SWEEP_MACHINE) {
-        return;
-    }
-    try_notes_add(&trial->notes, answer);
-    if (trial->stage == TRY_CALM) {
-        try_notes_add(&trial->calm, answer);
-    }
-    for (guint i = known; i < findings->len; i++) {
-        g_autofree char *name = try_finding_name(findings->pdata[i]);
-        bool is_first = true;
-        for (guint k = 0; k < i; k++) {
-            g_autofree char *earlier = try_finding_name(findings->pdata[k]);
-            is_first &= !g_str_equal(earlier, name);
-        }
-        g_autofree char *line =
-            g_strdup_printf("Seed %" PRIu64 " fails%s: %s\n", answer->seed,
-                            trial->stage == TRY_CALM     ? " without faults"
-                            : trial->stage == TRY_POINTS ? " at a fault point"
-                                                         : "",
-                            *name != '\0' ? name : ((struct try_note *)findings->pdata[i])->message);
-        terminal_progress_end();
-        command_print(is_first ? line : "");
-        fflush(stdout);
-    }
-}
-
-/* Returns whether another stage may follow. */
-static bool run_stage(struct trial *trial, enum try_stage stage, struct campaign_seeds seeds, int64_t budget_ns)
-{
-    if (trial->sweep.tell != NULL) {
-        sweep_summary_clear(&trial->sweep.summary);
-    }
-    trial->stage = stage;
-    trial->sweep = (struct sweep){.campaign = {.seeds = seeds, .jobs = trial->asked.jobs, .budget_ns = budget_ns},
-                                  .job = {.scenarios = (char *[]){trial->paths[stage], NULL},
-                                          .scenario_count = 1,
-                                          .options = trial->options,
-                                          .describe = try_notes_describe},
-                                  .tell = take_notes,
-                                  .self = trial};
-    sweep_run(&trial->sweep);
-    terminal_progress_end();
-    trial->sweep.job.scenarios = NULL;
-    enum campaign_end end = trial->sweep.campaign.end;
-    bool is_regular = end == CAMPAIGN_COMPLETE || end == CAMPAIGN_OUT_OF_TIME;
-    if (stage == TRY_CHAOS || !is_regular) {
-        struct check_outcome part = sweep_summary_outcome(&trial->sweep.summary);
-        outcome_clear(&trial->outcome);
-        trial->outcome = part;
-    }
-    return is_regular;
-}
-
-/* A program that works for a while and then idles must do so here too, so the run lasts as long as those with faults. */
-static bool run_calm(struct trial *trial, GError **error)
-{
-    const struct campaign_seeds one = {.first = trial->asked.seeds.first, .last = trial->asked.seeds.first};
-    if (!write_scenario(trial, TRY_CALM, NULL, error) || !run_stage(trial, TRY_CALM, one, 0) ||
-        try_worst_finding(&trial->calm) != NULL) {
-        return false;
-    }
-    try_plan_fit(&trial->plan, &trial->calm);
-    if (trial->plan.run_s == TRY_RUN_S || try_notes_find(&trial->calm, NOTE_END, NOTE_STILL_RUNS) == NULL) {
-        return true;
-    }
-    try_notes_clear(&trial->calm);
-    try_notes_init(&trial->calm);
-    bool ok = write_scenario(trial, TRY_CALM, NULL, error) && run_stage(trial, TRY_CALM, one, 0);
-    try_plan_fit(&trial->plan, &trial->calm);
-    return ok && try_worst_finding(&trial->calm) == NULL;
-}
-
-static int64_t time_left_ns(const struct trial *trial)
-{
-    int64_t used_ns = (g_get_monotonic_time() - trial->started_us) * 1000;
-    return trial->asked.budget_ns == 0 ? 0 : MAX(trial->asked.budget_ns - used_ns, 2);
-}
-
-/* The points get at most as many runs as chaos, or half of the time.  Chaos gives their turn to the call sites that only
- * a fault leads to. */
-static void run_faults(struct trial *trial, GError **error)
-{
-    g_autoptr(GPtrArray) sites = try_notes_texts(&trial->notes, NOTE_SITE);
-    uint64_t turns = sites->len * (uint64_t)__builtin_popcountll(try_point_kinds(trial->plan.order));
-    const struct campaign_seeds seeds = {.first = 1,
-                                         .last = MIN(turns, trial->asked.seeds.last - trial->asked.seeds.first + 1)};
-    if (turns > 0 && (!write_scenario(trial, TRY_POINTS, sites, error) ||
-                      !run_stage(trial, TRY_POINTS, seeds, time_left_ns(trial) / 2))) {
-        return;
-    }
-    g_autoptr(GPtrArray) later = try_notes_texts(&trial->notes, NOTE_SITE);
-    g_ptr_array_remove_range(later, 0, sites->len);
-    if (write_scenario(trial, TRY_CHAOS, later, error)) {
-        run_stage(trial, TRY_CHAOS, trial->asked.seeds, time_left_ns(trial));
-    }
 }
 
 /* ---- the answer ---- */
 
-static bool has_done_something(const struct try_notes *notes)
-{
-    return notes->all[NOTE_SITE]->len > 0 || (notes->all[NOTE_SESSION_S]->len > 0 && notes->all[NOTE_REACHED]->len > 0);
-}
-
-static void print_summary(const struct trial *trial, bool is_verbose)
+static void print_summary(const struct try_trial *trial, bool is_verbose)
 {
     g_autoptr(GString) out = g_string_new(NULL);
     const struct try_note *worst = try_worst_finding(&trial->notes);
@@ -259,6 +97,10 @@ static void print_summary(const struct trial *trial, bool is_verbose)
     }
     if (trial->stage == TRY_CHAOS) {
         try_report_coverage(&trial->plan, &trial->calm, &trial->notes, out);
+        if (trial->missed_points > 0) {
+            g_string_append_printf(out, "In %s, the request that the fault point waited for never came.\n",
+                                   COUNTED(trial->missed_points, "run"));
+        }
         g_string_append_printf(
             out, "\nAfter %s without faults%s:", COUNTED(trial->notes.runs - trial->sweep.summary.runs, "run"),
             try_has_faults(trial->plan.order) ? " or with one fault point, under chaos" : ", with more seeds");
@@ -275,22 +117,13 @@ static void print_summary(const struct trial *trial, bool is_verbose)
     command_print_as(FORMAT_TEXT, out->str);
 }
 
-static int run_and_tell(struct trial *trial, bool is_verbose)
+static int run_and_tell(struct try_trial *trial, bool is_verbose)
 {
     GError *error = NULL;
     interrupt_heed();
-    bool is_well = run_calm(trial, &error);
-    if (is_well && has_done_something(&trial->notes)) {
-        run_faults(trial, &error);
-    } else if (is_well) {
-        outcome_gap(&trial->outcome, GAP_NOTHING_TO_CHECK, STATUS_BROKEN, "%s",
-                    trial->plan.order->runs_junit
-                        ? "the tests passed, but made no request to the ensemble; name some that use a TestingServer"
-                        : "the program made no request to ZooKeeper; check its arguments and its input");
-    }
+    try_run(trial, &error);
     const struct try_note *worst = try_worst_finding(&trial->notes);
     if (error != NULL && worst == NULL) {
-        outcome_clear(&trial->outcome);
         return command_fail(error);
     }
     interrupt_may_end("zksim: interrupted before the failure was shrunk\n");
@@ -340,29 +173,13 @@ static bool read_options(struct try_order *order, const struct try_texts *texts,
 static int try_program(struct try_order *order, const struct try_texts *texts, struct run_options *options)
 {
     GError *error = NULL;
-    struct trial trial = {.options = options, .started_us = g_get_monotonic_time()};
-    if (!read_options(order, texts, options, &trial.asked, &error) || !try_plan_begin(&trial.plan, order, &error)) {
+    struct try_trial trial = {.options = options, .announce = announce};
+    if (!read_options(order, texts, options, &trial.asked, &error)) {
         return command_fail(error);
     }
-    g_autofree char *stem = g_build_filename(texts->folder != NULL ? texts->folder : FOLDER, trial.plan.name, NULL);
-    g_autofree char *calm = trial.paths[TRY_CALM] = g_strconcat(stem, "-calm.scn", NULL);
-    g_autofree char *points = trial.paths[TRY_POINTS] = g_strconcat(stem, "-points.scn", NULL);
-    g_autofree char *chaos = g_strconcat(stem, ".scn", NULL);
-    trial.paths[TRY_CHAOS] = chaos;
-    g_autofree char *shrunk = trial.shrunk = g_strconcat(stem, "-shrunk.scn", NULL);
-    g_autofree char *page = trial.page = g_strconcat(stem, ".html", NULL);
-    try_notes_init(&trial.calm);
-    try_notes_init(&trial.notes);
-    bool ok = write_scenario(&trial, TRY_CHAOS, NULL, &error) && output_check(calm, OUTPUT_SCENARIO, &error) &&
-              output_check(points, OUTPUT_SCENARIO, &error) && output_check(shrunk, OUTPUT_SCENARIO, &error) &&
-              output_check(page, OUTPUT_PAGE, &error);
+    bool ok = try_begin(&trial, order, texts->folder != NULL ? texts->folder : FOLDER, &error);
     int status = ok ? run_and_tell(&trial, texts->is_verbose) : command_fail(error);
-    if (trial.sweep.tell != NULL) {
-        sweep_summary_clear(&trial.sweep.summary);
-    }
-    try_notes_clear(&trial.calm);
-    try_notes_clear(&trial.notes);
-    try_plan_clear(&trial.plan);
+    try_clear(&trial);
     return status;
 }
 

@@ -18,31 +18,6 @@ static const struct try_note *note_at(const struct try_notes *notes, enum note_k
 
 /* ---- findings ---- */
 
-char *try_finding_name(const struct try_note *finding)
-{
-    return g_strndup(finding->text + 2, strcspn(finding->text + 2, "\t"));
-}
-
-static gint compare_ranks(gconstpointer one, gconstpointer other)
-{
-    return *(*(const struct try_note *const *)one)->text - *(*(const struct try_note *const *)other)->text;
-}
-
-/* The sort is stable, so the earlier of two equally grave ones comes first. */
-static GPtrArray *ranked_findings(const struct try_notes *notes)
-{
-    GPtrArray *ranked = g_ptr_array_copy(notes->all[NOTE_FINDING], NULL, NULL);
-    g_ptr_array_set_free_func(ranked, NULL);
-    g_ptr_array_sort(ranked, compare_ranks);
-    return ranked;
-}
-
-const struct try_note *try_worst_finding(const struct try_notes *notes)
-{
-    g_autoptr(GPtrArray) ranked = ranked_findings(notes);
-    return ranked->len == 0 ? NULL : ranked->pdata[0];
-}
-
 void try_report_hint(const struct try_plan *plan, const struct try_note *finding, GString *out)
 {
     static const char *const hints[][2] = {
@@ -69,16 +44,17 @@ void try_report_hint(const struct try_plan *plan, const struct try_note *finding
 
 void try_report_findings(const struct try_notes *notes, const struct run_options *options, GString *out)
 {
-    g_autoptr(GPtrArray) ranked = ranked_findings(notes);
+    g_autoptr(GPtrArray) ranked = try_ranked_findings(notes);
     g_string_append(out, ranked->len > 1    ? "\nThe findings, the worst first:\n"
                          : ranked->len == 1 ? "\nThe finding:\n"
                                             : "");
     for (guint i = 0, alike = 0, shown = 0; i < ranked->len; i++) {
         const struct try_note *finding = ranked->pdata[i];
-        bool is_last_alike = i + 1 == ranked->len || compare_ranks(&ranked->pdata[i], &ranked->pdata[i + 1]) != 0;
-        g_autofree char *name = try_finding_name(finding);
-        g_autofree char *repeat = repeat_of_run(finding->scenario, finding->seed, options);
+        const char *name = finding->name;
         int check = inferred_of_rule(name);
+        bool is_last_alike =
+            i + 1 == ranked->len || inferred_of_rule(((const struct try_note *)ranked->pdata[i + 1])->name) != check;
+        g_autofree char *repeat = repeat_of_run(finding->scenario, finding->seed, options);
         if (alike++ < ALIKE_MAX || check < 0) {
             g_string_append_printf(out, "%2u. %s%s%s\n    in %s, such as: %s\n", ++shown, name,
                                    *name == '\0' ? "" : ": ", finding->message, COUNTED(finding->runs, "run"), repeat);
@@ -196,6 +172,10 @@ void try_report_coverage(const struct try_plan *plan, const struct try_notes *ca
 {
     add_checks(notes, out);
     add_ends(calm, notes, out);
+    for (guint i = 0; plan->order->runs_junit && i < notes->all[NOTE_SUCCESS]->len; i++) { /* It counts the tests. */
+        const struct try_note *end = note_at(notes, NOTE_SUCCESS, i);
+        g_string_append_printf(out, "%s in %s.\n", end->text, COUNTED(end->runs, "run"));
+    }
     add_assertions(notes, out);
     add_faults(plan, notes, out);
     add_contest(notes, out);

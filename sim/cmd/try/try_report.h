@@ -2,13 +2,7 @@
 #ifndef SIM_CMD_TRY_TRY_REPORT_H
 #define SIM_CMD_TRY_TRY_REPORT_H
 
-#include "sim/cmd/try/try_scenario.h"
-
-/* NULL if there is none. */
-const struct try_note *try_worst_finding(const struct try_notes *notes);
-
-/* The rule or guarantee in a new string, which is empty if the run has failed in another way. */
-char *try_finding_name(const struct try_note *finding);
+#include "checker/campaign/try/try_scenario.h"
 
 /* What a program that fails without faults may lack. */
 void try_report_hint(const struct try_plan *plan, const struct try_note *finding, GString *out);

@@ -1,5 +1,5 @@
 /* What guard concludes from synthetic answers of its jobs. */
-#include "checker/campaign/guard/guard.h"
+#include "checker/campaign/guard/jars.h"
 #include "sim/host/scratch.h"
 #include "sim/text/json_read.h"
 #include "tests/support/test.h"
@@ -69,6 +69,46 @@ static void check_busy_machine(void)
     CHECK(!target->is_finished && target->runs == 0);
     answer(&guard, exited, "{'end_reason': 'complete', " RULE(1) "}");
     conclude(&guard, GUARD_NOT_COMPARED, STATUS_AS_EXPECTED, "");
+}
+
+#define GAP(kind, status)                                                                                              \
+    "'outcome': {'asked': 1, 'checked': 1, 'failed': 0, 'gaps': [{'kind': '" kind "', 'count': 1, 'status': " #status  \
+    ", 'reasons': ['g']}]}"
+
+static void check_gap_beside_rules(void)
+{
+    for (int is_checked_later = 0; is_checked_later <= 1; is_checked_later++) {
+        const char *idle = "{'summary': true, 'runs': 1, " RULE(1) ", " GAP("nothing-to-check", 0) "}";
+        struct guard guard;
+        begin(&guard, PART_CHAOS);
+        answer(&guard, exited, idle);
+        answer(&guard, exited, is_checked_later ? SWEPT(0) : idle);
+        conclude(&guard, GUARD_NOT_COMPARED, STATUS_AS_EXPECTED, is_checked_later ? "" : "a.scn: g");
+    }
+}
+
+static void check_gaps_with_jars(void)
+{
+    static const struct {
+        const char *json, *gap;
+        enum exit_status status;
+    } rows[] = {
+        {"{" NO_CRASH ", " GAP("left-out", 0) "}", "a.scn: g (2 times)", STATUS_AS_EXPECTED},
+        {"{" NO_CRASH ", " GAP("unknown", 1) "}", "a.scn: g (2 times)", STATUS_BROKEN},
+        {"{" NO_CRASH ", 'sometimes': [{'line': 's', 'seen': 0}]}", "a.scn: 's' was never seen", STATUS_BROKEN},
+        {"{" NO_CRASH ", " RULE(0) "}", "a.scn: 'r' had nothing to check (and 1 more)", STATUS_BROKEN},
+    };
+    for (size_t i = 0; i < G_N_ELEMENTS(rows); i++) {
+        struct guard guard;
+        struct guard_target *target = begin(&guard, PART_SCENARIOS);
+        guard.jars = guard_jars_new();
+        g_autofree char *json = g_strdelimit(g_strdup(rows[i].json), "'", '"');
+        g_autoptr(command_answer) run = answer_decode(json);
+        guard_read_jar_run(&guard, target, run);
+        guard_read_jar_run(&guard, target, run);
+        conclude(&guard, rows[i].status == STATUS_BROKEN ? GUARD_INCOMPLETE : GUARD_NOT_COMPARED, rows[i].status,
+                 rows[i].gap);
+    }
 }
 
 static void check_batches(void)
@@ -190,6 +230,11 @@ static void check_assertion(void)
            "");
     CHECK_TEXT(guard_subject(guard.failure), "the assertion at protocol/a.c:12");
     guard_clear(&guard);
+    begin(&guard, PART_CHAOS);
+    answer(&guard, exited,
+           "{'error': 'e', 'assertion': 'b.c:3'}\n{'summary': true, 'runs': 1, 'failures': 1, 'died': 1}");
+    CHECK_TEXT(guard_subject(guard.failure), "the assertion at b.c:3");
+    guard_clear(&guard);
 }
 
 /* A report on a condition, its body and an invariant. */
@@ -231,6 +276,8 @@ static void check_changed_code(void)
 }
 
 static const struct test_case cases[] = {
+    {"a rule hides no other gap that every batch has", check_gap_beside_rules},
+    {"a run with a jar keeps its gaps", check_gaps_with_jars},
     {"a starved search is incomplete", check_starving},
     {"a policy ends no search, and fails until it is accepted", check_policies},
     {"only the library may miss a bound, and that hides no violation", check_lost_points},

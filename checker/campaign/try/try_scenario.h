@@ -1,8 +1,8 @@
 /* try_scenario.h -- The scenarios that `zksim try` writes for a program. */
-#ifndef SIM_CMD_TRY_TRY_SCENARIO_H
-#define SIM_CMD_TRY_TRY_SCENARIO_H
+#ifndef CHECKER_CAMPAIGN_TRY_TRY_SCENARIO_H
+#define CHECKER_CAMPAIGN_TRY_TRY_SCENARIO_H
 
-#include "sim/cmd/try/try_notes.h"
+#include "checker/campaign/try/try_notes.h"
 
 #define TRY_RUN_S 70 /* unless the program needs longer */
 
@@ -22,7 +22,7 @@ struct try_plan {
     const struct try_order *order;
     char *name; /* of the program, for the files */
     char *head; /* the lines that all stages have */
-    int64_t session_s, chaos_s, run_s;
+    int64_t session_s, chaos_ms, run_s;
 };
 
 /* Returns false with an error if the order names no program. */

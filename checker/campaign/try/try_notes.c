@@ -1,12 +1,8 @@
-#include "sim/cmd/try/try_notes.h"
+#include "checker/campaign/try/try_notes.h"
 
 #include <inttypes.h>
-#include <string.h>
 
-#include "checker/expect/expect.h"
-#include "checker/finding.h"
 #include "checker/passes/programs/possessions.h"
-#include "checker/shrink/signature.h"
 #include "protocol/base/ensure.h"
 #include "protocol/wire/op.h"
 #include "sim/record/node_ranges.h"
@@ -15,13 +11,17 @@
 #include "sim/world/fault.h"
 
 #define SECOND ((int64_t)NS_PER_SECOND)
-#define EXAMPLE "\v" /* what follows it in a line does not tell notes apart */
 
-/* ---- in a worker: a line for each note, which begins with its kind as a letter ---- */
+static char *key_of(enum note_kind kind, const char *name, const char *text)
+{
+    return g_strdup_printf("%u %s %s", (unsigned)kind, name, text);
+}
+
+/* ---- in a worker ---- */
 
 struct packer {
     const struct record *record;
-    GString *lines;
+    GString *out;
     GHashTable *seen;
 };
 
@@ -31,31 +31,9 @@ static G_GNUC_PRINTF(3, 4) void note(struct packer *packer, enum note_kind kind,
     va_start(arguments, format);
     g_autofree char *text = g_strdup_vprintf(format, arguments);
     va_end(arguments);
-    char *line = g_strdup_printf("%c%s\n", 'a' + (int)kind, text);
-    if (!g_hash_table_contains(packer->seen, line)) {
-        g_string_append(packer->lines, line);
+    if (g_hash_table_add(packer->seen, key_of(kind, "", text))) {
+        answer_write_note(packer->out, kind, text, 0);
     }
-    g_hash_table_add(packer->seen, line);
-}
-
-/* What the program's author has stated comes first, and connection errors come last. */
-static char rank_of(const char *name)
-{
-    int inferred = inferred_of_rule(name);
-    return (char)(inferred < 0 ? 'a' : 'b' + inferred);
-}
-
-/* Failures of one rule differ by their source lines, and not by the values in their messages. */
-static void note_finding(struct packer *packer, const char *name, const struct finding *finding)
-{
-    bool has_message = g_str_equal(finding->check, CHECK_PROGRAM_FAILURE) && finding->variant != NULL;
-    g_autofree char *signature = signature_of_finding(finding);
-    g_autofree char *key = printable_line(signature);
-    g_autofree char *shown_name = printable_line(name);
-    g_autofree char *message = printable_line(has_message ? finding->variant : finding_headline(finding));
-    g_autofree char *bug =
-        finding->bug == NULL ? g_strdup("") : g_strdup_printf("The server has the known bug %s. ", finding->bug);
-    note(packer, NOTE_FINDING, "%c\t%s\t%s" EXAMPLE "%s%s", rank_of(name), shown_name, key, bug, message);
 }
 
 static bool is_about_program(const struct record *record, const struct verdict_row *row, const char *name)
@@ -64,24 +42,17 @@ static bool is_about_program(const struct record *record, const struct verdict_r
     return verdict_is_of_rule(record, row) || g_strv_contains(declared, name);
 }
 
-/* Returns whether it has found a violation. */
-static bool note_verdicts(struct packer *packer, const struct scenario *scenario)
+static void note_verdicts(struct packer *packer)
 {
     const struct record *record = packer->record;
     const struct verdict_row *row;
-    bool has_found = false;
     for (guint i = 0; (row = verdict_shown(record, i)) != NULL; i++) {
         g_autofree char *name = record_copy(record, row->guarantee);
         g_autofree char *shown = printable_line(name);
         if ((row->checked > 0 || row->verdict == VERDICT_VIOLATED) && is_about_program(record, row, name)) {
             note(packer, NOTE_CHECKED, "%s", shown);
         }
-        if (judge_unwanted(scenario, record, row, name) == VERDICT_VIOLATED && finding_of(record, row) != NULL) {
-            note_finding(packer, name, finding_of(record, row));
-            has_found = true;
-        }
     }
-    return has_found;
 }
 
 static void note_fact(struct packer *packer, const struct observation_row *row, const char *text)
@@ -97,9 +68,10 @@ static void note_fact(struct packer *packer, const struct observation_row *row, 
         note(packer, NOTE_POLLS, "%s %s without waiting, so zksim has slowed it down", text,
              value != 0 ? "asks ZooKeeper again and again" : "polls a flag or the clock");
     } else if (fact_is(row, FACT_EXITS)) {
-        const char *result = value == 0 ? strstr(text, "status 0: ") : NULL; /* of JUnit */
-        note(packer, NOTE_END, "ended with status %" PRId64 "%s%s", value, result == NULL ? "" : " and",
-             result == NULL ? "" : result + strlen("status 0:"));
+        note(packer, NOTE_END, "ended with status %" PRId64, value);
+        if (value == 0) {
+            note(packer, NOTE_SUCCESS, "%s", text);
+        }
     } else if (fact_is(row, FACT_AT_END)) {
         note(packer, NOTE_END, NOTE_STILL_RUNS);
     }
@@ -151,27 +123,19 @@ static void note_habits(struct packer *packer)
         habits_of(record, *role, &habits);
         habits_print(*role, habits, line);
         note(packer, NOTE_HABITS, "%s", line->str);
-        note(packer, NOTE_NEEDS_S, "%" PRId64, MAX(habits.ends_ns, WRITER_GAPS * habits.gap_ns) / SECOND);
+        answer_write_note(packer->out, NOTE_NEEDS_S, "", MAX(habits.ends_ns, WRITER_GAPS * habits.gap_ns) / SECOND);
     }
     for (guint i = 0; i < record->sessions->len; i++) {
-        note(packer, NOTE_SESSION_S, "%d",
-             (g_array_index(record->sessions, struct session_row, i).timeout_ms + 999) / 1000);
+        answer_write_note(packer->out, NOTE_SESSION_S, "",
+                          (g_array_index(record->sessions, struct session_row, i).timeout_ms + 999) / 1000);
     }
 }
 
-void try_notes_describe(const struct sweep_job *job, const struct scenario *scenario, const struct record *record,
-                        struct sweep_answer *answer)
+void try_notes_write(const struct scenario *scenario, const struct record *record, GString *out)
 {
-    (void)job;
     g_autoptr(GHashTable) seen = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    struct packer packer = {record, answer->texts[SWEEP_TEXT_LOG], seen};
-    if ((record == NULL || !note_verdicts(&packer, scenario)) && answer->result.outcome != SWEEP_AS_EXPECTED) {
-        g_autofree char *why = printable_line(answer->result.signature);
-        note(&packer, NOTE_FINDING, "a\t\t%s" EXAMPLE "%s", why, why);
-    }
-    if (record == NULL) {
-        return;
-    }
+    struct packer packer = {record, out, seen};
+    note_verdicts(&packer);
     g_autoptr(GHashTable) texts = fact_texts_of(record);
     for (guint i = 0; i < record->observations->len; i++) {
         const struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
@@ -193,6 +157,7 @@ static void free_note(gpointer one)
     g_free(((struct try_note *)one)->text);
     g_free(((struct try_note *)one)->message);
     g_free(((struct try_note *)one)->scenario);
+    g_free(((struct try_note *)one)->name);
     g_free(one);
 }
 
@@ -212,32 +177,53 @@ void try_notes_clear(struct try_notes *notes)
     }
 }
 
+static struct try_note *count(struct try_notes *notes, const struct sweep_answer *answer, enum note_kind kind,
+                              const char *name, const char *text)
+{
+    ensure(kind < NOTE_KIND_COUNT);
+    g_autofree char *key = key_of(kind, name, text);
+    struct try_note *known = g_hash_table_lookup(notes->index, key);
+    if (known == NULL) {
+        known = g_new(struct try_note, 1);
+        *known = (struct try_note){g_strdup(text), .name = printable_line(name), .scenario = g_strdup(answer->path),
+                                   .seed = answer->seed, .has_run = answer->result.events > 0};
+        g_ptr_array_add(notes->all[kind], known);
+        g_hash_table_insert(notes->index, g_steal_pointer(&key), known);
+    }
+    known->runs++;
+    return known;
+}
+
+/* Failures of one rule differ by their signatures, and not by the values in their messages. */
 void try_notes_add(struct try_notes *notes, const struct sweep_answer *answer)
 {
-    g_auto(GStrv) lines = g_strsplit(answer->texts[SWEEP_TEXT_LOG]->str, "\n", -1);
+    const command_answer *run = answer->decoded;
+    struct try_note *finding = NULL;
     notes->runs++;
-    for (char **line = lines; *line != NULL && **line != '\0'; line++) {
-        char *example = *line + strcspn(*line, EXAMPLE);
-        if (*example != '\0') {
-            *example++ = '\0';
+    for (guint i = 0; i < run->findings->len; i++) {
+        const struct answered_finding *found = &g_array_index(run->findings, struct answered_finding, i);
+        finding = found->is_unwanted ? count(notes, answer, NOTE_FINDING, found->subject, found->signature) : finding;
+        if (finding != NULL && finding->message == NULL) {
+            finding->message = found->bug == NULL
+                                   ? g_strdup(found->message)
+                                   : g_strdup_printf("The server has the known bug %s. %s", found->bug, found->message);
         }
-        struct try_note *known = g_hash_table_lookup(notes->index, *line);
-        if (known == NULL) {
-            ensure(**line >= 'a' && **line < 'a' + NOTE_KIND_COUNT);
-            known = g_new(struct try_note, 1);
-            *known = (struct try_note){g_strdup(*line + 1),    g_strdup(example), 0,
-                                       g_strdup(answer->path), answer->seed,      answer->result.events > 0};
-            g_ptr_array_add(notes->all[**line - 'a'], known);
-            g_hash_table_insert(notes->index, g_strdup(*line), known);
-        }
-        known->runs++;
+    }
+    if (finding == NULL && answer->result.outcome != SWEEP_AS_EXPECTED) {
+        finding = count(notes, answer, NOTE_FINDING, "", answer->result.signature);
+        finding->message = finding->message != NULL ? finding->message : printable_line(finding->text);
+    }
+    for (guint i = 0; i < run->notes->len; i++) {
+        const struct answered_note *said = &g_array_index(run->notes, struct answered_note, i);
+        struct try_note *known = count(notes, answer, said->kind, "", said->text);
+        known->value = MAX(known->value, said->value);
     }
 }
 
 const struct try_note *try_notes_find(const struct try_notes *notes, enum note_kind kind, const char *text)
 {
-    g_autofree char *line = g_strdup_printf("%c%s", 'a' + (int)kind, text);
-    return g_hash_table_lookup(notes->index, line);
+    g_autofree char *key = key_of(kind, "", text);
+    return g_hash_table_lookup(notes->index, key);
 }
 
 GPtrArray *try_notes_texts(const struct try_notes *notes, enum note_kind kind)
@@ -251,10 +237,27 @@ GPtrArray *try_notes_texts(const struct try_notes *notes, enum note_kind kind)
 
 int64_t try_notes_largest(const struct try_notes *notes, enum note_kind kind)
 {
-    int64_t largest = 0;
-    for (guint i = 0; i < notes->all[kind]->len; i++) {
-        int64_t value = g_ascii_strtoll(((const struct try_note *)notes->all[kind]->pdata[i])->text, NULL, 10);
-        largest = MAX(largest, value);
-    }
-    return largest;
+    const struct try_note *known = try_notes_find(notes, kind, "");
+    return known == NULL ? 0 : known->value;
+}
+
+static gint compare_ranks(gconstpointer one, gconstpointer other)
+{
+    return inferred_of_rule((*(const struct try_note *const *)one)->name) -
+           inferred_of_rule((*(const struct try_note *const *)other)->name);
+}
+
+/* The sort is stable, so the earlier of two equally grave ones comes first. */
+GPtrArray *try_ranked_findings(const struct try_notes *notes)
+{
+    GPtrArray *ranked = g_ptr_array_copy(notes->all[NOTE_FINDING], NULL, NULL);
+    g_ptr_array_set_free_func(ranked, NULL);
+    g_ptr_array_sort(ranked, compare_ranks);
+    return ranked;
+}
+
+const struct try_note *try_worst_finding(const struct try_notes *notes)
+{
+    g_autoptr(GPtrArray) ranked = try_ranked_findings(notes);
+    return ranked->len == 0 ? NULL : ranked->pdata[0];
 }

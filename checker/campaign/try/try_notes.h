@@ -1,11 +1,11 @@
 /* try_notes.h -- What the runs of `zksim try` have shown of a program, each thing once, with the runs that showed it. */
-#ifndef SIM_CMD_TRY_TRY_NOTES_H
-#define SIM_CMD_TRY_TRY_NOTES_H
+#ifndef CHECKER_CAMPAIGN_TRY_TRY_NOTES_H
+#define CHECKER_CAMPAIGN_TRY_TRY_NOTES_H
 
 #include "checker/campaign/sweep/sweep_worker.h"
 
 enum note_kind {
-    NOTE_FINDING,   /* its rank as a letter, its rule or guarantee, and its signature, each after a tab */
+    NOTE_FINDING,   /* its signature */
     NOTE_CHECKED,   /* a rule or a guarantee that was about the program */
     NOTE_SITE,      /* a call site that was reached */
     NOTE_POINT,     /* a fault and a call site that it hit */
@@ -15,15 +15,18 @@ enum note_kind {
     NOTE_POLLS,     /* a sentence */
     NOTE_CONTESTED, /* the path of an ephemeral znode that several copies want */
     NOTE_END,       /* what happened to a copy */
+    NOTE_SUCCESS,   /* what its host says of a copy that has ended with status 0 */
     NOTE_HABITS,    /* a line `usually`; only of runs without faults */
-    NOTE_SESSION_S, /* a timeout */
-    NOTE_NEEDS_S,   /* how long a program needs to show that it works */
+    NOTE_SESSION_S, /* its value is a timeout */
+    NOTE_NEEDS_S,   /* its value is how long a program needs to show that it works */
 };
 #define NOTE_KIND_COUNT (NOTE_NEEDS_S + 1)
 #define NOTE_STILL_RUNS "still ran at the end"
 
 struct try_note {
     char *text;
+    int64_t value;
+    char *name;    /* of a finding's rule or guarantee; empty if the run has failed in another way */
     char *message; /* of a finding, in the first run */
     uint64_t runs;
     char *scenario; /* of the first one */
@@ -33,16 +36,15 @@ struct try_note {
 
 struct try_notes {
     GPtrArray *all[NOTE_KIND_COUNT]; /* struct try_note *, in the order in which they came */
-    GHashTable *index;
+    GHashTable *index;               /* by kind, name and text */
     uint64_t runs;
 };
 
 void try_notes_init(struct try_notes *notes);
 void try_notes_clear(struct try_notes *notes);
 
-/* A `describe` of struct sweep_job.  It packs the notes of a run in a worker. */
-void try_notes_describe(const struct sweep_job *job, const struct scenario *scenario, const struct record *record,
-                        struct sweep_answer *answer);
+/* This is the `note` of a struct sweep_job. */
+void try_notes_write(const struct scenario *scenario, const struct record *record, GString *out);
 
 /* Adds them in the parent. */
 void try_notes_add(struct try_notes *notes, const struct sweep_answer *answer);
@@ -53,7 +55,11 @@ const struct try_note *try_notes_find(const struct try_notes *notes, enum note_k
 /* Returns a new array of texts that the notes own. */
 GPtrArray *try_notes_texts(const struct try_notes *notes, enum note_kind kind);
 
-/* Of notes that are numbers; 0 if there is none. */
+/* What the program's author has stated comes first, and connection errors come last.  Returns a new array. */
+GPtrArray *try_ranked_findings(const struct try_notes *notes);
+const struct try_note *try_worst_finding(const struct try_notes *notes); /* or NULL */
+
+/* Returns 0 if there is no such note. */
 int64_t try_notes_largest(const struct try_notes *notes, enum note_kind kind);
 
 #endif

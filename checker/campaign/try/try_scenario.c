@@ -1,9 +1,8 @@
-#include "sim/cmd/try/try_scenario.h"
+#include "checker/campaign/try/try_scenario.h"
 
 #include <inttypes.h>
 #include <string.h>
 
-#include "sim/cmd/cli/command.h"
 #include "sim/host/installed.h"
 #include "sim/plugin/exec/exec.h"
 #include "sim/scenario/program_line.h"
@@ -11,6 +10,7 @@
 #include "sim/scenario/scenario_inspect.h"
 #include "sim/words/printable.h"
 
+#define MS ((int64_t)NS_PER_MS)
 #define CHAOS_S 30
 #define QUIET_S 40
 #define TESTS_S 600 /* after which a test hangs */
@@ -146,9 +146,41 @@ static void add_znodes(GString *text, char **znodes)
     }
 }
 
+static bool is_statement(const char *line, const char *const *statements)
+{
+    line += strspn(line, " \t");
+    g_autofree char *word = g_strndup(line, strcspn(line, " \t"));
+    return g_strv_contains(statements, word);
+}
+
+/* Returns what the user's last such line means alone, or NULL.  A mistake in it is reported with the whole scenario. */
+static struct scenario *parse_given(const struct try_order *order, const char *statement)
+{
+    const char *given = NULL;
+    for (char **line = order->lines; line != NULL && *line != NULL; line++) {
+        given = is_statement(*line, (const char *[]){statement, NULL}) ? *line : given;
+    }
+    return given == NULL ? NULL : scenario_parse("try", given, strlen(given), 1, run_live_vocabulary(), NULL);
+}
+
+/* Chaos gets its usual share of a run that would end before it does, and a late quiet phase gets its usual length. */
+static void fit_to_given(struct try_plan *plan)
+{
+    g_autoptr(owned_scenario) run = parse_given(plan->order, "run");
+    g_autoptr(owned_scenario) quiet = parse_given(plan->order, "quiet");
+    if (run != NULL && run->run_for_ns <= plan->chaos_ms * MS) {
+        int64_t share_ms = MAX(run->run_for_ns / MS * CHAOS_S / TRY_RUN_S, 1);
+        plan->chaos_ms = share_ms < 1000 ? share_ms : share_ms - share_ms % 1000;
+    }
+    if (quiet != NULL && quiet->quiet_from_ns / MS / 1000 >= plan->run_s) {
+        plan->run_s = quiet->quiet_from_ns / MS / 1000 + QUIET_S;
+    }
+}
+
 bool try_plan_begin(struct try_plan *plan, const struct try_order *order, GError **error)
 {
-    *plan = (struct try_plan){.order = order, .chaos_s = CHAOS_S, .run_s = order->runs_junit ? TESTS_S : TRY_RUN_S};
+    *plan = (struct try_plan){
+        .order = order, .chaos_ms = CHAOS_S * INT64_C(1000), .run_s = order->runs_junit ? TESTS_S : TRY_RUN_S};
     g_autoptr(GString) text =
         g_string_new("# Written by `zksim try` for one call.  To keep a change, copy this file.\n");
     if (!add_program(plan, text, error)) {
@@ -161,6 +193,7 @@ bool try_plan_begin(struct try_plan *plan, const struct try_order *order, GError
     g_autofree char *without = order->without == NULL ? NULL : g_strdelimit(g_strdup(order->without), ",", ' ');
     g_string_append_printf(text, "inspect%s%s\n", without == NULL ? "" : "  without ", without == NULL ? "" : without);
     plan->head = g_strdup(text->str);
+    fit_to_given(plan);
     return true;
 }
 
@@ -171,13 +204,6 @@ void try_plan_clear(struct try_plan *plan)
 }
 
 /* ---- the stages ---- */
-
-static bool is_statement(const char *line, const char *const *statements)
-{
-    line += strspn(line, " \t");
-    g_autofree char *word = g_strndup(line, strcspn(line, " \t"));
-    return g_strv_contains(statements, word);
-}
 
 static bool is_given(const struct try_order *order, const char *statement)
 {
@@ -199,13 +225,14 @@ void try_plan_fit(struct try_plan *plan, const struct try_notes *calm)
     const struct try_order *order = plan->order;
     plan->session_s = try_notes_largest(calm, NOTE_SESSION_S);
     if (order->runs_junit) { /* under faults, a test may wait for timeouts or begin again */
-        plan->chaos_s = MAX(1, try_notes_largest(calm, NOTE_NEEDS_S));
-        plan->run_s = plan->chaos_s + TESTS_S;
+        plan->chaos_ms = 1000 * MAX(1, try_notes_largest(calm, NOTE_NEEDS_S));
+        plan->run_s = plan->chaos_ms / 1000 + TESTS_S;
     } else if (!is_given(order, "chaos") && !is_given(order, "quiet") && !is_given(order, "run")) {
-        plan->chaos_s = MAX(CHAOS_S, SESSIONS_OF_CHAOS * plan->session_s);
+        plan->chaos_ms = 1000 * MAX(CHAOS_S, SESSIONS_OF_CHAOS * plan->session_s);
         plan->run_s =
-            plan->chaos_s + MAX(QUIET_S, plan->session_s + SETTLING_S + try_notes_largest(calm, NOTE_NEEDS_S));
+            plan->chaos_ms / 1000 + MAX(QUIET_S, plan->session_s + SETTLING_S + try_notes_largest(calm, NOTE_NEEDS_S));
     }
+    fit_to_given(plan);
 }
 
 uint64_t try_point_kinds(const struct try_order *order)
@@ -234,6 +261,18 @@ static void add_points(GString *text, const struct try_order *order, const GPtrA
     }
 }
 
+static void add_end_of_chaos(GString *text, const struct try_plan *plan)
+{
+    bool is_short = plan->chaos_ms < 1000;
+    g_string_append_printf(text, "%" PRId64 "%s\n", plan->chaos_ms / (is_short ? 1 : 1000), is_short ? "ms" : "s");
+}
+
+static bool sets_supervisor(const struct try_order *order)
+{
+    g_autofree char *lines = order->lines == NULL ? g_strdup("") : g_strjoinv("\n", order->lines);
+    return g_regex_match_simple("^\\s*set\\s+supervisor\\b", lines, G_REGEX_RAW | G_REGEX_MULTILINE, 0);
+}
+
 static void add_chaos(GString *text, const struct try_plan *plan)
 {
     g_string_append(text, "chaos   ");
@@ -246,7 +285,7 @@ static void add_chaos(GString *text, const struct try_plan *plan)
     if (plan->order->has_long_pauses) {
         g_string_append_printf(text, " pause=%" PRId64 "s", plan->session_s * 3 / 2 + 2);
     }
-    g_string_append_printf(text, " 0s..%" PRId64 "s\n", plan->chaos_s);
+    add_end_of_chaos(g_string_append(text, " 0s.."), plan);
 }
 
 char *try_scenario_text(const struct try_plan *plan, enum try_stage stage, const struct try_notes *calm,
@@ -266,14 +305,14 @@ char *try_scenario_text(const struct try_plan *plan, enum try_stage stage, const
         g_string_append_printf(text, "%s\n", (const char *)habits->pdata[i]);
     }
     add_points(text, order, sites);
-    if (stage == TRY_CALM && !is_given(order, "set")) {
+    if (stage == TRY_CALM && !sets_supervisor(order)) {
         g_string_append(text, "set      supervisor 0\n");
     }
     if (stage == TRY_CHAOS && try_has_faults(order) && !is_given(order, "chaos")) {
         add_chaos(text, plan);
     }
     if (stage != TRY_CALM && try_has_faults(order) && !is_given(order, "quiet")) {
-        g_string_append_printf(text, "quiet    from %" PRId64 "s\n", plan->chaos_s);
+        add_end_of_chaos(g_string_append(text, "quiet    from "), plan);
     }
     if (!is_given(order, "run")) {
         g_string_append_printf(text, "run      for %" PRId64 "s\n", plan->run_s);

@@ -1,0 +1,189 @@
+#include "checker/campaign/try/try_stages.h"
+
+#include "sim/scenario/protocol_path.h"
+#include "sim/words/output_folder.h"
+
+/* ---- the scenarios ---- */
+
+/* Returns the text with paths that work from there, in a new string, or NULL with an error. */
+static char *relocate(const char *text, const char *path, GError **error)
+{
+    struct scenario *scenario = scenario_parse("try", text, strlen(text), 1, run_vocabulary(), error);
+    if (scenario == NULL) { /* the user has no file in which a line and a column would help */
+        g_autofree char *message = (*error)->message;
+        const char *rest = g_str_has_prefix(message, "try:") ? strstr(message, ": ") : NULL;
+        (*error)->message = g_strdup(rest == NULL ? message : rest + strlen(": "));
+        return NULL;
+    }
+    g_autofree char *absolute = scenario_plugins_text(scenario);
+    scenario_free(scenario);
+    return protocol_path_relocate(absolute, path);
+}
+
+static bool write_scenario(struct try_trial *trial, enum try_stage stage, const GPtrArray *sites, GError **error)
+{
+    const char *path = trial->paths[stage];
+    trial->points = sites == NULL || try_point_kinds(trial->plan.order) == 0 ? 0 : sites->len;
+    g_autofree char *folder = g_path_get_dirname(path);
+    g_autofree char *text = try_scenario_text(&trial->plan, stage, stage == TRY_CALM ? NULL : &trial->calm, sites);
+    g_autofree char *relocated = relocate(text, path, error);
+    return relocated != NULL && output_folder_make(folder, error) &&
+           output_write(path, OUTPUT_SCENARIO, relocated, strlen(relocated), error);
+}
+
+/* ---- the stages ---- */
+
+static void take_notes(void *self, const struct sweep_answer *answer)
+{
+    struct try_trial *trial = self;
+    const GPtrArray *findings = trial->notes.all[NOTE_FINDING];
+    guint known = findings->len;
+    if (answer->result.outcome == SWEEP_MACHINE) {
+        return;
+    }
+    try_notes_add(&trial->notes, answer);
+    if (trial->stage == TRY_CALM) {
+        try_notes_add(&trial->calm, answer);
+    }
+    bool has_missed = trial->stage == TRY_POINTS && answer->result.events > 0;
+    for (guint i = 0; i < answer->decoded->notes->len; i++) {
+        has_missed &= g_array_index(answer->decoded->notes, struct answered_note, i).kind != NOTE_POINT;
+    }
+    trial->missed_points += has_missed;
+    for (guint i = known; i < findings->len; i++) {
+        const struct try_note *finding = findings->pdata[i];
+        bool is_first = true;
+        for (guint k = 0; k < i; k++) {
+            is_first &= !g_str_equal(((const struct try_note *)findings->pdata[k])->name, finding->name);
+        }
+        if (is_first) {
+            trial->announce(finding, trial->stage);
+        }
+    }
+}
+
+/* Returns whether another stage may follow. */
+static bool run_stage(struct try_trial *trial, enum try_stage stage, struct campaign_seeds seeds, int64_t budget_ns)
+{
+    if (trial->sweep.tell != NULL) {
+        sweep_summary_clear(&trial->sweep.summary);
+    }
+    trial->stage = stage;
+    trial->sweep = (struct sweep){.campaign = {.seeds = seeds, .jobs = trial->asked.jobs, .budget_ns = budget_ns},
+                                  .job = {.scenarios = (char *[]){trial->paths[stage], NULL},
+                                          .scenario_count = 1,
+                                          .options = trial->options,
+                                          .summed_points = trial->points,
+                                          .note = try_notes_write},
+                                  .tell = take_notes,
+                                  .self = trial};
+    sweep_run(&trial->sweep);
+    trial->sweep.job.scenarios = NULL;
+    enum campaign_end end = trial->sweep.campaign.end;
+    bool is_regular = end == CAMPAIGN_COMPLETE || end == CAMPAIGN_OUT_OF_TIME;
+    if (stage == TRY_CHAOS || !is_regular) {
+        struct check_outcome part = sweep_summary_outcome(&trial->sweep.summary);
+        outcome_clear(&trial->outcome);
+        trial->outcome = part;
+    }
+    return is_regular;
+}
+
+/* A program that works for a while and then idles must do so here too, so the run lasts as long as those with faults. */
+static bool run_calm(struct try_trial *trial, GError **error)
+{
+    const struct campaign_seeds one = {.first = trial->asked.seeds.first, .last = trial->asked.seeds.first};
+    if (!write_scenario(trial, TRY_CALM, NULL, error) || !run_stage(trial, TRY_CALM, one, 0) ||
+        try_worst_finding(&trial->calm) != NULL) {
+        return false;
+    }
+    try_plan_fit(&trial->plan, &trial->calm);
+    if (trial->plan.run_s == TRY_RUN_S || try_notes_find(&trial->calm, NOTE_END, NOTE_STILL_RUNS) == NULL) {
+        return true;
+    }
+    try_notes_clear(&trial->calm);
+    try_notes_init(&trial->calm);
+    bool ok = write_scenario(trial, TRY_CALM, NULL, error) && run_stage(trial, TRY_CALM, one, 0);
+    try_plan_fit(&trial->plan, &trial->calm);
+    return ok && try_worst_finding(&trial->calm) == NULL;
+}
+
+static int64_t time_left_ns(const struct try_trial *trial)
+{
+    int64_t used_ns = (g_get_monotonic_time() - trial->started_us) * 1000;
+    return trial->asked.budget_ns == 0 ? 0 : MAX(trial->asked.budget_ns - used_ns, 2);
+}
+
+/* The points get at most as many runs as chaos, or half of the time.  Chaos gives their turn to the call sites that only
+ * a fault leads to. */
+static void run_faults(struct try_trial *trial, GError **error)
+{
+    g_autoptr(GPtrArray) sites = try_notes_texts(&trial->notes, NOTE_SITE);
+    uint64_t turns = sites->len * (uint64_t)__builtin_popcountll(try_point_kinds(trial->plan.order));
+    uint64_t first = trial->asked.seeds.first;
+    const struct campaign_seeds seeds = {.first = first,
+                                         .last = first + MIN(turns - 1, trial->asked.seeds.last - first)};
+    if (turns > 0 && (!write_scenario(trial, TRY_POINTS, sites, error) ||
+                      !run_stage(trial, TRY_POINTS, seeds, time_left_ns(trial) / 2))) {
+        return;
+    }
+    g_autoptr(GPtrArray) later = try_notes_texts(&trial->notes, NOTE_SITE);
+    g_ptr_array_remove_range(later, 0, sites->len);
+    if (write_scenario(trial, TRY_CHAOS, later, error)) {
+        run_stage(trial, TRY_CHAOS, trial->asked.seeds, time_left_ns(trial));
+    }
+}
+
+static bool has_done_something(const struct try_notes *notes)
+{
+    return notes->all[NOTE_SITE]->len > 0 || (notes->all[NOTE_SESSION_S]->len > 0 && notes->all[NOTE_REACHED]->len > 0);
+}
+
+void try_run(struct try_trial *trial, GError **error)
+{
+    bool is_well = run_calm(trial, error);
+    if (is_well && has_done_something(&trial->notes)) {
+        run_faults(trial, error);
+    } else if (is_well) {
+        outcome_gap(&trial->outcome, GAP_NOTHING_TO_CHECK, STATUS_BROKEN, "%s",
+                    trial->plan.order->runs_junit
+                        ? "the tests passed, but made no request to the ensemble; name some that use a TestingServer"
+                        : "the program made no request to ZooKeeper; check its arguments and its input");
+    }
+}
+
+bool try_begin(struct try_trial *trial, const struct try_order *order, const char *folder, GError **error)
+{
+    trial->started_us = g_get_monotonic_time();
+    try_notes_init(&trial->calm);
+    try_notes_init(&trial->notes);
+    if (!try_plan_begin(&trial->plan, order, error)) {
+        return false;
+    }
+    g_autofree char *stem = g_build_filename(folder, trial->plan.name, NULL);
+    trial->paths[TRY_CALM] = g_strconcat(stem, "-calm.scn", NULL);
+    trial->paths[TRY_POINTS] = g_strconcat(stem, "-points.scn", NULL);
+    trial->paths[TRY_CHAOS] = g_strconcat(stem, ".scn", NULL);
+    trial->shrunk = g_strconcat(stem, "-shrunk.scn", NULL);
+    trial->page = g_strconcat(stem, ".html", NULL);
+    return write_scenario(trial, TRY_CHAOS, NULL, error) &&
+           output_check(trial->paths[TRY_CALM], OUTPUT_SCENARIO, error) &&
+           output_check(trial->paths[TRY_POINTS], OUTPUT_SCENARIO, error) &&
+           output_check(trial->shrunk, OUTPUT_SCENARIO, error) && output_check(trial->page, OUTPUT_PAGE, error);
+}
+
+void try_clear(struct try_trial *trial)
+{
+    if (trial->sweep.tell != NULL) {
+        sweep_summary_clear(&trial->sweep.summary);
+    }
+    for (size_t i = 0; i < ARRAY_LENGTH(trial->paths); i++) {
+        g_free(trial->paths[i]);
+    }
+    g_free(trial->shrunk);
+    g_free(trial->page);
+    outcome_clear(&trial->outcome);
+    try_notes_clear(&trial->calm);
+    try_notes_clear(&trial->notes);
+    try_plan_clear(&trial->plan);
+}

@@ -1,0 +1,58 @@
+#include "checker/expect/judged_run.h"
+
+#include "checker/expect/repeatable.h"
+#include "checker/expect/trees.h"
+#include "checker/passes/check_all.h"
+
+static void drop_warnings_of_points(const struct scenario *scenario, unsigned count, struct record *record)
+{
+    for (guint i = scenario->lines->len; count > 0 && i-- > 0;) {
+        const struct parsed_line *line = &g_array_index(scenario->lines, struct parsed_line, i);
+        for (guint k = record->warnings->len; line->duty == DUTY_POINT && k-- > 0;) {
+            if (record_warning_at(record, k)->line == line->number) {
+                g_array_remove_index(record->warnings, k);
+            }
+        }
+        count -= line->duty == DUTY_POINT;
+    }
+}
+
+void judged_record(const struct scenario *scenario, struct judging judging, struct record *record)
+{
+    judge_warn_of_idle(scenario, record);
+    drop_warnings_of_points(scenario, judging.summed_points, record);
+    if (judging.outcome != NULL && judging.has_own_demands) {
+        judge_gaps(record, judging.outcome);
+    } else if (judging.outcome != NULL) {
+        (judging.is_live ? judge_live : judge)(scenario, record, judging.outcome);
+    }
+}
+
+bool judged_run(const struct scenario *scenario, const struct simulation_options *options, struct judging judging,
+                struct record *record, GError **error)
+{
+    struct simulation_options marked = *options;
+    g_autoptr(GArray) marks = judging.repeats == REPEATS_AS_NEEDED ? repeatable_mark(scenario, &marked) : NULL;
+    bool ok = simulation_run(scenario, &marked, record, error);
+    bool is_checked = ok && (record->run.finished || !judging.skips_unfinished);
+    if (is_checked && judging.repeats == REPEATS_NEVER) {
+        check_all(record);
+    } else if (is_checked) {
+        check_run(scenario, options, record);
+        ok = marks == NULL || repeatable_check(scenario, options, record, marks, error);
+    }
+    if (!ok) {
+        store_abandon(options->store);
+        return false;
+    }
+    judging.has_own_demands |= !is_checked;
+    judged_record(scenario, judging, record);
+    return options->store == NULL || store_finish(options->store, record, error);
+}
+
+struct record *judged_rerun(const struct scenario *scenario, const struct simulation_options *options, GError **error)
+{
+    g_autoptr(owned_record) record = record_new();
+    bool ok = judged_run(scenario, options, (struct judging){.repeats = REPEATS_NEVER}, record, error);
+    return ok ? g_steal_pointer(&record) : NULL;
+}

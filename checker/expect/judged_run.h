@@ -1,0 +1,34 @@
+/* judged_run.h -- The one way from a scenario and a seed to a result: simulate, check, warn, judge. */
+#ifndef CHECKER_EXPECT_JUDGED_RUN_H
+#define CHECKER_EXPECT_JUDGED_RUN_H
+
+#include "checker/expect/expect.h"
+#include "checker/runs/run_options.h"
+
+/* Why the simulation may be repeated.  Only the first needs options without a gate. */
+enum run_repeats {
+    REPEATS_AS_NEEDED, /* to test that a program is deterministic (repeatable.h), and for trees */
+    REPEATS_FOR_TREES, /* to say where two trees differ (trees.h) */
+    REPEATS_NEVER,
+};
+
+struct judging {
+    enum run_repeats repeats;
+    bool skips_unfinished;         /* A run that `events_most` has stopped gets no verdicts, and only a gap. */
+    bool is_live;                  /* see judge_live() */
+    bool has_own_demands;          /* The caller decides what fails, so the outcome gets only the gaps. */
+    unsigned summed_points;        /* So many last `point` lines get no warning; the caller counts their hits. */
+    struct check_outcome *outcome; /* is added to; NULL: the caller reads only the record */
+};
+
+/* Empties the record and fills it.  Finishes or abandons `options->store`.  Returns false with an error. */
+bool judged_run(const struct scenario *scenario, const struct simulation_options *options, struct judging judging,
+                struct record *record, GError **error);
+
+/* The same for one of many reruns, which is never repeated.  Returns a new record, or NULL with an error. */
+struct record *judged_rerun(const struct scenario *scenario, const struct simulation_options *options, GError **error);
+
+/* The second half, for a record that has its verdicts from elsewhere. */
+void judged_record(const struct scenario *scenario, struct judging judging, struct record *record);
+
+#endif
