@@ -118,7 +118,6 @@ int command_check(int argc, char **argv)
                                                    : check_file(argv[1], &options);
         }
     }
-    foreign_free_options(&foreign);
-    g_free(options.format_text);
+    command_free_values(ENTRIES(entries));
     return status;
 }

@@ -54,15 +54,6 @@ GArray *foreign_entries(struct foreign_options *options, GArray *entries)
     return ENTRIES_ADD(entries, all);
 }
 
-void foreign_free_options(struct foreign_options *options)
-{
-    char *texts[] = {options->from,       options->model,        options->promise, options->initial,
-                     options->time_limit, options->memory_limit, options->svg,     options->report};
-    for (size_t i = 0; i < G_N_ELEMENTS(texts); i++) {
-        g_free(texts[i]);
-    }
-}
-
 static bool is_from_another_tool(const char *path)
 {
     static const char sqlite[] = "SQLite format 3";

@@ -15,7 +15,6 @@ struct foreign_options {
 
 /* Appends the entries that fill the texts, and returns the table. */
 GArray *foreign_entries(struct foreign_options *options, GArray *entries);
-void foreign_free_options(struct foreign_options *options);
 
 /* Whether a file is for the functions below: "-", a file that does not begin as SQLite's do, or one of ours with a
  * promise. */

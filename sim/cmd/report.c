@@ -93,6 +93,6 @@ int command_report(int argc, char **argv)
             status = gallery_write(gallery);
         }
     }
-    foreign_free_options(&options);
+    command_free_values(ENTRIES(entries));
     return status;
 }

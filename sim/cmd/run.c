@@ -193,11 +193,6 @@ int command_run(int argc, char **argv)
                       &status)) {
         status = argc == 2 ? run_file(argv[1], seed, &output, &options) : command_usage("run", "expected one SCENARIO");
     }
-    run_options_clear(&options);
-    g_free(seed);
-    g_free(output.tries_text);
-    g_free(output.history);
-    g_free(output.report);
-    g_free(output.dump_disks);
+    command_free_values(ENTRIES(entries));
     return status;
 }

@@ -303,14 +303,6 @@ int command_show(int argc, char **argv)
                       entries, &status)) {
         status = argc == 2 ? show_named(argv[1], &texts, words > argc) : command_usage("show", "expected one FILE");
     }
-    g_free(texts.svg);
-    g_free(texts.export);
-    g_free(texts.from);
-    g_free(texts.until);
-    g_strfreev(texts.nodes);
-    g_free(texts.zxid);
-    g_free(texts.operation);
-    g_free(texts.rows);
-    g_free(texts.width);
+    command_free_values(entries);
     return status;
 }

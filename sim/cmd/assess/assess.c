@@ -153,13 +153,6 @@ int command_assess(int argc, char **argv)
         order.path = argv[1];
         status = argc == 2 ? assess(&order) : command_usage("assess", "expected one FILE");
     }
-    run_options_clear(&subject->run);
-    g_strfreev(subject->datacenters);
-    g_strfreev(subject->latencies);
-    g_free(subject->release);
-    g_free(order.seeds);
-    g_free(order.jobs);
-    g_free(order.report);
-    g_free(order.row);
+    command_free_values(entries);
     return status;
 }

@@ -272,8 +272,6 @@ int command_bench(int argc, char **argv)
             status = run_cases(&bench, is_long);
         }
     }
-    g_free(repetitions_text);
-    g_free(format_text);
-    g_free(folder);
+    command_free_values(entries);
     return status;
 }

@@ -319,14 +319,9 @@ int command_throughput(int argc, char **argv)
             status = draw(points, output);
         }
     }
-    run_options_clear(&table.options);
     g_array_free(table.servers, TRUE);
     g_array_free(table.reads, TRUE);
-    g_free(servers);
-    g_free(voters);
-    g_free(reads);
-    g_free(seed);
-    g_free(output);
     g_string_free(points, TRUE);
+    command_free_values(ENTRIES(entries));
     return status;
 }

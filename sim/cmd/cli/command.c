@@ -292,6 +292,17 @@ bool command_parse(int *argc, char ***argv, const char *arguments, const char *s
     return ok;
 }
 
+void command_free_values(const GOptionEntry *entries)
+{
+    for (const GOptionEntry *entry = entries; entry->long_name != NULL; entry++) {
+        if (entry->arg == G_OPTION_ARG_STRING_ARRAY || entry->arg == G_OPTION_ARG_FILENAME_ARRAY) {
+            g_clear_pointer((char ***)entry->arg_data, g_strfreev);
+        } else if (entry->arg == G_OPTION_ARG_STRING || entry->arg == G_OPTION_ARG_FILENAME) {
+            g_clear_pointer((char **)entry->arg_data, g_free);
+        }
+    }
+}
+
 GArray *command_flaw_entries(struct run_options *options, GArray *entries)
 {
     const GOptionEntry all[] = {

@@ -68,6 +68,9 @@ int command_usage(const char *command, const char *format, ...) G_GNUC_PRINTF(2,
 bool command_parse(int *argc, char ***argv, const char *arguments, const char *summary, const GOptionEntry *entries,
                    int *status);
 
+/* Frees the strings that the entries point to. */
+void command_free_values(const GOptionEntry *entries);
+
 /* Sets what the help of the running command ends with: its arguments, a line for each example. */
 void command_set_examples(const char *lines);
 

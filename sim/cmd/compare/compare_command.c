@@ -92,30 +92,6 @@ static int compare_and_print(char **names, struct compare_texts *texts, struct c
     return status;
 }
 
-static void clear_side(struct compare_side *side)
-{
-    g_free(side->program);
-    g_free(side->protocol);
-    g_strfreev(side->set_pairs);
-    g_strfreev(side->flaw_names);
-}
-
-static void clear_options(struct compare_texts *texts, struct compare_order *order)
-{
-    clear_side(&order->base);
-    clear_side(&order->changed);
-    clear_side(&order->both);
-    g_strfreev(order->scenarios);
-    g_strfreev(order->thresholds);
-    g_free(order->folder);
-    g_free(texts->seeds);
-    g_free(texts->time);
-    g_free(texts->timeout);
-    g_free(texts->jobs);
-    g_free(texts->format);
-    g_free(texts->apache);
-}
-
 int command_compare(int argc, char **argv)
 {
     struct compare_order order = {.describe = parting_describe};
@@ -156,6 +132,7 @@ int command_compare(int argc, char **argv)
         status =
             argc < 2 ? command_usage("compare", "expected a SCENARIO") : compare_and_print(argv + 1, &texts, &order);
     }
-    clear_options(&texts, &order);
+    g_strfreev(order.scenarios);
+    command_free_values(entries);
     return status;
 }

@@ -163,9 +163,7 @@ int command_debug(int argc, char **argv)
         status = argc == 2 ? debug(argv[1], seed, break_text, &options, arguments)
                            : command_usage("debug", "one SCENARIO is needed");
     }
-    run_options_clear(&options);
     g_strfreev(arguments);
-    g_free(seed);
-    g_free(break_text);
+    command_free_values(ENTRIES(entries));
     return status;
 }

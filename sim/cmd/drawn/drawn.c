@@ -144,10 +144,6 @@ int command_drawn(int argc, char **argv)
                      ? command_usage("drawn", "expected --seeds A..B or --time TIME, or else --print SEED")
                      : perform(&order);
     }
-    run_options_clear(&order.run);
-    char *texts[] = {order.seeds, order.time, order.shard, order.jobs, order.states, order.folder, order.print};
-    for (size_t i = 0; i < ARRAY_LENGTH(texts); i++) {
-        g_free(texts[i]);
-    }
+    command_free_values(entries);
     return status;
 }

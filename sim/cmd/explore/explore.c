@@ -377,16 +377,7 @@ int command_explore(int argc, char **argv)
             ENTRIES(entries), &status)) {
         status = argc == 2 ? explore_file(argv[1], &order) : command_usage("explore", "expected one SCENARIO");
     }
-    run_options_clear(&order.run);
-    g_free(order.seed);
-    g_free(order.jobs);
-    g_free(order.output.schedule);
-    g_free(order.output.report);
-    order_free(&order.order);
-    g_free(order.check);
-    keep_free(&order.keep);
-    for (size_t i = 0; i < KEYS_MAX; i++) {
-        g_free(order.keys[i]);
-    }
+    g_strfreev(order.keep.command);
+    command_free_values(ENTRIES(entries));
     return status;
 }

@@ -28,15 +28,6 @@ GArray *keep_entries(struct keep_options *options, GArray *entries)
     return ENTRIES_ADD(entries, all);
 }
 
-void keep_free(struct keep_options *options)
-{
-    g_free(options->checkpoint);
-    g_free(options->every);
-    g_free(options->resume);
-    g_free(options->spill);
-    g_strfreev(options->command);
-}
-
 /* ---- the command that goes on ------------------------------------------------------------------------------------ */
 
 static bool takes_file(const char *word)

@@ -21,7 +21,6 @@ GArray *keep_entries(struct keep_options *options, GArray *entries);
 void keep_command(struct keep_options *options, int argc, char **argv);
 bool keep_check(struct keep_options *options, const struct scenario *scenario, struct search_options *search,
                 GError **error);
-void keep_free(struct keep_options *options);
 
 struct explorer_files keep_files(const struct keep_options *options);
 

@@ -38,15 +38,6 @@ GArray *order_entries(struct order_options *options, GArray *entries)
     return ENTRIES_ADD(entries, all);
 }
 
-void order_free(struct order_options *options)
-{
-    g_free(options->order);
-    g_free(options->walks);
-    g_free(options->pct_depth);
-    g_free(options->symmetry);
-    g_free(options->reductions);
-}
-
 static bool is_of_walks(enum search_order order)
 {
     return order == ORDER_WALK || order == ORDER_PCT || order == ORDER_GUIDED;

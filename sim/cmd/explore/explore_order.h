@@ -13,7 +13,6 @@ struct order_options {
 /* Appends the entries that fill the texts, and returns the table. */
 GArray *order_entries(struct order_options *options, GArray *entries);
 bool order_check(const struct order_options *options, struct search_options *search, GError **error);
-void order_free(struct order_options *options);
 
 /* "breadth first"; "1000 walks at random, ..." */
 void order_print(const struct search *search, const struct search_options *options, GString *out);

@@ -172,9 +172,6 @@ int command_replay(int argc, char **argv)
                       &status)) {
         status = argc == 2 ? replay_file(argv[1], &options, &texts) : command_usage("replay", "expected one SCHEDULE");
     }
-    run_options_clear(&options);
-    g_free(texts.history);
-    g_free(texts.report);
-    g_free(texts.settle);
+    command_free_values(entries);
     return status;
 }

@@ -119,18 +119,6 @@ static int run_guard(struct guard *guard, struct guard_texts *texts, char **name
     return (int)outcome_status(&guard->outcome);
 }
 
-static void clear(struct guard *guard, const GOptionEntry *entries)
-{
-    guard_clear(guard);
-    for (const GOptionEntry *entry = entries; entry->long_name != NULL; entry++) {
-        if (entry->arg == G_OPTION_ARG_STRING_ARRAY) {
-            g_strfreev(*(char ***)entry->arg_data);
-        } else if (entry->arg != G_OPTION_ARG_NONE) {
-            g_free(*(char **)entry->arg_data);
-        }
-    }
-}
-
 int command_guard(int argc, char **argv)
 {
     struct guard_texts texts = {0};
@@ -181,6 +169,7 @@ int command_guard(int argc, char **argv)
         argv[argc] = NULL;
         status = run_guard(&guard, &texts, argv + 1);
     }
-    clear(&guard, entries);
+    guard_clear(&guard);
+    command_free_values(entries);
     return status;
 }

@@ -148,7 +148,6 @@ int command_ctl(int argc, char **argv)
                      ? tell_words(socket, auth, argv + 1)
                      : command_usage("ctl", "expected a COMMAND, such as 'kill leader'; 'zksim ctl help' lists them");
     }
-    g_free(socket);
-    g_free(auth);
+    command_free_values(entries);
     return status;
 }

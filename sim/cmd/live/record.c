@@ -138,21 +138,6 @@ static int record_to_end(struct record_options *options)
                                                  : command_fail(error);
 }
 
-static void free_options(struct record_options *options)
-{
-    g_strfreev(options->proxy.upstream);
-    g_free(options->upstream);
-    g_free(options->port);
-    g_free(options->bind);
-    g_free(options->history);
-    g_free(options->report);
-    g_free(options->socket);
-    g_free(options->connections);
-    g_free(options->record_limit);
-    g_free(options->level_text);
-    g_free(options->format_text);
-}
-
 int command_record(int argc, char **argv)
 {
     struct record_options options = {0};
@@ -187,6 +172,7 @@ int command_record(int argc, char **argv)
         options.proxy.program = *program == NULL ? NULL : program;
         status = record_to_end(&options);
     }
-    free_options(&options);
+    g_strfreev(options.proxy.upstream);
+    command_free_values(entries);
     return status;
 }

@@ -337,34 +337,6 @@ static int serve_file(const char *path, struct serve_options *options)
     return status;
 }
 
-static void free_options(struct serve_options *options)
-{
-    run_options_clear(&options->run);
-    g_free(options->servers);
-    g_free(options->port);
-    g_free(options->seed);
-    g_free(options->history);
-    g_free(options->report);
-    g_free(options->speed);
-    g_free(options->bind);
-    g_free(options->socket);
-    g_free(options->connections);
-    g_free(options->record_limit);
-    g_free(options->load_disks);
-    g_free(options->dump_disks);
-    g_free(options->data);
-    g_free(options->words);
-    g_free(options->super_digest);
-    g_free(options->secure_port);
-    g_free(options->certificate);
-    g_free(options->authorities);
-    g_free(options->jaas);
-    g_free(options->super_user);
-    g_free(options->required);
-    g_free(options->foreign);
-    g_free(options->quorum_port);
-}
-
 int command_serve(int argc, char **argv)
 {
     struct serve_options options = {0};
@@ -419,6 +391,6 @@ int command_serve(int argc, char **argv)
         status = argc <= 2 ? serve_file(argc == 2 ? argv[1] : NULL, &options)
                            : command_usage("serve", "expected at most one SCENARIO");
     }
-    free_options(&options);
+    command_free_values(ENTRIES(entries));
     return status;
 }

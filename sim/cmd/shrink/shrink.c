@@ -224,13 +224,6 @@ int command_shrink(int argc, char **argv)
                       ENTRIES(entries), &status)) {
         status = argc == 2 ? shrink_texts(argv[1], &texts, &options) : command_usage("shrink", "expected one SCENARIO");
     }
-    run_options_clear(&options);
-    g_free(texts.seed);
-    g_free(texts.jobs);
-    g_free(texts.budget);
-    g_free(texts.effort);
-    g_free(texts.guarantee);
-    g_free(texts.output);
-    g_free(texts.report);
+    command_free_values(ENTRIES(entries));
     return status;
 }

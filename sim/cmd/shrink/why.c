@@ -251,12 +251,6 @@ int command_why(int argc, char **argv)
                       ENTRIES(entries), &status)) {
         status = argc == 2 ? why_texts(argv[1], &texts, &options) : command_usage("why", "expected one SCENARIO");
     }
-    run_options_clear(&options);
-    g_free(texts.seed);
-    g_free(texts.steps);
-    g_free(texts.samples);
-    g_free(texts.jobs);
-    g_free(texts.guarantee);
-    g_free(texts.output);
+    command_free_values(ENTRIES(entries));
     return status;
 }

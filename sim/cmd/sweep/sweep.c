@@ -311,12 +311,6 @@ int command_sweep(int argc, char **argv)
         }
     }
     g_strfreev(files);
-    run_options_clear(&options);
-    g_free(texts.seeds);
-    g_free(texts.time);
-    g_free(texts.jobs);
-    g_free(texts.shard);
-    g_free(output.folder);
-    g_free(output.junit_path);
+    command_free_values(ENTRIES(entries));
     return status;
 }

@@ -259,14 +259,6 @@ int command_try(int argc, char **argv)
             status = has_program ? try_program(&order, &texts, &options) : command_usage("try", "expected a PROGRAM");
         }
     }
-    run_options_clear(&options);
-    g_strfreev(order.lines);
-    g_strfreev(order.znodes);
-    g_strfreev(order.properties);
-    char *strings[] = {order.module, order.class_path, order.apache, texts.repository, order.kinds, order.without,
-                       texts.copies, texts.seeds,      texts.time,   texts.jobs,       texts.folder};
-    for (size_t i = 0; i < ARRAY_LENGTH(strings); i++) {
-        g_free(strings[i]);
-    }
+    command_free_values(entries);
     return status;
 }
