@@ -238,7 +238,9 @@ final class Observer {
             isSynchronising = true;
             syncZxid = number(packet, ZXID);
             beforeSync = applied();
-            say("sync-received", leader, type, syncZxid, beforeSync);
+            Object master = Fields.getIfAny(learner, "currentLearnerMaster"); // an observer may listen to a follower
+            long source = master == null ? leader : server.numberOf(number(master, "id"));
+            say("sync-received", source, type, syncZxid, beforeSync);
         } else if ((type == COMMIT || type == INFORM) && !isUpToDate) {
             committed = number(packet, ZXID);
         }
@@ -342,6 +344,8 @@ final class Observer {
         remembered.put(Thread.currentThread(), number(first(arguments), "lastProcessedZxid"));
         if ((Boolean) ((Object[]) arguments)[2]) {
             forcing.add(Thread.currentThread());
+        } else { // endSnapshot() is not called for a snapshot that throws
+            forcing.remove(Thread.currentThread());
         }
     }
 
