@@ -10,7 +10,6 @@
 #define MICROSECOND_NS 1000
 #define BEFORE_NS (2 * (int64_t)NS_PER_SECOND)
 #define CHUNK_BYTES 1024
-#define EARLIER_MAX 200U /* after so many findings of a report, only a new check gets one */
 
 struct finding *finding_new(const struct record *record, enum guarantee_id guarantee, const char *check)
 {
@@ -93,25 +92,13 @@ struct report *rule_report(struct report reports[GUARANTEE_COUNT], const char *r
     return last->next;
 }
 
-static bool wants_another(const struct report *report, const char *check)
-{
-    if (report->earlier == NULL || report->earlier->len < EARLIER_MAX) {
-        return report->earlier != NULL;
-    }
-    bool wants = strcmp(report->finding->check, check) != 0;
-    for (guint i = 0; wants && i < report->earlier->len; i++) {
-        wants = strcmp(((const struct finding *)report->earlier->pdata[i])->check, check) != 0;
-    }
-    return wants;
-}
-
 bool report_violation_with(struct report *report, const char *check, const char *trait)
 {
-    if (report->violations++ == 0 ||
-        (trait != NULL && report->finding->trait == NULL && g_str_equal(report->finding->check, check))) {
-        finding_free(report->finding);
-    } else if (wants_another(report, check)) {
+    if (report->violations++ > 0 && report->earlier != NULL) {
         g_ptr_array_add(report->earlier, report->finding);
+    } else if (report->violations == 1 ||
+               (trait != NULL && report->finding->trait == NULL && g_str_equal(report->finding->check, check))) {
+        finding_free(report->finding);
     } else {
         return false;
     }

@@ -1,5 +1,8 @@
+/* Each bug has one function, which sees every observation with the server's state before it. */
 #include "checker/history/bug_marks.h"
 
+#include "checker/history/calm.h"
+#include "checker/history/condition.h"
 #include "checker/history/walk.h"
 #include "protocol/wire/op.h"
 #include "protocol/wire/packet.h"
@@ -7,27 +10,6 @@
 
 /* So long after its last write, a power loss may still take a file's bytes; see sim/world/file_system.h. */
 #define WRITE_BACK_NS (30 * (int64_t)NS_PER_SECOND)
-
-#define GUARANTEE_SET(name) (UINT64_C(1) << GUARANTEE_##name)
-
-#define TORE_SNAPSHOT "emptied its snapshot, and died before that was safe"
-#define READ_CACHE "read transactions that it had not synced"
-#define FAILED_WRITE "stepped down because a write had failed"
-
-static const struct bug_effect changes_data = {PRECEDENCE_DATA, .guarantees = UINT64_MAX, .is_lasting = true};
-/* The other checks of progress apply only while a quorum is up. */
-static const struct bug_effect stays_down = {PRECEDENCE_START, .guarantees = GUARANTEE_SET(AVAILABLE_AFTER_HEAL),
-                                             .except = "server-not-rejoined", .check = "exit-without-cause"};
-static const struct bug_effect stays_out = {PRECEDENCE_START, .guarantees = GUARANTEE_SET(AVAILABLE_AFTER_HEAL) |
-                                                                            GUARANTEE_SET(QUORUM_AVAILABLE)};
-static const struct bug_effect reads_gap = {PRECEDENCE_START, .check = "digest-mismatch"};
-static const struct bug_effect revives_config = {PRECEDENCE_DATA, .check = "abandoned-config-in-force"};
-static const struct bug_effect forgets_promise = {PRECEDENCE_RISK, .check = "promise-forgotten"};
-static const struct bug_effect enters_early = {PRECEDENCE_RISK, .check = "epoch-before-history"};
-static const struct bug_effect leaves_leader = {PRECEDENCE_RISK, .check = "left-on-protocol-error"};
-static const struct bug_effect refuses_delete = {PRECEDENCE_RISK, .check = "wrong-write-result", .error = ZNOTEMPTY};
-static const struct bug_effect tells_early = {PRECEDENCE_RISK, .check = "read-older-than-event",
-                                              .path = "/zookeeper/config"};
 
 /* Rows that say what a power loss could take, or has taken.  Each may be NULL. */
 struct unsynced {
@@ -42,10 +24,12 @@ struct server {
     const struct observation_row *sync; /* the last DIFF, TRUNC or SNAP that it got */
     int64_t entered;                    /* the epoch that it has entered since, or 0 */
     bool is_joining;                    /* it does not follow that leader yet */
-    zxid_t voted;                       /* its last zxid at an election, until a leader synchronises it */
-    int64_t accepted;                   /* the last epoch that it has saved as that */
-    zxid_t diff_end;                    /* of the last DIFF with transactions that this process has got */
-    zxid_t config;                      /* the version that is in force */
+    bool is_elected;                    /* it has won its last election */
+    zxid_t applied;
+    zxid_t voted;     /* its last zxid at an election, until a leader synchronises it */
+    int64_t accepted; /* the last epoch that it has saved as that */
+    zxid_t diff_end;  /* of the last DIFF with transactions that this process has got */
+    zxid_t config;    /* the version that is in force */
 
     zxid_t closing; /* the last closeSession that it has proposed, until it has delivered that */
 
@@ -64,38 +48,355 @@ struct server {
 };
 
 struct marking {
-    const GArray *nodes;
+    const struct history *history;
     struct server *servers; /* by node */
     GArray *reconfigs;      /* the zxids of all that were proposed */
     GArray *marks;
-    guint *first_open; /* by node: its earlier marks have ended, or last */
+    guint *first_open;         /* by node: its earlier marks have ended, or last */
+    int32_t nodes[QUORUM_IDS]; /* by server */
+    enum known_bug bug;        /* that is being looked for */
     int64_t now_ns;
-    zxid_t wrong_sweep;
+    zxid_t latest;                            /* of all that were proposed or logged */
     int64_t established;                      /* the latest epoch */
     const struct observation_row *lost_epoch; /* the last rename of a currentEpoch that was lost */
 };
 
-static void mark(struct marking *marking, enum known_bug bug, const struct bug_effect *effect,
-                 const struct observation_row *row, const char *words)
+static int32_t node_of(const struct marking *at, int64_t server)
 {
-    int64_t release = marking->servers[row->node].release;
-    if (release != 0 && known_bug_is_in(bug, release)) {
-        int64_t until_ns = effect->error != ZOK ? marking->now_ns : RECORD_NEVER;
-        g_array_append_vals(marking->marks, &(struct bug_mark){bug, effect, row, marking->now_ns, until_ns, words}, 1);
+    return server > 0 && server < QUORUM_IDS ? at->nodes[server] : -1;
+}
+
+static struct bug_harm fails(enum harm_kind kind, enum precedence precedence, const struct observation_row *row,
+                             const char *check)
+{
+    return (struct bug_harm){kind, precedence, row->node, check, 0, 0};
+}
+
+static struct bug_harm only(zxid_t zxid, struct bug_harm harm)
+{
+    return (struct bug_harm){harm.kind, harm.precedence, harm.server, harm.check, zxid - 1, zxid};
+}
+
+static struct bug_harm stays_down(const struct observation_row *row)
+{
+    return fails(HARMS_START, PRECEDENCE_START, row, "exit-without-cause");
+}
+
+/* All transactions after `sound` that exist by now.  It is 0 if the history does not show where the damage begins. */
+static struct bug_harm data_after(const struct marking *at, int32_t server, zxid_t sound)
+{
+    return (struct bug_harm){HARMS_DATA, PRECEDENCE_DATA, server, NULL, sound, at->latest};
+}
+
+static void mark(struct marking *at, struct bug_harm harm, const struct observation_row *row, const char *words)
+{
+    int64_t release = at->servers[row->node].release, until_ns = harm.kind == HARMS_STEP ? at->now_ns : RECORD_NEVER;
+    if (release != 0 && known_bug_is_in(at->bug, release) && harm.server >= 0) {
+        g_array_append_vals(at->marks, &(struct bug_mark){at->bug, harm, row, at->now_ns, until_ns, words}, 1);
     }
 }
 
-static void end_marks(struct marking *marking, int32_t node)
+/* ---- bugs of snapshots, logs and epoch files ---- */
+
+static bool refuses(const struct observation_row *row, enum exit_reason reason)
 {
-    for (guint *i = &marking->first_open[node]; *i < marking->marks->len; ++*i) {
-        struct bug_mark *open = &g_array_index(marking->marks, struct bug_mark, *i);
-        open->until_ns = open->row->node == node && !open->effect->is_lasting && open->effect->error == ZOK
-                             ? marking->now_ns
-                             : open->until_ns;
+    return row->type == OBSERVE_REFUSED && row->refused.reason == reason;
+}
+
+static bool refuses_snapshots(const struct observation_row *row)
+{
+    return refuses(row, EXIT_NO_SNAPSHOT) || refuses(row, EXIT_CORRUPT_SNAPSHOT);
+}
+
+/* A gap is an exception of its own. */
+static bool refuses_logs(const struct observation_row *row)
+{
+    return refuses(row, EXIT_CORRUPT_LOG) || refuses(row, EXIT_BROKEN);
+}
+
+/* Nothing has left a gap or half a record in its logs, so one of them lacks its header. */
+static bool refuses_empty_log(const struct server *server, const struct observation_row *row)
+{
+    return refuses(row, EXIT_CORRUPT_LOG) && server->lost.log == NULL && server->failed_write == NULL;
+}
+
+static bool is_ahead_of_its_epoch(const struct server *server)
+{
+    return server->sync != NULL && server->entered < MAX(1, zxid_epoch(server->sync->sync_received.zxid));
+}
+
+static void rewritten_snapshot(struct marking *at, const struct server *server, const struct observation_row *row)
+{
+    const char *words = "emptied its snapshot, and died before that was safe";
+    const struct observation_row *emptied = server->lost.rewritten;
+    if (emptied != NULL && refuses_snapshots(row)) {
+        mark(at, stays_down(row), emptied, words);
+    } else if (emptied != NULL && row->type == OBSERVE_RECOVERED && server->received != 0 &&
+               emptied->snapshot_emptied.zxid == server->received) {
+        mark(at, data_after(at, row->node, 0), emptied, words);
     }
 }
 
-/* ---- ends and starts ---- */
+static void unsynced_snapshot(struct marking *at, const struct server *server, const struct observation_row *row)
+{
+    if (server->lost.snapshot != NULL && server->lost.rewritten == NULL && refuses_snapshots(row)) {
+        mark(at, stays_down(row), row, "had lost all its snapshots with its power");
+    } else if (server->lost.snapshot != NULL && row->type == OBSERVE_RECOVERED && server->has_mismatch) {
+        mark(at, data_after(at, row->node, 0), row, "started from an old snapshot whose logs it had purged");
+    }
+}
+
+static void overlook_gap(struct marking *at, const struct server *server, const struct observation_row *row)
+{
+    if (row->type == OBSERVE_RECOVERED && server->has_flipped_bit && server->has_mismatch) {
+        mark(at, data_after(at, row->node, 0), row, "started from an older snapshot than the damaged one");
+    }
+}
+
+static void unsynced_log(struct marking *at, const struct server *server, const struct observation_row *row)
+{
+    const char *words = "read transactions that it had not synced";
+    const struct observation_row *read = server->lost.log;
+    if (read != NULL && refuses_logs(row)) {
+        mark(at, stays_down(row), read, words);
+        mark(at, fails(HARMS_DISK, PRECEDENCE_START, row, "digest-mismatch"), read, words);
+    } else if (read != NULL && row->type == OBSERVE_RECOVERED &&
+               (server->has_mismatch || row->recovered.zxid < read->recovered.zxid ||
+                read->recovered.zxid == server->received)) {
+        mark(at, data_after(at, row->node, 0), read, words);
+    }
+}
+
+static void zk_4882(struct marking *at, const struct server *server, const struct observation_row *row)
+{
+    const char *words = "stepped down because a write had failed";
+    if (server->failed_write != NULL && server->lost.log == NULL && refuses_logs(row)) {
+        mark(at, stays_down(row), server->failed_write, words);
+    } else if (refuses_empty_log(server, row) && server->has_failed_fsync &&
+               !known_bug_is_in(BUG_ZK_2332, server->release)) {
+        mark(at, stays_down(row), row, "could not read a log whose fsync had failed");
+    } else if (server->failed_write != NULL && row->type == OBSERVE_RECOVERED &&
+               (server->has_mismatch || row->recovered.zxid < server->logged)) {
+        mark(at, data_after(at, row->node, server->has_mismatch ? 0 : row->recovered.zxid), server->failed_write,
+             words);
+    }
+}
+
+static void zk_2332(struct marking *at, const struct server *server, const struct observation_row *row)
+{
+    if (refuses_empty_log(server, row)) {
+        mark(at, stays_down(row), row, "could not read its log");
+    }
+}
+
+static void empty_logs(struct marking *at, const struct server *server, const struct observation_row *row)
+{
+    if (refuses_empty_log(server, row) && server->lost.snapshot != NULL && !server->has_failed_fsync &&
+        !known_bug_is_in(BUG_ZK_2332, server->release)) {
+        mark(at, stays_down(row), server->lost.snapshot,
+             "began a new log for a snapshot, before it had synced the last");
+    }
+}
+
+static void unsaved_epoch(struct marking *at, const struct server *server, const struct observation_row *row)
+{
+    if (refuses(row, EXIT_EPOCH_MISMATCH) && server->unsaved != NULL) {
+        mark(at, stays_down(row), server->unsaved, "led an epoch that it had not accepted");
+    }
+}
+
+static void zk_2354(struct marking *at, const struct server *server, const struct observation_row *row)
+{
+    if (refuses(row, EXIT_EPOCH_MISMATCH) && server->unsaved == NULL && is_ahead_of_its_epoch(server)) {
+        mark(at, stays_down(row), server->sync, "got its leader's history, and died before it had entered the epoch");
+    }
+}
+
+static void unsynced_rename(struct marking *at, const struct server *server, const struct observation_row *row)
+{
+    if (row->type == OBSERVE_RENAME_LOST && row->rename_lost.kind == FILE_ACCEPTED_EPOCH) {
+        mark(at, fails(HARMS_DISK, PRECEDENCE_RISK, row, "promise-forgotten"), row,
+             "lost the rename of acceptedEpoch with its power");
+    } else if (refuses(row, EXIT_EPOCH_MISMATCH) && server->lost_rename != NULL && server->unsaved == NULL &&
+               !is_ahead_of_its_epoch(server)) {
+        mark(at, stays_down(row), server->lost_rename, "lost a rename with its power");
+    } else if (row->type == OBSERVE_ELECTED && at->lost_epoch != NULL && row->elected.epoch < at->established &&
+               node_of(at, row->elected.leader) == row->node) {
+        mark(at, data_after(at, row->node, 0), at->lost_epoch,
+             "lost the rename of currentEpoch, so a server of an earlier epoch was elected");
+    }
+}
+
+/* ---- bugs of the synchronisation ---- */
+
+static void zk_4643(struct marking *at, const struct server *server, const struct observation_row *row)
+{
+    int64_t method = server->sync == NULL ? PACKET_SNAP : server->sync->sync_received.method;
+    zxid_t history = method == PACKET_DIFF ? server->sync->sync_received.zxid : 0; /* a TRUNC does not tell */
+    if (row->type == OBSERVE_EPOCH_CURRENT && server->is_joining &&
+        (method == PACKET_TRUNC || server->logged < history)) {
+        mark(at, fails(HARMS_STEP, PRECEDENCE_RISK, row, "epoch-before-history"), row, NULL);
+    } else if (row->type == OBSERVE_RECOVERED && server->entered != 0 &&
+               row->recovered.current_epoch == server->entered && row->recovered.zxid < history) {
+        mark(at, data_after(at, row->node, row->recovered.zxid), row,
+             "started in its leader's epoch, without that leader's history");
+    }
+}
+
+static void zk_1549(struct marking *at, const struct server *server, const struct observation_row *row)
+{
+    if (row->type == OBSERVE_TRUNCATED && server->sync != NULL &&
+        row->truncated.zxid > server->sync->sync_received.zxid) {
+        mark(at, data_after(at, row->node, server->sync->sync_received.zxid), row,
+             "loaded transactions again that it had been told to drop");
+    }
+}
+
+static void zk_2846(struct marking *at, const struct server *server, const struct observation_row *row)
+{
+    const char *words = "sent its log, which lacks what it had got as a snapshot";
+    if (row->type == OBSERVE_LOG_SENT && server->received != 0 && row->log_sent.zxid_before <= server->received) {
+        mark(at, fails(HARMS_STEP, PRECEDENCE_DATA, row, "trunc-below-commit"), row, words);
+        mark(at, data_after(at, node_of(at, row->log_sent.learner), 0), row, words);
+    }
+}
+
+static void zk_4925(struct marking *at, const struct server *server, const struct observation_row *row)
+{
+    const char *words = "sent a DIFF without what it had got in one";
+    if (row->type == OBSERVE_SYNC_SENT && row->sync_sent.method != PACKET_SNAP &&
+        row->sync_sent.learner_zxid < server->diff_end) {
+        zxid_t kept = MIN(row->sync_sent.zxid, row->sync_sent.learner_zxid);
+        mark(at, fails(HARMS_STEP, PRECEDENCE_DATA, row, "trunc-below-commit"), row, words);
+        mark(at, data_after(at, node_of(at, row->sync_sent.learner), kept), row, words);
+    }
+}
+
+static void zk_4394(struct marking *at, const struct server *server, const struct observation_row *row)
+{
+    if (row->type == OBSERVE_STEPPED_DOWN && row->stepped_down.reason == STEP_DOWN_PROTOCOL && server->is_joining &&
+        server->entered != 0) {
+        mark(at, fails(HARMS_STEP, PRECEDENCE_RISK, row, "left-on-protocol-error"), row, NULL);
+    }
+}
+
+static void zk_4712(struct marking *at, const struct server *server, const struct observation_row *row)
+{
+    if (row->type == OBSERVE_SYNC_RECEIVED && row->sync_received.own_zxid < server->logged) {
+        mark(at, data_after(at, row->node, row->sync_received.own_zxid), row,
+             "was synchronised as if its log were shorter");
+    } else if (row->type == OBSERVE_LOGGED && server->voted != 0 && row->logged.zxid > server->voted &&
+               zxid_epoch(row->logged.zxid) == zxid_epoch(server->voted)) {
+        mark(at, data_after(at, row->node, server->voted), row, "logged more than it had voted with");
+    }
+}
+
+static void late_apply(struct marking *at, const struct server *server, const struct observation_row *row)
+{
+    if (row->type == OBSERVE_DELIVERED && row->delivered.zxid <= server->voted) {
+        mark(at, data_after(at, row->node, row->delivered.zxid - 1), row,
+             "applied a transaction that its tree had already");
+    }
+}
+
+/* ---- bugs of reconfigurations ---- */
+
+static void early_config(struct marking *at, const struct server *server, const struct observation_row *row)
+{
+    if (row->type == OBSERVE_MEMBERSHIP && row->membership.version > server->applied) {
+        mark(at, only(row->membership.version, fails(HARMS_STEP, PRECEDENCE_RISK, row, "read-older-than-event")), row,
+             NULL);
+    }
+}
+
+static void stale_config(struct marking *at, const struct server *server, const struct observation_row *row)
+{
+    if (row->type == OBSERVE_MEMBERSHIP && server->is_elected &&
+        zxid_epoch(row->membership.version) < server->accepted) {
+        mark(at, fails(HARMS_STEP, PRECEDENCE_DATA, row, "abandoned-config-in-force"), row, NULL);
+    }
+}
+
+static void not_listed(struct marking *at, const struct server *server, const struct observation_row *row)
+{
+    if (refuses(row, EXIT_NOT_LISTED) && server->config != 0) {
+        mark(at, stays_down(row), row, "did not find itself in the configuration that it had saved");
+    }
+}
+
+static void pending_config(struct marking *at, const struct server *server, const struct observation_row *row)
+{
+    for (guint i = 0; row->type == OBSERVE_LOOKING && i < at->reconfigs->len; i++) {
+        zxid_t proposed = g_array_index(at->reconfigs, zxid_t, i), own = row->looking.own_zxid;
+        if (proposed > server->config && proposed <= own && zxid_epoch(proposed) == zxid_epoch(own)) {
+            mark(at, fails(HARMS_ROLE, PRECEDENCE_START, row, NULL), row,
+                 "looked for a leader with a configuration that was only proposed");
+        }
+    }
+}
+
+/* ---- bugs of requests: the replay follows what the servers did, so nothing else needs an excuse ---- */
+
+static const struct change *change_proposed(const struct history *history, const struct observation_row *row)
+{
+    size_t count = row->type == OBSERVE_PROPOSED ? history_position(history, row->proposed.zxid, 0) : 0;
+    return count > 0 && change_at(history, count - 1)->zxid == row->proposed.zxid ? change_at(history, count - 1)
+                                                                                  : NULL;
+}
+
+/* Of the wrong sweeps, the replay lets only that of a replaced container take effect. */
+static void replaced_container(struct marking *at, const struct server *server, const struct observation_row *row)
+{
+    (void)server;
+    const struct change *change = change_proposed(at->history, row);
+    if (change != NULL && change->type == OP_DELETE_CONTAINER && change->effective) {
+        mark(at, only(change->zxid, fails(HARMS_STEP, PRECEDENCE_DATA, row, "wrong-automatic-delete")), row,
+             "deleted a znode that had been a container");
+    }
+}
+
+static void stale_child_count(struct marking *at, const struct server *server, const struct observation_row *row)
+{
+    const struct change *change = server->closing == 0 ? NULL : change_proposed(at->history, row);
+    if (change != NULL && zxid_epoch(server->closing) == zxid_epoch(change->zxid) && change->operation != NO_INDEX &&
+        operation_at(at->history, change->operation)->error == ZNOTEMPTY) {
+        mark(at, only(change->zxid, fails(HARMS_STEP, PRECEDENCE_RISK, row, "wrong-write-result")), row,
+             "judged a request while a close was under way");
+    }
+}
+
+/* If several explain a finding by the same observation, the last one is named. */
+static const struct {
+    enum known_bug bug;
+    void (*recognise)(struct marking *at, const struct server *server, const struct observation_row *row);
+} bugs[] = {
+    {BUG_OVERLOOK_GAP, overlook_gap},
+    {BUG_UNSYNCED_SNAPSHOT, unsynced_snapshot},
+    {BUG_UNSYNCED_LOG, unsynced_log},
+    {BUG_ZK_4882, zk_4882},
+    {BUG_REWRITTEN_SNAPSHOT, rewritten_snapshot},
+    {BUG_ZK_2332, zk_2332},
+    {BUG_EMPTY_LOGS, empty_logs},
+    {BUG_UNSAVED_EPOCH, unsaved_epoch},
+    {BUG_ZK_2354, zk_2354},
+    {BUG_UNSYNCED_RENAME, unsynced_rename},
+    {BUG_ZK_4643, zk_4643},
+    {BUG_ZK_1549, zk_1549},
+    {BUG_ZK_2846, zk_2846},
+    {BUG_ZK_4925, zk_4925},
+    {BUG_ZK_4394, zk_4394},
+    {BUG_ZK_4712, zk_4712},
+    {BUG_LATE_APPLY, late_apply},
+    {BUG_EARLY_CONFIG, early_config},
+    {BUG_STALE_CONFIG, stale_config},
+    {BUG_NOT_LISTED, not_listed},
+    {BUG_PENDING_CONFIG, pending_config},
+    {BUG_REPLACED_CONTAINER, replaced_container},
+    {BUG_STALE_CHILD_COUNT, stale_child_count},
+};
+G_STATIC_ASSERT(ARRAY_LENGTH(bugs) == KNOWN_BUG_COUNT);
+
+/* ---- following the servers ---- */
 
 static void lose(const struct observation_row **unsynced, const struct observation_row **lost, int64_t now_ns)
 {
@@ -109,6 +410,9 @@ static void strike(void *context, const struct fault_row *row)
         return;
     }
     struct server *server = &((struct marking *)context)->servers[row->node];
+    if (fault_replaces_disk(row->kind)) { /* what a bug did to the old disk explains nothing of the new one */
+        *server = (struct server){.release = server->release};
+    }
     server->has_flipped_bit |= row->kind == FAULT_FLIP_BIT;
     server->has_failed_fsync |= row->kind == FAULT_FSYNC_FAIL;
     if (!fault_ends_process(row->kind)) {
@@ -124,101 +428,37 @@ static void strike(void *context, const struct fault_row *row)
     }
 }
 
-static void refuse(struct marking *marking, const struct server *server, const struct observation_row *row)
+static void recover(struct server *server, const struct observation_row *row)
 {
-    int64_t reason = row->refused.reason;
-    bool is_of_log = reason == EXIT_CORRUPT_LOG || reason == EXIT_BROKEN; /* a gap is an exception of its own */
-    if (reason == EXIT_NO_SNAPSHOT || reason == EXIT_CORRUPT_SNAPSHOT) {
-        if (server->lost.rewritten != NULL) {
-            mark(marking, BUG_REWRITTEN_SNAPSHOT, &stays_down, server->lost.rewritten, TORE_SNAPSHOT);
-        } else if (server->lost.snapshot != NULL) {
-            mark(marking, BUG_UNSYNCED_SNAPSHOT, &stays_down, row, "had lost all its snapshots with its power");
-        }
-    } else if (reason == EXIT_EPOCH_MISMATCH) {
-        if (server->unsaved != NULL) {
-            mark(marking, BUG_UNSAVED_EPOCH, &stays_down, server->unsaved, "led an epoch that it had not accepted");
-        } else if (server->sync != NULL && server->entered < MAX(1, zxid_epoch(server->sync->sync_received.zxid))) {
-            mark(marking, BUG_ZK_2354, &stays_down, server->sync,
-                 "got its leader's history, and died before it had entered the epoch");
-        } else if (server->lost_rename != NULL) {
-            mark(marking, BUG_UNSYNCED_RENAME, &stays_down, server->lost_rename, "lost a rename with its power");
-        }
-    } else if (reason == EXIT_NOT_LISTED && server->config != 0) {
-        mark(marking, BUG_NOT_LISTED, &stays_down, row, "did not find itself in the configuration that it had saved");
-    } else if (is_of_log && server->lost.log != NULL) {
-        mark(marking, BUG_UNSYNCED_LOG, &stays_down, server->lost.log, READ_CACHE);
-        mark(marking, BUG_UNSYNCED_LOG, &reads_gap, server->lost.log, READ_CACHE);
-    } else if (is_of_log && server->failed_write != NULL) {
-        mark(marking, BUG_ZK_4882, &stays_down, server->failed_write, FAILED_WRITE);
-    } else if (reason == EXIT_CORRUPT_LOG && known_bug_is_in(BUG_ZK_2332, server->release)) {
-        mark(marking, BUG_ZK_2332, &stays_down, row, "could not read its log");
-    } else if (reason == EXIT_CORRUPT_LOG && server->has_failed_fsync) {
-        mark(marking, BUG_ZK_4882, &stays_down, row, "could not read a log whose fsync had failed");
-    } else if (reason == EXIT_CORRUPT_LOG && server->lost.snapshot != NULL) {
-        mark(marking, BUG_EMPTY_LOGS, &stays_down, server->lost.snapshot,
-             "began a new log for a snapshot, before it had synced the last");
-    }
-}
-
-static void recover(struct marking *marking, struct server *server, const struct observation_row *row)
-{
-    const struct unsynced *lost = &server->lost;
     zxid_t zxid = row->recovered.zxid;
-    if (server->has_flipped_bit && server->has_mismatch) {
-        mark(marking, BUG_OVERLOOK_GAP, &changes_data, row, "started from an older snapshot than the damaged one");
-    }
-    if (lost->snapshot != NULL && server->has_mismatch) {
-        mark(marking, BUG_UNSYNCED_SNAPSHOT, &changes_data, row,
-             "started from an old snapshot whose logs it had purged");
-    }
-    if (lost->log != NULL &&
-        (server->has_mismatch || zxid < lost->log->recovered.zxid || lost->log->recovered.zxid == server->received)) {
-        mark(marking, BUG_UNSYNCED_LOG, &changes_data, lost->log, READ_CACHE);
-    }
-    if (server->failed_write != NULL && (server->has_mismatch || zxid < server->logged)) {
-        mark(marking, BUG_ZK_4882, &changes_data, server->failed_write, FAILED_WRITE);
-    }
-    if (lost->rewritten != NULL && server->received != 0 &&
-        lost->rewritten->snapshot_emptied.zxid == server->received) {
-        mark(marking, BUG_REWRITTEN_SNAPSHOT, &changes_data, lost->rewritten, TORE_SNAPSHOT);
-    }
-    if (server->entered != 0 && row->recovered.current_epoch == server->entered &&
-        server->sync->sync_received.method == PACKET_DIFF && zxid < server->sync->sync_received.zxid) {
-        mark(marking, BUG_ZK_4643, &changes_data, row, "started in its leader's epoch, without that leader's history");
-    }
     server->unsynced.log = zxid > server->logged && server->has_crashed ? row : server->unsynced.log;
     server->unsynced.snapshot = zxid == 0 ? row : server->unsynced.snapshot; /* it may have written an empty one */
     server->lost = (struct unsynced){0};
     server->lost_rename = server->failed_write = NULL;
     server->accepted = row->recovered.accepted_epoch;
-    server->logged = zxid;
+    server->logged = server->applied = zxid;
     server->voted = server->diff_end = 0;
-    server->is_joining = false;
+    server->is_joining = server->is_elected = false;
 }
 
-/* ---- roles ---- */
-
-static void look(struct marking *marking, struct server *server, const struct observation_row *row)
+static void follow_role(struct marking *at, struct server *server, const struct observation_row *row)
 {
-    zxid_t own = row->looking.own_zxid;
-    for (guint i = 0; i < marking->reconfigs->len; i++) {
-        zxid_t proposed = g_array_index(marking->reconfigs, zxid_t, i);
-        if (proposed > server->config && proposed <= own && zxid_epoch(proposed) == zxid_epoch(own)) {
-            mark(marking, BUG_PENDING_CONFIG, &stays_out, row,
-                 "looked for a leader with a configuration that was only proposed");
-        }
-    }
-    server->is_joining = false;
-    server->voted = own;
-}
-
-static void observe_sync(struct marking *marking, struct server *server, const struct observation_row *row)
-{
-    switch ((int)row->observation.type) {
+    switch ((int)row->type) {
+    case OBSERVE_APACHE:
+        server->release = row->apache.release;
+        break;
+    case OBSERVE_LOOKING:
+        server->is_joining = server->is_elected = false;
+        server->voted = row->looking.own_zxid;
+        break;
+    case OBSERVE_ELECTED:
+        server->is_elected = node_of(at, row->elected.leader) == row->node;
+        break;
+    case OBSERVE_EPOCH_ACCEPTED:
+        server->accepted = row->epoch_accepted.epoch;
+        server->unsaved = NULL;
+        break;
     case OBSERVE_SYNC_RECEIVED:
-        if (row->sync_received.own_zxid < server->logged) {
-            mark(marking, BUG_ZK_4712, &changes_data, row, "was synchronised as if its log were shorter");
-        }
         if (row->sync_received.method == PACKET_DIFF && row->sync_received.own_zxid < row->sync_received.zxid) {
             server->diff_end = row->sync_received.zxid;
         }
@@ -226,119 +466,49 @@ static void observe_sync(struct marking *marking, struct server *server, const s
         server->entered = server->voted = 0;
         server->is_joining = true;
         break;
-    case OBSERVE_SYNC_SENT:
-        if (row->sync_sent.method != PACKET_SNAP && row->sync_sent.learner_zxid < server->diff_end) {
-            mark(marking, BUG_ZK_4925, &changes_data, row, "sent a DIFF without what it had got in one");
-        }
-        break;
-    case OBSERVE_LOG_SENT:
-        if (row->log_sent.zxid_before <= server->received && server->received != 0) {
-            mark(marking, BUG_ZK_2846, &changes_data, row, "sent its log, which lacks what it had got as a snapshot");
-        }
-        break;
-    case OBSERVE_TRUNCATED:
-        if (server->sync != NULL && row->truncated.zxid > server->sync->sync_received.zxid) {
-            mark(marking, BUG_ZK_1549, &changes_data, row, "loaded transactions again that it had been told to drop");
-        }
-        server->logged = row->truncated.zxid;
-        break;
-    case OBSERVE_SNAPSHOT_LOADED:
-        server->received = row->snapshot_loaded.zxid;
-        server->logged = MIN(server->logged, server->received);
-        break;
-    default:
-        break;
-    }
-}
-
-static void observe_role(struct marking *marking, struct server *server, const struct observation_row *row)
-{
-    switch ((int)row->observation.type) {
-    case OBSERVE_LOOKING:
-        look(marking, server, row);
-        break;
-    case OBSERVE_EPOCH_ACCEPTED:
-        server->accepted = row->epoch_accepted.epoch;
-        server->unsaved = NULL;
-        break;
     case OBSERVE_EPOCH_CURRENT:
         server->unsaved = row->epoch_current.epoch > server->accepted ? row : NULL;
         server->entered = server->sync == NULL ? 0 : row->epoch_current.epoch;
-        mark(marking, BUG_ZK_4643, &enters_early, row, NULL);
-        break;
-    case OBSERVE_ELECTED:
-        if (marking->lost_epoch != NULL && row->elected.epoch < marking->established &&
-            row->elected.leader == g_array_index(marking->nodes, struct node_row, row->node).server) {
-            mark(marking, BUG_UNSYNCED_RENAME, &changes_data, marking->lost_epoch,
-                 "lost the rename of currentEpoch, so a server of an earlier epoch was elected");
-        }
         break;
     case OBSERVE_ESTABLISHED:
-        marking->established = row->established.epoch;
+        at->established = row->established.epoch;
         break;
     case OBSERVE_FOLLOWING:
         server->is_joining = false;
         break;
     case OBSERVE_STEPPED_DOWN:
         server->failed_write = row->stepped_down.reason == STEP_DOWN_DISK ? row : server->failed_write;
-        if (row->stepped_down.reason == STEP_DOWN_PROTOCOL && server->is_joining && server->entered != 0) {
-            mark(marking, BUG_ZK_4394, &leaves_leader, row, NULL);
-        }
         break;
     case OBSERVE_MEMBERSHIP:
         server->config = row->membership.version;
-        mark(marking, BUG_EARLY_CONFIG, &tells_early, row, NULL);
-        mark(marking, BUG_STALE_CONFIG, &revives_config, row, NULL);
         break;
     default:
         break;
     }
 }
 
-/* ---- transactions and files ---- */
-
-static void propose(struct marking *marking, struct server *server, const struct observation_row *row)
+static void follow_data(struct marking *at, struct server *server, const struct observation_row *row)
 {
-    g_array_append_vals(marking->reconfigs, &row->proposed.zxid, row->proposed.type == OP_RECONFIG);
-    if (row->proposed.zxid == marking->wrong_sweep) {
-        mark(marking, BUG_REPLACED_CONTAINER, &changes_data, row, "deleted a znode that had been a container");
-    }
-    bool may_have_failed = row->proposed.type == OP_ERROR || row->proposed.type == OP_MULTI;
-    if (may_have_failed && server->closing != 0 && zxid_epoch(server->closing) == zxid_epoch(row->proposed.zxid)) {
-        mark(marking, BUG_STALE_CHILD_COUNT, &refuses_delete, row, "judged a request while a close was under way");
-    }
-    server->closing = row->proposed.type == OP_CLOSE_SESSION ? row->proposed.zxid : server->closing;
-}
-
-static void observe(void *context, const struct observation_row *row)
-{
-    struct marking *marking = context;
-    struct server *server = &marking->servers[row->node];
-    enum observation_type type = row->observation.type;
-    marking->now_ns = row->time_ns;
-    if (type == OBSERVE_RECOVERED || type == OBSERVE_REFUSED || type == OBSERVE_FOLLOWING ||
-        type == OBSERVE_ESTABLISHED) {
-        end_marks(marking, row->node);
-    }
-    switch ((int)type) {
-    case OBSERVE_APACHE:
-        server->release = row->apache.release;
+    switch ((int)row->type) {
+    case OBSERVE_RECOVERED:
+        recover(server, row);
         break;
     case OBSERVE_PROPOSED:
-        propose(marking, server, row);
+        g_array_append_vals(at->reconfigs, &row->proposed.zxid, row->proposed.type == OP_RECONFIG);
+        server->closing = row->proposed.type == OP_CLOSE_SESSION ? row->proposed.zxid : server->closing;
+        at->latest = MAX(at->latest, row->proposed.zxid);
         break;
     case OBSERVE_LOGGED:
-        if (server->voted != 0 && row->logged.zxid > server->voted &&
-            zxid_epoch(row->logged.zxid) == zxid_epoch(server->voted)) {
-            mark(marking, BUG_ZK_4712, &changes_data, row, "logged more than it had voted with");
-        }
-        server->logged = row->logged.zxid;
+    case OBSERVE_TRUNCATED:
+        server->logged = row->type == OBSERVE_LOGGED ? row->logged.zxid : row->truncated.zxid;
         break;
     case OBSERVE_DELIVERED:
+        server->applied = row->delivered.zxid;
         server->closing = row->delivered.zxid >= server->closing ? 0 : server->closing;
-        if (row->delivered.zxid <= server->voted) {
-            mark(marking, BUG_LATE_APPLY, &changes_data, row, "applied a transaction that its tree had already");
-        }
+        break;
+    case OBSERVE_SNAPSHOT_LOADED:
+        server->received = row->snapshot_loaded.zxid;
+        server->logged = MIN(server->logged, server->received);
         break;
     case OBSERVE_DIGEST_MISMATCH:
         server->has_mismatch = true;
@@ -354,23 +524,40 @@ static void observe(void *context, const struct observation_row *row)
         break;
     case OBSERVE_RENAME_LOST:
         server->lost_rename = row;
-        marking->lost_epoch = row->rename_lost.kind == FILE_CURRENT_EPOCH ? row : marking->lost_epoch;
-        if (row->rename_lost.kind == FILE_ACCEPTED_EPOCH) {
-            mark(marking, BUG_UNSYNCED_RENAME, &forgets_promise, row,
-                 "lost the rename of acceptedEpoch with its power");
-        }
-        break;
-    case OBSERVE_REFUSED:
-        refuse(marking, server, row);
-        break;
-    case OBSERVE_RECOVERED:
-        recover(marking, server, row);
+        at->lost_epoch = row->rename_lost.kind == FILE_CURRENT_EPOCH ? row : at->lost_epoch;
         break;
     default:
-        observe_sync(marking, server, row);
-        observe_role(marking, server, row);
         break;
     }
+    at->latest = MAX(at->latest, server->logged);
+}
+
+/* Only damaged data outlasts a start, or a new role. */
+static void end_marks(struct marking *at, int32_t node)
+{
+    for (guint *i = &at->first_open[node]; *i < at->marks->len; ++*i) {
+        struct bug_mark *open = &g_array_index(at->marks, struct bug_mark, *i);
+        if (open->harm.server == node && open->harm.kind != HARMS_DATA) {
+            open->until_ns = MIN(open->until_ns, at->now_ns);
+        }
+    }
+}
+
+static void observe(void *context, const struct observation_row *row)
+{
+    struct marking *at = context;
+    struct server *server = &at->servers[row->node];
+    at->now_ns = row->time_ns;
+    if (row->type == OBSERVE_RECOVERED || row->type == OBSERVE_REFUSED || row->type == OBSERVE_FOLLOWING ||
+        row->type == OBSERVE_ESTABLISHED) {
+        end_marks(at, row->node);
+    }
+    for (size_t i = 0; i < ARRAY_LENGTH(bugs); i++) {
+        at->bug = bugs[i].bug;
+        bugs[i].recognise(at, server, row);
+    }
+    follow_role(at, server, row);
+    follow_data(at, server, row);
 }
 
 GArray *bug_marks_of(const struct history *history)
@@ -379,12 +566,9 @@ GArray *bug_marks_of(const struct history *history)
     g_autofree struct server *servers = g_new0(struct server, history->record->nodes->len);
     g_autoptr(GArray) reconfigs = g_array_new(FALSE, FALSE, sizeof(zxid_t));
     g_autofree guint *first_open = g_new0(guint, history->record->nodes->len);
-    struct marking marking = {history->record->nodes,
-                              servers,
-                              reconfigs,
-                              g_array_new(FALSE, FALSE, sizeof(struct bug_mark)),
-                              .first_open = first_open,
-                              .wrong_sweep = history->wrong_sweep};
+    GArray *marks = g_array_new(FALSE, FALSE, sizeof(struct bug_mark));
+    struct marking marking = {history, servers, reconfigs, marks, .first_open = first_open};
+    calm_list_servers(history->record, marking.nodes);
     history_walk(history, &walk, &marking);
-    return marking.marks;
+    return marks;
 }

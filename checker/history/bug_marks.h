@@ -8,22 +8,28 @@
 #include "checker/history/history.h"
 #include "sim/record/known_bugs.h"
 
-/* What a mechanism can cause. */
-struct bug_effect {
+/* What a mechanism does to its server.  bug_harm.c says which findings each of these explains. */
+enum harm_kind {
+    HARMS_STEP,  /* this one step is wrong */
+    HARMS_DISK,  /* its next start shows the mistake */
+    HARMS_START, /* it stays down */
+    HARMS_ROLE,  /* it stays outside the ensemble */
+    HARMS_DATA,  /* it lacks transactions, or has some that it should not have */
+};
+
+struct bug_harm {
+    enum harm_kind kind;
     enum precedence precedence;
-    uint64_t guarantees; /* of which it may fail any check but `except` */
-    const char *except;
-    const char *check; /* which it may fail at the same server */
-    const char *path;  /* or in any finding about an event of this znode */
-    bool is_lasting;   /* otherwise it is over when that server starts again, or gets a role */
-    int32_t error;     /* or, for the moment, in one about a request that got this answer */
+    int32_t server;      /* its node */
+    const char *check;   /* which sees the mechanism itself, or NULL */
+    zxid_t after, until; /* the harmed transactions; `until` is 0 if there are none */
 };
 
 struct bug_mark {
     enum known_bug bug;
-    const struct bug_effect *effect;
+    struct bug_harm harm;
     const struct observation_row *row;
-    int64_t from_ns, until_ns; /* of its effect */
+    int64_t from_ns, until_ns; /* of its harm */
     const char *words;         /* what the server did there; NULL if the finding says it all */
 };
 

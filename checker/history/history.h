@@ -133,7 +133,7 @@ struct history {
     int64_t *streams;    /* by node: the most connections that its own client library had at once, or 0 */
     struct calm *calm;   /* see calm.h */
     bool has_faults;     /* record_has_faults() */
-    zxid_t wrong_sweep;  /* the first deleteContainer of an ordinary znode, or 0; -1 if no container had its name */
+    int64_t shown_bugs;  /* a bit for each known bug that explains a violation */
     bool has_apache;     /* a server is Apache's own; apache_bugs_prepare() finds that out */
     bool has_foreign;    /* a server is not simulated: nobody knows what it proposes, logs and delivers */
 

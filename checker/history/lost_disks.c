@@ -120,6 +120,16 @@ static bool is_ensemble_harmed(const struct history *history)
            history->reports[GUARANTEE_ONE_LEADER_PER_EPOCH].violations > 0;
 }
 
+int64_t lost_disks_harm_from(const struct history *history)
+{
+    for (guint i = 0; is_ensemble_harmed(history) && i < history->record->faults->len; i++) {
+        if (is_lost_disk(fault_at(history, i)) && is_of_server(history, fault_at(history, i))) {
+            return fault_at(history, i)->time_ns;
+        }
+    }
+    return RECORD_NEVER;
+}
+
 static void explain_disk(struct finding *finding, const struct fault_row *fault, guint index)
 {
     const char *name = finding_name(finding, fault->node);

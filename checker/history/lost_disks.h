@@ -21,6 +21,9 @@ void lost_disks_explain_writes(struct finding *finding, const struct history *hi
 /* durable-acknowledged-writes, of what loaded disks held */
 void pass_loaded_disks(struct history *history);
 
+/* When the first disk was lost, if lost disks did harm; otherwise RECORD_NEVER.  It is called after all passes. */
+int64_t lost_disks_harm_from(const struct history *history);
+
 /* Adds the remark to every finding, if lost disks did harm.  It is called after all passes. */
 void lost_disks_remark(struct history *history);
 

@@ -282,6 +282,7 @@ void check_all(struct record *record)
     GString *texts[GUARANTEE_COUNT];
     GArray *rules = judge_rules(history);
     clear_findings(record);
+    record->shown_bugs = history->shown_bugs;
     for (size_t i = 0; i < GUARANTEE_COUNT; i++) {
         texts[i] = g_string_new(NULL);
         verdicts[i] = judge(history, (enum guarantee_id)i, texts[i]);
@@ -346,6 +347,7 @@ void check_restore_findings(struct record *record)
         is_rule_broken |= g_array_index(rules, struct rule_verdict, i).row.verdict == VERDICT_VIOLATED;
     }
     clear_findings(record);
+    record->shown_bugs = history->shown_bugs;
     for (size_t i = 0; i < GUARANTEE_COUNT; i++) {
         for (struct report *report = &history->reports[i]; report != NULL; report = report->next) {
             if (report->violations > 0) {

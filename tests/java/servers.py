@@ -137,6 +137,26 @@ def test_an_accepted_bug_hides_no_other():
     has(call(1, "run", name, APACHE), "IllegalArgumentException", "violated server-conformance")
 
 
+def test_an_accepted_bug_excuses_no_split_brain():
+    needs(IS_SLOW)
+    name = scenario("servers 3", "clients 1", "set accept replaced-container", "set containerCheck 3s",
+                    "script client 1: create-container /c, create /c/a, delete /c/a, wait 1500ms,"
+                    " multi delete /c + create /c kept", "at 1600ms disk-stall servers 2200ms",
+                    "at 6s configure server 1 servers=1", "at 6s configure server 2 servers=2",
+                    "at 6s crash server 1 server 2 for 1s", "run for 9s")
+    text = has(call(1, "run", name, APACHE), "Split brain")
+    check(text.count("accepted bug replaced-container") == 1, text)
+
+
+def test_an_observer_may_leave_a_master_that_fails():
+    needs(IS_SLOW)
+    name = scenario("servers 3", "observers 2", "clients 0", "set observerMasterPort 2191", "set tickTime 300ms",
+                    "at 4s crash server 1 for 1s", "at 10s pause server 2 for 3s",
+                    "at 19s partition server 1 | observers for 3s", "quiet from 23s", "run for 27s",
+                    "expect observed stepped-down")
+    call(0, "sweep", name, APACHE, "--seeds=4..5", "-j1")
+
+
 def test_two_jars():
     """The patch makes `forceSync=yes` mean no, and changes a message that is never logged."""
     needs(IS_SLOW)

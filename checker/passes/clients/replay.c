@@ -50,7 +50,8 @@ static void replay_once(struct replay *replay)
             struct change *change = &g_array_index(history->changes, struct change, position);
             int64_t before = contradictions(history);
             change->effective = replay_change(replay, change);
-            holdings.is_elsewhere |= contradictions(history) > before;
+            /* An accepted bug must not switch the comparison off. */
+            holdings.is_elsewhere |= contradictions(history) > before && !history->has_apache;
             note_touches(history, change_at(history, position)->zxid);
         }
     }

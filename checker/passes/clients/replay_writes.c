@@ -225,13 +225,18 @@ static const char *swept_path(struct finding *finding, uint64_t path_hash)
     return NULL;
 }
 
-static bool was_sweepable(const struct history *history, const struct change *sweep, uint64_t path_hash)
+/* Apache's server deletes an ordinary znode that has taken a container's place.  The specification then does so too,
+ * so that all that follows is still checked.  Returns false for any other wrong sweep. */
+static bool sweep_replacement(struct history *history, const struct change *sweep, uint64_t path_hash)
 {
-    for (guint i = 0; i < history->record->operations->len; i++) {
+    for (guint i = 0; history->has_apache && i < history->record->operations->len; i++) {
         const struct operation_row *row = operation_at(history, (int32_t)i);
-        if ((row->opcode == OP_CREATE_CONTAINER || row->opcode == OP_CREATE_TTL) && row->zxid < sweep->zxid &&
+        if (opcode_is_create(row->opcode) && row->flags >= MODE_CONTAINER && row->zxid < sweep->zxid &&
             hash_bytes(HASH_START, record_octets(history->record, row->path)) == path_hash) {
-            return true;
+            const struct spec_request request = {.opcode = OP_DELETE, .version = -1, .path = history->paths[i]};
+            struct spec_result result;
+            spec_apply(history->spec, sweep->zxid, &request, &result);
+            return result.error == ZOK;
         }
     }
     return false;
@@ -244,9 +249,6 @@ static bool replay_sweep(struct history *history, const struct change *change)
     int32_t error = hash == NULL ? ZNONODE : spec_sweep(history->spec, change->zxid, (uint64_t)*hash);
     struct report *report = &history->reports[GUARANTEE_LINEARIZABLE_WRITES];
     count_checked(history, GUARANTEE_LINEARIZABLE_WRITES, 1);
-    if (error == ZBADVERSION && history->wrong_sweep == 0) {
-        history->wrong_sweep = was_sweepable(history, change, (uint64_t)*hash) ? change->zxid : -1;
-    }
     if (error != ZOK && tells(history, report, "wrong-automatic-delete")) {
         finding_summary(report->finding, "The servers removed a znode by themselves that they should have kept.");
         report->finding->path = hash == NULL ? NULL : swept_path(report->finding, (uint64_t)*hash);
@@ -257,7 +259,7 @@ static bool replay_sweep(struct history *history, const struct change *change)
                      : error == ZBADVERSION ? ", of an ordinary znode"
                                             : ", of a znode that does not exist");
     }
-    return error == ZOK;
+    return error == ZOK || (error == ZBADVERSION && sweep_replacement(history, change, (uint64_t)*hash));
 }
 
 bool replay_change(struct replay *replay, const struct change *change)

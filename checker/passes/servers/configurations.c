@@ -30,6 +30,7 @@ struct ensemble {
     int64_t until_ns;
     struct server unsafe[SERVERS]; /* as they last were while quorums could be separate */
     int64_t unsafe_ns;             /* until when; 0: never */
+    int64_t first_unsafe_ns;
 };
 
 static struct server *server_of(struct ensemble *ensemble, int32_t node)
@@ -44,7 +45,7 @@ static void ensemble_init(struct ensemble *ensemble, struct history *history, in
 {
     struct electorate first;
     electorate_init(&first, history->record);
-    *ensemble = (struct ensemble){.history = history, .until_ns = until_ns};
+    *ensemble = (struct ensemble){.history = history, .until_ns = until_ns, .first_unsafe_ns = RECORD_NEVER};
     for (int32_t node = 0; (guint)node < history->record->nodes->len; node++) {
         struct server *server = server_of(ensemble, node);
         if (server != NULL) {
@@ -95,6 +96,9 @@ static void set_up(struct ensemble *ensemble, struct server *server, bool is_up,
     }
     server->is_up = is_up;
     server->role = NULL;
+    if ((differences_of(ensemble->servers) & (SEPARATE_QUORUMS | OTHER_ID)) != 0) {
+        ensemble->first_unsafe_ns = MIN(ensemble->first_unsafe_ns, now_ns);
+    }
 }
 
 static void follow_observation(void *context, const struct observation_row *row)
@@ -380,9 +384,19 @@ static int64_t last_time_of(const struct finding *finding)
     return last_ns == 0 ? RECORD_NEVER : last_ns + 1000; /* its times are cut to microseconds */
 }
 
+static const struct walk following = {
+    .observation = follow_observation, .fault = follow_fault, .wants_news_only = true};
+
+int64_t configurations_unsafe_from(struct history *history)
+{
+    struct ensemble ensemble;
+    ensemble_init(&ensemble, history, RECORD_NEVER);
+    history_walk(history, &following, &ensemble);
+    return ensemble.first_unsafe_ns;
+}
+
 void configurations_explain(struct history *history, struct finding *finding)
 {
-    static const struct walk walk = {.observation = follow_observation, .fault = follow_fault, .wants_news_only = true};
     if (!electorate_is_configured(history->record)) {
         return;
     }
@@ -390,7 +404,7 @@ void configurations_explain(struct history *history, struct finding *finding)
     bool advises = leaders == NULL || leaders == finding; /* once is enough */
     struct ensemble ensemble;
     ensemble_init(&ensemble, history, last_time_of(finding));
-    history_walk(history, &walk, &ensemble);
+    history_walk(history, &following, &ensemble);
     if ((differences_of(ensemble.servers) & (SEPARATE_QUORUMS | OTHER_ID)) == 0 && ensemble.unsafe_ns != 0) {
         g_autofree char *when = g_strdup_printf(" until %.3f s", (double)ensemble.unsafe_ns / 1e9);
         explain_differences(finding, ensemble.unsafe, when, advises);

@@ -422,6 +422,8 @@ static enum server_line_kind read_server_kind(struct draft *draft, struct server
         return LINE_OBSERVER;
     }
     line->fault = strcmp(word, "crashed") == 0   ? FAULT_CRASH
+                  : strcmp(word, "killed") == 0  ? FAULT_KILL
+                  : strcmp(word, "wiped") == 0   ? FAULT_WIPE_DISK
                   : strcmp(word, "exited") == 0  ? FAULT_EXIT
                   : strcmp(word, "damaged") == 0 ? FAULT_FLIP_BIT
                   : strcmp(word, "filled") == 0  ? FAULT_DISK_FULL

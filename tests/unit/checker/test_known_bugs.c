@@ -1,0 +1,133 @@
+/* tests/data/known-bugs/NAME.txt is a synthetic history in which that bug of Apache's server shows.  Each part after
+ * "# Not excused:" is another continuation of it, which must fail although the bug is accepted. */
+#include <stdio.h>
+#include <string.h>
+
+#include "checker/finding.h"
+#include "checker/passes/check_all.h"
+#include "sim/record/known_bugs.h"
+#include "tests/support/history_text/history_text.h"
+#include "tests/support/test.h"
+
+#define PAUSE_LINES 3000 /* a line takes a millisecond */
+
+/* Returns no part if the file is missing. */
+static char **parts_of(const char *name)
+{
+    g_autofree char *path = g_strdup_printf("tests/data/known-bugs/%s.txt", name);
+    g_autofree char *text = NULL;
+    return g_strsplit(g_file_get_contents(path, &text, NULL, NULL) ? text : "", "# Not excused:", -1);
+}
+
+struct result {
+    guint named, accepted, unnamed; /* findings */
+    bool is_shown;
+};
+
+/* The first line of `more` is a comment.  With ZKSIM_SHOW=1 the findings are printed. */
+static struct result result_of(enum known_bug bug, int64_t accepted, const char *more)
+{
+    const char *name = known_bug_name(NULL, bug);
+    g_auto(GStrv) start = parts_of("start");
+    g_auto(GStrv) parts = parts_of(name);
+    g_autofree char *pause = g_strnfill(PAUSE_LINES, '\n');
+    g_autofree char *text = g_strdup_printf("%sserver 1 tells accepted-bugs %" G_GINT64_FORMAT "\n%s%s#%s", start[0],
+                                            accepted, parts[0] == NULL ? "" : parts[0], pause, more);
+    g_autofree char *error = NULL;
+    struct history_text *history = history_text_read(text, &error);
+    struct result result = {0};
+    if (history == NULL) {
+        fprintf(stderr, "\n%s: %s\n", name, error);
+        return result;
+    }
+    check_all(history->record);
+    for (guint i = 0; i < history->record->findings->len; i++) {
+        const struct finding *finding = history->record->findings->pdata[i];
+        result.named += g_strcmp0(finding->bug, name) == 0;
+        result.unnamed += finding->bug == NULL;
+        result.accepted += finding->precedence == PRECEDENCE_ACCEPTED;
+        if (g_getenv("ZKSIM_SHOW") != NULL) {
+            fprintf(stderr, "%s |%.*s| %s: %s\n", name, (int)strcspn(more, "\n"), more, finding->check,
+                    finding->bug == NULL ? "new" : finding->bug);
+        }
+    }
+    result.is_shown = (history->record->shown_bugs >> bug & 1) != 0;
+    history_text_free(history);
+    return result;
+}
+
+static void check_that(bool holds, enum known_bug bug, const char *what)
+{
+    if (!holds) {
+        fprintf(stderr, "\n%s: wrong result: %.*s\n", known_bug_name(NULL, bug), (int)strcspn(what, "\n"), what);
+    }
+    CHECK(holds);
+}
+
+static void check_fails(enum known_bug bug, const char *more)
+{
+    struct result result = result_of(bug, INT64_C(1) << bug, more);
+    check_that(result.unnamed > 0 && result.accepted == result.named, bug, more);
+}
+
+static void each_bug_is_named_and_only_its_own_name_accepts_it(void)
+{
+    for (enum known_bug bug = 0; bug < KNOWN_BUG_COUNT; bug++) {
+        struct result known = result_of(bug, known_bugs_parse("all") ^ INT64_C(1) << bug, "");
+        struct result accepted = result_of(bug, INT64_C(1) << bug, "");
+        check_that(known.named > 0 && known.accepted == 0 && known.is_shown, bug, "it is named");
+        check_that(accepted.accepted == known.named && accepted.unnamed == 0, bug, "it is accepted");
+    }
+}
+
+static void each_bug_has_something_similar_that_it_does_not_excuse(void)
+{
+    for (enum known_bug bug = 0; bug < KNOWN_BUG_COUNT; bug++) {
+        g_auto(GStrv) parts = parts_of(known_bug_name(NULL, bug));
+        check_that(g_strv_length(parts) > 1, bug, "it has a part that is not excused");
+        for (guint i = 1; i < g_strv_length(parts); i++) {
+            check_fails(bug, parts[i]);
+        }
+    }
+}
+
+static void no_bug_excuses_what_it_did_not_harm(void)
+{
+    static const char *const breaks[] = {
+        "a znode that nobody wrote\nclient 9 connected server=2\nclient 9 getData /z got=x zxid=1.2 ok\n",
+        "an event without a watch\nclient 9 connected server=2\nclient 9 event NodeDeleted /z\n",
+        "another server's tree\nserver 3 tells digest-mismatch 1.1\n",
+        "another server's end\nserver 3 exited why=disk-failed\n",
+        "a promise\nserver 2 accepted 8\nserver 2 accepted 8\n",
+        "two leaders\nserver 2,3 established 1\n",
+        "a write that no server has\nclient 9 create /z zxid=9.1 ok\n",
+        "memory\nserver 2 leftover 64\n",
+    };
+    for (enum known_bug bug = 0; bug < KNOWN_BUG_COUNT; bug++) {
+        for (size_t i = 0; i < ARRAY_LENGTH(breaks); i++) {
+            check_fails(bug, breaks[i]);
+        }
+    }
+}
+
+static void many_excused_violations_hide_no_later_one(void)
+{
+    g_autoptr(GString) more = g_string_new("many\n");
+    for (int i = 0; i < 300; i++) {
+        g_string_append(more, "server 2 tells digest-mismatch 1.2\n");
+    }
+    CHECK_INT(result_of(BUG_ZK_1549, known_bugs_parse("all"), more->str).unnamed, 0);
+    g_string_append(more, "server 3 tells digest-mismatch 1.2\n");
+    struct result result = result_of(BUG_ZK_1549, known_bugs_parse("all"), more->str);
+    CHECK(result.unnamed == 1 && result.named == 0 && result.is_shown);
+}
+
+static const struct test_case cases[] = {
+    {"each bug is named, and only its own name accepts it", each_bug_is_named_and_only_its_own_name_accepts_it},
+    {"each bug has something similar that it does not excuse", each_bug_has_something_similar_that_it_does_not_excuse},
+    {"no bug excuses what it did not harm", no_bug_excuses_what_it_did_not_harm},
+    {"many excused violations hide no later one", many_excused_violations_hide_no_later_one},
+    {NULL, NULL},
+};
+
+const struct test_suite test_suite_known_bugs = {"known-bugs", cases};
