@@ -59,7 +59,8 @@ CASES = [
     (USUAL + "; at 29s reset app-1 | servers", "usually app copies=1 sessions=1", None),
 ]
 DESCRIBE = set("""title ensemble servers observers member candidates groups weight clients network datacenter latency
-    disk apache set flaw atomic-commit znode protocol sanitize nodes datagrams explore seeds simulation run""".split())
+    disk apache set flaw atomic-commit znode protocol sanitize nodes datagrams explore seeds simulation run
+    same-as""".split())
 # Only a live run ends before `quiet` or `quorum`.  A sweep judges `sometimes`, and `inspect` sets the programs up.
 ELSEWHERE = {"quiet", "quorum", "sometimes", "inspect"}
 

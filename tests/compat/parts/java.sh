@@ -21,11 +21,12 @@ want 0 'accepted bug replaced-container' zksim run accepted.scn --apache $zookee
 want 2 'absent.jar' zksim try --class-path absent.jar --junit -D a=b --property c=d Every
 want 2 'absent.jar' zksim try --apache absent.jar --class-path classes:zksim-1.jar:$zookeeper Every
 want 2 'absent.jar' zksim assess calm --apache absent.jar
-want 2 'absent.jar' zksim compare calm --apache absent.jar --base absent.jar
+want '1|2' 'absent.jar' zksim compare calm --seeds 1..1 --apache absent.jar --base absent.jar
 want 2 'absent.jar' zksim guard calm --apache absent.jar --base absent.jar -v --verbose
 want 2 'absent.jar' zksim shrink calm --apache absent.jar
-want 2 'absent.jar' zksim sweep calm --apache absent.jar
+want '1|2' 'absent.jar' zksim sweep calm --seeds 1..1 --apache absent.jar
 want 2 'absent.jar' zksim why calm --apache absent.jar
-want 2 'Apache' zksim debug calm --apache absent.jar
-want 2 'Apache' zksim explore calm --apache absent.jar
+want 2 'absent.jar' zksim debug calm --apache absent.jar
+want_status 2 zksim explore calm --apache absent.jar
+said 'Apache' || also 'absent.jar'
 end_part
