@@ -185,23 +185,17 @@ char *lab_find_hiding_name(const struct lab *lab, const struct scenario *scenari
 struct lab_failure {
     const struct scenario *scenario;
     uint64_t seed;
-    uint64_t events_most;       /* the story ends after so many */
-    const char *repeat;         /* the command that repeats it */
-    const char *reason;         /* sentences; NULL: a violation says it all */
-    const char *rule;           /* whose violation is told; NULL: the main one */
-    char **needs;               /* the messages and timers that the scenario calls for; NULL after the last */
-    const struct record *found; /* the path that a search has found; then only `repeat` is set besides */
-    bool is_own_scenario;       /* the student has written it, to make something happen */
+    uint64_t events_most; /* the story ends after so many */
+    const char *repeat;   /* the command that repeats it */
+    const char *reason;   /* sentences; NULL: a violation says it all */
+    const char *rule;     /* whose violation is told; NULL: the main one */
+    char **needs;         /* the messages and timers that the scenario calls for; NULL after the last */
+    bool is_own_scenario; /* the student has written it, to make something happen */
 };
 
-struct lab_search_output {
-    const struct lab_options *options;
-    GString *reason; /* gets sentences if the test fails without a violation */
-    GString *notes;
-};
-
-/* Searches for an order of events that breaks a guarantee, and tells it.  False with an error when it could not search. */
-bool lab_search(const struct lab_part *part, const struct scenario *scenario, struct lab_search_output output,
+/* Searches for an order of events that breaks a guarantee, and tells it as `tell` does.  If the test fails without
+ * one, `reason` gets sentences.  False with an error when it could not search. */
+bool lab_search(const struct lab_part *part, const struct scenario *scenario, GString *reason, GString *notes,
                 struct lab_result *result, GError **error);
 
 /* ---- points ---- */

@@ -1,10 +1,8 @@
 /* A test that tries all orders of events: `zksim explore` searches, and `zksim replay` tells what it found. */
-#include <string.h>
 
 #include "checker/campaign/answer.h"
 #include "checker/explore/monitors/monitor.h"
 #include "checker/labs/lab.h"
-#include "checker/passes/check_all.h"
 #include "sim/host/installed.h"
 #include "sim/host/scratch.h"
 #include "sim/words/shell_word.h"
@@ -46,24 +44,20 @@ static char *output_of(const char *const *arguments, unsigned seconds, GError **
     return g_strdup(child->output->str);
 }
 
-/* The story does not name the temporary schedule, which the student cannot use. */
-static bool tell(const struct lab_part *part, const char *schedule, const struct lab_options *options,
-                 struct lab_result *result, GError **error)
+static bool tell(const struct lab_part *part, const char *schedule, struct lab_result *result, GError **error)
 {
-    g_autofree char *history = g_strconcat(schedule, ".db", NULL);
-    g_autofree char *page = g_strconcat(schedule, ".html", NULL);
-    g_autofree char *verdicts =
-        output_of((const char *const[]){"replay", schedule, "--history", history, "--report", page, NULL}, 0, error);
-    g_autoptr(owned_record) record = verdicts == NULL ? NULL : store_load(history, error);
-    if (record == NULL) {
+    g_autofree char *story = output_of((const char *const[]){"replay", schedule, "--story", NULL}, 0, error);
+    if (story == NULL) {
         return false;
     }
-    check_restore_findings(record);
-    g_autoptr(GString) repeat = g_string_new("zksim explore");
-    shell_add_path(repeat, part->scenario);
-    g_string_append(repeat, " -o found.schedule\n  zksim replay found.schedule");
-    return options->tell(&(struct lab_failure){.found = record, .repeat = repeat->str}, result, error) &&
-           g_file_get_contents(page, &result->page, NULL, error);
+    GString *why = g_string_new(story);
+    g_string_append(why, "\nTo see it again, in the folder of your file:\n  zksim explore");
+    shell_add_path(why, part->scenario);
+    g_string_append(why, " -o found.schedule\n  zksim replay found.schedule\n");
+    result->why = g_string_free(why, FALSE);
+    g_autofree char *page = g_strconcat(schedule, ".html", NULL);
+    g_autofree char *verdicts = output_of((const char *const[]){"replay", schedule, "--report", page, NULL}, 0, error);
+    return verdicts != NULL && g_file_get_contents(page, &result->page, NULL, error);
 }
 
 static const struct bound_rule *find_rule(const struct bound_rules *rules, const char *text)
@@ -108,7 +102,7 @@ static bool is_conclusive(enum answered_end end)
     return end == ANSWERED_COMPLETE || end == ANSWERED_STATES || end == ANSWERED_DEPTH;
 }
 
-bool lab_search(const struct lab_part *part, const struct scenario *scenario, struct lab_search_output output,
+bool lab_search(const struct lab_part *part, const struct scenario *scenario, GString *reason, GString *notes,
                 struct lab_result *result, GError **error)
 {
     g_autoptr(GError) problem = NULL;
@@ -128,11 +122,11 @@ bool lab_search(const struct lab_part *part, const struct scenario *scenario, st
     }
     g_autoptr(command_answer) answer = answer_decode(json);
     if (answer_violation(answer, NULL) != NULL) {
-        return tell(part, schedule, output.options, result, error);
+        return tell(part, schedule, result, error);
     }
     result->is_over_limit = !is_conclusive(answer->explore.end);
     if (result->is_over_limit) {
-        g_string_append_printf(output.reason,
+        g_string_append_printf(reason,
                                "The search through the orders of events ran out of %s, so it says nothing.\n"
                                "Look for variables, such as counters, that make equal states differ.\n",
                                *json == '\0' ? "CPU time" : "memory");
@@ -142,9 +136,9 @@ bool lab_search(const struct lab_part *part, const struct scenario *scenario, st
     result->has_searched = true;
     result->has_stopped_search = result->has_stopped_search || answer->explore.end != ANSWERED_COMPLETE;
     if (answer->explore.end == ANSWERED_STATES) {
-        g_string_append_printf(output.notes, "  %s: the search stopped at its limit of states\n", name);
+        g_string_append_printf(notes, "  %s: the search stopped at its limit of states\n", name);
     }
-    judge_idle(name, scenario, answer, output.reason, output.notes);
-    result->is_idle = output.reason->len > 0;
+    judge_idle(name, scenario, answer, reason, notes);
+    result->is_idle = reason->len > 0;
     return true;
 }

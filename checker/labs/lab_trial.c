@@ -97,8 +97,7 @@ static bool simulate(const struct trial *trial, const struct run *run, const str
 static bool search(const struct trial *trial, const struct run *run, const struct scenario *scenario, GError **error)
 {
     g_autoptr(GString) reason = g_string_new(NULL);
-    if (!lab_search(run->part, scenario, (struct lab_search_output){trial->options, reason, trial->notes},
-                    trial->result, error)) {
+    if (!lab_search(run->part, scenario, reason, trial->notes, trial->result, error)) {
         return false;
     }
     bool ok =

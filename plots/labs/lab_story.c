@@ -10,11 +10,9 @@
 #include "plots/page/page.h"
 #include "plots/story/experiment_text.h"
 #include "plots/story/program_text.h"
-#include "plots/story/story.h"
 #include "sim/plugin/contain.h"
 #include "sim/plugin/exec/exec.h"
 #include "sim/plugin/exec/supervisor.h"
-#include "sim/words/printable.h"
 #include "sim/world/fault.h"
 
 #define WIDTH 100
@@ -223,13 +221,6 @@ static char *summarise(const struct lab_failure *failure, const struct record *r
 
 bool lab_tell(const struct lab_failure *failure, struct lab_result *result, GError **error)
 {
-    if (failure->found != NULL) {
-        g_autoptr(GString) story = g_string_new(NULL);
-        story_add_body(story, failure->found, NULL);
-        g_string_append_printf(story, "\nTo see it again, in the folder of your file:\n  %s\n", failure->repeat);
-        result->why = printable_text(story->str + 1, story->len - 1);
-        return true;
-    }
     struct simulation_options options = run_simulation_options(NULL, failure->seed, RECORD_MESSAGES);
     options.events_most = failure->events_most;
     struct record *record = record_new();

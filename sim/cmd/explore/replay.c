@@ -9,6 +9,7 @@
 #include "checker/runs/saved.h"
 #include "plots/page/page.h"
 #include "plots/page/story_file.h"
+#include "plots/story/story.h"
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/render/results.h"
 #include "sim/cmd/sweep/ci.h"
@@ -19,6 +20,7 @@
 struct replay_texts {
     char *history, *report, *settle; /* NULL: not wanted */
     gboolean wants_mended, is_verbose;
+    gboolean wants_story; /* for a lab, whose student cannot use the name of its temporary schedule */
     enum ci_service ci;
 };
 
@@ -70,10 +72,15 @@ static int report_on(const struct schedule *schedule, const struct record *recor
     if (!story_write(texts->report, record, repeat, &error)) {
         command_lose_output(outcome, error);
     }
-    ci_print_report(
-        texts->ci,
-        &(struct report_of_run){record, schedule->title, outcome, repeat, texts->is_verbose, .saved = &saved}, format,
-        schedule->file);
+    if (texts->wants_story) {
+        g_autoptr(GString) story = g_string_new(NULL);
+        story_add_body(story, record, NULL);
+        command_print(g_strchug(story->str));
+    } else {
+        const struct report_of_run report = {record, schedule->title,   outcome,
+                                             repeat, texts->is_verbose, .saved = &saved};
+        ci_print_report(texts->ci, &report, format, schedule->file);
+    }
     g_free(saved.note);
     g_free(repeat);
     return command_finish(outcome);
@@ -162,6 +169,7 @@ int command_replay(int argc, char **argv)
         {"settle", 0, 0, G_OPTION_ARG_STRING, &texts.settle,
          "After the last move, heal everything and let the ensemble run for TIME", "TIME"},
         {"regression", 0, 0, G_OPTION_ARG_NONE, &texts.wants_mended, regression_help, NULL},
+        {"story", 0, G_OPTION_FLAG_HIDDEN, G_OPTION_ARG_NONE, &texts.wants_story, NULL, NULL},
         option_entry(OPTION_VERBOSE, &texts.is_verbose, NULL),
         option_entry(OPTION_FORMAT, &options.format_text, ci_formats),
         {0},
