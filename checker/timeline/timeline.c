@@ -42,7 +42,7 @@ static void end_role(struct timeline *timeline, int32_t node, const struct fault
         timeline->leader_resignation = resignation;
     }
     timeline->nodes[node].serves = false;
-    timeline->nodes[node].is_blackholed = false;
+    timeline->nodes[node].is_blackholed = timeline->nodes[node].met_blackhole = false;
 }
 
 static void change_node(struct timeline *timeline, struct node_condition *node, const struct fault_row *fault)
@@ -61,7 +61,11 @@ static void change_node(struct timeline *timeline, struct node_condition *node, 
     } else if (fault->kind == FAULT_SLOW_CPU) {
         node->is_slow = !fault->is_end;
     } else if (fault->kind == FAULT_DISK_STALL) {
-        node->stalled_until_ns = fault_runs_out_ns(fault);
+        int64_t written_ns = fault->origin == ORIGIN_CHAOS ? 0 : fault_runs_out_ns(fault);
+        node->written_stall_ns = fault->is_end ? 0 : MAX(node->written_stall_ns, written_ns);
+        bool replaces = fault->is_end || fault->origin == ORIGIN_CHAOS;
+        node->stalled_until_ns =
+            MAX(fault_runs_out_ns(fault), replaces ? node->written_stall_ns : node->stalled_until_ns);
     }
 }
 
@@ -73,7 +77,8 @@ static void change_connections(struct timeline *timeline, const struct fault_row
         int32_t peer = node->serves ? timeline->leader : node->server;
         if (peer >= 0 && peer != (int32_t)i &&
             (fault->a.length <= 0 || fault_is_between(timeline->record, fault, (int32_t)i, peer))) {
-            node->is_blackholed = !fault->is_end;
+            node->met_blackhole |= !fault->is_end && fault->value == 0; /* with a value, it only stays in force */
+            node->is_blackholed = !fault->is_end && node->met_blackhole;
         }
     }
 }
@@ -154,7 +159,7 @@ static int64_t follow_sessions(struct timeline *timeline, int64_t now_ns, uint64
             return row->time_ns;
         }
         timeline->nodes[row->client].server = row->state == SESSION_CONNECTED ? row->server : -1;
-        timeline->nodes[row->client].is_blackholed = false;
+        timeline->nodes[row->client].is_blackholed = timeline->nodes[row->client].met_blackhole = false;
     }
     return RECORD_NEVER;
 }

@@ -218,9 +218,9 @@ instant_ns chaos_next_time(const struct chaos *chaos);
 /* Returns the index of the next step, and counts it as taken. */
 guint chaos_take(struct chaos *chaos);
 
-/* Carries out the taken step `index`, at the world's present; `servers` are the node indices in the ensemble's order.  The caller calls
- * clockwork_refresh().  Returns what was applied; FAULT_NONE: it concerned nobody. */
-struct fault chaos_perform(struct chaos *chaos, struct world *world, const uint32_t *servers, uint32_t index);
+/* The fault of the taken step `index`, at the world's present; FAULT_NONE if it concerns nobody.  `servers` are the
+ * node indices in the ensemble's order. */
+struct fault chaos_resolve(struct chaos *chaos, const struct world *world, const uint32_t *servers, uint32_t index);
 
 /* The moments of a server's life that an ambush may wait for, by number; NULL after the last. */
 const char *chaos_moment_name(uint32_t moment);

@@ -336,7 +336,7 @@ static void choose_as_begun(struct chaos *chaos, const struct world *world, cons
     }
 }
 
-struct fault chaos_perform(struct chaos *chaos, struct world *world, const uint32_t *servers, uint32_t index)
+struct fault chaos_resolve(struct chaos *chaos, const struct world *world, const uint32_t *servers, uint32_t index)
 {
     ensure(index < chaos->steps->len);
     const struct chaos_step *step = &g_array_index(chaos->steps, struct chaos_step, index);
@@ -355,9 +355,6 @@ struct fault chaos_perform(struct chaos *chaos, struct world *world, const uint3
         soften_clock(world, &fault);
     }
     keep_chosen(chaos, world, index, &fault);
-    if (fault.kind != FAULT_NONE) {
-        fault_apply(world, &fault, NULL);
-    }
     return fault;
 }
 

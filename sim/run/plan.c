@@ -19,48 +19,17 @@
 
 /* ---- from a run -------------------------------------------------------------------------------------------------------- */
 
-static bool is_same_side(const struct node_set *a, const struct node_set *b)
+/* A beginning and its end become one line with `for`.  `lines` has the number of each beginning by its id. */
+static void add_applied(GArray *faults, GHashTable *lines, const struct applied_fault *applied)
 {
-    return memcmp(a, b, sizeof *a) == 0;
-}
-
-/* What `isolate` cuts a node off from; another cut of the same node ends by itself. */
-static bool is_everybody(const struct node_set *set, uint32_t nodes)
-{
-    return node_set_count(set) == nodes;
-}
-
-/* `end` is how `begin ... for TIME` would end, among that many nodes. */
-static bool is_end_of(const struct fault *begin, const struct fault *end, uint32_t nodes)
-{
-    const struct fault_info *info = fault_info(begin->kind);
-    if (info->opposite == FAULT_NONE || end->kind != info->opposite || !is_same_side(&begin->a, &end->a)) {
-        return false;
-    }
-    bool has_value = fault_info(end->kind)->unit != FAULT_UNIT_NONE;
-    bool has_side = begin->kind == FAULT_ISOLATE ? is_everybody(&end->b, nodes) : is_same_side(&begin->b, &end->b);
-    return has_side && (!has_value || end->value == info->neutral);
-}
-
-/* Is by itself the end of something, so that it begins nothing. */
-static bool restores(const struct fault *fault)
-{
-    return fault_info(fault->kind)->opposite == fault->kind && fault_is_end(fault->kind, fault->value);
-}
-
-/* A beginning and the next end that fits become one line with `for`. */
-static void join_ends(GArray *faults, uint32_t nodes)
-{
-    for (guint i = 0; i < faults->len; i++) {
-        struct plan_fault *begin = &g_array_index(faults, struct plan_fault, i);
-        for (guint k = i + 1; k < faults->len && !restores(&begin->fault); k++) {
-            const struct plan_fault *end = &g_array_index(faults, struct plan_fault, k);
-            if (end->at_ns > begin->at_ns && end->lasts_ns == 0 && is_end_of(&begin->fault, &end->fault, nodes)) {
-                begin->lasts_ns = end->at_ns - begin->at_ns;
-                g_array_remove_index(faults, k);
-                break;
-            }
-        }
+    struct plan_fault fault = {.at_ns = applied->at_ns + applied->is_triggered, .fault = applied->fault};
+    guint line = applied->id == 0 ? 0 : GPOINTER_TO_UINT(g_hash_table_lookup(lines, GSIZE_TO_POINTER(applied->id)));
+    struct plan_fault *begin = line == 0 ? NULL : &g_array_index(faults, struct plan_fault, line - 1);
+    if (begin != NULL && fault.at_ns > begin->at_ns) {
+        begin->lasts_ns = fault.at_ns - begin->at_ns;
+    } else {
+        g_array_append_val(faults, fault);
+        g_hash_table_insert(lines, GSIZE_TO_POINTER(applied->id), GUINT_TO_POINTER(faults->len));
     }
 }
 
@@ -115,16 +84,16 @@ struct plan *plan_new(const struct scenario *scenario, const struct simulation_t
     for (guint i = 0; i < trail->names->len; i++) {
         g_ptr_array_add(plan->names, g_strdup(trail->names->pdata[i]));
     }
+    g_autoptr(GHashTable) lines = g_hash_table_new(NULL, NULL);
     for (guint i = 0; i < trail->faults->len; i++) {
         const struct applied_fault *applied = &g_array_index(trail->faults, struct applied_fault, i);
-        struct plan_fault fault = {.at_ns = applied->at_ns + applied->is_triggered, .fault = applied->fault};
-        if (scenario->flaws_removed && fault.fault.kind == FAULT_CONFIGURE && change_is_of_release(fault.fault.value)) {
+        if (scenario->flaws_removed && applied->fault.kind == FAULT_CONFIGURE &&
+            change_is_of_release(applied->fault.value)) {
             continue; /* it would bring bugs back, too */
         }
-        g_array_append_val(plan->faults, fault);
+        add_applied(plan->faults, lines, applied);
     }
     plan->datagrams_hit = trail->datagrams->len;
-    join_ends(plan->faults, plan->names->len);
     return plan;
 }
 

@@ -31,6 +31,7 @@ struct applied_fault {
     int64_t at_ns;
     bool is_triggered; /* by what a node said or sent in the same instant */
     struct fault fault;
+    uint64_t id; /* shared by a fault and the end that `for` would give it; 0: it has none */
 };
 
 struct trail_line {

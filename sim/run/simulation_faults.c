@@ -6,7 +6,6 @@
 #include "sim/scenario/scenario_datagrams.h"
 #include "sim/world/datagram.h"
 #include "sim/world/external.h"
-#include "sim/world/role.h"
 
 #define NAMES_MAX 8U
 
@@ -38,10 +37,10 @@ static void add_names(GString *detail, const struct world *world, const struct n
     }
 }
 
-/* The line as it was written, and whom it meant.  Returns on how many it had an effect. */
-static uint32_t carry_out(struct simulation *simulation, const struct fault *fault, struct fault_note note)
+/* The line as it was written, and whom it meant. */
+static char *detail_of(const struct simulation *simulation, const struct fault *fault, const char *line)
 {
-    GString *detail = g_string_new(note.detail);
+    GString *detail = g_string_new(line);
     if (node_set_count(&fault->a) > 0) {
         g_string_append_c(detail, ':');
         add_names(detail, simulation->world, &fault->a);
@@ -50,30 +49,102 @@ static uint32_t carry_out(struct simulation *simulation, const struct fault *fau
         g_string_append(detail, " |");
         add_names(detail, simulation->world, &fault->b);
     }
+    return g_string_free(detail, FALSE);
+}
+
+/* A drawn fault has no detail.  Returns on how many it had an effect. */
+static uint32_t carry_out(struct simulation *simulation, const struct fault *fault, struct fault_note note, uint64_t id)
+{
+    g_autofree char *detail = note.detail == NULL ? NULL : detail_of(simulation, fault, note.detail);
     reach_note(simulation->reach, fault);
-    note.detail = detail->str;
+    note.detail = detail;
     struct fault traced = *fault; /* the number of a path depends on this process, so it stays out of the digest */
     if (fault->kind == FAULT_CONFIGURE && change_setting(fault->value) == SETTING_APACHE) {
         traced.value = change_key(fault->value);
     }
-    uint32_t effects = fault_apply(simulation->world, &traced, &note);
+    uint32_t effects = fault_apply(simulation->world, &traced, detail == NULL ? NULL : &note);
     if ((FAULTS_OF_CLIENTS & FAULT_BIT(fault->kind)) != 0) {
         effects = client_faults_begin(simulation->client_faults, fault, note.origin);
     } else if (fault_is_of_datagram((int32_t)fault->kind)) {
         clockwork_aim_at_datagrams(simulation->ensemble->clockwork, fault);
+    } else if (fault->kind == FAULT_DISK_STALL && note.origin == ORIGIN_SCENARIO) {
+        simulation->stalled_until = MAX(simulation->stalled_until, simulation->world->now + (uint64_t)fault->value);
     }
-    if (simulation->options->on_action != NULL) {
-        simulation->options->on_action(simulation->options->on_action_self, detail->str, effects);
+    effects += effects == 0 && in_force_backs_another(simulation->in_force, id);
+    if (simulation->options->on_action != NULL && detail != NULL) {
+        simulation->options->on_action(simulation->options->on_action_self, detail, effects);
     }
-    g_string_free(detail, TRUE);
     return effects;
 }
 
-uint32_t simulation_apply(struct simulation *simulation, const struct fault *fault, struct fault_note note,
-                          bool is_triggered)
+/* The ids below WORLD_NODES_MAX are those of the cuts behind `expire`, by client. */
+struct fault_tag simulation_tag(struct simulation *simulation, enum fault_term term)
 {
-    simulation_remember(simulation, fault, is_triggered);
-    return carry_out(simulation, fault, note);
+    return (struct fault_tag){WORLD_NODES_MAX + simulation->tags++, term};
+}
+
+uint32_t simulation_apply(struct simulation *simulation, const struct fault *fault, struct fault_note note,
+                          bool is_triggered, struct fault_tag tag)
+{
+    simulation_remember(simulation, fault, is_triggered, in_force_note(simulation->in_force, fault, tag));
+    return carry_out(simulation, fault, note, tag.id);
+}
+
+static uint32_t carry_out_end(struct simulation *simulation, const struct fault *ending, struct fault_note note,
+                              uint64_t id)
+{
+    g_autoptr(GArray) faults = in_force_end(simulation->in_force, id, ending);
+    uint32_t effects = 0;
+    for (guint i = 0; i < faults->len; i++) {
+        const struct fault *fault = &g_array_index(faults, struct fault, i);
+        g_autoptr(GString) text = g_string_new("still in force: ");
+        g_string_append(text, fault_info(fault->kind)->name);
+        scenario_fault_print_value(text, fault);
+        const struct fault_note again = {note.origin, .detail = text->str};
+        effects += carry_out(simulation, fault, fault_is_end(fault->kind, fault->value) ? note : again, id);
+    }
+    return effects;
+}
+
+uint32_t simulation_end(struct simulation *simulation, const struct fault *ending, struct fault_note note, uint64_t id)
+{
+    simulation_remember(simulation, ending, false, id);
+    return carry_out_end(simulation, ending, note, id);
+}
+
+/* A stall of chaos replaces its earlier one.  A scenario needs a line `disk-stall 0` to repeat that. */
+static void end_longer_stalls(struct simulation *simulation, const struct fault *stall)
+{
+    struct world *world = simulation->world;
+    struct fault ending = {.kind = FAULT_DISK_STALL};
+    for (uint32_t i = node_set_next(&stall->a, 0); i != NODE_NONE; i = node_set_next(&stall->a, i + 1)) {
+        if (world->nodes[i].disk_stalled_until > world->now + (uint64_t)stall->value) {
+            world->nodes[i].disk_stalled_until = world->now;
+            node_set_add(&ending.a, i);
+        }
+    }
+    if (node_set_count(&ending.a) > 0) {
+        simulation_remember(simulation, &ending, false, 0);
+    }
+}
+
+/* Heals and restarts are steps of the schedule, and end all that chaos did on their targets.  Beside another's fault
+ * they end those faults one by one, which a scenario can repeat with `for`. */
+void simulation_apply_chaos(struct simulation *simulation, const struct fault *fault, const char *text,
+                            bool is_triggered)
+{
+    const struct fault_note note = {ORIGIN_CHAOS, .detail = text};
+    if (fault->kind == FAULT_DISK_STALL && simulation->stalled_until <= simulation->world->now) {
+        end_longer_stalls(simulation, fault);
+    }
+    if (!in_force_resists_chaos(simulation->in_force, fault)) {
+        simulation_apply(simulation, fault, note, is_triggered, simulation_tag(simulation, TERM_CHAOS));
+        return;
+    }
+    struct fault ending;
+    for (uint64_t id; in_force_find_chaos(simulation->in_force, fault, &id, &ending);) {
+        simulation_end(simulation, &ending, note, id);
+    }
 }
 
 /* The trail leaves them out, because it has their causes. */
@@ -82,58 +153,65 @@ void simulation_perform_client_faults(struct simulation *simulation)
     struct fault effect;
     struct fault_note note;
     while (simulation->client_faults != NULL && client_faults_take(simulation->client_faults, &effect, &note)) {
-        carry_out(simulation, &effect, note);
+        struct fault_tag tag = {node_set_next(&effect.a, 0), TERM_OWN};
+        if (effect.kind == FAULT_HEAL) {
+            carry_out_end(simulation, &effect, note, tag.id);
+        } else {
+            in_force_note(simulation->in_force, &effect, tag);
+            carry_out(simulation, &effect, note, tag.id);
+        }
     }
 }
 
-static uint32_t apply(struct simulation *simulation, const struct fault *fault, const char *text, bool is_triggered)
+static struct fault_note written(const char *text)
 {
-    return simulation_apply(simulation, fault, (struct fault_note){ORIGIN_SCENARIO, .detail = text}, is_triggered);
+    return (struct fault_note){ORIGIN_SCENARIO, .detail = text};
 }
 
-static void schedule_end(struct simulation *simulation, uint32_t index, const struct fault *fault)
+/* For a fault without an end of its own. */
+static uint32_t apply(struct simulation *simulation, const struct fault *fault, struct fault_note note,
+                      bool is_triggered)
 {
-    const struct scenario_fault *source = simulation_fault_at(simulation, index);
-    struct action action = {.source = index, .is_end = true, .ending = *fault};
-    action.ending.kind = fault_info(fault->kind)->opposite;
-    action.ending.value = fault_info(fault->kind)->neutral;
-    if (source->lasts.most == 0 || action.ending.kind == FAULT_NONE) {
-        return;
-    }
-    if (fault->kind == FAULT_ISOLATE) {
-        action.ending.b = role_all(simulation->world);
-    }
-    action.at = simulation_later(simulation, index, source->lasts);
-    simulation_schedule(simulation, action);
+    return simulation_apply(simulation, fault, note, is_triggered, simulation_tag(simulation, TERM_OPEN));
 }
 
-/* The running servers that have to stop for a fault that replaces their disks. */
-static struct node_set must_stop(const struct world *world, const struct fault *fault)
+static void schedule_end(struct simulation *simulation, uint32_t index, const struct fault *fault, struct fault_tag tag)
 {
-    struct node_set running = {{0}};
+    struct action action = {
+        .source = index, .is_end = true, .ending = fault_ending(simulation->world, fault), .tag = tag};
+    if (tag.term == TERM_OWN && action.ending.kind != FAULT_NONE) {
+        action.at = simulation_later(simulation, index, simulation_fault_at(simulation, index)->lasts);
+        simulation_schedule(simulation, action);
+    }
+}
+
+/* The servers that have to stop for a fault that replaces their disks, or to stay down while it lasts. */
+static struct node_set must_stop(const struct world *world, const struct fault *fault, bool lasts)
+{
+    struct node_set servers = {{0}};
     for (uint32_t i = node_set_next(&fault->a, 0); i != NODE_NONE; i = node_set_next(&fault->a, i + 1)) {
         const struct world_node *node = &world->nodes[i];
         bool has_other_disk = fault->kind == FAULT_WIPE_DISK || node->disk.backup != NULL;
-        if (node->life == LIFE_UP && node->kind != NODE_CLIENT && has_other_disk) {
-            node_set_add(&running, i);
+        if ((node->life == LIFE_UP || (lasts && !node->starting)) && node->kind != NODE_CLIENT && has_other_disk) {
+            node_set_add(&servers, i);
         }
     }
-    return running;
+    return servers;
 }
 
 /* The crash and the restart are faults of their own, so that every reader of the record sees them. */
-static uint32_t replace_disks(struct simulation *simulation, const struct fault *fault,
-                              const struct scenario_fault *source, bool is_triggered)
+static uint32_t replace_disks(struct simulation *simulation, const struct fault *fault, const char *text,
+                              bool is_triggered, struct fault_tag tag)
 {
-    struct fault process = {.kind = FAULT_CRASH, .a = must_stop(simulation->world, fault)};
+    struct fault process = {.kind = FAULT_CRASH, .a = must_stop(simulation->world, fault, tag.term == TERM_OWN)};
     bool stops = node_set_count(&process.a) > 0;
     if (stops) {
-        apply(simulation, &process, "crash", is_triggered);
+        simulation_apply(simulation, &process, written("crash"), is_triggered, tag);
     }
-    uint32_t effects = apply(simulation, fault, source->text, is_triggered);
-    if (stops && source->lasts.most == 0) {
+    uint32_t effects = apply(simulation, fault, written(text), is_triggered);
+    if (stops && tag.term != TERM_OWN) {
         process.kind = FAULT_RESTART;
-        apply(simulation, &process, "restart", is_triggered);
+        apply(simulation, &process, written("restart"), is_triggered);
     }
     return effects;
 }
@@ -148,8 +226,7 @@ static uint32_t configure(struct simulation *simulation, const struct node_set *
         g_autofree char *argument = configure_argument(simulation->ensemble, &source->changes[i]);
         g_autofree char *text = g_strdup_printf("%s %s=%s", fault_info(fault.kind)->name, key, argument);
         configure_apply(simulation->ensemble, &fault);
-        effects += simulation_apply(simulation, &fault, (struct fault_note){ORIGIN_SCENARIO, text, key, argument},
-                                    is_triggered);
+        effects += apply(simulation, &fault, (struct fault_note){ORIGIN_SCENARIO, text, key, argument}, is_triggered);
     }
     return effects;
 }
@@ -292,11 +369,16 @@ static void disarm(struct simulation *simulation, uint32_t index)
     g_array_remove_range(simulation->armed, at, at < simulation->armed->len);
 }
 
-static void perform_turn(struct simulation *simulation, uint32_t index, const struct fault *fault, bool is_triggered)
+static void perform_turn(struct simulation *simulation, const struct action *turn, bool is_triggered)
 {
+    uint32_t index = turn->source;
+    const struct fault *fault = &turn->ending;
     const struct scenario_fault *source = simulation_fault_at(simulation, index);
     g_autofree char *text = g_strdup_printf("%s, in %s", fault_info(fault->kind)->name, source->text);
-    note_effects(simulation, index, apply(simulation, fault, text, is_triggered));
+    uint32_t effects = fault->kind == FAULT_RESTART
+                           ? simulation_end(simulation, fault, written(text), turn->tag.id)
+                           : simulation_apply(simulation, fault, written(text), is_triggered, turn->tag);
+    note_effects(simulation, index, effects);
     simulation->fates[index].restarts += fault->kind == FAULT_RESTART;
 }
 
@@ -311,9 +393,10 @@ static void begin_rolling_restart(struct simulation *simulation, uint32_t index,
     instant_ns now = simulation->world->now, at = now;
     for (uint32_t i = 0; i < count; i++) {
         struct action action = {.at = at, .source = index, .is_end = true, .ending = {.kind = FAULT_CRASH}};
+        action.tag = simulation_tag(simulation, TERM_OWN);
         node_set_add(&action.ending.a, nodes[i]);
         if (i == 0) {
-            perform_turn(simulation, index, &action.ending, is_triggered);
+            perform_turn(simulation, &action, is_triggered);
         } else {
             simulation_schedule(simulation, action);
         }
@@ -333,13 +416,14 @@ static void perform_fault(struct simulation *simulation, uint32_t index)
     if (source->turn.most > 0) {
         begin_rolling_restart(simulation, index, is_at_once);
     } else if (simulation_resolve(simulation, index, &fault)) {
+        struct fault_tag tag = simulation_tag(simulation, source->lasts.most > 0 ? TERM_OWN : TERM_OPEN);
         arm(simulation, index, &fault);
         uint32_t effects = fault.kind == FAULT_CONFIGURE ? configure(simulation, &fault.a, source, is_at_once)
                            : fault_replaces_disk((int32_t)fault.kind)
-                               ? replace_disks(simulation, &fault, source, is_at_once)
-                               : apply(simulation, &fault, source->text, is_at_once);
+                               ? replace_disks(simulation, &fault, source->text, is_at_once, tag)
+                               : simulation_apply(simulation, &fault, written(source->text), is_at_once, tag);
         note_effects(simulation, index, effects);
-        schedule_end(simulation, index, &fault);
+        schedule_end(simulation, index, &fault, tag);
     }
     if (source->trigger == TRIGGER_EVERY) {
         simulation_schedule_fault(simulation, index, simulation_later(simulation, index, source->period));
@@ -368,10 +452,10 @@ void simulation_perform_action(struct simulation *simulation, const struct actio
     if (!action->is_end) {
         perform_fault(simulation, action->source);
     } else if (source->turn.most > 0) {
-        perform_turn(simulation, action->source, &action->ending, false);
+        perform_turn(simulation, action, false);
     } else {
         char *text = g_strdup_printf("end of: %s", source->text);
-        apply(simulation, &action->ending, text, false);
+        simulation_end(simulation, &action->ending, written(text), action->tag.id);
         if (source->trigger == TRIGGER_AT) { /* another may have fired again since */
             disarm(simulation, action->source);
         }
@@ -386,13 +470,9 @@ void simulation_perform_chaos(struct simulation *simulation)
     if (g_array_index(simulation->chaos->steps, struct chaos_step, index).target == TARGET_HOLDER) {
         simulation->chaos->holders = client_faults_holders(simulation->client_faults);
     }
-    struct fault fault = chaos_perform(simulation->chaos, simulation->world, simulation->ensemble->struck, index);
+    struct fault fault = chaos_resolve(simulation->chaos, simulation->world, simulation->ensemble->struck, index);
     if (fault.kind != FAULT_NONE) {
-        simulation_remember(simulation, &fault, false);
-        reach_note(simulation->reach, &fault);
-    }
-    if ((FAULTS_OF_CLIENTS & FAULT_BIT(fault.kind)) != 0) {
-        client_faults_begin(simulation->client_faults, &fault, ORIGIN_CHAOS);
+        simulation_apply_chaos(simulation, &fault, NULL, false);
     }
 }
 
@@ -417,18 +497,11 @@ static struct node_set damaged_nodes(const struct record *record)
     return damaged;
 }
 
-static void apply_drawn(struct simulation *simulation, const struct fault *fault)
-{
-    simulation_remember(simulation, fault, false);
-    reach_note(simulation->reach, fault);
-    fault_apply(simulation->world, fault, NULL);
-}
-
 void simulation_unseat(struct simulation *simulation)
 {
     struct fault fault;
     if (chaos_unseat(simulation->world, &fault)) {
-        apply_drawn(simulation, &fault);
+        simulation_apply_chaos(simulation, &fault, NULL, false);
     }
 }
 
@@ -439,7 +512,7 @@ void simulation_heal_quorum(struct simulation *simulation)
     stop_faults(simulation);
     chaos_plan_quorum(simulation->world, &damaged, faults);
     for (guint i = 0; i < faults->len; i++) {
-        apply_drawn(simulation, &g_array_index(faults, struct fault, i));
+        apply(simulation, &g_array_index(faults, struct fault, i), (struct fault_note){.origin = ORIGIN_CHAOS}, false);
     }
     g_array_free(faults, TRUE);
 }
@@ -457,6 +530,7 @@ void simulation_record_datagrams(struct simulation *simulation, bool is_end)
 void simulation_become_quiet(struct simulation *simulation)
 {
     stop_faults(simulation);
+    in_force_clear(simulation->in_force);
     chaos_calm(simulation->world);
     simulation_record_datagrams(simulation, true);
     reach_note(simulation->reach, &(struct fault){.kind = FAULT_HEAL});

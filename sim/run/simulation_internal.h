@@ -11,6 +11,7 @@
 #include "sim/run/reach.h"
 #include "sim/run/simulation.h"
 #include "sim/store/inheritance.h"
+#include "sim/world/in_force.h"
 
 /* Something to do at a time; sorted by (at, order). */
 struct action {
@@ -19,6 +20,7 @@ struct action {
     uint32_t source; /* index of the scenario's fault */
     bool is_end;     /* carry out `ending`, which may be a step of a rolling restart; otherwise the fault itself */
     struct fault ending;
+    struct fault_tag tag; /* of the fault that it ends */
 };
 
 /* A fault of the scenario that waits for something to hit. */
@@ -55,6 +57,9 @@ struct simulation {
     GArray *armed;                       /* struct armed_fault, the oldest first */
     struct observation_set watched;      /* those that some fault waits for */
     struct reach *reach;
+    struct in_force *in_force;
+    instant_ns stalled_until; /* the end of the last stall that a line has begun */
+    uint64_t tags;            /* given out */
     struct launch launch;
     struct call_points points;
     struct disk_points *disk_points; /* NULL: the run has none, or no more */
@@ -108,9 +113,18 @@ instant_ns simulation_later(struct simulation *simulation, uint32_t index, struc
 /* ---- simulation_faults.c ---- */
 void simulation_perform_action(struct simulation *simulation, const struct action *action);
 
+struct fault_tag simulation_tag(struct simulation *simulation, enum fault_term term);
+
 /* Carries a fault out, and notes it in the record and the trail.  Returns on how many it had an effect. */
 uint32_t simulation_apply(struct simulation *simulation, const struct fault *fault, struct fault_note note,
-                          bool is_triggered);
+                          bool is_triggered, struct fault_tag tag);
+
+/* Ends the fault with that id, and no other. */
+uint32_t simulation_end(struct simulation *simulation, const struct fault *ending, struct fault_note note, uint64_t id);
+
+/* A step of chaos, which ends only faults of chaos.  `text` may be NULL. */
+void simulation_apply_chaos(struct simulation *simulation, const struct fault *fault, const char *text,
+                            bool is_triggered);
 
 /* What FAULTS_OF_CLIENTS have made due. */
 void simulation_perform_client_faults(struct simulation *simulation);
@@ -140,7 +154,7 @@ void simulation_end_points(struct simulation *simulation);
 void simulation_begin_trail(struct simulation *simulation);
 
 /* Notes a fault as it happens. */
-void simulation_remember(struct simulation *simulation, const struct fault *fault, bool is_triggered);
+void simulation_remember(struct simulation *simulation, const struct fault *fault, bool is_triggered, uint64_t id);
 
 /* Notes one that had to be there before the events of this instant. */
 void simulation_remember_before(struct simulation *simulation, const struct fault *fault);

@@ -20,6 +20,7 @@ struct point_turn {
     int64_t site;
     uint64_t skipped; /* so many requests from there pass first */
     struct fault fault;
+    struct fault_tag tag;
     instant_ns ends_at;
 };
 
@@ -177,7 +178,8 @@ static void strike(struct simulation *simulation, struct point_turn *turn)
     if (fault->kind == FAULT_CLOG) {
         fault->b = role_servers(world);
     }
-    simulation_apply(simulation, fault, note, true);
+    turn->tag = simulation_tag(simulation, TERM_OWN);
+    simulation_apply(simulation, fault, note, true, turn->tag);
     if (fault->kind != FAULT_EXPIRE) {
         turn->ends_at = world->now + (fault->kind == FAULT_CLOG ? hold_ns(simulation->record, node) : DOWN_NS);
     }
@@ -188,8 +190,7 @@ void simulation_perform_point(struct simulation *simulation)
     while (disk_points_next_time(simulation->disk_points) <= simulation->world->now) {
         struct fault fault;
         g_autofree char *text = disk_points_take(simulation->disk_points, &fault);
-        simulation_apply(simulation, &fault, (struct fault_note){ORIGIN_CHAOS, .detail = text},
-                         fault.kind != FAULT_RESTART);
+        simulation_apply_chaos(simulation, &fault, text, fault.kind != FAULT_RESTART);
     }
     struct call_points *points = &simulation->points;
     points->ends_at = INSTANT_NEVER;
@@ -203,7 +204,7 @@ void simulation_perform_point(struct simulation *simulation)
             turn.ends_at = INSTANT_NEVER;
             turn.fault.kind = fault_info(turn.fault.kind)->opposite;
             const struct fault_note note = {ORIGIN_CHAOS, .detail = fault_info(turn.fault.kind)->name};
-            simulation_apply(simulation, &turn.fault, note, false);
+            simulation_end(simulation, &turn.fault, note, turn.tag.id);
         }
         g_array_index(points->turns, struct point_turn, i) = turn;
         points->ends_at = MIN(points->ends_at, turn.ends_at);

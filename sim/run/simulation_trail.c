@@ -48,10 +48,10 @@ void simulation_begin_trail(struct simulation *simulation)
     clockwork_watch_datagrams(ensemble->clockwork, remember_datagram, trail->datagrams);
 }
 
-void simulation_remember(struct simulation *simulation, const struct fault *fault, bool is_triggered)
+void simulation_remember(struct simulation *simulation, const struct fault *fault, bool is_triggered, uint64_t id)
 {
     if (simulation->options->trail != NULL) {
-        struct applied_fault applied = {(int64_t)simulation->world->now, is_triggered, *fault};
+        struct applied_fault applied = {(int64_t)simulation->world->now, is_triggered, *fault, id};
         g_array_append_val(simulation->options->trail->faults, applied);
     }
 }
@@ -59,7 +59,7 @@ void simulation_remember(struct simulation *simulation, const struct fault *faul
 void simulation_remember_before(struct simulation *simulation, const struct fault *fault)
 {
     if (simulation->options->trail != NULL) {
-        struct applied_fault applied = {(int64_t)simulation->world->now - 1, false, *fault};
+        struct applied_fault applied = {(int64_t)simulation->world->now - 1, false, *fault, 0};
         g_array_append_val(simulation->options->trail->faults, applied);
     }
 }

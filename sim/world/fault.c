@@ -221,11 +221,8 @@ static bool set_path(struct path *path, const struct fault *fault)
     return paths_differ(&before, path);
 }
 
-static bool is_concerned(const struct fault *fault, bool everything, uint32_t from, uint32_t to)
+static bool is_concerned(const struct fault *fault, uint32_t from, uint32_t to)
 {
-    if (everything) {
-        return true;
-    }
     if (fault->kind == FAULT_ISOLATE) {
         return node_set_has(&fault->a, from) || node_set_has(&fault->a, to);
     }
@@ -235,23 +232,31 @@ static bool is_concerned(const struct fault *fault, bool everything, uint32_t fr
     return !infos[fault->kind].is_directed && node_set_has(&fault->b, from) && node_set_has(&fault->a, to);
 }
 
-/* A port that two nodes never use leaves their link sound, so that the checker goes on judging it. */
-static bool lacks_port(const struct world *world, const struct fault *fault, struct node_pair pair)
+static bool heals_everything(const struct world *world, const struct fault *fault)
 {
-    return fault->kind == FAULT_BLOCK_PORT &&
-           !fault_port_is_between(fault->value, world->nodes[pair.from].kind == NODE_SERVER,
-                                  world->nodes[pair.to].kind == NODE_SERVER);
+    bool does = fault->kind == FAULT_HEAL;
+    for (uint32_t i = 0; does && i * 64 < world->node_count; i++) {
+        does = (fault->a.bits[i] | fault->b.bits[i]) == 0;
+    }
+    return does;
+}
+
+/* A port that two nodes never use leaves their link sound, so that the checker goes on judging it. */
+bool fault_hits_path(const struct world *world, const struct fault *fault, struct node_pair pair)
+{
+    bool lacks_port = fault->kind == FAULT_BLOCK_PORT &&
+                      !fault_port_is_between(fault->value, world->nodes[pair.from].kind == NODE_SERVER,
+                                             world->nodes[pair.to].kind == NODE_SERVER);
+    return !lacks_port && (is_concerned(fault, pair.from, pair.to) || heals_everything(world, fault));
 }
 
 static uint32_t apply_to_paths(struct world *world, const struct fault *fault)
 {
     uint32_t count = 0;
-    bool everything = fault->kind == FAULT_HEAL && node_set_count(&fault->a) + node_set_count(&fault->b) == 0;
     for (size_t i = 0; i < world->network.pair_count; i++) {
         struct node_pair pair;
         if (network_pair_nodes(&world->network, i, &pair) && pair.from != pair.to &&
-            is_concerned(fault, everything, pair.from, pair.to) && !lacks_port(world, fault, pair) &&
-            set_path(&world->network.paths[i], fault)) {
+            fault_hits_path(world, fault, pair) && set_path(&world->network.paths[i], fault)) {
             world_path_changed(world, pair.from, pair.to);
             count++;
         }
@@ -264,7 +269,7 @@ static uint32_t apply_reset(struct world *world, const struct fault *fault)
     uint32_t count = 0;
     for (uint32_t i = 0; i < world->network.count; i++) {
         const struct connection *of = &world->network.connections[i];
-        if (of->serial != 0 && is_concerned(fault, false, of->ends[0].node, of->ends[1].node)) {
+        if (of->serial != 0 && is_concerned(fault, of->ends[0].node, of->ends[1].node)) {
             world_reset_connection(world, i);
             count++;
         }
@@ -272,15 +277,16 @@ static uint32_t apply_reset(struct world *world, const struct fault *fault)
     return count;
 }
 
-/* A heal need not unmark the connections, because the next blackhole on their path would mark them all again. */
+/* A heal need not unmark the connections, because the next blackhole on their path would mark them all again.
+ * One that is applied again (in_force.h) has a value: the serial of the first connection that came after it. */
 static uint32_t apply_blackhole(struct world *world, const struct fault *fault)
 {
     uint32_t count = 0;
     for (uint32_t i = 0; i < world->network.count; i++) {
         struct connection *of = &world->network.connections[i];
         uint32_t from = of->ends[0].node, to = of->ends[1].node;
-        if (of->serial != 0 && !is_datagram(of) && from != to && is_concerned(fault, false, from, to)) {
-            of->is_blackholed = true;
+        if (of->serial != 0 && !is_datagram(of) && from != to && is_concerned(fault, from, to)) {
+            of->is_blackholed = fault->value == 0 || of->serial < (uint64_t)fault->value;
             network_path(&world->network, from, to)->blackholed = true;
             network_path(&world->network, to, from)->blackholed = true;
             count++;
@@ -365,8 +371,9 @@ static bool apply_to_disk(struct world *world, uint32_t index, const struct faul
 {
     struct world_node *node = &world->nodes[index];
     switch ((int)fault->kind) {
-    case FAULT_DISK_STALL:
-        node->disk_stalled_until = world->now + (uint64_t)fault->value;
+    case FAULT_DISK_STALL: /* only `disk-stall 0` cuts another stall short */
+        node->disk_stalled_until =
+            MAX(world->now + (uint64_t)fault->value, fault->value == 0 ? 0 : node->disk_stalled_until);
         world_announce(world, FRESH_DISK, index);
         return true;
     case FAULT_DISK_FULL:
@@ -511,7 +518,7 @@ static void add_row(struct world *world, const struct fault *fault, uint32_t nod
     row->a = keep_set(world, &fault->a);
     if (fault->kind != FAULT_CONFIGURE) { /* the numbers of settings may change, so its note names the key */
         row->b = keep_set(world, &fault->b);
-        row->value = infos[fault->kind].unit == FAULT_UNIT_NONE ? 0 : fault->value;
+        row->value = infos[fault->kind].unit == FAULT_UNIT_NONE && fault->kind != FAULT_BLACKHOLE ? 0 : fault->value;
         row->value /= fault_is_of_datagram(row->kind) ? FAULT_DATAGRAM_NS : 1;
     }
     row->is_end = fault_is_end(fault->kind, fault->value);
@@ -538,6 +545,9 @@ static uint32_t carry_out(struct world *world, const struct fault *fault, const 
     if (note == NULL) {
         describe(world, fault, text, sizeof text);
         note = &drawn;
+    }
+    if (fault->kind == FAULT_DISK_STALL && fault->value == 0) { /* chaos implies it, so the digest leaves it out */
+        return apply_to_nodes(world, fault, note);
     }
     world->trace = trace_mix(world->trace, world->now, (uint64_t)fault->kind << 56 ^ (uint64_t)fault->value);
     for (uint32_t i = 0; i < 4 || i * 64 < world->node_count; i++) { /* four words were once all there were */

@@ -74,4 +74,8 @@ void world_record_disk_done(struct world *world, uint32_t node, const struct dis
  * So does one that dials Apache's server. */
 struct remote_address world_address_of_dialer(const struct world *world, const struct connection *connection);
 
+/* Whether a fault of links concerns the way from one node to another. */
+struct fault;
+bool fault_hits_path(const struct world *world, const struct fault *fault, struct node_pair pair);
+
 #endif
