@@ -10,6 +10,7 @@
 #include "plots/gallery/index.h"
 #include "plots/page/page.h"
 #include "plots/page/page_focus.h"
+#include "plots/slide/slide.h"
 #include "plots/story/experiment_text.h"
 #include "sim/cmd/cli/command.h"
 #include "sim/host/installed.h"

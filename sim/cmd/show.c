@@ -11,6 +11,7 @@
 #include "plots/diagram/diagram.h"
 #include "plots/diagram/summary.h"
 #include "plots/page/page_focus.h"
+#include "plots/slide/slide.h"
 #include "plots/story/program_text.h"
 #include "sim/cmd/cli/command.h"
 #include "sim/host/terminal.h"

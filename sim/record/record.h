@@ -237,6 +237,7 @@ enum warning_kind {
     WARNING_NO_EFFECT,  /* a fault did nothing at all */
     WARNING_LEFT_OUT,   /* something else did not happen, or only in part */
     WARNING_UNFIT_HOOK, /* a hook does not fit Apache's jar */
+    WARNING_CALM,       /* chaos caused no fault; it draws some such seeds, so they do not fail a sweep with --strict */
 };
 
 #define RECORD_NOTE "note: " /* begins the text of a note, by which users' scripts know it */

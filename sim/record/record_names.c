@@ -77,6 +77,7 @@ const char *warning_kind_name(int32_t kind)
     static const char *const names[] = {
         [WARNING_NOTE] = "note",           [WARNING_REPORT] = "report",     [WARNING_IDLE] = "idle",
         [WARNING_NO_EFFECT] = "no-effect", [WARNING_LEFT_OUT] = "left-out", [WARNING_UNFIT_HOOK] = "unfit-hook",
+        [WARNING_CALM] = "calm",
     };
     return name_at(names, ARRAY_LENGTH(names), kind);
 }

@@ -86,7 +86,8 @@ static void account_for_chaos(const struct account *account)
     if (exec_has_programs(scenario->plugins.program) && have_ended_before(account->record, scenario->chaos_from_ns)) {
         LEFT_OUT(account, "all programs had ended before chaos began; let it begin at 0s");
     } else if (!has_struck) {
-        LEFT_OUT(account, "chaos caused no fault; give it more time or other kinds");
+        record_warn_of_line(account->record, WARNING_CALM, account->line->number,
+                            "chaos caused no fault; give it more time or other kinds");
     }
 }
 

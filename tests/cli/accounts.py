@@ -91,6 +91,11 @@ def test_each_line_accounts_for_itself():
             has(run(0, f"{others}; {working}", "--strict"), "\nas expected")
 
 
+def test_calm_seeds_keep_the_status_of_a_sweep():
+    run(1, "clients 0; chaos kinds=crash 1s..1001ms; run for 2s", "--strict")
+    has(call(0, "sweep", "a.scn", "--seeds", "1..2", "-j1", "--strict"), "NOT CHECKED", "chaos caused no fault")
+
+
 def test_two_cases_get_only_a_note():
     needs(IS_SLOW)
     said = run(0, "set accept zk-4394; at 1s configure servers syncLimit=7; at 2s crash server 3 for 1s; run for 4s",

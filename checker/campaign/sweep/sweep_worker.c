@@ -104,7 +104,12 @@ static bool is_as_expected(const struct sweep_job *job, const struct scenario *s
         }
         judge_unmet(unmet, outcome);
     }
-    return outcome_status(outcome) == STATUS_AS_EXPECTED && (!job->options->strict || judge_warnings(record, outcome));
+    bool is_strict = false;
+    for (guint i = 0; job->options->strict && i < record->warnings->len; i++) {
+        is_strict |=
+            record_warning_at(record, i)->kind != WARNING_NOTE && record_warning_at(record, i)->kind != WARNING_CALM;
+    }
+    return outcome_status(outcome) == STATUS_AS_EXPECTED && (!is_strict || judge_warnings(record, outcome));
 }
 
 static bool run_task(const struct sweep_job *job, const struct scenario *scenario, struct record *record,
