@@ -161,16 +161,6 @@ const char *finding_bound(struct finding *finding, int64_t ns)
     return name_time(finding, ns, false);
 }
 
-const char *finding_name(struct finding *finding, int32_t node)
-{
-    const struct record *record = finding->record;
-    if (node < 0 || (guint)node >= record->nodes->len) {
-        return keep(finding, "node %d", node);
-    }
-    struct bytes name = record_octets(record, g_array_index(record->nodes, struct node_row, node).name);
-    return finding_take(finding, g_string_new_len((const char *)name.data, (gssize)bytes_size(name)));
-}
-
 /* Those of a line are sorted, because compilers evaluate its arguments in different orders. */
 static void mention(struct finding *finding, enum mention_kind kind, int64_t id, const char *path)
 {
@@ -188,6 +178,19 @@ static void place_mentions(struct finding *finding, enum line_role role)
     while (finding->placed < finding->mentions->len) {
         g_array_index(finding->mentions, struct mention, finding->placed++).role = role;
     }
+}
+
+const char *finding_name(struct finding *finding, int32_t node)
+{
+    const struct record *record = finding->record;
+    if (node < 0 || (guint)node >= record->nodes->len) {
+        return keep(finding, "node %d", node);
+    }
+    if (finding->lines->len == 0) {
+        mention(finding, MENTION_NODE, node, NULL);
+    }
+    struct bytes name = record_octets(record, g_array_index(record->nodes, struct node_row, node).name);
+    return finding_take(finding, g_string_new_len((const char *)name.data, (gssize)bytes_size(name)));
 }
 
 const char *finding_zxid(struct finding *finding, int64_t zxid)
@@ -214,6 +217,13 @@ const char *finding_path(struct finding *finding, struct bytes path)
 
 const char *finding_quote(struct finding *finding, const char *words)
 {
+    g_auto(GStrv) names = g_strsplit_set(finding->lines->len == 0 ? words : "", " ,.:;'\"()", -1);
+    for (guint node = 0; *names != NULL && node < finding->record->nodes->len; node++) {
+        g_autofree char *name = node_name_of(finding->record, (int32_t)node);
+        if (g_strv_contains((const char *const *)names + g_str_equal(*names, "A"), name)) { /* that is an article */
+            mention(finding, MENTION_NODE, node, NULL);
+        }
+    }
     const char *path = strstr(words, " /");
     if (path != NULL) {
         int32_t length = (int32_t)strcspn(++path, " ,:;'\")");
@@ -385,6 +395,9 @@ void finding_merge(struct finding *finding, const struct finding *other)
     g_array_append_vals(finding->times, other->times->data, other->times->len);
     for (guint i = 0; i < other->mentions->len; i++) {
         const struct mention *named = finding_mention_at(other, i);
+        if (named->kind == MENTION_NODE && finding->lines->len > other->lines->len) {
+            continue; /* the other's first line is not the first here */
+        }
         mention(finding, named->kind, named->id,
                 named->path == NULL ? NULL : g_string_chunk_insert(finding->texts, named->path));
         place_mentions(finding, named->role);

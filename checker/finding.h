@@ -64,13 +64,13 @@ struct finding_time {
     bool is_instant; /* something happened then; otherwise it is a deadline or an end of an interval */
 };
 
-enum mention_kind { MENTION_ZXID, MENTION_SESSION, MENTION_PATH };
+enum mention_kind { MENTION_ZXID, MENTION_SESSION, MENTION_PATH, MENTION_NODE };
 
-/* A transaction, session or znode that the finding is about. */
+/* A transaction, session or znode that the finding is about, or a node that its first line names. */
 struct mention {
     enum mention_kind kind;
     enum line_role role; /* of the line that names it; LINE_DETAIL for evidence */
-    int64_t id;          /* the zxid or the session */
+    int64_t id;          /* the zxid, the session or the node */
     const char *path;
 };
 
@@ -192,7 +192,7 @@ const char *finding_take(struct finding *finding, GString *text); /* frees `text
 const char *finding_zxid(struct finding *finding, int64_t zxid); /* 0x100000003 */
 const char *finding_session(struct finding *finding, int64_t session);
 const char *finding_path(struct finding *finding, struct bytes path);
-/* Returns the words of a user's query, script or program, and mentions the first path in them. */
+/* Returns the words of a user's query, script or program, and mentions the first path and the nodes in them. */
 const char *finding_quote(struct finding *finding, const char *words);
 
 /* ---- reading ---- */

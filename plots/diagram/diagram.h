@@ -56,7 +56,7 @@ struct diagram_row {
     uint64_t copied;   /* seq of the moment when that copy was made */
     bool has_fields;   /* the detail is the label and then fields or changes, which deserve their own lines */
     bool shows_detail; /* the detail is short and belongs to the label, also in figures */
-    bool is_turn;      /* of a slide: a leader begins or ends, or a log is cut */
+    bool is_turn;      /* a leader begins or ends, or a log is cut */
     bool keeps_node;   /* of a slide: it stands for a node that the sentence names */
     bool is_remark;    /* a band that is no fault */
     enum diagram_rank rank;
@@ -74,17 +74,6 @@ struct diagram {
 /* NULL with an error: an unknown node or operation. */
 struct diagram *diagram_new(const struct record *record, const struct diagram_choice *choice, GError **error);
 void diagram_free(struct diagram *diagram);
-
-/* The messages, faults and beliefs that led to the evidence of a violation, with the values written and read. */
-struct diagram *slide_new(const struct record *record, const struct verdict_row *violation);
-struct diagram *slide_of_finding(const struct finding *finding);
-
-/* The same with what reruns have shown.  `causes` holds struct diagram_row: a band for each fault that is needed, and a
- * note for the wrong step.  Only these rows are marked as causes. */
-struct diagram *slide_with_causes(const struct finding *finding, const GArray *causes);
-
-/* The faults and changes of leaders that are near a violation and concern its nodes, as a few bands and notes. */
-struct diagram *surroundings_new(const struct record *record, const struct verdict_row *violation);
 
 /* Leaves out the row that matters least, or all rows of such a node.  The violating event stays: false if only it is
  * left. */

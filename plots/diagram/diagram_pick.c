@@ -161,6 +161,8 @@ static void pick_observations(struct picker *picker)
             is_telling(picker, &seen->observation)) {
             char *words = diagram_describe_observation(record, &seen->observation);
             struct diagram_row row = {DIAGRAM_NOTE, seen->time_ns, seen->seq, seen->node, -1, .label = words};
+            row.is_turn = seen->type == OBSERVE_ESTABLISHED || seen->type == OBSERVE_STEPPED_DOWN ||
+                          seen->type == OBSERVE_TRUNCATED;
             diagram_add(picker->diagram, &row);
             g_free(words);
         }
@@ -365,18 +367,6 @@ struct diagram *diagram_new(const struct record *record, const struct diagram_ch
 
 /* ---- the timeline ------------------------------------------------------------------------------------------------------ */
 
-/* Whether a row tells that a leader begins or ends, or that a log is cut. */
-static bool is_turn(const struct diagram_row *row)
-{
-    static const char *const turns[] = {"established ", "stepped-down ", "truncated "};
-    for (size_t i = 0; row->kind == DIAGRAM_NOTE && i < ARRAY_LENGTH(turns); i++) {
-        if (g_str_has_prefix(row->label, turns[i])) {
-            return true;
-        }
-    }
-    return false;
-}
-
 void timeline_text(const struct record *record, int64_t from_ns, int64_t until_ns, GString *out)
 {
     const struct diagram_choice choice = {.from_ns = from_ns, .until_ns = until_ns};
@@ -388,7 +378,7 @@ void timeline_text(const struct record *record, int64_t from_ns, int64_t until_n
     diagram_settle(diagram);
     for (guint i = 0; i < diagram->rows->len; i++) {
         const struct diagram_row *row = diagram_row_at(diagram, i);
-        if (row->kind == DIAGRAM_BAND || is_turn(row)) {
+        if (row->kind == DIAGRAM_BAND || row->is_turn) {
             char *name =
                 row->kind == DIAGRAM_BAND ? g_strdup("fault") : record_copy(record, node_at(record, row->from)->name);
             g_string_append_printf(out, "  %10.6f s  %-12s %s\n", diagram_seconds(row->time_ns), name, row->label);

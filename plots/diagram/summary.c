@@ -59,7 +59,7 @@ static bool ends_with_value(const char *request, const char *value)
 }
 
 /* Returns the sentence if the last request is a read, and a write of another value had succeeded before it began. */
-static char *tell_missed_write(const struct record *record, const struct finding *finding)
+static char *tell_missed_write(const struct record *record, const struct finding *finding, bool *is_named)
 {
     const struct operation_row *read = request_of(finding, finding->evidence->len - 1), *write = NULL;
     if (read == NULL || read->outcome != OUTCOME_OK || !diagram_is_own_read(record, read)) {
@@ -80,10 +80,12 @@ static char *tell_missed_write(const struct record *record, const struct finding
     g_autofree char *asked = diagram_describe_own_request(record, read);
     g_autofree char *value = diagram_describe_own_answer(record, read);
     g_autofree char *written = diagram_describe_own_request(record, write);
-    return ends_with_value(written, value)
-               ? NULL
-               : g_strdup_printf("%s's '%s' returned %s, although %s's '%s' had succeeded before it began.", reader,
-                                 asked, value, writer, written);
+    if (ends_with_value(written, value)) {
+        return NULL;
+    }
+    is_named[read->client] = is_named[write->client] = true;
+    return g_strdup_printf("%s's '%s' returned %s, although %s's '%s' had succeeded before it began.", reader, asked,
+                           value, writer, written);
 }
 
 /* ---- any other rule ---- */
@@ -124,7 +126,7 @@ static bool has_only_nodes(const struct finding *finding)
     return finding->evidence->len > 0;
 }
 
-static void add_all_evidence(GString *sentence, const struct finding *finding)
+static void add_all_evidence(GString *sentence, const struct finding *finding, bool *is_named)
 {
     g_autoptr(GString) list = g_string_new(NULL);
     for (guint i = 0; i < finding->evidence->len && list->len < SENTENCE_MAX; i++) {
@@ -134,6 +136,9 @@ static void add_all_evidence(GString *sentence, const struct finding *finding)
     if (sentence->len + list->len < SENTENCE_MAX) {
         g_string_truncate(sentence, sentence->len - (g_str_has_suffix(sentence->str, ".") ? 1U : 0U));
         g_string_append_printf(sentence, "%s.", list->str);
+        for (guint i = 0; i < finding->evidence->len; i++) {
+            is_named[finding_evidence_at(finding, i)->node] = true;
+        }
     }
 }
 
@@ -142,7 +147,8 @@ bool summary_is_of_query(const struct finding *finding)
     return finding->rule != NULL && g_str_has_prefix(finding->rule, "always query ");
 }
 
-char *summary_sentence(const struct record *record, const struct finding *finding)
+/* Flags the nodes that it adds to the headline. */
+static char *sentence_of(const struct record *record, const struct finding *finding, bool *is_named)
 {
     GString *sentence = g_string_new(finding_headline(finding));
     fields_cut(sentence, 0, HEADLINE_MAX);
@@ -153,13 +159,14 @@ char *summary_sentence(const struct record *record, const struct finding *findin
     if (step != NULL) {
         g_autofree char *name = node_name_of(record, step->node);
         g_string_append_printf(sentence, " The known bug is %s: %s %s.", finding->bug, name, step->words);
+        is_named[step->node] = true;
     }
     if (finding->rule == NULL || summary_is_of_query(finding) || expectation_is_missed(finding) ||
         inferred_of_rule(finding->rule) >= 0 || !has_only_nodes(finding)) {
         return g_string_free(sentence, FALSE);
     }
     if (finding_line_at(finding, 0)->role != LINE_SUMMARY) { /* the reason why no order of the requests exists */
-        char *missed = tell_missed_write(record, finding);
+        char *missed = tell_missed_write(record, finding, is_named);
         if (missed != NULL) {
             g_string_free(sentence, TRUE);
             return missed;
@@ -167,8 +174,26 @@ char *summary_sentence(const struct record *record, const struct finding *findin
         sentence->str[0] = g_ascii_toupper(sentence->str[0]);
         g_string_append_c(sentence, '.');
     }
-    add_all_evidence(sentence, finding);
+    add_all_evidence(sentence, finding, is_named);
     return g_string_free(sentence, FALSE);
+}
+
+char *summary_sentence(const struct record *record, const struct finding *finding)
+{
+    g_autofree bool *is_named = g_new0(bool, record->nodes->len + 1);
+    return sentence_of(record, finding, is_named);
+}
+
+bool *summary_named_nodes(const struct finding *finding)
+{
+    bool *is_named = g_new0(bool, finding->record->nodes->len + 1);
+    g_free(sentence_of(finding->record, finding, is_named));
+    for (guint i = 0; i < finding->mentions->len; i++) {
+        if (finding_mention_at(finding, i)->kind == MENTION_NODE) {
+            is_named[finding_mention_at(finding, i)->id] = true;
+        }
+    }
+    return is_named;
 }
 
 char *summary_consequences(const struct record *record, const struct verdict_row *first)

@@ -11,6 +11,9 @@ const struct verdict_row *summary_violation(const struct record *record);
 /* In a new string.  A rule's own sentence is the same for every protocol, so its evidence is added. */
 char *summary_sentence(const struct record *record, const struct finding *finding);
 
+/* Returns a new flag for each node: whether that sentence names it. */
+bool *summary_named_nodes(const struct finding *finding);
+
 /* Whether a query found it.  A query has its own sentence, and may cite any rows. */
 bool summary_is_of_query(const struct finding *finding);
 

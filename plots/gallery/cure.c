@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "checker/finding.h"
+#include "plots/slide/slide.h"
 #include "sim/host/status.h"
 
 /* How far the search through the record has come. */

@@ -8,6 +8,7 @@
 #include "plots/diagram/diagram.h"
 #include "plots/diagram/summary.h"
 #include "plots/page/page.h"
+#include "plots/slide/slide.h"
 #include "plots/story/experiment_text.h"
 #include "plots/story/program_text.h"
 #include "sim/plugin/contain.h"

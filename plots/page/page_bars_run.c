@@ -5,6 +5,7 @@
 #include "checker/history/history.h"
 #include "plots/diagram/diagram.h"
 #include "plots/page/page_bars.h"
+#include "protocol/wire/op.h"
 
 #define BYTES_MAX 110000U
 #define MARKED_MAX 12U
@@ -74,12 +75,13 @@ static void add_answer(GString *words, const struct record *record, const struct
         g_autofree char *answer = diagram_describe_own_answer(record, row);
         g_string_append(words, answer);
     } else {
-        gsize start = words->len;
-        explain_error(words, row->error);
-        explain_returned(words, record, row);
-        if (g_str_has_prefix(words->str + start, "ok, ")) { /* a result implies it, and a bar has little room */
-            g_string_erase(words, (gssize)start, (gssize)strlen("ok, "));
+        g_autoptr(GString) result = g_string_new(NULL);
+        explain_returned(result, record, row);
+        bool implies_ok = row->error == ZOK && result->len > 0; /* a bar has little room */
+        if (!implies_ok) {
+            explain_error(words, row->error);
         }
+        g_string_append(words, result->str + (implies_ok ? strlen(", ") : 0));
     }
 }
 

@@ -1,6 +1,7 @@
 #include "plots/page/page_focus.h"
 
 #include "checker/finding.h"
+#include "plots/slide/slide.h"
 #include "plots/slide/slide_story.h"
 #include "sim/words/order.h"
 

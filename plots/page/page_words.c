@@ -9,6 +9,7 @@
 #include "checker/timeline/outage.h"
 #include "plots/page/page_data.h"
 #include "plots/page/page_frame.h"
+#include "plots/slide/slide.h"
 #include "plots/story/program_text.h"
 #include "plots/story/release_text.h"
 #include "sim/fields/fields_text.h"

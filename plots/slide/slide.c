@@ -1,4 +1,5 @@
 /* How a guarantee broke, in a few rows: the evidence of its finding, and what that depends on (slide_story.h). */
+#include "plots/slide/slide.h"
 #include "checker/timeline/restarts.h"
 #include "plots/diagram/happenings.h"
 #include "plots/diagram/mishaps.h"
@@ -24,18 +25,6 @@ static void add_words(struct diagram *slide, const struct finding *finding)
     slide->title = g_strdup_printf("%s is violated", finding_subject(finding));
     slide->words = summary_sentence(finding->record, finding);
     slide->judgement = g_string_free(judgement, judgement->len == 0);
-}
-
-/* Returns a flag for each node.  "A" at the beginning is an article, even if a site has that name. */
-static bool *find_named(const struct diagram *slide)
-{
-    bool *is_named = g_new0(bool, slide->record->nodes->len + 1);
-    const char *from = g_str_has_prefix(slide->words, "A ") ? slide->words + 1 : slide->words;
-    for (guint node = 0; node < slide->record->nodes->len; node++) {
-        g_autofree char *name = node_name_of(slide->record, (int32_t)node);
-        is_named[node] = diagram_find_value(slide->words, from, name) != NULL;
-    }
-    return is_named;
 }
 
 static guint count_from(const struct diagram *slide, enum diagram_rank least)
@@ -66,14 +55,15 @@ static void fit(struct diagram *slide)
     }
 }
 
-static struct diagram *choose_rows(const struct finding *finding, const GArray *causes, bool keeps_turns)
+static struct diagram *choose_rows(const struct finding *finding, const GArray *causes,
+                                   const struct divergence *divergence, bool keeps_turns)
 {
     const struct record *record = finding->record;
     struct diagram *slide = diagram_empty(record);
     add_words(slide, finding);
     g_autoptr(GArray) faults = faults_with_restarts(record);
     g_autofree bool *is_overtaken = mishaps_find_overtaken(record);
-    g_autofree bool *is_named = find_named(slide);
+    g_autofree bool *is_named = summary_named_nodes(finding);
     struct story story = {record,
                           finding,
                           slide,
@@ -94,7 +84,7 @@ static struct diagram *choose_rows(const struct finding *finding, const GArray *
                                  &(struct diagram_row){DIAGRAM_NOTE, cause->time_ns, cause->seq, cause->from, -1,
                                                        .label = g_strdup(cause->label), .rank = RANK_CAUSE},
                                  1); /* before a violation in the same step */
-            story_add_wrong_step(&story, cause);
+            story_add_wrong_step(&story, cause, divergence);
         }
     }
     story_walk(&story);
@@ -107,16 +97,17 @@ static struct diagram *choose_rows(const struct finding *finding, const GArray *
     return slide;
 }
 
-struct diagram *slide_with_causes(const struct finding *finding, const GArray *causes)
+struct diagram *slide_with_causes(const struct finding *finding, const GArray *causes,
+                                  const struct divergence *divergence)
 {
-    struct diagram *slide = choose_rows(finding, causes, false);
+    struct diagram *slide = choose_rows(finding, causes, divergence, false);
     fit(slide);
     return slide;
 }
 
 struct diagram *slide_of_finding(const struct finding *finding)
 {
-    return slide_with_causes(finding, NULL);
+    return slide_with_causes(finding, NULL, NULL);
 }
 
 struct diagram *slide_new(const struct record *record, const struct verdict_row *violation)
@@ -126,7 +117,7 @@ struct diagram *slide_new(const struct record *record, const struct verdict_row 
 
 struct diagram *surroundings_new(const struct record *record, const struct verdict_row *violation)
 {
-    struct diagram *list = choose_rows(finding_of(record, violation), NULL, true);
+    struct diagram *list = choose_rows(finding_of(record, violation), NULL, NULL, true);
     for (guint i = list->rows->len; i-- > 0;) {
         struct diagram_row *row = &g_array_index(list->rows, struct diagram_row, i);
         row->rank = MIN(row->rank, RANK_EVIDENCE);

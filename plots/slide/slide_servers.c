@@ -33,9 +33,9 @@ static char *name_of(const struct story *story, int32_t node)
 /* ---- transactions ---- */
 
 /* Its type is 0 if the message is no packet. */
-static struct quorum_packet packet_of(const struct story *story, const struct message_row *message)
+static struct quorum_packet packet_of(const struct record *record, const struct message_row *message)
 {
-    struct bytes octets = record_octets(story->record, message->octets);
+    struct bytes octets = record_octets(record, message->octets);
     struct quorum_packet packet = {0};
     size_t consumed;
     bool is_packet = message->channel == CHANNEL_QUORUM &&
@@ -43,9 +43,14 @@ static struct quorum_packet packet_of(const struct story *story, const struct me
     return is_packet ? packet : (struct quorum_packet){0};
 }
 
+int64_t story_zxid_of(const struct record *record, const struct message_row *message)
+{
+    return (int64_t)packet_of(record, message).zxid;
+}
+
 static bool carries(const struct story *story, const struct message_row *message, int64_t zxid)
 {
-    struct quorum_packet packet = packet_of(story, message);
+    struct quorum_packet packet = packet_of(story->record, message);
     return (int64_t)packet.zxid == zxid && (packet.type == PACKET_PROPOSAL || packet.type == PACKET_ACK ||
                                             packet.type == PACKET_COMMIT || packet.type == PACKET_INFORM);
 }
@@ -180,7 +185,7 @@ static struct story_point sending_of(const struct story *story, const struct obs
     for (guint i = first_message_from(story->record, sync->time_ns + 1); i-- > 0;) {
         const struct message_row *message = story_message(story, i);
         if (message->from == leader && message->to == sync->node && message->delivered_ns <= sync->time_ns &&
-            (int64_t)packet_of(story, message).type == sync->sync_received.method) {
+            (int64_t)packet_of(story->record, message).type == sync->sync_received.method) {
             return (struct story_point){leader, message->sent_ns, message->seq};
         }
     }

@@ -4,7 +4,7 @@
  * The nearest rows are visited first and their number is bounded, so a visit may scan a table.
  *
  *   slide_evidence.c   where the walk starts
- *   slide_walk.c       the walk, and the names in a sentence
+ *   slide_walk.c       the walk, and what the finding names
  *   slide_peers.c      what a site or a plug-in depends on: messages, values and terms
  *   slide_clients.c    a client of ZooKeeper: calls, znodes, sessions and watches
  *   slide_servers.c    a server of ZooKeeper: transactions, synchronisations and elections
@@ -14,7 +14,7 @@
 #define PLOTS_SLIDE_SLIDE_STORY_H
 
 #include "checker/subjects/subject.h"
-#include "plots/diagram/diagram.h"
+#include "plots/slide/slide.h"
 #include "protocol/wire/jute.h"
 
 #define STORY_BEFORE_NS (2 * INT64_C(1000000000)) /* how far a step looks back beyond the first evidence */
@@ -117,7 +117,7 @@ void story_follow_peers_round(struct story *story);
 void story_follow_election(struct story *story, int64_t time_ns);
 
 void story_add_evidence(struct story *story);
-void story_add_wrong_step(struct story *story, const struct diagram_row *step);
+void story_add_wrong_step(struct story *story, const struct diagram_row *step, const struct divergence *divergence);
 void story_walk(struct story *story);
 void story_add_bands(struct story *story);
 
@@ -142,5 +142,8 @@ const struct message_row *story_last_arrival(const struct story *story, int32_t 
 
 /* The last observation of that type until then; the node may be -1 for any. */
 const struct observation_row *story_last_said(const struct story *story, int32_t type, struct story_point at);
+
+/* The transaction that a message between servers is about, or 0. */
+int64_t story_zxid_of(const struct record *record, const struct message_row *message);
 
 #endif

@@ -93,14 +93,35 @@ const struct observation_row *story_last_said(const struct story *story, int32_t
 
 /* ---- names ---- */
 
-/* The transactions and sessions that a text names. */
-static void follow_numbers(struct story *story, const char *text, int rank)
+/* The transaction or the session with this number, if there is one. */
+static void follow_number(struct story *story, int64_t number, int rank)
 {
-    guint count = 0;
-    for (const char *at = strstr(text, "0x"); at != NULL && count++ < NAMES_MAX; at = strstr(at + 1, "0x")) {
-        int64_t number = (int64_t)g_ascii_strtoull(at, NULL, 16);
-        story_reach(story, story_visit_transaction, g_hash_table_lookup(story->effects.by_zxid, &number), rank);
-        story_follow_session(story, number, rank);
+    story_reach(story, story_visit_transaction, g_hash_table_lookup(story->effects.by_zxid, &number), rank);
+    story_follow_session(story, number, rank);
+}
+
+static void follow_mentions(struct story *story)
+{
+    guint counts[LINE_SEEN + 1] = {0};
+    for (guint i = 0; i < story->finding->mentions->len; i++) {
+        const struct mention *named = finding_mention_at(story->finding, i);
+        bool is_number = named->kind == MENTION_ZXID || named->kind == MENTION_SESSION;
+        if (is_number && named->role != LINE_DETAIL && counts[named->role]++ < NAMES_MAX) {
+            follow_number(story, named->id, RANK_CONTEXT);
+        }
+    }
+}
+
+static void follow_first_output(struct story *story, const struct conduct *conduct)
+{
+    const struct record *record = conduct->record;
+    const struct act *act = conduct->outputs->len == 0 ? NULL : act_at(conduct->outputs, 0);
+    if (act != NULL && act->kind == ACT_SEND) {
+        follow_number(story, story_zxid_of(record, &g_array_index(record->messages, struct message_row, act->row)),
+                      RANK_LINK);
+    } else if (act != NULL && act->kind == ACT_OBSERVATION) {
+        follow_number(story, g_array_index(record->observations, struct observation_row, act->row).observation.value[0],
+                      RANK_LINK);
     }
 }
 
@@ -151,7 +172,7 @@ static void keep_way(struct story *story, const struct diagram_row *step, int32_
     }
 }
 
-void story_add_wrong_step(struct story *story, const struct diagram_row *step)
+void story_add_wrong_step(struct story *story, const struct diagram_row *step, const struct divergence *divergence)
 {
     const struct story_point at = {step->from, step->time_ns, step->seq};
     const struct message_row *input = story_last_arrival(story, -1, at);
@@ -165,7 +186,8 @@ void story_add_wrong_step(struct story *story, const struct diagram_row *step)
         }
     }
     story_follow_node(story, at, RANK_CONTEXT);
-    follow_numbers(story, step->label, RANK_LINK);
+    follow_first_output(story, &divergence->runs[FAILING]);
+    follow_first_output(story, &divergence->runs[CORRECT]);
 }
 
 /* ---- the walk ---- */
@@ -222,10 +244,7 @@ void story_walk(struct story *story)
             story_follow_node(story, (struct story_point){node, story->until_ns, UINT64_MAX}, RANK_LINK);
         }
     }
-    for (guint i = 0; i < story->finding->lines->len; i++) {
-        const struct finding_line *line = finding_line_at(story->finding, i);
-        follow_numbers(story, line->role == LINE_DETAIL ? "" : line->text, RANK_CONTEXT);
-    }
+    follow_mentions(story);
     if (story->subject.kind == SUBJECT_ZNODE) {
         story_follow_znode_life(story, story->subject.path);
     } else if (story->subject.kind == SUBJECT_SESSION) {

@@ -2,6 +2,7 @@
 
 #include "checker/timeline/timeline.h"
 #include "plots/diagram/summary.h"
+#include "plots/slide/slide.h"
 #include "plots/story/step_text.h"
 #include "sim/text/json.h"
 #include "sim/text/plural.h"
@@ -120,7 +121,10 @@ struct diagram *experiment_slide(const struct experiment *experiment)
         diagram_add(causes, &(struct diagram_row){DIAGRAM_NOTE, step->time_ns, step->seq, step->node, -1,
                                                   .label = label, .rank = RANK_CAUSE});
     }
-    struct diagram *slide = slide_with_causes(experiment->finding, causes->rows);
+    struct diagram *slide = slide_with_causes(experiment->finding, causes->rows,
+                                              step == NULL    ? NULL
+                                              : step->is_late ? step->effect
+                                                              : step->divergence);
     diagram_free(causes);
     return slide;
 }

@@ -13,6 +13,7 @@
 #include "plots/diagram/diagram.h"
 #include "plots/diagram/mishaps.h"
 #include "plots/diagram/summary.h"
+#include "plots/slide/slide.h"
 #include "plots/story/experiment_text.h"
 
 #define WIDTH 120

@@ -87,9 +87,10 @@ git ls-files -co --exclude-standard 'protocol/*.[ch]' 'sim/*.[ch]' 'checker/*.[c
         may["checker/labs/grading"] = "below checker/runs checker/labs checker/labs/sandbox"
 
         may["plots/bars"] = may["plots/diagram"] = "below"
-        may["plots/gnuplot"] = may["plots/slide"] = may["plots/story"] = "below plots/diagram"
+        may["plots/gnuplot"] = may["plots/slide"] = "below plots/diagram"
+        may["plots/story"] = "below plots/diagram plots/slide"
         may["plots/page"] = "below plots/bars plots/diagram plots/slide plots/story"
-        may["plots/labs"] = may["plots/gallery"] = "below plots/diagram plots/page plots/story"
+        may["plots/labs"] = may["plots/gallery"] = "below plots/diagram plots/page plots/slide plots/story"
         may["plots/failures"] = "below plots/diagram plots/page plots/story"
 
         may["sim/cmd/cli"] = "below"

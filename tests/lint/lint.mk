@@ -20,6 +20,7 @@ lint: setup-lint
 	@$(SUBMAKE) -k $(LINTS)
 lint-structure:
 	@tests/lint/layers.sh
+	@tests/lint/sentences.sh
 	@tests/lint/links.sh
 	@tests/lint/architecture.sh
 	@tests/lint/header_names.sh
