@@ -97,8 +97,8 @@ typedef struct command_answer {
 void answer_write_run(GString *out, const struct scenario *scenario, const struct record *record);
 void answer_write_note(GString *out, unsigned kind, const char *text, int64_t value);
 
-/* Writes "verdicts", "rules" and "sometimes".  `add_finding` adds to a row.  If it is NULL, the guarantees that had
- * nothing to check are left out. */
+/* Writes "verdicts", "rules" and "sometimes".  `add_finding` adds to a row.  If it is NULL, a guarantee that holds is
+ * written only if answer_has_checked() needs it, because one parent reads the answers of all workers. */
 void answer_write_checks(GString *out, const struct record *record,
                          void (*add_finding)(GString *out, const struct finding *finding));
 

@@ -17,12 +17,14 @@ static void add_verdicts(GString *out, const struct record *record, bool are_rul
                          void (*add_finding)(GString *out, const struct finding *finding))
 {
     const GArray *rows = are_rules ? record->rules : record->verdicts;
+    bool has_checked = false;
     json_array(out, are_rules ? "rules" : "verdicts");
     for (guint i = 0; i < rows->len; i++) {
         const struct verdict_row *row = &g_array_index(rows, struct verdict_row, i);
-        if (add_finding == NULL && !are_rules && row->verdict == VERDICT_HOLDS && row->checked == 0) {
+        if (add_finding == NULL && !are_rules && row->verdict == VERDICT_HOLDS && (row->checked == 0 || has_checked)) {
             continue;
         }
+        has_checked |= row->checked > 0;
         json_object(out, NULL);
         add_pooled(out, are_rules ? "rule" : "guarantee", record, row->guarantee);
         json_string(out, "verdict", record_verdict_name((int32_t)row->verdict));

@@ -56,8 +56,7 @@ def test_run_and_history():
 
 
 def test_guard_has_the_gaps_that_it_has_without_jars():
-    if not IS_SLOW:
-        return
+    needs(IS_SLOW)
     rule = "always looking leads to elected within 10s"
     name = scenario(*CALM, "at 1s crash leader for 1s", "at 500ms restart server 1", "quiet from 3s", "run for 6s",
                     rule, "expect all guarantees")
