@@ -21,9 +21,9 @@ static const char *const of_transactions[] = {"skipped-delivery",
                                               "zxid-reused",
                                               "real-time-order",
                                               NULL};
-static const char *const of_trees[] = {"trees-differ",       "digest-mismatch",        "deliveries-diverge",
-                                       "wrong-final-znodes", "wrong-final-sessions",   "wrong-ephemerals-count",
-                                       "wrong-data-size",    "wrong-quota-statistics", NULL};
+static const char *const of_trees[] = {"trees-differ",         "digest-mismatch",        "deliveries-diverge",
+                                       "wrong-final-sessions", "wrong-final-znodes",     "wrong-ephemerals-count",
+                                       "wrong-data-size",      "wrong-quota-statistics", NULL};
 static const char *const of_first_server[] = {"exit-without-cause", "left-on-protocol-error", "server-not-rejoined",
                                               NULL};
 
@@ -138,6 +138,15 @@ static path_id path_written(const struct history *history, guint index)
                                                                                       : path;
 }
 
+/* Harm below a znode changes only whether it can be deleted, and the count of children that a server has created. */
+static bool meets_harm(const struct spread *spread, guint index)
+{
+    const struct operation_row *row = operation_at(spread->history, index);
+    path_id path = path_written(spread->history, index);
+    return has_path(spread, path) && (spread->paths[path] != PATH_ABOVE || row->opcode == OP_DELETE ||
+                                      (operation_is_sequential(row) && spread->mark->harm.kind == HARMS_DATA));
+}
+
 /* A write is harmed if its transaction or its session is, or if one of its parts meets a harmed znode.  A write that
  * never took effect may be in a harmed log, and a harmed sweep may have deleted an older container. */
 static void spread_to_znodes(struct spread *spread)
@@ -151,15 +160,17 @@ static void spread_to_znodes(struct spread *spread)
             g_hash_table_add(spread->sessions, &change->session);
         }
     }
+    add_path(spread, mark->harm.path);
     for (guint i = 0; i < history->writes->len; i++) {
         guint first = g_array_index(history->writes, guint, i), end = first;
         int32_t made = history->change_made[first];
-        bool is_older = operation_at(history, first)->invoked_ns <= mark->from_ns;
+        bool is_older = mark->harm.kind == HARMS_DATA && operation_at(history, first)->invoked_ns <= mark->from_ns;
         bool is_harmed = made == NO_INDEX ? is_older : has_zxid(&mark->harm, change_at(history, (size_t)made)->zxid);
+        bool is_later = made == NO_INDEX || change_at(history, (size_t)made)->zxid > mark->harm.after;
         bool has_session = g_hash_table_contains(spread->sessions, &operation_at(history, first)->session);
         do {
             const struct operation_row *row = operation_at(history, end);
-            is_harmed |= has_path(spread, path_written(history, end)) || (has_session && operation_is_ephemeral(row)) ||
+            is_harmed |= (is_later && meets_harm(spread, end)) || (has_session && operation_is_ephemeral(row)) ||
                          (is_older && opcode_is_create(row->opcode) && row->flags >= MODE_CONTAINER);
         } while (++end < history->record->operations->len && operation_at(history, end)->parent == first + 1);
         for (guint k = first; is_harmed && k < end; k++) {
@@ -259,9 +270,15 @@ static bool waits_for(const struct history *history, const struct finding *findi
     return !has_other || !has_steady_leader(history, wait);
 }
 
-static bool follows_from_data(const struct spread *spread, const struct finding *finding, int64_t time_ns)
+static bool follows_from_znodes(const struct spread *spread, const struct finding *finding)
 {
     const struct guarantee *guarantee = guarantee_info(finding->guarantee);
+    return guarantee->audience == AUDIENCE_CLIENTS && guarantee->subject != ABOUT_WAITS &&
+           !g_strv_contains(of_transactions, finding->check) && names_harmed(spread, finding);
+}
+
+static bool follows_from_data(const struct spread *spread, const struct finding *finding, int64_t time_ns)
+{
     if (!blames_harmed(spread, finding, time_ns)) {
         return false;
     }
@@ -271,9 +288,7 @@ static bool follows_from_data(const struct spread *spread, const struct finding 
     if (g_strv_contains(of_transactions, finding->check)) {
         return has_zxid(&spread->mark->harm, zxid_of(finding));
     }
-    return g_strv_contains(of_trees, finding->check) ||
-           (guarantee->audience == AUDIENCE_CLIENTS && guarantee->subject != ABOUT_WAITS &&
-            names_harmed(spread, finding));
+    return g_strv_contains(of_trees, finding->check) || follows_from_znodes(spread, finding);
 }
 
 static enum bug_fit fit_of(const struct spread *spread, const struct finding *finding)
@@ -284,10 +299,13 @@ static enum bug_fit fit_of(const struct spread *spread, const struct finding *fi
     bool is_during = mark->from_ns <= period.until_ns &&
                      (mark->until_ns / 1000 > period.from_ns / 1000 || mark->from_ns / 1000 == period.from_ns / 1000);
     bool is_there = involves(finding, harm->server), follows = false;
-    if (g_strcmp0(harm->check, finding->check) == 0) {
-        return (harm->until != 0 ? has_zxid(harm, zxid_of(finding)) : is_during && is_there) ? FIT_MECHANISM : FIT_NONE;
+    if (g_strcmp0(harm->check, finding->check) == 0 &&
+        (harm->until != 0 ? has_zxid(harm, zxid_of(finding)) : is_during && is_there)) {
+        return FIT_MECHANISM;
     }
-    if (harm->kind == HARMS_DATA) {
+    if (harm->kind == HARMS_ZNODE) {
+        follows = mark->from_ns <= period.until_ns && follows_from_znodes(spread, finding);
+    } else if (harm->kind == HARMS_DATA) {
         follows = follows_from_data(spread, finding, period.until_ns);
     } else if (is_during && (harm->kind == HARMS_START || harm->kind == HARMS_ROLE)) {
         /* These checks do not count on a server that is down. */
@@ -309,7 +327,7 @@ void bug_harm_fit(struct history *history, const struct bug_mark *mark, const GP
     for (int32_t i = 0; (guint)i < history->record->nodes->len; i++) {
         since_ns[i] = i == mark->harm.server ? mark->from_ns : RECORD_NEVER;
     }
-    if (mark->harm.kind == HARMS_DATA) {
+    if (mark->harm.kind == HARMS_DATA || mark->harm.kind == HARMS_ZNODE) {
         spread_to_servers(&spread);
         spread_to_znodes(&spread);
     }

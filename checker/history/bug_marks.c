@@ -4,6 +4,7 @@
 #include "checker/history/calm.h"
 #include "checker/history/condition.h"
 #include "checker/history/walk.h"
+#include "protocol/base/hash.h"
 #include "protocol/wire/op.h"
 #include "protocol/wire/packet.h"
 #include "sim/world/fault.h"
@@ -43,8 +44,8 @@ struct server {
     const struct observation_row *lost_rename, *failed_write;
     const struct observation_row *unsaved; /* it has entered an epoch above `accepted` */
     bool has_flipped_bit, has_failed_fsync;
-    bool has_crashed;  /* the page cache has outlived its last process */
-    bool has_mismatch; /* its tree contradicts a digest */
+    bool has_crashed;                       /* the page cache has outlived its last process */
+    const struct observation_row *mismatch; /* its tree contradicts a digest */
 };
 
 struct marking {
@@ -69,12 +70,12 @@ static int32_t node_of(const struct marking *at, int64_t server)
 static struct bug_harm fails(enum harm_kind kind, enum precedence precedence, const struct observation_row *row,
                              const char *check)
 {
-    return (struct bug_harm){kind, precedence, row->node, check, 0, 0};
+    return (struct bug_harm){kind, precedence, row->node, check, 0, 0, PATH_NONE};
 }
 
 static struct bug_harm only(zxid_t zxid, struct bug_harm harm)
 {
-    return (struct bug_harm){harm.kind, harm.precedence, harm.server, harm.check, zxid - 1, zxid};
+    return (struct bug_harm){harm.kind, harm.precedence, harm.server, harm.check, zxid - 1, zxid, harm.path};
 }
 
 static struct bug_harm stays_down(const struct observation_row *row)
@@ -85,7 +86,7 @@ static struct bug_harm stays_down(const struct observation_row *row)
 /* All transactions after `sound` that exist by now.  It is 0 if the history does not show where the damage begins. */
 static struct bug_harm data_after(const struct marking *at, int32_t server, zxid_t sound)
 {
-    return (struct bug_harm){HARMS_DATA, PRECEDENCE_DATA, server, NULL, sound, at->latest};
+    return (struct bug_harm){HARMS_DATA, PRECEDENCE_DATA, server, NULL, sound, at->latest, PATH_NONE};
 }
 
 static void mark(struct marking *at, struct bug_harm harm, const struct observation_row *row, const char *words)
@@ -141,14 +142,14 @@ static void unsynced_snapshot(struct marking *at, const struct server *server, c
 {
     if (server->lost.snapshot != NULL && server->lost.rewritten == NULL && refuses_snapshots(row)) {
         mark(at, stays_down(row), row, "had lost all its snapshots with its power");
-    } else if (server->lost.snapshot != NULL && row->type == OBSERVE_RECOVERED && server->has_mismatch) {
+    } else if (server->lost.snapshot != NULL && row->type == OBSERVE_RECOVERED && server->mismatch != NULL) {
         mark(at, data_after(at, row->node, 0), row, "started from an old snapshot whose logs it had purged");
     }
 }
 
 static void overlook_gap(struct marking *at, const struct server *server, const struct observation_row *row)
 {
-    if (row->type == OBSERVE_RECOVERED && server->has_flipped_bit && server->has_mismatch) {
+    if (row->type == OBSERVE_RECOVERED && server->has_flipped_bit && server->mismatch != NULL) {
         mark(at, data_after(at, row->node, 0), row, "started from an older snapshot than the damaged one");
     }
 }
@@ -161,7 +162,7 @@ static void unsynced_log(struct marking *at, const struct server *server, const 
         mark(at, stays_down(row), read, words);
         mark(at, fails(HARMS_DISK, PRECEDENCE_START, row, "digest-mismatch"), read, words);
     } else if (read != NULL && row->type == OBSERVE_RECOVERED &&
-               (server->has_mismatch || row->recovered.zxid < read->recovered.zxid ||
+               (server->mismatch != NULL || row->recovered.zxid < read->recovered.zxid ||
                 read->recovered.zxid == server->received)) {
         mark(at, data_after(at, row->node, 0), read, words);
     }
@@ -176,8 +177,8 @@ static void zk_4882(struct marking *at, const struct server *server, const struc
                !known_bug_is_in(BUG_ZK_2332, server->release)) {
         mark(at, stays_down(row), row, "could not read a log whose fsync had failed");
     } else if (server->failed_write != NULL && row->type == OBSERVE_RECOVERED &&
-               (server->has_mismatch || row->recovered.zxid < server->logged)) {
-        mark(at, data_after(at, row->node, server->has_mismatch ? 0 : row->recovered.zxid), server->failed_write,
+               (server->mismatch != NULL || row->recovered.zxid < server->logged)) {
+        mark(at, data_after(at, row->node, server->mismatch != NULL ? 0 : row->recovered.zxid), server->failed_write,
              words);
     }
 }
@@ -335,7 +336,7 @@ static void pending_config(struct marking *at, const struct server *server, cons
     }
 }
 
-/* ---- bugs of requests: the replay follows what the servers did, so nothing else needs an excuse ---- */
+/* ---- bugs of requests ---- */
 
 static const struct change *change_proposed(const struct history *history, const struct observation_row *row)
 {
@@ -344,14 +345,23 @@ static const struct change *change_proposed(const struct history *history, const
                                                                                   : NULL;
 }
 
-/* Of the wrong sweeps, the replay lets only that of a replaced container take effect. */
 static void replaced_container(struct marking *at, const struct server *server, const struct observation_row *row)
 {
     (void)server;
     const struct change *change = change_proposed(at->history, row);
-    if (change != NULL && change->type == OP_DELETE_CONTAINER && change->effective) {
-        mark(at, only(change->zxid, fails(HARMS_STEP, PRECEDENCE_DATA, row, "wrong-automatic-delete")), row,
-             "deleted a znode that had been a container");
+    const struct record *record = at->history->record;
+    const uint64_t *hash =
+        change != NULL && change->swept_ordinary ? g_hash_table_lookup(at->history->sweeps, &change->zxid) : NULL;
+    for (guint i = 0; hash != NULL && i < record->operations->len; i++) {
+        const struct operation_row *call = operation_at(at->history, i);
+        if (opcode_is_create(call->opcode) && call->flags >= MODE_CONTAINER && call->invoked_ns < row->time_ns &&
+            hash_bytes(HASH_START, record_octets(record, call->path)) == *hash) {
+            struct bug_harm harm =
+                only(change->zxid, fails(HARMS_ZNODE, PRECEDENCE_DATA, row, "wrong-automatic-delete"));
+            harm.path = at->history->paths[i];
+            mark(at, harm, row, "deleted a znode that had been a container");
+            return;
+        }
     }
 }
 
@@ -419,7 +429,8 @@ static void strike(void *context, const struct fault_row *row)
         return;
     }
     server->lost.rewritten = server->is_rewriting ? server->unsynced.rewritten : server->lost.rewritten;
-    server->is_rewriting = server->has_mismatch = false;
+    server->is_rewriting = false;
+    server->mismatch = NULL;
     server->has_crashed = row->kind != FAULT_KILL && row->kind != FAULT_TORN_TAIL;
     if (!server->has_crashed) {
         lose(&server->unsynced.rewritten, &server->lost.rewritten, row->time_ns);
@@ -511,7 +522,7 @@ static void follow_data(struct marking *at, struct server *server, const struct 
         server->logged = MIN(server->logged, server->received);
         break;
     case OBSERVE_DIGEST_MISMATCH:
-        server->has_mismatch = true;
+        server->mismatch = row;
         break;
     case OBSERVE_SNAPSHOT_EMPTIED:
         server->unsynced.rewritten = row;
@@ -551,6 +562,9 @@ static void observe(void *context, const struct observation_row *row)
     if (row->type == OBSERVE_RECOVERED || row->type == OBSERVE_REFUSED || row->type == OBSERVE_FOLLOWING ||
         row->type == OBSERVE_ESTABLISHED) {
         end_marks(at, row->node);
+    }
+    if (server->mismatch != NULL && (row->type == OBSERVE_RECOVERED || row->type == OBSERVE_REFUSED)) {
+        at->now_ns = server->mismatch->time_ns; /* the harm showed while it was still reading its disk */
     }
     for (size_t i = 0; i < ARRAY_LENGTH(bugs); i++) {
         at->bug = bugs[i].bug;

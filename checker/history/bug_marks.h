@@ -14,6 +14,7 @@ enum harm_kind {
     HARMS_DISK,  /* its next start shows the mistake */
     HARMS_START, /* it stays down */
     HARMS_ROLE,  /* it stays outside the ensemble */
+    HARMS_ZNODE, /* all servers do the same wrong thing to one znode */
     HARMS_DATA,  /* it lacks transactions, or has some that it should not have */
 };
 
@@ -23,6 +24,7 @@ struct bug_harm {
     int32_t server;      /* its node */
     const char *check;   /* which sees the mechanism itself, or NULL */
     zxid_t after, until; /* the harmed transactions; `until` is 0 if there are none */
+    path_id path;        /* of HARMS_ZNODE; otherwise PATH_NONE */
 };
 
 struct bug_mark {

@@ -32,6 +32,7 @@ struct change {
     bool known;          /* seen in an observation; false: only claimed by an answer */
     bool effective;      /* it changed something, as far as the replay knows; false before the replay */
     bool alternate;      /* another transaction has the same zxid and was delivered earlier */
+    bool swept_ordinary; /* the replay found that this deleteContainer deleted an ordinary znode */
 };
 
 /* An answer that a server gave to one operation. */

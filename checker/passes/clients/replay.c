@@ -13,6 +13,7 @@
 #include "checker/passes/clients/statistics.h"
 #include "checker/passes/clients/throttling.h"
 #include "checker/passes/clients/words.h"
+#include "protocol/wire/op.h"
 
 static void note_touches(struct history *history, zxid_t zxid)
 {
@@ -36,6 +37,13 @@ static int64_t contradictions(const struct history *history)
     return sum;
 }
 
+/* The bug stale-child-count leaves the tree right.  A user may accept it, so the comparison has to go on. */
+static bool is_known_refusal(const struct history *history, const struct change *change)
+{
+    return history->has_apache && change->operation != NO_INDEX &&
+           operation_at(history, change->operation)->error == ZNOTEMPTY;
+}
+
 static void replay_once(struct replay *replay)
 {
     struct history *history = replay->history;
@@ -50,8 +58,7 @@ static void replay_once(struct replay *replay)
             struct change *change = &g_array_index(history->changes, struct change, position);
             int64_t before = contradictions(history);
             change->effective = replay_change(replay, change);
-            /* An accepted bug must not switch the comparison off. */
-            holdings.is_elsewhere |= contradictions(history) > before && !history->has_apache;
+            holdings.is_elsewhere |= contradictions(history) > before && !is_known_refusal(history, change);
             note_touches(history, change_at(history, position)->zxid);
         }
     }

@@ -225,23 +225,6 @@ static const char *swept_path(struct finding *finding, uint64_t path_hash)
     return NULL;
 }
 
-/* Apache's server deletes an ordinary znode that has taken a container's place.  The specification then does so too,
- * so that all that follows is still checked.  Returns false for any other wrong sweep. */
-static bool sweep_replacement(struct history *history, const struct change *sweep, uint64_t path_hash)
-{
-    for (guint i = 0; history->has_apache && i < history->record->operations->len; i++) {
-        const struct operation_row *row = operation_at(history, (int32_t)i);
-        if (opcode_is_create(row->opcode) && row->flags >= MODE_CONTAINER && row->zxid < sweep->zxid &&
-            hash_bytes(HASH_START, record_octets(history->record, row->path)) == path_hash) {
-            const struct spec_request request = {.opcode = OP_DELETE, .version = -1, .path = history->paths[i]};
-            struct spec_result result;
-            spec_apply(history->spec, sweep->zxid, &request, &result);
-            return result.error == ZOK;
-        }
-    }
-    return false;
-}
-
 /* The servers' own: a container, or a znode whose time is over. */
 static bool replay_sweep(struct history *history, const struct change *change)
 {
@@ -259,7 +242,9 @@ static bool replay_sweep(struct history *history, const struct change *change)
                      : error == ZBADVERSION ? ", of an ordinary znode"
                                             : ", of a znode that does not exist");
     }
-    return error == ZOK || (error == ZBADVERSION && sweep_replacement(history, change, (uint64_t)*hash));
+    g_array_index(history->changes, struct change, change - change_at(history, 0)).swept_ordinary =
+        error == ZBADVERSION;
+    return error == ZOK;
 }
 
 bool replay_change(struct replay *replay, const struct change *change)
