@@ -70,6 +70,12 @@ def breaks(name, guarantee, *options):
     return found, replayed
 
 
+def test_watch_of_an_answer_without_zxid():
+    """Nobody knows from when on its event is owed.  The missing zxid is the violation."""
+    breaks("undated-watch", "monotonic-reads", "--seed", "4")
+    holds("undated-watch", "--seed", "4", "--check", "no-lost-watch")
+
+
 def test_no_false_alarms():
     holds("false-alarm-late-multi", "--seed", "3")
     holds("false-alarm-read", "--seed", "2")

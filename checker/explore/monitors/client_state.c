@@ -168,8 +168,8 @@ static void get_session(struct octet_reader *reader, struct client_session *sess
 static void put_watch(struct octet_writer *writer, const struct client_watch *watch)
 {
     put_digest(writer, (uint64_t)watch->session);
-    put_octet(writer,
-              (uint8_t)((unsigned)watch->table | (unsigned)watch->on_absence << 1 | (unsigned)watch->overdue << 2));
+    put_octet(writer, (uint8_t)((unsigned)watch->table | (unsigned)watch->on_absence << 1 |
+                                (unsigned)watch->overdue << 2 | (unsigned)watch->is_undated << 3));
     put_number(writer, (uint64_t)watch->since);
     put_text(writer, watch->path);
 }
@@ -179,6 +179,7 @@ static void get_watch(struct octet_reader *reader, struct client_watch *watch)
     watch->session = (session_id_t)get_digest(reader);
     watch->table = (*reader->at & 1) != 0 ? WATCH_TABLE_CHILDREN : WATCH_TABLE_DATA;
     watch->on_absence = (*reader->at & 2) != 0;
+    watch->is_undated = (*reader->at & 8) != 0;
     watch->overdue = (*reader->at++ & 4) != 0;
     watch->since = (zxid_t)get_number(reader);
     watch->path = get_text(reader);

@@ -81,6 +81,7 @@ struct client_watch {
     session_id_t session;
     enum watch_table table;
     bool on_absence, overdue;
+    bool is_undated; /* its answer had no zxid, so nobody knows from when on an event is owed */
     zxid_t since;
     struct bytes path;
 };
@@ -121,10 +122,11 @@ struct client_step {
     struct client_state *client;
     const struct happening *happenings;
     size_t count;
-    bool answers;    /* an answer, an event or an inventory is among them */
-    bool known;      /* a transaction turned out to be in effect */
-    bool was_shown;  /* and an answer had come with its zxid before */
-    GPtrArray *kept; /* decoded replies */
+    bool answers;      /* an answer, an event or an inventory is among them */
+    bool known;        /* a transaction turned out to be in effect */
+    bool was_shown;    /* and an answer had come with its zxid before */
+    bool shows_change; /* and it is no refusal, which is forgotten and so becomes known at each delivery */
+    GPtrArray *kept;   /* decoded replies */
     struct history *history;
 };
 

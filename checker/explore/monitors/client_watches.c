@@ -27,7 +27,10 @@ static void set_watch(struct client_state *client, struct client_watch fresh)
         at--;
     }
     if (at > 0 && client_compare_watches(&client->watches[at - 1], &fresh) == 0) {
-        return; /* one that is set stays as it is */
+        if (client->watches[at - 1].is_undated) { /* any other stays as it is */
+            client->watches[at - 1] = fresh;
+        }
+        return;
     }
     if (!list_make_room(client->watches, &client->watch_count, CLIENT_WATCHES_MAX, at, sizeof fresh)) {
         client->failed = true;
@@ -54,7 +57,7 @@ static void look_at_watch(const struct client_step *step, const struct client_se
                           struct client_watch *watch, zxid_t zxid)
 {
     const struct touch *touch = client_touch_after(step->history, watch->path, watch->table, watch->since);
-    if (watch->overdue || touch == NULL || touch->zxid > session->shown) {
+    if (watch->overdue || watch->is_undated || touch == NULL || touch->zxid > session->shown) {
         return;
     }
     if (watch->on_absence && session->reconnected && client_is_absent_at(step->history, watch->path, zxid)) {
@@ -89,7 +92,7 @@ void client_end_watches(struct client_step *step)
         if (watch->overdue && !client->config->impatient) {
             client_report_watch(client, GUARANTEE_NO_LOST_WATCH, watch, "no event arrived before the session ended");
         }
-        if (!client->config->impatient || session == NULL || !session->connected ||
+        if (!client->config->impatient || watch->is_undated || session == NULL || !session->connected ||
             client_touch_after(step->history, watch->path, watch->table, watch->since) == NULL) {
             continue;
         }
@@ -133,13 +136,16 @@ void client_follow_watches(struct client_step *step, const struct client_operati
     session->standing = session->standing || opcode == OP_ADD_WATCH;
     bool absent = opcode == OP_EXISTS && operation->outcome == OUTCOME_FAILED && operation->body.error == ZNONODE;
     if (operation->watch && (operation->outcome == OUTCOME_OK || absent)) {
-        verdict_check(client->verdict, GUARANTEE_NO_LOST_WATCH);
+        if (operation->zxid >= 0) {
+            verdict_check(client->verdict, GUARANTEE_NO_LOST_WATCH);
+        }
         bool lists = opcode == OP_GET_CHILDREN || opcode == OP_GET_CHILDREN2;
         set_watch(client, (struct client_watch){
                               .session = session->session,
                               .table = lists ? WATCH_TABLE_CHILDREN : WATCH_TABLE_DATA,
                               .on_absence = absent,
-                              .since = operation->zxid,
+                              .is_undated = operation->zxid < 0,
+                              .since = operation->zxid < 0 ? session->shown : operation->zxid,
                               .path = operation->body.path,
                           });
     }

@@ -7,7 +7,7 @@ static const struct {
     const char *checks[3]; /* that no monitor makes at all; a part may also be some cases of a check */
 } table[GUARANTEE_COUNT] = {
     [GUARANTEE_LINEARIZABLE_WRITES] = {"quotas, and whether the times in a Stat stay the same", {NULL}},
-    [GUARANTEE_WATCH_BEFORE_STATE] = {"persistent and removed watches",
+    [GUARANTEE_WATCH_BEFORE_STATE] = {"persistent and removed watches, and answers whose zxid is not yet committed",
                                       {"late-persistent-event", "persistent-events-reordered"}},
     [GUARANTEE_WATCH_EXACTLY_ONCE] = {"sessions that have set a persistent watch or removed a watch", {NULL}},
     [GUARANTEE_NO_LOST_WATCH] =

@@ -93,6 +93,7 @@ static void become_known(struct client_step *step, struct client_transaction *tr
     step->known = true;
     for (uint32_t i = 0; i < client->session_count; i++) {
         step->was_shown = step->was_shown || client->sessions[i].shown >= transaction->zxid;
+        step->shows_change |= client->sessions[i].shown >= transaction->zxid && transaction->type != OP_ERROR;
     }
     if (transaction->type == OP_CREATE_SESSION) {
         verdict_check(client->verdict, GUARANTEE_SESSION_UNIQUENESS);
@@ -306,6 +307,10 @@ static void number_request(struct client_operation *operation, struct client_ses
 static void number_requests(struct client_state *client, struct client_session *session, uint32_t node)
 {
     session->xid += has_watches(client, session->session);
+    for (uint32_t i = 0; i < client->operation_count; i++) { /* these came as the connection broke, and were not sent */
+        session->xid -=
+            client->operations[i].phase == PHASE_PENDING && client->operations[i].session == session->session;
+    }
     for (uint32_t i = 0; i < client->operation_count; i++) {
         struct client_operation *operation = &client->operations[i];
         if (operation->phase == PHASE_PENDING && operation->client == node) {
@@ -328,6 +333,29 @@ static void correct_numbers(struct client_state *client, const struct client_ope
         if (other > operation && other->phase == PHASE_PENDING && other->client == operation->client) {
             other->xid += other->xid == 0 ? 0 : mistake;
         }
+    }
+}
+
+/* A proposal that comes one number early shows that the client has not set its watches again. */
+static void correct_by_proposal(struct client_state *client, struct client_transaction proposal)
+{
+    struct client_operation *first = NULL;
+    bool is_early = false;
+    for (uint32_t i = 0; i < client->operation_count && proposal.cxid > 0; i++) {
+        struct client_operation *operation = &client->operations[i];
+        bool is_own = operation->session == proposal.session;
+        bool writes = is_own && opcode_becomes_transaction(operation->body.opcode);
+        if (writes && operation->xid == proposal.cxid) {
+            return;
+        }
+        if (is_own && operation->phase == PHASE_PENDING) {
+            first = first == NULL ? operation : first;
+            is_early |= writes && operation->xid == proposal.cxid + 1;
+        }
+    }
+    if (is_early) {
+        correct_numbers(client, first, first->xid - 1);
+        first->xid--;
     }
 }
 
@@ -594,6 +622,10 @@ static void follow_write(struct client_step *step, struct client_operation *oper
 static void follow_read(struct client_state *client, const struct client_operation *operation,
                         struct client_session *session)
 {
+    if (operation->zxid < 0 && operation->outcome == OUTCOME_OK && opcode_is_read(operation->body.opcode)) {
+        verdict_report(client->verdict, client->config, GUARANTEE_MONOTONIC_READS,
+                       "%s: the answer to a read has no zxid", monitor_name(client->config, operation->client));
+    }
     if (operation->zxid <= 0) {
         return;
     }
@@ -728,6 +760,9 @@ static void take(struct client_step *step, size_t index)
     const struct happening *happening = &step->happenings[index];
     switch (happening->kind) {
     case HAPPENING_OBSERVATION:
+        if (happening->observation.type == OBSERVE_PROPOSED) {
+            correct_by_proposal(step->client, transaction_of(happening->observation.value));
+        }
         look_at_server(step, happening->node, &happening->observation);
         break;
     case HAPPENING_CALL:
@@ -846,7 +881,7 @@ static void step_all(struct client_step *step, bool over)
     }
     struct record *record = record_new();
     step->history = client_replay(step, record, over);
-    if (step->was_shown) {
+    if (step->shows_change) {
         client_review_watches(step);
     }
     for (size_t i = 0; i < step->count; i++) {

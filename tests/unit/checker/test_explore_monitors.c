@@ -551,6 +551,101 @@ static void monitors_expect_nothing_of_read_only_sessions(void)
     }
 }
 
+/* ---- drawn scripts ---- */
+
+static void add_script(GString *text, struct random *random, unsigned client)
+{
+    static const char *const steps[] = {"create /a 1",
+                                        "create /a/b 1 ephemeral",
+                                        "create /a/s sequential",
+                                        "set /a 2",
+                                        "set /a 3",
+                                        "delete /a",
+                                        "delete /a/b",
+                                        "multi set /a 4 + create /a/b",
+                                        "get /a",
+                                        "sync /a",
+                                        "get /a watch",
+                                        "get /a watch",
+                                        "exists /a watch",
+                                        "exists /a/b watch",
+                                        "children /a watch",
+                                        "children / watch",
+                                        "wait 2ms",
+                                        "wait 1s"};
+    g_string_append_printf(text, "script client %u%s: at 2s create /a 0", client,
+                           random_chance(random, 1, 2) ? " pipelined" : "");
+    for (uint64_t left = random_between(random, 3, 10); left > 0; left--) {
+        g_string_append_printf(text, ", %s", steps[random_below(random, ARRAY_LENGTH(steps))]);
+    }
+    /* Monitors know no time, so a last answer shows them what the session must have heard of. */
+    g_string_append(text, ", at 18s set / 1, at 22s set / 2, get /a\n");
+}
+
+static char *draw_scenario(enum flaw flaw, uint64_t seed)
+{
+    static const char *const faults[] = {"reset client 1 | servers", "reset clients | servers",
+                                         "crash any server for 1s",  "clog leader -> any server for 1s",
+                                         "lose-answer client 1",     "crash client 2 for 1s"};
+    struct random random;
+    random_seed(&random, seed * FLAW_COUNT + flaw);
+    GString *text = g_string_new(NULL);
+    g_string_printf(text, "flaw %s\nservers %d\nclients 3\nrun for 25s\n", flaw_info(flaw)->name,
+                    seed % 4 == 0 ? 1 : 3);
+    for (unsigned client = 1; client <= 3; client++) {
+        add_script(text, &random, client);
+    }
+    for (uint64_t left = random_below(&random, 3); left > 0; left--) {
+        g_string_append_printf(text, "at 2000..2020ms %s\n", faults[random_below(&random, ARRAY_LENGTH(faults))]);
+    }
+    return g_string_free(text, FALSE);
+}
+
+/* As in a search, where the path ends at a violation and is then replayed. */
+static uint64_t check_drawn(enum flaw flaw, uint64_t seed)
+{
+    g_autofree char *text = draw_scenario(flaw, seed);
+    struct record *record = simulate(text, seed, true);
+    uint64_t want = offline(record) & monitor_client.guarantees;
+    struct judgement got;
+    judge_some(record, &got, CLIENT_MONITOR, true, UINT64_MAX);
+    want |= found_in_prefixes(record, &got, got.broken & ~want);
+    g_autofree char *name = g_strdup_printf("%sseed %" PRIu64, text, seed);
+    /* See left_out.c: a wrong tree at the end, and an event after an answer whose zxid is not yet committed. */
+    bool is_ahead = flaw == FLAW_ZK_1412 && (got.broken & GUARANTEE_BIT(GUARANTEE_MONOTONIC_READS)) != 0;
+    uint64_t left_out =
+        GUARANTEE_BIT(GUARANTEE_REPLICA_AGREEMENT) | (is_ahead ? GUARANTEE_BIT(GUARANTEE_WATCH_BEFORE_STATE) : 0);
+    want &= got.broken | ~left_out;
+    if (!got.overflow) {
+        print_difference(name, want, &got);
+        CHECK_INT(got.broken, want);
+    }
+    free_judgement(&got);
+    record_free(record);
+    return got.overflow ? 0 : want;
+}
+
+static void monitors_and_passes_agree_on_drawn_scripts(void)
+{
+    uint64_t broken = 0;
+    for (enum flaw flaw = 0; flaw < FLAW_COUNT; flaw++) {
+        bool is_of_clients = false;
+        for (enum guarantee_id id = 0; id < GUARANTEE_COUNT; id++) {
+            is_of_clients |= (monitor_client.guarantees & GUARANTEE_BIT(id)) != 0 &&
+                             id != GUARANTEE_REPLICA_AGREEMENT &&
+                             g_strcmp0(guarantee_info(id)->name, flaw_info(flaw)->guarantee) == 0;
+        }
+        for (uint64_t seed = 1; is_of_clients && seed <= (tier_is_slowest() ? 600U : 40U); seed++) {
+            broken |= check_drawn(flaw, seed);
+        }
+    }
+    check_drawn(FLAW_READ_AHEAD_OF_OWN_WRITE, 119); /* a refusal is delivered again */
+    const uint64_t common = GUARANTEE_BIT(GUARANTEE_NO_LOST_WATCH) | GUARANTEE_BIT(GUARANTEE_WATCH_BEFORE_STATE) |
+                            GUARANTEE_BIT(GUARANTEE_WATCH_EXACTLY_ONCE) | GUARANTEE_BIT(GUARANTEE_MONOTONIC_READS) |
+                            GUARANTEE_BIT(GUARANTEE_READ_YOUR_WRITES);
+    CHECK_INT(broken & common, common);
+}
+
 /* ---- purity ---- */
 
 static bool same(const struct monitor_state *a, const struct monitor_state *b)
@@ -776,6 +871,7 @@ static const struct test_case cases[] = {
      what_takes_time_offline_is_seen_where_nothing_can_happen},
     {"monitors judge failures found by chaos as the offline checker does",
      monitors_judge_failures_found_by_chaos_as_the_offline_checker_does},
+    {"monitors and passes agree on drawn scripts", monitors_and_passes_agree_on_drawn_scripts},
     {"monitors judge flaws as the offline checker does", monitors_judge_flaws_as_the_offline_checker_does},
     {"monitors judge recipes and commits as the offline checker does",
      monitors_judge_recipes_and_commits_as_the_offline_checker_does},
