@@ -98,7 +98,7 @@ expects() { # STATUS TEXT LINE...
     [ "$1" = 2 ] || expect "$1" "$2" "$zksim" check expects.db
 }
 expects 0 'as expected' 'expect violated rules'
-expects 0 'as expected' "expect   violated  $one # a comment" 'expect all guarantees'
+expects 0 'NOT CHECKED' "expect   violated  $one # a comment" 'expect all guarantees'
 expects 1 "holds $two (expected to be violated)" "expect violated $two"
 expects 1 "NOT as expected: violated $one" 'expect violated rules' "expect $one"
 expects 1 'holds invariant (expected to be violated)' 'expect violated invariant'
