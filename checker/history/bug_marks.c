@@ -286,6 +286,9 @@ static void zk_4712(struct marking *at, const struct server *server, const struc
     if (row->type == OBSERVE_SYNC_RECEIVED && row->sync_received.own_zxid < server->logged) {
         mark(at, data_after(at, row->node, row->sync_received.own_zxid), row,
              "was synchronised as if its log were shorter");
+    } else if (row->type == OBSERVE_ELECTED && node_of(at, row->elected.leader) == row->node && server->voted != 0 &&
+               server->voted < server->logged) {
+        mark(at, data_after(at, row->node, server->voted), row, "was elected as if its log were shorter");
     } else if (row->type == OBSERVE_LOGGED && server->voted != 0 && row->logged.zxid > server->voted &&
                zxid_epoch(row->logged.zxid) == zxid_epoch(server->voted)) {
         mark(at, data_after(at, row->node, server->voted), row, "logged more than it had voted with");
