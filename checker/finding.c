@@ -480,11 +480,6 @@ void finding_window(const struct finding *finding, int64_t *from_ns, int64_t *un
     *until_ns = last_ns == 0 ? RECORD_NEVER : last_ns + FINDING_AFTER_NS;
 }
 
-char *node_name_of(const struct record *record, int32_t node)
-{
-    return record_copy(record, g_array_index(record->nodes, struct node_row, (guint)node).name);
-}
-
 guint first_message_from(const struct record *record, int64_t time_ns)
 {
     guint low = 0, high = record->messages->len;

@@ -197,9 +197,6 @@ const char *finding_quote(struct finding *finding, const char *words);
 
 /* ---- reading ---- */
 
-/* "server-2", in a new string. */
-char *node_name_of(const struct record *record, int32_t node);
-
 /* The index of the first message that was sent at that time or later. */
 guint first_message_from(const struct record *record, int64_t time_ns);
 

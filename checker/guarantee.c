@@ -71,24 +71,6 @@ bool guarantee_covers(enum guarantee_id name, enum guarantee_id id)
     return name == id;
 }
 
-const char *verdict_name(enum verdict verdict)
-{
-    switch (verdict) {
-    case VERDICT_HOLDS:
-        return "holds";
-    case VERDICT_VIOLATED:
-        return "violated";
-    case VERDICT_UNKNOWN:
-        return "unknown";
-    }
-    return "?";
-}
-
-static const struct verdict_row *verdict_at(const struct record *record, guint index)
-{
-    return &g_array_index(record->verdicts, struct verdict_row, index);
-}
-
 bool verdict_is_named(const struct record *record, const struct verdict_row *row, const char *name)
 {
     struct bytes own = record_octets(record, row->guarantee);
@@ -101,15 +83,10 @@ static bool has_name(uint64_t names, const char *name)
     return names != 0 && guarantee_find(name, &id) && (names >> id & 1U) != 0;
 }
 
-static const struct verdict_row *rule_at(const struct record *record, guint index)
-{
-    return &g_array_index(record->rules, struct verdict_row, index);
-}
-
 bool verdict_is_of_rule(const struct record *record, const struct verdict_row *row)
 {
     for (guint i = 0; i < record->rules->len; i++) {
-        if (row == rule_at(record, i)) {
+        if (row == record_rule_at(record, i)) {
             return true;
         }
     }
@@ -120,7 +97,8 @@ const struct verdict_row *verdict_named(const struct record *record, const char 
 {
     guint guarantees = record->verdicts->len;
     for (guint i = 0; i < guarantees + record->rules->len; i++) {
-        const struct verdict_row *row = i < guarantees ? verdict_at(record, i) : rule_at(record, i - guarantees);
+        const struct verdict_row *row =
+            i < guarantees ? record_verdict_at(record, i) : record_rule_at(record, i - guarantees);
         if (verdict_is_named(record, row, guarantee)) {
             return row;
         }
@@ -132,22 +110,22 @@ const struct verdict_row *verdict_named(const struct record *record, const char 
 static const struct verdict_row *sum_of_rules(const struct record *record)
 {
     const char *name = catalogue[GUARANTEE_RULES].name;
-    bool is_in_place =
-        record->verdicts->len > GUARANTEE_RULES && verdict_is_named(record, verdict_at(record, GUARANTEE_RULES), name);
-    return is_in_place ? verdict_at(record, GUARANTEE_RULES) : verdict_named(record, name);
+    bool is_in_place = record->verdicts->len > GUARANTEE_RULES &&
+                       verdict_is_named(record, record_verdict_at(record, GUARANTEE_RULES), name);
+    return is_in_place ? record_verdict_at(record, GUARANTEE_RULES) : verdict_named(record, name);
 }
 
 const struct verdict_row *verdict_shown(const struct record *record, guint index)
 {
     const struct verdict_row *sum = record->rules->len == 0 ? NULL : sum_of_rules(record);
-    if (sum != NULL && !verdict_is_of_rule(record, sum) && index >= (guint)(sum - verdict_at(record, 0))) {
-        guint rule = index - (guint)(sum - verdict_at(record, 0));
+    if (sum != NULL && !verdict_is_of_rule(record, sum) && index >= (guint)(sum - record_verdict_at(record, 0))) {
+        guint rule = index - (guint)(sum - record_verdict_at(record, 0));
         if (rule < record->rules->len) {
-            return rule_at(record, rule);
+            return record_rule_at(record, rule);
         }
         index -= record->rules->len - 1;
     }
-    return index < record->verdicts->len ? verdict_at(record, index) : NULL;
+    return index < record->verdicts->len ? record_verdict_at(record, index) : NULL;
 }
 
 enum verdict verdict_under(const struct record *record, const struct verdict_row *row, const char *name)
@@ -164,7 +142,7 @@ bool was_checked(const struct record *record, const char *name)
     const struct verdict_row *own = verdict_named(record, name);
     bool is_checked = own != NULL && own->checked > 0;
     for (guint i = 0; i < record->verdicts->len && !is_checked; i++) {
-        is_checked = has_name(verdict_at(record, i)->checked_under, name);
+        is_checked = has_name(record_verdict_at(record, i)->checked_under, name);
     }
     return is_checked;
 }

@@ -78,9 +78,6 @@ bool guarantee_covers(enum guarantee_id name, enum guarantee_id id);
 
 /* ---- verdicts ---- */
 
-/* "holds", "violated", "unknown" */
-const char *verdict_name(enum verdict verdict);
-
 bool verdict_is_named(const struct record *record, const struct verdict_row *row, const char *name);
 
 /* Whether the row is one of record->rules. */

@@ -67,17 +67,11 @@ static void add_reason(GString *why, const char *reason, const char *detail)
     g_string_append_printf(why, "%s%s%s", why->len > 0 ? ", " : "", reason, detail);
 }
 
-static char *name_of(const struct record *record, const struct verdict_row *row)
-{
-    struct bytes octets = record_octets(record, row->guarantee);
-    return g_strndup((const char *)octets.data, bytes_size(octets));
-}
-
 void regression_add_violations(const struct regression *only, const struct record *record, GString *why)
 {
     const struct verdict_row *row;
     for (guint i = 0; (row = verdict_shown(record, i)) != NULL; i++) {
-        char *name = name_of(record, row);
+        char *name = record_copy(record, row->guarantee);
         if (row->verdict == VERDICT_VIOLATED &&
             (only == NULL || is_verdict_of_subject(only, record, row, VERDICT_VIOLATED))) {
             add_reason(why, "violated ", name);
@@ -90,7 +84,7 @@ static void add_unjudged(const struct regression *regression, const struct recor
 {
     const struct verdict_row *row;
     for (guint i = 0; regression->stop == NULL && (row = verdict_shown(record, i)) != NULL; i++) {
-        char *name = name_of(record, row);
+        char *name = record_copy(record, row->guarantee);
         if (is_verdict_of_subject(regression, record, row, VERDICT_UNKNOWN)) {
             add_reason(why, "unknown ", name);
         }

@@ -3,17 +3,6 @@
 #include "checker/history/history.h"
 #include "sim/world/fault.h"
 
-static const struct observation_row *observed(const struct record *record, guint index)
-{
-    return &g_array_index(record->observations, struct observation_row, index);
-}
-
-static char *name_of(const struct record *record, int32_t node)
-{
-    struct bytes name = record_octets(record, g_array_index(record->nodes, struct node_row, (guint)node).name);
-    return g_strndup((const char *)name.data, bytes_size(name));
-}
-
 /* ---- nobody served -------------------------------------------------------------------------------------------------- */
 
 /* Real servers, which 'zksim record' stands in front of, say nothing about themselves: only their answers tell. */
@@ -32,7 +21,7 @@ static bool has_served(const struct record *record, guint servers)
 {
     bool recovered = false, looked = false;
     for (guint i = 0; i < record->observations->len; i++) {
-        enum observation_type type = observed(record, i)->observation.type;
+        enum observation_type type = record_observation_at(record, i)->observation.type;
         if (type == OBSERVE_ESTABLISHED || type == OBSERVE_FOLLOWING || type == OBSERVE_SESSION_ATTACHED) {
             return true;
         }
@@ -63,7 +52,7 @@ static char *excuse_of(const struct record *record, int32_t node)
     }
     const char *excuse = "answered no client";
     for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = observed(record, i);
+        const struct observation_row *row = record_observation_at(record, i);
         if (row->node == node && row->observation.type == OBSERVE_STEPPED_DOWN) {
             const char *reason = step_down_reason_name((enum step_down_reason)row->stepped_down.reason);
             return g_strdup_printf("found nobody to serve with: %s", reason);
@@ -81,7 +70,7 @@ static char *excuses_of_servers(const struct record *record)
     for (guint i = 0; i < record->nodes->len; i++) {
         const struct node_row *node = &g_array_index(record->nodes, struct node_row, i);
         if (node->is_server) {
-            char *name = name_of(record, (int32_t)i);
+            char *name = node_name_of(record, (int32_t)i);
             char *excuse = excuse_of(record, node->id);
             g_string_append_printf(excuses, "%s%s %s", excuses->len == 0 ? "" : "; ", name, excuse);
             g_free(excuse);
@@ -117,14 +106,14 @@ static bool ended_itself(const struct record *record, const struct observation_r
 char *service_limit(const struct record *record)
 {
     for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = observed(record, i);
+        const struct observation_row *row = record_observation_at(record, i);
         if (row->observation.type != OBSERVE_CAPACITY) {
             continue;
         }
         if (!ended_itself(record, row)) {
             return g_strdup("the record is full (--memory)");
         }
-        char *name = name_of(record, row->node);
+        char *name = node_name_of(record, row->node);
         char *limit = g_strdup_printf("%s used up the memory that it is given (serverMemory)", name);
         g_free(name);
         return limit;

@@ -74,8 +74,7 @@ static inline size_t touch_key(path_id path, enum watch_table table)
 
 struct establishment {
     int64_t epoch;
-    int64_t log_epoch; /* of `log` */
-    zxid_t log;        /* last zxid in the leader's log at that moment */
+    zxid_t log; /* last zxid in the leader's log at that moment */
     int32_t observation;
     bool is_alone; /* a standalone server began to serve: its epoch is the same at each start */
 };

@@ -135,7 +135,7 @@ static void gather(struct gathering *gathering, const struct observation_row *ro
 {
     const int64_t *value = row->observation.value;
     zxid_t *log = &gathering->log[row->node];
-    struct establishment establishment = {value[0], 0, *log, (int32_t)index, false};
+    struct establishment establishment = {value[0], *log, (int32_t)index, false};
     switch ((int)row->observation.type) {
     case OBSERVE_STREAM_DIALED:
         gathering->history->streams[row->node] = MAX(gathering->history->streams[row->node], value[1]);
@@ -171,7 +171,7 @@ static void gather(struct gathering *gathering, const struct observation_row *ro
         g_array_append_val(gathering->history->establishments, establishment);
         break;
     case OBSERVE_SERVES_ALONE:
-        establishment = (struct establishment){zxid_epoch(value[0]), 0, value[0], (int32_t)index, true};
+        establishment = (struct establishment){zxid_epoch(value[0]), value[0], (int32_t)index, true};
         g_array_append_val(gathering->history->establishments, establishment);
         break;
     case OBSERVE_SWEPT:
@@ -276,7 +276,6 @@ static void gather_inherited(struct history *history, GArray *reached, GArray *m
     for (guint i = 0; i < history->establishments->len; i++) {
         struct establishment *leader = &g_array_index(history->establishments, struct establishment, i);
         if (!leader->is_alone) {
-            leader->log_epoch = zxid_epoch(leader->log);
             g_array_append_val(reached, leader->log);
         }
     }

@@ -8,11 +8,6 @@
 
 #define DISKS_SHOWN 8U
 
-static const struct fault_row *fault_at(const struct history *history, guint index)
-{
-    return &g_array_index(history->record->faults, struct fault_row, index);
-}
-
 static bool is_of_server(const struct history *history, const struct fault_row *fault)
 {
     return fault->node >= 0 && g_array_index(history->record->nodes, struct node_row, fault->node).is_server;
@@ -27,7 +22,7 @@ bool lost_disks_exist(const struct history *history)
 {
     bool exist = false;
     for (guint i = 0; i < history->record->faults->len && !exist; i++) {
-        exist = is_lost_disk(fault_at(history, i));
+        exist = is_lost_disk(record_fault_at(history->record, i));
     }
     return exist;
 }
@@ -49,8 +44,9 @@ static uint64_t election_of(const struct history *history, const struct establis
 bool lost_disks_precede(const struct history *history, const struct establishment *leader, uint64_t seq)
 {
     uint64_t established = observation_at(history, leader->observation)->seq;
-    for (guint i = 0; i < history->record->faults->len && fault_at(history, i)->seq < established; i++) {
-        if (fault_replaces_disk(fault_at(history, i)->kind) && is_of_server(history, fault_at(history, i))) {
+    for (guint i = 0; i < history->record->faults->len && record_fault_at(history->record, i)->seq < established; i++) {
+        if (fault_replaces_disk(record_fault_at(history->record, i)->kind) &&
+            is_of_server(history, record_fault_at(history->record, i))) {
             return election_of(history, leader) > seq;
         }
     }
@@ -81,7 +77,7 @@ void lost_disks_explain_writes(struct finding *finding, const struct history *hi
 static void report_loaded(struct history *history, guint index)
 {
     struct report *report = &history->reports[GUARANTEE_DURABLE_ACKNOWLEDGED_WRITES];
-    const struct fault_row *fault = fault_at(history, index);
+    const struct fault_row *fault = record_fault_at(history->record, index);
     const struct establishment *leader = &g_array_index(history->establishments, struct establishment, 0);
     report->checked++;
     if (!report_violation(report, "leader-lacks-loaded-data")) {
@@ -99,7 +95,7 @@ static void report_loaded(struct history *history, guint index)
 void pass_loaded_disks(struct history *history)
 {
     for (guint i = 0; i < history->record->faults->len && history->establishments->len > 0; i++) {
-        const struct fault_row *fault = fault_at(history, i);
+        const struct fault_row *fault = record_fault_at(history->record, i);
         if (fault->kind == FAULT_OLD_DISK && fault->peer >= 0) {
             report_loaded(history, i);
         } else if (fault->kind == FAULT_OLD_DISK) {
@@ -123,8 +119,9 @@ static bool is_ensemble_harmed(const struct history *history)
 int64_t lost_disks_harm_from(const struct history *history)
 {
     for (guint i = 0; is_ensemble_harmed(history) && i < history->record->faults->len; i++) {
-        if (is_lost_disk(fault_at(history, i)) && is_of_server(history, fault_at(history, i))) {
-            return fault_at(history, i)->time_ns;
+        if (is_lost_disk(record_fault_at(history->record, i)) &&
+            is_of_server(history, record_fault_at(history->record, i))) {
+            return record_fault_at(history->record, i)->time_ns;
         }
     }
     return RECORD_NEVER;
@@ -147,7 +144,7 @@ static void remark(const struct history *history, struct finding *finding)
     bool is_harmed = is_ensemble_harmed(history), has_server = false;
     guint count = 0;
     for (guint i = 0; i < history->record->faults->len && count < DISKS_SHOWN; i++) {
-        const struct fault_row *fault = fault_at(history, i);
+        const struct fault_row *fault = record_fault_at(history->record, i);
         bool is_told = fault->kind == FAULT_OLD_DISK && has_server; /* there is a row for each newer disk */
         if (is_lost_disk(fault) && !is_told && (is_harmed || !is_of_server(history, fault))) {
             explain_disk(finding, fault, i);

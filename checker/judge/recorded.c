@@ -29,11 +29,6 @@ struct reading {
     GHashTable *closed;   /* the same of sessions that expired, by session */
 };
 
-static const struct operation_row *row_at(const struct reading *reading, guint index)
-{
-    return &g_array_index(reading->record->operations, struct operation_row, index);
-}
-
 /* ---- what a client asked for -------------------------------------------------------------------------------- */
 
 /* As models/zookeeper.c calls it; NULL: nothing that it judges. */
@@ -123,7 +118,7 @@ static guint part_count(const struct reading *reading, guint index)
 {
     guint count = 0;
     while (index + 1 + count < reading->record->operations->len &&
-           row_at(reading, index + 1 + count)->parent == (int64_t)index + 1) {
+           record_operation_at(reading->record, index + 1 + count)->parent == (int64_t)index + 1) {
         count++;
     }
     return count;
@@ -131,7 +126,7 @@ static guint part_count(const struct reading *reading, guint index)
 
 static value_t input_of(const struct reading *reading, guint index)
 {
-    const struct operation_row *row = row_at(reading, index);
+    const struct operation_row *row = record_operation_at(reading->record, index);
     value_t arguments[5];
     if (row->opcode != OP_MULTI) {
         size_t count = list_arguments(reading, row, session_of(row), arguments);
@@ -140,7 +135,7 @@ static value_t input_of(const struct reading *reading, guint index)
     guint count = part_count(reading, index);
     value_t *parts = g_new(value_t, count + 1);
     for (guint i = 0; i < count; i++) {
-        const struct operation_row *part = row_at(reading, index + 1 + i);
+        const struct operation_row *part = record_operation_at(reading->record, index + 1 + i);
         const char *name = function_of(part);
         arguments[0] = value_of_keyword(reading->values, name == NULL ? opcode_name(part->opcode) : name);
         size_t length = list_arguments(reading, part, session_of(row), arguments + 1);
@@ -219,10 +214,10 @@ static value_t answer_of(const struct reading *reading, const struct operation_r
 static value_t answer_of_multi(const struct reading *reading, guint index)
 {
     guint count = part_count(reading, index), told = 0;
-    bool has_failed = row_at(reading, index)->outcome == OUTCOME_FAILED, is_known = !has_failed;
+    bool has_failed = record_operation_at(reading->record, index)->outcome == OUTCOME_FAILED, is_known = !has_failed;
     value_t *answers = g_new0(value_t, count + 1);
     for (guint i = 0; i < count && told == i; i++) {
-        const struct operation_row *part = row_at(reading, index + 1 + i);
+        const struct operation_row *part = record_operation_at(reading->record, index + 1 + i);
         if (has_failed && part->error != ZOK) {
             is_known = error_word(part->error) != NULL;
             answers[i] = is_known ? value_of_keyword(reading->values, error_word(part->error)) : VALUE_NIL;
@@ -239,7 +234,7 @@ static value_t answer_of_multi(const struct reading *reading, guint index)
 
 static void set_completion(const struct reading *reading, guint index, struct foreign_event *event)
 {
-    const struct operation_row *row = row_at(reading, index);
+    const struct operation_row *row = record_operation_at(reading->record, index);
     event->value = VALUE_NIL;
     if (row->outcome == OUTCOME_PENDING || row->outcome == OUTCOME_INDETERMINATE) {
         event->type = FOREIGN_RETURN_INFO;
@@ -295,7 +290,7 @@ static void add_moment(struct reading *reading, uint64_t seq, guint row, enum ki
 
 static void note_life(struct reading *reading, guint index)
 {
-    const struct operation_row *row = row_at(reading, index);
+    const struct operation_row *row = record_operation_at(reading->record, index);
     int64_t session = session_of(row);
     struct life *life = g_hash_table_lookup(reading->lives, &session);
     if (life == NULL) {
@@ -304,7 +299,7 @@ static void note_life(struct reading *reading, guint index)
     }
     bool has_ephemerals = operation_is_ephemeral(row);
     for (guint i = 0; i < part_count(reading, index); i++) {
-        has_ephemerals = has_ephemerals || operation_is_ephemeral(row_at(reading, index + 1 + i));
+        has_ephemerals = has_ephemerals || operation_is_ephemeral(record_operation_at(reading->record, index + 1 + i));
     }
     bool lived = !opcode_is_read(row->opcode) &&
                  (row->outcome == OUTCOME_OK || (row->outcome == OUTCOME_FAILED && error_word(row->error) != NULL));
@@ -325,7 +320,7 @@ static int compare_moments(const void *left, const void *right)
 static void list_moments(struct reading *reading)
 {
     for (guint i = 0; i < reading->record->operations->len; i++) {
-        const struct operation_row *row = row_at(reading, i);
+        const struct operation_row *row = record_operation_at(reading->record, i);
         if (row->parent != 0 || row->opcode == OP_SYNC || function_of(row) == NULL ||
             is_below_zookeeper(reading, row)) {
             continue;
@@ -379,7 +374,7 @@ static bool take_event(struct reading *reading, guint index, GError **error)
 
 static bool take_moment(struct reading *reading, const struct moment *moment, GError **error)
 {
-    const struct operation_row *row = row_at(reading, moment->row);
+    const struct operation_row *row = record_operation_at(reading->record, moment->row);
     struct values *values = reading->values;
     value_t session = value_of_integer(values, session_of(row));
     const char *name = moment->kind == MOMENT_CLOSE ? "closeSession" : function_of(row);

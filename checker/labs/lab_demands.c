@@ -10,16 +10,6 @@
 
 /* ---- one run ---- */
 
-static bool expects_violation(const struct scenario *scenario)
-{
-    for (guint i = 0; i < scenario->expectations->len; i++) {
-        if (g_array_index(scenario->expectations, struct expectation, i).kind == EXPECT_VIOLATED) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* A student can break an invariant of their own at will. */
 static bool breaks_only_invariant(const struct record *record)
 {
@@ -128,7 +118,7 @@ bool lab_meets_demands(const struct scenario *scenario, const struct record *rec
     bool is_as_expected = judge(scenario, record, &outcome);
     g_autofree char *unmet = outcome_why(&outcome);
     outcome_clear(&outcome);
-    bool wants_violation = expects_violation(scenario);
+    bool wants_violation = scenario_expects_violation(scenario);
     const char *no_crash = guarantee_info(GUARANTEE_NO_CRASH)->name;
     const struct verdict_row *crash = main_violation(record, no_crash);
     bool has_crashed = crash != NULL && bytes_equal(record_octets(record, crash->guarantee), bytes_of(no_crash));

@@ -147,13 +147,6 @@ static void set_end(struct plan_fault *fault, int64_t end_ns)
     fault->lasts_ns = end_ns == INT64_MAX ? 0 : end_ns - fault->at_ns;
 }
 
-static void add_nodes(struct node_set *set, const struct node_set *more)
-{
-    for (size_t i = 0; i < ARRAY_LENGTH(set->bits); i++) {
-        set->bits[i] |= more->bits[i];
-    }
-}
-
 /* One in the place of both. */
 static void add_instead(const struct shrink *shrink, GPtrArray *batch, guint first, guint second,
                         const struct plan_fault *joined)
@@ -183,9 +176,9 @@ static void add_joined(const struct shrink *shrink, GPtrArray *batch, guint firs
     add_instead(shrink, batch, first, second, &early);
     struct plan_fault other = *b;
     if (!fault_is((int32_t)a->fault.kind, FAULT_CLASS_CUT)) {
-        add_nodes(&early.fault.a, &b->fault.a);
+        node_set_join(&early.fault.a, &b->fault.a);
         add_instead(shrink, batch, first, second, &early);
-        add_nodes(&other.fault.a, &a->fault.a);
+        node_set_join(&other.fault.a, &a->fault.a);
     } else {
         other.at_ns = a->at_ns;
     }

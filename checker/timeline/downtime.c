@@ -14,17 +14,12 @@ struct servers {
     bool are_own;  /* of an own protocol */
 };
 
-static const struct node_row *row_of(const struct record *record, guint node)
-{
-    return &g_array_index(record->nodes, struct node_row, node);
-}
-
 int64_t first_disturbance_ns(const struct record *record)
 {
     for (guint i = 0; i < record->faults->len; i++) {
         const struct fault_row *fault = record_fault_at(record, i);
-        bool is_clients_life =
-            fault_ends_process(fault->kind) && fault->node >= 0 && row_of(record, (guint)fault->node)->server == 0;
+        bool is_clients_life = fault_ends_process(fault->kind) && fault->node >= 0 &&
+                               record_node_at(record, (guint)fault->node)->server == 0;
         bool is_harmless = fault->is_end || is_clients_life || fault_is(fault->kind, FAULT_CLASS_CLOCK) ||
                            (fault_is(fault->kind, FAULT_CLASS_OTHER) && fault->kind != FAULT_DATAGRAMS);
         if (!is_harmless) {
@@ -66,7 +61,7 @@ static bool leads_quorum(const struct servers *servers, guint leader, unsigned f
     for (guint i = 0; i < servers->nodes->len; i++) {
         guint node = g_array_index(servers->nodes, guint, i);
         if (is_within_reach(timeline, leader, node, faults) && can_write(servers, node, now_ns)) {
-            followers |= servers->are_own ? 0 : electorate_bit(row_of(timeline->record, node));
+            followers |= servers->are_own ? 0 : electorate_bit(record_node_at(timeline->record, node));
             count++;
         }
     }
@@ -74,7 +69,7 @@ static bool leads_quorum(const struct servers *servers, guint leader, unsigned f
         return 2 * count > servers->nodes->len;
     }
     return (timeline->nodes[leader].serves || !timeline->knows_roles) &&
-           electorate_holds_for(&timeline->electorate, row_of(timeline->record, leader)->server, followers);
+           electorate_holds_for(&timeline->electorate, record_node_at(timeline->record, leader)->server, followers);
 }
 
 enum service { SERVICE_ALL_STOPPED, SERVICE_DOWN, SERVICE_IN_DOUBT, SERVICE_UP };
@@ -192,7 +187,7 @@ static GArray *servers_of(const struct record *record, bool are_own)
     GArray *nodes = g_array_new(FALSE, FALSE, sizeof(guint));
     g_autofree char *first_role = are_own ? node_role(record, 0) : NULL;
     for (guint i = 0; i < record->nodes->len; i++) {
-        bool is_server = !are_own           ? row_of(record, i)->is_server
+        bool is_server = !are_own           ? record_node_at(record, i)->is_server
                          : states.count > 1 ? has_states[i]
                                             : node_has_role(record, i, first_role);
         g_array_append_vals(nodes, &i, is_server);

@@ -13,11 +13,6 @@
 #define DETAIL_MAX 160
 #define FIELDS_MAX 400
 
-static const struct node_row *node_at(const struct record *record, int32_t node)
-{
-    return &g_array_index(record->nodes, struct node_row, (guint)node);
-}
-
 /* ---- messages ---------------------------------------------------------------------------------------------------------- */
 
 /* What only its protocol can read: behind the name as text if it is some, and otherwise as the integers that C structs mostly consist of. */
@@ -45,7 +40,7 @@ static char *describe_octets(const char *name, struct bytes octets)
 const char *diagram_name_message(const struct record *record, const struct message_row *row)
 {
     const struct language *language = channel_language((enum channel)row->channel);
-    const char *name = language->name(node_at(record, row->from)->is_server, record_octets(record, row->octets));
+    const char *name = language->name(record_node_at(record, row->from)->is_server, record_octets(record, row->octets));
     return name != NULL ? name : language->unnamed != NULL ? language->unnamed : "?";
 }
 
@@ -70,7 +65,7 @@ char *diagram_describe_message(const struct record *record, const struct message
     if (language->describe == NULL) {
         return describe_plugin_message(record, row);
     }
-    language->describe(&text, node_at(record, row->from)->is_server, octets);
+    language->describe(&text, record_node_at(record, row->from)->is_server, octets);
     return g_strdup(buffer);
 }
 
@@ -163,7 +158,7 @@ static char *shorten_rows(const char *text)
 static void add_names(GString *text, const struct record *record, struct pool_text set)
 {
     for (int32_t node = node_ranges_next(record, set, 0); node >= 0; node = node_ranges_next(record, set, node + 1)) {
-        g_autofree char *name = record_copy(record, node_at(record, node)->name);
+        g_autofree char *name = node_name_of(record, node);
         g_string_append_printf(text, " %s", name);
     }
 }
@@ -241,7 +236,7 @@ char *diagram_describe_fault_briefly(const struct record *record, const struct f
     const struct fault_info *info = fault_info((enum fault_kind)fault->kind);
     bool is_failure = fault->kind == FAULT_EXIT && !fault_is_exit(fault, EXIT_ON_PURPOSE);
     if (fault->origin == ORIGIN_WORLD && fault->node >= 0 && (is_failure || fault->kind == FAULT_RESTART)) {
-        g_autofree char *name = record_copy(record, node_at(record, fault->node)->name);
+        g_autofree char *name = node_name_of(record, fault->node);
         g_autofree char *detail = record_copy(record, fault->detail);
         return is_failure ? g_strdup_printf("%s exits: %s", name, g_strchomp(detail))
                           : g_strdup_printf("restart %s", name);

@@ -25,11 +25,6 @@ struct picker {
     int32_t client; /* of the operation; -1: none */
 };
 
-static const struct node_row *node_at(const struct record *record, int32_t node)
-{
-    return &g_array_index(record->nodes, struct node_row, (guint)node);
-}
-
 /* ---- which ------------------------------------------------------------------------------------------------------------- */
 
 static bool is_in_window(const struct picker *picker, int64_t time_ns)
@@ -273,7 +268,7 @@ static bool choose_nodes(struct picker *picker, GError **error)
     char **known = g_new0(char *, count + 1);
     picker->is_chosen = g_new0(bool, count + 1);
     for (guint i = 0; i < count; i++) {
-        known[i] = record_copy(picker->record, node_at(picker->record, (int32_t)i)->name);
+        known[i] = record_copy(picker->record, record_node_at(picker->record, (int32_t)i)->name);
         picker->is_chosen[i] = picker->choice->nodes == NULL;
     }
     bool ok = true;
@@ -379,8 +374,7 @@ void timeline_text(const struct record *record, int64_t from_ns, int64_t until_n
     for (guint i = 0; i < diagram->rows->len; i++) {
         const struct diagram_row *row = diagram_row_at(diagram, i);
         if (row->kind == DIAGRAM_BAND || row->is_turn) {
-            char *name =
-                row->kind == DIAGRAM_BAND ? g_strdup("fault") : record_copy(record, node_at(record, row->from)->name);
+            char *name = row->kind == DIAGRAM_BAND ? g_strdup("fault") : node_name_of(record, row->from);
             g_string_append_printf(out, "  %10.6f s  %-12s %s\n", diagram_seconds(row->time_ns), name, row->label);
             g_free(name);
         }

@@ -64,31 +64,21 @@ GArray *happenings_of(const struct record *record)
 
 /* ---- when, to whom ------------------------------------------------------------------------------------------------- */
 
-static const struct message_row *message_at(const struct record *record, guint row)
-{
-    return &g_array_index(record->messages, struct message_row, row);
-}
-
-static const struct operation_row *operation_at(const struct record *record, guint row)
-{
-    return &g_array_index(record->operations, struct operation_row, row);
-}
-
 int64_t happening_time(const struct record *record, const struct happening *happening)
 {
     switch (happening->kind) {
     case HAPPENING_SENT:
-        return message_at(record, happening->row)->sent_ns;
+        return record_message_at(record, happening->row)->sent_ns;
     case HAPPENING_ARRIVED:
-        return message_at(record, happening->row)->delivered_ns;
+        return record_message_at(record, happening->row)->delivered_ns;
     case HAPPENING_SAID:
         return g_array_index(record->observations, struct observation_row, happening->row).time_ns;
     case HAPPENING_FAULT:
         return g_array_index(record->faults, struct fault_row, happening->row).time_ns;
     case HAPPENING_ASKED:
-        return operation_at(record, happening->row)->invoked_ns;
+        return record_operation_at(record, happening->row)->invoked_ns;
     case HAPPENING_TOLD:
-        return operation_at(record, happening->row)->returned_ns;
+        return record_operation_at(record, happening->row)->returned_ns;
     case HAPPENING_EVENT:
         return g_array_index(record->events, struct event_row, happening->row).time_ns;
     case HAPPENING_SESSION:
@@ -103,16 +93,16 @@ int32_t happening_node(const struct record *record, const struct happening *happ
 {
     switch (happening->kind) {
     case HAPPENING_SENT:
-        return message_at(record, happening->row)->from;
+        return record_message_at(record, happening->row)->from;
     case HAPPENING_ARRIVED:
-        return message_at(record, happening->row)->to;
+        return record_message_at(record, happening->row)->to;
     case HAPPENING_SAID:
         return g_array_index(record->observations, struct observation_row, happening->row).node;
     case HAPPENING_FAULT:
         return -1;
     case HAPPENING_ASKED:
     case HAPPENING_TOLD:
-        return operation_at(record, happening->row)->client;
+        return record_operation_at(record, happening->row)->client;
     case HAPPENING_EVENT:
         return g_array_index(record->events, struct event_row, happening->row).client;
     case HAPPENING_SESSION:
@@ -192,14 +182,14 @@ char *happening_action(const struct record *record, const struct happening *happ
     if (happening->kind == HAPPENING_SESSION) {
         return session_text(&g_array_index(record->sessions, struct session_row, row));
     }
-    return operation_text(record, operation_at(record, row), happening->kind == HAPPENING_TOLD);
+    return operation_text(record, record_operation_at(record, row), happening->kind == HAPPENING_TOLD);
 }
 
 char *happening_text(const struct record *record, const struct happening *happening)
 {
     guint row = happening->row;
     if (happening->kind == HAPPENING_SENT || happening->kind == HAPPENING_ARRIVED) {
-        return message_text(record, message_at(record, row), happening->kind == HAPPENING_ARRIVED);
+        return message_text(record, record_message_at(record, row), happening->kind == HAPPENING_ARRIVED);
     }
     if (happening->kind == HAPPENING_FAULT) {
         char *fault = diagram_describe_fault(record, &g_array_index(record->faults, struct fault_row, row));

@@ -18,7 +18,7 @@ struct search {
 static bool is_called(const struct record *record, enum word_kind kind, int32_t code, int32_t node, const char *event)
 {
     g_autofree char *what = record_word(record, kind, code);
-    g_autofree char *name = record_copy(record, g_array_index(record->nodes, struct node_row, (guint)node).name);
+    g_autofree char *name = node_name_of(record, node);
     g_autofree char *with_node = g_strconcat(what, " by ", name, NULL);
     return strcmp(event, what) == 0 || strcmp(event, with_node) == 0;
 }

@@ -17,11 +17,6 @@ struct run {
     bool has_users;
 };
 
-static const struct operation_row *row_at(const struct record *record, uint32_t index)
-{
-    return &g_array_index(record->operations, struct operation_row, index);
-}
-
 /* ---- the source ----------------------------------------------------------------------------------------------- */
 
 static bool measure(const void *context, struct bar *bar)
@@ -32,7 +27,7 @@ static bool measure(const void *context, struct bar *bar)
                                                 [OUTCOME_INDETERMINATE] = BAR_UNKNOWN,
                                                 [OUTCOME_NOT_SENT] = BAR_FAILED};
     const struct run *run = context;
-    const struct operation_row *row = row_at(run->record, bar->operation);
+    const struct operation_row *row = record_operation_at(run->record, bar->operation);
     bar->client = (uint32_t)row->client;
     bar->is_secondary = run->has_users && !operation_is_users(row);
     bar->outcome = outcomes[row->outcome];
@@ -50,7 +45,7 @@ static bool measure(const void *context, struct bar *bar)
 
 static void add_request(GString *words, const struct record *record, uint32_t index)
 {
-    const struct operation_row *row = row_at(record, index);
+    const struct operation_row *row = record_operation_at(record, index);
     if (operation_is_users(row)) {
         g_autofree char *request = diagram_describe_own_request(record, row);
         g_string_append(words, request);
@@ -58,14 +53,15 @@ static void add_request(GString *words, const struct record *record, uint32_t in
     }
     explain_call(words, record, row);
     for (uint32_t part = 1; index + part < record->operations->len; part++) {
-        if (row_at(record, index + part)->parent != (int64_t)index + 1) {
+        if (record_operation_at(record, index + part)->parent != (int64_t)index + 1) {
             break;
         }
         if (part > PARTS_MAX) {
             g_string_append(words, "; …");
             break;
         }
-        explain_call(g_string_append(words, part == 1 ? ": " : "; "), record, row_at(record, index + part));
+        explain_call(g_string_append(words, part == 1 ? ": " : "; "), record,
+                     record_operation_at(record, index + part));
     }
 }
 
@@ -88,7 +84,7 @@ static void add_answer(GString *words, const struct record *record, const struct
 static void describe(const void *context, struct bar *bar)
 {
     const struct record *record = ((const struct run *)context)->record;
-    const struct operation_row *row = row_at(record, bar->operation);
+    const struct operation_row *row = record_operation_at(record, bar->operation);
     GString *words = g_string_new(NULL);
     add_request(words, record, bar->operation);
     if (row->outcome == OUTCOME_OK || row->outcome == OUTCOME_FAILED) {
@@ -112,14 +108,15 @@ static int64_t operation_of(const struct record *record, const struct evidence *
 {
     int64_t index = evidence->kind == EVIDENCE_OPERATION ? evidence->row : -1;
     for (uint32_t i = 0; evidence->kind == EVIDENCE_OBSERVATION && i < record->operations->len; i++) {
-        const struct operation_row *row = row_at(record, i);
+        const struct operation_row *row = record_operation_at(record, i);
         if (row->client == evidence->node && row->returned_ns == evidence->time_ns &&
             row->returned_seq < g_array_index(record->observations, struct observation_row, evidence->row).seq) {
             index = i;
         }
     }
-    return index >= 0 && row_at(record, (uint32_t)index)->parent != 0 ? row_at(record, (uint32_t)index)->parent - 1
-                                                                      : index;
+    return index >= 0 && record_operation_at(record, (uint32_t)index)->parent != 0
+               ? record_operation_at(record, (uint32_t)index)->parent - 1
+               : index;
 }
 
 /* Marks the operations of a finding.  Returns whether they are all the evidence that it has. */
@@ -166,7 +163,7 @@ void page_add_bars_of_run(struct page_data *data, int64_t opens_ns)
     struct run run = {record, false};
     uint64_t opens = 0;
     for (uint32_t i = 0; i < record->operations->len; i++) {
-        const struct operation_row *row = row_at(record, i);
+        const struct operation_row *row = record_operation_at(record, i);
         run.has_users = run.has_users || operation_is_users(row);
         opens = row->invoked_ns <= opens_ns ? MAX(opens, row->invoked_seq) : opens;
     }

@@ -111,7 +111,7 @@ static char *sites_of(const struct record *record, int64_t mask)
     for (int64_t site = 1; site < 63; site++) {
         int32_t node = (mask >> site & 1) == 0 ? -1 : node_of_server(record, site);
         if (node >= 0) {
-            char *name = record_copy(record, g_array_index(record->nodes, struct node_row, (guint)node).name);
+            char *name = node_name_of(record, node);
             g_string_append_printf(names, " %s", name);
             g_free(name);
         }
@@ -138,7 +138,7 @@ static void tell_elected(struct teller *teller, int32_t node, const struct obser
     const struct record *record = teller->data->record;
     int32_t leader = node_of_server(record, said->elected.leader);
     if (leader >= 0) {
-        char *name = record_copy(record, g_array_index(record->nodes, struct node_row, (guint)leader).name);
+        char *name = node_name_of(record, leader);
         become(teller, node, "usual",
                leader == node ? page_text(teller->data, "elected; gathers a quorum")
                               : page_text_printf(teller->data, "elected %s; synchronises", name));

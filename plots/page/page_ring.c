@@ -2,14 +2,9 @@
 
 #include <string.h>
 
-static const struct node_row *node_at(const struct record *record, guint node)
-{
-    return &g_array_index(record->nodes, struct node_row, node);
-}
-
 char *page_role_of(const struct record *record, guint node)
 {
-    char *name = record_copy(record, node_at(record, node)->name);
+    char *name = node_name_of(record, (int32_t)node);
     char *dash = strrchr(name, '-');
     if (dash != NULL && g_ascii_isdigit(dash[1])) {
         *dash = '\0';
@@ -20,7 +15,7 @@ char *page_role_of(const struct record *record, guint node)
 static bool has_servers(const struct record *record)
 {
     for (guint node = 0; node < record->nodes->len; node++) {
-        if (node_at(record, node)->is_server) {
+        if (record_node_at(record, node)->is_server) {
             return true;
         }
     }
@@ -33,8 +28,8 @@ static bool servers_stand_by(const struct record *record)
     bool talk = false;
     for (guint i = 0; i < record->messages->len; i++) {
         const struct message_row *message = &g_array_index(record->messages, struct message_row, i);
-        if (!node_at(record, (guint)message->from)->is_server && message->from != message->to) {
-            if (node_at(record, (guint)message->to)->is_server) {
+        if (!record_node_at(record, (guint)message->from)->is_server && message->from != message->to) {
+            if (record_node_at(record, (guint)message->to)->is_server) {
                 return false;
             }
             talk = true;
@@ -51,7 +46,7 @@ void page_add_places(struct page_data *data)
     page_begin_array(data, "places");
     for (guint node = 0; node < record->nodes->len; node++) {
         g_autofree char *role = page_role_of(record, node);
-        if (node_at(record, node)->is_server) {
+        if (record_node_at(record, node)->is_server) {
             page_add_number(data, stand_by ? PAGE_PLACE_NONE : PAGE_PLACE_RING);
         } else {
             bool is_client = is_zookeeper ? !stand_by : strcmp(role, "client") == 0;

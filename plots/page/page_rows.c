@@ -41,11 +41,6 @@ struct stream {
     guint repeats; /* how many in a row had the bytes and the fate of the one before */
 };
 
-static const struct node_row *node_at(const struct record *record, int32_t node)
-{
-    return &g_array_index(record->nodes, struct node_row, (guint)node);
-}
-
 /* ---- which messages ------------------------------------------------------------------------------------------------ */
 
 static gint compare_counts(gconstpointer a, gconstpointer b, gpointer counts)
@@ -137,7 +132,7 @@ static guint describe(struct picker *picker, const struct message_row *message, 
 {
     const struct record *record = picker->data->record;
     struct bytes octets = record_octets(record, message->octets);
-    if (operation != NULL && node_at(record, message->from)->is_server && octets.length > 4) {
+    if (operation != NULL && record_node_at(record, message->from)->is_server && octets.length > 4) {
         char buffer[DETAIL_MAX];
         struct text_builder text = text_of(buffer, sizeof buffer);
         describe_reply(&text, (struct bytes){octets.data + 4, octets.length - 4}, operation->opcode);
@@ -225,7 +220,7 @@ static void pick_message(struct picker *picker, const struct message_row *messag
         .label = page_text(data, name),
         .detail = describe(picker, message, operation),
         .subject = subject,
-        .class_name = page_text(data, diagram_class_of(name, node_at(record, message->from)->is_server)),
+        .class_name = page_text(data, diagram_class_of(name, record_node_at(record, message->from)->is_server)),
         .flags = (is_lost ? PAGE_LOST : 0) | (is_late ? PAGE_LATE : 0) | (is_sign_of_life(name) ? PAGE_ALIVE : 0) |
                  (message->fields.length > 0 ? PAGE_FIELDS : 0),
         .flight_ns = is_lost ? RECORD_NEVER : MAX(message->delivered_ns - message->sent_ns, NS_PER_US),

@@ -69,7 +69,7 @@ static void add_leaders(GString *out, const struct record *record)
         if (row->observation.type != OBSERVE_ESTABLISHED && row->observation.type != OBSERVE_STEPPED_DOWN) {
             continue;
         }
-        char *name = record_copy(record, g_array_index(record->nodes, struct node_row, (guint)row->node).name);
+        char *name = node_name_of(record, row->node);
         if (row->observation.type == OBSERVE_ESTABLISHED) {
             g_string_append_printf(
                 out, "  %10.6f s  %-12s leads epoch %" G_GINT64_FORMAT ", its log ends at 0x%" G_GINT64_MODIFIER "x\n",

@@ -233,7 +233,4 @@ bool chaos_notice(struct chaos *chaos, const struct world *world, const uint32_t
 /* Heals, unclogs, resumes, frees, repairs clocks and starts whatever is down.  The caller calls clockwork_refresh(). */
 void chaos_calm(struct world *world);
 
-/* One readable line, e.g. "at 5.25s kill leader". */
-void chaos_print_step(const struct chaos *chaos, uint32_t index, GString *text);
-
 #endif

@@ -3,7 +3,6 @@
 
 #include "protocol/base/ensure.h"
 #include "sim/chaos/chaos.h"
-#include "sim/words/quantity.h"
 #include "sim/world/role.h"
 
 /* A clock set back stands still for the timers armed on it; more than this would outlast the chaos. */
@@ -440,69 +439,4 @@ void chaos_calm(struct world *world)
     world_try_links_again(world);
     calm_clocks(world);
     calm_machines(world);
-}
-
-/* ---- as text ---- */
-
-static const char *const target_names[CHAOS_TARGET_COUNT] = {
-    [TARGET_NONE] = "nobody",
-    [TARGET_SERVER] = "server",
-    [TARGET_PAIR] = "pair",
-    [TARGET_ANY] = "any server",
-    [TARGET_LEADER] = "leader",
-    [TARGET_FOLLOWER] = "follower",
-    [TARGET_ALL] = "all servers",
-    [TARGET_LEADER_MINORITY] = "a minority with the leader | the rest",
-    [TARGET_FOLLOWER_MINORITY] = "a minority without the leader | the rest",
-    [TARGET_LEADER_FROM_SERVERS] = "leader | the other servers",
-    [TARGET_CLIENTS_FROM_SERVERS] = "clients | servers",
-    [TARGET_CLIENTS_FROM_LEADER] = "clients | leader",
-    [TARGET_BRIDGE] = "two halves, one server bridges them",
-    [TARGET_CLIENT_FROM_SERVERS] = "one client | servers",
-    [TARGET_SET] = "servers of mask",
-    [TARGET_SET_FROM_SERVERS] = "servers of mask | the other servers",
-    [TARGET_SET_FROM_REST] = "servers of mask | the rest",
-    [TARGET_HERE] = "that server",
-    [TARGET_ITS_LEADER] = "its leader",
-    [TARGET_BOTH] = "that server and its leader",
-    [TARGET_HERE_FROM_LEADER] = "that server | its leader",
-    [TARGET_HERE_FROM_SERVERS] = "that server | the other servers",
-    [TARGET_ITS_LEADER_FROM_VOTERS] = "its leader | the other voters",
-    [TARGET_OTHERS] = "all other servers",
-    [TARGET_SERVERS_FROM_SET] = "the other servers | servers of mask",
-    [TARGET_CLIENTS_FROM_SET] = "clients | servers of mask",
-    [TARGET_SOME_CLIENTS_FROM_SERVERS] = "some clients | servers",
-    [TARGET_CLIENT] = "one client",
-    [TARGET_HOLDER] = "the holder of a lock",
-};
-
-void chaos_print_step(const struct chaos *chaos, uint32_t index, GString *text)
-{
-    const struct chaos_step *step = &g_array_index(chaos->steps, struct chaos_step, index);
-    char at[QUANTITY_TEXT_MAX];
-    if (step->at != INSTANT_NEVER) {
-        quantity_print(QUANTITY_DURATION, (int64_t)step->at, at);
-        g_string_append_printf(text, "at %s", at);
-    } else if (step->is_ambush) {
-        quantity_print(QUANTITY_DURATION, (int64_t)step->ambush.from, at);
-        g_string_append_printf(text, "when %s since %s", chaos_moment_name(step->ambush.moment), at);
-        quantity_print(QUANTITY_DURATION, (int64_t)step->ambush.delay, at);
-        g_string_append_printf(text, " after %s", at);
-    } else {
-        g_string_append(text, "later");
-    }
-    g_string_append_printf(text, " %s %s", fault_info(step->kind)->name, target_names[step->target]);
-    if (chaos_target_has_mask(step->target)) {
-        g_string_append_printf(text, " %x", step->subject);
-    } else if (step->target == TARGET_SERVER || step->target == TARGET_PAIR) {
-        g_string_append_printf(text, " %u", step->subject);
-    }
-    if (step->target == TARGET_PAIR && step->other == CHAOS_CLIENTS) {
-        g_string_append(text, " | clients");
-    } else if (step->target == TARGET_PAIR) {
-        g_string_append_printf(text, " | %u", step->other);
-    }
-    if (step->value != 0) {
-        g_string_append_printf(text, " %" G_GINT64_FORMAT, step->value);
-    }
 }

@@ -153,6 +153,11 @@ struct pool_text record_string(struct record *record, const char *string)
     return record_text(record, (struct bytes){(const uint8_t *)string, (int32_t)length});
 }
 
+char *node_name_of(const struct record *record, int32_t node)
+{
+    return record_copy(record, g_array_index(record->nodes, struct node_row, (guint)node).name);
+}
+
 int32_t record_server_node(const struct record *record, int64_t number)
 {
     for (guint i = 0; i < record->nodes->len; i++) {

@@ -330,6 +330,36 @@ static inline struct bytes record_octets(const struct record *record, struct poo
     return (struct bytes){text.length < 0 ? NULL : record->pool->data + text.offset, text.length};
 }
 
+static inline const struct node_row *record_node_at(const struct record *record, int64_t index)
+{
+    return &g_array_index(record->nodes, struct node_row, index);
+}
+
+static inline const struct operation_row *record_operation_at(const struct record *record, int64_t index)
+{
+    return &g_array_index(record->operations, struct operation_row, index);
+}
+
+static inline const struct observation_row *record_observation_at(const struct record *record, int64_t index)
+{
+    return &g_array_index(record->observations, struct observation_row, index);
+}
+
+static inline const struct message_row *record_message_at(const struct record *record, int64_t index)
+{
+    return &g_array_index(record->messages, struct message_row, index);
+}
+
+static inline const struct verdict_row *record_verdict_at(const struct record *record, int64_t index)
+{
+    return &g_array_index(record->verdicts, struct verdict_row, index);
+}
+
+static inline const struct verdict_row *record_rule_at(const struct record *record, int64_t index)
+{
+    return &g_array_index(record->rules, struct verdict_row, index);
+}
+
 static inline const struct fault_row *record_fault_at(const struct record *record, size_t index)
 {
     return &g_array_index(record->faults, struct fault_row, index);
@@ -337,6 +367,9 @@ static inline const struct fault_row *record_fault_at(const struct record *recor
 
 /* The text in a new string; "" for null. */
 char *record_copy(const struct record *record, struct pool_text text);
+
+/* "server-2", in a new string. */
+char *node_name_of(const struct record *record, int32_t node);
 
 /* The node of the server with this number, or -1. */
 int32_t record_server_node(const struct record *record, int64_t number);

@@ -31,11 +31,6 @@ struct final_reads {
     GArray *keys; /* struct key: what this round reads */
 };
 
-static const struct operation_row *row_at(const struct final_reads *reads, int64_t index)
-{
-    return &g_array_index(reads->record->operations, struct operation_row, index);
-}
-
 static struct key *key_at(const struct final_reads *reads, guint index)
 {
     return &g_array_index(reads->keys, struct key, index);
@@ -65,7 +60,7 @@ static void list_keys(struct final_reads *reads, const struct final_reads_plan *
 {
     GHashTable *known = g_hash_table_new(g_str_hash, g_str_equal);
     for (guint i = 0; i < reads->record->operations->len; i++) {
-        const struct operation_row *row = row_at(reads, i);
+        const struct operation_row *row = record_operation_at(reads->record, i);
         if (row->opcode < OBSERVE_PLUGIN_FIRST || (plan->sources >> (row->opcode - OBSERVE_PLUGIN_FIRST) & 1U) == 0) {
             continue;
         }
@@ -132,12 +127,12 @@ void final_reads_free(struct final_reads *reads)
 
 static void take_answer(struct final_reads *reads, struct reader *reader)
 {
-    const struct operation_row *row = row_at(reads, reader->row);
+    const struct operation_row *row = record_operation_at(reads->record, reader->row);
     if (row->outcome == OUTCOME_OK) {
         struct key *key = key_at(reads, reader->next++);
         key->row = key->row == NO_ROW ? reader->row : key->row;
         g_autofree char *answer = record_copy(reads->record, row->result_data);
-        g_autofree char *first = record_copy(reads->record, row_at(reads, key->row)->result_data);
+        g_autofree char *first = record_copy(reads->record, record_operation_at(reads->record, key->row)->result_data);
         key->differs |= !g_str_equal(answer, first);
         reader->late = reads->world->now + reads->within_ns;
     } else {

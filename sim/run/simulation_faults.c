@@ -355,10 +355,8 @@ static void arm(struct simulation *simulation, uint32_t index, const struct faul
     guint at = find_armed(simulation, index);
     g_array_append_vals(simulation->armed, &(struct armed_fault){index, *fault}, at == simulation->armed->len);
     struct fault *armed = &g_array_index(simulation->armed, struct armed_fault, at).fault;
-    for (size_t i = 0; i < ARRAY_LENGTH(fault->a.bits); i++) {
-        armed->a.bits[i] |= fault->a.bits[i];
-        armed->b.bits[i] |= fault->b.bits[i];
-    }
+    node_set_join(&armed->a, &fault->a);
+    node_set_join(&armed->b, &fault->b);
     simulation->world->strike_watcher = watch_strike;
     simulation->world->strike_watcher_self = simulation;
 }

@@ -2,13 +2,6 @@
 #include "sim/run/simulation_internal.h"
 #include "sim/world/role.h"
 
-static void add_set(struct node_set *set, const struct node_set *more)
-{
-    for (size_t i = 0; i < ARRAY_LENGTH(set->bits); i++) {
-        set->bits[i] |= more->bits[i];
-    }
-}
-
 static void add_node(struct node_set *set, uint32_t node)
 {
     if (node != NODE_NONE) {
@@ -135,7 +128,7 @@ static struct node_set resolve(const struct simulation *simulation, const struct
     for (uint32_t i = 0; i < targets->count; i++) {
         if (targets->items[i].drawn == 0) {
             struct node_set set = resolve_one(simulation, &targets->items[i], random);
-            add_set(&all, &set);
+            node_set_join(&all, &set);
         }
     }
     return all;
@@ -195,7 +188,7 @@ static void add_drawn(struct simulation *simulation, uint32_t index, const struc
     for (uint32_t i = 0; i < targets->count; i++) {
         if (targets->items[i].drawn > 0) {
             struct node_set drawn = draw(simulation, index, &targets->items[i], set, other);
-            add_set(set, &drawn);
+            node_set_join(set, &drawn);
         }
     }
 }
@@ -208,7 +201,7 @@ static void add_rest(const struct simulation *simulation, const struct targets *
         if (kind == SELECT_REST || kind == SELECT_REST_OF_SERVERS) {
             struct node_set all = kind == SELECT_REST ? role_all(simulation->world) : role_servers(simulation->world);
             struct node_set rest = role_except(&all, other);
-            add_set(set, &rest);
+            node_set_join(set, &rest);
         }
     }
 }
@@ -241,7 +234,7 @@ uint32_t simulation_resolve_in_order(struct simulation *simulation, uint32_t ind
         struct node_set set = selector->drawn > 0 ? draw(simulation, index, selector, &named, &nobody)
                                                   : resolve_one(simulation, selector, &simulation->randoms[index]);
         set = role_except(&set, &named);
-        add_set(&named, &set);
+        node_set_join(&named, &set);
         for (uint32_t node = node_set_next(&set, 0); node != NODE_NONE; node = node_set_next(&set, node + 1)) {
             nodes[count++] = node;
         }

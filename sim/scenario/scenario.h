@@ -1,14 +1,14 @@
 /* scenario.h -- The scenario language: what an ensemble lives through, in lines readable aloud.
  *
  * One statement per line, `#` starts a comment, words are strict: an unknown one is an error "file:line:column: ..." with the nearest
- * known word.  docs/reference/scenarios.md is the reference, made from the same tables as the parser (scenario_reference()).
+ * known word.  docs/reference/scenarios.md is the reference, made from the same tables as the parser.
  *
  * The seed draws what the text leaves open: `5..30s` is a quantity in that range, `choose a|b|c` one of the words.  Each line
  * draws from a stream of its own, named by its text, so that adding a line leaves the draws of the others as they were.  All
  * alternatives are checked whatever the seed.
  *
  * Memory: one struct, freed with scenario_free(); plain data besides.
- * Limits: scenario_reference() lists them; going over one is an error of the text.
+ * Limits: the reference lists them; going over one is an error of the text.
  */
 #ifndef SIM_SCENARIO_SCENARIO_H
 #define SIM_SCENARIO_SCENARIO_H
@@ -282,7 +282,6 @@ const char *scenario_fault_value(enum fault_kind kind);
 /* Appends a space and the fault's value as a scenario writes it; nothing if it takes none. */
 void scenario_fault_print_value(GString *out, const struct fault *fault);
 
-/* The reference of the language as Markdown, in one new string. */
-char *scenario_reference(void);
+bool scenario_expects_violation(const struct scenario *scenario);
 
 #endif

@@ -137,3 +137,13 @@ void scenario_parse_expect(struct scenario_line *line, struct scenario *scenario
     }
     g_array_append_val(scenario->expectations, expectation);
 }
+
+bool scenario_expects_violation(const struct scenario *scenario)
+{
+    for (guint i = 0; i < scenario->expectations->len; i++) {
+        if (g_array_index(scenario->expectations, struct expectation, i).kind == EXPECT_VIOLATED) {
+            return true;
+        }
+    }
+    return false;
+}

@@ -23,11 +23,6 @@ static duration_ns init_limit_of(const struct clockwork *clockwork, uint32_t nod
     return NS_PER_MS * config->tick_ms * config->init_limit_ticks;
 }
 
-static bool is_simulated_server(const struct world *world, uint32_t node)
-{
-    return world->nodes[node].kind == NODE_SERVER && !world_is_foreign(world, node);
-}
-
 /* An empty disk gets only the snapshot of the empty tree, and perhaps an accepted epoch. */
 static bool holds_data(const struct disk *disk)
 {
@@ -79,7 +74,7 @@ static void miss_limit(struct clockwork *clockwork, uint32_t node, enum data_wor
 duration_ns clockwork_data_boot(struct clockwork *clockwork, uint32_t node)
 {
     const struct data_times *times = &clockwork->config.data;
-    if (!times->is_on || !is_simulated_server(clockwork->world, node) ||
+    if (!times->is_on || !world_keeps_disk(clockwork->world, node) ||
         !holds_data(&clockwork->world->nodes[node].disk)) {
         return 0;
     }
@@ -104,7 +99,7 @@ static duration_ns write_as_leader(struct clockwork *clockwork, uint32_t node)
 duration_ns clockwork_data_disk(struct clockwork *clockwork, uint32_t node, const struct disk_operation *operation)
 {
     struct data_progress *data = &clockwork->nodes[node].data;
-    if (data->is_first_start || !is_simulated_server(clockwork->world, node)) {
+    if (data->is_first_start || !world_keeps_disk(clockwork->world, node)) {
         data->is_first_start &= operation->file.kind != FILE_CURRENT_EPOCH;
         return 0;
     }
@@ -152,8 +147,7 @@ bool clockwork_data_begin_sync(struct clockwork *clockwork, uint32_t link, uint3
     struct quorum_packet packet;
     size_t length;
     if (of->channel != CHANNEL_QUORUM || link % 2 == 0 || data->is_first_start || data->serial == of->serial ||
-        !is_simulated_server(world, learner) || !is_simulated_server(world, leader) ||
-        head->length != BARE_PACKET_OCTETS ||
+        !world_keeps_disk(world, learner) || !world_keeps_disk(world, leader) || head->length != BARE_PACKET_OCTETS ||
         packet_find(head->octets, head->length, BARE_PACKET_OCTETS, &packet, &length) != DECODE_COMPLETE ||
         (packet.type != PACKET_SNAP && packet.type != PACKET_TRUNC)) {
         return false;

@@ -332,16 +332,6 @@ uint32_t role_one_of(const struct node_set *set, struct random *random)
     return node;
 }
 
-uint32_t role_named(const struct world *world, const char *name)
-{
-    for (uint32_t i = 0; i < world->node_count; i++) {
-        if (strcmp(world->nodes[i].name, name) == 0) {
-            return i;
-        }
-    }
-    return NODE_NONE;
-}
-
 bool role_is_shut_out(const struct world *world, uint32_t node)
 {
     uint32_t leader = role_leader(world);

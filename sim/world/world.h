@@ -57,6 +57,13 @@ static inline void node_set_remove(struct node_set *set, uint32_t node)
     set->bits[node / 64] &= ~(UINT64_C(1) << node % 64);
 }
 
+static inline void node_set_join(struct node_set *set, const struct node_set *more)
+{
+    for (size_t i = 0; i < ARRAY_LENGTH(set->bits); i++) {
+        set->bits[i] |= more->bits[i];
+    }
+}
+
 uint32_t node_set_count(const struct node_set *set);
 
 /* The first member from that index on; NODE_NONE: there is none. */
@@ -181,7 +188,6 @@ enum world_event_kind {
     EVENT_WAKE_UP,         /* node; subject: position in its wake-ups */
     EVENT_BOOT,            /* node: a process that is down starts */
 };
-#define WORLD_EVENT_KIND_COUNT 8
 
 struct world_event {
     enum world_event_kind kind;
@@ -190,8 +196,6 @@ struct world_event {
     uint32_t more; /* of EVENT_DELIVER: so many segments behind the head come with it, as one input; all have octets */
     struct deadline deadline;
 };
-
-const char *world_event_kind_name(enum world_event_kind kind);
 
 /* What became possible or changed during the last perform or fault, besides the stepped node's own deadlines and tasks. */
 enum fresh_kind {
@@ -410,7 +414,6 @@ void world_kill(struct world *world, uint32_t node, enum loss loss); /* LIFE_UP 
 void world_pause(struct world *world, uint32_t node);
 void world_resume(struct world *world, uint32_t node);
 void world_reset_connection(struct world *world, uint32_t connection); /* both ends learn that it is gone */
-void world_reset_between(struct world *world, uint32_t a, uint32_t b);
 /* TCP sends now what was lost.  By itself it would wait for up to as long again as the way was cut. */
 void world_try_links_again(struct world *world);
 void world_path_changed(struct world *world, uint32_t from, uint32_t to); /* after a change of network_path() */

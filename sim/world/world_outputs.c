@@ -82,18 +82,6 @@ void world_try_links_again(struct world *world)
     }
 }
 
-void world_reset_between(struct world *world, uint32_t a, uint32_t b)
-{
-    for (uint32_t i = 0; i < world->network.count; i++) {
-        const struct connection *of = &world->network.connections[i];
-        uint32_t from = of->ends[0].node;
-        uint32_t to = of->ends[1].node;
-        if (of->serial != 0 && ((from == a && to == b) || (from == b && to == a))) {
-            world_reset_connection(world, i);
-        }
-    }
-}
-
 void world_path_changed(struct world *world, uint32_t from, uint32_t to)
 {
     for (uint32_t i = 0; i < world->network.count; i++) {

@@ -344,26 +344,3 @@ void world_perform(struct world *world, const struct world_event *event)
         break;
     }
 }
-
-const char *world_event_kind_name(enum world_event_kind kind)
-{
-    switch (kind) {
-    case EVENT_DELIVER:
-        return "deliver";
-    case EVENT_CONNECT_TIMEOUT:
-        return "connect-timeout";
-    case EVENT_DEADLINE:
-        return "deadline";
-    case EVENT_DISK:
-        return "disk";
-    case EVENT_TASK:
-        return "task";
-    case EVENT_REQUEST:
-        return "request";
-    case EVENT_WAKE_UP:
-        return "wake-up";
-    case EVENT_BOOT:
-        return "boot";
-    }
-    return "?";
-}

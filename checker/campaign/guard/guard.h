@@ -193,7 +193,6 @@ void guard_run(struct guard *guard);
 /* Fills `targets` and `compared` from the scenarios and folders, or from the library if there are none. */
 bool guard_plan(struct guard *guard, char **names, GError **error);
 void guard_target_free(gpointer target);
-bool guard_expects_violation(const struct scenario *scenario);
 
 /* ---- shares.c ---- */
 

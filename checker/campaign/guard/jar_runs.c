@@ -51,7 +51,7 @@ static bool is_too_long(const struct guard_target *target, uint64_t seed)
 
 static void note_run(const struct scenario *scenario, const struct record *record, GString *out)
 {
-    if (guard_expects_violation(scenario)) {
+    if (scenario_expects_violation(scenario)) {
         answer_write_note(out, JAR_EXPECTS_VIOLATION, NULL, 0);
     }
     for (guint i = 0; i < record->warnings->len; i++) {

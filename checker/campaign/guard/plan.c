@@ -99,16 +99,6 @@ static bool is_in_folder(const char *path, const char *name)
     return strcmp(last, name) == 0;
 }
 
-bool guard_expects_violation(const struct scenario *scenario)
-{
-    for (guint i = 0; i < scenario->expectations->len; i++) {
-        if (g_array_index(scenario->expectations, struct expectation, i).kind == EXPECT_VIOLATED) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static enum guard_part part_of(const char *path, const struct scenario *scenario)
 {
     g_autofree char *name = g_path_get_basename(path);
@@ -146,7 +136,8 @@ static void add_scenario(struct planning *planning, const char *path, const stru
 {
     struct guard *guard = planning->guard;
     struct guard_target *target = target_new(guard, part_of(path, scenario), path, scenario);
-    bool is_reproduced = target->is_of_library && target->part == PART_SCENARIOS && guard_expects_violation(scenario);
+    bool is_reproduced =
+        target->is_of_library && target->part == PART_SCENARIOS && scenario_expects_violation(scenario);
     if (is_reproduced) {
         struct guard_target *reproduction = target_new(guard, PART_SCENARIOS, path, scenario);
         reproduction->is_reproduction = true;
@@ -156,7 +147,7 @@ static void add_scenario(struct planning *planning, const char *path, const stru
         keep_if_wanted(guard, reproduction);
     }
     /* Such a violation may vanish with any change of timing, and that would be no harm. */
-    if (guard_expects_violation(scenario) && !target->removes_flaws) {
+    if (scenario_expects_violation(scenario) && !target->removes_flaws) {
         if (!planning->is_library && !is_reproduced) {
             guard_gap(guard, GAP_LEFT_OUT, STATUS_AS_EXPECTED, "%s was left out, because it expects a violation", path);
         }

@@ -141,8 +141,6 @@ bool search_counts_choices(const struct search *search);
 uint32_t search_states(const struct search *search);
 uint32_t search_frontier(const struct search *search); /* states or walks that wait */
 uint64_t search_memory(const struct search *search);   /* octets */
-/* About how probable it is that two different node states were taken for one: all else is compared in full. */
-double search_collision_chance(const struct search *search);
 void search_counts(const struct search *search, struct search_counts *counts);
 void search_tour(const struct search *search, struct search_tour *tour);
 const struct search_violation *search_violation(const struct search *search); /* NULL: none */

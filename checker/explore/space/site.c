@@ -248,7 +248,5 @@ void sites_counts(const struct sites *sites, struct sites_counts *counts)
         .steps = rows_count(sites->memo),
         .remembered = atomic_load(&sites->tally->remembered) + sites->remembered,
         .run = atomic_load(&sites->tally->run) + sites->run,
-        .image_octets = chunks_octets(sites->images),
-        .image_octets_plain = chunks_octets_plain(sites->images),
     };
 }

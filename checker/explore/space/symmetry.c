@@ -186,11 +186,6 @@ const struct renaming *symmetry_renaming(const struct symmetry *symmetry, uint32
     return &symmetry->exchanges[number].renaming;
 }
 
-uint64_t symmetry_faces(const struct symmetry *symmetry)
-{
-    return intern_count(symmetry->faces);
-}
-
 /* ---- one thing under another name: INTERN_NONE when memory is exhausted ------------------------------------------ */
 
 static uint32_t rename_site(struct symmetry *symmetry, uint32_t id, const struct renaming *renaming)

@@ -44,7 +44,4 @@ bool symmetry_key(struct symmetry *symmetry, const uint32_t *vector, uint32_t *k
 /* The world as it would be under that permutation, sites by their faces: for tests.  False when memory is exhausted. */
 bool symmetry_rename(struct symmetry *symmetry, const uint32_t *vector, uint32_t number, uint32_t *renamed);
 
-/* How many faces there are: they are told apart as sites are. */
-uint64_t symmetry_faces(const struct symmetry *symmetry);
-
 #endif

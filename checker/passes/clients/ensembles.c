@@ -127,12 +127,6 @@ static GHashTable *apply(GHashTable *before, const char *request)
     return lines;
 }
 
-static char *text_of_octets(const struct history *history, struct pool_text text)
-{
-    struct bytes octets = record_octets(history->record, text);
-    return g_strndup(bytes_size(octets) == 0 ? "" : (const char *)octets.data, bytes_size(octets));
-}
-
 struct reconfiguration {
     zxid_t version;
     int32_t operation; /* that asked for it, or NO_INDEX */
@@ -202,7 +196,7 @@ static void follow_reconfigurations(struct ensembles *self)
         const struct reconfiguration *made = &g_array_index(all, struct reconfiguration, i);
         struct ensemble next = {.version = made->version};
         if (made->operation != NO_INDEX) {
-            char *request = text_of_octets(self->history, operation_at(self->history, made->operation)->data);
+            char *request = record_copy(self->history->record, operation_at(self->history, made->operation)->data);
             GHashTable *before = g_array_index(self->known, struct ensemble, self->known->len - 1).lines;
             next.lines = *request == '\0' ? NULL : apply(before, request);
             g_free(request);
@@ -253,7 +247,7 @@ static void report(struct history *history, guint operation, const char *text, c
 static void judge(struct ensembles *self, guint operation)
 {
     const struct operation_row *row = operation_at(self->history, operation);
-    char *text = text_of_octets(self->history, row->result_data);
+    char *text = record_copy(self->history->record, row->result_data);
     zxid_t version = version_in(text);
     const struct ensemble *seen = ensemble_at(self, version), *least = ensemble_at(self, row->zxid);
     bool is_first = seen->version == 0;
@@ -277,7 +271,7 @@ static bool learn_first(struct ensembles *self)
     for (guint i = 0; i < self->history->record->operations->len && first.lines == NULL; i++) {
         const struct operation_row *row = operation_at(self->history, i);
         if (shows_ensemble(self->history, row)) {
-            char *text = text_of_octets(self->history, row->result_data);
+            char *text = record_copy(self->history->record, row->result_data);
             first.lines = zxid_counter(version_in(text)) == 0 ? new_lines(text) : NULL;
             is_seen = true;
             g_free(text);

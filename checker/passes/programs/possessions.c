@@ -35,11 +35,6 @@ struct inventory {
     GHashTable *had[HABIT_WRITERS], *lost[HABIT_WRITERS]; /* key -> struct holding_change, of the getting */
 };
 
-static const struct operation_row *operation_of(const struct record *record, int64_t index)
-{
-    return &g_array_index(record->operations, struct operation_row, index);
-}
-
 static void add(struct inventory *self, struct holding_change change)
 {
     g_array_append_val(self->changes, change);
@@ -74,9 +69,9 @@ static void read_servers(struct inventory *self)
 static void read_write(struct inventory *self, guint index)
 {
     const struct record *record = self->record;
-    const struct operation_row *row = operation_of(record, index);
+    const struct operation_row *row = record_operation_at(record, index);
     int64_t whole = row->parent == 0 ? index : row->parent - 1;
-    const struct operation_row *request = operation_of(record, whole);
+    const struct operation_row *request = record_operation_at(record, whole);
     struct holding_change change = {
         request->invoked_ns, request->invoked_seq, HABIT_EPHEMERALS, GETS, row->client, index, request->session, NULL};
     if (opcode_is_create(row->opcode) && (row->flags == MODE_EPHEMERAL || row->flags == MODE_EPHEMERAL_SEQUENTIAL) &&
@@ -99,7 +94,7 @@ static void read_operations(struct inventory *self)
     const struct record *record = self->record;
     g_autofree bool *is_for_one_wait = g_new0(bool, record->nodes->len + 1);
     for (guint i = 0, next = 0; i < record->operations->len; i++) {
-        const struct operation_row *row = operation_of(record, i);
+        const struct operation_row *row = record_operation_at(record, i);
         for (; next < record->observations->len; next++) {
             const struct observation_row *fact = &g_array_index(record->observations, struct observation_row, next);
             if (fact->seq > row->invoked_seq) {
@@ -251,7 +246,7 @@ static void count_writer(const struct record *record, int32_t node, struct perio
     struct loss_of_possession last = {node, -1, 0};
     int64_t gap_ns = 0;
     for (guint i = 0; i < record->operations->len; i++) {
-        const struct operation_row *row = operation_of(record, i);
+        const struct operation_row *row = record_operation_at(record, i);
         if (row->client == node && row->parent == 0 && operation_is_write(row) && row->opcode != OP_CLOSE_SESSION &&
             row->outcome == OUTCOME_OK && row->returned_ns <= period.until_ns) {
             gap_ns = MAX(gap_ns, row->returned_ns - MAX(last.time_ns, period.from_ns));

@@ -27,11 +27,6 @@ struct connecting {
     int64_t now_ns;
 };
 
-static const struct node_row *node_at(const struct record *record, guint node)
-{
-    return &g_array_index(record->nodes, struct node_row, node);
-}
-
 /* ---- who forms a quorum ---- */
 
 static bool add_group(struct connecting *self, uint64_t servers, int count, uint32_t needed)
@@ -75,14 +70,14 @@ static bool list_groups(struct connecting *self, const struct bound_rule *rule)
     }
     bool ok = true;
     guint next = 0;
-    while (ok && next < record->nodes->len && !node_at(record, next)->is_server) {
+    while (ok && next < record->nodes->len && !record_node_at(record, next)->is_server) {
         ok = add_role(self, rule, is_asked, &next);
     }
     g_free(is_asked);
     uint64_t voters = 0;
     int count = 0;
     for (; next < record->nodes->len; next++) {
-        bool votes = node_at(record, next)->is_server && !node_at(record, next)->is_observer;
+        bool votes = record_node_at(record, next)->is_server && !record_node_at(record, next)->is_observer;
         voters |= votes ? self->machines[next].bit : 0;
         count += votes;
     }
@@ -220,7 +215,7 @@ GPtrArray *connected_stretches(const struct history *history, const struct bound
                               .machines = g_new0(struct machine, record->nodes->len + 1),
                               .stretches = g_ptr_array_new_with_free_func((GDestroyNotify)g_array_unref)};
     for (guint node = 0; node < record->nodes->len; node++) {
-        int64_t id = node_at(record, node)->server;
+        int64_t id = record_node_at(record, node)->server;
         self.machines[node] = (struct machine){.bit = quorum_bit(id), .condition = {UINT64_MAX, UINT64_MAX, true, 0}};
         self.by_id[quorum_bit(id) == 0 ? 0 : id] = &self.machines[node];
         g_ptr_array_add(self.stretches, g_array_new(FALSE, FALSE, sizeof(struct stretch)));

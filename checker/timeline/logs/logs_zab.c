@@ -27,11 +27,6 @@ struct zab_reader {
     const struct observation_row *row; /* that is being read */
 };
 
-static const struct observation_row *observation_row_at(const struct record *record, guint row)
-{
-    return &g_array_index(record->observations, struct observation_row, row);
-}
-
 /* ---- columns ---- */
 
 /* A zxid with the counter 0 begins an epoch, and is no transaction. */
@@ -40,7 +35,7 @@ static void find_columns(struct logs *logs)
     GArray *zxids = logs->zxids;
     guint count = 0;
     for (guint i = 0; i < logs->record->observations->len; i++) {
-        const struct observation *said = &observation_row_at(logs->record, i)->observation;
+        const struct observation *said = &record_observation_at(logs->record, i)->observation;
         bool is_named = said->type == OBSERVE_PROPOSED || said->type == OBSERVE_DELIVERED ||
                         said->type == OBSERVE_RECOVERED || said->type == OBSERVE_SNAPSHOT_LOADED;
         if (is_named && said->any_zxid.zxid > 0 && zxid_counter(said->any_zxid.zxid) != 0) {
@@ -376,7 +371,7 @@ static GArray *inputs_of(const struct record *record)
     GArray *inputs = g_array_new(FALSE, FALSE, sizeof(struct log_input));
     int64_t zxid;
     for (guint i = 0; i < record->observations->len; i++) {
-        logs_add_input(inputs, observation_row_at(record, i)->seq, OBSERVATION, i);
+        logs_add_input(inputs, record_observation_at(record, i)->seq, OBSERVATION, i);
     }
     for (guint i = 0; i < record->faults->len; i++) {
         logs_add_input(inputs, g_array_index(record->faults, struct fault_row, i).seq, FAULT, i);
@@ -402,7 +397,7 @@ static void take_input(struct zab_reader *reader, const struct log_input *input)
     struct logs *logs = reader->logs;
     const struct record *record = logs->record;
     if (input->table == OBSERVATION) {
-        const struct observation_row *row = observation_row_at(record, input->row);
+        const struct observation_row *row = record_observation_at(record, input->row);
         logs->now_ns = row->time_ns;
         if (logs->nodes[row->node].has_log) {
             reader->row = row;
@@ -439,7 +434,7 @@ void logs_read_zab(struct logs *logs)
         logs->nodes[i].has_log = false;
     }
     for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = observation_row_at(record, i);
+        const struct observation_row *row = record_observation_at(record, i);
         logs->nodes[row->node].has_log |= row->observation.type == OBSERVE_RECOVERED;
     }
     GArray *inputs = inputs_of(record);

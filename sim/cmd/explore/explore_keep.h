@@ -12,7 +12,6 @@
 struct keep_options {
     char *checkpoint, *every, *resume, *spill;
     char **command; /* as it was given: to be said again */
-    uint64_t every_ns;
 };
 
 /* Appends the entries that fill the texts, and returns the table. */

@@ -35,11 +35,6 @@ static void add_pooled(GString *out, const char *key, const struct record *recor
     json_bytes(out, key, bytes.data, bytes_size(bytes));
 }
 
-static const struct verdict_row *verdict_at(const struct record *record, guint index)
-{
-    return &g_array_index(record->verdicts, struct verdict_row, index);
-}
-
 void report_json_verdicts(GString *out, const struct record *record)
 {
     answer_write_checks(out, record, json_finding);
@@ -256,7 +251,7 @@ static void add_table(GString *out, const struct record *record, bool is_verbose
     bool has_heading = false;
     guint holding = 0;
     for (guint i = 0; i < record->verdicts->len; i++) {
-        const struct verdict_row *row = verdict_at(record, i);
+        const struct verdict_row *row = record_verdict_at(record, i);
         if (row->checked == 0 && row->verdict != VERDICT_VIOLATED && !(is_verbose && is_about_run(record, row))) {
             continue;
         }
@@ -300,7 +295,7 @@ static void add_idle(GString *out, const struct record *record)
     g_autoptr(GString) names = g_string_new(NULL);
     guint idle = 0;
     for (guint i = 0; i < record->verdicts->len; i++) {
-        const struct verdict_row *row = verdict_at(record, i);
+        const struct verdict_row *row = record_verdict_at(record, i);
         g_autofree char *name = record_copy(record, row->guarantee);
         if (row->verdict == VERDICT_HOLDS && row->checked == 0 && (!is_own || own_protocol_has_guarantee(name))) {
             g_string_append_printf(names, "%s%s", idle++ == 0 ? "" : " and ", name);

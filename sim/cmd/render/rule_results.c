@@ -5,11 +5,6 @@
 
 #define NAME_COLUMNS_LEAST 30 /* as in the table of guarantees */
 
-static const struct verdict_row *rule_at(const struct record *record, guint index)
-{
-    return &g_array_index(record->rules, struct verdict_row, index);
-}
-
 static const struct sometimes_row *sometimes_at(const struct record *record, guint index)
 {
     return &g_array_index(record->sometimes, struct sometimes_row, index);
@@ -18,7 +13,7 @@ static const struct sometimes_row *sometimes_at(const struct record *record, gui
 /* Expectations come after the other rules.  They have their own table, at the top. */
 static bool is_listed(const struct record *record, guint index)
 {
-    g_autofree char *name = record_copy(record, rule_at(record, index)->guarantee);
+    g_autofree char *name = record_copy(record, record_rule_at(record, index)->guarantee);
     return !expectation_is_named(name);
 }
 
@@ -26,7 +21,7 @@ static int width_of_names(const struct record *record)
 {
     int width = NAME_COLUMNS_LEAST;
     for (guint i = 0; i < record->rules->len; i++) {
-        width = MAX(width, is_listed(record, i) ? rule_at(record, i)->guarantee.length : 0);
+        width = MAX(width, is_listed(record, i) ? record_rule_at(record, i)->guarantee.length : 0);
     }
     for (guint i = 0; i < record->sometimes->len; i++) {
         width = MAX(width, sometimes_at(record, i)->line.length);
@@ -41,7 +36,7 @@ void rule_results_table(GString *out, const struct record *record)
         g_string_append_printf(out, "\n%-*s %-10s %10s\n", width, "rule", "verdict", "checked");
     }
     for (guint i = 0; i < record->rules->len && is_listed(record, i); i++) {
-        const struct verdict_row *row = rule_at(record, i);
+        const struct verdict_row *row = record_rule_at(record, i);
         g_autofree char *name = record_copy(record, row->guarantee);
         bool is_idle = row->verdict == VERDICT_HOLDS && row->checked == 0;
         g_string_append_printf(out, "%-*s %-11s %9" G_GINT64_FORMAT "\n", width, name,

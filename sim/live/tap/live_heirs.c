@@ -25,12 +25,6 @@ struct search {
     GHashTable *writes;     /* "client path" of what owners wrote */
 };
 
-static char *text_of(const struct record *record, struct pool_text text)
-{
-    struct bytes octets = record_octets(record, text);
-    return g_strndup((const char *)octets.data, bytes_size(octets));
-}
-
 static const struct session_row *session_at(const struct record *record, guint index)
 {
     return &g_array_index(record->sessions, struct session_row, index);
@@ -39,7 +33,7 @@ static const struct session_row *session_at(const struct record *record, guint i
 /* "127.0.0.1" of "client-1 (127.0.0.1:50248)"; "" for simulated clients. */
 static char *host_of(const struct record *record, int32_t client)
 {
-    char *name = text_of(record, g_array_index(record->nodes, struct node_row, client).name);
+    char *name = record_copy(record, g_array_index(record->nodes, struct node_row, client).name);
     const char *begin = strchr(name, '('), *end = strrchr(name, ':');
     char *host = begin == NULL || end == NULL ? g_strdup("") : g_strndup(begin + 1, (gsize)(end - begin - 1));
     g_free(name);
@@ -49,7 +43,7 @@ static char *host_of(const struct record *record, int32_t client)
 /* "ann" of "ann (127.0.0.1:50248)"; "" if nobody named it. */
 static char *given_name_of(const struct record *record, int32_t client)
 {
-    char *name = text_of(record, g_array_index(record->nodes, struct node_row, client).name);
+    char *name = record_copy(record, g_array_index(record->nodes, struct node_row, client).name);
     const char *end = strchr(name, ' ');
     char *given =
         end == NULL || g_str_has_prefix(name, "client-") ? g_strdup("") : g_strndup(name, (gsize)(end - name));
@@ -118,7 +112,7 @@ static void warn(const struct search *search, const struct operation_row *row, c
     char *names[3];
     const int32_t who[] = {heir->heir_of, row->client, old->taken_by};
     for (size_t i = 0; i < ARRAY_LENGTH(who); i++) {
-        names[i] = text_of(search->record, g_array_index(search->record->nodes, struct node_row, who[i]).name);
+        names[i] = record_copy(search->record, g_array_index(search->record->nodes, struct node_row, who[i]).name);
     }
     record_warn(search->record, WARNING_REPORT,
                 "the session of %s expired; its program, now %s, still wrote %s at %.3f s as if it "
@@ -167,7 +161,7 @@ void live_heirs_warn(struct record *record)
         if (row->outcome != OUTCOME_OK || !(is_create || row->opcode == OP_SET_DATA || row->opcode == OP_DELETE)) {
             continue;
         }
-        char *path = text_of(record, row->path);
+        char *path = record_copy(record, row->path);
         if (is_create && row->flags == MODE_EPHEMERAL) {
             g_ptr_array_add(paths, path);
             create_ephemeral(&search, row, path);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "protocol/base/types.h"
+#include "protocol/wire/jute.h"
 #include "protocol/wire/op.h"
 
 #define LENGTH_OCTETS 4U
@@ -17,11 +18,6 @@ struct range {
     uint64_t begin, end; /* in a frame with its length */
 };
 
-static uint32_t number_at(const uint8_t *octets)
-{
-    return (uint32_t)octets[0] << 24 | (uint32_t)octets[1] << 16 | (uint32_t)octets[2] << 8 | octets[3];
-}
-
 static struct range secret_of(struct secret_scan scans[static 2], bool from_client)
 {
     const struct secret_scan *scan = &scans[!from_client];
@@ -29,12 +25,12 @@ static struct range secret_of(struct secret_scan scans[static 2], bool from_clie
         uint64_t begin = from_client ? PASSWORD_ASKED : PASSWORD_TOLD;
         return (struct range){begin, begin + PASSWORD_OCTETS};
     }
-    uint32_t xid = number_at(scan->head + 4);
+    uint32_t xid = jute_load32(scan->head + 4);
     if (!from_client) {
         bool is_proof = scans[0].has_sasl && xid == scans[0].sasl_xid;
         return (struct range){REPLY_HEAD_OCTETS, is_proof ? UINT64_MAX : REPLY_HEAD_OCTETS};
     }
-    int32_t opcode = (int32_t)number_at(scan->head + 8);
+    int32_t opcode = (int32_t)jute_load32(scan->head + 8);
     if (opcode == OP_SASL) {
         scans[0].has_sasl = true;
         scans[0].sasl_xid = xid;
@@ -46,7 +42,7 @@ static struct range secret_of(struct secret_scan scans[static 2], bool from_clie
 static size_t take_head(struct secret_scan *scan, const uint8_t *octets, size_t length)
 {
     size_t wanted = scan->at < LENGTH_OCTETS ? LENGTH_OCTETS : SECRET_HEAD_OCTETS;
-    size_t frame = scan->at < LENGTH_OCTETS ? wanted : number_at(scan->head) + LENGTH_OCTETS;
+    size_t frame = scan->at < LENGTH_OCTETS ? wanted : jute_load32(scan->head) + LENGTH_OCTETS;
     size_t taken = MIN(MIN(wanted, frame) - scan->at, length);
     memcpy(scan->head + scan->at, octets, taken);
     return taken;
@@ -55,7 +51,7 @@ static size_t take_head(struct secret_scan *scan, const uint8_t *octets, size_t 
 static size_t take_rest(struct secret_scan scans[static 2], bool from_client, uint8_t *octets, size_t length)
 {
     const struct secret_scan *scan = &scans[!from_client];
-    size_t taken = MIN(number_at(scan->head) + LENGTH_OCTETS - scan->at, length);
+    size_t taken = MIN(jute_load32(scan->head) + LENGTH_OCTETS - scan->at, length);
     struct range secret = secret_of(scans, from_client);
     uint64_t begin = MAX(secret.begin, scan->at), end = MIN(secret.end, scan->at + taken);
     if (begin < end) {
@@ -76,7 +72,7 @@ void secret_blank(struct secret_scan scans[static 2], bool from_client, uint8_t 
         if (scan->at < LENGTH_OCTETS) {
             continue;
         }
-        uint32_t frame = number_at(scan->head);
+        uint32_t frame = jute_load32(scan->head);
         scan->is_opaque = frame > FRAME_OCTETS_MAX;
         if (scan->at == (uint64_t)frame + LENGTH_OCTETS) {
             scan->at = 0;

@@ -5,6 +5,7 @@
 
 #include "protocol/node.h"
 #include "protocol/wire/op.h"
+#include "sim/record/record_names.h"
 #include "sim/world/fault.h"
 #include "tests/support/history_text/history_draft.h"
 #include "tests/support/history_text/history_operation.h"
@@ -500,7 +501,7 @@ static void read_expectation(struct draft *draft, struct history_expectation *al
         return;
     }
     for (expected->verdict = VERDICT_HOLDS; expected->verdict <= VERDICT_UNKNOWN; expected->verdict++) {
-        if (strcmp(verdict_name(expected->verdict), word) == 0) {
+        if (strcmp(record_verdict_name((int32_t)expected->verdict), word) == 0) {
             return;
         }
     }

@@ -6,6 +6,7 @@
 #include "checker/guarantee.h"
 #include "checker/passes/check_all.h"
 #include "checker/shrink/signature.h"
+#include "sim/record/record_names.h"
 #include "tests/support/history_text/history_text.h"
 #include "tests/support/test.h"
 
@@ -22,10 +23,11 @@ static char *judge(const struct history_expectation *expected, const struct verd
 {
     enum verdict want = expected->given ? expected->verdict : VERDICT_HOLDS;
     if (expected->nothing && (got->checked != 0 || got->verdict != VERDICT_HOLDS)) {
-        return g_strdup_printf("want nothing to check, got %s", verdict_name(got->verdict));
+        return g_strdup_printf("want nothing to check, got %s", record_verdict_name((int32_t)got->verdict));
     }
     if (got->verdict != want) {
-        return g_strdup_printf("want %s, got %s", verdict_name(want), verdict_name(got->verdict));
+        return g_strdup_printf("want %s, got %s", record_verdict_name((int32_t)want),
+                               record_verdict_name((int32_t)got->verdict));
     }
     if (expected->given && want == VERDICT_HOLDS && !expected->nothing && got->checked == 0) {
         return g_strdup("want something checked, got nothing");

@@ -217,6 +217,29 @@ static enum want draw(struct random *random)
     return drawn < 970 ? WANT_GENTLE : drawn < 975 ? WANT_HARSH : WANT_BOOT;
 }
 
+static const char *world_event_kind_name(enum world_event_kind kind)
+{
+    switch (kind) {
+    case EVENT_DELIVER:
+        return "deliver";
+    case EVENT_CONNECT_TIMEOUT:
+        return "connect-timeout";
+    case EVENT_DEADLINE:
+        return "deadline";
+    case EVENT_DISK:
+        return "disk";
+    case EVENT_TASK:
+        return "task";
+    case EVENT_REQUEST:
+        return "request";
+    case EVENT_WAKE_UP:
+        return "wake-up";
+    case EVENT_BOOT:
+        return "boot";
+    }
+    return "?";
+}
+
 static bool perform_one(struct start *start, struct random *random)
 {
     struct world_event events[CLUSTER_EVENTS_MAX];

@@ -280,6 +280,16 @@ static const struct application_calls client_calls = {
 
 /* ---- commands ---- */
 
+static uint32_t role_named(const struct world *world, const char *name)
+{
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        if (strcmp(world->nodes[i].name, name) == 0) {
+            return i;
+        }
+    }
+    return NODE_NONE;
+}
+
 static uint32_t node_of(const struct teller *teller, const char *word)
 {
     char name[16];
@@ -426,6 +436,18 @@ static bool settle_but_disks(struct teller *teller)
             return true;
         }
         cluster_perform(teller->cluster, &events[i]);
+    }
+}
+
+static void world_reset_between(struct world *world, uint32_t a, uint32_t b)
+{
+    for (uint32_t i = 0; i < world->network.count; i++) {
+        const struct connection *of = &world->network.connections[i];
+        uint32_t from = of->ends[0].node;
+        uint32_t to = of->ends[1].node;
+        if (of->serial != 0 && ((from == a && to == b) || (from == b && to == a))) {
+            world_reset_connection(world, i);
+        }
     }
 }
 

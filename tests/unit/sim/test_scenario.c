@@ -8,6 +8,7 @@
 #include "sim/scenario/scenario_datagrams.h"
 #include "sim/scenario/scenario_mistakes.h"
 #include "sim/scenario/scenario_same.h"
+#include "tests/support/scenario_reference.h"
 #include "tests/support/test.h"
 
 static const char *const guarantees[] = {"linearizable-writes", "monotonic-reads", "available-after-heal", NULL};

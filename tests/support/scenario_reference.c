@@ -1,4 +1,5 @@
-/* The reference of the language, written from the tables that the parser uses. */
+#include "tests/support/scenario_reference.h"
+
 #include "protocol/message.h"
 #include "protocol/recipes/recipe.h"
 #include "protocol/server/reconfig/membership.h"
