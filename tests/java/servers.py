@@ -65,6 +65,13 @@ def test_guard_has_the_gaps_that_it_has_without_jars():
         has(text, ": incomplete", f"'{rule}' had nothing to check", "restart server 1")
 
 
+def test_guard_names_a_scenario_that_never_passes():
+    needs(IS_SLOW)
+    name = scenario("servers 1", "clients 1", "script client 1: get /a, at 20s get /b => ok", "run for 2s")
+    has(call(1, "guard", name, "-j1", "--only=scenarios", "--cpu=3s", "--strict", APACHE, "--base", JAR),
+        ": incomplete", "never passed with the new jar")
+
+
 def test_refusals():
     name = scenario(*CALM, "run for 1s")
     has(call(2, "explore", scenario(*CALM, "run for 1s"), APACHE), "cannot be explored")

@@ -147,6 +147,11 @@ void guard_judge_unchecked(struct guard *guard)
     for (guint i = 0; i < guard->targets->len; i++) {
         struct guard_target *target = guard->targets->pdata[i];
         guard_keep_gaps(guard, target, &target->idle);
+        if (!target->is_of_library && target->runs > 0 && target->failed_runs == target->runs) {
+            guard_gap(guard, GAP_UNKNOWN, guard->is_strict ? STATUS_BROKEN : STATUS_AS_EXPECTED,
+                      "%s never passed with the new jar, which may hide what broke; 'zksim run' says why",
+                      target->path);
+        }
     }
 }
 

@@ -64,6 +64,7 @@ struct guard_target {
     unsigned starved;              /* counts the explorations to which a busy machine gave too little time */
     struct check_outcome explored; /* is that of its latest exploration */
     struct check_outcome idle;     /* has what every sweep of it has left with nothing to check */
+    uint64_t failed_runs;          /* with the new jar */
     uint64_t runs, complete, states;
     bool has_checked;
 };

@@ -203,6 +203,7 @@ static void take_runs(struct jar_search *search, const struct campaign_task *tas
         skip_seed(guard, target, runs);
     } else {
         guard_read_jar_run(guard, target, runs->answers[CHANGED]);
+        target->failed_runs += runs->answers[CHANGED]->outcome.failed > 0 && runs->failures[CHANGED]->len > 0;
         suspects_look(guard->jars, target, runs, task->count == RUNS_BOTH);
     }
 }
