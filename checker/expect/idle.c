@@ -65,7 +65,9 @@ static void note_unused_accept(const struct scenario *scenario, struct record *r
         }
         unused |= row->type == OBSERVE_ACCEPTED ? row->accepted.bugs & ~record->shown_bugs : 0;
     }
-    if (unused != 0) {
+    if (unused != 0 && record->shown_bugs == 0) {
+        record_warn_of_line(record, WARNING_NOTE, scenario->accept_line, "no accepted bug showed");
+    } else if (unused != 0) {
         g_autofree char *names = known_bugs_text(unused);
         record_warn_of_line(record, WARNING_NOTE, scenario->accept_line, "these accepted bugs did not show: %s", names);
     }

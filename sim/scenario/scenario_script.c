@@ -496,8 +496,11 @@ void scenario_parse_script(struct scenario_line *line, struct scenario *scenario
     do {
         take_step(line, script);
     } while (line_peek(line) != NULL);
+    int64_t earliest_ns = 0;
     for (uint32_t i = first; i < script->count; i++) {
-        added.last_at_ns = MAX(added.last_at_ns, script_operation_at(script, i)->at_ns);
+        const struct script_operation *operation = script_operation_at(script, i);
+        earliest_ns = MIN(MAX(earliest_ns, operation->at_ns) + operation->wait_ns, SCENARIO_TIME_NS_MAX);
+        added.last_at_ns = operation->opcode == SCRIPT_WAIT ? MAX(added.last_at_ns, operation->at_ns) : earliest_ns;
     }
     added.requests = script->requests - added.requests_before;
     g_array_append_val(scenario->script_lines, added);

@@ -47,6 +47,7 @@ CASES = [
     ("clients 2; at 0s isolate client 1; run for 4s", "workload register clients=1", "workload register"),
     ("clients 2; script client 1: wait 9s; run for 4s", "script client 1: get /a", "script client 2: get /a"),
     ("clients 1; run for 4s", "script client 1: get /a, at 9s get /a", "script client 1: get /a, at 3s get /a"),
+    ("clients 1; run for 4s", "script client 1: get /a, wait 9s, get /a", "script client 1: get /a, wait 9s"),
     (BUSY + "; quiet from 1ms", "always looking leads to elected within 9s",
      "always looking leads to elected within 3s"),
     (BUSY, "expect mutual-exclusion", "expect total-order"),
@@ -100,16 +101,15 @@ def test_two_cases_get_only_a_note():
     needs(IS_SLOW)
     said = run(0, "set accept zk-4394; at 1s configure servers syncLimit=7; at 2s crash server 3 for 1s; run for 4s",
                "--strict", "--apache", JAR)
-    has(said, "never read by server-1, server-2, which", "did not show: zk-4394 (line 1)", "\nas expected")
-    check(call(0, "check", "a.db").count("did not show") == 1, said)
+    has(said, "never read by server-1, server-2, which", "no accepted bug showed (line 1)", "\nas expected")
+    check(call(0, "check", "a.db").count("no accepted bug") == 1, said)
 
 
 def test_accepted_bug_hides_no_gap():
     needs(IS_SLOW)
     lines = Path(TOP, "scenarios/apache/replaced-container.scn").read_text(encoding="utf-8")
-    lines = re.sub(r"(?m)^expect.*|#.*|^title.*", "", lines) + "set accept replaced-container; at 99min crash leader"
-    said = has(run(0, lines, "--apache", JAR), "accepted bug replaced-container", "NOT CHECKED")
-    check("did not show" not in said, said)
+    lines = re.sub(r"(?m)^expect.*|#.*|^title.*", "", lines) + "set accept replaced-container,zk-4394; at 9min crash leader"
+    has(run(0, lines, "--apache", JAR), "accepted bug replaced-container", "NOT CHECKED", "did not show: zk-4394 (")
 
 
 def test_only_a_violation_stands_in_spite_of_gaps():
