@@ -177,8 +177,8 @@ def test_life_lines(folder):
 def test_vain_wait(folder):
     """The picture says what the node waits for, which write it misses, and what hit the server that took that write."""
     needs(IS_SLOW)
-    path = record(folder, "vain", "run", "scenarios/protocols/dynamo-drops-hints.scn", "--seed", "9")
-    check_story(path, ["harm: waits from"], ["kill server-1", "misses cart=3", r"add \d+ 3 -> ok", "read 3 -> nothing"], ["kill"])
+    path = record(folder, "vain", "run", "scenarios/protocols/dynamo-drops-hints.scn", "--seed", "3")
+    check_story(path, ["harm: waits from"], ["kill server-3", "misses cart=3", r"add \d+ 3 -> ok", "read 3 -> 2 86"], ["kill"])
 
 
 def test_crash(folder):

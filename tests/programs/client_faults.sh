@@ -28,6 +28,10 @@ expect 1 'no such request followed' run 'at 1s lose-answer client 1' 'quiet from
 expect 0 'as expected' run 'at 3s expire client 1' "$script ephemeral => ok, at 25s get /a => SESSIONEXPIRED" \
     'script client 2: at 11s get /a => ok, at 16s get /a => NONODE'
 
+# The end of another cut does not save the session.  That cut has had an effect, because it might have lasted longer.
+expect 0 'as expected' run 'at 3s expire client 1' 'at 4s isolate client 1 for 1s' \
+    "$script => ok, at 25s get /a => SESSIONEXPIRED"
+
 expect 1 'changed nothing' run 'at 3s expire leader' "$script"
 expect 2 "did you mean 'setData'" run 'at 1s lose-answer client 1 setdata'
 expect 2 'has no duration' run 'at 1s lose-answer client 1 for 1s'

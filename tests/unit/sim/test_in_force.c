@@ -10,6 +10,9 @@
 #define SERVERS 3U
 #define SIDES 3U
 
+static const char *const guarantees[] = {NULL};
+static const struct scenario_vocabulary words = {.guarantees = guarantees};
+
 struct run {
     struct scenario *scenario;
     struct simulation_options options;
@@ -19,8 +22,6 @@ struct run {
 
 static struct run *start(const char *text, uint64_t seed)
 {
-    static const char *const guarantees[] = {NULL};
-    static const struct scenario_vocabulary words = {.guarantees = guarantees};
     GError *error = NULL;
     struct run *run = g_new(struct run, 1);
     *run = (struct run){scenario_parse("test", text, strlen(text), seed, &words, &error),
@@ -238,12 +239,24 @@ static void chaos_ends_no_fault_of_a_line(void)
     }
 }
 
+/* As `ctl` gives them to `serve`. */
+static void commands_compose_too(void)
+{
+    struct run *run = start("servers 3\nclients 1\nat 1s pause 1 for 2s\nrun for 9s\n", 1);
+    world_at(run, 2000);
+    CHECK(simulation_command(run->simulation, "pause 1 for 3s", &words, NULL));
+    CHECK(world_at(run, 4000)->nodes[0].paused);
+    CHECK(!world_at(run, 5001)->nodes[0].paused);
+    finish(run);
+}
+
 static const struct test_case cases[] = {
     {"after one fault the world is as with the other alone", after_one_fault_the_world_is_as_with_the_other_alone},
     {"other ends leave what they should", other_ends_leave_what_they_should},
     {"a blackhole that outlasts a cut spares newer connections",
      a_blackhole_that_outlasts_a_cut_spares_newer_connections},
     {"chaos ends no fault of a line", chaos_ends_no_fault_of_a_line},
+    {"commands compose too", commands_compose_too},
     {NULL, NULL},
 };
 
