@@ -30,8 +30,10 @@ static void account_for_fault(struct account *account)
     const struct simulation *simulation = account->simulation;
     if (account->faults < simulation->own_faults &&
         simulation_fault_at(simulation, account->faults)->line == account->line->number) {
+        struct fate fate = simulation->fates[account->faults];
+        fate.had_effect |= in_force_has_prolonged(simulation->in_force, account->faults + 1);
         fate_record(account->scenario, account->ensemble, account->line,
-                    simulation_fault_at(simulation, account->faults), &simulation->fates[account->faults]);
+                    simulation_fault_at(simulation, account->faults), &fate);
         account->faults++;
     }
 }

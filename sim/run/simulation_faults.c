@@ -53,7 +53,7 @@ static char *detail_of(const struct simulation *simulation, const struct fault *
 }
 
 /* A drawn fault has no detail.  Returns on how many it had an effect. */
-static uint32_t carry_out(struct simulation *simulation, const struct fault *fault, struct fault_note note, uint64_t id)
+static uint32_t carry_out(struct simulation *simulation, const struct fault *fault, struct fault_note note)
 {
     g_autofree char *detail = note.detail == NULL ? NULL : detail_of(simulation, fault, note.detail);
     reach_note(simulation->reach, fault);
@@ -70,7 +70,6 @@ static uint32_t carry_out(struct simulation *simulation, const struct fault *fau
     } else if (fault->kind == FAULT_DISK_STALL && note.origin == ORIGIN_SCENARIO) {
         simulation->stalled_until = MAX(simulation->stalled_until, simulation->world->now + (uint64_t)fault->value);
     }
-    effects += effects == 0 && in_force_backs_another(simulation->in_force, id);
     if (simulation->options->on_action != NULL && detail != NULL) {
         simulation->options->on_action(simulation->options->on_action_self, detail, effects);
     }
@@ -80,14 +79,14 @@ static uint32_t carry_out(struct simulation *simulation, const struct fault *fau
 /* The ids below WORLD_NODES_MAX are those of the cuts behind `expire`, by client. */
 struct fault_tag simulation_tag(struct simulation *simulation, enum fault_term term)
 {
-    return (struct fault_tag){WORLD_NODES_MAX + simulation->tags++, term};
+    return (struct fault_tag){WORLD_NODES_MAX + simulation->tags++, term, 0};
 }
 
 uint32_t simulation_apply(struct simulation *simulation, const struct fault *fault, struct fault_note note,
                           bool is_triggered, struct fault_tag tag)
 {
     simulation_remember(simulation, fault, is_triggered, in_force_note(simulation->in_force, fault, tag));
-    return carry_out(simulation, fault, note, tag.id);
+    return carry_out(simulation, fault, note);
 }
 
 static uint32_t carry_out_end(struct simulation *simulation, const struct fault *ending, struct fault_note note,
@@ -101,7 +100,7 @@ static uint32_t carry_out_end(struct simulation *simulation, const struct fault 
         g_string_append(text, fault_info(fault->kind)->name);
         scenario_fault_print_value(text, fault);
         const struct fault_note again = {note.origin, .detail = text->str};
-        effects += carry_out(simulation, fault, fault_is_end(fault->kind, fault->value) ? note : again, id);
+        effects += carry_out(simulation, fault, fault_is_end(fault->kind, fault->value) ? note : again);
     }
     return effects;
 }
@@ -153,12 +152,12 @@ void simulation_perform_client_faults(struct simulation *simulation)
     struct fault effect;
     struct fault_note note;
     while (simulation->client_faults != NULL && client_faults_take(simulation->client_faults, &effect, &note)) {
-        struct fault_tag tag = {node_set_next(&effect.a, 0), TERM_OWN};
+        struct fault_tag tag = {node_set_next(&effect.a, 0), TERM_OWN, 0};
         if (effect.kind == FAULT_HEAL) {
             carry_out_end(simulation, &effect, note, tag.id);
         } else {
             in_force_note(simulation->in_force, &effect, tag);
-            carry_out(simulation, &effect, note, tag.id);
+            carry_out(simulation, &effect, note);
         }
     }
 }
@@ -392,6 +391,7 @@ static void begin_rolling_restart(struct simulation *simulation, uint32_t index,
     for (uint32_t i = 0; i < count; i++) {
         struct action action = {.at = at, .source = index, .is_end = true, .ending = {.kind = FAULT_CRASH}};
         action.tag = simulation_tag(simulation, TERM_OWN);
+        action.tag.source = index + 1;
         node_set_add(&action.ending.a, nodes[i]);
         if (i == 0) {
             perform_turn(simulation, &action, is_triggered);
@@ -415,6 +415,7 @@ static void perform_fault(struct simulation *simulation, uint32_t index)
         begin_rolling_restart(simulation, index, is_at_once);
     } else if (simulation_resolve(simulation, index, &fault)) {
         struct fault_tag tag = simulation_tag(simulation, source->lasts.most > 0 ? TERM_OWN : TERM_OPEN);
+        tag.source = index + 1;
         arm(simulation, index, &fault);
         uint32_t effects = fault.kind == FAULT_CONFIGURE ? configure(simulation, &fault.a, source, is_at_once)
                            : fault_replaces_disk((int32_t)fault.kind)

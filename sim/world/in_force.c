@@ -17,6 +17,7 @@ struct in_force {
     const struct world *world;
     GPtrArray *faults; /* struct held, the oldest first */
     size_t words;
+    GHashTable *prolonging; /* the sources of the faults that have outlasted another */
 };
 
 static void free_held(void *held)
@@ -27,13 +28,15 @@ static void free_held(void *held)
 
 struct in_force *in_force_new(const struct world *world)
 {
-    struct in_force force = {world, g_ptr_array_new_with_free_func(free_held), (world->node_count + 63) / 64};
+    struct in_force force = {world, g_ptr_array_new_with_free_func(free_held), (world->node_count + 63) / 64,
+                             g_hash_table_new(NULL, NULL)};
     return g_memdup2(&force, sizeof force);
 }
 
 void in_force_free(struct in_force *force)
 {
     g_ptr_array_unref(force->faults);
+    g_hash_table_unref(force->prolonging);
     g_free(force);
 }
 
@@ -226,23 +229,13 @@ uint64_t in_force_note(struct in_force *force, const struct fault *fault, struct
     return tag.id;
 }
 
-bool in_force_backs_another(const struct in_force *force, uint64_t id)
+bool in_force_has_prolonged(const struct in_force *force, uint32_t source)
 {
-    for (guint i = 0; i + 1 < force->faults->len; i++) {
-        const struct held *other = force->faults->pdata[i], *held = force->faults->pdata[force->faults->len - 1];
-        bool may_back = held->tag.id == id && (held->tag.term != TERM_OPEN || other->tag.term != TERM_OPEN) &&
-                        held->kind != FAULT_BLACKHOLE && hides(other, held, true);
-        for (guint k = 0; may_back && k < held->places->len; k++) {
-            if (holds(other, place_at(held->places, k))) {
-                return true;
-            }
-        }
-    }
-    return false;
+    return g_hash_table_contains(force->prolonging, GUINT_TO_POINTER(source));
 }
 
 /* Returns the places that change when that fault ends, in a new array. */
-static GArray *places_freed(const struct in_force *force, guint index)
+static GArray *places_freed(struct in_force *force, guint index)
 {
     const struct held *held = force->faults->pdata[index];
     GArray *freed = g_array_new(FALSE, FALSE, sizeof(struct node_pair));
@@ -252,6 +245,9 @@ static GArray *places_freed(const struct in_force *force, guint index)
         for (guint i = 0; i < force->faults->len && !is_hidden; i++) {
             const struct held *other = force->faults->pdata[i];
             is_hidden = i != index && hides(other, held, i > index) && holds(other, place);
+            if (is_hidden && other->kind != FAULT_BLACKHOLE) { /* that acts only if it finds a connection */
+                g_hash_table_add(force->prolonging, GUINT_TO_POINTER(other->tag.source));
+            }
         }
         g_array_append_vals(freed, &place, !is_hidden);
     }

@@ -18,6 +18,7 @@ enum fault_term {
 struct fault_tag {
     uint64_t id;
     enum fault_term term;
+    uint32_t source; /* which of the scenario's faults it is, from 1; otherwise 0 */
 };
 
 struct in_force;
@@ -33,8 +34,8 @@ struct fault fault_ending(const struct world *world, const struct fault *fault);
  * own end would do, the id of that fault is returned, and otherwise the tag's. */
 uint64_t in_force_note(struct in_force *force, const struct fault *fault, struct fault_tag tag);
 
-/* Whether the fault that was just noted shares a place with another, and one of them may outlast the other. */
-bool in_force_backs_another(const struct in_force *force, uint64_t id);
+/* Whether a fault of that source has kept a place when another one ended. */
+bool in_force_has_prolonged(const struct in_force *force, uint32_t source);
 
 /* Returns the faults that end this one, in a new array of struct fault. */
 GArray *in_force_end(struct in_force *force, uint64_t id, const struct fault *ending);
