@@ -305,7 +305,9 @@ static bool reduce_settings(struct shrink *shrink)
     for (size_t i = SETTING_COUNT; i-- > SETTING_CLIENTS + 1 && !shrink_is_over(shrink);) {
         GPtrArray *batch = shrink_batch_new();
         bool adds_rare_paths = i == SETTING_RARE_PATHS && shrink->plan->settings.value[i] == 0;
-        if (shrink->plan->settings.given[i] && !setting_is_of_datagrams(i) && !adds_rare_paths) {
+        bool adds_storms = i == SETTING_DAMP_VOTES && shrink->plan->settings.value[i] == 1 &&
+                           shrink->plan->settings.value[SETTING_APACHE] != 0;
+        if (shrink->plan->settings.given[i] && !setting_is_of_datagrams(i) && !adds_rare_paths && !adds_storms) {
             unset(shrink_add_candidate(shrink, batch), i);
         }
         any |= shrink_improve(shrink, batch, shrink_other_seeds(shrink) / 4) >= 0;

@@ -40,6 +40,9 @@ void chaos_settle_for_programs(struct settings *settings);
 /* Replaces chaos_draw_knobs() and chaos_complete_settings() for programs with a client of their own. */
 void chaos_draw_for_programs(uint64_t seed, struct settings *settings, struct chaos_knobs *knobs);
 
+/* Draws dampVotes unless it is given.  Storms of votes cost much time with Apache's server, so few seeds allow them. */
+void chaos_draw_damping(uint64_t seed, struct settings *settings);
+
 /* If there are datagrams, draws their rates, as far as those are not given. */
 void chaos_draw_datagrams(uint64_t seed, struct settings *settings);
 

@@ -1,6 +1,7 @@
 /* Converts between a scenario's settings and the knobs of chaos that stand for them. */
 #include "protocol/base/ensure.h"
 #include "sim/chaos/chaos_fit.h"
+#include "sim/chaos/chaos_plan.h"
 
 #define MS NS_PER_MS
 
@@ -61,6 +62,13 @@ static void complete(struct settings *settings, enum setting setting, int64_t va
         settings->value[setting] = value;
         settings->given[setting] = true;
     }
+}
+
+void chaos_draw_damping(uint64_t seed, struct settings *settings)
+{
+    struct random random;
+    chaos_stream(seed, "chaos votes", &random);
+    complete(settings, SETTING_DAMP_VOTES, random_chance(&random, 7, 8));
 }
 
 void chaos_complete_settings(const struct chaos_knobs *knobs, struct settings *settings)

@@ -264,6 +264,7 @@ void drawn_settings_settle(const struct scenario *scenario, const struct setting
     bool has_apache = apache_servers_exist(scenario, settings);
     if (has_apache) {
         apache_servers_fix_settings(settings);
+        chaos_draw_damping(seed, settings);
     }
     if (program_has_streams(scenario->plugins.program)) {
         chaos_draw_for_programs(seed, settings, knobs);

@@ -344,6 +344,7 @@ static void configure_clockwork(const struct ensemble *ensemble, struct clockwor
         .card = (duration_ns)data_size_network_ns(settings),
     };
     config->heals_at_once = settings->value[SETTING_TCP_BACKOFF] == 0;
+    config->damps_votes = settings->value[SETTING_DAMP_VOTES] == 1;
     config->livelock_steps = (uint64_t)settings->value[SETTING_LIVELOCK_STEPS];
     if (settings->given[SETTING_CONNECT_TIMEOUT]) {
         config->connect_timeout_ns = (duration_ns)settings->value[SETTING_CONNECT_TIMEOUT];

@@ -47,6 +47,7 @@ struct clockwork_config {
     duration_ns retransmit_ns; /* first stall of a lost segment; doubles */
     uint32_t pieces_ppm;       /* messages that arrive in pieces (pieces.h) */
     bool heals_at_once;        /* what a partition held back arrives when that ends, not when it is sent again */
+    bool damps_votes;          /* see the setting dampVotes */
     duration_ns connect_timeout_ns; /* the network gives a dialing up */
     duration_ns boot_ns;            /* from a restart to INPUT_BOOT */
     duration_ns supervisor_ns;      /* a process that ended itself is started again after; 0: never */

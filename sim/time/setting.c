@@ -209,6 +209,10 @@ static const struct setting_info infos[SETTING_COUNT] = {
     [SETTING_ACCEPT] = {"accept",
                         "the known bugs of Apache's server that do not fail a run, with commas between them, or `all`",
                         SETTING_IS_BUGS, QUANTITY_COUNT, 0, 0, 0},
+    [SETTING_DAMP_VOTES] = {"dampVotes",
+                            "1: the network delays a vote by 30 ms once it has been repeated eight times in quick "
+                            "succession",
+                            SWITCH},
 };
 
 static const struct disk_preset disks[] = {

@@ -92,8 +92,9 @@ enum setting {
     SETTING_APACHE,
     SETTING_FILE_SYSTEM,
     SETTING_ACCEPT,
+    SETTING_DAMP_VOTES,
 };
-#define SETTING_COUNT 78
+#define SETTING_COUNT 79
 
 enum setting_type {
     SETTING_IS_QUANTITY,
