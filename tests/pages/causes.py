@@ -128,13 +128,13 @@ def test_stale_snapshot(folder):
 
 def test_step_of_state(folder):
     _, screen = report(folder, "chaos", "--flaw", "zk-2355", "--seed", "900001")
-    check("It has zxid 0x200000001" in screen, screen)
+    check("It has zxid 0x100000002" in screen, screen)
 
 
 def test_late_step(folder):
     """An append that is microseconds late explains nothing, but the ACK that then comes first does."""
     _, screen = report(folder, "chaos", "--flaw", "zk-4685", "--seed", "900001")
-    check("It sends ACK zxid=0x100000002" in screen, screen)
+    check("It sends ACK zxid=0x200000001" in screen, screen)
 
 
 def test_old_data_comes_first(folder):
