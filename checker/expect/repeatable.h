@@ -8,12 +8,15 @@
  *   a scenario's first run, without either    its first events, in a new process and in the same
  *
  * Only a new process has other addresses and hash seeds, but it may take seconds to start.  Only the same process
- * shows what a run has left behind in it.
+ * shows what a run has left behind in it.  In Java, the new process is a JVM that makes only such repetitions.
  */
 #ifndef CHECKER_EXPECT_REPEATABLE_H
 #define CHECKER_EXPECT_REPEATABLE_H
 
 #include "sim/run/simulation.h"
+
+#define REPEATABLE_ADVICE                                                                                              \
+    "look for the real clock, random numbers, threads, the order of a hash table, or state that outlives a run"
 
 #define REPEATABLE_ERROR repeatable_error_quark()
 GQuark repeatable_error_quark(void);

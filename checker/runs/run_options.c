@@ -7,8 +7,10 @@
 #include "checker/runs/choice.h"
 #include "checker/runs/scenario_files.h"
 #include "sim/host/status.h"
+#include "sim/plugin/exec/exec.h"
 #include "sim/record/known_bugs.h"
 #include "sim/record/record_names.h"
+#include "sim/run/apache_servers.h"
 #include "sim/store/data_directory.h"
 #include "sim/time/setting_spelling.h"
 #include "sim/words/lookalike.h"
@@ -216,6 +218,9 @@ struct scenario *run_load_scenario(const char *path, uint64_t seed, const struct
         ((command != NULL && !run_is_offered(command, scenario, error)) || !run_add_own(scenario, options, error))) {
         scenario_free(scenario);
         return NULL;
+    }
+    if (scenario != NULL && apache_servers_asked(scenario, &options->settings)) {
+        exec_share_jvms();
     }
     return scenario;
 }

@@ -5,7 +5,7 @@
  *   request = int input, int server, long monotonic ms, long wall ms, long seed, bool disk is full, int subject, rest
  *   answer  = items: int output, long first, long second, buffer text, buffer bytes
  *
- * sim/plugin/java/host/servers/Wire.java is the other end.  A copy of zksim that fork() has made starts its own JVM.
+ * sim/plugin/java/host/servers/Wire.java is the other end.  Each run borrows a JVM (sim/plugin/exec/lender.h).
  */
 #ifndef SIM_APACHE_JVM_H
 #define SIM_APACHE_JVM_H
@@ -90,7 +90,7 @@ struct changed_line {
 };
 
 /* Returns a new array of them, by class and method, or NULL with a problem.  Both jars have been opened.  Lines are
- * counted only if this process calls it before its first run. */
+ * counted only if this process calls it before its first run, and after exec_keep_own_jvms(). */
 GArray *apache_jar_changes(uint32_t path, uint32_t base);
 
 bool jvm_runs(void);

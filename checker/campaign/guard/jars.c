@@ -2,6 +2,7 @@
 
 #include "sim/apache/jvm.h"
 #include "sim/host/status.h"
+#include "sim/plugin/exec/exec.h"
 
 #define LINES_NAMED 8U /* of one method */
 
@@ -48,6 +49,7 @@ static bool open_jar(struct guard_jars *jars, guint side, const char *path, GErr
 bool guard_take_jars(struct guard *guard, const char *changed, const char *base, GError **error)
 {
     struct guard_jars *jars = guard->jars = guard_jars_new();
+    exec_keep_own_jvms(); /* each worker counts the lines and the CPU time of its JVM */
     if (!open_jar(jars, CHANGED, changed, error) || !open_jar(jars, BASE, base, error)) {
         return false;
     }

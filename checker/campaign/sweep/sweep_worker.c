@@ -118,7 +118,8 @@ static bool run_task(const struct sweep_job *job, const struct scenario *scenari
     struct simulation_options simulation =
         run_simulation_options(job->options, answer->seed, job->wants_measures ? RECORD_MESSAGES : job->options->level);
     simulation.events_most = job->events_most;
-    const struct judging judging = {.skips_unfinished = job->events_most > 0,
+    const struct judging judging = {.repeats = job->trusts_program ? REPEATS_FOR_TREES : REPEATS_AS_NEEDED,
+                                    .skips_unfinished = job->events_most > 0,
                                     .has_own_demands = job->wants_mended,
                                     .summed_points = job->summed_points,
                                     .outcome = &answer->outcome};

@@ -58,6 +58,7 @@ struct sweep_job {
     uint32_t scenario_count;
     const struct run_options *options;
     bool wants_junit, wants_coverage, wants_mended, wants_measures;
+    bool trusts_program;    /* No run is repeated to check determinism. */
     unsigned summed_points; /* see struct judging */
     uint64_t events_most;   /* A longer run has no result.  0: there is no limit. */
 

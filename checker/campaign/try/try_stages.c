@@ -1,5 +1,7 @@
 #include "checker/campaign/try/try_stages.h"
 
+#include "checker/expect/repeatable.h"
+#include "sim/plugin/exec/exec.h"
 #include "sim/scenario/protocol_path.h"
 #include "sim/words/output_folder.h"
 
@@ -31,6 +33,61 @@ static bool write_scenario(struct try_trial *trial, enum try_stage stage, const 
            output_write(path, OUTPUT_SCENARIO, relocated, strlen(relocated), error);
 }
 
+/* ---- determinism ---- */
+
+struct repetition {
+    struct sweep_job job;
+    uint64_t seed;
+    struct sweep_result result;
+};
+
+static void repeat_in_fork(void *data)
+{
+    struct repetition *repetition = data;
+    if (repetition->job.trusts_program) {
+        exec_be_witness();
+    }
+    g_autoptr(owned_record) record = record_new();
+    struct sweep_answer *answer =
+        sweep_worker_run(&repetition->job, &(struct campaign_task){.seed = repetition->seed}, record);
+    repetition->result = answer->result;
+    sweep_answer_free(answer);
+}
+
+static void repeat(struct repetition *repetition)
+{
+    g_autoptr(child_process) child =
+        child_call(repeat_in_fork, repetition, sizeof *repetition, &(struct child_options){0});
+    if (child->answer == NULL) {
+        repetition->result.outcome = SWEEP_MACHINE;
+        g_strlcpy(repetition->result.signature, child->reason, sizeof repetition->result.signature);
+    }
+}
+
+/* Ends the stage unless another process of the program makes the same run.  Returns whether it does. */
+static bool confirm(struct sweep *sweep, const struct sweep_answer *answer)
+{
+    struct repetition repetition = {.job = sweep->job, .seed = answer->seed};
+    const struct sweep_result *result = &repetition.result;
+    repeat(&repetition);
+    if (result->outcome == answer->result.outcome && result->digest == answer->result.digest) {
+        return true;
+    }
+    if (result->outcome != SWEEP_MACHINE) { /* The usual check can name the step that differs. */
+        repetition.job.trusts_program = false;
+        repeat(&repetition);
+    }
+    if (sweep->campaign.end == CAMPAIGN_OUT_OF_TIME || sweep->campaign.end == CAMPAIGN_INTERRUPTED) {
+        sweep->campaign.end = CAMPAIGN_COMPLETE; /* these ends would let the finding stand */
+    }
+    campaign_end(&sweep->campaign, result->outcome == SWEEP_MACHINE ? CAMPAIGN_MACHINE_FAILED : CAMPAIGN_REFUSED,
+                 "%s seed %" G_GUINT64_FORMAT ": %s", answer->path, answer->seed,
+                 result->outcome == SWEEP_MACHINE || result->outcome == SWEEP_UNREPEATABLE
+                     ? result->signature
+                     : "the protocol is not deterministic: the run differs when it is repeated; " REPEATABLE_ADVICE);
+    return false;
+}
+
 /* ---- the stages ---- */
 
 static void take_notes(void *self, const struct sweep_answer *answer)
@@ -50,6 +107,10 @@ static void take_notes(void *self, const struct sweep_answer *answer)
         has_missed &= g_array_index(answer->decoded->notes, struct answered_note, i).kind != NOTE_POINT;
     }
     trial->missed_points += has_missed;
+    bool is_unconfirmed = findings->len > known && trial->sweep.job.trusts_program && answer->result.events > 0;
+    if (is_unconfirmed && !confirm(&trial->sweep, answer)) {
+        return;
+    }
     for (guint i = known; i < findings->len; i++) {
         const struct try_note *finding = findings->pdata[i];
         bool is_first = true;
@@ -73,6 +134,7 @@ static bool run_stage(struct try_trial *trial, enum try_stage stage, struct camp
                                   .job = {.scenarios = (char *[]){trial->paths[stage], NULL},
                                           .scenario_count = 1,
                                           .options = trial->options,
+                                          .trusts_program = stage != TRY_CALM,
                                           .summed_points = trial->points,
                                           .note = try_notes_write},
                                   .tell = take_notes,

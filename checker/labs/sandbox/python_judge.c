@@ -128,8 +128,8 @@ static void note_start(const struct exec_child *child)
 {
     char said[GRADING_TEXT_OCTETS] = {0};
     g_array_append_val(judge.running, ((struct running){child, 0}));
-    if (await_octets(child->output, said, 1) != 1 || said[0] != RUNNER_READY) {
-        bool has_reason = await_octets(child->error, said, sizeof said - 1) > 0;
+    if (await_octets(child->pipes.output, said, 1) != 1 || said[0] != RUNNER_READY) {
+        bool has_reason = await_octets(child->pipes.error, said, sizeof said - 1) > 0;
         runner_blame_machine(judge.state, "the confined process does not start",
                              has_reason ? said : "it gives no reason");
     }

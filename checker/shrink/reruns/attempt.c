@@ -6,6 +6,7 @@
 #include "checker/shrink/shrink.h"
 #include "checker/shrink/signature.h"
 #include "protocol/base/ensure.h"
+#include "sim/host/interrupt.h"
 #include "sim/host/lost.h"
 #include "sim/host/pool.h"
 #include "sim/run/apache_servers.h"
@@ -130,7 +131,11 @@ int attempt_first(struct attempt *attempt, const struct attempt_candidate *candi
         events[i] = 0;
     }
     for (size_t asked = 0, taken = 0; taken < count && found == -1;) {
-        if (attempt->until_us != 0 && g_get_monotonic_time() > attempt->until_us) {
+        bool is_interrupted = attempt->heeds_interrupt && interrupt_came() != 0;
+        if (is_interrupted) {
+            interrupt_may_end("zksim: interrupted again; the smallest scenario so far is lost\n");
+        }
+        if (is_interrupted || (attempt->until_us != 0 && g_get_monotonic_time() > attempt->until_us)) {
             found = SHRINK_STOP;
             break;
         }

@@ -22,6 +22,7 @@ struct attempt {
     const char *signature;
     const struct run_options *options; /* besides what the texts say; NULL: none */
     int64_t until_us;                  /* of g_get_monotonic_time(); 0: never */
+    bool heeds_interrupt;              /* an interrupt ends the time */
     unsigned too_long, lost;           /* out: so many computed for too long, and so many were killed */
     int64_t violated_ns; /* out, of the last run that broke it: the last time that its finding names, or 0 */
     uint64_t operations; /* out, of the same run */

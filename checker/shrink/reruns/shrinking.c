@@ -8,6 +8,7 @@
 #include "checker/shrink/reruns/attempt.h"
 #include "checker/shrink/shrink.h"
 #include "checker/shrink/signature.h"
+#include "sim/host/interrupt.h"
 #include "sim/scenario/protocol_path.h"
 #include "sim/text/plural.h"
 
@@ -299,7 +300,10 @@ static void conclude(const struct shrink_order *order, struct shrinking *shrinki
 
 static void add_gaps(const struct attempt *attempt, struct shrink_outcome *outcome)
 {
-    if (outcome->out_of_effort || outcome->out_of_time) {
+    if (attempt->heeds_interrupt && interrupt_came() != 0) {
+        outcome->out_of_time = false;
+        outcome_gap(&outcome->check, GAP_INTERRUPTED, STATUS_BROKEN, "interrupted (%s)", strsignal(interrupt_came()));
+    } else if (outcome->out_of_effort || outcome->out_of_time) {
         outcome_gap(&outcome->check, GAP_BUDGET, STATUS_AS_EXPECTED, "%s ended the search",
                     outcome->out_of_time ? "--time" : "--effort");
     }
@@ -332,6 +336,10 @@ static bool shrink_plan(const struct shrink_order *order, struct plan *plan, cha
     attempt_begin(&attempt, order->jobs, has_program || plan->settings.value[SETTING_APACHE] != 0);
     bool ok = fails_by_itself(&shrinking);
     if (ok) {
+        attempt.heeds_interrupt = order->heeds_interrupt;
+        if (order->heeds_interrupt) {
+            interrupt_heed();
+        }
         attempt.until_us = order->budget_us == 0 ? 0 : g_get_monotonic_time() + order->budget_us;
         shrink_run(&shrinking.shrink);
         if (!shrinking.shrink.was_stopped) {

@@ -18,8 +18,9 @@ struct shrink_order {
     const char *guarantee; /* NULL: of those that broke the one nearest to the cause */
     const char *output;    /* the file that the result is meant for; NULL: it is not known */
     unsigned jobs;
-    bool keeps_settings; /* they do not show in a picture, and without them the failure often becomes rare */
-    bool keeps_smallest; /* even if few seeds show it */
+    bool keeps_settings;  /* they do not show in a picture, and without them the failure often becomes rare */
+    bool keeps_smallest;  /* even if few seeds show it */
+    bool heeds_interrupt; /* Ctrl-C ends the search with the smallest scenario so far */
     uint64_t
         effort_max;    /* in simulated events (checker/shrink/shrink.h); ends the search in the same place everywhere */
     int64_t budget_us; /* of wall-clock time, for emergencies; 0: none */

@@ -8,6 +8,7 @@
 #include "plots/page/story_file.h"
 #include "sim/cmd/cli/limit_options.h"
 #include "sim/cmd/shrink/no_result.h"
+#include "sim/host/interrupt.h"
 #include "sim/host/pool.h"
 #include "sim/host/terminal.h"
 #include "sim/text/plural.h"
@@ -135,7 +136,8 @@ static int shrink_file(const struct shrink_order *order, const char *report, uin
             !output_write(order->output, OUTPUT_SCENARIO, outcome->text, strlen(outcome->text), &error)) {
             command_lose_output(&outcome->check, g_steal_pointer(&error));
         }
-        if (report != NULL && !write_report(&found, report, &error)) {
+        interrupt_may_end("zksim: interrupted\n");
+        if (report != NULL && interrupt_came() == 0 && !write_report(&found, report, &error)) {
             command_lose_output(&outcome->check, g_steal_pointer(&error));
         }
         if (outcome->check.gaps[GAP_WORKER_LOST].count == 0) {
@@ -192,6 +194,7 @@ static int shrink_texts(const char *path, const struct shrink_texts *texts, stru
                                  .jobs = jobs,
                                  .keeps_settings = texts->is_quick,
                                  .keeps_smallest = texts->is_quick,
+                                 .heeds_interrupt = true,
                                  .effort_max = effort * MILLION,
                                  .budget_us = (budget_ns + 999) / 1000,
                                  .progress = show_progress};

@@ -60,8 +60,6 @@ bool exec_java_command(const struct plugin_program *program, struct exec_command
     for (char **other = programs + 1; *other != NULL; other++) {
         g_free(add_program(words, *other));
     }
-    command->words = g_strv_builder_end(words);
-    command->environment = jdk_environment();
-    command->shares_cpu = true;
+    jdk_end_command(jdk, words, command);
     return true;
 }

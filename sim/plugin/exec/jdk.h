@@ -1,12 +1,15 @@
 /* jdk.h -- Finds the JDK, and compiles zksim's Java host for it on first use.
  *
- * The results stay in the user's cache, under a name that depends on the JDK and on the host's sources.
+ * The results stay in the user's cache, under a name that depends on the JDK and on the host's sources.  They are
+ * compiled again if they do not match their checksum.
  */
 #ifndef SIM_PLUGIN_EXEC_JDK_H
 #define SIM_PLUGIN_EXEC_JDK_H
 
 #include <glib.h>
 #include <stdbool.h>
+
+#include "sim/plugin/exec/keeper.h"
 
 struct jdk {
     char *java;       /* the program */
@@ -19,14 +22,15 @@ struct jdk {
 /* Takes over the path of the host's sources; NULL: there are none. */
 void jdk_set_sources(char *folder);
 
-/* Returns the same one in each call, or NULL with an error of the domain PROGRAM_ERROR. */
+/* Returns the same one in each call, or NULL with an error of the domain PROGRAM_ERROR.  A full disk or another
+ * limit of the machine ends this process. */
 const struct jdk *jdk_get(GError **error);
-
-/* Returns zksim's environment in a new array, without what would give a JVM other options or another encoding. */
-char **jdk_environment(void);
 
 /* Returns the words that start a host, whose first argument is `results`.  The caller adds the others. */
 GStrvBuilder *jdk_begin_command(const struct jdk *jdk, const char *main_class);
+
+/* Fills all of the command but its folder. */
+void jdk_end_command(const struct jdk *jdk, GStrvBuilder *words, struct exec_command *command);
 
 /* Writes the jar of zksim.Sim and its POM into a Maven repository.  Returns the jar's path in a new string, or NULL. */
 char *jdk_write_library(const char *repository, GError **error);

@@ -21,11 +21,25 @@ struct exec_command {
     char *folder;                   /* where it starts */
     void (*prepare)(void *context); /* runs just before exec; may be NULL */
     void *context;
-    bool shares_cpu; /* see exec_child_begin() */
+    char *open_folder; /* the command reaches it as KEEPER_OPEN_FOLDER; may be NULL */
+    bool is_jvm;       /* one of zksim's Java hosts; see exec_child.h */
 };
+
+#define KEEPER_OPEN_FOLDER "/proc/self/fd/3"
+
+/* zksim's ends of a command's standard streams, which do not block.  -1: closed. */
+struct keeper_pipes {
+    int input, output, error;
+    int input_reader; /* stays open, so that no write raises SIGPIPE */
+};
+#define KEEPER_NO_PIPES ((struct keeper_pipes){-1, -1, -1, -1})
 
 /* `files` become the command's standard input, output and error.  Returns the keeper, or -1 with errno. */
 pid_t keeper_start(const struct exec_command *command, const int files[3]);
+
+/* The same with new pipes. */
+pid_t keeper_start_piped(const struct exec_command *command, struct keeper_pipes *pipes);
+void keeper_close_pipes(struct keeper_pipes *pipes);
 
 /* Whether the keeper itself was killed.  The command's children may then live on, with nobody to watch them. */
 bool keeper_was_killed(pid_t keeper);

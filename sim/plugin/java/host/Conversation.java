@@ -27,10 +27,15 @@ public final class Conversation implements Scheduler.Steps {
     private Map<?, ?> start;
     /** It is odd while a step is under way. */
     private volatile long stepCount;
+    /** Each process of zksim that borrows this JVM greets it again. */
+    private String greeting;
+    private String table;
 
     /** Answers zksim's greeting. */
     void greet(String line) {
-        read();
+        greeting = readLine();
+        table = line;
+        stepCount++;
         answer(line);
     }
 
@@ -100,6 +105,16 @@ public final class Conversation implements Scheduler.Steps {
     }
 
     private Map<?, ?> read() {
+        String line = readLine();
+        while (line.equals(greeting)) {
+            write(table + "\n");
+            line = readLine();
+        }
+        stepCount++;
+        return Json.parse(line);
+    }
+
+    private String readLine() {
         String line;
         try {
             line = in.readLine();
@@ -109,7 +124,6 @@ public final class Conversation implements Scheduler.Steps {
         if (line == null) {
             Runtime.getRuntime().halt(0);
         }
-        stepCount++;
-        return Json.parse(line);
+        return line;
     }
 }

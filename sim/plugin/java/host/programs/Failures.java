@@ -97,7 +97,7 @@ final class Failures {
             } else if (cause instanceof ClassNotFoundException) {
                 copy.end(refusal(where + ": the class path lacks " + cause.getMessage() + "; add its jar"));
             } else if (cause instanceof OutOfMemoryError) {
-                copy.end(refusal(where + ": the copies need more than 1 GiB; run fewer, or for less time"));
+                copy.end(refusal(where + ": " + cause)); // jvm_limits.c names the limit, if it is one
             } else if (cause instanceof ClassFormatError || cause instanceof VerifyError
                 || cause instanceof IncompatibleClassChangeError) {
                 copy.end(refusal(where + ": " + headline(cause) + "; check that the jars fit each other and the JDK"));

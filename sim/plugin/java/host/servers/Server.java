@@ -267,7 +267,7 @@ final class Server extends Copy {
     void noteError(Throwable error) {
         if (error instanceof LinkageError || error instanceof VirtualMachineError) {
             say(Output.PROBLEM, 0, 0, "the server fails with " + error + Log.placeOf(error)
-                + "; check that its libraries are complete", Wire.NOTHING);
+                + (error instanceof LinkageError ? "; check that its libraries are complete" : ""), Wire.NOTHING);
             hasEnded = true;
         }
     }
