@@ -39,4 +39,9 @@ jobs:
           path: /var/cache/ccache
           key: ccache-${{ matrix.stage }}-${{ github.sha }}
           restore-keys: ccache-${{ matrix.stage }}-
+      # tests/java/threads.py needs a newer JDK than Debian's.
+      - uses: mamba-org/setup-micromamba@v3
+        if: matrix.stage == 'long-tests'
+        with:
+          init-shell: none
       - run: make ${{ matrix.stage }}

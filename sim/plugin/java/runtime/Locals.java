@@ -59,7 +59,7 @@ public final class Locals {
 
     private static Object initial(Object shared, String name) {
         return switch (name) {
-            case "props" -> properties((Properties) shared);
+            case "props" -> SystemProperties.ofCopy((Properties) shared, Copy.active.setup.properties());
             case "r" -> new Random();
             case "defaultGen", "seeder" -> new AtomicLong(Copy.active.entropy.nextLong());
             case "nextSerialNumber", "probeGenerator" -> new AtomicInteger();
@@ -72,13 +72,6 @@ public final class Locals {
             case "global" -> Reflection.construct("java.util.logging.Logger", "global");
             default -> shared;
         };
-    }
-
-    private static Properties properties(Properties shared) {
-        Properties own = new Properties();
-        own.putAll(shared);
-        own.putAll(Copy.active.setup.properties());
-        return own;
     }
 
     /** The JVM's own server would join all copies, and keep those that have ended. */

@@ -11,13 +11,13 @@ public final class Locks {
     public static void enter(Object object) {
         if (Scheduler.isOn()) {
             Scheduler.point();
-            Monitor.enter(Scheduler.current, object);
+            Copy.active.monitors.enter(Scheduler.current, object);
         }
     }
 
     public static void exit(Object object) {
         if (Scheduler.isOn()) {
-            Monitor.exit(Scheduler.current, object);
+            Copy.active.monitors.exit(Scheduler.current, object);
         }
     }
 
@@ -27,7 +27,7 @@ public final class Locks {
      */
     public static void beforeRealEnter(Object object) {
         if (Scheduler.isOn()) {
-            Monitor.enter(Scheduler.current, object);
+            Copy.active.monitors.enter(Scheduler.current, object);
             Scheduler.current.atomicDepth++;
         }
     }
@@ -35,7 +35,7 @@ public final class Locks {
     public static void afterRealExit(Object object) {
         if (Scheduler.isOn()) {
             Scheduler.current.atomicDepth--;
-            Monitor.exit(Scheduler.current, object);
+            Copy.active.monitors.exit(Scheduler.current, object);
         }
     }
 
@@ -46,13 +46,13 @@ public final class Locks {
 
     @Redirects("java.lang.Object.wait")
     public static void await(Object object, long millis, int nanos) throws InterruptedException {
-        await(object, Clocks.roundUp(millis, nanos));
+        await(object, Threads.toMillis(millis, nanos));
     }
 
     @Redirects("java.lang.Object.wait")
     public static void await(Object object, long millis) throws InterruptedException {
         if (Scheduler.isOn() && millis >= 0) {
-            Monitor.required(Scheduler.current, object).await(Scheduler.current, Clocks.timeout(millis));
+            Copy.active.monitors.required(Scheduler.current, object).await(Scheduler.current, Clocks.timeout(millis));
         } else {
             object.wait(millis);
         }
@@ -61,7 +61,7 @@ public final class Locks {
     @Redirects("java.lang.Object.notify")
     public static void signal(Object object) {
         if (Scheduler.isOn()) {
-            Monitor.required(Scheduler.current, object).signal(Copy.active, false);
+            Copy.active.monitors.signal(Scheduler.current, object, false);
         } else {
             object.notify();
         }
@@ -70,7 +70,7 @@ public final class Locks {
     @Redirects("java.lang.Object.notifyAll")
     public static void signalAll(Object object) {
         if (Scheduler.isOn()) {
-            Monitor.required(Scheduler.current, object).signal(Copy.active, true);
+            Copy.active.monitors.signal(Scheduler.current, object, true);
         } else {
             object.notifyAll();
         }
@@ -78,7 +78,8 @@ public final class Locks {
 
     @Redirects("java.lang.Thread.holdsLock")
     public static boolean holdsLock(Object object) {
-        return Thread.holdsLock(object) || Scheduler.isOn() && Monitor.heldBy(Scheduler.current, object) != null;
+        return Thread.holdsLock(object)
+            || Scheduler.isOn() && Copy.active.monitors.heldBy(Scheduler.current, object) != null;
     }
 
     /** An absolute time is in milliseconds on the wall clock, and a relative one in nanoseconds. */
@@ -104,7 +105,8 @@ public final class Locks {
     public static void unpark(Unsafe unsafe, Object thread) {
         Task task = thread != null && Scheduler.isOn() ? Task.of((Thread) thread) : null;
         if (task == null || !task.isStarted) {
-            unsafe.unpark(thread);
+            Task current = Scheduler.current; // outside the simulation, a continuation parks its carrier
+            unsafe.unpark(current != null && current.thread == thread ? current.realThread() : thread);
             return;
         }
         task.hasPermit = true;

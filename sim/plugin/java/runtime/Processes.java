@@ -13,17 +13,15 @@ public final class Processes {
 
     /** Does what the launcher does when main() has returned. */
     public static void exitAfterThreads(int status) {
+        Scheduler.current.announceEnd();
         for (Task other = nextToAwait(); other != null; other = nextToAwait()) {
             other.joiners.await(Task.NEVER);
         }
         exit(null, status);
     }
 
-    /** Lets those go on that join the main thread, which from now on only waits for the others. */
     private static Task nextToAwait() {
         Task main = Scheduler.current;
-        main.hasEnded = true;
-        main.joiners.wakeAll();
         for (Task task : Copy.active.tasks) {
             if (task != main && !task.thread.isDaemon()) {
                 return task;

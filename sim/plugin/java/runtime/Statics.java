@@ -62,7 +62,7 @@ public abstract class Statics {
         Table table = task.copy.statics;
         Statics earlier = table.begun.putIfAbsent(number, fresh);
         Statics own = earlier == null ? fresh : earlier;
-        Monitor.enter(task, own);
+        task.copy.monitors.enter(task, own);
         task.atomicDepth++;
         try {
             if (own.hasFailed) {
@@ -78,7 +78,7 @@ public abstract class Statics {
             throw problem instanceof Error error ? error : new ExceptionInInitializerError(problem);
         } finally {
             task.atomicDepth--;
-            Monitor.exit(task, own);
+            task.copy.monitors.exit(task, own);
         }
     }
 

@@ -21,6 +21,7 @@ final class Waiters {
         for (Task task : tasks) {
             task.wake();
         }
+        tasks.clear();
         for (Waiters follower : followers) {
             follower.wakeAll();
         }

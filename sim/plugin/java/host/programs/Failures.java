@@ -110,7 +110,7 @@ final class Failures {
         List<String> lines = new ArrayList<>();
         int count = 0;
         for (Task task : List.copyOf(copy.tasks())) {
-            Stack stack = task == without ? null : copy.stackOf(task);
+            Stack stack = task == without || count >= THREADS_SHOWN ? null : copy.stackOf(task);
             if (stack != null && (stack.own() != null || stack.find(Place::isInRecipe) != null)
                 && count++ < THREADS_SHOWN) {
                 long tenths = (copy.now() - task.since()) / 100;

@@ -213,6 +213,12 @@ final class Server extends Copy {
         return PREEMPTIONS;
     }
 
+    /** So a crash leaves the continuations to the garbage collector, which is faster than to unwind them. */
+    @Override
+    protected boolean mayWaitInSharedLocks() {
+        return false;
+    }
+
     /** zksim draws the time, by the setting taskDelay. */
     @Override
     protected void delay(Task task) {
