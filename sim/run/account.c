@@ -93,18 +93,6 @@ static void account_for_chaos(const struct account *account)
     }
 }
 
-static void account_for_rare_path(const struct account *account)
-{
-    for (guint i = 0; i < account->record->faults->len; i++) {
-        const struct fault_row *row = record_fault_at(account->record, i);
-        g_autofree char *name = row->kind == FAULT_RARE_PATH ? record_copy(account->record, row->detail) : NULL;
-        if (name != NULL && rare_name_hash(name) == account->scenario->plugins.rare_names.hashes[account->index]) {
-            return;
-        }
-    }
-    LEFT_OUT(account, "no node took the rare path that 'rarely' names");
-}
-
 static void account_for_healing(const struct account *account, const char *statement, int64_t from_ns)
 {
     if (from_ns > (int64_t)account->ensemble->world->now) {
@@ -277,9 +265,6 @@ static void account_for(struct account *account, enum duty duty)
         break;
     case DUTY_CHAOS:
         account_for_chaos(account);
-        break;
-    case DUTY_RARE_PATH:
-        account_for_rare_path(account);
         break;
     case DUTY_QUORUM:
         account_for_healing(account, "quorum", account->scenario->quorum_from_ns);

@@ -150,7 +150,6 @@ enum duty {
     DUTY_FAULT,
     DUTY_POINT,
     DUTY_CHAOS,
-    DUTY_RARE_PATH,
     DUTY_QUORUM,
     DUTY_QUIET,
     DUTY_WORKLOAD,

@@ -679,7 +679,7 @@ const struct statement statements[] = {
      "`datagramLoss`, `datagramDuplicate`, `datagramReorder` and `datagramDelay`",
      false, DUTY_NONE, scenario_parse_datagrams},
     {"rarely", "rarely \"NAME\"", "switches this rare path of your own protocol on, whatever `rarePaths` is", true,
-     DUTY_RARE_PATH, scenario_parse_rarely},
+     DUTY_NONE, scenario_parse_rarely},
     {"ask", "ask TARGET [every TIME]: OPERATION [ARGUMENT...], OPERATION ...",
      "operations that users request from these nodes: each one once, or with `every` one of them each time", true,
      DUTY_ASK, scenario_parse_ask},

@@ -22,12 +22,6 @@ time.sleep(5)
 zk.retry(zk.exists, "/late")
 time.sleep(99)
 """)
-(FOLDER / "peer.py").write_text("""import zksim
-class Peer(zksim.Node):
-    def start(self):
-        for _ in range(99):
-            zksim.rarely("often")
-""")
 JAR = "/usr/share/java/zookeeper.jar"
 BUSY = "clients 1; workload register rate=10/s; run for 4s"
 ECHO = f"protocol {TOP}/scenarios/protocols/echo.c; nodes 1 server; nodes 1 client; run for 4s"
@@ -55,7 +49,6 @@ CASES = [
      "always looking leads to elected within 3s"),
     (BUSY, "expect mutual-exclusion", "expect total-order"),
     (ECHO, "ask clients every 9s: echo a", "ask clients every 1s: echo a"),
-    ("protocol peer.py; nodes 1 peer; run for 1s", 'rarely "oftne"', 'rarely "often"'),
     ("run for 4s", "program 1 absent.py", "program 1 app.py"),
     (APP, 'point "app.py:4 exists" clog', 'point "app.py:5 exists" clog'),
     (APP, 'point "app.py:7 exists" clog', "point app clog"),
@@ -64,7 +57,7 @@ CASES = [
 ]
 DESCRIBE = set("""title ensemble servers observers member candidates groups weight clients network datacenter latency
     disk apache set flaw atomic-commit znode protocol sanitize nodes datagrams explore seeds simulation run
-    same-as""".split())
+    same-as rarely""".split())
 # Only a live run ends before `quiet` or `quorum`.  A sweep judges `sometimes`, and `inspect` sets the programs up.
 ELSEWHERE = {"quiet", "quorum", "sometimes", "inspect"}
 

@@ -165,7 +165,7 @@ def test_no_violation(folder):
     scenario, path = os.path.join(folder, "calm.scn"), os.path.join(folder, "calm.html")
     for more, sentence in (("", "No guarantee is violated."),
                            ("expect violated agreement\n", "No guarantee is violated, although the scenario expects a violation of agreement.")):
-        Path(scenario).write_text("servers 1\nclients 1\nscript client 1: create /x\nrun for 1s\n" + more, encoding="utf-8")
+        Path(scenario).write_text("servers 1\nclients 1\nscript client 1: create /x\nrun for 3s\n" + more, encoding="utf-8")
         subprocess.run([ZKSIM, "run", scenario, "--report", path], capture_output=True, timeout=300, check=False)
         page = Page(path)
         check(heading(page)[1] == sentence and "figure" not in [tag for tag, _ in page.elements], heading(page))
