@@ -21,11 +21,13 @@ public final class Needy {
             kept.clear();
         }
         if (arguments[0].equals("connection")) {
-            try (ZooKeeper client = new ZooKeeper(System.getenv("ZKSIM_HOSTS"), 10_000, event -> { })) {
+            ZooKeeper client = new ZooKeeper(System.getenv("ZKSIM_HOSTS"), 10_000, event -> { });
+            try {
                 client.exists("/", false);
             } catch (KeeperException lost) {
                 assert false : "no answer";
             }
+            client.close();
         }
     }
 }
